@@ -1,7 +1,8 @@
 import { programFrames } from "../lab/run/stack-frames.ts";
 import type { Verification } from "../lab/run/verify.ts";
 import { formatCount, plural } from "../lab/report/words.ts";
-import { ISOLATION_DEVICE, type ScenarioInput } from "../lab/scenario/model.ts";
+import { packDevices } from "../lab/packs/packs.ts";
+import type { ScenarioInput } from "../lab/scenario/model.ts";
 import { errorOf, hasJudged } from "../trace/findings.ts";
 import type { Micros, RecordId } from "../trace/record.ts";
 import { replayLine } from "../trace/replay-line.ts";
@@ -42,7 +43,8 @@ function head(result: RunResult): string[] {
   const counts = new Map<string, number>();
   for (const node of result.nodes)
     if (node.role === "node") counts.set(node.program, (counts.get(node.program) ?? 0) + 1);
-  const clients = result.nodes.filter((node) => node.role === "client" && node.id !== ISOLATION_DEVICE).length;
+  const devices = packDevices().map(({ id }) => id);
+  const clients = result.nodes.filter((node) => node.role === "client" && !devices.includes(node.id)).length;
   const nodes = [...counts].map(([program, count]) => `${String(count)} × ${program}`).join(", ");
   const parts = [nodes, ...(clients === 0 ? [] : [plural(clients, "client")]), formatSeconds(result.endTime)];
   return [`${pc.bold(result.scenarioName)}  seed ${result.seed}  ${pc.dim(parts.join(", "))}`, ...drawn(result)];

@@ -8,6 +8,7 @@ import type { ProgramDefinition } from "../programs/definition.ts";
 import type { Scenario } from "../scenario/model.ts";
 import type { Workload } from "../workloads/definition.ts";
 import type { Drafted, IncidentDrawing } from "./incident.ts";
+import type { Probe } from "./probe.ts";
 import type { Incident, Thread } from "./thread.ts";
 
 /** Programs that belong together, and everything that only they need. Runs and random plans iterate over packs and name none. */
@@ -16,6 +17,8 @@ export interface Pack {
   readonly programs?: readonly ProgramDefinition[];
   readonly workloads?: readonly Workload[];
   readonly checkers?: readonly Checker[];
+  /** Events that the coverage table of a sweep counts. */
+  readonly probes?: readonly Probe[];
   /** Loads the words for the records of its programs when a run begins. */
   readonly story?: (run: { readonly thread: Thread; readonly nodes: RunResult["nodes"] }) => Promise<Storyteller>;
   readonly draws?: PackDraws;

@@ -4,7 +4,7 @@ import type { ProgramDefinition } from "../programs/definition.ts";
 import { registerCode, registeredCode } from "../scenario/registry.ts";
 import type { Workload } from "../workloads/definition.ts";
 import { ha } from "./ha/ha.ts";
-import type { Pack } from "./pack.ts";
+import type { Device, Pack } from "./pack.ts";
 import { receipts } from "./receipts/receipts.ts";
 
 /** The package's own packs. Seeds draw incidents by their place, so packs keep theirs. */
@@ -35,6 +35,11 @@ export function packWorkloads(): Workload[] {
   return knownPacks()
     .flatMap(({ workloads = [] }) => workloads)
     .sort(byName);
+}
+
+/** Devices of all packs. */
+export function packDevices(): Device[] {
+  return knownPacks().flatMap(({ device }) => device ?? []);
 }
 
 /** Rules of all packs in the order of their numbers, and the one that every run obeys. */

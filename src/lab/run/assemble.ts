@@ -10,14 +10,14 @@ import { Kernel, type KernelOptions } from "../../sim/kernel/kernel.ts";
 import { Rng } from "../../sim/kernel/rng.ts";
 import type { NodeSpec } from "../../sim/process/sim-node.ts";
 import { CheckerSet } from "../checkers/checker-set.ts";
-import { membersOf, nodeIdsOf, type PlainConfig, type Scenario } from "../scenario/model.ts";
+import { membersOf, nodeIdsOf, wantedDevices, type PlainConfig, type Scenario } from "../scenario/model.ts";
 import { checkerRequest } from "./checks.ts";
 import { programConfig } from "../scenario/program-config.ts";
 import { Expectations } from "./expectations.ts";
 import { ObserveWatch } from "./observed.ts";
 import { OutcomeCounter } from "./outcome.ts";
 import type { Device } from "../packs/pack.ts";
-import { knownPacks } from "../packs/packs.ts";
+import { packDevices } from "../packs/packs.ts";
 import type { AnyProgram } from "../programs/definition.ts";
 import { heardBy, programOfFile, RunFiles } from "./files-of-run.ts";
 import { findProgram } from "./programs.ts";
@@ -127,7 +127,7 @@ async function nodesOf(
 ): Promise<{ specs: NodeSpec[]; nodes: RunResult["nodes"]; devices: readonly Device[] }> {
   const members = membersOf(scenario);
   const ids = members.map(({ id }) => id) as NodeId[];
-  const devices = knownPacks().flatMap(({ device }) => device ?? []);
+  const devices = packDevices();
   const specs: NodeSpec[] = [];
   const nodes: RunResult["nodes"][number][] = [];
   for (const group of scenario.nodes) {
@@ -144,7 +144,7 @@ async function nodesOf(
       nodes.push({ id, program: group.program, role: "node", config: stored });
     }
   }
-  const wanted = devices.filter(({ id }) => scenario.nodes.some(({ config }) => config[id] === true));
+  const wanted = wantedDevices(scenario, devices);
   // They are no members: no partition of the members reaches them.
   const machines = wanted.map(async ({ id, program }) => ({ id, program: await program.load(), config: {} }));
   for (const { id, program, config } of [...(await Promise.all(machines)), ...clientsOf(scenario)]) {

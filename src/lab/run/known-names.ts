@@ -1,5 +1,5 @@
 import type { Checker } from "../checkers/checker.ts";
-import { knownCheckers, packPrograms, packWorkloads } from "../packs/packs.ts";
+import { knownCheckers, packDevices, packPrograms, packWorkloads } from "../packs/packs.ts";
 import { registeredCode } from "../scenario/registry.ts";
 import type { BoundKind } from "../scenario/check-entries.ts";
 import type { Workload } from "../workloads/definition.ts";
@@ -14,7 +14,7 @@ export function knownNames(): KnownNames {
   // Clients of packs record operations, and no states.
   for (const workload of packWorkloads()) workloads.set(workload.name, { ...known(workload), states: {} });
   for (const [name, workload] of registeredCode("workload")) workloads.set(name, known(workload as Workload));
-  return { programs, workloads, checks: checks() };
+  return { programs, workloads, checks: checks(), devices: packDevices() };
 }
 
 function checks(): KnownNames["checks"] {

@@ -268,12 +268,12 @@ export interface LoadedScenario {
   readonly warnings: readonly string[];
 }
 
-/** Node id of the isolation device of a scenario that has one. */
-export const ISOLATION_DEVICE = "isolation";
-
-/** True if a program's settings use an isolation device. */
-export function wantsIsolation(config: { readonly [key: string]: PlainConfig }): boolean {
-  return config["isolation"] === true;
+/** The devices that nodes ask for, each by a setting with its name. */
+export function wantedDevices<Device extends { readonly id: string }>(
+  { nodes }: Scenario,
+  devices: readonly Device[],
+): Device[] {
+  return devices.filter(({ id }) => nodes.some(({ config }) => config[id] === true));
 }
 
 /** Ids of the nodes, group after group; groups with one prefix share its numbers. */

@@ -8,9 +8,8 @@ import { explainIssues } from "./explain.ts";
 import {
   clientIdsOf,
   currentScenarioSchema,
-  ISOLATION_DEVICE,
   nodeIdsOf,
-  wantsIsolation,
+  wantedDevices,
   type LoadedScenario,
   type Scenario,
   type ScenarioInput,
@@ -59,6 +58,8 @@ export interface KnownNames {
   readonly workloads: ReadonlyMap<string, KnownCode>;
   /** Checkers, each with the bound that `checks` may set. */
   readonly checks: ReadonlyMap<string, BoundKind>;
+  /** Machines that a node can ask for by a setting. */
+  readonly devices?: readonly { readonly id: string; readonly program: KnownCode & { readonly name: string } }[];
 }
 
 export type Checked =
@@ -83,9 +84,10 @@ export function checkScenario(raw: unknown, known: KnownNames, from: "file" | "c
   const tooLarge = checkSize(scenario);
   if (tooLarge !== undefined) return { loaded: undefined, problems: [tooLarge] };
   const states = checkStates(scenario, stateSources(scenario, known));
+  const devices = wantedDevices(scenario, known.devices ?? []).map(({ id }) => id);
   const problems = [
     ...checkNames(scenario, input as ScenarioInput, known),
-    ...checkReferences(scenario, input as ScenarioInput),
+    ...checkReferences(scenario, input as ScenarioInput, devices),
     ...states.filter((problem) => !isDoubt(problem)),
   ];
   if (problems.length === 0)
@@ -128,10 +130,9 @@ function withFaultIds(raw: unknown): unknown {
   return { ...(raw as object), faults: named };
 }
 
-function stateSources(scenario: Scenario, { programs, workloads }: KnownNames): StateSource[] {
+function stateSources(scenario: Scenario, { programs, workloads, devices = [] }: KnownNames): StateSource[] {
   const ids = nodeIdsOf(scenario);
   const clients = clientIdsOf(scenario);
-  const device = { program: "isolation-device", ids: [ISOLATION_DEVICE] };
   return [
     ...scenario.nodes.map(({ program, count, run, observe = {} }) => {
       const group = { program, ids: ids.splice(0, count) };
@@ -142,9 +143,11 @@ function stateSources(scenario: Scenario, { programs, workloads }: KnownNames): 
     ...scenario.workload.map(({ kind }, i) => {
       return { program: kind, ids: clients[i] ?? [], states: workloads.get(kind)?.states };
     }),
-    ...(scenario.nodes.some(({ config }) => wantsIsolation(config))
-      ? [{ ...device, states: programs.get(device.program)?.states }]
-      : []),
+    ...wantedDevices(scenario, devices).map(({ id, program }) => ({
+      program: program.name,
+      ids: [id],
+      states: program.states,
+    })),
   ];
 }
 

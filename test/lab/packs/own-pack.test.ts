@@ -5,12 +5,14 @@ import {
   defineProgram,
   nodeId,
   runScenario,
+  sweep,
   type ClientConfig,
   type NodeEnv,
 } from "../../../src/index.ts";
 import { lasting } from "../../../src/lab/packs/incident.ts";
 import type { Pack } from "../../../src/lab/packs/pack.ts";
 import { registerPack } from "../../../src/lab/packs/packs.ts";
+import { onState } from "../../../src/lab/packs/probe.ts";
 import { registeredCode } from "../../../src/lab/scenario/registry.ts";
 import { every } from "../../../src/system/programs/define-program.ts";
 
@@ -32,10 +34,19 @@ const drinker = defineProgram("drinker", ({ observer, timers, transport }: NodeE
   });
 });
 
+const meter = defineProgram("meter", ({ observer }: NodeEnv) => {
+  observer.state("power", "on");
+});
+
 const tea: Pack = {
   name: "tea",
   programs: [
-    { name: "kettle", config: z.strictObject({}), states: { water: ["hot"] }, load: () => Promise.resolve(kettle) },
+    {
+      name: "kettle",
+      config: z.strictObject({ meter: z.boolean().optional() }),
+      states: { water: ["hot"] },
+      load: () => Promise.resolve(kettle),
+    },
   ],
   workloads: [{ name: "drinkers", serves: "kettle", program: drinker }],
   checkers: [
@@ -44,6 +55,17 @@ const tea: Pack = {
       create: (context) => ({ on: () => context.judged() }),
     }),
   ],
+  probes: [onState("the water was hot", "water", "hot")],
+  device: {
+    id: "meter",
+    program: {
+      name: "meter",
+      config: z.strictObject({}),
+      states: { power: ["on"] },
+      load: () => Promise.resolve(meter),
+    },
+    effect: () => ({ triggers: [], on: () => undefined, connect: () => undefined }),
+  },
   story: ({ thread }) =>
     Promise.resolve({
       triggers: ["state:water"],
@@ -88,5 +110,27 @@ describe("a pack that a project defines", () => {
     expect(result.story[0]?.text).toBe("n1 loses power. The tea gets cold.");
     expect(result.summary).toEqual([{ name: "taste", value: "good", isGood: true }]);
     expect(result.faults.map(({ kind }) => kind)).toContain("disk-full");
+  });
+
+  it("has its probes in sweeps", async () => {
+    const scenario = { name: "tea", nodes: [{ program: "kettle" }], workload: [{ kind: "drinkers" }], duration: "5s" };
+    const { tallies } = await sweep([scenario], { seeds: "1..2" });
+    expect(tallies[0]?.probes).toMatchObject({ "the water was hot": 2 });
+  });
+
+  it("has its device in the scenarios that ask for it, and in no others", async () => {
+    const run = (isWanted: boolean, power: string) =>
+      runScenario(
+        {
+          name: "tea",
+          nodes: [{ program: "kettle", config: { meter: isWanted } }],
+          expect: [{ node: "meter", state: { power }, by: "1s" }],
+          duration: "2s",
+        },
+        { seed: "1" },
+      );
+    expect((await run(true, "on")).result.expects).toMatchObject([{ held: true }]);
+    await expect(run(true, "off")).rejects.toThrow(/"off"/);
+    await expect(run(false, "on")).rejects.toThrow(/"meter"/);
   });
 });

@@ -1,70 +1,17 @@
 import type { TraceListener } from "../../../trace/listeners.ts";
 import type { TraceRecord } from "../../../trace/record.ts";
+import { knownPacks } from "../../packs/packs.ts";
+import { onRecord, type Probe } from "../../packs/probe.ts";
 import { observedPatterns } from "../../run/observed.ts";
 import { clientIdsOf, nodeIdsOf, type Scenario } from "../../scenario/model.ts";
 import { registeredCode } from "../../scenario/registry.ts";
 import type { WrittenProbe } from "../../scenario/sometimes-schema.ts";
 import type { StateProbe, StatesOfNode } from "../../scenario/sometimes.ts";
 
-/** Something that should happen in at least one run of a sweep; where it never does, the sweep has not been where it should. */
-interface Probe {
-  /** Short description of the event: `a leader was fenced`. */
-  readonly name: string;
-  /** As those of a {@link TraceListener}. */
-  readonly triggers: readonly string[];
-  /** Watches one run. @returns whether it has happened with this record; `undefined` while it could not have. */
-  watch(): (record: TraceRecord) => boolean | undefined;
-}
-
-/** A probe that a single record decides. */
-function onRecord(name: string, triggers: readonly string[], happens: (record: TraceRecord) => boolean): Probe {
-  return { name, triggers, watch: () => happens };
-}
-
-/** A component that has a name claims its states with it: `breaker>ofd`. */
-function triggersOf(key: string): string[] {
-  return [`state:${key}`, `state:${key}>*`];
-}
-
-/** A state that a node takes with this value. */
-function onState(name: string, key: string, value: string): Probe {
-  return onRecord(name, triggersOf(key), (record) => record.kind === "state" && record.value === value);
-}
-
-/** Two states of one node at one moment. */
-function onStates(name: string, wanted: Readonly<Record<string, string>>): Probe {
-  const keys = Object.keys(wanted);
-  return {
-    name,
-    triggers: keys.flatMap(triggersOf),
-    watch() {
-      const held = new Map<string, Set<string>>();
-      // A node whose program has no fence is not one that was never fenced.
-      const known = new Set<string>();
-      return (record) => {
-        if (record.kind !== "state") return false;
-        const own = held.get(record.node) ?? new Set();
-        held.set(record.node, own);
-        const key = record.key.split(">")[0] as string;
-        known.add(key);
-        if (record.value === wanted[key]) own.add(key);
-        else own.delete(key);
-        return known.size < keys.length ? undefined : own.size === keys.length;
-      };
-    },
-  };
-}
-
 /**
- * Events that every sweep looks for. Only those count that the programs can record, see {@link ProbeSet.happened}.
+ * Events that every sweep looks for, beside those of the packs. Only those count that the programs can record, see {@link ProbeSet.happened}.
  */
 const PROBES: readonly Probe[] = [
-  onState("a node led", "role", "leader"),
-  onState("a node was fenced", "fence", "fenced"),
-  onStates("a node that still led was fenced", { role: "leader", fence: "fenced" }),
-  onState("a breaker opened", "breaker", "open"),
-  onState("a breaker probed", "breaker", "half-open"),
-  onStates("a breaker was open while its node held the lock", { breaker: "open", lock: "held" }),
   onRecord("an operation's outcome stayed unknown", ["complete:info"], () => true),
   onRecord("an operation was refused", ["complete:fail"], () => true),
   onRecord("a node went down", ["state:process"], (record) => record.kind === "state" && record.value === "down"),
@@ -164,7 +111,8 @@ export class ProbeSet {
   constructor(own: readonly Probe[] = [], lines: readonly Probe[] = []) {
     this.#own = new Set(own.map(({ name }) => name));
     for (const { name } of [...own, ...lines]) this.#seen.set(name, false);
-    this.listeners = [...own, ...lines, ...PROBES.filter(({ name }) => !this.#own.has(name))].map((probe) => {
+    const usual = [...knownPacks().flatMap(({ probes = [] }) => probes), ...PROBES];
+    this.listeners = [...own, ...lines, ...usual.filter(({ name }) => !this.#own.has(name))].map((probe) => {
       const happens = probe.watch();
       return {
         triggers: probe.triggers,

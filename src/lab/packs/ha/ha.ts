@@ -1,12 +1,12 @@
 import { haNode } from "../../programs/ha-node.ts";
 import { isolationDevice } from "../../programs/isolation-device.ts";
 import { rywProxy } from "../../programs/ryw-proxy.ts";
-import { ISOLATION_DEVICE } from "../../scenario/model.ts";
 import { kv } from "../../workloads/kv.ts";
 import { sessions } from "../../workloads/sessions.ts";
 import type { Pack } from "../pack.ts";
+import { onState, onStates } from "../probe.ts";
 import { leaderIncidents, leaseStores, possibleLeaders } from "./incidents.ts";
-import { IsolationSwitch } from "./isolation.ts";
+import { ISOLATION_DEVICE, IsolationSwitch } from "./isolation.ts";
 import * as rules from "./rules.ts";
 
 /** High availability: replicated databases with one leader. */
@@ -15,6 +15,11 @@ export const ha: Pack = {
   programs: [haNode, isolationDevice, rywProxy],
   workloads: [kv, sessions],
   checkers: Object.values(rules),
+  probes: [
+    onState("a node led", "role", "leader"),
+    onState("a node was fenced", "fence", "fenced"),
+    onStates("a node that still led was fenced", { role: "leader", fence: "fenced" }),
+  ],
   story: async ({ thread, nodes }) => {
     const { leaseMs } = (nodes[0]?.config ?? {}) as { readonly leaseMs?: number };
     return new (await import("./story.ts")).LeaderStory(thread, leaseMs === undefined ? undefined : leaseMs * 1_000);

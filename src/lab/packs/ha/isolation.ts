@@ -2,7 +2,9 @@ import type { NodeId } from "../../../system/ports/node.ts";
 import type { StateRecord, TraceRecord } from "../../../trace/record.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
 import type { Cluster } from "../../../sim/cluster.ts";
-import { ISOLATION_DEVICE } from "../../scenario/model.ts";
+
+/** Node id of the isolation device of a scenario that has one. */
+export const ISOLATION_DEVICE = "isolation";
 
 /**
  * The world's part of an isolation device: while its switch for a host is on, no message reaches or leaves that host but the

@@ -6,6 +6,7 @@ import type { Scenario } from "../../scenario/model.ts";
 import { receipts as workload } from "../../workloads/receipts.ts";
 import { lasting, type Drafted, type IncidentDrawing } from "../incident.ts";
 import type { Pack } from "../pack.ts";
+import { onState, onStates } from "../probe.ts";
 import * as rules from "./rules.ts";
 
 /** Receipts of shops: tills that send them to an OFD, one at a time by a lock on Redis. */
@@ -14,6 +15,11 @@ export const receipts: Pack = {
   programs: [ofd, posAdapter, redis],
   workloads: [workload],
   checkers: Object.values(rules),
+  probes: [
+    onState("a breaker opened", "breaker", "open"),
+    onState("a breaker probed", "breaker", "half-open"),
+    onStates("a breaker was open while its node held the lock", { breaker: "open", lock: "held" }),
+  ],
   story: async ({ nodes }) => {
     const hasOneBuffer = nodes.some(
       ({ config }) => (config as { readonly buffer?: unknown } | null)?.buffer === "replicated",
