@@ -1,8 +1,16 @@
 import { Digest } from "./digest.ts";
-import { Listeners, type Route, type TraceListener } from "./listeners.ts";
+import { Listeners, type TraceListener } from "./listeners.ts";
 import { NameNumbers } from "./name-numbers.ts";
 import type { Fields, Message, Plain } from "./plain.ts";
-import { RECORD_KINDS, type DropReason, type Micros, type RecordId, type RecordKind } from "./record.ts";
+import {
+  RECORD_KINDS,
+  type DropReason,
+  type Micros,
+  type RecordId,
+  type RecordKind,
+  type TraceRecord,
+} from "./record.ts";
+import type { Route } from "./route.ts";
 import { Trace, viewOf, type Body, type NameId } from "./trace.ts";
 
 const TWO_32 = 4294967296;
@@ -170,8 +178,10 @@ export class TraceWriter {
     this.#trace?.keep([low, high, head, node, cause, a, b, c, d, e], body);
     (this.counts[kind] as number)++;
     const route = (this.#routes[kind] as (Route | undefined)[])[b] ?? this.#route(kind, b);
-    if (route.messages !== undefined) this.#tell(route.messages, id, kind, node, a, shown as Message);
-    else if (route.hearers.length > 0) this.#show(route.hearers, id, head, node, a, b, c, d, e, shown);
+    if (route.isEmpty) return id;
+    const names = this.#strings;
+    const record = route.needsRecord ? this.#recordOf(id, head, node, a, b, c, d, e, shown) : undefined;
+    route.show(id, time, names[node] as string, names[a] as string, shown, record);
     return id;
   }
 
@@ -180,26 +190,7 @@ export class TraceWriter {
     return ((this.#routes[kind] as (Route | undefined)[])[name] = route);
   }
 
-  #tell(
-    messages: NonNullable<Route["messages"]>,
-    id: RecordId,
-    kind: number,
-    node: NameId,
-    peer: NameId,
-    message: Message,
-  ): void {
-    const what = kind === 0 ? "sent" : "delivered";
-    const { time } = this;
-    const own = this.#strings[node] as string;
-    const other = this.#strings[peer] as string;
-    for (let i = 0; i < messages.length; i++) {
-      const { target, method } = messages[i] as (typeof messages)[number];
-      method.call(target, what, id, time, own, other, message);
-    }
-  }
-
-  #show(
-    hearers: Route["hearers"],
+  #recordOf(
     id: RecordId,
     head: number,
     node: NameId,
@@ -209,9 +200,9 @@ export class TraceWriter {
     d: NameId,
     e: NameId,
     body: Body | undefined,
-  ): void {
-    const names = this.#strings as readonly string[];
-    const record = viewOf(
+  ): TraceRecord {
+    const names = this.#strings;
+    return viewOf(
       id,
       this.time,
       RECORD_KINDS[head & 255] as RecordKind,
@@ -225,9 +216,5 @@ export class TraceWriter {
       names[e] as string,
       body,
     );
-    for (let i = 0; i < hearers.length; i++) {
-      const { target, method } = hearers[i] as (typeof hearers)[number];
-      method.call(target, record);
-    }
   }
 }

@@ -77,7 +77,7 @@ export class Trace {
   keep(columns: readonly number[], body: Body | undefined): void {
     const chunk = this.grow();
     const at = ((this.count - 1) % CHUNK_RECORDS) * RECORD_WIDTH;
-    chunk.set(columns, at);
+    for (let i = 0; i < columns.length; i++) chunk[at + i] = columns[i] as number;
     chunk[at + columns.length] = body === undefined ? -1 : this.bodies.push(body) - 1;
   }
 
@@ -153,7 +153,8 @@ export function viewOf(
   }
 }
 
-function fieldsOf(body: Body | undefined): Fields {
+/** The body of a state, a point or a fault. */
+export function fieldsOf(body: Body | undefined): Fields {
   return (body as Fields | undefined) ?? NO_FIELDS;
 }
 

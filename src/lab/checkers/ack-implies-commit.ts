@@ -1,7 +1,7 @@
 import type { TraceRecord } from "../../trace/record.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import { defineChecker, needsHaNode } from "./checker.ts";
-import { weightOf } from "./views/config-view.ts";
+import { sideWithoutQuorum, weightOf } from "./views/config-view.ts";
 
 /** Judged when the answer leaves the node, which is before any client can see it. */
 export const ackImpliesCommit = defineChecker("ack-implies-commit", {
@@ -28,9 +28,7 @@ export const ackImpliesCommit = defineChecker("ack-implies-commit", {
         const config = configs.of(cluster.number(record.node));
         // An entry committed before the group changed was on a quorum of the voters of that time.
         if (index > 0 && index < config.index && logs.committedTerm(index) === term) return;
-        const side = [config.old, config.voters].find(
-          (one) => one !== undefined && weightOf(one, holds) * 2 <= one.total,
-        );
+        const side = sideWithoutQuorum(config, holds);
         if (side === undefined) return;
         const holders = weightOf(side, holds);
         const name = `${write.client}#${String(write.seq)}`;

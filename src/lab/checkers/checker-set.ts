@@ -1,5 +1,6 @@
 import type { Micros, PointRecord, TraceRecord } from "../../trace/record.ts";
-import type { TraceListener, TraceTarget } from "../../trace/listeners.ts";
+import type { TraceListener } from "../../trace/listeners.ts";
+import type { TraceTarget } from "../../trace/route.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import type { EffectOrder, Verdict, Violation } from "../../trace/verdict.ts";
 import type { Checker, CheckerContext, CheckerFold, Excuse } from "./checker.ts";
@@ -68,7 +69,7 @@ export class CheckerSet {
     this.#runs = chosen.map((checker) => begin(checker, checks !== "all" || checker.isAsked === true));
     this.#unasked = always.filter((checker) => !chosen.includes(checker)).map((checker) => begin(checker, false));
     const runs = [...this.#runs, ...this.#unasked];
-    this.listeners = [...this.#views.listeners(), ...runs.filter((one) => !one.isDone)];
+    this.listeners = [...this.#views.listeners(), ...runs];
   }
 
   /** True as soon as any checker has found a violation: a sweep may stop the run there. */
@@ -155,11 +156,16 @@ class CheckerRun implements TraceListener, CheckerContext {
     this.target = this.#targetOf(this.#fold);
   }
 
+  get rowMembers(): Cluster {
+    return this.cluster;
+  }
+
   /** The fold itself, unless something is to be seen before it sees it. */
   #targetOf(fold: CheckerFold | undefined): TraceTarget {
     if (fold === undefined) return this;
     if (!this.#countsVoters) return fold;
-    return fold.onMessage === undefined ? this : { on: this.on.bind(this), onMessage: fold.onMessage.bind(fold) };
+    const onMessage = fold.onMessage === undefined ? {} : { onMessage: fold.onMessage.bind(fold) };
+    return { on: this.on.bind(this), rowReaders: fold.rowReaders ?? [], ...onMessage };
   }
 
   on(record: TraceRecord): void {

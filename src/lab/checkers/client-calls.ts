@@ -1,4 +1,5 @@
 import type { CompleteRecord, InvokeRecord, Micros, RecordId } from "../../trace/record.ts";
+import { OpenCalls } from "../../trace/open-calls.ts";
 import type { Plain } from "../../trace/plain.ts";
 import type { Value } from "./linear/operation.ts";
 import type { Cluster } from "./cluster.ts";
@@ -24,7 +25,7 @@ export interface ClientCall<Note> {
 /** Pairs the records of the clients of a key-value store to operations. */
 export class ClientCalls<Note> {
   readonly #clients: ReadonlySet<string>;
-  readonly #pending = new Map<RecordId, ClientCall<Note>>();
+  readonly #pending = new OpenCalls<ClientCall<Note>>();
 
   constructor(run: RunFacts) {
     this.#clients = new Set(run.nodes.filter((node) => recordsAs(node, "kv")).map(({ id }) => id));
@@ -36,19 +37,17 @@ export class ClientCalls<Note> {
     if (!this.#clients.has(client) || (record.name !== "read" && record.name !== "write")) return;
     const isWrite = record.name === "write";
     const value = isWrite ? valueOf((record.value as { readonly value?: Plain } | null)?.value ?? null) : null;
-    this.#pending.set(id, { client, isWrite, key, value, record: id, time, note: note(key) });
+    this.#pending.add(id, { client, isWrite, key, value, record: id, time, note: note(key) });
   }
 
   /** The operation that ends; `undefined` when it is none of these. */
   end(record: CompleteRecord): ClientCall<Note> | undefined {
-    const call = this.#pending.get(record.invoke);
-    this.#pending.delete(record.invoke);
-    return call;
+    return this.#pending.take(record.invoke);
   }
 
   /** Operations that have not ended. */
   open(): Iterable<ClientCall<Note>> {
-    return this.#pending.values();
+    return this.#pending.all();
   }
 }
 

@@ -47,6 +47,20 @@ export class Cluster {
   readonly leaseStores: ReadonlySet<string>;
   /** All faults of the run. */
   readonly faults: readonly FaultFacts[];
+  /** The longest election timeout of any member. */
+  readonly electionTimeout: Micros;
+  /** The shortest heartbeat interval of any member. */
+  readonly heartbeat: Micros;
+  readonly poll: Micros;
+  /** True if writes are acknowledged after one disk has them. */
+  readonly isAsync: boolean;
+  /** True if the leader is configured and not elected. */
+  readonly isStatic: boolean;
+  /** True if a store beside the members grants the leader's lease. */
+  readonly isLeased: boolean;
+  /** True if votes have different weights. */
+  readonly isWeighted: boolean;
+  readonly usesLeases: boolean;
   readonly #numbers = new NameNumbers();
 
   constructor(run: RunFacts) {
@@ -61,6 +75,15 @@ export class Cluster {
     this.settings = members.map(settingsOf);
     this.voters = this.settings.filter((one) => one.isVoter).length;
     this.quorum = Math.floor(this.voters / 2) + 1;
+    const { settings } = this;
+    this.electionTimeout = 1_000 * Math.max(0, ...settings.map((one) => one.electionTimeoutMs));
+    this.heartbeat = 1_000 * Math.min(...settings.map((one) => one.heartbeatMs));
+    this.poll = 1_000 * Math.max(0, ...settings.map((one) => one.pollMs));
+    this.isAsync = settings.some((one) => one.durability === "async");
+    this.isStatic = settings.some((one) => one.election === "static");
+    this.isLeased = settings.some((one) => one.election === "lease");
+    this.isWeighted = settings.some((one) => one.isVoter && one.weight !== 1);
+    this.usesLeases = settings.every((one) => one.leases === "strict");
     this.ids.forEach((id, number) => {
       this.#numbers.set(id, number);
     });
@@ -82,36 +105,6 @@ export class Cluster {
   /** Number of other voters that a member needs for a quorum. */
   peersNeeded(member: number): number {
     return this.quorum - (this.of(member).isVoter ? 1 : 0);
-  }
-  /** The longest election timeout of any member. */
-  get electionTimeout(): Micros {
-    return 1_000 * Math.max(0, ...this.settings.map((one) => one.electionTimeoutMs));
-  }
-  /** The shortest heartbeat interval of any member. */
-  get heartbeat(): Micros {
-    return 1_000 * Math.min(...this.settings.map((one) => one.heartbeatMs));
-  }
-  get poll(): Micros {
-    return 1_000 * Math.max(0, ...this.settings.map((one) => one.pollMs));
-  }
-  /** True if writes are acknowledged after one disk has them. */
-  get isAsync(): boolean {
-    return this.settings.some((one) => one.durability === "async");
-  }
-  /** True if the leader is configured and not elected. */
-  get isStatic(): boolean {
-    return this.settings.some((one) => one.election === "static");
-  }
-  /** True if a store beside the members grants the leader's lease. */
-  get isLeased(): boolean {
-    return this.settings.some((one) => one.election === "lease");
-  }
-  /** True if votes have different weights. */
-  get isWeighted(): boolean {
-    return this.settings.some((one) => one.isVoter && one.weight !== 1);
-  }
-  get usesLeases(): boolean {
-    return this.settings.every((one) => one.leases === "strict");
   }
 }
 

@@ -1,8 +1,10 @@
-import type { Micros, PointRecord, SentRecord, StateRecord, TraceRecord } from "../../trace/record.ts";
+import type { Micros, PointRecord, StateRecord, TraceRecord } from "../../trace/record.ts";
+import { rowReader, type RecordPlace, type RowHead } from "../../trace/rows.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "./checker.ts";
 import { blindUntil } from "./views/blindness.ts";
-import { intOf, textOf } from "./views/fields.ts";
+import { textOf } from "./views/fields.ts";
+import { LEADER_MESSAGE, type TermMessage } from "./views/layouts.ts";
 
 const EDGES = new Set([
   "healthy>split_brain_detected",
@@ -63,6 +65,7 @@ class CoordinatorEdges implements CheckerFold {
   readonly #group;
   readonly #nodes: readonly Resolution[];
   readonly #reconciled;
+  readonly rowReaders = [rowReader(LEADER_MESSAGE, (head, row) => this.#onSent(head, row))];
 
   constructor(context: CheckerContext) {
     const { views, cluster } = context;
@@ -93,8 +96,7 @@ class CoordinatorEdges implements CheckerFold {
     const member = this.#context.cluster.number(record.node);
     const node = this.#nodes[member];
     if (node === undefined) return;
-    if (record.kind === "sent") this.#onSent(node, record);
-    else if (record.kind === "point") {
+    if (record.kind === "point") {
       if (record.name === "fence.verified") node.hasFenceStep = node.isFenceSettled = true;
       else if (textOf(record.fields["type"]) !== "promoted_to_primary")
         this.#onDemotion(node, record, `failover event ${textOf(record.fields["type"])}`);
@@ -231,14 +233,14 @@ class CoordinatorEdges implements CheckerFold {
     );
   }
 
-  #onSent(node: Resolution, record: SentRecord): void {
-    const term = intOf(record.message["term"]);
+  #onSent(record: RowHead, { type, term }: TermMessage): void {
+    const node = this.#nodes[record.member] as Resolution;
     if (node.state === "resolved" && term <= node.ledTerm) {
       this.#violated(
         record,
-        `${record.node} sent ${record.type} as leader of term ${String(term)} at ${formatSeconds(record.time)}, but it has called its split brain resolved since ${formatSeconds(node.since)}`,
+        `${record.node} sent ${type} as leader of term ${String(term)} at ${formatSeconds(record.time)}, but it has called its split brain resolved since ${formatSeconds(node.since)}`,
         "no message as leader of a term it led before",
-        `${record.type} of term ${String(term)}`,
+        `${type} of term ${String(term)}`,
         [node.record],
       );
       return;
@@ -259,7 +261,7 @@ class CoordinatorEdges implements CheckerFold {
   }
 
   #violated(
-    record: Pick<TraceRecord, "id" | "time" | "node">,
+    record: RecordPlace,
     message: string,
     expected: string,
     observed: string,

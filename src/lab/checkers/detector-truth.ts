@@ -1,10 +1,11 @@
-import type { Message } from "../../trace/plain.ts";
-import type { Micros, RecordId, StateRecord, TraceRecord } from "../../trace/record.ts";
+import type { Micros, StateRecord, TraceRecord } from "../../trace/record.ts";
+import { rowReader, type RowHead } from "../../trace/rows.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import { defineChecker, needsElection, type CheckerContext, type CheckerFold } from "./checker.ts";
 import { blindUntil } from "./views/blindness.ts";
 import { intOf, textOf } from "./views/fields.ts";
 import type { Deadline } from "./views/deadlines.ts";
+import { PING, type Ping } from "./views/layouts.ts";
 
 /** Rounding of milliseconds and the order of things at one instant. */
 const SLACK: Micros = 20_000;
@@ -59,6 +60,7 @@ class DetectorTruth implements CheckerFold {
    * claimOf}.
    */
   readonly #told: Float64Array;
+  readonly rowReaders = [rowReader(PING, (head, row) => this.#onPing(head, row))];
 
   constructor(context: CheckerContext) {
     const { views, cluster } = context;
@@ -81,10 +83,6 @@ class DetectorTruth implements CheckerFold {
   }
 
   on(record: TraceRecord): void {
-    if (record.kind === "delivered") {
-      this.onMessage("delivered", record.id, record.time, record.node, record.from, record.message);
-      return;
-    }
     const member = this.#context.cluster.number(record.node);
     const node = this.#nodes[member];
     if (node === undefined) return;
@@ -201,18 +199,16 @@ class DetectorTruth implements CheckerFold {
 
   // ---- two leaders ----------------------------------------------------------------------------------------------
 
-  onMessage(_kind: string, _id: RecordId, time: Micros, receiver: string, sender: string, message: Message): void {
+  #onPing({ member, time, peer }: RowHead, { term, leads }: Ping): void {
     const { cluster } = this.#context;
-    const member = cluster.number(receiver);
-    const node = this.#nodes[member];
-    const from = cluster.number(sender);
-    if (node === undefined || from < 0 || typeof message["leads"] !== "boolean") return;
+    const from = cluster.number(peer);
+    if (from < 0 || typeof leads !== "boolean") return;
     const cell = member * cluster.size + from;
     const known = this.#told[cell] as number;
-    const claim = claimOf(intOf(message["term"]), message["leads"]);
+    const claim = claimOf(term, leads);
     if (claim === known || termOf(claim) < termOf(known)) return;
     this.#told[cell] = claim;
-    if (leadsIn(known) || message["leads"]) this.#notePair(member, node, time);
+    if (leadsIn(known) || leads) this.#notePair(member, this.#nodes[member] as Watched, time);
   }
 
   #notePair(member: number, node: Watched, time: Micros): void {

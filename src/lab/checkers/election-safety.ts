@@ -1,7 +1,9 @@
 import type { TraceRecord } from "../../trace/record.ts";
+import { rowReader, type RecordPlace } from "../../trace/rows.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import { defineChecker } from "./checker.ts";
 import { intOf } from "./views/fields.ts";
+import { LEADER_MESSAGE } from "./views/layouts.ts";
 
 interface Leadership {
   readonly node: string;
@@ -22,39 +24,40 @@ export const electionSafety = defineChecker("election-safety", {
     const leaders = new Map<number, Leadership>();
     // Nearly every message repeats what its sender did last: one comparison settles it.
     const lastTerm = new Int32Array(context.cluster.size).fill(-1);
+    /** @param act  Words for the message or the claim. */
+    const judge = (record: RecordPlace, member: number, term: number, act: string): void => {
+      const known = leaders.get(term);
+      context.judged();
+      if (known === undefined || known.node === record.node) {
+        lastTerm[member] = term;
+        if (known === undefined) leaders.set(term, { node: record.node, record: record.id, time: record.time });
+        return;
+      }
+      const t = String(term);
+      context.violated({
+        record: record.id,
+        time: record.time,
+        nodes: [known.node, record.node],
+        message: `${record.node} acted as leader of term ${t} at ${formatSeconds(record.time)}, but ${known.node} has led term ${t} since ${formatSeconds(known.time)}`,
+        expected: `only ${known.node} leads term ${t}`,
+        observed: `${act} by ${record.node} in term ${t}`,
+        related: [known.record],
+        facts: { term },
+      });
+    };
+    const isNew = (member: number, term: number): boolean => term >= 0 && lastTerm[member] !== term;
     return {
+      rowReaders: [
+        rowReader(LEADER_MESSAGE, (head, { type, term }) => {
+          if (isNew(head.member, term)) judge(head, head.member, term, `${type} to ${head.peer}`);
+        }),
+      ],
       on(record: TraceRecord) {
-        const term = termOf(record);
+        if (record.kind !== "state" || record.value !== "leader") return;
+        const term = intOf(record.fields["term"]);
         const member = context.cluster.number(record.node);
-        if (member < 0 || term < 0 || lastTerm[member] === term) return;
-        const known = leaders.get(term);
-        context.judged();
-        if (known === undefined || known.node === record.node) {
-          lastTerm[member] = term;
-          if (known === undefined) leaders.set(term, { node: record.node, record: record.id, time: record.time });
-          return;
-        }
-        const t = String(term);
-        context.violated({
-          record: record.id,
-          time: record.time,
-          nodes: [known.node, record.node],
-          message: `${record.node} acted as leader of term ${t} at ${formatSeconds(record.time)}, but ${known.node} has led term ${t} since ${formatSeconds(known.time)}`,
-          expected: `only ${known.node} leads term ${t}`,
-          observed: `${describe(record)} by ${record.node} in term ${t}`,
-          related: [known.record],
-          facts: { term },
-        });
+        if (member >= 0 && isNew(member, term)) judge(record, member, term, "claim role=leader");
       },
     };
   },
 });
-
-function termOf(record: TraceRecord): number {
-  if (record.kind === "sent") return intOf(record.message["term"]);
-  return record.kind === "state" && record.value === "leader" ? intOf(record.fields["term"]) : -1;
-}
-
-function describe(record: TraceRecord): string {
-  return record.kind === "sent" ? `${record.type} to ${record.to}` : "claim role=leader";
-}

@@ -1,8 +1,10 @@
 import type { Micros, TraceRecord } from "../../trace/record.ts";
+import { rowReader, type RecordPlace } from "../../trace/rows.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "./checker.ts";
 import { livenessPremise } from "./leader-exists.ts";
 import { canElect } from "./views/electable.ts";
+import { COMMIT } from "./views/layouts.ts";
 
 const T_REINTEGRATE: Micros = 5_000_000;
 
@@ -40,6 +42,7 @@ class HealedNodesRejoin implements CheckerFold {
   /** Something was cut, stopped or disturbed since the last judged window. */
   #hasHealed = false;
   #lastRecord = -1;
+  readonly rowReaders = [rowReader(COMMIT, (head) => this.#look(head.member, head))];
 
   constructor(context: CheckerContext) {
     const { views, cluster } = context;
@@ -55,7 +58,10 @@ class HealedNodesRejoin implements CheckerFold {
   }
 
   on(record: TraceRecord): void {
-    const member = this.#context.cluster.number(record.node);
+    this.#look(this.#context.cluster.number(record.node), record);
+  }
+
+  #look(member: number, record: RecordPlace): void {
     if (this.#group.version !== this.#version) this.#begin(record.time);
     if (member < 0 || this.#since === Infinity || this.#hasRejoined[member] === 1) return;
     this.#lastRecord = record.id;

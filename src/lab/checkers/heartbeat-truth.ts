@@ -1,10 +1,16 @@
-import type { Message } from "../../trace/plain.ts";
-import type { Micros, PointRecord, RecordId, TraceRecord } from "../../trace/record.ts";
+import type { Micros, PointRecord, TraceRecord } from "../../trace/record.ts";
+import { rowReader, type RowHead } from "../../trace/rows.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "./checker.ts";
-import { intOf } from "./views/fields.ts";
+import { ACK, PING_SENT } from "./views/layouts.ts";
 
 const PINGS = 64;
+/** Numbers of one pair, side by side, so that an acknowledgement in a large cluster reads one place of the memory. */
+const PAIR = 3;
+// Their places: time of the last acknowledgement, time of the last sure one, and its number.
+const ANY = 0;
+const SURE = 1;
+const SURE_SEQ = 2;
 
 /**
  * The truth is the arrival of `detector.ack` messages. Two bounds are kept for each peer: any acknowledgement at all, and one that
@@ -21,80 +27,60 @@ export const heartbeatTruth = defineChecker("heartbeat-truth", {
 class HeartbeatTruth implements CheckerFold {
   readonly #context: CheckerContext;
   readonly #world;
-  /** Row = who reports, column = peer; −1 for never in this incarnation. */
-  readonly #any: Float64Array;
-  readonly #sure: Float64Array;
-  readonly #sureSeq: Float64Array;
+  /** {@link PAIR} numbers for each member and peer; −1 for never in this incarnation. */
+  readonly #pairs: Float64Array;
   readonly #pingSeq: Float64Array;
   readonly #pingTime: Float64Array;
+  readonly rowReaders = [
+    rowReader(PING_SENT, (head, { seq }) => this.#onPing(head, seq)),
+    rowReader(ACK, (head, { seq }) => this.#onAck(head, seq)),
+  ];
 
   constructor(context: CheckerContext) {
     const n = context.cluster.size;
     this.#context = context;
     this.#world = context.views.world;
-    this.#any = new Float64Array(n * n).fill(-1);
-    this.#sure = new Float64Array(n * n).fill(-1);
-    this.#sureSeq = new Float64Array(n * n).fill(-1);
+    this.#pairs = new Float64Array(n * n * PAIR).fill(-1);
     this.#pingSeq = new Float64Array(n * PINGS).fill(-1);
     this.#pingTime = new Float64Array(n * PINGS);
   }
 
   on(record: TraceRecord): void {
-    if (record.kind === "sent" || record.kind === "delivered") {
-      const peer = record.kind === "sent" ? record.to : record.from;
-      this.onMessage(record.kind, record.id, record.time, record.node, peer, record.message);
-      return;
-    }
     const member = this.#context.cluster.number(record.node);
     if (member < 0) return;
     if (record.kind === "point") this.#onReport(member, record);
     else if (record.kind === "state" && record.origin === "world" && record.value === "down") this.#forget(member);
   }
 
-  onMessage(
-    kind: "sent" | "delivered",
-    _id: RecordId,
-    time: Micros,
-    node: string,
-    peer: string,
-    message: Message,
-  ): void {
-    const { cluster } = this.#context;
-    const member = cluster.number(node);
-    if (member < 0) return;
-    const seq = intOf(message["seq"]);
-    if (kind === "sent") this.#onPing(member, time, seq);
-    else this.#onAck(member, cluster.number(peer), time, seq);
-  }
-
   #forget(member: number): void {
     const n = this.#context.cluster.size;
-    for (const row of [this.#any, this.#sure, this.#sureSeq]) row.fill(-1, member * n, member * n + n);
+    this.#pairs.fill(-1, member * n * PAIR, (member + 1) * n * PAIR);
     this.#pingSeq.fill(-1, member * PINGS, member * PINGS + PINGS);
   }
 
-  #onPing(member: number, time: Micros, seq: number): void {
+  #onPing({ member, time }: RowHead, seq: number): void {
     const cell = member * PINGS + (seq % PINGS);
     if (seq < 0 || this.#pingSeq[cell] === seq) return;
     this.#pingSeq[cell] = seq;
     this.#pingTime[cell] = time;
   }
 
-  #onAck(member: number, peer: number, time: Micros, seq: number): void {
+  #onAck({ member, time, peer: from }: RowHead, seq: number): void {
+    const peer = this.#context.cluster.number(from);
     if (peer < 0) return;
-    const cell = member * this.#context.cluster.size + peer;
-    this.#any[cell] = time;
+    const cell = (member * this.#context.cluster.size + peer) * PAIR;
+    this.#pairs[cell + ANY] = time;
     const ping = member * PINGS + (seq % PINGS);
     // Any detector waits for an answer at least as long as ET on the fastest clock.
     const patience = this.#context.cluster.of(member).electionTimeoutMs * 900;
     if (
-      seq <= (this.#sureSeq[cell] as number) ||
+      seq <= (this.#pairs[cell + SURE_SEQ] as number) ||
       this.#pingSeq[ping] !== seq ||
       time - (this.#pingTime[ping] as number) > patience
     )
       return;
-    this.#sureSeq[cell] = seq;
-    this.#sure[cell] = time;
+    this.#pairs[cell + SURE_SEQ] = seq;
+    this.#pairs[cell + SURE] = time;
   }
 
   #onReport(member: number, record: PointRecord): void {
@@ -108,9 +94,9 @@ class HeartbeatTruth implements CheckerFold {
   }
 
   #judge(member: number, peer: number, age: number, record: PointRecord): void {
-    const cell = member * this.#context.cluster.size + peer;
-    const any = this.#any[cell] as Micros;
-    const sure = this.#sure[cell] as Micros;
+    const cell = (member * this.#context.cluster.size + peer) * PAIR;
+    const any = this.#pairs[cell + ANY] as Micros;
+    const sure = this.#pairs[cell + SURE] as Micros;
     const { heartbeatMs } = this.#context.cluster.of(member);
     const youngest = any < 0 ? -1 : this.#ownMs(record.time - any, this.#world.slowestPpm(member)) - heartbeatMs - 2;
     const oldest =

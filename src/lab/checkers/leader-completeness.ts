@@ -1,7 +1,8 @@
-import type { PointRecord, TraceRecord } from "../../trace/record.ts";
+import type { TraceRecord } from "../../trace/record.ts";
+import { rowReader, type RecordPlace, type RowHead } from "../../trace/rows.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "./checker.ts";
-import { intOf } from "./views/fields.ts";
+import { APPEND, COMMIT, type Append, type Commit } from "./views/layouts.ts";
 
 /**
  * A leader's log is compared with what was committed when it is elected and at each entry it makes durable afterwards: entries
@@ -19,6 +20,10 @@ class LeaderCompleteness implements CheckerFold {
   readonly #context: CheckerContext;
   readonly #logs;
   readonly #claims;
+  readonly rowReaders = [
+    rowReader(APPEND, (head, row) => this.#onAppend(head, row)),
+    rowReader(COMMIT, (head, row) => this.#onCommit(head, row)),
+  ];
 
   constructor(context: CheckerContext) {
     this.#context = context;
@@ -28,13 +33,11 @@ class LeaderCompleteness implements CheckerFold {
 
   on(record: TraceRecord): void {
     const member = this.#context.cluster.number(record.node);
-    if (member < 0) return;
-    if (record.kind === "state") {
-      if (record.value === "leader") this.#onElected(member, record);
-    } else if (record.kind === "point") {
-      if (record.name === "raft.commit") this.#onCommit(member, record);
-      else if (this.#claims.isLeader(member)) this.#compare(member, intOf(record.fields["index"]), record);
-    }
+    if (member >= 0 && record.kind === "state" && record.value === "leader") this.#onElected(member, record);
+  }
+
+  #onAppend(head: RowHead, { index }: Append): void {
+    if (this.#claims.isLeader(head.member)) this.#compare(head.member, index, head);
   }
 
   #onElected(member: number, record: TraceRecord): void {
@@ -43,9 +46,8 @@ class LeaderCompleteness implements CheckerFold {
     this.#compare(member, top, record);
   }
 
-  #onCommit(member: number, record: PointRecord): void {
-    const index = intOf(record.fields["index"]);
-    const entryTerm = intOf(record.fields["entryTerm"]);
+  #onCommit(record: RowHead, { index, term, entryTerm }: Commit): void {
+    const { member } = record;
     const first = this.#logs.committedTerm(index);
     this.#context.judged();
     if (first !== 0 && first !== entryTerm) {
@@ -58,7 +60,6 @@ class LeaderCompleteness implements CheckerFold {
       );
       return;
     }
-    const term = intOf(record.fields["term"]);
     if (this.#claims.isLeader(member) && this.#claims.term[member] === term && entryTerm < term) {
       // §5.4.2: only entries of the leader's own term are committed by counting replicas.
       this.#violated(
@@ -70,6 +71,7 @@ class LeaderCompleteness implements CheckerFold {
       );
       return;
     }
+    if (term >= this.#claims.leaderTermMax) return;
     for (let other = 0; other < this.#context.cluster.size; other++) {
       if (other === member || !this.#claims.isLeader(other) || (this.#claims.term[other] as number) <= term) continue;
       if (index <= this.#logs.length(other)) this.#compare(other, index, record);
@@ -77,7 +79,7 @@ class LeaderCompleteness implements CheckerFold {
   }
 
   /** Compares one entry of a leader's log with what is committed there. */
-  #compare(member: number, index: number, record: TraceRecord): void {
+  #compare(member: number, index: number, record: RecordPlace): void {
     if (index < 1 || index > this.#logs.commitMax) return;
     const committed = this.#logs.committedTerm(index);
     const own = this.#logs.term(member, index);
@@ -96,7 +98,7 @@ class LeaderCompleteness implements CheckerFold {
   }
 
   #violated(
-    record: TraceRecord,
+    record: RecordPlace,
     message: string,
     index: number,
     expected: number,

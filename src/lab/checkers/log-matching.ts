@@ -1,7 +1,9 @@
 import type { PointRecord, TraceRecord } from "../../trace/record.ts";
+import { rowReader, type RecordPlace, type RowHead } from "../../trace/rows.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "./checker.ts";
-import { intOf, textOf } from "./views/fields.ts";
+import { intOf } from "./views/fields.ts";
+import { APPEND, type Append } from "./views/layouts.ts";
 
 interface Entry {
   readonly term: number;
@@ -11,7 +13,12 @@ interface Entry {
   readonly node: string;
   readonly record: number;
   readonly time: number;
+  /** Entry of another term that was seen at this index before. */
+  readonly earlier: Entry | undefined;
 }
+
+/** Facts of a violation that is about no single entry. */
+const NO_ENTRY = { index: -1, term: -1 };
 
 /**
  * If every (index, term) has one content and one term before it, equal (index, term) means equal prefix, by induction over the
@@ -29,8 +36,9 @@ class LogMatching implements CheckerFold {
   readonly #context: CheckerContext;
   readonly #logs;
   readonly #claims;
-  /** Entries seen at each index, one a term; nearly always one. */
-  readonly #entries: Entry[][] = [];
+  /** The entry seen last at each index. */
+  readonly #entries: Entry[] = [];
+  readonly rowReaders = [rowReader(APPEND, (head, row) => this.#onAppend(head, row))];
 
   constructor(context: CheckerContext) {
     this.#context = context;
@@ -43,19 +51,17 @@ class LogMatching implements CheckerFold {
     const member = this.#context.cluster.number(record.node);
     if (member < 0) return;
     this.#context.judged();
-    if (record.name === "raft.append") this.#onAppend(member, record);
-    else this.#onTruncate(member, record);
+    this.#onTruncate(member, record);
   }
 
-  #onAppend(member: number, record: PointRecord): void {
-    const { fields, node, time } = record;
-    const index = intOf(fields["index"]);
-    const term = intOf(fields["term"]);
-    const prevTerm = intOf(fields["prevTerm"]);
+  #onAppend(head: RowHead, row: Append): void {
+    const { member, node, time, id } = head;
+    const { index, term, prevTerm, hash, type } = row;
+    this.#context.judged();
     const fit = this.#logs.lastFit;
     if (fit === "gap" || fit === "overwrite") {
       const length = String(this.#logs.lastLength);
-      this.#violated(record, {
+      this.#violated(head, row, {
         message: `${node} appended entry ${String(index)} at ${formatSeconds(time)} to a log that ended at ${length}`,
         expected: `entry ${String(this.#logs.lastLength + 1)} next`,
         observed:
@@ -67,31 +73,29 @@ class LogMatching implements CheckerFold {
     }
     if (index > 1 && this.#logs.term(member, index - 1) !== prevTerm) {
       const own = String(this.#logs.term(member, index - 1));
-      this.#violated(record, {
+      this.#violated(head, row, {
         message: `${node} appended entry ${String(index)} at ${formatSeconds(time)} after an entry of term ${own}, but it follows one of term ${String(prevTerm)}`,
         expected: `prevTerm ${own}`,
         observed: `prevTerm ${String(prevTerm)}`,
       });
       return;
     }
-    const known = (this.#entries[index] ??= []);
-    const same = known.find((one) => one.term === term);
-    if (same === undefined) known.push(entryOf(record));
-    else if (same.hash !== intOf(fields["hash"]) || same.prevTerm !== prevTerm || same.type !== textOf(fields["type"]))
-      this.#differ(record, same, entryOf(record));
+    const newest = this.#entries[index];
+    let same = newest;
+    while (same !== undefined && same.term !== term) same = same.earlier;
+    if (same === undefined)
+      this.#entries[index] = { term, hash, prevTerm, type, node, record: id, time, earlier: newest };
+    else if (same.hash !== hash || same.prevTerm !== prevTerm || same.type !== type) this.#differ(head, same, row);
   }
 
-  #differ(record: PointRecord, first: Entry, second: Entry): void {
-    const place = `(${String(intOf(record.fields["index"]))}, term ${String(second.term)})`;
-    this.#violated(
-      record,
-      {
-        message: `${record.node} holds another entry at ${place} since ${formatSeconds(record.time)} than ${first.node} since ${formatSeconds(first.time)}`,
-        expected: describe(first),
-        observed: describe(second),
-      },
-      first,
-    );
+  #differ(record: RecordPlace, first: Entry, second: Append): void {
+    const place = `(${String(second.index)}, term ${String(second.term)})`;
+    this.#violated(record, second, {
+      message: `${record.node} holds another entry at ${place} since ${formatSeconds(record.time)} than ${first.node} since ${formatSeconds(first.time)}`,
+      expected: describe(first),
+      observed: describe(second),
+      other: first,
+    });
   }
 
   #onTruncate(member: number, record: PointRecord): void {
@@ -101,37 +105,29 @@ class LogMatching implements CheckerFold {
     // Terms never decrease along a log, so the last removed entry has the highest term.
     const last = this.#logs.truncatedLength;
     if (from > last || this.#logs.term(member, last) !== term) return;
-    this.#violated(record, {
+    this.#violated(record, NO_ENTRY, {
       message: `${record.node} removed entries ${String(from)}…${String(last)} of its own log at ${formatSeconds(record.time)} while it leads term ${String(term)} since ${formatSeconds(this.#claims.since(member, "role"))}`,
       expected: "a leader only appends",
       observed: `entries of term ${String(term)} removed`,
     });
   }
 
-  #violated(record: PointRecord, what: { message: string; expected: string; observed: string }, other?: Entry): void {
+  #violated(
+    record: RecordPlace,
+    { index, term }: typeof NO_ENTRY,
+    { other, ...what }: { message: string; expected: string; observed: string; other?: Entry },
+  ): void {
     this.#context.violated({
       record: record.id,
       time: record.time,
       nodes: other === undefined || other.node === record.node ? [record.node] : [other.node, record.node],
       ...what,
       ...(other === undefined ? {} : { related: [other.record] }),
-      facts: { index: intOf(record.fields["index"]), term: intOf(record.fields["term"]) },
+      facts: { index, term },
     });
   }
 }
 
-function entryOf({ fields, node, id, time }: PointRecord): Entry {
-  return {
-    term: intOf(fields["term"]),
-    hash: intOf(fields["hash"]),
-    prevTerm: intOf(fields["prevTerm"]),
-    type: textOf(fields["type"]),
-    node,
-    record: id,
-    time,
-  };
-}
-
-function describe(entry: Entry): string {
+function describe(entry: Entry | Append): string {
   return `${entry.type} with hash ${String(entry.hash)} after term ${String(entry.prevTerm)}`;
 }

@@ -2,11 +2,12 @@ import type { Micros, TraceRecord } from "../../trace/record.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import { defineChecker, needsHaNode, type CheckerContext, type CheckerFold } from "./checker.ts";
 import { NoSilentLoss } from "./no-silent-loss.ts";
+import { IntList } from "./views/int-list.ts";
+import type { Request } from "./views/request-view.ts";
 
 interface Acked {
   readonly command: number;
-  readonly name: string;
-  readonly key: string;
+  readonly write: Request;
   readonly client: string;
   readonly record: number;
   readonly time: Micros;
@@ -39,7 +40,8 @@ class NoLostAck implements CheckerFold {
   readonly #world;
   readonly #group;
   readonly #acked: Acked[] = [];
-  readonly #seen = new Set<number>();
+  /** 1 for each command in `#acked`. */
+  readonly #seen = new IntList();
 
   constructor(context: CheckerContext) {
     const { views } = context;
@@ -57,10 +59,9 @@ class NoLostAck implements CheckerFold {
     const write = this.#requests.acknowledged(record.node, record.message);
     if (write === undefined) return;
     const command = this.#store.number(write.client, write.seq);
-    if (this.#seen.has(command)) return;
-    this.#seen.add(command);
-    const name = `${write.client}#${String(write.seq)}`;
-    this.#acked.push({ command, name, key: write.key, client: record.node, record: record.id, time: record.time });
+    if (this.#seen.get(command) === 1) return;
+    this.#seen.set(command, 1);
+    this.#acked.push({ command, write, client: record.node, record: record.id, time: record.time });
   }
 
   end(endTime: Micros): void {
@@ -121,15 +122,16 @@ class NoLostAck implements CheckerFold {
   }
 
   #lost(acked: Acked, endTime: Micros, nodes: readonly string[], observed: string): void {
+    const name = `${acked.write.client}#${String(acked.write.seq)}`;
     this.#context.violated({
       record: acked.record,
       time: endTime,
       nodes: [acked.client, ...nodes],
-      message: `write ${acked.name} of "${acked.key}" was acknowledged to ${acked.client} at ${formatSeconds(acked.time)} and is lost at ${formatSeconds(endTime)}: ${observed}`,
-      expected: `${acked.name} in the store of every live node`,
+      message: `write ${name} of "${acked.write.key}" was acknowledged to ${acked.client} at ${formatSeconds(acked.time)} and is lost at ${formatSeconds(endTime)}: ${observed}`,
+      expected: `${name} in the store of every live node`,
       observed,
       related: [],
-      facts: { write: acked.name, index: this.#store.index(acked.command) },
+      facts: { write: name, index: this.#store.index(acked.command) },
     });
   }
 }

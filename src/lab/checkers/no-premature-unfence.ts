@@ -1,9 +1,11 @@
 import type { Micros, PointRecord, StateRecord, TraceRecord } from "../../trace/record.ts";
+import { rowReader, type RowHead } from "../../trace/rows.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "./checker.ts";
 import { weightOf } from "./views/config-view.ts";
 import { intOf, textOf } from "./views/fields.ts";
 import { baseName, BLOCKED, PRIMARY } from "./views/marker-view.ts";
+import { APPLY, type Apply } from "./views/layouts.ts";
 
 /** A `fence=open` that waits for the restore that explains it: program code may record the two in either order. */
 interface Opened {
@@ -49,6 +51,7 @@ class NoPrematureUnfence implements CheckerFold {
   readonly #world;
   readonly #markers;
   readonly #states: readonly FenceState[];
+  readonly rowReaders = [rowReader(APPLY, (head, row) => this.#onApply(head, row))];
 
   constructor(context: CheckerContext) {
     const { views } = context;
@@ -100,13 +103,16 @@ class NoPrematureUnfence implements CheckerFold {
     state.hasRestarted = false;
   }
 
+  #onApply({ member, node, time }: RowHead, { term }: Apply): void {
+    const state = this.#states[member] as FenceState;
+    this.#explainOpen(state, node, time);
+    state.appliedTerm = term;
+  }
+
   #onPoint(member: number, state: FenceState, record: PointRecord): void {
     switch (record.name) {
       case "fence.verified":
         fence(state, record);
-        return;
-      case "raft.apply":
-        state.appliedTerm = intOf(record.fields["term"]);
         return;
       case "disk.rename":
         if (baseName(textOf(record.fields["from"])) !== BLOCKED || baseName(textOf(record.fields["to"])) !== PRIMARY)

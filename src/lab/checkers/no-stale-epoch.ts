@@ -1,4 +1,5 @@
-import type { PointRecord, TraceRecord } from "../../trace/record.ts";
+import type { TraceRecord } from "../../trace/record.ts";
+import { rowReader, type RecordPlace, type RowHead } from "../../trace/rows.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "./checker.ts";
 import { LEASE_LINEAGE_TRIGGERS, LeaseLineage } from "./lease-lineage.ts";
@@ -6,6 +7,7 @@ import { STALE_ISOLATION_TRIGGERS, StaleIsolations } from "./stale-isolations.ts
 import { STALE_TOKEN_TRIGGERS, StaleTokens } from "./stale-tokens.ts";
 import { STALE_TRANSACTION_TRIGGERS, StaleTransactions } from "./stale-transactions.ts";
 import { intOf } from "./views/fields.ts";
+import { STORE_COMMIT, type StoreCommit } from "./views/layouts.ts";
 
 interface Store {
   /** Epoch of the last commit in this incarnation. */
@@ -36,9 +38,10 @@ export const noStaleEpoch = defineChecker("no-stale-epoch", {
     const folds = [stores, new StaleTransactions(context), new StaleIsolations(context), new StaleTokens(context)];
     const lineage = new LeaseLineage(context);
     return {
+      rowReaders: stores.rowReaders,
       on(record) {
         // Most of what comes is a store's own word, which is for one of them alone.
-        if (record.kind === "point" && record.name.startsWith("store.")) {
+        if (record.kind === "point" && record.name === "store.accept") {
           stores.on(record);
           return;
         }
@@ -53,6 +56,7 @@ export const noStaleEpoch = defineChecker("no-stale-epoch", {
 class StoreEpochs implements CheckerFold {
   readonly #context: CheckerContext;
   readonly #stores: readonly Store[];
+  readonly rowReaders = [rowReader(STORE_COMMIT, (head, row) => this.#onCommit(head, row))];
 
   constructor(context: CheckerContext) {
     this.#context = context;
@@ -70,26 +74,23 @@ class StoreEpochs implements CheckerFold {
     if (store === undefined) return;
     if (record.kind === "state") {
       if (record.origin === "world" && record.value === "down") store.epoch = -1;
-    } else if (record.kind === "point" && record.name.startsWith("store.")) {
-      this.#context.judged();
+    } else if (record.kind === "point" && record.name === "store.accept") {
       const epoch = intOf(record.fields["epoch"]);
-      if (record.name === "store.accept") this.#judge(store, record, epoch, store.epochMax, "accepted");
-      else {
-        const index = intOf(record.fields["index"]);
-        this.#judge(store, record, epoch, index > store.indexMax ? store.epochMax : store.epoch, "committed");
-        store.epoch = epoch;
-        store.indexMax = Math.max(store.indexMax, index);
-      }
-      const known = Math.max(epoch, intOf(record.fields["maxEpoch"]));
-      if (known > store.epochMax) {
-        store.epochMax = known;
-        store.epochMaxRecord = record.id;
-        store.epochMaxTime = record.time;
-      }
+      this.#judge(store, record, epoch, store.epochMax, "accepted");
+      learn(store, record, Math.max(epoch, intOf(record.fields["maxEpoch"])));
     }
   }
 
-  #judge(store: Store, record: PointRecord, epoch: number, floor: number, what: string): void {
+  #onCommit(head: RowHead, { index, epoch, maxEpoch }: StoreCommit): void {
+    const store = this.#stores[head.member] as Store;
+    this.#judge(store, head, epoch, index > store.indexMax ? store.epochMax : store.epoch, "committed");
+    store.epoch = epoch;
+    store.indexMax = Math.max(store.indexMax, index);
+    learn(store, head, Math.max(epoch, maxEpoch));
+  }
+
+  #judge(store: Store, record: RecordPlace, epoch: number, floor: number, what: string): void {
+    this.#context.judged();
     if (epoch >= floor) return;
     this.#context.violated({
       record: record.id,
@@ -102,4 +103,11 @@ class StoreEpochs implements CheckerFold {
       facts: { epoch, floor },
     });
   }
+}
+
+function learn(store: Store, record: RecordPlace, epoch: number): void {
+  if (epoch <= store.epochMax) return;
+  store.epochMax = epoch;
+  store.epochMaxRecord = record.id;
+  store.epochMaxTime = record.time;
 }

@@ -1,12 +1,12 @@
-import type { Fields } from "../../trace/plain.ts";
 import type { CompleteRecord, Micros, RecordId, TraceRecord } from "../../trace/record.ts";
+import { rowReader } from "../../trace/rows.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import { defineChecker, needsHaNode, type CheckerContext, type CheckerFold } from "./checker.ts";
 import { CLIENT_CALL_TRIGGERS, ClientCalls, needsQuorum, valueOf, type ClientCall } from "./client-calls.ts";
 import { watchClockRate } from "./lease-excuses.ts";
 import { describeValue } from "./linear/model.ts";
 import type { Value } from "./linear/operation.ts";
-import { intOf, textOf } from "./views/fields.ts";
+import { STORE_COMMIT, type StoreCommit } from "./views/layouts.ts";
 
 /** Commits remembered for each key. An older value is older than any that a correct node may still read. */
 const REMEMBERED = 4_096;
@@ -47,6 +47,7 @@ class NoStaleRead implements CheckerFold {
   readonly #calls: ClientCalls<Acked>;
   readonly #keys = new Map<string, Key>();
   #committedMax = 0;
+  readonly rowReaders = [rowReader(STORE_COMMIT, (_head, row) => this.#committed(row))];
 
   constructor(context: CheckerContext) {
     this.#context = context;
@@ -58,8 +59,7 @@ class NoStaleRead implements CheckerFold {
       this.#calls.begin(record, (key) => this.#keys.get(key)?.acked ?? NOTHING);
       return;
     }
-    if (record.kind === "point") this.#committed(record.fields);
-    else if (record.kind === "complete") {
+    if (record.kind === "complete") {
       const call = this.#calls.end(record);
       if (call === undefined || record.outcome !== "ok") return;
       if (call.isWrite) this.#acknowledged(call, record);
@@ -68,12 +68,11 @@ class NoStaleRead implements CheckerFold {
   }
 
   /** Every store commits in the order of the log, so an entry is new when the first of them has it. */
-  #committed(fields: Fields): void {
-    const index = intOf(fields["index"]);
+  #committed({ index, key, value }: StoreCommit): void {
     if (index <= this.#committedMax) return;
     this.#committedMax = index;
-    const { indexOf } = this.#key(textOf(fields["key"]));
-    indexOf.set(fields["value"] ?? null, index);
+    const { indexOf } = this.#key(key);
+    indexOf.set(valueOf(value), index);
     if (indexOf.size > REMEMBERED) indexOf.delete(indexOf.keys().next().value as Value);
   }
 

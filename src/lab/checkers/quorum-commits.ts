@@ -1,8 +1,10 @@
-import type { Micros, TraceRecord } from "../../trace/record.ts";
+import type { Micros } from "../../trace/record.ts";
+import { rowReader, type RecordPlace } from "../../trace/rows.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "./checker.ts";
 import { livenessPremise } from "./leader-exists.ts";
 import type { VoterSide } from "./views/config-view.ts";
+import { APPEND, COMMIT } from "./views/layouts.ts";
 
 /** Election timeouts in which something must be committed: ten in which a leader may try, and as many as an election may take. */
 const TIMEOUTS = 20;
@@ -37,6 +39,7 @@ class QuorumCommits implements CheckerFold {
   #lastRecord = -1;
   /** Something waits and could not be committed when its time was over: asked again once the world has changed. */
   #isParked = false;
+  readonly rowReaders = [rowReader(APPEND, (head) => this.on(head)), rowReader(COMMIT, (head) => this.on(head))];
 
   constructor(context: CheckerContext) {
     const { views, cluster } = context;
@@ -54,7 +57,7 @@ class QuorumCommits implements CheckerFold {
     });
   }
 
-  on(record: TraceRecord): void {
+  on(record: RecordPlace): void {
     const { waitingSince, leader } = this.#commits;
     if (waitingSince === this.#waitingSince && leader === this.#leader) return;
     if (waitingSince !== this.#waitingSince && this.#waitingSince !== Infinity) this.#context.judged();

@@ -1,8 +1,10 @@
 import type { DeliveredRecord, PointRecord, StateRecord, TraceRecord } from "../../trace/record.ts";
+import { rowReader, type RecordPlace, type RowHead } from "../../trace/rows.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import { defineChecker, needsElection, type CheckerContext, type CheckerFold } from "./checker.ts";
-import { weightOf, type VoterSide } from "./views/config-view.ts";
+import { sideWithoutQuorum, weightOf, type VoterSide } from "./views/config-view.ts";
 import { intOf, textOf } from "./views/fields.ts";
+import { COMMIT, type Commit } from "./views/layouts.ts";
 
 /**
  * Counts the evidence itself: votes delivered to the candidate, logs with the durable entry, and answers that reached
@@ -36,6 +38,7 @@ class QuorumLegality implements CheckerFold {
   readonly #world;
   /** For each member as candidate: the term it gathers votes for, who granted one, and the disk that remembers it. */
   readonly #granted: { term: number; readonly by: Map<number, string> }[];
+  readonly rowReaders = [rowReader(COMMIT, (head, row) => this.#onCommit(head, row))];
 
   constructor(context: CheckerContext) {
     this.#context = context;
@@ -51,10 +54,8 @@ class QuorumLegality implements CheckerFold {
     const member = this.#context.cluster.number(record.node);
     if (member < 0) return;
     if (record.kind === "delivered") this.#onVote(member, record);
-    else if (record.kind === "point") {
-      if (record.name === "raft.commit") this.#onCommit(member, record);
-      else this.#onConfig(record);
-    } else if (record.kind !== "state") return;
+    else if (record.kind === "point") this.#onConfig(record);
+    else if (record.kind !== "state") return;
     else if (record.key === "role") this.#onRole(member, record);
     else if (record.key === "lease") this.#onLease(member, record);
     else if (record.origin === "world" && record.value === "down") this.#votes(member, -1);
@@ -83,10 +84,9 @@ class QuorumLegality implements CheckerFold {
     });
   }
 
-  #onCommit(member: number, record: PointRecord): void {
+  #onCommit(record: RowHead, { index, entryTerm: term }: Commit): void {
+    const { member } = record;
     if (!this.#claims.isLeader(member)) return;
-    const index = intOf(record.fields["index"]);
-    const term = intOf(record.fields["entryTerm"]);
     const has = (voter: number, disk: string): boolean =>
       this.#logs.mayHold(voter, index, term) && (voter === member || this.#contacts.diskOf(member, voter) === disk);
     this.#judge(record, member, has, {
@@ -133,14 +133,14 @@ class QuorumLegality implements CheckerFold {
   }
 
   #judge(
-    record: TraceRecord,
+    record: RecordPlace,
     member: number,
     has: (voter: number, disk: string) => boolean,
     certificate: { what: string; term: number; message: (count: number, voters: number) => string },
   ): void {
-    const { voters, old } = this.#configs.of(member);
+    const config = this.#configs.of(member);
     this.#context.judged();
-    const side = [old, voters].find((one) => one !== undefined && weightOf(one, has) * 2 <= one.total);
+    const side = sideWithoutQuorum(config, has);
     if (side === undefined) return;
     const { what, term } = certificate;
     const count = weightOf(side, has);
@@ -149,7 +149,7 @@ class QuorumLegality implements CheckerFold {
       record: record.id,
       time: record.time,
       nodes: [record.node],
-      message: `${certificate.message(count, side.total)}${this.#sideName(side, old)}`,
+      message: `${certificate.message(count, side.total)}${this.#sideName(side, config.old)}`,
       expected: `${what} of at least ${String(quorum)} of ${String(side.total)} voters`,
       observed: `${what} of ${String(count)}`,
       facts: { term, count, quorum },

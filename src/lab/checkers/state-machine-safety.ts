@@ -1,8 +1,10 @@
 import type { PointRecord, TraceRecord } from "../../trace/record.ts";
+import { rowReader, type RecordPlace, type RowHead } from "../../trace/rows.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "./checker.ts";
-import { intOf, textOf } from "./views/fields.ts";
+import { intOf } from "./views/fields.ts";
 import { IntList } from "./views/int-list.ts";
+import { APPLY, STORE_COMMIT, type Apply, type StoreCommit } from "./views/layouts.ts";
 
 export const stateMachineSafety = defineChecker("state-machine-safety", {
   invariant: "I04",
@@ -23,6 +25,10 @@ class StateMachineSafety implements CheckerFold {
   readonly #last: Int32Array;
   /** By index: the first snapshot with a state that was seen. */
   readonly #snapshots = new Map<number, { readonly hash: number; readonly node: string; readonly record: number }>();
+  readonly rowReaders = [
+    rowReader(APPLY, (head, row) => this.#onApply(head, row)),
+    rowReader(STORE_COMMIT, (head, row) => this.#onCommit(head, row)),
+  ];
 
   constructor(context: CheckerContext) {
     this.#context = context;
@@ -38,23 +44,27 @@ class StateMachineSafety implements CheckerFold {
       if (record.origin === "world" && record.value === "down") this.#last[member] = -1;
     } else if (record.kind === "point") {
       this.#context.judged();
-      if (record.name === "raft.snapshot" || record.name === "raft.restore") {
-        this.#onSnapshot(member, record);
-        return;
-      }
-      if (record.name === "raft.apply") this.#onApply(member, record);
-      this.#onEffect(record);
+      this.#onSnapshot(member, record);
     }
   }
 
-  #onApply(member: number, record: PointRecord): void {
-    const index = intOf(record.fields["index"]);
-    const term = intOf(record.fields["term"]);
-    const hash = intOf(record.fields["hash"]);
+  #onApply(head: RowHead, row: Apply): void {
+    this.#context.judged();
+    this.#onEntry(head, row);
+    if (row.hasEffect) this.#onEffect(head, row);
+  }
+
+  #onCommit(head: RowHead, row: StoreCommit): void {
+    this.#context.judged();
+    this.#onEffect(head, row);
+  }
+
+  #onEntry(record: RowHead, { index, term, hash }: Apply): void {
+    const { member } = record;
     const last = this.#last[member] as number;
     if (last >= 0 && index !== last + 1) {
       this.#violated(
-        record,
+        { ...record, index },
         `${record.node} applied entry ${String(index)} at ${formatSeconds(record.time)} right after entry ${String(last)}`,
         `entry ${String(last + 1)}`,
         `entry ${String(index)}`,
@@ -70,7 +80,7 @@ class StateMachineSafety implements CheckerFold {
       const first = `term ${String(this.#term.get(index))}, hash ${String(this.#hash.get(index))}`;
       const second = `term ${String(term)}, hash ${String(hash)}`;
       this.#violated(
-        record,
+        { ...record, index },
         `${record.node} applied another command at index ${String(index)} at ${formatSeconds(record.time)} than was applied there before: ${second} instead of ${first}`,
         first,
         second,
@@ -90,7 +100,7 @@ class StateMachineSafety implements CheckerFold {
     if (committed !== term) {
       const known = committed === 0 ? "nothing" : `an entry of term ${String(committed)}`;
       this.#violated(
-        record,
+        { ...record, index },
         `${node} ${does} a snapshot of index ${String(index)}, term ${String(term)}, at ${formatSeconds(time)}, where ${known} was committed`,
         "a snapshot of what is committed",
         `term ${String(term)} at index ${String(index)}`,
@@ -103,7 +113,7 @@ class StateMachineSafety implements CheckerFold {
     if (first === undefined) this.#snapshots.set(index, { hash, node, record: id });
     else if (first.hash !== hash)
       this.#violated(
-        record,
+        { ...record, index },
         `${node} ${does} another snapshot of index ${String(index)} at ${formatSeconds(time)} than ${first.node} had: one of the two applied something else`,
         `hash ${String(first.hash)}`,
         `hash ${String(hash)}`,
@@ -111,16 +121,14 @@ class StateMachineSafety implements CheckerFold {
       );
   }
 
-  #onEffect(record: PointRecord): void {
-    const client = textOf(record.fields["client"]);
-    if (client === "" || record.fields["effect"] === false) return;
-    const index = intOf(record.fields["index"]);
-    const command = this.#store.number(client, intOf(record.fields["seq"]));
+  #onEffect(record: RecordPlace, { index, client, seq }: Apply | StoreCommit): void {
+    if (client === "") return;
+    const command = this.#store.number(client, seq);
     const first = this.#store.index(command);
     if (first === 0 || first === index) return;
-    const name = `${client}#${String(intOf(record.fields["seq"]))}`;
+    const name = `${client}#${String(seq)}`;
     this.#violated(
-      record,
+      { ...record, index },
       `command ${name} took effect at index ${String(index)} on ${record.node} at ${formatSeconds(record.time)}, but also at index ${String(first)}`,
       `${name} takes effect once, at index ${String(first)}`,
       `an effect at index ${String(index)} too`,
@@ -129,7 +137,13 @@ class StateMachineSafety implements CheckerFold {
     );
   }
 
-  #violated(record: PointRecord, message: string, expected: string, observed: string, related?: number): void {
+  #violated(
+    record: RecordPlace & { readonly index: number },
+    message: string,
+    expected: string,
+    observed: string,
+    related?: number,
+  ): void {
     this.#context.violated({
       record: record.id,
       time: record.time,
@@ -138,7 +152,7 @@ class StateMachineSafety implements CheckerFold {
       expected,
       observed,
       ...(related === undefined ? {} : { related: [related] }),
-      facts: { index: intOf(record.fields["index"]) },
+      facts: { index: record.index },
     });
   }
 }

@@ -1,14 +1,13 @@
 import type { Message } from "../../trace/plain.ts";
-import type { Micros, RecordId, TraceRecord } from "../../trace/record.ts";
+import type { Micros, TraceRecord } from "../../trace/record.ts";
+import { rowReader, type RecordPlace, type RowHead } from "../../trace/rows.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "./checker.ts";
 import { intOf } from "./views/fields.ts";
+import { LEADER_MESSAGE, REPLY_SENT, SYNC, type TermMessage } from "./views/layouts.ts";
 
 /** A message that left. */
-interface Told {
-  readonly id: RecordId;
-  readonly time: Micros;
-  readonly node: string;
+interface Told extends RecordPlace {
   readonly peer: string;
   readonly message: Message;
 }
@@ -19,10 +18,11 @@ interface Vote {
   readonly time: number;
 }
 
-/** A candidate's request as its voter first got it. `synced`: something became durable at the voter since. */
+/** A candidate's request as its voter first got it. */
 interface Asked {
   readonly time: number;
-  synced: boolean;
+  /** Syncs of the voter's disk until then. */
+  readonly syncs: number;
 }
 
 interface Voter {
@@ -34,7 +34,8 @@ interface Voter {
   termTime: number;
   /** The highest term it showed before its last restart. */
   termBefore: number;
-  hasDisk: boolean;
+  /** Syncs of its disk so far; 0 for a program without one. */
+  syncs: number;
 }
 
 /**
@@ -60,6 +61,11 @@ export const voteDurability = defineChecker("vote-durability", {
 class VoteDurability implements CheckerFold {
   readonly #context: CheckerContext;
   readonly #voters: Voter[];
+  readonly rowReaders = [
+    rowReader(LEADER_MESSAGE, (head, row) => this.#onTerm(head, row)),
+    rowReader(REPLY_SENT, (head, row) => this.#onTerm(head, row)),
+    rowReader(SYNC, ({ member }) => synced(this.#voters[member] as Voter)),
+  ];
 
   constructor(context: CheckerContext) {
     this.#context = context;
@@ -67,37 +73,22 @@ class VoteDurability implements CheckerFold {
   }
 
   on(record: TraceRecord): void {
-    if (record.kind === "sent" || record.kind === "delivered") {
-      const peer = record.kind === "sent" ? record.to : record.from;
-      this.onMessage(record.kind, record.id, record.time, record.node, peer, record.message);
-      return;
-    }
     const member = this.#context.cluster.number(record.node);
     const voter = this.#voters[member];
     if (voter === undefined) return;
-    if (record.kind === "point" && record.name === "disk.lost") {
+    if (record.kind === "sent") this.#onSent(voter, { ...record, peer: record.to });
+    else if (record.kind === "delivered") ask(voter, record.from, intOf(record.message["term"]), record.time);
+    else if (record.kind === "point" && record.name === "disk.lost") {
       if (record.fields["what"] === "wipe") this.#voters[member] = newVoter();
-    } else if (record.kind === "point") {
-      voter.hasDisk = true;
-      for (const asked of voter.asked.values()) asked.synced = true;
-    } else if (record.kind === "state" && record.origin === "world" && record.value === "down")
+    } else if (record.kind === "point") synced(voter);
+    else if (record.kind === "state" && record.origin === "world" && record.value === "down")
       voter.termBefore = voter.term;
   }
 
-  onMessage(
-    kind: "sent" | "delivered",
-    id: RecordId,
-    time: Micros,
-    node: string,
-    peer: string,
-    message: Message,
-  ): void {
-    const voter = this.#voters[this.#context.cluster.number(node)];
-    if (voter === undefined) return;
-    if (kind === "delivered") ask(voter, peer, intOf(message["term"]), time);
-    // Nearly every message is of the term that its sender has shown already, and no vote.
-    else if (message["term"] !== voter.term || message.type === "raft.vote" || message.type === "raft.vote-reply")
-      this.#onSent(voter, { id, time, node, peer, message });
+  /** Nearly every message is of the term that its sender has shown already. */
+  #onTerm(head: RowHead, message: TermMessage): void {
+    const voter = this.#voters[head.member] as Voter;
+    if (message.term !== voter.term) this.#onSent(voter, { ...head, message });
   }
 
   #onSent(voter: Voter, record: Told): void {
@@ -145,7 +136,7 @@ class VoteDurability implements CheckerFold {
 
   #needsSync(voter: Voter, record: Told, term: number): void {
     const asked = voter.asked.get(askedKey(record.peer, term));
-    if (!voter.hasDisk || asked === undefined || asked.synced) return;
+    if (voter.syncs === 0 || asked === undefined || asked.syncs < voter.syncs) return;
     this.#context.violated({
       record: record.id,
       time: record.time,
@@ -172,6 +163,10 @@ class VoteDurability implements CheckerFold {
   }
 }
 
+function synced(voter: Voter): void {
+  voter.syncs++;
+}
+
 function newVoter(): Voter {
   return {
     votes: new Map<number, Vote>(),
@@ -180,7 +175,7 @@ function newVoter(): Voter {
     termRecord: -1,
     termTime: 0,
     termBefore: -1,
-    hasDisk: false,
+    syncs: 0,
   };
 }
 
@@ -190,7 +185,7 @@ const ASKED_KEPT = 64;
 function ask(voter: Voter, candidate: string, term: number, time: Micros): void {
   const key = askedKey(candidate, term);
   if (voter.asked.has(key)) return;
-  voter.asked.set(key, { time, synced: false });
+  voter.asked.set(key, { time, syncs: voter.syncs });
   if (voter.asked.size > ASKED_KEPT) voter.asked.delete(voter.asked.keys().next().value as string);
 }
 

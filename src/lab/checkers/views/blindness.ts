@@ -30,7 +30,7 @@ export function blindUntil(options: {
   const own = world.longest(member, windowMs + heartbeatMs + pollMs);
   const awake = world.runningSince(member);
   const held = awake > world.upSince(member) ? awake + window : awake;
-  const isHeldUp = cluster.ids.some((_, peer) => world.calmSince(peer) > reached - window);
+  const isHeldUp = world.allCalmSince > reached - window;
   const lastEvidence = reached + (isHeldUp ? window : 2 * latency);
   return Math.max(lastEvidence, held) + (options.bound?.(own) ?? own) + SLACK;
 }

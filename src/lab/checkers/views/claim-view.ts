@@ -23,6 +23,8 @@ export class ClaimView implements TraceListener {
   ];
   readonly #cluster: Cluster;
   readonly #claims: Map<string, Claim>[];
+  /** 1 for each member whose role is leader; rules read this at every entry. */
+  readonly #leads: Uint8Array;
   /** Term of the latest role claim of each member in this incarnation; −1 for none. */
   readonly term: Int32Array;
   /** The highest term in which any member has ever claimed to lead. */
@@ -33,6 +35,7 @@ export class ClaimView implements TraceListener {
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
     this.#claims = cluster.ids.map(() => new Map<string, Claim>());
+    this.#leads = new Uint8Array(cluster.size);
     this.term = new Int32Array(cluster.size).fill(-1);
   }
 
@@ -48,7 +51,7 @@ export class ClaimView implements TraceListener {
     return this.#claims[member]?.get(key)?.record ?? -1;
   }
   isLeader(member: number): boolean {
-    return this.value(member, "role") === "leader";
+    return this.#leads[member] === 1;
   }
 
   on(record: TraceRecord): void {
@@ -59,6 +62,7 @@ export class ClaimView implements TraceListener {
     if (record.key === "process") {
       if (record.origin === "world" && record.value === "down") {
         claims.clear();
+        this.#leads[member] = 0;
         this.term[member] = -1;
       }
       return;
@@ -72,6 +76,7 @@ export class ClaimView implements TraceListener {
     if (record.key !== "role") return;
     const term = intOf(record.fields["term"]);
     this.term[member] = term;
+    this.#leads[member] = record.value === "leader" ? 1 : 0;
     if (term > this.termMax) this.termMax = term;
     if (record.value === "leader" && term > this.leaderTermMax) this.leaderTermMax = term;
   }

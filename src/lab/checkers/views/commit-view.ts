@@ -1,9 +1,10 @@
 import type { Micros, TraceRecord } from "../../../trace/record.ts";
+import { rowReader, type RowHead } from "../../../trace/rows.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
 import type { Cluster } from "../cluster.ts";
 import type { ClaimView } from "./claim-view.ts";
-import { intOf } from "./fields.ts";
 import type { LogView } from "./log-view.ts";
+import { APPEND, COMMIT, type Commit } from "./layouts.ts";
 
 /** Leader of the newest term, and the time for which entries have waited without any commit. */
 export class CommitView implements TraceListener {
@@ -18,6 +19,10 @@ export class CommitView implements TraceListener {
   leaderSince: Micros = Infinity;
   /** `Infinity` while no entry waits. The wait continues under the next leader. */
   waitingSince: Micros = Infinity;
+  readonly rowReaders = [
+    rowReader(APPEND, (head) => this.#onAppend(head)),
+    rowReader(COMMIT, (head, row) => this.#onCommit(head, row)),
+  ];
 
   constructor(cluster: Cluster, claims: ClaimView, logs: LogView) {
     this.#cluster = cluster;
@@ -27,15 +32,17 @@ export class CommitView implements TraceListener {
 
   on(record: TraceRecord): void {
     const member = this.#cluster.number(record.node);
-    if (member < 0) return;
-    if (record.kind === "state") this.#onState(member, record.time);
-    else if (record.kind !== "point") return;
-    else if (record.name === "raft.append") {
-      if (member === this.leader && this.waitingSince === Infinity && this.#hasMore) this.waitingSince = record.time;
-    } else if (intOf(record.fields["index"]) > this.#commitMax) {
-      this.#commitMax = intOf(record.fields["index"]);
-      this.waitingSince = this.#hasMore ? record.time : Infinity;
-    }
+    if (member >= 0) this.#onState(member, record.time);
+  }
+
+  #onAppend({ member, time }: RowHead): void {
+    if (member === this.leader && this.waitingSince === Infinity && this.#hasMore) this.waitingSince = time;
+  }
+
+  #onCommit({ time }: RowHead, { index }: Commit): void {
+    if (index <= this.#commitMax) return;
+    this.#commitMax = index;
+    this.waitingSince = this.#hasMore ? time : Infinity;
   }
 
   get #hasMore(): boolean {

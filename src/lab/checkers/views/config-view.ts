@@ -120,6 +120,15 @@ export function weightOf(side: VoterSide, has: (member: number, disk: string) =>
   return weight;
 }
 
+/** The first side of a configuration on which the voters selected by `has` are no strict majority. */
+export function sideWithoutQuorum(
+  { old, voters }: ConfigInForce,
+  has: (member: number, disk: string) => boolean,
+): VoterSide | undefined {
+  if (old !== undefined && weightOf(old, has) * 2 <= old.total) return old;
+  return weightOf(voters, has) * 2 <= voters.total ? voters : undefined;
+}
+
 function sideOf(members: readonly number[], disks: readonly string[], weights: readonly number[]): VoterSide {
   const parts = members.map((member, i) => `${String(member)}/${disks[i] ?? ""}=${String(weights[i])}`);
   const text = parts.sort().join(" ");

@@ -1,8 +1,8 @@
-import type { Message } from "../../../trace/plain.ts";
 import type { Micros, TraceRecord } from "../../../trace/record.ts";
+import { rowReader, type RowHead } from "../../../trace/rows.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
 import type { Cluster } from "../cluster.ts";
-import { intOf, textOf } from "./fields.ts";
+import { REPLY, type Reply } from "./layouts.ts";
 
 /** When each member last got an answer from each voter to what it sent as leader: the ground under leases and quorums. */
 export class ContactView implements TraceListener {
@@ -12,6 +12,7 @@ export class ContactView implements TraceListener {
   readonly #term: Int32Array;
   /** The disk it answered from; `""` for a founder's. */
   readonly #disk: string[];
+  readonly rowReaders = [rowReader(REPLY, (head, row) => this.#onReply(head, row))];
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
@@ -31,22 +32,18 @@ export class ContactView implements TraceListener {
   }
 
   on(record: TraceRecord): void {
-    if (record.kind === "delivered") {
-      this.onMessage("delivered", record.id, record.time, record.node, record.from, record.message);
-      return;
-    }
     const member = this.#cluster.number(record.node);
     if (member < 0 || record.kind !== "state" || record.origin !== "world" || record.value !== "down") return;
     const n = this.#cluster.size;
     this.#term.fill(-1, member * n, member * n + n);
   }
-  onMessage(_kind: string, _id: number, time: Micros, node: string, from: string, message: Message): void {
-    const member = this.#cluster.number(node);
+
+  #onReply({ member, time, peer: from }: RowHead, { term, disk }: Reply): void {
     const peer = this.#cluster.number(from);
-    if (member < 0 || peer < 0) return;
+    if (peer < 0) return;
     const cell = member * this.#cluster.size + peer;
     this.#last[cell] = time;
-    this.#term[cell] = intOf(message["term"]);
-    this.#disk[cell] = textOf(message["disk"]);
+    this.#term[cell] = term;
+    this.#disk[cell] = disk;
   }
 }

@@ -1,5 +1,7 @@
-import type { Micros, TraceRecord } from "../../../trace/record.ts";
+import type { Micros } from "../../../trace/record.ts";
+import { rowReader, type RecordPlace } from "../../../trace/rows.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
+import { LEADER_MESSAGE, PING_SENT } from "./layouts.ts";
 
 /** A moment at which something must have come true. Arming an armed one moves it. */
 export interface Deadline {
@@ -41,6 +43,10 @@ export class Deadlines implements TraceListener {
     "point:breaker.*",
     "point:lock.*",
   ];
+  readonly rowReaders = [
+    rowReader(PING_SENT, (head) => this.on(head)),
+    rowReader(LEADER_MESSAGE, (head) => this.on(head)),
+  ];
   readonly #entries: Entry[] = [];
   #next: Micros = Infinity;
 
@@ -54,11 +60,8 @@ export class Deadlines implements TraceListener {
     if (time < this.#next) this.#next = time;
   }
 
-  on(record: TraceRecord): void {
+  on(record: RecordPlace): void {
     if (record.time > this.#next) this.pass(record.time);
-  }
-  onMessage(_kind: string, _id: number, time: Micros): void {
-    if (time > this.#next) this.pass(time);
   }
 
   /** Calls what was due before `time`, earliest first, ties in order of creation. */

@@ -1,8 +1,10 @@
 import type { PointRecord, RecordId, TraceRecord } from "../../../trace/record.ts";
+import { rowReader, type RowHead } from "../../../trace/rows.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
 import type { Cluster } from "../cluster.ts";
 import { intOf } from "./fields.ts";
 import { IntList } from "./int-list.ts";
+import { APPEND, COMMIT, type Append, type Commit } from "./layouts.ts";
 
 /**
  * Relation of an appended entry to the node's log: `repeat` is an existing entry; `gap` and `overwrite` are errors of
@@ -45,6 +47,10 @@ export class LogView implements TraceListener {
   lastLength = 0;
   /** For the last `raft.truncate`: length of the log before it. */
   truncatedLength = 0;
+  readonly rowReaders = [
+    rowReader(APPEND, ({ member }, row) => this.#onAppend(this.#log(member), row)),
+    rowReader(COMMIT, (head, row) => this.#onCommit(head, row)),
+  ];
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
@@ -97,25 +103,21 @@ export class LogView implements TraceListener {
       this.#log(member).commit = 0;
       this.#log(member).isUncertain = true;
     } else if (record.kind === "point") {
-      if (record.name === "raft.append") this.#onAppend(this.#log(member), record);
-      else if (record.name === "raft.truncate") this.#onTruncate(this.#log(member), record);
+      if (record.name === "raft.truncate") this.#onTruncate(this.#log(member), record);
       else if (record.name === "raft.recover")
         this.#recover(this.#log(member), intOf(record.fields["index"]), intOf(record.fields["term"]));
       else if (record.name === "raft.install") this.#onInstall(this.#log(member), record);
-      else this.#onCommit(member, record);
     }
   }
 
-  #onAppend(log: NodeLog, record: PointRecord): void {
-    const index = intOf(record.fields["index"]);
-    const term = intOf(record.fields["term"]);
+  #onAppend(log: NodeLog, { index, term, prevTerm }: Append): void {
     this.lastLength = log.length;
     if (index <= log.length && log.terms.get(index) === term) {
       this.lastFit = "repeat";
       return;
     }
     const isExpected = index === log.length + 1 || log.isUncertain;
-    if (isExpected && index !== log.length + 1) this.#recover(log, index - 1, intOf(record.fields["prevTerm"]));
+    if (isExpected && index !== log.length + 1) this.#recover(log, index - 1, prevTerm);
     this.lastFit = isExpected ? "extends" : index > log.length ? "gap" : "overwrite";
     log.terms.set(index, term);
     log.length = index;
@@ -160,16 +162,14 @@ export class LogView implements TraceListener {
     if (log.commit < index) log.commit = index;
   }
 
-  #onCommit(member: number, record: PointRecord): void {
-    const index = intOf(record.fields["index"]);
-    const term = intOf(record.fields["entryTerm"]);
+  #onCommit({ member, id }: RowHead, { index, entryTerm: term }: Commit): void {
     this.#log(member).commit = index;
     if (index <= this.commitMax) return;
     const source = this.#sourceOf(member, index, term);
     for (let at = this.commitMax + 1; at <= index; at++) {
       const entryTerm = at === index ? term : source === undefined ? 0 : source.terms.get(at);
       this.#committed.set(at, entryTerm);
-      this.#committedBy.set(at, record.id);
+      this.#committedBy.set(at, id);
     }
     this.commitMax = index;
   }

@@ -1,9 +1,13 @@
 import type { Fields } from "../../../trace/plain.ts";
 import type { PointRecord, RecordId, TraceRecord } from "../../../trace/record.ts";
+import { rowReader, type RowHead } from "../../../trace/rows.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
 import type { Cluster } from "../cluster.ts";
 import { intOf, textOf } from "./fields.ts";
 import { IntList } from "./int-list.ts";
+import { SYNC } from "./layouts.ts";
+
+const LOST_AND_FOUND = "lost+found/";
 
 /** A replica's word that it leaves a chain, and what it kept of it. */
 export interface Divergence {
@@ -53,6 +57,7 @@ export class ReplicationView implements TraceListener {
   readonly #ends = new Map<number, number>();
   readonly #synced: Map<string, number>[];
   #count = 0;
+  readonly rowReaders = [rowReader(SYNC, (head, { path }) => this.#onSync(head, path))];
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
@@ -121,10 +126,6 @@ export class ReplicationView implements TraceListener {
       case "repl.commit":
         this.#onCommit(member, record);
         return;
-      case "disk.sync":
-        if (textOf(fields["path"]).startsWith("lost+found/"))
-          this.#synced[member]?.set(textOf(fields["path"]), record.id);
-        return;
       case "disk.lost":
         if (fields["what"] === "wipe") this.#onWipe(member);
         return;
@@ -140,6 +141,10 @@ export class ReplicationView implements TraceListener {
       default:
         this.#tip[member] = this.at(fields);
     }
+  }
+
+  #onSync({ member, id }: RowHead, path: string): void {
+    if (path.length > LOST_AND_FOUND.length && path.startsWith(LOST_AND_FOUND)) this.#synced[member]?.set(path, id);
   }
 
   #onWipe(member: number): void {

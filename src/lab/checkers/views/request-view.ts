@@ -21,7 +21,7 @@ export class RequestView implements TraceListener {
 
   /** The request that `reply`, sent to `client`, answers. */
   of(client: string, reply: Message): Request | undefined {
-    return this.#open.get(client)?.byId.get(reply["id"] ?? null);
+    return this.#open.get(client)?.find(reply["id"] ?? null);
   }
   /** The write that `reply` tells `client` has happened; `undefined` when it tells no such thing. */
   acknowledged(client: string, reply: Message): Request | undefined {
@@ -46,17 +46,24 @@ export class RequestView implements TraceListener {
 
 /** Recent requests of one client. */
 class OpenRequests {
-  readonly byId = new Map<Plain, Request>();
-  /** The ids in the order in which they came, the oldest at `#count` once all places are taken: the map itself would look for it. */
   readonly #ids: Plain[] = [];
+  readonly #requests: Request[] = [];
   #count = 0;
+  #idMax = -1;
 
   add(id: Plain, request: Request): void {
-    const isKnown = this.byId.has(id);
-    this.byId.set(id, request);
-    if (isKnown) return;
-    const place = this.#count++ % REMEMBERED;
-    if (this.#count > REMEMBERED) this.byId.delete(this.#ids[place] as Plain);
+    // A repeated request keeps its place, so that retries do not push out other requests.
+    const known = typeof id === "number" && id > this.#idMax ? -1 : this.#ids.indexOf(id);
+    if (typeof id === "number") this.#idMax = Math.max(this.#idMax, id);
+    const place = known < 0 ? this.#count++ % REMEMBERED : known;
     this.#ids[place] = id;
+    this.#requests[place] = request;
+  }
+
+  /** Searches from the newest request, which nearly every answer is for. */
+  find(id: Plain): Request | undefined {
+    for (let at = this.#count - 1; at >= this.#count - this.#ids.length; at--)
+      if (this.#ids[at % REMEMBERED] === id) return this.#requests[at % REMEMBERED];
+    return undefined;
   }
 }

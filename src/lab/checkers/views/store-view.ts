@@ -1,8 +1,10 @@
 import type { PointRecord, TraceRecord } from "../../../trace/record.ts";
+import { rowReader, type RowHead } from "../../../trace/rows.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
 import type { Cluster } from "../cluster.ts";
-import { intOf, textOf } from "./fields.ts";
+import { intOf } from "./fields.ts";
 import { IntList } from "./int-list.ts";
+import { APPLY, STORE_COMMIT, type Apply, type StoreCommit } from "./layouts.ts";
 
 /**
  * Effects of client commands. Commands are numbered from 1 in order of appearance, once for each (client, seq).
@@ -14,7 +16,8 @@ import { IntList } from "./int-list.ts";
 export class StoreView implements TraceListener {
   readonly triggers = ["point:store.commit", "point:raft.apply", "point:raft.snapshot", "point:raft.restore"];
   readonly #cluster: Cluster;
-  readonly #numbers = new Map<string, Map<number, number>>();
+  /** By client and seq. */
+  readonly #numbers = new Map<string, number[]>();
   #count = 0;
   /** The command asked for last: all who judge one record ask for the same. */
   #lastClient = "";
@@ -26,6 +29,10 @@ export class StoreView implements TraceListener {
   readonly #applied: Int32Array;
   /** By index and hash of a snapshot: a member that took it. */
   readonly #takenBy = new Map<string, number>();
+  readonly rowReaders = [
+    rowReader(APPLY, (head, row) => this.#onApply(head, row)),
+    rowReader(STORE_COMMIT, (head, row) => this.#onCommit(head, row)),
+  ];
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
@@ -44,10 +51,8 @@ export class StoreView implements TraceListener {
   }
   #find(client: string, seq: number): number {
     let numbers = this.#numbers.get(client);
-    if (numbers === undefined) this.#numbers.set(client, (numbers = new Map<number, number>()));
-    let number = numbers.get(seq);
-    if (number === undefined) numbers.set(seq, (number = ++this.#count));
-    return number;
+    if (numbers === undefined) this.#numbers.set(client, (numbers = []));
+    return (numbers[seq] ??= ++this.#count);
   }
   /** Log index at which it first took effect anywhere; 0 for none. */
   index(command: number): number {
@@ -69,26 +74,34 @@ export class StoreView implements TraceListener {
   on(record: TraceRecord): void {
     if (record.kind !== "point") return;
     const member = this.#cluster.number(record.node);
-    if (member < 0) return;
-    const { fields } = record;
-    const index = intOf(fields["index"]);
+    const index = intOf(record.fields["index"]);
+    if (member >= 0 && index >= 0) this.#onSnapshot(member, index, record);
+  }
+
+  #onApply({ member }: RowHead, { index, term, client, seq, hasEffect }: Apply): void {
     if (index < 0) return;
-    if (record.name === "raft.snapshot" || record.name === "raft.restore") {
-      this.#onSnapshot(member, index, record);
-      return;
-    }
-    if (index > (this.#applied[member] as number)) this.#applied[member] = index;
-    const client = textOf(fields["client"]);
-    if (client === "") {
-      if (record.name === "raft.apply") (this.#at[member] as IntList).set(index, 0);
-      return;
-    }
-    const command = this.number(client, intOf(fields["seq"]));
+    this.#reach(member, index);
+    const command = client === "" ? 0 : this.number(client, seq);
     (this.#at[member] as IntList).set(index, command);
-    if (record.name === "raft.apply" && fields["effect"] === false) return;
+    if (command !== 0 && hasEffect) this.#noteEffect(command, index, term);
+  }
+
+  #onCommit({ member }: RowHead, { index, epoch, client, seq }: StoreCommit): void {
+    this.#reach(member, index);
+    if (index < 0 || client === "") return;
+    const command = this.number(client, seq);
+    (this.#at[member] as IntList).set(index, command);
+    this.#noteEffect(command, index, epoch);
+  }
+
+  #reach(member: number, index: number): void {
+    if (index > (this.#applied[member] as number)) this.#applied[member] = index;
+  }
+
+  #noteEffect(command: number, index: number, term: number): void {
     if (this.#indexOf.get(command) !== 0) return;
     this.#indexOf.set(command, index);
-    this.#termOf.set(command, intOf(fields[record.name === "raft.apply" ? "term" : "epoch"]));
+    this.#termOf.set(command, term);
   }
 
   #onSnapshot(member: number, index: number, { name, fields }: PointRecord): void {
@@ -102,6 +115,6 @@ export class StoreView implements TraceListener {
     }
     if (source !== undefined && source !== member)
       for (let at = 1; at <= index; at++) (this.#at[member] as IntList).set(at, this.at(source, at));
-    if (index > (this.#applied[member] as number)) this.#applied[member] = index;
+    this.#reach(member, index);
   }
 }

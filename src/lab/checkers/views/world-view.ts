@@ -47,6 +47,8 @@ export class WorldView implements TraceListener {
   readonly #nodeCalmSince: Float64Array;
   #networkFaults = 0;
   #networkCalmSince: Micros = 0;
+  /** Valid until the next change of the world. */
+  #allCalmSince: Micros | undefined;
 
   constructor(cluster: Cluster) {
     const n = cluster.size;
@@ -136,6 +138,14 @@ export class WorldView implements TraceListener {
     return Math.max(this.#networkCalmSince, this.#nodeCalmSince[member] as number);
   }
 
+  /** The latest {@link WorldView.calmSince} of all members. */
+  get allCalmSince(): Micros {
+    return (this.#allCalmSince ??= this.#everybody.reduce(
+      (latest, member) => Math.max(latest, this.calmSince(member)),
+      0,
+    ));
+  }
+
   on(record: TraceRecord): void {
     if (record.kind === "fault") this.#onFault(record);
     else if (record.kind === "state" && record.origin === "world") this.#onState(record);
@@ -215,6 +225,7 @@ export class WorldView implements TraceListener {
   #change(time: Micros, members: readonly number[], apply: () => void): void {
     for (const watcher of this.#watchers) watcher.before?.(time, members);
     apply();
+    this.#allCalmSince = undefined;
     for (const watcher of this.#watchers) watcher.after?.(time, members);
   }
 }

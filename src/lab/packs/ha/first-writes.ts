@@ -1,15 +1,16 @@
+import { OpenCalls } from "../../../trace/open-calls.ts";
 import type { CompleteRecord, DeliveredRecord, Micros, RecordId } from "../../../trace/record.ts";
 
 /** Follows the clients' writes: how long they had waited when a new leader acknowledges its first one. */
 export class FirstWrites {
-  readonly #writes = new Set<RecordId>();
+  readonly #writes = new OpenCalls<true>();
   /** Last answer each client got: its record and who sent it. */
   readonly #answers = new Map<string, { readonly record: RecordId; readonly from: string }>();
   #lastAck: Micros = -1;
   #awaited = "";
 
   begun(write: RecordId): void {
-    this.#writes.add(write);
+    this.#writes.add(write, true);
   }
 
   answered(record: DeliveredRecord): void {
@@ -25,7 +26,7 @@ export class FirstWrites {
    * @returns The leader and the time without an acknowledged write, if this is the first write under a new leader.
    */
   ended(record: CompleteRecord): { readonly leader: string; readonly waited: Micros } | undefined {
-    if (!this.#writes.delete(record.invoke)) return undefined;
+    if (this.#writes.take(record.invoke) === undefined) return undefined;
     const waited = this.#lastAck < 0 ? -1 : record.time - this.#lastAck;
     this.#lastAck = record.time;
     const answer = this.#answers.get(record.node);

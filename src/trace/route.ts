@@ -1,0 +1,114 @@
+import type { Message } from "./plain.ts";
+import type { Micros, RecordId, RecordKind, TraceRecord } from "./record.ts";
+import type { Members, RowLayout, RowReader } from "./rows.ts";
+import { fieldsOf, type Body } from "./trace.ts";
+
+/** A message that leaves or arrives: `node` is its sender or its receiver, and `peer` the other one. */
+export type ToldMessage = [
+  kind: "sent" | "delivered",
+  id: RecordId,
+  time: Micros,
+  node: string,
+  peer: string,
+  message: Message,
+];
+
+/** Receiver of records. */
+export interface TraceTarget {
+  on(record: TraceRecord): void;
+  /**
+   * Receives a message instead of {@link TraceTarget.on}, if every listener of such messages has this method. No
+   * record object is created then. Listeners with very many messages use it, because the records would cost more than
+   * their own work.
+   */
+  onMessage?(...told: ToldMessage): void;
+  /**
+   * Each receives the records of its layout instead of {@link TraceTarget.on}, and only those of members. For the
+   * package's own rules.
+   */
+  readonly rowReaders?: readonly RowReader[];
+}
+
+/**
+ * One listener, with its function for records of the route. There are dozens of listener classes, and looking up a
+ * method costs more than calling it.
+ */
+interface Stop {
+  readonly target: TraceTarget;
+  readonly read: RowReader["read"] | undefined;
+  readonly on: TraceTarget["on"];
+  readonly onMessage: TraceTarget["onMessage"];
+}
+
+/** Takes the records of one kind and name to their listeners, in the order of their registration. */
+export class Route {
+  readonly isEmpty: boolean;
+  /** True if a listener takes neither rows nor bare messages. */
+  readonly needsRecord: boolean;
+  readonly #kind: RecordKind;
+  readonly #stops: readonly Stop[];
+  readonly #members: Members | undefined;
+  readonly #rowOf: RowLayout<unknown>["rowOf"] | undefined;
+  readonly #joinsCopies: boolean;
+  readonly #head = { id: -1, time: -1, node: "", member: -1, peer: "" };
+  #lastBody: Body | undefined;
+
+  /** @throws {Error} if the readers disagree about the layout, or have no members. */
+  constructor(options: {
+    kind: RecordKind;
+    name: string;
+    targets: readonly TraceTarget[];
+    members: Members | undefined;
+  }) {
+    const { kind, name, targets, members } = options;
+    const trigger = `${kind}:${name}`;
+    const readers = targets.map(({ rowReaders }) =>
+      rowReaders?.find(({ layout }) => layout.triggers.includes(trigger)),
+    );
+    const layout = readers.find((reader) => reader !== undefined)?.layout;
+    if (readers.some((reader) => reader !== undefined && (reader.layout !== layout || members === undefined)))
+      throw new Error(`The readers of ${trigger} need one layout and the members of a cluster.`);
+    const isMessage = kind === "sent" || kind === "delivered";
+    this.#kind = kind;
+    this.#members = members;
+    this.#rowOf = layout?.rowOf;
+    this.#joinsCopies = layout?.joinsCopies === true;
+    this.#stops = targets.map((target, i) => ({
+      target,
+      read: readers[i]?.read,
+      on: Reflect.get(target, "on"),
+      onMessage: isMessage ? Reflect.get(target, "onMessage") : undefined,
+    }));
+    this.isEmpty = targets.length === 0;
+    this.needsRecord = this.#stops.some(({ read, onMessage }) => read === undefined && onMessage === undefined);
+  }
+
+  /** @param record  The same as an object; required if {@link Route.needsRecord}. */
+  show(id: RecordId, time: Micros, node: string, peer: string, body: Body | undefined, record?: TraceRecord): void {
+    const rowOf = this.#rowOf;
+    const head = this.#head;
+    let row: unknown;
+    if (rowOf !== undefined && !(this.#joinsCopies && this.#isCopy(time, node, body))) {
+      head.id = id;
+      head.time = time;
+      head.node = node;
+      head.peer = peer;
+      head.member = (this.#members as Members).number(node);
+      if (head.member >= 0) row = rowOf(fieldsOf(body));
+    }
+    const stops = this.#stops;
+    for (let i = 0; i < stops.length; i++) {
+      const stop = stops[i] as Stop;
+      if (stop.read !== undefined) {
+        if (row !== undefined) stop.read(head, row);
+      } else if (record !== undefined) stop.on.call(stop.target, record);
+      else stop.onMessage?.call(stop.target, this.#kind as ToldMessage[0], id, time, node, peer, body as Message);
+    }
+  }
+
+  #isCopy(time: Micros, node: string, body: Body | undefined): boolean {
+    if (body === this.#lastBody) return time === this.#head.time && node === this.#head.node;
+    this.#lastBody = body;
+    return false;
+  }
+}
