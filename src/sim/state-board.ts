@@ -26,8 +26,8 @@ export class StateBoard implements TraceListener {
 
   on(record: TraceRecord): void {
     if (record.kind !== "state") return;
-    const states = this.#nodes.get(record.node) ?? new Map<string, BoardEntry>();
-    this.#nodes.set(record.node, states);
+    let states = this.#nodes.get(record.node);
+    if (states === undefined) this.#nodes.set(record.node, (states = new Map<string, BoardEntry>()));
     const isStart =
       record.origin === "world" &&
       record.key === "process" &&

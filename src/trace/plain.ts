@@ -28,3 +28,15 @@ function inOrder(value: Plain): Plain {
   const entries = Object.entries(value).sort(([a], [b]) => byCodeUnit(a, b));
   return Object.fromEntries(entries.map(([key, inner]) => [key, inOrder(inner)]));
 }
+
+/** True if both have the same keys and values, in any order. Programs repeat most states at every poll, so it allocates nothing. */
+export function areSameFields(a: Fields | undefined, b: Fields | undefined): boolean {
+  if (a === undefined || b === undefined) return a === b;
+  let unmatched = 0;
+  for (const key in a) {
+    if (!Object.is(a[key], b[key])) return false;
+    unmatched++;
+  }
+  for (const _key in b) unmatched--;
+  return unmatched === 0;
+}

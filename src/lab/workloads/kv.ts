@@ -53,7 +53,7 @@ interface Operation {
   /** Attempt under way; a reply to another is late. */
   attempt: number;
   /** Nodes that refused it since the last pause. */
-  readonly refusers: Set<NodeId>;
+  refusers: NodeId[];
 }
 
 /** Pause before a node that just refused is asked again: without it, nodes that name each other as leader would stop virtual time. */
@@ -68,6 +68,7 @@ class KvClient {
   readonly #next: Timer;
   readonly #attemptEnd: Timer;
   readonly #retry: Timer;
+  readonly #keys: string[] = [];
   #operation: Operation | undefined;
   #seq = 0;
   #attempts: number;
@@ -112,10 +113,12 @@ class KvClient {
     if (now >= this.#config.untilMs) return;
     const seq = ++this.#seq;
     const operation = random.integer(0, 99) < readPercent ? "read" : "write";
-    const key = `k${String(random.integer(0, keys - 1))}`;
+    const key = this.#keyOf(random.integer(0, keys - 1));
     // Written values are distinct in the whole run, which makes histories cheap to judge.
     const value = operation === "write" ? `${this.#session}-${String(seq)}` : null;
-    const id = observer.invoke({ name: operation, key, ...(operation === "write" ? { value: { value } } : {}) });
+    const id = observer.invoke(
+      operation === "write" ? { name: operation, key, value: { value } } : { name: operation, key },
+    );
     this.#operation = {
       id,
       seq,
@@ -125,11 +128,16 @@ class KvClient {
       deadlineMs: now + operationTimeoutMs,
       mayHaveHappened: false,
       attempt: 0,
-      refusers: new Set(),
+      refusers: [],
     };
     // Clients of the leader stay with the last one they found.
     if (this.#config.target !== "leader") this.#target = nodeFor(this.#config, random);
     this.#try();
+  }
+
+  /** The same text for each use of a key: maps of stores and rules then need not hash it again. */
+  #keyOf(number: number): string {
+    return (this.#keys[number] ??= `k${String(number)}`);
   }
 
   #try(): void {
@@ -171,14 +179,14 @@ class KvClient {
     if (reply.outcome === "info" && current.operation === "write") current.mayHaveHappened = true;
     const { leader = "" } = reply;
     const { refusers } = current;
-    refusers.add(from);
+    refusers.push(from);
     this.#redirect(from, leader);
     const isNamed = leader !== "" && leader !== from;
-    if (isNamed && !refusers.has(this.#target)) {
+    if (isNamed && !refusers.includes(this.#target)) {
       this.#retry.arm(0);
       return;
     }
-    refusers.clear();
+    current.refusers = [];
     this.#retry.arm(RETRY_MS);
   }
 

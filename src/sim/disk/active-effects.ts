@@ -46,11 +46,11 @@ export class ActiveEffects {
 
   /** True if an operation that begins now must wait for a stuck disk. */
   holds(): boolean {
-    return this.#touch((effect) => effect.stuck === true);
+    return this.#effects.length > 0 && this.#touch((effect) => effect.stuck === true);
   }
   /** True if a change that is requested now fails. */
   refusesChange(): boolean {
-    return this.#touch((effect) => effect.readOnly === true);
+    return this.#effects.length > 0 && this.#touch((effect) => effect.readOnly === true);
   }
   /** Something did not fit. */
   wasFull(): void {
@@ -58,6 +58,7 @@ export class ActiveEffects {
   }
   /** Where to draw what a sync that begins now saves though it fails; `undefined` when it does not fail. */
   failingSync(): RngStream | undefined {
+    if (this.#effects.length === 0) return undefined;
     this.#touch((effect) => effect.failingSyncs !== undefined);
     return this.#effects.find((effect) => effect.failingSyncs !== undefined)?.failingSyncs;
   }

@@ -129,7 +129,7 @@ export class SimFile {
     if (device === undefined) {
       this.#durableLength = this.#ends[count - 1] as number;
       // Nearly always the one append before its sync.
-      if (count === this.#ends.length) this.#ends.length = 0;
+      if (this.#ends.length === 1) this.#ends.pop();
       else this.#ends.splice(0, count);
       return;
     }

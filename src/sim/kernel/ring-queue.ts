@@ -13,6 +13,15 @@ function lowestBit(word: number): number {
   return 31 - Math.clz32(word & -word);
 }
 
+/**
+ * The same number, held as an integer where it is one. What comes from a Float64Array is a double for the runtime, and
+ * so is every field that it ever reaches: each record and deadline would keep its time in an object of its own.
+ */
+function small(value: number): number {
+  const integer = value | 0;
+  return integer === value ? integer : value;
+}
+
 /** An event has 32 bytes: three doubles, then two integers, for which there is a second view of the same memory. */
 const DOUBLES = 4;
 // Places in them, to be added to a number that was shifted: a product would be checked for being too large.
@@ -140,9 +149,9 @@ export class RingQueue implements EventQueue {
 
   #deliver(event: number): void {
     const doubles = this.#doubles;
-    this.time = doubles[event << 2] as number;
-    this.a = doubles[(event << 2) | A] as number;
-    this.b = doubles[(event << 2) | B] as number;
+    this.time = small(doubles[event << 2] as number);
+    this.a = small(doubles[(event << 2) | A] as number);
+    this.b = small(doubles[(event << 2) | B] as number);
     this.handler = this.#words[(event << 3) | HANDLER] as number;
     this.#free[this.#inFree++] = event;
     const payload = this.#payloads[event];

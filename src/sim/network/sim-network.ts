@@ -20,6 +20,7 @@ import { compileLatency, type LatencySampler } from "./distributions.ts";
 import { HeldMessages } from "./held-messages.ts";
 import { sizeOf } from "./link-bandwidth.ts";
 import type { LinkEffect, NetworkConfig, StaleName } from "./link-effect.ts";
+import { LinkEffects } from "./link-effects.ts";
 import { PlainCheck } from "./plain-check.ts";
 
 /** A machine's name, and its number in the trace. */
@@ -48,8 +49,6 @@ export interface StationMachine {
   takes(type: string): boolean;
   receive(from: Address, sent: RecordId, message: Message): void;
 }
-
-const NO_EFFECTS: readonly ActiveEffect[] = [];
 
 /** A message that the machine at which it arrives refuses: it means another one, or was altered. */
 interface Refused {
@@ -98,9 +97,7 @@ export class SimNetwork {
   readonly #isFaithful: boolean;
   /** That of the message being sent. */
   readonly #base: BaseFate = { delay: 0, isLost: false, copyDelay: -1 };
-  /** 1 for each link on which an effect acts. Most messages take a link without one, so their way asks only this. */
-  readonly #isAffected: Uint8Array;
-  readonly #effects = new Map<number, readonly ActiveEffect[]>();
+  readonly #effects: LinkEffects;
   readonly #held = new HeldMessages();
 
   constructor(options: { kernel: Kernel; rng: Rng; config: NetworkConfig; ids: readonly NodeId[]; strict: boolean }) {
@@ -117,7 +114,7 @@ export class SimNetwork {
     this.#bits = 32 - Math.clz32(options.ids.length - 1);
     this.#mask = (1 << this.#bits) - 1;
     const links = options.ids.length << this.#bits;
-    this.#isAffected = new Uint8Array(links);
+    this.#effects = new LinkEffects(links);
     const { lossPpm, duplicatePpm, reorderPpm } = options.config;
     this.#isFaithful = lossPpm === 0 && duplicatePpm === 0 && reorderPpm === 0;
     const { rng } = options;
@@ -149,7 +146,7 @@ export class SimNetwork {
   /** The node to which a name leads for this one: its own, unless a fault says otherwise. */
   resolve(from: number, name: string): NodeId | undefined {
     const to = this.indexOf(name);
-    const stale = touchStale(this.#effectsOn((from << this.#bits) | to))?.resolvesTo;
+    const stale = touchStale(this.#effects.on((from << this.#bits) | to))?.resolvesTo;
     return stale === undefined ? this.ids[to] : stale.node;
   }
 
@@ -175,7 +172,7 @@ export class SimNetwork {
       return;
     }
     const delay = this.#latency(this.#latencies.uint32(link));
-    if (this.#isAffected[link] !== 0) this.#sendUnder(this.#effectsOn(link), link, sent, message, delay);
+    if (this.#effects.isAffected(link)) this.#sendUnder(this.#effects.on(link), link, sent, message, delay);
     else if (this.#isFaithful) this.#travel(link, sent, message, delay);
     else this.#sendOver(link, sent, message, delay);
   }
@@ -195,37 +192,23 @@ export class SimNetwork {
       latency: this.#latency,
       reorderBy: this.#config.reorderBy,
     });
-    const wasCut = this.#isCut(link);
-    this.#setEffects(link, [...this.#effectsOn(link), active]);
+    const wasCut = this.#effects.isCut(link);
+    this.#effects.set(link, [...this.#effects.on(link), active]);
     if (effect.hold === true) this.#held.hold(link);
     if (effect.cut === true && !wasCut) this.#writeState(from, to, "cut", effect.fault);
     return () => {
-      const before = this.#effectsOn(link);
+      const before = this.#effects.on(link);
       if (!before.includes(active)) return;
       const after = before.filter((other) => other !== active);
-      this.#setEffects(link, after);
+      this.#effects.set(link, after);
       if (effect.hold === true && !after.some((other) => other.effect.hold === true)) this.#release(link);
-      if (effect.cut === true && !this.#isCut(link)) this.#writeState(from, to, "up", effect.fault);
+      if (effect.cut === true && !this.#effects.isCut(link)) this.#writeState(from, to, "up", effect.fault);
     };
   }
 
   /** True if no fault cuts this link now. */
   isUp(from: NodeId, to: NodeId): boolean {
-    return !this.#isCut(this.#linkOf(from, to));
-  }
-
-  #effectsOn(link: number): readonly ActiveEffect[] {
-    return this.#effects.get(link) ?? NO_EFFECTS;
-  }
-
-  #setEffects(link: number, effects: readonly ActiveEffect[]): void {
-    this.#isAffected[link] = effects.length === 0 ? 0 : 1;
-    if (effects.length === 0) this.#effects.delete(link);
-    else this.#effects.set(link, effects);
-  }
-
-  #isCut(link: number): boolean {
-    return this.#isAffected[link] !== 0 && this.#effectsOn(link).some(({ effect }) => effect.cut === true);
+    return !this.#effects.isCut(this.#linkOf(from, to));
   }
 
   #writeState(from: NodeId, to: NodeId, value: "up" | "cut", fault: string): void {
@@ -270,7 +253,7 @@ export class SimNetwork {
 
   #release(link: number): void {
     for (const { arrivesAt, sent, message } of this.#held.release(link, this.#kernel.now)) {
-      for (const active of this.#effectsOn(link)) active.queue?.release(sent, arrivesAt);
+      for (const active of this.#effects.on(link)) active.queue?.release(sent, arrivesAt);
       this.#kernel.schedule(arrivesAt, this.#arrive, link, sent, message);
     }
   }
@@ -316,7 +299,7 @@ export class SimNetwork {
   #passOn(effects: readonly ActiveEffect[], link: number, sent: RecordId, message: Message, base: BaseFate): void {
     const from = this.#fromOf(link);
     const to = this.#toOf(link);
-    if (this.#isCut(link)) {
+    if (this.#effects.isCut(link)) {
       this.#drop(to, from, sent, message, "partition", touchCuts(effects));
       return;
     }
@@ -372,9 +355,9 @@ export class SimNetwork {
       return;
     }
     const real = this.#linkOf(from, node);
-    const effects = real === link ? this.#effectsOn(link) : this.#drawEffects(real);
+    const effects = real === link ? this.#effects.on(link) : this.#drawEffects(real);
     if (isTaken || real === link) this.#passOn(effects, real, sent, message, base);
-    else if (this.#isCut(real)) this.#drop(node, from, sent, message, "partition", touchCuts(effects));
+    else if (this.#effects.isCut(real)) this.#drop(node, from, sent, message, "partition", touchCuts(effects));
     else {
       const refused: Refused = { message, reason: "unknown-node", fault };
       this.#kernel.schedule(this.#kernel.now + base.delay, this.#arriveRefused, real, sent, refused);
@@ -382,7 +365,7 @@ export class SimNetwork {
   }
 
   #drawEffects(link: number): readonly ActiveEffect[] {
-    const effects = this.#effectsOn(link);
+    const effects = this.#effects.on(link);
     for (const active of effects) active.draw(this.#kernel.now);
     return effects;
   }
@@ -390,7 +373,7 @@ export class SimNetwork {
   /** A machine hears the frame's checksum and who is meant before anything else. */
   #onRefusal(link: number, sent: RecordId, { message, reason, fault }: Refused): void {
     const [from, to] = [this.#fromOf(link), this.#toOf(link)];
-    if (this.#isCut(link)) this.#drop(to, from, sent, message, "partition", touchCuts(this.#effectsOn(link)));
+    if (this.#effects.isCut(link)) this.#drop(to, from, sent, message, "partition", touchCuts(this.#effects.on(link)));
     else this.#drop(to, from, sent, message, reason, fault);
   }
 
@@ -411,8 +394,8 @@ export class SimNetwork {
   #onArrival(link: number, sent: RecordId, message: Message): void {
     const sender = this.#addresses[link >>> this.#bits] as Address;
     const receiver = this.#stations[link & this.#mask] as Station;
-    if (this.#isCut(link)) {
-      this.#drop(receiver.id, sender.id, sent, message, "partition", touchCuts(this.#effectsOn(link)));
+    if (this.#effects.isCut(link)) {
+      this.#drop(receiver.id, sender.id, sent, message, "partition", touchCuts(this.#effects.on(link)));
     } else if (receiver.machine?.takes(message.type) === true) {
       if (receiver.machine.isPowered) receiver.machine.receive(sender, sent, message);
       else this.#drop(receiver.id, sender.id, sent, message, "crashed", "");

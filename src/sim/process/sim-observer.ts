@@ -1,7 +1,9 @@
 import { assert } from "../../system/ports/errors.ts";
 import type { Observer, OperationCall, Outcome } from "../../system/ports/observer.ts";
 import type { Fields, Plain } from "../../system/ports/transport.ts";
+import { OpenCalls } from "../../trace/open-calls.ts";
 import type { TraceWriter } from "../../trace/trace-writer.ts";
+import { areSameFields } from "../../trace/plain.ts";
 import type { NameId } from "../../trace/trace.ts";
 
 interface Remembered {
@@ -16,7 +18,7 @@ export class SimObserver implements Observer {
   /** Its number in the trace. */
   readonly #nameId: NameId;
   readonly #states = new Map<string, Remembered>();
-  readonly #operations = new Set<number>();
+  readonly #operations = new OpenCalls<true>();
   #isOpen = true;
 
   constructor(options: { trace: TraceWriter; node: string }) {
@@ -28,7 +30,7 @@ export class SimObserver implements Observer {
   state(key: string, value: string, fields?: Fields): void {
     if (!this.#isOpen) return;
     const before = this.#states.get(key);
-    if (before?.value === value && areEqual(before.fields, fields)) return;
+    if (before?.value === value && areSameFields(before.fields, fields)) return;
     // A copy: the caller may use its object again for the next state.
     const own = fields === undefined ? undefined : { ...fields };
     this.#states.set(key, { value, fields: own });
@@ -42,13 +44,13 @@ export class SimObserver implements Observer {
   invoke(call: OperationCall): number {
     if (!this.#isOpen) return -1;
     const operation = this.#trace.invoke(this.#node, call.name, call.key ?? "", call.value);
-    this.#operations.add(operation);
+    this.#operations.add(operation, true);
     return operation;
   }
 
   complete(operation: number, outcome: Outcome, value?: Plain): void {
     if (!this.#isOpen) return;
-    assert(this.#operations.delete(operation), "an operation completes once, in the process that invoked it", {
+    assert(this.#operations.take(operation) === true, "an operation completes once, in the process that invoked it", {
       node: this.#node,
       operation,
     });
@@ -59,10 +61,4 @@ export class SimObserver implements Observer {
   close(): void {
     this.#isOpen = false;
   }
-}
-
-function areEqual(a: Fields | undefined, b: Fields | undefined): boolean {
-  if (a === undefined || b === undefined) return a === b;
-  const keys = Object.keys(a);
-  return keys.length === Object.keys(b).length && keys.every((key) => Object.is(a[key], b[key]));
 }

@@ -109,11 +109,8 @@ class SimTimer implements Timer, Due {
   }
 
   arm(delayMs: number): void {
-    assert(
-      Number.isInteger(delayMs) && delayMs >= 0 && delayMs <= DELAY_MS_MAX,
-      "a timer's delay is integer ms, 0…10^12",
-      { timer: this.#name, delayMs },
-    );
+    if (!(Number.isInteger(delayMs) && delayMs >= 0 && delayMs <= DELAY_MS_MAX))
+      assert(false, "a timer's delay is integer ms, 0…10^12", { timer: this.#name, delayMs });
     const owner = this.#owner;
     if (!owner.isOpen) return;
     const kernel = owner.kernel;

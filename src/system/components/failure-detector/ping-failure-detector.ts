@@ -57,7 +57,7 @@ export class PingFailureDetector implements FailureDetectorPort {
   constructor(options: PingFailureDetectorOptions) {
     this.#options = options;
     this.#windowMs = Math.ceil(1.5 * options.electionTimeoutMs);
-    for (const peer of options.peers) this.#peers.set(peer, new Peer(makeEstimator(options)));
+    for (const peer of options.peers) this.#peers.set(peer, new Peer(peer, makeEstimator(options)));
     this.#tick = options.timers.create("ping", () => {
       this.#onTick();
     });
@@ -141,14 +141,14 @@ export class PingFailureDetector implements FailureDetectorPort {
     this.#seqs[slot] = seq;
     this.#sentAt[slot] = now;
     let isSameView = seq > 1;
-    for (const [id, peer] of this.#peers) {
+    for (const peer of this.#peers.values()) {
       const isAvailable = this.#isAvailable(peer, now);
       if (!isHolding) peer.wasAvailable = isAvailable;
       const isInView = isAvailable || peer.wasAvailable;
       if (isInView !== peer.isInView) isSameView = false;
       peer.isInView = isInView;
       peer.awaited |= 1 << slot;
-      this.#options.send(id, ping);
+      this.#options.send(peer.id, ping);
     }
     if (!isSameView) this.#observeView();
   }
@@ -164,7 +164,7 @@ export class PingFailureDetector implements FailureDetectorPort {
 
   #observeView(): void {
     const view: NodeId[] = [];
-    for (const [id, peer] of this.#peers) if (peer.isInView) view.push(id);
+    for (const peer of this.#peers.values()) if (peer.isInView) view.push(peer.id);
     this.#options.observer.state("view", view.join(" "));
   }
 
@@ -175,6 +175,7 @@ export class PingFailureDetector implements FailureDetectorPort {
 
 /** Unanswered pings and estimator of one peer. */
 class Peer {
+  readonly id: NodeId;
   readonly estimator: Estimator;
   /** The judgement before a local pause, which stands while decisions are held. */
   wasAvailable = false;
@@ -183,7 +184,8 @@ class Peer {
   /** A bit for each of the detector's last pings. */
   awaited = 0;
 
-  constructor(estimator: Estimator) {
+  constructor(id: NodeId, estimator: Estimator) {
+    this.id = id;
     this.estimator = estimator;
   }
 }

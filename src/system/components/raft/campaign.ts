@@ -9,7 +9,8 @@ export class Campaign {
   /** Number of the transfer by whose order it is; `undefined` for one of the member's own accord. */
   readonly transfer: number | undefined;
   readonly #policy: QuorumPolicy;
-  readonly #granted: Identity[] = [];
+  /** Disks from which each node granted it. */
+  readonly #granted = new Map<NodeId, readonly string[]>();
   #isWon = false;
 
   constructor(options: Pick<Campaign, "stage" | "term" | "transfer"> & { policy: QuorumPolicy }) {
@@ -21,10 +22,10 @@ export class Campaign {
 
   /** Counts each voter once, and no other node. @returns true if this vote completed the quorum. */
   grant({ id, disk }: Identity): boolean {
-    this.#granted.push({ id, disk });
-    const wasWon = this.#isWon;
+    this.#granted.set(id, [...(this.#granted.get(id) ?? []), disk]);
+    if (this.#isWon) return false;
     this.#isWon = isQuorum(this.#policy, (voter) => this.#has(voter));
-    return this.#isWon && !wasWon;
+    return this.#isWon;
   }
 
   /** Voters that granted it, in their order in the policy. */
@@ -33,6 +34,6 @@ export class Campaign {
   }
 
   #has({ id, disk }: Identity): boolean {
-    return this.#granted.some((one) => one.id === id && one.disk === disk);
+    return this.#granted.get(id)?.includes(disk) === true;
   }
 }

@@ -1,20 +1,32 @@
 import { crc32 } from "../../ports/crc32.ts";
-import { assert } from "../../ports/errors.ts";
 
 /** Length and CRC-32 of a frame's JSON, little-endian, before it. */
 export const HEADER_BYTES = 8;
 /** Bytes that UTF-8 needs at most for one UTF-16 unit. */
 const BYTES_PER_UNIT = 3;
 
-const encoder = new TextEncoder();
+const PAGE_BYTES = 4_096;
+
+/** Memory with a view of all of it. To ask a view for its memory, or for a `subarray`, costs as much as to write a frame. */
+interface Page {
+  readonly memory: ArrayBuffer;
+  readonly bytes: Buffer;
+}
+
+function newPage(size: number): Page {
+  const memory = new ArrayBuffer(size);
+  return { memory, bytes: Buffer.from(memory) };
+}
+
+function viewOf({ memory }: Page, start: number, length: number): Uint8Array {
+  return new Uint8Array(memory, start, length);
+}
 
 /** Frames that wait to be written, one after the other in the bytes of the file: nothing is allocated for each of them. */
 export class FrameBuffer {
-  #bytes = new Uint8Array(4_096);
-  #view = new DataView(this.#bytes.buffer);
+  #page = newPage(PAGE_BYTES);
   /** To be written to while what was lent is in use. */
-  #spare = new Uint8Array(0);
-  #spareView = this.#view;
+  #spare: Page | undefined;
   #length = 0;
   /** Where the frame added last begins. */
   #last = 0;
@@ -28,11 +40,10 @@ export class FrameBuffer {
     const text = JSON.stringify(frame);
     const start = this.#length + HEADER_BYTES;
     this.#reserve(start + text.length * BYTES_PER_UNIT);
-    const { read, written } = encoder.encodeInto(text, this.#bytes.subarray(start));
-    assert(read === text.length, "there is room for the whole frame", { read, length: text.length });
-    const checksum = crc32(this.#bytes.subarray(start, start + written));
-    this.#view.setUint32(this.#length, written, true);
-    this.#view.setUint32(this.#length + 4, checksum, true);
+    const written = this.#page.bytes.write(text, start);
+    const checksum = crc32(viewOf(this.#page, start, written));
+    this.#page.bytes.writeUInt32LE(written, this.#length);
+    this.#page.bytes.writeUInt32LE(checksum, this.#length + 4);
     this.#last = this.#length;
     this.#length = start + written;
     return checksum;
@@ -42,14 +53,14 @@ export class FrameBuffer {
   addEncoded(frame: Uint8Array): void {
     const end = this.#length + frame.length;
     this.#reserve(end);
-    this.#bytes.set(frame, this.#length);
+    this.#page.bytes.set(frame, this.#length);
     this.#last = this.#length;
     this.#length = end;
   }
 
   /** The frame added last with its header: a view, good until the next one is added. */
   get last(): Uint8Array {
-    return this.#bytes.subarray(this.#last, this.#length);
+    return viewOf(this.#page, this.#last, this.lastBytes);
   }
 
   /** Bytes of the frame added last, with its header. */
@@ -60,7 +71,7 @@ export class FrameBuffer {
   /** Empties it. @returns the bytes, which belong to the taker. */
   take(): Uint8Array {
     // Of the pool: most of what is taken is a few bytes that live until they are written.
-    const taken = Buffer.from(this.#bytes.subarray(0, this.#length));
+    const taken = Buffer.from(viewOf(this.#page, 0, this.#length));
     this.#last = 0;
     this.#length = 0;
     return taken;
@@ -68,28 +79,20 @@ export class FrameBuffer {
 
   /** Empties it without a copy. @returns the bytes, the taker's until this is called again. */
   lend(): Uint8Array {
-    const lent = this.#bytes.subarray(0, this.#length);
-    if (this.#spare.length === 0) {
-      this.#spare = new Uint8Array(this.#bytes.length);
-      this.#spareView = new DataView(this.#spare.buffer);
-    }
-    // Each with its view: to make one costs as much as to write a frame.
-    const bytes = this.#bytes;
-    const view = this.#view;
-    this.#bytes = this.#spare;
-    this.#view = this.#spareView;
-    this.#spare = bytes;
-    this.#spareView = view;
+    const page = this.#page;
+    const lent = viewOf(page, 0, this.#length);
+    this.#page = this.#spare ?? newPage(PAGE_BYTES);
+    this.#spare = page;
     this.#last = 0;
     this.#length = 0;
     return lent;
   }
 
   #reserve(size: number): void {
-    if (size <= this.#bytes.length) return;
-    const larger = new Uint8Array(Math.max(size, this.#bytes.length * 2));
-    larger.set(this.#bytes.subarray(0, this.#length));
-    this.#bytes = larger;
-    this.#view = new DataView(larger.buffer);
+    const { length } = this.#page.bytes;
+    if (size <= length) return;
+    const larger = newPage(Math.max(size, 2 * length));
+    larger.bytes.set(viewOf(this.#page, 0, this.#length));
+    this.#page = larger;
   }
 }

@@ -221,6 +221,8 @@ export class Leadership {
 
   /** Progress of the sender; a member that answers from another disk starts again. */
   #knownAs(from: NodeId, disk: string): Progress | undefined {
+    const known = this.#replication.get(from);
+    if (known?.hasAnswered === true && known.disk === disk) return known;
     const isNew = this.#replication.meet(from, disk);
     if (isNew) {
       this.onConfig();

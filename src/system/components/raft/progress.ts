@@ -1,9 +1,14 @@
+import type { NodeId } from "../../ports/node.ts";
+import type { Identity } from "./quorum-policy.ts";
 import type { SnapshotSender } from "./snapshot-sender.ts";
 
 /** A leader's knowledge about one other member. */
 export class Progress {
+  readonly id: NodeId;
   /** The disk it answers from; with another one, nothing known before holds. */
   readonly disk: string;
+  /** True once an answer came from that disk. */
+  hasAnswered = false;
   /** Highest index known to be durable there. */
   matchIndex = 0;
   /** Next index to send. */
@@ -24,7 +29,8 @@ export class Progress {
   /** Snapshot for a member that needs entries which are no longer in the log. */
   snapshot: SnapshotSender | undefined;
 
-  constructor(nextIndex: number, disk: string) {
+  constructor({ id, disk }: Identity, nextIndex: number) {
+    this.id = id;
     this.nextIndex = nextIndex;
     this.disk = disk;
   }

@@ -28,6 +28,9 @@ export interface QuorumPolicy {
   reached(values: number[]): number;
 }
 
+/** Voters up to which sorting by insertion is faster; its time grows with their square. */
+const SMALL_GROUP = 32;
+
 /** One strict majority of equal voters. */
 class Majority implements QuorumPolicy {
   readonly voters: readonly Identity[];
@@ -39,7 +42,8 @@ class Majority implements QuorumPolicy {
   }
 
   reached(values: number[]): number {
-    // By insertion, largest first: groups are small, and this runs for every answer.
+    if (values.length > SMALL_GROUP) return new Float64Array(values).sort()[values.length - this.#quorum] as number;
+    // By insertion, largest first: most groups are small, and this runs for every answer.
     for (let i = 1; i < values.length; i++) {
       const value = values[i] as number;
       let at = i;

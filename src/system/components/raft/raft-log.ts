@@ -41,7 +41,7 @@ const SLICE_BYTES_MAX = 1_048_576;
 export class RaftLog {
   #base: LogBase = { index: 0, term: 0 };
   readonly #entries: HashedEntry[] = [];
-  /** Full slices asked for lately, by the low bits of where they begin: who does not answer is sent the same again and again. */
+  /** Recent slices, by the low bits of their first index. Most followers receive the same one, and a silent one receives it repeatedly. */
   #slices: (readonly LogEntry[])[] = [];
   /** Bytes of the large entries, by index: few or none in most logs. */
   readonly #large = new Map<number, number>();
@@ -55,7 +55,7 @@ export class RaftLog {
   }
   /** 0 for an empty log. */
   get lastTerm(): number {
-    return this.#entries.at(-1)?.entry.term ?? this.#base.term;
+    return this.termAt(this.lastIndex);
   }
   entry(index: number): LogEntry | undefined {
     return this.#at(index)?.entry;
@@ -100,10 +100,8 @@ export class RaftLog {
   slice(index: number, max: number): readonly LogEntry[] {
     const count = this.#large.size === 0 ? max : this.#fitting(index, max);
     const known = this.#slices[index % SLICES];
-    if (known?.length === count && known[0]?.index === index) return known;
-    const entries = this.#copy(index, count);
-    if (entries.length === count && count > 1) this.#slices[index % SLICES] = entries;
-    return entries;
+    if (known?.length === Math.min(count, this.lastIndex - index + 1) && known[0]?.index === index) return known;
+    return (this.#slices[index % SLICES] = this.#copy(index, count));
   }
   /** Every entry after `index`. */
   after(index: number): readonly LogEntry[] {
@@ -133,7 +131,9 @@ export class RaftLog {
   }
   #copy(index: number, count: number): readonly LogEntry[] {
     const from = index - 1 - this.#base.index;
-    return this.#entries.slice(from, from + count).map(({ entry }) => entry);
+    const entries = new Array<LogEntry>(Math.max(0, Math.min(count, this.#entries.length - from)));
+    for (let i = 0; i < entries.length; i++) entries[i] = (this.#entries[from + i] as HashedEntry).entry;
+    return entries;
   }
   #at(index: number): HashedEntry | undefined {
     return this.#entries[index - 1 - this.#base.index];

@@ -383,9 +383,7 @@ export class RaftNode {
       policy: () => this.#policy,
       hasLease: () => this.hasLease,
       mayCampaign: () => this.#mayLead() && this.#options.mayCampaign?.() !== false,
-      send: (to, message) => {
-        this.#send(to, message);
-      },
+      send: this.#send,
       reply: (to, message) => {
         this.#following.reply(to, message);
       },
@@ -405,9 +403,7 @@ export class RaftNode {
       patienceMs: 2 * this.config.electionTimeoutMs,
       log: this.#log,
       state: this.#state,
-      send: (to, message) => {
-        this.#send(to, message);
-      },
+      send: this.#send,
       disk: () => this.#disk,
       armElection: () => {
         this.#election.arm();
@@ -430,9 +426,7 @@ export class RaftNode {
       config: this.config,
       log: this.#log,
       isTransferTarget: (peer) => this.#options.isTransferTarget?.(peer) !== false,
-      send: (to, message) => {
-        this.#send(to, message);
-      },
+      send: this.#send,
       stepDown: (reason) => {
         this.#becomeFollower(this.#state.term, "");
         observer.point("raft.step-down", { term: this.#state.term, reason });

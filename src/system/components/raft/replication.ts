@@ -61,7 +61,7 @@ export class Replication {
     for (const id of ids) {
       if (id === self || this.#progress.has(id)) continue;
       const member = log.config.members.find((one) => one.id === id) ?? log.config.old.find((one) => one.id === id);
-      this.#progress.set(id, new Progress(nextIndex, member?.disk ?? ""));
+      this.#progress.set(id, new Progress({ id, disk: member?.disk ?? "" }, nextIndex));
     }
   }
 
@@ -73,9 +73,10 @@ export class Replication {
       this.#met.add(id);
       this.#diskChanges++;
     }
-    if (progress.disk === disk) return false;
+    progress.hasAnswered = progress.disk === disk;
+    if (progress.hasAnswered) return false;
     this.#diskChanges++;
-    this.#progress.set(id, new Progress(this.#host.log.lastIndex, disk));
+    this.#progress.set(id, new Progress({ id, disk }, this.#host.log.lastIndex));
     return true;
   }
 
@@ -106,11 +107,11 @@ export class Replication {
 
   /** Sends a heartbeat to all members, with waiting entries. */
   beat(now: number): void {
-    for (const [peer, progress] of this.#progress) this.#sendHeartbeat(peer, progress, now);
+    for (const progress of this.#progress.values()) this.#sendHeartbeat(progress.id, progress, now);
   }
 
   sendAll(): void {
-    for (const [peer, progress] of this.#progress) this.sendAppend(peer, progress);
+    for (const progress of this.#progress.values()) this.sendAppend(progress.id, progress);
   }
 
   sendAppend(peer: NodeId, progress: Progress): void {
@@ -123,7 +124,7 @@ export class Replication {
     }
     progress.snapshot = undefined;
     const window = progress.isProbing ? 1 : config.windowMax;
-    while (!this.#options.isSilent() && progress.nextIndex <= log.lastIndex && progress.inFlight < window) {
+    while (progress.nextIndex <= log.lastIndex && progress.inFlight < window && !this.#options.isSilent()) {
       const prevIndex = progress.nextIndex - 1;
       const entries = this.#entriesFor(peer, progress.nextIndex);
       const sentAtMs = clock.monotonic();

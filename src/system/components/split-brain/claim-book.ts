@@ -20,17 +20,21 @@ export interface DualLeader {
  */
 export class ClaimBook {
   readonly #claims = new Map<NodeId, Claim>();
+  /** Standing claims to lead. */
+  #leaders = 0;
 
   /** Takes a claim. One of an older term than the last is late, and ignored. */
   heard(node: NodeId, claim: Claim): void {
     const known = this.#claims.get(node);
     if (known !== undefined && (claim.term < known.term || (claim.term === known.term && claim.leads === known.leads)))
       return;
+    this.#leaders += (claim.leads ? 1 : 0) - (known?.leads ? 1 : 0);
     this.#claims.set(node, claim);
   }
 
   /** The two standing claims of the lowest and the highest term; `undefined` while at most one node claims to lead. */
   dualLeader(): DualLeader | undefined {
+    if (this.#leaders < 2) return undefined;
     let stale: NodeId | undefined;
     let other: NodeId | undefined;
     let staleTerm = Infinity;

@@ -55,13 +55,11 @@ export function clockOffsetSource(options: {
   };
 }
 
-const LEVELS: ReadonlySet<unknown> = new Set<HealthLevel>(["healthy", "degraded", "unhealthy"]);
-
 /** Level of a source. One that cannot say is a reason for concern, and none to give up leading. */
 function levelOf(source: HealthSource): HealthLevel {
   try {
     const level = source.level();
-    return LEVELS.has(level) ? level : "degraded";
+    return level === "healthy" || level === "unhealthy" ? level : "degraded";
   } catch {
     return "degraded";
   }
@@ -101,12 +99,8 @@ export class HealthMonitor implements HealthStatePort {
       worst = source;
       level = found;
     }
-    this.updateHealth({
-      isHealthy: level !== "unhealthy",
-      level,
-      lastCheck,
-      ...(worst === undefined ? {} : { reason: worst.reason }),
-    });
+    const status = { isHealthy: level !== "unhealthy", level, lastCheck };
+    this.updateHealth(worst === undefined ? status : { ...status, reason: worst.reason });
     return this.#status;
   }
 

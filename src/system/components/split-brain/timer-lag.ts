@@ -16,7 +16,9 @@ export class TimerLag implements HealthSource {
   readonly #clock: Clock;
   readonly #periodMs: number;
   readonly #electionTimeoutMs: number;
-  readonly #lagMs: number[] = [];
+  /** Of the last rounds, in a ring; rounds that have not run count as punctual. */
+  readonly #lagMs = new Array<number>(ROUNDS).fill(0);
+  #rounds = 0;
   #lastMs = -1;
 
   constructor(options: { readonly clock: Clock; readonly periodMs: number; readonly electionTimeoutMs: number }) {
@@ -28,16 +30,12 @@ export class TimerLag implements HealthSource {
   /** The timer ran. */
   ran(): void {
     const now = this.#clock.monotonic();
-    if (this.#lastMs >= 0) {
-      this.#lagMs.push(now - this.#lastMs - this.#periodMs);
-      if (this.#lagMs.length > ROUNDS) this.#lagMs.shift();
-    }
+    if (this.#lastMs >= 0) this.#lagMs[this.#rounds++ % ROUNDS] = now - this.#lastMs - this.#periodMs;
     this.#lastMs = now;
   }
 
   level(): HealthLevel {
-    if (this.#lagMs.length < ROUNDS) return "healthy";
-    const best = Math.min(...this.#lagMs);
+    const best = this.#lagMs.reduce((least, lagMs) => Math.min(least, lagMs));
     return best > this.#electionTimeoutMs ? "unhealthy" : best * 4 > this.#electionTimeoutMs ? "degraded" : "healthy";
   }
 }

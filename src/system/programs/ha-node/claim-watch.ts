@@ -9,7 +9,7 @@ export class ClaimWatch {
   readonly #election: Election;
   readonly #observer: Observer;
   readonly #book = new ClaimBook();
-  #reported = "";
+  #reported: DualLeader | undefined;
 
   constructor(options: { readonly id: NodeId; readonly election: Election; readonly observer: Observer }) {
     this.#id = options.id;
@@ -37,9 +37,8 @@ export class ClaimWatch {
   observe(): void {
     this.noteOwn();
     const dual = this.dualLeader;
-    const pair = dual === undefined ? "" : nameOf(dual);
-    if (pair === this.#reported) return;
-    this.#reported = pair;
+    if (isSamePair(dual, this.#reported)) return;
+    this.#reported = dual;
     if (dual === undefined) return;
     const { stale, staleTerm, other, otherTerm } = dual;
     this.#observer.point("stale-leadership", {
@@ -52,6 +51,8 @@ export class ClaimWatch {
   }
 }
 
-function nameOf({ stale, staleTerm, other, otherTerm }: DualLeader): string {
-  return `${stale}@${String(staleTerm)} ${other}@${String(otherTerm)}`;
+function isSamePair(a: DualLeader | undefined, b: DualLeader | undefined): boolean {
+  return (
+    a?.stale === b?.stale && a?.staleTerm === b?.staleTerm && a?.other === b?.other && a?.otherTerm === b?.otherTerm
+  );
 }

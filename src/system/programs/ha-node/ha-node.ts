@@ -271,6 +271,12 @@ class HaNode implements HaNodeFacts {
       case "detector.ack":
         this.#peers.receive(from, message);
         return;
+      case "raft.append":
+      case "raft.append-reply":
+      case "raft.heartbeat":
+      case "raft.heartbeat-reply":
+        this.#election.receive?.(from, message);
+        return;
       case "kv.request":
         this.#kv.receive(from, message);
         return;
