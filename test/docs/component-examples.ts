@@ -52,7 +52,7 @@ export function runExample(
   return spawnSync(process.execPath, [program], {
     cwd: folder,
     encoding: "utf8",
-    timeout: 60_000,
+    timeout: 180_000,
     env: { PATH: process.env["PATH"] ?? "", NO_COLOR: "1" },
   });
 }

@@ -229,39 +229,35 @@ describe("a log of which a snapshot takes the place", () => {
   );
   const rules = fc.record({ orderFree: fc.boolean(), tornWrites: fc.boolean() });
 
-  it(
-    "has after any power loss or kill, at any moment, all that it said to be durable, and one whole history",
-    { timeout: 60_000 },
-    async () => {
-      let restored = 0;
-      await fc.assert(
-        fc.asyncProperty(
-          fc.nat(),
-          fc.constantFrom(1, 2, 5, 9),
-          rules,
-          fc.array(step, { minLength: 3, maxLength: 25 }),
-          async (seed, snapshotEntries, effect: Partial<DiskEffect>, steps) => {
-            const machine = new Machine({ seed: String(seed), snapshotEntries });
-            machine.world.cluster.node("n1").disk.addEffect({ fault: "rules", touch: () => undefined, ...effect });
-            await machine.after(20_000);
-            const check = async (how: "crash" | "kill"): Promise<void> => {
-              await machine.restart(how);
-              const { histories, content } = machine;
-              expect(machine.found(how), JSON.stringify({ histories, content })).toBeDefined();
-              if (machine.log.snapshot !== undefined) restored++;
-            };
-            for (const one of steps) {
-              if (one.do === "grow") await machine.grow(one.count, one.open);
-              else if (one.do === "install") await machine.install(one.more, one.contradicts);
-              else if (one.do === "wait") await machine.after(one.us);
-              else await check(one.do);
-            }
-            await check("crash");
-          },
-        ),
-        { numRuns: 200 },
-      );
-      expect(restored).toBeGreaterThan(100);
-    },
-  );
+  it("has after any power loss or kill, at any moment, all that it said to be durable, and one whole history", async () => {
+    let restored = 0;
+    await fc.assert(
+      fc.asyncProperty(
+        fc.nat(),
+        fc.constantFrom(1, 2, 5, 9),
+        rules,
+        fc.array(step, { minLength: 3, maxLength: 25 }),
+        async (seed, snapshotEntries, effect: Partial<DiskEffect>, steps) => {
+          const machine = new Machine({ seed: String(seed), snapshotEntries });
+          machine.world.cluster.node("n1").disk.addEffect({ fault: "rules", touch: () => undefined, ...effect });
+          await machine.after(20_000);
+          const check = async (how: "crash" | "kill"): Promise<void> => {
+            await machine.restart(how);
+            const { histories, content } = machine;
+            expect(machine.found(how), JSON.stringify({ histories, content })).toBeDefined();
+            if (machine.log.snapshot !== undefined) restored++;
+          };
+          for (const one of steps) {
+            if (one.do === "grow") await machine.grow(one.count, one.open);
+            else if (one.do === "install") await machine.install(one.more, one.contradicts);
+            else if (one.do === "wait") await machine.after(one.us);
+            else await check(one.do);
+          }
+          await check("crash");
+        },
+      ),
+      { numRuns: 200 },
+    );
+    expect(restored).toBeGreaterThan(100);
+  });
 });

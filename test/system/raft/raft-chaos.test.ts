@@ -193,27 +193,23 @@ async function run(setup: Setup, seed: number, all: readonly Step[]): Promise<Ch
 }
 
 describe("a group under partitions, crashes, pauses, transfers and changes of its members", () => {
-  it(
-    "stays safe, and elects a leader that settles its configuration once it is let be",
-    { timeout: 60_000 },
-    async () => {
-      await fc.assert(
-        fc.asyncProperty(setups, fc.nat(), steps(gentle), async (setup, seed, all) => {
-          const chaos = await run(setup, seed, all);
-          await chaos.calm(8_000);
-          expect(chaos.violations()).toEqual([]);
-          expect(chaos.stale).toBe(0);
-          const leader = chaos.world.leader();
-          expect(leader.hasLease).toBe(true);
-          expect(leader.group.old).toEqual([]);
-          for (const { id } of leader.group.members) expect(chaos.world.raft(id).group).toEqual(leader.group);
-        }),
-        { numRuns: 60 },
-      );
-    },
-  );
+  it("stays safe, and elects a leader that settles its configuration once it is let be", async () => {
+    await fc.assert(
+      fc.asyncProperty(setups, fc.nat(), steps(gentle), async (setup, seed, all) => {
+        const chaos = await run(setup, seed, all);
+        await chaos.calm(8_000);
+        expect(chaos.violations()).toEqual([]);
+        expect(chaos.stale).toBe(0);
+        const leader = chaos.world.leader();
+        expect(leader.hasLease).toBe(true);
+        expect(leader.group.old).toEqual([]);
+        for (const { id } of leader.group.members) expect(chaos.world.raft(id).group).toEqual(leader.group);
+      }),
+      { numRuns: 60 },
+    );
+  });
 
-  it("stays safe also when disks are lost", { timeout: 60_000 }, async () => {
+  it("stays safe also when disks are lost", async () => {
     const harsh = [...gentle, node.map((id): Step => ({ do: "wipe", node: id }))];
     await fc.assert(
       fc.asyncProperty(setups, fc.nat(), steps(harsh), async (setup, seed, all) => {
