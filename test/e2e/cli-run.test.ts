@@ -134,6 +134,13 @@ describe("faultline run", () => {
     expect(code).toBe(1);
   });
 
+  it("ends a program that has several endless ticks waiting", () => {
+    folder.write("ticks.ts", oneProgram("ticks", "for (const _ of [1, 2, 3]) process.nextTick(() => { for (;;); });"));
+    const { code, stdout } = faultline(folder.path, ["run", "ticks.ts", "--no-report"]);
+    expect(stdout).toMatch(/Code of node "n1" did not return.* It was at ticks\.ts:/);
+    expect(code).toBe(1);
+  });
+
   it.each([
     ["SIGINT", 130],
     ["SIGTERM", 143],

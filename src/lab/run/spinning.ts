@@ -1,11 +1,12 @@
+import { KernelError } from "../../sim/kernel/kernel-error.ts";
 import { StackSampler, type SeenStack } from "../../sim/kernel/stack-sampler.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { assemble, type AssembleOptions } from "./assemble.ts";
 import { placeOf, programFrames } from "./stack-frames.ts";
 
-/** Profiling time for code in an endless loop, real ms. */
-const LOOK_MS = 1_000;
+/** Profiling times for code in an endless loop, real ms. On a busy machine the first can end before the loop begins. */
+const LOOKS_MS = [1_000, 4_000];
 /** The end of that time, in which nothing but the spinning happened. */
 const LAST_MS = 200;
 
@@ -16,24 +17,30 @@ type RunError = NonNullable<RunResult["error"]>;
  * same loop and profiled.
  */
 export async function withPlace(error: RunError, scenario: Scenario, options: AssembleOptions): Promise<RunError> {
-  const { kernel } = await assemble(scenario, { ...options, keepTrace: false, listeners: [], hangMs: LOOK_MS });
+  for (const hangMs of LOOKS_MS) {
+    const { stop, stack } = await look(scenario, { ...options, keepTrace: false, listeners: [], hangMs });
+    if (stop === undefined) break;
+    const isThere = stop.facts["timeUs"] === error.facts["timeUs"];
+    const place = isThere ? placeOf(stack) : undefined;
+    if (place !== undefined) {
+      const facts = { ...error.facts, place, stack: stack.join("\n") };
+      return { ...error, message: `${error.message} It was at ${place}.`, facts };
+    }
+    if (isThere && stop.code !== "STARVED") break;
+  }
+  return error;
+}
+
+/** Runs until the kernel gives up. @returns its error, and the program's frames shortly before. */
+async function look(
+  scenario: Scenario,
+  options: AssembleOptions,
+): Promise<{ stop: KernelError | undefined; stack: string[] }> {
+  const { kernel } = await assemble(scenario, options);
   const sampler = new StackSampler();
   sampler.start();
-  let again: unknown;
-  try {
-    await kernel.run(scenario.duration);
-  } catch (thrown) {
-    again = (thrown as { code?: unknown }).code;
-  }
-  const stack = busiest(sampler.stop(LAST_MS));
-  const place = placeOf(stack);
-  // On a busy machine the second look may end before the code was given enough time to be judged.
-  if ((again !== error.code && again !== "STARVED") || place === undefined) return error;
-  return {
-    ...error,
-    message: `${error.message} It was at ${place}.`,
-    facts: { ...error.facts, place, stack: stack.join("\n") },
-  };
+  const thrown = await kernel.run(scenario.duration).catch((error: unknown) => error);
+  return { stop: thrown instanceof KernelError ? thrown : undefined, stack: busiest(sampler.stop(LAST_MS)) };
 }
 
 /** The program's frames that were seen most often, whatever they called; none where no code of a program was seen. */

@@ -26,6 +26,10 @@ export interface ModuleOptions {
 const PATIENCE_MS = 4_000;
 /** For how much of that time a file that hangs is looked at to see where. */
 const LOOK_SHARE = 0.25;
+/** Real ms of the longest look. Each look is twice as long as the one before. */
+const LOOK_MS_MAX = 4_000;
+/** Processor time after which a look that saw no line of the user's is the last one, ms. */
+const LOOK_CPU_MS = 1_500;
 
 /**
  * Runs a code file and returns its exports. A file that never ends, ends the process, rejects a promise or leaves
@@ -96,24 +100,34 @@ async function guarded<T>(
   watch.endLooking();
   // Anew, with everything it imports: what was stopped is half done.
   const again = await importerOf(file, { ...options, isKept: false });
-  const look = async (lookMs: number): Promise<string | undefined> => {
-    const sampler = new StackSampler();
-    sampler.start();
-    await limitedTurn(lookMs, () => {
-      void again().catch(() => undefined);
-      if (isTick) drainTicks(watch.onException);
-    });
-    const [busiest] = sampler.stop(lookMs * 0.75).sort((a, b) => b.count - a.count);
-    return busiest?.stack;
-  };
-  // A busy machine may have given the first look no time at all.
-  const stack = (await look(patienceMs * LOOK_SHARE)) ?? (await look(patienceMs)) ?? "";
+  const stack = await stackOfLoop(patienceMs * LOOK_SHARE, () => {
+    void again().catch(() => undefined);
+    if (isTick) drainTicks(watch.onException);
+  });
   const message = `The file has blocked the process for ${String(patienceMs / 1_000)} s.`;
   const isStarved = cpuMs < patienceMs / 4;
   const expected = isStarved
     ? `a less busy machine, because the file had only ${String(Math.round(cpuMs))} ms of CPU time`
     : DEFINES;
   throw refusal(path, new Misdeed(message, { expected, stack }));
+}
+
+/**
+ * Repeats work that never ends, until it is seen in a user's file. On a busy machine a look can end while the file is
+ * still compiled.
+ *
+ * @returns `""` if it was not seen there.
+ */
+async function stackOfLoop(firstMs: number, work: () => void): Promise<string> {
+  for (let lookMs = Math.min(firstMs, LOOK_MS_MAX); lookMs <= LOOK_MS_MAX; lookMs *= 2) {
+    const sampler = new StackSampler();
+    sampler.start();
+    const { isOver, cpuMs } = await limitedTurn(lookMs, work);
+    const [busiest] = sampler.stop(lookMs * 0.75).sort((a, b) => b.count - a.count);
+    if (busiest !== undefined && placeIn(busiest.stack) !== undefined) return busiest.stack;
+    if (!isOver || cpuMs >= LOOK_CPU_MS) break;
+  }
+  return "";
 }
 
 /** An error of the file itself, with the beginning of its stack. */

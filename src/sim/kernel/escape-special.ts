@@ -1,5 +1,6 @@
 import type { Trap } from "./escape-traps.ts";
 import { escaped, running, standIn, type AnyFunction } from "./escapes.ts";
+import { limited } from "./time-limit.ts";
 
 /** `Date` itself: a time that is given is computed with, the present one or the machine's time zone is not. */
 export function dateTraps(realm: typeof globalThis): Trap[] {
@@ -143,11 +144,14 @@ export function callbackGuard(owner: object, key: string, onAssigned: (value: un
       const original = guarded.get(found) ?? found;
       const guard = function (this: unknown, callback: AnyFunction, ...args: unknown[]): unknown {
         const onError = running.node === undefined ? undefined : running.onError;
-        if (onError === undefined) return Reflect.apply(original, this, [callback, ...args]);
+        const { work } = limited;
+        if (onError === undefined && work === undefined) return Reflect.apply(original, this, [callback, ...args]);
         const caught = (...given: unknown[]): void => {
+          if (work?.isGivenUp === true) return;
           try {
             callback(...given);
           } catch (error) {
+            if (onError === undefined) throw error;
             onError(error);
           }
         };

@@ -1,4 +1,5 @@
 import { runInThisContext } from "node:vm";
+import { drainTicks } from "./drain.ts";
 import { mainGlobal } from "./main-realm.ts";
 
 /** Taken before they are trapped. */
@@ -7,6 +8,12 @@ const cpuUsage = process.cpuUsage.bind(process);
 const captureUncaught = mainGlobal.process.setUncaughtExceptionCaptureCallback.bind(mainGlobal.process);
 const WORK = Symbol.for("faultline.work");
 const SCRIPT = `globalThis[Symbol.for("faultline.work")]()`;
+
+/** Real ms for the ticks that stopped work has left. */
+const LEFT_TICKS_MS = 100;
+
+/** The work that runs under a limit now. Ticks that it has queued do nothing once it is given up. */
+export const limited: { work: { isGivenUp: boolean } | undefined } = { work: undefined };
 
 /** Time that work took. */
 export interface Spent {
@@ -40,6 +47,21 @@ function withinRealTime(limitMs: number, work: () => void): Spent {
 }
 
 /**
+ * Ticks outlive the work that was stopped, and would run without any limit. They get a short one, because the
+ * runtime's streams need theirs.
+ */
+function withItsTicks(limitMs: number, work: () => void): Spent {
+  const state = (limited.work = { isGivenUp: false as boolean });
+  try {
+    const spent = withinRealTime(limitMs, work);
+    state.isGivenUp = spent.isOver && withinRealTime(LEFT_TICKS_MS, () => drainTicks(() => undefined)).isOver;
+    return spent;
+  } finally {
+    limited.work = undefined;
+  }
+}
+
+/**
  * Runs work with a time limit, in its own macrotask. In a microtask, as after an `await`, its ticks would not be
  * drained.
  *
@@ -54,7 +76,7 @@ export function limitedTurn(limitMs: number, work: () => void): Promise<Spent> {
     realImmediate(() => {
       let spent: Spent;
       try {
-        spent = withinRealTime(limitMs, work);
+        spent = withItsTicks(limitMs, work);
       } catch (error) {
         reject(error instanceof Error ? error : new Error(String(error)));
         return;

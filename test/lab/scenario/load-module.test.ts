@@ -15,7 +15,9 @@ let files = 0;
 function load(text: string): ReturnType<typeof loadModule> {
   const path = join(folder, `file-${String(files++)}.ts`);
   writeFileSync(path, text);
-  return loadModule({ path, modules: {}, isNew: false, isKept: false, patienceMs: 800 });
+  // Only a loop is worth a short limit: on a busy machine, to compile any file may take that long.
+  const patienceMs = text.includes("for (;;)") ? 800 : undefined;
+  return loadModule({ path, modules: {}, isNew: false, isKept: false, patienceMs });
 }
 
 /** What is said of a file, with the line. */
@@ -30,6 +32,16 @@ describe("running a file of code", () => {
     ["waits for ever", "export default 1;\nawait new Promise(() => {});", /^2: The file awaits a promise/],
     ["never lets go", "export default 1;\nlet n = 0;\nfor (;;) n++;", /^3: The file has blocked the process for 0.8 s/],
     ["never lets go later", "process.nextTick(() => {\n  for (;;);\n});", /^2: The file has blocked the process/],
+    [
+      "has more loops waiting",
+      "for (const _ of [1, 2, 3]) process.nextTick(() => {\n  for (;;);\n});",
+      /^2: The file has blocked the process/,
+    ],
+    [
+      "reaches its loop after the first look, as on a busy machine",
+      "process.nextTick(Atomics.wait, new Int32Array(new SharedArrayBuffer(4)), 0, 0, 400);\nprocess.nextTick(() => {\n  for (;;);\n});",
+      /^3: The file has blocked the process/,
+    ],
     [
       "ends the process",
       "export default 1;\n\nprocess.exit(0);",
