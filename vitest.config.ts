@@ -23,6 +23,8 @@ const REAL = [
   // Whole incidents, each played several times.
   "test/lab/run/replicated-incidents.test.ts",
   "test/lab/run/faulty-disks.test.ts",
+  // A hundred nodes.
+  "test/system/programs/large-group.test.ts",
   // Long searches, and pages of whole incidents.
   "test/system/raft/{raft-chaos,log-compaction}.test.ts",
   "test/lab/report/{build-diff,write-report}.test.ts",

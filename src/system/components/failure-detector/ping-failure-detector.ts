@@ -21,6 +21,11 @@ export interface PingFailureDetectorOptions {
   readonly electionTimeoutMs: number;
   /** `heartbeat_timeout_factor` of litefs-py; of `fixed` only. Default 1.5. */
   readonly heartbeatTimeoutFactor?: number;
+  /**
+   * Heartbeats in which each peer is pinged once; asked at every heartbeat. Default 1. Only for `fixed`, because the
+   * other kinds expect an answer in each heartbeat.
+   */
+  turns?(): number;
   send(to: NodeId, message: Message): void;
   /** Facts about this node to include in every ping. Default none. */
   claim?(): Readonly<Record<string, string | number | boolean>>;
@@ -140,6 +145,8 @@ export class PingFailureDetector implements FailureDetectorPort {
     const slot = seq % OUTSTANDING;
     this.#seqs[slot] = seq;
     this.#sentAt[slot] = now;
+    const turns = this.#options.turns?.() ?? 1;
+    let turn = seq;
     let isSameView = seq > 1;
     for (const peer of this.#peers.values()) {
       const isAvailable = this.#isAvailable(peer, now);
@@ -147,6 +154,7 @@ export class PingFailureDetector implements FailureDetectorPort {
       const isInView = isAvailable || peer.wasAvailable;
       if (isInView !== peer.isInView) isSameView = false;
       peer.isInView = isInView;
+      if (turns > 1 && turn++ % turns !== 0) continue;
       peer.awaited |= 1 << slot;
       this.#options.send(peer.id, ping);
     }

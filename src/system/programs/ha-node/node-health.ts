@@ -26,17 +26,21 @@ export class NodeHealth {
   readonly #offset: ClockOffset | undefined;
   readonly #hasRoom: () => boolean;
 
-  constructor(env: NodeEnv, config: ResolvedHaNodeConfig, parts: { election: Election; store: StoreBackend }) {
+  constructor(
+    env: NodeEnv,
+    config: ResolvedHaNodeConfig,
+    parts: { election: Election; store: StoreBackend; pingMs: number },
+  ) {
     const { clock, observer } = env;
-    const { electionTimeoutMs, heartbeatMs, pollMs } = config;
-    const { election, store } = parts;
+    const { electionTimeoutMs, pollMs } = config;
+    const { election, store, pingMs } = parts;
     const { clockOffsetMaxMs: maxOffsetMs } = config;
     this.#hasRoom = () => !election.isDiskFull && store.isDiskFull !== true;
     if (maxOffsetMs > 0)
       this.#offset = new ClockOffset({ clock, membersCount: env.peers.length + 1, maxAgeMs: 3 * electionTimeoutMs });
     const offset = this.#offset;
     this.#lag = new TimerLag({ clock, periodMs: pollMs, electionTimeoutMs });
-    this.#peers = new PeerHealth({ clock, heartbeatMs });
+    this.#peers = new PeerHealth({ clock, heartbeatMs: pingMs });
     this.#own = new HealthMonitor({
       clock,
       observer,

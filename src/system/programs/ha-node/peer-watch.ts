@@ -10,6 +10,18 @@ import type { Election } from "./election.ts";
 import { NodeHealth } from "./node-health.ts";
 import type { StoreBackend } from "./store-backend.ts";
 
+/** Pings of a follower in one heartbeat, above which its peers take turns. */
+const PINGS_MAX = 100;
+
+/**
+ * Heartbeats in which a follower pings each peer once. Pings grow with the square of the nodes, so a large group
+ * spreads them over up to half of ET: three still fit into the detector's window.
+ */
+function pingTurns({ detector, electionTimeoutMs, heartbeatMs }: ResolvedHaNodeConfig, peersCount: number): number {
+  const most = detector === "fixed" ? Math.floor(electionTimeoutMs / (2 * heartbeatMs)) : 1;
+  return Math.max(1, Math.min(Math.ceil(peersCount / PINGS_MAX), most));
+}
+
 /** Everything that a node and its peers tell each other by pings: contact, health, and claims to lead. */
 export class PeerWatch {
   readonly claims: ClaimWatch;
@@ -29,7 +41,8 @@ export class PeerWatch {
     const { env, config, election, port, store } = options;
     const { id, peers, clock, timers, observer, transport } = env;
     const claims = new ClaimWatch({ id, election, observer });
-    const health = new NodeHealth(env, config, { election, store });
+    const turns = pingTurns(config, peers.length);
+    const health = new NodeHealth(env, config, { election, store, pingMs: turns * config.heartbeatMs });
     const failureDetector = new PingFailureDetector({
       ...{ id, peers, clock, timers, observer },
       send: (to, message) => {
@@ -38,6 +51,8 @@ export class PeerWatch {
       kind: config.detector,
       heartbeatMs: config.heartbeatMs,
       electionTimeoutMs: config.electionTimeoutMs,
+      // A leader is fenced for what its detector says, and its claim must reach everyone at once.
+      turns: () => (election.isLeader ? 1 : turns),
       claim: () => health.addTo({ term: election.term, leads: election.isLeader }),
       tellsWall: config.clockOffsetMaxMs > 0,
       onWall: (peer, wallMs, roundTripMs) => {
