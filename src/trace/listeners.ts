@@ -1,7 +1,7 @@
 import { RECORD_KINDS, type RecordKind } from "./record.ts";
 import { Route, type TraceTarget } from "./route.ts";
-import type { Members } from "./rows.ts";
-import type { Trace } from "./trace.ts";
+import { RunNames, type Members } from "./rows.ts";
+import type { NameId, Trace } from "./trace.ts";
 
 /** Sees chosen records the moment they are written. */
 export interface TraceListener extends TraceTarget {
@@ -26,28 +26,45 @@ interface Wish {
 /** The listeners of a run, by what they asked for. */
 export class Listeners {
   readonly #byKind: readonly { readonly listener: TraceListener; readonly wish: Wish }[][] = RECORD_KINDS.map(() => []);
-  #members: Members | undefined;
+  readonly #names: RunNames;
+  /** By kind and name of a record. */
+  readonly #routes: (Route | undefined)[][] = RECORD_KINDS.map(() => []);
 
-  constructor(listeners: readonly TraceListener[]) {
+  /** @param texts  The run's texts by their numbers; may grow. */
+  constructor(listeners: readonly TraceListener[], texts: readonly string[]) {
+    this.#names = new RunNames(texts);
     for (const listener of listeners) this.add(listener);
   }
 
   add(listener: TraceListener): void {
-    this.#members ??= listener.rowMembers;
+    this.#names.members ??= listener.rowMembers;
     for (const wish of wishesOf(listener.triggers)) this.#byKind[wish.kind]?.push({ listener, wish });
+    this.reroute();
   }
 
-  /** Route of the records of this kind (by number) and name. */
-  routeOf(kind: number, name: string): Route {
+  /** Forgets the routes, so that listeners that are done see no more. */
+  reroute(): void {
+    for (const routes of this.#routes) if (routes.length > 0) routes.length = 0;
+  }
+
+  /** Route of the records of this kind and name, both by number. */
+  routeOf(kind: number, name: NameId): Route {
+    return (this.#routes[kind] as (Route | undefined)[])[name] ?? this.#newRoute(kind, name);
+  }
+
+  #newRoute(kind: number, nameId: NameId): Route {
+    const names = this.#names;
+    const name = names.texts[nameId] as string;
     const targets: TraceTarget[] = [];
     for (const { listener, wish } of this.#byKind[kind] ?? [])
       if (wants(wish, name) && listener.isDone !== true) targets.push(listener.target ?? listener);
-    if (targets.length === 0) return NOWHERE;
-    return new Route({ kind: RECORD_KINDS[kind] as RecordKind, name, targets, members: this.#members });
+    const route =
+      targets.length === 0 ? NOWHERE : new Route({ kind: RECORD_KINDS[kind] as RecordKind, name, targets, names });
+    return ((this.#routes[kind] as (Route | undefined)[])[nameId] = route);
   }
 }
 
-const NOWHERE = new Route({ kind: "point", name: "", targets: [], members: undefined });
+const NOWHERE = new Route({ kind: "point", name: "", targets: [], names: new RunNames([]) });
 
 function wants({ names, prefixes }: Wish, name: string): boolean {
   if (names.includes(name)) return true;
@@ -72,12 +89,16 @@ function wishesOf(triggers: readonly string[]): Wish[] {
 
 /** Replays a kept trace to listeners, as the writer would have. */
 export function replayTrace(trace: Trace, listeners: readonly TraceListener[]): void {
-  const all = new Listeners(listeners);
+  const all = new Listeners(listeners, trace.strings);
+  let open = listeners;
   for (let id = 0; id < trace.count; id++) {
-    const route = all.routeOf(trace.cell(id, 2) & 255, trace.strings[trace.cell(id, 6)] as string);
+    const route = all.routeOf(trace.cell(id, 2) & 255, trace.cell(id, 6));
     if (route.isEmpty) continue;
     const record = trace.record(id);
-    const peer = trace.strings[trace.cell(id, 5)] as string;
-    route.show(id, record.time, record.node, peer, "message" in record ? record.message : trace.body(id), record);
+    const body = "message" in record ? record.message : trace.body(id);
+    route.show(id, record.time, trace.cell(id, 3), trace.cell(id, 5), body, record);
+    if (!open.some(({ isDone }) => isDone === true)) continue;
+    open = open.filter(({ isDone }) => isDone !== true);
+    all.reroute();
   }
 }

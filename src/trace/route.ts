@@ -1,7 +1,7 @@
 import type { Message } from "./plain.ts";
 import type { Micros, RecordId, RecordKind, TraceRecord } from "./record.ts";
-import type { Members, RowLayout, RowReader } from "./rows.ts";
-import { fieldsOf, type Body } from "./trace.ts";
+import type { RowLayout, RowReader, RunNames } from "./rows.ts";
+import { fieldsOf, type Body, type NameId } from "./trace.ts";
 
 /** A message that leaves or arrives: `node` is its sender or its receiver, and `peer` the other one. */
 export type ToldMessage = [
@@ -47,30 +47,25 @@ export class Route {
   readonly needsRecord: boolean;
   readonly #kind: RecordKind;
   readonly #stops: readonly Stop[];
-  readonly #members: Members | undefined;
+  readonly #names: RunNames;
   readonly #rowOf: RowLayout<unknown>["rowOf"] | undefined;
   readonly #joinsCopies: boolean;
-  readonly #head = { id: -1, time: -1, node: "", member: -1, peer: "" };
+  readonly #head = { id: -1, time: -1, node: "", member: -1, peer: "", peerMember: -1 };
   #lastBody: Body | undefined;
 
   /** @throws {Error} if the readers disagree about the layout, or have no members. */
-  constructor(options: {
-    kind: RecordKind;
-    name: string;
-    targets: readonly TraceTarget[];
-    members: Members | undefined;
-  }) {
-    const { kind, name, targets, members } = options;
+  constructor(options: { kind: RecordKind; name: string; targets: readonly TraceTarget[]; names: RunNames }) {
+    const { kind, name, targets, names } = options;
     const trigger = `${kind}:${name}`;
     const readers = targets.map(({ rowReaders }) =>
       rowReaders?.find(({ layout }) => layout.triggers.includes(trigger)),
     );
     const layout = readers.find((reader) => reader !== undefined)?.layout;
-    if (readers.some((reader) => reader !== undefined && (reader.layout !== layout || members === undefined)))
+    if (readers.some((reader) => reader !== undefined && (reader.layout !== layout || names.members === undefined)))
       throw new Error(`The readers of ${trigger} need one layout and the members of a cluster.`);
     const isMessage = kind === "sent" || kind === "delivered";
     this.#kind = kind;
-    this.#members = members;
+    this.#names = names;
     this.#rowOf = layout?.rowOf;
     this.#joinsCopies = layout?.joinsCopies === true;
     this.#stops = targets.map((target, i) => ({
@@ -84,7 +79,10 @@ export class Route {
   }
 
   /** @param record  The same as an object; required if {@link Route.needsRecord}. */
-  show(id: RecordId, time: Micros, node: string, peer: string, body: Body | undefined, record?: TraceRecord): void {
+  show(id: RecordId, time: Micros, nodeId: NameId, peerId: NameId, body: Body | undefined, record?: TraceRecord): void {
+    const names = this.#names;
+    const node = names.texts[nodeId] as string;
+    const peer = names.texts[peerId] as string;
     const rowOf = this.#rowOf;
     const head = this.#head;
     let row: unknown;
@@ -93,7 +91,8 @@ export class Route {
       head.time = time;
       head.node = node;
       head.peer = peer;
-      head.member = (this.#members as Members).number(node);
+      head.member = names.memberOf(nodeId);
+      head.peerMember = names.memberOf(peerId);
       if (head.member >= 0) row = rowOf(fieldsOf(body));
     }
     const stops = this.#stops;

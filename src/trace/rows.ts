@@ -1,5 +1,6 @@
 import type { Plain } from "./plain.ts";
 import type { Micros, RecordId } from "./record.ts";
+import type { NameId } from "./trace.ts";
 
 /** Place and time of a record, which a violation names. */
 export interface RecordPlace {
@@ -14,6 +15,8 @@ export interface RowHead extends RecordPlace {
   readonly member: number;
   /** Other end of a message; `""` for a point. */
   readonly peer: string;
+  /** Number of `peer` among the members; −1 if it is none. */
+  readonly peerMember: number;
 }
 
 /**
@@ -38,6 +41,29 @@ export interface RowReader {
 export interface Members {
   /** @returns −1 for any other node. */
   number(node: string): number;
+}
+
+/** Texts of a run by their numbers, and the members among them. A name is looked up once for the whole run. */
+export class RunNames {
+  readonly texts: readonly string[];
+  members: Members | undefined;
+  readonly #numbers: number[] = [];
+
+  /** @param texts  May grow. */
+  constructor(texts: readonly string[]) {
+    this.texts = texts;
+  }
+
+  /** @returns −1 for a text that names no member. */
+  memberOf(name: NameId): number {
+    return name < this.#numbers.length ? (this.#numbers[name] as number) : this.#learn(name);
+  }
+
+  #learn(name: NameId): number {
+    for (const text of this.texts.slice(this.#numbers.length, name + 1))
+      this.#numbers.push(this.members?.number(text) ?? -1);
+    return this.#numbers[name] as number;
+  }
 }
 
 /** Pairs a layout with a function that takes its rows. */

@@ -10,7 +10,6 @@ import {
   type RecordKind,
   type TraceRecord,
 } from "./record.ts";
-import type { Route } from "./route.ts";
 import { Trace, viewOf, type Body, type NameId } from "./trace.ts";
 
 const TWO_32 = 4294967296;
@@ -36,26 +35,23 @@ export class TraceWriter {
   #count = 0;
   readonly #ids = new NameNumbers();
   readonly #strings: string[] = [""];
-  /** By kind and name of a record: who asked for it. */
-  readonly #routes: (Route | undefined)[][] = RECORD_KINDS.map(() => []);
 
   /** @param options.keptMax  Of a run with more records none are kept. */
   constructor(options: { keep: boolean; keptMax?: number | undefined; listeners?: readonly TraceListener[] }) {
     this.#trace = options.keep ? new Trace() : undefined;
     this.#keptMax = options.keptMax ?? Infinity;
-    this.#listeners = new Listeners(options.listeners ?? []);
+    this.#listeners = new Listeners(options.listeners ?? [], this.#strings);
     this.#ids.set("", 0);
   }
 
   /** Adds a listener for everything written from now on. */
   listen(listener: TraceListener): void {
     this.#listeners.add(listener);
-    this.reroute();
   }
 
   /** Asks anew who is to see what. */
   reroute(): void {
-    for (const routes of this.#routes) routes.length = 0;
+    this.#listeners.reroute();
   }
 
   get count(): number {
@@ -177,17 +173,11 @@ export class TraceWriter {
     if (this.#count > this.#keptMax) this.#trace = undefined;
     this.#trace?.keep([low, high, head, node, cause, a, b, c, d, e], body);
     (this.counts[kind] as number)++;
-    const route = (this.#routes[kind] as (Route | undefined)[])[b] ?? this.#route(kind, b);
+    const route = this.#listeners.routeOf(kind, b);
     if (route.isEmpty) return id;
-    const names = this.#strings;
     const record = route.needsRecord ? this.#recordOf(id, head, node, a, b, c, d, e, shown) : undefined;
-    route.show(id, time, names[node] as string, names[a] as string, shown, record);
+    route.show(id, time, node, a, shown, record);
     return id;
-  }
-
-  #route(kind: number, name: NameId): Route {
-    const route = this.#listeners.routeOf(kind, this.#strings[name] as string);
-    return ((this.#routes[kind] as (Route | undefined)[])[name] = route);
   }
 
   #recordOf(

@@ -199,9 +199,8 @@ class DetectorTruth implements CheckerFold {
 
   // ---- two leaders ----------------------------------------------------------------------------------------------
 
-  #onPing({ member, time, peer }: RowHead, { term, leads }: Ping): void {
+  #onPing({ member, time, peerMember: from }: RowHead, { term, leads }: Ping): void {
     const { cluster } = this.#context;
-    const from = cluster.number(peer);
     if (from < 0 || typeof leads !== "boolean") return;
     const cell = member * cluster.size + from;
     const known = this.#told[cell] as number;

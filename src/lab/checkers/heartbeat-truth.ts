@@ -65,8 +65,7 @@ class HeartbeatTruth implements CheckerFold {
     this.#pingTime[cell] = time;
   }
 
-  #onAck({ member, time, peer: from }: RowHead, seq: number): void {
-    const peer = this.#context.cluster.number(from);
+  #onAck({ member, time, peerMember: peer }: RowHead, seq: number): void {
     if (peer < 0) return;
     const cell = (member * this.#context.cluster.size + peer) * PAIR;
     this.#pairs[cell + ANY] = time;

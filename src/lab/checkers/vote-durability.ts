@@ -76,7 +76,7 @@ class VoteDurability implements CheckerFold {
     const member = this.#context.cluster.number(record.node);
     const voter = this.#voters[member];
     if (voter === undefined) return;
-    if (record.kind === "sent") this.#onSent(voter, { ...record, peer: record.to });
+    if (record.kind === "sent") this.#onSent(voter, toldOf(record, record.to, record.message));
     else if (record.kind === "delivered") ask(voter, record.from, intOf(record.message["term"]), record.time);
     else if (record.kind === "point" && record.name === "disk.lost") {
       if (record.fields["what"] === "wipe") this.#voters[member] = newVoter();
@@ -88,7 +88,7 @@ class VoteDurability implements CheckerFold {
   /** Nearly every message is of the term that its sender has shown already. */
   #onTerm(head: RowHead, message: TermMessage): void {
     const voter = this.#voters[head.member] as Voter;
-    if (message.term !== voter.term) this.#onSent(voter, { ...head, message });
+    if (message.term !== voter.term) this.#onSent(voter, toldOf(head, head.peer, message));
   }
 
   #onSent(voter: Voter, record: Told): void {
@@ -161,6 +161,10 @@ class VoteDurability implements CheckerFold {
       facts: { term, earlierTerm: voter.term },
     });
   }
+}
+
+function toldOf({ id, time, node }: RecordPlace, peer: string, message: Told["message"]): Told {
+  return { id, time, node, peer, message };
 }
 
 function synced(voter: Voter): void {

@@ -38,8 +38,7 @@ export class ContactView implements TraceListener {
     this.#term.fill(-1, member * n, member * n + n);
   }
 
-  #onReply({ member, time, peer: from }: RowHead, { term, disk }: Reply): void {
-    const peer = this.#cluster.number(from);
+  #onReply({ member, time, peerMember: peer }: RowHead, { term, disk }: Reply): void {
     if (peer < 0) return;
     const cell = member * this.#cluster.size + peer;
     this.#last[cell] = time;
