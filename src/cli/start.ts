@@ -1,5 +1,9 @@
 #!/usr/bin/env node
+import Module from "node:module";
 import { nodeProblem } from "../system/ports/node-version.ts";
+
+// Node 22 and later keep compiled modules for the next start. NODE_DISABLE_COMPILE_CACHE=1 turns that off.
+(Module as { enableCompileCache?: () => unknown }).enableCompileCache?.();
 
 // Imported only then: an older Node cannot even read some of the modules behind it.
 const problem = nodeProblem();
