@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { RedisServer } from "../contract/redis-server.ts";
 import { BULLY } from "./programs.ts";
 import { faultline, testFolder } from "./run-cli.ts";
@@ -12,11 +12,20 @@ const folder = testFolder();
 const aof = mkdtempSync(join(tmpdir(), "faultline-redis-"));
 let kept: RedisServer;
 let forgetful: RedisServer;
-/** Some seeds fail, and a run takes long enough to be in the middle of it. */
-const TICKS = `if (id === "n1") process.stderr.write("started\\n");
-    const tick = timers.create("tick", () => tick.arm(1));
-    tick.arm(1);`;
-folder.write("bully.ts", BULLY.replace("    lead.arm(300);\n    beat", `    ${TICKS}\n    lead.arm(300);\n    beat`));
+/** While the file `hold` exists, a worker waits in its third run: no sweep ends before a test has done its harm. */
+const GATE = `import { existsSync } from "node:fs";
+let runs = 0;
+const gate = defineChecker("gate", { title: "Gate", rule: "Always holds.", triggers: ["state"], create(context) {
+  if (++runs === 3 && existsSync("hold")) {
+    process.stderr.write("held\\n");
+    while (existsSync("hold")) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
+  }
+  return { on: () => context.judged() };
+} });
+`;
+folder.write("bully.ts", BULLY.replace("const bully", `${GATE}const bully`).replace("checks: [", "checks: [gate, "));
+const hold = (): void => void folder.write("hold", "");
+const release = (): void => rmSync(join(folder.path, "hold"), { force: true });
 const SEEDS = ["bully.ts", "--seeds", "1..12"];
 const bytes = (reports: string): string => readFileSync(join(folder.path, reports, "sweep-bully/sweep.json"), "utf8");
 const url = (server: RedisServer): string => `redis://127.0.0.1:${String(server.port)}`;
@@ -35,6 +44,8 @@ beforeAll(async () => {
   expect(faultline(folder.path, ["sweep", ...SEEDS, "--reports", "alone"]).code).toBe(1);
 });
 
+afterEach(release);
+
 afterAll(async () => {
   await Promise.all([kept.stop(), forgetful.stop()]);
   rmSync(aof, { recursive: true });
@@ -42,10 +53,14 @@ afterAll(async () => {
 
 describe("a fleet", () => {
   it("gives the same bytes as one machine when a worker is killed in the middle of a unit", async () => {
-    const [first, second] = [worker(kept), worker(kept)];
+    hold();
+    const first = worker(kept);
     const swept = sweep(kept, "killed");
-    await first.says((text) => unitsDone(text) > 0 && text.split(DONE).at(-1)?.includes("started") === true);
+    await first.says(/held/);
     first.signal("SIGKILL");
+    await first.ended;
+    release();
+    const second = worker(kept);
     expect(await swept.ended, swept.stderr + second.stderr).toBe(1);
     expect(bytes("killed")).toBe(bytes("alone"));
     expect(second.stderr).toMatch(DONE);
@@ -55,10 +70,13 @@ describe("a fleet", () => {
     ["keeps what it was told on its disk", (): RedisServer => kept],
     ["has forgotten everything", (): RedisServer => forgetful],
   ])("loses no unit when its Redis is killed, comes back, and %s", async (_, server) => {
+    hold();
     const one = worker(server());
     const swept = sweep(server(), `restart-${String(server().port)}`);
-    await one.says((text) => unitsDone(text) >= 3);
+    await one.says(/held/);
     await server().restart();
+    await swept.says(/answers again/);
+    release();
     expect(await swept.ended, swept.stderr + one.stderr).toBe(1);
     expect(bytes(`restart-${String(server().port)}`)).toBe(bytes("alone"));
     expect(swept.stderr).toContain(`Redis at ${url(server())} does not answer. The sweep waits for it.`);
@@ -66,10 +84,11 @@ describe("a fleet", () => {
   });
 
   it("works on while the sweep that asked is dead, which takes everything when it is resumed", async () => {
-    const one = worker(kept, "--idle", "3s");
     const swept = sweep(kept, "dead");
-    await one.says((text) => unitsDone(text) >= 2);
+    await swept.says(/waiting: 12 units/);
     swept.signal("SIGKILL");
+    await swept.ended;
+    const one = worker(kept, "--idle", "3s");
     expect(await one.ended, one.stderr).toBe(0);
     expect(unitsDone(one.stderr)).toBe(12);
     // No worker is there any more.
@@ -78,12 +97,14 @@ describe("a fleet", () => {
   });
 
   it("gets a unit back from a worker that is interrupted", async () => {
+    hold();
     const first = worker(kept);
     const swept = sweep(kept, "interrupted");
-    await first.says(/started/);
+    await first.says(/held/);
     first.signal("SIGINT");
     expect(await first.ended).toBe(130);
-    expect(first.stderr).toMatch(/Seeds \d+ {2}(returned to the queue|passed|\d failed)/);
+    expect(first.stderr).toMatch(/Seeds \d+ {2}returned to the queue/);
+    release();
     worker(kept);
     expect(await swept.ended, swept.stderr).toBe(1);
     expect(bytes("interrupted")).toBe(bytes("alone"));
@@ -91,9 +112,10 @@ describe("a fleet", () => {
 
   it("ends when it is interrupted while its Redis is away", async () => {
     const gone = await RedisServer.start();
+    hold();
     const one = worker(gone);
     const swept = sweep(gone, "gone");
-    await one.says(/started/);
+    await one.says(/held/);
     await gone.stop();
     await Promise.all([one, swept].map((running) => running.says(/does not answer/)));
     for (const running of [one, swept]) running.signal("SIGINT");
