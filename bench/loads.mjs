@@ -53,6 +53,25 @@ function mesh(nodes, virtualSeconds, schedule) {
   return state;
 }
 
+/** One run of a scenario of this folder, which must pass. `checks` replaces the file's. */
+async function timedRun(file, options, checks) {
+  const { runScenario } = await import("../dist/lab/run/run-scenario.js");
+  const { loadFile } = await import("../dist/cli/scenario-files.js");
+  const [written] = await loadFile(fileURLToPath(new URL(file, import.meta.url)));
+  const loaded =
+    checks === undefined ? written : { input: { ...written.input, checks }, scenario: { ...written.scenario, checks } };
+  const began = processorMs();
+  const { result } = await runScenario(loaded, { keepTrace: false, ...options });
+  if (result.exitCode !== 0) throw new Error(`${file} ended with exit code ${result.exitCode}.`);
+  return { events: result.counts.events, ms: processorMs() - began, digest: result.digest };
+}
+
+/** Earlier runs warm the compiler up, as the thousands of a sweep do. */
+async function warmRun(checks) {
+  for (const seed of ["1", "3", "4"]) await timedRun("ha-60s.yaml", { seed, strict: false }, checks);
+  return timedRun("ha-60s.yaml", { seed: "2", strict: false }, checks);
+}
+
 const engines = {
   faultline: {
     async w1(events) {
@@ -116,17 +135,9 @@ const engines = {
       await kernel.run(virtualSeconds * 1_000_000);
       return { events: kernel.events, ms: processorMs() - began, digest: trace.digest(), received };
     },
-    async ha(virtualSeconds) {
-      const { runScenario } = await import("../dist/lab/run/run-scenario.js");
-      const { loadScenarios } = await import("../dist/cli/scenario-files.js");
-      const [loaded] = await loadScenarios([fileURLToPath(new URL("ha-60s.yaml", import.meta.url))]);
-      const options = { seed: "1", keepTrace: false, strict: false };
-      // The first run warms the compiler up, as the thousands of a sweep do.
-      await runScenario(loaded, options);
-      const began = processorMs();
-      const { result } = await runScenario(loaded, { ...options, seed: "2" });
-      return { events: result.counts.events, ms: processorMs() - began, digest: result.digest, virtualSeconds };
-    },
+    ha: () => warmRun(),
+    unchecked: () => warmRun([]),
+    large: () => timedRun("ha-1000.yaml", { seed: "1" }),
     async sweep(seeds) {
       // What a worker of a sweep does, without its process: seeds of split-2-3 with every checker and the probes of the coverage table.
       const { loadScenarios } = await import("../dist/cli/scenario-files.js");

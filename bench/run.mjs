@@ -40,13 +40,20 @@ const ROWS = [
   },
   {
     name: "HA  5 ha-nodes, 3 clients, 60 virtual s, all checkers",
-    engines: { faultline: ["faultline", "ha", 60] },
+    engines: { faultline: ["faultline", "ha"], unchecked: ["faultline", "unchecked"] },
+    checkersPercentMax: 30,
     msMax: 50,
   },
   {
     name: "SW  a sweep of split-2-3 in one worker, all checkers",
     engines: { faultline: ["faultline", "sweep", 5] },
     perSecondMin: 25,
+  },
+  {
+    name: "1K  1,000 ha-nodes start and elect, all checkers; one cold run",
+    engines: { faultline: ["faultline", "large"] },
+    turns: { warmUp: 0, counted: 1 },
+    msMax: 60_000,
   },
 ];
 
@@ -71,9 +78,9 @@ function start(args) {
 }
 
 /** @returns the results of each engine, by turn. */
-async function measure(engines) {
+async function measure(engines, { warmUp, counted } = { warmUp: WARM_UP, counted: TURNS }) {
   const all = Object.entries(engines).map(([label, args]) => ({ label, results: [], ...start(args) }));
-  for (let turn = -WARM_UP; turn < TURNS; turn++)
+  for (let turn = -warmUp; turn < counted; turn++)
     for (const engine of all) {
       const result = await engine.turn();
       if (turn >= 0) engine.results.push(result);
@@ -90,8 +97,8 @@ const rate = (perSecond) => (perSecond > 1e5 ? `${(perSecond / 1e6).toFixed(2)} 
 const word = (isMet) => (isMet ? "met" : "NOT MET");
 
 console.log(`Node ${process.version}, medians of ${TURNS} turns, events for each second of processor time\n`);
-for (const { name, engines, gates = [], msMax, perSecondMin } of ROWS) {
-  const results = await measure(engines);
+for (const { name, engines, turns, gates = [], msMax, checkersPercentMax, perSecondMin } of ROWS) {
+  const results = await measure(engines, turns);
   console.log(name);
   for (const [label, list] of Object.entries(results))
     console.log(`  ${label.padEnd(12)} ${rate(median(list.map(({ perSecond }) => perSecond))).padStart(12)}`);
@@ -104,6 +111,12 @@ for (const { name, engines, gates = [], msMax, perSecondMin } of ROWS) {
   if (msMax !== undefined) {
     const ms = median(results.faultline.map((result) => result.ms));
     console.log(`  one run took ${ms.toFixed(0)} ms (aim ${msMax} ms ${word(ms <= msMax)})`);
+  }
+  if (checkersPercentMax !== undefined) {
+    const percent = 100 * (1 - ratio(results, "faultline", "unchecked"));
+    console.log(
+      `  checkers cost ${percent.toFixed(0)} % of it (aim ${checkersPercentMax} % ${word(percent <= checkersPercentMax)})`,
+    );
   }
   if (perSecondMin !== undefined) {
     const seeds = median(results.faultline.map(({ perSecond }) => perSecond));
