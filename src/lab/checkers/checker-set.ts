@@ -3,7 +3,7 @@ import type { TraceListener } from "../../trace/listeners.ts";
 import type { TraceTarget } from "../../trace/route.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import type { EffectOrder, Verdict, Violation } from "../../trace/verdict.ts";
-import type { Checker, CheckerContext, CheckerFold, Excuse } from "./checker.ts";
+import { misdefined, type Checker, type CheckerContext, type CheckerFold, type Excuse } from "./checker.ts";
 import { Cluster } from "./cluster.ts";
 import type { RunFacts } from "./facts.ts";
 import { nearestName } from "./nearest.ts";
@@ -107,6 +107,15 @@ function isGroupChange({ name, fields }: PointRecord): boolean {
   return name === "raft.config" || (name === "disk.lost" && fields["what"] === "wipe");
 }
 
+/** Creates a fold. One that cannot take records fails with the first of them, as an error of the run. */
+function foldOf(checker: Checker, context: CheckerContext): CheckerFold {
+  const fold = (checker.create(context) as Partial<CheckerFold> | undefined) ?? {};
+  fold.on ??= () => {
+    throw misdefined(checker.name, "has no method on", "create: (context) => ({ on(record) {} })");
+  };
+  return fold as CheckerFold;
+}
+
 class CheckerRun implements TraceListener, CheckerContext {
   readonly triggers: readonly string[];
   readonly run: RunFacts;
@@ -151,7 +160,7 @@ class CheckerRun implements TraceListener, CheckerContext {
     const isWeighted = checker.countsVoters === true && options.cluster.isWeighted;
     const otherKind = isWeighted ? "the voters have weights" : checker.premises?.(options.run, options.cluster);
     this.#countsVoters = checker.countsVoters === true;
-    if (otherKind === undefined) this.#fold = checker.create(this);
+    if (otherKind === undefined) this.#fold = foldOf(checker, this);
     else this.notApplicable(otherKind);
     this.target = this.#targetOf(this.#fold);
   }
@@ -197,9 +206,13 @@ class CheckerRun implements TraceListener, CheckerContext {
   }
   violated(violation: Violation): void {
     if (this.isDone) return;
-    const { time, message } = violation;
+    const { time, message, nodes = [], expected = "", observed = "" } = violation as Partial<Violation>;
+    if (typeof time !== "number" || typeof message !== "string") {
+      const example = "violated({ record: record.id, time: record.time, nodes, message, expected, observed })";
+      throw misdefined(this.#checker.name, "reported a violation without a time or a message", example);
+    }
     const excuse = this.#excuses.find(({ from, until = Infinity }) => from <= time && time <= until);
-    if (excuse === undefined) this.violation = violation;
+    if (excuse === undefined) this.violation = { ...violation, nodes, expected, observed };
     else this.#undecided = `${message}; ${excuse.reason}`;
     this.#end();
   }

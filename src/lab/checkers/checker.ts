@@ -92,9 +92,21 @@ export interface Checker extends CheckerOptions {
  * Names a checker.
  *
  * @param name Kebab-case, unique: what `checks` in a scenario calls it.
+ * @throws {TypeError} without `triggers` or `create`.
  */
 export function defineChecker(name: string, options: CheckerOptions): Checker {
-  return { invariant: "", ...options, name };
+  // Scenario files run without a type check.
+  const given: Partial<CheckerOptions> = { ...options };
+  const { title = name, rule = title } = given;
+  if (!Array.isArray(given.triggers)) throw misdefined(name, "has no list of triggers", 'triggers: ["state:role"]');
+  if (typeof given.create !== "function")
+    throw misdefined(name, "has no function create", "create: (context) => ({ on(record) {} })");
+  return { invariant: "", ...options, title, rule, name };
+}
+
+/** Error for a checker that lacks a part. */
+export function misdefined(name: string, lack: string, example: string): TypeError {
+  return new TypeError(`Checker ${JSON.stringify(name)} ${lack}. Expected something like ${example}.`);
 }
 
 /** Premise of rules about leaders that voters elect. */
