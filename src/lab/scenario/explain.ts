@@ -1,3 +1,4 @@
+import { inspect } from "node:util";
 import type { z } from "zod";
 import { nearestDuration } from "../../sim/faults/units.ts";
 import { nearest } from "./nearest.ts";
@@ -160,8 +161,17 @@ export function oneOf(names: readonly string[]): string {
 
 export function show(value: unknown): string {
   if (value === undefined) return "nothing";
-  const text = JSON.stringify(value);
+  const text = jsonOf(value) ?? inspect(value, { depth: 1, breakLength: Infinity });
   return text.length > 80 ? `${text.slice(0, 77)}…` : text;
+}
+
+/** `undefined` for values that only code can write: a function, a symbol, a bigint, or an object that holds itself. */
+function jsonOf(value: unknown): string | undefined {
+  try {
+    return JSON.stringify(value);
+  } catch {
+    return undefined;
+  }
 }
 
 function withArticle(noun: string): string {
