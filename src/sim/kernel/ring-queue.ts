@@ -14,7 +14,7 @@ function lowestBit(word: number): number {
 }
 
 /**
- * The same number, held as an integer where it is one. What comes from a Float64Array is a double for the runtime, and
+ * The same number, held as an integer where it is one. A number from a Float64Array is a double for the runtime, and
  * so is every field that it ever reaches: each record and deadline would keep its time in an object of its own.
  */
 function small(value: number): number {
