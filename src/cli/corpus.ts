@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { CORPUS_FOLDER, judgeKept, runKept, type KeptVerdict } from "../lab/explore/corpus.ts";
 import type { Found } from "../lab/explore/shrunk-file.ts";
 import { toolVersion } from "../lab/run/run-scenario.ts";
-import { writeWhole } from "../lab/run/write-run.ts";
+import { writeWhole } from "../lab/report/write-whole.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import type { FlagsOf, CORPUS } from "./flags.ts";

@@ -3,7 +3,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { mergeSweeps, type MergePart } from "../lab/explore/sweep/merge.ts";
 import { exitCodeOfSweep, parseSweep, sweepJson } from "../lab/explore/sweep/result.ts";
-import { writeWhole } from "../lab/run/write-run.ts";
+import { writeWhole } from "../lab/report/write-whole.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import type { FlagsOf, MERGE } from "./flags.ts";
 import { OUTPUT } from "./output.ts";

@@ -6,7 +6,7 @@ import type { ShrinkStep } from "../lab/explore/shrink.ts";
 import { shrunkName, shrunkText } from "../lab/explore/shrunk-file.ts";
 import { runElsewhere } from "../lab/run/elsewhere.ts";
 import { runScenario } from "../lab/run/run-scenario.ts";
-import { writeWhole } from "../lab/run/write-run.ts";
+import { writeWhole } from "../lab/report/write-whole.ts";
 import { SCENARIO_NAME } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { commandLine, shellWord } from "../trace/replay-line.ts";

@@ -2,7 +2,7 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import { mkdir, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { toolVersion } from "../../lab/run/run-scenario.ts";
-import { writeWhole } from "../../lab/run/write-run.ts";
+import { writeWhole } from "../../lab/report/write-whole.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { shellWord } from "../../trace/replay-line.ts";
 import type { FlagsOf, INIT } from "../flags.ts";

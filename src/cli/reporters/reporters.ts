@@ -1,5 +1,5 @@
 import { appendFile } from "node:fs/promises";
-import { writeWhole } from "../../lab/run/write-run.ts";
+import { writeWhole } from "../../lab/report/write-whole.ts";
 import { writing } from "../reports-folder.ts";
 import { isForPrograms, type ReporterChoice, type ReporterName } from "./names.ts";
 import type { ReportedRun, Reporter, RunsEnd } from "./reporter.ts";

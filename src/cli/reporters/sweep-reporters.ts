@@ -3,7 +3,7 @@ import { dirname, join, relative, resolve } from "node:path";
 import type { Failure } from "../../lab/explore/failure.ts";
 import { quickestOf, runsIn, scenarioAt, uncovered } from "../../lab/explore/sweep/result.ts";
 import { runsPage } from "../../lab/report/page/runs-page.ts";
-import { writeWhole } from "../../lab/run/write-run.ts";
+import { writeWhole } from "../../lab/report/write-whole.ts";
 import { writing } from "../reports-folder.ts";
 import { sweepPageModel } from "../sweep-page.ts";
 import { replayOf, sweepReport, type ToldSweep } from "../sweep-report.ts";

@@ -7,7 +7,7 @@ import { searchPlans, type Search, type SearchOptions } from "../../lab/explore/
 import { withRunFor } from "../../lab/scenario/run-files.ts";
 import { asFound, shrunkName, shrunkText } from "../../lab/explore/shrunk-file.ts";
 import { toolVersion } from "../../lab/run/run-scenario.ts";
-import { writeWhole } from "../../lab/run/write-run.ts";
+import { writeWhole } from "../../lab/report/write-whole.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { registeredCode } from "../../lab/scenario/registry.ts";
 import { shellWord } from "../../trace/replay-line.ts";

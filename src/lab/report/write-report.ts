@@ -1,4 +1,4 @@
-import { mkdir, rename, rm, writeFile } from "node:fs/promises";
+import { mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { RunResult } from "../../trace/result.ts";
 import type { Trace } from "../../trace/trace.ts";
@@ -6,6 +6,7 @@ import { buildModel } from "./model/build-model.ts";
 import { renderHtml } from "./page/html.ts";
 import { renderOverview } from "./picture/svg-overview.ts";
 import { loadSvgRenderer, ReportError, type SvgRenderer } from "./picture/svg-renderer.ts";
+import { writeWhole } from "./write-whole.ts";
 
 /**
  * Writes `timeline.html` and `overview.svg` into a directory, each whole or not at all.
@@ -34,16 +35,4 @@ export async function writeReport(
   const html = join(directory, "timeline.html");
   await writeWhole(html, renderHtml(model, overview, missing));
   return { html };
-}
-
-/** Writes a page that appears whole or not at all. */
-export async function writeWhole(path: string, text: string): Promise<void> {
-  const draft = `${path}.${String(process.pid)}.tmp`;
-  try {
-    await writeFile(draft, text, "utf8");
-    await rename(draft, path);
-  } catch (error) {
-    await rm(draft, { force: true });
-    throw error;
-  }
 }

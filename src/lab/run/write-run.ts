@@ -1,8 +1,9 @@
-import { mkdir, rename, rm, writeFile } from "node:fs/promises";
+import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { encodeTrace } from "../../trace/codec.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { Trace } from "../../trace/trace.ts";
+import { writeWhole } from "../report/write-whole.ts";
 
 export interface WrittenRun {
   readonly directory: string;
@@ -40,16 +41,4 @@ export async function writeRun(
   const { writeReport } = await import("../report/write-report.ts");
   const { html } = await writeReport(directory, result, trace);
   return { directory, html };
-}
-
-/** Writes a file that appears whole or not at all. */
-export async function writeWhole(path: string, content: string | Uint8Array): Promise<void> {
-  const temporary = `${path}.${String(process.pid)}.tmp`;
-  try {
-    await writeFile(temporary, content);
-    await rename(temporary, path);
-  } catch (error) {
-    await rm(temporary, { force: true });
-    throw error;
-  }
 }

@@ -18,7 +18,7 @@ import { barHtml, helpHtml, keysHtml, pageHtml, searchHtml, stageHtml, subjectHt
 import { MONO } from "../page/palette.ts";
 import { momentWords, stateTableHtml } from "../page/state-table.ts";
 import { formatCount, plural } from "../words.ts";
-import { writeWhole } from "../write-report.ts";
+import { writeWhole } from "../write-whole.ts";
 
 const STYLE = `
 .two{display:grid;grid-template-columns:1fr 1fr;gap:40px;margin-top:10px}
