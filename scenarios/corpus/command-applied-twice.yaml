@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../schema/scenario.json
 name: command-applied-twice
-about: "Shrunk from lost-answers, seed 28: it needs burst-loss-1. Many answers are lost, and clients ask again for what was done already."
+about: "Shrunk from lost-answers: it needs burst-loss-1. Many answers are lost, and clients ask again for what was done already."
 source: "planted bug: a command that is asked for again is applied twice (RedisLabs/redisraft#52)"
 nodes:
   - program: ha-node
@@ -32,7 +32,7 @@ workload:
     target: any
     until: 4700ms
 found:
-  seed: "28"
+  seed: "54"
   fingerprint: I04:point:delivered
   version: 0.1.0
   fixedBy: "Never part of a release: test/mutants plants it."

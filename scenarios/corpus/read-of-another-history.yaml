@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../schema/scenario.json
 name: read-of-another-history
-about: "Shrunk from ryw-failover, seed 61: it needs jitter-1. The primary is cut off from its replicas and goes on acknowledging writes for as long as its lease lasts; the next one has not got them and gives their numbers to others. Sessions that wrote them are told so by whichever node they ask, and are never shown the other transactions instead."
+about: "Shrunk from ryw-failover: it needs jitter-1. The primary is cut off from its replicas and goes on acknowledging writes for as long as its lease lasts; the next one has not got them and gives their numbers to others. Sessions that wrote them are told so by whichever node they ask, and are never shown the other transactions instead."
 nodes:
   - program: ryw-proxy
     count: 3
@@ -28,7 +28,7 @@ workload:
       reads: 2
     until: 9100ms
 found:
-  seed: "61"
+  seed: "105"
   fingerprint: I20:complete:delivered
   version: 0.1.0
   fixedBy: "Never part of a release: test/mutants plants it."

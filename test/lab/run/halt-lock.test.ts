@@ -11,7 +11,7 @@ async function play(
 ): Promise<{ result: RunResult; records: readonly TraceRecord[] }> {
   const [loaded] = await loadFile(path);
   if (loaded === undefined) throw new Error(`${path} holds no scenario`);
-  const { result, trace } = await runScenario(patchScenario(loaded.input, patch), { seed: "1", keepTrace: true });
+  const { result, trace } = await runScenario(patchScenario(loaded.input, patch), { seed: "2", keepTrace: true });
   if (trace === undefined) throw new Error("the run kept no trace");
   return { result, records: Array.from({ length: trace.count }, (_, id) => trace.record(id)) };
 }

@@ -29,8 +29,8 @@ async function pingsOf(count: number, config = {}) {
 }
 
 describe("the pings of a large group", () => {
-  it("go to 100 peers in every heartbeat", async () => {
-    expect(await pingsOf(101)).toEqual({ leader: [6], follower: [6] });
+  it("go to 100 peers that answer in every third heartbeat", async () => {
+    expect(await pingsOf(101)).toEqual({ leader: [2], follower: [2] });
   });
 
   it("go to more peers in turns, except the leader's", async () => {

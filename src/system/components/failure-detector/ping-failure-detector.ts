@@ -10,6 +10,8 @@ import { PhiEstimator } from "./phi-estimator.ts";
 
 export type DetectorKind = "fixed" | "adaptive" | "phi";
 
+type Claim = Readonly<Record<string, string | number | boolean>>;
+
 export interface PingFailureDetectorOptions {
   readonly id: NodeId;
   readonly peers: readonly NodeId[];
@@ -26,9 +28,14 @@ export interface PingFailureDetectorOptions {
    * other kinds expect an answer in each heartbeat.
    */
   turns?(): number;
+  /**
+   * Time from an acknowledged ping to the next one, a multiple of the heartbeat. The shorter one of both peers applies,
+   * and a changed claim ends it. Default 0: every heartbeat. Only for `fixed`.
+   */
+  readonly restMs?: number;
   send(to: NodeId, message: Message): void;
   /** Facts about this node to include in every ping. Default none. */
-  claim?(): Readonly<Record<string, string | number | boolean>>;
+  claim?(): Claim;
   /** Include this node's wall clock in every acknowledgement, for comparison. Default false. */
   readonly tellsWall?: boolean;
   /** A peer's acknowledgement carried its wall clock. */
@@ -41,8 +48,8 @@ export interface PingFailureDetectorOptions {
 const OUTSTANDING = 32;
 
 /**
- * Pings every peer once a heartbeat. Only an acknowledged round trip counts: a peer that can send may be unable to
- * receive, and a late acknowledgement of an old ping proves nothing about the present.
+ * Pings every peer once a heartbeat, unless it rests. Only an acknowledged round trip counts: a peer that can send may
+ * be unable to receive, and a late acknowledgement of an old ping proves nothing about the present.
  *
  * After a pause of this node (its own tick was more than 2·HB late), no peer is reported down for one full window
  * (restate #5156).
@@ -52,7 +59,11 @@ export class PingFailureDetector implements FailureDetectorPort {
   readonly #peers = new Map<NodeId, Peer>();
   readonly #tick: Timer;
   readonly #windowMs: number;
+  readonly #restMs: number;
   #seq = 0;
+  /** The current claim, and the first ping that carried it. */
+  #claim: Claim = {};
+  #claimSeq = 0;
   /** The last pings and when each was sent: to every peer at once, so that a peer keeps no list of its own. */
   readonly #seqs = new Array<number>(OUTSTANDING).fill(-1);
   readonly #sentAt = new Array<number>(OUTSTANDING).fill(0);
@@ -62,6 +73,7 @@ export class PingFailureDetector implements FailureDetectorPort {
   constructor(options: PingFailureDetectorOptions) {
     this.#options = options;
     this.#windowMs = Math.ceil(1.5 * options.electionTimeoutMs);
+    this.#restMs = options.kind === "fixed" ? (options.restMs ?? 0) : 0;
     for (const peer of options.peers) this.#peers.set(peer, new Peer(peer, makeEstimator(options)));
     this.#tick = options.timers.create("ping", () => {
       this.#onTick();
@@ -77,19 +89,23 @@ export class PingFailureDetector implements FailureDetectorPort {
 
   /** Takes a `detector.*` message. */
   receive(from: NodeId, message: Message): void {
+    const seq = message["seq"] as number;
     if (message.type === "detector.ping") {
       const { clock, tellsWall } = this.#options;
-      const ack: Message = { type: "detector.ack", seq: message["seq"] as number };
+      const restMs = this.#restMs;
+      const ack: Message = restMs === 0 ? { type: "detector.ack", seq } : { type: "detector.ack", seq, restMs };
       this.#options.send(from, tellsWall === true ? { ...ack, wall: clock.wall() } : ack);
       this.#options.onClaim?.(from, message);
       return;
     }
     const peer = this.#peers.get(from);
     const now = this.#now();
-    const sentAt = peer === undefined ? undefined : this.#acknowledge(peer, message["seq"] as number);
+    const sentAt = peer === undefined ? undefined : this.#acknowledge(peer, seq);
     if (peer === undefined || sentAt === undefined || now - sentAt > this.#windowMs) return;
     peer.estimator.heartbeat(now, now - sentAt);
-    const { wall } = message;
+    const { wall, restMs } = message;
+    // A peer that offers no rest, as those of 0.1.0, needs the claim in every heartbeat.
+    if (typeof restMs === "number" && seq >= this.#claimSeq) peer.dueMs = sentAt + Math.min(restMs, this.#restMs);
     if (typeof wall === "number") this.#options.onWall?.(from, wall, now - sentAt);
   }
 
@@ -141,7 +157,9 @@ export class PingFailureDetector implements FailureDetectorPort {
     this.#tick.arm(this.#options.heartbeatMs);
     const { isHolding } = this;
     const seq = ++this.#seq;
-    const ping: Message = { type: "detector.ping", seq, ...this.#options.claim?.() };
+    const ping: Message = { type: "detector.ping", seq, ...this.#claimOf(seq) };
+    // A real timer can fire a little early.
+    const soonMs = now + (this.#options.heartbeatMs >> 1);
     const slot = seq % OUTSTANDING;
     this.#seqs[slot] = seq;
     this.#sentAt[slot] = now;
@@ -154,11 +172,21 @@ export class PingFailureDetector implements FailureDetectorPort {
       const isInView = isAvailable || peer.wasAvailable;
       if (isInView !== peer.isInView) isSameView = false;
       peer.isInView = isInView;
-      if (turns > 1 && turn++ % turns !== 0) continue;
+      // Even without its own ping: a stale name can lead the ping of another peer there.
       peer.awaited |= 1 << slot;
-      this.#options.send(peer.id, ping);
+      if (turn++ % turns === 0 && peer.dueMs <= soonMs) this.#options.send(peer.id, ping);
     }
     if (!isSameView) this.#observeView();
+  }
+
+  /** The claim for this ping. A changed one is due at every peer. */
+  #claimOf(seq: number): Claim {
+    const claim = this.#options.claim?.() ?? this.#claim;
+    if (isPartOf(claim, this.#claim) && isPartOf(this.#claim, claim)) return claim;
+    this.#claim = { ...claim };
+    this.#claimSeq = seq;
+    for (const peer of this.#peers.values()) peer.dueMs = 0;
+    return claim;
   }
 
   /** @returns when the acknowledged ping was sent; `undefined` for a repeated, forgotten or invented one. */
@@ -191,11 +219,18 @@ class Peer {
   isInView = false;
   /** A bit for each of the detector's last pings. */
   awaited = 0;
+  /** From this time on it is pinged in every heartbeat, until it answers. */
+  dueMs = 0;
 
   constructor(id: NodeId, estimator: Estimator) {
     this.id = id;
     this.estimator = estimator;
   }
+}
+
+function isPartOf(part: Claim, whole: Claim): boolean {
+  for (const key in part) if (part[key] !== whole[key]) return false;
+  return true;
 }
 
 function makeEstimator(options: PingFailureDetectorOptions): Estimator {

@@ -12,10 +12,10 @@ export class PeerHealth {
   readonly #maxAgeMs: number;
   readonly #heard = new Map<NodeId, { level: HealthLevel; atMs: number }>();
 
-  /** @param options.heartbeatMs  HB: a word older than three of them counts for nothing. */
-  constructor(options: { readonly clock: Clock; readonly heartbeatMs: number }) {
+  /** @param options.maxAgeMs  An older report counts for nothing. Default: three heartbeats. */
+  constructor(options: { readonly clock: Clock; readonly heartbeatMs: number; readonly maxAgeMs?: number }) {
     this.#clock = options.clock;
-    this.#maxAgeMs = 3 * options.heartbeatMs;
+    this.#maxAgeMs = options.maxAgeMs ?? 3 * options.heartbeatMs;
   }
 
   /** A peer has told its health just now. */

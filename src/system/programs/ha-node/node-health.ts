@@ -29,18 +29,18 @@ export class NodeHealth {
   constructor(
     env: NodeEnv,
     config: ResolvedHaNodeConfig,
-    parts: { election: Election; store: StoreBackend; pingMs: number },
+    parts: { election: Election; store: StoreBackend; claimAgeMsMax: number },
   ) {
     const { clock, observer } = env;
     const { electionTimeoutMs, pollMs } = config;
-    const { election, store, pingMs } = parts;
+    const { election, store, claimAgeMsMax } = parts;
     const { clockOffsetMaxMs: maxOffsetMs } = config;
     this.#hasRoom = () => !election.isDiskFull && store.isDiskFull !== true;
     if (maxOffsetMs > 0)
       this.#offset = new ClockOffset({ clock, membersCount: env.peers.length + 1, maxAgeMs: 3 * electionTimeoutMs });
     const offset = this.#offset;
     this.#lag = new TimerLag({ clock, periodMs: pollMs, electionTimeoutMs });
-    this.#peers = new PeerHealth({ clock, heartbeatMs: pingMs });
+    this.#peers = new PeerHealth({ clock, heartbeatMs: config.heartbeatMs, maxAgeMs: claimAgeMsMax });
     this.#own = new HealthMonitor({
       clock,
       observer,

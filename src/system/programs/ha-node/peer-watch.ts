@@ -8,19 +8,8 @@ import type { ResolvedHaNodeConfig } from "./config.ts";
 import { ContactReport } from "./contact-report.ts";
 import type { Election } from "./election.ts";
 import { NodeHealth } from "./node-health.ts";
+import { pingPaceOf } from "./ping-pace.ts";
 import type { StoreBackend } from "./store-backend.ts";
-
-/** Pings of a follower in one heartbeat, above which its peers take turns. */
-const PINGS_MAX = 100;
-
-/**
- * Heartbeats in which a follower pings each peer once. Pings grow with the square of the nodes, so a large group
- * spreads them over up to half of ET: three still fit into the detector's window.
- */
-function pingTurns({ detector, electionTimeoutMs, heartbeatMs }: ResolvedHaNodeConfig, peersCount: number): number {
-  const most = detector === "fixed" ? Math.floor(electionTimeoutMs / (2 * heartbeatMs)) : 1;
-  return Math.max(1, Math.min(Math.ceil(peersCount / PINGS_MAX), most));
-}
 
 /** Everything that a node and its peers tell each other by pings: contact, health, and claims to lead. */
 export class PeerWatch {
@@ -41,17 +30,17 @@ export class PeerWatch {
     const { env, config, election, port, store } = options;
     const { id, peers, clock, timers, observer, transport } = env;
     const claims = new ClaimWatch({ id, election, observer });
-    const turns = pingTurns(config, peers.length);
-    const health = new NodeHealth(env, config, { election, store, pingMs: turns * config.heartbeatMs });
+    const { turns, restMs, claimAgeMsMax } = pingPaceOf(config, peers.length);
+    const health = new NodeHealth(env, config, { election, store, claimAgeMsMax });
     const failureDetector = new PingFailureDetector({
-      ...{ id, peers, clock, timers, observer },
+      ...{ id, peers, clock, timers, observer, restMs },
       send: (to, message) => {
         transport.send(to, message);
       },
       kind: config.detector,
       heartbeatMs: config.heartbeatMs,
       electionTimeoutMs: config.electionTimeoutMs,
-      // A leader is fenced for what its detector says, and its claim must reach everyone at once.
+      // A leader's claim must reach everyone at once.
       turns: () => (election.isLeader ? 1 : turns),
       claim: () => health.addTo({ term: election.term, leads: election.isLeader }),
       tellsWall: config.clockOffsetMaxMs > 0,
