@@ -23,12 +23,14 @@ interface Wish {
   readonly prefixes: string[];
 }
 
+const KINDS = RECORD_KINDS.length;
+
 /** The listeners of a run, by what they asked for. */
 export class Listeners {
   readonly #byKind: readonly { readonly listener: TraceListener; readonly wish: Wish }[][] = RECORD_KINDS.map(() => []);
   readonly #names: RunNames;
-  /** By kind and name of a record. */
-  readonly #routes: (Route | undefined)[][] = RECORD_KINDS.map(() => []);
+  /** By name and kind of a record, in one list; `null` without a listener. */
+  #routes: (Route | null | undefined)[] = [];
 
   /** @param texts  The run's texts by their numbers; may grow. */
   constructor(listeners: readonly TraceListener[], texts: readonly string[]) {
@@ -44,27 +46,28 @@ export class Listeners {
 
   /** Forgets the routes, so that listeners that are done see no more. */
   reroute(): void {
-    for (const routes of this.#routes) if (routes.length > 0) routes.length = 0;
+    this.#routes = [];
   }
 
-  /** Route of the records of this kind and name, both by number. */
-  routeOf(kind: number, name: NameId): Route {
-    return (this.#routes[kind] as (Route | undefined)[])[name] ?? this.#newRoute(kind, name);
+  /** Route of the records of this kind and name, both by number; `null` without a listener. */
+  routeOf(kind: number, name: NameId): Route | null {
+    const route = this.#routes[name * KINDS + kind];
+    return route === undefined ? this.#newRoute(kind, name) : route;
   }
 
-  #newRoute(kind: number, nameId: NameId): Route {
+  #newRoute(kind: number, nameId: NameId): Route | null {
     const names = this.#names;
     const name = names.texts[nameId] as string;
     const targets: TraceTarget[] = [];
     for (const { listener, wish } of this.#byKind[kind] ?? [])
       if (wants(wish, name) && listener.isDone !== true) targets.push(listener.target ?? listener);
     const route =
-      targets.length === 0 ? NOWHERE : new Route({ kind: RECORD_KINDS[kind] as RecordKind, name, targets, names });
-    return ((this.#routes[kind] as (Route | undefined)[])[nameId] = route);
+      targets.length === 0 ? null : new Route({ kind: RECORD_KINDS[kind] as RecordKind, name, targets, names });
+    // A list that is filled at scattered places would become a hash table.
+    while (this.#routes.length < (nameId + 1) * KINDS) this.#routes.push(undefined);
+    return (this.#routes[nameId * KINDS + kind] = route);
   }
 }
-
-const NOWHERE = new Route({ kind: "point", name: "", targets: [], names: new RunNames([]) });
 
 function wants({ names, prefixes }: Wish, name: string): boolean {
   if (names.includes(name)) return true;
@@ -93,10 +96,9 @@ export function replayTrace(trace: Trace, listeners: readonly TraceListener[]): 
   let open = listeners;
   for (let id = 0; id < trace.count; id++) {
     const route = all.routeOf(trace.cell(id, 2) & 255, trace.cell(id, 6));
-    if (route.isEmpty) continue;
-    const record = trace.record(id);
-    const body = "message" in record ? record.message : trace.body(id);
-    route.show(id, record.time, trace.cell(id, 3), trace.cell(id, 5), body, record);
+    if (route === null) continue;
+    const at = (column: number): number => trace.cell(id, column);
+    route.show(id, trace.time(id), at(2) >> 8, at(3), at(4), at(5), at(7), at(8), at(9), trace.shown(id));
     if (!open.some(({ isDone }) => isDone === true)) continue;
     open = open.filter(({ isDone }) => isDone !== true);
     all.reroute();

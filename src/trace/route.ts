@@ -1,7 +1,7 @@
 import type { Message } from "./plain.ts";
 import type { Micros, RecordId, RecordKind, TraceRecord } from "./record.ts";
 import type { RowLayout, RowReader, RunNames } from "./rows.ts";
-import { fieldsOf, type Body, type NameId } from "./trace.ts";
+import { fieldsOf, viewOf, type Body, type NameId } from "./trace.ts";
 
 /** A message that leaves or arrives: `node` is its sender or its receiver, and `peer` the other one. */
 export type ToldMessage = [
@@ -42,10 +42,10 @@ interface Stop {
 
 /** Takes the records of one kind and name to their listeners, in the order of their registration. */
 export class Route {
-  readonly isEmpty: boolean;
   /** True if a listener takes neither rows nor bare messages. */
-  readonly needsRecord: boolean;
+  readonly #needsRecord: boolean;
   readonly #kind: RecordKind;
+  readonly #name: string;
   readonly #stops: readonly Stop[];
   readonly #names: RunNames;
   readonly #rowOf: RowLayout<unknown>["rowOf"] | undefined;
@@ -65,6 +65,7 @@ export class Route {
       throw new Error(`The readers of ${trigger} need one layout and the members of a cluster.`);
     const isMessage = kind === "sent" || kind === "delivered";
     this.#kind = kind;
+    this.#name = name;
     this.#names = names;
     this.#rowOf = layout?.rowOf;
     this.#joinsCopies = layout?.joinsCopies === true;
@@ -74,15 +75,32 @@ export class Route {
       on: Reflect.get(target, "on"),
       onMessage: isMessage ? Reflect.get(target, "onMessage") : undefined,
     }));
-    this.isEmpty = targets.length === 0;
-    this.needsRecord = this.#stops.some(({ read, onMessage }) => read === undefined && onMessage === undefined);
+    this.#needsRecord = this.#stops.some(({ read, onMessage }) => read === undefined && onMessage === undefined);
   }
 
-  /** @param record  The same as an object; required if {@link Route.needsRecord}. */
-  show(id: RecordId, time: Micros, nodeId: NameId, peerId: NameId, body: Body | undefined, record?: TraceRecord): void {
+  /** Takes the columns of a record, as a `Trace` has them. */
+  show(
+    id: RecordId,
+    time: Micros,
+    origin: number,
+    nodeId: NameId,
+    cause: RecordId,
+    peerId: NameId,
+    c: number,
+    d: NameId,
+    e: NameId,
+    body: Body | undefined,
+  ): void {
     const names = this.#names;
-    const node = names.texts[nodeId] as string;
-    const peer = names.texts[peerId] as string;
+    const { texts } = names;
+    const node = texts[nodeId] as string;
+    const peer = texts[peerId] as string;
+    let record: TraceRecord | undefined;
+    if (this.#needsRecord) {
+      const reason = texts[d] as string;
+      const fault = texts[e] as string;
+      record = viewOf(id, time, this.#kind, origin === 1, node, cause, peer, this.#name, c, reason, fault, body);
+    }
     const rowOf = this.#rowOf;
     const head = this.#head;
     let row: unknown;

@@ -2,19 +2,23 @@ import { Digest } from "./digest.ts";
 import { Listeners, type TraceListener } from "./listeners.ts";
 import { NameNumbers } from "./name-numbers.ts";
 import type { Fields, Message, Plain } from "./plain.ts";
-import {
-  RECORD_KINDS,
-  type DropReason,
-  type Micros,
-  type RecordId,
-  type RecordKind,
-  type TraceRecord,
-} from "./record.ts";
-import { Trace, viewOf, type Body, type NameId } from "./trace.ts";
+import { RecordBatch } from "./record-batch.ts";
+import { RECORD_KINDS, type DropReason, type Micros, type RecordId } from "./record.ts";
+import { Trace, type Body, type NameId } from "./trace.ts";
 
 const TWO_32 = 4294967296;
 /** In a record's head, above its kind: the world says so. */
 const WORLD = 1 << 8;
+
+export interface TraceWriterOptions {
+  readonly keep: boolean;
+  /** Of a run with more records none are kept. */
+  readonly keptMax?: number | undefined;
+  /** See each record the moment it is written. */
+  readonly listeners?: readonly TraceListener[];
+  /** See the same records later, in a {@link RecordBatch}, and the last ones at {@link TraceWriter.flush}. */
+  readonly batched?: readonly TraceListener[] | undefined;
+}
 
 /**
  * Writes the records of a run: folds each into the digest, shows it to the listeners that asked for it, and keeps it if told so.
@@ -32,15 +36,16 @@ export class TraceWriter {
   #trace: Trace | undefined;
   readonly #keptMax: number;
   readonly #listeners: Listeners;
+  readonly #batch: RecordBatch | undefined;
   #count = 0;
   readonly #ids = new NameNumbers();
   readonly #strings: string[] = [""];
 
-  /** @param options.keptMax  Of a run with more records none are kept. */
-  constructor(options: { keep: boolean; keptMax?: number | undefined; listeners?: readonly TraceListener[] }) {
+  constructor(options: TraceWriterOptions) {
     this.#trace = options.keep ? new Trace() : undefined;
     this.#keptMax = options.keptMax ?? Infinity;
     this.#listeners = new Listeners(options.listeners ?? [], this.#strings);
+    this.#batch = options.batched && new RecordBatch(new Listeners(options.batched, this.#strings));
     this.#ids.set("", 0);
   }
 
@@ -52,6 +57,12 @@ export class TraceWriter {
   /** Asks anew who is to see what. */
   reroute(): void {
     this.#listeners.reroute();
+    this.#batch?.listeners.reroute();
+  }
+
+  /** Brings batched listeners up to date. @throws the first error of one of them. */
+  flush(): void {
+    this.#batch?.flush();
   }
 
   get count(): number {
@@ -173,38 +184,8 @@ export class TraceWriter {
     if (this.#count > this.#keptMax) this.#trace = undefined;
     this.#trace?.keep([low, high, head, node, cause, a, b, c, d, e], body);
     (this.counts[kind] as number)++;
-    const route = this.#listeners.routeOf(kind, b);
-    if (route.isEmpty) return id;
-    const record = route.needsRecord ? this.#recordOf(id, head, node, a, b, c, d, e, shown) : undefined;
-    route.show(id, time, node, a, shown, record);
+    this.#batch?.add(time, head, node, cause, a, b, c, d, e, shown);
+    this.#listeners.routeOf(kind, b)?.show(id, time, head >> 8, node, cause, a, c, d, e, shown);
     return id;
-  }
-
-  #recordOf(
-    id: RecordId,
-    head: number,
-    node: NameId,
-    a: NameId,
-    b: NameId,
-    c: number,
-    d: NameId,
-    e: NameId,
-    body: Body | undefined,
-  ): TraceRecord {
-    const names = this.#strings;
-    return viewOf(
-      id,
-      this.time,
-      RECORD_KINDS[head & 255] as RecordKind,
-      head >= WORLD,
-      names[node] as string,
-      this.cause,
-      names[a] as string,
-      names[b] as string,
-      c,
-      names[d] as string,
-      names[e] as string,
-      body,
-    );
   }
 }

@@ -45,10 +45,15 @@ export class Trace {
     return body < 0 ? undefined : this.bodies[body];
   }
 
+  /** Body that a record shows. A message is stored once, where it was sent. */
+  shown(id: RecordId): Body | undefined {
+    const kind = RECORD_KINDS[this.cell(id, 2) & 255];
+    return this.body(kind === "delivered" || kind === "dropped" || kind === "duplicated" ? this.cell(id, 7) : id);
+  }
+
   /** Builds the record with this id, 0…count−1. */
   record(id: RecordId): TraceRecord {
     const kind = RECORD_KINDS[this.cell(id, 2) & 255] as RecordKind;
-    const carriesMessage = kind === "delivered" || kind === "dropped" || kind === "duplicated";
     return viewOf(
       id,
       this.time(id),
@@ -61,7 +66,7 @@ export class Trace {
       this.cell(id, 7),
       this.#string(id, 8),
       this.#string(id, 9),
-      this.body(carriesMessage ? this.cell(id, 7) : id),
+      this.shown(id),
     );
   }
 

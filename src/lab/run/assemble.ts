@@ -22,6 +22,7 @@ import type { AnyProgram } from "../programs/definition.ts";
 import { heardBy, programOfFile, RunFiles } from "./files-of-run.ts";
 import { findProgram } from "./programs.ts";
 import { storyOf, type Story } from "./story.ts";
+import { hasUsersCode } from "./users-code.ts";
 import { clientsOf } from "./workloads.ts";
 
 export interface AssembleOptions extends Omit<KernelOptions, "trace"> {
@@ -66,18 +67,14 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
   const outcomes = new OutcomeCounter();
   const observed = new ObserveWatch(scenario);
   const effects = devices.map((device) => device.effect());
+  const judges = [...checkers.listeners, ...expects.listeners, ...story.listeners, outcomes, observed];
+  // A user's program may change an object after recording it, and a user's rule may read live objects.
+  const isBatched = !hasUsersCode(scenario);
   const trace = new TraceWriter({
     keep: options.keepTrace ?? false,
     keptMax: options.keptMax,
-    listeners: [
-      ...checkers.listeners,
-      ...expects.listeners,
-      ...story.listeners,
-      outcomes,
-      observed,
-      ...effects,
-      ...(options.listeners ?? []),
-    ],
+    listeners: [...(isBatched ? [] : judges), ...effects, ...(options.listeners ?? [])],
+    batched: isBatched ? judges : undefined,
   });
   checkers.onDone = () => {
     trace.reroute();

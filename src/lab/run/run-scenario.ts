@@ -85,6 +85,11 @@ async function runOnce(
     options.signal?.removeEventListener("abort", stop);
     assembled.cluster.close();
   }
+  try {
+    assembled.trace.flush();
+  } catch (thrown) {
+    error ??= describeError(thrown);
+  }
   const wallMs = Date.now() - startedAt.getTime();
   const signalExit = options.signal?.aborted === true ? Number(options.signal.reason) : undefined;
   const result = finish(assembled, loaded, {
