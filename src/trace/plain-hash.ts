@@ -117,7 +117,9 @@ export class PlainHash {
    */
   hash(value: Plain | undefined, name: number, isFixed: boolean): void {
     this.#isFixed = isFixed;
-    const root = this.#roots[name] ?? this.#rootOf(name);
+    // A message and a point can have one name, and other keys.
+    const place = 2 * name + (isFixed ? 1 : 0);
+    const root = this.#roots[place] ?? this.#rootOf(place);
     if (typeof value === "object" && value !== null) this.#structure(value, root);
     else if (typeof value === "number" && isWord(value)) this.#set(stepA(0x6a09e667, value), stepB(0xbb67ae85, value));
     else if (typeof value === "string") this.#text(value);
@@ -237,9 +239,9 @@ export class PlainHash {
     else this.#object(value as { readonly [key: string]: Plain }, root);
   }
 
-  #rootOf(name: number): Shape {
+  #rootOf(place: number): Shape {
     const root = newRoot();
-    if (name < SHAPES_MAX) this.#roots[name] = root;
+    if (place < 2 * SHAPES_MAX) this.#roots[place] = root;
     return root;
   }
 

@@ -38,6 +38,7 @@ export class TraceWriter {
   readonly #listeners: Listeners;
   readonly #batch: RecordBatch | undefined;
   #count = 0;
+  #lastType: NameId = 0;
   readonly #ids = new NameNumbers();
   readonly #strings: string[] = [""];
 
@@ -131,11 +132,11 @@ export class TraceWriter {
 
   /** {@link TraceWriter.sent} by the nodes' numbers. */
   sentBy(node: NameId, to: NameId, message: Message): RecordId {
-    return this.#write(0, node, to, this.name(message.type), 0, 0, 0, message, message);
+    return this.#write(0, node, to, this.#typeOf(message), 0, 0, 0, message, message);
   }
   /** {@link TraceWriter.delivered} by the nodes' numbers. */
   deliveredTo(node: NameId, from: NameId, sent: RecordId, message: Message): RecordId {
-    return this.#write(1, node, from, this.name(message.type), sent, 0, 0, undefined, message);
+    return this.#write(1, node, from, this.#typeOf(message), sent, 0, 0, undefined, message);
   }
   /** {@link TraceWriter.point} by the node's number. */
   pointAt(origin: 0 | 1, node: NameId, name: string, fields?: Fields): RecordId {
@@ -150,6 +151,12 @@ export class TraceWriter {
   name(text: string): NameId {
     const known = this.#ids.get(text);
     return known < 0 ? this.#intern(text) : known;
+  }
+
+  /** Messages of one type often follow each other: a broadcast, and its answers. */
+  #typeOf({ type }: Message): NameId {
+    if (type !== this.#strings[this.#lastType]) this.#lastType = this.name(type);
+    return this.#lastType;
   }
 
   #intern(text: string): NameId {

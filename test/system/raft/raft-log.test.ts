@@ -86,3 +86,16 @@ describe("RaftLog", () => {
     expect(log.slice(42, 64)).toHaveLength(19);
   });
 });
+
+it("keeps the full slice of a silent follower while others receive new entries", () => {
+  const log = new RaftLog();
+  const append = () =>
+    log.append({ index: log.lastIndex + 1, term: 1, type: "noop", command: null, client: "", seq: 0 }, 0);
+  for (let i = 0; i < 10; i++) append();
+  const unanswered = log.slice(1, 8);
+  for (let i = 0; i < 10; i++) {
+    append();
+    expect(log.slice(log.lastIndex, 8)).toEqual([log.entry(log.lastIndex)]);
+  }
+  expect(log.slice(1, 8)).toBe(unanswered);
+});

@@ -29,7 +29,7 @@ export interface HashedEntry {
   readonly hash: number;
 }
 
-/** Slices remembered. */
+/** Slices remembered of each kind: full ones, and those that end with the log. */
 const SLICES = 4;
 
 /** Bytes from which an entry is counted: fewer than a slice holds, shared by as many entries as one message usually has. */
@@ -41,7 +41,10 @@ const SLICE_BYTES_MAX = 1_048_576;
 export class RaftLog {
   #base: LogBase = { index: 0, term: 0 };
   readonly #entries: HashedEntry[] = [];
-  /** Recent slices, by the low bits of their first index. Most followers receive the same one, and a silent one receives it repeatedly. */
+  /**
+   * Recent slices, by the low bits of their first index. Most followers receive the same one. A silent one receives a
+   * full one repeatedly, so those have places of their own, where new entries do not replace them.
+   */
   #slices: (readonly LogEntry[])[] = [];
   /** Bytes of the large entries, by index: few or none in most logs. */
   readonly #large = new Map<number, number>();
@@ -99,9 +102,10 @@ export class RaftLog {
   /** Entries from `index` on, at most `max`, and fewer where they are large. */
   slice(index: number, max: number): readonly LogEntry[] {
     const count = this.#large.size === 0 ? max : this.#fitting(index, max);
-    const known = this.#slices[index % SLICES];
+    const place = (index % SLICES) + (index + count <= this.lastIndex ? SLICES : 0);
+    const known = this.#slices[place];
     if (known?.length === Math.min(count, this.lastIndex - index + 1) && known[0]?.index === index) return known;
-    return (this.#slices[index % SLICES] = this.#copy(index, count));
+    return (this.#slices[place] = this.#copy(index, count));
   }
   /** Every entry after `index`. */
   after(index: number): readonly LogEntry[] {
