@@ -66,11 +66,10 @@ async function timedRun(file, options, checks) {
   return { events: result.counts.events, ms: processorMs() - began, digest: result.digest };
 }
 
-/** Earlier runs warm the compiler up, as the thousands of a sweep do. */
-async function warmRun(checks) {
-  for (const seed of ["1", "3", "4"]) await timedRun("ha-60s.yaml", { seed, strict: false }, checks);
-  return timedRun("ha-60s.yaml", { seed: "2", strict: false }, checks);
-}
+let seed = 0;
+
+/** Each turn takes the next seed, as a sweep does. */
+const nextRun = (checks) => timedRun("ha-60s.yaml", { seed: String(++seed), strict: false }, checks);
 
 const engines = {
   faultline: {
@@ -135,8 +134,8 @@ const engines = {
       await kernel.run(virtualSeconds * 1_000_000);
       return { events: kernel.events, ms: processorMs() - began, digest: trace.digest(), received };
     },
-    ha: () => warmRun(),
-    unchecked: () => warmRun([]),
+    ha: () => nextRun(),
+    unchecked: () => nextRun([]),
     large: () => timedRun("ha-1000.yaml", { seed: "1" }),
     async sweep(seeds) {
       // What a worker of a sweep does, without its process: seeds of split-2-3 with every checker and the probes of the coverage table.

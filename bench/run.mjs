@@ -41,6 +41,8 @@ const ROWS = [
   {
     name: "HA  5 ha-nodes, 3 clients, 60 virtual s, all checkers",
     engines: { faultline: ["faultline", "ha"], unchecked: ["faultline", "unchecked"] },
+    // The compiler works through the first 50 runs, and single runs differ by a tenth.
+    turns: { warmUp: 60, counted: 4 * TURNS },
     checkersPercentMax: 30,
     msMax: 50,
   },
