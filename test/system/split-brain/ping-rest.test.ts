@@ -70,7 +70,7 @@ describe("a rest between pings", () => {
   it.each([{ term: 2 }, { term: 1, health: 1 }, {}])("ends when the claim becomes %j", (claim) => {
     const { world, pingsBefore } = pair();
     pingsBefore(50);
-    world.claim = claim as Record<string, number>;
+    world.claim = claim;
     expect(pingsBefore(250)).toEqual([50, 200]);
   });
 

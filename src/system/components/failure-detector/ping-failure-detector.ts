@@ -182,7 +182,7 @@ export class PingFailureDetector implements FailureDetectorPort {
   /** The claim for this ping. A changed one is due at every peer. */
   #claimOf(seq: number): Claim {
     const claim = this.#options.claim?.() ?? this.#claim;
-    if (isPartOf(claim, this.#claim) && isPartOf(this.#claim, claim)) return claim;
+    if (isSameClaim(claim, this.#claim)) return claim;
     this.#claim = { ...claim };
     this.#claimSeq = seq;
     for (const peer of this.#peers.values()) peer.dueMs = 0;
@@ -228,9 +228,9 @@ class Peer {
   }
 }
 
-function isPartOf(part: Claim, whole: Claim): boolean {
-  for (const key in part) if (part[key] !== whole[key]) return false;
-  return true;
+function isSameClaim(one: Claim, other: Claim): boolean {
+  const keys = Object.keys(one);
+  return keys.length === Object.keys(other).length && keys.every((key) => one[key] === other[key]);
 }
 
 function makeEstimator(options: PingFailureDetectorOptions): Estimator {
