@@ -152,7 +152,7 @@ export default defineConfig(
   },
   {
     // They exist to run the real event loop, and to catch what the rules above forbid.
-    files: ["src/sim/kernel/drain.ts", "src/sim/kernel/escape*.ts", "src/sim/kernel/time-limit.ts"],
+    files: ["src/sim/kernel/drain.ts", "src/sim/kernel/escape*.ts", "src/sim/kernel/{time-limit,thread-time}.ts"],
     rules: {
       "no-restricted-globals": "off",
       "no-restricted-properties": "off",

@@ -1,10 +1,10 @@
 import { runInThisContext } from "node:vm";
 import { drainTicks } from "./drain.ts";
 import { mainGlobal } from "./main-realm.ts";
+import { threadTimeMs } from "./thread-time.ts";
 
 /** Taken before they are trapped. */
 const realImmediate = setImmediate;
-const cpuUsage = process.cpuUsage.bind(process);
 const captureUncaught = mainGlobal.process.setUncaughtExceptionCaptureCallback.bind(mainGlobal.process);
 const WORK = Symbol.for("faultline.work");
 const SCRIPT = `globalThis[Symbol.for("faultline.work")]()`;
@@ -19,7 +19,7 @@ export const limited: { work: { isGivenUp: boolean } | undefined } = { work: und
 export interface Spent {
   /** It was stopped at its limit. */
   readonly isOver: boolean;
-  /** Time of a processor that the process was given meanwhile, ms: far below the limit, the machine stood still and not the work. */
+  /** Processor time of this thread meanwhile, ms. A value far below the limit means that the machine stood still. */
   readonly cpuMs: number;
 }
 
@@ -31,7 +31,7 @@ export interface Spent {
 function withinRealTime(limitMs: number, work: () => void): Spent {
   // Where `runInThisContext` looks for it.
   const holder = mainGlobal as unknown as Record<symbol, unknown>;
-  const before = cpuUsage();
+  const beforeMs = threadTimeMs();
   let isOver = false;
   holder[WORK] = work;
   try {
@@ -42,8 +42,7 @@ function withinRealTime(limitMs: number, work: () => void): Spent {
   } finally {
     holder[WORK] = undefined;
   }
-  const { user, system } = cpuUsage(before);
-  return { isOver, cpuMs: (user + system) / 1_000 };
+  return { isOver, cpuMs: threadTimeMs() - beforeMs };
 }
 
 /**

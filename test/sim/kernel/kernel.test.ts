@@ -1,4 +1,6 @@
+import { once } from "node:events";
 import { cpuUsage } from "node:process";
+import { Worker } from "node:worker_threads";
 import { describe, expect, it } from "vitest";
 import { Kernel, KernelError, type Entrant, type KernelOptions } from "../../../src/sim/kernel/kernel.ts";
 import { TraceWriter } from "../../../src/trace/trace-writer.ts";
@@ -284,6 +286,16 @@ describe("Kernel", () => {
       code: "STARVED",
       message: expect.stringMatching(/The process had only \d+ ms of CPU time/) as string,
     });
+  });
+
+  it("blames the machine when only another thread of the process worked", async () => {
+    const busy = new Worker("for (;;);", { eval: true });
+    await once(busy, "online");
+    const kernel = makeKernel({ hangMs: 100, patience: 4 });
+    const nobodyWakes = new Int32Array(new SharedArrayBuffer(4));
+    const handler = kernel.register(() => Atomics.wait(nobodyWakes, 0, 0, 60_000));
+    kernel.schedule(0, handler, 0, 0);
+    await expect(kernel.run(10).finally(() => busy.terminate())).rejects.toMatchObject({ code: "STARVED" });
   });
 
   it("refuses to enter a node inside another's event", async () => {
