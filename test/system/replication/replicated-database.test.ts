@@ -49,10 +49,20 @@ describe("a position", () => {
     const u64 = fc.bigInt({ min: 0n, max: 0xffff_ffff_ffff_ffffn });
     fc.assert(
       fc.property(u64, u64, (txid, checksum) => {
-        expect(parsePosition(formatPosition({ txid, checksum }))).toEqual({ txid, checksum });
+        const text = [txid, checksum].map((part) => part.toString(16).padStart(16, "0")).join("/");
+        expect(formatPosition({ txid, checksum })).toBe(text);
+        expect(parsePosition(text)).toEqual({ txid, checksum });
       }),
     );
-    expect(() => parsePosition("12/1")).toThrow("REPLICATION_POSITION");
+  });
+
+  it("is refused with any other character in any place, or with another length", () => {
+    const good = "0123456789abcdef/fedcba9876543210";
+    const changed = Array.from("/:`gAF \n-٣").flatMap((character) =>
+      Array.from(good, (_, at) => `${good.slice(0, at)}${character}${good.slice(at + 1)}`),
+    );
+    for (const text of [...changed.filter((one) => one !== good), "", "12/1", `${good}0`, good.slice(1), undefined])
+      expect(() => parsePosition(text as string), text).toThrow("REPLICATION_POSITION");
   });
 
   it("names the whole history: any difference before makes another one", () => {

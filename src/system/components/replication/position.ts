@@ -19,25 +19,67 @@ export const START: Position = { txid: 0n, checksum: 0n };
 
 const TXID_MAX = 0xffff_ffff_ffff_ffffn;
 
+/**
+ * Converts between 64 bits and two words of 32. Positions are written and read several times for each transaction, and
+ * a bigint's own conversions from and to text cost several times as much.
+ */
+const bits = new DataView(new ArrayBuffer(8));
+const DIGITS = Array.from("0123456789abcdef", (digit) => digit.charCodeAt(0));
+/** UTF-16 units of the last results, used again for the next. */
+const numberUnits = new Array<number>(16).fill(0);
+const positionUnits = new Array<number>(33).fill("/".charCodeAt(0));
+
 /** Sixteen hex digits. */
 export function hex16(value: bigint): string {
-  return value.toString(16).padStart(16, "0");
+  writeDigits(numberUnits, 0, value);
+  return String.fromCharCode(...numberUnits);
 }
 
 /** `%016x/%016x`, as LiteFS writes it. */
 export function formatPosition({ txid, checksum }: Position): string {
-  return `${hex16(txid)}/${hex16(checksum)}`;
+  writeDigits(positionUnits, 0, txid);
+  writeDigits(positionUnits, 17, checksum);
+  return String.fromCharCode(...positionUnits);
+}
+
+function writeDigits(units: number[], at: number, value: bigint): void {
+  bits.setBigUint64(0, value);
+  for (let i = 0; i < 8; i++) {
+    const byte = bits.getUint8(i);
+    units[at + 2 * i] = DIGITS[byte >> 4] as number;
+    units[at + 2 * i + 1] = DIGITS[byte & 15] as number;
+  }
+}
+
+/** Reads 16 hex digits in lower case; `undefined` for anything else. */
+export function readHex16(text: string, at = 0): bigint | undefined {
+  for (let i = 0; i < 8; i++) {
+    const byte = (digitOf(text.charCodeAt(at + 2 * i)) << 4) | digitOf(text.charCodeAt(at + 2 * i + 1));
+    if (byte < 0) return undefined;
+    bits.setUint8(i, byte);
+  }
+  return bits.getBigUint64(0);
+}
+
+/** −1 for a unit outside `0-9a-f`. */
+function digitOf(unit: number): number {
+  if (unit >= 0x30 && unit <= 0x39) return unit - 0x30;
+  return unit >= 0x61 && unit <= 0x66 ? unit - 0x61 + 10 : -1;
 }
 
 /** Reads what {@link formatPosition} wrote. @throws {FaultlineError} `REPLICATION_POSITION` */
 export function parsePosition(text: string): Position {
-  if (!/^[0-9a-f]{16}\/[0-9a-f]{16}$/.test(text))
+  // A damaged message can have anything in this place.
+  const isShaped = typeof text === "string" && text.length === 33 && text[16] === "/";
+  const txid = isShaped ? readHex16(text) : undefined;
+  const checksum = isShaped ? readHex16(text, 17) : undefined;
+  if (txid === undefined || checksum === undefined)
     throw new FaultlineError(
       "REPLICATION_POSITION",
       `a position is 16 hex digits, "/" and 16 hex digits; got "${text}".`,
       { text },
     );
-  return { txid: BigInt(`0x${text.slice(0, 16)}`), checksum: BigInt(`0x${text.slice(17)}`) };
+  return { txid, checksum };
 }
 
 export function isSamePosition(a: Position, b: Position): boolean {
@@ -62,5 +104,7 @@ function hash64(text: string): bigint {
   }
   high = Math.imul(high ^ (high >>> 16), 2_246_822_507) ^ Math.imul(low ^ (low >>> 13), 3_266_489_909);
   low = Math.imul(low ^ (low >>> 16), 2_246_822_507) ^ Math.imul(high ^ (high >>> 13), 3_266_489_909);
-  return (BigInt(high >>> 0) << 32n) | BigInt(low >>> 0);
+  bits.setInt32(0, high);
+  bits.setInt32(4, low);
+  return bits.getBigUint64(0);
 }

@@ -1,6 +1,6 @@
 import { FaultlineError } from "../../ports/errors.ts";
 import type { Plain } from "../../ports/transport.ts";
-import { formatPosition, hex16, nextPosition, parsePosition, type Position } from "./position.ts";
+import { formatPosition, hex16, nextPosition, parsePosition, readHex16, type Position } from "./position.ts";
 
 /** One transaction of a replicated database (LiteFS calls its file LTX). */
 export interface Transaction {
@@ -41,8 +41,10 @@ export function encodeTransaction({ position, preChecksum, epoch, changes }: Tra
 export function decodeTransaction(stored: Plain): Transaction {
   const { position, pre, epoch, changes } = stored as StoredTransaction;
   const after = parsePosition(position);
-  const made = makeTransaction({ txid: after.txid - 1n, checksum: BigInt(`0x${pre}`) }, epoch, changes);
-  if (made.position.checksum !== after.checksum)
+  const checksum = typeof pre === "string" && pre.length === 16 ? readHex16(pre) : undefined;
+  const made =
+    checksum === undefined ? undefined : makeTransaction({ txid: after.txid - 1n, checksum }, epoch, changes);
+  if (made?.position.checksum !== after.checksum)
     throw new FaultlineError("REPLICATION_DAMAGED", `the transaction of position ${position} is not what was made.`, {
       position,
     });
