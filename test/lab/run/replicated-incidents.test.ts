@@ -62,8 +62,16 @@ describe("GitHub, October 2018 (S14)", () => {
     expect(acked.filter((one) => !isEast(one)).length).toBeGreaterThan(500);
     const listed = points(run, "divergence");
     const kept = points(run, "lost-found");
-    expect(listed.map(({ node }) => node).sort()).toEqual(["east-1", "east-2"]);
-    expect(kept.map(({ fields }) => fields["txids"])).toEqual(listed.map(({ fields }) => fields["lostTxids"]));
+    // In about half of the seeds, a replica in the west also had more than the new primary.
+    expect(
+      listed
+        .filter(isEast)
+        .map(({ node }) => node)
+        .sort(),
+    ).toEqual(["east-1", "east-2"]);
+    expect(kept.map(({ node, fields }) => [node, fields["txids"]]).sort()).toEqual(
+      listed.map(({ node, fields }) => [node, fields["lostTxids"]]).sort(),
+    );
     expect(run.result.story.map(({ text }) => text).join("\n")).toMatch(
       /east-\d has transactions? [\d-]+ that the primary has not: .* lost to the cluster, and kept in lost\+found\/2\./,
     );

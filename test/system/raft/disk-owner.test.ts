@@ -44,7 +44,7 @@ const database =
   (id: typeof n1 | undefined, epoch = 0) =>
   async ({ disk, clock }: NodeEnv): Promise<void> => {
     const machine = new KvStateMachine();
-    const retention = { checkpointEvery: 2 };
+    const retention = { checkpointEvery: 2, retentionMs: 0 };
     const one = new ReplicatedDatabase({ ...(id && { id }), disk, clock, machine, retention });
     await one.open();
     const changes = { operation: "write", key: "k", value: "v", client: "", seq: 0 };

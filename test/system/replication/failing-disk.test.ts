@@ -9,6 +9,11 @@ import { kv } from "./replication-world.ts";
 
 const n1 = "n1" as NodeId;
 
+const CHECKPOINTS = [
+  { name: "an appended checkpoint", retention: { checkpointEvery: 2 } },
+  { name: "a rewritten log", retention: { checkpointEvery: 2, retentionMs: 0 } },
+];
+
 interface WorldOptions {
   readonly retention?: Partial<Retention>;
   /** When the tail after transaction 1 is kept, as before a way back. */
@@ -80,20 +85,23 @@ describe("a replicated database on a disk that fails", () => {
     expect(second?.time).toBeLessThan(5_110_000);
   });
 
-  it("waits with a checkpoint that does not fit, and has lost nothing after a power loss meanwhile", async () => {
-    const one = world([1, 2, 3], { retention: { checkpointEvery: 2 } });
-    // The second transaction is written; the checkpoint that it brings about is not.
-    disturb(one, (await secondDoneMs()) - 1, 5_000, { full: true });
-    await one.run(3_500);
-    expect(said(one)).toEqual(["stands at 0", "done 1", "done 2"]);
-    expect(one.database().isDiskFull).toBe(true);
-    one.at(4_000, () => {
-      one.cluster.crash(n1);
-      one.cluster.restart(n1);
-    });
-    await one.run(4_500);
-    expect(said(one).at(-1)).toBe("stands at 2");
-  });
+  it.each(CHECKPOINTS)(
+    "waits with $name that does not fit, and survives a power loss meanwhile",
+    async ({ retention }) => {
+      const one = world([1, 2, 3], { retention });
+      // The second transaction is written; the checkpoint that it brings about is not.
+      disturb(one, (await secondDoneMs()) - 1, 5_000, { full: true });
+      await one.run(3_500);
+      expect(said(one)).toEqual(["stands at 0", "done 1", "done 2"]);
+      expect(one.database().isDiskFull).toBe(true);
+      one.at(4_000, () => {
+        one.cluster.crash(n1);
+        one.cluster.restart(n1);
+      });
+      await one.run(4_500);
+      expect(said(one).at(-1)).toBe("stands at 2");
+    },
+  );
 
   it.each(["kill", "crash"] as const)(
     "stops at a failed sync, and what was never durable is not taken for durable after a %s",
@@ -120,10 +128,10 @@ describe("a replicated database on a disk that fails", () => {
     },
   );
 
-  it("has one whole history after a failed sync of a checkpoint", async () => {
+  it.each(CHECKPOINTS)("has one whole history after a failed sync of $name", async ({ retention }) => {
     const doneMs = await secondDoneMs();
     for (let seed = 1; seed <= 10; seed++) {
-      const one = world([1, 2], { retention: { checkpointEvery: 2 } });
+      const one = world([1, 2], { retention });
       // After the sync of the second transaction and before that of the checkpoint.
       one.at(doneMs + 0.05, () => {
         const failingSyncs = one.cluster.rng.stream(`fails ${String(seed)}`);

@@ -205,6 +205,36 @@ describe("a replicated database", () => {
     expect(again.database.marks).toEqual([{ epoch: 1, position: database.position }]);
   });
 
+  it.each([3_600_000, 500])(
+    "writes bytes in proportion to its transactions, retained for %i ms",
+    async (retentionMs) => {
+      const bytesEach = async (count: number) => {
+        const { bench } = await filled(count, { retentionMs, checkpointEvery: 10 });
+        const rewritten = bench.points("disk.write").reduce((sum, { bytes }) => sum + Number(bytes), 0);
+        return (rewritten + (bench.disk.size(LOG) ?? 0)) / count;
+      };
+      expect(await bytesEach(1_000)).toBeLessThan(1.5 * (await bytesEach(100)));
+    },
+  );
+
+  it("keeps its log within about twice the retained transactions, through restarts", async () => {
+    const retention = { retentionMs: 100, checkpointEvery: 10 };
+    const { bench: plain } = await filled(100);
+    const bytesEach = (plain.disk.size(LOG) ?? 0) / 100;
+    const bench = new DiskBench();
+    for (let life = 0; life < 3; life++) {
+      const { database, machine } = await open(bench, retention);
+      expect(machine.get("k")).toBe(life === 0 ? null : 233);
+      for (let n = 1; n <= 233; n++) {
+        await bench.do(database.commit(1, kv("k", n)));
+        const keptCount = Number(database.position.txid - database.floor.txid);
+        expect(bench.disk.size(LOG)).toBeLessThan(2.2 * bytesEach * (keptCount + 1));
+      }
+      expect(database.position.txid - database.floor.txid).toBeLessThan(60n);
+      bench.disk.powerLoss(LOSE);
+    }
+  });
+
   it("goes back to an earlier position of its own, after the tail was written to lost+found, and stays there", async () => {
     const { bench, database, machine } = await filled(5);
     const target = database.positionAt(3n) ?? START;

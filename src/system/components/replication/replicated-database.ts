@@ -18,7 +18,7 @@ export type AppliedBy = "commit" | "post" | "apply" | "recover";
 export interface Retention {
   /** `RETENTION` of litefs-django, in ms. It starts again when the process starts. Default 1 h. */
   readonly retentionMs: number;
-  /** After so many transactions the log begins anew with a checkpoint. Default 1,000. */
+  /** Transactions between two checkpoints. Each checkpoint drops the transactions that have expired. Default 1,000. */
   readonly checkpointEvery: number;
 }
 
@@ -259,7 +259,7 @@ export class ReplicatedDatabase {
     await this.#rewind(epoch, () => {
       const kept = this.#chain.transactions.filter((one) => one.position.txid <= position.txid);
       this.#setChain(checkpoint, kept);
-      this.#replaceLog();
+      this.#log.replace(this.#content());
       return () => {
         this.#machine.restore(checkpoint.state, checkpoint.position);
         for (const one of this.#chain.after(checkpoint.position.txid)) this.#machine.apply(one);
@@ -291,7 +291,7 @@ export class ReplicatedDatabase {
     this.#admit(epoch);
     await this.#rewind(epoch, () => {
       this.#setChain(snapshot, []);
-      this.#replaceLog();
+      this.#log.replace(this.#content());
       // The log has the state too until it is in place: what dies in between begins again from there.
       return () => {
         this.#machine.restore(snapshot.state, snapshot.position);
@@ -367,7 +367,7 @@ export class ReplicatedDatabase {
     while (old < known && (this.#cameAtMs[old] as number) < oldest) old++;
     this.#chain.forget(old);
     this.#cameAtMs = this.#cameAtMs.slice(old);
-    this.#replaceLog();
+    this.#log.saveCheckpoint(this.#content());
     this.#log.whenDurable(() => undefined);
   }
 
@@ -380,14 +380,13 @@ export class ReplicatedDatabase {
     this.#cameAtMs = transactions.map(() => now);
   }
 
-  #replaceLog(): void {
-    const content: LogContent = {
+  #content(): LogContent & { readonly checkpoint: Checkpoint } {
+    return {
       checkpoint: this.#checkpoint,
       transactions: this.#chain.transactions,
       maxEpoch: this.#maxEpoch,
       clusterId: this.#clusterId,
     };
-    this.#log.replace(content);
   }
 
   #durable(): Promise<void> {

@@ -3,8 +3,9 @@ import { FailStopError } from "../../ports/errors.ts";
 import type { Plain } from "../../ports/transport.ts";
 import { requireOwner } from "../raft/disk-owner.ts";
 import type { DiskRoom } from "../raft/disk-room.ts";
-import { FrameBuffer } from "../raft/frame-buffer.ts";
+import { FrameBuffer, HEADER_BYTES } from "../raft/frame-buffer.ts";
 import { readFrames } from "../raft/frame-reader.ts";
+import { LogSpace } from "./log-space.ts";
 import { formatPosition, parsePosition, START, type Position } from "./position.ts";
 import type { EpochMark } from "./chain.ts";
 import { decodeTransaction, encodeTransaction, type Transaction } from "./transaction.ts";
@@ -37,7 +38,7 @@ type Frame =
   | readonly ["owner", string];
 
 /**
- * The file of a replicated database: a checkpoint, and transactions.
+ * The file of a replicated database: transactions, and checkpoints of which the last one counts.
  *
  * A frame is durable before any answer depends on it. The next start removes a torn end. Damage before the end, or a
  * failed sync, stops the process. Before that, the unsynced part is cut off, so that a new process does not take the
@@ -52,6 +53,8 @@ export class TransactionLog {
   /** True if the file names its owner. */
   #isOwned = false;
   #frames = new FrameBuffer();
+  /** Of the file as it is once everything is written. */
+  #space = new LogSpace();
   /** A whole file that takes the place of the present one. */
   #replacement: Uint8Array | undefined;
   #waiting: (() => void)[] = [];
@@ -87,6 +90,7 @@ export class TransactionLog {
     await this.#disk.sync(this.#path);
     await this.#disk.syncDirectory(this.#directory);
     this.#durableLength = length;
+    for (const { value, bytes } of frames) this.#space.add(HEADER_BYTES + bytes, (value as Frame)[0] === "tx");
     return fold(frames.map(({ value }) => value as Frame));
   }
 
@@ -100,21 +104,30 @@ export class TransactionLog {
     this.#add(["cluster", id]);
   }
 
+  /**
+   * Saves a new checkpoint. The file is rewritten only when half of it is obsolete: a rewrite at every checkpoint
+   * would copy all retained transactions each time, at a cost that grows with their square.
+   *
+   * @param content  Its transactions are the last ones that were appended.
+   */
+  saveCheckpoint(content: LogContent & { readonly checkpoint: Checkpoint }): void {
+    if (this.#space.isHalfObsolete(content.transactions.length)) this.replace(content);
+    else this.#add(frameOf(content.checkpoint));
+  }
+
   /** Replaces the whole file by what `content` says, which holds everything that was appended so far. At every moment one of them is whole. */
   replace(content: LogContent): void {
     const { checkpoint, transactions, maxEpoch, clusterId } = content;
-    const frames = new FrameBuffer();
-    if (this.#owner !== "") frames.add(["owner", this.#owner] satisfies Frame);
-    if (checkpoint !== undefined) {
-      const marks = checkpoint.marks.map(({ epoch, position }): StoredMark => [epoch, formatPosition(position)]);
-      frames.add(["checkpoint", formatPosition(checkpoint.position), checkpoint.state, marks] satisfies Frame);
-    }
-    frames.add(["epoch", maxEpoch] satisfies Frame);
-    if (clusterId !== "") frames.add(["cluster", clusterId] satisfies Frame);
-    for (const one of transactions) frames.add(["tx", encodeTransaction(one)] satisfies Frame);
     this.#frames = new FrameBuffer();
-    this.#isOwned = true;
-    this.#replacement = frames.take();
+    this.#space = new LogSpace();
+    this.#isOwned = this.#owner === "";
+    if (checkpoint !== undefined) this.#add(frameOf(checkpoint));
+    this.saveEpoch(maxEpoch);
+    if (clusterId !== "") this.saveClusterId(clusterId);
+    for (const one of transactions) this.append(one);
+    this.#replacement = this.#frames.take();
+    // The old buffer has grown to the size of the whole file.
+    this.#frames = new FrameBuffer();
   }
 
   #checkOwner(frames: readonly Frame[]): void {
@@ -125,9 +138,12 @@ export class TransactionLog {
 
   /** The first frame of all says whose file it is. */
   #add(frame: Frame): void {
-    if (!this.#isOwned) this.#frames.add(["owner", this.#owner] satisfies Frame);
-    this.#isOwned = true;
+    if (!this.#isOwned) {
+      this.#isOwned = true;
+      this.#add(["owner", this.#owner]);
+    }
     this.#frames.add(frame);
+    this.#space.add(this.#frames.lastBytes, frame[0] === "tx");
   }
 
   /** Runs `then` once everything said so far is durable: at once when it is. */
@@ -205,6 +221,11 @@ function fold(frames: readonly Frame[]): LogContent {
     }
   }
   return { checkpoint, transactions, maxEpoch, clusterId };
+}
+
+function frameOf({ position, state, marks }: Checkpoint): Frame {
+  const stored = marks.map((mark): StoredMark => [mark.epoch, formatPosition(mark.position)]);
+  return ["checkpoint", formatPosition(position), state, stored];
 }
 
 function markOf([epoch, position]: StoredMark): EpochMark {
