@@ -236,21 +236,22 @@ export class ReadYourWritesProxy {
   ): Promise<ProxyAnswer<R>> {
     const { upstreamTimeoutMs } = this.#config;
     const control = new AbortController();
-    const over = new Error("timeout");
+    // Created only when needed: its stack costs more than the rest of an exchange.
+    let over: Error | undefined;
     const onAbort = (): void => control.abort(signal?.reason);
     signal?.throwIfAborted();
     signal?.addEventListener("abort", onAbort, { once: true });
     const time = new TimedAnswer({
       timers: this.#timers,
       limitMs: upstreamTimeoutMs,
-      onOver: () => control.abort(over),
+      onOver: () => control.abort((over = new Error("timeout"))),
     });
     try {
       return { kind: "relay", from, response: await ask(control.signal, time), setCookie: "" };
     } catch (error) {
       signal?.throwIfAborted();
       const what = from === "target" ? "the target" : "the primary";
-      if (control.signal.reason === over)
+      if (over !== undefined && control.signal.reason === over)
         return ownAnswer("PROXY_UPSTREAM_TIMEOUT", `${what} did not answer within ${String(upstreamTimeoutMs)} ms`);
       return ownAnswer(
         "PROXY_UPSTREAM",
