@@ -23,32 +23,44 @@ export class TraceFormatError extends Error {
  * another. Equal traces give equal decoded bytes everywhere; the gzip bytes themselves may differ between zlib builds.
  */
 export function encodeTrace(trace: Trace): Uint8Array {
-  const places = new Map<string, number>();
-  const bodies: Body[] = [];
-  const remap = new Int32Array(trace.bodies.length);
-  trace.bodies.forEach((body, index) => {
-    const text = JSON.stringify(body);
-    let place = places.get(text);
-    if (place === undefined) {
-      place = bodies.push(body) - 1;
-      places.set(text, place);
-    }
-    remap[index] = place;
-  });
-  const header: Header = { magic: MAGIC, version: TRACE_VERSION, count: trace.count, strings: trace.strings, bodies };
-  const head = Buffer.from(JSON.stringify(header), "utf8");
-  const out = Buffer.alloc(4 + head.length + trace.count * RECORD_WIDTH * 4);
+  const { count, strings } = trace;
+  const { texts, places } = distinctBodies(trace.bodies);
+  // The bodies are JSON already.
+  const start = JSON.stringify({ magic: MAGIC, version: TRACE_VERSION, count, strings } satisfies Omit<
+    Header,
+    "bodies"
+  >);
+  const head = Buffer.from(`${start.slice(0, -1)},"bodies":[${texts.join(",")}]}`, "utf8");
+  const out = Buffer.alloc(4 + head.length + count * RECORD_WIDTH * 4);
   out.writeUInt32LE(head.length, 0);
   head.copy(out, 4);
-  let at = 4 + head.length;
-  for (let column = 0; column < RECORD_WIDTH; column++) {
-    for (let id = 0; id < trace.count; id++) {
+  const cells = new DataView(out.buffer, out.byteOffset + 4 + head.length);
+  for (let id = 0; id < count; id++) {
+    for (let column = 0; column < RECORD_WIDTH; column++) {
       const cell = trace.cell(id, column);
-      out.writeInt32LE(column === 10 && cell >= 0 ? (remap[cell] as number) : cell, at);
-      at += 4;
+      cells.setInt32((column * count + id) * 4, column === 10 && cell >= 0 ? (places[cell] as number) : cell, true);
     }
   }
-  return gzipSync(out, { level: 6 });
+  // Level 6 takes half as long again, for 5 % of the size.
+  return gzipSync(out, { level: 5 });
+}
+
+/** @returns the JSON of each distinct body, and for each body its place among those. */
+function distinctBodies(bodies: readonly Body[]): { texts: string[]; places: Int32Array } {
+  const known = new Map<string, number>();
+  const places = new Int32Array(bodies.length);
+  let place = -1;
+  bodies.forEach((body, index) => {
+    // A broadcast is one object.
+    if (body !== bodies[index - 1]) {
+      // A program can record a function, which has no JSON; in a list it is null.
+      const text = (JSON.stringify(body) as string | undefined) ?? "null";
+      place = known.get(text) ?? known.size;
+      if (place === known.size) known.set(text, place);
+    }
+    places[index] = place;
+  });
+  return { texts: [...known.keys()], places };
 }
 
 /** @throws {TraceFormatError} when the bytes are not a trace, are cut short, or come from another version. */

@@ -33,7 +33,8 @@ export function encodeModel(model: ReportModel | DiffModel): string {
   const head = Buffer.from(JSON.stringify({ version: DATA_VERSION, columns, values: tables.values, rest }), "utf8");
   const length = Buffer.alloc(4);
   length.writeUInt32LE(head.length);
-  return gzipSync(Buffer.concat([length, head, bytes]), { level: 9 }).toString("base64");
+  // Level 9 takes four times as long on such columns, for 1 % of the size.
+  return gzipSync(Buffer.concat([length, head, bytes]), { level: 7 }).toString("base64");
 }
 
 const DELIVERED = -1;
