@@ -1,16 +1,18 @@
 import type { Argv, Options, PositionalOptions } from "yargs";
 import * as flags from "./flags.ts";
 
+type Values = Readonly<Record<string, unknown>>;
+
 type Verb = readonly [
   usage: string,
   about: string,
   flags: Readonly<Record<string, Options>>,
-  load: () => Promise<{ readonly run: (flags: never) => Promise<number> }>,
+  load: (values: Values) => Promise<{ readonly run: (flags: never) => Promise<number> }>,
 ];
 
 /** Each verb with its arguments, description and flags, and the file whose `run` does it. */
 const VERBS: readonly Verb[] = [
-  ["run [paths..]", "run scenarios and check their rules", flags.RUN, () => import("./run.ts")],
+  ["run [paths..]", "run scenarios and check their rules", flags.RUN, loadRun],
   ["sweep [paths..]", "run scenarios with many seeds, on all processors", flags.SWEEP, () => import("./sweep.ts")],
   ["list [paths..]", "list scenarios", flags.LIST, () => import("./list.ts")],
   ["validate [paths..]", "check scenarios without running them", flags.VALIDATE, () => import("./validate.ts")],
@@ -52,6 +54,12 @@ const VERBS: readonly Verb[] = [
   ["schema [files..]", "write the JSON Schema of scenario files", flags.SCHEMA, () => import("./schema.ts")],
 ];
 
+/** The modules of a report load on another processor, while this one loads those of the run. */
+async function loadRun({ report, watch }: Values): Promise<typeof import("./run.ts")> {
+  if (report !== false && watch !== true) (await import("../lab/report/picture/overview-thread.ts")).prepareOverviews();
+  return import("./run.ts");
+}
+
 /** Adds all verbs to a parser. @param end  Receives the exit code. */
 export function addVerbs(parser: Argv, end: (code: number) => void): Argv {
   for (const [usage, about, options, load] of VERBS)
@@ -65,7 +73,7 @@ export function addVerbs(parser: Argv, end: (code: number) => void): Argv {
         return command;
       },
       async (values) => {
-        const { run } = await load();
+        const { run } = await load(values);
         end(await run(values as never));
       },
     );

@@ -17,6 +17,7 @@ const UNUSED = [
     "sim/host/modules.js",
     "lab/report/page/runs-page.js",
     "lab/report/write-report.js",
+    "lab/report/picture/overview-thread.js",
     "lab/explore/sweep",
     "lab/run/verify.js",
     "lab/run/spinning.js",

@@ -4,6 +4,7 @@ import type { RunResult } from "../../trace/result.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { buildModel } from "./model/build-model.ts";
 import { renderHtml } from "./page/html.ts";
+import { prepared } from "./picture/overview-thread.ts";
 import { renderOverview } from "./picture/svg-overview.ts";
 import { loadSvgRenderer, ReportError, type SvgRenderer } from "./picture/svg-renderer.ts";
 import { writeWhole } from "./write-whole.ts";
@@ -23,7 +24,7 @@ export async function writeReport(
   let overview: string | undefined;
   let missing = "";
   try {
-    overview = renderOverview(model, await load());
+    overview = (await prepared.thread?.draw(model)) ?? renderOverview(model, await load());
   } catch (error) {
     if (!(error instanceof ReportError)) throw error;
     missing = error.message;

@@ -1,5 +1,6 @@
 import { AsyncLocalStorage, createHook, type AsyncHook } from "node:async_hooks";
 import { fileURLToPath } from "node:url";
+import { threadTimeMs } from "../../sim/kernel/thread-time.ts";
 
 /** A forbidden action of a code file while it was loaded. */
 export class Misdeed extends Error {
@@ -103,12 +104,11 @@ export class LoadWatch {
     process.removeAllListeners("unhandledRejection").on("unhandledRejection", this.#onRejection);
     process.on("uncaughtException", this.onException);
     const before = performance.eventLoopUtilization();
-    const cpuBefore = process.cpuUsage();
+    const cpuBeforeMs = threadTimeMs();
     this.#timer = repeatedly(() => {
-      const { user, system } = process.cpuUsage(cpuBefore);
       if (performance.eventLoopUtilization(before).idle > this.#patienceMs)
         this.#reject(this.#waiting("has not settled"));
-      else if ((user + system) / 1_000 > this.#patienceMs * BUSY_SHARE)
+      else if (threadTimeMs() - cpuBeforeMs > this.#patienceMs * BUSY_SHARE)
         this.#reject(this.#waiting("blocks the process"));
     }, LOOK_MS);
     return loading.run(this, work);

@@ -8,6 +8,21 @@ import type { SvgRenderer } from "./svg-renderer.ts";
 import { groupLetter, shorten, shortSeconds } from "../words.ts";
 import { writeGaps, writeOverlaps } from "../model/write-row.ts";
 
+/** The part of a report that its overview shows. */
+export type OverviewModel = Pick<
+  ReportModel,
+  | "endTime"
+  | "window"
+  | "names"
+  | "nodes"
+  | "faults"
+  | "partitions"
+  | "writers"
+  | "findings"
+  | "acknowledgedPerSecond"
+  | "droppedPerSecond"
+>;
+
 /** No overview has more marks than this, whatever the run: it must open anywhere. */
 export const OVERVIEW_MARKS_MAX = 2_000;
 // Each may take three marks: fill, hatch, words.
@@ -20,7 +35,7 @@ const CALLS_MAX = 3;
 const FRAME_WIDE = 260;
 
 /** The whole run in one picture: who may write, bands of all nodes, the sides of a partition, faults, violations, counts per second. */
-export function renderOverview(model: ReportModel, renderer: SvgRenderer): string {
+export function renderOverview(model: OverviewModel, renderer: SvgRenderer): string {
   const faultRows = Math.max(1, ...model.faults.map((fault) => fault.row + 1));
   const layout = layoutOf(model, faultRows);
   const picture = renderer.create(OVERVIEW.width, layout.height);
@@ -42,7 +57,7 @@ interface Layout {
   readonly height: number;
 }
 
-function layoutOf(model: ReportModel, faultRows: number): Layout {
+function layoutOf(model: OverviewModel, faultRows: number): Layout {
   const writeTop = 16 + faultRows * 15;
   const top = model.writers === undefined ? writeTop + 6 : writeTop + 29;
   let y = top;
@@ -59,10 +74,10 @@ function layoutOf(model: ReportModel, faultRows: number): Layout {
 const CHIP_NEAR = 110;
 
 class Overview {
-  readonly #model: ReportModel;
+  readonly #model: OverviewModel;
   readonly #layout: Layout;
   readonly #pen: SvgPen;
-  constructor(model: ReportModel, layout: Layout, pen: SvgPen) {
+  constructor(model: OverviewModel, layout: Layout, pen: SvgPen) {
     this.#model = model;
     this.#layout = layout;
     this.#pen = pen;
