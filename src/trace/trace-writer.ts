@@ -7,6 +7,17 @@ import { RECORD_KINDS, type DropReason, type Micros, type RecordId } from "./rec
 import { Trace, type Body, type NameId } from "./trace.ts";
 
 const TWO_32 = 4294967296;
+// Places in RECORD_KINDS.
+const SENT = 0;
+const DELIVERED = 1;
+const DROPPED = 2;
+const DUPLICATED = 3;
+const STATE = 4;
+const POINT = 5;
+const INVOKE = 6;
+const COMPLETE = 7;
+const FAULT = 8;
+const TIMER = 9;
 /** In a record's head, above its kind: the world says so. */
 const WORLD = 1 << 8;
 
@@ -86,7 +97,7 @@ export class TraceWriter {
   }
   dropped(node: string, from: string, sent: RecordId, message: Message, reason: DropReason, fault: string): RecordId {
     return this.#write(
-      2,
+      DROPPED,
       this.name(node),
       this.name(from),
       this.name(message.type),
@@ -99,7 +110,7 @@ export class TraceWriter {
   }
   duplicated(node: string, from: string, sent: RecordId, message: Message, fault: string): RecordId {
     return this.#write(
-      3,
+      DUPLICATED,
       this.name(node),
       this.name(from),
       this.name(message.type),
@@ -112,19 +123,29 @@ export class TraceWriter {
   }
   /** @param origin 1 for the world, 0 for a program. */
   state(origin: 0 | 1, node: string, key: string, value: string, fields?: Fields): RecordId {
-    return this.#write(4 | (origin << 8), this.name(node), this.name(value), this.name(key), 0, 0, 0, fields, fields);
+    return this.#write(
+      STATE | (origin << 8),
+      this.name(node),
+      this.name(value),
+      this.name(key),
+      0,
+      0,
+      0,
+      fields,
+      fields,
+    );
   }
   point(origin: 0 | 1, node: string, name: string, fields?: Fields): RecordId {
     return this.pointAt(origin, this.name(node), name, fields);
   }
   invoke(node: string, name: string, key: string, value?: Plain): RecordId {
-    return this.#write(6, this.name(node), this.name(key), this.name(name), 0, 0, 0, value, value);
+    return this.#write(INVOKE, this.name(node), this.name(key), this.name(name), 0, 0, 0, value, value);
   }
   complete(node: string, invoke: RecordId, outcome: string, value?: Plain): RecordId {
-    return this.#write(7, this.name(node), 0, this.name(outcome), invoke, 0, 0, value, value);
+    return this.#write(COMPLETE, this.name(node), 0, this.name(outcome), invoke, 0, 0, value, value);
   }
   fault(phase: "start" | "stop" | "touch", fault: string, fields?: Fields): RecordId {
-    return this.#write(8 | WORLD, 0, this.name(phase), this.name(fault), 0, 0, 0, fields, fields);
+    return this.#write(FAULT | WORLD, 0, this.name(phase), this.name(fault), 0, 0, 0, fields, fields);
   }
   timer(node: string, name: string): RecordId {
     return this.firedAt(this.name(node), this.name(name));
@@ -132,19 +153,19 @@ export class TraceWriter {
 
   /** {@link TraceWriter.sent} by the nodes' numbers. */
   sentBy(node: NameId, to: NameId, message: Message): RecordId {
-    return this.#write(0, node, to, this.#typeOf(message), 0, 0, 0, message, message);
+    return this.#write(SENT, node, to, this.#typeOf(message), 0, 0, 0, message, message);
   }
   /** {@link TraceWriter.delivered} by the nodes' numbers. */
   deliveredTo(node: NameId, from: NameId, sent: RecordId, message: Message): RecordId {
-    return this.#write(1, node, from, this.#typeOf(message), sent, 0, 0, undefined, message);
+    return this.#write(DELIVERED, node, from, this.#typeOf(message), sent, 0, 0, undefined, message);
   }
   /** {@link TraceWriter.point} by the node's number. */
   pointAt(origin: 0 | 1, node: NameId, name: string, fields?: Fields): RecordId {
-    return this.#write(5 | (origin << 8), node, 0, this.name(name), 0, 0, 0, fields, fields);
+    return this.#write(POINT | (origin << 8), node, 0, this.name(name), 0, 0, 0, fields, fields);
   }
   /** {@link TraceWriter.timer} by numbers. */
   firedAt(node: NameId, name: NameId): RecordId {
-    return this.#write(9, node, 0, name, 0, 0, 0, undefined, undefined);
+    return this.#write(TIMER, node, 0, name, 0, 0, 0, undefined, undefined);
   }
 
   /** Number of a text in this run. Frequent callers should keep it. */
@@ -168,7 +189,20 @@ export class TraceWriter {
     return id;
   }
 
-  // One path for every kind: each column is folded for each record, so no field of any record can be left out of the digest.
+  /**
+   * Writes a record of any kind. Each column is folded for each record, so the digest cannot miss a field. The columns
+   * are arguments, because an object for each record would cost more than the digest. An unused one is 0.
+   *
+   * @param head  The kind, and above it the origin.
+   * @param a  Other end of a message, value of a state, key of an operation, or phase of a fault.
+   * @param b  The record's own name, which selects its listeners: message type, state key, point, operation, outcome,
+   * fault or timer.
+   * @param c  The `sent` record of a message, or the `invoke` record of a completion.
+   * @param d  Reason of a drop.
+   * @param e  Fault that dropped or duplicated a message.
+   * @param body  Hashed and kept. A message has it only where it is sent.
+   * @param shown  Passed to listeners.
+   */
   #write(
     head: number,
     node: NameId,
@@ -187,7 +221,7 @@ export class TraceWriter {
     const high = time < TWO_32 ? 0 : (time / TWO_32) | 0;
     const digest = this.#digest;
     digest.columns(low, high, head, node, cause, a, b, c, d, e);
-    if (body !== undefined) digest.body(body, b, kind === 0);
+    if (body !== undefined) digest.body(body, b, kind === SENT);
     if (this.#count > this.#keptMax) this.#trace = undefined;
     this.#trace?.keep([low, high, head, node, cause, a, b, c, d, e], body);
     (this.counts[kind] as number)++;
