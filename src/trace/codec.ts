@@ -77,8 +77,10 @@ export function decodeTrace(bytes: Uint8Array): Trace {
     throw new TraceFormatError(`The trace says it holds ${String(header.count)} records, but its length is another.`);
   }
   const trace = new Trace();
-  trace.strings.splice(0, 1, ...header.strings);
-  trace.bodies.push(...header.bodies);
+  // No spread: a call takes only about 120,000 arguments.
+  trace.strings.length = 0;
+  for (const text of header.strings) trace.strings.push(text);
+  for (const body of header.bodies) trace.bodies.push(body);
   for (let id = 0; id < header.count; id++) {
     const chunk = trace.grow();
     const offset = (id % 4096) * RECORD_WIDTH;

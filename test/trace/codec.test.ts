@@ -45,6 +45,13 @@ describe("trace codec", () => {
     expect(read.record(8_999).time).toBe(9_000_000_000_000);
   });
 
+  it("gives back more distinct bodies and texts than a call can have arguments", () => {
+    const writer = new TraceWriter({ keep: true });
+    for (let i = 0; i < 200_000; i++) writer.state(0, "n1", "key", String(i), { i });
+    const decoded = decodeTrace(encodeTrace(writer.trace as Trace));
+    expect(decoded.record(199_999)).toMatchObject({ value: "199999", fields: { i: 199_999 } });
+  });
+
   it("stores equal bodies once", () => {
     const trace = traceOf(Array.from({ length: 100 }, () => ({ node: "n1", point: "p", fields: { a: 1 }, gap: 1 })));
     expect(decodeTrace(encodeTrace(trace)).bodies).toEqual([{ a: 1 }]);

@@ -65,7 +65,7 @@ export class LeaseLineage implements CheckerFold {
     const member = this.#context.cluster.number(record.node);
     const term = intOf(record.fields["term"]);
     const earlier = [...this.#told.keys()].filter((epoch) => epoch < term);
-    const last = this.#told.get(Math.max(...earlier));
+    const last = this.#told.get(earlier.reduce((a, b) => Math.max(a, b), -Infinity));
     if (member < 0 || last === undefined) return;
     this.#context.judged();
     const shared = this.#replication.at({ txid: last.txid, checksum: last.checksum });

@@ -152,7 +152,7 @@ export class SimFile {
     const covered = this.#unsynced.splice(0, count);
     const reached = random.integer(0, count);
     for (const mutation of covered.slice(0, reached)) this.#reach(device, mutation);
-    this.#abandoned.push(...covered.slice(reached));
+    for (const mutation of covered.slice(reached)) this.#abandoned.push(mutation);
     this.#synced += count;
   }
 

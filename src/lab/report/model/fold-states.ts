@@ -166,7 +166,7 @@ export function arrangeRows(fold: NodeFold, endTime: Micros): string[][] {
     if (row === undefined) rows.push({ keys: [track.key], bands });
     else {
       row.keys.push(track.key);
-      row.bands.push(...bands);
+      row.bands = row.bands.concat(bands);
     }
   }
   return rows.map((row) => row.keys);

@@ -118,7 +118,7 @@ export function stepToCause(model: ReportModel, record: number, cone: Cone | und
     return { time: before.time, record: before.record, says };
   }
   const causes = cone === undefined ? [] : [...cone.records].filter((candidate) => candidate < record);
-  const last = Math.max(-1, ...causes);
+  const last = causes.reduce((a, b) => Math.max(a, b), -1);
   const time = timeOfRecord(model, last);
   return time === undefined ? undefined : { time, record: last, says: "" };
 }
