@@ -30,6 +30,9 @@ const REAL = [
   "test/lab/report/{build-diff,write-report}.test.ts",
   // Files that never end, each watched until it is refused.
   "test/lab/scenario/load-module.test.ts",
+  "test/lab/run/spinning.test.ts",
+  // Pictures, each in a DOM of its own.
+  "test/lab/report/{svg-overview,overview-thread}.test.ts",
   // Programs of a desktop.
   "test/e2e/cli-open.test.ts",
   // Sweeps of everyday programs.
