@@ -1,5 +1,6 @@
 import { availableParallelism } from "node:os";
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config";
+import { builtModules } from "./test/built-modules.ts";
 
 type ProjectConfig = NonNullable<TestProjectInlineConfiguration["test"]>;
 
@@ -98,6 +99,7 @@ export default defineConfig({
     projects: [
       // One process for many files: loading the sources anew for each of 170 files took a third of the time.
       {
+        plugins: builtModules(import.meta.dirname),
         test: {
           ...shared,
           name: "unit",
@@ -108,6 +110,7 @@ export default defineConfig({
         },
       },
       {
+        plugins: builtModules(import.meta.dirname),
         test: {
           ...shared,
           name: "real",
@@ -121,6 +124,7 @@ export default defineConfig({
         },
       },
       {
+        plugins: builtModules(import.meta.dirname),
         test: {
           ...shared,
           name: "live",
@@ -136,6 +140,7 @@ export default defineConfig({
       },
       // One file at a time, when all others are through.
       {
+        plugins: builtModules(import.meta.dirname),
         test: {
           ...shared,
           name: "timed",
