@@ -1,15 +1,15 @@
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
+import { installCopy } from "./installed-copy.ts";
 import { missingLine, snippetsOf } from "./snippets.ts";
 
 // A reader's folder: the files of the guide and of this page, and the packages that a reader has installed.
 const folder = mkdtempSync(join(tmpdir(), "faultline-testing-"));
 afterAll(() => rmSync(folder, { recursive: true }));
-mkdirSync(join(folder, "node_modules"));
-symlinkSync(process.cwd(), join(folder, "node_modules/faultline"));
+installCopy(folder);
 symlinkSync(resolve("node_modules/vitest"), join(folder, "node_modules/vitest"));
 writeFileSync(join(folder, "package.json"), '{ "type": "module" }\n');
 
