@@ -1,16 +1,15 @@
-import { existsSync } from "node:fs";
 import { mkdtemp, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { chromium, type Browser, type CDPSession, type Page } from "playwright-core";
+import type { Browser, CDPSession, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { writeDiff } from "../../src/lab/report/diff/html-diff.ts";
 import { writeReport } from "../../src/lab/report/write-report.ts";
 import { firstDivergence } from "../../src/lab/run/verify.ts";
 import { bigRun } from "../lab/report/big-run.ts";
 import { CALIBRATION_PAGE, REFERENCE } from "./browser-calibration.ts";
+import { hasChromium, launchChromium } from "./chromium.ts";
 
-const CHROMIUM = process.env["CHROMIUM"] ?? "/usr/bin/chromium";
 /** A reader's computer is busy too: the best of a few counts. */
 const ATTEMPTS = 5;
 /** Frames for each of which the window moves. */
@@ -23,7 +22,7 @@ interface Taken {
 }
 
 // Time is judged here, against what a page whose work never changes takes on the same machine just before and just after.
-describe.skipIf(!existsSync(CHROMIUM))("the timeline's budgets in a browser", () => {
+describe.skipIf(!hasChromium)("the timeline's budgets in a browser", () => {
   let browser: Browser;
   let directory: string;
   let calibration: string;
@@ -33,10 +32,7 @@ describe.skipIf(!existsSync(CHROMIUM))("the timeline's budgets in a browser", ()
     directory = await mkdtemp(join(tmpdir(), "faultline-budgets-"));
     calibration = join(directory, "calibration.html");
     await writeFile(calibration, CALIBRATION_PAGE);
-    browser = await chromium.launch({
-      executablePath: CHROMIUM,
-      args: ["--no-sandbox", "--disable-gpu", "--disable-background-networking"],
-    });
+    browser = await launchChromium();
     // The first page of a browser also pays for the browser.
     await (await open(calibration)).context().close();
   });

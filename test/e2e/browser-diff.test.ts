@@ -1,40 +1,52 @@
-import { existsSync } from "node:fs";
 import { readFile, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { chromium, type Browser, type BrowserContextOptions, type Page } from "playwright-core";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import type { Browser, BrowserContextOptions, Page } from "playwright-core";
+import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { writeDiff } from "../../src/lab/report/diff/html-diff.ts";
 import { firstDivergence } from "../../src/lab/run/verify.ts";
 import { syntheticRun, type SyntheticOptions } from "../lab/report/synthetic.ts";
 import { drawn } from "./browser-frames.ts";
+import { hasChromium, launchChromium } from "./chromium.ts";
 
-const CHROMIUM = process.env["CHROMIUM"] ?? "/usr/bin/chromium";
-
-describe.skipIf(!existsSync(CHROMIUM))("the page of two runs in a browser", () => {
+describe.skipIf(!hasChromium)("the page of two runs in a browser", () => {
   let browser: Browser;
   let directory: string;
   const troubles: string[] = [];
 
   beforeAll(async () => {
     directory = await mkdtemp(join(tmpdir(), "faultline-diff-"));
-    browser = await chromium.launch({ executablePath: CHROMIUM, args: ["--no-sandbox"] });
+    browser = await launchChromium();
   });
   afterAll(async () => {
     await browser.close();
     await rm(directory, { recursive: true, force: true });
   });
 
+  afterEach(async () => {
+    for (const context of browser.contexts()) await context.close();
+  });
+
+  /** Most tests open the same two runs. */
+  const written = new Map<string, { html: string; time: number }>();
+
+  async function write(first: SyntheticOptions, second: SyntheticOptions): Promise<{ html: string; time: number }> {
+    const [a, b] = [syntheticRun(first), syntheticRun(second)];
+    const record = firstDivergence(a.trace, b.trace)?.record ?? -1;
+    const runs = { first: { ...a, label: "a" }, second: { ...b, label: "b" } };
+    const facts = [{ name: "outcome", first: a.result.outcome, second: b.result.outcome }];
+    const html = await writeDiff(join(directory, String(written.size)), runs, { record, facts });
+    return { html, time: Math.min(a.trace.time(record), b.trace.time(record)) };
+  }
+
   async function open(
     second: SyntheticOptions,
     hash = "",
     { first = {}, look = {} }: { first?: SyntheticOptions; look?: BrowserContextOptions } = {},
   ): Promise<{ page: Page; time: number }> {
-    const [a, b] = [syntheticRun(first), syntheticRun(second)];
-    const record = firstDivergence(a.trace, b.trace)?.record ?? -1;
-    const runs = { first: { ...a, label: "a" }, second: { ...b, label: "b" } };
-    const facts = [{ name: "outcome", first: a.result.outcome, second: b.result.outcome }];
-    const html = await writeDiff(directory, runs, { record, facts });
+    const key = JSON.stringify([first, second]);
+    const { html, time } = written.get(key) ?? (await write(first, second));
+    written.set(key, { html, time });
     const page = await browser.newPage({ viewport: { width: 1400, height: 1000 }, reducedMotion: "reduce", ...look });
     troubles.length = 0;
     page.on("console", (message) => troubles.push(message.text()));
@@ -44,7 +56,7 @@ describe.skipIf(!existsSync(CHROMIUM))("the page of two runs in a browser", () =
     });
     await page.goto(`file://${html}${hash}`);
     await page.waitForSelector("html[data-ready]", { state: "attached" });
-    return { page, time: Math.min(a.trace.time(record), b.trace.time(record)) };
+    return { page, time };
   }
   const title = (page: Page): Promise<string> => page.innerText("#main-title");
   const cursor = (page: Page): Promise<string> => page.innerText("#cursor");

@@ -1,8 +1,7 @@
-import { existsSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { chromium, type Browser, type Page } from "playwright-core";
+import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { writeReport } from "../../src/lab/report/write-report.ts";
 import { knownNames } from "../../src/lab/run/known-names.ts";
@@ -14,18 +13,17 @@ import { TraceWriter } from "../../src/trace/trace-writer.ts";
 import type { Trace } from "../../src/trace/trace.ts";
 import type { EffectOrder, Verdict } from "../../src/trace/verdict.ts";
 import { syntheticRun } from "../lab/report/synthetic.ts";
-
-const CHROMIUM = process.env["CHROMIUM"] ?? "/usr/bin/chromium";
+import { hasChromium, launchChromium } from "./chromium.ts";
 
 /** What the timeline shows of time and order. */
-describe.skipIf(!existsSync(CHROMIUM))("time and order in a browser", () => {
+describe.skipIf(!hasChromium)("time and order in a browser", () => {
   let browser: Browser;
   let directory: string;
   const troubles: string[] = [];
 
   beforeAll(async () => {
     directory = await mkdtemp(join(tmpdir(), "faultline-order-"));
-    browser = await chromium.launch({ executablePath: CHROMIUM, args: ["--no-sandbox", "--disable-gpu"] });
+    browser = await launchChromium();
   });
   afterAll(async () => {
     await browser.close();

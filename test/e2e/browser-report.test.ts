@@ -1,24 +1,22 @@
-import { existsSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { chromium, type Browser, type Page } from "playwright-core";
+import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { writeReport } from "../../src/lab/report/write-report.ts";
 import { syntheticRun, type SyntheticOptions } from "../lab/report/synthetic.ts";
 import { drawn } from "./browser-frames.ts";
-
-const CHROMIUM = process.env["CHROMIUM"] ?? "/usr/bin/chromium";
+import { hasChromium, launchChromium } from "./chromium.ts";
 
 /** A reader's browser on a written page, with everything that went wrong in it. */
-describe.skipIf(!existsSync(CHROMIUM))("the page in a browser", () => {
+describe.skipIf(!hasChromium)("the page in a browser", () => {
   let browser: Browser;
   let directory: string;
   const troubles: string[] = [];
 
   beforeAll(async () => {
     directory = await mkdtemp(join(tmpdir(), "faultline-browser-"));
-    browser = await chromium.launch({ executablePath: CHROMIUM, args: ["--no-sandbox"] });
+    browser = await launchChromium();
   });
   afterAll(async () => {
     await browser.close();

@@ -1,26 +1,24 @@
-import { existsSync } from "node:fs";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { inflateSync } from "node:zlib";
-import { chromium, type Browser, type Page } from "playwright-core";
+import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { writeReport } from "../../src/lab/report/write-report.ts";
 import { all, parse } from "../lab/report/dom.ts";
 import { syntheticRun } from "../lab/report/synthetic.ts";
-
-const CHROMIUM = process.env["CHROMIUM"] ?? "/usr/bin/chromium";
+import { hasChromium, launchChromium } from "./chromium.ts";
 
 /** What a reader takes away from a page that was opened as a file. */
-describe.skipIf(!existsSync(CHROMIUM))("saving from the page", () => {
+describe.skipIf(!hasChromium)("saving from the page", () => {
   let browser: Browser;
   let directory: string;
   const troubles: string[] = [];
 
   beforeAll(async () => {
     directory = await mkdtemp(join(tmpdir(), "faultline-save-"));
-    browser = await chromium.launch({ executablePath: CHROMIUM, args: ["--no-sandbox", "--disable-gpu"] });
+    browser = await launchChromium();
   });
   afterAll(async () => {
     await browser.close();

@@ -1,28 +1,23 @@
-import { existsSync } from "node:fs";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { chromium, type Browser, type BrowserContextOptions, type Page } from "playwright-core";
+import type { Browser, BrowserContextOptions, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { writeReport } from "../../src/lab/report/write-report.ts";
 import { visibleText } from "../../src/trace/visible-text.ts";
 import { syntheticRun, type SyntheticOptions } from "../lab/report/synthetic.ts";
 import { drawn } from "./browser-frames.ts";
+import { hasChromium, launchChromium } from "./chromium.ts";
 
-const CHROMIUM = process.env["CHROMIUM"] ?? "/usr/bin/chromium";
-
-describe.skipIf(!existsSync(CHROMIUM))("the timeline in a browser", () => {
+describe.skipIf(!hasChromium)("the timeline in a browser", () => {
   let browser: Browser;
   let directory: string;
   const troubles: string[] = [];
 
   beforeAll(async () => {
     directory = await mkdtemp(join(tmpdir(), "faultline-timeline-"));
-    browser = await chromium.launch({
-      executablePath: CHROMIUM,
-      args: ["--no-sandbox", "--disable-gpu", "--disable-background-networking"],
-    });
+    browser = await launchChromium();
   });
   afterAll(async () => {
     await browser.close();
