@@ -36,13 +36,19 @@ async function main(args: readonly string[]): Promise<number> {
     .example("$0 run scenarios --no-report", "run every scenario of a folder, without reports")
     .example("$0 validate my.yaml", "list the errors of a scenario file")
     .epilogue(EPILOGUE)
-    .wrap(process.stdout.columns > 0 ? Math.min(120, process.stdout.columns) : 100)
+    .wrap(helpWidthOf(args))
     .exitProcess(false)
     .fail((message: string | null, error: Error | undefined, usage: object) => {
       throw error ?? new UsageError(usageWords(message ?? "Invalid command line.", flagsOf(usage)));
     });
   await parser.parseAsync();
   return exitCode;
+}
+
+/** yargs lays out the help for every command. Wrapping it takes a twelfth of a small run, so only help that is asked for is wrapped. */
+function helpWidthOf(args: readonly string[]): number | null {
+  if (!args.some((arg) => /^(help$|--help|-[^-]*h)/.test(arg))) return null;
+  return process.stdout.columns > 0 ? Math.min(120, process.stdout.columns) : 100;
 }
 
 /** `help run` is `run --help`, as with other commands. */

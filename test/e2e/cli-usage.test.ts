@@ -21,6 +21,7 @@ describe("the command line", () => {
     expect(help.code).toBe(0);
     for (const args of [["-h"], ["help"]]) expect(faultline(folder.path, args)).toEqual(help);
     expect(faultline(folder.path, ["help", "run"])).toEqual(faultline(folder.path, ["run", "--help"]));
+    expect(Math.max(...help.stdout.split("\n").map((line) => line.length))).toBeLessThanOrEqual(100);
     for (const command of ["run", "list", "validate", "schema"]) expect(help.stdout).toContain(`faultline ${command}`);
     for (const code of ["0 all rules hold", "5 inert fault", "143 interrupted"])
       expect(help.stdout.replace(/\s+/g, " ")).toContain(code);
