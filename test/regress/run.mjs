@@ -4,8 +4,9 @@ import { fork } from "node:child_process";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { REGRESS_SEEDS } from "./seeds.mjs";
 
-const SEEDS = ["1", "2", "3"];
+const SEEDS = Array.from({ length: REGRESS_SEEDS }, (_, i) => String(i + 1));
 const dist = new URL("../../dist/", import.meta.url);
 const load = (path) => import(new URL(path, dist).href);
 

@@ -5,6 +5,7 @@ import { createHash } from "node:crypto";
 import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
+import { REGRESS_SEEDS } from "../regress/seeds.mjs";
 
 const WORKERS = 2;
 const root = new URL("../../", import.meta.url);
@@ -16,12 +17,19 @@ else await work();
 function tasksOf(plan, { isCi, only }) {
   return plan
     .filter((entry) => only === undefined || entry.name.includes(only))
-    .flatMap((entry) =>
-      Array.from({ length: isCi ? Math.min(5, entry.ciSeeds ?? 5, entry.seeds) : entry.seeds }, (_, i) => ({
-        entry,
-        seed: String(i + 1),
-      })),
-    );
+    .flatMap((entry) => (isCi ? ciSeedsOf(entry) : seedsFrom(1, entry.seeds)).map((seed) => ({ entry, seed })));
+}
+
+/** CI also runs the regression suite. Its runs are not repeated here, but every entry with seeds keeps one. */
+function ciSeedsOf({ scenario, seeds, ciSeeds = 5, patch, plans, drawAt, figures }) {
+  const last = Math.min(5, ciSeeds, seeds);
+  const isInSuite = !scenario.startsWith("../") && (patch ?? plans ?? drawAt ?? figures) === undefined;
+  if (!isInSuite || last === 0) return seedsFrom(1, last);
+  return seedsFrom(REGRESS_SEEDS + 1, Math.max(last, REGRESS_SEEDS + 1));
+}
+
+function seedsFrom(first, last) {
+  return Array.from({ length: last - first + 1 }, (_, i) => String(first + i));
 }
 
 /** An entry for each scenario of some folders. */
