@@ -122,7 +122,10 @@ export class HalfOpenEnds implements CheckerFold {
         this.#onDue(made, due);
       });
       const made: Breaker = {
-        ...{ node, name, deadline, record: -1 },
+        node,
+        name,
+        deadline,
+        record: -1,
         ...{ callTimeoutMs: 0, probesNeeded: Infinity, generation: -1, probes: 0 },
       };
       this.#breakers.set(key, (breaker = made));

@@ -49,7 +49,10 @@ export class LeaseLineage implements CheckerFold {
     if (match === null) return;
     const [, epoch, txid, checksum, node] = match as unknown as [string, string, string, string, string];
     this.#asked.set(nameOf(record.from, record.message), {
-      ...{ epoch: Number(epoch), node, txid: String(BigInt(`0x${txid}`)), checksum },
+      epoch: Number(epoch),
+      node,
+      txid: String(BigInt(`0x${txid}`)),
+      checksum,
       ...{ time: record.time, record: record.id },
     });
   }

@@ -132,7 +132,8 @@ class NoFalseAlarm implements CheckerFold {
     const before = this.#views[member] ?? [];
     const now = record.value.split(" ").filter((id) => id !== "");
     this.#views[member] = now;
-    const gone = before.filter((id) => !now.includes(id));
+    const kept = new Set(now);
+    const gone = before.filter((id) => !kept.has(id));
     if (gone.length > 0) this.#alarm(record, `${record.node} suspects ${gone.join(", ")}`);
   }
 

@@ -131,7 +131,10 @@ export class Election {
     const { lastIndex, lastTerm } = log;
     const disk = this.#host.disk();
     const request = {
-      ...{ type, term, lastIndex, lastTerm },
+      type,
+      term,
+      lastIndex,
+      lastTerm,
       ...(disk === "" ? {} : { disk }),
       ...(transfer === undefined ? {} : { transfer }),
     };

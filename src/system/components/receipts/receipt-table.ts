@@ -150,7 +150,10 @@ export class ReceiptTable {
     if (last !== undefined && hlc <= last) return { is: "late", id, hlc, last };
     if (this.#waiting.length >= capacity) return { is: "full", capacity };
     const stored: Receipt = Object.freeze({
-      ...{ id, posId, hlc, payload },
+      id,
+      posId,
+      hlc,
+      payload,
       ...{ status: "pending", retryCount: 0, claim: "", serverHlc: "" },
     });
     this.#put({ receipt: stored });

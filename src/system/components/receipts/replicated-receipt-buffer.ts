@@ -141,7 +141,12 @@ export class ReplicatedReceiptBuffer extends TableBuffer {
         this.#idle.push({ session, id });
       };
       const call = new BufferCall({
-        ...{ session, id, command, timers, resendMs, timeoutMs: callTimeoutMs },
+        session,
+        id,
+        command,
+        timers,
+        resendMs,
+        timeoutMs: callTimeoutMs,
         attempt: (one) => this.#attempt(one),
         resolve: (answer) => {
           end();

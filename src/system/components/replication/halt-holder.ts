@@ -153,7 +153,10 @@ export class HaltHolder {
     const { primary, epoch } = replica;
     if (primary === "") return;
     this.#lock = {
-      ...{ id: `${life}.${String(++this.#asked)}`, primary, epoch, phase: "asked" },
+      id: `${life}.${String(++this.#asked)}`,
+      primary,
+      epoch,
+      phase: "asked",
       position: this.#options.database.position,
       ...{ deadlineMs: 0, usedAtMs: Infinity, idleSinceMs: 0 },
     };

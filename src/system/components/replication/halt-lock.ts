@@ -121,7 +121,10 @@ export class HaltLock {
   #tell({ id, holder, expiresAtMs }: Lock, { sentAtMs }: HaltAsk): void {
     if (expiresAtMs === undefined) return;
     this.#options.send(holder, {
-      ...{ type: "repl.halt-grant", epoch: this.#epoch, id, sentAtMs },
+      type: "repl.halt-grant",
+      epoch: this.#epoch,
+      id,
+      sentAtMs,
       leftMs: expiresAtMs - this.#now(),
       position: formatPosition(this.#options.database.position),
     });

@@ -147,7 +147,11 @@ export class LockLeaser implements Leaser {
         { fencing: held.fencing.toString(), maxEpoch },
       );
     const lease = new LockLease({
-      ...{ held, epoch, clock, id: `${id}@${String(epoch)}`, lockDelayMs: this.#lockDelayMs },
+      held,
+      epoch,
+      clock,
+      id: `${id}@${String(epoch)}`,
+      lockDelayMs: this.#lockDelayMs,
       extend: () => this.#inTime(held.extend()),
       publish: () => this.#publish(held, { node: id, epoch, position: this.#shared(position) }),
     });

@@ -25,7 +25,11 @@ export interface SqliteSnapshot {
 }
 
 const SEQUENCE: SqlTable = {
-  ...{ name: "sqlite_sequence", type: "table", rowid: "rowid", isRowidColumn: false, isRowidHidden: false },
+  name: "sqlite_sequence",
+  type: "table",
+  rowid: "rowid",
+  isRowidColumn: false,
+  isRowidHidden: false,
   columns: [
     { name: "name", type: "" },
     { name: "seq", type: "" },

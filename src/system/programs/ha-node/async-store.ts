@@ -97,7 +97,13 @@ export class AsyncStore implements StoreBackend {
     };
     this.#source = new ReplicationSource({ database, clock, timers, observer, send });
     this.#replica = new ReplicationReplica({
-      ...{ id, database, clock, timers, observer, send, resync },
+      id,
+      database,
+      clock,
+      timers,
+      observer,
+      send,
+      resync,
       onState: (state) => {
         if (state === "streaming" || state === "stuck") this.#onSettled?.(state);
       },
@@ -107,7 +113,10 @@ export class AsyncStore implements StoreBackend {
     });
     if (halt !== undefined)
       this.#halt = new HaltSides({
-        ...{ env, config: halt, database, replica: this.#replica },
+        env,
+        config: halt,
+        database,
+        replica: this.#replica,
         mayWrite: () => options.mayWrite(),
       });
     store.connect(this);

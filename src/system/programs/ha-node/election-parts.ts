@@ -29,7 +29,10 @@ export function electionParts(
     return machine === undefined ? quorumKeys(env, config, node) : quorumDatabase(env, config, node, machine);
   const asyncStore = (leaser: Leaser): AsyncStore =>
     new AsyncStore({
-      ...{ env, leaser, retentionMs: config.retentionMs, halt: config.halt },
+      env,
+      leaser,
+      retentionMs: config.retentionMs,
+      halt: config.halt,
       mayWrite: () => node.part.mayWrite(),
       ...(machine && { machine }),
       resync: config.strategy === "rollback_to_checkpoint" ? "rollback" : "snapshot",
@@ -51,12 +54,12 @@ export function electionParts(
 function quorumKeys(env: NodeEnv, config: ResolvedHaNodeConfig, node: Link<ElectionHost>): ElectionParts {
   const store = new KvStore({ observer: env.observer });
   const raft = new RaftNode({
-    ...raftOptions(env, config, node),
     apply: (entry) => store.apply(entry),
     snapshot: () => store.snapshot(),
     restore: (state) => {
       store.restore(state);
     },
+    ...raftOptions(env, config, node),
   });
   return { election: raft, port: portOf(raft, node), store: new QuorumStore({ raft, store, reads: config.reads }) };
 }
@@ -70,13 +73,13 @@ function quorumDatabase(
 ): ElectionParts {
   const database = new QuorumDatabase({ machine });
   const raft = new RaftNode({
-    ...raftOptions(env, config, node),
     apply: (entry) => database.apply(entry),
     snapshot: () => database.snapshot(),
     fullSnapshot: () => database.fullSnapshot(),
     restore: (state) => {
       database.restore(state);
     },
+    ...raftOptions(env, config, node),
   });
   return { election: raft, port: portOf(raft, node), store: new QuorumDatabaseStore({ env, raft, database }) };
 }
@@ -85,7 +88,10 @@ function staticPrimary(env: NodeEnv, primary: NodeId, storeOf: (leaser: Leaser) 
   const { id, peers, observer } = env;
   const store = storeOf(new StaticLeaser({ id, primary }));
   const election = new StaticElection({
-    ...{ id, members: votersOf(id, peers), primary, observer },
+    id,
+    members: votersOf(id, peers),
+    primary,
+    observer,
     dataEpoch: () => store.maxEpoch,
   });
   return { election, port: election, store };
@@ -101,13 +107,13 @@ function electedPrimary(
   const notes = new Link<RaftLeaser>();
   const data = new Link<StoreBackend>();
   const raft = new RaftNode({
-    ...raftOptions(env, config, node),
     dataEpoch: () => data.part.maxEpoch,
     apply: (entry) => notes.part.apply(entry),
     snapshot: () => notes.part.snapshot(),
     restore: (state) => {
       notes.part.restore(state);
     },
+    ...raftOptions(env, config, node),
   });
   const leaser = new RaftLeaser({ id: env.id, raft, timers: env.timers });
   notes.connect(leaser);
@@ -123,7 +129,15 @@ function raftOptions(
 ): Omit<RaftOptions, keyof StateMachinePort> {
   const { id, peers, incarnation, clock, timers, random, disk, observer, transport } = env;
   return {
-    ...{ id, peers, incarnation, clock, timers, random, disk, observer, config },
+    id,
+    peers,
+    incarnation,
+    clock,
+    timers,
+    random,
+    disk,
+    observer,
+    config,
     group: config.group,
     send: (to, message) => {
       transport.send(to, message);

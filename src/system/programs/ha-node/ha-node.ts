@@ -105,7 +105,9 @@ class HaNode implements HaNodeFacts {
     this.#kv = new KvServer({ transport, observer, store, access });
     this.#transactions = new Transactions({ id, store, access });
     this.#safeEnd = new SafeEnd({
-      ...{ env, store, fence: access.fence },
+      env,
+      store,
+      fence: access.fence,
       drained: () => access.inFlight.drained(),
       flush: () => this.#flush(),
       leave: () => this.#leave(),
@@ -116,7 +118,7 @@ class HaNode implements HaNodeFacts {
       const afterMs = 10 * config.electionTimeoutMs;
       this.#release = new ReleaseRequest({ env, isolation, election, peers, access, afterMs });
     }
-    this.#promotion = new Promotion({ ...{ env, config, election, access, isolation }, claims: peers.claims });
+    this.#promotion = new Promotion({ env, config, election, access, isolation, claims: peers.claims });
     node.connect(this.#host());
   }
 
@@ -159,7 +161,9 @@ class HaNode implements HaNodeFacts {
     this.#access.obey(coordinator);
     if (this.#config.guard !== undefined && !this.#access.mode.isSticky) {
       this.#front = new GuardedFront({
-        ...{ env: this.#env, coordinator, access: this.#access },
+        env: this.#env,
+        coordinator,
+        access: this.#access,
         config: this.#config.guard,
       });
       this.#kv.guardBy(this.#front);

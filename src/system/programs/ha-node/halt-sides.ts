@@ -28,21 +28,29 @@ export class HaltSides implements ReplicaWrites {
     const { env, config, database, replica } = options;
     const { id, incarnation, clock, timers, observer, transport } = env;
     const ports = {
-      ...{ database, clock, timers, observer },
+      database,
+      clock,
+      timers,
+      observer,
       send: (to: NodeId, message: Message): void => {
         transport.send(to, message);
       },
     };
     const { ttlMs, sweepMs, acquireTimeoutMs, keepMs } = config;
     this.#lock = new HaltLock({
-      ...{ ...ports, ttlMs, sweepMs },
+      ...ports,
+      ttlMs,
+      sweepMs,
       mayWrite: () => options.mayWrite(),
       onEnd: () => {
         for (const go of this.#waiting.splice(0)) go();
       },
     });
     this.#holder = new HaltHolder({
-      ...{ ...ports, replica, acquireTimeoutMs, keepMs },
+      ...ports,
+      replica,
+      acquireTimeoutMs,
+      keepMs,
       life: `${id}.${String(incarnation)}`,
     });
   }

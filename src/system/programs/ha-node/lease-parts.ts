@@ -38,7 +38,13 @@ export function leaseParts(
   const shared = new SharedPosition(transport, peers);
   const made = new Link<LeaseParts>();
   const leaser = new LockLeaser({
-    ...{ id, lock, notes, clock, timers, key, ttlMs },
+    id,
+    lock,
+    notes,
+    clock,
+    timers,
+    key,
+    ttlMs,
     standing: () => standingOf(made.part.store),
     shared: () => shared.of(made.part.election.term),
   });
@@ -46,11 +52,21 @@ export function leaseParts(
   const members = votersOf(id, peers);
   const mayLead = (): boolean => hooks.mayCampaign() && store.canRead;
   const election = new LeaseElection({
-    ...{ id, members, leaser, clock, timers, observer, electionTimeoutMs },
+    id,
+    members,
+    leaser,
+    clock,
+    timers,
+    observer,
+    electionTimeoutMs,
     hooks: { ...hooks, mayCampaign: mayLead },
   });
   const handoff = new LeaseHandoff({
-    ...{ id, election, leaser, timers, observer },
+    id,
+    election,
+    leaser,
+    timers,
+    observer,
     position: () => formatPosition(standingOf(store).position),
     flush: () => store.flush(),
     mayTake: () => mayLead() && store.isReconciled,

@@ -33,7 +33,12 @@ export class PeerWatch {
     const { turns, restMs, claimAgeMsMax } = pingPaceOf(config, peers.length);
     const health = new NodeHealth(env, config, { election, store, claimAgeMsMax });
     const failureDetector = new PingFailureDetector({
-      ...{ id, peers, clock, timers, observer, restMs },
+      id,
+      peers,
+      clock,
+      timers,
+      observer,
+      restMs,
       send: (to, message) => {
         transport.send(to, message);
       },

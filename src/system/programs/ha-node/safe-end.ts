@@ -29,7 +29,10 @@ export class SafeEnd {
     this.#env = env;
     this.#flag = new ShutdownFlag({ disk });
     this.strategies = new ResolutionStrategies({
-      ...{ id, fence, timers, observer },
+      id,
+      fence,
+      timers,
+      observer,
       flag: this.#flag,
       actions: {
         rollback: () => store.rollback(),

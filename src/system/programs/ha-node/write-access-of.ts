@@ -27,7 +27,9 @@ export function writeAccessOf(
   const isReadyLeader = (): boolean => election.hasLease && election.isReady;
   const access = new Link<WriteAccess>();
   const fence = new WriteFence({
-    ...{ id, disk, observer },
+    id,
+    disk,
+    observer,
     mayWrite: (epoch) => election.term === epoch && isReadyLeader() && peers.hasQuorum(),
     onChange: () => {
       access.part.onFenceChange();
@@ -40,7 +42,11 @@ export function writeAccessOf(
     canBecomeLeader: () => isReadyLeader() && fence.openEpoch === election.term,
   });
   const made = new WriteAccess({
-    ...{ env, election, store, fence, failover },
+    env,
+    election,
+    store,
+    fence,
+    failover,
     mode: writeModeOf(config),
     watchdog: watchdogOf(env, config.watchdogMs, { election, fence }),
     hasRoom: () => peers.health.hasRoom,
@@ -56,7 +62,9 @@ function watchdogOf(
 ): LeaderWatchdog | undefined {
   if (timeoutMs === 0 || watchdog === undefined) return undefined;
   return new LeaderWatchdog({
-    ...{ watchdog, timers, timeoutMs },
+    watchdog,
+    timers,
+    timeoutMs,
     isDangerous: () => fence.openEpoch !== 0 || (fence.isFenced && !fence.isVerified),
     isQuorumAcked: () => election.hasLease,
   });

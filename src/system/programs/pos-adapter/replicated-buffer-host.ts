@@ -23,7 +23,11 @@ export class ReplicatedBufferHost {
       transport.send(to, message);
     };
     this.buffer = new ReplicatedReceiptBuffer({
-      ...{ id, timers, random, observer, send },
+      id,
+      timers,
+      random,
+      observer,
+      send,
       raft: () => this.#raft,
       ...given({ capacity: config.capacity }),
     });

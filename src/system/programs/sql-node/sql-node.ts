@@ -48,7 +48,11 @@ export class SqlNode implements ProxyNode {
       primaryHostname: () => this.#otherPrimary(),
     };
     this.guard = new SplitBrainGuard({
-      ...{ clock, timers, observer, primary, nodeId: id },
+      clock,
+      timers,
+      observer,
+      primary,
+      nodeId: id,
       ...config.guard,
       coordinator: () => this.#coordinator(),
     });
