@@ -1,4 +1,5 @@
 import type { Clock } from "../../ports/clock.ts";
+import { NodeMap } from "../../ports/node-map.ts";
 import type { NodeId } from "../../ports/node.ts";
 import type { Observer } from "../../ports/observer.ts";
 import type { Timer, Timers } from "../../ports/timers.ts";
@@ -56,7 +57,8 @@ const OUTSTANDING = 32;
  */
 export class PingFailureDetector implements FailureDetectorPort {
   readonly #options: PingFailureDetectorOptions;
-  readonly #peers = new Map<NodeId, Peer>();
+  readonly #peers: readonly Peer[];
+  readonly #peerOf = new NodeMap<Peer>();
   readonly #tick: Timer;
   readonly #windowMs: number;
   readonly #restMs: number;
@@ -74,7 +76,8 @@ export class PingFailureDetector implements FailureDetectorPort {
     this.#options = options;
     this.#windowMs = Math.ceil(1.5 * options.electionTimeoutMs);
     this.#restMs = options.kind === "fixed" ? (options.restMs ?? 0) : 0;
-    for (const peer of options.peers) this.#peers.set(peer, new Peer(peer, makeEstimator(options)));
+    for (const peer of options.peers) this.#peerOf.set(peer, new Peer(peer, makeEstimator(options)));
+    this.#peers = this.#peerOf.nodes.map((peer) => this.#peerOf.get(peer) as Peer);
     this.#tick = options.timers.create("ping", () => {
       this.#onTick();
     });
@@ -98,7 +101,7 @@ export class PingFailureDetector implements FailureDetectorPort {
       this.#options.onClaim?.(from, message);
       return;
     }
-    const peer = this.#peers.get(from);
+    const peer = this.#peerOf.get(from);
     const now = this.#now();
     const sentAt = peer === undefined ? undefined : this.#acknowledge(peer, seq);
     if (peer === undefined || sentAt === undefined || now - sentAt > this.#windowMs) return;
@@ -110,21 +113,21 @@ export class PingFailureDetector implements FailureDetectorPort {
   }
 
   heartbeat(peer: NodeId): void {
-    this.#peers.get(peer)?.estimator.heartbeat(this.#now(), 0);
+    this.#peerOf.get(peer)?.estimator.heartbeat(this.#now(), 0);
   }
   phi(peer: NodeId): number {
     if (peer === this.#options.id) return 0;
-    return this.#peers.get(peer)?.estimator.phi(this.#now()) ?? Infinity;
+    return this.#peerOf.get(peer)?.estimator.phi(this.#now()) ?? Infinity;
   }
   available(peer: NodeId): boolean {
     if (peer === this.#options.id) return true;
-    const known = this.#peers.get(peer);
+    const known = this.#peerOf.get(peer);
     if (known === undefined) return false;
     return this.#isAvailable(known, this.#now()) || (this.isHolding && known.wasAvailable);
   }
   lastHeartbeatFrom(peer: NodeId): number {
     if (peer === this.#options.id) return 0;
-    const last = this.#peers.get(peer)?.estimator.lastMs ?? -1;
+    const last = this.#peerOf.get(peer)?.estimator.lastMs ?? -1;
     return last < 0 ? Infinity : this.#now() - last;
   }
   /** Members taken to be reachable, this node included. */
@@ -132,7 +135,7 @@ export class PingFailureDetector implements FailureDetectorPort {
     const now = this.#now();
     const { isHolding } = this;
     let count = 1;
-    for (const peer of this.#peers.values()) {
+    for (const peer of this.#peers) {
       if (this.#isAvailable(peer, now) || (isHolding && peer.wasAvailable)) count++;
     }
     return count;
@@ -166,7 +169,7 @@ export class PingFailureDetector implements FailureDetectorPort {
     const turns = this.#options.turns?.() ?? 1;
     let turn = seq;
     let isSameView = seq > 1;
-    for (const peer of this.#peers.values()) {
+    for (const peer of this.#peers) {
       const isAvailable = this.#isAvailable(peer, now);
       if (!isHolding) peer.wasAvailable = isAvailable;
       const isInView = isAvailable || peer.wasAvailable;
@@ -185,7 +188,7 @@ export class PingFailureDetector implements FailureDetectorPort {
     if (isSameClaim(claim, this.#claim)) return claim;
     this.#claim = { ...claim };
     this.#claimSeq = seq;
-    for (const peer of this.#peers.values()) peer.dueMs = 0;
+    for (const peer of this.#peers) peer.dueMs = 0;
     return claim;
   }
 
@@ -200,7 +203,7 @@ export class PingFailureDetector implements FailureDetectorPort {
 
   #observeView(): void {
     const view: NodeId[] = [];
-    for (const peer of this.#peers.values()) if (peer.isInView) view.push(peer.id);
+    for (const peer of this.#peers) if (peer.isInView) view.push(peer.id);
     this.#options.observer.state("view", view.join(" "));
   }
 

@@ -1,3 +1,4 @@
+import { NodeMap } from "../../ports/node-map.ts";
 import type { NodeId } from "../../ports/node.ts";
 
 /** Claim of a node: its term, and if it leads that term. */
@@ -14,22 +15,29 @@ export interface DualLeader {
   readonly otherTerm: number;
 }
 
+/** Older than every claim, and not leading. */
+const NO_CLAIM = -2;
+
+const termOf = (packed: number): number => Math.floor(packed / 2);
+const isLeading = (packed: number): boolean => packed % 2 === 1;
+
 /**
  * The last claim of every member. A claim stands until its claimant makes another: a peer that became unreachable as the leader
  * is still taken to lead (litefs-py takes it not to, which hides exactly the split it should show).
  */
 export class ClaimBook {
-  readonly #claims = new Map<NodeId, Claim>();
+  /** Each claim as one number: twice its term, and one more if it leads. */
+  readonly #claims = new NodeMap<number>();
   /** Standing claims to lead. */
   #leaders = 0;
 
   /** Takes a claim. One of an older term than the last is late, and ignored. */
   heard(node: NodeId, claim: Claim): void {
-    const known = this.#claims.get(node);
-    if (known !== undefined && (claim.term < known.term || (claim.term === known.term && claim.leads === known.leads)))
-      return;
-    this.#leaders += (claim.leads ? 1 : 0) - (known?.leads ? 1 : 0);
-    this.#claims.set(node, claim);
+    const known = this.#claims.get(node) ?? NO_CLAIM;
+    const packed = 2 * claim.term + (claim.leads ? 1 : 0);
+    if (packed === known || claim.term < termOf(known)) return;
+    this.#leaders += Number(isLeading(packed)) - Number(isLeading(known));
+    this.#claims.set(node, packed);
   }
 
   /** The two standing claims of the lowest and the highest term; `undefined` while at most one node claims to lead. */
@@ -39,8 +47,10 @@ export class ClaimBook {
     let other: NodeId | undefined;
     let staleTerm = Infinity;
     let otherTerm = -1;
-    for (const [node, { term, leads }] of this.#claims) {
-      if (!leads) continue;
+    for (const node of this.#claims.nodes) {
+      const packed = this.#claims.get(node) ?? NO_CLAIM;
+      if (!isLeading(packed)) continue;
+      const term = termOf(packed);
       if (term < staleTerm) {
         stale = node;
         staleTerm = term;

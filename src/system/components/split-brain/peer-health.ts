@@ -1,4 +1,5 @@
 import type { Clock } from "../../ports/clock.ts";
+import { NodeMap } from "../../ports/node-map.ts";
 import type { NodeId } from "../../ports/node.ts";
 import type { HealthLevel } from "../../ports/split-brain.ts";
 
@@ -10,7 +11,9 @@ import type { HealthLevel } from "../../ports/split-brain.ts";
 export class PeerHealth {
   readonly #clock: Clock;
   readonly #maxAgeMs: number;
-  readonly #heard = new Map<NodeId, { level: HealthLevel; atMs: number }>();
+  readonly #heardAtMs = new NodeMap<number>();
+  /** Absent while every peer has only been healthy. */
+  #levels: NodeMap<HealthLevel> | undefined;
 
   /** @param options.maxAgeMs  An older report counts for nothing. Default: three heartbeats. */
   constructor(options: { readonly clock: Clock; readonly heartbeatMs: number; readonly maxAgeMs?: number }) {
@@ -20,17 +23,15 @@ export class PeerHealth {
 
   /** A peer has told its health just now. */
   heard(peer: NodeId, level: HealthLevel): void {
-    const known = this.#heard.get(peer);
-    if (known === undefined) this.#heard.set(peer, { level, atMs: this.#clock.monotonic() });
-    else {
-      known.level = level;
-      known.atMs = this.#clock.monotonic();
-    }
+    this.#heardAtMs.set(peer, this.#clock.monotonic());
+    if (level !== "healthy") this.#levels ??= new NodeMap();
+    this.#levels?.set(peer, level);
   }
 
   level(peer: NodeId): HealthLevel | "unknown" {
-    const known = this.#heard.get(peer);
-    return known === undefined || this.#clock.monotonic() - known.atMs > this.#maxAgeMs ? "unknown" : known.level;
+    const atMs = this.#heardAtMs.get(peer);
+    if (atMs === undefined || this.#clock.monotonic() - atMs > this.#maxAgeMs) return "unknown";
+    return this.#levels?.get(peer) ?? "healthy";
   }
 
   /** True if a peer may receive the leadership; false for an unhealthy or unknown one. */
