@@ -28,8 +28,11 @@ interface PoolOptions {
   readonly onLost?: (text: string) => void;
 }
 
-/** Every processor has a worker, so none is left for the collector; most of what a run allocates is young when it dies. */
-const WORKER_FLAGS = ["--max-semi-space-size=32", "--single-threaded-gc"];
+/**
+ * Every processor has a worker, so none is left for the collector. Most of what a run allocates is young when it dies.
+ * The rest is collected when the heap has grown by half, where V8 would wait until it is four times as large.
+ */
+const WORKER_FLAGS = ["--max-semi-space-size=32", "--single-threaded-gc", "--heap-growing-percent=50"];
 /** Time limit for a run to react to a stop, real ms. */
 const STOP_GRACE_MS = 3_000;
 /** Times a unit is given to a worker. */
