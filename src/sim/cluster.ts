@@ -9,7 +9,8 @@ import type { Rng } from "./kernel/rng.ts";
 import type { NetworkConfig } from "./network/link-effect.ts";
 import { SimNetwork } from "./network/sim-network.ts";
 import { ServiceBook } from "./process/sim-machine.ts";
-import { SimNode, type NodeSpec, type NodeWorld, type ProgramError } from "./process/sim-node.ts";
+import type { NodeSpec, NodeWorld, ProgramError } from "./process/node-world.ts";
+import { SimNode } from "./process/sim-node.ts";
 import { registerTimers } from "./process/sim-timers.ts";
 import { StateBoard } from "./state-board.ts";
 

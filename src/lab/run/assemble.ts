@@ -8,7 +8,7 @@ import { scheduleFaults, type FaultRun } from "../../sim/faults/schedule.ts";
 import { outsideNodes } from "../../sim/kernel/escapes.ts";
 import { Kernel, type KernelOptions } from "../../sim/kernel/kernel.ts";
 import { Rng } from "../../sim/kernel/rng.ts";
-import type { NodeSpec } from "../../sim/process/sim-node.ts";
+import type { NodeSpec } from "../../sim/process/node-world.ts";
 import { CheckerSet } from "../checkers/checker-set.ts";
 import { membersOf, nodeIdsOf, wantedDevices, type PlainConfig, type Scenario } from "../scenario/model.ts";
 import { checkerRequest } from "./checks.ts";

@@ -5,7 +5,7 @@ import { running } from "../../sim/kernel/escapes.ts";
 import { RECORD_KINDS, type RecordId, type TraceRecord } from "../../trace/record.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { Trace } from "../../trace/trace.ts";
-import type { ProgramError } from "../../sim/process/sim-node.ts";
+import type { ProgramError } from "../../sim/process/node-world.ts";
 import { recordText } from "../report/text-trace.ts";
 import type { LoadedScenario } from "../scenario/model.ts";
 import { runScenario, type FinishedRun } from "./run-scenario.ts";

@@ -1,5 +1,5 @@
 import { inspect } from "node:util";
-import type { ProgramError } from "../../sim/process/sim-node.ts";
+import type { ProgramError } from "../../sim/process/node-world.ts";
 import type { ErrorOutcome } from "../../trace/result.ts";
 import { placeOf, programFrames } from "./stack-frames.ts";
 

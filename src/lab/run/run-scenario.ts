@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import type { ProgramError } from "../../sim/process/sim-node.ts";
+import type { ProgramError } from "../../sim/process/node-world.ts";
 import type { Fields, Plain } from "../../trace/plain.ts";
 import { ALWAYS_JUDGED } from "../../trace/findings.ts";
 import { RECORD_KINDS } from "../../trace/record.ts";

@@ -1,57 +1,20 @@
 import { FailStopError, ProcessExit } from "../../system/ports/errors.ts";
-import type { NodeEnv, NodeId, Program, RunningProgram } from "../../system/ports/node.ts";
+import type { NodeId, RunningProgram } from "../../system/ports/node.ts";
 import type { Message } from "../../system/ports/transport.ts";
-import type { Micros, RecordId } from "../../trace/record.ts";
+import type { RecordId } from "../../trace/record.ts";
 import type { NameId } from "../../trace/trace.ts";
+import { recordClock } from "../clock/clock-record.ts";
 import type { NodeClock } from "../clock/node-clock.ts";
 import type { SimDisk } from "../disk/sim-disk.ts";
 import { EscapeError, type StandIns } from "../kernel/escapes.ts";
 import type { Entrant, Kernel } from "../kernel/kernel.ts";
-import type { Rng } from "../kernel/rng.ts";
 import type { Address, Station } from "../network/sim-network.ts";
+import { Backlog, type Slowdown } from "./backlog.ts";
 import { Incarnation } from "./incarnation.ts";
-import { machinePort, SimMachine, type MachineHost, type ServiceBook } from "./sim-machine.ts";
+import type { NodeSpec, NodeWorld } from "./node-world.ts";
+import { machinePort, SimMachine, type MachineHost } from "./sim-machine.ts";
 import type { Due, TimerHost } from "./sim-timers.ts";
-import type { Carrier, SimTransport } from "./sim-transport.ts";
-
-/** One machine of a cluster and what it runs. */
-export interface NodeSpec {
-  readonly id: NodeId;
-  readonly role: "node" | "client";
-  readonly program: Program<unknown>;
-  readonly config: unknown;
-  readonly peers: readonly NodeId[];
-  readonly clock?: { readonly offsetUs?: number; readonly ppm?: number };
-}
-
-/** An error that left a program and took its process down. */
-export interface ProgramError {
-  readonly node: NodeId;
-  readonly time: Micros;
-  readonly error: Error;
-  /** True for an unhandled rejection. */
-  readonly isRejection: boolean;
-  /** The record whose handling broke it; −1 for none. */
-  readonly record: RecordId;
-  /** The record of the process's end. */
-  readonly ended: RecordId;
-}
-
-/** Objects shared by all nodes of a cluster. */
-export interface NodeWorld {
-  readonly kernel: Kernel;
-  readonly rng: Rng;
-  readonly network: Carrier;
-  /** The kernel's handler of all timers, of one item of a backlog (`a` = node), and of work (`b` = its cause, payload = the work). */
-  readonly timerHandler: number;
-  readonly backlogHandler: number;
-  readonly workHandler: number;
-  readonly errors: ProgramError[];
-  /** Services that every machine has. */
-  readonly services: ServiceBook;
-  /** Makes what a process gets in place of ambient calls. */
-  readonly standIns?: ((env: NodeEnv) => StandIns) | undefined;
-}
+import type { SimTransport } from "./sim-transport.ts";
 
 export interface SimNodeOptions {
   readonly world: NodeWorld;
@@ -61,14 +24,6 @@ export interface SimNodeOptions {
   readonly disk: SimDisk;
   /** The disk's rules at a power loss when no fault says otherwise. */
   readonly powerLoss: { readonly loseUnsynced: boolean; readonly tornWrites: boolean; readonly orderFree: boolean };
-}
-
-/** Something that makes a machine's CPU slow. */
-export interface Slowdown {
-  /** Time that it adds to the handling of each event, integer µs ≥ 1. */
-  readonly handling: Micros;
-  /** Called for each event that waits for the CPU because of it. */
-  touch(): void;
 }
 
 /** A process without stand-ins finds none. */
@@ -120,13 +75,7 @@ export class SimNode implements Entrant, Station, TimerHost, MachineHost {
   #mounted: SimDisk;
   /** True if the machine has power; without it the next start is a boot. */
   #isPowered = false;
-  /** Events delayed by a pause, in order. While there are any, new events queue up behind them. */
-  readonly #backlog: Due[] = [];
-  #slowdowns: readonly Slowdown[] = [];
-  /** Until when the slow CPU is busy with what is in the backlog. */
-  #busyUntil: Micros = 0;
-  /** Events scheduled for the backlog before it was scheduled anew are void. */
-  #schedules = 0;
+  readonly #backlog: Backlog;
 
   constructor(options: SimNodeOptions) {
     const { spec, world } = options;
@@ -140,8 +89,9 @@ export class SimNode implements Entrant, Station, TimerHost, MachineHost {
     this.#mounted = options.disk;
     this.#options = options;
     this.#kernel = world.kernel;
+    this.#backlog = new Backlog({ kernel: world.kernel, handler: world.backlogHandler, index: options.index });
     this.clock.onChange = (what) => {
-      this.#writeClock();
+      recordClock(this.#kernel, this.id, this.clock);
       if (what !== "rate") return;
       this.#life?.timers.remap();
       this.machine?.remap();
@@ -253,20 +203,18 @@ export class SimNode implements Entrant, Station, TimerHost, MachineHost {
     this.machine?.thaw((work) => {
       this.#inOwnEvent(work);
     });
-    this.#rescheduleBacklog();
+    this.#backlog.resume();
     return true;
   }
 
   /** From now on every event of the process takes its time on the CPU, one after the other. @returns Ends it: what waits happens now, in order. */
   slow(slowdown: Slowdown): () => void {
-    this.#slowdowns = [...this.#slowdowns, slowdown];
+    this.#backlog.addSlowdown(slowdown);
     this.#changed();
     return () => {
-      if (!this.#slowdowns.includes(slowdown)) return;
-      this.#slowdowns = this.#slowdowns.filter((other) => other !== slowdown);
+      if (!this.#backlog.removeSlowdown(slowdown)) return;
       this.#changed();
-      this.#schedules++;
-      if (this.#state === "up") this.#rescheduleBacklog();
+      if (this.#state === "up") this.#backlog.resume();
     };
   }
 
@@ -326,15 +274,13 @@ export class SimNode implements Entrant, Station, TimerHost, MachineHost {
       due.run();
       return;
     }
-    this.#backlog.push(due);
-    this.#isFree = false;
-    if (this.#state === "up") this.#scheduleBacklog();
+    this.#backlog.add(due, this.#state === "up");
   }
 
   /** One item of the backlog, in its own event. */
-  onBacklog(schedule: number): void {
-    if (this.#state !== "up" || schedule !== this.#schedules) return;
-    const due = this.#backlog.shift();
+  onBacklog(generation: number): void {
+    if (this.#state !== "up") return;
+    const due = this.#backlog.next(generation);
     this.#changed();
     due?.run();
   }
@@ -373,7 +319,8 @@ export class SimNode implements Entrant, Station, TimerHost, MachineHost {
     if (!this.#isPowered) {
       this.clock.reboot(this.#kernel.now);
       this.#isPowered = true;
-      if (this.#number === 0 && (this.clock.offsetUs !== 0 || this.clock.ppm !== 0)) this.#writeClock();
+      if (this.#number === 0 && (this.clock.offsetUs !== 0 || this.clock.ppm !== 0))
+        recordClock(this.#kernel, this.id, this.clock);
     }
     this.#number++;
     this.#state = "up";
@@ -433,10 +380,8 @@ export class SimNode implements Entrant, Station, TimerHost, MachineHost {
     const record = this.#writeProcess("down", reason, fields);
     const trace = this.#kernel.trace;
     const before = trace.cause;
-    for (const due of this.#backlog.splice(0)) due.drop?.();
+    this.#backlog.clear();
     if (reason !== "crash") this.#endOnMachine(record);
-    if (this.#slowdowns.length > 0) this.#schedules++;
-    this.#busyUntil = this.#kernel.now;
     trace.cause = before;
     return record;
   }
@@ -460,28 +405,7 @@ export class SimNode implements Entrant, Station, TimerHost, MachineHost {
 
   /** To be called after each change of the state, the backlog or the slowdowns. */
   #changed(): void {
-    this.#isFree = this.#state === "up" && this.#backlog.length === 0 && this.#slowdowns.length === 0;
-  }
-
-  #rescheduleBacklog(): void {
-    if (this.#slowdowns.length > 0) this.#schedules++;
-    this.#busyUntil = this.#kernel.now;
-    for (let i = 0; i < this.#backlog.length; i++) this.#scheduleBacklog();
-  }
-
-  /** Gives one more item of the backlog its moment: now, or when a slow CPU is done with it. */
-  #scheduleBacklog(): void {
-    const kernel = this.#kernel;
-    let at = kernel.now;
-    if (this.#slowdowns.length > 0) {
-      at = Math.max(at, this.#busyUntil);
-      for (const slowdown of this.#slowdowns) {
-        at += slowdown.handling;
-        slowdown.touch();
-      }
-      this.#busyUntil = at;
-    }
-    kernel.schedule(at, this.#options.world.backlogHandler, this.index, this.#schedules);
+    this.#isFree = this.#state === "up" && this.#backlog.isClear;
   }
 
   /** Runs world work in an event at this moment; its records have the cause that holds now. */
@@ -493,23 +417,4 @@ export class SimNode implements Entrant, Station, TimerHost, MachineHost {
   #writeProcess(value: "up" | "down" | "paused", reason: string, fields: EndFields = {}): RecordId {
     return this.#kernel.trace.state(1, this.id, "process", value, { incarnation: this.#number, reason, ...fields });
   }
-
-  #writeClock(): void {
-    const { clock } = this;
-    const { now } = this.#kernel;
-    const smearPpm = clock.smearPpm(now);
-    const fields = {
-      offsetUs: clock.errorUs(now),
-      ppm: clock.ppm,
-      frozen: clock.isFrozen,
-      ...(smearPpm === 0 ? {} : { smearPpm }),
-    };
-    this.#kernel.trace.state(1, this.id, "clock", formatOffset(fields.offsetUs), fields);
-  }
-}
-
-/** `+250 ms`, `−1.5 ms`, `0 ms`: a clock's offset as it is read in the timeline. */
-function formatOffset(offsetUs: number): string {
-  const sign = offsetUs > 0 ? "+" : offsetUs < 0 ? "−" : "";
-  return `${sign}${String(Math.abs(offsetUs) / 1_000)} ms`;
 }
