@@ -19,4 +19,20 @@ describe("rules of a large cluster", () => {
     perPair(25, started);
     expect(perPair(100, started) / perPair(25, started)).toBeLessThan(2);
   });
+
+  it("costs no more a name to compare views of 1,000 peers than of 100", () => {
+    const perName = (peers: number): number => {
+      const names = Array.from({ length: peers }, (_, i) => `n${String(i + 2)}`);
+      const views = [names.join(" "), names.toReversed().join(" ")];
+      const measured = [0, 1, 2].map(() => {
+        const { trace } = new Scene("no-false-alarm");
+        const before = process.cpuUsage();
+        for (let i = 0; i < 200_000 / peers; i++) trace.state(0, "n1", "view", views[i % 2]!);
+        return process.cpuUsage(before).user;
+      });
+      return Math.min(...measured);
+    };
+    // A search of the list for each name makes it about 8 times as much.
+    expect(perName(1_000) / perName(100)).toBeLessThan(3);
+  });
 });
