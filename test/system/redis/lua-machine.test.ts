@@ -41,7 +41,7 @@ describe("the Lua machine", () => {
   });
 
   it("ends a script that asks for too much memory, and goes on", () => {
-    expect(run(compiled("return #string.rep('x', 2e9)"))).toBe("not enough memory");
+    expect(run(compiled("local s = 'x' while true do s = s .. s end"))).toBe("not enough memory");
     expect(run(compiled("return 1"))).toBe("1");
   });
 
