@@ -29,6 +29,12 @@ const REAL = [
   // Long searches, and pages of whole incidents.
   "test/system/raft/{raft-chaos,log-compaction}.test.ts",
   "test/lab/report/{build-diff,write-report}.test.ts",
+  "test/lab/checkers/linear/search.test.ts",
+  "test/lab/explore/own-faults.test.ts",
+  "test/system/circuit-breaker/breaker-model.test.ts",
+  "test/system/lock/{forgetful-server,one-server-model}.test.ts",
+  "test/system/node-api/tcp/transfer.test.ts",
+  "test/system/receipts/sync-property.test.ts",
   // Files that never end, each watched until it is refused.
   "test/lab/scenario/load-module.test.ts",
   "test/lab/run/spinning.test.ts",
@@ -48,6 +54,7 @@ const REAL = [
   "test/e2e/cli-doctor.test.ts",
   // A process for each choice of runs, for each thing that is said of them, and for each way to be wrong.
   "test/e2e/cli-usage.test.ts",
+  "test/e2e/start-up.test.ts",
   "test/e2e/cli-example.test.ts",
   "test/e2e/entry-points.test.ts",
   "test/e2e/cli-selection.test.ts",
