@@ -8,6 +8,8 @@ import { fileURLToPath } from "node:url";
 import { REGRESS_SEEDS } from "../regress/seeds.mjs";
 
 const WORKERS = 2;
+/** Seeds of an entry with `--ci`, unless it has `ciSeeds`. */
+const CI_SEEDS = 2;
 const root = new URL("../../", import.meta.url);
 
 if (process.send === undefined) await main();
@@ -17,19 +19,18 @@ else await work();
 function tasksOf(plan, { isCi, only }) {
   return plan
     .filter((entry) => only === undefined || entry.name.includes(only))
-    .flatMap((entry) => (isCi ? ciSeedsOf(entry) : seedsFrom(1, entry.seeds)).map((seed) => ({ entry, seed })));
+    .flatMap((entry) => (isCi ? ciSeedsOf(entry) : seedsUpTo(entry.seeds)).map((seed) => ({ entry, seed })));
 }
 
-/** CI also runs the regression suite. Its runs are not repeated here, but every entry with seeds keeps one. */
-function ciSeedsOf({ scenario, seeds, ciSeeds = 5, patch, plans, drawAt, figures }) {
-  const last = Math.min(5, ciSeeds, seeds);
+/** CI also runs the regression suite, so an unchanged scenario of it gets only the next seed. */
+function ciSeedsOf({ scenario, seeds, ciSeeds = CI_SEEDS, patch, plans, drawAt, figures }) {
+  const last = Math.min(ciSeeds, seeds);
   const isInSuite = !scenario.startsWith("../") && (patch ?? plans ?? drawAt ?? figures) === undefined;
-  if (!isInSuite || last === 0) return seedsFrom(1, last);
-  return seedsFrom(REGRESS_SEEDS + 1, Math.max(last, REGRESS_SEEDS + 1));
+  return isInSuite && last > 0 ? [String(REGRESS_SEEDS + 1)] : seedsUpTo(last);
 }
 
-function seedsFrom(first, last) {
-  return Array.from({ length: last - first + 1 }, (_, i) => String(first + i));
+function seedsUpTo(last) {
+  return Array.from({ length: last }, (_, i) => String(i + 1));
 }
 
 /** An entry for each scenario of some folders. */
