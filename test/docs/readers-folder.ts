@@ -1,6 +1,7 @@
-import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdtempSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { installCopy } from "./installed-copy.ts";
 import { pages, snippetsOf, type Snippet } from "./snippets.ts";
 
 /** Where a snippet stands: `docs/guide.md:12`. */
@@ -18,8 +19,7 @@ export interface ReadersFolder {
 /** What a reader has who copies everything: the files of the pages, and the package installed beside them. */
 export function readersFolder(): ReadersFolder {
   const folder = mkdtempSync(join(tmpdir(), "faultline-docs-"));
-  mkdirSync(join(folder, "node_modules"));
-  symlinkSync(process.cwd(), join(folder, "node_modules/faultline"));
+  installCopy(folder);
   for (const name of ["vitest", "@types", "ioredis", "express"])
     symlinkSync(resolve("node_modules", name), join(folder, "node_modules", name));
   writeFileSync(join(folder, "package.json"), '{ "type": "module" }\n');
