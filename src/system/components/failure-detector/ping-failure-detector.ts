@@ -95,8 +95,7 @@ export class PingFailureDetector implements FailureDetectorPort {
     const seq = message["seq"] as number;
     if (message.type === "detector.ping") {
       const { clock, tellsWall } = this.#options;
-      const restMs = this.#restMs;
-      const ack: Message = restMs === 0 ? { type: "detector.ack", seq } : { type: "detector.ack", seq, restMs };
+      const ack = ackOf(seq, this.#restMs);
       this.#options.send(from, tellsWall === true ? { ...ack, wall: clock.wall() } : ack);
       this.#options.onClaim?.(from, message);
       return;
@@ -229,6 +228,15 @@ class Peer {
     this.id = id;
     this.estimator = estimator;
   }
+}
+
+let lastAck: Message & { readonly seq: number; readonly restMs?: number } = { type: "detector.ack", seq: 0 };
+
+/** Members in one process answer the same ping many times in a row, with one object that is checked and hashed once. */
+function ackOf(seq: number, restMs: number): Message {
+  if (lastAck.seq !== seq || (lastAck.restMs ?? 0) !== restMs)
+    lastAck = restMs === 0 ? { type: "detector.ack", seq } : { type: "detector.ack", seq, restMs };
+  return lastAck;
 }
 
 function isSameClaim(one: Claim, other: Claim): boolean {
