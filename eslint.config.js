@@ -131,6 +131,8 @@ export default defineConfig(
   },
   {
     files: SIMULATED_ROOMS,
+    // These files implement the banned API for simulated processes.
+    ignores: ["src/sim/node/api/**"],
     rules: {
       "no-restricted-globals": ["error", ...BANNED_GLOBALS],
       "no-restricted-properties": ["error", ...BANNED_PROPERTIES],
@@ -152,7 +154,7 @@ export default defineConfig(
   },
   {
     // They exist to run the real event loop, and to catch what the rules above forbid.
-    files: ["src/sim/kernel/drain.ts", "src/sim/kernel/escape*.ts", "src/sim/kernel/{time-limit,thread-time}.ts"],
+    files: ["src/sim/node/patches/**/*.ts"],
     rules: {
       "no-restricted-globals": "off",
       "no-restricted-properties": "off",
@@ -163,7 +165,7 @@ export default defineConfig(
   },
   {
     // Reads the files of everyday programs, and gives them a process.
-    files: ["src/sim/host/**/*.ts"],
+    files: ["src/sim/node/loader/**/*.ts"],
     rules: { "no-restricted-imports": "off", "no-restricted-properties": "off" },
   },
   {

@@ -33,7 +33,7 @@ const REAL = [
   "test/lab/explore/own-faults.test.ts",
   "test/system/circuit-breaker/breaker-model.test.ts",
   "test/system/lock/{forgetful-server,one-server-model}.test.ts",
-  "test/system/node-api/tcp/transfer.test.ts",
+  "test/sim/tcp/transfer.test.ts",
   "test/system/receipts/sync-property.test.ts",
   // Files that never end, each watched until it is refused.
   "test/lab/scenario/load-module.test.ts",
@@ -69,7 +69,7 @@ const REAL = [
   "test/e2e/compose-schema.test.ts",
   "test/e2e/regress.test.ts",
   // Every module of the runtime: some change their process for good.
-  "test/sim/kernel/ambient-list.test.ts",
+  "test/sim/node/patches/api-surface.test.ts",
   // Every command's help.
   "test/releases/surface.test.ts",
 ];

@@ -9,8 +9,8 @@ export type { Fields, Message, MessageHandler, Plain, Transport } from "./system
 export { nodeId } from "./system/ports/node.ts";
 export { DiskError, FailStopError, FaultlineError } from "./system/ports/errors.ts";
 export { defineProgram, every } from "./system/programs/define-program.ts";
-export { hosted } from "./sim/host/hosted.ts";
-export type { HostedOptions, HostedProgram, Observe } from "./sim/host/hosted.ts";
+export { hosted } from "./sim/node/loader/hosted.ts";
+export type { HostedOptions, HostedProgram, Observe } from "./sim/node/loader/hosted.ts";
 export { rpc } from "./system/programs/rpc/rpc.ts";
 export type { Rpc, RpcHandlers, RpcOptions, RpcResult, RpcService, RpcTimes } from "./system/programs/rpc/rpc.ts";
 export { RpcRefusal } from "./system/programs/rpc/protocol.ts";

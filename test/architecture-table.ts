@@ -23,13 +23,14 @@ const PURE = ["node:zlib"];
 const SETTINGS = "system/components/settings";
 const COMPONENTS = [...COMPONENTS_LEFT_TO_RIGHT, SETTINGS];
 const KERNEL = "sim/kernel";
-const SIM = ["sim", "sim/host", KERNEL];
-const NODE_API = "system/node-api";
+const PATCHES = "sim/node/patches";
+const NODE_API = "sim/node/api";
+const LOADER = "sim/node/loader";
+const TCP = "sim/tcp";
+const SIM = ["sim", KERNEL, TCP, PATCHES, NODE_API, LOADER];
 /** Redis's own Lua for the program `redis`: an engine that knows nothing of simulations, and has to read its binary. */
 const LUA = "system/lua";
-/** A protocol over ports. Programs that are servers speak it too, without the runtime's sockets. */
-const TCP = `${NODE_API}/tcp`;
-const SYSTEM = [PORTS, ...COMPONENTS, LUA, "system/programs", "system/programs/protocols", NODE_API, TCP];
+const SYSTEM = [PORTS, ...COMPONENTS, LUA, "system/programs", "system/programs/protocols"];
 const LAB_BELOW_RUN = ["lab/scenario", "lab/programs", "lab/workloads", "lab/checkers", "lab/report"];
 const PACK_NEEDS = [PORTS, TRACE, "sim", "sim/faults", ...LAB_BELOW_RUN];
 
@@ -48,34 +49,34 @@ export const ROOMS: readonly Room[] = [
   { room: SETTINGS, mayImport: [PORTS], packages: ["zod"] },
   { room: "system/components/index.ts", mayImport: [PORTS, ...COMPONENTS], packages: [] },
   { room: LUA, mayImport: [], packages: ["node:fs", "node:crypto"] },
-  { room: "system/programs", mayImport: [PORTS, ...COMPONENTS, LUA, TCP, "system/programs/protocols"], packages: [] },
+  { room: "system/programs", mayImport: [PORTS, ...COMPONENTS, LUA, "system/programs/protocols"], packages: [] },
   { room: "system/live", mayImport: [PORTS, ...COMPONENTS] },
   // A program on this machine, from settings; the package's door to this machine opens to both.
   { room: "system/node", mayImport: [PORTS, ...COMPONENTS, "system/programs", "system/live"] },
   { room: "system/live/index.ts", mayImport: ["system/live", "system/node"] },
-  // The runtime's API as programs expect it, over the ports.
-  { room: TCP, mayImport: [PORTS], packages: [] },
-  { room: NODE_API, mayImport: [PORTS, TCP] },
 
   // The sim: a world for it to live in.
-  { room: KERNEL, mayImport: [TRACE] },
-  { room: "sim", mayImport: [KERNEL, TRACE, PORTS] },
+  { room: PATCHES, mayImport: [] },
+  { room: KERNEL, mayImport: [PATCHES, TRACE], packages: ["seedrandom"] },
+  { room: TCP, mayImport: [PORTS], packages: [] },
+  { room: "sim", mayImport: [KERNEL, PATCHES, TCP, TRACE, PORTS] },
   { room: "sim/faults", mayImport: [...SIM, TRACE] },
   // Programs that are files of everyday Node.js.
-  { room: "sim/host", mayImport: [PORTS, NODE_API, KERNEL, "sim"] },
+  { room: NODE_API, mayImport: [PORTS, TCP, PATCHES] },
+  { room: LOADER, mayImport: [PORTS, NODE_API, PATCHES, KERNEL, "sim"] },
 
   // The lab: breaks that world and judges what happens.
   { room: "lab/workloads", mayImport: [PORTS, "system/programs/protocols", TRACE], packages: ["zod"] },
   { room: "lab/programs", mayImport: [PORTS, ...COMPONENTS, "system/programs", "lab/scenario"], packages: ["zod"] },
   { room: "lab/checkers", mayImport: [TRACE], packages: [] },
   { room: "lab/report", mayImport: [TRACE] },
-  { room: "lab/scenario", mayImport: [KERNEL, "sim/faults", "sim/host", TRACE] },
+  { room: "lab/scenario", mayImport: [KERNEL, PATCHES, "sim/faults", LOADER, TRACE] },
   // What a pack is, and the list of packs. Whoever reads the list cannot import a pack.
   { room: "lab/packs", mayImport: [...PACK_NEEDS, "lab/packs/ha", "lab/packs/receipts"] },
   { room: "lab/packs/ha", mayImport: ["lab/packs", ...PACK_NEEDS] },
   { room: "lab/packs/receipts", mayImport: ["lab/packs", ...PACK_NEEDS] },
   { room: "lab/run", mayImport: [...SYSTEM, TRACE, ...SIM, "sim/faults", ...LAB_BELOW_RUN, "lab/packs"] },
-  { room: "lab/explore", mayImport: ["lab/run", "lab/packs", "lab/scenario", "sim/faults", KERNEL, TRACE] },
+  { room: "lab/explore", mayImport: ["lab/run", "lab/packs", "lab/scenario", "sim/faults", KERNEL, PATCHES, TRACE] },
 
   // The doors.
   { room: "integrations", mayImport: ["*"] },

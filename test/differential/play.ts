@@ -1,6 +1,6 @@
 import { createServer } from "node:net";
 import type { AddressInfo, Server } from "node:net";
-import { NetWorld } from "../system/node-api/net/net-world.ts";
+import { NetWorld } from "../sim/node/api/net/net-world.ts";
 import { Endpoint } from "./endpoint.ts";
 import { wait, type Dialogue } from "./programs.ts";
 

@@ -1,10 +1,10 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { hostedProgram } from "../../src/sim/host/start-process.ts";
+import { hostedProgram } from "../../src/sim/node/loader/start-process.ts";
 import type { NodeEnv } from "../../src/system/ports/node.ts";
 import { redisServer } from "../../src/system/programs/redis/server.ts";
-import { hostedWorld } from "../system/node-api/hosts.ts";
+import { hostedWorld } from "../sim/node/api/hosts.ts";
 import { emptyProject, install, isUnreachable, type Ended } from "./npm.ts";
 import { testFolder } from "./run-cli.ts";
 

@@ -6,15 +6,15 @@ import { faultline, testFolder } from "./run-cli.ts";
 /** Parts of the package that a run of its own programs has no use for. Each module costs about 1 ms of every start. */
 const UNUSED = [
   ...[
-    "system/node-api/",
+    "sim/node/api/",
     "system/live/",
     "system/lua/",
     "system/programs/redis/server.js",
     "system/programs/pos-adapter/",
   ],
   ...[
-    "sim/host/hosted-program.js",
-    "sim/host/modules.js",
+    "sim/node/loader/hosted-program.js",
+    "sim/node/loader/modules.js",
     "lab/report/page/runs-page.js",
     "lab/report/write-report.js",
     "lab/report/picture/overview-thread.js",

@@ -1,8 +1,8 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, beforeEach, expect, it } from "vitest";
-import { hostedProgram } from "../../src/sim/host/start-process.ts";
-import { hostedWorld } from "../system/node-api/hosts.ts";
+import { hostedProgram } from "../../src/sim/node/loader/start-process.ts";
+import { hostedWorld } from "../sim/node/api/hosts.ts";
 import { emptyProject, install, isUnreachable, type Ended } from "./npm.ts";
 import { testFolder } from "./run-cli.ts";
 

@@ -1,4 +1,4 @@
-import { wayOutOf } from "../../sim/kernel/way-out.ts";
+import { wayOutOf } from "../../sim/node/patches/advice.ts";
 import type { Leak } from "../run/checkup.ts";
 
 /** Replacements for programs that use only their ports, by the beginning of the call's name. */

@@ -5,7 +5,7 @@ import type { TraceListener } from "../../trace/listeners.ts";
 import { TraceWriter } from "../../trace/trace-writer.ts";
 import { Cluster, type ClusterOptions } from "../../sim/cluster.ts";
 import { scheduleFaults, type FaultRun } from "../../sim/faults/schedule.ts";
-import { outsideNodes } from "../../sim/kernel/escapes.ts";
+import { outsideNodes } from "../../sim/node/patches/calls.ts";
 import { Kernel, type KernelOptions } from "../../sim/kernel/kernel.ts";
 import { Rng } from "../../sim/kernel/rng.ts";
 import type { NodeSpec } from "../../sim/process/node-world.ts";
@@ -114,7 +114,7 @@ async function standInsFor(
 ): Promise<ClusterOptions["standIns"]> {
   // A listener for escapes may let the program continue, with the timers of its node.
   if (onEscape === undefined && specs.every(({ program }) => program.ambient === "refuse")) return undefined;
-  const { ProcessStandIns } = await import("../../system/node-api/stand-ins.ts");
+  const { ProcessStandIns } = await import("../../sim/node/api/shims.ts");
   return (env) => new ProcessStandIns(env, outsideNodes);
 }
 

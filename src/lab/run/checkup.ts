@@ -1,7 +1,7 @@
-import { chooseDrain, inTurn, type DrainMode } from "../../sim/kernel/drain.ts";
-import { watchResources } from "../../sim/kernel/escape-resources.ts";
-import { trapEscapes } from "../../sim/kernel/escape-install.ts";
-import { running } from "../../sim/kernel/escapes.ts";
+import { chooseDrain, inTurn, type DrainMode } from "../../sim/node/patches/drain.ts";
+import { watchResources } from "../../sim/node/patches/resource-watch.ts";
+import { trapEscapes } from "../../sim/node/patches/sandbox.ts";
+import { running } from "../../sim/node/patches/calls.ts";
 import { RECORD_KINDS, type RecordId, type TraceRecord } from "../../trace/record.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { Trace } from "../../trace/trace.ts";

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { relative, resolve } from "node:path";
-import type { HostedProgram } from "../../sim/host/hosted.ts";
-import { lineReader } from "../../sim/host/observe.ts";
+import type { HostedProgram } from "../../sim/node/loader/hosted.ts";
+import { lineReader } from "../../sim/node/loader/observe.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { runFile } from "../scenario/run-files.ts";
 import type { AnyProgram } from "../programs/definition.ts";
@@ -48,7 +48,7 @@ export function heardBy(program: AnyProgram, files: RunFiles): AnyProgram {
 /** The program of nodes that run a file. */
 export async function programOfFile(group: Scenario["nodes"][number], files: RunFiles): Promise<AnyProgram> {
   const { program, run = "", env, args, cwd, observe } = group;
-  const { hostedProgram } = await import("../../sim/host/start-process.ts");
+  const { hostedProgram } = await import("../../sim/node/loader/start-process.ts");
   const file = runFile(run) ?? resolve(run);
   return hostedProgram({
     file,

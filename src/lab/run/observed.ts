@@ -1,4 +1,4 @@
-import { observedState, type LinePattern, type Observe } from "../../sim/host/observe.ts";
+import { observedState, type LinePattern, type Observe } from "../../sim/node/loader/observe.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { StateRecord, TraceRecord } from "../../trace/record.ts";
 import { nodeIdsOf, type Scenario } from "../scenario/model.ts";

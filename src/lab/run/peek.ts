@@ -1,8 +1,8 @@
 import type { NodeId } from "../../system/ports/node.ts";
-import { ProcessStandIns } from "../../system/node-api/stand-ins.ts";
+import { ProcessStandIns } from "../../sim/node/api/shims.ts";
 import { Cluster } from "../../sim/cluster.ts";
-import { hostedProgram } from "../../sim/host/start-process.ts";
-import { outsideNodes } from "../../sim/kernel/escapes.ts";
+import { hostedProgram } from "../../sim/node/loader/start-process.ts";
+import { outsideNodes } from "../../sim/node/patches/calls.ts";
 import { Kernel } from "../../sim/kernel/kernel.ts";
 import { Rng } from "../../sim/kernel/rng.ts";
 import { TraceWriter } from "../../trace/trace-writer.ts";

@@ -1,5 +1,5 @@
 import { KernelError } from "../../sim/kernel/kernel-error.ts";
-import { StackSampler, type SeenStack } from "../../sim/kernel/stack-sampler.ts";
+import { StackSampler, type SeenStack } from "../../sim/node/patches/stack-sampler.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { assemble, type AssembleOptions } from "./assemble.ts";

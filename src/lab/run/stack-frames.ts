@@ -6,7 +6,6 @@ const OWN = ["dist", "src"].map((name) => fileURLToPath(new URL(`../../../${name
 /** Code that runs and watches programs. Programs and components are excluded, because a leak may be there. */
 const HARNESS = OWN.flatMap((own) => [
   ...["cli", "integrations", "lab", "sim", "trace"].map((room) => `${own}${room}${sep}`),
-  `${own}system${sep}node-api${sep}`,
   `${own}system${sep}programs${sep}define-program.`,
 ]);
 

@@ -1,4 +1,4 @@
-import { callerFile } from "../../sim/host/caller-file.ts";
+import { callerFile } from "../../sim/node/loader/caller-file.ts";
 import { defineFault as defineKind } from "../../sim/faults/define-fault.ts";
 import type { FaultKind } from "../../sim/faults/fault.ts";
 import { addFaultKind } from "../../sim/faults/registry.ts";

@@ -1,5 +1,5 @@
 import { dirname, relative } from "node:path";
-import { callerFile } from "../../sim/host/caller-file.ts";
+import { callerFile } from "../../sim/node/loader/caller-file.ts";
 import type { FaultInput, ScenarioInput } from "./model.ts";
 import { freeName, registerCode, type CodeKind, type NamedCode } from "./registry.ts";
 import { asPlaced, withRunFrom } from "./run-files.ts";

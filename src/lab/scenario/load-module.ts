@@ -1,9 +1,9 @@
 import { realpathSync } from "node:fs";
 import { relative } from "node:path";
-import { chooseDrain, drainTicks, inTurn } from "../../sim/kernel/drain.ts";
-import { trapEscapes } from "../../sim/kernel/escape-install.ts";
-import { StackSampler } from "../../sim/kernel/stack-sampler.ts";
-import { limitedTurn } from "../../sim/kernel/time-limit.ts";
+import { chooseDrain, drainTicks, inTurn } from "../../sim/node/patches/drain.ts";
+import { trapEscapes } from "../../sim/node/patches/sandbox.ts";
+import { StackSampler } from "../../sim/node/patches/stack-sampler.ts";
+import { limitedTurn } from "../../sim/node/patches/time-limit.ts";
 import { DEFINES, LoadWatch, Misdeed, placeIn } from "./load-watch.ts";
 import { ScenarioError, type Problem } from "./problems.ts";
 

@@ -1,6 +1,6 @@
 import { AsyncLocalStorage, createHook, type AsyncHook } from "node:async_hooks";
 import { fileURLToPath } from "node:url";
-import { threadTimeMs } from "../../sim/kernel/thread-time.ts";
+import { threadTimeMs } from "../../sim/node/patches/thread-time.ts";
 
 /** A forbidden action of a code file while it was loaded. */
 export class Misdeed extends Error {

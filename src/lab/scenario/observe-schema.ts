@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { type LinePattern, type Observe, observedState, observeProblems } from "../../sim/host/observe.ts";
+import { type LinePattern, type Observe, observedState, observeProblems } from "../../sim/node/loader/observe.ts";
 import type { KnownStates } from "./state-words.ts";
 
 const PATTERN = "a pattern, a list of them, or { json: FIELD }";

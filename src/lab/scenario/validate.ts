@@ -1,5 +1,5 @@
 import type { z } from "zod";
-import type { Observe } from "../../sim/host/observe.ts";
+import type { Observe } from "../../sim/node/loader/observe.ts";
 import { formatDuration } from "../../trace/units.ts";
 import { checkEntries, withBoundsInText, withUnknownChecks, type BoundKind } from "./check-entries.ts";
 import { checkProgramConfig } from "./check-program-config.ts";

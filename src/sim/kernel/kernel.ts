@@ -1,13 +1,13 @@
 import type { Micros, RecordId } from "../../trace/record.ts";
 import type { TraceWriter } from "../../trace/trace-writer.ts";
-import { chooseDrain, drainTicks, inTurn, inTurns, type DrainMode } from "./drain.ts";
-import { trapEscapes } from "./escape-install.ts";
-import { running, type Escape, type StandIn, type StandIns } from "./escapes.ts";
+import { chooseDrain, drainTicks, inTurn, inTurns, type DrainMode } from "../node/patches/drain.ts";
+import { trapEscapes } from "../node/patches/sandbox.ts";
+import { running, type Escape, type StandIn, type StandIns } from "../node/patches/calls.ts";
 import type { EventQueue } from "./event-queue.ts";
 import { KernelError } from "./kernel-error.ts";
-import { RingQueue } from "./ring-queue.ts";
-import { placeholderFor } from "./placeholders.ts";
-import { limitedTurn, type Spent } from "./time-limit.ts";
+import { RingQueue } from "./calendar-queue.ts";
+import { placeholderFor } from "../node/patches/placeholders.ts";
+import { limitedTurn, type Spent } from "../node/patches/time-limit.ts";
 
 export { KernelError } from "./kernel-error.ts";
 

@@ -1,6 +1,6 @@
 import type { NodeEnv, NodeId, Program } from "../../system/ports/node.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
-import type { StandIns } from "../kernel/escapes.ts";
+import type { StandIns } from "../node/patches/calls.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { Rng } from "../kernel/rng.ts";
 import type { ServiceBook } from "./sim-machine.ts";

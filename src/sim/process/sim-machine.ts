@@ -9,6 +9,7 @@ import { SimClock } from "../clock/sim-clock.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { Rng } from "../kernel/rng.ts";
 import type { Address, StationMachine } from "../network/sim-network.ts";
+import { tcp } from "../tcp/tcp-stack.ts";
 import { SimTimers, type Due, type TimerHost } from "./sim-timers.ts";
 import type { Carrier } from "./sim-transport.ts";
 
@@ -193,11 +194,13 @@ export class SimMachine implements StationMachine, TimerHost {
 
 /** The port through which a process reaches its machine. */
 export function machinePort(index: number, machineOf: () => SimMachine, { services, network }: MachineWorld): Machine {
+  const service = <Service extends MachineService>(definition: ServiceDefinition<Service>): Service => {
+    services.add(definition);
+    return machineOf().service(definition) as Service;
+  };
   return {
-    service: <Service extends MachineService>(definition: ServiceDefinition<Service>): Service => {
-      services.add(definition);
-      return machineOf().service(definition) as Service;
-    },
+    service,
+    listen: (options) => service(tcp).listen(options),
     resolve: (name) => network.resolve(index, name),
     names: network.ids,
   };

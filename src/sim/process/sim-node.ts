@@ -6,7 +6,7 @@ import type { NameId } from "../../trace/trace.ts";
 import { recordClock } from "../clock/clock-record.ts";
 import type { NodeClock } from "../clock/node-clock.ts";
 import type { SimDisk } from "../disk/sim-disk.ts";
-import { EscapeError, type StandIns } from "../kernel/escapes.ts";
+import { EscapeError, type StandIns } from "../node/patches/calls.ts";
 import type { Entrant, Kernel } from "../kernel/kernel.ts";
 import type { Address, Station } from "../network/sim-network.ts";
 import { Backlog, type Slowdown } from "./backlog.ts";

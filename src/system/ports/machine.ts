@@ -1,6 +1,7 @@
 import type { Clock } from "./clock.ts";
 import type { NodeId } from "./node-id.ts";
 import type { Random } from "./random.ts";
+import type { TcpListener, TcpListenOptions } from "./tcp.ts";
 import type { Timers } from "./timers.ts";
 import type { Message } from "./transport.ts";
 
@@ -34,6 +35,8 @@ export interface ServiceDefinition<Service extends MachineService> {
 export interface Machine {
   /** This machine's service; it lives until the machine loses its power. From the first call in a cluster on, every machine has one. */
   service<Service extends MachineService>(definition: ServiceDefinition<Service>): Service;
+  /** Opens a TCP port. Absent on a machine without TCP. */
+  listen?(options: TcpListenOptions): TcpListener | "EADDRINUSE";
   /** The machine to which a name leads now, as this one looks it up; none for a name that cannot be resolved. */
   resolve(name: string): NodeId | undefined;
   /** Names of all machines, always the same list. */

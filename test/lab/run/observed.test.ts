@@ -5,7 +5,7 @@ import { lineProbes } from "../../../src/lab/explore/sweep/probes.ts";
 import { knownNames } from "../../../src/lab/run/known-names.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
 import { at, defineScenario, hosted, partition, pause, runScenario, type ScenarioInput } from "../../../src/index.ts";
-import { programFiles } from "../../sim/host/hosted-world.ts";
+import { programFiles } from "../../sim/node/loader/hosted-world.ts";
 
 /** Grants one lock for 1.5 s at a time, over TCP. */
 const LOCK = `

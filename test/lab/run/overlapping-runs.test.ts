@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { runScenario } from "../../../src/lab/run/run-scenario.ts";
-import { trapEscapes } from "../../../src/sim/kernel/escape-install.ts";
+import { trapEscapes } from "../../../src/sim/node/patches/sandbox.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-overlap-"));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { FaultText } from "../../../src/sim/faults/registry.ts";
-import { tcp } from "../../../src/system/node-api/tcp/tcp-stack.ts";
+import { tcp } from "../../../src/sim/tcp/tcp-stack.ts";
 import type { NodeEnv, Program } from "../../../src/system/ports/node.ts";
 import { redisServer } from "../../../src/system/programs/redis/server.ts";
 import { encodeCommand } from "../../contract/resp/wire.ts";

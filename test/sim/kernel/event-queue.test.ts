@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { EventQueue } from "../../../src/sim/kernel/event-queue.ts";
-import { RingQueue } from "../../../src/sim/kernel/ring-queue.ts";
+import { RingQueue } from "../../../src/sim/kernel/calendar-queue.ts";
 import { HeapQueue } from "./heap-queue.ts";
 
 const queues: readonly (readonly [string, () => EventQueue])[] = [

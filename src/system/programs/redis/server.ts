@@ -1,9 +1,9 @@
 import { FaultlineError } from "../../ports/errors.ts";
 import type { NodeEnv, Program, RunningProgram } from "../../ports/node.ts";
 import type { Message } from "../../ports/transport.ts";
-import { MessageDoor } from "./doors/message-door.ts";
-import type { Mood } from "./doors/mood.ts";
-import { TcpDoor } from "./doors/tcp-door.ts";
+import { MessageDoor } from "./front-ends/message-front-end.ts";
+import type { Mood } from "./front-ends/server-mode.ts";
+import { TcpDoor } from "./front-ends/tcp-front-end.ts";
 import { Engine } from "./engine/engine.ts";
 
 /** The longest it sleeps while keys have an end: so late it may notice that its clock was stepped forward. */

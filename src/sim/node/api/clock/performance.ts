@@ -1,0 +1,140 @@
+import type { PerformanceObserver } from "node:perf_hooks";
+import type { NodeProcess } from "../node-process.ts";
+import type { Original, StandIn, StandIns } from "../shim.ts";
+import { type Entry, entryOf, Timeline } from "./timeline.ts";
+
+interface MarkOptions {
+  readonly startTime?: unknown;
+  readonly detail?: unknown;
+}
+
+interface MeasureOptions {
+  readonly start?: unknown;
+  readonly end?: unknown;
+  readonly duration?: unknown;
+  readonly detail?: unknown;
+}
+
+/** Moments of the runtime's own start, which no mark may be called, ms. */
+const MILESTONES = { nodeStart: 1, v8Start: 3, environment: 10, bootstrapComplete: 20, loopStart: 24, loopExit: -1 };
+const IDLE = { idle: 0, active: 0, utilization: 0 };
+
+/** `performance`, with marks and measures of this process alone. */
+export function performanceReadings({ time, timeline }: NodeProcess): StandIns {
+  const nodeTiming = (): object => ({
+    ...{ name: "node", entryType: "node", startTime: 0, duration: time.now() },
+    ...{ ...MILESTONES, idleTime: 0 },
+  });
+
+  /** A mark, if its name and options are such as the runtime takes; otherwise the runtime refuses them. */
+  const markOf = (args: readonly unknown[], refuse: Original): Entry => {
+    const [name, options = {}] = args as readonly [unknown, MarkOptions?];
+    const { startTime = time.now(), detail } = options;
+    const isRight = args.length > 0 && !(String(name) in MILESTONES) && typeof startTime === "number" && startTime >= 0;
+    if (!isRight) return refuse(...args) as Entry;
+    return { name: String(name), entryType: "mark", startTime, duration: 0, detail: copyOf(detail) };
+  };
+
+  /** The moment that a measure names: a time, or a mark. */
+  const moment = (given: unknown): number => {
+    if (typeof given === "number") return given;
+    const name = String(given);
+    const found = (MILESTONES as Readonly<Record<string, number>>)[name] ?? timeline.timeOf(name);
+    if (found === undefined) throw new DOMException(`The "${name}" performance mark has not been set`, "SyntaxError");
+    return found;
+  };
+  const spanOf = (from: unknown, to: unknown): { readonly start: number; readonly end: number } => {
+    const {
+      start,
+      end = to,
+      duration,
+    }: MeasureOptions = typeof from === "object" && from !== null ? from : { start: from };
+    if (end === undefined && duration !== undefined)
+      return { start: moment(start), end: moment(start) + Number(duration) };
+    const until = end === undefined ? time.now() : moment(end);
+    if (start === undefined) return { start: duration === undefined ? 0 : until - Number(duration), end: until };
+    return { start: moment(start), end: until };
+  };
+
+  return {
+    "performance.now": () => time.now(),
+    "performance.timeOrigin": () => time.origin,
+    "performance.nodeTiming": nodeTiming,
+    "performance.eventLoopUtilization": () => ({ ...IDLE }),
+    "performance.toJSON": () => ({ nodeTiming: nodeTiming(), timeOrigin: time.origin, eventLoopUtilization: IDLE }),
+    "performance.mark": (args, original) => timeline.add(PerformanceMark, markOf(args, original)),
+    "new PerformanceMark": (args, original) => entryOf(PerformanceMark, markOf(args, original)),
+    "performance.measure": ([name, from, to], original) => {
+      if (typeof name !== "string") return original(name);
+      const { start, end } = spanOf(from ?? undefined, to);
+      const detail = copyOf((from as MeasureOptions | undefined)?.detail);
+      return timeline.add(PerformanceMeasure, {
+        ...{ name, entryType: "measure", startTime: start, duration: end - start, detail },
+      });
+    },
+    "performance.getEntries": () => timeline.find({}),
+    "performance.getEntriesByName": ([name, type]) => timeline.find({ name: String(name), type }),
+    "performance.getEntriesByType": ([type]) => timeline.find({ type: String(type) }),
+    "performance.clearMarks": ([name]) => {
+      timeline.clear("mark", name as string | undefined);
+    },
+    "performance.clearMeasures": ([name]) => {
+      timeline.clear("measure", name as string | undefined);
+    },
+  };
+}
+
+function copyOf(detail: unknown): unknown {
+  return detail === undefined || detail === null ? null : structuredClone(detail);
+}
+
+type Callback = (list: object, observer: PerformanceObserver) => void;
+
+interface Observation {
+  readonly types: Set<unknown>;
+  /** Entries that were not delivered yet. */
+  records: Entry[];
+}
+
+/** `PerformanceObserver`: hears of what its own process marks and measures, and of nothing that the runtime does for others. */
+export function performanceObservers({ timers, timeline }: NodeProcess): StandIns {
+  const callbacks = new WeakMap<object, Callback>();
+  const observations = new Map<PerformanceObserver, Observation>();
+
+  const tell = (observer: PerformanceObserver, observation: Observation, entry: Entry): void => {
+    if (observation.records.push(entry) > 1) return;
+    timers.soon(() => {
+      const records = observation.records.splice(0);
+      if (records.length > 0) callbacks.get(observer)?.(new Timeline(records).asList(), observer);
+    });
+  };
+  timeline.onEntry = (entry) => {
+    for (const [observer, observation] of observations)
+      if (observation.types.has(entry.entryType)) tell(observer, observation, entry);
+  };
+
+  const observe: StandIn = ([options], _original, self) => {
+    const observer = self as PerformanceObserver;
+    const { entryTypes, type, buffered } = options as Parameters<PerformanceObserver["observe"]>[0] & {
+      readonly entryTypes?: readonly string[];
+      readonly type?: string;
+    };
+    const observation = observations.get(observer) ?? { types: new Set(), records: [] };
+    observations.set(observer, observation);
+    for (const one of entryTypes ?? [type]) observation.types.add(one);
+    if (buffered === true) for (const entry of timeline.find({ type })) tell(observer, observation, entry);
+  };
+  return {
+    "new PerformanceObserver": (args, original) => {
+      const observer = original(...args) as object;
+      callbacks.set(observer, args[0] as Callback);
+      return observer;
+    },
+    "PerformanceObserver.observe": observe,
+    "PerformanceObserver.disconnect": (_args, _original, self) => {
+      observations.delete(self as PerformanceObserver);
+    },
+    "PerformanceObserver.takeRecords": (_args, _original, self) =>
+      observations.get(self as PerformanceObserver)?.records.splice(0) ?? [],
+  };
+}

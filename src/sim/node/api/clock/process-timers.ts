@@ -1,0 +1,182 @@
+import type { Timer, Timers } from "../../../../system/ports/timers.ts";
+import type { AsyncContexts, Callback } from "../async-contexts.ts";
+
+const DELAY_MS_MAX = 2_147_483_647;
+
+/** Reads a delay as Node does: what is below a millisecond, no number or too long is one millisecond. */
+function delayOf(given: unknown): number {
+  const delay = Number(given);
+  return delay >= 1 && delay <= DELAY_MS_MAX ? delay : 1;
+}
+
+interface TimeoutOptions {
+  readonly callback: Callback;
+  readonly delay: unknown;
+  readonly args?: readonly unknown[];
+  readonly isRepeated?: boolean;
+  /** Name in the timeline. */
+  readonly name: string;
+}
+
+/** Common part of timeouts and immediates. */
+abstract class Waiting {
+  #hasRef = true;
+
+  ref(): this {
+    this.#hasRef = true;
+    return this;
+  }
+  unref(): this {
+    this.#hasRef = false;
+    return this;
+  }
+  hasRef(): boolean {
+    return this.#hasRef;
+  }
+}
+
+/**
+ * Result of `setTimeout` and `setInterval`. Fields with an underscore match the runtime's: a `clearTimeout` that was
+ * read before the simulation began works through them.
+ */
+export class Timeout extends Waiting {
+  _idleTimeout: number;
+  readonly _repeat: number | null;
+  _destroyed = false;
+  readonly #timer: Timer;
+  readonly #numbers: ProcessTimers;
+  readonly #args: readonly unknown[];
+  #callback: Callback | null;
+  #number = 0;
+
+  constructor(timers: Timers, numbers: ProcessTimers, options: TimeoutOptions) {
+    super();
+    const { callback, delay, args = [], isRepeated = false, name } = options;
+    this._idleTimeout = delayOf(delay);
+    this._repeat = isRepeated ? this._idleTimeout : null;
+    this.#numbers = numbers;
+    this.#callback = callback;
+    this.#args = args;
+    this.#timer = timers.create(name, () => {
+      this.#fire();
+    });
+    this.#arm();
+  }
+
+  get _onTimeout(): Callback | null {
+    return this.#callback;
+  }
+  set _onTimeout(callback: Callback | null | undefined) {
+    this.#callback = callback ?? null;
+    if (this.#callback === null) this.close();
+  }
+
+  /** Starts the delay again, also after the callback ran; a cleared timer stays cleared. */
+  refresh(): this {
+    if (this._idleTimeout < 0) return this;
+    this._destroyed = false;
+    this.#arm();
+    return this;
+  }
+
+  close(): this {
+    this.#callback = null;
+    this._idleTimeout = -1;
+    this.#timer.cancel();
+    this.#destroy();
+    return this;
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
+  [Symbol.toPrimitive](): number {
+    if (this.#number === 0) this.#number = this.#numbers.number(this);
+    return this.#number;
+  }
+
+  #arm(): void {
+    this.#timer.arm(Math.trunc(this._idleTimeout));
+  }
+
+  #fire(): void {
+    try {
+      if (this.#callback !== null) Reflect.apply(this.#callback, this, this.#args);
+    } finally {
+      // The next turn begins when this one is over: what the callback itself began for the same moment comes before it.
+      if (this._repeat !== null && this._idleTimeout >= 0) {
+        this._idleTimeout = this._repeat;
+        this.#arm();
+      } else if (!this.#timer.isArmed) this.#destroy();
+    }
+  }
+
+  #destroy(): void {
+    this._destroyed = true;
+    if (this.#number !== 0) this.#numbers.forget(this.#number);
+  }
+}
+
+/** Result of `setImmediate`. */
+export class Immediate extends Waiting {
+  /** True from the start: a real `clearImmediate`, taken before the simulation began, leaves it alone. */
+  readonly _destroyed = true;
+  readonly #timer: Timer;
+
+  constructor(timers: Timers, callback: Callback, args: readonly unknown[]) {
+    super();
+    this.#timer = timers.create("setImmediate", () => {
+      Reflect.apply(callback, this, args);
+    });
+    this.#timer.arm(0);
+  }
+
+  clear(): void {
+    this.#timer.cancel();
+  }
+
+  [Symbol.dispose](): void {
+    this.clear();
+  }
+}
+
+/** The timers of one process, as the runtime's API has them. */
+export class ProcessTimers {
+  readonly #timers: Timers;
+  readonly #contexts: AsyncContexts;
+  /** Those that the program turned into a number, to clear them by it. */
+  readonly #numbered = new Map<number, Timeout>();
+  #latest = 0;
+
+  constructor(timers: Timers, contexts: AsyncContexts) {
+    this.#timers = timers;
+    this.#contexts = contexts;
+  }
+
+  /** Runs `callback` after its delay, as `setTimeout` and `setInterval` do. */
+  after(options: TimeoutOptions): Timeout {
+    const callback = this.#contexts.carry(options.callback);
+    return new Timeout(this.#timers, this, callback === options.callback ? options : { ...options, callback });
+  }
+
+  /** Runs `callback` in the next event of this moment, as `setImmediate` does. */
+  soon(callback: Callback, args: readonly unknown[] = []): Immediate {
+    return new Immediate(this.#timers, this.#contexts.carry(callback), args);
+  }
+
+  /** @param number  Also as a text. */
+  find(number: unknown): Timeout | undefined {
+    return this.#numbered.get(Number(number));
+  }
+
+  /** Gives a timer a number, by which the program may clear it. */
+  number(timeout: Timeout): number {
+    this.#numbered.set(++this.#latest, timeout);
+    return this.#latest;
+  }
+
+  forget(number: number): void {
+    this.#numbered.delete(number);
+  }
+}

@@ -1,0 +1,203 @@
+import crypto, { KeyObject, type KeyLike, type webcrypto } from "node:crypto";
+import type { NodeProcess } from "../node-process.ts";
+import type { StandIn, StandIns } from "../shim.ts";
+import { later } from "./jobs.ts";
+
+type CryptoKey = webcrypto.CryptoKey;
+type Data = ArrayBuffer | NodeJS.ArrayBufferView;
+
+/** An algorithm as `crypto.subtle` takes it, and as a key has it. */
+interface Algorithm {
+  readonly name: string;
+  readonly hash?: string | { readonly name: string };
+  readonly iv?: Data;
+  readonly counter?: Data;
+  readonly additionalData?: Data;
+  readonly tagLength?: number;
+  readonly length?: number;
+  readonly salt?: Data;
+  readonly info?: Data;
+  readonly iterations?: number;
+  readonly saltLength?: number;
+  readonly public?: CryptoKey;
+  readonly namedCurve?: string;
+  readonly modulusLength?: number;
+}
+
+const algorithmOf = (given: unknown): Algorithm => (typeof given === "string" ? { name: given } : (given as Algorithm));
+const bytesOf = (data: unknown): Buffer =>
+  ArrayBuffer.isView(data)
+    ? Buffer.from(data.buffer, data.byteOffset, data.byteLength)
+    : Buffer.from(data as ArrayBuffer);
+const arrayOf = (bytes: Uint8Array): ArrayBuffer => new Uint8Array(bytes).buffer;
+const hashOf = (algorithm: Algorithm): string => {
+  const { hash = "SHA-256" } = algorithm;
+  return (typeof hash === "string" ? hash : hash.name).replace("-", "").toLowerCase();
+};
+/** Combines the algorithm of a key with the parameters of a call. */
+const joined = (given: unknown, key: CryptoKey): Algorithm => ({
+  ...(key.algorithm as Algorithm),
+  ...algorithmOf(given),
+});
+
+/** `crypto.subtle` by the synchronous functions of `node:crypto`: done at once, told in a later event. */
+export function subtleCrypto({ env }: NodeProcess): StandIns {
+  const standIns: Record<string, StandIn> = {
+    // These work in the same event as it is.
+    "crypto.subtle.importKey": (args, original, self) => Reflect.apply(original, self, args),
+  };
+  for (const [name, work] of Object.entries(CALLS))
+    standIns[`crypto.subtle.${name}`] = (args) =>
+      new Promise((resolve, reject) => {
+        later(env, `crypto.subtle.${name}`, () => {
+          try {
+            resolve(work(...args));
+          } catch (error) {
+            reject(new DOMException((error as Error).message, "OperationError"));
+          }
+        });
+      });
+  return standIns;
+}
+
+const CALLS: Readonly<Record<string, (...args: readonly unknown[]) => unknown>> = {
+  digest: (given, data) =>
+    arrayOf(
+      crypto
+        .createHash(hashOf({ name: "", hash: algorithmOf(given).name }))
+        .update(bytesOf(data))
+        .digest(),
+    ),
+  sign: (given, key, data) =>
+    arrayOf(sign(joined(given, key as CryptoKey), KeyObject.from(key as CryptoKey), bytesOf(data))),
+  verify: (given, key, signature, data) =>
+    verify(joined(given, key as CryptoKey), KeyObject.from(key as CryptoKey), bytesOf(signature), bytesOf(data)),
+  encrypt: (given, key, data) =>
+    arrayOf(encrypt(joined(given, key as CryptoKey), KeyObject.from(key as CryptoKey), bytesOf(data))),
+  decrypt: (given, key, data) =>
+    arrayOf(decrypt(joined(given, key as CryptoKey), KeyObject.from(key as CryptoKey), bytesOf(data))),
+  deriveBits: (given, key, length) =>
+    arrayOf(derive(algorithmOf(given), KeyObject.from(key as CryptoKey), length as number | null | undefined)),
+  deriveKey: (given, key, wanted, isExtractable, uses) => {
+    const algorithm = algorithmOf(wanted);
+    const bits = algorithm.length ?? (hashOf(algorithm) === "sha512" ? 1_024 : 512);
+    const secret = arrayOf(derive(algorithmOf(given), KeyObject.from(key as CryptoKey), bits));
+    return importSecret(secret, algorithm, isExtractable, uses);
+  },
+  generateKey: (given, isExtractable, uses) => {
+    const algorithm = algorithmOf(given);
+    if (!/^(?:AES|HMAC)/.test(algorithm.name))
+      return keyPair(algorithm, isExtractable === true, uses as readonly webcrypto.KeyUsage[]);
+    const bits = algorithm.length ?? (hashOf(algorithm) === "sha512" ? 1_024 : 512);
+    // The node's own randomness.
+    return importSecret(
+      globalThis.crypto.getRandomValues(new Uint8Array(bits / 8)).buffer,
+      algorithm,
+      isExtractable,
+      uses,
+    );
+  },
+  exportKey: (format, key) => exported(String(format), key as CryptoKey),
+};
+
+function importSecret(secret: ArrayBuffer, algorithm: Algorithm, isExtractable: unknown, uses: unknown): unknown {
+  const { subtle } = globalThis.crypto;
+  return subtle.importKey("raw", secret, algorithm, isExtractable === true, uses as webcrypto.KeyUsage[]);
+}
+
+/** Uses of a public key; the private one has the others. */
+const PUBLIC_USES: ReadonlySet<string> = new Set(["verify", "encrypt", "wrapKey"]);
+
+/** A pair by the node's own randomness. */
+async function keyPair(
+  algorithm: Algorithm,
+  isExtractable: boolean,
+  uses: readonly webcrypto.KeyUsage[],
+): Promise<object> {
+  const { name, namedCurve = "P-256", modulusLength = 2_048 } = algorithm;
+  const pair = name.startsWith("RSA")
+    ? crypto.generateKeyPairSync("rsa", { modulusLength })
+    : name.startsWith("EC")
+      ? crypto.generateKeyPairSync("ec", { namedCurve })
+      : crypto.generateKeyPairSync(name.toLowerCase() as "ed25519");
+  const half = (key: KeyObject, isPublic: boolean): Promise<CryptoKey> => {
+    const own = uses.filter((use) => PUBLIC_USES.has(use) === isPublic);
+    const { subtle } = crypto.webcrypto;
+    const jwk = key.export({ format: "jwk" });
+    return subtle.importKey("jwk", jwk, algorithm, isPublic || isExtractable, own);
+  };
+  return { publicKey: await half(pair.publicKey, true), privateKey: await half(pair.privateKey, false) };
+}
+
+/** Converts an algorithm into the options of `node:crypto` signatures. */
+function signing({ name, saltLength = 0 }: Algorithm, key: KeyObject): KeyLike {
+  const { RSA_PKCS1_PSS_PADDING: padding } = crypto.constants;
+  if (name === "ECDSA") return { key, dsaEncoding: "ieee-p1363" } as unknown as KeyLike;
+  return name === "RSA-PSS" ? ({ key, padding, saltLength } as unknown as KeyLike) : key;
+}
+function digestFor(algorithm: Algorithm): string | null {
+  return algorithm.name.startsWith("Ed") ? null : hashOf(algorithm);
+}
+function sign(algorithm: Algorithm, key: KeyObject, data: Buffer): Buffer {
+  if (algorithm.name === "HMAC") return crypto.createHmac(hashOf(algorithm), key).update(data).digest();
+  return crypto.sign(digestFor(algorithm), data, signing(algorithm, key));
+}
+function verify(algorithm: Algorithm, key: KeyObject, signature: Buffer, data: Buffer): boolean {
+  if (algorithm.name !== "HMAC") return crypto.verify(digestFor(algorithm), data, signing(algorithm, key), signature);
+  const right = sign(algorithm, key, data);
+  return right.length === signature.length && crypto.timingSafeEqual(right, signature);
+}
+
+function cipherOf({ name, iv, counter }: Algorithm, key: KeyObject): readonly [string, KeyObject, Buffer] {
+  const mode = name.replace("AES-", "").toLowerCase();
+  return [`aes-${String((key.symmetricKeySize ?? 0) * 8)}-${mode}`, key, bytesOf(iv ?? counter ?? new Uint8Array(16))];
+}
+function encrypt(algorithm: Algorithm, key: KeyObject, data: Buffer): Buffer {
+  if (algorithm.name === "RSA-OAEP") return crypto.publicEncrypt({ key, oaepHash: hashOf(algorithm) }, data);
+  const [name, secret, iv] = cipherOf(algorithm, key);
+  if (algorithm.name !== "AES-GCM") {
+    const cipher = crypto.createCipheriv(name, secret, iv);
+    return Buffer.concat([cipher.update(data), cipher.final()]);
+  }
+  const cipher = crypto.createCipheriv(name as "aes-256-gcm", secret, iv, { authTagLength: tagBytes(algorithm) });
+  if (algorithm.additionalData !== undefined) cipher.setAAD(bytesOf(algorithm.additionalData));
+  return Buffer.concat([cipher.update(data), cipher.final(), cipher.getAuthTag()]);
+}
+function decrypt(algorithm: Algorithm, key: KeyObject, data: Buffer): Buffer {
+  if (algorithm.name === "RSA-OAEP") return crypto.privateDecrypt({ key, oaepHash: hashOf(algorithm) }, data);
+  const [name, secret, iv] = cipherOf(algorithm, key);
+  if (algorithm.name !== "AES-GCM") {
+    const cipher = crypto.createDecipheriv(name, secret, iv);
+    return Buffer.concat([cipher.update(data), cipher.final()]);
+  }
+  const end = data.length - tagBytes(algorithm);
+  const cipher = crypto.createDecipheriv(name as "aes-256-gcm", secret, iv, { authTagLength: tagBytes(algorithm) });
+  if (algorithm.additionalData !== undefined) cipher.setAAD(bytesOf(algorithm.additionalData));
+  cipher.setAuthTag(data.subarray(end));
+  return Buffer.concat([cipher.update(data.subarray(0, end)), cipher.final()]);
+}
+function tagBytes({ tagLength = 128 }: Algorithm): number {
+  return tagLength / 8;
+}
+
+function derive(algorithm: Algorithm, key: KeyObject, bits: number | null | undefined): Buffer {
+  const { name, salt = new Uint8Array(0), info = new Uint8Array(0), iterations = 1 } = algorithm;
+  if (name === "PBKDF2")
+    return crypto.pbkdf2Sync(key.export(), bytesOf(salt), iterations, Number(bits) / 8, hashOf(algorithm));
+  if (name === "HKDF")
+    return Buffer.from(crypto.hkdfSync(hashOf(algorithm), key, bytesOf(salt), bytesOf(info), Number(bits) / 8));
+  const publicKey = KeyObject.from(algorithm.public as CryptoKey);
+  const secret = crypto.diffieHellman({ privateKey: key, publicKey });
+  return bits == null ? secret : secret.subarray(0, Math.ceil(bits / 8));
+}
+
+function exported(format: string, key: CryptoKey): unknown {
+  if (!key.extractable) throw new Error("key is not extractable");
+  const object = KeyObject.from(key);
+  if (format === "jwk") return { ...object.export({ format: "jwk" }), key_ops: key.usages, ext: true };
+  if (format === "spki" || format === "pkcs8") return arrayOf(object.export({ format: "der", type: format as "spki" }));
+  if (object.type === "secret") return arrayOf(object.export());
+  const { x = "", y } = object.export({ format: "jwk" });
+  const point = [Buffer.from(x, "base64url"), Buffer.from(y ?? "", "base64url")];
+  return arrayOf(Buffer.concat(y === undefined ? point : [Buffer.from([4]), ...point]));
+}

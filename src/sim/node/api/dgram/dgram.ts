@@ -1,0 +1,137 @@
+import type { Socket } from "node:dgram";
+import type { Machine } from "../../../../system/ports/machine.ts";
+import { type AddressInfo, addressInto, Handle, errnoOf, notSimulated } from "../net/handle.ts";
+import { Network } from "../net/network.ts";
+import { symbolOf } from "../net/runtime-socket.ts";
+import type { NodeProcess } from "../node-process.ts";
+import type { StandIns } from "../shim.ts";
+import { udp, type UdpPort, type UdpStack } from "./udp-stack.ts";
+
+/** Where the runtime keeps the handle of a `dgram.Socket`. */
+interface SocketState {
+  handle: object;
+}
+
+/** `node:dgram`: the runtime's own sockets, whose handles are simulated. */
+export function dgram(process: NodeProcess): StandIns {
+  return {
+    "node:dgram.createSocket": (args, original) => {
+      const socket = original(...args) as Socket & { readonly type: string };
+      const state = Reflect.get(socket, symbolOf(socket, "state symbol")) as SocketState;
+      const real = state.handle as { close(): void; lookup: unknown };
+      process.outside(() => {
+        real.close();
+      });
+      if (socket.type !== "udp4") throw notSimulated("node:dgram.createSocket", `type "${socket.type}"`, 'Use "udp4".');
+      // With it goes what the runtime has put on the handle: its socket, and how it looks names up.
+      state.handle = Object.assign(new DatagramHandle(Network.of(process), process.env.machine as Machine), real);
+      return socket;
+    },
+  };
+}
+
+/** Maximum payload of a datagram over IPv4. */
+const DATA_MAX = 65_507;
+const BUFFER = 212_992;
+
+type OnMessage = (count: number, handle: DatagramHandle, data: Buffer, from: AddressInfo) => void;
+
+/** The {@link Handle} of a `dgram.Socket`: its machine's UDP. */
+class DatagramHandle extends Handle {
+  /** Set by the runtime. */
+  onmessage: OnMessage | undefined;
+  onerror: unknown;
+  readonly #network: Network;
+  readonly #udp: UdpStack;
+  #open: UdpPort | undefined;
+  #address = "0.0.0.0";
+  #peer: { readonly address: string; readonly port: number } | undefined;
+
+  constructor(network: Network, machine: Machine) {
+    super();
+    this.#network = network;
+    this.#udp = machine.service(udp);
+  }
+
+  bind(address: string, port: number): number {
+    if (this.#network.machineAt(address) !== this.#network.id) return errnoOf("EADDRNOTAVAIL");
+    const open = this.#udp.bind(port);
+    if (typeof open === "string") return errnoOf(open);
+    this.#open = open;
+    this.#address = address;
+    return 0;
+  }
+
+  recvStart(): number {
+    const open = this.#open;
+    if (open !== undefined)
+      open.onReady = this.#network.carry(() => {
+        this.#onReady(open);
+      });
+    return 0;
+  }
+  recvStop(): number {
+    if (this.#open !== undefined) this.#open.onReady = undefined;
+    return 0;
+  }
+
+  /** Of an unconnected socket with port and address. @returns one more than the bytes sent, as for a send that is done at once. */
+  send(_request: unknown, parts: readonly Uint8Array[], _count: number, port: unknown, address?: unknown): number {
+    const data = Buffer.concat(parts).toString("latin1");
+    if (data.length > DATA_MAX) return errnoOf("EMSGSIZE");
+    const to = this.#peer ?? { address: String(address), port: Number(port) };
+    this.#udp.send(this.#open?.port ?? 0, this.#network.machineAt(to.address), to.port, data);
+    return data.length + 1;
+  }
+
+  connect(address: string, port: number): number {
+    this.#peer = { address, port };
+    return 0;
+  }
+  disconnect(): number {
+    this.#peer = undefined;
+    return 0;
+  }
+
+  close(): void {
+    if (this.#open !== undefined) this.#udp.close(this.#open);
+  }
+
+  getsockname(out: AddressInfo): number {
+    return this.#open === undefined ? errnoOf("EBADF") : addressInto(out, this.#address, this.#open.port);
+  }
+  getpeername(out: AddressInfo): number {
+    return this.#peer === undefined ? errnoOf("ENOTCONN") : addressInto(out, this.#peer.address, this.#peer.port);
+  }
+
+  bufferSize(): number {
+    return BUFFER;
+  }
+  getSendQueueSize(): number {
+    return 0;
+  }
+  getSendQueueCount(): number {
+    return 0;
+  }
+  setBroadcast(): number {
+    return 0;
+  }
+  setTTL(): number {
+    return 0;
+  }
+  addMembership(): number {
+    throw notSimulated("node:dgram.Socket.addMembership", "a multicast group", "Send to each machine by its name.");
+  }
+
+  #onReady(open: UdpPort): void {
+    const datagram = open.take();
+    if (datagram === undefined) return;
+    const { from, port, data } = datagram;
+    if (this.#peer !== undefined && (this.#peer.port !== port || this.#network.machineAt(this.#peer.address) !== from))
+      return;
+    const sender: AddressInfo = {};
+    const address = from === this.#network.id ? "127.0.0.1" : this.#network.hosts.addressOf(from);
+    addressInto(sender, address ?? from, port);
+    this.onmessage?.(data.length, this, Buffer.from(data, "latin1"), sender);
+  }
+}

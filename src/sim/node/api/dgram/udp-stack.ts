@@ -1,0 +1,98 @@
+import type { MachineEnv, MachineService, ServiceDefinition } from "../../../../system/ports/machine.ts";
+import type { NodeId } from "../../../../system/ports/node-id.ts";
+import type { Message } from "../../../../system/ports/transport.ts";
+import { EphemeralPorts } from "../../../tcp/ephemeral-ports.ts";
+
+/** Buffer for a process that does not read (`rmem_default` of Linux), and the minimum size counted for a datagram. */
+const BUFFER = 212_992;
+const DATAGRAM_MIN = 768;
+
+export interface Datagram {
+  readonly from: NodeId;
+  readonly port: number;
+  /** Its bytes as latin1 text, one character a byte. */
+  readonly data: string;
+}
+
+/** An open port with what has arrived there. */
+export class UdpPort {
+  readonly port: number;
+  /** A datagram waits, in an event of the process's own. */
+  onReady: (() => void) | undefined;
+  readonly #queue: Datagram[] = [];
+  #bytes = 0;
+
+  constructor(port: number) {
+    this.port = port;
+  }
+
+  /** @returns whether there is room for it; what there is none for is lost. */
+  put(datagram: Datagram): boolean {
+    const bytes = costOf(datagram);
+    if (this.#bytes + bytes > BUFFER) return false;
+    this.#bytes += bytes;
+    this.#queue.push(datagram);
+    return true;
+  }
+
+  take(): Datagram | undefined {
+    const datagram = this.#queue.shift();
+    if (datagram !== undefined) this.#bytes -= costOf(datagram);
+    return datagram;
+  }
+}
+
+function costOf({ data }: Datagram): number {
+  return Math.max(DATAGRAM_MIN, data.length);
+}
+
+/** UDP of one machine: the network's own datagrams, with ports. */
+export class UdpStack implements MachineService {
+  readonly env: MachineEnv;
+  readonly #open = new Map<number, UdpPort>();
+  readonly #ports: EphemeralPorts;
+
+  constructor(env: MachineEnv) {
+    this.env = env;
+    this.#ports = new EphemeralPorts(env.random);
+  }
+
+  /** @param port  0 for one that is free. */
+  bind(port: number): UdpPort | "EADDRINUSE" {
+    const given = port === 0 ? this.#ports.next((port) => !this.#open.has(port)) : port;
+    if (given === undefined || this.#open.has(given)) return "EADDRINUSE";
+    const opened = new UdpPort(given);
+    this.#open.set(given, opened);
+    return opened;
+  }
+
+  close({ port }: UdpPort): void {
+    this.#open.delete(port);
+  }
+
+  send(sport: number, to: NodeId, dport: number, data: string): void {
+    this.env.send(to, { type: "udp.datagram", sport, dport, data });
+  }
+
+  /** {@link MachineService} */
+  receive(from: NodeId, message: Message): void {
+    const open = this.#open.get(message["dport"] as number);
+    if (open === undefined) return;
+    const datagram = { from, port: message["sport"] as number, data: message["data"] as string };
+    if (open.put(datagram))
+      this.env.wake(() => {
+        open.onReady?.();
+      });
+  }
+
+  /** {@link MachineService} */
+  onProcessEnd(): void {
+    this.#open.clear();
+  }
+}
+
+/** The protocol, for {@link Machine.service}. */
+export const udp: ServiceDefinition<UdpStack> = {
+  protocol: "udp",
+  start: (env) => new UdpStack(env),
+};

@@ -1,0 +1,211 @@
+import { V4MAPPED } from "node:dns";
+import { isIP } from "node:net";
+import { Network } from "./net/network.ts";
+import { errnoOf } from "./net/handle.ts";
+import type { NodeProcess } from "./node-process.ts";
+import type { Original, StandIn, StandIns } from "./shim.ts";
+
+type Callback = (error: Error | null, ...values: readonly unknown[]) => void;
+
+/** Names that machines have for well-known ports (`/etc/services`). */
+const SERVICES = new Map([
+  [22, "ssh"],
+  [80, "http"],
+  [443, "https"],
+]);
+
+/** `node:dns`: as on a machine whose `/etc/hosts` lists all machines of the cluster and `localhost`. Everything else is not found. */
+export function dns(process: NodeProcess): StandIns {
+  const network = (): Network => Network.of(process);
+  let servers: unknown = ["127.0.0.1"];
+  let order: unknown = "verbatim";
+
+  /** Answers in an event of its own, as what comes from outside does. */
+  const later = (callback: Callback, work: () => readonly unknown[]): void => {
+    network().soon(() => {
+      let values: readonly unknown[];
+      try {
+        values = work();
+      } catch (error) {
+        callback(error as Error);
+        return;
+      }
+      callback(null, ...values);
+    });
+  };
+  const promised = (work: () => unknown): Promise<unknown> =>
+    new Promise((resolve, reject) => {
+      later(
+        (error, value) => {
+          if (error === null) resolve(value);
+          else reject(error);
+        },
+        () => [work()],
+      );
+    });
+
+  const settings: StandIns = {
+    getServers: () => servers,
+    setServers: ([given]) => {
+      servers = given;
+    },
+    getDefaultResultOrder: () => order,
+    setDefaultResultOrder: ([given]) => {
+      order = given;
+    },
+    setLocalAddress: () => undefined,
+    cancel: () => undefined,
+  };
+
+  const ask = (query: Query, name: unknown, options: unknown): unknown =>
+    answer(network(), query, String(name), options);
+  const callbacks = Object.fromEntries(
+    QUERY_NAMES.map((query): [string, StandIn] => [
+      query,
+      (args) => {
+        later(args.at(-1) as Callback, () => [ask(query, args[0], args[1])]);
+      },
+    ]),
+  );
+  const promises = Object.fromEntries(
+    QUERY_NAMES.map((query): [string, StandIn] => [
+      query,
+      ([name, options]) => promised(() => ask(query, name, options)),
+    ]),
+  );
+  // A type that does not exist is refused by the runtime, which sends nothing for it.
+  const resolve =
+    (table: StandIns): StandIn =>
+    (args, original, self) => {
+      const query = queryOf(typeof args[1] === "function" ? undefined : args[1]);
+      const standIn = query === undefined ? undefined : table[query];
+      return standIn === undefined
+        ? Reflect.apply(original, self, args)
+        : standIn([args[0], args.at(-1)], original, self);
+    };
+  const serviceOf = ([address, port]: readonly unknown[]): { hostname: string; service: string } => {
+    const hostname = network().hosts.machineAt(String(address));
+    if (hostname === undefined) throw dnsError("getnameinfo", "ENOTFOUND", String(address), errnoOf("EAI_NONAME"));
+    return { hostname, service: SERVICES.get(Number(port)) ?? String(port) };
+  };
+
+  return {
+    ...named("node:dns", {
+      ...settings,
+      ...callbacks,
+      resolve: resolve(callbacks),
+      lookup: (args, original) => {
+        const callback = args.at(-1) as Callback;
+        const options = args.length > 2 ? args[1] : undefined;
+        check(original, args[0], options, callback);
+        network().soon(() => {
+          const address = addressFor(network(), args[0], options);
+          if (address instanceof Error) callback(address);
+          else original(address, options ?? {}, callback);
+        });
+        return {};
+      },
+      lookupService: (args) => {
+        later(args.at(-1) as Callback, () => {
+          const { hostname, service } = serviceOf(args);
+          return [hostname, service];
+        });
+      },
+    }),
+    ...named("node:dns/promises", {
+      ...settings,
+      ...promises,
+      resolve: resolve(promises),
+      lookup: ([name, options], original) => {
+        check(original, name, options);
+        return promised(() => {
+          const address = addressFor(network(), name, options);
+          if (address instanceof Error) throw address;
+          return original(address, options ?? {});
+        });
+      },
+      lookupService: (args) => promised(() => serviceOf(args)),
+    }),
+  };
+}
+
+/** The calls of a module, and of its `Resolver`. */
+function named(module: string, calls: StandIns): StandIns {
+  const entries = Object.entries(calls);
+  return Object.fromEntries([
+    ...entries.map(([name, call]) => [`${module}.${name}`, call] as const),
+    ...entries.map(([name, call]) => [`${module}.Resolver.${name}`, call] as const),
+  ]);
+}
+
+/** Lets the runtime refuse wrong arguments: it looks nothing up for an address. */
+function check(original: Original, name: unknown, options: unknown, callback?: unknown): void {
+  const nothing = (): undefined => undefined;
+  original(
+    typeof name === "string" ? "127.0.0.1" : name,
+    options ?? {},
+    typeof callback === "function" ? nothing : callback,
+  );
+}
+
+/** @returns what the runtime answers without a look-up: the name's address, an address itself, or no name at all. */
+function addressFor(network: Network, name: unknown, options: unknown): unknown {
+  if (typeof name !== "string" || name === "" || isIP(name) !== 0) return name;
+  const { family, hints = 0 } = (typeof options === "object" ? options : { family: options }) as {
+    family?: unknown;
+    hints?: number;
+  };
+  const address = network.lookUp(name);
+  const wantsIpv6 = family === 6 || family === "IPv6";
+  if (address !== undefined && !wantsIpv6) return address;
+  if (address !== undefined && (hints & V4MAPPED) !== 0) return `::ffff:${address}`;
+  return dnsError("getaddrinfo", "ENOTFOUND", name, errnoOf("EAI_NONAME"));
+}
+
+/** Answers of the cluster's name servers: names of machines have an address and no other records. */
+const QUERIES = {
+  resolve4: "queryA",
+  resolve6: "queryAaaa",
+  resolveAny: "queryAny",
+  resolveCaa: "queryCaa",
+  resolveCname: "queryCname",
+  resolveMx: "queryMx",
+  resolveNaptr: "queryNaptr",
+  resolveNs: "queryNs",
+  resolvePtr: "queryPtr",
+  resolveSoa: "querySoa",
+  resolveSrv: "querySrv",
+  resolveTlsa: "queryTlsa",
+  resolveTxt: "queryTxt",
+  reverse: "getHostByAddr",
+} as const;
+
+type Query = keyof typeof QUERIES;
+const QUERY_NAMES = Object.keys(QUERIES) as readonly Query[];
+
+/** The query that `resolve(name, type)` stands for. */
+function queryOf(type: unknown): Query | undefined {
+  if (type === undefined || type === "A") return "resolve4";
+  if (type === "AAAA") return "resolve6";
+  return typeof type === "string" ? QUERY_NAMES.find((query) => query.toUpperCase() === `RESOLVE${type}`) : undefined;
+}
+
+/** @throws the error that the runtime's resolver gives: `queryA ENOTFOUND n9`. */
+function answer(network: Network, query: Query, name: string, options: unknown): unknown {
+  if (query === "reverse") {
+    const machine = network.hosts.machineAt(name);
+    if (machine !== undefined) return [machine];
+    throw dnsError("getHostByAddr", "ENOTFOUND", name);
+  }
+  const address = network.lookUp(name);
+  if (address === undefined) throw dnsError(QUERIES[query], "ENOTFOUND", name);
+  const isTimed = (options as { ttl?: unknown } | undefined)?.ttl === true;
+  if (query === "resolve4") return isTimed ? [{ address, ttl: 0 }] : [address];
+  if (query === "resolveAny") return [{ address, ttl: 0, type: "A" }];
+  throw dnsError(QUERIES[query], "ENODATA", name);
+}
+
+/** An error of the runtime's resolver. `errno` is there only for what the operating system looks up. */
+function dnsError(syscall: string, code: string, hostname: string, errno?: number): Error {
+  return Object.assign(new Error(`${syscall} ${code} ${hostname}`), { errno, code, syscall, hostname });
+}

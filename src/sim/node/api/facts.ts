@@ -1,0 +1,236 @@
+import { constants } from "node:os";
+import { createHistogram, type IntervalHistogram } from "node:perf_hooks";
+import type { NodeProcess } from "./node-process.ts";
+import type { StandIn, StandIns } from "./shim.ts";
+
+/** One machine, whatever this one is. */
+const CORES = 4;
+const MACHINE_MEMORY = { total: 8 * 1_024 ** 3, free: 4 * 1_024 ** 3 };
+const USER = { uid: 1_000, gid: 1_000, username: "node", homedir: "/home/node", shell: "/bin/sh" };
+const LOOPBACK = {
+  ...{ address: "127.0.0.1", netmask: "255.0.0.0", family: "IPv4", mac: "00:00:00:00:00:00" },
+  ...{ internal: true, cidr: "127.0.0.1/8" },
+};
+
+/** Lets the runtime answer: what a program runs on is no secret, and the same in all its runs. */
+export const asItIs: StandIn = (args, original, self) => Reflect.apply(original, self, args);
+
+/** `node:os` and `navigator`. */
+export function machineFacts({ env, time }: NodeProcess): StandIns {
+  const core = (): object => ({
+    model: "Virtual CPU",
+    speed: 2_000,
+    times: { user: 0, nice: 0, sys: 0, idle: Math.floor(time.sinceBootUs() / 1_000), irq: 0 },
+  });
+  return {
+    "node:os.hostname": () => env.id,
+    "node:os.cpus": () => Array.from({ length: CORES }, core),
+    "node:os.availableParallelism": () => CORES,
+    "node:os.totalmem": () => MACHINE_MEMORY.total,
+    "node:os.freemem": () => MACHINE_MEMORY.free,
+    "node:os.loadavg": () => [0, 0, 0],
+    "node:os.uptime": () => time.sinceBootUs() / 1_000_000,
+    "node:os.release": () => "6.1.0",
+    "node:os.version": () => "#1 SMP",
+    "node:os.networkInterfaces": () => ({ lo: [{ ...LOOPBACK }] }),
+    "node:os.homedir": () => USER.homedir,
+    "node:os.tmpdir": () => "/tmp",
+    "node:os.userInfo": () => ({ ...USER }),
+    "node:os.getPriority": () => constants.priority.PRIORITY_NORMAL,
+    "node:os.setPriority": () => undefined,
+    ...Object.fromEntries(
+      ["arch", "endianness", "machine", "platform", "type"].map((name) => [`node:os.${name}`, asItIs]),
+    ),
+    "navigator.hardwareConcurrency": () => CORES,
+    "navigator.language": () => "en-US",
+    "navigator.languages": () => ["en-US"],
+    "navigator.platform": asItIs,
+    "navigator.userAgent": asItIs,
+    "process.getuid": () => USER.uid,
+    "process.geteuid": () => USER.uid,
+    "process.getgid": () => USER.gid,
+    "process.getegid": () => USER.gid,
+    "process.getgroups": () => [USER.gid],
+  };
+}
+
+const PROCESS_MEMORY = {
+  ...{ rss: 64 * 1_024 ** 2, heapTotal: 32 * 1_024 ** 2, heapUsed: 16 * 1_024 ** 2 },
+  ...{ external: 1_024 ** 2, arrayBuffers: 16 * 1_024 },
+};
+const CPU = { user: 50_000, system: 10_000 };
+const COUNTERS = [
+  ...["sharedMemorySize", "unsharedDataSize", "unsharedStackSize", "minorPageFault", "majorPageFault", "swappedOut"],
+  ...["fsRead", "fsWrite", "ipcSent", "ipcReceived", "signalsCount"],
+  ...["voluntaryContextSwitches", "involuntaryContextSwitches"],
+];
+
+/** Facts about the process itself. Its memory and processor time never change. */
+export function processFacts({ env }: NodeProcess): StandIns {
+  const cpu: StandIn = ([before]) => (before === undefined ? { ...CPU } : { user: 0, system: 0 });
+  return {
+    // Another one after each start, as in life.
+    "process.pid": () => 1_000 + env.incarnation,
+    "process.ppid": () => 1,
+    "process.memoryUsage": () => ({ ...PROCESS_MEMORY }),
+    "process.memoryUsage.rss": () => PROCESS_MEMORY.rss,
+    "process.cpuUsage": cpu,
+    "process.threadCpuUsage": cpu,
+    "process.resourceUsage": () => ({
+      ...{ userCPUTime: CPU.user, systemCPUTime: CPU.system, maxRSS: PROCESS_MEMORY.rss / 1_024 },
+      ...Object.fromEntries(COUNTERS.map((name) => [name, 0])),
+    }),
+    "process.getActiveResourcesInfo": () => [],
+    "process.constrainedMemory": () => 0,
+    "process.availableMemory": () => PROCESS_MEMORY.rss * 32,
+    "process.umask": () => 0o22,
+  };
+}
+
+const HEAP = {
+  ...{ total_heap_size: 32 * 1_024 ** 2, used_heap_size: 16 * 1_024 ** 2, heap_size_limit: 2 * 1_024 ** 3 },
+  ...{ total_heap_size_executable: 1_024 ** 2, total_physical_size: 32 * 1_024 ** 2 },
+  ...{ total_available_size: 2 * 1_024 ** 3, malloced_memory: 256 * 1_024, peak_malloced_memory: 1_024 ** 2 },
+  ...{ does_zap_garbage: 0, number_of_native_contexts: 1, number_of_detached_contexts: 0 },
+  ...{ total_global_handles_size: 8_192, used_global_handles_size: 2_048, external_memory: 1_024 ** 2 },
+};
+/** Of `module.constants.compileCacheStatus`. */
+const CACHE_IS_DISABLED = 3;
+
+/** Facts about the runtime that could reveal the real surroundings: thread, terminal, memory. */
+export function runtimeFacts({ time }: NodeProcess): StandIns {
+  return {
+    ...processValues(),
+    "node:worker_threads.isMainThread": () => true,
+    "node:worker_threads.threadId": () => 0,
+    "node:worker_threads.threadName": () => "",
+    "node:worker_threads.parentPort": () => null,
+    "node:worker_threads.workerData": () => null,
+    "node:tty.isatty": () => false,
+    "node:v8.getHeapStatistics": () => ({ ...HEAP }),
+    "node:v8.getHeapSpaceStatistics": () => [
+      {
+        ...{ space_name: "old_space", space_size: HEAP.total_heap_size, space_used_size: HEAP.used_heap_size },
+        ...{ space_available_size: HEAP.total_available_size, physical_space_size: HEAP.total_physical_size },
+      },
+    ],
+    "node:v8.getHeapCodeStatistics": () => ({
+      ...{ code_and_metadata_size: 1_024 ** 2, bytecode_and_metadata_size: 1_024 ** 2 },
+      ...{ external_script_source_size: 1_024 ** 2, cpu_profiler_metadata_size: 0 },
+    }),
+    // Asked by those who look for the right build of a native add-on.
+    "process.report.getReport": () => ({ header: { glibcVersionRuntime: "2.36" }, sharedObjects: [] }),
+    "node:module.enableCompileCache": () => ({ status: CACHE_IS_DISABLED }),
+    "node:module.flushCompileCache": () => undefined,
+    "node:module.getCompileCacheDir": () => undefined,
+    // The loop of a node is never late.
+    "node:perf_hooks.monitorEventLoopDelay": () => {
+      const histogram = createHistogram() as unknown as IntervalHistogram;
+      return Object.assign(histogram, { enable: () => true, disable: () => true });
+    },
+    "node:perf_hooks.eventLoopUtilization": () => ({ idle: 0, active: 0, utilization: 0 }),
+    // Told when it is read: the runtime notes it by the real clock.
+    "Event.timeStamp": () => time.now(),
+  };
+}
+
+/** Members of `process` that are no functions. Where they can be assigned, the program finds what it assigned. */
+function processValues(): StandIns {
+  const values: Record<string, unknown> = {
+    ...{ argv: ["/usr/local/bin/node", "/program.js"], argv0: "node", execArgv: [], execPath: "/usr/local/bin/node" },
+    title: "node",
+  };
+  const members = Object.keys(values).flatMap((name): [string, StandIn][] => [
+    [`process.${name}`, () => values[name]],
+    [`process.${name} =`, ([value]) => void (values[name] = value)],
+  ]);
+  // A simulated process has no parent, even if the surrounding one has.
+  const parent = ["send", "_send", "disconnect", "_disconnect", "connected", "channel", "_channel"].map(
+    (name): [string, StandIn] => [`process.${name}`, () => (name === "connected" ? false : undefined)],
+  );
+  return { ...Object.fromEntries([...members, ...parent]), "process.setSourceMapsEnabled": () => undefined };
+}
+
+/** Objects of a program are never collected, because the time of that depends on the machine. */
+export function weakReferences(): StandIns {
+  const held = new WeakMap<object, unknown>();
+  const tokens = new WeakSet();
+  return {
+    "new WeakRef": (args, original) => {
+      const reference = original(...args) as object;
+      held.set(reference, args[0]);
+      return reference;
+    },
+    "WeakRef.deref": (_args, original, self) => {
+      const reference = self as object;
+      if (!held.has(reference)) held.set(reference, Reflect.apply(original, self, []));
+      return held.get(reference);
+    },
+    "new FinalizationRegistry": (args, original) => original(...args),
+    "FinalizationRegistry.register": ([, , token]) => {
+      if (typeof token === "object" && token !== null) tokens.add(token);
+    },
+    "FinalizationRegistry.unregister": ([token]) => tokens.delete(token as object),
+  };
+}
+
+/** Locale and time zone of every node, where a call names none of its own. */
+const LOCALE = "en-US";
+const ZONE = "UTC";
+
+const FORMATS = [
+  ...["NumberFormat", "Collator", "PluralRules", "RelativeTimeFormat", "ListFormat", "Segmenter", "DurationFormat"],
+  "DisplayNames",
+];
+/** Methods that take a locale, by its place among their arguments. */
+const METHODS: Readonly<Record<string, number>> = {
+  "String.prototype.localeCompare": 1,
+  "String.prototype.toLocaleUpperCase": 0,
+  "String.prototype.toLocaleLowerCase": 0,
+  "Number.prototype.toLocaleString": 0,
+  "BigInt.prototype.toLocaleString": 0,
+};
+
+const TEMPORAL_TYPES = [
+  ...["Instant", "ZonedDateTime", "PlainDateTime", "PlainDate", "PlainTime", "PlainYearMonth", "PlainMonthDay"],
+  "Duration",
+];
+
+/** `Intl` and its kin as on a machine in en-US and UTC. */
+export function locale({ env }: NodeProcess): StandIns {
+  const table: Record<string, StandIn> = {};
+  for (const [name, place] of Object.entries(METHODS))
+    table[name] = (args, original, self) => Reflect.apply(original, self, withLocale(args, place));
+  for (const name of FORMATS) {
+    const make: StandIn = (args, original) => original(...withLocale(args, 0));
+    table[`Intl.${name}`] = table[`new Intl.${name}`] = make;
+  }
+  const format: StandIn = (args, original) => original(...inZone(args));
+  table["Intl.DateTimeFormat"] = table["new Intl.DateTimeFormat"] = format;
+  for (const name of ["toLocaleString", "toLocaleDateString", "toLocaleTimeString"])
+    table[`Date.prototype.${name}`] = (args, original, self) => Reflect.apply(original, self, inZone(args));
+
+  for (const type of TEMPORAL_TYPES)
+    table[`Temporal.${type}.toLocaleString`] = (args, original, self) =>
+      Reflect.apply(original, self, type === "Instant" ? inZone(args) : withLocale(args, 0));
+
+  // Without a date they tell the present time.
+  table["Intl.DateTimeFormat.prototype.formatToParts"] = ([date = env.clock.wall()], original, self) =>
+    Reflect.apply(original, self, [date]);
+  table["Intl.DateTimeFormat.prototype.format"] = (_args, original, self) => {
+    const read = Reflect.apply(original, self, []) as (date: unknown) => string;
+    return (date: unknown = env.clock.wall()) => read(date);
+  };
+  return table;
+}
+
+function withLocale(args: readonly unknown[], place: number): unknown[] {
+  const given = [...args];
+  given[place] ??= LOCALE;
+  return given;
+}
+
+function inZone([locales = LOCALE, options]: readonly unknown[]): unknown[] {
+  const given = (options ?? {}) as Intl.DateTimeFormatOptions;
+  return [locales, { ...given, timeZone: given.timeZone ?? ZONE }];
+}

@@ -1,0 +1,140 @@
+import type { AgentOptions, ClientRequest } from "node:http";
+import type { Clock } from "../../../../system/ports/clock.ts";
+import type { NodeProcess } from "../node-process.ts";
+import type { Area, Original, StandIn } from "../shim.ts";
+import { http, https } from "./modules.ts";
+import { OpenParsers, watchRequests } from "./request-deadlines.ts";
+
+/** Options of the runtime's own global agents. */
+const GLOBAL_AGENT: AgentOptions = { keepAlive: true, scheduling: "lifo", timeout: 5_000 };
+
+/** A call that the runtime's own code may make: what reaches the real world in it has stand-ins of its own. */
+const asItIs: StandIn = (args, original, self) => Reflect.apply(original, self, args);
+
+/**
+ * `http` and `https`: the runtime's own code, over the node's sockets and clock. Each process has global agents of its own; a shared one would
+ * hand a connection of one node to another.
+ */
+export const httpArea: Area = (process) => {
+  const parsers = new OpenParsers(process);
+  const watched = (request: StandIn): StandIn => {
+    return (args, original, self) =>
+      (request(args, original, self) as ClientRequest).once("socket", (socket) => {
+        parsers.watch(socket);
+      });
+  };
+  const request = watched(requestOf(process));
+  const dates = new DateHeader(process.env.clock);
+  process.beforeListen.push((server) => {
+    watchRequests(process, server, parsers);
+  });
+  return {
+    "node:http.request": request,
+    "node:http.get": (args, original, self) => {
+      const sent = request(args, original, self) as ClientRequest;
+      sent.end();
+      return sent;
+    },
+    "node:http.createServer": asItIs,
+    "node:https.request": watched(asItIs),
+    "node:https.get": watched(asItIs),
+    "node:https.createServer": asItIs,
+    "node:http.OutgoingMessage._storeHeader": (args, original, self) => dates.store(args, original, self),
+    ...ownAgent("node:http.globalAgent", () => new http.Agent(GLOBAL_AGENT)),
+    ...ownAgent("node:https.globalAgent", () => new https.Agent(GLOBAL_AGENT)),
+  };
+};
+
+/** A module's global agent, which a program may replace. */
+function ownAgent(name: string, make: () => unknown): Record<string, StandIn> {
+  let agent: unknown;
+  return {
+    [name]: () => (agent ??= make()),
+    [`${name} =`]: ([value]) => {
+      agent = value;
+    },
+  };
+}
+
+/** `http.request(url, options, callback)` with the process's agent where the program names none. */
+function requestOf({ outside }: NodeProcess): StandIn {
+  // Result of an import of `globalAgent` by name: all nodes share one.
+  const shared = outside(() => http.globalAgent);
+  const withAgent = (options: unknown): object => {
+    const given = { _defaultAgent: http.globalAgent, ...(options as { agent?: unknown }) };
+    if (given.agent === shared) given.agent = http.globalAgent;
+    return given;
+  };
+  return ([first, second, third], original) => {
+    if (typeof first !== "string" && !(first instanceof URL)) return original(withAgent(first), second);
+    return typeof second === "function"
+      ? original(first, withAgent({}), second)
+      : original(first, withAgent(second), third);
+  };
+}
+
+/** Headers as they reach `_storeHeader`: by name, as a flat list, as pairs, or the message's own store. */
+type Headers = Record<string, unknown> | readonly unknown[] | null | undefined;
+
+interface Message {
+  sendDate: boolean;
+  readonly [key: symbol]: unknown;
+}
+
+/** Where a message keeps headers that were set one by one, each as `[name, value]`. */
+const STORE = Object.getOwnPropertySymbols(Reflect.construct(http.ServerResponse, [{ method: "GET" }])).find(
+  ({ description }) => description === "kOutHeaders",
+) as symbol;
+
+const isDate = (name: unknown): boolean => typeof name === "string" && name.length === 4 && /^date$/i.test(name);
+
+/** Gives responses the `Date` of the node's clock. The runtime takes the machine's, and keeps it with a real timer. */
+class DateHeader {
+  readonly #clock: Clock;
+  #second = Number.NaN;
+  #text = "";
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Stands in for `OutgoingMessage.prototype._storeHeader(firstLine, headers)`. */
+  store([firstLine, headers]: readonly unknown[], original: Original, self: unknown): unknown {
+    const message = self as Message;
+    if (!message.sendDate) return Reflect.apply(original, self, [firstLine, headers]);
+    const given = headers as Headers;
+    if (given !== undefined && given !== null && given === message[STORE]) {
+      const store = given as Record<string, unknown>;
+      if ("date" in store) return Reflect.apply(original, self, [firstLine, headers]);
+      store["date"] = ["Date", this.#now()];
+      try {
+        return Reflect.apply(original, self, [firstLine, headers]);
+      } finally {
+        Reflect.deleteProperty(store, "date");
+      }
+    }
+    return Reflect.apply(original, self, [firstLine, this.#withDate(given ?? {})]);
+  }
+
+  #withDate(headers: NonNullable<Headers>): NonNullable<Headers> {
+    if (!Array.isArray(headers)) {
+      const named = headers as Record<string, unknown>;
+      return Object.keys(named).some(isDate) ? named : { ...named, Date: this.#now() };
+    }
+    const list = headers as readonly unknown[];
+    const arePairs = Array.isArray(list[0]);
+    const names = arePairs ? list.map((pair) => (pair as readonly unknown[])[0]) : list.filter((_, i) => i % 2 === 0);
+    if (names.some(isDate)) return list;
+    return arePairs ? [...list, ["Date", this.#now()]] : [...list, "Date", this.#now()];
+  }
+
+  #now(): string {
+    const wall = this.#clock.wall();
+    const second = Math.floor(wall / 1_000);
+    if (second !== this.#second) {
+      this.#second = second;
+      this.#text = new Date(wall).toUTCString();
+    }
+    return this.#text;
+  }
+}

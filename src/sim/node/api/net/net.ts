@@ -1,0 +1,154 @@
+import * as runtimeNet from "node:net";
+import { Timeout } from "../clock/process-timers.ts";
+import type { NodeProcess } from "../node-process.ts";
+import type { Original, StandIn, StandIns } from "../shim.ts";
+import type { Listener } from "../../../tcp/listener.ts";
+import { type AddressInfo, addressInto, errnoOf, Handle, notSimulated } from "./handle.ts";
+import { isLoopback, Network } from "./network.ts";
+import { initialize, type RuntimeServer, type RuntimeSocket, setTimeoutOf, timeoutOf } from "./runtime-socket.ts";
+import { SocketHandle } from "./socket-handle.ts";
+
+/** Normalized arguments of `connect`: options, and the callback or `null`. */
+type Normalized = [options: Record<string, unknown>, callback: unknown];
+
+const { _normalizeArgs: normalize } = runtimeNet as unknown as {
+  readonly _normalizeArgs: (args: readonly unknown[]) => Normalized;
+};
+
+/**
+ * `node:net`: the runtime's own sockets and servers, whose handles are simulated. They begin in two places, `Socket.connect` and
+ * `Server.listen`, whatever class or function leads there: `net.connect`, `http.request`, a driver's `new Socket()`.
+ */
+export function net(process: NodeProcess): StandIns {
+  const runtimes: StandIn = (args, original) => original(...args);
+  return {
+    "node:net.connect": runtimes,
+    "node:net.createConnection": runtimes,
+    "node:net.createServer": runtimes,
+    "node:net.Socket.connect": (args, original, self) => {
+      const socket = self as RuntimeSocket;
+      return Reflect.apply(original, socket, prepared(socket, args, Network.of(process)));
+    },
+    "node:net.Socket.setTimeout": (args, original, self) =>
+      setSocketTimeout(process, self as RuntimeSocket, args, original),
+    "node:net.Server.listen": (args, original, self) => {
+      const server = self as RuntimeServer;
+      for (const prepare of process.beforeListen) prepare(server);
+      server._listen2 = listenOn(Network.of(process));
+      return Reflect.apply(original, server, args);
+    },
+    "node:net.Server._listen2": (args, original, self) => {
+      if (!((self as RuntimeServer)._handle instanceof ListenHandle))
+        throw notSimulated("node:net.Server._listen2", "no handle of the simulation", "Call listen.");
+      return Reflect.apply(original, self, args);
+    },
+  };
+}
+
+/** Gives a socket its handle. @returns the arguments for the runtime's `connect`. */
+function prepared(socket: RuntimeSocket, args: readonly unknown[], network: Network): readonly unknown[] {
+  const normalized = Array.isArray(args[0]) ? (args[0] as unknown as Normalized) : normalize(args);
+  const [options] = normalized;
+  if (options["path"] != null) throw notSimulated("node:net.Socket.connect", "a path", "Connect to a host and a port.");
+  // The runtime refuses it.
+  if (options["port"] === undefined) return args;
+  if (socket._handle === null || socket.destroyed) initialize(socket, new SocketHandle(network));
+  else if (!(socket._handle instanceof SocketHandle))
+    throw notSimulated("node:net.Socket.connect", "a handle of the runtime's own", "Let the socket make its own.");
+  // A machine has one address. For several the runtime would take real handles and timers.
+  if (typeof (options["autoSelectFamily"] ?? true) === "boolean")
+    normalized[0] = { ...options, autoSelectFamily: false };
+  return [normalized];
+}
+
+function listenOn(network: Network): RuntimeServer["_listen2"] {
+  return function (this: RuntimeServer, ...[address, port, family, backlog, fd, flags]) {
+    if (this._handle !== null || typeof fd === "number" || port === -1)
+      throw notSimulated("node:net.Server.listen", "a path, a handle or a file descriptor", "Listen on a port.");
+    const bound = typeof address === "string" ? address : "::";
+    this._handle = new ListenHandle(network, bound, Number(port));
+    // Looked up here: this module may be loaded while the traps of another run stand.
+    Reflect.apply((runtimeNet.Server.prototype as RuntimeServer)._listen2, this, [
+      bound,
+      port,
+      bound === "::" ? 6 : family,
+      backlog,
+      fd,
+      flags,
+    ]);
+  };
+}
+
+/** `socket.setTimeout`: the runtime's own, but for the timer, which lives by the node's clock. */
+function setSocketTimeout(
+  { timers }: NodeProcess,
+  socket: RuntimeSocket,
+  args: readonly unknown[],
+  original: Original,
+): unknown {
+  const [delay, callback] = args;
+  // The runtime rejects invalid delays; 0 ends the timeout and clears the timer.
+  if (socket.destroyed || typeof delay !== "number" || !(delay > 0 && delay < Infinity))
+    return Reflect.apply(original, socket, args);
+  const before = timeoutOf(socket);
+  Reflect.apply(original, socket, [0]);
+  Reflect.set(socket, "timeout", delay);
+  const onTimeout = (): void => {
+    socket._onTimeout();
+  };
+  if (before instanceof Timeout) {
+    before._idleTimeout = delay;
+    before._onTimeout = onTimeout;
+    before.refresh();
+  } else setTimeoutOf(socket, timers.after({ callback: onTimeout, delay, name: "socket.setTimeout" }));
+  if (callback !== undefined) socket.once("timeout", callback as () => void);
+  return socket;
+}
+
+/** The {@link Handle} of a server: an open port of its machine. */
+class ListenHandle extends Handle {
+  /** Set by the runtime: takes each connection. */
+  onconnection: ((status: number, client: SocketHandle) => void) | undefined;
+  readonly #network: Network;
+  readonly #address: string;
+  readonly #port: number;
+  #listener: Listener | undefined;
+
+  /** @param address  `::` for all of the machine's. */
+  constructor(network: Network, address: string, port: number) {
+    super();
+    this.#network = network;
+    this.#address = address;
+    this.#port = port;
+  }
+
+  listen(backlog: number): number {
+    const { id, tcp } = this.#network;
+    const isAny = this.#address === "::" || this.#address === "0.0.0.0";
+    if (this.#network.machineAt(this.#address) !== id) return errnoOf("EADDRNOTAVAIL");
+    const listener = tcp.listen({
+      port: this.#port,
+      backlog,
+      isLocal: !isAny && isLoopback(this.#address),
+      onReady: this.#network.carry(() => {
+        const connection = this.#listener?.accept();
+        if (connection === undefined) return;
+        const isMapped = this.#address === "::";
+        this.onconnection?.(0, new SocketHandle(this.#network, { connection, isMapped }));
+      }),
+    });
+    if (typeof listener === "string") return errnoOf(listener);
+    this.#listener = listener;
+    return 0;
+  }
+
+  close(onClosed?: () => void): void {
+    this.#listener?.close();
+    this.#listener = undefined;
+    if (onClosed !== undefined) this.#network.soon(onClosed);
+  }
+
+  getsockname(out: AddressInfo): number {
+    return addressInto(out, this.#address, this.#listener?.port ?? this.#port);
+  }
+}

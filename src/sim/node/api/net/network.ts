@@ -1,0 +1,121 @@
+import { FaultlineError } from "../../../../system/ports/errors.ts";
+import type { NodeId } from "../../../../system/ports/node-id.ts";
+import type { NodeProcess } from "../node-process.ts";
+import { tcp, type TcpStack } from "../../../tcp/tcp-stack.ts";
+
+/** Objects shared by the sockets of one process. */
+export class Network {
+  readonly id: NodeId;
+  readonly tcp: TcpStack;
+  readonly hosts: Hosts;
+
+  readonly #process: NodeProcess;
+  static readonly #known = new WeakMap<NodeProcess, Network>();
+
+  private constructor(process: NodeProcess) {
+    const { id, machine } = process.env;
+    if (machine === undefined)
+      throw new FaultlineError("NO_MACHINE", `"${id}" has no machine that could open a connection.`, { node: id });
+    this.#process = process;
+    this.id = id;
+    this.tcp = machine.service(tcp);
+    this.hosts = Hosts.of(machine.names);
+  }
+
+  /** The network of a process, whose machine speaks TCP from the first call in its cluster on. */
+  static of(process: NodeProcess): Network {
+    const network = Network.#known.get(process) ?? new Network(process);
+    Network.#known.set(process, network);
+    return network;
+  }
+
+  get address(): string {
+    return this.hosts.addressOf(this.id) as string;
+  }
+
+  /** The address to which a name leads now. */
+  lookUp(name: string): string | undefined {
+    const address = this.hosts.addressOf(name);
+    const machine = address === undefined ? undefined : this.hosts.machineAt(address);
+    if (machine === undefined) return address;
+    const found = this.#process.env.machine?.resolve(machine);
+    return found === undefined ? undefined : this.hosts.addressOf(found);
+  }
+
+  /** Machine with this address. An unknown address gives a machine that never answers. */
+  machineAt(address: string): NodeId {
+    return isLoopback(address)
+      ? this.id
+      : (this.hosts.machineAt(address.replace("::ffff:", "")) ?? (address as NodeId));
+  }
+
+  /** Runs work in an event of its own at this moment, as the event loop's next turn does. */
+  soon(work: () => void): void {
+    this.tcp.env.wake(this.carry(work));
+  }
+
+  /** @returns work that runs in the `AsyncLocalStorage` context of this moment, as what a handle tells does in that of its making. */
+  carry(work: () => void): () => void {
+    return this.#process.contexts.carry(work);
+  }
+}
+
+/** Content of `/etc/hosts` on every machine, beside the machines' own names. */
+const LOCAL = new Map([["localhost", "127.0.0.1"]]);
+
+/** Names and addresses of a cluster's machines: `/etc/hosts`, which is the same on each. */
+class Hosts {
+  readonly #addresses = new Map<string, string>(LOCAL);
+  readonly #names = new Map<string, NodeId>();
+
+  private constructor(names: readonly NodeId[]) {
+    for (const name of names) {
+      let place = placeOf(name);
+      while (this.#names.has(dotted(place))) place = (place + 1) & 0xff_ffff;
+      this.#addresses.set(name, dotted(place));
+      this.#names.set(dotted(place), name);
+    }
+  }
+
+  static readonly #known = new WeakMap<readonly NodeId[], Hosts>();
+
+  /** @param names  Of all machines; the same list always gives the same object. */
+  static of(names: readonly NodeId[]): Hosts {
+    let hosts = Hosts.#known.get(names);
+    if (hosts === undefined) Hosts.#known.set(names, (hosts = new Hosts(names)));
+    return hosts;
+  }
+
+  /** Address of a machine, or of `localhost`. */
+  addressOf(name: string): string | undefined {
+    return this.#addresses.get(name) ?? this.#addresses.get(name.toLowerCase());
+  }
+
+  /** The machine with this address; none for those that mean every machine itself. */
+  machineAt(address: string): NodeId | undefined {
+    return this.#names.get(address);
+  }
+}
+
+/** True if an address means the machine itself: 127.0.0.0/8, `::1`, and the unspecified ones. */
+export function isLoopback(address: string): boolean {
+  return address.startsWith("127.") || ["::1", "0.0.0.0", "::", "::ffff:127.0.0.1"].includes(address);
+}
+
+/** Address within 10.0.0.0/8: the number of `n12` is its end, so that readers find the machine, and what is before it decides the rest. */
+function placeOf(name: string): number {
+  const [, prefix = name, digits = ""] = /^(.*?)(\d*)$/.exec(name) ?? [];
+  const number = Number(digits);
+  return number > 0 && number < 65_535 ? ((hash(prefix) & 255) << 16) | number : hash(name) & 0xff_ffff;
+}
+
+/** FNV-1a. */
+function hash(text: string): number {
+  let hash = 2_166_136_261;
+  for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 16_777_619);
+  return hash >>> 0;
+}
+
+function dotted(place: number): string {
+  return `10.${String(place >>> 16)}.${String((place >>> 8) & 255)}.${String(place & 255)}`;
+}

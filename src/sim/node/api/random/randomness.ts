@@ -1,0 +1,65 @@
+import { randomFillSync } from "node:crypto";
+import type { NodeProcess } from "../node-process.ts";
+import type { Original, StandIn, StandIns } from "../shim.ts";
+import { RandomSource } from "./random-source.ts";
+
+type Callback = (error: null, value: unknown) => void;
+
+/** `Math.random` and the random functions of `crypto`. The runtime's own functions check the arguments. */
+export function randomness({ env, timers, outside }: NodeProcess): StandIns {
+  const source = new RandomSource(env.random);
+
+  /** A call that answers at once, or with a callback in a later event. */
+  const answers =
+    (work: (args: readonly unknown[], check: Original) => unknown): StandIn =>
+    (args, original, self) => {
+      const check: Original = (...given) => Reflect.apply(original, self, given);
+      const callback = args.at(-1);
+      if (typeof callback !== "function") return work(args, check);
+      const value = work(args.slice(0, -1), check);
+      timers.soon(callback as Callback as () => void, [null, value]);
+      return undefined;
+    };
+
+  const uuid: StandIn = (args, original, self) => {
+    Reflect.apply(original, self, args);
+    return source.uuid(4);
+  };
+  const fillValues: StandIn = (args, original, self) => {
+    Reflect.apply(original, self, args);
+    return source.fill(args[0] as ArrayBufferView);
+  };
+  const bytes = answers(([size], check) => source.fill(check(size) as Buffer));
+  const fill = answers((args) => {
+    // The runtime's `randomFill` takes nothing without a callback.
+    const view = outside(() => randomFillSync(...(args as [NodeJS.ArrayBufferView])));
+    const { BYTES_PER_ELEMENT: width = 1 } = view as { BYTES_PER_ELEMENT?: number };
+    const [, from = 0, count] = args as readonly [unknown, number?, number?];
+    return source.fill(view, from * width, count === undefined ? undefined : count * width);
+  });
+
+  return {
+    "Math.random": () => source.float(),
+    "crypto.randomUUID": uuid,
+    "crypto.getRandomValues": fillValues,
+    "node:crypto.randomUUID": uuid,
+    "node:crypto.randomUUIDv7": (args, original) => {
+      original(...args);
+      const time = Buffer.alloc(6);
+      time.writeUIntBE(env.clock.wall(), 0, 6);
+      return source.uuid(7, [...time]);
+    },
+    "node:crypto.getRandomValues": fillValues,
+    "node:crypto.randomBytes": bytes,
+    "node:crypto.pseudoRandomBytes": bytes,
+    "node:crypto.rng": bytes,
+    "node:crypto.prng": bytes,
+    "node:crypto.randomFillSync": fill,
+    "node:crypto.randomFill": fill,
+    "node:crypto.randomInt": answers((args, check) => {
+      check(...args);
+      const [low, high] = (args.length === 1 ? [0, args[0]] : args) as readonly [number, number];
+      return low + Math.floor(source.float() * (high - low));
+    }),
+  };
+}

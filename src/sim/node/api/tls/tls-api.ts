@@ -1,0 +1,177 @@
+import net, { type NetConnectOpts, type Server, type Socket } from "node:net";
+import type { Duplex } from "node:stream";
+import type { NodeProcess } from "../node-process.ts";
+import type { StandIns } from "../shim.ts";
+import { SecureSocket } from "./secure-socket.ts";
+
+interface ConnectOptions {
+  readonly host?: string;
+  readonly port?: number;
+  readonly servername?: string;
+  /** A connection that is there already. */
+  readonly socket?: Duplex;
+  readonly ALPNProtocols?: readonly string[] | Uint8Array;
+  readonly timeout?: number;
+}
+
+/** Time limit for a client's greeting, as in the runtime, ms. */
+const HANDSHAKE_MS = 120_000;
+
+/**
+ * `node:tls`, and `https` above it: plain bytes after one round trip for the handshake. Certificates are taken for granted: none is checked, and a
+ * server needs none.
+ */
+export function tls(process: NodeProcess): StandIns {
+  process.beforeListen.push(secureServer);
+  return {
+    "node:tls.connect": (args) => connect(args),
+    "node:tls.createServer": (args, original, self) => Reflect.apply(original, self, args),
+  };
+}
+
+/** `connect(options, callback)`, or with a port and a host in front. */
+function optionsOf(args: readonly unknown[]): ConnectOptions {
+  const options: ConnectOptions = Object.assign({}, ...args.filter((arg) => typeof arg === "object")) as ConnectOptions;
+  const [port, host] = args;
+  return {
+    ...options,
+    ...(typeof port === "number" || typeof port === "string" ? { port: Number(port) } : {}),
+    ...(typeof host === "string" ? { host } : {}),
+  };
+}
+
+function connect(args: readonly unknown[]): SecureSocket {
+  const options = optionsOf(args);
+  const under = options.socket ?? net.connect({ ...options, timeout: undefined } as NetConnectOpts);
+  const socket = new SecureSocket(under);
+  const onSecure = args.at(-1);
+  if (typeof onSecure === "function") socket.once("secureConnect", onSecure as () => void);
+  if (options.timeout !== undefined) socket.setTimeout(options.timeout);
+  const servername = options.servername ?? (net.isIP(options.host ?? "") === 0 ? (options.host ?? "localhost") : "");
+  const begin = (): void => {
+    socket.isOpening = false;
+    under.write(greet({ from: "client", servername, alpn: protocolsOf(options.ALPNProtocols) }));
+    awaitGreeting(under, (hello) => {
+      under.removeListener("end", onEnd);
+      if (hello === undefined) {
+        socket.destroy(wrongVersion());
+        return;
+      }
+      socket.secure({ alpn: hello.alpn?.[0] ?? false, servername: servername === "" ? false : servername });
+      socket.emit("secure");
+      socket.emit("secureConnect");
+    });
+  };
+  const onEnd = (): void => {
+    socket.destroy(endedEarly(options));
+  };
+  under.once("end", onEnd);
+  if ((under as Partial<Socket>).connecting === true) {
+    socket.isOpening = true;
+    under.once("connect", () => {
+      begin();
+      socket.emit("connect");
+    });
+  } else begin();
+  return socket;
+}
+
+/** Has a `tls.Server`, which an `https.Server` is too, greet its clients in our way. */
+function secureServer(server: Server): void {
+  const own = server.listeners("connection").find(({ name }) => name === "tlsConnectionListener");
+  if (own === undefined) return;
+  server.removeListener("connection", own as () => void);
+  const offered = protocolsOf((server as { readonly ALPNProtocols?: Uint8Array }).ALPNProtocols);
+  server.on("connection", (under: Socket) => {
+    const socket = new SecureSocket(under, { allowHalfOpen: under.allowHalfOpen });
+    const refuse = (code: string, message: string): void => {
+      server.emit("tlsClientError", Object.assign(new Error(message), { code }), socket);
+      socket.destroy();
+    };
+    const onTimeout = (): void => {
+      refuse("ERR_TLS_HANDSHAKE_TIMEOUT", "TLS handshake timeout");
+    };
+    under.setTimeout(HANDSHAKE_MS, onTimeout);
+    // The outer socket reports the error; without a listener here it would be uncaught.
+    socket.on("error", () => undefined);
+    awaitGreeting(under, (hello) => {
+      under.setTimeout(0, onTimeout);
+      if (hello === undefined) {
+        refuse("ERR_SSL_HTTP_REQUEST", "SSL routines: http request");
+        return;
+      }
+      const alpn = offered.find((protocol) => hello.alpn?.includes(protocol)) ?? false;
+      under.write(greet({ from: "server", alpn: alpn === false ? [] : [alpn] }));
+      socket.secure({ alpn, servername: hello.servername === "" ? false : (hello.servername ?? false) });
+      server.emit("secureConnection", socket);
+    });
+  });
+}
+
+/** Protocols as people write them, or as they go over the wire: each with its length in front. */
+function protocolsOf(given: readonly string[] | Uint8Array | undefined): readonly string[] {
+  if (!(given instanceof Uint8Array)) return given ?? [];
+  const protocols: string[] = [];
+  for (let at = 0; at < given.length; at += 1 + (given[at] as number))
+    protocols.push(Buffer.from(given.subarray(at + 1, at + 1 + (given[at] as number))).toString("latin1"));
+  return protocols;
+}
+
+function wrongVersion(): Error {
+  const message = "write EPROTO: SSL routines: wrong version number";
+  return Object.assign(new Error(message), { code: "EPROTO", errno: -71, syscall: "write" });
+}
+
+function endedEarly({ host, port }: ConnectOptions): Error {
+  const message = "Client network socket disconnected before secure TLS connection was established";
+  return Object.assign(new Error(message), { code: "ECONNRESET", path: null, host, port });
+}
+
+/** First byte of every record of a TLS handshake. */
+const RECORD = "\u0016";
+const END = "\n";
+
+/** Greeting of each end before a connection is secure. */
+interface Hello {
+  readonly from: "client" | "server";
+  /** Name of the server that the client wants. */
+  readonly servername?: string;
+  /** Protocols above it that the client can speak, or the one that the server chose. */
+  readonly alpn?: readonly string[];
+}
+
+/** A hello in one record, readable in the timeline. The ciphers and certificates of a real one are taken for granted. */
+function greet(hello: Hello): string {
+  const { from, servername = "", alpn = [] } = hello;
+  return `${RECORD}\u0003\u0003tls ${from} hello servername=${servername} alpn=${alpn.join(",")}${END}`;
+}
+
+function parse(text: string): Hello | undefined {
+  const [, from, servername = "", alpn = ""] = /tls (client|server) hello servername=(\S*) alpn=(\S*)/.exec(text) ?? [];
+  if (from === undefined) return undefined;
+  return { from: from as Hello["from"], servername, alpn: alpn === "" ? [] : alpn.split(",") };
+}
+
+/**
+ * Waits for the other end's greeting, its first message.
+ *
+ * @param onHello  Receives `undefined` for any other message. Data after the greeting stays in the stream.
+ */
+function awaitGreeting(stream: Duplex, onHello: (hello: Hello | undefined) => void): void {
+  let text = "";
+  const take = (chunk: Buffer): void => {
+    text += chunk.toString("latin1");
+    const end = text.indexOf(END);
+    if (end < 0 && text.startsWith(RECORD)) return;
+    stream.removeListener("data", take);
+    stream.pause();
+    if (!text.startsWith(RECORD)) {
+      onHello(undefined);
+      return;
+    }
+    const rest = text.slice(end + 1);
+    if (rest !== "") stream.unshift(Buffer.from(rest, "latin1"));
+    onHello(parse(text.slice(0, end)));
+  };
+  stream.on("data", take);
+}

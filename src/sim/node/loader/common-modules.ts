@@ -1,0 +1,210 @@
+import { dirname, extname } from "node:path";
+import { fileURLToPath } from "node:url";
+import { Script } from "node:vm";
+import { outsideNodes as outside } from "../patches/calls.ts";
+import { type ResolveOptions, resolveRequire, runtimeModuleClass as runtime } from "./resolve-require.ts";
+import { codeFile, type FileListener } from "./code-file.ts";
+import { commonBody } from "./common-code.ts";
+import type { Scope } from "./own-globals.ts";
+
+export interface ModuleHost {
+  readonly scope: Scope;
+  readonly onFile: FileListener;
+  /** A module of the runtime, by its name without `node:`. */
+  builtin(name: string): unknown;
+  requireModule(path: string): unknown;
+  /** `import(specifier, options)` in a file. */
+  import(specifier: unknown, options: unknown, from: string): Promise<object>;
+}
+
+/** `module` of a CommonJS file. */
+export interface CommonModule {
+  id: string;
+  path: string;
+  exports: unknown;
+  filename: string | null;
+  loaded: boolean;
+  parent: CommonModule | null | undefined;
+  children: CommonModule[];
+  paths: string[];
+  require(request: string): unknown;
+  load(filename: string): void;
+  _compile(text: string, filename: string): unknown;
+}
+
+type Loader = (module: CommonModule, filename: string) => void;
+
+/**
+ * `Module` of one process, as `require("module")` gives it. Its parts have the names of the runtime's own, since packages that watch or change
+ * what is loaded replace them.
+ */
+export interface ModuleClass {
+  new (id: string, parent?: CommonModule): CommonModule;
+  readonly prototype: CommonModule;
+  _cache: Record<string, CommonModule>;
+  _extensions: Record<string, Loader>;
+  _load(request: string, parent: CommonModule | undefined, isMain?: boolean): unknown;
+  _resolveFilename(
+    request: string,
+    parent: CommonModule | undefined,
+    isMain?: boolean,
+    options?: ResolveOptions,
+  ): string;
+  createRequire(from: string | URL): NodeJS.Require;
+}
+
+export function makeModuleClass(host: ModuleHost): ModuleClass {
+  let main: CommonModule | undefined;
+  const textOf = (filename: string): string => {
+    const { text, sha256 } = outside(() => codeFile(filename));
+    host.onFile(filename, sha256);
+    return text;
+  };
+
+  class OwnModule implements CommonModule {
+    static _cache = Object.create(null) as Record<string, CommonModule>;
+    static _extensions = Object.assign(Object.create(null) as Record<string, Loader>, {
+      ".js": (module: CommonModule, filename: string) => {
+        if (outside(() => codeFile(filename)).format === "module") module.exports = host.requireModule(filename);
+        else module._compile(textOf(filename), filename);
+      },
+      ".json": (module: CommonModule, filename: string) => {
+        module.exports = dataOf(filename, textOf(filename));
+      },
+      ".node": (_module: CommonModule, filename: string) => {
+        throw addonError(filename);
+      },
+    });
+
+    static _load(request: string, parent: CommonModule | undefined, isMain = false): unknown {
+      const file = OwnModule._resolveFilename(request, parent, isMain);
+      if (runtime.isBuiltin(file)) return host.builtin(file.replace(/^node:/, ""));
+      const known = OwnModule._cache[file];
+      if (known !== undefined) {
+        if (parent?.children.includes(known) === false) parent.children.push(known);
+        return known.exports;
+      }
+      const module = new OwnModule(file, parent);
+      OwnModule._cache[file] = module;
+      if (isMain) {
+        module.id = ".";
+        main = module;
+        Reflect.set(host.scope.process, "mainModule", module);
+      }
+      try {
+        module.load(file);
+      } finally {
+        // A module that failed to load is loaded again by the next `require`.
+        if (!module.loaded) Reflect.deleteProperty(OwnModule._cache, file);
+      }
+      return module.exports;
+    }
+
+    static _resolveFilename(
+      request: string,
+      parent: CommonModule | undefined,
+      _isMain = false,
+      options?: ResolveOptions,
+    ): string {
+      return runtime.isBuiltin(request) ? request : resolveRequire(request, parent, options);
+    }
+
+    static createRequire(from: string | URL): NodeJS.Require {
+      const file = from instanceof URL || from.startsWith("file:") ? fileURLToPath(from) : from;
+      const module = new OwnModule(file);
+      module.filename = file;
+      module.paths = runtime._nodeModulePaths(module.path);
+      return requireOf(module);
+    }
+
+    id: string;
+    path: string;
+    exports: unknown = {};
+    filename: string | null = null;
+    loaded = false;
+    parent: CommonModule | undefined;
+    children: CommonModule[] = [];
+    paths: string[] = [];
+
+    constructor(id: string, parent?: CommonModule) {
+      this.id = id;
+      this.path = dirname(id);
+      this.parent = parent;
+      parent?.children.push(this);
+    }
+
+    require(request: string): unknown {
+      if (typeof request !== "string" || request === "")
+        throw Object.assign(
+          new TypeError(`The argument 'id' must be a non-empty string. Received ${String(request as unknown)}`),
+          { code: "ERR_INVALID_ARG_VALUE" },
+        );
+      return OwnModule._load(request, this);
+    }
+
+    load(filename: string): void {
+      this.filename = filename;
+      this.paths = runtime._nodeModulePaths(dirname(filename));
+      const load = OwnModule._extensions[extname(filename)] ?? OwnModule._extensions[".js"];
+      load(this, filename);
+      this.loaded = true;
+    }
+
+    _compile(text: string, filename: string): unknown {
+      const code = outside(() => commonBody(filename, text));
+      const body = code(host.scope, (specifier, options) => host.import(specifier, options, filename));
+      return Reflect.apply(body, this.exports, [this.exports, requireOf(this), this, filename, dirname(filename)]);
+    }
+  }
+
+  function requireOf(module: CommonModule): NodeJS.Require {
+    const require = (request: string): unknown => module.require(request);
+    const resolve = (request: string, options?: ResolveOptions): string =>
+      OwnModule._resolveFilename(request, module, false, options);
+    const paths = (request: string): string[] | null => runtime._resolveLookupPaths(request, module);
+    return Object.assign(require, {
+      resolve: Object.assign(resolve, { paths }),
+      main,
+      extensions: OwnModule._extensions,
+      cache: OwnModule._cache,
+    }) as unknown as NodeJS.Require;
+  }
+
+  return withRest(OwnModule);
+}
+
+/** Gives the class what it does not have itself of the runtime's: `builtinModules`, `isBuiltin`, … All of it can be imported by name. */
+function withRest(own: ModuleClass): ModuleClass {
+  const members = { ...Object.getOwnPropertyDescriptors(runtime), ...Object.getOwnPropertyDescriptors(own) };
+  for (const [key, descriptor] of Object.entries(members))
+    if (!["length", "name", "prototype"].includes(key))
+      Object.defineProperty(own, key, { ...descriptor, enumerable: true });
+  return Object.assign(own, { Module: own });
+}
+
+function addonError(filename: string): Error {
+  const message = `${filename} is a native add-on, which cannot be simulated. Use a version of the package in JavaScript or WebAssembly, or another package.`;
+  return Object.assign(new Error(message), { code: "ERR_DLOPEN_FAILED" });
+}
+
+/** From this many characters on data is made by code, which takes a quarter of the time. */
+const LONG = 10_000;
+
+const makers = new Map<string, { readonly text: string; readonly make: () => unknown }>();
+
+/** Content of a JSON file, parsed again for each process. @throws {SyntaxError} */
+function dataOf(filename: string, text: string): unknown {
+  const known = makers.get(filename);
+  if (known?.text === text) return known.make();
+  try {
+    const data: unknown = JSON.parse(text);
+    // An object literal would take this name for the prototype.
+    const isLiteral = text.length > LONG && !text.includes("__proto__") && !text.includes("\\u005f");
+    const script = isLiteral ? new Script(`(() => (${text}\n))`, { filename }) : undefined;
+    const make = (script?.runInThisContext() as (() => unknown) | undefined) ?? (() => JSON.parse(text) as unknown);
+    makers.set(filename, { text, make });
+    return data;
+  } catch (error) {
+    throw new SyntaxError(`${filename}: ${(error as Error).message}`, { cause: error });
+  }
+}

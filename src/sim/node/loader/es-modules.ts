@@ -1,0 +1,145 @@
+import { dirname } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { esCode } from "./es-code.ts";
+import { EsModule } from "./es-module.ts";
+import type { ModuleRequest } from "./es-rewrite.ts";
+import { Evaluator } from "./evaluate.ts";
+import { ForeignModule } from "./foreign-module.ts";
+import { outsideNodes as outside } from "../patches/calls.ts";
+import type { Scope } from "./own-globals.ts";
+import { isTypeScript } from "./typescript.ts";
+import { resolveImport } from "./resolve-import.ts";
+import { codeFile, type FileListener } from "./code-file.ts";
+
+export interface EsHost {
+  readonly scope: Scope;
+  readonly onFile: FileListener;
+  /** A module of the runtime, by its name without `node:`. */
+  builtin(name: string): unknown;
+  require(path: string): unknown;
+}
+
+type Importable = EsModule | ForeignModule;
+
+/** Modules that belong together: what was asked for, and the ES modules that came with it. */
+interface Graph {
+  readonly root: Importable;
+  readonly modules: readonly EsModule[];
+}
+
+export class EsModules {
+  readonly #host: EsHost;
+  readonly #modules = new Map<string, Importable>();
+  readonly #evaluator = new Evaluator();
+
+  constructor(host: EsHost) {
+    this.#host = host;
+  }
+
+  async import(specifier: unknown, options: unknown, from: string): Promise<object> {
+    const type = (options as { readonly with?: { readonly type?: string } } | undefined)?.with?.type;
+    return this.#run(this.#graph((added) => this.#request({ specifier: String(specifier), type }, from, added)));
+  }
+
+  /** Runs a file as `node FILE` would. @returns what it exports, or a promise of that when something in it waits. */
+  run(path: string): object | Promise<object> {
+    const graph = this.#graph((added) => this.#load(pathToFileURL(path).href, added));
+    return graph.modules.some(({ ready }) => ready !== undefined) ? this.#run(graph) : this.#runNow(graph.root);
+  }
+
+  /** `require` of an ES module. @throws an error `ERR_REQUIRE_ASYNC_MODULE` when something in it waits. */
+  require(path: string): unknown {
+    const { root } = this.#graph((added) => this.#load(pathToFileURL(path).href, added));
+    if (waits(root)) {
+      const message = `require() cannot be used on an ESM graph with top-level await. Use import() instead. Requiring ${path}`;
+      throw Object.assign(new Error(message), { code: "ERR_REQUIRE_ASYNC_MODULE" });
+    }
+    const namespace = this.#runNow(root) as Readonly<Record<string, unknown>>;
+    if ("module.exports" in namespace) return namespace["module.exports"];
+    if (!("default" in namespace) || "__esModule" in namespace) return namespace;
+    // For code that was compiled from ES modules, which looks for `default` only then.
+    const marked = { __esModule: { value: true, enumerable: true }, ...Object.getOwnPropertyDescriptors(namespace) };
+    return Object.create(null, marked) as object;
+  }
+
+  /** Loads modules, and joins their variables before anything runs. Of a graph with an error nothing is kept. */
+  #graph(load: (added: string[]) => Importable): Graph {
+    const added: string[] = [];
+    try {
+      const root = load(added);
+      const modules = added.map((url) => this.#modules.get(url)).filter((module) => module instanceof EsModule);
+      for (const module of modules) module.connect();
+      return { root, modules };
+    } catch (error) {
+      for (const url of added) this.#modules.delete(url);
+      throw error;
+    }
+  }
+
+  #runNow(root: Importable): object {
+    if (root instanceof ForeignModule) root.evaluate();
+    else void this.#evaluator.evaluate(root);
+    return root.namespace;
+  }
+
+  async #run({ root, modules }: Graph): Promise<object> {
+    const waiting = modules.flatMap(({ ready }) => ready ?? []);
+    if (waiting.length > 0) await Promise.all(waiting);
+    if (root instanceof ForeignModule) root.evaluate();
+    else await this.#evaluator.evaluate(root);
+    return root.namespace;
+  }
+
+  #request({ specifier, type }: ModuleRequest, from: string, added: string[]): Importable {
+    const url = outside(() => resolveImport(specifier, from));
+    if (url.endsWith(".json") && type !== "json" && !isTypeScript(from)) {
+      const message = `Module "${url}" needs an import attribute of "type: json"`;
+      throw Object.assign(new TypeError(message), { code: "ERR_IMPORT_ATTRIBUTE_MISSING" });
+    }
+    return this.#load(url, added);
+  }
+
+  #load(url: string, added: string[]): Importable {
+    const known = this.#modules.get(url);
+    if (known !== undefined) return known;
+    const isFile = url.startsWith("file:");
+    const path = isFile ? fileURLToPath(url) : "";
+    const format = isFile ? outside(() => codeFile(path).format) : "builtin";
+    if (format === "module") return this.#loadModule(url, path, added);
+    const module = new ForeignModule(() =>
+      format === "builtin" ? this.#host.builtin(url.slice("node:".length)) : this.#host.require(path),
+    );
+    this.#modules.set(url, module);
+    added.push(url);
+    // Nothing in the runtime's own modules runs now, and what they export is known at once.
+    if (format === "builtin") module.evaluate();
+    return module;
+  }
+
+  #loadModule(url: string, path: string, added: string[]): EsModule {
+    const { scope, onFile } = this.#host;
+    const code = outside(() => {
+      const { text, sha256 } = codeFile(path);
+      onFile(path, sha256);
+      return esCode(url, text);
+    });
+    const meta = Object.assign(Object.create(null) as object, {
+      dirname: dirname(path),
+      filename: path,
+      resolve: (specifier: string) => outside(() => resolveImport(specifier, path)),
+      url,
+    });
+    const load = (specifier: unknown, options: unknown): Promise<object> => this.import(specifier, options, path);
+    const module = new EsModule(url, code, { scope, meta, load });
+    this.#modules.set(url, module);
+    added.push(url);
+    for (const request of code.requests) module.requests.push(this.#request(request, path, added));
+    return module;
+  }
+}
+
+function waits(module: Importable, seen = new Set<Importable>()): boolean {
+  if (module instanceof ForeignModule || seen.has(module)) return false;
+  seen.add(module);
+  return module.code.isAsync || module.requests.some((one) => waits(one, seen));
+}

@@ -1,0 +1,171 @@
+import { stripVTControlCharacters } from "node:util";
+import type { Fields } from "../../../system/ports/transport.ts";
+import type { LineListener } from "./start-process.ts";
+
+/** Way to read a state from a line: a pattern, one of several, or a value in a line of JSON (`json: user.role`). */
+export type LinePattern = string | RegExp | readonly (string | RegExp)[] | { readonly json: string };
+
+/**
+ * States read off printed lines. `{ "lock=held": "^holds" }` gives the state `lock` the value `held` at a line that matches; without a value,
+ * as in `{ role: "^I am (\\w+)" }`, it is the pattern's first group, or the one that is called like the state.
+ */
+export type Observe = Readonly<Record<string, LinePattern>>;
+
+interface Reading {
+  readonly value: string;
+  /** Contents of the pattern's named groups. */
+  readonly names: Readonly<Record<string, string>>;
+}
+
+/** A state as `observe` names it: `lock=held`, `role`, `lock>{job}=held`. */
+export interface ObservedState {
+  readonly key: string;
+  /** Absent where the line has it. */
+  readonly value: string | undefined;
+}
+
+/** Names in braces: what a line says there becomes part of the state's name. */
+const PLACES = /\{(\w+)\}/g;
+
+export function observedState(name: string): ObservedState {
+  const equals = name.indexOf("=");
+  return equals < 0 ? { key: name, value: undefined } : { key: name.slice(0, equals), value: name.slice(equals + 1) };
+}
+
+/** Reads states off whole lines and records them. @throws {SyntaxError} for a pattern that is none. */
+export function lineReader(observe: Observe): LineListener {
+  const readers = Object.entries(observe).map(([name, pattern]) => {
+    const state = observedState(name);
+    return { key: state.key, read: readerOf(state, pattern) };
+  });
+  return (_stream, text, { observer }) => {
+    const line = new Line(text);
+    for (const { key, read } of readers) {
+      const reading = read(line);
+      if (reading === undefined) continue;
+      const { names, value } = reading;
+      const isKnown = [...key.matchAll(PLACES)].every(
+        ([, name = ""]) => (names[name] ?? line.field(name)) !== undefined,
+      );
+      if (!isKnown) continue;
+      const fields: Fields = Object.fromEntries(Object.entries(names).filter(([name]) => !key.includes(`{${name}}`)));
+      const filled = key.replace(PLACES, (_, name: string) => names[name] ?? line.field(name) ?? "");
+      observer.state(filled, value, Object.keys(fields).length === 0 ? undefined : fields);
+    }
+  };
+}
+
+type Reader = (line: Line) => Reading | undefined;
+
+function readerOf({ key, value }: ObservedState, pattern: LinePattern): Reader {
+  if (typeof pattern === "object" && "json" in pattern) {
+    return (line) => {
+      const found = line.field(pattern.json);
+      return found === undefined ? undefined : { value: found, names: {} };
+    };
+  }
+  const patterns = [pattern].flat().map(asPattern);
+  return (line) => {
+    for (const one of patterns) {
+      const match = line.match(one);
+      if (match === undefined) continue;
+      const names = definedOnly(match.groups ?? {});
+      const { [key]: own = match[1], ...others } = names;
+      const found = value ?? own;
+      if (found !== undefined) return { value: found, names: value === undefined ? others : names };
+    }
+    return undefined;
+  };
+}
+
+/** Of a pattern in code its flags too, but for those that make it go on where it stopped. */
+function asPattern(pattern: string | RegExp): RegExp {
+  return typeof pattern === "string" ? new RegExp(pattern) : new RegExp(pattern, pattern.flags.replace(/[gy]/g, ""));
+}
+
+function definedOnly(groups: Readonly<Record<string, string | undefined>>): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(groups).filter((entry): entry is [string, string] => entry[1] !== undefined),
+  );
+}
+
+/** One printed line. Patterns also match the message of a JSON line, so one pattern fits both ways of logging. */
+class Line {
+  readonly #text: string;
+  #json: Readonly<Record<string, unknown>> | undefined | "unread" = "unread";
+
+  constructor(text: string) {
+    this.#text = text.includes("\u001b") ? stripVTControlCharacters(text) : text;
+  }
+
+  match(pattern: RegExp): RegExpExecArray | undefined {
+    const message = this.field("msg") ?? this.field("message");
+    return (message === undefined ? null : pattern.exec(message)) ?? pattern.exec(this.#text) ?? undefined;
+  }
+
+  /** A value of a line of JSON by its path, such as `user.role`; none where it is no text, number or truth value. */
+  field(path: string): string | undefined {
+    let value: unknown = this.#object;
+    for (const key of path.split(".")) {
+      if (typeof value !== "object" || value === null || !Object.hasOwn(value, key)) return undefined;
+      value = (value as Readonly<Record<string, unknown>>)[key];
+    }
+    return ["string", "number", "boolean"].includes(typeof value) ? String(value) : undefined;
+  }
+
+  get #object(): Readonly<Record<string, unknown>> | undefined {
+    if (this.#json !== "unread") return this.#json;
+    this.#json = undefined;
+    if (!this.#text.startsWith("{")) return undefined;
+    try {
+      this.#json = JSON.parse(this.#text) as Readonly<Record<string, unknown>>;
+    } catch {
+      // A line that only begins like one.
+    }
+    return this.#json;
+  }
+}
+
+/** Valid names of states, with placeholders for named groups: `lock>{job}`. */
+const NAME = /^[\w.-]+(>[\w.{}-]+)?(=.+)?$/;
+/** States that the simulator records of every node. */
+const TAKEN = /^(process|clock|link>.*)$/;
+
+/** Finds invalid entries of `observe`: name of the entry and expected form. */
+export function observeProblems(observe: Observe): { readonly name: string; readonly expected: string }[] {
+  return Object.entries(observe).flatMap(([name, pattern]) => {
+    const expected = nameProblem(name) ?? patternProblem(name, pattern);
+    return expected === undefined ? [] : [{ name, expected }];
+  });
+}
+
+function nameProblem(name: string): string | undefined {
+  const { key } = observedState(name);
+  if (!NAME.test(name)) return 'the name of a state, such as role, or one with its value, such as "lock=held"';
+  return TAKEN.test(key) ? `another name: the simulator records "${key}" of every node` : undefined;
+}
+
+function patternProblem(name: string, pattern: LinePattern): string | undefined {
+  const { key, value } = observedState(name);
+  if (typeof pattern === "object" && "json" in pattern)
+    return value === undefined ? undefined : `only ${key} as its name, because the field has the value`;
+  for (const one of [pattern].flat()) {
+    const groups = groupsOf(one);
+    if (typeof groups === "string") return `a regular expression: ${groups}`;
+    if (new RegExp(one).test("")) return "a pattern that does not match every line";
+    if (value === undefined && groups === 0)
+      return `a group that holds the value, such as "is (leader|follower)", or "${key}=VALUE" as its name`;
+  }
+  return undefined;
+}
+
+/** Number of groups in a pattern, or the error for an invalid one. */
+function groupsOf(pattern: string | RegExp): number | string {
+  try {
+    const source = new RegExp(pattern).source;
+    // Beside nothing, which always matches, every group is told.
+    return (new RegExp(`${source}|`).exec("")?.length ?? 1) - 1;
+  } catch (error) {
+    return (error as Error).message.replace(/^.*\/: /s, "");
+  }
+}

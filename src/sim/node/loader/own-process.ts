@@ -1,0 +1,228 @@
+import { EventEmitter } from "node:events";
+import { Readable, Writable } from "node:stream";
+import { StringDecoder } from "node:string_decoder";
+import { format } from "node:util";
+import type { NodeProcess, OutputName } from "../api/node-process.ts";
+import { ProcessExit } from "../../../system/ports/errors.ts";
+import type { NodeEnv } from "../../../system/ports/node.ts";
+import { running } from "../patches/calls.ts";
+import { mainGlobal } from "../patches/main-realm.ts";
+
+export interface OwnProcessOptions {
+  readonly process: NodeProcess;
+  readonly file: string;
+  readonly args: readonly string[];
+  /** The process is about to end by its own decision. */
+  readonly onExit: () => void;
+}
+
+/** Of any event, by name: what the process's own type lists is not all. */
+interface Emitter {
+  emit(event: string, ...args: unknown[]): boolean;
+  listenerCount(event: string): number;
+}
+
+/** Signals that end a process which does not handle them. */
+const SIGNALS: Readonly<Record<string, number>> = {
+  SIGHUP: 1,
+  SIGINT: 2,
+  SIGQUIT: 3,
+  SIGABRT: 6,
+  SIGKILL: 9,
+  SIGUSR1: 10,
+  SIGUSR2: 12,
+  SIGTERM: 15,
+};
+/** Offset that a shell adds to a signal number to form an exit code. */
+const BY_SIGNAL = 128;
+
+/** `process` of one simulated process. Its other members are the runtime's, and ambient ones have stand-ins. */
+export class OwnProcess {
+  /** The object that the program sees. */
+  readonly object: NodeJS.Process;
+  readonly #env: NodeEnv;
+  readonly #onExit: () => void;
+  #exitCode: number | string | undefined;
+  #isExiting = false;
+  #hasEnded = false;
+
+  constructor({ process, file, args, onExit }: OwnProcessOptions) {
+    const { env } = process;
+    this.#env = env;
+    this.#onExit = onExit;
+    const runtime = mainGlobal.process;
+    this.object = Object.create(runtime) as NodeJS.Process;
+    // Methods of its own, since a test runner may have replaced some of the runtime's process.
+    this.#define({ ...methodsOf(EventEmitter.prototype), constructor: runtime.constructor }, false);
+    Reflect.apply(EventEmitter as unknown as () => void, this.object, []);
+    const print = (stream: OutputName) => (text: string) => {
+      process.print(stream, text);
+    };
+    this.#define({
+      title: "node",
+      env: process.variables,
+      argv: [runtime.execPath, file, ...args],
+      argv0: "node",
+      execArgv: [],
+      mainModule: undefined,
+      stdout: new OutputStream(1, print("stdout")),
+      stderr: new OutputStream(2, print("stderr")),
+      stdin: Object.assign(Readable.from([]), { fd: 0 }),
+      exit: (code?: number | string) => this.#exit(code),
+      reallyExit: (code?: number | string) => this.#end(code),
+      abort: () => this.#end(BY_SIGNAL + 6),
+      kill: (pid: number, signal: string | number = "SIGTERM") => this.#kill(pid, signal),
+      emitWarning: (warning: string | Error, type?: unknown, code?: unknown) => {
+        this.#warn(warning, type, code);
+      },
+      // A simulated process has no parent, even if the surrounding one has.
+      ...{ send: undefined, disconnect: undefined, connected: false, channel: undefined },
+    });
+    Object.defineProperty(this.object, "exitCode", {
+      get: () => this.#exitCode,
+      set: (code: number | string | undefined) => {
+        this.#exitCode = code;
+      },
+      enumerable: true,
+      configurable: true,
+    });
+  }
+
+  get hasEnded(): boolean {
+    return this.#hasEnded;
+  }
+
+  /** An operator ends it: with SIGTERM, as those who run services do. @returns whether it handles that. */
+  terminate(): boolean {
+    return this.object.emit("SIGTERM", "SIGTERM");
+  }
+
+  /** {@link RunningProgram.caught} */
+  caught(error: unknown, isRejection: boolean): boolean {
+    const emitter = this.object as unknown as Emitter;
+    if (isRejection && emitter.listenerCount("unhandledRejection") > 0) {
+      // eslint-disable-next-line @typescript-eslint/prefer-promise-reject-errors -- Whatever the program rejected it with.
+      const promise = Promise.reject(error);
+      promise.catch(() => undefined);
+      return emitter.emit("unhandledRejection", error, promise);
+    }
+    const origin = isRejection ? "unhandledRejection" : "uncaughtException";
+    emitter.emit("uncaughtExceptionMonitor", error, origin);
+    if (emitter.emit("uncaughtException", error, origin)) return true;
+    this.#exitCode = 1;
+    this.#sayExit(1);
+    return false;
+  }
+
+  #define(members: Readonly<Record<string, unknown>>, enumerable = true): void {
+    for (const [key, value] of Object.entries(members))
+      Object.defineProperty(this.object, key, { value, enumerable, writable: true, configurable: true });
+  }
+
+  #exit(code: number | string | undefined): never {
+    if (code !== undefined) this.#exitCode = code;
+    this.#sayExit(codeOf(this.#exitCode));
+    return this.#end(this.#exitCode);
+  }
+
+  #sayExit(code: number): void {
+    if (this.#isExiting) return;
+    this.#isExiting = true;
+    this.object.emit("exit", code);
+  }
+
+  /** Ends the process at once: also code that swallows the error finds nothing of the world any more. */
+  #end(code: number | string | undefined): never {
+    this.#hasEnded = true;
+    this.#onExit();
+    const exit = new ProcessExit(codeOf(code));
+    running.onError?.(exit);
+    throw exit;
+  }
+
+  #kill(pid: number, signal: string | number): true {
+    if (pid !== this.object.pid) {
+      const error = new Error("kill ESRCH");
+      throw Object.assign(error, { errno: -3, code: "ESRCH", syscall: "kill" });
+    }
+    if (signal === 0) return true;
+    const [name, number] = Object.entries(SIGNALS).find((one) => one.includes(signal)) ?? [];
+    if (name === undefined || number === undefined)
+      throw Object.assign(new TypeError(`Unknown signal: ${String(signal)}`), { code: "ERR_UNKNOWN_SIGNAL" });
+    const arrives = (): void => {
+      if (name === "SIGKILL" || !this.object.emit(name as NodeJS.Signals, name as NodeJS.Signals))
+        this.#end(BY_SIGNAL + number);
+    };
+    this.#env.timers.create(name, arrives).arm(0);
+    return true;
+  }
+
+  #warn(warning: string | Error, type: unknown, code: unknown): void {
+    const options =
+      typeof type === "object" && type !== null ? (type as { type?: string; code?: string }) : { type, code };
+    const error = typeof warning === "string" ? new Error(warning) : warning;
+    if (typeof warning === "string") error.name = typeof options.type === "string" ? options.type : "Warning";
+    const label = typeof options.code === "string" ? `[${options.code}] ` : "";
+    this.object.nextTick(() => {
+      this.object.stderr.write(format("(node:%d) %s%s: %s\n", this.object.pid, label, error.name, error.message));
+      this.object.emit("warning", error);
+    });
+  }
+}
+
+function codeOf(code: number | string | undefined): number {
+  return Number(code ?? 0) & 0xff;
+}
+
+function methodsOf(prototype: object): Record<string, unknown> {
+  const entries = Object.getOwnPropertyNames(prototype).map((key): [string, unknown] => [
+    key,
+    Reflect.get(prototype, key),
+  ]);
+  return Object.fromEntries(entries.filter(([, value]) => typeof value === "function"));
+}
+
+/** Cuts what a process prints into lines. */
+export class Lines {
+  readonly #onLine: (line: string) => void;
+  #rest = "";
+
+  constructor(onLine: (line: string) => void) {
+    this.#onLine = onLine;
+  }
+
+  add(text: string): void {
+    const lines = (this.#rest + text).split("\n");
+    this.#rest = lines.pop() ?? "";
+    for (const line of lines) this.#onLine(line.endsWith("\r") ? line.slice(0, -1) : line);
+  }
+
+  /** The process ends: what it printed last is a line too. */
+  end(): void {
+    if (this.#rest !== "") this.add("\n");
+  }
+}
+
+/** `process.stdout` or `process.stderr` of a process whose output goes to a file. */
+class OutputStream extends Writable {
+  readonly fd: 1 | 2;
+  readonly #print: (text: string) => void;
+  /** Bytes of one character may come in two writes. */
+  readonly #decoder = new StringDecoder("utf8");
+
+  constructor(fd: 1 | 2, print: (text: string) => void) {
+    super({ decodeStrings: false, emitClose: false });
+    this.fd = fd;
+    this.#print = print;
+  }
+
+  override _write(chunk: string | Buffer, _encoding: BufferEncoding, done: () => void): void {
+    this.#print(typeof chunk === "string" ? chunk : this.#decoder.write(chunk));
+    done();
+  }
+
+  /** A process has its output until it ends, whatever it does to it. */
+  override _destroy(_error: Error | null, done: (error: Error | null) => void): void {
+    done(null);
+  }
+}

@@ -1,0 +1,140 @@
+import { Console } from "node:console";
+import { EventEmitter } from "node:events";
+import { existsSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { inspect } from "node:util";
+import { GLOBAL_DISPATCHERS } from "../api/fetch/fetch-api.ts";
+import type { NodeProcess, OutputName } from "../api/node-process.ts";
+import { ProcessStandIns } from "../api/shims.ts";
+import { FaultlineError } from "../../../system/ports/errors.ts";
+import type { NodeEnv, Program, RunningProgram } from "../../../system/ports/node.ts";
+import { outsideNodes as outside, running, untilTrapsGo } from "../patches/calls.ts";
+import { mainGlobal } from "../patches/main-realm.ts";
+import type { FileListener } from "./code-file.ts";
+import { IMPORT } from "./es-rewrite.ts";
+import { Modules } from "./modules.ts";
+import { ownGlobals } from "./own-globals.ts";
+import { Lines, OwnProcess } from "./own-process.ts";
+
+/** Hears each whole line that a process prints, as its node's own code. */
+export type LineListener = (stream: OutputName, line: string, env: NodeEnv) => void;
+
+export interface ProcessOptions {
+  /** Absolute path of the file that a node runs, as `node FILE` would. */
+  readonly file: string;
+  /** Variables of `process.env`; `{id}` stands for the node's name and `{peers}` for the others', with commas. */
+  readonly env?: Readonly<Record<string, string>>;
+  /** Arguments after the file in `process.argv`; `{id}` and `{peers}` as in `env`. */
+  readonly args?: readonly string[];
+  /** Absolute path of the working directory. Default: the folder of the file's package. */
+  readonly cwd?: string;
+  /** For a file that only exports: starts what it exports. */
+  readonly start?: (exports: never, env: NodeEnv) => unknown;
+  /** Hears of each file that a node loads, at each start. */
+  readonly onFile?: FileListener;
+  readonly onLine?: LineListener;
+}
+
+/** A record keeps this many characters of a longer line. */
+const LINE_MAX = 2_000;
+
+/** Starts a file of everyday Node.js as the process of the node that runs now. */
+export function startProcess(env: NodeEnv, options: ProcessOptions): RunningProgram {
+  const { file, args = [], start, onFile = () => undefined } = options;
+  keepRuntimeSettings();
+  const node = nodeProcess(file);
+  const fill = (text: string): string => text.replaceAll("{id}", env.id).replaceAll("{peers}", env.peers.join(","));
+  for (const [key, value] of Object.entries(options.env ?? {})) node.variables[key] = fill(value);
+  node.cwd = options.cwd ?? outside(() => packageFolder(dirname(file)));
+  const flush = printLines(node, options);
+  const own = new OwnProcess({ process: node, file, args: args.map(fill), onExit: flush });
+  const process = own.object;
+  const console = Object.assign(new Console(process.stdout, process.stderr), { Console });
+  const scope = { process, console, globals: ownGlobals({ process, console }) };
+  node.globals = scope.globals;
+  // The runtime's shows there once any process has used fetch.
+  for (const key of GLOBAL_DISPATCHERS)
+    Object.defineProperty(scope.globals, key, { value: undefined, writable: true, configurable: true });
+  const program = new Modules({ scope, onFile });
+  // For code that the program makes out of text.
+  const load = (specifier: unknown, options: unknown): Promise<object> => program.import(specifier, options, file);
+  Object.defineProperty(scope.globals, IMPORT, { value: load, configurable: true });
+  try {
+    const exports = program.run(file);
+    if (exports instanceof Promise) void exports.then((given) => start?.(given as never, env));
+    else start?.(exports as never, env);
+  } catch (error) {
+    if (own.hasEnded || !own.caught(error, false)) throw error;
+  }
+  return {
+    stop: () => {
+      own.terminate();
+    },
+    caught: (error, isRejection) => own.caught(error, isRejection),
+  };
+}
+
+function nodeProcess(file: string): NodeProcess {
+  const { standIns } = running;
+  if (standIns instanceof ProcessStandIns) return standIns.process;
+  const message = `${file} uses the API of Node.js, which only scenarios simulate. Run it in a scenario.`;
+  throw new FaultlineError("HOSTED_PROGRAM", message, { file });
+}
+
+/** Each whole line becomes a point of the node. @returns ends the last line. */
+function printLines(node: NodeProcess, { onLine }: ProcessOptions): () => void {
+  const { env } = node;
+  const linesOf = (stream: "stdout" | "stderr"): Lines =>
+    new Lines((line) => {
+      env.observer.point(stream, { text: line.length > LINE_MAX ? `${line.slice(0, LINE_MAX)}…` : line });
+      onLine?.(stream, line, env);
+    });
+  const lines = { stdout: linesOf("stdout"), stderr: linesOf("stderr") };
+  node.print = (stream, text) => {
+    lines[stream].add(text);
+  };
+  return () => {
+    lines.stdout.end();
+    lines.stderr.end();
+  };
+}
+
+/** The nearest folder with a `package.json`, from this one up. */
+function packageFolder(folder: string): string {
+  for (let here = folder; ; here = dirname(here)) {
+    if (existsSync(join(here, "package.json"))) return here;
+    if (dirname(here) === here) return folder;
+  }
+}
+
+export interface HostedProgramOptions extends ProcessOptions {
+  readonly name: string;
+}
+
+/** A program that is a file of everyday Node.js, with its packages. Every start of a node loads it anew. */
+export function hostedProgram(options: HostedProgramOptions): Program {
+  return { name: options.name, start: (env) => startProcess(env, options) };
+}
+
+let areKept = false;
+
+/** Puts back, when the traps go, what programs may set for the whole runtime: how stacks and objects are written, and when to warn. */
+function keepRuntimeSettings(): void {
+  if (areKept) return;
+  areKept = true;
+  const { Error } = mainGlobal;
+  const stacks = ["stackTraceLimit", "prepareStackTrace"].map(
+    (key) => [key, Object.getOwnPropertyDescriptor(Error, key)] as const,
+  );
+  const { defaultMaxListeners } = EventEmitter;
+  const options = { ...inspect.defaultOptions };
+  untilTrapsGo(() => {
+    areKept = false;
+    for (const [key, descriptor] of stacks) {
+      if (descriptor === undefined) Reflect.deleteProperty(Error, key);
+      else Object.defineProperty(Error, key, descriptor);
+    }
+    EventEmitter.defaultMaxListeners = defaultMaxListeners;
+    inspect.defaultOptions = options;
+  });
+}

@@ -1,0 +1,113 @@
+import { isFunctionName, type TrapRow } from "./patch-row.ts";
+
+/** Globals of a realm, and what belongs to them. Dates and `process.env` are not here: they take more than a call. */
+export function globalRows(realm: typeof globalThis): TrapRow[] {
+  const { AbortSignal, Atomics, FinalizationRegistry, Math, WeakRef, crypto, performance, process } = realm;
+  const prototypeOf = (value: object): object => Object.getPrototypeOf(value) as object;
+  const rows: TrapRow[] = [
+    { owner: realm, name: "", members: GLOBAL_ACTS, kind: "act" },
+    { owner: realm, name: "", members: ["WebSocket"], kind: "act", isDeferred: true },
+    { owner: realm, name: "", members: CLEARS, kind: "own" },
+    { owner: realm, name: "", members: ["WeakRef", "FinalizationRegistry"], kind: "read" },
+    { owner: WeakRef.prototype, name: "WeakRef", members: ["deref"], kind: "read" },
+    { owner: FinalizationRegistry.prototype, name: "FinalizationRegistry", members: ["register"], kind: "read" },
+    { owner: FinalizationRegistry.prototype, name: "FinalizationRegistry", members: ["unregister"], kind: "own" },
+    { owner: Math, name: "Math", members: ["random"], kind: "read" },
+    { owner: prototypeOf(performance), name: "performance", members: PERFORMANCE, kind: "read" },
+    { owner: prototypeOf(performance), name: "performance", members: PERFORMANCE_ENTRIES, kind: "own" },
+    { ...MARKS, owner: realm },
+    { owner: prototypeOf(crypto), name: "crypto", members: ["randomUUID", "getRandomValues"], kind: "read" },
+    { owner: prototypeOf(crypto.subtle), name: "crypto.subtle", members: isFunctionName, kind: "act" },
+    { owner: process, name: "process", members: PROCESS_READS, kind: "read" },
+    { owner: process.memoryUsage, name: "process.memoryUsage", members: ["rss"], kind: "read" },
+    { owner: process, name: "process", members: ["exit", "reallyExit", "abort", "kill", "chdir"], kind: "act" },
+    { owner: AbortSignal, name: "AbortSignal", members: ["timeout"], kind: "act" },
+    { owner: Atomics, name: "Atomics", members: ["wait", "waitAsync"], kind: "act" },
+    ...localeRows(realm),
+  ];
+  const { navigator, Temporal, WebAssembly } = realm as unknown as {
+    navigator?: object;
+    Temporal?: { Now?: object };
+    WebAssembly?: object;
+  };
+  if (navigator !== undefined)
+    rows.push({ owner: prototypeOf(navigator), name: "navigator", members: NAVIGATOR, kind: "read" });
+  if (WebAssembly !== undefined) rows.push({ owner: WebAssembly, name: "WebAssembly", members: WASM, kind: "act" });
+  if (Temporal?.Now !== undefined) {
+    rows.push({ owner: Temporal.Now, name: "Temporal.Now", members: isFunctionName, kind: "read" });
+    for (const [name, type] of Object.entries(Object.getOwnPropertyDescriptors(Temporal)))
+      if (typeof type.value === "function")
+        rows.push({
+          ...{ owner: (type.value as { prototype: object }).prototype, name: `Temporal.${name}` },
+          ...{ members: ["toLocaleString"], kind: "read", when: ([locale]) => locale === undefined },
+        });
+  }
+  return rows;
+}
+
+export const CLEARS = ["clearTimeout", "clearInterval", "clearImmediate"];
+/** A mark without a time has the present one. */
+export const MARKS: Omit<TrapRow, "owner"> = {
+  name: "",
+  members: ["PerformanceMark"],
+  kind: "read",
+  isLazy: true,
+  when: (args) => (args[1] as { startTime?: unknown } | undefined)?.startTime === undefined,
+};
+const GLOBAL_ACTS = [
+  ...["setTimeout", "setInterval", "setImmediate", "fetch"],
+  ...["EventSource", "MessageChannel", "BroadcastChannel"],
+];
+const PERFORMANCE = ["now", "mark", "measure", "toJSON", "timeOrigin", "nodeTiming", "eventLoopUtilization"];
+/** They only look at what a node itself has measured. */
+const PERFORMANCE_ENTRIES = [
+  ...["getEntries", "getEntriesByName", "getEntriesByType", "clearMarks", "clearMeasures", "markResourceTiming"],
+];
+const PROCESS_READS = [
+  ...["pid", "ppid", "cwd", "hrtime", "uptime", "cpuUsage", "memoryUsage", "resourceUsage", "getActiveResourcesInfo"],
+  ...["availableMemory", "constrainedMemory", "threadCpuUsage"],
+  ...["getuid", "geteuid", "getgid", "getegid", "getgroups", "umask"],
+];
+const WASM = ["compile", "instantiate", "compileStreaming", "instantiateStreaming"];
+const NAVIGATOR = ["hardwareConcurrency", "language", "languages", "platform", "userAgent"];
+
+/** Locale and time zone of the machine: asked for wherever a call names none of its own. */
+function localeRows({ BigInt, Date, Intl, Number, String }: typeof globalThis): TrapRow[] {
+  const inLocale = (index: number) => (args: readonly unknown[]) => args[index] === undefined;
+  const inZone = (args: readonly unknown[]): boolean =>
+    args[0] === undefined || (args[1] as { timeZone?: unknown } | undefined)?.timeZone === undefined;
+  const of = (owner: object, name: string, members: readonly string[], when?: TrapRow["when"]): TrapRow => ({
+    owner,
+    name,
+    members,
+    kind: "read",
+    ...(when === undefined ? {} : { when }),
+  });
+  const date = "Date.prototype";
+  return [
+    of(Intl, "Intl", ["DateTimeFormat"], inZone),
+    of(Intl, "Intl", INTL, inLocale(0)),
+    of(Intl.DateTimeFormat.prototype, "Intl.DateTimeFormat.prototype", ["formatToParts"], inLocale(0)),
+    {
+      ...of(Intl.DateTimeFormat.prototype, "Intl.DateTimeFormat.prototype", ["format"]),
+      // Looking it up says nothing of the date.
+      kind: "own",
+    },
+    of(String.prototype, "String.prototype", ["localeCompare"], inLocale(1)),
+    of(String.prototype, "String.prototype", ["toLocaleUpperCase", "toLocaleLowerCase"], inLocale(0)),
+    of(Number.prototype, "Number.prototype", ["toLocaleString"], inLocale(0)),
+    of(BigInt.prototype, "BigInt.prototype", ["toLocaleString"], inLocale(0)),
+    of(Date.prototype, date, ["toLocaleString", "toLocaleDateString", "toLocaleTimeString"], inZone),
+    of(Date.prototype, date, ["toString", "toDateString", "toTimeString", "getTimezoneOffset"]),
+    of(Date.prototype, date, ["getFullYear", "getMonth", "getDate", "getDay", "getHours", "getMinutes"]),
+    of(Date.prototype, date, ["setFullYear", "setMonth", "setDate", "setHours", "setMinutes"]),
+    // Only where summer begins or ends, or long ago, do these know the zone.
+    { owner: Date.prototype, name: date, members: ["getSeconds", "setSeconds", "setMilliseconds"], kind: "own" },
+    { owner: Date.prototype, name: date, members: ["getYear", "setYear"], kind: "own" },
+  ];
+}
+
+const INTL = [
+  ...["NumberFormat", "Collator", "PluralRules", "RelativeTimeFormat", "ListFormat", "Segmenter", "DurationFormat"],
+  "DisplayNames",
+];

@@ -1,0 +1,40 @@
+import type { NodeId } from "./node-id.ts";
+
+/** The server's end of a TCP connection. Bytes are Latin-1 strings, one character for each byte. */
+export interface TcpConnection {
+  readonly peer: NodeId;
+  /** The error that ended the connection, such as `ECONNRESET`. */
+  readonly failure: string | undefined;
+  /** True if data, the end of the stream or an error waits to be read. */
+  readonly isReadable: boolean;
+  /** True once all data before the peer's FIN has been read. */
+  readonly isAtEnd: boolean;
+  /** While true, arriving data calls {@link onReady}. */
+  wantsData: boolean;
+  /** Called in an event of the process when the state of the connection has changed. */
+  onReady: (() => void) | undefined;
+  /** Schedules another call of {@link onReady}. */
+  wake(): void;
+  /** @returns at most `bytesMax` received bytes; the empty string if there are none. */
+  read(bytesMax: number): string;
+  write(data: string): void;
+  close(): void;
+}
+
+export interface TcpListenOptions {
+  /** 0 for any free port. */
+  readonly port: number;
+  /** Limit of the accept queue. Further connections get no answer until there is room. */
+  readonly backlog: number;
+  /** Accepts connections from this machine only, as a server on 127.0.0.1 does. */
+  readonly isLocal?: boolean;
+  /** Called in an event of the process for each connection that enters the accept queue. */
+  readonly onReady: () => void;
+}
+
+/** A listening TCP socket. */
+export interface TcpListener {
+  /** @returns the oldest connection of the accept queue. */
+  accept(): TcpConnection | undefined;
+  close(): void;
+}

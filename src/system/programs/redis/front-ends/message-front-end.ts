@@ -1,0 +1,181 @@
+import { ACQUIRE, EXTEND, RELEASE, TAKE_OVER } from "../../../components/lock/lock-scripts.ts";
+import { PUBLISH } from "../../../components/replication/lease-notes.ts";
+import type { NodeEnv } from "../../../ports/node.ts";
+import type { RedisReply } from "../../../ports/redis.ts";
+import { Refusal } from "../data/refusal.ts";
+import type { Engine } from "../engine/engine.ts";
+import { Session } from "../engine/session.ts";
+import { Wait } from "../engine/waiting.ts";
+import { type RedisAnswer, type RedisRequest, scriptDigest } from "../protocol.ts";
+import { as2, ErrorReply, isList, NO_ARRAY, type Reply, Several, Status } from "../resp/reply.ts";
+import type { Mood } from "./server-mode.ts";
+
+type NodeId = NodeEnv["id"];
+
+/** The package's own scripts, which a server knows from its start. */
+const OWN_SCRIPTS = [ACQUIRE, EXTEND, RELEASE, TAKE_OVER, PUBLISH].map((text) => [scriptDigest(text), text] as const);
+
+/**
+ * Answers messages of a `SimRedisClient`. It runs a command at the moment it arrives. Unlike on one TCP connection, two commands of a client may
+ * overtake each other on a network that reorders; a command is run at most once for each life of the server.
+ */
+export class MessageDoor {
+  readonly #env: NodeEnv;
+  readonly #engine: Engine;
+  readonly #mood: Mood;
+  /** Connections of this life: another one has others. */
+  #sessions = new Sessions();
+  #clients = new Map<string, Session>();
+  #scripts = new Map(OWN_SCRIPTS);
+
+  constructor(env: NodeEnv, engine: Engine, mood: Mood) {
+    this.#env = env;
+    this.#engine = engine;
+    this.#mood = mood;
+    env.transport.subscribe((from, message) => {
+      if (message.type === "redis.request") this.#receive(from, message as RedisRequest);
+    });
+  }
+
+  /** Deletes all sessions at the start of another life. */
+  forget(): void {
+    this.#sessions = new Sessions();
+    this.#clients = new Map();
+    this.#scripts = new Map(OWN_SCRIPTS);
+  }
+
+  #receive(from: NodeId, request: RedisRequest): void {
+    // Sent again while its answer is held back: that one answers it.
+    if (!this.#mood.isServing || this.#sessions.isHeldBack(from, request)) return;
+    const answer = this.#answer(from, request);
+    if (this.#mood.slowMs === 0) this.#env.transport.send(from, answer);
+    else this.#holdBack(from, answer);
+  }
+
+  /** An answer under way is lost with the life that gave it. */
+  #holdBack(to: NodeId, answer: RedisAnswer): void {
+    const sessions = this.#sessions;
+    sessions.holdBack(to, answer);
+    this.#env.observer.point("redis.hold", { to, byMs: this.#mood.slowMs });
+    const timer = this.#env.timers.create("slow answer", () => {
+      if (this.#sessions !== sessions) return;
+      sessions.letGo(to, answer);
+      this.#env.transport.send(to, answer);
+    });
+    timer.arm(this.#mood.slowMs);
+  }
+
+  #answer(from: NodeId, { session, id, command }: RedisRequest): RedisAnswer {
+    const known = this.#sessions.answer(from, session, id);
+    if (known !== undefined) return known;
+    const answer: RedisAnswer = { type: "redis.reply", session, id, ...this.#run(from, command) };
+    this.#sessions.remember(from, answer);
+    this.#engine.settle();
+    return answer;
+  }
+
+  #run(from: NodeId, command: readonly string[]): { value: RedisReply; error: string } {
+    try {
+      const reply = this.#execute(this.#clientOf(from), this.#withScript(command.map(toBytes)));
+      if (reply instanceof ErrorReply) throw new Refusal(reply.text);
+      return { value: toPlain(reply), error: "" };
+    } catch (error) {
+      if (error instanceof Refusal) return { value: null, error: error.message };
+      throw error;
+    }
+  }
+
+  #execute(client: Session, words: readonly string[]): Reply {
+    const reply = this.#engine.run(client, this.#engine.commands.find(words), words);
+    return reply instanceof Wait ? (reply.attempt() ?? reply.late) : reply;
+  }
+
+  /** Puts a script's text in place of its name, which these clients make in their own way. */
+  #withScript(words: readonly string[]): readonly string[] {
+    const [command, script = "", ...rest] = words;
+    if (command === "EVAL") this.#scripts.set(scriptDigest(toText(script)), script);
+    if (command !== "EVALSHA") return words;
+    const text = this.#scripts.get(script);
+    return text === undefined ? words : ["EVAL", text, ...rest];
+  }
+
+  #clientOf(from: NodeId): Session {
+    let client = this.#clients.get(from);
+    if (client === undefined) {
+      client = new Session(this.#engine, from, { write: () => undefined, close: () => undefined });
+      this.#clients.set(from, client);
+    }
+    return client;
+  }
+}
+
+const PLAIN = /^[\0-\x7f]*$/;
+
+/** UTF-8, one byte to a character. */
+function toBytes(text: string): string {
+  return PLAIN.test(text) ? text : Buffer.from(text, "utf8").toString("latin1");
+}
+function toText(bytes: string): string {
+  return PLAIN.test(bytes) ? bytes : Buffer.from(bytes, "latin1").toString("utf8");
+}
+
+function toPlain(reply: Reply): RedisReply {
+  if (typeof reply === "string") return toText(reply);
+  if (typeof reply === "number" || reply === null) return reply;
+  if (typeof reply === "bigint") return Number(reply);
+  if (isList(reply)) return reply.map(toPlain);
+  if (reply === NO_ARRAY) return null;
+  if (reply instanceof Status || reply instanceof ErrorReply) return toText(reply.text);
+  return toPlain(reply instanceof Several ? reply.replies : as2(reply));
+}
+
+/** Connections remembered, and answers remembered of each. */
+const SESSIONS_MAX = 256;
+const ANSWERS_MAX = 256;
+
+/** Replies on each connection. A repeated command receives its stored reply and is not run again. */
+class Sessions {
+  readonly #sessions = new Map<string, Map<number, RedisAnswer>>();
+  readonly #held = new Set<string>();
+
+  answer(from: string, session: string, id: number): RedisAnswer | undefined {
+    return this.#sessions.get(`${from}/${session}`)?.get(id);
+  }
+
+  remember(from: string, answer: RedisAnswer): void {
+    const name = `${from}/${answer.session}`;
+    let answers = this.#sessions.get(name);
+    if (answers === undefined) {
+      this.#sessions.set(name, (answers = new Map<number, RedisAnswer>()));
+      trim(this.#sessions, SESSIONS_MAX);
+    }
+    answers.set(answer.id, answer);
+    trim(answers, ANSWERS_MAX);
+  }
+
+  holdBack(from: string, call: Call): void {
+    this.#held.add(nameOf(from, call));
+  }
+  letGo(from: string, call: Call): void {
+    this.#held.delete(nameOf(from, call));
+  }
+  isHeldBack(from: string, call: Call): boolean {
+    return this.#held.has(nameOf(from, call));
+  }
+}
+
+interface Call {
+  readonly session: string;
+  readonly id: number;
+}
+
+function nameOf(from: string, { session, id }: Call): string {
+  return `${from}/${session}/${String(id)}`;
+}
+
+function trim(map: Map<unknown, unknown>, size: number): void {
+  for (const key of map.keys()) {
+    if (map.size <= size) return;
+    map.delete(key);
+  }
+}
