@@ -74,6 +74,7 @@ const BANNED_IMPORTS = [
 export default defineConfig(
   globalIgnores([
     "test/releases/e06ae3f",
+    "test/releases/68d8a50",
     "dist/",
     "coverage/",
     "reports/",

@@ -5,8 +5,8 @@ import { surfaceOf } from "./surface.mjs";
 
 const now = surfaceOf(".");
 
-it("nothing that e06ae3f exports, takes or prints has disappeared", () => {
-  const then = JSON.parse(readFileSync(join(import.meta.dirname, "e06ae3f/surface.json"), "utf8")) as unknown;
+it.each(["e06ae3f", "68d8a50"])("nothing that %s exports, takes or prints has disappeared", (release) => {
+  const then = JSON.parse(readFileSync(join(import.meta.dirname, release, "surface.json"), "utf8")) as unknown;
   expect(missing(then, now)).toEqual([]);
 });
 

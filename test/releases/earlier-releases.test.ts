@@ -1,5 +1,5 @@
-// What the first release could read and run, this one reads and runs.
-import { cpSync, mkdtempSync, rmSync } from "node:fs";
+// What an earlier release could read and run, this one reads and runs.
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
@@ -7,7 +7,7 @@ import { compareRuns } from "../../src/lab/explore/replay.ts";
 import { judgeKept, runKept } from "../../src/lab/explore/corpus.ts";
 import { runScenario } from "../../src/lab/run/run-scenario.ts";
 import { loadFile } from "../../src/cli/scenario-files.ts";
-import { loadStoredRun } from "../../src/cli/stored-run.ts";
+import { loadStoredRun, readStored } from "../../src/cli/stored-run.ts";
 import { writeReport } from "../../src/lab/report/write-report.ts";
 import { HlcClock } from "../../src/system/components/hlc/index.ts";
 import {
@@ -19,39 +19,55 @@ import {
 } from "../../src/system/components/receipts/index.ts";
 import { FsDisk, openWasmSqlite, SystemClock, SystemTimers } from "../../src/system/live/index.ts";
 
-const release = join(import.meta.dirname, "e06ae3f");
+const RELEASES = ["e06ae3f", "68d8a50"];
+const OUTCOMES = ["holds", "violated"];
+const here = import.meta.dirname;
 const copy = mkdtempSync(join(tmpdir(), "faultline-release-"));
-cpSync(release, copy, { recursive: true });
 afterAll(() => {
   rmSync(copy, { recursive: true });
 });
 
-describe("what was written for e06ae3f", () => {
-  it.each([
-    ["orders.ts", "holds"],
-    ["two-leaders.ts", "violated"],
-  ])("runs as it did: %s", async (file, outcome) => {
-    const [loaded] = await loadFile(join(release, file));
-    expect((await runScenario(loaded!, { seed: "1" })).result.outcome).toBe(outcome);
-  });
+const filesIn = (folder: string): string[] =>
+  RELEASES.flatMap((release) => readdirSync(join(here, release, folder)).map((name) => join(release, folder, name)));
 
-  it("is kept as the failure that it was", async () => {
-    const [loaded] = await loadFile(join(release, "corpus/receipt-taken-twice.yaml"));
+/** Each line of `exits.txt` has a file and its exit code at seed 1. */
+const exits = readFileSync(join(here, "68d8a50/programs/exits.txt"), "utf8")
+  .trim()
+  .split("\n")
+  .map((line) => line.split(" "))
+  .map(([file, code]) => [`68d8a50/programs/${file}`, Number(code)] as const);
+
+describe("a file of an earlier release", () => {
+  it.each([["e06ae3f/orders.ts", 0], ["e06ae3f/two-leaders.ts", 1], ...exits] as const)(
+    "runs as it did: %s exits with %d",
+    async (file, code) => {
+      const [loaded] = await loadFile(join(here, file));
+      expect((await runScenario(loaded!, { seed: "1" })).result.outcome).toBe(OUTCOMES[code]);
+    },
+  );
+
+  it.each(filesIn("corpus"))("is kept as the failure that it was: %s", async (file) => {
+    const [loaded] = await loadFile(join(here, file));
     const { found } = loaded!.input;
     expect(judgeKept(found!, await runKept(loaded!, found!.seed))).toMatchObject({ state: "fixed", isAsKept: true });
   });
 
-  it("is read as a stored run, drawn, and the same when it runs again", async () => {
-    const stored = await loadStoredRun(join(release, "runs/two-leaders-1"), undefined);
+  it.each(filesIn("runs"))("is read as a stored run, and drawn: %s", async (folder) => {
+    const stored = readStored(join(here, folder));
+    const { html } = await writeReport(join(copy, folder), stored.result, stored.trace!);
+    expect(html).toBe(join(copy, folder, "timeline.html"));
+  });
+
+  it("is the same run when it runs again", async () => {
+    const stored = await loadStoredRun(join(here, "e06ae3f/runs/two-leaders-1"), undefined);
     const again = await runScenario(stored.loaded, { seed: stored.seed, keepTrace: true });
     expect(compareRuns({ result: stored.result!, trace: stored.trace! }, again)).toMatchObject({ isSame: true });
-    const { html } = await writeReport(join(copy, "drawn"), stored.result!, stored.trace!);
-    expect(html).toBe(join(copy, "drawn", "timeline.html"));
   });
 });
 
-it("receipts and the clock that e06ae3f stored open whole, in order", async () => {
-  const folder = join(copy, "stored/till");
+it.each(RELEASES)("receipts and the clock that %s stored open whole, in order", async (release) => {
+  const folder = join(copy, release, "till");
+  cpSync(join(here, release, "stored/till"), folder, { recursive: true });
   const observer = silentObserver;
   const [clock, timers, disk] = [new SystemClock(), new SystemTimers(), await FsDisk.open(folder)];
   const engine = await openWasmSqlite(join(folder, "receipts.db"));

@@ -11,9 +11,14 @@ afterAll(() => {
   rmSync(copy, { recursive: true });
 });
 
-it.each(["quorum", "async"] as const)("a database that e06ae3f stored goes on: %s", async (durability) => {
-  const folder = join(copy, durability);
-  cpSync(join(import.meta.dirname, "e06ae3f/stored", durability), folder, { recursive: true });
+it.each([
+  ["e06ae3f", "quorum"],
+  ["e06ae3f", "async"],
+  ["68d8a50", "quorum"],
+  ["68d8a50", "async"],
+] as const)("a database that %s stored goes on: %s", async (release, durability) => {
+  const folder = join(copy, release, durability);
+  cpSync(join(import.meta.dirname, release, "stored", durability), folder, { recursive: true });
   const engine = await openWasmSqlite(join(folder, "orders.db"));
   let database: SqlNode | undefined;
   const program = sqlNode(engine, (opened) => (database = opened));
