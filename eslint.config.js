@@ -1,7 +1,16 @@
 import js from "@eslint/js";
 import { defineConfig, globalIgnores } from "eslint/config";
 import tseslint from "typescript-eslint";
-import { plainEnglish } from "./scripts/plain-english.mjs";
+import { fieldWords, plainEnglish } from "./scripts/plain-english.mjs";
+
+/** Folders whose comments still use the words that `field-words` rejects. */
+const OLD_VOCABULARY = [
+  "src/system/{components,live,node,ports}/**",
+  "src/system/programs/{*.ts,!(redis)/**}",
+  "src/{lab,packs,history,cli,integrations,sim/faults}/**",
+  "src/{index,sim/cluster,sim/state-board}.ts",
+  "{test,scripts,bench}/**",
+];
 
 /** Rooms whose code may run in a simulation: one seed must decide everything that happens in them. */
 const SIMULATED_ROOMS = ["system/components", "system/programs", "sim", "lab/checkers", "lab/workloads"].map(
@@ -126,9 +135,16 @@ export default defineConfig(
     languageOptions: { parserOptions: { project: "./src/lab/report/viewer/tsconfig.json" } },
   },
   {
+    plugins: { faultline: { rules: { "plain-english": plainEnglish, "field-words": fieldWords } } },
+  },
+  {
     files: ["src/**/*.ts"],
-    plugins: { faultline: { rules: { "plain-english": plainEnglish } } },
     rules: { "faultline/plain-english": "error" },
+  },
+  {
+    files: ["{src,test,scripts,bench}/**/*.{ts,mjs}"],
+    ignores: OLD_VOCABULARY,
+    rules: { "faultline/field-words": "error" },
   },
   {
     files: SIMULATED_ROOMS,

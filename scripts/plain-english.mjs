@@ -1,5 +1,5 @@
 // The offences against plain English that a machine can find, in comments, docs and messages. ESLint reports them in comments
-// (`plain-english`), and test/docs/plain-english.test.ts in the pages.
+// (`plain-english`, `field-words`), and test/docs/plain-english.test.ts in the pages.
 
 /** Words of a sentence at most. */
 const WORDS_MAX = 30;
@@ -19,12 +19,43 @@ const PATTERNS = [
   },
 ];
 
+/** Words that only this project would use, each with the words of the field. */
+const PRIVATE_WORDS = [
+  [/\b(?:tells?|told|telling)\b(?![^.]*\bapart\b)/i, "emit, report, log, send or return"],
+  [/\b(?:hears?|heard|hearing)\b/i, "receive"],
+  [/\banew\b/i, "again"],
+  [/\bthe runtime\b/i, "Node.js"],
+  [/\bstand-ins?\b/i, "shim or fake"],
+  [/\btrap(?:s|ped)?\b/i, "patch"],
+  [/\bambient calls?\b/i, "non-deterministic call"],
+  [/\bgreet(?:s|ed|ings?)?\b/i, "handshake, SYN or hello"],
+  [/\b(?:stands?|stood|standing) still\b/i, "is paused, hangs or is starved"],
+  [/\bplanted bugs?\b/i, "mutant"],
+  [/\bmend(?:s|ed)?\b/i, "fix"],
+  [/\bfencing numbers?\b/i, "fencing token"],
+  [/\bways? to fail\b/i, "failure signature"],
+  [/\bkept failures?\b/i, "regression case"],
+  [/\b(?:storyteller|asides)\b/i, "narrator, side events"],
+  [/\bsqueezed\b/i, "delta-coded"],
+  [/\bspared\b/i, "excluded"],
+  [/\b(?:doors?|moods?)\b/i, "front end, entry point or mode"],
+];
+
 /**
  * @param {string} text  One paragraph, without markup.
  * @returns {{ sentence: string, advice: string }[]}
  */
-export function offencesIn(text) {
-  const sentences = text
+export function privateWordsIn(text) {
+  return splitSentences(text).flatMap((sentence) =>
+    PRIVATE_WORDS.flatMap(([pattern, standard]) => {
+      const word = pattern.exec(sentence.replace(/"[^"]*"/g, "quote"))?.[0];
+      return word === undefined ? [] : [{ sentence, advice: `Replace "${word}" with the field's word: ${standard}.` }];
+    }),
+  );
+}
+
+function splitSentences(text) {
+  return text
     .replace(/`[^`]*`/g, "code")
     .replace(/\{@link ([^}]*)\}/g, "link")
     .replace(/\[([^\]]*)\]\([^)]*\)/g, "$1")
@@ -32,7 +63,14 @@ export function offencesIn(text) {
     .split(/(?<=[.!?:;])\s+(?=\S)/)
     .map((sentence) => sentence.trim())
     .filter(Boolean);
-  return sentences.flatMap((sentence) => [
+}
+
+/**
+ * @param {string} text  One paragraph, without markup.
+ * @returns {{ sentence: string, advice: string }[]}
+ */
+export function offencesIn(text) {
+  return splitSentences(text).flatMap((sentence) => [
     ...PATTERNS.filter(({ pattern }) => pattern.test(sentence)).map(({ advice }) => ({ sentence, advice })),
     ...(sentence.split(/\s+/).length > WORDS_MAX
       ? [{ sentence, advice: `Make it several sentences: ${String(WORDS_MAX)} words at most.` }]
@@ -101,14 +139,14 @@ export function paragraphsOfPage(page) {
     .filter(Boolean);
 }
 
-/** The rule for ESLint. */
-export const plainEnglish = {
+/** Creates an ESLint rule that applies `find` to each paragraph of each comment. */
+const createRule = (find) => ({
   meta: { type: "suggestion", schema: [], messages: { offence: '{{advice}} In: "{{sentence}}"' } },
   create: (context) => ({
     Program() {
       for (const comment of context.sourceCode.getAllComments())
         for (const paragraph of paragraphsOf(comment.value))
-          for (const { sentence, advice } of offencesIn(paragraph))
+          for (const { sentence, advice } of find(paragraph))
             context.report({
               loc: comment.loc,
               messageId: "offence",
@@ -116,4 +154,7 @@ export const plainEnglish = {
             });
     },
   }),
-};
+});
+
+export const plainEnglish = createRule(offencesIn);
+export const fieldWords = createRule(privateWordsIn);

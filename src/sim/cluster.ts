@@ -8,7 +8,7 @@ import type { Kernel } from "./kernel/kernel.ts";
 import type { Rng } from "./kernel/rng.ts";
 import type { NetworkConfig } from "./network/link-effect.ts";
 import { SimNetwork } from "./network/sim-network.ts";
-import { ServiceBook } from "./process/sim-machine.ts";
+import { ServiceRegistry } from "./process/sim-machine.ts";
 import type { NodeSpec, NodeWorld, ProgramError } from "./process/node-world.ts";
 import { SimNode } from "./process/sim-node.ts";
 import { registerTimers } from "./process/sim-timers.ts";
@@ -28,7 +28,7 @@ export interface ClusterOptions {
   /** Check messages and freeze them deeply when they are sent. Default false. */
   readonly strict?: boolean;
   /** Makes what a process gets in place of ambient calls; without it those leave the simulation. */
-  readonly standIns?: NodeWorld["standIns"];
+  readonly shims?: NodeWorld["shims"];
 }
 
 /**
@@ -72,8 +72,8 @@ export class Cluster {
         (work as (cause: RecordId) => void)(cause);
       }),
       errors: this.#errors,
-      standIns: options.standIns,
-      services: new ServiceBook(() => {
+      shims: options.shims,
+      services: new ServiceRegistry(() => {
         for (const node of this.nodes) node.equip();
       }),
     };

@@ -1,8 +1,9 @@
 import { gunzipSync, gzipSync } from "node:zlib";
-import { RECORD_WIDTH, Trace, type Body } from "./trace.ts";
+import { Column, RECORD_WIDTH } from "./column.ts";
+import { Trace, type Body } from "./trace.ts";
 
 const MAGIC = "FAULTLINE-TRACE";
-/** Version of the stored format; a reader refuses what it does not know. */
+/** Version of the stored format; readers reject unknown versions. */
 export const TRACE_VERSION = 1;
 
 interface Header {
@@ -13,7 +14,7 @@ interface Header {
   readonly bodies: readonly Body[];
 }
 
-/** Why stored bytes are not a trace. */
+/** Error for bytes that are not a valid trace. */
 export class TraceFormatError extends Error {
   override name = "TraceFormatError";
 }
@@ -24,7 +25,7 @@ export class TraceFormatError extends Error {
  */
 export function encodeTrace(trace: Trace): Uint8Array {
   const { count, strings } = trace;
-  const { texts, places } = distinctBodies(trace.bodies);
+  const { texts, indexes } = distinctBodies(trace.bodies);
   // The bodies are JSON already.
   const start = JSON.stringify({ magic: MAGIC, version: TRACE_VERSION, count, strings } satisfies Omit<
     Header,
@@ -38,29 +39,33 @@ export function encodeTrace(trace: Trace): Uint8Array {
   for (let id = 0; id < count; id++) {
     for (let column = 0; column < RECORD_WIDTH; column++) {
       const cell = trace.cell(id, column);
-      cells.setInt32((column * count + id) * 4, column === 10 && cell >= 0 ? (places[cell] as number) : cell, true);
+      cells.setInt32(
+        (column * count + id) * 4,
+        column === Column.body && cell >= 0 ? (indexes[cell] as number) : cell,
+        true,
+      );
     }
   }
   // Level 6 takes half as long again, for 5 % of the size.
   return gzipSync(out, { level: 5 });
 }
 
-/** @returns the JSON of each distinct body, and for each body its place among those. */
-function distinctBodies(bodies: readonly Body[]): { texts: string[]; places: Int32Array } {
+/** @returns the JSON of each distinct body, and for each body its index among those. */
+function distinctBodies(bodies: readonly Body[]): { texts: string[]; indexes: Int32Array } {
   const known = new Map<string, number>();
-  const places = new Int32Array(bodies.length);
-  let place = -1;
+  const indexes = new Int32Array(bodies.length);
+  let distinct = -1;
   bodies.forEach((body, index) => {
     // A broadcast is one object.
     if (body !== bodies[index - 1]) {
       // A program can record a function, which has no JSON; in a list it is null.
       const text = (JSON.stringify(body) as string | undefined) ?? "null";
-      place = known.get(text) ?? known.size;
-      if (place === known.size) known.set(text, place);
+      distinct = known.get(text) ?? known.size;
+      if (distinct === known.size) known.set(text, distinct);
     }
-    places[index] = place;
+    indexes[index] = distinct;
   });
-  return { texts: [...known.keys()], places };
+  return { texts: [...known.keys()], indexes };
 }
 
 /** @throws {TraceFormatError} when the bytes are not a trace, are cut short, or come from another version. */

@@ -17,13 +17,13 @@ const K5 = 0x165667b1;
 export class Digest {
   #a = 0x6a09e667 | 0;
   #b = 0xbb67ae85 | 0;
-  /** The two lanes of each text, by its number. */
+  /** The two lanes of each interned string, by id. */
   #texts = new Int32Array(128);
   readonly #body = new PlainHash();
-  /** The unchanging body folded last. */
+  /** The last immutable body that was folded. */
   #fixed: Plain | undefined;
 
-  /** Gives a text its number. The empty one, which most records have somewhere, has no hash. */
+  /** Registers an interned string. The empty string, which most records have in some column, has no hash. */
   text(id: number, text: string): void {
     if (2 * id >= this.#texts.length) {
       const larger = new Int32Array(4 * id);
@@ -34,11 +34,11 @@ export class Digest {
   }
 
   /**
-   * Folds the columns of one record: five integers, and five texts by their numbers.
+   * Folds the columns of one record: five integers, and five interned strings.
    *
-   * Each value is rotated by its own angle, and all are added before a lane is stirred. The values do not wait for
-   * each other, and a change of one always changes the sum. The lanes use different angles, so a change that cancels
-   * out in one lane shows in the other.
+   * Each value is rotated by its own angle, and all are added before a lane is mixed. The values do not wait for each
+   * other, and a change of one always changes the sum. The lanes use different angles, so a change that cancels out in
+   * one lane shows in the other.
    */
   columns(
     low: number,
@@ -46,25 +46,25 @@ export class Digest {
     head: number,
     node: number,
     cause: number,
-    peer: number,
+    subject: number,
     name: number,
-    number: number,
+    link: number,
     reason: number,
     fault: number,
   ): void {
-    // The compiler takes an argument for any number until an operation fixes its type.
+    // `| 0` lets V8 treat each argument as an integer.
     const p1 = Math.imul(low | 0, K1);
     const p2 = Math.imul(high | 0, K2);
     const p3 = Math.imul(head | 0, K3);
     const p4 = Math.imul(cause | 0, K4);
-    const p5 = Math.imul(number | 0, K5);
+    const p5 = Math.imul(link | 0, K5);
     let a = this.#a ^ p1 ^ ((p2 << 7) | (p2 >>> 25)) ^ ((p3 << 13) | (p3 >>> 19));
     let b = this.#b ^ p1 ^ ((p2 << 6) | (p2 >>> 26)) ^ ((p3 << 11) | (p3 >>> 21));
     a = Math.imul(a ^ ((p4 << 19) | (p4 >>> 13)) ^ ((p5 << 26) | (p5 >>> 6)), K1);
     b = Math.imul(b ^ ((p4 << 16) | (p4 >>> 16)) ^ ((p5 << 22) | (p5 >>> 10)), K2);
     const texts = this.#texts;
-    let x = texts[peer << 1] as number;
-    let y = texts[(peer << 1) | 1] as number;
+    let x = texts[subject << 1] as number;
+    let y = texts[(subject << 1) | 1] as number;
     a = ((a << 15) | (a >>> 17)) ^ (texts[node << 1] as number) ^ ((x << 7) | (x >>> 25));
     b = ((b << 11) | (b >>> 21)) ^ (texts[(node << 1) | 1] as number) ^ ((y << 7) | (y >>> 25));
     x = texts[name << 1] as number;

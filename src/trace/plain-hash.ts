@@ -4,7 +4,7 @@ import type { Plain } from "./plain.ts";
 const C1 = 0x9e3779b1;
 const C2 = 0x85ebca77;
 
-// Looked up once: texts have more kinds (whole, cut, joined, of one byte a unit or two) than the runtime tells apart at one place.
+// Looked up once, because V8 has more string representations than one call site can cache.
 const codeAt = Reflect.get(String.prototype, "charCodeAt");
 const float = new Float64Array(1);
 const halves = new Int32Array(float.buffer);
@@ -30,7 +30,10 @@ const EMPTY_A = stepA(TEXT_A, 0);
 const EMPTY_B = stepB(TEXT_B, 0);
 
 const SHAPES_MAX = 4_096;
-/** Parts of messages remembered, and long lists, which nothing short drives out: who does not answer is sent the same again and again. */
+/**
+ * Sizes of the caches of message parts. Long lists have their own, because they are resent to an unresponsive peer
+ * again and again.
+ */
 const RECENT = 8;
 const RECENT_LISTS = 4;
 const LONG = 16;
@@ -44,11 +47,11 @@ class Shape {
   readonly a: number;
   readonly b: number;
   readonly children = new Map<string, Shape>();
-  /** The child asked for last. */
+  /** The most recently used child. */
   last: Shape | undefined;
-  /** Where the keys of the objects begin that the last of its keys holds. */
+  /** Root shape of the objects that are values of the last key. */
   inner: Shape | undefined;
-  /** The text that the last of its keys had last, and that text's lanes. Always one: comparing it with none costs more than it saves. */
+  /** The previous string value of the last key, and its lanes. Never `undefined`, which would slow the comparison. */
   text = "";
   textA = EMPTY_A;
   textB = EMPTY_B;
@@ -64,7 +67,7 @@ function newRoot(): Shape {
   return new Shape("", 0x3c6ef372, 0x510e527f);
 }
 
-/** Parts of unchanging values hashed lately, with their lanes. */
+/** Cache of recently hashed immutable objects and their lanes. */
 class Recent {
   readonly a: Int32Array;
   readonly b: Int32Array;
@@ -77,16 +80,16 @@ class Recent {
     this.#parts = new Array<object | undefined>(size).fill(undefined);
   }
 
-  /** Place of this very object; −1 for none. */
+  /** Index of this object, by identity; −1 for none. */
   find(part: object): number {
     return this.#parts.indexOf(part);
   }
   keep(part: object, a: number, b: number): void {
-    const place = this.#oldest;
-    this.#oldest = (place + 1) % this.#parts.length;
-    this.#parts[place] = part;
-    this.a[place] = a;
-    this.b[place] = b;
+    const index = this.#oldest;
+    this.#oldest = (index + 1) % this.#parts.length;
+    this.#parts[index] = part;
+    this.a[index] = a;
+    this.b[index] = b;
   }
 }
 
@@ -103,7 +106,7 @@ export class PlainHash {
   /** The lanes of the value hashed last. */
   a = 0;
   b = 0;
-  /** Where the keys begin, by what the value is called. */
+  /** Root shapes by the name of the value. */
   readonly #roots: (Shape | undefined)[] = [];
   #shapes = 0;
   #isFixed = false;
@@ -118,8 +121,8 @@ export class PlainHash {
   hash(value: Plain | undefined, name: number, isFixed: boolean): void {
     this.#isFixed = isFixed;
     // A message and a point can have one name, and other keys.
-    const place = 2 * name + (isFixed ? 1 : 0);
-    const root = this.#roots[place] ?? this.#rootOf(place);
+    const index = 2 * name + (isFixed ? 1 : 0);
+    const root = this.#roots[index] ?? this.#createRoot(index);
     if (typeof value === "object" && value !== null) this.#structure(value, root);
     else if (typeof value === "number" && isWord(value)) this.#set(stepA(0x6a09e667, value), stepB(0xbb67ae85, value));
     else if (typeof value === "string") this.#text(value);
@@ -131,16 +134,16 @@ export class PlainHash {
     this.b = b;
   }
 
-  // The lanes are kept in variables, and the steps written where they are taken: a field or a call costs more than a step does.
+  // The lanes are local variables and the steps are inlined, because a field access or call costs more than a step.
   #object(object: { readonly [key: string]: Plain }, root: Shape): void {
     let a = 0x243f6a88;
     let b = 0x13198a2e;
     let shape = root;
-    // Plain data has no enumerable keys but its own; this way through them allocates nothing.
+    // Plain data has only own enumerable keys, and `for…in` allocates nothing.
     for (const key in object) {
       const value = object[key];
       const { last } = shape;
-      shape = last !== undefined && last.key === key ? last : this.#childOf(shape, key);
+      shape = last !== undefined && last.key === key ? last : this.#findChild(shape, key);
       if (typeof value === "number" && isWord(value)) {
         a = stepA(a, value);
         b = stepB(b, value);
@@ -187,8 +190,8 @@ export class PlainHash {
     const { length } = text;
     let a = stepA(TEXT_A, length);
     let b = stepB(TEXT_B, length);
-    // Two units a step, never past the end: what charCodeAt does there is slow. The length tells an odd last unit from one
-    // followed by a 0.
+    // Two units a step, never past the end, where `charCodeAt` is slow. The length distinguishes an odd last unit from
+    // one followed by 0.
     const even = length & ~1;
     for (let i = 0; i < even; i += 2) {
       const x = codeAt.call(text, i) | (codeAt.call(text, i + 1) << 16);
@@ -204,11 +207,11 @@ export class PlainHash {
     this.b = b;
   }
 
-  /** The hash of what is no text and no integer. `shape`: whose objects it holds. */
+  /** Hashes a value that is neither a string nor an integer. `shape` is that of the containing object. */
   #other(value: Plain | undefined, shape: Shape): void {
     if (typeof value === "object" && value !== null) this.#nested(value, (shape.inner ??= newRoot()));
     else if (typeof value === "number") {
-      // Any of its bit patterns is the one NaN.
+      // All NaN bit patterns hash equally.
       float[0] = Number.isNaN(value) ? NaN : value;
       const low = halves[0] as number;
       const high = halves[1] as number;
@@ -239,13 +242,13 @@ export class PlainHash {
     else this.#object(value as { readonly [key: string]: Plain }, root);
   }
 
-  #rootOf(place: number): Shape {
+  #createRoot(index: number): Shape {
     const root = newRoot();
-    if (place < 2 * SHAPES_MAX) this.#roots[place] = root;
+    if (index < 2 * SHAPES_MAX) this.#roots[index] = root;
     return root;
   }
 
-  #childOf(shape: Shape, key: string): Shape {
+  #findChild(shape: Shape, key: string): Shape {
     const known = shape.children.get(key);
     if (known !== undefined) return (shape.last = known);
     const [a, b] = hashText(key);

@@ -1,18 +1,19 @@
+import { KIND_MASK } from "./column.ts";
 import type { Listeners } from "./listeners.ts";
 import type { Micros, RecordId } from "./record.ts";
 import type { Body, NameId } from "./trace.ts";
 
-/** Records of a full batch. A quarter of it loses a little, and ten times as many gain nothing. */
+/** Capacity of a batch. A quarter of it is slightly slower, and ten times as much is no faster. */
 export const BATCH_RECORDS = 4_096;
-/** Integers of a record: head, node, cause, a, b, c, d, e. */
+/** Integers of a batched record: the columns from `head` to `fault`. */
 const WIDTH = 8;
+const [HEAD, NODE, CAUSE, SUBJECT, NAME, LINK, REASON, FAULT] = [0, 1, 2, 3, 4, 5, 6, 7];
 
 /**
- * Records that wait for their listeners.
+ * Buffers records for listeners.
  *
- * The machine code of the simulation and that of the rules do not fit into the processor's cache together. If they
- * alternate at every record, each drives the other out, and the rules cost twice as much. Here they take long turns.
- * Bodies wait by reference, so their writers must never change them.
+ * The machine code of the simulation and that of the rules do not fit into the CPU cache together. Alternating at every
+ * record doubles the cost of the rules. Bodies are buffered by reference, so their writers must never change them.
  */
 export class RecordBatch {
   readonly listeners: Listeners;
@@ -22,7 +23,7 @@ export class RecordBatch {
   /** Id of the first record here; a batch takes every record of its run. */
   #first: RecordId = 0;
   #count = 0;
-  #shown = 0;
+  #dispatched = 0;
   #failure: { readonly error: unknown } | undefined;
 
   constructor(listeners: Listeners) {
@@ -34,70 +35,71 @@ export class RecordBatch {
     head: number,
     node: NameId,
     cause: RecordId,
-    a: NameId,
-    b: NameId,
-    c: number,
-    d: NameId,
-    e: NameId,
+    subject: NameId,
+    name: NameId,
+    link: number,
+    reason: NameId,
+    fault: NameId,
     body: Body | undefined,
   ): void {
-    if (this.#count === BATCH_RECORDS) this.#showAll();
-    const place = this.#count;
+    if (this.#count === BATCH_RECORDS) this.#dispatchAll();
+    const index = this.#count;
     const cells = this.#cells;
-    const at = place * WIDTH;
-    cells[at] = head;
-    cells[at + 1] = node;
-    cells[at + 2] = cause;
-    cells[at + 3] = a;
-    cells[at + 4] = b;
-    cells[at + 5] = c;
-    cells[at + 6] = d;
-    cells[at + 7] = e;
-    this.#times[place] = time;
-    this.#bodies[place] = body;
+    const at = index * WIDTH;
+    cells[at + HEAD] = head;
+    cells[at + NODE] = node;
+    cells[at + CAUSE] = cause;
+    cells[at + SUBJECT] = subject;
+    cells[at + NAME] = name;
+    cells[at + LINK] = link;
+    cells[at + REASON] = reason;
+    cells[at + FAULT] = fault;
+    this.#times[index] = time;
+    this.#bodies[index] = body;
     this.#count++;
   }
 
   /**
-   * Shows the records that still wait.
+   * Dispatches the buffered records.
    *
-   * @throws the first error of a listener. It waits until here, because the node that fills a batch is not its cause.
+   * @throws the first error of a listener. It is deferred until here, because the node that filled the batch did not
+   * cause it.
    */
   flush(): void {
-    this.#showAll();
+    this.#dispatchAll();
     if (this.#failure !== undefined) throw this.#failure.error;
   }
 
-  // A time limit can end this anywhere, and the next call goes on from there.
-  #showAll(): void {
-    while (this.#shown < this.#count) {
+  // A time limit can interrupt this anywhere; the next call resumes.
+  #dispatchAll(): void {
+    while (this.#dispatched < this.#count) {
       try {
-        this.#show(this.#shown++);
+        this.#dispatch(this.#dispatched++);
       } catch (error) {
         this.#failure ??= { error };
       }
     }
     this.#first += this.#count;
-    this.#count = this.#shown = 0;
+    this.#count = this.#dispatched = 0;
   }
 
-  #show(place: number): void {
+  #dispatch(index: number): void {
     const cells = this.#cells;
-    const at = place * WIDTH;
-    const head = cells[at] as number;
+    const at = index * WIDTH;
+    const head = cells[at + HEAD] as number;
     this.listeners
-      .routeOf(head & 255, cells[at + 4] as NameId)
-      ?.show(
-        this.#first + place,
-        this.#times[place] as Micros,
+      .findRoute(head & KIND_MASK, cells[at + NAME] as NameId)
+      ?.dispatch(
+        this.#first + index,
+        this.#times[index] as Micros,
         head >> 8,
-        cells[at + 1] as NameId,
-        cells[at + 2] as RecordId,
-        cells[at + 3] as NameId,
-        cells[at + 5] as number,
-        cells[at + 6] as NameId,
-        cells[at + 7] as NameId,
-        this.#bodies[place],
+        cells[at + NODE] as NameId,
+        cells[at + CAUSE] as RecordId,
+        cells[at + SUBJECT] as NameId,
+        cells[at + LINK] as number,
+        cells[at + REASON] as NameId,
+        cells[at + FAULT] as NameId,
+        this.#bodies[index],
       );
   }
 }

@@ -63,7 +63,7 @@ export interface StateRecord extends RecordBase {
   readonly value: string;
   readonly fields: Fields;
 }
-/** Something happened at one moment. */
+/** An event at one moment. */
 export interface PointRecord extends RecordBase {
   readonly kind: "point";
   readonly origin: Origin;
@@ -84,7 +84,7 @@ export interface CompleteRecord extends RecordBase {
   readonly outcome: Outcome;
   readonly value: Plain;
 }
-/** A fault starts, stops, or (once a fault instance) touches something for the first time. */
+/** A fault starts, stops, or has its first effect (`touch`). */
 export interface FaultRecord extends RecordBase {
   readonly kind: "fault";
   readonly phase: "start" | "stop" | "touch";

@@ -1,6 +1,6 @@
 import type { RunResult } from "./result.ts";
 
-/** A word of a command line: where it holds more than a shell takes for one word, in quotes, of which most shells know the double ones. */
+/** Quotes a shell argument if needed; with double quotes where possible, because most shells support them. */
 export function shellWord(text: string): string {
   if (/^[\w./:@%+,=~-]+$/.test(text)) return text;
   return /["$`\\!]/.test(text) ? `'${text.replaceAll("'", "'\\''")}'` : `"${text}"`;
@@ -8,12 +8,12 @@ export function shellWord(text: string): string {
 
 let command = "faultline";
 
-/** Says how people call this package's command from where they are; without it, by its name. */
+/** Sets the command that invokes Faultline in printed command lines; default `faultline`. */
 export function callCommand(words: string): void {
   command = words;
 }
 
-/** A command line of this package, as people type it. */
+/** Formats a Faultline command line. */
 export function commandLine(rest: string): string {
   return `${command} ${rest}`;
 }
@@ -24,7 +24,7 @@ export function runLine({ path, seed, checks }: { path: string; seed: string; ch
   return commandLine(`run ${shellWord(path)} --seed ${shellWord(seed)}${rules}`);
 }
 
-/** The command that makes a run again. */
+/** The command that replays a run. */
 export function replayLine({ source, scenarioName, seed }: RunResult): string {
   return runLine({ path: source?.path ?? scenarioName, seed, checks: source?.checks });
 }

@@ -19,7 +19,7 @@ export interface FaultOutcome {
   readonly groups: readonly (readonly string[])[];
   /** Nodes meant by each role in the targets: `leader` → `n1`. */
   readonly roles: Readonly<Record<string, readonly string[]>>;
-  /** Number of things that it touched; the fault kind defines them. 0 makes a fault inert unless it is `optional`. */
+  /** Number of its effects, as the fault kind counts them. 0 makes a fault inert unless it is `optional`. */
   readonly touched: number;
   readonly optional: boolean;
 }
@@ -38,7 +38,7 @@ export interface ExpectOutcome {
   readonly undecided?: true;
 }
 
-/** An error that left a program's own code and took its process down. */
+/** An uncaught error that ended a process. */
 export interface ErrorOutcome {
   /** Where and when it happened first. */
   readonly node: string;
@@ -57,7 +57,7 @@ export interface ErrorOutcome {
   readonly stack: readonly string[];
 }
 
-/** One line of the story, told from records alone. */
+/** One line of the story, derived only from records. */
 export interface StoryLine {
   readonly time: Micros;
   /** Time since the fault it follows from; −1 for none. */
@@ -79,11 +79,11 @@ export interface SummaryRow {
 export type Outcome =
   "holds" | "violated" | "inconclusive" | "inert-fault" | "non-deterministic" | "internal-error" | "interrupted";
 
-/** Everything about one run but its records; `result.json`. Plain data. */
+/** Everything about one run except its records; `result.json`. Plain data. */
 export interface RunResult {
   readonly schema: typeof RESULT_VERSION;
   readonly tool: { readonly name: string; readonly version: string };
-  /** `process.version` of the run. No equality looks at it. */
+  /** `process.version` of the run; ignored when runs are compared. */
   readonly nodeVersion: string;
   /** The scenario after defaults, as JSON. */
   readonly scenario: Plain;
@@ -92,7 +92,7 @@ export interface RunResult {
   readonly source?: {
     readonly path: string;
     readonly sha256: string;
-    /** Rules asked for in place of the file's own, as `--checks` writes them. */
+    /** Rules that replaced those of the file, in the syntax of `--checks`. */
     readonly checks?: string;
   };
   readonly seed: string;
@@ -110,7 +110,7 @@ export interface RunResult {
   readonly expects: readonly ExpectOutcome[];
   /** Errors that left programs; absent where there was none. */
   readonly errors?: readonly ErrorOutcome[];
-  /** Why a run that broke no rule proves less than was asked of it, a sentence each; absent where there is no such reason. */
+  /** Reasons why a run without violations proves less than requested, one sentence each; absent if there are none. */
   readonly unproven?: readonly string[];
   /** Patterns of `observe` that no line matched while others of their state did, a sentence each; absent where there is none. */
   readonly unmatched?: readonly string[];
@@ -132,8 +132,8 @@ export interface RunResult {
   };
   readonly outcome: Outcome;
   readonly exitCode: number;
-  /** Set when the run itself broke: an escape from determinism, a drain without end, a bug of the tool. */
+  /** Set if the run was aborted: by a non-deterministic call, an endless loop, or a bug in Faultline. */
   readonly error?: { readonly code: string; readonly message: string; readonly node: string; readonly facts: Fields };
-  /** Wall times; no equality looks at them. */
+  /** Wall times; ignored when runs are compared. */
   readonly timing: { readonly startedAt: string; readonly wallMs: number };
 }

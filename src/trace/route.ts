@@ -1,9 +1,9 @@
 import type { Message } from "./plain.ts";
 import type { Micros, RecordId, RecordKind, TraceRecord } from "./record.ts";
 import type { RowLayout, RowReader, RunNames } from "./rows.ts";
-import { fieldsOf, viewOf, type Body, type NameId } from "./trace.ts";
+import { fieldsOf, buildRecord, type Body, type NameId } from "./trace.ts";
 
-/** A message that leaves or arrives: `node` is its sender or its receiver, and `peer` the other one. */
+/** Arguments for a sent or delivered message. `node` is its sender or receiver, and `peer` the other end. */
 export type ToldMessage = [
   kind: "sent" | "delivered",
   id: RecordId,
@@ -21,7 +21,7 @@ export interface TraceTarget {
    * record object is created then. Listeners with very many messages use it, because the records would cost more than
    * their own work.
    */
-  onMessage?(...told: ToldMessage): void;
+  onMessage?(...args: ToldMessage): void;
   /**
    * Each receives the records of its layout instead of {@link TraceTarget.on}, and only those of members. For the
    * package's own rules.
@@ -33,20 +33,20 @@ export interface TraceTarget {
  * One listener, with its function for records of the route. There are dozens of listener classes, and looking up a
  * method costs more than calling it.
  */
-interface Stop {
+interface Subscriber {
   readonly target: TraceTarget;
   readonly read: RowReader["read"] | undefined;
   readonly on: TraceTarget["on"];
   readonly onMessage: TraceTarget["onMessage"];
 }
 
-/** Takes the records of one kind and name to their listeners, in the order of their registration. */
+/** Dispatches the records of one kind and name to their subscribers, in order of registration. */
 export class Route {
   /** True if a listener takes neither rows nor bare messages. */
   readonly #needsRecord: boolean;
   readonly #kind: RecordKind;
   readonly #name: string;
-  readonly #stops: readonly Stop[];
+  readonly #subscribers: readonly Subscriber[];
   readonly #names: RunNames;
   readonly #rowOf: RowLayout<unknown>["rowOf"] | undefined;
   readonly #joinsCopies: boolean;
@@ -69,26 +69,26 @@ export class Route {
     this.#names = names;
     this.#rowOf = layout?.rowOf;
     this.#joinsCopies = layout?.joinsCopies === true;
-    this.#stops = targets.map((target, i) => ({
+    this.#subscribers = targets.map((target, i) => ({
       target,
       read: readers[i]?.read,
       on: Reflect.get(target, "on"),
       onMessage: isMessage ? Reflect.get(target, "onMessage") : undefined,
     }));
-    this.#needsRecord = this.#stops.some(({ read, onMessage }) => read === undefined && onMessage === undefined);
+    this.#needsRecord = this.#subscribers.some(({ read, onMessage }) => read === undefined && onMessage === undefined);
   }
 
-  /** Takes the columns of a record, as a `Trace` has them. */
-  show(
+  /** Dispatches one record, given by its columns; see {@link Column}. */
+  dispatch(
     id: RecordId,
     time: Micros,
     origin: number,
     nodeId: NameId,
     cause: RecordId,
     peerId: NameId,
-    c: number,
-    d: NameId,
-    e: NameId,
+    link: number,
+    reasonId: NameId,
+    faultId: NameId,
     body: Body | undefined,
   ): void {
     const names = this.#names;
@@ -97,9 +97,22 @@ export class Route {
     const peer = texts[peerId] as string;
     let record: TraceRecord | undefined;
     if (this.#needsRecord) {
-      const reason = texts[d] as string;
-      const fault = texts[e] as string;
-      record = viewOf(id, time, this.#kind, origin === 1, node, cause, peer, this.#name, c, reason, fault, body);
+      const reason = texts[reasonId] as string;
+      const fault = texts[faultId] as string;
+      record = buildRecord(
+        id,
+        time,
+        this.#kind,
+        origin === 1,
+        node,
+        cause,
+        peer,
+        this.#name,
+        link,
+        reason,
+        fault,
+        body,
+      );
     }
     const rowOf = this.#rowOf;
     const head = this.#head;
@@ -113,13 +126,22 @@ export class Route {
       head.peerMember = names.memberOf(peerId);
       if (head.member >= 0) row = rowOf(fieldsOf(body));
     }
-    const stops = this.#stops;
-    for (let i = 0; i < stops.length; i++) {
-      const stop = stops[i] as Stop;
-      if (stop.read !== undefined) {
-        if (row !== undefined) stop.read(head, row);
-      } else if (record !== undefined) stop.on.call(stop.target, record);
-      else stop.onMessage?.call(stop.target, this.#kind as ToldMessage[0], id, time, node, peer, body as Message);
+    const subscribers = this.#subscribers;
+    for (let i = 0; i < subscribers.length; i++) {
+      const subscriber = subscribers[i] as Subscriber;
+      if (subscriber.read !== undefined) {
+        if (row !== undefined) subscriber.read(head, row);
+      } else if (record !== undefined) subscriber.on.call(subscriber.target, record);
+      else
+        subscriber.onMessage?.call(
+          subscriber.target,
+          this.#kind as ToldMessage[0],
+          id,
+          time,
+          node,
+          peer,
+          body as Message,
+        );
     }
   }
 

@@ -2,7 +2,7 @@ import type { Plain } from "./plain.ts";
 import type { Micros, RecordId } from "./record.ts";
 import type { NameId } from "./trace.ts";
 
-/** Place and time of a record, which a violation names. */
+/** Id, time and node of a record, as a violation names them. */
 export interface RecordPlace {
   readonly id: RecordId;
   readonly time: Micros;
@@ -43,7 +43,7 @@ export interface Members {
   number(node: string): number;
 }
 
-/** Texts of a run by their numbers, and the members among them. A name is looked up once for the whole run. */
+/** The interned strings of a run, with the member number of each. A name is looked up once a run. */
 export class RunNames {
   readonly texts: readonly string[];
   members: Members | undefined;

@@ -1,45 +1,39 @@
+// The trace: every observable step of a run, as one sequence of records with a digest.
+//
+// Models: messages, states, events, client operations, faults and timers, each with its virtual time, node and causing
+// record.
+// Omits: real time, and the variables of programs. A program's state appears only if the program reports it.
+
+import { Kind, KIND_MASK, WORLD_BIT } from "./column.ts";
 import { Digest } from "./digest.ts";
 import { Listeners, type TraceListener } from "./listeners.ts";
-import { NameNumbers } from "./name-numbers.ts";
+import { Interner } from "./interner.ts";
 import type { Fields, Message, Plain } from "./plain.ts";
 import { RecordBatch } from "./record-batch.ts";
 import { RECORD_KINDS, type DropReason, type Micros, type RecordId } from "./record.ts";
 import { Trace, type Body, type NameId } from "./trace.ts";
 
 const TWO_32 = 4294967296;
-// Places in RECORD_KINDS.
-const SENT = 0;
-const DELIVERED = 1;
-const DROPPED = 2;
-const DUPLICATED = 3;
-const STATE = 4;
-const POINT = 5;
-const INVOKE = 6;
-const COMPLETE = 7;
-const FAULT = 8;
-const TIMER = 9;
-/** In a record's head, above its kind: the world says so. */
-const WORLD = 1 << 8;
 
 export interface TraceWriterOptions {
   readonly keep: boolean;
-  /** Of a run with more records none are kept. */
+  /** A run with more records keeps none. */
   readonly keptMax?: number | undefined;
-  /** See each record the moment it is written. */
+  /** Receive each record as it is written. */
   readonly listeners?: readonly TraceListener[];
-  /** See the same records later, in a {@link RecordBatch}, and the last ones at {@link TraceWriter.flush}. */
+  /** Receive the records later, through a {@link RecordBatch}, and the last ones at {@link TraceWriter.flush}. */
   readonly batched?: readonly TraceListener[] | undefined;
 }
 
 /**
- * Writes the records of a run: folds each into the digest, shows it to the listeners that asked for it, and keeps it if told so.
+ * Writes the records of a run: folds each into the digest, dispatches it to its listeners, and optionally stores it.
  *
- * The owner sets `time` and `cause` before it lets anything happen.
+ * The owner sets `time` and `cause` before each event.
  */
 export class TraceWriter {
-  /** Virtual time of what is written next. */
+  /** Virtual time of the next record. */
   time: Micros = 0;
-  /** The record whose handling writes next; −1 for none. */
+  /** Cause of the next record; −1 for none. */
   cause: RecordId = -1;
   /** Records written so far, by kind number. */
   readonly counts = new Float64Array(RECORD_KINDS.length);
@@ -50,7 +44,7 @@ export class TraceWriter {
   readonly #batch: RecordBatch | undefined;
   #count = 0;
   #lastType: NameId = 0;
-  readonly #ids = new NameNumbers();
+  readonly #ids = new Interner();
   readonly #strings: string[] = [""];
 
   constructor(options: TraceWriterOptions) {
@@ -66,7 +60,7 @@ export class TraceWriter {
     this.#listeners.add(listener);
   }
 
-  /** Asks anew who is to see what. */
+  /** Recomputes the routes, to drop listeners that are done. */
   reroute(): void {
     this.#listeners.reroute();
     this.#batch?.listeners.reroute();
@@ -97,7 +91,7 @@ export class TraceWriter {
   }
   dropped(node: string, from: string, sent: RecordId, message: Message, reason: DropReason, fault: string): RecordId {
     return this.#write(
-      DROPPED,
+      Kind.dropped,
       this.name(node),
       this.name(from),
       this.name(message.type),
@@ -110,7 +104,7 @@ export class TraceWriter {
   }
   duplicated(node: string, from: string, sent: RecordId, message: Message, fault: string): RecordId {
     return this.#write(
-      DUPLICATED,
+      Kind.duplicated,
       this.name(node),
       this.name(from),
       this.name(message.type),
@@ -124,7 +118,7 @@ export class TraceWriter {
   /** @param origin 1 for the world, 0 for a program. */
   state(origin: 0 | 1, node: string, key: string, value: string, fields?: Fields): RecordId {
     return this.#write(
-      STATE | (origin << 8),
+      Kind.state | (origin << 8),
       this.name(node),
       this.name(value),
       this.name(key),
@@ -139,43 +133,43 @@ export class TraceWriter {
     return this.pointAt(origin, this.name(node), name, fields);
   }
   invoke(node: string, name: string, key: string, value?: Plain): RecordId {
-    return this.#write(INVOKE, this.name(node), this.name(key), this.name(name), 0, 0, 0, value, value);
+    return this.#write(Kind.invoke, this.name(node), this.name(key), this.name(name), 0, 0, 0, value, value);
   }
   complete(node: string, invoke: RecordId, outcome: string, value?: Plain): RecordId {
-    return this.#write(COMPLETE, this.name(node), 0, this.name(outcome), invoke, 0, 0, value, value);
+    return this.#write(Kind.complete, this.name(node), 0, this.name(outcome), invoke, 0, 0, value, value);
   }
   fault(phase: "start" | "stop" | "touch", fault: string, fields?: Fields): RecordId {
-    return this.#write(FAULT | WORLD, 0, this.name(phase), this.name(fault), 0, 0, 0, fields, fields);
+    return this.#write(Kind.fault | WORLD_BIT, 0, this.name(phase), this.name(fault), 0, 0, 0, fields, fields);
   }
   timer(node: string, name: string): RecordId {
     return this.firedAt(this.name(node), this.name(name));
   }
 
-  /** {@link TraceWriter.sent} by the nodes' numbers. */
+  /** {@link TraceWriter.sent} with interned names. */
   sentBy(node: NameId, to: NameId, message: Message): RecordId {
-    return this.#write(SENT, node, to, this.#typeOf(message), 0, 0, 0, message, message);
+    return this.#write(Kind.sent, node, to, this.#internType(message), 0, 0, 0, message, message);
   }
-  /** {@link TraceWriter.delivered} by the nodes' numbers. */
+  /** {@link TraceWriter.delivered} with interned names. */
   deliveredTo(node: NameId, from: NameId, sent: RecordId, message: Message): RecordId {
-    return this.#write(DELIVERED, node, from, this.#typeOf(message), sent, 0, 0, undefined, message);
+    return this.#write(Kind.delivered, node, from, this.#internType(message), sent, 0, 0, undefined, message);
   }
-  /** {@link TraceWriter.point} by the node's number. */
+  /** {@link TraceWriter.point} with an interned node name. */
   pointAt(origin: 0 | 1, node: NameId, name: string, fields?: Fields): RecordId {
-    return this.#write(POINT | (origin << 8), node, 0, this.name(name), 0, 0, 0, fields, fields);
+    return this.#write(Kind.point | (origin << 8), node, 0, this.name(name), 0, 0, 0, fields, fields);
   }
-  /** {@link TraceWriter.timer} by numbers. */
+  /** {@link TraceWriter.timer} with interned names. */
   firedAt(node: NameId, name: NameId): RecordId {
-    return this.#write(TIMER, node, 0, name, 0, 0, 0, undefined, undefined);
+    return this.#write(Kind.timer, node, 0, name, 0, 0, 0, undefined, undefined);
   }
 
-  /** Number of a text in this run. Frequent callers should keep it. */
+  /** Interns a string for this run. Frequent callers should keep the id. */
   name(text: string): NameId {
     const known = this.#ids.get(text);
     return known < 0 ? this.#intern(text) : known;
   }
 
   /** Messages of one type often follow each other: a broadcast, and its answers. */
-  #typeOf({ type }: Message): NameId {
+  #internType({ type }: Message): NameId {
     if (type !== this.#strings[this.#lastType]) this.#lastType = this.name(type);
     return this.#lastType;
   }
@@ -190,43 +184,38 @@ export class TraceWriter {
   }
 
   /**
-   * Writes a record of any kind. Each column is folded for each record, so the digest cannot miss a field. The columns
-   * are arguments, because an object for each record would cost more than the digest. An unused one is 0.
+   * Writes a record of any kind; see {@link Column} for the arguments. Every column is folded, so the digest cannot
+   * miss a field. The columns are arguments, because an object for each record would cost more than the digest.
    *
-   * @param head  The kind, and above it the origin.
-   * @param a  Other end of a message, value of a state, key of an operation, or phase of a fault.
-   * @param b  The record's own name, which selects its listeners: message type, state key, point, operation, outcome,
-   * fault or timer.
-   * @param c  The `sent` record of a message, or the `invoke` record of a completion.
-   * @param d  Reason of a drop.
-   * @param e  Fault that dropped or duplicated a message.
-   * @param body  Hashed and kept. A message has it only where it is sent.
-   * @param shown  Passed to listeners.
+   * @param body  Hashed and stored. Of a message's records, only `sent` has one.
+   * @param shown  The body that listeners receive.
    */
   #write(
     head: number,
     node: NameId,
-    a: NameId,
-    b: NameId,
-    c: number,
-    d: NameId,
-    e: NameId,
+    subject: NameId,
+    name: NameId,
+    link: number,
+    reason: NameId,
+    fault: NameId,
     body: Body | undefined,
     shown: Body | undefined,
   ): RecordId {
     const id = this.#count++;
     const { time, cause } = this;
-    const kind = head & 255;
+    const kind = head & KIND_MASK;
     const low = time | 0;
     const high = time < TWO_32 ? 0 : (time / TWO_32) | 0;
     const digest = this.#digest;
-    digest.columns(low, high, head, node, cause, a, b, c, d, e);
-    if (body !== undefined) digest.body(body, b, kind === SENT);
+    digest.columns(low, high, head, node, cause, subject, name, link, reason, fault);
+    if (body !== undefined) digest.body(body, name, kind === Kind.sent);
     if (this.#count > this.#keptMax) this.#trace = undefined;
-    this.#trace?.keep([low, high, head, node, cause, a, b, c, d, e], body);
+    this.#trace?.keep([low, high, head, node, cause, subject, name, link, reason, fault], body);
     (this.counts[kind] as number)++;
-    this.#batch?.add(time, head, node, cause, a, b, c, d, e, shown);
-    this.#listeners.routeOf(kind, b)?.show(id, time, head >> 8, node, cause, a, c, d, e, shown);
+    this.#batch?.add(time, head, node, cause, subject, name, link, reason, fault, shown);
+    this.#listeners
+      .findRoute(kind, name)
+      ?.dispatch(id, time, head >> 8, node, cause, subject, link, reason, fault, shown);
     return id;
   }
 }

@@ -1,4 +1,5 @@
 import { Digest } from "./digest.ts";
+import { Column, KIND_MASK, RECORD_WIDTH } from "./column.ts";
 import type { Fields, Message, Plain } from "./plain.ts";
 import {
   RECORD_KINDS,
@@ -9,27 +10,22 @@ import {
   type TraceRecord,
 } from "./record.ts";
 
-/** Integers a record takes: time low, time high, kind and origin, node, cause, a, b, c, d, e, body. */
-export const RECORD_WIDTH = 11;
 const CHUNK_RECORDS = 4096;
 const TWO_32 = 4294967296;
-/** A text's number in one run: the same text has the same number. */
+/** Id of an interned string within one run. */
 export type NameId = number;
 
 /** Types of a stored body: a message, fields, or an operation's value. */
 export type Body = Plain;
 
-/**
- * The kept records of one run, in columns. `b` is always the record's own name (message type, state key, point name, operation,
- * outcome, fault id, timer name); what the others hold depends on the kind and is known to {@link Trace.record} alone.
- */
+/** The stored records of one run, as integer columns; see {@link Column}. */
 export class Trace {
   readonly chunks: Int32Array[] = [];
   readonly strings: string[] = [""];
   readonly bodies: Body[] = [];
   count = 0;
 
-  /** Reads the integer in `column` (0…10) of a record. */
+  /** Reads one {@link Column} of a record. */
   cell(id: RecordId, column: number): number {
     const chunk = this.chunks[Math.floor(id / CHUNK_RECORDS)] as Int32Array;
     return chunk[(id % CHUNK_RECORDS) * RECORD_WIDTH + column] as number;
@@ -37,35 +33,37 @@ export class Trace {
 
   /** Time of a record, without building it. */
   time(id: RecordId): Micros {
-    return this.cell(id, 1) * TWO_32 + (this.cell(id, 0) >>> 0);
+    return this.cell(id, Column.timeHigh) * TWO_32 + (this.cell(id, Column.timeLow) >>> 0);
   }
 
   body(id: RecordId): Body | undefined {
-    const body = this.cell(id, 10);
+    const body = this.cell(id, Column.body);
     return body < 0 ? undefined : this.bodies[body];
   }
 
-  /** Body that a record shows. A message is stored once, where it was sent. */
+  /** Body of a record. A message is stored only with its `sent` record. */
   shown(id: RecordId): Body | undefined {
-    const kind = RECORD_KINDS[this.cell(id, 2) & 255];
-    return this.body(kind === "delivered" || kind === "dropped" || kind === "duplicated" ? this.cell(id, 7) : id);
+    const kind = RECORD_KINDS[this.cell(id, Column.head) & KIND_MASK];
+    return this.body(
+      kind === "delivered" || kind === "dropped" || kind === "duplicated" ? this.cell(id, Column.link) : id,
+    );
   }
 
   /** Builds the record with this id, 0…count−1. */
   record(id: RecordId): TraceRecord {
-    const kind = RECORD_KINDS[this.cell(id, 2) & 255] as RecordKind;
-    return viewOf(
+    const kind = RECORD_KINDS[this.cell(id, Column.head) & KIND_MASK] as RecordKind;
+    return buildRecord(
       id,
       this.time(id),
       kind,
-      this.cell(id, 2) >> 8 === 1,
-      this.#string(id, 3),
-      this.cell(id, 4),
-      this.#string(id, 5),
-      this.#string(id, 6),
-      this.cell(id, 7),
-      this.#string(id, 8),
-      this.#string(id, 9),
+      this.cell(id, Column.head) >> 8 === 1,
+      this.#string(id, Column.node),
+      this.cell(id, Column.cause),
+      this.#string(id, Column.subject),
+      this.#string(id, Column.name),
+      this.cell(id, Column.link),
+      this.#string(id, Column.reason),
+      this.#string(id, Column.fault),
       this.shown(id),
     );
   }
@@ -78,7 +76,7 @@ export class Trace {
     return this.strings[this.cell(id, column)] as string;
   }
 
-  /** Keeps one more record: its ten columns, and its body. */
+  /** Appends a record: its first ten columns, and its body. */
   keep(columns: readonly number[], body: Body | undefined): void {
     const chunk = this.grow();
     const at = ((this.count - 1) % CHUNK_RECORDS) * RECORD_WIDTH;
@@ -86,7 +84,9 @@ export class Trace {
     chunk[at + columns.length] = body === undefined ? -1 : this.bodies.push(body) - 1;
   }
 
-  /** Room for one more record. @returns its chunk; the record's integers go at `(count − 1) mod 4096 · 11`. */
+  /**
+   * Reserves space for one more record. @returns its chunk; the record's integers go at `(count − 1) mod 4096 · 11`.
+   */
   grow(): Int32Array {
     const chunk = Math.floor(this.count++ / CHUNK_RECORDS);
     return (this.chunks[chunk] ??= new Int32Array(CHUNK_RECORDS * RECORD_WIDTH));
@@ -95,28 +95,27 @@ export class Trace {
 
 const NO_FIELDS: Fields = Object.freeze({});
 
-/** A record as it is shown, from its columns. */
-// Every literal is written out, and the columns are arguments: spreading a common base takes ten times as long, and this runs for
-// most records of a judged run.
-export function viewOf(
+// Builds a record object from its columns. Every literal is written out, because spreading a common base takes ten
+// times as long.
+export function buildRecord(
   id: RecordId,
   time: Micros,
   kind: RecordKind,
   isWorld: boolean,
   node: string,
   cause: RecordId,
-  a: string,
-  b: string,
-  c: number,
-  d: string,
-  e: string,
+  subject: string,
+  name: string,
+  link: number,
+  reason: string,
+  fault: string,
   body: Body | undefined,
 ): TraceRecord {
   switch (kind) {
     case "sent":
-      return { kind, id, time, node, cause, to: a, type: b, message: body as Message };
+      return { kind, id, time, node, cause, to: subject, type: name, message: body as Message };
     case "delivered":
-      return { kind, id, time, node, cause, from: a, type: b, sent: c, message: body as Message };
+      return { kind, id, time, node, cause, from: subject, type: name, sent: link, message: body as Message };
     case "dropped":
       return {
         kind,
@@ -124,15 +123,15 @@ export function viewOf(
         time,
         node,
         cause,
-        from: a,
-        type: b,
-        sent: c,
-        reason: d as DropReason,
-        fault: e,
+        from: subject,
+        type: name,
+        sent: link,
+        reason: reason as DropReason,
+        fault,
         message: body as Message,
       };
     case "duplicated":
-      return { kind, id, time, node, cause, from: a, type: b, sent: c, fault: e, message: body as Message };
+      return { kind, id, time, node, cause, from: subject, type: name, sent: link, fault, message: body as Message };
     case "state":
       return {
         kind,
@@ -141,20 +140,38 @@ export function viewOf(
         node,
         cause,
         origin: isWorld ? "world" : "program",
-        key: b,
-        value: a,
+        key: name,
+        value: subject,
         fields: fieldsOf(body),
       };
     case "point":
-      return { kind, id, time, node, cause, origin: isWorld ? "world" : "program", name: b, fields: fieldsOf(body) };
+      return { kind, id, time, node, cause, origin: isWorld ? "world" : "program", name, fields: fieldsOf(body) };
     case "invoke":
-      return { kind, id, time, node, cause, name: b, key: a, value: body ?? null };
+      return { kind, id, time, node, cause, name, key: subject, value: body ?? null };
     case "complete":
-      return { kind, id, time, node, cause, invoke: c, outcome: b as "ok" | "fail" | "info", value: body ?? null };
+      return {
+        kind,
+        id,
+        time,
+        node,
+        cause,
+        invoke: link,
+        outcome: name as "ok" | "fail" | "info",
+        value: body ?? null,
+      };
     case "fault":
-      return { kind, id, time, node, cause, phase: a as "start" | "stop" | "touch", fault: b, fields: fieldsOf(body) };
+      return {
+        kind,
+        id,
+        time,
+        node,
+        cause,
+        phase: subject as "start" | "stop" | "touch",
+        fault: name,
+        fields: fieldsOf(body),
+      };
     case "timer":
-      return { kind, id, time, node, cause, name: b };
+      return { kind, id, time, node, cause, name };
   }
 }
 
@@ -163,7 +180,7 @@ export function fieldsOf(body: Body | undefined): Fields {
   return (body as Fields | undefined) ?? NO_FIELDS;
 }
 
-/** Folds a kept trace anew. Equal to the writer's digest of the same records. */
+/** Recomputes the digest of a stored trace. It equals the writer's digest of the same records. */
 export function digestOf(trace: Trace): string {
   const digest = new Digest();
   trace.strings.forEach((text, id) => {
@@ -172,8 +189,19 @@ export function digestOf(trace: Trace): string {
   for (let id = 0; id < trace.count; id++) {
     const cell = (column: number): number => trace.cell(id, column);
     const body = trace.body(id);
-    digest.columns(cell(0), cell(1), cell(2), cell(3), cell(4), cell(5), cell(6), cell(7), cell(8), cell(9));
-    if (body !== undefined) digest.body(body, cell(6), false);
+    digest.columns(
+      cell(Column.timeLow),
+      cell(Column.timeHigh),
+      cell(Column.head),
+      cell(Column.node),
+      cell(Column.cause),
+      cell(Column.subject),
+      cell(Column.name),
+      cell(Column.link),
+      cell(Column.reason),
+      cell(Column.fault),
+    );
+    if (body !== undefined) digest.body(body, cell(Column.name), false);
   }
   return digest.value();
 }

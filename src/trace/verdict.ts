@@ -2,8 +2,9 @@ import type { Fields } from "./plain.ts";
 import type { Micros, RecordId } from "./record.ts";
 
 /**
- * `holds`: judged and right. `violated`: judged and wrong. `not-exercised`: the run has nothing that the rule judges.
- * `inconclusive`: it was named and judged nothing, or something that the scenario did took away what the rule assumes.
+ * `holds`: checked and satisfied. `violated`: checked and broken. `not-exercised`: vacuous, because the run has nothing
+ * that the rule checks. `inconclusive`: it was named but checked nothing, or the scenario broke a precondition of the
+ * rule.
  */
 export type VerdictKind = "holds" | "violated" | "inconclusive" | "not-exercised";
 
@@ -22,20 +23,23 @@ export interface Violation {
   readonly facts?: Fields;
 }
 
-/** An order in which what clients did could have taken effect, each call at one moment between its invocation and its answer. */
+/**
+ * A linearization: an order in which the clients' calls could have taken effect, each between its invocation and its
+ * completion.
+ */
 export interface EffectOrder {
   /** Key that the calls use. */
   readonly key: string;
-  /** Calls, by their invocations, first to last: all that need a place, or the longest beginning that is legal. */
+  /** Invocations in linearization order: all of them, or the longest legal prefix. */
   readonly calls: readonly RecordId[];
-  /** The first call that no order holds, by its invocation; −1 when every one has its place. */
+  /** Invocation of the first call that cannot be linearized; −1 if all can. */
   readonly misfit: RecordId;
 }
 
 export interface Verdict {
   /** Name of the checker, kebab-case. */
   readonly checker: string;
-  /** Short number of the rule, for the package's own; else `""`. */
+  /** Short id of a built-in rule; otherwise `""`. */
   readonly invariant: string;
   /** The rule in one sentence. */
   readonly rule: string;
@@ -47,6 +51,6 @@ export interface Verdict {
   /** Why it is `inconclusive` or `not-exercised`, or up to when it `holds` where it could not judge the whole run. */
   readonly reason?: string;
   readonly violation?: Violation;
-  /** One a key, where calls of clients are judged and the records of the run are kept. */
+  /** One for each key, if the rule checks client calls and the run keeps its records. */
   readonly orders?: readonly EffectOrder[];
 }

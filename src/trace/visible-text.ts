@@ -1,6 +1,6 @@
 /**
- * Characters that a terminal obeys, that change the order in which others are shown, or that no XML document may hold. Line ends and
- * tabs are left as they are.
+ * Characters that control a terminal, change the text direction, or are invalid in XML. Line ends and tabs are
+ * excluded.
  */
 const HIDDEN =
   // eslint-disable-next-line no-control-regex -- They are what is looked for.

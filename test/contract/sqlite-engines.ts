@@ -29,14 +29,14 @@ function betterSqlite(): EngineKind {
   try {
     return open("better-sqlite3", require("better-sqlite3") as BetterSqlite);
   } catch {
-    return open("better-sqlite3's adapter on a stand-in, as the package is not installed", StandIn);
+    return open("better-sqlite3's adapter on a stand-in, as the package is not installed", Shim);
   }
 }
 
 type Values = Parameters<ReturnType<BetterSqliteLike["prepare"]>["all"]>;
 
 /** The calls of better-sqlite3 that the adapter makes, answered by node-sqlite3-wasm. */
-class StandIn implements BetterSqliteLike {
+class Shim implements BetterSqliteLike {
   readonly #database: import("node-sqlite3-wasm").Database;
 
   constructor(path: string) {

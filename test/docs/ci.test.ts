@@ -51,7 +51,7 @@ const bin = mkdtempSync(join(tmpdir(), "faultline-ci-"));
 afterAll(() => rmSync(bin, { recursive: true }));
 
 /** A command that prints the arguments it gets, a line each, and ends with a code. */
-function standIn(name: string, code = 0): void {
+function shim(name: string, code = 0): void {
   writeFileSync(join(bin, name), `#!/bin/sh\nfor arg; do echo "> $arg"; done\nexit ${String(code)}\n`);
   chmodSync(join(bin, name), 0o755);
 }
@@ -118,7 +118,7 @@ describe("the action", () => {
       temp: mkdtempSync(join(bin, "temp-")),
     },
   ): ReturnType<typeof called> {
-    standIn("npx", code);
+    shim("npx", code);
     const contexts: Readonly<Record<string, string>> = {
       ...Object.fromEntries(Object.entries(action.inputs).map(([name, one]) => [`inputs.${name}`, one.default])),
       ...Object.fromEntries(Object.entries(inputs).map(([name, value]) => [`inputs.${name}`, value])),
@@ -293,7 +293,7 @@ describe("the job of Kubernetes", () => {
   });
 
   it("runs every shard once", async () => {
-    standIn("faultline");
+    shim("faultline");
     const shards: (string | undefined)[] = [];
     for (let index = 0; index < spec.completions; index++) {
       const { args } = called(container?.args[0] ?? "", { JOB_COMPLETION_INDEX: String(index) });

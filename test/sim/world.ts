@@ -40,7 +40,7 @@ export class TestWorld {
 
   constructor(bodies: Readonly<Record<string, Body>>, options: WorldOptions = {}) {
     const ids = Object.keys(bodies) as NodeId[];
-    this.kernel = new Kernel({ trace: new TraceWriter({ keep: true }), patience: 10, ...options.kernel });
+    this.kernel = new Kernel({ trace: new TraceWriter({ keep: true }), timeoutFactor: 10, ...options.kernel });
     this.cluster = new Cluster({
       kernel: this.kernel,
       rng: new Rng(options.seed ?? "1"),

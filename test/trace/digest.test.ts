@@ -3,7 +3,8 @@ import { describe, expect, it } from "vitest";
 import { decodeTrace, encodeTrace } from "../../src/trace/codec.ts";
 import { Digest } from "../../src/trace/digest.ts";
 import { TraceWriter } from "../../src/trace/trace-writer.ts";
-import { digestOf, RECORD_WIDTH, type Trace } from "../../src/trace/trace.ts";
+import { RECORD_WIDTH } from "../../src/trace/column.ts";
+import { digestOf, type Trace } from "../../src/trace/trace.ts";
 
 type FixedCells = readonly [number, number, number, number, number, number, number, number, number, number];
 

@@ -1,5 +1,5 @@
 import type { Micros } from "../../trace/record.ts";
-import { NameNumbers } from "../../trace/name-numbers.ts";
+import { Interner } from "../../trace/interner.ts";
 import type { Plain } from "../../trace/plain.ts";
 import type { FaultFacts, NodeFacts, RunFacts } from "./facts.ts";
 
@@ -61,7 +61,7 @@ export class Cluster {
   /** True if votes have different weights. */
   readonly isWeighted: boolean;
   readonly usesLeases: boolean;
-  readonly #numbers = new NameNumbers();
+  readonly #numbers = new Interner();
 
   constructor(run: RunFacts) {
     const nodes = run.nodes.filter((node) => node.role === "node");

@@ -1,4 +1,4 @@
-import { wayOutOf } from "../../sim/node/patches/advice.ts";
+import { findAdvice } from "../../sim/node/patches/advice.ts";
 import type { Leak } from "../run/checkup.ts";
 
 /** Replacements for programs that use only their ports, by the beginning of the call's name. */
@@ -35,7 +35,7 @@ export function adviceFor({ kind, what, isRefused = true }: Pick<Leak, "kind" | 
   if (kind === "resource" && !isRefused)
     return "import this code from the scenario file, because code that was loaded earlier uses the functions of this machine";
   if (!isRefused)
-    return wayOutOf(what)
+    return findAdvice(what)
       .replace(/^./, (first) => first.toLowerCase())
       .replace(/\.$/, "");
   return INSTEAD.find(([names]) => names.test(what))?.[1] ?? "use the program's NodeEnv";

@@ -2,7 +2,7 @@ import type { Micros } from "../../trace/record.ts";
 import type { Outcome, RunResult } from "../../trace/result.ts";
 import type { Trace } from "../../trace/trace.ts";
 import type { Verdict, Violation } from "../../trace/verdict.ts";
-import { triggerOf } from "../../trace/why/way-back.ts";
+import { findTrigger } from "../../trace/why/causal-chain.ts";
 import type { Place } from "./sweep/plan.ts";
 
 /** Stored facts about a failed run. */
@@ -158,7 +158,7 @@ function ruleOf({ invariant, checker }: Verdict): string {
 function shapeOf({ violation, isOverdue }: BrokenRule, records: Trace): string {
   if (isOverdue) return "overdue";
   const { kind } = records.record(violation.record);
-  const trigger = triggerOf(records, violation.record);
+  const trigger = findTrigger(records, violation.record);
   return trigger < 0 || trigger === violation.record ? kind : `${kind}:${records.record(trigger).kind}`;
 }
 

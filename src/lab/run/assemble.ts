@@ -1,3 +1,4 @@
+import { outsideNodes } from "../../sim/node/patches/sandbox.ts";
 import type { NodeId } from "../../system/ports/node.ts";
 import type { Plain } from "../../trace/plain.ts";
 import type { RunResult } from "../../trace/result.ts";
@@ -5,7 +6,6 @@ import type { TraceListener } from "../../trace/listeners.ts";
 import { TraceWriter } from "../../trace/trace-writer.ts";
 import { Cluster, type ClusterOptions } from "../../sim/cluster.ts";
 import { scheduleFaults, type FaultRun } from "../../sim/faults/schedule.ts";
-import { outsideNodes } from "../../sim/node/patches/calls.ts";
 import { Kernel, type KernelOptions } from "../../sim/kernel/kernel.ts";
 import { Rng } from "../../sim/kernel/rng.ts";
 import type { NodeSpec } from "../../sim/process/node-world.ts";
@@ -59,7 +59,7 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
   const files = new RunFiles();
   for (const path of scenario.use ?? []) files.addUsed(path);
   const { specs, nodes, devices } = await nodesOf(scenario, files);
-  const standIns = await standInsFor(specs, options);
+  const shims = await shimsFor(specs, options);
   const members = nodeIdsOf(scenario);
   const checkers = new CheckerSet({ ...checkerRequest(scenario, nodes), isKept: options.keepTrace ?? false });
   const expects = new Expectations(scenario.expect, members);
@@ -99,7 +99,7 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
       ...(disk.capacity === undefined ? {} : { capacityBytes: disk.capacity }),
     },
     strict: options.strict ?? true,
-    standIns,
+    shims,
   });
   for (const effect of effects) effect.connect(cluster);
   cluster.startAll();
@@ -108,14 +108,15 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
 }
 
 /** Node's API for programs that call it. The package's own programs use only their ports, so a run of them loads none of it. */
-async function standInsFor(
+async function shimsFor(
   specs: readonly NodeSpec[],
-  { onEscape }: AssembleOptions,
-): Promise<ClusterOptions["standIns"]> {
+  { onNonDeterministicCall }: AssembleOptions,
+): Promise<ClusterOptions["shims"]> {
   // A listener for escapes may let the program continue, with the timers of its node.
-  if (onEscape === undefined && specs.every(({ program }) => program.ambient === "refuse")) return undefined;
-  const { ProcessStandIns } = await import("../../sim/node/api/shims.ts");
-  return (env) => new ProcessStandIns(env, outsideNodes);
+  if (onNonDeterministicCall === undefined && specs.every(({ program }) => program.ambient === "refuse"))
+    return undefined;
+  const { ProcessShims } = await import("../../sim/node/api/shims.ts");
+  return (env) => new ProcessShims(env, outsideNodes);
 }
 
 async function nodesOf(

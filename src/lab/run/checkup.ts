@@ -1,7 +1,6 @@
 import { chooseDrain, inTurn, type DrainMode } from "../../sim/node/patches/drain.ts";
 import { watchResources } from "../../sim/node/patches/resource-watch.ts";
-import { trapEscapes } from "../../sim/node/patches/sandbox.ts";
-import { running } from "../../sim/node/patches/calls.ts";
+import { sandbox } from "../../sim/node/patches/sandbox.ts";
 import { RECORD_KINDS, type RecordId, type TraceRecord } from "../../trace/record.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { Trace } from "../../trace/trace.ts";
@@ -54,7 +53,8 @@ export function ownDrain(): Promise<DrainMode> {
 
 /** Sets the traps for code that is loaded, too: what it takes from the globals for later is trapped then. @returns ends it. */
 export function trapFromNowOn(): () => void {
-  return trapEscapes();
+  sandbox.install();
+  return () => sandbox.dispose();
 }
 
 /**
@@ -73,13 +73,13 @@ export async function checkUp(loaded: LoadedScenario, options: { readonly seed: 
     const run = await runScenario(loaded, {
       seed: options.seed,
       keepTrace: true,
-      sliceEvents: SLICE_EVENTS,
+      batchEvents: SLICE_EVENTS,
       listeners: [outsideListener(found)],
-      betweenSlices: async () => {
+      betweenBatches: async () => {
         if (waits++ < WAITS) await new Promise((resolve) => setTimeout(resolve, WAIT_MS));
       },
       onErrors: (errors) => (rejections = errors.filter(({ isRejection }) => isRejection)),
-      onEscape: ({ api, node, timeUs, record, stack, isRefused }) =>
+      onNonDeterministicCall: ({ api, node, timeUs, record, stack, isRefused }) =>
         found.add({
           kind: / \([A-Za-z0-9]+\)$/.test(api) ? "resource" : "escape",
           what: api,
@@ -106,7 +106,7 @@ function outsideListener(found: Findings): TraceListener {
   return {
     triggers: ["sent", "state", "point", "invoke", "complete"],
     on(record) {
-      if (running.node !== undefined || isOfTheWorld(record)) return;
+      if (sandbox.node !== undefined || isOfTheWorld(record)) return;
       const { stack = "" } = new Error("Where it was written.");
       const { node, time: timeUs } = record;
       found.add({ kind: "outside", what: recordText(record), node, timeUs, record: -1, stack });

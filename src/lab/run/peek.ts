@@ -1,8 +1,8 @@
+import { outsideNodes } from "../../sim/node/patches/sandbox.ts";
 import type { NodeId } from "../../system/ports/node.ts";
-import { ProcessStandIns } from "../../sim/node/api/shims.ts";
+import { ProcessShims } from "../../sim/node/api/shims.ts";
 import { Cluster } from "../../sim/cluster.ts";
 import { hostedProgram } from "../../sim/node/loader/start-process.ts";
-import { outsideNodes } from "../../sim/node/patches/calls.ts";
 import { Kernel } from "../../sim/kernel/kernel.ts";
 import { Rng } from "../../sim/kernel/rng.ts";
 import { TraceWriter } from "../../trace/trace-writer.ts";
@@ -32,7 +32,7 @@ export async function peekAtExport(file: string): Promise<unknown> {
     nodes: [{ id: "n1" as NodeId, role: "node", program, config: {}, peers: [] }],
     network: { latency: { constant: 1_000 }, lossPpm: 0, duplicatePpm: 0, reorderPpm: 0, reorderBy: 0 },
     disk: { opLatency: { constant: 20 }, syncLatency: { constant: 1_000 }, loseUnsynced: true },
-    standIns: (env) => new ProcessStandIns(env, outsideNodes),
+    shims: (env) => new ProcessShims(env, outsideNodes),
   });
   cluster.startAll();
   try {

@@ -47,12 +47,12 @@ export async function runScenario(scenario: LoadedScenario | ScenarioInput, opti
   const { listeners, ...others } = options;
   const isHeard =
     (Array.isArray(listeners) && listeners.length > 0) ||
-    others.onEscape !== undefined ||
-    others.betweenSlices !== undefined;
+    others.onNonDeterministicCall !== undefined ||
+    others.betweenBatches !== undefined;
   for (let beginnings = 1; ; beginnings++) {
     const { finished, errors } = await runOnce(loaded, {
       ...others,
-      ...(beginnings === 1 ? {} : { patience: PATIENCE }),
+      ...(beginnings === 1 ? {} : { timeoutFactor: PATIENCE }),
       ...(listeners === undefined ? {} : { listeners: typeof listeners === "function" ? listeners() : listeners }),
     });
     if (finished.result.error?.code === "STARVED" && beginnings < BEGINNINGS && !isHeard) continue;

@@ -1,5 +1,6 @@
 import type { RunResult } from "../../trace/result.ts";
-import { RECORD_WIDTH, type Trace } from "../../trace/trace.ts";
+import { RECORD_WIDTH } from "../../trace/column.ts";
+import type { Trace } from "../../trace/trace.ts";
 import { recordText } from "../report/text-trace.ts";
 import { runElsewhere } from "./elsewhere.ts";
 

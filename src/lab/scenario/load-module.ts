@@ -1,7 +1,7 @@
 import { realpathSync } from "node:fs";
 import { relative } from "node:path";
 import { chooseDrain, drainTicks, inTurn } from "../../sim/node/patches/drain.ts";
-import { trapEscapes } from "../../sim/node/patches/sandbox.ts";
+import { sandbox } from "../../sim/node/patches/sandbox.ts";
 import { StackSampler } from "../../sim/node/patches/stack-sampler.ts";
 import { limitedTurn } from "../../sim/node/patches/time-limit.ts";
 import { DEFINES, LoadWatch, Misdeed, placeIn } from "./load-watch.ts";
@@ -41,7 +41,7 @@ export async function loadModule(options: ModuleOptions): Promise<{ readonly def
   const file = realpathSync(options.path);
   const begin = await importerOf(file, options);
   // Ambient functions that the file keeps, as in `const now = Date.now`, must belong to its node later.
-  const release = trapEscapes();
+  sandbox.install();
   const watch = new LoadWatch(options.patienceMs ?? PATIENCE_MS);
   try {
     const { importing } = await guarded(() => watch.run(begin), options, { file, watch });
@@ -58,7 +58,7 @@ export async function loadModule(options: ModuleOptions): Promise<{ readonly def
     );
   } finally {
     watch.end();
-    release();
+    sandbox.dispose();
   }
 }
 
@@ -91,12 +91,12 @@ async function guarded<T>(
   const { path, patienceMs = PATIENCE_MS } = options;
   const isTick = (await inTurn(chooseDrain)) === "tick";
   const work: { importing?: Promise<T> } = {};
-  const { isOver, cpuMs } = await limitedTurn(patienceMs, () => {
+  const { isTimedOut, cpuMs } = await limitedTurn(patienceMs, () => {
     work.importing = begin();
     work.importing.catch(() => undefined);
     if (isTick) drainTicks(watch.onException);
   });
-  if (!isOver) return work;
+  if (!isTimedOut) return work;
   watch.endLooking();
   // Anew, with everything it imports: what was stopped is half done.
   const again = await importerOf(file, { ...options, isKept: false });
@@ -122,10 +122,10 @@ async function stackOfLoop(firstMs: number, work: () => void): Promise<string> {
   for (let lookMs = Math.min(firstMs, LOOK_MS_MAX); lookMs <= LOOK_MS_MAX; lookMs *= 2) {
     const sampler = new StackSampler();
     sampler.start();
-    const { isOver, cpuMs } = await limitedTurn(lookMs, work);
+    const { isTimedOut, cpuMs } = await limitedTurn(lookMs, work);
     const [busiest] = sampler.stop(lookMs * 0.75).sort((a, b) => b.count - a.count);
     if (busiest !== undefined && placeIn(busiest.stack) !== undefined) return busiest.stack;
-    if (!isOver || cpuMs >= LOOK_CPU_MS) break;
+    if (!isTimedOut || cpuMs >= LOOK_CPU_MS) break;
   }
   return "";
 }

@@ -1,3 +1,9 @@
+// The clocks of a machine, derived from virtual time.
+//
+// Models: skew, steps, freezes and smears of the wall clock, drift of both clocks, and a monotonic clock that restarts
+// at boot.
+// Omits: NTP, random wander of the rate, and the cost of reading a clock.
+
 import { assert } from "../../system/ports/errors.ts";
 import type { Micros } from "../../trace/record.ts";
 
@@ -17,17 +23,17 @@ export interface NodeClockOptions {
 }
 
 /**
- * The clocks of one machine as arithmetic on virtual time: knows no kernel, schedules nothing.
+ * The wall clock and the monotonic clock of one machine, as pure functions of virtual time.
  *
- * A machine's own time runs in rate segments; inside one it is `elapsed + floor(elapsed · ppm / 10^6)` µs, computed without a
- * rounding error at any length, because a product over hours would leave the safe integers.
+ * Local time advances in segments of constant rate. Within a segment it is `elapsed + floor(elapsed · ppm / 10^6)` µs.
+ * The product is split, because over hours it would exceed the safe integers.
  */
 export class NodeClock {
   /** Called at each `wall()`; clock faults use it to detect readings. */
   onRead?: (() => void) | undefined;
   /** Called at each boot of the machine. */
   onBoot?: (() => void) | undefined;
-  /** Called after a change of the rate, which moves every pending deadline, or of the wall clock alone. */
+  /** Called after a change of the rate, which moves every pending deadline, or of only the wall clock. */
   onChange?: ((what: "rate" | "wall") => void) | undefined;
   readonly #epochUs: number;
   #segmentStart: Micros = 0;
@@ -56,7 +62,7 @@ export class NodeClock {
     return this.#frozenUs !== undefined;
   }
 
-  /** The machine's own µs since it booted, integer; never goes back. */
+  /** Local µs since boot, integer; never decreases. */
   localMicros(now: Micros): number {
     return this.#elapsed(now) - this.#bootLocal;
   }
@@ -83,7 +89,7 @@ export class NodeClock {
   }
 
   /** The smallest virtual time ≥ `now` at which `localMicros` is ≥ `local`, if the rate stays as it is. */
-  trueTimeOf(local: number, now: Micros): Micros {
+  toVirtualTime(local: number, now: Micros): Micros {
     const wanted = local + this.#bootLocal - this.#segmentLocal;
     if (this.#ppm === 0) return Math.max(now, this.#segmentStart + wanted);
     // elapsed + floor(elapsed · ppm / M) = floor(elapsed · (M + ppm) / M) ≥ wanted exactly when elapsed ≥ wanted · M / (M + ppm).
@@ -116,7 +122,7 @@ export class NodeClock {
     this.onChange?.("wall");
   }
 
-  /** Ends a freeze: the wall clock steps to where it would be without it. */
+  /** Ends a freeze. The wall clock steps to the time that it would show without the freeze. */
   unfreeze(_now: Micros): void {
     if (this.#frozenUs === undefined) return;
     this.#frozenUs = undefined;
@@ -124,7 +130,7 @@ export class NodeClock {
   }
 
   /**
-   * Lets the wall clock alone run fast or slow from now on, evenly, until it has gained `byUs` after `over`.
+   * Slews the wall clock at a constant rate, so that it has gained `byUs` after `over`.
    *
    * @param over integer µs ≥ 1
    */
@@ -149,7 +155,7 @@ export class NodeClock {
     return ppm;
   }
 
-  /** Starts `monotonic` at 0 again. The wall clock runs on: machines have a battery for it. */
+  /** Resets `monotonic` to 0. The wall clock continues, like a battery-backed real-time clock. */
   reboot(now: Micros): void {
     this.#beginSegment(now);
     this.#bootLocal = this.#segmentLocal;
@@ -158,7 +164,7 @@ export class NodeClock {
 
   #runningWall(now: Micros): number {
     let wall = this.#epochUs + this.#elapsed(now) + this.#offsetUs;
-    for (const smear of this.#smears) wall += gainOf(smear, now);
+    for (const smear of this.#smears) wall += computeGain(smear, now);
     return wall;
   }
 
@@ -167,7 +173,7 @@ export class NodeClock {
     this.#segmentStart = now;
   }
 
-  /** The machine's own µs since virtual time 0. */
+  /** Local µs since virtual time 0. */
   #elapsed(now: Micros): number {
     const elapsed = now - this.#segmentStart;
     const ppm = this.#ppm;
@@ -178,11 +184,11 @@ export class NodeClock {
   }
 }
 
-/** A smear that began. */
+/** Handle of an active smear. */
 export interface ClockSmear {
-  /** To be called when its time is over: the wall clock's rate changes then. */
+  /** Call it when the smear's duration has elapsed, because the wall clock's rate changes then. */
   readonly settle: () => void;
-  /** Takes away what the wall clock gained; calling it twice is the same as once. */
+  /** Removes the gain of the wall clock; idempotent. */
   readonly end: () => void;
 }
 
@@ -196,11 +202,13 @@ interface Smear {
  * Gain of a smear so far, integer µs. Quotient and product are rounded equally on every machine, and the gain never
  * falls with time.
  */
-function gainOf({ from, over, byUs }: Smear, now: Micros): number {
+function computeGain({ from, over, byUs }: Smear, now: Micros): number {
   return now - from >= over ? byUs : Math.floor(byUs * ((now - from) / over));
 }
 
-/** floor(value / divisor), right for every safe integer: the quotient of two doubles may round up to the next integer. */
+/**
+ * floor(value / divisor), exact for every safe integer. The quotient of two doubles may round up to the next integer.
+ */
 function wholePart(value: number, divisor: number): number {
   const quotient = Math.floor(value / divisor);
   return quotient * divisor > value ? quotient - 1 : quotient;

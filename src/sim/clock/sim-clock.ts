@@ -7,7 +7,7 @@ export interface TimeSource {
   readonly now: Micros;
 }
 
-/** {@link Clock} of a virtual machine: what its {@link NodeClock} shows at the time of the current event. */
+/** {@link Clock} of a simulated machine: reads its {@link NodeClock} at the time of the current event. */
 export class SimClock implements Clock {
   readonly #time: TimeSource;
   readonly #clock: NodeClock;

@@ -3,13 +3,13 @@ import type { RngStream } from "../kernel/rng.ts";
 import type { DiskEffect } from "./disk-effect.ts";
 import type { FileLoss, PowerLossRules } from "./sim-file.ts";
 
-/** Active effects on one disk. A query for an operation also counts the effect as touched. */
+/** Active fault effects on one disk. Each query also counts a hit for the effects that apply. */
 export class ActiveEffects {
   #effects: readonly DiskEffect[] = [];
   /** Remaining capacity of each effect that fills the disk. */
   readonly #capacities = new Map<DiskEffect, number>();
 
-  /** @param used What the disk's files hold now. */
+  /** @param used Current total size of the disk's files. */
   add(effect: DiskEffect, used: number): void {
     this.#effects = [...this.#effects, effect];
     if (effect.full === true) this.#capacities.set(effect, used);
@@ -46,20 +46,20 @@ export class ActiveEffects {
 
   /** True if an operation that begins now must wait for a stuck disk. */
   holds(): boolean {
-    return this.#effects.length > 0 && this.#touch((effect) => effect.stuck === true);
+    return this.#effects.length > 0 && this.#countHits((effect) => effect.stuck === true);
   }
   /** True if a change that is requested now fails. */
-  refusesChange(): boolean {
-    return this.#effects.length > 0 && this.#touch((effect) => effect.readOnly === true);
+  rejectsChange(): boolean {
+    return this.#effects.length > 0 && this.#countHits((effect) => effect.readOnly === true);
   }
-  /** Something did not fit. */
-  wasFull(): void {
-    this.#touch((effect) => effect.full === true);
+  /** Counts a hit, because a write did not fit. */
+  countFullHit(): void {
+    this.#countHits((effect) => effect.full === true);
   }
-  /** Where to draw what a sync that begins now saves though it fails; `undefined` when it does not fail. */
+  /** Random stream that decides which writes a failing sync still persists; `undefined` while syncs succeed. */
   failingSync(): RngStream | undefined {
     if (this.#effects.length === 0) return undefined;
-    this.#touch((effect) => effect.failingSyncs !== undefined);
+    this.#countHits((effect) => effect.failingSyncs !== undefined);
     return this.#effects.find((effect) => effect.failingSyncs !== undefined)?.failingSyncs;
   }
 
@@ -78,10 +78,10 @@ export class ActiveEffects {
     }
   }
   lostName(): void {
-    this.#touch(losesUnsynced);
+    this.#countHits(losesUnsynced);
   }
 
-  #touch(does: (effect: DiskEffect) => boolean): boolean {
+  #countHits(does: (effect: DiskEffect) => boolean): boolean {
     let isAny = false;
     for (const effect of this.#effects) {
       if (!does(effect)) continue;

@@ -10,7 +10,7 @@ export interface DiskConfig {
   readonly syncLatency: LatencySpec;
   /** Lose unsynced data at a power loss. */
   readonly loseUnsynced: boolean;
-  /** Bytes all files may hold together; without it, any number. */
+  /** Total capacity of all files; default unlimited. */
   readonly capacityBytes?: number;
 }
 
@@ -22,9 +22,9 @@ export interface DiskEffect {
   readonly slowSyncBy?: Micros;
   /** Extra latency of every other operation, µs ≥ 0. */
   readonly slowOpBy?: Micros;
-  /** At a power loss: what was not synced is lost, whatever the disk's configuration says. */
+  /** At a power loss, unsynced data is lost regardless of the disk's configuration. */
   readonly loseUnsynced?: boolean;
-  /** At a power loss: of what was not synced any subset survives, not only a prefix. */
+  /** At a power loss, any subset of the unsynced changes survives, not only a prefix. */
   readonly orderFree?: boolean;
   /** At a power loss: the last surviving unsynced write of a file may be cut. */
   readonly tornWrites?: boolean;
@@ -34,8 +34,8 @@ export interface DiskEffect {
   readonly readOnly?: boolean;
   /** Operations take effect and do not complete while the effect lasts. */
   readonly stuck?: boolean;
-  /** Syncs fail. Of the writes that one should have made durable, a prefix drawn from this stream is; the others never will be. */
+  /** Syncs fail. A random prefix of their writes, chosen by this stream, becomes durable; the rest never does. */
   readonly failingSyncs?: RngStream;
-  /** Called once for each operation made slow, refused, held or failed, and for each file or name a power loss took something from because of the effect. */
+  /** Counts one hit: an operation that was delayed, rejected or failed, or a file or name that was lost. */
   touch(): void;
 }

@@ -5,7 +5,7 @@ import { NameTable, type NameOperation } from "./name-table.ts";
 import { clashes, isFilePath, namesIn } from "./paths.ts";
 import { SimFile, type FileLoss, type PowerLossRules } from "./sim-file.ts";
 
-/** A bit that rotted: `bit` 0…7 of byte `byte`. */
+/** Location of a flipped bit: `bit` 0…7 of byte `byte`. */
 export interface FlippedBit extends Fields {
   readonly path: string;
   readonly byte: number;
@@ -20,18 +20,18 @@ export interface Losses {
 }
 
 /**
- * Files, names and what is durable of both: everything a disk is but time. Every call takes effect at once.
+ * Content of a disk without its timing: files, names, and the durable state of both. Calls take effect at once.
  *
- * Methods throw {@link DiskError} and then change nothing.
+ * A method that throws {@link DiskError} changes nothing.
  */
 export class DiskImage {
   readonly names = new NameTable();
   /** Total capacity of all files; lower while the disk is full. */
   capacity: number;
-  /** Counted here so that a full disk costs no walk. */
+  /** Running total, so that the capacity check needs no scan. */
   #used = 0;
 
-  /** @param capacityBytes What all files may hold together. */
+  /** @param capacityBytes Total capacity of all files. */
   constructor(capacityBytes: number) {
     this.capacity = capacityBytes;
   }
@@ -97,7 +97,7 @@ export class DiskImage {
     return file;
   }
 
-  /** Afterwards what can be seen and what is durable are the same. */
+  /** Applies a power loss. Afterwards the visible state equals the durable state. */
   powerLoss(rules: PowerLossRules, random: RngStream): Losses {
     // Names first: a file whose name is gone has no bytes to lose.
     const names = this.names.powerLoss(rules, random);
@@ -116,7 +116,7 @@ export class DiskImage {
     return [...this.names.entries()].sort(([a], [b]) => byCodeUnit(a, b));
   }
 
-  /** Inverts bits drawn over all bytes of all files, or of one. @returns where they are; nothing when there is no byte. */
+  /** Flips random bits of all files, or of one. @returns their locations; empty if there are no bytes. */
   flipBits(options: {
     readonly bits: number;
     readonly path: string | undefined;
@@ -139,7 +139,7 @@ export class DiskImage {
     return flipped;
   }
 
-  /** The file to be changed, made when there is none, if `growth` bytes more fit. */
+  /** Finds or creates the file, if `growth` more bytes fit. */
   #open(operation: "write" | "append", path: string, growth: number): SimFile {
     if (growth > 0 && this.#used + growth > this.capacity) throw new DiskError("DISK_FULL", operation, path);
     let file = this.names.get(path);

@@ -14,7 +14,7 @@ import type { Caller } from "./process-disk.ts";
 export interface SimDiskOptions {
   /** Node that owns the disk, for records. */
   readonly node: string;
-  /** Completes an operation in an event of its own, `delay` µs from now; equal delays in call order. */
+  /** Completes an operation in a separate event, `delay` µs from now; equal delays in call order. */
   readonly schedule: (delay: Micros, operation: Completion) => void;
   readonly trace: TraceWriter;
   readonly random: RngStream;
@@ -26,7 +26,7 @@ interface Lane {
   busyUntil: Micros;
 }
 
-/** Something whose time comes. */
+/** A scheduled completion. */
 export interface Completion {
   complete(): void;
 }
@@ -39,13 +39,13 @@ interface Issued<T> {
    * Effect on the device when the operation completes, even if its process has ended. @returns the written record, or
    * the error.
    */
-  readonly land?: (tookUs: Micros) => RecordId | DiskError;
+  readonly onComplete?: (tookUs: Micros) => RecordId | DiskError;
 }
 
-/** Of operations that were told at once. */
+/** Returned for synchronous operations, whose outcome goes to {@link Caller.onSyncResult}. */
 const NEVER = new Promise<never>(() => undefined);
 
-/** An operation under way. One object and a promise for each of them: most of what a cluster does is to wait for its disks. */
+/** A pending operation. It allocates only one object and one promise, because disk operations are very frequent. */
 class Operation<T> implements Completion {
   readonly promise: Promise<T>;
   readonly caller: Caller;
@@ -96,19 +96,19 @@ class Operation<T> implements Completion {
   }
 }
 
-/** The operations of one disk: each takes effect at once, completes in call order after a latency, and then tells its caller. */
+/** Timing of one disk. Each operation takes effect at once, and completes in call order after a latency. */
 export class DiskOperations {
   readonly #options: SimDiskOptions;
-  /** Number of its node's id in the trace. */
+  /** Interned id of the node. */
   readonly #nameId: NameId;
   readonly #opLatency: LatencySampler;
   readonly #syncLatency: LatencySampler;
   readonly #effects: ActiveEffects;
   readonly #directories = new Map<string, Lane>();
   #stuck: Operation<unknown>[] = [];
-  /** Grows with every power loss: what was under way before it never completes. */
+  /** Incremented at each power loss. Operations of an earlier cycle never complete. */
   #powerCycle = 0;
-  /** A path that names a file. */
+  /** The last path that passed {@link isFilePath}. */
   #lastPath = "file";
 
   constructor(options: SimDiskOptions, effects: ActiveEffects) {
@@ -119,24 +119,24 @@ export class DiskOperations {
     this.#syncLatency = compileLatency(options.config.syncLatency);
   }
 
-  /** Lets go of what a stuck disk held. */
+  /** Schedules the operations that a stuck disk delayed. */
   release(): void {
     for (const operation of this.#stuck.splice(0)) this.#schedule(operation);
   }
 
-  /** One way for every operation: take effect now, complete in call order after a latency, tell the caller if it still lives. */
+  /** Applies an operation and schedules its completion. The promise settles only if the caller is still running. */
   perform<T>(caller: Caller, name: DiskCall, path: string, issue: () => Issued<T>): Promise<T> {
-    // Code of a process that ended may still run to the end of its event: it reaches no disk any more.
+    // Code of an ended process may run to the end of its event, but must not reach the disk.
     if (!caller.isCurrent()) return new Promise<T>(() => undefined);
-    if (caller.takeNow !== undefined) {
+    if (caller.onSyncResult !== undefined) {
       const outcome = this.#attempt(name, path, issue);
-      const landed = outcome instanceof DiskError ? outcome : outcome.land?.(0);
-      if (landed instanceof DiskError && landed !== outcome) this.#errorPoint(landed);
-      caller.takeNow(landed instanceof DiskError ? landed : (outcome as Issued<T>).value);
+      const completion = outcome instanceof DiskError ? outcome : outcome.onComplete?.(0);
+      if (completion instanceof DiskError && completion !== outcome) this.#errorPoint(completion);
+      caller.onSyncResult(completion instanceof DiskError ? completion : (outcome as Issued<T>).value);
       return NEVER;
     }
     const { time: issuedAt, cause } = this.#options.trace;
-    const latency = this.#drawLatency(name);
+    const latency = this.#sampleLatency(name);
     let issued: Issued<T> | DiskError;
     try {
       issued = this.#attempt(name, path, issue);
@@ -164,14 +164,14 @@ export class DiskOperations {
     if (operation.powerCycle !== this.#powerCycle) return;
     const { trace } = this.#options;
     trace.cause = cause;
-    const landed = issued instanceof DiskError ? issued : issued.land?.(trace.time - operation.issuedAt);
-    if (landed instanceof DiskError) operation.error = landed;
+    const completion = issued instanceof DiskError ? issued : issued.onComplete?.(trace.time - operation.issuedAt);
+    if (completion instanceof DiskError) operation.error = completion;
     const record =
-      issued instanceof DiskError || landed === undefined
+      issued instanceof DiskError || completion === undefined
         ? cause
-        : landed instanceof DiskError
-          ? this.#errorPoint(landed)
-          : landed;
+        : completion instanceof DiskError
+          ? this.#errorPoint(completion)
+          : completion;
     trace.cause = -1;
     if (!caller.isCurrent()) return;
     caller.run(() => operation.settle(), record);
@@ -187,18 +187,18 @@ export class DiskOperations {
     try {
       const isPath = name === "list" || name === "syncDirectory" ? isDirectoryPath(path) : this.#isFile(path);
       if (!isPath) throw new DiskError("DISK_PATH", name, path);
-      if (name !== "read" && name !== "list" && this.#effects.refusesChange())
+      if (name !== "read" && name !== "list" && this.#effects.rejectsChange())
         throw new DiskError("DISK_READ_ONLY", name, path);
       return issue();
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
-      if (error.code === "DISK_FULL") this.#effects.wasFull();
+      if (error.code === "DISK_FULL") this.#effects.countFullHit();
       this.#errorPoint(error);
       return error;
     }
   }
 
-  /** As {@link isFilePath}. Most operations are on the file of the one before. */
+  /** {@link isFilePath} with a cache of one path, because most operations repeat the previous file. */
   #isFile(path: string): boolean {
     if (path !== this.#lastPath && !isFilePath(path)) return false;
     this.#lastPath = path;
@@ -210,7 +210,7 @@ export class DiskOperations {
     return this.point("disk.error", { operation: String(operation), path: String(path), code: error.code });
   }
 
-  #drawLatency(name: DiskCall): Micros {
+  #sampleLatency(name: DiskCall): Micros {
     const isSync = name === "sync" || name === "syncDirectory";
     return (
       (isSync ? this.#syncLatency : this.#opLatency)(this.#options.random.uint32()) + this.#effects.extraLatency(isSync)

@@ -11,7 +11,7 @@ export class GrowableBytes {
     return this.#length;
   }
 
-  /** A copy of the bytes from `start` up to `end`, which its taker owns. */
+  /** Copies the bytes from `start` up to `end`. */
   copy(start = 0, end = this.#length): Uint8Array {
     return this.#store.slice(start, end);
   }
@@ -25,13 +25,13 @@ export class GrowableBytes {
   writeAt(offset: number, bytes: Uint8Array): void {
     const end = offset + bytes.length;
     this.#reserve(end);
-    // Beyond the length lie remains of a cut tail, never shown.
+    // The store still holds truncated bytes beyond the length.
     if (offset > this.#length) this.#store.fill(0, this.#length, offset);
     this.#store.set(bytes, offset);
     if (end > this.#length) this.#length = end;
   }
 
-  /** Cuts to `length`; nothing happens when it is shorter already. */
+  /** Shortens to `length`; no effect if it is already shorter. */
   truncate(length: number): void {
     if (length < this.#length) this.#length = length;
   }
@@ -41,7 +41,7 @@ export class GrowableBytes {
     if (byte < this.#length) this.#store[byte] = (this.#store[byte] as number) ^ (1 << bit);
   }
 
-  /** Bytes of their own that begin as the first `length` of these. */
+  /** Copies the first `length` bytes into a new buffer. */
   clone(length: number): GrowableBytes {
     const twin = new GrowableBytes(Math.max(64, length));
     twin.replace(this.#store.subarray(0, length));

@@ -1,5 +1,5 @@
 import type { RngStream } from "../kernel/rng.ts";
-import { directoryOf } from "./paths.ts";
+import { parentDirectory } from "./paths.ts";
 import type { PowerLossRules, SimFile } from "./sim-file.ts";
 
 /** A change of names that is visible and not yet durable. A rename is one operation: it is undone whole or not at all. */
@@ -50,8 +50,8 @@ export class NameTable {
     const paths = new Set<string>();
     for (let i = this.#unsynced.length - 1; i >= 0; i--) {
       const operation = this.#unsynced[i] as NameOperation;
-      const touched = pathsOf(operation);
-      if (!touched.some((path) => directoryOf(path) === directory || paths.has(path))) continue;
+      const touched = listPaths(operation);
+      if (!touched.some((path) => parentDirectory(path) === directory || paths.has(path))) continue;
       wanted.add(operation);
       for (const path of touched) paths.add(path);
     }
@@ -75,7 +75,7 @@ export class NameTable {
       ? new Set<NameOperation>()
       : rules.orderFree
         ? anySubset(unsynced, random)
-        : tails(unsynced, random);
+        : loseSuffixes(unsynced, random);
     for (const operation of unsynced) if (!lost.has(operation)) this.#apply(operation);
     this.#unsynced = [];
     this.#visible = new Map(this.#durable);
@@ -94,7 +94,7 @@ export class NameTable {
   }
 }
 
-function pathsOf(operation: NameOperation): readonly string[] {
+function listPaths(operation: NameOperation): readonly string[] {
   return operation.kind === "rename" ? [operation.from, operation.path] : [operation.path];
 }
 
@@ -102,10 +102,10 @@ function anySubset(unsynced: readonly NameOperation[], random: RngStream): Set<N
   return new Set(unsynced.filter(() => random.chance(500_000)));
 }
 
-/** From a seeded point of each directory on, everything is lost; a lost rename between two directories ends both. */
-function tails(unsynced: readonly NameOperation[], random: RngStream): Set<NameOperation> {
+/** Loses a random suffix of each directory's operations. A lost rename between two directories cuts both. */
+function loseSuffixes(unsynced: readonly NameOperation[], random: RngStream): Set<NameOperation> {
   const counts = new Map<string, number>();
-  const directories = unsynced.map((operation) => [...new Set(pathsOf(operation).map(directoryOf))]);
+  const directories = unsynced.map((operation) => [...new Set(listPaths(operation).map(parentDirectory))]);
   for (const touched of directories)
     for (const directory of touched) counts.set(directory, (counts.get(directory) ?? 0) + 1);
   const left = new Map<string, number>();

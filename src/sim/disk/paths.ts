@@ -6,7 +6,7 @@ const NAME_MAX = 255;
 
 /** True if a path names a file: relative, `/`-separated, no empty, `.`, `..` or overlong segment. */
 export function isFilePath(path: string): boolean {
-  // Cut by hand: this runs for every operation of every disk.
+  // Avoids `split`, because this runs for every disk operation.
   for (let start = 0; ;) {
     const slash = path.indexOf("/", start);
     const end = slash < 0 ? path.length : slash;
@@ -25,7 +25,7 @@ export function isDirectoryPath(path: string): boolean {
 }
 
 /** The directory of a file; `""` is the root. */
-export function directoryOf(path: string): string {
+export function parentDirectory(path: string): string {
   const slash = path.lastIndexOf("/");
   return slash < 0 ? "" : path.slice(0, slash);
 }
@@ -34,7 +34,7 @@ export function directoryOf(path: string): string {
 export function namesIn(directory: string, paths: Iterable<string>): string[] {
   const names: string[] = [];
   for (const path of paths) {
-    if (directoryOf(path) === directory) names.push(path.slice(directory === "" ? 0 : directory.length + 1));
+    if (parentDirectory(path) === directory) names.push(path.slice(directory === "" ? 0 : directory.length + 1));
   }
   return names.sort(byCodeUnit);
 }

@@ -7,8 +7,8 @@ export interface Caller {
   isCurrent(): boolean;
   /** Runs a completion as the caller's code. `cause` is the record that the completion follows from. */
   run(work: () => void, cause: RecordId): void;
-  /** Takes what an operation gives at once, and waits for nothing. */
-  readonly takeNow?: (outcome: unknown) => void;
+  /** Makes operations synchronous: receives each result or error at once. */
+  readonly onSyncResult?: (outcome: unknown) => void;
 }
 
 /** Caller for operations of the simulated world; its completions run no program code. */
@@ -17,12 +17,12 @@ export const WORLD: Caller = {
   run: (work) => work(),
 };
 
-/** A disk whose every operation is told who asks. */
+/** A disk whose operations take their caller as the last argument. */
 export type SharedDisk = {
   [Name in DiskCall]: (...of: [...Parameters<Disk[Name]>, Caller]) => ReturnType<Disk[Name]>;
 } & Pick<DiskNow, "paths" | "size">;
 
-/** A machine's disk in the hands of one process. */
+/** View of a machine's disk for one process. */
 export class ProcessDisk implements Disk {
   readonly #disk: SharedDisk;
   readonly #caller: Caller;
@@ -66,18 +66,18 @@ export class ProcessDisk implements Disk {
   }
 }
 
-/** The disk for a process that does not wait. */
+/** Creates the synchronous API of a disk. */
 function diskNow(disk: SharedDisk, waiting: Caller): DiskNow {
   let outcome: unknown;
   const caller: Caller = {
     isCurrent: () => waiting.isCurrent(),
     run: (work, cause) => waiting.run(work, cause),
-    takeNow: (given) => {
+    onSyncResult: (given) => {
       outcome = given;
     },
   };
   const done = <T>(operation: Promise<T>): T => {
-    // It was told at once, and never settles.
+    // The outcome has already arrived; this promise never settles.
     void operation;
     const given = outcome;
     outcome = undefined;

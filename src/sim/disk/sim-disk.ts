@@ -1,3 +1,10 @@
+// The disk: a file system with a page cache, whose data survives a power loss only after a sync.
+//
+// Models: latency, separate durability of data and directory entries, lost, reordered and torn writes, and failed
+// syncs. It also models full, read-only and stuck disks, and bit rot.
+// Omits: permissions, links, timestamps, writes at an offset, throughput limits and background write-back. A directory
+// exists only through its files.
+
 import type { Disk } from "../../system/ports/disk.ts";
 import { DiskError } from "../../system/ports/errors.ts";
 import type { Fields } from "../../trace/plain.ts";
@@ -8,7 +15,7 @@ import type { DiskEffect } from "./disk-effect.ts";
 import { DiskImage } from "./disk-image.ts";
 import { DiskOperations, type SimDiskOptions } from "./disk-operations.ts";
 import type { NameOperation } from "./name-table.ts";
-import { directoryOf } from "./paths.ts";
+import { parentDirectory } from "./paths.ts";
 import { ProcessDisk, WORLD, type Caller } from "./process-disk.ts";
 import type { PowerLossRules } from "./sim-file.ts";
 
@@ -43,7 +50,7 @@ export class SimDisk implements Disk {
     return new ProcessDisk(this, { isCurrent, run });
   }
 
-  /** Puts a fault's effect on the disk. @returns Takes it away again; calling it twice is the same as once. */
+  /** Adds a fault's effect. @returns an idempotent function that removes it. */
   addEffect(effect: DiskEffect): () => void {
     this.#effects.add(effect, this.#image.used);
     this.#image.capacity = this.#capacity;
@@ -54,7 +61,9 @@ export class SimDisk implements Disk {
     };
   }
 
-  /** Loses power: operations under way never complete, what was not durable goes by the rules and the effects in place. */
+  /**
+   * Applies a power loss. Pending operations never complete; the rules and active effects decide about unsynced data.
+   */
   powerLoss(options: PowerLossRules): void {
     const losses = this.#image.powerLoss(this.#effects.powerLossRules(options), this.#lossRandom);
     this.#operations.forget();
@@ -64,12 +73,12 @@ export class SimDisk implements Disk {
       this.#effects.lostFile(loss);
     }
     for (const operation of losses.names) {
-      this.#operations.point("disk.lost", lostNameOf(operation));
+      this.#operations.point("disk.lost", describeLostName(operation));
       this.#effects.lostName();
     }
   }
 
-  /** An empty disk in place of this one, whose operations under way never complete. @returns how many files are gone. */
+  /** Replaces the disk with an empty one; pending operations never complete. @returns the number of lost files. */
   wipe(): number {
     const lost = this.#image.files();
     for (const [path, file] of lost)
@@ -81,10 +90,10 @@ export class SimDisk implements Disk {
   }
 
   /**
-   * Inverts bits where they are stored.
+   * Flips stored bits.
    *
-   * @param options.path  The file; without it all bytes of all files are equally likely.
-   * @returns how many: none when there is no byte.
+   * @param options.path  The file; by default all bytes of all files are equally likely.
+   * @returns the number of flipped bits; 0 if there are no bytes.
    */
   rot(options: { readonly bits: number; readonly path: string | undefined; readonly random: RngStream }): number {
     const flipped = this.#image.flipBits(options);
@@ -108,7 +117,7 @@ export class SimDisk implements Disk {
   read(path: string, caller: Caller = WORLD): Promise<Uint8Array | undefined> {
     return this.#operations.perform(caller, "read", path, () => {
       const file = this.#image.find(path);
-      return { value: file?.read(), lane: file ?? this.#operations.lane(directoryOf(path)) };
+      return { value: file?.read(), lane: file ?? this.#operations.lane(parentDirectory(path)) };
     });
   }
 
@@ -146,7 +155,7 @@ export class SimDisk implements Disk {
     return this.#operations.perform(caller, "remove", path, () => {
       const file = this.#image.remove(path);
       if (file !== undefined) this.#operations.point("disk.remove", { path });
-      return { value: undefined, lane: file ?? this.#operations.lane(directoryOf(path)) };
+      return { value: undefined, lane: file ?? this.#operations.lane(parentDirectory(path)) };
     });
   }
 
@@ -162,13 +171,13 @@ export class SimDisk implements Disk {
       const file = this.#image.get("sync", path);
       const { version, size } = file;
       const failing = this.#effects.failingSync();
-      const land = (tookUs: Micros): RecordId | DiskError => {
+      const onComplete = (tookUs: Micros): RecordId | DiskError => {
         if (failing !== undefined && !file.hasFailedFor(caller)) file.failSync(version, caller, failing);
         if (file.hasFailedFor(caller)) return new DiskError("DISK_IO", "sync", path);
         file.makeDurable(version);
         return this.#operations.point("disk.sync", { path, bytes: size, tookUs });
       };
-      return { value: undefined, lane: file, land };
+      return { value: undefined, lane: file, onComplete };
     });
   }
 
@@ -177,12 +186,12 @@ export class SimDisk implements Disk {
       const { names } = this.#image;
       const operations = names.unsyncedIn(directory);
       const isFailing = this.#effects.failingSync() !== undefined;
-      const land = (tookUs: Micros): RecordId | DiskError => {
+      const onComplete = (tookUs: Micros): RecordId | DiskError => {
         if (isFailing) return new DiskError("DISK_IO", "syncDirectory", directory);
         names.makeDurable(operations);
         return this.#operations.point("disk.sync-dir", { path: directory, tookUs });
       };
-      return { value: undefined, lane: this.#operations.lane(directory), land };
+      return { value: undefined, lane: this.#operations.lane(directory), onComplete };
     });
   }
 
@@ -191,7 +200,7 @@ export class SimDisk implements Disk {
   }
 }
 
-function lostNameOf(operation: NameOperation): Fields {
+function describeLostName(operation: NameOperation): Fields {
   const { kind, file } = operation;
   const path = kind === "rename" ? operation.from : operation.path;
   return { path, bytes: kind === "create" ? file.size : 0, torn: false, what: kind };

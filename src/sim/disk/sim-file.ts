@@ -11,7 +11,7 @@ export interface PowerLossRules {
   readonly loseUnsynced: boolean;
   /** The last surviving unsynced write of a file may be cut at a seeded sector or byte. */
   readonly tornWrites: boolean;
-  /** Any subset of what was not synced survives, not only a prefix: the device reorders between two syncs. */
+  /** Any subset of the unsynced changes survives, not only a prefix: the device reorders between two syncs. */
   readonly orderFree: boolean;
 }
 
@@ -51,17 +51,17 @@ export class SimFile {
   /** Durable bytes, if they are not the first {@link SimFile.#durableLength} of the cached ones. */
   #device: GrowableBytes | undefined;
   #durableLength = 0;
-  /** Without a device of its own: where the appends end that are not durable, and follow one another. */
+  /** End offsets of the unsynced appends, while there is no separate device copy. */
   #ends: number[] = [];
-  /** With one: every change that is not durable. */
+  /** All unsynced changes, while there is a separate device copy. */
   #unsynced: Mutation[] = [];
-  /** Changes that a failed sync left in the page cache alone. */
+  /** Changes that only the page cache holds after a failed sync. */
   #abandoned: Mutation[] = [];
-  /** Until the next power loss what is cached may be something else than what is durable with every change. */
+  /** True if the cache may differ from the durable bytes plus all changes; reset by a power loss. */
   #mayDiffer = false;
-  /** Callers that received a failed sync; a later one must not succeed for them. */
-  #toldBy: unknown;
-  /** Changes ever made durable; with those that are not, every change. */
+  /** The caller whose sync failed. Its later syncs must fail, too. */
+  #failedFor: unknown;
+  /** Number of changes that have left the unsynced list. */
   #synced = 0;
 
   get size(): number {
@@ -80,7 +80,7 @@ export class SimFile {
   }
 
   write(bytes: Uint8Array): void {
-    this.#toldBy = undefined;
+    this.#failedFor = undefined;
     this.#change({ kind: "write", bytes: bytes.slice() });
   }
   append(bytes: Uint8Array): void {
@@ -97,13 +97,13 @@ export class SimFile {
   }
 
   #change(mutation: Mutation): void {
-    this.#part();
+    this.#splitDevice();
     apply(this.#cache, mutation);
     this.#unsynced.push(mutation);
   }
 
-  /** Gives the device its own bytes, and each unsynced append its own. */
-  #part(): GrowableBytes {
+  /** Creates a separate device copy, and turns each unsynced append into a {@link Mutation}. */
+  #splitDevice(): GrowableBytes {
     if (this.#device !== undefined) return this.#device;
     let offset = this.#durableLength;
     for (const end of this.#ends) {
@@ -114,7 +114,7 @@ export class SimFile {
     return (this.#device = this.#cache.clone(this.#durableLength));
   }
 
-  #join(): void {
+  #mergeDevice(): void {
     this.#device = undefined;
     this.#durableLength = this.#cache.length;
     this.#mayDiffer = false;
@@ -128,30 +128,30 @@ export class SimFile {
     const device = this.#device;
     if (device === undefined) {
       this.#durableLength = this.#ends[count - 1] as number;
-      // Nearly always the one append before its sync.
+      // The common case is one append before each sync.
       if (this.#ends.length === 1) this.#ends.pop();
       else this.#ends.splice(0, count);
       return;
     }
-    for (const mutation of this.#unsynced.splice(0, count)) this.#reach(device, mutation);
-    if (this.#unsynced.length === 0 && !this.#mayDiffer) this.#join();
+    for (const mutation of this.#unsynced.splice(0, count)) this.#persist(device, mutation);
+    if (this.#unsynced.length === 0 && !this.#mayDiffer) this.#mergeDevice();
   }
 
   /** True if a sync by `caller` failed and the whole file was not written since. All its later syncs fail, too. */
   hasFailedFor(caller: unknown): boolean {
-    return this.#toldBy === caller;
+    return this.#failedFor === caller;
   }
 
-  /** A sync of `caller` of every change up to `version` failed: a prefix of them is durable, the others never will be. */
+  /** Fails a sync of the changes up to `version`. A random prefix of them becomes durable; the rest never does. */
   failSync(version: number, caller: unknown, random: RngStream): void {
-    this.#toldBy = caller;
+    this.#failedFor = caller;
     const count = version - this.#synced;
     if (count <= 0) return;
     this.#mayDiffer = true;
-    const device = this.#part();
+    const device = this.#splitDevice();
     const covered = this.#unsynced.splice(0, count);
     const reached = random.integer(0, count);
-    for (const mutation of covered.slice(0, reached)) this.#reach(device, mutation);
+    for (const mutation of covered.slice(0, reached)) this.#persist(device, mutation);
     for (const mutation of covered.slice(reached)) this.#abandoned.push(mutation);
     this.#synced += count;
   }
@@ -160,13 +160,13 @@ export class SimFile {
   flip(byte: number, bit: number): void {
     if (this.#device !== undefined || byte >= this.#durableLength) {
       // Data on its way to the device arrives unchanged.
-      this.#part().flip(byte, bit);
+      this.#splitDevice().flip(byte, bit);
       this.#mayDiffer = true;
     }
     this.#cache.flip(byte, bit);
   }
 
-  #reach(device: GrowableBytes, mutation: Mutation): void {
+  #persist(device: GrowableBytes, mutation: Mutation): void {
     apply(device, mutation);
     if (mutation.kind === "append" || this.#abandoned.length === 0) return;
     const end = mutation.kind === "write" ? 0 : mutation.length;
@@ -176,9 +176,9 @@ export class SimFile {
   /** Applies a power loss: afterwards page cache and durable bytes are the same. @returns `undefined` when nothing was lost. */
   powerLoss(rules: PowerLossRules, random: RngStream): FileLoss | undefined {
     this.busyUntil = 0;
-    this.#toldBy = undefined;
+    this.#failedFor = undefined;
     if (this.#ends.length + this.#unsynced.length + this.#abandoned.length === 0) return undefined;
-    const device = this.#part();
+    const device = this.#splitDevice();
     const unsynced = this.#unsynced;
     const abandoned = this.#abandoned;
     this.#abandoned = [];
@@ -192,11 +192,11 @@ export class SimFile {
     }
     for (const mutation of survivors) apply(device, mutation);
     const mutations = unsynced.length - survivors.length + abandoned.length;
-    const bytes = bytesOf(unsynced) - bytesOf(survivors) + bytesOf(abandoned);
+    const bytes = countBytes(unsynced) - countBytes(survivors) + countBytes(abandoned);
     this.#synced += unsynced.length;
     this.#unsynced = [];
     this.#cache = device;
-    this.#join();
+    this.#mergeDevice();
     return mutations > 0 || torn ? { mutations, bytes, torn } : undefined;
   }
 }
@@ -231,7 +231,7 @@ function tornLength(mutation: Exclude<Mutation, { kind: "truncate" }>, random: R
   return Math.max(0, boundary - start);
 }
 
-function bytesOf(mutations: readonly Mutation[]): number {
+function countBytes(mutations: readonly Mutation[]): number {
   let sum = 0;
   for (const mutation of mutations) if (mutation.kind !== "truncate") sum += mutation.bytes.length;
   return sum;

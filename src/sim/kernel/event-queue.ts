@@ -5,7 +5,7 @@ export interface EventQueue {
   readonly size: number;
   /** @param time At least the time of the last event that was popped. */
   push(time: Micros, handler: number, a: number, b: number, payload: unknown): void;
-  /** Takes the first event into the fields below. @returns false when there is none at or before `until`. */
+  /** Moves the first event into the fields below. @returns false if there is none at or before `until`. */
   pop(until: Micros): boolean;
   readonly time: Micros;
   readonly handler: number;

@@ -1,4 +1,7 @@
-/** Why a run cannot go on. `code` is `ESCAPE`, `DRAIN_WITHOUT_END`, `TIME_STANDS_STILL`, `STARVED`, `EVENT_LIMIT` or `TIME_ORDER`. */
+/**
+ * Error that aborts a run. `code` is `ESCAPE`, `DRAIN_WITHOUT_END`, `TIME_STANDS_STILL`, `STARVED`, `EVENT_LIMIT`,
+ * `NESTED_ENTRY` or `TIME_ORDER`.
+ */
 export class KernelError extends Error {
   override name = "KernelError";
   readonly code: string;

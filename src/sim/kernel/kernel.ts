@@ -1,81 +1,90 @@
+// The kernel: a discrete-event loop over integer virtual microseconds.
+//
+// Models: one total order of events, (time, sequence of scheduling), and named random streams derived from one seed. An
+// event includes all microtasks and ticks that it causes.
+// Omits: CPU time and parallelism. Handling an event takes no virtual time. The kernel knows no nodes and no network.
+
 import type { Micros, RecordId } from "../../trace/record.ts";
 import type { TraceWriter } from "../../trace/trace-writer.ts";
 import { chooseDrain, drainTicks, inTurn, inTurns, type DrainMode } from "../node/patches/drain.ts";
-import { trapEscapes } from "../node/patches/sandbox.ts";
-import { running, type Escape, type StandIn, type StandIns } from "../node/patches/calls.ts";
+import type { NonDeterministicCall, Shim, Shims } from "../node/patches/calls.ts";
+import { sandbox } from "../node/patches/sandbox.ts";
 import type { EventQueue } from "./event-queue.ts";
 import { KernelError } from "./kernel-error.ts";
-import { RingQueue } from "./calendar-queue.ts";
-import { placeholderFor } from "../node/patches/placeholders.ts";
-import { limitedTurn, type Spent } from "../node/patches/time-limit.ts";
+import { CalendarQueue } from "./calendar-queue.ts";
+import { createPlaceholder } from "../node/patches/placeholders.ts";
+import { limitedTurn, type TimedResult } from "../node/patches/time-limit.ts";
 
 export { KernelError } from "./kernel-error.ts";
 
 export type EventHandler = (a: number, b: number, payload: unknown) => void;
 
-/** Owner of code that runs inside the simulation. */
-export interface Entrant {
+/** Owner of code that runs inside the simulation: a process or a machine. */
+export interface ExecutionContext {
   /** Name for errors: the node's id. */
   readonly name: string;
-  /** Replacements for calls that would leave the simulation. Without them these calls are escapes. */
-  readonly standIns?: StandIns | undefined;
-  /** Takes what its code threw, or rejected without a handler. */
+  /** Simulated versions of non-deterministic calls. Without them, each such call fails the run. */
+  readonly shims?: Shims | undefined;
+  /** Receives uncaught errors and unhandled rejections of its code. */
   onError(error: unknown, isRejection?: boolean): void;
-  /** Replacements in a run that only searches for such calls; absent without a process. */
-  readonly spareStandIns?: StandIns | undefined;
+  /** Shims for a diagnostic run, see {@link KernelOptions.onNonDeterministicCall}; absent without a process. */
+  readonly fallbackShims?: Shims | undefined;
 }
 
 export interface KernelOptions {
   readonly trace: TraceWriter;
-  /** Bound on the events of a run. Default 100 million. */
+  /** Limit on the events of a run. Default 100 million. */
   readonly maxEvents?: number;
-  /** Bound on the events of one moment of virtual time. Default 300,000. */
+  /** Limit on the events at one virtual time. Default 300,000. */
   readonly eventsAtOnceMax?: number;
-  /** Real milliseconds after which a slice of events that does not end is stopped. Default 5,000. */
+  /** Real time limit of an event batch, ms. Default 5,000. */
   readonly hangMs?: number;
-  /** Multiple of the time limit before a slice is judged. Default 1. */
-  readonly patience?: number;
-  /** For the test that both give equal digests; chosen by a self-test otherwise. */
+  /** Multiplies the time limit. Default 1. */
+  readonly timeoutFactor?: number;
+  /** Forces a drain mode, for the test that both give equal digests. By default a self-test selects it. */
   readonly drain?: DrainMode;
-  /** Events handled at most before the real event loop gets a turn. Default 65,536; fewer where they take long. */
-  readonly sliceEvents?: number;
-  /** Awaited after each slice: gives what is late from the real world time to come while the run goes on. */
-  readonly betweenSlices?: () => Promise<void>;
-  /** Hears between slices how far virtual time is. */
+  /** Limit on the events between two turns of the real event loop. Default 65,536; fewer if events are slow. */
+  readonly batchEvents?: number;
+  /** Awaited after each batch, so that callbacks of real I/O can arrive during the run. */
+  readonly betweenBatches?: () => Promise<void>;
+  /** Receives the virtual time between batches. */
   readonly onTime?: (now: Micros) => void;
   /**
-   * Hears of every escape. With it escapes do not end the run: what only reads goes on with the real value, anything else gets a
-   * {@link placeholderFor} it that lets the program go on. Such a run is for looking, not for judging.
+   * Makes this a diagnostic run, which reports each non-deterministic call and continues. A read returns the real
+   * value; any other call gets a placeholder ({@link createPlaceholder}). Verdicts of such a run mean nothing.
    */
-  readonly onEscape?: (escape: LocatedEscape) => void;
+  readonly onNonDeterministicCall?: (call: LocatedCall) => void;
 }
 
-/** An {@link Escape} and when it happened. */
-export interface LocatedEscape extends Escape {
+/** A {@link NonDeterministicCall} with its position in the run. */
+export interface LocatedCall extends NonDeterministicCall {
   readonly timeUs: Micros;
-  /** The record whose handling left the simulation; −1 for none. */
+  /** The record during whose handling the call was made; −1 for none. */
   readonly record: RecordId;
 }
 
-/** Events a slice runs at most before the real event loop gets a turn (signals, progress). */
-const SLICE_EVENTS = 65_536;
-/** Events of the first slice: of a large cluster each of them may take a millisecond. */
-const FIRST_SLICE_EVENTS = 256;
-/** Processor time: a slice that took less than the first is followed by a longer one, one that took more than the second by a shorter one. */
-const SLICE_MS = { short: 50, long: 200 } as const;
-/** Many times what a slice takes that ends. */
+/** Limit on the events of a batch. Between batches the real event loop handles signals and progress. */
+const BATCH_EVENTS = 65_536;
+/** Size of the first batch. In a large cluster each event may take a millisecond. */
+const FIRST_BATCH_EVENTS = 256;
+/** Target range of a batch's CPU time. The batch size doubles below it and halves above it. */
+const BATCH_MS = { short: 50, long: 200 } as const;
+/** Far above the duration of any batch that terminates. */
 const HANG_MS = 5_000;
-/** Code hangs once it was given this share of {@link HANG_MS} of a processor: several times what any slice takes. With less, the machine is to blame. */
+/**
+ * A timeout counts as a hang if the batch used this share of {@link HANG_MS} as CPU time. With less, the process was
+ * starved.
+ */
 const HANG_CPU_SHARE = 0.4;
 const EVENTS_AT_ONCE_MAX = 300_000;
-/** Immediates asked for at once: before and after them the real event loop goes round. */
+/** Number of immediates that are queued at once in the drain mode `turn`. */
 const TURNS = 1_024;
-/** Events handled by one call. */
-const BATCH = 128;
+/** Events handled by one call of `#steps`. */
+const STEPS_PER_CALL = 128;
 
 /**
- * Virtual time and the order of everything. Knows no node and no network: only events, who runs now, and how to run their code
- * to quiescence before the next event.
+ * The discrete-event loop. It advances virtual time, dispatches events, and drains the microtasks of each event before
+ * the next one.
  */
 export class Kernel {
   readonly trace: TraceWriter;
@@ -83,23 +92,23 @@ export class Kernel {
   now: Micros = 0;
   /** Events handled so far. */
   events = 0;
-  readonly #queue: EventQueue = new RingQueue();
+  readonly #queue: EventQueue = new CalendarQueue();
   readonly #handlers: EventHandler[] = [];
   readonly #maxEvents: number;
   readonly #hangMs: number;
-  readonly #patience: number;
+  readonly #timeoutFactor: number;
   readonly #eventsAtOnceMax: number;
-  readonly #sliceEventsMax: number;
-  #sliceEvents: number;
+  readonly #batchEventsMax: number;
+  #batchEvents: number;
   /** Events handled at {@link now} so far. */
   #eventsAtOnce = 0;
-  readonly #betweenSlices: (() => Promise<void>) | undefined;
+  readonly #betweenBatches: (() => Promise<void>) | undefined;
   readonly #onTime: ((now: Micros) => void) | undefined;
   #mode: DrainMode | undefined;
-  /** True while the runtime itself drains each event, after its turn. */
+  /** True if Node.js itself drains each event after its macrotask. */
   #drainsLater = false;
-  /** Owner of the code that runs now, or ran last. */
-  #latest: Entrant | undefined;
+  /** The context that runs now, or ran last. */
+  #latest: ExecutionContext | undefined;
   #isInside = false;
   #failure: Error | undefined;
   /** Reason for the end of the run: it was stopped, or no event is left before its end time. */
@@ -108,32 +117,32 @@ export class Kernel {
   readonly #onError = (error: unknown, isRejection?: boolean): void => {
     if (this.#isInside) this.#latest?.onError(error, isRejection);
   };
-  readonly #onEscape = (escape: Escape): boolean | StandIn => {
-    const located: LocatedEscape = { ...escape, timeUs: this.now, record: this.trace.cause };
-    if (this.#tellEscape !== undefined) {
-      this.#tellEscape(located);
-      const spare = this.#latest?.spareStandIns;
-      if (escape.kind === "read" || spare === undefined) return escape.kind === "read";
-      return placeholderFor(escape.api, spare) ?? false;
+  readonly #onNonDeterministicCall = (call: NonDeterministicCall): boolean | Shim => {
+    const located: LocatedCall = { ...call, timeUs: this.now, record: this.trace.cause };
+    if (this.#reportCall !== undefined) {
+      this.#reportCall(located);
+      const fallback = this.#latest?.fallbackShims;
+      if (call.kind === "read" || fallback === undefined) return call.kind === "read";
+      return createPlaceholder(call.api, fallback) ?? false;
     }
-    const message = `Node "${escape.node}" called ${escape.api} at ${String(this.now)} µs.`;
+    const message = `Node "${call.node}" called ${call.api} at ${String(this.now)} µs.`;
     const { isRefused: _isRefused, ...facts } = located;
     this.fail(new KernelError("ESCAPE", message, facts));
     return false;
   };
-  readonly #tellEscape: KernelOptions["onEscape"];
+  readonly #reportCall: KernelOptions["onNonDeterministicCall"];
 
   constructor(options: KernelOptions) {
     this.trace = options.trace;
     this.#maxEvents = options.maxEvents ?? 100_000_000;
     this.#hangMs = options.hangMs ?? HANG_MS;
-    this.#patience = options.patience ?? 1;
+    this.#timeoutFactor = options.timeoutFactor ?? 1;
     this.#mode = options.drain;
-    this.#tellEscape = options.onEscape;
+    this.#reportCall = options.onNonDeterministicCall;
     this.#eventsAtOnceMax = options.eventsAtOnceMax ?? EVENTS_AT_ONCE_MAX;
-    this.#sliceEventsMax = options.sliceEvents ?? SLICE_EVENTS;
-    this.#sliceEvents = Math.min(FIRST_SLICE_EVENTS, this.#sliceEventsMax);
-    this.#betweenSlices = options.betweenSlices;
+    this.#batchEventsMax = options.batchEvents ?? BATCH_EVENTS;
+    this.#batchEvents = Math.min(FIRST_BATCH_EVENTS, this.#batchEventsMax);
+    this.#betweenBatches = options.betweenBatches;
     this.#onTime = options.onTime;
   }
 
@@ -141,7 +150,7 @@ export class Kernel {
     return this.#queue.size;
   }
 
-  /** Names a handler once; events refer to it by number. */
+  /** Registers an event handler. @returns the number by which events refer to it. */
   register(handler: EventHandler): number {
     return this.#handlers.push(handler) - 1;
   }
@@ -167,34 +176,35 @@ export class Kernel {
   }
 
   /**
-   * Runs code of `entrant` and everything it leads to (promises, ticks), as part of the current event. At most once an event.
+   * Runs `code` in a context and drains its promises and ticks, within the current event. Call it at most once an
+   * event.
    *
-   * @param cause The record whose handling this is.
+   * @param cause The record that is being handled.
    */
-  enter(entrant: Entrant, cause: RecordId, code: () => void): void {
-    this.begin(entrant, cause);
+  enter(context: ExecutionContext, cause: RecordId, code: () => void): void {
+    this.begin(context, cause);
     try {
       code();
     } catch (error) {
-      entrant.onError(error);
+      context.onError(error);
     }
     this.end();
   }
 
   /**
-   * The first half of {@link enter}, for events of which there are very many: code that is called where it is known runs faster than
-   * a function that is handed over. The caller gives the entrant what its code throws, and calls {@link end}.
+   * First half of {@link enter}, for hot paths: inline code is faster than a callback. The caller passes errors to the
+   * context, and then calls {@link end}.
    */
-  begin(entrant: Entrant, cause: RecordId): void {
-    if (this.#isInside) throw this.#nested(entrant);
+  begin(context: ExecutionContext, cause: RecordId): void {
+    if (this.#isInside) throw this.#nestedEntryError(context);
     this.#isInside = true;
-    this.#latest = entrant;
-    running.node = entrant.name;
-    running.standIns = entrant.standIns;
+    this.#latest = context;
+    sandbox.node = context.name;
+    sandbox.shims = context.shims;
     this.trace.cause = cause;
   }
 
-  /** Runs what the entrant's code left to do, and leaves it. */
+  /** Drains the pending microtasks and ticks of the context, and leaves it. */
   end(): void {
     if (this.#drainsLater) return;
     drainTicks(this.#onError);
@@ -203,52 +213,52 @@ export class Kernel {
 
   #leave(): void {
     this.#isInside = false;
-    running.node = undefined;
-    const { standIns } = running;
-    if (standIns !== undefined) {
-      standIns.afterEvent?.();
-      running.standIns = undefined;
+    sandbox.node = undefined;
+    const { shims } = sandbox;
+    if (shims !== undefined) {
+      shims.afterEvent?.();
+      sandbox.shims = undefined;
     }
     this.trace.cause = -1;
   }
 
-  #nested(entrant: Entrant): KernelError {
-    const message = `"${entrant.name}" was entered inside an event of "${this.#latest?.name ?? ""}".`;
+  #nestedEntryError(context: ExecutionContext): KernelError {
+    const message = `"${context.name}" was entered inside an event of "${this.#latest?.name ?? ""}".`;
     return new KernelError("NESTED_ENTRY", message, {});
   }
 
   /**
    * Runs every event up to and including `until`, then sets the time to it.
    *
-   * @throws {KernelError} when node code escapes, an event never ends, or there are more events than allowed.
+   * @throws {KernelError} on a non-deterministic call, an event that never ends, or too many events.
    */
   async run(until: Micros): Promise<void> {
-    const release = trapEscapes();
+    sandbox.install();
     this.#ending = undefined;
     try {
       for (;;) {
-        // A drain works only below a macrotask, so each slice starts in one.
+        // Draining works only in a macrotask, so each batch starts in one.
         this.#mode ??= await inTurn(chooseDrain);
         this.#drainsLater = this.#mode === "turn";
-        if (this.#drainsLater) await this.#turnSlice(until);
+        if (this.#drainsLater) await this.#runBatchInTurns(until);
         else
-          this.#judgeSlice(
-            // A loop that never ends, even of microtasks, becomes an error with a name.
-            await limitedTurn(this.#hangMs * this.#patience, () => {
-              this.#slice(until);
+          this.#checkBatch(
+            // The time limit turns an endless loop, even one of microtasks, into an error.
+            await limitedTurn(this.#hangMs * this.#timeoutFactor, () => {
+              this.#runBatch(until);
             }),
           );
         if (this.#failure !== undefined) throw this.#failure;
         if (this.#hasEnded("stopped")) return;
         if (this.#hasEnded("at the end")) break;
         this.#onTime?.(this.now);
-        if (this.#betweenSlices !== undefined) await this.#betweenSlices();
+        if (this.#betweenBatches !== undefined) await this.#betweenBatches();
       }
       this.now = until;
       this.trace.time = until;
     } finally {
       this.#leave();
-      release();
+      sandbox.dispose();
     }
   }
 
@@ -256,7 +266,7 @@ export class Kernel {
     return this.#ending === how;
   }
 
-  /** Handles the next event. @returns false when the run does not go on. */
+  /** Handles the next event. @returns false if the run has ended. */
   #step(until: Micros): boolean {
     const queue = this.#queue;
     if (this.#failure !== undefined || this.#ending !== undefined) return false;
@@ -275,7 +285,7 @@ export class Kernel {
     }
     if (queue.time > this.now) this.#eventsAtOnce = 0;
     else if (++this.#eventsAtOnce > this.#eventsAtOnceMax) {
-      this.fail(this.#standstill());
+      this.fail(this.#livelockError());
       return false;
     }
     this.now = queue.time;
@@ -285,58 +295,59 @@ export class Kernel {
     return true;
   }
 
-  readonly #slice = (until: Micros): void => {
-    this.#listen();
-    for (let left = this.#sliceEvents; left > 0; left -= BATCH) if (!this.#steps(until, Math.min(left, BATCH))) return;
+  readonly #runBatch = (until: Micros): void => {
+    this.#attach();
+    for (let left = this.#batchEvents; left > 0; left -= STEPS_PER_CALL)
+      if (!this.#steps(until, Math.min(left, STEPS_PER_CALL))) return;
   };
 
-  /** Handles the next events, in a function that is called often: a loop that is entered once a slice is never compiled well. */
+  /** Handles the next events. V8 optimises a function that is called often better than one long loop. */
   #steps(until: Micros, count: number): boolean {
     for (let i = 0; i < count; i++) if (!this.#step(until)) return false;
     return true;
   }
 
-  #standstill(): KernelError {
+  #livelockError(): KernelError {
     const node = this.#latest?.name ?? "";
     const facts = { node, timeUs: this.now, events: this.#eventsAtOnceMax };
     const message = `Virtual time stands still at ${String(this.now)} µs: more than ${String(this.#eventsAtOnceMax)} events happened at this time, the last at node "${node}". A program probably repeats work without a delay.`;
     return new KernelError("TIME_STANDS_STILL", message, facts);
   }
 
-  /** @throws {KernelError} for a slice that was stopped. */
-  #judgeSlice({ isOver, cpuMs }: Spent): void {
-    if (!isOver) {
-      this.#fitSlice(cpuMs);
+  /** @throws {KernelError} if the batch timed out. */
+  #checkBatch({ isTimedOut, cpuMs }: TimedResult): void {
+    if (!isTimedOut) {
+      this.#resizeBatch(cpuMs);
       return;
     }
-    const node = running.node ?? "";
+    const node = sandbox.node ?? "";
     const isStarved = cpuMs < this.#hangMs * HANG_CPU_SHARE;
     const starved = ` The process had only ${String(Math.round(cpuMs))} ms of CPU time. Repeat the run on a less busy machine.`;
     throw new KernelError(
       isStarved ? "STARVED" : "DRAIN_WITHOUT_END",
-      `Code of node "${node}" did not return within ${String(this.#hangMs * this.#patience)} ms of real time at ${String(this.now)} µs.${isStarved ? starved : ""}`,
+      `Code of node "${node}" did not return within ${String(this.#hangMs * this.#timeoutFactor)} ms of real time at ${String(this.now)} µs.${isStarved ? starved : ""}`,
       { node, timeUs: this.now },
     );
   }
 
-  /** Slices of a cluster of any size take about as long, so that one that takes much longer hangs. */
-  #fitSlice(tookMs: number): void {
-    if (tookMs < SLICE_MS.short) this.#sliceEvents = Math.min(2 * this.#sliceEvents, this.#sliceEventsMax);
-    else if (tookMs > SLICE_MS.long) this.#sliceEvents = Math.max(1, Math.floor(this.#sliceEvents / 2));
+  /** Keeps the duration of batches independent of the cluster's size, so that a timeout indicates a hang. */
+  #resizeBatch(tookMs: number): void {
+    if (tookMs < BATCH_MS.short) this.#batchEvents = Math.min(2 * this.#batchEvents, this.#batchEventsMax);
+    else if (tookMs > BATCH_MS.long) this.#batchEvents = Math.max(1, Math.floor(this.#batchEvents / 2));
   }
 
-  /** Receives what node code throws and calls until the real event loop gets its next turn; another run may have one then. */
-  #listen(): void {
-    running.onError = this.#onError;
-    running.onEscape = this.#onEscape;
+  /** Routes the sandbox's callbacks to this kernel. Another run may take them over between batches. */
+  #attach(): void {
+    sandbox.onError = this.#onError;
+    sandbox.onNonDeterministicCall = this.#onNonDeterministicCall;
   }
 
-  /** Runs a slice in which the runtime itself drains each event, between two immediates. */
-  #turnSlice(until: Micros): Promise<void> {
-    let left = this.#sliceEvents;
+  /** Runs a batch in which Node.js itself drains each event, between two immediates. */
+  #runBatchInTurns(until: Micros): Promise<void> {
+    let left = this.#batchEvents;
     const turn = (): boolean => {
       this.#leave();
-      this.#listen();
+      this.#attach();
       while (left-- > 0 && this.#step(until)) if (this.#isInside) return true;
       return false;
     };

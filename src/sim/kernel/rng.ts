@@ -9,11 +9,11 @@ const TWO_32 = 4294967296;
 const STATE = 4;
 
 /**
- * The next draw of the stream whose state is at this place (sfc32).
+ * Advances the sfc32 generator whose state is at this offset.
  *
  * @returns Uniform integer, 0…2^32−1.
  */
-function draw(states: Int32Array, at: number): number {
+function nextUint32(states: Int32Array, at: number): number {
   const a = states[at] as number;
   const b = states[at + 1] as number;
   const c = states[at + 2] as number;
@@ -31,26 +31,26 @@ function isBelow(uint32: number, partsPerMillion: number): boolean {
   return uint32 * 1_000_000 < partsPerMillion * TWO_32;
 }
 
-/** Writes the state of a stream at its beginning. */
-function begin(states: Int32Array, at: number, key: Key): void {
+/** Writes the initial state of a stream. */
+function initState(states: Int32Array, at: number, key: Key): void {
   states.set(key, at);
   // sfc32 needs about a dozen rounds until every bit of the key reached every bit of the output.
-  for (let i = 0; i < 15; i++) draw(states, at);
+  for (let i = 0; i < 15; i++) nextUint32(states, at);
 }
 
 type Key = readonly [number, number, number, number];
 
-/** A named stream of random integers. Draws of one stream never shift another. */
+/** A named stream of random integers. Using one stream never shifts another. */
 export class RngStream {
   readonly #state = new Int32Array(STATE);
 
   constructor(a: number, b: number, c: number, d: number) {
-    begin(this.#state, 0, [a, b, c, d]);
+    initState(this.#state, 0, [a, b, c, d]);
   }
 
   /** Uniform integer, 0…2^32−1. */
   uint32(): number {
-    return draw(this.#state, 0);
+    return nextUint32(this.#state, 0);
   }
 
   /** Uniform integer, `min`…`max` inclusive; safe integers, `max − min` < 2^32. */
@@ -59,13 +59,13 @@ export class RngStream {
     return min + Math.floor((this.uint32() / TWO_32) * (max - min + 1));
   }
 
-  /** True with a probability of `partsPerMillion` / 10^6; 0 and 10^6 are never and always, and cost a draw all the same. */
+  /** True with a probability of `partsPerMillion` / 10^6. It consumes one number, even for 0 and 10^6. */
   chance(partsPerMillion: number): boolean {
     return isBelow(this.uint32(), partsPerMillion);
   }
 }
 
-/** Source of every random number of a run: one seed, one 128-bit key, one stream a purpose. */
+/** Source of all randomness of a run. The seed gives a 128-bit key, and each name gives an independent stream. */
 export class Rng {
   readonly #key: Key;
   readonly #streams = new Map<string, RngStream>();
@@ -81,20 +81,20 @@ export class Rng {
     this.#key = [source.int32(), source.int32(), source.int32(), source.int32()];
   }
 
-  /** The stream of a purpose (`"faults/cut"`, `"disk/n3"`). The same name gives the same stream, in the state it is in. */
+  /** Returns the shared stream of a name, such as `"faults/cut"` or `"disk/n3"`. */
   stream(name: string): RngStream {
     let stream = this.#streams.get(name);
     if (stream === undefined) this.#streams.set(name, (stream = this.open(name)));
     return stream;
   }
 
-  /** Creates a stream at its beginning, for a single owner of the name. */
+  /** Creates a stream in its initial state, for a caller that is the only user of the name. */
   open(name: string): RngStream {
-    return new RngStream(...this.keyOf(name));
+    return new RngStream(...this.deriveKey(name));
   }
 
-  /** The key with which the stream of this name begins. */
-  keyOf(name: string): Key {
+  /** Derives the key of a named stream. */
+  deriveKey(name: string): Key {
     const [a, b, c, d] = this.#key;
     const [h1, h2, h3, h4] = hashName(name);
     return [a ^ h1, b ^ h2, c ^ h3, d ^ h4];
@@ -102,8 +102,8 @@ export class Rng {
 }
 
 /**
- * Streams that belong together, such as one for each link of a cluster, with their states side by side: ten thousand objects would
- * not fit into the processor's cache. The numbers are those of {@link Rng.open}.
+ * An array of streams, such as one for each link, with their states in one buffer. Ten thousand objects would not fit
+ * into the CPU cache. The numbers equal those of {@link Rng.open}.
  */
 export class RngStreams {
   readonly #states: Int32Array;
@@ -116,14 +116,14 @@ export class RngStreams {
     this.#nameOf = options.nameOf;
   }
 
-  /** {@link RngStream.uint32} of one stream, which begins with its first draw. */
+  /** {@link RngStream.uint32} of one stream, which is initialised on first use. */
   uint32(index: number): number {
     const states = this.#states;
     const at = index * STATE;
-    // Of 2^128 states four zeros mean that the stream has not begun.
+    // The all-zero state marks an uninitialised stream.
     if (states[at] === 0 && states[at + 1] === 0 && states[at + 2] === 0 && states[at + 3] === 0)
-      begin(states, at, this.#rng.keyOf(this.#nameOf(index)));
-    return draw(states, at);
+      initState(states, at, this.#rng.deriveKey(this.#nameOf(index)));
+    return nextUint32(states, at);
   }
 
   /** {@link RngStream.chance} of one stream. */

@@ -6,13 +6,13 @@ import { LinkBandwidth } from "./link-bandwidth.ts";
 import type { LinkEffect } from "./link-effect.ts";
 import { LinkQueue } from "./link-queue.ts";
 
-/** An effect with each property it may have: what all links ask of all effects for each message is then in one place of one object. */
-type WholeEffect = { readonly [K in keyof Required<LinkEffect>]: LinkEffect[K] | undefined } & Pick<
+/** An effect with all optional properties present. One object shape keeps the accesses for each message monomorphic. */
+type NormalizedEffect = { readonly [K in keyof Required<LinkEffect>]: LinkEffect[K] | undefined } & Pick<
   LinkEffect,
   "fault" | "touch"
 >;
 
-function wholeOf(effect: LinkEffect): WholeEffect {
+function normalize(effect: LinkEffect): NormalizedEffect {
   return {
     fault: effect.fault,
     cut: effect.cut,
@@ -34,11 +34,11 @@ function wholeOf(effect: LinkEffect): WholeEffect {
   };
 }
 
-/** An effect in place on one link: its random stream, and what it drew for the message being sent. */
+/** An effect on one link, with its random stream and its samples for the current message. */
 export class ActiveEffect {
-  readonly effect: WholeEffect;
+  readonly effect: NormalizedEffect;
   loses = false;
-  /** Delay of the copy it makes, −1 for none. */
+  /** Delay of the duplicate; −1 for none. */
   copyDelay: Micros = -1;
   delay: Micros = 0;
   corrupts = false;
@@ -56,7 +56,7 @@ export class ActiveEffect {
     latency: LatencySampler;
     reorderBy: Micros;
   }) {
-    this.effect = wholeOf(options.effect);
+    this.effect = normalize(options.effect);
     this.#random = options.random;
     this.#copyRandom = options.copyRandom;
     this.#latency = options.latency;
@@ -66,8 +66,8 @@ export class ActiveEffect {
     this.bandwidth = bytesPerSecond === undefined ? undefined : new LinkBandwidth(bytesPerSecond);
   }
 
-  /** Draws for one message: always the same draws, whatever becomes of the message. */
-  draw(now: Micros): void {
+  /** Samples the effect for one message. It consumes the same random numbers whether or not the message arrives. */
+  sample(now: Micros): void {
     const effect = this.effect;
     const random = this.#random;
     this.loses = effect.lossPpm !== undefined && random.chance(effect.lossPpm);
@@ -85,20 +85,20 @@ export class ActiveEffect {
   }
 }
 
-/** Touches every effect that cuts the link. @returns the fault that did so first. */
-export function touchCuts(effects: readonly ActiveEffect[]): string {
-  return touchAll(effects, (active) => active.effect.cut === true);
+/** Counts a hit for each effect that cuts the link. @returns the first such fault. */
+export function countCutHits(effects: readonly ActiveEffect[]): string {
+  return countHits(effects, (active) => active.effect.cut === true);
 }
 
-/** Touches every effect that swallows what it is handed. @returns the first such fault; `undefined` when none does. */
-export function touchBlackholes(effects: readonly ActiveEffect[]): string | undefined {
+/** Counts a hit for each black hole. @returns the first such fault, if any. */
+export function countBlackholeHits(effects: readonly ActiveEffect[]): string | undefined {
   if (!effects.some((active) => active.effect.blackhole === true)) return undefined;
-  return touchAll(effects, (active) => active.effect.blackhole === true);
+  return countHits(effects, (active) => active.effect.blackhole === true);
 }
 
-/** Touches every effect that changes what the receiver's name means. @returns the youngest such; `undefined` when none does. */
-export function touchStale(effects: readonly ActiveEffect[]): WholeEffect | undefined {
-  let youngest: WholeEffect | undefined;
+/** Counts a hit for each effect that changes name resolution. @returns the newest such effect, if any. */
+export function countStaleHits(effects: readonly ActiveEffect[]): NormalizedEffect | undefined {
+  let youngest: NormalizedEffect | undefined;
   for (const { effect } of effects) {
     if (effect.resolvesTo === undefined) continue;
     effect.touch();
@@ -107,24 +107,24 @@ export function touchStale(effects: readonly ActiveEffect[]): WholeEffect | unde
   return youngest;
 }
 
-/** Touches every effect that drew the message's loss. @returns the first such fault; `undefined` when none did. */
-export function touchLosses(effects: readonly ActiveEffect[]): string | undefined {
-  return effects.some((active) => active.loses) ? touchAll(effects, (active) => active.loses) : undefined;
+/** Counts a hit for each effect that loses the message. @returns the first such fault, if any. */
+export function countLossHits(effects: readonly ActiveEffect[]): string | undefined {
+  return effects.some((active) => active.loses) ? countHits(effects, (active) => active.loses) : undefined;
 }
 
-/** Touches every effect whose queue has no room. @returns the first such fault; `undefined` when all have room. */
-export function touchFull(effects: readonly ActiveEffect[], now: Micros): string | undefined {
+/** Counts a hit for each effect whose queue is full. @returns the first such fault, if any. */
+export function countQueueFullHits(effects: readonly ActiveEffect[], now: Micros): string | undefined {
   const isFull = (active: ActiveEffect): boolean => active.queue?.isFull(now) === true;
-  return effects.some(isFull) ? touchAll(effects, isFull) : undefined;
+  return effects.some(isFull) ? countHits(effects, isFull) : undefined;
 }
 
-/** Touches every effect that altered the message. @returns the first such fault; `undefined` when none did. */
-export function touchCorruptions(effects: readonly ActiveEffect[]): string | undefined {
-  return effects.some((active) => active.corrupts) ? touchAll(effects, (active) => active.corrupts) : undefined;
+/** Counts a hit for each effect that corrupts the message. @returns the first such fault, if any. */
+export function countCorruptionHits(effects: readonly ActiveEffect[]): string | undefined {
+  return effects.some((active) => active.corrupts) ? countHits(effects, (active) => active.corrupts) : undefined;
 }
 
-/** Each of several faults would have dropped the message alone, so none of them is inert. */
-function touchAll(effects: readonly ActiveEffect[], did: (active: ActiveEffect) => boolean): string {
+/** Each of these faults alone would have dropped the message, so all of them count as effective. */
+function countHits(effects: readonly ActiveEffect[], did: (active: ActiveEffect) => boolean): string {
   let first: string | undefined;
   for (const active of effects) {
     if (!did(active)) continue;

@@ -15,7 +15,7 @@ export type LatencySpec =
   | { readonly logNormal: { readonly median: Micros; readonly p99: Micros } }
   | { readonly heavyTail: { readonly min: Micros; readonly median: Micros; readonly max: Micros } };
 
-/** The latency, integer µs ≥ 0, for one draw of a stream: a uniform integer, 0…2^32−1. It never falls as the draw grows. */
+/** Maps a uniform integer, 0…2^32−1, to a latency in integer µs ≥ 0; monotonic. */
 export type LatencySampler = (draw: number) => Micros;
 
 const TWO_31 = 2147483648;
@@ -39,7 +39,7 @@ export function compileLatency(spec: LatencySpec): LatencySampler {
   if ("uniform" in spec) {
     const [min, max] = checked(spec, [spec.uniform.min, spec.uniform.max]) as [number, number];
     const count = max - min + 1;
-    // With 32 bits the runtime counts in integers, which is faster.
+    // V8 uses faster integer arithmetic for 32-bit values.
     return count < TWO_31
       ? (draw) => min + (((draw / TWO_32) * count) | 0)
       : (draw) => min + Math.floor((draw / TWO_32) * count);

@@ -1,6 +1,6 @@
-/*
- * exp, ln and the normal distribution from + − · / alone. IEEE 754 fixes those to the last bit; the functions of `Math` differ
- * between versions of the runtime, and one bit of a latency is another run.
+/**
+ * exp, ln and the normal distribution from + − · / alone, which IEEE 754 defines to the last bit. The functions of
+ * `Math` differ between Node.js versions, and one different bit of a latency changes the run.
  */
 
 const LN_2 = 0.6931471805599453;

@@ -1,18 +1,18 @@
 import type { Message } from "../../system/ports/transport.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
 
-/** A message that a link keeps: as it would have arrived. */
+/** A message on a held link, with its original arrival time. */
 export interface Held {
   readonly arrivesAt: Micros;
   readonly sent: RecordId;
   readonly message: Message;
 }
 
-/** Messages kept by held links, in the order of their sending. */
+/** Messages on held links, in send order. */
 export class HeldMessages {
   readonly #links = new Map<number, Held[]>();
 
-  /** From now on the link holds, if it did not already. */
+  /** Starts holding a link; idempotent. */
   hold(link: number): void {
     if (!this.#links.has(link)) this.#links.set(link, []);
   }
@@ -21,12 +21,14 @@ export class HeldMessages {
     return this.#links.has(link);
   }
 
-  /** Keeps a message of a link that holds. */
+  /** Stores a message of a held link. */
   keep(link: number, held: Held): void {
     this.#links.get(link)?.push(held);
   }
 
-  /** Ends the holding of a link. @returns what it kept, in order, each with the moment of its arrival: none sooner than it would have been. */
+  /**
+   * Stops holding a link. @returns its messages in order, each arriving no earlier than it would have without the hold.
+   */
   release(link: number, now: Micros): readonly Held[] {
     const held = this.#links.get(link) ?? [];
     this.#links.delete(link);

@@ -5,10 +5,10 @@ import type { Micros } from "../../trace/record.ts";
 const HEAD_BYTES = 8;
 const SECOND = 1_000_000;
 
-/** A sender that puts one message after the other on a line of so many bytes a second. */
+/** Bandwidth limit of a link: messages are transmitted one after the other. */
 export class LinkBandwidth {
   readonly #bytesPerSecond: number;
-  /** When the line has taken everything it was handed. */
+  /** End of the transmission of all queued messages. */
   #freeAt: Micros = 0;
 
   /** @param bytesPerSecond integer ≥ 1 */
@@ -16,7 +16,7 @@ export class LinkBandwidth {
     this.#bytesPerSecond = bytesPerSecond;
   }
 
-  /** Hands the line a message. @returns how long it waits and then takes, µs ≥ 1. */
+  /** Queues a message. @returns its queueing and transmission delay, µs ≥ 1. */
   take(bytes: number, now: Micros): Micros {
     const from = this.#freeAt > now ? this.#freeAt : now;
     this.#freeAt = from + Math.ceil((bytes * SECOND) / this.#bytesPerSecond);
@@ -24,7 +24,7 @@ export class LinkBandwidth {
   }
 }
 
-/** Length of a message on a wire: its JSON, every UTF-16 unit a byte, and the head of its frame. */
-export function sizeOf(message: Message): number {
+/** Size of a message on the wire: one byte for each UTF-16 unit of its JSON, plus the frame header. */
+export function measureWireBytes(message: Message): number {
   return JSON.stringify(message).length + HEAD_BYTES;
 }

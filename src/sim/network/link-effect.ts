@@ -14,7 +14,7 @@ export interface NetworkConfig {
   readonly reorderBy: Micros;
 }
 
-/** A name that does not mean whom it should. */
+/** A stale DNS entry. */
 export interface StaleName {
   /** `undefined`: the name cannot be resolved. */
   readonly node: NodeId | undefined;
@@ -28,11 +28,11 @@ export interface StaleName {
 export interface LinkEffect {
   /** Id of the fault, for records and for the name of its random streams. */
   readonly fault: string;
-  /** Nothing gets through, in flight or new. */
+  /** Drops all messages, including those in flight. */
   readonly cut?: boolean;
-  /** Takes every message and delivers none; those on the way arrive. */
+  /** Drops new messages; those in flight arrive. */
   readonly blackhole?: boolean;
-  /** Keeps every message; when the last hold of the link ends they arrive, in the order in which they were sent. */
+  /** Holds all messages. They arrive in send order when the last hold of the link ends. */
   readonly hold?: boolean;
   /**
    * Node that the sender reaches by the receiver's name; default: the receiver. The newest of several effects counts.
@@ -48,14 +48,14 @@ export interface LinkEffect {
   readonly loses?: (random: RngStream, now: Micros) => boolean;
   readonly duplicatePpm?: number;
   readonly reorderPpm?: number;
-  /** Share of the messages that arrive altered, which the checksum of their frames tells: they are dropped on arrival. */
+  /** Share of corrupted messages. The frame checksum detects them, so they are dropped on arrival. */
   readonly corruptPpm?: number;
-  /** Messages take their time to be sent, one after the other; integer ≥ 1. */
+  /** Bandwidth; integer ≥ 1. */
   readonly bytesPerSecond?: number;
-  /** Messages on the way at once; what is sent beyond is dropped. Integer ≥ 1. */
+  /** Limit on the messages in flight; further ones are dropped. Integer ≥ 1. */
   readonly queueMax?: number;
   /** Default: the network's. */
   readonly reorderBy?: Micros;
-  /** Called once for each message, and each reason, that it changed. */
+  /** Counts one hit: a message that the effect changed, once for each kind of change. */
   touch(): void;
 }

@@ -1,9 +1,9 @@
 import type { Micros, RecordId } from "../../trace/record.ts";
 
-/** Messages on the way over one link, of which there may be so many at once. */
+/** Bounded set of the messages in flight on one link. */
 export class LinkQueue {
   readonly #max: number;
-  /** When each arrives, by the record of its sending; `Infinity` while the link holds it. */
+  /** Arrival times by `sent` record; `Infinity` while the link is held. */
   readonly #arrivals = new Map<number, Micros>();
 
   /** @param max Messages at once, from 1. */
@@ -21,7 +21,7 @@ export class LinkQueue {
     this.#arrivals.set(sent, arrivesAt);
   }
 
-  /** A message that was held goes on; one that was never counted here is nothing to it. */
+  /** Sets the arrival time of a held message; ignores messages that were not counted. */
   release(sent: RecordId, arrivesAt: Micros): void {
     if (this.#arrivals.has(sent)) this.#arrivals.set(sent, arrivesAt);
   }

@@ -5,8 +5,8 @@ const DEPTH_MAX = 64;
 const RECENT = 8;
 
 /**
- * Freezes messages in depth and refuses what a wire could not carry. Parts checked lately are not walked again: a log entry is
- * sent to one follower after the other.
+ * Deep-freezes messages and rejects values that cannot be serialised. It skips recently checked objects, because a log
+ * entry is sent to each follower in turn.
  */
 export class PlainCheck {
   #last: Message | undefined;
@@ -14,8 +14,8 @@ export class PlainCheck {
   #oldest = 0;
 
   /**
-   * @throws {FaultlineError} `MESSAGE_NOT_PLAIN` for `undefined`, a function, symbol or bigint, NaN or an infinity, an instance of
-   * a class, or what holds itself; names the path.
+   * @throws {FaultlineError} `MESSAGE_NOT_PLAIN` for `undefined`, a function, symbol or bigint, NaN or an infinity, an
+   * instance of a class, or a cycle; names the path.
    */
   freeze(message: Message): void {
     if (message === this.#last) return;
@@ -56,7 +56,7 @@ function hasPlainPrototype(object: object): boolean {
   return prototype === Object.prototype || prototype === null;
 }
 
-/** Finds the first thing that is not plain in a value that holds one, and says where. */
+/** Creates the error for the first value that is not plain, with its path. */
 function explain(value: unknown, path: string, depth: number): FaultlineError {
   const found = firstFlaw(value, path, depth);
   assert(found !== undefined, "what was refused has a flaw", { path });
@@ -69,7 +69,7 @@ function firstFlaw(value: unknown, path: string, depth: number): FaultlineError 
   if (typeof value !== "object") return notPlain(path, typeof value);
   if (depth > DEPTH_MAX) return notPlain(path, `more than ${String(DEPTH_MAX)} levels, or an object that holds itself`);
   if (!Array.isArray(value) && !hasPlainPrototype(value)) return notPlain(path, `an instance of ${nameOf(value)}`);
-  // The entries of a list tell of its holes too.
+  // `entries` includes the holes of a sparse array.
   const parts: Iterable<[string | number, unknown]> = Array.isArray(value) ? value.entries() : Object.entries(value);
   for (const [key, inner] of parts) {
     const flaw = firstFlaw(inner, typeof key === "number" ? `${path}[${String(key)}]` : `${path}.${key}`, depth + 1);

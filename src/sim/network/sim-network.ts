@@ -1,64 +1,69 @@
+// The network: datagrams over a directed link between each pair of machines.
+//
+// Models: latency distributions, loss, duplication, reordering, corruption, partitions, black holes, holds, bandwidth,
+// bounded queues and stale DNS entries.
+// Omits: routers, shared links, MTU and fragmentation, and ICMP. Links do not affect each other, and loopback never
+// fails.
+
 import { FaultlineError } from "../../system/ports/errors.ts";
 import type { NodeId } from "../../system/ports/node.ts";
 import type { Message } from "../../system/ports/transport.ts";
 import type { DropReason, Micros, RecordId } from "../../trace/record.ts";
-import { NameNumbers } from "../../trace/name-numbers.ts";
+import { Interner } from "../../trace/interner.ts";
 import type { TraceWriter } from "../../trace/trace-writer.ts";
 import type { NameId } from "../../trace/trace.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import { RngStreams, type Rng, type RngStream } from "../kernel/rng.ts";
 import {
   ActiveEffect,
-  touchBlackholes,
-  touchCorruptions,
-  touchCuts,
-  touchFull,
-  touchLosses,
-  touchStale,
+  countBlackholeHits,
+  countCorruptionHits,
+  countCutHits,
+  countQueueFullHits,
+  countLossHits,
+  countStaleHits,
 } from "./active-effect.ts";
 import { compileLatency, type LatencySampler } from "./distributions.ts";
 import { HeldMessages } from "./held-messages.ts";
-import { sizeOf } from "./link-bandwidth.ts";
+import { measureWireBytes } from "./link-bandwidth.ts";
 import type { LinkEffect, NetworkConfig, StaleName } from "./link-effect.ts";
 import { LinkEffects } from "./link-effects.ts";
 import { PlainCheck } from "./plain-check.ts";
 
-/** A machine's name, and its number in the trace. */
+/** A machine's name and its interned id. */
 export interface Address {
   readonly id: NodeId;
   readonly nameId: NameId;
 }
 
 /** A machine on the network. */
-export interface Station extends Address {
+export interface Host extends Address {
   readonly state: "down" | "up" | "paused";
   /** The record of the last restart of its process, −1 before one. Earlier messages were for another process. */
   readonly restarted: RecordId;
-  /**
-   * Receiver of messages for the machine itself, independent of its process; absent while no machine has a service.
-   */
-  readonly machine: StationMachine | undefined;
-  /** Takes a message that arrived; called only while not down. */
+  /** Receives messages for the operating system, such as TCP segments; absent while no machine has a service. */
+  readonly machine: HostSystem | undefined;
+  /** Receives a message for the process; not called while it is down. */
   receive(from: Address, sent: RecordId, message: Message): void;
 }
 
-/** The part of a machine that answers without a process. */
-export interface StationMachine {
+/** The operating system of a host, which answers even without a process. */
+export interface HostSystem {
   readonly isPowered: boolean;
   /** True if messages of this type are for a service of the machine. */
   takes(type: string): boolean;
   receive(from: Address, sent: RecordId, message: Message): void;
 }
 
-/** A message that the machine at which it arrives refuses: it means another one, or was altered. */
-interface Refused {
+/** A message that the receiver discards, because it is misaddressed or corrupt. */
+interface Rejected {
   readonly message: Message;
   readonly reason: "unknown-node" | "corrupt";
   readonly fault: string;
 }
 
-/** Fate of one message on the link itself. */
-interface BaseFate {
+/** Outcome of the link's own latency, loss and duplication for one message. */
+interface LinkSample {
   delay: Micros;
   isLost: boolean;
   /** Delay of a second copy, −1 for none. */
@@ -70,9 +75,9 @@ interface BaseFate {
  * bits.
  *
  * A message is delivered only if its link is up when it is sent and when it arrives. The link's latency is drawn from
- * `network/FROM>TO`. Loss, duplication and reordering are drawn from `…/chances`. The number of draws for each
- * message is fixed, whatever faults act. Effects of a fault are drawn from `faults/ID/FROM>TO`, so removing a fault
- * that touched nothing changes nothing. Each travelling copy is one kernel event.
+ * `network/FROM>TO`. Loss, duplication and reordering are drawn from `…/chances`. The number of draws for each message
+ * is fixed, whatever faults act. Effects of a fault are drawn from `faults/ID/FROM>TO`, so removing a fault without
+ * effect changes nothing. Each travelling copy is one kernel event.
  */
 export class SimNetwork {
   readonly #kernel: Kernel;
@@ -82,21 +87,21 @@ export class SimNetwork {
   readonly #latency: LatencySampler;
   readonly #check: PlainCheck | undefined;
   readonly ids: readonly NodeId[];
-  readonly #indexes = new NameNumbers();
-  #stations: readonly Station[] = [];
-  /** Of all stations, side by side: to read a name must not bring a whole machine into the processor's cache. */
+  readonly #indexes = new Interner();
+  #hosts: readonly Host[] = [];
+  /** Copies of the hosts' addresses, so that reading a name does not load a whole host into the CPU cache. */
   #addresses: readonly Address[] = [];
   /** Bits of a receiver's index in a link's number. */
   readonly #bits: number;
   readonly #mask: number;
   readonly #arrive: number;
-  readonly #arriveRefused: number;
+  readonly #arriveRejected: number;
   readonly #latencies: RngStreams;
   /** The streams of loss, duplication and reordering. */
   readonly #chances: RngStreams;
-  readonly #isFaithful: boolean;
-  /** That of the message being sent. */
-  readonly #base: BaseFate = { delay: 0, isLost: false, copyDelay: -1 };
+  readonly #isReliable: boolean;
+  /** Reused for each message. */
+  readonly #base: LinkSample = { delay: 0, isLost: false, copyDelay: -1 };
   readonly #effects: LinkEffects;
   readonly #held = new HeldMessages();
 
@@ -116,26 +121,26 @@ export class SimNetwork {
     const links = options.ids.length << this.#bits;
     this.#effects = new LinkEffects(links);
     const { lossPpm, duplicatePpm, reorderPpm } = options.config;
-    this.#isFaithful = lossPpm === 0 && duplicatePpm === 0 && reorderPpm === 0;
+    this.#isReliable = lossPpm === 0 && duplicatePpm === 0 && reorderPpm === 0;
     const { rng } = options;
-    this.#latencies = new RngStreams({ rng, count: links, nameOf: (link) => `network/${this.#nameOf(link)}` });
+    this.#latencies = new RngStreams({ rng, count: links, nameOf: (link) => `network/${this.#formatLink(link)}` });
     this.#chances = new RngStreams({
       rng,
-      count: this.#isFaithful ? 0 : links,
-      nameOf: (link) => `network/${this.#nameOf(link)}/chances`,
+      count: this.#isReliable ? 0 : links,
+      nameOf: (link) => `network/${this.#formatLink(link)}/chances`,
     });
     this.#arrive = this.#kernel.register((a, b, payload) => {
       this.#onArrival(a, b, payload as Message);
     });
-    this.#arriveRefused = this.#kernel.register((a, b, payload) => {
-      this.#onRefusal(a, b, payload as Refused);
+    this.#arriveRejected = this.#kernel.register((a, b, payload) => {
+      this.#onRejected(a, b, payload as Rejected);
     });
   }
 
   /** Connects the machines, one for each id in its order. Once, before anything is sent. */
-  attach(stations: readonly Station[]): void {
-    this.#stations = stations;
-    this.#addresses = stations.map(({ id, nameId }) => ({ id, nameId }));
+  attach(hosts: readonly Host[]): void {
+    this.#hosts = hosts;
+    this.#addresses = hosts.map(({ id, nameId }) => ({ id, nameId }));
   }
 
   /** Index of a node by its name, −1 when there is none. */
@@ -143,10 +148,10 @@ export class SimNetwork {
     return this.#indexes.get(name);
   }
 
-  /** The node to which a name leads for this one: its own, unless a fault says otherwise. */
+  /** Resolves a name for one node. Only a fault makes it resolve to another node or to none. */
   resolve(from: number, name: string): NodeId | undefined {
     const to = this.indexOf(name);
-    const stale = touchStale(this.#effects.on((from << this.#bits) | to))?.resolvesTo;
+    const stale = countStaleHits(this.#effects.on((from << this.#bits) | to))?.resolvesTo;
     return stale === undefined ? this.ids[to] : stale.node;
   }
 
@@ -168,23 +173,23 @@ export class SimNetwork {
     }
     const link = (from << this.#bits) | to;
     if (from === to) {
-      this.#travel(link, sent, message, 0);
+      this.#scheduleArrival(link, sent, message, 0);
       return;
     }
     const delay = this.#latency(this.#latencies.uint32(link));
-    if (this.#effects.isAffected(link)) this.#sendUnder(this.#effects.on(link), link, sent, message, delay);
-    else if (this.#isFaithful) this.#travel(link, sent, message, delay);
-    else this.#sendOver(link, sent, message, delay);
+    if (this.#effects.isAffected(link)) this.#sendWithEffects(this.#effects.on(link), link, sent, message, delay);
+    else if (this.#isReliable) this.#scheduleArrival(link, sent, message, delay);
+    else this.#sendLossy(link, sent, message, delay);
   }
 
   /**
-   * Puts an effect on a link. Nodes' links to themselves are never affected.
+   * Adds an effect to a link. Loopback links are never affected.
    *
-   * @returns Takes it away again and leaves no trace; calling it twice is the same as once.
+   * @returns an idempotent function that removes it.
    */
   addEffect(from: NodeId, to: NodeId, effect: LinkEffect): () => void {
     if (from === to) return () => undefined;
-    const link = this.#linkOf(from, to);
+    const link = this.#findLink(from, to);
     const active = new ActiveEffect({
       effect,
       random: this.#rng.stream(`faults/${effect.fault}/${from}>${to}`),
@@ -208,14 +213,14 @@ export class SimNetwork {
 
   /** True if no fault cuts this link now. */
   isUp(from: NodeId, to: NodeId): boolean {
-    return !this.#effects.isCut(this.#linkOf(from, to));
+    return !this.#effects.isCut(this.#findLink(from, to));
   }
 
   #writeState(from: NodeId, to: NodeId, value: "up" | "cut", fault: string): void {
     this.#trace.state(1, from, `link>${to}`, value, { fault });
   }
 
-  #linkOf(from: NodeId, to: NodeId): number {
+  #findLink(from: NodeId, to: NodeId): number {
     for (const id of [from, to]) {
       if (this.indexOf(id) < 0)
         throw new FaultlineError("UNKNOWN_NODE", `There is no node "${id}" in the cluster.`, { id });
@@ -223,31 +228,31 @@ export class SimNetwork {
     return (this.indexOf(from) << this.#bits) | this.indexOf(to);
   }
 
-  #nameOf(link: number): string {
-    return `${this.#fromOf(link)}>${this.#toOf(link)}`;
+  #formatLink(link: number): string {
+    return `${this.#sender(link)}>${this.#receiver(link)}`;
   }
 
-  #fromOf(link: number): NodeId {
+  #sender(link: number): NodeId {
     return this.ids[link >>> this.#bits] as NodeId;
   }
 
-  #toOf(link: number): NodeId {
+  #receiver(link: number): NodeId {
     return this.ids[link & this.#mask] as NodeId;
   }
 
-  #travel(link: number, sent: RecordId, message: Message, delay: Micros): void {
+  #scheduleArrival(link: number, sent: RecordId, message: Message, delay: Micros): void {
     const kernel = this.#kernel;
     kernel.schedule(kernel.now + delay, this.#arrive, link, sent, message);
   }
 
-  /** Like {@link #travel}, but kept if the link holds. @returns when it arrives; `Infinity` while that is not known. */
-  #travelUnder(link: number, sent: RecordId, message: Message, delay: Micros): Micros {
+  /** Like {@link #scheduleArrival}, but respects a hold. @returns the arrival time; `Infinity` while held. */
+  #scheduleOrHold(link: number, sent: RecordId, message: Message, delay: Micros): Micros {
     const arrivesAt = this.#kernel.now + delay;
     if (this.#held.holds(link)) {
       this.#held.keep(link, { arrivesAt, sent, message });
       return Infinity;
     }
-    this.#travel(link, sent, message, delay);
+    this.#scheduleArrival(link, sent, message, delay);
     return arrivesAt;
   }
 
@@ -258,70 +263,82 @@ export class SimNetwork {
     }
   }
 
-  /** A copy's own latency has a stream of its own: how many copies there are must not move the draws of messages. */
+  /** Duplicates have a separate latency stream, so that their number does not shift the latencies of other messages. */
   #copyStream(link: number, owner: string): RngStream {
-    return this.#rng.stream(`${owner}/${this.#nameOf(link)}/copies`);
+    return this.#rng.stream(`${owner}/${this.#formatLink(link)}/copies`);
   }
 
   #duplicate(link: number, sent: RecordId, message: Message, fault: string, delay: Micros): void {
-    const from = this.#fromOf(link);
-    const to = this.#toOf(link);
+    const from = this.#sender(link);
+    const to = this.#receiver(link);
     const before = this.#trace.cause;
     this.#trace.cause = sent;
     this.#trace.duplicated(to, from, sent, message, fault);
     this.#trace.cause = before;
-    this.#travelUnder(link, sent, message, delay);
+    this.#scheduleOrHold(link, sent, message, delay);
   }
 
-  /** The way of a message over a link on which no fault acts: what {@link #passOn} does without effects, and most of the traffic. */
-  #sendOver(link: number, sent: RecordId, message: Message, latency: Micros): void {
-    const base = this.#drawChances(link, latency);
+  /** Fast path of {@link #applyEffects} for a link without faults. */
+  #sendLossy(link: number, sent: RecordId, message: Message, latency: Micros): void {
+    const base = this.#sampleLink(link, latency);
     if (base.isLost) {
-      this.#drop(this.#toOf(link), this.#fromOf(link), sent, message, "loss", "");
+      this.#drop(this.#receiver(link), this.#sender(link), sent, message, "loss", "");
       return;
     }
     if (base.copyDelay >= 0) this.#duplicate(link, sent, message, "", base.copyDelay);
-    this.#travel(link, sent, message, base.delay);
+    this.#scheduleArrival(link, sent, message, base.delay);
   }
 
-  /** Sends a message under effects. Their draws never change a later draw. */
-  #sendUnder(effects: readonly ActiveEffect[], link: number, sent: RecordId, message: Message, latency: Micros): void {
-    const base = this.#drawChances(link, latency);
-    for (const active of effects) active.draw(this.#kernel.now);
+  /** Sends a message over a link with faults. Their random streams are independent of the link's. */
+  #sendWithEffects(
+    effects: readonly ActiveEffect[],
+    link: number,
+    sent: RecordId,
+    message: Message,
+    latency: Micros,
+  ): void {
+    const base = this.#sampleLink(link, latency);
+    for (const active of effects) active.sample(this.#kernel.now);
     // Machines use addresses, which were resolved before; only names can be stale.
-    const isByName = this.#stations[link & this.#mask]?.machine?.takes(message.type) !== true;
-    const stale = isByName ? touchStale(effects) : undefined;
+    const isByName = this.#hosts[link & this.#mask]?.machine?.takes(message.type) !== true;
+    const stale = isByName ? countStaleHits(effects) : undefined;
     if (stale?.resolvesTo !== undefined) this.#misdirect(stale.resolvesTo, stale.fault, link, sent, message, base);
-    else this.#passOn(effects, link, sent, message, base);
+    else this.#applyEffects(effects, link, sent, message, base);
   }
 
-  /** Applies the results of the effects' draws to a message. */
-  #passOn(effects: readonly ActiveEffect[], link: number, sent: RecordId, message: Message, base: BaseFate): void {
-    const from = this.#fromOf(link);
-    const to = this.#toOf(link);
+  /** Applies the sampled effects to a message. */
+  #applyEffects(
+    effects: readonly ActiveEffect[],
+    link: number,
+    sent: RecordId,
+    message: Message,
+    base: LinkSample,
+  ): void {
+    const from = this.#sender(link);
+    const to = this.#receiver(link);
     if (this.#effects.isCut(link)) {
-      this.#drop(to, from, sent, message, "partition", touchCuts(effects));
+      this.#drop(to, from, sent, message, "partition", countCutHits(effects));
       return;
     }
-    const swallowedBy = touchBlackholes(effects);
-    if (swallowedBy !== undefined) {
-      this.#drop(to, from, sent, message, "blackhole", swallowedBy);
+    const blackholedBy = countBlackholeHits(effects);
+    if (blackholedBy !== undefined) {
+      this.#drop(to, from, sent, message, "blackhole", blackholedBy);
       return;
     }
-    const lostBy = base.isLost ? "" : touchLosses(effects);
+    const lostBy = base.isLost ? "" : countLossHits(effects);
     if (lostBy !== undefined) {
       this.#drop(to, from, sent, message, "loss", lostBy);
       return;
     }
     const { now } = this.#kernel;
-    const fullOf = touchFull(effects, now);
-    if (fullOf !== undefined) {
-      this.#drop(to, from, sent, message, "queue-full", fullOf);
+    const overflowedBy = countQueueFullHits(effects, now);
+    if (overflowedBy !== undefined) {
+      this.#drop(to, from, sent, message, "queue-full", overflowedBy);
       return;
     }
     let extra = 0;
     for (const active of effects) {
-      if (active.bandwidth !== undefined) active.delay += active.bandwidth.take(sizeOf(message), now);
+      if (active.bandwidth !== undefined) active.delay += active.bandwidth.take(measureWireBytes(message), now);
       extra += active.delay;
     }
     if (base.copyDelay >= 0) this.#duplicate(link, sent, message, "", base.copyDelay + extra);
@@ -330,58 +347,62 @@ export class SimNetwork {
       if (active.copyDelay >= 0) this.#duplicate(link, sent, message, active.effect.fault, active.copyDelay + extra);
     }
     for (const active of effects) if (active.effect.hold === true) active.effect.touch();
-    const corruptedBy = touchCorruptions(effects);
+    const corruptedBy = countCorruptionHits(effects);
     let arrivesAt = now + base.delay + extra;
-    if (corruptedBy === undefined) arrivesAt = this.#travelUnder(link, sent, message, base.delay + extra);
+    if (corruptedBy === undefined) arrivesAt = this.#scheduleOrHold(link, sent, message, base.delay + extra);
     else {
-      const refused: Refused = { message, reason: "corrupt", fault: corruptedBy };
-      this.#kernel.schedule(arrivesAt, this.#arriveRefused, link, sent, refused);
+      const rejected: Rejected = { message, reason: "corrupt", fault: corruptedBy };
+      this.#kernel.schedule(arrivesAt, this.#arriveRejected, link, sent, rejected);
     }
     for (const { queue } of effects) queue?.put(sent, arrivesAt);
   }
 
-  /** Sends a message where its receiver's name leads the sender. Its own link has drawn for it; what is on the other link acts on it. */
+  /**
+   * Sends a message to the node of a stale name. It keeps the samples of the intended link, and gets the effects of the
+   * actual link.
+   */
   #misdirect(
     { node, isTaken }: StaleName,
     fault: string,
     link: number,
     sent: RecordId,
     message: Message,
-    base: BaseFate,
+    base: LinkSample,
   ): void {
-    const from = this.#fromOf(link);
+    const from = this.#sender(link);
     if (node === undefined) {
-      this.#drop(this.#toOf(link), from, sent, message, "unknown-node", fault);
+      this.#drop(this.#receiver(link), from, sent, message, "unknown-node", fault);
       return;
     }
-    const real = this.#linkOf(from, node);
-    const effects = real === link ? this.#effects.on(link) : this.#drawEffects(real);
-    if (isTaken || real === link) this.#passOn(effects, real, sent, message, base);
-    else if (this.#effects.isCut(real)) this.#drop(node, from, sent, message, "partition", touchCuts(effects));
+    const real = this.#findLink(from, node);
+    const effects = real === link ? this.#effects.on(link) : this.#sampleEffects(real);
+    if (isTaken || real === link) this.#applyEffects(effects, real, sent, message, base);
+    else if (this.#effects.isCut(real)) this.#drop(node, from, sent, message, "partition", countCutHits(effects));
     else {
-      const refused: Refused = { message, reason: "unknown-node", fault };
-      this.#kernel.schedule(this.#kernel.now + base.delay, this.#arriveRefused, real, sent, refused);
+      const rejected: Rejected = { message, reason: "unknown-node", fault };
+      this.#kernel.schedule(this.#kernel.now + base.delay, this.#arriveRejected, real, sent, rejected);
     }
   }
 
-  #drawEffects(link: number): readonly ActiveEffect[] {
+  #sampleEffects(link: number): readonly ActiveEffect[] {
     const effects = this.#effects.on(link);
-    for (const active of effects) active.draw(this.#kernel.now);
+    for (const active of effects) active.sample(this.#kernel.now);
     return effects;
   }
 
-  /** A machine hears the frame's checksum and who is meant before anything else. */
-  #onRefusal(link: number, sent: RecordId, { message, reason, fault }: Refused): void {
-    const [from, to] = [this.#fromOf(link), this.#toOf(link)];
-    if (this.#effects.isCut(link)) this.#drop(to, from, sent, message, "partition", touchCuts(this.#effects.on(link)));
+  /** The receiver checks checksum and address before its own state matters. */
+  #onRejected(link: number, sent: RecordId, { message, reason, fault }: Rejected): void {
+    const [from, to] = [this.#sender(link), this.#receiver(link)];
+    if (this.#effects.isCut(link))
+      this.#drop(to, from, sent, message, "partition", countCutHits(this.#effects.on(link)));
     else this.#drop(to, from, sent, message, reason, fault);
   }
 
-  /** Draws the link's own effects on a message: three numbers, from a stream that only a lossy network has. */
-  #drawChances(link: number, latency: Micros): BaseFate {
+  /** Samples the link's own loss, duplication and reordering. A reliable network has no such stream. */
+  #sampleLink(link: number, latency: Micros): LinkSample {
     const base = this.#base;
     base.delay = latency;
-    if (this.#isFaithful) return base;
+    if (this.#isReliable) return base;
     const { lossPpm, duplicatePpm, reorderPpm, reorderBy } = this.#config;
     const chances = this.#chances;
     base.isLost = chances.chance(link, lossPpm);
@@ -393,9 +414,9 @@ export class SimNetwork {
 
   #onArrival(link: number, sent: RecordId, message: Message): void {
     const sender = this.#addresses[link >>> this.#bits] as Address;
-    const receiver = this.#stations[link & this.#mask] as Station;
+    const receiver = this.#hosts[link & this.#mask] as Host;
     if (this.#effects.isCut(link)) {
-      this.#drop(receiver.id, sender.id, sent, message, "partition", touchCuts(this.#effects.on(link)));
+      this.#drop(receiver.id, sender.id, sent, message, "partition", countCutHits(this.#effects.on(link)));
     } else if (receiver.machine?.takes(message.type) === true) {
       if (receiver.machine.isPowered) receiver.machine.receive(sender, sent, message);
       else this.#drop(receiver.id, sender.id, sent, message, "crashed", "");

@@ -2,11 +2,11 @@ import type { Micros } from "../../trace/record.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { Due } from "./sim-timers.ts";
 
-/** Something that makes a machine's CPU slow. */
+/** A fault's effect on a machine's CPU. */
 export interface Slowdown {
   /** Time that it adds to the handling of each event, integer µs ≥ 1. */
   readonly handling: Micros;
-  /** Called for each event that waits for the CPU because of it. */
+  /** Counts one hit: an event that it delayed. */
   touch(): void;
 }
 
@@ -22,9 +22,9 @@ export class Backlog {
   readonly #options: BacklogOptions;
   readonly #waiting: Due[] = [];
   #slowdowns: readonly Slowdown[] = [];
-  /** Until when the slow CPU is busy with what waits. */
+  /** End of the slow CPU's queued work. */
   #busyUntil: Micros = 0;
-  /** Kernel events of an earlier generation are void. */
+  /** Scheduled events of an earlier generation are ignored. */
   #generation = 0;
 
   constructor(options: BacklogOptions) {
@@ -42,18 +42,18 @@ export class Backlog {
     if (isRunning) this.#scheduleOne();
   }
 
-  /** Takes the event whose turn has come; `undefined` for a void kernel event. */
+  /** Removes the next event; `undefined` for a stale generation. */
   next(generation: number): Due | undefined {
     return generation === this.#generation ? this.#waiting.shift() : undefined;
   }
 
-  /** Schedules everything that waits, from now on. */
+  /** Schedules all waiting events. */
   resume(): void {
     this.#freeCpu();
     for (let i = 0; i < this.#waiting.length; i++) this.#scheduleOne();
   }
 
-  /** Drops everything that waits, because the process has ended. */
+  /** Drops all waiting events, because the process has ended. */
   clear(): void {
     for (const due of this.#waiting.splice(0)) due.drop?.();
     this.#freeCpu();
@@ -63,7 +63,7 @@ export class Backlog {
     this.#slowdowns = [...this.#slowdowns, slowdown];
   }
 
-  /** Also voids the scheduled events. @returns false if it had ended already. */
+  /** Also invalidates the scheduled events. @returns false if the slowdown had already ended. */
   removeSlowdown(slowdown: Slowdown): boolean {
     if (!this.#slowdowns.includes(slowdown)) return false;
     this.#slowdowns = this.#slowdowns.filter((other) => other !== slowdown);
@@ -77,7 +77,7 @@ export class Backlog {
     this.#busyUntil = this.#options.kernel.now;
   }
 
-  /** Gives one more event its moment: now, or when a slow CPU is done with it. */
+  /** Schedules one more event: now, or after a slow CPU's handling time. */
   #scheduleOne(): void {
     const { kernel, handler, index } = this.#options;
     let at = kernel.now;

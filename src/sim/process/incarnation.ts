@@ -8,7 +8,7 @@ import type { Rng } from "../kernel/rng.ts";
 import type { RecordId } from "../../trace/record.ts";
 import { SimObserver } from "./sim-observer.ts";
 import { SimTimers, type TimerHost } from "./sim-timers.ts";
-import { SimTransport, type Carrier } from "./sim-transport.ts";
+import { SimTransport, type NetworkInterface } from "./sim-transport.ts";
 import { SimWatchdog } from "./sim-watchdog.ts";
 
 export interface IncarnationOptions {
@@ -18,19 +18,21 @@ export interface IncarnationOptions {
   readonly peers: readonly NodeId[];
   readonly kernel: Kernel;
   readonly rng: Rng;
-  readonly network: Carrier;
+  readonly network: NetworkInterface;
   readonly host: TimerHost;
   readonly timerHandler: number;
   readonly disk: SimDisk;
   readonly machine: Machine;
   readonly workHandler: number;
-  /** Its watchdog was not fed: ends the process. */
+  /** Ends the process, because its watchdog expired. */
   readonly onWatchdog: () => void;
-  /** Runs a completion of the disk as node code; `cause` is the record during which it was asked for. */
+  /** Runs a disk completion as node code; `cause` is the record during which the operation was issued. */
   readonly runCompletion: (work: () => void, cause: RecordId) => void;
 }
 
-/** One life of a process, from start to end: its {@link NodeEnv}, of which every part falls silent with it. */
+/**
+ * One incarnation of a process, from start to end. It owns the ports of a {@link NodeEnv} and closes them at its end.
+ */
 export class Incarnation {
   readonly env: NodeEnv;
   readonly transport: SimTransport;
@@ -44,7 +46,7 @@ export class Incarnation {
     this.transport = new SimTransport({ network, self: options.index });
     this.timers = new SimTimers({ kernel, host, handler: options.timerHandler });
     this.#observer = new SimObserver({ trace: kernel.trace, node: id });
-    this.#watchdog = new SimWatchdog({ kernel, workHandler: options.workHandler, bite: options.onWatchdog });
+    this.#watchdog = new SimWatchdog({ kernel, workHandler: options.workHandler, onExpiry: options.onWatchdog });
     const disk: Disk = options.disk.forIncarnation(() => this.#isOpen, options.runCompletion);
     this.env = {
       id,
@@ -65,7 +67,7 @@ export class Incarnation {
     return this.#isOpen;
   }
 
-  /** The process ended: its timers, messages, files and observations are void from now on. */
+  /** Disables the timers, messages, files and observations of the ended process. */
   close(): void {
     this.#isOpen = false;
     this.transport.close();

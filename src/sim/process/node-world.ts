@@ -1,10 +1,10 @@
 import type { NodeEnv, NodeId, Program } from "../../system/ports/node.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
-import type { StandIns } from "../node/patches/calls.ts";
+import type { Shims } from "../node/patches/calls.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { Rng } from "../kernel/rng.ts";
-import type { ServiceBook } from "./sim-machine.ts";
-import type { Carrier } from "./sim-transport.ts";
+import type { ServiceRegistry } from "./sim-machine.ts";
+import type { NetworkInterface } from "./sim-transport.ts";
 
 /** One machine of a cluster and what it runs. */
 export interface NodeSpec {
@@ -16,14 +16,14 @@ export interface NodeSpec {
   readonly clock?: { readonly offsetUs?: number; readonly ppm?: number };
 }
 
-/** An error that left a program and took its process down. */
+/** An uncaught error that ended a process. */
 export interface ProgramError {
   readonly node: NodeId;
   readonly time: Micros;
   readonly error: Error;
   /** True for an unhandled rejection. */
   readonly isRejection: boolean;
-  /** The record whose handling broke it; −1 for none. */
+  /** The record that was being handled; −1 for none. */
   readonly record: RecordId;
   /** The record of the process's end. */
   readonly ended: RecordId;
@@ -33,14 +33,14 @@ export interface ProgramError {
 export interface NodeWorld {
   readonly kernel: Kernel;
   readonly rng: Rng;
-  readonly network: Carrier;
-  /** The kernel's handler of all timers, of one item of a backlog (`a` = node), and of work (`b` = its cause, payload = the work). */
+  readonly network: NetworkInterface;
+  /** Kernel handlers of timers, of backlog items (`a` = node), and of callbacks (`b` = cause, payload = callback). */
   readonly timerHandler: number;
   readonly backlogHandler: number;
   readonly workHandler: number;
   readonly errors: ProgramError[];
   /** Services that every machine has. */
-  readonly services: ServiceBook;
-  /** Makes what a process gets in place of ambient calls. */
-  readonly standIns?: ((env: NodeEnv) => StandIns) | undefined;
+  readonly services: ServiceRegistry;
+  /** Creates the shims of a process. */
+  readonly shims?: ((env: NodeEnv) => Shims) | undefined;
 }

@@ -8,13 +8,13 @@ import type { NodeClock } from "../clock/node-clock.ts";
 import { SimClock } from "../clock/sim-clock.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { Rng } from "../kernel/rng.ts";
-import type { Address, StationMachine } from "../network/sim-network.ts";
+import type { Address, HostSystem } from "../network/sim-network.ts";
 import { tcp } from "../tcp/tcp-stack.ts";
 import { SimTimers, type Due, type TimerHost } from "./sim-timers.ts";
-import type { Carrier } from "./sim-transport.ts";
+import type { NetworkInterface } from "./sim-transport.ts";
 
-/** Services of the machines of one cluster: what one machine offers, all do. */
-export class ServiceBook {
+/** Operating system services of one cluster. All machines offer the same services. */
+export class ServiceRegistry {
   readonly #definitions = new Map<string, ServiceDefinition<MachineService>>();
   readonly #onFirst: () => void;
 
@@ -46,7 +46,7 @@ export interface MachineHost {
   readonly index: number;
   readonly clock: NodeClock;
   readonly isPowered: boolean;
-  /** Runs work as the process that runs now, in an event of its own. */
+  /** Runs work as the current process, in a separate event. */
   wake(work: () => void, cause: RecordId): void;
   /** A service sent something. */
   onSent(): void;
@@ -55,30 +55,30 @@ export interface MachineHost {
 export interface MachineWorld {
   readonly kernel: Kernel;
   readonly rng: Rng;
-  readonly network: Carrier;
+  readonly network: NetworkInterface;
   readonly timerHandler: number;
-  readonly services: ServiceBook;
+  readonly services: ServiceRegistry;
 }
 
-/** A service with what must end with it. */
+/** A running service and its timers. */
 interface Running {
   readonly service: MachineService;
   readonly timers: SimTimers;
 }
 
-function protocolOf(type: string): string {
+function parseProtocol(type: string): string {
   const end = type.indexOf(".");
   return end < 0 ? type : type.slice(0, end);
 }
 
-/** The machine below a process: services with timers and messages of their own, until the power is lost. */
-export class SimMachine implements StationMachine, TimerHost {
+/** The operating system of a node. Its services have their own timers and messages, and run until a power loss. */
+export class SimMachine implements HostSystem, TimerHost {
   /** {@link Entrant} */
   readonly name: string;
   readonly #host: MachineHost;
   readonly #world: MachineWorld;
   readonly #running = new Map<string, Running>();
-  /** Messages that arrived while the whole machine stood still, in order. */
+  /** Events that arrived while the machine was frozen, in order. */
   #held: Due[] | undefined;
   #boots = 0;
 
@@ -99,7 +99,7 @@ export class SimMachine implements StationMachine, TimerHost {
   }
 
   takes(type: string): boolean {
-    return this.#world.services.of(protocolOf(type)) !== undefined;
+    return this.#world.services.of(parseProtocol(type)) !== undefined;
   }
 
   receive(from: Address, sent: RecordId, message: Message): void {
@@ -110,7 +110,7 @@ export class SimMachine implements StationMachine, TimerHost {
         trace.cause = sent;
         const delivered = trace.deliveredTo(this.nameId, from.nameId, sent, message);
         kernel.enter(this, delivered, () => {
-          this.#open(protocolOf(message.type)).service.receive(from.id, message);
+          this.#open(parseProtocol(message.type)).service.receive(from.id, message);
         });
       },
       drop: () => {
@@ -126,7 +126,7 @@ export class SimMachine implements StationMachine, TimerHost {
     else this.#held.push(due);
   }
 
-  /** {@link Entrant}: services are the simulator's own, so what they throw ends the run. */
+  /** {@link ExecutionContext}: services belong to the simulator, so an error in one ends the run. */
   onError(error: unknown): void {
     this.#world.kernel.fail(error instanceof Error ? error : new Error(String(error)));
   }
@@ -139,17 +139,17 @@ export class SimMachine implements StationMachine, TimerHost {
     for (const { service } of [...this.#running.values()]) service.onProcessEnd();
   }
 
-  /** The whole machine stands still, as a virtual machine that is moved: nothing is acknowledged. */
+  /** Freezes the whole machine, as during a live migration. Nothing is acknowledged. */
   freeze(): void {
     this.#held ??= [];
   }
 
-  /** Delivers these messages in order, each in its own event. */
-  thaw(inOwnEvent: (work: () => void) => void): void {
+  /** Delivers the held events in order, each in a separate kernel event. */
+  thaw(defer: (work: () => void) => void): void {
     const held = this.#held ?? [];
     this.#held = undefined;
     for (const due of held)
-      inOwnEvent(() => {
+      defer(() => {
         this.take(due);
       });
   }

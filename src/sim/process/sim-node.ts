@@ -1,3 +1,10 @@
+// Processes and the machines that run them, one process on each machine.
+//
+// Models: start, graceful stop, kill, power loss, pause, a slow CPU, uncaught errors and a hardware watchdog. The
+// operating system's services outlive the process.
+// Omits: threads, child processes, memory limits and a supervisor. An ended process restarts only when the scenario
+// starts it.
+
 import { FailStopError, ProcessExit } from "../../system/ports/errors.ts";
 import type { NodeId, RunningProgram } from "../../system/ports/node.ts";
 import type { Message } from "../../system/ports/transport.ts";
@@ -6,9 +13,9 @@ import type { NameId } from "../../trace/trace.ts";
 import { recordClock } from "../clock/clock-record.ts";
 import type { NodeClock } from "../clock/node-clock.ts";
 import type { SimDisk } from "../disk/sim-disk.ts";
-import { EscapeError, type StandIns } from "../node/patches/calls.ts";
-import type { Entrant, Kernel } from "../kernel/kernel.ts";
-import type { Address, Station } from "../network/sim-network.ts";
+import { EscapeError, type Shims } from "../node/patches/calls.ts";
+import type { ExecutionContext, Kernel } from "../kernel/kernel.ts";
+import type { Address, Host } from "../network/sim-network.ts";
 import { Backlog, type Slowdown } from "./backlog.ts";
 import { Incarnation } from "./incarnation.ts";
 import type { NodeSpec, NodeWorld } from "./node-world.ts";
@@ -22,12 +29,12 @@ export interface SimNodeOptions {
   readonly index: number;
   readonly clock: NodeClock;
   readonly disk: SimDisk;
-  /** The disk's rules at a power loss when no fault says otherwise. */
+  /** The disk's rules at a power loss, unless a fault overrides them. */
   readonly powerLoss: { readonly loseUnsynced: boolean; readonly tornWrites: boolean; readonly orderFree: boolean };
 }
 
-/** A process without stand-ins finds none. */
-const NO_STAND_INS: StandIns = { find: () => undefined };
+/** Empty set of shims. */
+const NO_SHIMS: Shims = { find: () => undefined };
 
 type EndReason = "crash" | "kill" | "stop" | "uncaught" | "fail-stop" | "exit" | "watchdog";
 
@@ -39,23 +46,23 @@ interface EndFields {
 
 /**
  * A virtual machine and the process on it. The machine keeps its clock and its disk; each start of the process is a new
- * {@link Incarnation}. Orders come from the world, outside of node code, and return whether they changed anything.
+ * {@link Incarnation}. Its control methods are called outside node code, and return true if they changed anything.
  */
-export class SimNode implements Entrant, Station, TimerHost, MachineHost {
+export class SimNode implements ExecutionContext, Host, TimerHost, MachineHost {
   // Fields that each arriving message reads come first, so that they are together in memory.
   #state: "down" | "up" | "paused" = "down";
-  /** True if an event can be handled at once: see {@link SimNode.#changed}. */
+  /** True if an event can be handled at once: see {@link SimNode.#updateIsFree}. */
   #isFree = false;
-  /** {@link Station} */
+  /** {@link Host} */
   restarted: RecordId = -1;
-  /** {@link Station}: made with the cluster's first service. */
+  /** {@link Host}: made with the cluster's first service. */
   machine: SimMachine | undefined;
   #transport: SimTransport | undefined;
   readonly nameId: NameId;
   /** Its id, for the kernel's errors. */
   readonly name: string;
-  /** {@link Entrant}: of the process that runs now. */
-  standIns: StandIns | undefined;
+  /** {@link ExecutionContext}: of the process that runs now. */
+  shims: Shims | undefined;
   readonly id: NodeId;
   readonly index: number;
   readonly role: "node" | "client";
@@ -64,14 +71,14 @@ export class SimNode implements Entrant, Station, TimerHost, MachineHost {
   readonly #options: SimNodeOptions;
   readonly #kernel: Kernel;
   #number = 0;
-  #life: Incarnation | undefined;
-  /** Of processes that have ended, and of the machine. */
+  #current: Incarnation | undefined;
+  /** True if an ended process or the machine sent a message. */
   #hasSent = false;
   #running: RunningProgram | undefined;
-  #spareStandIns: StandIns | undefined;
-  /** Orders that stand, by type: told again after each start. */
-  readonly #orders = new Map<string, Message>();
-  /** The disk that its next process is given: {@link SimNode.disk}, or by mistake another machine's. */
+  #fallbackShims: Shims | undefined;
+  /** Persistent admin commands by type; repeated after each start. */
+  readonly #standingCommands = new Map<string, Message>();
+  /** The disk of the next process: {@link SimNode.disk}, or another machine's after a fault. */
   #mounted: SimDisk;
   /** True if the machine has power; without it the next start is a boot. */
   #isPowered = false;
@@ -93,7 +100,7 @@ export class SimNode implements Entrant, Station, TimerHost, MachineHost {
     this.clock.onChange = (what) => {
       recordClock(this.#kernel, this.id, this.clock);
       if (what !== "rate") return;
-      this.#life?.timers.remap();
+      this.#current?.timers.remap();
       this.machine?.remap();
     };
   }
@@ -112,7 +119,7 @@ export class SimNode implements Entrant, Station, TimerHost, MachineHost {
 
   /** True if any of its processes ever sent a message. */
   get hasSent(): boolean {
-    return this.#hasSent || this.#life?.transport.hasSent === true;
+    return this.#hasSent || this.#current?.transport.hasSent === true;
   }
 
   /** {@link MachineHost} */
@@ -120,12 +127,12 @@ export class SimNode implements Entrant, Station, TimerHost, MachineHost {
     return this.#isPowered;
   }
 
-  /** Gives back what the runtime keeps for its process, which runs no more. */
+  /** Releases the resources of the process's shims. */
   close(): void {
-    this.standIns?.end?.();
+    this.shims?.end?.();
   }
 
-  /** Gives the machine services: the cluster has its first. */
+  /** Creates the operating system, when the cluster gets its first service. */
   equip(): void {
     this.machine ??= new SimMachine(this, this.#options.world);
   }
@@ -146,21 +153,21 @@ export class SimNode implements Entrant, Station, TimerHost, MachineHost {
     });
   }
 
-  /** Gives the processes from the next start on a disk, which may be another machine's; its power losses stay that machine's. */
+  /** Mounts a disk for the next start, possibly another machine's. Its power losses follow that machine. */
   mount(disk: SimDisk): void {
     this.#mounted = disk;
   }
 
-  /** Starts the process, in an event of its own at this moment. */
+  /** Starts the process, in a separate event at this moment. */
   start(reason: "start" | "restart"): boolean {
     if (this.#state !== "down") return false;
-    this.#inOwnEvent(() => {
+    this.#defer(() => {
       this.#start(reason);
     });
     return true;
   }
 
-  /** Power loss: the process is gone, the disk keeps what its rules say, `monotonic` starts at 0 with the next start. */
+  /** Cuts the power. The process ends, the disk applies its power loss rules, and `monotonic` restarts at 0. */
   crash(): boolean {
     if (!this.#isPowered) return false;
     this.#isPowered = false;
@@ -173,7 +180,7 @@ export class SimNode implements Entrant, Station, TimerHost, MachineHost {
     return true;
   }
 
-  /** Ends the process alone: the page cache survives, `monotonic` runs on. */
+  /** Ends only the process. The page cache survives and `monotonic` continues. */
   kill(): boolean {
     if (this.#state === "down") return false;
     this.#end("kill");
@@ -181,52 +188,52 @@ export class SimNode implements Entrant, Station, TimerHost, MachineHost {
   }
 
   /**
-   * From now on the process fires nothing and hears nothing; its clocks run on.
+   * Pauses the process, like SIGSTOP. It handles no timers or messages, and its clocks continue.
    *
-   * @param isWhole  The machine stands still with it, and acknowledges nothing.
+   * @param isWhole  Also freezes the machine, which then acknowledges nothing.
    */
   pause(isWhole = false): boolean {
     if (this.#state !== "up") return false;
     this.#state = "paused";
-    this.#changed();
+    this.#updateIsFree();
     if (isWhole) this.machine?.freeze();
     this.#writeProcess("paused", "pause");
     return true;
   }
 
-  /** Ends a pause: what fell due meanwhile happens now, late and in order, each in an event of its own. */
+  /** Ends a pause. Overdue events run now, in order, each in a separate kernel event. */
   resume(): boolean {
     if (this.#state !== "paused") return false;
     this.#state = "up";
-    this.#changed();
+    this.#updateIsFree();
     this.#writeProcess("up", "resume");
     this.machine?.thaw((work) => {
-      this.#inOwnEvent(work);
+      this.#defer(work);
     });
     this.#backlog.resume();
     return true;
   }
 
-  /** From now on every event of the process takes its time on the CPU, one after the other. @returns Ends it: what waits happens now, in order. */
+  /** Slows the CPU, so that events queue up. @returns a function that ends the slowdown and runs the queued events. */
   slow(slowdown: Slowdown): () => void {
     this.#backlog.addSlowdown(slowdown);
-    this.#changed();
+    this.#updateIsFree();
     return () => {
       if (!this.#backlog.removeSlowdown(slowdown)) return;
-      this.#changed();
+      this.#updateIsFree();
       if (this.#state === "up") this.#backlog.resume();
     };
   }
 
-  /** An orderly end: the program's own `stop`, then down. A paused process cannot do it. */
+  /** Shuts down gracefully: calls the program's `stop`, then ends the process. No effect on a paused process. */
   stop(): boolean {
     if (this.#state !== "up") return false;
     const number = this.#number;
-    this.#inOwnEvent((cause) => {
+    this.#defer((cause) => {
       if (this.#state !== "up" || this.#number !== number) return;
       this.#kernel.enter(this, cause, () => this.#running?.stop?.());
-      // In an event of its own: what `stop` leads to comes to rest first.
-      this.#inOwnEvent(() => {
+      // A separate event lets the microtasks of `stop` drain first.
+      this.#defer(() => {
         if (this.#state !== "down" && this.#number === number) this.#end("stop");
       });
     });
@@ -234,32 +241,32 @@ export class SimNode implements Entrant, Station, TimerHost, MachineHost {
   }
 
   /**
-   * Tells the program an order, in an event of its own; a paused process hears it late.
+   * Sends an admin command to the program, in a separate event. A paused process receives it late.
    *
-   * @param isStanding  It is told again after each start, until another order of its type comes that does not stand.
-   * @returns whether there is a process now that takes orders.
+   * @param isStanding  Repeats it after each start, until a command of its type arrives without this flag.
+   * @returns true if a running process accepts commands.
    */
-  control(order: Message, isStanding = false): boolean {
-    if (isStanding) this.#orders.set(order.type, order);
-    else this.#orders.delete(order.type);
+  control(command: Message, isStanding = false): boolean {
+    if (isStanding) this.#standingCommands.set(command.type, command);
+    else this.#standingCommands.delete(command.type);
     if (this.#running?.control === undefined) return false;
     const number = this.#number;
-    this.#inOwnEvent((cause) => {
+    this.#defer((cause) => {
       if (this.#state === "down" || this.#number !== number) return;
-      this.take({ run: () => this.#kernel.enter(this, cause, () => this.#running?.control?.(order)) });
+      this.take({ run: () => this.#kernel.enter(this, cause, () => this.#running?.control?.(command)) });
     });
     return true;
   }
 
-  /** {@link Station}: a message came in over the network. */
+  /** {@link Host}: a message came in over the network. */
   receive(from: Address, sent: RecordId, message: Message): void {
     if (this.#isFree) {
-      this.#hear(from, sent, message);
+      this.#deliver(from, sent, message);
       return;
     }
     this.take({
       run: () => {
-        this.#hear(from, sent, message);
+        this.#deliver(from, sent, message);
       },
       drop: () => {
         this.#kernel.trace.cause = sent;
@@ -268,7 +275,7 @@ export class SimNode implements Entrant, Station, TimerHost, MachineHost {
     });
   }
 
-  /** {@link TimerHost}: runs it now, or when its turn comes. */
+  /** {@link TimerHost}: runs the event now, or adds it to the backlog. */
   take(due: Due): void {
     if (this.#isFree) {
       due.run();
@@ -281,20 +288,20 @@ export class SimNode implements Entrant, Station, TimerHost, MachineHost {
   onBacklog(generation: number): void {
     if (this.#state !== "up") return;
     const due = this.#backlog.next(generation);
-    this.#changed();
+    this.#updateIsFree();
     due?.run();
   }
 
-  /** {@link Entrant}: of the process that runs now. */
-  get spareStandIns(): StandIns | undefined {
-    if (this.#life === undefined || this.standIns !== undefined) return this.#life && NO_STAND_INS;
-    this.#spareStandIns ??= this.#options.world.standIns?.(this.#life.env);
-    return this.#spareStandIns;
+  /** {@link ExecutionContext}: of the process that runs now. */
+  get fallbackShims(): Shims | undefined {
+    if (this.#current === undefined || this.shims !== undefined) return this.#current && NO_SHIMS;
+    this.#fallbackShims ??= this.#options.world.shims?.(this.#current.env);
+    return this.#fallbackShims;
   }
 
-  /** {@link Entrant}: takes what the program threw. */
+  /** {@link ExecutionContext}: handles an uncaught error of the program. */
   onError(error: unknown, isRejection = false): void {
-    // The kernel already fails the run for an escape, also when the program swallows it.
+    // The kernel already fails the run for a non-deterministic call, even if the program catches the error.
     if (error instanceof EscapeError || this.#state === "down") return;
     if (error instanceof FailStopError) {
       this.#end("fail-stop", { error: error.message });
@@ -324,10 +331,10 @@ export class SimNode implements Entrant, Station, TimerHost, MachineHost {
     }
     this.#number++;
     this.#state = "up";
-    this.#changed();
+    this.#updateIsFree();
     const cause = this.#writeProcess("up", reason);
     if (this.#number > 1) this.restarted = cause;
-    const life = new Incarnation({
+    const incarnation = new Incarnation({
       ...world,
       id: this.id,
       index,
@@ -337,25 +344,25 @@ export class SimNode implements Entrant, Station, TimerHost, MachineHost {
       disk: this.#mounted,
       machine: machinePort(index, () => this.machine as SimMachine, world),
       onWatchdog: () => {
-        if (life.isOpen) this.#end("watchdog");
+        if (incarnation.isOpen) this.#end("watchdog");
       },
       runCompletion: (work, since) => {
-        if (!life.isOpen) return;
+        if (!incarnation.isOpen) return;
         if (this.#isFree) this.#kernel.enter(this, since, work);
         else this.take({ run: () => this.#kernel.enter(this, since, work) });
       },
     });
-    this.#life = life;
-    this.#transport = life.transport;
-    this.#spareStandIns = undefined;
-    this.standIns = spec.program.ambient === "refuse" ? undefined : world.standIns?.(life.env);
+    this.#current = incarnation;
+    this.#transport = incarnation.transport;
+    this.#fallbackShims = undefined;
+    this.shims = spec.program.ambient === "refuse" ? undefined : world.shims?.(incarnation.env);
     this.#kernel.enter(this, cause, () => {
-      this.#running = spec.program.start(life.env, spec.config);
-      for (const order of this.#orders.values()) this.#running.control?.(order);
+      this.#running = spec.program.start(incarnation.env, spec.config);
+      for (const command of this.#standingCommands.values()) this.#running.control?.(command);
     });
   }
 
-  #hear(from: Address, sent: RecordId, message: Message): void {
+  #deliver(from: Address, sent: RecordId, message: Message): void {
     const kernel = this.#kernel;
     const { trace } = kernel;
     trace.cause = sent;
@@ -372,9 +379,9 @@ export class SimNode implements Entrant, Station, TimerHost, MachineHost {
     this.#state = "down";
     this.#isFree = false;
     this.#hasSent = this.hasSent;
-    this.#life?.close();
+    this.#current?.close();
     this.close();
-    this.#life = undefined;
+    this.#current = undefined;
     this.#transport = undefined;
     this.#running = undefined;
     const record = this.#writeProcess("down", reason, fields);
@@ -386,30 +393,30 @@ export class SimNode implements Entrant, Station, TimerHost, MachineHost {
     return record;
   }
 
-  /** The machine ends what its process had open, as an event of its own. */
+  /** Lets the operating system close the sockets of the ended process. */
   #endOnMachine(cause: RecordId): void {
     const { machine } = this;
     if (machine === undefined) return;
     const { trace } = this.#kernel;
     trace.cause = cause;
     machine.thaw((work) => {
-      this.#inOwnEvent(work);
+      this.#defer(work);
     });
     machine.onProcessEnd();
   }
 
-  /** Asked after code of the program ran, which may have ended its process. */
+  /** A method, because program code may end the process after TypeScript has narrowed the state. */
   #hasEnded(): boolean {
     return this.#state === "down";
   }
 
   /** To be called after each change of the state, the backlog or the slowdowns. */
-  #changed(): void {
+  #updateIsFree(): void {
     this.#isFree = this.#state === "up" && this.#backlog.isClear;
   }
 
-  /** Runs world work in an event at this moment; its records have the cause that holds now. */
-  #inOwnEvent(work: (cause: RecordId) => void): void {
+  /** Schedules simulator work at the current time, with the current cause. */
+  #defer(work: (cause: RecordId) => void): void {
     const kernel = this.#kernel;
     kernel.schedule(kernel.now, this.#options.world.workHandler, 0, kernel.trace.cause, work);
   }

@@ -6,18 +6,18 @@ import type { TraceWriter } from "../../trace/trace-writer.ts";
 import { areSameFields } from "../../trace/plain.ts";
 import type { NameId } from "../../trace/trace.ts";
 
-interface Remembered {
+interface LastState {
   readonly value: string;
   readonly fields: Fields | undefined;
 }
 
-/** {@link Observer} of one incarnation: writes what a program claims as records of origin `program`. */
+/** {@link Observer} of one incarnation: writes the program's observations as records of origin `program`. */
 export class SimObserver implements Observer {
   readonly #trace: TraceWriter;
   readonly #node: string;
-  /** Its number in the trace. */
+  /** Interned id of the node. */
   readonly #nameId: NameId;
-  readonly #states = new Map<string, Remembered>();
+  readonly #states = new Map<string, LastState>();
   readonly #operations = new OpenCalls<true>();
   #isOpen = true;
 
@@ -57,7 +57,7 @@ export class SimObserver implements Observer {
     this.#trace.complete(this.#node, operation, outcome, value);
   }
 
-  /** The process ended: it says nothing more. */
+  /** Ignores all further observations. */
   close(): void {
     this.#isOpen = false;
   }

@@ -3,24 +3,24 @@ import { DELAY_MS_MAX, type Timer, type Timers } from "../../system/ports/timers
 import type { Micros, RecordId } from "../../trace/record.ts";
 import type { NameId } from "../../trace/trace.ts";
 import type { NodeClock } from "../clock/node-clock.ts";
-import type { Entrant, Kernel } from "../kernel/kernel.ts";
+import type { ExecutionContext, Kernel } from "../kernel/kernel.ts";
 
 const NONE = Infinity;
 
-/** Something whose moment has come, but which a paused process has to wait for. */
+/** An event that is due, but may have to wait for a paused process. */
 export interface Due {
-  /** Happens now; one event of the kernel, entered at most once. */
+  /** Runs it within the current kernel event; enters a context at most once. */
   run(): void;
-  /** The process ended before it could happen. */
+  /** Called instead of `run` if the process ended first. */
   drop?(): void;
 }
 
 /** Functions of a process that its timers use. */
-export interface TimerHost extends Entrant {
+export interface TimerHost extends ExecutionContext {
   readonly clock: NodeClock;
-  /** Its id's number in the trace. */
+  /** Interned id of the node. */
   readonly nameId: NameId;
-  /** Runs `due` now, or after what is already waiting when the process is or was paused. */
+  /** Runs `due` now, or after the backlog of a paused process. */
   take(due: Due): void;
 }
 
@@ -31,7 +31,7 @@ export function registerTimers(kernel: Kernel): number {
   });
 }
 
-/** {@link Timers} of one incarnation: on the machine's own clock, void when the process ends. */
+/** {@link Timers} of one incarnation, on the machine's local clock. They end with the process. */
 export class SimTimers implements Timers {
   readonly kernel: Kernel;
   readonly host: TimerHost;
@@ -51,44 +51,47 @@ export class SimTimers implements Timers {
     return new SimTimer(this, name, callback);
   }
 
-  /** Moves the events of pending timers whose deadline comes sooner at the clock's new rate; the others find out themselves. */
+  /**
+   * Reschedules timers that are due earlier at the clock's new rate. The others reschedule themselves when they fire
+   * early.
+   */
   remap(): void {
-    const ordered = [...this.#pending].sort((a, b) => a.deadline - b.deadline || a.order - b.order);
+    const ordered = [...this.#pending].sort((a, b) => a.deadline - b.deadline || a.command - b.command);
     for (const timer of ordered) timer.remap();
   }
 
-  /** Voids every timer. */
+  /** Cancels all timers. */
   close(): void {
     this.isOpen = false;
     this.#pending.length = 0;
   }
 
-  /** @returns the place of a timer that now has an event pending. */
+  /** Adds a timer with a pending event. @returns its index. */
   track(timer: SimTimer): number {
     return this.#pending.push(timer) - 1;
   }
 
-  untrack(place: number): void {
+  untrack(index: number): void {
     const last = this.#pending.pop();
-    if (last === undefined || place === this.#pending.length) return;
-    this.#pending[place] = last;
-    last.place = place;
+    if (last === undefined || index === this.#pending.length) return;
+    this.#pending[index] = last;
+    last.index = index;
   }
 }
 
 /**
- * One timer with at most one live event in the kernel. A later deadline only moves `deadline`: the event re-arms itself when it
- * fires early. An earlier one schedules a new event, and the old one is void by its generation.
+ * One timer with at most one live event in the kernel. A later deadline only moves `deadline`: the event re-arms itself
+ * when it fires early. An earlier one schedules a new event, and the old one is ignored because of its generation.
  */
 class SimTimer implements Timer, Due {
   /** On the machine's own clock, µs since boot. */
   deadline = 0;
-  order = 0;
-  /** Where the owner keeps it while it has an event pending. */
-  place = -1;
+  command = 0;
+  /** Index in the owner's list while an event is pending. */
+  index = -1;
   readonly #owner: SimTimers;
   readonly #name: string;
-  /** Its name's number in the trace. */
+  /** Interned name. */
   readonly #nameId: NameId;
   readonly #callback: () => void;
   #isArmed = false;
@@ -116,16 +119,16 @@ class SimTimer implements Timer, Due {
     const kernel = owner.kernel;
     const clock = owner.host.clock;
     this.deadline = clock.localMicros(kernel.now) + delayMs * 1_000;
-    this.order = owner.armings++;
+    this.command = owner.armings++;
     this.#isArmed = true;
     this.#cause = kernel.trace.cause;
     if (this.#isWaiting) return;
-    const due = clock.trueTimeOf(this.deadline, kernel.now);
+    const due = clock.toVirtualTime(this.deadline, kernel.now);
     if (due < this.#eventTime) this.#schedule(due);
   }
 
   cancel(): void {
-    // A pending event stays: it finds nothing armed, or serves the next `arm`.
+    // The pending event remains. It is ignored, or reused by the next `arm`.
     this.#isArmed = false;
   }
 
@@ -135,13 +138,13 @@ class SimTimer implements Timer, Due {
     if (generation !== this.#generation || !owner.isOpen) return;
     if (this.#isArmed && this.#isEarly()) return;
     this.#eventTime = NONE;
-    owner.untrack(this.place);
+    owner.untrack(this.index);
     if (!this.#isArmed) return;
     this.#isWaiting = true;
     owner.host.take(this);
   }
 
-  /** Its turn has come. While it waited for a paused process it may have been cancelled or armed anew. */
+  /** Fires the timer, unless it was cancelled or re-armed while it waited for a paused process. */
   run(): void {
     this.#isWaiting = false;
     const owner = this.#owner;
@@ -154,14 +157,14 @@ class SimTimer implements Timer, Due {
 
   remap(): void {
     if (!this.#isArmed) return;
-    const due = this.#owner.host.clock.trueTimeOf(this.deadline, this.#owner.kernel.now);
+    const due = this.#owner.host.clock.toVirtualTime(this.deadline, this.#owner.kernel.now);
     if (due < this.#eventTime) this.#schedule(due);
   }
 
   /** True if the deadline is still ahead; an event is then scheduled for it. */
   #isEarly(): boolean {
     const now = this.#owner.kernel.now;
-    const due = this.#owner.host.clock.trueTimeOf(this.deadline, now);
+    const due = this.#owner.host.clock.toVirtualTime(this.deadline, now);
     if (due <= now) return false;
     this.#schedule(due);
     return true;
@@ -169,7 +172,7 @@ class SimTimer implements Timer, Due {
 
   #schedule(due: Micros): void {
     const owner = this.#owner;
-    if (this.#eventTime === NONE) this.place = owner.track(this);
+    if (this.#eventTime === NONE) this.index = owner.track(this);
     this.#eventTime = due;
     owner.kernel.schedule(due, owner.handler, ++this.#generation, 0, this);
   }

@@ -1,12 +1,12 @@
 import type { NodeId } from "../../system/ports/node.ts";
 import type { Message, MessageHandler, Transport } from "../../system/ports/transport.ts";
 
-/** Where a {@link SimTransport} hands its messages in. */
-export interface Carrier {
+/** The network, as a {@link SimTransport} sees it. */
+export interface NetworkInterface {
   send(from: number, to: number, toName: string, message: Message): void;
   /** Index of a node by its name, −1 for none. */
   indexOf(name: string): number;
-  /** The node to which a name leads for this one. */
+  /** Resolves a name for the node with the index `from`. */
   resolve(from: number, name: string): NodeId | undefined;
   /** Names of all nodes, by their index. */
   readonly ids: readonly NodeId[];
@@ -19,16 +19,16 @@ interface Subscription {
 
 /** {@link Transport} of one incarnation whose every delivery is an event of virtual time. */
 export class SimTransport implements Transport {
-  readonly #network: Carrier;
+  readonly #network: NetworkInterface;
   readonly #self: number;
   #subscriptions: readonly Subscription[] = [];
-  /** The handler of a program with one, as nearly all are. */
+  /** Fast path for the common case of one handler. */
   #only: MessageHandler | undefined;
   #isOpen = true;
   /** True if it ever sent a message. */
   hasSent = false;
 
-  constructor(options: { network: Carrier; self: number }) {
+  constructor(options: { network: NetworkInterface; self: number }) {
     this.#network = options.network;
     this.#self = options.self;
   }
@@ -66,7 +66,7 @@ export class SimTransport implements Transport {
     }
   }
 
-  /** The process ended: nothing more goes out or comes in. */
+  /** Stops sending and receiving. */
   close(): void {
     this.#isOpen = false;
     this.#setSubscriptions([]);

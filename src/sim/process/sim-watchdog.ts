@@ -8,18 +8,18 @@ export interface SimWatchdogOptions {
   /** The kernel's handler of work (`b` = its cause, payload = the work). */
   readonly workHandler: number;
   /** Ends the process. */
-  bite(): void;
+  onExpiry(): void;
 }
 
 /**
- * {@link WatchdogPort} of one incarnation, as the machine's own hardware: it counts true time, and a pause of the process does not
- * stop it.
+ * {@link WatchdogPort} of one incarnation. Like a hardware watchdog, it counts true time and ignores a pause of the
+ * process.
  */
 export class SimWatchdog implements WatchdogPort {
   readonly #options: SimWatchdogOptions;
   #timeout: Micros = 0;
   #deadline: Micros = Infinity;
-  /** When its one pending event comes; a later deadline lets it come early and go again. */
+  /** Time of the pending event. If the deadline has moved, the event reschedules itself. */
   #eventTime: Micros = Infinity;
   #generation = 0;
   #isOpen = true;
@@ -43,7 +43,7 @@ export class SimWatchdog implements WatchdogPort {
     this.#deadline = Infinity;
   }
 
-  /** The process ended: there is nothing left to end. */
+  /** Disables the watchdog, because the process has ended. */
   close(): void {
     this.#isOpen = false;
     this.#deadline = Infinity;
@@ -68,6 +68,6 @@ export class SimWatchdog implements WatchdogPort {
     this.#eventTime = Infinity;
     if (this.#deadline === Infinity) return;
     if (this.#deadline > this.#options.kernel.now) this.#schedule();
-    else this.#options.bite();
+    else this.#options.onExpiry();
   }
 }

@@ -1,111 +1,112 @@
 import type { MachineEnv } from "../../system/ports/machine.ts";
 import type { NodeId } from "../../system/ports/node-id.ts";
 import type { Timer } from "../../system/ports/timers.ts";
-import { Inbox } from "./receive-buffer.ts";
-import { Outbox } from "./send-buffer.ts";
+import { ReceiveBuffer } from "./receive-buffer.ts";
+import { SendBuffer } from "./send-buffer.ts";
 import { hasData, type DataSegment, type Segment } from "./segment.ts";
 
-/** Delay of an acknowledgement, so that it can travel with data, ms (Linux: `TCP_DELACK_MIN`). */
+/** Delayed ACK timeout, so that an ACK can be piggybacked on data, ms (Linux: `TCP_DELACK_MIN`). */
 const ACK_DELAY_MS = 40;
-/** Linux's defaults: `tcp_syn_retries`, `tcp_synack_retries`, `tcp_retries2`, and of `tcp_orphan_retries` for one that no process holds. */
-const RETRIES = { connecting: 6, accepting: 5, open: 15, orphan: 8 } as const;
-/** After the first second without an answer, two, four and so on: at 1, 3, 7, 15, 31 and 63 s; given up at 127 s. */
-const HANDSHAKE_MS = 1_000;
+/** Linux's defaults of `tcp_syn_retries`, `tcp_synack_retries`, `tcp_retries2` and `tcp_orphan_retries`. */
+const RETRIES = { SYN_SENT: 6, SYN_RECEIVED: 5, ESTABLISHED: 15, orphan: 8 } as const;
+/** Initial SYN timeout, which doubles: retransmissions at 1, 3, 7, 15, 31 and 63 s, and ETIMEDOUT at 127 s. */
+const SYN_TIMEOUT_MS = 1_000;
 
-/** Why a connection is no more, by the name that the operating system has for it. */
+/** The errno that ended a connection. */
 export type Failure = "ECONNREFUSED" | "ECONNRESET" | "EPIPE" | "ETIMEDOUT";
 
 export interface Endpoint {
   readonly peer: NodeId;
-  /** Port here, and there. */
+  /** Local and remote port. */
   readonly port: number;
   readonly peerPort: number;
 }
 
-/** The machine's part of a connection's life. */
+/** Callbacks from a connection to its TCP stack. */
 export interface ConnectionHost {
   readonly env: MachineEnv;
-  /** The handshake of a connection from outside is through. @returns whether there is room for it. */
+  /** A passive open completed its handshake. @returns false if the accept queue did not take it. */
   onEstablished(connection: Connection): boolean;
-  /** Nothing is heard or said any more. @param isLingering  The other end may still repeat its last words. */
-  onClosed(connection: Connection, isLingering: boolean): void;
+  /** The connection entered CLOSED or TIME_WAIT. */
+  onClosed(connection: Connection, isTimeWait: boolean): void;
 }
 
 const SETTLED = Promise.resolve();
 
 /**
- * One end of a TCP connection as the operating system keeps it. It works on for a process that is paused, and sends what is left for one
- * that has ended. The process calls it like a non-blocking socket, and hears by {@link Connection.onReady} when to look again.
+ * One end of a TCP connection: the transmission control block. It keeps working while its process is paused, and sends
+ * the remaining data after the process has ended. The process uses it like a non-blocking socket, with
+ * {@link Connection.onReady} as its readiness notification.
  */
 export class Connection implements Endpoint {
   readonly peer: NodeId;
   readonly port: number;
   readonly peerPort: number;
-  phase: "connecting" | "accepting" | "open" | "closed";
-  /** Why it was lost; the process sees it once it has read what came before. */
+  state: "SYN_SENT" | "SYN_RECEIVED" | "ESTABLISHED" | "CLOSED";
+  /** Pending error. The process sees it after it has read the earlier data. */
   failure: Failure | undefined;
-  /** Something that the process waits for has happened; called in an event of the process's own. */
+  /** Readiness notification; called in an event of the process. */
   onReady: (() => void) | undefined;
-  /** True if the process waits for room to write more. */
-  wantsRoom = false;
+  /** True if the process waits for space in the send buffer. */
+  wantsWritable = false;
   #wantsData = false;
   readonly #host: ConnectionHost;
-  readonly #inbox = new Inbox();
-  readonly #outbox: Outbox;
-  readonly #again: Timer;
-  readonly #ack: Timer;
-  /** Of the handshake: how often the time ran out, and when it began, in ms. */
-  #tries = 0;
-  readonly #begunAt: number;
-  /** No process has it any more. */
+  readonly #receiveBuffer = new ReceiveBuffer();
+  readonly #sendBuffer: SendBuffer;
+  readonly #retransmitTimer: Timer;
+  readonly #ackTimer: Timer;
+  /** Retransmissions of the SYN or SYN-ACK, and the start of the handshake in ms. */
+  #synRetries = 0;
+  readonly #synSentAt: number;
+  /** True if no process holds the socket any more. */
   #isOrphan = false;
-  #isWoken = false;
-  #isFlushing = false;
+  #isWakeScheduled = false;
+  #isFlushScheduled = false;
 
-  constructor(host: ConnectionHost, { peer, port, peerPort }: Endpoint, phase: "connecting" | "accepting") {
+  constructor(host: ConnectionHost, { peer, port, peerPort }: Endpoint, state: "SYN_SENT" | "SYN_RECEIVED") {
     this.peer = peer;
     this.port = port;
     this.peerPort = peerPort;
-    this.phase = phase;
+    this.state = state;
     this.#host = host;
     const { timers, clock } = host.env;
-    this.#again = timers.create("tcp retransmission", () => {
-      this.#onSilence();
+    this.#retransmitTimer = timers.create("tcp retransmission", () => {
+      this.#onRetransmitTimeout();
     });
-    this.#ack = timers.create("tcp acknowledgement", () => {
-      this.#control("tcp.ack");
+    this.#ackTimer = timers.create("tcp acknowledgement", () => {
+      this.#sendControl("tcp.ack");
     });
-    this.#outbox = new Outbox({
+    this.#sendBuffer = new SendBuffer({
       now: () => clock.monotonic(),
-      send: ({ seq, data, isEnd }) => {
-        this.#send(isEnd ? "tcp.end" : "tcp.data", seq, data);
+      send: ({ seq, data, isFin: isEnd }) => {
+        this.#sendData(isEnd ? "tcp.end" : "tcp.data", seq, data);
       },
       schedule: (delayMs) => {
-        if (delayMs === undefined) this.#again.cancel();
-        else this.#again.arm(delayMs);
+        if (delayMs === undefined) this.#retransmitTimer.cancel();
+        else this.#retransmitTimer.arm(delayMs);
       },
     });
-    this.#begunAt = clock.monotonic();
-    this.#greet();
+    this.#synSentAt = clock.monotonic();
+    this.#sendSyn();
   }
 
   // Called by the process.
 
-  /** True if {@link Connection.read} returns something: bytes, or the end. */
+  /** True if {@link Connection.read} would return data, or the FIN has arrived. */
   get isReadable(): boolean {
-    return this.#inbox.isReadable;
+    return this.#receiveBuffer.isReadable;
   }
-  /** True if everything was read and nothing will follow. */
+  /** True if all data before the FIN was read. */
   get isAtEnd(): boolean {
-    return this.#inbox.isEnded && this.#inbox.unread === 0;
+    return this.#receiveBuffer.hasFin && this.#receiveBuffer.unread === 0;
   }
-  /** True if the machine accepts more data. */
-  get hasRoom(): boolean {
-    return this.#outbox.hasRoom;
+  /** True if the send buffer has space. */
+  get isWritable(): boolean {
+    return this.#sendBuffer.isWritable;
   }
-  /** The next byte that is expected of the other end. */
-  get expected(): number {
-    return this.#inbox.expected;
+  /** RCV.NXT. */
+  get rcvNxt(): number {
+    return this.#receiveBuffer.rcvNxt;
   }
 
   /** True if the process waits for data; it is then woken on arrival. */
@@ -117,189 +118,189 @@ export class Connection implements Endpoint {
     if (isWanted && (this.isReadable || this.failure !== undefined)) this.wake();
   }
 
-  /** Calls {@link Connection.onReady} in an event of the process's own, once however often it is asked for until then. */
+  /** Schedules {@link Connection.onReady} in an event of the process. Repeated calls are coalesced. */
   wake(): void {
-    if (this.#isWoken || this.onReady === undefined) return;
-    this.#isWoken = true;
+    if (this.#isWakeScheduled || this.onReady === undefined) return;
+    this.#isWakeScheduled = true;
     this.#host.env.wake(() => {
-      this.#isWoken = false;
+      this.#isWakeScheduled = false;
       this.onReady?.();
     });
   }
 
-  /** Takes up to this many bytes of what has arrived. */
+  /** Reads at most `bytesMax` bytes, and sends a window update if one is due. */
   read(bytesMax: number): string {
-    const data = this.#inbox.read(bytesMax);
-    if (this.phase === "open" && this.#inbox.isNarrow) this.#control("tcp.ack");
+    const data = this.#receiveBuffer.read(bytesMax);
+    if (this.state === "ESTABLISHED" && this.#receiveBuffer.needsWindowUpdate) this.#sendControl("tcp.ack");
     return data;
   }
 
-  /** Hands bytes to the machine, which sends them when the process's event is through. */
+  /** Appends to the send buffer. The data is sent at the end of the process's event. */
   write(data: string): void {
-    this.#outbox.write(data);
-    this.#flushSoon();
+    this.#sendBuffer.write(data);
+    this.#scheduleFlush();
   }
 
-  /** Ends what it sends; the other direction goes on. */
+  /** Half-closes the connection: queues a FIN, and continues to receive. */
   shutdown(): void {
-    this.#outbox.end();
-    this.#flushSoon();
+    this.#sendBuffer.end();
+    this.#scheduleFlush();
   }
 
   /** Closes the process's end. Written data is still sent. Unread data resets the connection, as on Linux. */
   close(): void {
-    this.abandon();
-    this.#flushSoon();
+    this.orphan();
+    this.#scheduleFlush();
   }
 
-  /** Ends it at once, and tells the other end. */
+  /** Aborts the connection with an RST. */
   reset(): void {
-    if (this.phase === "closed") return;
-    // The other end may still wait for the final acknowledgement of the handshake.
-    if (this.#ack.isArmed) this.#control("tcp.ack");
-    this.#control("tcp.reset");
-    this.#end();
+    if (this.state === "CLOSED") return;
+    // The peer may still wait for the final ACK of the handshake.
+    if (this.#ackTimer.isArmed) this.#sendControl("tcp.ack");
+    this.#sendControl("tcp.reset");
+    this.#enterClosed();
   }
 
   flush(): void {
-    if (this.phase !== "open") return;
-    this.#outbox.pump();
-    this.#settle();
+    if (this.state !== "ESTABLISHED") return;
+    this.#sendBuffer.transmit();
+    this.#closeIfDone();
   }
 
   // Called by the machine.
 
-  /** No process has it from now on. */
-  abandon(): void {
+  /** Detaches the socket from its process, which makes it an orphan. */
+  orphan(): void {
     this.onReady = undefined;
     this.#isOrphan = true;
-    if (this.phase === "connecting") this.#end();
-    else if (this.#inbox.unread > 0) this.reset();
-    else this.#outbox.end();
+    if (this.state === "SYN_SENT") this.#enterClosed();
+    else if (this.#receiveBuffer.unread > 0) this.reset();
+    else this.#sendBuffer.end();
   }
 
   receive(segment: Segment): void {
-    if (segment.type === "tcp.reset") this.#fail(this.#reasonOfReset());
-    else if (this.phase === "connecting") this.#onAnswer(segment);
-    else if (segment.type === "tcp.connect") this.#control(this.phase === "accepting" ? "tcp.accept" : "tcp.ack");
-    else if (this.phase === "accepting" && !this.#establish()) return;
-    else if (segment.type === "tcp.accept") this.#control("tcp.ack");
+    if (segment.type === "tcp.reset") this.#fail(this.#resetErrno());
+    else if (this.state === "SYN_SENT") this.#onSynAck(segment);
+    else if (segment.type === "tcp.connect")
+      this.#sendControl(this.state === "SYN_RECEIVED" ? "tcp.accept" : "tcp.ack");
+    else if (this.state === "SYN_RECEIVED" && !this.#establish()) return;
+    else if (segment.type === "tcp.accept") this.#sendControl("tcp.ack");
     else this.#onSegment(segment);
   }
 
-  /** The answer to `tcp.connect`. Anything else means a connection that had these ports before: its other end is told. */
-  #onAnswer({ type, ack, win }: Segment): void {
+  /** Handles a segment in SYN_SENT. Anything but a SYN-ACK belongs to an earlier connection, and gets an RST. */
+  #onSynAck({ type, ack, win }: Segment): void {
     if (type !== "tcp.accept") {
-      this.#control("tcp.reset");
+      this.#sendControl("tcp.reset");
       return;
     }
-    this.#open();
+    this.#enterEstablished();
     this.wake();
-    // The other end waits for an acknowledgement; what the process has written, or writes at once, takes it along.
-    this.#ack.arm(0);
-    this.#outbox.acknowledge(ack, win, false);
+    // The final ACK of the handshake is piggybacked on data that the process writes at once.
+    this.#ackTimer.arm(0);
+    this.#sendBuffer.acknowledge(ack, win, false);
   }
 
   #establish(): boolean {
     if (!this.#host.onEstablished(this)) return false;
-    this.#open();
+    this.#enterEstablished();
     return true;
   }
 
-  #open(): void {
-    this.phase = "open";
-    this.#again.cancel();
-    if (this.#tries === 0) this.#outbox.measured(this.#host.env.clock.monotonic() - this.#begunAt);
+  #enterEstablished(): void {
+    this.state = "ESTABLISHED";
+    this.#retransmitTimer.cancel();
+    if (this.#synRetries === 0) this.#sendBuffer.addRttSample(this.#host.env.clock.monotonic() - this.#synSentAt);
   }
 
   #onSegment(segment: Segment): void {
     const isData = hasData(segment);
-    this.#outbox.acknowledge(segment.ack, segment.win, !isData);
+    this.#sendBuffer.acknowledge(segment.ack, segment.win, !isData);
     if (isData) this.#onData(segment);
-    if (this.wantsRoom && this.hasRoom) this.wake();
-    this.#settle();
+    if (this.wantsWritable && this.isWritable) this.wake();
+    this.#closeIfDone();
   }
 
   #onData(segment: DataSegment): void {
-    if (!this.#inbox.put(segment)) {
-      // It was here before, or one before it is missing: the other end is told at once.
-      this.#control("tcp.ack");
+    if (!this.#receiveBuffer.put(segment)) {
+      // A duplicate or out-of-order segment gets an immediate ACK.
+      this.#sendControl("tcp.ack");
       return;
     }
-    if (this.#isOrphan && this.#inbox.unread > 0) {
+    if (this.#isOrphan && this.#receiveBuffer.unread > 0) {
       this.reset();
       return;
     }
-    if (!this.#ack.isArmed) this.#ack.arm(ACK_DELAY_MS);
+    if (!this.#ackTimer.isArmed) this.#ackTimer.arm(ACK_DELAY_MS);
     if (this.#wantsData) this.wake();
   }
 
-  /** The time ran out in which an answer should have come. */
-  #onSilence(): void {
-    const { phase } = this;
-    if (phase === "closed") return;
-    if (phase === "open") {
-      if (this.#outbox.tries >= (this.#isOrphan ? RETRIES.orphan : RETRIES.open)) this.#fail("ETIMEDOUT");
-      else this.#outbox.onTimeout();
-    } else if (++this.#tries > RETRIES[phase]) this.#fail("ETIMEDOUT");
-    else this.#greet();
+  #onRetransmitTimeout(): void {
+    const { state } = this;
+    if (state === "CLOSED") return;
+    if (state === "ESTABLISHED") {
+      if (this.#sendBuffer.timeouts >= (this.#isOrphan ? RETRIES.orphan : RETRIES.ESTABLISHED)) this.#fail("ETIMEDOUT");
+      else this.#sendBuffer.onTimeout();
+    } else if (++this.#synRetries > RETRIES[state]) this.#fail("ETIMEDOUT");
+    else this.#sendSyn();
   }
 
-  #greet(): void {
-    this.#control(this.phase === "connecting" ? "tcp.connect" : "tcp.accept");
-    this.#again.arm(HANDSHAKE_MS << this.#tries);
+  #sendSyn(): void {
+    this.#sendControl(this.state === "SYN_SENT" ? "tcp.connect" : "tcp.accept");
+    this.#retransmitTimer.arm(SYN_TIMEOUT_MS << this.#synRetries);
   }
 
-  #reasonOfReset(): Failure {
-    if (this.phase === "connecting") return "ECONNREFUSED";
-    return this.#inbox.isEnded ? "EPIPE" : "ECONNRESET";
+  #resetErrno(): Failure {
+    if (this.state === "SYN_SENT") return "ECONNREFUSED";
+    return this.#receiveBuffer.hasFin ? "EPIPE" : "ECONNRESET";
   }
 
   #fail(failure: Failure): void {
     this.failure = failure;
-    this.#end();
+    this.#enterClosed();
     this.wake();
   }
 
-  /** Both ends have said everything, and know it of each other. */
-  #settle(): void {
-    if (this.phase !== "open" || !this.#outbox.isDone) return;
-    if (!this.#inbox.isEnded && !this.#isOrphan) return;
-    // The sender of the last acknowledgement cannot know if it arrives.
-    const isLast = this.#ack.isArmed;
-    if (isLast) this.#control("tcp.ack");
-    this.#end(isLast || !this.#inbox.isEnded);
+  /** Closes the connection once its FIN is acknowledged, and the peer's FIN has arrived or the socket is an orphan. */
+  #closeIfDone(): void {
+    if (this.state !== "ESTABLISHED" || !this.#sendBuffer.isDone) return;
+    if (!this.#receiveBuffer.hasFin && !this.#isOrphan) return;
+    // The sender of the last ACK cannot know if it arrives, so it enters TIME_WAIT.
+    const isLast = this.#ackTimer.isArmed;
+    if (isLast) this.#sendControl("tcp.ack");
+    this.#enterClosed(isLast || !this.#receiveBuffer.hasFin);
   }
 
-  #end(isLingering = false): void {
-    if (this.phase === "closed") return;
-    this.phase = "closed";
-    this.#again.cancel();
-    this.#ack.cancel();
-    this.#host.onClosed(this, isLingering);
+  #enterClosed(isTimeWait = false): void {
+    if (this.state === "CLOSED") return;
+    this.state = "CLOSED";
+    this.#retransmitTimer.cancel();
+    this.#ackTimer.cancel();
+    this.#host.onClosed(this, isTimeWait);
   }
 
-  /** Everything that the process writes in one event goes out together. */
-  #flushSoon(): void {
-    if (this.#isFlushing || this.phase !== "open") return;
-    this.#isFlushing = true;
+  /** Coalesces all writes of one event. */
+  #scheduleFlush(): void {
+    if (this.#isFlushScheduled || this.state !== "ESTABLISHED") return;
+    this.#isFlushScheduled = true;
     void SETTLED.then(() => {
-      this.#isFlushing = false;
+      this.#isFlushScheduled = false;
       this.flush();
     });
   }
 
-  #control(type: "tcp.connect" | "tcp.accept" | "tcp.ack" | "tcp.reset"): void {
-    this.#ack.cancel();
+  #sendControl(type: "tcp.connect" | "tcp.accept" | "tcp.ack" | "tcp.reset"): void {
+    this.#ackTimer.cancel();
     const { port: sport, peerPort: dport } = this;
-    const win = this.#inbox.promise();
-    this.#host.env.send(this.peer, { type, sport, dport, ack: this.#inbox.expected, win });
+    const win = this.#receiveBuffer.advertiseWindow();
+    this.#host.env.send(this.peer, { type, sport, dport, ack: this.#receiveBuffer.rcvNxt, win });
   }
 
-  #send(type: "tcp.data" | "tcp.end", seq: number, data: string): void {
-    this.#ack.cancel();
+  #sendData(type: "tcp.data" | "tcp.end", seq: number, data: string): void {
+    this.#ackTimer.cancel();
     const { port: sport, peerPort: dport } = this;
-    const win = this.#inbox.promise();
-    this.#host.env.send(this.peer, { type, sport, dport, seq, ack: this.#inbox.expected, win, data });
+    const win = this.#receiveBuffer.advertiseWindow();
+    this.#host.env.send(this.peer, { type, sport, dport, seq, ack: this.#receiveBuffer.rcvNxt, win, data });
   }
 }

@@ -4,7 +4,7 @@ import type { Random } from "../../system/ports/random.ts";
 const FIRST = 32_768;
 const LAST = 60_999;
 
-/** Ports for connections without a requested port: in order, from one that is drawn at the machine's start. */
+/** Allocates ephemeral ports in sequence, from a random start. */
 export class EphemeralPorts {
   #latest: number;
 
@@ -12,7 +12,7 @@ export class EphemeralPorts {
     this.#latest = random.integer(FIRST, LAST);
   }
 
-  /** @returns nothing when none is free. */
+  /** @returns `undefined` if all ports are in use. */
   next(isFree: (port: number) => boolean): number | undefined {
     for (let left = LAST - FIRST; left >= 0; left--) {
       this.#latest = this.#latest === LAST ? FIRST : this.#latest + 1;

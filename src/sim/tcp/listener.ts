@@ -2,10 +2,10 @@ import type { MachineEnv } from "../../system/ports/machine.ts";
 import type { TcpListener, TcpListenOptions } from "../../system/ports/tcp.ts";
 import type { Connection } from "./connection.ts";
 
-/** Linux's bound on what a program may ask for (`somaxconn`). */
+/** Linux's limit on the backlog (`somaxconn`). */
 const BACKLOG_MAX = 4_096;
 
-/** A port on which a process takes connections, and those that it has not taken yet. */
+/** A listening socket with its accept queue. */
 export class Listener implements TcpListener {
   readonly port: number;
   readonly isLocal: boolean;
@@ -28,13 +28,13 @@ export class Listener implements TcpListener {
     return this.#queue.length > this.#backlog;
   }
 
-  /** The handshake of a connection is through. */
+  /** Adds an established connection to the accept queue. */
   put(connection: Connection): void {
     this.#queue.push(connection);
     this.#env.wake(this.#onReady);
   }
 
-  /** Gives the process the connection that waits longest. */
+  /** Removes the oldest connection from the accept queue. */
   accept(): Connection | undefined {
     return this.#queue.shift();
   }

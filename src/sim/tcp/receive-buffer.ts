@@ -1,71 +1,74 @@
-import { endOf, SEGMENT_MAX, type DataSegment } from "./segment.ts";
+import { nextSeq, SEGMENT_MAX, type DataSegment } from "./segment.ts";
 
-/** Half of Linux's first receive buffer (`tcp_rmem`); the other half is its own bookkeeping. */
+/** Initial window: half of Linux's default `tcp_rmem`. Linux uses the other half for bookkeeping. */
 const WINDOW = 65_536;
-/** Half of its largest. */
+/** Largest window: half of the maximum `tcp_rmem`. */
 const WINDOW_MAX = 3_145_728;
 
-/** Receives the data of one end of a connection, orders it, and keeps it until the process reads it. */
-export class Inbox {
-  /** The next byte that is missing. */
-  expected = 0;
-  /** The end has arrived, and all before it. */
-  isEnded = false;
-  /** Pieces that overtook others, by their place. */
-  readonly #early = new Map<number, DataSegment>();
-  #pieces: string[] = [];
+/** Receive side of a connection: reassembles segments, and buffers the data until the process reads it. */
+export class ReceiveBuffer {
+  /** RCV.NXT: the next expected sequence number. */
+  rcvNxt = 0;
+  /** True once the FIN and all data before it have arrived. */
+  hasFin = false;
+  /** Out-of-order segments by sequence number. */
+  readonly #outOfOrder = new Map<number, DataSegment>();
+  #chunks: string[] = [];
   #unread = 0;
   #size = WINDOW;
-  /** Up to where the other end may send, as it was last told. */
-  #promised = WINDOW;
+  /** Right edge of the last advertised window. */
+  #advertisedEdge = WINDOW;
   #readSinceGrowth = 0;
 
   get unread(): number {
     return this.#unread;
   }
-  /** True if the process can read something: bytes, or the end. */
+  /** True if there is unread data, or the FIN has arrived. */
   get isReadable(): boolean {
-    return this.#unread > 0 || this.isEnded;
+    return this.#unread > 0 || this.hasFin;
   }
-  /** True if the sender knows of less than half of the free space. */
-  get isNarrow(): boolean {
+  /** True if the advertised window is less than half of the buffer, although half of it is free. */
+  get needsWindowUpdate(): boolean {
     const half = this.#size / 2;
-    return !this.isEnded && this.#promised - this.expected < half && this.#size - this.#unread >= half;
+    return !this.hasFin && this.#advertisedEdge - this.rcvNxt < half && this.#size - this.#unread >= half;
   }
 
-  /** Tells the other end how much it may send. Room for less than a piece is not worth telling (RFC 1122, §4.2.3.3). */
-  promise(): number {
-    const edge = this.expected + this.#size - this.#unread;
-    if (this.#unread === 0 || edge - this.#promised >= SEGMENT_MAX) this.#promised = edge;
-    return this.#promised - this.expected;
+  /**
+   * Returns the window to advertise. It grows by at least one segment, to avoid the silly window syndrome (RFC 1122,
+   * §4.2.3.3).
+   */
+  advertiseWindow(): number {
+    const edge = this.rcvNxt + this.#size - this.#unread;
+    if (this.#unread === 0 || edge - this.#advertisedEdge >= SEGMENT_MAX) this.#advertisedEdge = edge;
+    return this.#advertisedEdge - this.rcvNxt;
   }
 
-  /** @returns whether the stream has got longer; otherwise the piece was here before, or one before it is missing. */
+  /** @returns true if RCV.NXT advanced; false for a duplicate or out-of-order segment. */
   put(segment: DataSegment): boolean {
-    if (endOf(segment) <= this.expected) return false;
-    if (segment.seq !== this.expected) {
-      this.#early.set(segment.seq, segment);
+    if (nextSeq(segment) <= this.rcvNxt) return false;
+    if (segment.seq !== this.rcvNxt) {
+      this.#outOfOrder.set(segment.seq, segment);
       return false;
     }
     this.#append(segment);
-    for (let next = this.#early.get(this.expected); next !== undefined; next = this.#early.get(this.expected)) {
-      this.#early.delete(next.seq);
+    for (let next = this.#outOfOrder.get(this.rcvNxt); next !== undefined; next = this.#outOfOrder.get(this.rcvNxt)) {
+      this.#outOfOrder.delete(next.seq);
       this.#append(next);
     }
     return true;
   }
 
-  /** Takes up to this many bytes; `""` when there are none. */
+  /** Removes at most `bytesMax` bytes; `""` if there are none. */
   read(bytesMax: number): string {
-    const all = this.#pieces.length === 1 ? (this.#pieces[0] as string) : this.#pieces.join("");
+    const all = this.#chunks.length === 1 ? (this.#chunks[0] as string) : this.#chunks.join("");
     const data = all.length > bytesMax ? all.slice(0, bytesMax) : all;
-    this.#pieces = data.length === all.length ? [] : [all.slice(bytesMax)];
+    this.#chunks = data.length === all.length ? [] : [all.slice(bytesMax)];
     this.#unread -= data.length;
     this.#grow(data.length);
     return data;
   }
 
-  /** A process that keeps up is given a larger window, as Linux does: twice as much for each window that it read. */
+  /** Receive buffer autotuning, as in Linux: the window doubles each time the process has read a full one. */
   #grow(bytes: number): void {
     this.#readSinceGrowth += bytes;
     if (this.#readSinceGrowth < this.#size || this.#size === WINDOW_MAX) return;
@@ -74,10 +77,10 @@ export class Inbox {
   }
 
   #append(segment: DataSegment): void {
-    this.expected = endOf(segment);
-    this.isEnded = segment.type === "tcp.end";
+    this.rcvNxt = nextSeq(segment);
+    this.hasFin = segment.type === "tcp.end";
     if (segment.data === "") return;
-    this.#pieces.push(segment.data);
+    this.#chunks.push(segment.data);
     this.#unread += segment.data.length;
   }
 }

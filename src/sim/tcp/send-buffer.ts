@@ -1,235 +1,239 @@
 import { SEGMENT_MAX } from "./segment.ts";
 
-/** Buffer for a process that writes faster than the other end reads (Linux's first send buffer, rounded). */
+/** Initial size of the send buffer (Linux's default, rounded). */
 const BUFFER = 131_072;
-/** Its largest (`tcp_wmem`). */
+/** Maximum size (`tcp_wmem`). */
 const BUFFER_MAX = 4_194_304;
-/** Acknowledgements of the same byte after which the piece behind it is taken for lost (RFC 5681, §3.2). */
-const DUPLICATES = 3;
+/** Duplicate ACKs that trigger a fast retransmit (RFC 5681, §3.2). */
+const DUPLICATE_ACK_THRESHOLD = 3;
 
-/** A piece that was sent and is not yet acknowledged. */
-export interface Piece {
+/** Content of an outgoing data segment. */
+export interface OutgoingSegment {
   readonly seq: number;
   readonly data: string;
-  readonly isEnd: boolean;
+  readonly isFin: boolean;
 }
 
-interface Flying extends Piece {
+interface InFlightSegment extends OutgoingSegment {
   /** The sequence number after it. */
   readonly end: number;
-  /** Time of sending, ms; −1 after a repetition, because an acknowledgement may belong to either copy (Karn). */
+  /** Send time, ms; −1 after a retransmission, because an ACK may belong to either copy (Karn's algorithm). */
   sentAt: number;
 }
 
-export interface OutboxHost {
+export interface SendBufferHost {
   readonly now: () => number;
-  /** Sends a piece; one without data asks for the present window. */
-  readonly send: (piece: Piece) => void;
-  /** Calls {@link Outbox.onTimeout} after this many ms; `undefined` when there is nothing to wait for. */
+  /** Sends a segment. One without data and FIN is a zero-window probe. */
+  readonly send: (segment: OutgoingSegment) => void;
+  /** Sets the timer that calls {@link SendBuffer.onTimeout}; `undefined` cancels it. */
   readonly schedule: (delayMs: number | undefined) => void;
 }
 
-/** Sends the data of one end of a connection, keeps it until the acknowledgement, and repeats it after a timeout. */
-export class Outbox {
-  readonly #host: OutboxHost;
-  readonly #timeout = new RetransmissionTimeout();
-  #waiting: string[] = [];
-  #waitingBytes = 0;
-  readonly #flying: Flying[] = [];
-  /** The first byte that is not acknowledged, the next to send, and the first that the other end has no room for. */
-  #acknowledged = 0;
-  #next = 0;
-  #limit = 0;
-  /** Largest window the other end ever had. */
+/** Send side of a connection: segments the data, keeps it until it is acknowledged, and retransmits it. */
+export class SendBuffer {
+  readonly #host: SendBufferHost;
+  readonly #rto = new RetransmissionTimeout();
+  #unsent: string[] = [];
+  #unsentBytes = 0;
+  readonly #inFlight: InFlightSegment[] = [];
+  /** SND.UNA, SND.NXT, and the right edge of the peer's window. */
+  #sndUna = 0;
+  #sndNxt = 0;
+  #windowEdge = 0;
+  /** Largest window that the peer has advertised. */
   #windowMax = 0;
-  #isEnded = false;
-  #isEndSent = false;
-  #duplicates = 0;
-  /** After a loss: up to where everything was sent before it, what was sent again, and how many pieces the next progress sends again. */
-  #recoverTo = 0;
-  #sentAgainTo = 0;
-  #allowance = 0;
-  /** Number of timeouts in a row. */
-  tries = 0;
+  #isFinQueued = false;
+  #isFinSent = false;
+  #duplicateAcks = 0;
+  /**
+   * Loss recovery as in NewReno (RFC 6582): the recovery point, the end of the retransmitted data, and the segments to
+   * retransmit at the next partial ACK.
+   */
+  #recoveryPoint = 0;
+  #retransmittedTo = 0;
+  #retransmitBudget = 0;
+  /** Number of consecutive timeouts. */
+  timeouts = 0;
   #backoff = 0;
-  #isScheduled = false;
+  #isTimerArmed = false;
 
-  constructor(host: OutboxHost) {
+  constructor(host: SendBufferHost) {
     this.#host = host;
   }
 
-  /** True if everything was acknowledged, including the end. */
+  /** True if all data and the FIN are acknowledged. */
   get isDone(): boolean {
-    return this.#isEndSent && this.#flying.length === 0;
+    return this.#isFinSent && this.#inFlight.length === 0;
   }
-  get isEnded(): boolean {
-    return this.#isEnded;
+  get isFinQueued(): boolean {
+    return this.#isFinQueued;
   }
   /** True if the process may write more. */
-  get hasRoom(): boolean {
+  get isWritable(): boolean {
     const buffer = Math.min(BUFFER_MAX, Math.max(BUFFER, 2 * this.#windowMax));
-    return this.#waitingBytes + this.#next - this.#acknowledged < buffer;
+    return this.#unsentBytes + this.#sndNxt - this.#sndUna < buffer;
   }
 
-  /** Takes a round trip that the handshake made. */
-  measured(roundTripMs: number): void {
-    this.#timeout.measured(roundTripMs);
+  /** Adds an RTT sample from the handshake. */
+  addRttSample(roundTripMs: number): void {
+    this.#rto.addRttSample(roundTripMs);
   }
 
   write(data: string): void {
     if (data === "") return;
-    this.#waiting.push(data);
-    this.#waitingBytes += data.length;
+    this.#unsent.push(data);
+    this.#unsentBytes += data.length;
   }
 
   end(): void {
-    this.#isEnded = true;
+    this.#isFinQueued = true;
   }
 
-  /** Sends what the other end has room for. */
-  pump(): void {
-    while (this.#waitingBytes > 0) {
-      const length = Math.min(this.#waitingBytes, SEGMENT_MAX, this.#limit - this.#next);
+  /** Sends as much as the peer's window allows. */
+  transmit(): void {
+    while (this.#unsentBytes > 0) {
+      const length = Math.min(this.#unsentBytes, SEGMENT_MAX, this.#windowEdge - this.#sndNxt);
       if (length <= 0) break;
       const data = this.#take(length);
-      this.#send(data, this.#isEnded && this.#waitingBytes === 0);
+      this.#send(data, this.#isFinQueued && this.#unsentBytes === 0);
     }
-    if (this.#isEnded && !this.#isEndSent && this.#waitingBytes === 0) this.#send("", true);
-    // The other end has no room. Should it miss to tell when that changes, it is asked.
-    if (this.#waitingBytes > 0 && !this.#isScheduled) this.#wait();
+    if (this.#isFinQueued && !this.#isFinSent && this.#unsentBytes === 0) this.#send("", true);
+    // The window is closed. Start the persist timer, in case the window update is lost.
+    if (this.#unsentBytes > 0 && !this.#isTimerArmed) this.#startTimer();
   }
 
   /**
-   * Takes an acknowledgement.
+   * Processes the ACK and window of a segment.
    *
-   * @param isBare  It came alone, so one that says nothing new tells of a piece that is missing.
+   * @param isPureAck  True for a segment without data; only those count as duplicate ACKs.
    */
-  acknowledge(ack: number, window: number, isBare: boolean): void {
-    if (ack < this.#acknowledged || ack > this.#next) return;
+  acknowledge(ack: number, window: number, isPureAck: boolean): void {
+    if (ack < this.#sndUna || ack > this.#sndNxt) return;
     const limit = ack + window;
-    const isWider = limit > this.#limit;
-    if (isWider) this.#limit = limit;
+    const isWider = limit > this.#windowEdge;
+    if (isWider) this.#windowEdge = limit;
     this.#windowMax = Math.max(window, this.#windowMax);
-    if (ack > this.#acknowledged) this.#progress(ack);
-    else if (this.#flying.length === 0) {
-      this.tries = 0;
+    if (ack > this.#sndUna) this.#onNewAck(ack);
+    else if (this.#inFlight.length === 0) {
+      this.timeouts = 0;
       if (isWider) this.#backoff = 0;
-    } else if (isBare && !isWider && ++this.#duplicates === DUPLICATES) this.#recover(1);
-    this.pump();
+    } else if (isPureAck && !isWider && ++this.#duplicateAcks === DUPLICATE_ACK_THRESHOLD) this.#recover(1);
+    this.transmit();
   }
 
-  /** Nothing was heard in time: the first piece goes out again, or a question for the window. */
+  /** Handles a retransmission timeout: resends the first segment, or sends a zero-window probe. */
   onTimeout(): void {
-    this.tries++;
+    this.timeouts++;
     this.#backoff++;
-    if (this.#flying.length > 0) this.#recover(2);
-    else this.#host.send({ seq: this.#next, data: "", isEnd: false });
-    this.#wait();
+    if (this.#inFlight.length > 0) this.#recover(2);
+    else this.#host.send({ seq: this.#sndNxt, data: "", isFin: false });
+    this.#startTimer();
   }
 
-  #progress(ack: number): void {
-    this.#acknowledged = ack;
-    this.tries = 0;
-    this.#duplicates = 0;
-    let last: Flying | undefined;
-    while (this.#flying[0] !== undefined && this.#flying[0].end <= ack) last = this.#flying.shift();
-    // Only a round trip that is certain ends the longer waits after a loss (Karn): the link may have become slow.
+  #onNewAck(ack: number): void {
+    this.#sndUna = ack;
+    this.timeouts = 0;
+    this.#duplicateAcks = 0;
+    let last: InFlightSegment | undefined;
+    while (this.#inFlight[0] !== undefined && this.#inFlight[0].end <= ack) last = this.#inFlight.shift();
+    // Only an unambiguous RTT sample resets the backoff (Karn's algorithm), because the link may have become slow.
     if (last !== undefined && last.sentAt >= 0) {
-      this.#timeout.measured(this.#host.now() - last.sentAt);
+      this.#rto.addRttSample(this.#host.now() - last.sentAt);
       this.#backoff = 0;
     }
-    if (ack < this.#recoverTo) this.#sendAgain();
-    if (this.#flying.length > 0) this.#wait();
-    else this.#rest();
+    if (ack < this.#recoveryPoint) this.#retransmit();
+    if (this.#inFlight.length > 0) this.#startTimer();
+    else this.#stopTimer();
   }
 
   /**
-   * A piece was lost: sends it again, and with each progress the next ones, until all that was on its way then has arrived.
+   * Starts loss recovery, which lasts until all data now in flight is acknowledged.
    *
-   * @param growth  1 when the others seem to have arrived; 2 when all may be lost, for twice as many with each progress.
+   * @param growth  1 for a fast retransmit: one segment for each partial ACK. 2 after a timeout: the number doubles, as
+   * in slow start.
    */
   #recover(growth: 1 | 2): void {
-    if (growth === 1 && this.#acknowledged < this.#recoverTo) return;
-    this.#recoverTo = this.#next;
-    this.#sentAgainTo = this.#acknowledged;
-    this.#allowance = growth === 1 ? 0 : 1;
-    this.#sendAgain();
+    if (growth === 1 && this.#sndUna < this.#recoveryPoint) return;
+    this.#recoveryPoint = this.#sndNxt;
+    this.#retransmittedTo = this.#sndUna;
+    this.#retransmitBudget = growth === 1 ? 0 : 1;
+    this.#retransmit();
   }
 
-  #sendAgain(): void {
-    let left = Math.max(1, this.#allowance);
-    this.#allowance *= 2;
-    for (const piece of this.#flying) {
-      if (left === 0 || piece.end > this.#recoverTo) return;
-      if (piece.seq < this.#sentAgainTo) continue;
-      piece.sentAt = -1;
-      this.#sentAgainTo = piece.end;
-      this.#host.send(piece);
+  #retransmit(): void {
+    let left = Math.max(1, this.#retransmitBudget);
+    this.#retransmitBudget *= 2;
+    for (const segment of this.#inFlight) {
+      if (left === 0 || segment.end > this.#recoveryPoint) return;
+      if (segment.seq < this.#retransmittedTo) continue;
+      segment.sentAt = -1;
+      this.#retransmittedTo = segment.end;
+      this.#host.send(segment);
       left--;
     }
   }
 
-  #send(data: string, isEnd: boolean): void {
-    const seq = this.#next;
-    const piece = { seq, data, isEnd, end: seq + data.length + (isEnd ? 1 : 0), sentAt: this.#host.now() };
-    this.#next = piece.end;
-    if (isEnd) this.#isEndSent = true;
-    if (this.#flying.push(piece) === 1) this.#wait();
-    this.#host.send(piece);
+  #send(data: string, isFin: boolean): void {
+    const seq = this.#sndNxt;
+    const segment = { seq, data, isFin, end: seq + data.length + (isFin ? 1 : 0), sentAt: this.#host.now() };
+    this.#sndNxt = segment.end;
+    if (isFin) this.#isFinSent = true;
+    if (this.#inFlight.push(segment) === 1) this.#startTimer();
+    this.#host.send(segment);
   }
 
-  #wait(): void {
-    this.#isScheduled = true;
-    this.#host.schedule(this.#timeout.after(this.#backoff));
+  #startTimer(): void {
+    this.#isTimerArmed = true;
+    this.#host.schedule(this.#rto.withBackoff(this.#backoff));
   }
 
-  #rest(): void {
-    this.#isScheduled = false;
+  #stopTimer(): void {
+    this.#isTimerArmed = false;
     this.#host.schedule(undefined);
   }
 
-  /** Takes the next bytes that wait. Small writes go out together, as with Linux's `tcp_autocorking`. */
+  /** Removes the next unsent bytes. Small writes are coalesced, as with Linux's `tcp_autocorking`. */
   #take(length: number): string {
-    this.#waitingBytes -= length;
-    const first = this.#waiting[0] as string;
+    this.#unsentBytes -= length;
+    const first = this.#unsent[0] as string;
     if (first.length === length) {
-      this.#waiting.shift();
+      this.#unsent.shift();
       return first;
     }
-    const all = this.#waiting.length === 1 ? first : this.#waiting.join("");
-    this.#waiting = all.length === length ? [] : [all.slice(length)];
+    const all = this.#unsent.length === 1 ? first : this.#unsent.join("");
+    this.#unsent = all.length === length ? [] : [all.slice(length)];
     return all.slice(0, length);
   }
 }
 
-/** Bounds that Linux keeps (`TCP_RTO_MIN`, `TCP_RTO_MAX`), ms. */
-const MIN_MS = 200;
-const MAX_MS = 120_000;
+/** Linux's `TCP_RTO_MIN` and `TCP_RTO_MAX`, ms. */
+const RTO_MIN_MS = 200;
+const RTO_MAX_MS = 120_000;
 
-/** Time after which a piece that was not acknowledged is sent again: RFC 6298, in whole milliseconds. */
+/** RTO estimator of RFC 6298, in whole milliseconds. */
 class RetransmissionTimeout {
-  /** §2.1: one second until a round trip was measured. */
+  /** §2.1: one second before the first RTT sample. */
   #ms = 1_000;
-  /** The smoothed round trip, in eighths of a millisecond; −1 before the first. */
-  #smooth = -1;
-  /** Its deviation, in quarters. */
-  #deviation = 0;
+  /** SRTT, in eighths of a millisecond; −1 before the first sample. */
+  #srtt = -1;
+  /** RTTVAR, in quarters of a millisecond. */
+  #rttvar = 0;
 
   /** @param backoff  Number of timeouts; each doubles the time (§5.5). */
-  after(backoff: number): number {
-    return Math.min(MAX_MS, this.#ms * (1 << Math.min(backoff, 10)));
+  withBackoff(backoff: number): number {
+    return Math.min(RTO_MAX_MS, this.#ms * (1 << Math.min(backoff, 10)));
   }
 
-  /** Takes the round trip of a piece that was sent once (§3). */
-  measured(roundTripMs: number): void {
-    if (this.#smooth < 0) {
-      this.#smooth = roundTripMs * 8;
-      this.#deviation = roundTripMs * 2;
+  /** Adds the RTT of a segment that was not retransmitted (§3). */
+  addRttSample(roundTripMs: number): void {
+    if (this.#srtt < 0) {
+      this.#srtt = roundTripMs * 8;
+      this.#rttvar = roundTripMs * 2;
     } else {
-      const error = roundTripMs - (this.#smooth >> 3);
-      this.#smooth += error;
-      this.#deviation += Math.abs(error) - (this.#deviation >> 2);
+      const error = roundTripMs - (this.#srtt >> 3);
+      this.#srtt += error;
+      this.#rttvar += Math.abs(error) - (this.#rttvar >> 2);
     }
-    this.#ms = Math.min(MAX_MS, (this.#smooth >> 3) + Math.max(MIN_MS, this.#deviation));
+    this.#ms = Math.min(RTO_MAX_MS, (this.#srtt >> 3) + Math.max(RTO_MIN_MS, this.#rttvar));
   }
 }

@@ -1,3 +1,11 @@
+// TCP of a simulated machine, with the defaults of Linux. Segments are datagrams of the simulated network.
+//
+// Models: the three-way handshake, accept queues, ephemeral ports, reassembly, delayed ACKs and flow control with
+// zero-window probes. It also models retransmission (RFC 6298), fast retransmit, half-close, RST, orphans and
+// TIME_WAIT.
+// Omits: a congestion window, Nagle's algorithm, SACK, keepalive probes, urgent data, simultaneous open and random
+// initial sequence numbers. The states from ESTABLISHED to LAST_ACK are one state, with a FIN flag in each buffer.
+
 import type { MachineEnv, MachineService, ServiceDefinition } from "../../system/ports/machine.ts";
 import type { NodeId } from "../../system/ports/node-id.ts";
 import type { TcpListenOptions } from "../../system/ports/tcp.ts";
@@ -5,14 +13,14 @@ import type { Message } from "../../system/ports/transport.ts";
 import { Connection, type ConnectionHost, type Endpoint } from "./connection.ts";
 import { EphemeralPorts } from "./ephemeral-ports.ts";
 import { Listener } from "./listener.ts";
-import { endOf, hasData, type Segment } from "./segment.ts";
+import { nextSeq, hasData, type Segment } from "./segment.ts";
 
-/** Time for which the machine remembers a closed connection (`TCP_TIMEWAIT_LEN`, `tcp_fin_timeout`), ms. */
-const LINGER_MS = 60_000;
+/** Duration of TIME_WAIT (`TCP_TIMEWAIT_LEN`, `tcp_fin_timeout`), ms. */
+const TIME_WAIT_MS = 60_000;
 
-/** A connection that is over here, while its other end may still repeat its end. */
-interface Lingering {
-  expected: number;
+/** A closed connection whose peer may still retransmit its FIN. */
+interface TimeWait {
+  rcvNxt: number;
   readonly until: number;
 }
 
@@ -20,8 +28,8 @@ interface Lingering {
 export class TcpStack implements MachineService, ConnectionHost {
   readonly env: MachineEnv;
   readonly #connections = new EndpointMap<Connection>();
-  /** By their ends, in the order in which they may be forgotten. */
-  readonly #lingering = new Map<string, Lingering>();
+  /** By endpoint, in order of expiry. */
+  readonly #timeWait = new Map<string, TimeWait>();
   readonly #listeners = new Map<number, Listener>();
   readonly #ports: EphemeralPorts;
 
@@ -30,7 +38,7 @@ export class TcpStack implements MachineService, ConnectionHost {
     this.#ports = new EphemeralPorts(env.random);
   }
 
-  /** @returns a name of the operating system's when the port is taken. */
+  /** Opens a listening socket. */
   listen(options: TcpListenOptions): Listener | "EADDRINUSE" {
     const port = options.port === 0 ? this.#freePort(() => true) : options.port;
     if (port === undefined || this.#listeners.has(port)) return "EADDRINUSE";
@@ -42,17 +50,17 @@ export class TcpStack implements MachineService, ConnectionHost {
   }
 
   /**
-   * Begins a connection; {@link Connection.onReady} tells what becomes of it.
+   * Starts an active open; {@link Connection.onReady} reports the result.
    *
-   * @param from  Its port here; any that is free by default.
-   * @returns a name of the operating system's when there is no such port.
+   * @param from  Local port; by default an ephemeral one.
+   * @returns an errno if no such port is free.
    */
   connect(peer: NodeId, peerPort: number, from = 0): Connection | "EADDRINUSE" | "EADDRNOTAVAIL" {
     const isFree = (port: number): boolean => this.#connections.get({ peer, port, peerPort }) === undefined;
     const port = from === 0 ? this.#freePort(isFree) : from;
     if (port === undefined) return "EADDRNOTAVAIL";
     if (!isFree(port)) return "EADDRINUSE";
-    const connection = new Connection(this, { peer, port, peerPort }, "connecting");
+    const connection = new Connection(this, { peer, port, peerPort }, "SYN_SENT");
     this.#connections.set(connection, connection);
     return connection;
   }
@@ -63,15 +71,15 @@ export class TcpStack implements MachineService, ConnectionHost {
     const endpoint = { peer: from, port: segment.dport, peerPort: segment.sport };
     const connection = this.#connections.get(endpoint);
     if (connection !== undefined) connection.receive(segment);
-    else if (segment.type === "tcp.connect") this.#onConnect(endpoint);
-    else if (segment.type !== "tcp.reset" && !this.#isLastWord(endpoint, segment)) this.#refuse(endpoint);
+    else if (segment.type === "tcp.connect") this.#onSyn(endpoint);
+    else if (segment.type !== "tcp.reset" && !this.#handleInTimeWait(endpoint, segment)) this.#sendReset(endpoint);
   }
 
   /** {@link MachineService}: the machine closes what its process had open. */
   onProcessEnd(): void {
     for (const listener of [...this.#listeners.values()]) listener.close();
     for (const connection of this.#connections.values()) {
-      connection.abandon();
+      connection.orphan();
       connection.flush();
     }
   }
@@ -88,43 +96,46 @@ export class TcpStack implements MachineService, ConnectionHost {
   }
 
   /** {@link ConnectionHost} */
-  onClosed(connection: Connection, isLingering: boolean): void {
+  onClosed(connection: Connection, isTimeWait: boolean): void {
     this.#connections.delete(connection);
-    if (!isLingering) return;
+    if (!isTimeWait) return;
     const now = this.env.clock.monotonic();
-    for (const [key, { until }] of this.#lingering) {
+    for (const [key, { until }] of this.#timeWait) {
       if (until > now) break;
-      this.#lingering.delete(key);
+      this.#timeWait.delete(key);
     }
-    this.#lingering.set(keyOf(connection), { expected: connection.expected, until: now + LINGER_MS });
+    this.#timeWait.set(formatEndpoint(connection), { rcvNxt: connection.rcvNxt, until: now + TIME_WAIT_MS });
   }
 
-  #onConnect(endpoint: Endpoint): void {
+  #onSyn(endpoint: Endpoint): void {
     const listener = this.#listeners.get(endpoint.port);
-    if (listener === undefined || (listener.isLocal && endpoint.peer !== this.env.id)) this.#refuse(endpoint);
-    else if (!listener.isFull) this.#connections.set(endpoint, new Connection(this, endpoint, "accepting"));
+    if (listener === undefined || (listener.isLocal && endpoint.peer !== this.env.id)) this.#sendReset(endpoint);
+    else if (!listener.isFull) this.#connections.set(endpoint, new Connection(this, endpoint, "SYN_RECEIVED"));
   }
 
-  /** True if a segment repeats the end of a closed connection; it is acknowledged again. */
-  #isLastWord(endpoint: Endpoint, segment: Segment): boolean {
-    const known = this.#lingering.get(keyOf(endpoint));
+  /**
+   * Handles a segment for a connection in TIME_WAIT, and acknowledges a repeated FIN. @returns false if it needs an
+   * RST.
+   */
+  #handleInTimeWait(endpoint: Endpoint, segment: Segment): boolean {
+    const known = this.#timeWait.get(formatEndpoint(endpoint));
     if (known === undefined || known.until <= this.env.clock.monotonic()) return false;
     if (segment.type === "tcp.ack") return true;
     if (!hasData(segment)) return false;
-    // The other end may close later, but further data has no reader.
-    if (segment.type === "tcp.end" && segment.seq === known.expected && segment.data === "") known.expected++;
-    if (endOf(segment) > known.expected) return false;
-    this.#say("tcp.ack", endpoint, known.expected);
+    // The peer may send its FIN later, but further data has no reader.
+    if (segment.type === "tcp.end" && segment.seq === known.rcvNxt && segment.data === "") known.rcvNxt++;
+    if (nextSeq(segment) > known.rcvNxt) return false;
+    this.#sendControl("tcp.ack", endpoint, known.rcvNxt);
     return true;
   }
 
-  /** Answers a segment for an unknown connection. */
-  #refuse(endpoint: Endpoint): void {
-    this.#lingering.delete(keyOf(endpoint));
-    this.#say("tcp.reset", endpoint, 0);
+  /** Answers a segment for an unknown connection with an RST. */
+  #sendReset(endpoint: Endpoint): void {
+    this.#timeWait.delete(formatEndpoint(endpoint));
+    this.#sendControl("tcp.reset", endpoint, 0);
   }
 
-  #say(type: "tcp.ack" | "tcp.reset", { peer, port, peerPort }: Endpoint, ack: number): void {
+  #sendControl(type: "tcp.ack" | "tcp.reset", { peer, port, peerPort }: Endpoint, ack: number): void {
     this.env.send(peer, { type, sport: port, dport: peerPort, ack, win: 0 });
   }
 
@@ -133,7 +144,7 @@ export class TcpStack implements MachineService, ConnectionHost {
   }
 }
 
-function keyOf({ peer, port, peerPort }: Endpoint): string {
+function formatEndpoint({ peer, port, peerPort }: Endpoint): string {
   return `${String(port)} ${String(peerPort)} ${peer}`;
 }
 
@@ -143,7 +154,7 @@ export const tcp: ServiceDefinition<TcpStack> = {
   start: (env) => new TcpStack(env),
 };
 
-/** Values by the two ends of a connection, looked up for every segment. */
+/** Map by endpoint, without string keys, because it is read for every segment. */
 class EndpointMap<Value> {
   readonly #peers = new Map<NodeId, Map<number, Value>>();
 

@@ -3,14 +3,14 @@ import { readFileSync } from "node:fs";
 /** Redis's own Lua, built by `vendor/redis-lua/build.sh`. Read when this file is loaded, since a program that runs may read no files. */
 const BYTES = readFileSync(new URL("../../../vendor/redis-lua/lua.wasm", import.meta.url));
 
-/** The part of the runtime's `WebAssembly` that is used here: its types come with those of browsers only. */
+/** The part of Node's `WebAssembly` that is used here: its types come with those of browsers only. */
 interface WebAssemblyApi {
   readonly Module: new (bytes: Uint8Array) => object;
   readonly Instance: new (module: object, imports: object) => { readonly exports: object };
 }
 const { WebAssembly } = globalThis as unknown as { readonly WebAssembly: WebAssemblyApi };
 
-/** Exports of `lua.wasm`: Lua's C API. Numbers are addresses, and places on Lua's stack. */
+/** Exports of `lua.wasm`: Lua's C API. Numbers are addresses or stack indexes. */
 export interface LuaExports {
   readonly memory: { readonly buffer: ArrayBuffer; grow(pages: number): void };
   readonly __indirect_function_table: { get(index: number): unknown };
@@ -42,7 +42,7 @@ export interface LuaExports {
   lua_createtable(state: number, elements: number, fields: number): void;
 }
 
-/** Thrown where C would jump; what it means lies in Lua's memory. */
+/** Thrown in place of `longjmp`; the status is in Lua's memory. */
 const JUMP = new Error("Lua jumps");
 
 let compiled: object | undefined;
@@ -55,7 +55,7 @@ export function instantiate(call: (state: number, number: number) => number): Lu
     throw(): never {
       throw JUMP;
     },
-    /** Lua's own `try`: what is thrown inside ends here, and what Lua noted of it says the rest. */
+    /** Lua's `setjmp`: catches the jump, whose status Lua has stored. */
     try(code: number, state: number, data: number): void {
       const stack = lua.__stack_pointer.value;
       try {

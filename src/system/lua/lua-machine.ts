@@ -4,12 +4,12 @@ import { LuaStack, SCRATCH_BYTES } from "./lua-stack.ts";
 
 /** A function of the host that Lua may call: takes its arguments from the stack and gives the number of its results there, or {@link RAISE}. */
 export type HostFunction = (stack: LuaStack) => number;
-/** Says that the value on top of the stack is an error to raise. */
+/** Return value that raises the top of the stack as an error. */
 export const RAISE = -1;
 
 /** A compiled script: the memory of a machine that is about to run it. */
 export interface LuaScript {
-  /** The bytes in use, from the first that matters on. */
+  /** The used bytes, from the start of Lua's data. */
   readonly used: Uint8Array;
   /** Size of the machine's whole memory, bytes. */
   readonly size: number;
@@ -32,7 +32,7 @@ export class LuaMachine {
   /** A machine that has run the prelude and nothing else. */
   #fresh: LuaScript | undefined;
   #stack: LuaStack | undefined;
-  /** Address of the first byte that matters. Below it is C's own stack, which is empty between two calls. */
+  /** Start of Lua's data. Below it is the C stack, which is empty between calls. */
   #start = 0;
 
   /**
@@ -69,7 +69,7 @@ export class LuaMachine {
     return stack;
   }
 
-  /** A machine that has run the prelude: always the same bytes at the same places. */
+  /** Creates a machine that has run the prelude; its memory is always the same. */
   #boot(): LuaStack {
     const lua = this.#instantiate();
     this.#start = lua.__stack_pointer.value;

@@ -3,10 +3,10 @@ import type { LuaExports } from "./lua-binary.ts";
 export type LuaType = "nil" | "boolean" | "number" | "string" | "table" | "other";
 const TYPES: readonly LuaType[] = ["nil", "boolean", "other", "number", "string", "table"];
 
-/** Size of the place where texts lie on their way in; longer ones take memory of their own. */
+/** Size of the scratch buffer for passing strings to Lua; longer strings are allocated. */
 export const SCRATCH_BYTES = 4_096;
 
-/** Lua's stack. Texts are bytes, one to a character. Places count from 1, and from −1 at the top downwards. */
+/** Lua's stack. Strings have one character for each byte. Indexes count from 1, or from −1 at the top. */
 export class LuaStack {
   readonly lua: LuaExports;
   readonly #state: number;
@@ -42,7 +42,7 @@ export class LuaStack {
   number(at: number): number {
     return this.lua.lua_tonumber(this.#state, at);
   }
-  /** The text at this place; a number there becomes its text. */
+  /** The string at this index; converts a number in place. */
   text(at: number): string {
     const start = this.lua.lua_tolstring(this.#state, at, this.#scratch);
     const bytes = this.memory;
@@ -69,45 +69,48 @@ export class LuaStack {
     this.lua.lua_createtable(this.#state, elements, 0);
   }
 
-  /** Puts an element of a table on top. */
+  /** Pushes an element of a table. */
   pushElement(table: number, index: number): void {
     this.lua.lua_rawgeti(this.#state, table, index);
   }
-  /** Puts a field of a table on top. @param table  Counted from 1. */
+  /** Pushes a field of a table. @param table  Counted from 1. */
   pushField(table: number, name: string): void {
     this.pushText(name);
     this.lua.lua_rawget(this.#state, table);
   }
-  /** Takes the value on top into the table at `table`, or into the one below it. */
+  /** Pops a value into the table at `table`, by default the one below it. */
   setElement(index: number, table = -2): void {
     this.lua.lua_rawseti(this.#state, table, index);
   }
-  /** Takes the value on top into the table below it. */
+  /** Pops a value into a field of the table below it. */
   setField(name: string): void {
     this.#lend(`${name}\0`, (address) => this.lua.lua_setfield(this.#state, -2, address));
   }
-  /** Takes the value on top, and the key below it, into the table below both. */
+  /** Pops a value and its key into the table below both. */
   setEntry(): void {
     this.lua.lua_rawset(this.#state, -3);
   }
-  /** Takes the key on top, and puts the table's next key and value there; at its end nothing. @param table  Counted from 1. */
+  /** `lua_next`: pops a key, and pushes the next key and value, if any. @param table  Counted from 1. */
   next(table: number): boolean {
     return this.lua.lua_next(this.#state, table) !== 0;
   }
 
-  /** Puts a compiled text on top, or what is wrong with it. */
+  /** Pushes a compiled chunk, or its syntax error. */
   load(text: string, name: string): boolean {
     return this.#lend(`${name}\0${text}`, (address) => {
       const start = address + name.length + 1;
       return this.lua.luaL_loadbuffer(this.#state, start, text.length, address) === 0;
     });
   }
-  /** Runs the function on top, which leaves its results or an error. @param handler  Place of the function that errors go through; 0 for none. */
+  /**
+   * Calls the function on top, which leaves its results or an error. @param handler  Index of the error handler; 0 for
+   * none.
+   */
   call(handler: number, results: number): boolean {
     return this.lua.lua_pcall(this.#state, 0, results, handler) === 0;
   }
 
-  /** Lends Lua a text for the length of a call. */
+  /** Copies a string into Lua's memory for the duration of a call. */
   #lend<T>(text: string, use: (address: number) => T): T {
     if (text.length <= SCRATCH_BYTES) {
       this.memory.write(text, this.#scratch, "latin1");
@@ -121,7 +124,7 @@ export class LuaStack {
     return result;
   }
 
-  /** Lua's memory, which is another one whenever it has grown. */
+  /** Lua's memory; the buffer is replaced whenever it grows. */
   get memory(): Buffer {
     if (this.#bytes.byteLength === 0) this.#bytes = Buffer.from(this.lua.memory.buffer);
     return this.#bytes;

@@ -1,22 +1,21 @@
+import { Column, Kind, KIND_MASK } from "../column.ts";
 import { RECORD_KINDS, type RecordId, type RecordKind } from "../record.ts";
 import type { Trace } from "../trace.ts";
 
-/*
- * Cells of stored records, read without building them: a slice looks at every record of a run, and builds forty.
- */
+/** Accessors for columns of stored records. A slice scans every record of a run, but builds only about forty. */
 
-export const SENT = RECORD_KINDS.indexOf("sent");
-export const DELIVERED = RECORD_KINDS.indexOf("delivered");
-export const DROPPED = RECORD_KINDS.indexOf("dropped");
-export const STATE = RECORD_KINDS.indexOf("state");
-export const POINT = RECORD_KINDS.indexOf("point");
-export const COMPLETE = RECORD_KINDS.indexOf("complete");
-export const FAULT = RECORD_KINDS.indexOf("fault");
-export const TIMER = RECORD_KINDS.indexOf("timer");
+export const SENT = Kind.sent;
+export const DELIVERED = Kind.delivered;
+export const DROPPED = Kind.dropped;
+export const STATE = Kind.state;
+export const POINT = Kind.point;
+export const COMPLETE = Kind.complete;
+export const FAULT = Kind.fault;
+export const TIMER = Kind.timer;
 
-/** Number of a record's kind, its place in {@link RECORD_KINDS}. */
+/** Index of a record's kind in {@link RECORD_KINDS}. */
 export function kindAt(trace: Trace, id: RecordId): number {
-  return trace.cell(id, 2) & 255;
+  return trace.cell(id, Column.head) & KIND_MASK;
 }
 
 export function kindName(trace: Trace, id: RecordId): RecordKind {
@@ -24,42 +23,42 @@ export function kindName(trace: Trace, id: RecordId): RecordKind {
 }
 
 export function isWorld(trace: Trace, id: RecordId): boolean {
-  return trace.cell(id, 2) >> 8 === 1;
+  return trace.cell(id, Column.head) >> 8 === 1;
 }
 
-/** Number of the node's name. */
+/** Interned name of the node. */
 export function nodeAt(trace: Trace, id: RecordId): number {
-  return trace.cell(id, 3);
+  return trace.cell(id, Column.node);
 }
 
 export function nodeName(trace: Trace, id: RecordId): string {
-  return textAt(trace, id, 3);
+  return textAt(trace, id, Column.node);
 }
 
 export function causeAt(trace: Trace, id: RecordId): RecordId {
-  return trace.cell(id, 4);
+  return trace.cell(id, Column.cause);
 }
 
-/** Number of the other end of a message, of a state's value, of a fault's phase. */
-export function otherAt(trace: Trace, id: RecordId): number {
-  return trace.cell(id, 5);
+/** Interned {@link Column.subject}. */
+export function subjectAt(trace: Trace, id: RecordId): number {
+  return trace.cell(id, Column.subject);
 }
 
-export function otherName(trace: Trace, id: RecordId): string {
-  return textAt(trace, id, 5);
+export function subjectName(trace: Trace, id: RecordId): string {
+  return textAt(trace, id, Column.subject);
 }
 
 /** The record's own name: message type, state key, point, operation, outcome, fault, timer. */
 export function ownName(trace: Trace, id: RecordId): string {
-  return textAt(trace, id, 6);
+  return textAt(trace, id, Column.name);
 }
 
-/** Number of the record's own name. */
+/** Interned {@link Column.name}. */
 export function nameAt(trace: Trace, id: RecordId): number {
-  return trace.cell(id, 6);
+  return trace.cell(id, Column.name);
 }
 
-/** The protocol of a message: what stands before the dot of its type. `""` for what is no message. */
+/** Protocol of a message: its type up to the dot. `""` for other records. */
 export function familyAt(trace: Trace, id: RecordId): string {
   const kind = kindAt(trace, id);
   return kind === SENT || kind === DELIVERED || kind === DROPPED ? (ownName(trace, id).split(".")[0] as string) : "";
@@ -67,22 +66,22 @@ export function familyAt(trace: Trace, id: RecordId): string {
 
 /** Why a message was dropped. */
 export function dropReason(trace: Trace, id: RecordId): string {
-  return textAt(trace, id, 8);
+  return textAt(trace, id, Column.reason);
 }
 
 /** The fault that dropped or copied a message, `""` for none. */
 export function faultOf(trace: Trace, id: RecordId): string {
-  return textAt(trace, id, 9);
+  return textAt(trace, id, Column.fault);
 }
 
-/** The record that a completion or a delivery points at beside its cause. */
+/** The `invoke` record of a completion, or the `sent` record of a delivery. */
 export function linkedAt(trace: Trace, id: RecordId): RecordId {
-  return trace.cell(id, 7);
+  return trace.cell(id, Column.link);
 }
 
 /** Equal for records of the same kind and name at the same node: heartbeats of one node, firings of one timer. */
-export function likenessOf(trace: Trace, id: RecordId): number {
-  return (trace.cell(id, 3) * 4_194_304 + trace.cell(id, 6)) * 16 + kindAt(trace, id);
+export function similarityKey(trace: Trace, id: RecordId): number {
+  return (trace.cell(id, Column.node) * 4_194_304 + trace.cell(id, Column.name)) * 16 + kindAt(trace, id);
 }
 
 function textAt(trace: Trace, id: RecordId, column: number): string {

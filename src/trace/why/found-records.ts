@@ -6,11 +6,11 @@ export interface Found {
   readonly role: WhyRole;
   readonly because: string;
   readonly explains: RecordId;
-  /** Low ranks are kept when there is no room for all. */
+  /** Lower ranks are kept first if the slice is full. */
   readonly rank: number;
 }
 
-/** The records of a slice while it is made: each once, for the weightiest reason it was found for. */
+/** Candidate records of a slice, each with its best-ranked reason. */
 export class FoundRecords {
   readonly #found = new Map<RecordId, Found>();
 
@@ -27,7 +27,9 @@ export class FoundRecords {
     return this.#found.entries();
   }
 
-  /** The weightiest, in the order of the run; of equal weight the latest. Each explains a record that is kept too. */
+  /**
+   * Selects the best-ranked records, preferring later ones, in the order of the run. Each explains a selected record.
+   */
   chosen(): { readonly records: WhyRecord[]; readonly left: number } {
     const ranked = [...this.#found].sort(([a, x], [b, y]) => x.rank - y.rank || b - a);
     const kept = ranked.slice(0, WHY_RECORDS_MAX).sort(([a], [b]) => a - b);
@@ -41,10 +43,10 @@ export class FoundRecords {
     return { records, left: ranked.length - kept.length };
   }
 
-  /** The record, or the nearest that it led to in turn and that is kept. */
+  /** Follows `explains` from a record to the nearest selected one. */
   #nearestOf(kept: ReadonlySet<RecordId>, explains: RecordId): RecordId {
     let id = explains;
-    // Each explains a later record, or the violating one, which explains none: so this ends.
+    // The loop ends, because each record explains a later one or the violating record.
     while (id >= 0 && !kept.has(id)) id = this.#found.get(id)?.explains ?? -1;
     return id;
   }

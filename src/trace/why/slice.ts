@@ -12,19 +12,19 @@ import {
   faultOf,
   isWorld,
   kindAt,
-  likenessOf,
+  similarityKey,
   nodeName,
-  otherName,
+  subjectName,
   ownName,
   STATE,
   TIMER,
 } from "./columns.ts";
 import { FoundRecords } from "./found-records.ts";
-import { silencesAt, type Moment, type Silence } from "./silences.ts";
-import { triggerOf, wayBack, type Step } from "./way-back.ts";
-import { eventText, faultText, silenceText, stepText } from "./why-text.ts";
+import { findLossBursts, type Moment, type LossBurst } from "./loss-bursts.ts";
+import { findTrigger, followCauses, type Step } from "./causal-chain.ts";
+import { eventText, faultText, describeLoss, stepText } from "./why-text.ts";
 import type { WhyFault, WhySlice } from "./why-slice.ts";
-import { WorldLog, type FaultSpan } from "./world-log.ts";
+import { WorldLog, type FaultInterval } from "./world-log.ts";
 
 /** Priority of steps when space is limited, highest first. */
 const RANK = {
@@ -34,22 +34,22 @@ const RANK = {
   missing: 3,
   event: 4,
   timer: 4,
-  aside: 5,
+  side: 5,
   cause: 6,
   namedCause: 16,
-  asideCause: 46,
+  sideCause: 46,
 } as const;
-/** Silences told of one moment, of each direction. */
-const SILENCES_A_MOMENT = 2;
-/** Records told of one way back, and of that of a state told aside; faults behind them are told however far. */
-const HOPS_TOLD_MAX = 24;
-const HOPS_ASIDE_MAX = 6;
+/** Limit on the loss bursts of one moment, in each direction. */
+const BURSTS_A_MOMENT = 2;
+/** Limits on the length of a causal chain, and of one for a side event. Faults are included at any distance. */
+const HOPS_MAX = 24;
+const SIDE_HOPS_MAX = 6;
 /** Maximum records before a timer: the record that armed it and its cause. Earlier ones are a different matter. */
 const HOPS_BEFORE_TIMER = 3;
 const FAR_BACK = "far back on the way to it";
 const EVENTS_A_NODE = 2;
-/** Nodes whose last states are told beside what the verdict names. */
-const ASIDES_MAX = 4;
+/** Limit on the nodes whose last state is added as a side event. */
+const SIDE_EVENTS_MAX = 4;
 
 /**
  * Finds the causes of a violation from the records alone. The search follows causes back from the violating record
@@ -66,13 +66,13 @@ export function whySlice(trace: Trace, violation: Violation): WhySlice {
 class Slicer {
   readonly #trace: Trace;
   readonly #violation: Violation;
-  /** Last record that can have to do with it. */
+  /** The last record that can be relevant. */
   readonly #end: RecordId;
   readonly #log: WorldLog;
   readonly #seen = new Set<RecordId>();
   readonly #found = new FoundRecords();
   readonly #moments: Moment[] = [];
-  /** Faults that the way back leads to. */
+  /** Faults that the causal chains reach. */
   readonly #behind = new Set<string>();
 
   constructor(trace: Trace, violation: Violation) {
@@ -86,13 +86,13 @@ class Slicer {
     const { record, time, related = [] } = this.#violation;
     const named = [record, ...related].filter((id) => id >= 0 && id < this.#trace.count);
     for (const id of named) this.#root(id, id === record ? this.#verdictText() : "the verdict names it");
-    for (const id of this.#asides()) this.#aside(id);
+    for (const id of this.#findSideEvents()) this.#addSideEvent(id);
     const family = this.#family();
     for (const node of this.#violation.nodes)
       this.#moments.push({ node, explains: record, at: this.#end, since: -1, family });
-    for (const silence of this.#silences()) this.#missing(silence);
-    this.#tellEvents();
-    const faults = this.#tellFaults();
+    for (const burst of this.#selectBursts()) this.#missing(burst);
+    this.#addEvents();
+    const faults = this.#addFaults();
     const { records, left } = this.#found.chosen();
     return { violation: record, time, records, faults, left };
   }
@@ -103,7 +103,7 @@ class Slicer {
     return `the rule was broken at ${formatSeconds(time)}, when this was the last that counted`;
   }
 
-  /** Family of the messages that decided; `""` where none did. */
+  /** Protocol of the decisive messages; `""` for none. */
   #family(): string {
     for (const [id, { role }] of this.#found.entries()) {
       const family = role === "decisive" ? familyAt(this.#trace, id) : "";
@@ -112,50 +112,50 @@ class Slicer {
     return "";
   }
 
-  /** A record that the verdict names: it, and the first message or timer before it, decide. */
+  /** Adds a record that the verdict names. It and its triggering message or timer are decisive. */
   #root(id: RecordId, because: string): void {
     const isSeen = this.#seen.has(id);
-    const steps = wayBack(this.#trace, id, this.#seen);
+    const steps = followCauses(this.#trace, id, this.#seen);
     this.#found.add(id, { role: "decisive", because, explains: -1, rank: RANK.named });
     if (isSeen) return;
     const rank = id === this.#violation.record ? RANK.cause : RANK.namedCause;
-    this.#tellWay(steps, rank, HOPS_TOLD_MAX);
-    const decider = triggerOf(this.#trace, id);
+    this.#addChain(steps, rank, HOPS_MAX);
+    const decider = findTrigger(this.#trace, id);
     const trigger = steps.find(({ index }) => index === decider);
     if (trigger === undefined) return;
     const { index, explains } = trigger;
-    const said = explains < 0 ? because : stepText(this.#trace, index, explains);
+    const reason = explains < 0 ? because : stepText(this.#trace, index, explains);
     this.#found.add(index, {
       role: "decisive",
-      because: said,
+      because: reason,
       explains,
       rank: explains < 0 ? RANK.named : RANK.decisive,
     });
-    // A client was given the answer of a node that may have lacked what others knew.
+    // The node that answered the client may have missed messages.
     if (kindAt(this.#trace, id) === COMPLETE && kindAt(this.#trace, index) === DELIVERED)
-      this.#moments.push({ node: otherName(this.#trace, index), explains: index, at: index, since: -1, family: "" });
+      this.#moments.push({ node: subjectName(this.#trace, index), explains: index, at: index, since: -1, family: "" });
   }
 
-  /** The last state of a node that the verdict speaks of without naming a record of it. */
-  #aside(id: RecordId): void {
-    const steps = wayBack(this.#trace, id, this.#seen);
+  /** Adds the last state of a node that the verdict names without a record. */
+  #addSideEvent(id: RecordId): void {
+    const steps = followCauses(this.#trace, id, this.#seen);
     const because = `the last that ${nodeName(this.#trace, id)} had said of it`;
-    this.#found.add(id, { role: "cause", because, explains: this.#violation.record, rank: RANK.aside });
-    this.#tellWay(steps, RANK.asideCause, HOPS_ASIDE_MAX);
+    this.#found.add(id, { role: "cause", because, explains: this.#violation.record, rank: RANK.side });
+    this.#addChain(steps, RANK.sideCause, SIDE_HOPS_MAX);
   }
 
-  #tellWay(steps: readonly Step[], rank: number, hopsMax: number): void {
+  #addChain(steps: readonly Step[], rank: number, hopsMax: number): void {
     const trace = this.#trace;
     let limit = hopsMax;
-    let told = -1;
+    let included = -1;
     for (const { index, explains, hops } of steps) {
       const isFault = kindAt(trace, index) === FAULT;
       if (isFault) this.#behind.add(ownName(trace, index));
       if (hops > limit) {
-        if (isFault) this.#found.add(index, { role: "fault", because: FAR_BACK, explains: told, rank: RANK.fault });
+        if (isFault) this.#found.add(index, { role: "fault", because: FAR_BACK, explains: included, rank: RANK.fault });
         continue;
       }
-      told = index;
+      included = index;
       const because = stepText(trace, index, explains);
       if (isFault) this.#found.add(index, { role: "fault", because, explains, rank: RANK.fault });
       else if (explains >= 0)
@@ -168,16 +168,18 @@ class Slicer {
     }
   }
 
-  /** A timer that set things going on the way from the violation itself is worth more than its distance says. */
+  /** Ranks a timer on the violation's own causal chain above its distance. */
   #rankOf(id: RecordId, rank: number): number {
     return rank < RANK.namedCause && kindAt(this.#trace, id) === TIMER ? RANK.timer : rank;
   }
 
-  /** A timer that ran out tells of what did not come while it ran; one that ticks tells of it only where it decided. */
+  /**
+   * An expired timeout points at messages that were lost while it ran. A periodic timer counts only near the violation.
+   */
   #onTimer(id: RecordId, hops: number): void {
     const trace = this.#trace;
     const armedAt = causeAt(trace, id);
-    const ticks = armedAt >= 0 && likenessOf(trace, armedAt) === likenessOf(trace, id);
+    const ticks = armedAt >= 0 && similarityKey(trace, armedAt) === similarityKey(trace, id);
     if (ticks && hops > 2) return;
     const since = ticks ? -1 : armedAt;
     const family = armedAt < 0 ? "" : familyAt(trace, armedAt);
@@ -185,14 +187,14 @@ class Slicer {
   }
 
   /** For each node of the verdict without a record of its own: its state of the violation's name, or the last that changed. */
-  #asides(): RecordId[] {
+  #findSideEvents(): RecordId[] {
     const trace = this.#trace;
-    const told = new Set(this.#found.ids().map((id) => nodeName(trace, id)));
+    const included = new Set(this.#found.ids().map((id) => nodeName(trace, id)));
     const { record } = this.#violation;
     const key = record >= 0 && kindAt(trace, record) === STATE ? ownName(trace, record) : "";
     return this.#violation.nodes
-      .filter((node) => !told.has(node))
-      .slice(0, ASIDES_MAX)
+      .filter((node) => !included.has(node))
+      .slice(0, SIDE_EVENTS_MAX)
       .flatMap((node) => {
         const changes = this.#log.changes.get(node);
         const id = changes?.get(key) ?? [...(changes?.values() ?? [])].at(-1);
@@ -200,26 +202,26 @@ class Slicer {
       });
   }
 
-  /** The silences that are told: of each moment a few, each drop once. */
-  #silences(): Silence[] {
-    const told: Silence[] = [];
+  /** Selects a few loss bursts for each moment. */
+  #selectBursts(): LossBurst[] {
+    const included: LossBurst[] = [];
     const counts = new Map<string, number>();
-    for (const silence of silencesAt(this.#trace, this.#moments)) {
-      const place = `${String(silence.moment.explains)} ${String(silence.moment.at)} ${silence.moment.node} ${String(silence.isToNode)}`;
+    for (const burst of findLossBursts(this.#trace, this.#moments)) {
+      const place = `${String(burst.moment.explains)} ${String(burst.moment.at)} ${burst.moment.node} ${String(burst.isToNode)}`;
       const count = counts.get(place) ?? 0;
-      if (count >= SILENCES_A_MOMENT) continue;
+      if (count >= BURSTS_A_MOMENT) continue;
       counts.set(place, count + 1);
-      told.push(silence);
+      included.push(burst);
     }
-    return told;
+    return included;
   }
 
-  #missing(silence: Silence): void {
+  #missing(burst: LossBurst): void {
     const trace = this.#trace;
-    const { drop, moment } = silence;
-    // A timer that waited for it says more of it than the violation does.
+    const { drop, moment } = burst;
+    // A drop that explains a timer ranks above one that only explains the violation.
     const rank = RANK.missing + (moment.explains === this.#violation.record ? 0.5 : 0);
-    this.#found.add(drop, { role: "missing", because: silenceText(trace, silence), explains: moment.explains, rank });
+    this.#found.add(drop, { role: "missing", because: describeLoss(trace, burst), explains: moment.explains, rank });
     const fault = faultOf(trace, drop);
     if (fault !== "") this.#behind.add(fault);
     if (dropReason(trace, drop) !== "crashed") return;
@@ -232,7 +234,7 @@ class Slicer {
   }
 
   /** Adds the latest outages and clock changes of the nodes in the slice. */
-  #tellEvents(): void {
+  #addEvents(): void {
     const trace = this.#trace;
     const named = new Set(this.#violation.nodes);
     for (const node of new Set([...named, ...this.#nodes()])) {
@@ -259,30 +261,30 @@ class Slicer {
     );
   }
 
-  /** The start of every fault that the way leads to, and of those that were in force at its nodes and touched something. */
-  #tellFaults(): WhyFault[] {
+  /** Adds the start of each fault on a causal chain, and of each effective fault on the slice's nodes. */
+  #addFaults(): WhyFault[] {
     const nodes = this.#nodes();
-    const told: WhyFault[] = [];
-    for (const span of this.#log.faults.values()) {
-      const isOnTheWay = this.#behind.has(span.id);
-      if (!isOnTheWay && !(span.touch >= 0 && reaches(span, nodes))) continue;
-      const isPast = span.stop >= 0 && this.#violation.record >= 0 && span.stop < this.#violation.record;
-      told.push({ id: span.id, kind: span.kind, isOnTheWay, isPast });
-      const because = faultText(this.#trace, span, isOnTheWay);
+    const included: WhyFault[] = [];
+    for (const interval of this.#log.faults.values()) {
+      const isOnTheWay = this.#behind.has(interval.id);
+      if (!isOnTheWay && !(interval.touch >= 0 && reaches(interval, nodes))) continue;
+      const isPast = interval.stop >= 0 && this.#violation.record >= 0 && interval.stop < this.#violation.record;
+      included.push({ id: interval.id, kind: interval.kind, isOnTheWay, isPast });
+      const because = faultText(this.#trace, interval, isOnTheWay);
       const rank = RANK.fault + (isOnTheWay ? 0 : 0.5);
-      this.#found.add(span.start, { role: "fault", because, explains: this.#effectOf(span), rank });
+      this.#found.add(interval.start, { role: "fault", because, explains: this.#effectOf(interval), rank });
     }
-    return told;
+    return included;
   }
 
-  /** The first record of the slice that a fault led to; the violation where none says so. */
-  #effectOf(span: FaultSpan): RecordId {
+  /** The first record of the slice that a fault caused; by default the violation. */
+  #effectOf(interval: FaultInterval): RecordId {
     const trace = this.#trace;
     let effect = this.#violation.record;
     for (const [id, { role }] of this.#found.entries()) {
-      if (role === "fault" || id >= effect || id < span.start) continue;
+      if (role === "fault" || id >= effect || id < interval.start) continue;
       const fault = role === "missing" ? faultOf(trace, id) : isWorld(trace, id) ? this.#log.faultBehind(id) : "";
-      if (fault === span.id) effect = id;
+      if (fault === interval.id) effect = id;
     }
     return effect;
   }
@@ -292,8 +294,8 @@ function isWorldState(trace: Trace, id: RecordId): boolean {
   return kindAt(trace, id) === STATE && isWorld(trace, id);
 }
 
-function reaches(span: FaultSpan, nodes: ReadonlySet<string>): boolean {
-  return span.nodes.size === 0 || [...span.nodes].some((node) => nodes.has(node));
+function reaches(interval: FaultInterval, nodes: ReadonlySet<string>): boolean {
+  return interval.nodes.size === 0 || [...interval.nodes].some((node) => nodes.has(node));
 }
 
 /**

@@ -1,16 +1,16 @@
 import type { Micros, RecordId } from "../record.ts";
 
 /**
- * Role of a record in a failure. `decisive`: the verdict names it, or its handling wrote the violating record.
- * `cause`: it lies on the way back from there. `fault`: an action of the scenario. `missing`: a lost message whose
- * absence explains the failure.
+ * Role of a record in a failure. `decisive`: the verdict names it, or its handling wrote the violating record. `cause`:
+ * it is on the causal chain. `fault`: an action of the scenario. `missing`: a lost message whose absence explains the
+ * failure.
  */
 export type WhyRole = "decisive" | "cause" | "fault" | "missing";
 
 export interface WhyRecord {
   readonly index: RecordId;
   readonly role: WhyRole;
-  /** Why it is told, in a few words: what it has to do with the record it explains. */
+  /** Its relation to the record that it explains, in a few words. */
   readonly because: string;
   /** The record of the slice it led to; −1 for the violating record and what the verdict names beside it. */
   readonly explains: RecordId;
@@ -20,7 +20,7 @@ export interface WhyRecord {
 export interface WhyFault {
   readonly id: string;
   readonly kind: string;
-  /** True if it lies on the way back from the violation; otherwise it was only in force at that time. */
+  /** True if it is on the violation's causal chain; otherwise it was only active at that time. */
   readonly isOnTheWay: boolean;
   /** True if it ended before the violating record was written. */
   readonly isPast: boolean;
@@ -35,7 +35,7 @@ export interface WhySlice {
   readonly records: readonly WhyRecord[];
   /** In the order of their starts. */
   readonly faults: readonly WhyFault[];
-  /** Records that belonged to it and had no room. */
+  /** Number of relevant records that did not fit. */
   readonly left: number;
 }
 

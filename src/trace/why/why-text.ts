@@ -10,14 +10,14 @@ import {
   kindAt,
   kindName,
   nodeName,
-  otherName,
+  subjectName,
   ownName,
   SENT,
   STATE,
   TIMER,
 } from "./columns.ts";
-import type { Silence } from "./silences.ts";
-import type { FaultSpan } from "./world-log.ts";
+import type { LossBurst } from "./loss-bursts.ts";
+import type { FaultInterval } from "./world-log.ts";
 
 /** Explains the relation between a record and the one that it caused. */
 export function stepText(trace: Trace, id: RecordId, explains: RecordId): string {
@@ -25,7 +25,7 @@ export function stepText(trace: Trace, id: RecordId, explains: RecordId): string
   const node = nodeName(trace, id);
   switch (kindAt(trace, id)) {
     case FAULT:
-      return `the fault's ${otherName(trace, id)} did it`;
+      return `the fault's ${subjectName(trace, id)} did it`;
     case SENT:
       if (effect !== DELIVERED && effect !== DROPPED) return `${node} was sending`;
       return `the message was sent here, ${lapse(trace, id, explains)} before`;
@@ -52,8 +52,8 @@ function lapse(trace: Trace, from: RecordId, to: RecordId): string {
 }
 
 /** Describes messages that did not arrive. */
-export function silenceText(trace: Trace, { drop, count }: Silence): string {
-  const link = `${otherName(trace, drop)} to ${nodeName(trace, drop)}`;
+export function describeLoss(trace: Trace, { drop, count }: LossBurst): string {
+  const link = `${subjectName(trace, drop)} to ${nodeName(trace, drop)}`;
   const fault = faultOf(trace, drop);
   const by = fault === "" ? dropReason(trace, drop) : `${dropReason(trace, drop)}, by ${fault}`;
   return count === 1
@@ -67,7 +67,9 @@ export function eventText(trace: Trace, id: RecordId, fault: string): string {
 }
 
 /** Describes the relation between a fault and the failure. */
-export function faultText(trace: Trace, span: FaultSpan, isOnTheWay: boolean): string {
+export function faultText(trace: Trace, interval: FaultInterval, isOnTheWay: boolean): string {
   const what = isOnTheWay ? "what it did leads to the violation" : "it had touched nodes of the slice";
-  return span.stop < 0 ? `${what}; in force then` : `${what}; in force until ${formatSeconds(trace.time(span.stop))}`;
+  return interval.stop < 0
+    ? `${what}; in force then`
+    : `${what}; in force until ${formatSeconds(trace.time(interval.stop))}`;
 }

@@ -5,42 +5,42 @@ import {
   FAULT,
   isWorld,
   kindAt,
-  likenessOf,
+  similarityKey,
   nodeName,
-  otherAt,
-  otherName,
+  subjectAt,
+  subjectName,
   ownName,
   POINT,
   STATE,
 } from "./columns.ts";
 
 /** A fault of a run, from its records. */
-export interface FaultSpan {
+export interface FaultInterval {
   readonly id: string;
   readonly kind: string;
   readonly start: RecordId;
-  /** −1 when it touched nothing. */
+  /** −1 if it had no effect. */
   touch: RecordId;
-  /** −1 when it was in force to the end. */
+  /** −1 if it was active until the end. */
   stop: RecordId;
-  /** Nodes it was aimed at; empty when it named none. */
+  /** Target nodes; empty if it named none. */
   readonly nodes: ReadonlySet<string>;
 }
 
-/** Something the world did to one node. */
+/** An outage, clock change or disk error of one node. */
 export interface WorldEvent {
   readonly index: RecordId;
   /** The fault that did it, `""` for none. */
   readonly fault: string;
 }
 
-/** A fault's order reaches a machine within this many records. */
+/** Limit on the causal distance between a fault and its effect on a machine, in records. */
 const FAULT_HOPS_MAX = 4;
 
 /** Index of a run's records about faults, outages of each node, and the last changes of each node's states. */
 export class WorldLog {
   /** By id; of a fault that started more than once the last start before the end of the log. */
-  readonly faults = new Map<string, FaultSpan>();
+  readonly faults = new Map<string, FaultInterval>();
   /**
    * Outages, clock changes and losses by node, in order. Ordinary events are omitted: disk writes, first starts,
    * links.
@@ -72,30 +72,30 @@ export class WorldLog {
   }
 
   /** Virtual time of a fault's start. */
-  startOf(span: FaultSpan): Micros {
-    return this.#trace.time(span.start);
+  startOf(interval: FaultInterval): Micros {
+    return this.#trace.time(interval.start);
   }
 
   #onFault(id: RecordId): void {
     const trace = this.#trace;
     const name = ownName(trace, id);
-    const phase = otherName(trace, id);
-    const span = this.faults.get(name);
+    const phase = subjectName(trace, id);
+    const interval = this.faults.get(name);
     if (phase === "start") {
       const record = trace.record(id);
       const fields = record.kind === "fault" ? record.fields : {};
       const nodes = new Set(nodesIn(String(fields["groups"] ?? "[]")));
       this.faults.set(name, { id: name, kind: String(fields["kind"] ?? ""), start: id, touch: -1, stop: -1, nodes });
-    } else if (span !== undefined) {
-      if (phase === "touch") span.touch = id;
-      else span.stop = id;
+    } else if (interval !== undefined) {
+      if (phase === "touch") interval.touch = id;
+      else interval.stop = id;
     }
   }
 
   #onClaim(id: RecordId): void {
     const trace = this.#trace;
-    const likeness = likenessOf(trace, id);
-    const value = otherAt(trace, id);
+    const likeness = similarityKey(trace, id);
+    const value = subjectAt(trace, id);
     if (this.#values.get(likeness) === value) return;
     this.#values.set(likeness, value);
     const node = nodeName(trace, id);
@@ -121,7 +121,7 @@ export class WorldLog {
 }
 
 function isEnd(trace: Trace, id: RecordId): boolean {
-  return ownName(trace, id) === "process" && otherName(trace, id) === "down";
+  return ownName(trace, id) === "process" && subjectName(trace, id) === "down";
 }
 
 /** Names in the JSON text of a fault's groups, as its start record carries them. */

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { runScenario } from "../../../src/lab/run/run-scenario.ts";
-import { trapEscapes } from "../../../src/sim/node/patches/sandbox.ts";
+import { sandbox } from "../../../src/sim/node/patches/sandbox.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-overlap-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -17,13 +17,13 @@ it("serves the first program that calls Node's API, also when another run is und
     });`,
   );
   // Node's API for programs is loaded by the run below, and must not keep a trapped function for its own.
-  const release = trapEscapes();
+  sandbox.install();
   try {
     const scenario = { name: "overlap", nodes: [{ run: file, count: 1 }], duration: "1s" };
     const { result, trace } = await runScenario(scenario, { seed: "1", keepTrace: true });
     expect(result.error).toBeUndefined();
     expect([...trace!].some((record) => record.kind === "point" && record.fields["text"] === "hello")).toBe(true);
   } finally {
-    release();
+    sandbox.dispose();
   }
 });

@@ -92,13 +92,13 @@ describe("NodeClock", () => {
           const clock = clockOf({ ppm: rate });
           clock.reboot(Math.min(boot, now));
           const wanted = clock.localMicros(now) + delay;
-          const due = clock.trueTimeOf(wanted, now);
+          const due = clock.toVirtualTime(wanted, now);
           expect(clock.localMicros(due)).toBeGreaterThanOrEqual(wanted);
           expect(due === now || clock.localMicros(due - 1) < wanted).toBe(true);
         },
       ),
     );
-    expect(clockOf().trueTimeOf(5, 100)).toBe(100);
+    expect(clockOf().toVirtualTime(5, 100)).toBe(100);
   });
 
   it.each([100_001, -100_001, 0.5, NaN])("refuses a drift of %d ppm", (rate) => {

@@ -10,7 +10,7 @@ const hold = (more: object = {}): FaultText => ({
   ...more,
 });
 
-/** `[n, ms]` of every message that n2 heard of n1, in order. */
+/** `[n, ms]` of every message that n2 received from n1, in order. */
 function heard(world: FaultWorld, from = "n1"): (readonly [n: number, ms: number])[] {
   return world
     .records("delivered")

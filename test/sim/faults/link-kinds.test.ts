@@ -118,7 +118,7 @@ describe("blackhole", () => {
     ).toBe(true);
     expect(new Set(lost.map(({ from, node }) => `${from}>${node}`))).toEqual(new Set(["n1>n2"]));
     const arrived = latencies(world).filter(({ link }) => link === "n1>n2");
-    // Sent before it and heard in it: what was on the way arrives.
+    // Sent before the fault and received during it: messages in flight arrive.
     expect(arrived.some(({ sentAt, took }) => !isDuring(sentAt) && isDuring(sentAt + took))).toBe(true);
     expect(arrived.filter(({ sentAt }) => isDuring(sentAt))).toEqual([]);
     expect(arrived).toHaveLength(499 - lost.length);

@@ -30,7 +30,7 @@ describe("crash", () => {
     const world = await run(nodes(2, counter), { kind: "crash", node: "n1", at: "5s", for: "3s" });
     expect(what(world)).toEqual(["5000 n1 down crash", "8000 n1 up restart"]);
     expect(world.outcome).toMatchObject({ startedAt: 5_000_000, stoppedAt: 8_000_000, touched: 1 });
-    // Monotonic time begins anew.
+    // Monotonic time begins again.
     expect(world.points.filter((point) => point.startsWith("800"))[0]).toMatch(/n1 start \d at 0$/);
   });
 

@@ -6,7 +6,7 @@ import { redisServer } from "../../../src/system/programs/redis/server.ts";
 import { encodeCommand } from "../../contract/resp/wire.ts";
 import { FaultWorld, id } from "./fault-world.ts";
 
-/** Counts `k` up each 500 ms, from 250 ms on, over a connection that it opens anew whenever it is lost. */
+/** Counts `k` up each 500 ms, from 250 ms on, over a connection that it opens again whenever it is lost. */
 const counter: Program<unknown> = {
   name: "counter",
   start({ machine, timers, observer }: NodeEnv) {

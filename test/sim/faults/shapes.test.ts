@@ -3,7 +3,7 @@ import { cutLinks, formatHearing, hearingMatrix, type Shape } from "../../../src
 
 const FIVE = ["n1", "n2", "n3", "n4", "n5"];
 
-/** Rows as text: `x` hears, `.` does not. */
+/** Rows as text: `x` receives, `.` does not. */
 const rows = (shape: Shape, nodes = FIVE): string[] =>
   hearingMatrix(shape, nodes).map((row) => row.map((hears) => (hears ? "x" : ".")).join(""));
 

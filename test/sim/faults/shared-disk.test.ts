@@ -8,7 +8,7 @@ import { FaultWorld, id, nodes } from "./fault-world.ts";
 const text = new TextEncoder();
 const read = (bytes: Uint8Array | undefined): string => new TextDecoder().decode(bytes);
 
-/** At each start tells what is on its disk, and adds its name. */
+/** At each start, reports the content of its disk and adds its name. */
 const writer: Body = async (env) => {
   env.observer.point(`sees "${read(await env.disk.read("d/names"))}"`);
   await env.disk.append("d/names", text.encode(env.id));

@@ -14,7 +14,7 @@ function sends(times: readonly number[]): Record<string, Body> {
   return { n1, n2: () => undefined };
 }
 
-/** When the program of n2 heard which message: `ms n`. */
+/** When the program of n2 received which message: `ms n`. */
 const heard = (world: FaultWorld): string[] =>
   world.records("delivered").map(({ time, message }) => `${String(time / 1_000)} ${JSON.stringify(message["n"])}`);
 

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
 import type { EventQueue } from "../../../src/sim/kernel/event-queue.ts";
-import { RingQueue } from "../../../src/sim/kernel/calendar-queue.ts";
+import { CalendarQueue } from "../../../src/sim/kernel/calendar-queue.ts";
 import { HeapQueue } from "./heap-queue.ts";
 
 const queues: readonly (readonly [string, () => EventQueue])[] = [
   ["HeapQueue", () => new HeapQueue()],
-  ["RingQueue", () => new RingQueue()],
+  ["RingQueue", () => new CalendarQueue()],
 ];
 
 // The order, against a sorted array, is in queue.test.ts.

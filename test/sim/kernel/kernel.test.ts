@@ -2,14 +2,14 @@ import { once } from "node:events";
 import { cpuUsage } from "node:process";
 import { Worker } from "node:worker_threads";
 import { describe, expect, it } from "vitest";
-import { Kernel, KernelError, type Entrant, type KernelOptions } from "../../../src/sim/kernel/kernel.ts";
+import { Kernel, KernelError, type ExecutionContext, type KernelOptions } from "../../../src/sim/kernel/kernel.ts";
 import { TraceWriter } from "../../../src/trace/trace-writer.ts";
 
 function makeKernel(options: Partial<Omit<KernelOptions, "trace">> = {}): Kernel {
   return new Kernel({ trace: new TraceWriter({ keep: true }), ...options });
 }
 
-function entrant(name: string): Entrant & { readonly errors: unknown[] } {
+function entrant(name: string): ExecutionContext & { readonly errors: unknown[] } {
   const errors: unknown[] = [];
   return { name, errors, onError: (error) => errors.push(error) };
 }
@@ -151,8 +151,8 @@ describe("Kernel", () => {
       let slices = 0;
       const kernel = makeKernel({
         drain,
-        sliceEvents: 10,
-        betweenSlices: () => {
+        batchEvents: 10,
+        betweenBatches: () => {
           slices++;
           return Promise.resolve();
         },
@@ -249,7 +249,7 @@ describe("Kernel", () => {
   });
 
   it("stops a chain of microtasks that never ends, and names the node", async () => {
-    const kernel = makeKernel({ hangMs: 100, patience: 10 });
+    const kernel = makeKernel({ hangMs: 100, timeoutFactor: 10 });
     const handler = kernel.register(() => {
       kernel.enter(entrant("n3"), -1, () => {
         const again = (): void => {
@@ -263,7 +263,7 @@ describe("Kernel", () => {
   });
 
   it("stops a loop that never ends, and names the node", async () => {
-    const kernel = makeKernel({ hangMs: 100, patience: 10 });
+    const kernel = makeKernel({ hangMs: 100, timeoutFactor: 10 });
     const handler = kernel.register(() => {
       kernel.enter(entrant("n4"), -1, () => {
         for (let i = 0; i >= 0;) i = 1;
@@ -291,7 +291,7 @@ describe("Kernel", () => {
   it("blames the machine when only another thread of the process worked", async () => {
     const busy = new Worker("for (;;);", { eval: true });
     await once(busy, "online");
-    const kernel = makeKernel({ hangMs: 100, patience: 4 });
+    const kernel = makeKernel({ hangMs: 100, timeoutFactor: 4 });
     const nobodyWakes = new Int32Array(new SharedArrayBuffer(4));
     const handler = kernel.register(() => Atomics.wait(nobodyWakes, 0, 0, 60_000));
     kernel.schedule(0, handler, 0, 0);

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { EventQueue } from "../../../src/sim/kernel/event-queue.ts";
 import { HeapQueue } from "./heap-queue.ts";
-import { RingQueue } from "../../../src/sim/kernel/calendar-queue.ts";
+import { CalendarQueue } from "../../../src/sim/kernel/calendar-queue.ts";
 
 type Step = { readonly push: number } | { readonly popUntil: number };
 
@@ -70,7 +70,7 @@ class SortedArray implements EventQueue {
 
 describe.each([
   ["HeapQueue", () => new HeapQueue()],
-  ["RingQueue", () => new RingQueue()],
+  ["RingQueue", () => new CalendarQueue()],
 ])("%s", (_name, make) => {
   it("pops in the order (time, insertion) for any program of pushes and pops", () => {
     fc.assert(

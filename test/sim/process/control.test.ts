@@ -6,7 +6,7 @@ import { TestWorld } from "../world.ts";
 
 const n1 = nodeId("n1");
 
-/** Tells its start and every order it takes, as `type level`. */
+/** Reports its start and every admin command, as `type level`. */
 const obedient: Program<unknown> = {
   name: "obedient",
   start({ observer, incarnation }: NodeEnv) {

@@ -6,7 +6,7 @@ import { idle, TestWorld } from "../world.ts";
 
 const n2 = "n2" as NodeId;
 
-/** A protocol whose service answers each `ping`, and tells its process of it. */
+/** A protocol whose service answers each `ping`, and notifies its process. */
 interface Echo extends MachineService {
   onText: (text: string) => void;
   say(to: NodeId, text: string): void;

@@ -476,7 +476,7 @@ describe("SimNode", () => {
             env.transport.send(n2, { type: "test.self" });
           },
         },
-        { kernel: { hangMs: 100, patience: 10, drain: "tick" } },
+        { kernel: { hangMs: 100, timeoutFactor: 10, drain: "tick" } },
       );
       await expect(world.run(10)).rejects.toMatchObject({ code: "DRAIN_WITHOUT_END", facts: { node: "n2" } });
     });

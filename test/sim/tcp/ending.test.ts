@@ -81,7 +81,7 @@ describe("a TCP connection ends", () => {
   });
 
   it("once, however often the last words are lost", async () => {
-    // The server hears nothing for a second: not that its end has arrived.
+    // The server receives nothing for a second, not even the ACK of its FIN.
     const cut: FaultText = { kind: "partition", shape: "links", links: [[CLIENT, SERVER]], at: "101500us", for: "1s" };
     const world = new TcpWorld({ faults: [cut] });
     const client = world.connectAt(10);
@@ -127,9 +127,9 @@ describe("a TCP connection to a paused process", () => {
     const data = world.records("delivered").filter(({ message }) => message.type === "tcp.data");
     const bytes = data.reduce((sum, { message }) => sum + (message["data"] as string).length, 0);
     expect(bytes).toBe(65_536);
-    expect(client.peer.connection.hasRoom).toBe(false);
+    expect(client.peer.connection.isWritable).toBe(false);
     await world.run(200_000);
     expect(world.served[0]?.text).toHaveLength(300_000);
-    expect(client.peer.connection.hasRoom).toBe(true);
+    expect(client.peer.connection.isWritable).toBe(true);
   });
 });

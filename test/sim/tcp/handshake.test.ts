@@ -95,10 +95,10 @@ describe("a TCP connection begins", () => {
     const log: string[] = [];
     world.as(CLIENT, 70, (env) => {
       const connection = stackOf(env).connect(SERVER, PORT, 5_000) as Connection;
-      connection.onReady = () => log.push(`${String(env.clock.monotonic())} ${connection.phase}`);
+      connection.onReady = () => log.push(`${String(env.clock.monotonic())} ${connection.state}`);
     });
     await world.run(9_000);
     expect(world.served.map((peer) => peer.log)).toEqual([["13 open", "73 ECONNRESET"], ["1073 open"]]);
-    expect(log).toEqual(["1012 open"]);
+    expect(log).toEqual(["1012 ESTABLISHED"]);
   });
 });

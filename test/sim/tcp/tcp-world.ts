@@ -71,7 +71,7 @@ export interface TcpOptions extends WorldOptions {
   readonly faults?: readonly FaultText[];
 }
 
-/** A server that keeps its connections, and a client that a test tells what to do. */
+/** A server that keeps its connections, and a client that the test controls. */
 export class TcpWorld extends TestWorld {
   readonly served: Peer[];
   readonly #envs: Map<NodeId, NodeEnv>;

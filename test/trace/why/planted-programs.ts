@@ -10,7 +10,7 @@ import {
 } from "../../../src/index.ts";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
 
-/** Leads when it has heard no smaller name for 300 ms. Nobody asks whether a majority hears it. */
+/** Leads when it has received no smaller name for 300 ms. It never checks for a majority. */
 const bully = defineProgram("planted-bully", ({ id, peers, clock, timers, transport, observer }) => {
   let heardAt = 0;
   transport.subscribe(() => (heardAt = clock.monotonic()));
@@ -38,7 +38,7 @@ const holder = defineProgram("planted-holder", ({ id, timers, transport, observe
   });
 });
 
-/** n1 opens a door at n2, shuts it, and takes it for shut a second later. Nothing says that an order is old. */
+/** n1 opens a `door` at n2, shuts it, and assumes that it is shut a second later. Old commands are not rejected.  */
 const door = defineProgram("planted-door", ({ id, timers, transport, observer }) => {
   if (id === "n2") {
     transport.subscribe((_from, message) => {

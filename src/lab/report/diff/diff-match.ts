@@ -1,6 +1,6 @@
 import { RECORD_KINDS, type Micros, type RecordId } from "../../../trace/record.ts";
 import type { Trace } from "../../../trace/trace.ts";
-import { kindAt, kindName, linkedAt, nodeName, otherName, ownName } from "../../../trace/why/columns.ts";
+import { kindAt, kindName, linkedAt, nodeName, subjectName, ownName } from "../../../trace/why/columns.ts";
 
 /** Difference between two runs: a record in only one of them, another time, or other contents. */
 export type DiffMark = "only-first" | "only-second" | "moved" | "changed";
@@ -128,7 +128,7 @@ function otherKey(trace: Trace, id: RecordId, openers: ReadonlyMap<RecordId, num
 
 /** Node, kind and name; the receiver and the key of a message, the key of a call, the value of a state, the phase of a fault. */
 function ownKey(trace: Trace, id: RecordId): string {
-  const parts = [kindAt(trace, id), nodeName(trace, id), otherName(trace, id), ownName(trace, id)];
+  const parts = [kindAt(trace, id), nodeName(trace, id), subjectName(trace, id), ownName(trace, id)];
   const body = trace.body(id);
   if (kindName(trace, id) === "sent" && body !== null && typeof body === "object" && "key" in body)
     parts.push(JSON.stringify(body.key));

@@ -4,18 +4,18 @@ export type Callback = (this: unknown, ...args: readonly unknown[]) => unknown;
 export type Storage = AsyncLocalStorage<unknown>;
 
 /**
- * Values of `AsyncLocalStorage` for the program of one process. The runtime carries them over promises and ticks;
+ * Values of `AsyncLocalStorage` for the program of one process. Node.js carries them over promises and ticks;
  * {@link carry} carries them over timers and messages of the simulation.
  */
 export class AsyncContexts {
-  /** As the process began: in no context of its program. */
+  /** The initial context of the process. */
   readonly #outermost = new AsyncResource("Process");
   #isUsed = false;
   readonly #entered = new Set<Storage>();
-  /** To be called when an event has come to rest; absent where it left nothing behind. */
+  /** Clean-up after an event has drained; absent if none is needed. */
   afterEvent: (() => void) | undefined;
 
-  /** @returns a callback that runs in the context of this moment; the callback itself as long as the program never entered one. */
+  /** Binds a callback to the current context. @returns it unchanged if the program never entered a context. */
   carry(callback: Callback): Callback {
     if (!this.#isUsed) return callback;
     const resource = new AsyncResource("Timeout");
@@ -24,12 +24,12 @@ export class AsyncContexts {
     };
   }
 
-  /** The program enters a context, which ends by itself. */
+  /** Notes a call of `run`, whose context ends by itself. */
   enter(): void {
     this.#isUsed = true;
   }
 
-  /** The program changes the context that it is in, which may be the one that all events share. */
+  /** Notes a call of `enterWith`, which may change the context that all events share. */
   change(storage: Storage): void {
     this.#isUsed = true;
     this.#entered.add(storage);

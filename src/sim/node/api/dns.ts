@@ -1,9 +1,9 @@
 import { V4MAPPED } from "node:dns";
 import { isIP } from "node:net";
 import { Network } from "./net/network.ts";
-import { errnoOf } from "./net/handle.ts";
+import { toErrno } from "./net/handle.ts";
 import type { NodeProcess } from "./node-process.ts";
-import type { Original, StandIn, StandIns } from "./shim.ts";
+import type { Original, Shim, Shims } from "./shim.ts";
 
 type Callback = (error: Error | null, ...values: readonly unknown[]) => void;
 
@@ -15,12 +15,12 @@ const SERVICES = new Map([
 ]);
 
 /** `node:dns`: as on a machine whose `/etc/hosts` lists all machines of the cluster and `localhost`. Everything else is not found. */
-export function dns(process: NodeProcess): StandIns {
+export function dns(process: NodeProcess): Shims {
   const network = (): Network => Network.of(process);
   let servers: unknown = ["127.0.0.1"];
   let order: unknown = "verbatim";
 
-  /** Answers in an event of its own, as what comes from outside does. */
+  /** Calls back in a separate event, like real I/O. */
   const later = (callback: Callback, work: () => readonly unknown[]): void => {
     network().soon(() => {
       let values: readonly unknown[];
@@ -44,7 +44,7 @@ export function dns(process: NodeProcess): StandIns {
       );
     });
 
-  const settings: StandIns = {
+  const settings: Shims = {
     getServers: () => servers,
     setServers: ([given]) => {
       servers = given;
@@ -60,7 +60,7 @@ export function dns(process: NodeProcess): StandIns {
   const ask = (query: Query, name: unknown, options: unknown): unknown =>
     answer(network(), query, String(name), options);
   const callbacks = Object.fromEntries(
-    QUERY_NAMES.map((query): [string, StandIn] => [
+    QUERY_NAMES.map((query): [string, Shim] => [
       query,
       (args) => {
         later(args.at(-1) as Callback, () => [ask(query, args[0], args[1])]);
@@ -68,24 +68,19 @@ export function dns(process: NodeProcess): StandIns {
     ]),
   );
   const promises = Object.fromEntries(
-    QUERY_NAMES.map((query): [string, StandIn] => [
-      query,
-      ([name, options]) => promised(() => ask(query, name, options)),
-    ]),
+    QUERY_NAMES.map((query): [string, Shim] => [query, ([name, options]) => promised(() => ask(query, name, options))]),
   );
-  // A type that does not exist is refused by the runtime, which sends nothing for it.
+  // Node.js itself rejects an unknown type before it sends a query.
   const resolve =
-    (table: StandIns): StandIn =>
+    (table: Shims): Shim =>
     (args, original, self) => {
-      const query = queryOf(typeof args[1] === "function" ? undefined : args[1]);
-      const standIn = query === undefined ? undefined : table[query];
-      return standIn === undefined
-        ? Reflect.apply(original, self, args)
-        : standIn([args[0], args.at(-1)], original, self);
+      const query = parseQueryType(typeof args[1] === "function" ? undefined : args[1]);
+      const shim = query === undefined ? undefined : table[query];
+      return shim === undefined ? Reflect.apply(original, self, args) : shim([args[0], args.at(-1)], original, self);
     };
   const serviceOf = ([address, port]: readonly unknown[]): { hostname: string; service: string } => {
     const hostname = network().hosts.machineAt(String(address));
-    if (hostname === undefined) throw dnsError("getnameinfo", "ENOTFOUND", String(address), errnoOf("EAI_NONAME"));
+    if (hostname === undefined) throw dnsError("getnameinfo", "ENOTFOUND", String(address), toErrno("EAI_NONAME"));
     return { hostname, service: SERVICES.get(Number(port)) ?? String(port) };
   };
 
@@ -130,7 +125,7 @@ export function dns(process: NodeProcess): StandIns {
 }
 
 /** The calls of a module, and of its `Resolver`. */
-function named(module: string, calls: StandIns): StandIns {
+function named(module: string, calls: Shims): Shims {
   const entries = Object.entries(calls);
   return Object.fromEntries([
     ...entries.map(([name, call]) => [`${module}.${name}`, call] as const),
@@ -138,7 +133,7 @@ function named(module: string, calls: StandIns): StandIns {
   ]);
 }
 
-/** Lets the runtime refuse wrong arguments: it looks nothing up for an address. */
+/** Lets Node.js validate the arguments. For an IP address it performs no lookup. */
 function check(original: Original, name: unknown, options: unknown, callback?: unknown): void {
   const nothing = (): undefined => undefined;
   original(
@@ -148,7 +143,9 @@ function check(original: Original, name: unknown, options: unknown, callback?: u
   );
 }
 
-/** @returns what the runtime answers without a look-up: the name's address, an address itself, or no name at all. */
+/**
+ * @returns an argument for which Node.js needs no lookup: the resolved address, a literal address, or an empty name.
+ */
 function addressFor(network: Network, name: unknown, options: unknown): unknown {
   if (typeof name !== "string" || name === "" || isIP(name) !== 0) return name;
   const { family, hints = 0 } = (typeof options === "object" ? options : { family: options }) as {
@@ -159,7 +156,7 @@ function addressFor(network: Network, name: unknown, options: unknown): unknown 
   const wantsIpv6 = family === 6 || family === "IPv6";
   if (address !== undefined && !wantsIpv6) return address;
   if (address !== undefined && (hints & V4MAPPED) !== 0) return `::ffff:${address}`;
-  return dnsError("getaddrinfo", "ENOTFOUND", name, errnoOf("EAI_NONAME"));
+  return dnsError("getaddrinfo", "ENOTFOUND", name, toErrno("EAI_NONAME"));
 }
 
 /** Answers of the cluster's name servers: names of machines have an address and no other records. */
@@ -184,13 +181,13 @@ type Query = keyof typeof QUERIES;
 const QUERY_NAMES = Object.keys(QUERIES) as readonly Query[];
 
 /** The query that `resolve(name, type)` stands for. */
-function queryOf(type: unknown): Query | undefined {
+function parseQueryType(type: unknown): Query | undefined {
   if (type === undefined || type === "A") return "resolve4";
   if (type === "AAAA") return "resolve6";
   return typeof type === "string" ? QUERY_NAMES.find((query) => query.toUpperCase() === `RESOLVE${type}`) : undefined;
 }
 
-/** @throws the error that the runtime's resolver gives: `queryA ENOTFOUND n9`. */
+/** @throws the error that Node's resolver gives: `queryA ENOTFOUND n9`. */
 function answer(network: Network, query: Query, name: string, options: unknown): unknown {
   if (query === "reverse") {
     const machine = network.hosts.machineAt(name);
@@ -205,7 +202,7 @@ function answer(network: Network, query: Query, name: string, options: unknown):
   throw dnsError(QUERIES[query], "ENODATA", name);
 }
 
-/** An error of the runtime's resolver. `errno` is there only for what the operating system looks up. */
+/** An error of Node's resolver. `errno` is there only for what the operating system looks up. */
 function dnsError(syscall: string, code: string, hostname: string, errno?: number): Error {
   return Object.assign(new Error(`${syscall} ${code} ${hostname}`), { errno, code, syscall, hostname });
 }

@@ -1,9 +1,9 @@
 import { constants } from "node:os";
 import { createHistogram, type IntervalHistogram } from "node:perf_hooks";
 import type { NodeProcess } from "./node-process.ts";
-import type { StandIn, StandIns } from "./shim.ts";
+import { passThrough, type Shim, type Shims } from "./shim.ts";
 
-/** One machine, whatever this one is. */
+/** Fixed hardware, independent of the real machine. */
 const CORES = 4;
 const MACHINE_MEMORY = { total: 8 * 1_024 ** 3, free: 4 * 1_024 ** 3 };
 const USER = { uid: 1_000, gid: 1_000, username: "node", homedir: "/home/node", shell: "/bin/sh" };
@@ -12,11 +12,8 @@ const LOOPBACK = {
   ...{ internal: true, cidr: "127.0.0.1/8" },
 };
 
-/** Lets the runtime answer: what a program runs on is no secret, and the same in all its runs. */
-export const asItIs: StandIn = (args, original, self) => Reflect.apply(original, self, args);
-
 /** `node:os` and `navigator`. */
-export function machineFacts({ env, time }: NodeProcess): StandIns {
+export function machineFacts({ env, time }: NodeProcess): Shims {
   const core = (): object => ({
     model: "Virtual CPU",
     speed: 2_000,
@@ -39,13 +36,13 @@ export function machineFacts({ env, time }: NodeProcess): StandIns {
     "node:os.getPriority": () => constants.priority.PRIORITY_NORMAL,
     "node:os.setPriority": () => undefined,
     ...Object.fromEntries(
-      ["arch", "endianness", "machine", "platform", "type"].map((name) => [`node:os.${name}`, asItIs]),
+      ["arch", "endianness", "machine", "platform", "type"].map((name) => [`node:os.${name}`, passThrough]),
     ),
     "navigator.hardwareConcurrency": () => CORES,
     "navigator.language": () => "en-US",
     "navigator.languages": () => ["en-US"],
-    "navigator.platform": asItIs,
-    "navigator.userAgent": asItIs,
+    "navigator.platform": passThrough,
+    "navigator.userAgent": passThrough,
     "process.getuid": () => USER.uid,
     "process.geteuid": () => USER.uid,
     "process.getgid": () => USER.gid,
@@ -66,10 +63,10 @@ const COUNTERS = [
 ];
 
 /** Facts about the process itself. Its memory and processor time never change. */
-export function processFacts({ env }: NodeProcess): StandIns {
-  const cpu: StandIn = ([before]) => (before === undefined ? { ...CPU } : { user: 0, system: 0 });
+export function processFacts({ env }: NodeProcess): Shims {
+  const cpu: Shim = ([before]) => (before === undefined ? { ...CPU } : { user: 0, system: 0 });
   return {
-    // Another one after each start, as in life.
+    // Changes with each restart.
     "process.pid": () => 1_000 + env.incarnation,
     "process.ppid": () => 1,
     "process.memoryUsage": () => ({ ...PROCESS_MEMORY }),
@@ -97,8 +94,8 @@ const HEAP = {
 /** Of `module.constants.compileCacheStatus`. */
 const CACHE_IS_DISABLED = 3;
 
-/** Facts about the runtime that could reveal the real surroundings: thread, terminal, memory. */
-export function runtimeFacts({ time }: NodeProcess): StandIns {
+/** Facts about Node.js that could reveal the real surroundings: thread, terminal, memory. */
+export function runtimeFacts({ time }: NodeProcess): Shims {
   return {
     ...processValues(),
     "node:worker_threads.isMainThread": () => true,
@@ -118,41 +115,41 @@ export function runtimeFacts({ time }: NodeProcess): StandIns {
       ...{ code_and_metadata_size: 1_024 ** 2, bytecode_and_metadata_size: 1_024 ** 2 },
       ...{ external_script_source_size: 1_024 ** 2, cpu_profiler_metadata_size: 0 },
     }),
-    // Asked by those who look for the right build of a native add-on.
+    // Packages call it to select the build of a native add-on.
     "process.report.getReport": () => ({ header: { glibcVersionRuntime: "2.36" }, sharedObjects: [] }),
     "node:module.enableCompileCache": () => ({ status: CACHE_IS_DISABLED }),
     "node:module.flushCompileCache": () => undefined,
     "node:module.getCompileCacheDir": () => undefined,
-    // The loop of a node is never late.
+    // The event loop of a node has no delay.
     "node:perf_hooks.monitorEventLoopDelay": () => {
       const histogram = createHistogram() as unknown as IntervalHistogram;
       return Object.assign(histogram, { enable: () => true, disable: () => true });
     },
     "node:perf_hooks.eventLoopUtilization": () => ({ idle: 0, active: 0, utilization: 0 }),
-    // Told when it is read: the runtime notes it by the real clock.
+    // Returns the time of the read, because Node.js stamps events with the real clock.
     "Event.timeStamp": () => time.now(),
   };
 }
 
-/** Members of `process` that are no functions. Where they can be assigned, the program finds what it assigned. */
-function processValues(): StandIns {
+/** Non-function members of `process`. Writable ones keep the value that the program assigns. */
+function processValues(): Shims {
   const values: Record<string, unknown> = {
     ...{ argv: ["/usr/local/bin/node", "/program.js"], argv0: "node", execArgv: [], execPath: "/usr/local/bin/node" },
     title: "node",
   };
-  const members = Object.keys(values).flatMap((name): [string, StandIn][] => [
+  const members = Object.keys(values).flatMap((name): [string, Shim][] => [
     [`process.${name}`, () => values[name]],
     [`process.${name} =`, ([value]) => void (values[name] = value)],
   ]);
   // A simulated process has no parent, even if the surrounding one has.
   const parent = ["send", "_send", "disconnect", "_disconnect", "connected", "channel", "_channel"].map(
-    (name): [string, StandIn] => [`process.${name}`, () => (name === "connected" ? false : undefined)],
+    (name): [string, Shim] => [`process.${name}`, () => (name === "connected" ? false : undefined)],
   );
   return { ...Object.fromEntries([...members, ...parent]), "process.setSourceMapsEnabled": () => undefined };
 }
 
 /** Objects of a program are never collected, because the time of that depends on the machine. */
-export function weakReferences(): StandIns {
+export function weakReferences(): Shims {
   const held = new WeakMap<object, unknown>();
   const tokens = new WeakSet();
   return {
@@ -182,7 +179,7 @@ const FORMATS = [
   ...["NumberFormat", "Collator", "PluralRules", "RelativeTimeFormat", "ListFormat", "Segmenter", "DurationFormat"],
   "DisplayNames",
 ];
-/** Methods that take a locale, by its place among their arguments. */
+/** Methods that take a locale, with the index of that argument. */
 const METHODS: Readonly<Record<string, number>> = {
   "String.prototype.localeCompare": 1,
   "String.prototype.toLocaleUpperCase": 0,
@@ -196,16 +193,16 @@ const TEMPORAL_TYPES = [
   "Duration",
 ];
 
-/** `Intl` and its kin as on a machine in en-US and UTC. */
-export function locale({ env }: NodeProcess): StandIns {
-  const table: Record<string, StandIn> = {};
+/** `Intl` and related methods, with the defaults en-US and UTC. */
+export function locale({ env }: NodeProcess): Shims {
+  const table: Record<string, Shim> = {};
   for (const [name, place] of Object.entries(METHODS))
     table[name] = (args, original, self) => Reflect.apply(original, self, withLocale(args, place));
   for (const name of FORMATS) {
-    const make: StandIn = (args, original) => original(...withLocale(args, 0));
+    const make: Shim = (args, original) => original(...withLocale(args, 0));
     table[`Intl.${name}`] = table[`new Intl.${name}`] = make;
   }
-  const format: StandIn = (args, original) => original(...inZone(args));
+  const format: Shim = (args, original) => original(...inZone(args));
   table["Intl.DateTimeFormat"] = table["new Intl.DateTimeFormat"] = format;
   for (const name of ["toLocaleString", "toLocaleDateString", "toLocaleTimeString"])
     table[`Date.prototype.${name}`] = (args, original, self) => Reflect.apply(original, self, inZone(args));
@@ -214,7 +211,7 @@ export function locale({ env }: NodeProcess): StandIns {
     table[`Temporal.${type}.toLocaleString`] = (args, original, self) =>
       Reflect.apply(original, self, type === "Instant" ? inZone(args) : withLocale(args, 0));
 
-  // Without a date they tell the present time.
+  // Without a date they format the current time.
   table["Intl.DateTimeFormat.prototype.formatToParts"] = ([date = env.clock.wall()], original, self) =>
     Reflect.apply(original, self, [date]);
   table["Intl.DateTimeFormat.prototype.format"] = (_args, original, self) => {

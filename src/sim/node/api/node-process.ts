@@ -7,10 +7,10 @@ import { Timeline } from "./clock/timeline.ts";
 
 export type OutputName = "stdout" | "stderr";
 
-/** Runs work as the runtime's own: no call in it is trapped, and nothing that it begins belongs to the node. */
+/** Runs work outside the node: its calls are not intercepted, and its async work does not belong to the node. */
 export type Outside = <T>(work: () => T) => T;
 
-/** One process as the runtime's API shows it to its program: what all {@link Area}s share. */
+/** State of one process that all {@link ApiModule}s share. */
 export class NodeProcess {
   readonly env: NodeEnv;
   readonly outside: Outside;
@@ -19,12 +19,12 @@ export class NodeProcess {
   cwd = "/";
   /** Global object of a process that has one of its own. */
   globals: object = {};
-  /** Takes what was written to standard output and error, in pieces as they were written. */
+  /** Receives each chunk that is written to standard output or error. */
   print: (stream: OutputName, text: string) => void = () => undefined;
 
-  /** Called with each server of the runtime before it listens: `net.Server` and what extends it. */
+  /** Called with each server of Node.js before it listens: `net.Server` and what extends it. */
   readonly beforeListen: ((server: Server) => void)[] = [];
-  /** Called when the process has ended, or the simulation: gives back what the runtime would keep for it. */
+  /** Callbacks that release real resources when the process or the run ends. */
   readonly onEnd: (() => void)[] = [];
 
   readonly time: ProcessTime;
@@ -41,10 +41,10 @@ export class NodeProcess {
   }
 }
 
-/** Time between the start of the runtime and a program's first line, µs: no program ever sees a clock at zero. */
+/** Time between the start of Node.js and a program's first line, µs: no program ever sees a clock at zero. */
 const RUNTIME_START_US = 25_000;
 
-/** The time of one process as the runtime's API counts it. */
+/** Time readings of one process. */
 class ProcessTime {
   readonly #clock: Clock;
   readonly #startUs: number;
@@ -66,7 +66,7 @@ class ProcessTime {
     return (this.sinceBootUs() - this.#startUs) / 1_000;
   }
 
-  /** When the process began, ms since the Unix epoch, by the wall clock as it was when first asked. */
+  /** Start of the process, ms since the Unix epoch, by the wall clock at the first read. */
   get origin(): number {
     this.#origin ??= this.#clock.wall() - this.now();
     return this.#origin;

@@ -1,19 +1,15 @@
+import type { Shim } from "../patches/calls.ts";
 import type { NodeProcess } from "./node-process.ts";
 
-/**
- * Replacement for one call of the runtime's API. `original` is the runtime's function. For `new` it creates an
- * object, and `self` is the class that `new` was used on.
- */
-export type StandIn = (args: readonly unknown[], original: Original, self: unknown) => unknown;
-export type Original = (...args: unknown[]) => unknown;
+export { UNSUPPORTED, type AnyFunction as Original, type Shim } from "../patches/calls.ts";
 
 /**
- * Stand-ins of one area by the call's usual name: `setTimeout`, `Date.now`, `new Date`, `node:net.connect`,
- * `process.env`. An assignable member has a second entry, `node:http.globalAgent =`. A call without an entry in any
- * area leaves the simulation, and ends the run with its file and line.
+ * Creates the shims of one API module, by name: `setTimeout`, `Date.now`, `new Date`, `node:net.connect`,
+ * `process.env`. A writable member has a second entry, `node:http.globalAgent =`. A patched call without a shim ends
+ * the run, with its file and line.
  */
-export type Area = (process: NodeProcess) => StandIns;
-export type StandIns = Readonly<Record<string, StandIn>>;
+export type ApiModule = (process: NodeProcess) => Shims;
+export type Shims = Readonly<Record<string, Shim>>;
 
-/** Result for unsupported arguments: the call leaves the simulation. The traps know it by this symbol's name. */
-export const LEAVES = Symbol.for("faultline.leaves");
+/** Makes the real call. It must be deterministic, or reach the real world only through other shims. */
+export const passThrough: Shim = (args, original, self) => Reflect.apply(original, self, args);

@@ -10,56 +10,58 @@ import { subtleCrypto } from "./codecs/subtle-crypto.ts";
 import { dgram } from "./dgram/dgram.ts";
 import { dns } from "./dns.ts";
 import { locale, machineFacts, processFacts, runtimeFacts, weakReferences } from "./facts.ts";
-import { blobs, fetchArea } from "./fetch/fetch-api.ts";
+import { blobs, fetchApi } from "./fetch/fetch-api.ts";
 import { files } from "./files/files-api.ts";
-import { httpArea } from "./http/http-api.ts";
+import { httpApi } from "./http/http-api.ts";
 import { net } from "./net/net.ts";
 import { NodeProcess, type Outside } from "./node-process.ts";
 import { keys } from "./random/key-pairs.ts";
 import { randomness } from "./random/randomness.ts";
 import { signatures } from "./random/signatures.ts";
-import type { Area, StandIn, StandIns } from "./shim.ts";
+import type { ApiModule, Shim, Shims } from "./shim.ts";
 import { stateChannels } from "./state-channels.ts";
 import { tls } from "./tls/tls-api.ts";
 
-/** Every area of the runtime's API that a program finds on its node. */
-const AREAS: readonly Area[] = [
+/** All simulated API modules. */
+const API_MODULES: readonly ApiModule[] = [
   ...[environment, asyncContexts, stateChannels],
   ...[timers, timerPromises, abortSignals, dates, readings, performanceReadings, performanceObservers],
   ...[randomness, keys, signatures],
   ...[machineFacts, processFacts, runtimeFacts, weakReferences, locale],
-  ...[net, dns, dgram, httpArea, tls, fetchArea, blobs, files],
-  // Functions that the runtime runs on other threads.
+  ...[net, dns, dgram, httpApi, tls, fetchApi, blobs, files],
+  // Functions that Node.js runs on other threads.
   ...[compression, cryptoJobs, subtleCrypto, webAssembly],
 ];
 
-/** The stand-ins of one process; they are made when the first is looked for, since most programs need none. */
-export class ProcessStandIns {
+/** The shims of one process. They are created on first use, because most programs need none. */
+export class ProcessShims {
   readonly process: NodeProcess;
-  #table: ReadonlyMap<string, StandIn> | undefined;
+  #table: ReadonlyMap<string, Shim> | undefined;
 
   constructor(env: NodeEnv, outside?: Outside) {
     this.process = new NodeProcess(env, outside);
   }
 
-  /** To be called when the process has ended, or the simulation. */
+  /** Releases real resources when the process or the run ends. */
   end(): void {
     for (const work of this.process.onEnd.splice(0)) work();
   }
 
-  /** To be called when an event of the process has come to rest. */
+  /** Clean-up after an event of the process has drained. */
   get afterEvent(): (() => void) | undefined {
     return this.process.contexts.afterEvent;
   }
 
-  /** @returns nothing for a call that has none, and leaves the simulation. */
-  find(api: string): StandIn | undefined {
-    this.#table ??= this.process.outside(() => new Map(AREAS.flatMap((area) => Object.entries(area(this.process)))));
+  /** @returns `undefined` if the call is not simulated. */
+  find(api: string): Shim | undefined {
+    this.#table ??= this.process.outside(
+      () => new Map(API_MODULES.flatMap((apiModule) => Object.entries(apiModule(this.process)))),
+    );
     return this.#table.get(api);
   }
 }
 
-function environment(process: NodeProcess): StandIns {
+function environment(process: NodeProcess): Shims {
   return {
     "process.env": () => process.variables,
     "process.cwd": () => process.cwd,
@@ -69,8 +71,8 @@ function environment(process: NodeProcess): StandIns {
   };
 }
 
-/** Notices contexts of `AsyncLocalStorage`, and leaves the rest to the runtime. */
-function asyncContexts({ contexts }: NodeProcess): StandIns {
+/** Tracks the use of `AsyncLocalStorage`, and passes the calls through. */
+function asyncContexts({ contexts }: NodeProcess): Shims {
   return {
     "node:async_hooks.AsyncLocalStorage.run": (args, original, self) => {
       contexts.enter();

@@ -1,5 +1,5 @@
 import type { NodeProcess } from "./node-process.ts";
-import type { StandIns } from "./shim.ts";
+import type { Shims } from "./shim.ts";
 
 /** `faultline:lock` is the channel of the state `lock`. */
 const PREFIX = "faultline:";
@@ -55,8 +55,8 @@ function isValue(value: unknown): value is Value {
   return ["string", "number", "boolean"].includes(typeof value);
 }
 
-/** Channels that record states of the node. All others are the runtime's. */
-export function stateChannels(process: NodeProcess): StandIns {
+/** Channels that record states of the node. All others are Node's. */
+export function stateChannels(process: NodeProcess): Shims {
   const channels = new Map<string, StateChannel>();
   const own = (name: unknown): StateChannel | undefined => {
     if (typeof name !== "string" || !name.startsWith(PREFIX)) return undefined;

@@ -8,18 +8,18 @@ type Frames = readonly NodeJS.CallSite[];
  * @returns `undefined` for code without a file.
  */
 export function callerFile(callee: (...args: never[]) => unknown): string | undefined {
-  // Tells a loader of source maps that it needs no mapping: the frame itself names the loaded file.
+  // Bypasses source map support: the raw frame names the loaded file.
   const { stackTraceLimit } = Error;
   const writer = Object.getOwnPropertyDescriptor(Error, "prepareStackTrace");
   try {
     Error.prepareStackTrace = (_error, frames) => frames;
     Error.stackTraceLimit = 10;
-    const place: { stack?: unknown } = {};
-    Error.captureStackTrace(place, callee);
-    for (const frame of place.stack as Frames) {
+    const index: { stack?: unknown } = {};
+    Error.captureStackTrace(index, callee);
+    for (const frame of index.stack as Frames) {
       const file = frame.getFileName() ?? frame.getScriptNameOrSourceURL();
       if (typeof file !== "string" || file === "" || file.startsWith("node:")) continue;
-      return pathOf(file);
+      return toPath(file);
     }
     return undefined;
   } finally {
@@ -29,7 +29,7 @@ export function callerFile(callee: (...args: never[]) => unknown): string | unde
   }
 }
 
-function pathOf(file: string): string {
-  // A loader may add a question to the address, to have the file evaluated anew.
+function toPath(file: string): string {
+  // A loader may append a query to the URL, to force a new evaluation.
   return file.startsWith("file:") ? fileURLToPath(file) : file.replace(/\?[^/]*$/, "");
 }

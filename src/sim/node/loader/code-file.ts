@@ -2,29 +2,31 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { dirname, extname } from "node:path";
 import { pathToFileURL } from "node:url";
+import { sandbox } from "../patches/sandbox.ts";
 import { commonBody } from "./common-code.ts";
 import { esCode } from "./es-code.ts";
-import { packageOf } from "./packages.ts";
+import { findPackage } from "./packages.ts";
 import { isTypeScript, withoutTypes } from "./typescript.ts";
 
 export type Format = "commonjs" | "module" | "json" | "addon";
 
-/** A file of a program, as it was when this process first read it: all nodes and runs of a process see the same. */
+/** A source file of a program, as first read. All nodes and runs of this process share it. */
 export interface CodeFile {
   readonly format: Format;
-  /** JavaScript, or data. */
+  /** JavaScript or JSON. */
   readonly text: string;
-  /** Of the file itself. */
+  /** Hash of the bytes on disk. */
   readonly sha256: string;
 }
 
-/** Hears of each file that a program loads. */
+/** Called for each file that a program loads. */
 export type FileListener = (path: string, sha256: string) => void;
 
-const known = new Map<string, CodeFile>();
+const createFileCache = (): Map<string, CodeFile> => new Map();
 
-/** @throws {SyntaxError} for TypeScript that is none. */
+/** @throws {SyntaxError} for invalid TypeScript. */
 export function codeFile(path: string): CodeFile {
+  const known = sandbox.cached(createFileCache);
   let file = known.get(path);
   if (file === undefined) {
     const bytes = readFileSync(path);
@@ -47,7 +49,7 @@ function read(path: string, source: string): Omit<CodeFile, "sha256"> {
 }
 
 /**
- * @returns nothing where only the file's text tells.
+ * @returns `undefined` if the format depends on the file's content.
  * @see https://nodejs.org/docs/latest-v20.x/api/packages.html#determining-module-system
  */
 function formatByName(path: string): Format | undefined {
@@ -63,7 +65,7 @@ function formatByName(path: string): Format | undefined {
     case ".node":
       return "addon";
     default: {
-      const type = packageOf(dirname(path))?.json.type;
+      const type = findPackage(dirname(path))?.json.type;
       return type === "module" || type === "commonjs" ? type : undefined;
     }
   }

@@ -1,9 +1,10 @@
 import { Script } from "node:vm";
+import { sandbox } from "../patches/sandbox.ts";
 import { Edits, scan } from "./scan.ts";
 import { replaceGeneratedImports, replaceImports } from "./es-rewrite.ts";
 import type { Scope } from "./own-globals.ts";
 
-/** A CommonJS file as a function of what it finds around it. */
+/** The CommonJS module wrapper. */
 export type CommonBody = (
   this: unknown,
   exports: unknown,
@@ -19,10 +20,11 @@ const BEFORE =
   "(function (process, console, globalThis, global, $fload) { return function (exports, require, module, __filename, __dirname) { ";
 const AFTER = "\n} })";
 
-const compiled = new Map<string, { readonly text: string; readonly factory: Factory }>();
+const createCodeCache = (): Map<string, { readonly text: string; readonly factory: Factory }> => new Map();
 
-/** Code of a CommonJS file: compiled once, and made anew for each process. @throws {SyntaxError} */
+/** Compiles a CommonJS file once; each simulated process instantiates it. @throws {SyntaxError} */
 export function commonBody(filename: string, text: string): (scope: Scope, load: Load) => CommonBody {
+  const compiled = sandbox.cached(createCodeCache);
   let code = compiled.get(filename);
   // Loader hooks may return another text for the same file.
   if (code?.text !== text) {
@@ -35,7 +37,7 @@ export function commonBody(filename: string, text: string): (scope: Scope, load:
   return ({ process, console, globals }, load) => factory(process, console, globals, globals, load);
 }
 
-/** Gives `import(…)` a function of ours: the runtime's own would load a module for the whole process. */
+/** Redirects `import(…)` to this loader. The native one would share the module between simulated processes. */
 function withImports(text: string): string {
   if (!/\bimport\s*(?:\(|\/[/*])/.test(text)) return text;
   try {
@@ -44,7 +46,7 @@ function withImports(text: string): string {
     replaceImports(edits, found);
     return edits.done();
   } catch {
-    // No script, or one that only this runtime understands: it says what is wrong.
+    // The parser rejected the file. Node.js then compiles it, or reports the syntax error.
     return text;
   }
 }

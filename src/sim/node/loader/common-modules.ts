@@ -1,8 +1,8 @@
 import { dirname, extname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { Script } from "node:vm";
-import { outsideNodes as outside } from "../patches/calls.ts";
-import { type ResolveOptions, resolveRequire, runtimeModuleClass as runtime } from "./resolve-require.ts";
+import { outsideNodes as outside, sandbox } from "../patches/sandbox.ts";
+import { type ResolveOptions, resolveRequire, nativeModuleClass as runtime } from "./resolve-require.ts";
 import { codeFile, type FileListener } from "./code-file.ts";
 import { commonBody } from "./common-code.ts";
 import type { Scope } from "./own-globals.ts";
@@ -10,7 +10,7 @@ import type { Scope } from "./own-globals.ts";
 export interface ModuleHost {
   readonly scope: Scope;
   readonly onFile: FileListener;
-  /** A module of the runtime, by its name without `node:`. */
+  /** A module of Node.js, by its name without `node:`. */
   builtin(name: string): unknown;
   requireModule(path: string): unknown;
   /** `import(specifier, options)` in a file. */
@@ -35,8 +35,8 @@ export interface CommonModule {
 type Loader = (module: CommonModule, filename: string) => void;
 
 /**
- * `Module` of one process, as `require("module")` gives it. Its parts have the names of the runtime's own, since packages that watch or change
- * what is loaded replace them.
+ * `Module` of one process, as `require("module")` returns it. Its members have the names that Node.js uses, because
+ * require hooks replace them.
  */
 export interface ModuleClass {
   new (id: string, parent?: CommonModule): CommonModule;
@@ -69,7 +69,7 @@ export function makeModuleClass(host: ModuleHost): ModuleClass {
         else module._compile(textOf(filename), filename);
       },
       ".json": (module: CommonModule, filename: string) => {
-        module.exports = dataOf(filename, textOf(filename));
+        module.exports = parseJson(filename, textOf(filename));
       },
       ".node": (_module: CommonModule, filename: string) => {
         throw addonError(filename);
@@ -173,7 +173,7 @@ export function makeModuleClass(host: ModuleHost): ModuleClass {
   return withRest(OwnModule);
 }
 
-/** Gives the class what it does not have itself of the runtime's: `builtinModules`, `isBuiltin`, … All of it can be imported by name. */
+/** Adds the remaining members of the real `Module`, such as `builtinModules` and `isBuiltin`, as named exports. */
 function withRest(own: ModuleClass): ModuleClass {
   const members = { ...Object.getOwnPropertyDescriptors(runtime), ...Object.getOwnPropertyDescriptors(own) };
   for (const [key, descriptor] of Object.entries(members))
@@ -187,13 +187,14 @@ function addonError(filename: string): Error {
   return Object.assign(new Error(message), { code: "ERR_DLOPEN_FAILED" });
 }
 
-/** From this many characters on data is made by code, which takes a quarter of the time. */
+/** From this length on, JSON is compiled as a literal, which evaluates in a quarter of the parse time. */
 const LONG = 10_000;
 
-const makers = new Map<string, { readonly text: string; readonly make: () => unknown }>();
+const createJsonCache = (): Map<string, { readonly text: string; readonly make: () => unknown }> => new Map();
 
 /** Content of a JSON file, parsed again for each process. @throws {SyntaxError} */
-function dataOf(filename: string, text: string): unknown {
+function parseJson(filename: string, text: string): unknown {
+  const makers = sandbox.cached(createJsonCache);
   const known = makers.get(filename);
   if (known?.text === text) return known.make();
   try {

@@ -1,20 +1,21 @@
 import { Script } from "node:vm";
+import { sandbox } from "../patches/sandbox.ts";
 import type { Scope } from "./own-globals.ts";
 import { rewriteModule, type ModuleShape } from "./es-rewrite.ts";
 
-/** Sets the variable of an import, or reads that of an export, by its place in the {@link ModuleShape}. */
-export type SetImport = (place: number, value: unknown) => void;
-export type ReadExport = (place: number) => unknown;
+/** Sets an imported binding, or reads an exported one, by its index in the {@link ModuleShape}. */
+export type SetImport = (index: number, value: unknown) => void;
+export type ReadExport = (index: number) => unknown;
 
 /** Functions called by a module's code. */
 export interface ModuleLink {
-  /** Called once, when functions exist and before anything has run. */
+  /** Called once, after functions are hoisted and before any code runs. */
   bind(set: SetImport, read: ReadExport): void;
-  /** An exported variable has another value. @returns `value`, so that an assignment can stand in the call. */
-  sync(place: number, value?: unknown): unknown;
+  /** Publishes a new value of an exported binding. @returns `value`, so that the call can wrap an assignment. */
+  sync(index: number, value?: unknown): unknown;
 }
 
-/** Runs to the place where functions exist, and with the next step to the end. */
+/** The first step instantiates the module; the second evaluates it. */
 export type ModuleRun = Generator<undefined, void> | AsyncGenerator<undefined, void>;
 type Body = (
   link: ModuleLink,
@@ -23,15 +24,16 @@ type Body = (
 ) => ModuleRun;
 type Factory = (process: unknown, console: unknown, globalThis: unknown, global: unknown) => Body;
 
-/** An ES module as code that is compiled once, and made anew for each process. */
+/** A compiled ES module, which each simulated process instantiates. */
 export interface EsCode extends ModuleShape {
   body(scope: Scope): Body;
 }
 
-const compiled = new Map<string, EsCode>();
+const createCodeCache = (): Map<string, EsCode> => new Map();
 
 /** @param url  Name of the file in stacks. @throws {SyntaxError} for invalid ES modules. */
 export function esCode(url: string, text: string): EsCode {
+  const compiled = sandbox.cached(createCodeCache);
   let code = compiled.get(url);
   if (code === undefined) {
     const { before, text: rewritten, ...shape } = rewriteModule(text);

@@ -1,6 +1,13 @@
 import type { EsCode, ModuleLink, ModuleRun, ReadExport, SetImport } from "./es-code.ts";
 import { UNNAMED, type ForeignName } from "./es-rewrite.ts";
-import { Cell, ForeignModule, type Importable, makeNamespace, type Nowhere, show } from "./foreign-module.ts";
+import {
+  Binding,
+  ForeignModule,
+  type Importable,
+  makeNamespace,
+  type Unresolved,
+  defineBinding,
+} from "./foreign-module.ts";
 import type { Scope } from "./own-globals.ts";
 import { isTypeScript } from "./typescript.ts";
 
@@ -11,32 +18,32 @@ export interface ModuleContext {
   readonly load: (specifier: unknown, options?: unknown) => Promise<unknown>;
 }
 
-/** An ES module of one process: its variables, and those of others that it imports. */
+/** An instance of an ES module in one simulated process, with its live bindings. */
 export class EsModule implements Importable, ModuleLink {
   readonly url: string;
   readonly code: EsCode;
   /** Its dependencies, in the order in which they run before it. */
   readonly requests: (EsModule | ForeignModule)[] = [];
-  /** Of a module that waits: settles when its functions exist. Only from then on its code begins at once when it is told to. */
+  /** With top-level await: settles when the module is instantiated. Only then does evaluation start synchronously. */
   readonly ready: Promise<unknown> | undefined;
-  readonly #cells: readonly Cell[];
+  readonly #bindings: readonly Binding[];
   readonly #run: ModuleRun;
   #set: SetImport = () => undefined;
   #read: ReadExport = () => undefined;
   #namespace: object | undefined;
-  readonly #namespaceCell = new Cell();
-  /** Exports of other modules under names of this one. */
-  readonly #passed = new Map<string, Cell | Nowhere>();
+  readonly #namespaceBinding = new Binding();
+  /** Resolved re-exports. */
+  readonly #reExports = new Map<string, Binding | Unresolved>();
 
   constructor(url: string, code: EsCode, { scope, meta, load }: ModuleContext) {
     this.url = url;
     this.code = code;
-    this.#cells = code.variables.map(() => new Cell());
+    this.#bindings = code.variables.map(() => new Binding());
     this.#run = code.body(scope)(this, meta, load);
-    // To the place where its functions exist.
+    // Instantiates the module, which hoists its functions.
     const first = this.#run.next();
     this.ready = code.isAsync ? (first as Promise<unknown>) : undefined;
-    for (const { place, isFunction } of code.variables) if (isFunction) this.sync(place);
+    for (const { index: place, isFunction } of code.variables) if (isFunction) this.sync(place);
   }
 
   /** {@link ModuleLink} */
@@ -46,35 +53,35 @@ export class EsModule implements Importable, ModuleLink {
   }
 
   /** {@link ModuleLink} */
-  sync(place: number, value?: unknown): unknown {
-    const cell = this.#cells[place] as Cell;
+  sync(index: number, value?: unknown): unknown {
+    const binding = this.#bindings[index] as Binding;
     try {
-      cell.set(this.#named(place, this.#read(place)));
+      binding.set(this.#named(index, this.#read(index)));
     } catch {
       // Another variable of this name was assigned, before this one is declared.
     }
     return value;
   }
 
-  /** @throws {SyntaxError} for an import that leads nowhere. */
+  /** Links the imports. @throws {SyntaxError} for an unresolvable import. */
   connect(): void {
-    for (const [place, { request, name }] of this.code.imports.entries()) {
+    for (const [index, { request, name }] of this.code.imports.entries()) {
       const from = this.requests[request] as Importable;
       if (name === undefined) {
-        this.#set(place, from.namespace);
+        this.#set(index, from.namespace);
         continue;
       }
-      const cell = from.cell(name);
-      if (typeof cell !== "string") {
-        cell.follow((value) => {
-          this.#set(place, value);
+      const binding = from.binding(name);
+      if (typeof binding !== "string") {
+        binding.follow((value) => {
+          this.#set(index, value);
         });
-      } else if (!isTypeScript(this.url)) throw this.#noExport(request, name, cell);
-      // Else the name of a type, which is passed on.
+      } else if (!isTypeScript(this.url)) throw this.#noExport(request, name, binding);
+      // Otherwise it is a re-exported type.
     }
   }
 
-  /** Runs its code. @returns a promise for a module that waits. */
+  /** Evaluates the module. @returns a promise if it has top-level await. */
   execute(): Promise<unknown> | undefined {
     for (const { request, name } of isTypeScript(this.url) ? [] : this.code.imports) {
       const from = this.requests[request];
@@ -101,21 +108,21 @@ export class EsModule implements Importable, ModuleLink {
     return namespace;
   }
 
-  get namespaceCell(): Cell {
-    this.#namespaceCell.set(this.namespace);
-    return this.#namespaceCell;
+  get namespaceBinding(): Binding {
+    this.#namespaceBinding.set(this.namespace);
+    return this.#namespaceBinding;
   }
 
-  cell(name: string): Cell | Nowhere {
+  binding(name: string): Binding | Unresolved {
     const own = this.code.exports.get(name);
-    if (typeof own === "number") return this.#cells[own] as Cell;
-    const known = this.#passed.get(name);
+    if (typeof own === "number") return this.#bindings[own] as Binding;
+    const known = this.#reExports.get(name);
     if (known !== undefined) return known;
-    // For who comes back here on the way: modules may pass on each other's exports.
-    this.#passed.set(name, "missing");
-    const found = own === undefined ? this.#passedOn(name) : this.#foreign(own);
-    if (found === "missing") this.#passed.delete(name);
-    else this.#passed.set(name, found);
+    // Breaks cycles, because modules may re-export each other.
+    this.#reExports.set(name, "missing");
+    const found = own === undefined ? this.#resolveStar(name) : this.#foreign(own);
+    if (found === "missing") this.#reExports.delete(name);
+    else this.#reExports.set(name, found);
     return found;
   }
 
@@ -127,16 +134,16 @@ export class EsModule implements Importable, ModuleLink {
       for (const name of (this.requests[star] as Importable).names(seen)) if (name !== "default") yield name;
   }
 
-  /** Shows every export, in the order of their names. */
+  /** Defines all exports on the namespace, sorted by name. */
   #fill(namespace: object): void {
     for (const name of [...new Set(this.names())].sort()) {
-      const cell = this.cell(name);
+      const binding = this.binding(name);
       Reflect.deleteProperty(namespace, name);
-      if (typeof cell !== "string") show(namespace, name, cell);
+      if (typeof binding !== "string") defineBinding(namespace, name, binding);
     }
   }
 
-  /** CommonJS files whose every export is passed on, and which have not run. */
+  /** CommonJS modules behind `export *` that have not run yet. */
   *#unknown(seen = new Set<EsModule>()): Iterable<ForeignModule> {
     if (seen.has(this)) return;
     seen.add(this);
@@ -147,38 +154,39 @@ export class EsModule implements Importable, ModuleLink {
     }
   }
 
-  #foreign({ request, name }: ForeignName): Cell | Nowhere {
+  #foreign({ request, name }: ForeignName): Binding | Unresolved {
     const from = this.requests[request] as Importable;
-    return name === undefined ? from.namespaceCell : from.cell(name);
+    return name === undefined ? from.namespaceBinding : from.binding(name);
   }
 
-  /** Finds a name among those of modules whose every export is passed on. */
-  #passedOn(name: string): Cell | Nowhere {
+  /** Resolves a name through `export *` declarations. */
+  #resolveStar(name: string): Binding | Unresolved {
     if (name === "default") return "missing";
     const from = this.code.stars.map((star) => this.requests[star] as EsModule | ForeignModule);
     const isKnown = (one: Importable): boolean => !(one instanceof ForeignModule) || one.isLoaded;
-    let found: Cell | undefined;
+    let found: Binding | undefined;
     for (const one of from.filter(isKnown)) {
-      const cell = one.cell(name);
-      if (cell === "ambiguous" || (found !== undefined && cell !== "missing" && cell !== found)) return "ambiguous";
-      if (cell !== "missing") found = cell;
+      const binding = one.binding(name);
+      if (binding === "ambiguous" || (found !== undefined && binding !== "missing" && binding !== found))
+        return "ambiguous";
+      if (binding !== "missing") found = binding;
     }
     // Exports of a CommonJS file are known after it has run.
-    return found ?? from.find((one) => !isKnown(one))?.cell(name) ?? "missing";
+    return found ?? from.find((one) => !isKnown(one))?.binding(name) ?? "missing";
   }
 
   #syncAll(): void {
-    for (const place of this.#cells.keys()) this.sync(place);
+    for (const index of this.#bindings.keys()) this.sync(index);
   }
 
   /** Names an anonymous `export default`. */
-  #named(place: number, value: unknown): unknown {
-    if (this.code.variables[place]?.isUnnamed === true && typeof value === "function" && value.name === UNNAMED)
+  #named(index: number, value: unknown): unknown {
+    if (this.code.variables[index]?.isUnnamed === true && typeof value === "function" && value.name === UNNAMED)
       Object.defineProperty(value, "name", { value: "default", configurable: true });
     return value;
   }
 
-  #noExport(request: number, name: string, why: Nowhere): SyntaxError {
+  #noExport(request: number, name: string, why: Unresolved): SyntaxError {
     const { specifier = "" } = this.code.requests[request] ?? {};
     const module = `The requested module '${specifier}'`;
     if (why === "ambiguous") return new SyntaxError(`${module} contains conflicting star exports for name '${name}'`);

@@ -1,11 +1,11 @@
 import { dirname } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { outsideNodes as outside } from "../patches/sandbox.ts";
 import { esCode } from "./es-code.ts";
 import { EsModule } from "./es-module.ts";
 import type { ModuleRequest } from "./es-rewrite.ts";
 import { Evaluator } from "./evaluate.ts";
 import { ForeignModule } from "./foreign-module.ts";
-import { outsideNodes as outside } from "../patches/calls.ts";
 import type { Scope } from "./own-globals.ts";
 import { isTypeScript } from "./typescript.ts";
 import { resolveImport } from "./resolve-import.ts";
@@ -14,14 +14,14 @@ import { codeFile, type FileListener } from "./code-file.ts";
 export interface EsHost {
   readonly scope: Scope;
   readonly onFile: FileListener;
-  /** A module of the runtime, by its name without `node:`. */
+  /** A module of Node.js, by its name without `node:`. */
   builtin(name: string): unknown;
   require(path: string): unknown;
 }
 
 type Importable = EsModule | ForeignModule;
 
-/** Modules that belong together: what was asked for, and the ES modules that came with it. */
+/** A requested module, and the ES modules that were newly loaded for it. */
 interface Graph {
   readonly root: Importable;
   readonly modules: readonly EsModule[];
@@ -41,13 +41,13 @@ export class EsModules {
     return this.#run(this.#graph((added) => this.#request({ specifier: String(specifier), type }, from, added)));
   }
 
-  /** Runs a file as `node FILE` would. @returns what it exports, or a promise of that when something in it waits. */
+  /** Runs a file as `node FILE` would. @returns its exports, or a promise of them after top-level await. */
   run(path: string): object | Promise<object> {
     const graph = this.#graph((added) => this.#load(pathToFileURL(path).href, added));
     return graph.modules.some(({ ready }) => ready !== undefined) ? this.#run(graph) : this.#runNow(graph.root);
   }
 
-  /** `require` of an ES module. @throws an error `ERR_REQUIRE_ASYNC_MODULE` when something in it waits. */
+  /** `require` of an ES module. @throws `ERR_REQUIRE_ASYNC_MODULE` if its graph has top-level await. */
   require(path: string): unknown {
     const { root } = this.#graph((added) => this.#load(pathToFileURL(path).href, added));
     if (waits(root)) {
@@ -62,7 +62,7 @@ export class EsModules {
     return Object.create(null, marked) as object;
   }
 
-  /** Loads modules, and joins their variables before anything runs. Of a graph with an error nothing is kept. */
+  /** Loads and links a module graph. After an error none of its modules stay cached. */
   #graph(load: (added: string[]) => Importable): Graph {
     const added: string[] = [];
     try {
@@ -111,7 +111,7 @@ export class EsModules {
     );
     this.#modules.set(url, module);
     added.push(url);
-    // Nothing in the runtime's own modules runs now, and what they export is known at once.
+    // Built-in modules run no code here, and their exports are known at once.
     if (format === "builtin") module.evaluate();
     return module;
   }

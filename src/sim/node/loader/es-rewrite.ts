@@ -13,38 +13,38 @@ import { Edits, namesOf, scan, type Scan } from "./scan.ts";
 
 export interface ModuleRequest {
   readonly specifier: string;
-  /** Of its attributes, `type`. */
+  /** The import attribute `type`. */
   readonly type: string | undefined;
 }
 
-/** An export of another module: by its name, or all of them as an object. */
+/** Reference to an export of another module, or to its namespace. */
 export interface ForeignName {
-  /** Its place among the requests. */
+  /** Index in the requests. */
   readonly request: number;
   /** `undefined` for the namespace. */
   readonly name: string | undefined;
 }
 
 export interface OwnName {
-  readonly place: number;
-  /** A function, which exists before anything has run. */
+  readonly index: number;
+  /** True for a hoisted function. */
   readonly isFunction: boolean;
-  /** Made for an `export default` without a name. */
+  /** True for an anonymous `export default`. */
   readonly isUnnamed: boolean;
 }
 
-/** Imports and exports of one module. Its code calls them by their places here. */
+/** Imports and exports of one module. Its rewritten code refers to them by index. */
 export interface ModuleShape {
   readonly requests: readonly ModuleRequest[];
   readonly imports: readonly ForeignName[];
   readonly variables: readonly OwnName[];
-  /** By exported name: the place of a variable, or an export that is passed on. */
+  /** By exported name: the index of a variable, or a re-export. */
   readonly exports: ReadonlyMap<string, number | ForeignName>;
-  /** Requests whose every export is passed on. */
+  /** Requests of `export *` declarations. */
   readonly stars: readonly number[];
-  /** It waits at its top level. */
+  /** True if it has top-level await. */
   readonly isAsync: boolean;
-  /** It has an import, an export, `import.meta` or waits at its top level: no script does. */
+  /** True if it has module syntax: an import, an export, `import.meta` or top-level await. */
   readonly isModule: boolean;
 }
 
@@ -61,16 +61,16 @@ export const META = "$fmeta";
 /** Name of an anonymous `export default`. */
 export const UNNAMED = "$default";
 
-/** Puts functions of ours where a file says `import(…)` and `import.meta`. */
+/** Redirects `import(…)` and `import.meta` to this loader. */
 export function replaceImports(edits: Edits, { loads, metas }: Scan): void {
   for (const start of loads) edits.over(start, start + "import".length, IMPORT);
   for (const start of metas) edits.over(start, start + "import.meta".length, META);
 }
 
-/** The beginning of code in a text that is given to `Function` or `eval`, up to an `import(…)` in it. */
+/** Matches `import(…)` in a string that is passed to `Function` or `eval`. */
 const GENERATED = /(\b(?:Function|eval)\s*\([^;]{0,200}?["'`](?:\s*return\s+)?)import(?=\s*\()/g;
 
-/** Does the same in code that a file has as a text: compilers to CommonJS leave no other way to import an ES module. */
+/** Redirects `import(…)` in generated code, by which compiled CommonJS imports ES modules. */
 export function replaceGeneratedImports(text: string): string {
   return text.replace(GENERATED, (_all, before: string) => before + IMPORT);
 }
@@ -79,7 +79,7 @@ export function replaceGeneratedImports(text: string): string {
  * Turns an ES module into the body of a generator function with the same meaning:
  *
  * - Its first step binds imports and exports: functions exist then, and other variables throw until they are declared, as in a module.
- * - An import is a variable, set whenever the exporter tells that its own has changed (`sync`).
+ * - An import is a variable, set whenever the exporter publishes a change (`sync`).
  * - A module that waits at its top level is an async generator.
  *
  * Lines stay as they are, and so do columns but behind an exported variable or an assignment to one: errors name the right place without a map.
@@ -101,7 +101,7 @@ class ModuleRewriter {
   readonly #stars: number[] = [];
   /** Variables that are exported, by their names in the code. */
   readonly #variables = new Map<string, OwnName>();
-  /** Exported name and local one, of `export { … }`: what is exported may be declared further down. */
+  /** Pairs of `export { … }`, resolved at the end because a variable may be declared later. */
   readonly #lists: (readonly [exported: string, local: string])[] = [];
 
   constructor(text: string) {
@@ -118,10 +118,10 @@ class ModuleRewriter {
     );
     for (const [exported, local] of this.#lists)
       this.#exports.set(exported, this.#imports.get(local) ?? this.#export(local, functions.has(local)));
-    const placesOf = (names: readonly string[]): number[] =>
-      names.flatMap((name) => this.#variables.get(name)?.place ?? []);
+    const findIndexes = (names: readonly string[]): number[] =>
+      names.flatMap((name) => this.#variables.get(name)?.index ?? []);
     for (const { start, end, names, body } of writes()) {
-      const calls = placesOf(names).map((place) => `${LINK}.sync(${String(place)}`);
+      const calls = findIndexes(names).map((index) => `${LINK}.sync(${String(index)}`);
       if (calls.length === 0) continue;
       if (body === undefined) {
         this.#edits.insert(start, calls.map((call) => `${call}, `).join(""));
@@ -133,7 +133,7 @@ class ModuleRewriter {
     }
     for (const node of declarations) {
       if (node === undefined || node.type === "FunctionDeclaration") continue;
-      const calls = placesOf(declaredBy(node)).map((place) => `;${LINK}.sync(${String(place)});`);
+      const calls = findIndexes(declaredBy(node)).map((index) => `;${LINK}.sync(${String(index)});`);
       if (calls.length > 0) this.#edits.insert(node.end, calls.join(""));
     }
     replaceImports(this.#edits, this.#scan);
@@ -153,8 +153,8 @@ class ModuleRewriter {
 
   #before(isAsync: boolean): string {
     const imports = [...this.#imports.keys()];
-    const setters = imports.map((name, place) => `case ${String(place)}: ${name} = $fvalue; break;`);
-    const readers = [...this.#variables.keys()].map((name, place) => `case ${String(place)}: return ${name};`);
+    const setters = imports.map((name, index) => `case ${String(index)}: ${name} = $fvalue; break;`);
+    const readers = [...this.#variables.keys()].map((name, index) => `case ${String(index)}: return ${name};`);
     return [
       "(function (process, console, globalThis, global) {",
       `return ${isAsync ? "async " : ""}function* (${LINK}, ${META}, ${IMPORT}) { "use strict";`,
@@ -165,7 +165,7 @@ class ModuleRewriter {
     ].join(" ");
   }
 
-  /** Takes what a statement imports and exports, and leaves what it declares. */
+  /** Records the imports and exports of a statement, and leaves only its declaration. */
   #withoutModuleSyntax(node: Statement | ModuleDeclaration): Declaration | undefined {
     switch (node.type) {
       case "ImportDeclaration":
@@ -195,8 +195,8 @@ class ModuleRewriter {
     const specifier = String(source.value);
     const attribute = attributes.find(({ key }) => nameOf(key) === "type");
     const type = attribute === undefined ? undefined : String(attribute.value.value);
-    const place = this.#requests.findIndex((one) => one.specifier === specifier && one.type === type);
-    return place >= 0 ? place : this.#requests.push({ specifier, type }) - 1;
+    const index = this.#requests.findIndex((one) => one.specifier === specifier && one.type === type);
+    return index >= 0 ? index : this.#requests.push({ specifier, type }) - 1;
   }
 
   #import(node: ImportDeclaration): void {
@@ -234,9 +234,9 @@ class ModuleRewriter {
     const isFunction = declaration.type === "FunctionDeclaration";
     const isNamed = (isFunction || declaration.type === "ClassDeclaration") && declaration.id !== null;
     const name = isNamed ? declaration.id.name : UNNAMED;
-    const place = this.#export(name, isFunction, !isNamed);
-    this.#exports.set("default", place);
-    // Not to where the declaration begins: it may stand in parentheses.
+    const index = this.#export(name, isFunction, !isNamed);
+    this.#exports.set("default", index);
+    // The declaration's start cannot be used, because it may be in parentheses.
     const after = this.#match(/export(?:\s|\/\*[^]*?\*\/|\/\/.*)*default/y, start);
     if (isNamed) {
       this.#edits.over(start, after, ";");
@@ -250,24 +250,24 @@ class ModuleRewriter {
       return undefined;
     }
     this.#edits.over(start, after, `let ${UNNAMED}=`);
-    this.#edits.insert(end, `;${LINK}.sync(${String(place)});`);
+    this.#edits.insert(end, `;${LINK}.sync(${String(index)});`);
     return undefined;
   }
 
-  /** Where what a sticky pattern finds at `start` ends. */
+  /** End offset of a sticky pattern's match at `start`. */
   #match(pattern: RegExp, start: number): number {
     pattern.lastIndex = start;
     pattern.test(this.#text);
     return pattern.lastIndex;
   }
 
-  /** @returns the place of a variable that is exported. */
+  /** @returns the index of an exported variable. */
   #export(name: string, isFunction: boolean, isUnnamed = false): number {
     const known = this.#variables.get(name);
-    if (known !== undefined) return known.place;
-    const place = this.#variables.size;
-    this.#variables.set(name, { place, isFunction, isUnnamed });
-    return place;
+    if (known !== undefined) return known.index;
+    const index = this.#variables.size;
+    this.#variables.set(name, { index, isFunction, isUnnamed });
+    return index;
   }
 }
 

@@ -8,22 +8,22 @@ interface Evaluation {
   dfsIndex: number;
   dfsAncestorIndex: number;
   cycleRoot: EsModule | undefined;
-  /** When its waiting began, in order; `undefined` while it does not wait. */
+  /** [[AsyncEvaluationOrder]]; `undefined` unless it evaluates asynchronously. */
   asyncOrder: number | undefined;
   pendingDependencies: number;
   readonly asyncParents: EsModule[];
   /** Set on the root of a cycle while a caller waits for it. */
-  promise: PromiseWithEnds | undefined;
+  promise: Deferred | undefined;
 }
 
-interface PromiseWithEnds {
+interface Deferred {
   readonly promise: Promise<void>;
   readonly resolve: () => void;
   readonly reject: (reason: unknown) => void;
 }
 
 /**
- * Runs ES modules of one process in the order that the language prescribes, also where some of them wait at their top level.
+ * Evaluates the ES modules of one process in the specified order, including top-level await.
  *
  * @see https://tc39.es/ecma262/#sec-moduleevaluation
  */
@@ -31,7 +31,7 @@ export class Evaluator {
   readonly #evaluations = new WeakMap<EsModule, Evaluation>();
   #asyncModules = 0;
 
-  /** @returns a promise when something waits; else everything has run. @throws what the code threw. */
+  /** @returns a promise if evaluation is asynchronous. @throws the error of a module's code. */
   evaluate(module: EsModule): Promise<void> | undefined {
     const before = this.#of(module);
     const root =
@@ -46,7 +46,7 @@ export class Evaluator {
       throw reason;
     }
     if (state.asyncOrder === undefined) return undefined;
-    state.promise = promiseWithEnds();
+    state.promise = createDeferred();
     return state.promise.promise;
   }
 
@@ -108,7 +108,7 @@ export class Evaluator {
     other.asyncParents.push(module);
   }
 
-  /** A cycle is complete: who needs any of its modules waits for its root. */
+  /** Completes a strongly connected component. Importers of its modules wait for its root. */
   #close(root: EsModule, stack: EsModule[]): void {
     for (const one of stack.splice(stack.indexOf(root))) {
       const state = this.#of(one);
@@ -178,10 +178,10 @@ export class Evaluator {
   }
 }
 
-function promiseWithEnds(): PromiseWithEnds {
-  let ends: Omit<PromiseWithEnds, "promise"> | undefined;
+function createDeferred(): Deferred {
+  let ends: Omit<Deferred, "promise"> | undefined;
   const promise = new Promise<void>((resolve, reject) => {
     ends = { resolve, reject };
   });
-  return { promise, ...(ends as Omit<PromiseWithEnds, "promise">) };
+  return { promise, ...(ends as Omit<Deferred, "promise">) };
 }

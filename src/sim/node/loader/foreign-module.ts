@@ -1,5 +1,5 @@
-/** An exported variable, as those who import it see it. */
-export class Cell {
+/** A live binding of an export. */
+export class Binding {
   value: unknown = undefined;
   isSet = false;
   #followers: ((value: unknown) => void)[] | undefined;
@@ -18,48 +18,50 @@ export class Cell {
   }
 }
 
-/** Why a name leads to no variable: nothing exports it, or two modules do whose every export is passed on. */
-export type Nowhere = "missing" | "ambiguous";
+/** Reason for an unresolved export: no module has it, or two `export *` declarations conflict. */
+export type Unresolved = "missing" | "ambiguous";
 
-/** Something that `import` gives. */
+/** An imported module. */
 export interface Importable {
-  /** An object with every export, and a variable that holds it. */
+  /** The namespace object, and a binding that holds it. */
   readonly namespace: object;
-  readonly namespaceCell: Cell;
+  readonly namespaceBinding: Binding;
   /** The variable behind an exported name. */
-  cell(name: string): Cell | Nowhere;
+  binding(name: string): Binding | Unresolved;
   /** Every exported name; of a CommonJS file none before it has run. */
   names(seen?: Set<Importable>): Iterable<string>;
 }
 
-/** An object as `import * as` gives it. */
+/** Creates an empty module namespace object. */
 export function makeNamespace(): object {
   return Object.defineProperty(Object.create(null) as object, Symbol.toStringTag, { value: "Module" });
 }
 
-/** Shows a variable in a namespace: as a plain property, which is read as fast as any, but cannot be assigned. */
-export function show(namespace: object, name: string, cell: Cell): void {
+/** Defines a binding on a namespace as a read-only data property, which is faster than a getter. */
+export function defineBinding(namespace: object, name: string, binding: Binding): void {
   const define = (value: unknown): void => {
     Object.defineProperty(namespace, name, { value, enumerable: true, configurable: true });
   };
-  if (!cell.isSet) define(undefined);
-  cell.follow(define);
+  if (!binding.isSet) define(undefined);
+  binding.follow(define);
 }
 
-/** Result of an `import` of anything but an ES module: its value is `default`, and its members are exports, too. */
+/**
+ * A CommonJS, JSON or built-in module, as `import` sees it. Its value is `default`, and its members are named exports.
+ */
 export class ForeignModule implements Importable {
   readonly namespace = makeNamespace();
-  readonly namespaceCell = new Cell();
+  readonly namespaceBinding = new Binding();
   readonly #load: () => unknown;
-  readonly #cells = new Map<string, Cell>();
+  readonly #bindings = new Map<string, Binding>();
   #state: "new" | "loading" | "loaded" = "new";
   readonly #listeners: (() => void)[] = [];
   #error: { readonly reason: unknown } | undefined;
 
-  /** @param load  Gives the module's one value: `module.exports`, the runtime's own module, or data. */
+  /** @param load  Gives the module's one value: `module.exports`, Node's own module, or data. */
   constructor(load: () => unknown) {
     this.#load = load;
-    this.namespaceCell.set(this.namespace);
+    this.namespaceBinding.set(this.namespace);
   }
 
   /** True if all its exports are known. */
@@ -67,7 +69,7 @@ export class ForeignModule implements Importable {
     return this.#state === "loaded";
   }
 
-  /** Runs it, the first time; later it throws what it threw then. */
+  /** Evaluates the module once. Later calls rethrow its error, if any. */
   evaluate(): void {
     if (this.#error !== undefined) throw this.#error.reason;
     if (this.#state !== "new") return;
@@ -87,13 +89,13 @@ export class ForeignModule implements Importable {
     this.#listeners.push(listener);
   }
 
-  cell(name: string): Cell | Nowhere {
-    const known = this.#cells.get(name);
+  binding(name: string): Binding | Unresolved {
+    const known = this.#bindings.get(name);
     if (known !== undefined) return known;
     if (this.isLoaded) return "missing";
-    const cell = new Cell();
-    this.#cells.set(name, cell);
-    return cell;
+    const binding = new Binding();
+    this.#bindings.set(name, binding);
+    return binding;
   }
 
   names(): Iterable<string> {
@@ -103,13 +105,13 @@ export class ForeignModule implements Importable {
   #take(value: unknown): void {
     const isObject = (typeof value === "object" || typeof value === "function") && value !== null;
     const members = isObject
-      ? [...namesOf(value), ...["__esModule", ...this.#cells.keys()].filter((name) => Object.hasOwn(value, name))]
+      ? [...namesOf(value), ...["__esModule", ...this.#bindings.keys()].filter((name) => Object.hasOwn(value, name))]
       : [];
     for (const name of [...new Set([...members, "default"])].sort()) {
-      const cell = this.#cells.get(name) ?? new Cell();
-      this.#cells.set(name, cell);
-      cell.set(name === "default" ? value : Reflect.get(value as object, name));
-      show(this.namespace, name, cell);
+      const binding = this.#bindings.get(name) ?? new Binding();
+      this.#bindings.set(name, binding);
+      binding.set(name === "default" ? value : Reflect.get(value as object, name));
+      defineBinding(this.namespace, name, binding);
     }
   }
 }

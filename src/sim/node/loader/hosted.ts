@@ -21,24 +21,26 @@ export interface HostedOptions<Exports = never> {
   readonly args?: readonly string[];
   /** The working directory, relative as `run` is. Default: the folder of the file's package. */
   readonly cwd?: string | URL;
-  /** States that its lines give. */
+  /** Patterns that derive states from printed lines. */
   readonly observe?: Observe;
   /** For a file that only exports: starts what it exports. */
   readonly start?: (exports: Exports, env: NodeEnv) => unknown;
 }
 
-/** A {@link Program} that is a file, and what scenarios want to know of it. */
+/** A {@link Program} that runs a Node.js file. */
 export interface HostedProgram extends Program {
   readonly file: string;
   readonly observe?: Observe;
-  /** The same program, for who hears of each file that a node loads. */
+  /** Returns a copy that reports each loaded file. */
+  withLoadListener(onFile: FileListener): Program;
+  /** The earlier name of {@link HostedProgram.withLoadListener}. */
   heardBy(onFile: FileListener): Program;
 }
 
 /**
- * A program that is a file of everyday Node.js, as it is in production, with its packages.
+ * Creates a program from an unmodified Node.js file and its packages.
  *
- * @throws {FaultlineError} `HOSTED_FILE` when there is no such file, `HOSTED_OBSERVE` when a pattern cannot be right.
+ * @throws {FaultlineError} `HOSTED_FILE` when there is no such file, `HOSTED_OBSERVE` when a pattern is invalid.
  * @example
  * const worker = hosted({ run: "./worker.js", env: { REDIS_URL: "redis://redis1:6379", ID: "{id}" } });
  */
@@ -46,7 +48,7 @@ export function hosted<Exports = never>(options: HostedOptions<Exports>): Hosted
   const { run, observe, cwd, start, ...others } = options;
   const caller = callerFile(hosted);
   const base = caller === undefined ? resolve() : dirname(caller);
-  const file = pathOf(run, base);
+  const file = toPath(run, base);
   if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true)
     throw new FaultlineError("HOSTED_FILE", `File ${file} of hosted({ run: "${String(run)}" }) not found.`, {
       file,
@@ -62,18 +64,20 @@ export function hosted<Exports = never>(options: HostedOptions<Exports>): Hosted
     ...others,
     file,
     name: options.name ?? basename(file),
-    ...(cwd === undefined ? {} : { cwd: pathOf(cwd, base) }),
+    ...(cwd === undefined ? {} : { cwd: toPath(cwd, base) }),
     ...(start === undefined ? {} : { start }),
     ...(observe === undefined ? {} : { onLine: lineReader(observe) }),
   };
+  const withLoadListener = (onFile: FileListener): Program => hostedProgram({ ...settings, onFile });
   return {
     ...hostedProgram(settings),
     file,
     ...(observe === undefined ? {} : { observe }),
-    heardBy: (onFile) => hostedProgram({ ...settings, onFile }),
+    withLoadListener,
+    heardBy: withLoadListener,
   };
 }
 
-function pathOf(path: string | URL, base: string): string {
+function toPath(path: string | URL, base: string): string {
   return path instanceof URL || path.startsWith("file:") ? fileURLToPath(path) : resolve(base, path);
 }

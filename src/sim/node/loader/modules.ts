@@ -1,23 +1,23 @@
 import { dirname, join } from "node:path";
+import { outsideNodes as outside } from "../patches/sandbox.ts";
 import { makeModuleClass, type ModuleClass } from "./common-modules.ts";
 import { EsModules } from "./es-modules.ts";
-import { outsideNodes as outside } from "../patches/calls.ts";
 import type { Scope } from "./own-globals.ts";
-import { packageOf } from "./packages.ts";
-import { ownBuiltin } from "./resolve-require.ts";
+import { findPackage } from "./packages.ts";
+import { copyBuiltin } from "./resolve-require.ts";
 import { codeFile, type FileListener } from "./code-file.ts";
 
-/** Every module of one process. Nothing in them is shared with another process, or with its next start. */
+/** Module registry of one incarnation. No module instance is shared with another process or a restart. */
 export class Modules {
   readonly #common: ModuleClass;
   readonly #es: EsModules;
 
-  constructor({ scope, onFile: tell }: { readonly scope: Scope; readonly onFile: FileListener }) {
-    const onFile = withPackages(tell);
+  constructor({ scope, onFile: report }: { readonly scope: Scope; readonly onFile: FileListener }) {
+    const onFile = withPackages(report);
     const { process, console } = scope;
     const builtins = new Map<string, unknown>(Object.entries({ process, console }));
     const builtin = (name: string): unknown => {
-      if (!builtins.has(name)) builtins.set(name, ownBuiltin(name));
+      if (!builtins.has(name)) builtins.set(name, copyBuiltin(name));
       return builtins.get(name);
     };
     this.#es = new EsModules({ scope, onFile, builtin, require: (path) => this.#common._load(path, undefined) });
@@ -36,22 +36,22 @@ export class Modules {
     return this.#es.import(specifier, options, from);
   }
 
-  /** Runs a file as `node FILE` would. @returns what it exports, or a promise of that when something in it waits. */
+  /** Runs a file as `node FILE` would. @returns its exports, or a promise of them after top-level await. */
   run(file: string): unknown {
     const isModule = outside(() => codeFile(file)).format === "module";
     return isModule ? this.#es.run(file) : this.#common._load(file, undefined, true);
   }
 }
 
-/** Also tells the `package.json` of each file, which says how it is read and which version it is. */
-function withPackages(tell: FileListener): FileListener {
-  const told = new Set<string>();
+/** Also reports the `package.json` of each file, which decides its format and version. */
+function withPackages(report: FileListener): FileListener {
+  const reported = new Set<string>();
   return (path, sha256) => {
-    tell(path, sha256);
-    const folder = outside(() => packageOf(dirname(path)))?.folder;
-    if (folder === undefined || told.has(folder)) return;
-    told.add(folder);
+    report(path, sha256);
+    const folder = outside(() => findPackage(dirname(path)))?.folder;
+    if (folder === undefined || reported.has(folder)) return;
+    reported.add(folder);
     const file = join(folder, "package.json");
-    if (file !== path) tell(file, outside(() => codeFile(file)).sha256);
+    if (file !== path) report(file, outside(() => codeFile(file)).sha256);
   };
 }

@@ -24,19 +24,19 @@ export interface ObservedState {
   readonly value: string | undefined;
 }
 
-/** Names in braces: what a line says there becomes part of the state's name. */
-const PLACES = /\{(\w+)\}/g;
+/** Placeholders in a state's name, filled from named groups or JSON fields. */
+const PLACEHOLDERS = /\{(\w+)\}/g;
 
 export function observedState(name: string): ObservedState {
   const equals = name.indexOf("=");
   return equals < 0 ? { key: name, value: undefined } : { key: name.slice(0, equals), value: name.slice(equals + 1) };
 }
 
-/** Reads states off whole lines and records them. @throws {SyntaxError} for a pattern that is none. */
+/** Creates a listener that records states from printed lines. @throws {SyntaxError} for an invalid pattern. */
 export function lineReader(observe: Observe): LineListener {
   const readers = Object.entries(observe).map(([name, pattern]) => {
     const state = observedState(name);
-    return { key: state.key, read: readerOf(state, pattern) };
+    return { key: state.key, read: createReader(state, pattern) };
   });
   return (_stream, text, { observer }) => {
     const line = new Line(text);
@@ -44,12 +44,12 @@ export function lineReader(observe: Observe): LineListener {
       const reading = read(line);
       if (reading === undefined) continue;
       const { names, value } = reading;
-      const isKnown = [...key.matchAll(PLACES)].every(
+      const isKnown = [...key.matchAll(PLACEHOLDERS)].every(
         ([, name = ""]) => (names[name] ?? line.field(name)) !== undefined,
       );
       if (!isKnown) continue;
       const fields: Fields = Object.fromEntries(Object.entries(names).filter(([name]) => !key.includes(`{${name}}`)));
-      const filled = key.replace(PLACES, (_, name: string) => names[name] ?? line.field(name) ?? "");
+      const filled = key.replace(PLACEHOLDERS, (_, name: string) => names[name] ?? line.field(name) ?? "");
       observer.state(filled, value, Object.keys(fields).length === 0 ? undefined : fields);
     }
   };
@@ -57,7 +57,7 @@ export function lineReader(observe: Observe): LineListener {
 
 type Reader = (line: Line) => Reading | undefined;
 
-function readerOf({ key, value }: ObservedState, pattern: LinePattern): Reader {
+function createReader({ key, value }: ObservedState, pattern: LinePattern): Reader {
   if (typeof pattern === "object" && "json" in pattern) {
     return (line) => {
       const found = line.field(pattern.json);
@@ -78,7 +78,7 @@ function readerOf({ key, value }: ObservedState, pattern: LinePattern): Reader {
   };
 }
 
-/** Of a pattern in code its flags too, but for those that make it go on where it stopped. */
+/** Keeps the flags of a RegExp, except the stateful `g` and `y`. */
 function asPattern(pattern: string | RegExp): RegExp {
   return typeof pattern === "string" ? new RegExp(pattern) : new RegExp(pattern, pattern.flags.replace(/[gy]/g, ""));
 }
@@ -103,7 +103,7 @@ class Line {
     return (message === undefined ? null : pattern.exec(message)) ?? pattern.exec(this.#text) ?? undefined;
   }
 
-  /** A value of a line of JSON by its path, such as `user.role`; none where it is no text, number or truth value. */
+  /** A field of a JSON line by its path, such as `user.role`; `undefined` unless it is a string, number or boolean. */
   field(path: string): string | undefined {
     let value: unknown = this.#object;
     for (const key of path.split(".")) {
@@ -120,7 +120,7 @@ class Line {
     try {
       this.#json = JSON.parse(this.#text) as Readonly<Record<string, unknown>>;
     } catch {
-      // A line that only begins like one.
+      // The line starts with a brace, but is not JSON.
     }
     return this.#json;
   }
@@ -150,7 +150,7 @@ function patternProblem(name: string, pattern: LinePattern): string | undefined 
   if (typeof pattern === "object" && "json" in pattern)
     return value === undefined ? undefined : `only ${key} as its name, because the field has the value`;
   for (const one of [pattern].flat()) {
-    const groups = groupsOf(one);
+    const groups = countGroups(one);
     if (typeof groups === "string") return `a regular expression: ${groups}`;
     if (new RegExp(one).test("")) return "a pattern that does not match every line";
     if (value === undefined && groups === 0)
@@ -160,10 +160,10 @@ function patternProblem(name: string, pattern: LinePattern): string | undefined 
 }
 
 /** Number of groups in a pattern, or the error for an invalid one. */
-function groupsOf(pattern: string | RegExp): number | string {
+function countGroups(pattern: string | RegExp): number | string {
   try {
     const source = new RegExp(pattern).source;
-    // Beside nothing, which always matches, every group is told.
+    // The empty alternative always matches, so the result has an entry for each group.
     return (new RegExp(`${source}|`).exec("")?.length ?? 1) - 1;
   } catch (error) {
     return (error as Error).message.replace(/^.*\/: /s, "");

@@ -1,19 +1,19 @@
-import { running, untilTrapsGo } from "../patches/calls.ts";
 import { mainGlobal } from "../patches/main-realm.ts";
+import { sandbox } from "../patches/sandbox.ts";
 
-/** Replacements for the runtime's globals in files of a simulated process. */
+/** Replacements for Node's globals in files of a simulated process. */
 export interface Scope {
   readonly process: NodeJS.Process;
   readonly console: Console;
   readonly globals: object;
 }
 
-/** Globals added by processes, by their stand-ins. */
-const kept = new WeakMap<object, object>();
+/** Globals added by processes, by their shims. */
+const globalsByProcess = new WeakMap<object, object>();
 
-/** That of the process that runs now. */
+/** Globals of the running process. */
 function current(): object | undefined {
-  return running.node === undefined || running.standIns === undefined ? undefined : kept.get(running.standIns);
+  return sandbox.node === undefined || sandbox.shims === undefined ? undefined : globalsByProcess.get(sandbox.shims);
 }
 
 /** Object that currently has `key`: that of the running process, or the requested one. */
@@ -23,24 +23,26 @@ function holder(key: PropertyKey, other: object): object {
 }
 
 /**
- * Global object of the running process. It shows all members of the runtime's global object, and keeps the process's
+ * Global object of the running process. It shows all members of Node's global object, and keeps the process's
  * own additions separate. The process can also use these by their mere names, as in `fetch(…)` after
  * `globalThis.fetch = …`.
  *
- * @param own  Replacements for the runtime's members.
+ * @param own  Replacements for Node's members.
  */
 export function ownGlobals(own: Omit<Scope, "globals">): object {
-  showOwnNames();
+  sandbox.applyOnce(patchGlobalLookup);
   const members = Object.create(Object.getPrototypeOf(mainGlobal) as object) as object;
   const globals = new Proxy(members, {
-    has: (target, key) => key in target || isRuntimes(key),
-    get: (target, key) => Reflect.get(key in target || !isRuntimes(key) ? target : mainGlobal, key) as unknown,
+    has: (target, key) => key in target || isBuiltinGlobal(key),
+    get: (target, key) => Reflect.get(key in target || !isBuiltinGlobal(key) ? target : mainGlobal, key) as unknown,
     set: (target, key, value) => define(target, key, plain(value)),
     defineProperty: define,
-    ownKeys: (target) => [...new Set([...Reflect.ownKeys(mainGlobal).filter(isRuntimes), ...Reflect.ownKeys(target)])],
+    ownKeys: (target) => [
+      ...new Set([...Reflect.ownKeys(mainGlobal).filter(isBuiltinGlobal), ...Reflect.ownKeys(target)]),
+    ],
     getOwnPropertyDescriptor(target, key) {
       const descriptor = Reflect.getOwnPropertyDescriptor(target, key);
-      if (descriptor !== undefined || !isRuntimes(key)) return descriptor;
+      if (descriptor !== undefined || !isBuiltinGlobal(key)) return descriptor;
       const shared = Reflect.getOwnPropertyDescriptor(mainGlobal, key);
       // A proxy may show members that its target lacks only as configurable.
       return shared && { ...shared, configurable: true };
@@ -48,26 +50,26 @@ export function ownGlobals(own: Omit<Scope, "globals">): object {
   });
   for (const [key, value] of Object.entries({ ...own, globalThis: globals, global: globals }))
     Object.defineProperty(members, key, { ...plain(value), enumerable: ENUMERABLE.has(key) });
-  if (running.standIns !== undefined) kept.set(running.standIns, members);
+  if (sandbox.shims !== undefined) globalsByProcess.set(sandbox.shims, members);
   return globals;
 }
 
-/** Globals of the runtime that a loop over the global object finds. */
+/** Globals of Node.js that a loop over the global object finds. */
 const ENUMERABLE: ReadonlySet<string> = new Set([
   ...["global", "setTimeout", "setInterval", "setImmediate", "clearTimeout", "clearInterval", "clearImmediate"],
   ...["queueMicrotask", "structuredClone", "atob", "btoa", "performance", "fetch", "crypto", "navigator"],
   ...["localStorage", "sessionStorage"],
 ]);
 
-/** True if a global belongs to the runtime and was not added by other code of this process. */
-function isRuntimes(key: PropertyKey): boolean {
+/** True if a global belongs to Node.js and was not added by other code of this process. */
+function isBuiltinGlobal(key: PropertyKey): boolean {
   if (typeof key !== "string") return key === Symbol.toStringTag;
   const descriptor = Reflect.getOwnPropertyDescriptor(mainGlobal, key);
   return descriptor !== undefined && (descriptor.enumerable !== true || ENUMERABLE.has(key));
 }
 
 function define(members: object, key: PropertyKey, descriptor: PropertyDescriptor): boolean {
-  if (!Object.hasOwn(members, key) && Object.hasOwn(mainGlobal, key)) showInPlaceOf(key);
+  if (!Object.hasOwn(members, key) && Object.hasOwn(mainGlobal, key)) allowShadowing(key);
   return Reflect.defineProperty(members, key, descriptor);
 }
 
@@ -75,15 +77,11 @@ function plain(value: unknown): PropertyDescriptor {
   return { value, writable: true, enumerable: true, configurable: true };
 }
 
-let areShown = false;
-
 /**
- * Lets each process find its own global names. The runtime looks for unknown names at the end of the global object's
- * prototypes. Undeclared variables of a program also end up there, and belong to its process.
+ * Makes each process's own globals visible as free variables, through a proxy at the end of the global object's
+ * prototype chain. Assignments to undeclared variables also reach it, and stay private to the process.
  */
-function showOwnNames(): void {
-  if (areShown) return;
-  areShown = true;
+function patchGlobalLookup(): () => void {
   const end = Object.getPrototypeOf(mainGlobal) as object;
   const names = new Proxy(end, {
     has: (target, key) => key in holder(key, target),
@@ -96,14 +94,13 @@ function showOwnNames(): void {
     },
   });
   Object.setPrototypeOf(mainGlobal, names);
-  untilTrapsGo(() => {
+  return () => {
     Object.setPrototypeOf(mainGlobal, end);
-    areShown = false;
-  });
+  };
 }
 
-/** Lets a process find its own under a name that the runtime has too, until the traps go. */
-function showInPlaceOf(key: PropertyKey): void {
+/** Lets processes shadow a built-in global, until the sandbox is disposed. */
+function allowShadowing(key: PropertyKey): void {
   const before = Object.getOwnPropertyDescriptor(mainGlobal, key);
   if (before?.configurable !== true) return;
   const rest = Object.defineProperty({}, key, before);
@@ -115,7 +112,7 @@ function showInPlaceOf(key: PropertyKey): void {
       Reflect.set(current() ?? rest, key, value);
     },
   });
-  untilTrapsGo(() => {
+  sandbox.onUnpatch(() => {
     Object.defineProperty(mainGlobal, key, Object.getOwnPropertyDescriptor(rest, key) ?? before);
   });
 }

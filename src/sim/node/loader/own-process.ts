@@ -5,8 +5,8 @@ import { format } from "node:util";
 import type { NodeProcess, OutputName } from "../api/node-process.ts";
 import { ProcessExit } from "../../../system/ports/errors.ts";
 import type { NodeEnv } from "../../../system/ports/node.ts";
-import { running } from "../patches/calls.ts";
 import { mainGlobal } from "../patches/main-realm.ts";
+import { sandbox } from "../patches/sandbox.ts";
 
 export interface OwnProcessOptions {
   readonly process: NodeProcess;
@@ -16,7 +16,7 @@ export interface OwnProcessOptions {
   readonly onExit: () => void;
 }
 
-/** Of any event, by name: what the process's own type lists is not all. */
+/** Untyped view of an emitter, because the type of `process` lists only some events. */
 interface Emitter {
   emit(event: string, ...args: unknown[]): boolean;
   listenerCount(event: string): number;
@@ -36,7 +36,7 @@ const SIGNALS: Readonly<Record<string, number>> = {
 /** Offset that a shell adds to a signal number to form an exit code. */
 const BY_SIGNAL = 128;
 
-/** `process` of one simulated process. Its other members are the runtime's, and ambient ones have stand-ins. */
+/** `process` of one simulated process. Its other members are Node's, and ambient ones have shims. */
 export class OwnProcess {
   /** The object that the program sees. */
   readonly object: NodeJS.Process;
@@ -52,7 +52,7 @@ export class OwnProcess {
     this.#onExit = onExit;
     const runtime = mainGlobal.process;
     this.object = Object.create(runtime) as NodeJS.Process;
-    // Methods of its own, since a test runner may have replaced some of the runtime's process.
+    // Methods of its own, since a test runner may have replaced some of Node's process.
     this.#define({ ...methodsOf(EventEmitter.prototype), constructor: runtime.constructor }, false);
     Reflect.apply(EventEmitter as unknown as () => void, this.object, []);
     const print = (stream: OutputName) => (text: string) => {
@@ -92,7 +92,7 @@ export class OwnProcess {
     return this.#hasEnded;
   }
 
-  /** An operator ends it: with SIGTERM, as those who run services do. @returns whether it handles that. */
+  /** Emits SIGTERM, as a service manager would. @returns true if the program handles it. */
   terminate(): boolean {
     return this.object.emit("SIGTERM", "SIGTERM");
   }
@@ -110,7 +110,7 @@ export class OwnProcess {
     emitter.emit("uncaughtExceptionMonitor", error, origin);
     if (emitter.emit("uncaughtException", error, origin)) return true;
     this.#exitCode = 1;
-    this.#sayExit(1);
+    this.#emitExit(1);
     return false;
   }
 
@@ -121,22 +121,22 @@ export class OwnProcess {
 
   #exit(code: number | string | undefined): never {
     if (code !== undefined) this.#exitCode = code;
-    this.#sayExit(codeOf(this.#exitCode));
+    this.#emitExit(toExitCode(this.#exitCode));
     return this.#end(this.#exitCode);
   }
 
-  #sayExit(code: number): void {
+  #emitExit(code: number): void {
     if (this.#isExiting) return;
     this.#isExiting = true;
     this.object.emit("exit", code);
   }
 
-  /** Ends the process at once: also code that swallows the error finds nothing of the world any more. */
+  /** Ends the process at once. Code that catches the error finds its ports closed. */
   #end(code: number | string | undefined): never {
     this.#hasEnded = true;
     this.#onExit();
-    const exit = new ProcessExit(codeOf(code));
-    running.onError?.(exit);
+    const exit = new ProcessExit(toExitCode(code));
+    sandbox.onError?.(exit);
     throw exit;
   }
 
@@ -170,7 +170,7 @@ export class OwnProcess {
   }
 }
 
-function codeOf(code: number | string | undefined): number {
+function toExitCode(code: number | string | undefined): number {
   return Number(code ?? 0) & 0xff;
 }
 
@@ -182,7 +182,7 @@ function methodsOf(prototype: object): Record<string, unknown> {
   return Object.fromEntries(entries.filter(([, value]) => typeof value === "function"));
 }
 
-/** Cuts what a process prints into lines. */
+/** Splits output into lines. */
 export class Lines {
   readonly #onLine: (line: string) => void;
   #rest = "";
@@ -197,7 +197,7 @@ export class Lines {
     for (const line of lines) this.#onLine(line.endsWith("\r") ? line.slice(0, -1) : line);
   }
 
-  /** The process ends: what it printed last is a line too. */
+  /** Emits the last line, even without a line end. */
   end(): void {
     if (this.#rest !== "") this.add("\n");
   }
@@ -221,7 +221,7 @@ class OutputStream extends Writable {
     done();
   }
 
-  /** A process has its output until it ends, whatever it does to it. */
+  /** The standard streams stay open even if the program destroys them. */
   override _destroy(_error: Error | null, done: (error: Error | null) => void): void {
     done(null);
   }

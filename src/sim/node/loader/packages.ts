@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { dirname, join, sep } from "node:path";
+import { sandbox } from "../patches/sandbox.ts";
 
 /** Fields that decide how a package's files are found and read. */
 export interface PackageJson {
@@ -16,24 +17,26 @@ export interface Package {
 }
 
 /** By folder: for all nodes and runs of a process. */
-const packages = new Map<string, Package | undefined>();
-const scopes = new Map<string, Package | undefined>();
+const createPackageCache = (): Map<string, Package | undefined> => new Map();
+const createScopeCache = (): Map<string, Package | undefined> => new Map();
 
-/** The package whose `package.json` stands in this folder. */
+/** Reads the `package.json` in this folder, if any. */
 export function packageAt(folder: string): Package | undefined {
+  const packages = sandbox.cached(createPackageCache);
   if (packages.has(folder)) return packages.get(folder);
   const found = readPackage(folder);
   packages.set(folder, found);
   return found;
 }
 
-/** The package that a file of this folder belongs to. */
-export function packageOf(folder: string): Package | undefined {
+/** Finds the nearest package that contains this folder. */
+export function findPackage(folder: string): Package | undefined {
+  const scopes = sandbox.cached(createScopeCache);
   if (scopes.has(folder)) return scopes.get(folder);
   const up = dirname(folder);
   const found = folder.endsWith(`${sep}node_modules`)
     ? undefined
-    : (packageAt(folder) ?? (up === folder ? undefined : packageOf(up)));
+    : (packageAt(folder) ?? (up === folder ? undefined : findPackage(up)));
   scopes.set(folder, found);
   return found;
 }
@@ -68,10 +71,10 @@ interface TargetOptions {
  * @returns `./file` of the package, or of `imports` also another specifier; `undefined` when there is none.
  * @see https://nodejs.org/docs/latest-v20.x/api/esm.html#resolution-algorithm-specification PACKAGE_IMPORTS_EXPORTS_RESOLVE
  */
-export function targetOf(map: object, path: string, options: TargetOptions): string | undefined {
+export function resolveTarget(map: object, path: string, options: TargetOptions): string | undefined {
   const targets = map as Readonly<Record<string, unknown>>;
   if (Object.hasOwn(targets, path) && !path.includes("*")) return chosen(targets[path], "", options) ?? undefined;
-  // The longest beginning that fits, then the longest key.
+  // The longest prefix wins, then the longest key.
   const patterns = Object.keys(targets)
     .map((key) => ({ key, star: key.indexOf("*") }))
     .filter(({ star }) => star >= 0)
@@ -84,7 +87,7 @@ export function targetOf(map: object, path: string, options: TargetOptions): str
   return undefined;
 }
 
-/** @returns `null` for a path that is refused, `undefined` for one without a condition that holds. */
+/** @returns `null` for an excluded path; `undefined` if no condition matches. */
 function chosen(target: unknown, match: string, options: TargetOptions): string | null | undefined {
   if (target === null) return null;
   if (typeof target === "string")

@@ -2,24 +2,26 @@ import { realpathSync, statSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { type Package, packageAt, packageOf, targetOf } from "./packages.ts";
+import { sandbox } from "../patches/sandbox.ts";
+import { type Package, packageAt, findPackage, resolveTarget } from "./packages.ts";
 import { isTypeScript, typeScriptFile } from "./typescript.ts";
 
-/** Conditions under which a package is asked for what `import` gives. */
+/** Export conditions of `import`. */
 const CONDITIONS: ReadonlySet<string> = new Set(["node", "import", "module-sync", "node-addons"]);
 
 /** Resolved names by importing file, for all nodes and runs of a process. */
-const resolved = new Map<string, string>();
+const createResolveCache = (): Map<string, string> => new Map();
 
 /**
- * The address that `import(specifier)` leads to: `node:…` for a module of the runtime, else `file:…` or `data:…`.
+ * Resolves `import(specifier)` to a URL: `node:…` for a module of Node.js, else `file:…` or `data:…`.
  *
- * @param from  Path of the file that asks.
- * @throws an error with the runtime's code, such as `ERR_MODULE_NOT_FOUND`.
+ * @param from  Path of the importing file.
+ * @throws an error with Node's code, such as `ERR_MODULE_NOT_FOUND`.
  * @see https://nodejs.org/docs/latest-v20.x/api/esm.html#resolution-algorithm-specification
  */
 export function resolveImport(specifier: string, from: string): string {
   const key = `${dirname(from)}\0${specifier}`;
+  const resolved = sandbox.cached(createResolveCache);
   let url = resolved.get(key);
   if (url === undefined) {
     url = resolve(specifier, from);
@@ -44,7 +46,7 @@ function resolve(specifier: string, from: string): string {
   );
 }
 
-/** The address of a file that is there, with its links followed. */
+/** URL of an existing file, with symbolic links resolved. */
 function fileUrl(url: URL, from: string): string {
   const path = fileURLToPath(url);
   const found = statSync(path, { throwIfNoEntry: false });
@@ -58,12 +60,12 @@ function fileUrl(url: URL, from: string): string {
   return `${pathToFileURL(realpathSync(path)).href}${url.search}${url.hash}`;
 }
 
-/** `#name`: what the package itself calls so. */
+/** Resolves a subpath import, `#name`. */
 function importsTarget(specifier: string, from: string): string {
-  const own = packageOf(dirname(from));
+  const own = findPackage(dirname(from));
   const imports = own?.json.imports;
   if (own !== undefined && typeof imports === "object" && imports !== null) {
-    const target = targetOf(imports, specifier, { folder: own.folder, conditions: CONDITIONS, isImports: true });
+    const target = resolveTarget(imports, specifier, { folder: own.folder, conditions: CONDITIONS, isImports: true });
     if (target !== undefined) return targetUrl(target, own, from);
   }
   const where = own === undefined ? "" : ` in package ${join(own.folder, "package.json")}`;
@@ -79,7 +81,7 @@ function packageTarget(specifier: string, from: string): string {
     throw failure("ERR_INVALID_MODULE_SPECIFIER", message);
   }
   const path = `.${rest}`;
-  const own = packageOf(dirname(from));
+  const own = findPackage(dirname(from));
   if (own?.json.name === name && own.json.exports != null) return exportsUrl(own, path, from);
   for (let folder = dirname(from); ; folder = dirname(folder)) {
     const home = join(folder, "node_modules", name);
@@ -98,14 +100,14 @@ function exportsUrl(found: Package, path: string, from: string): string {
   const isMap =
     typeof json.exports === "object" && Object.keys(json.exports as object).some((key) => key.startsWith("."));
   const exports = isMap ? (json.exports as object) : { ".": json.exports };
-  const target = targetOf(exports, path, { folder, conditions: CONDITIONS, isImports: false });
+  const target = resolveTarget(exports, path, { folder, conditions: CONDITIONS, isImports: false });
   if (target !== undefined) return targetUrl(target, found, from);
   const file = join(folder, "package.json");
   const what = path === "." ? 'No "exports" main defined' : `Package subpath '${path}' is not defined by "exports"`;
   throw failure("ERR_PACKAGE_PATH_NOT_EXPORTED", `${what} in ${file} imported from ${from}`);
 }
 
-/** A target is a file of the package, or what another package gives. */
+/** Resolves a target: a file of the package, or another package's specifier. */
 function targetUrl(target: string, { folder }: Package, from: string): string {
   return target.startsWith("./")
     ? fileUrl(pathToFileURL(join(folder, target)), from)

@@ -1,11 +1,10 @@
 import type Module from "node:module";
 import { resolve } from "node:path";
-import { trapEscapes } from "../patches/sandbox.ts";
-import { escaped, outsideNodes as outside } from "../patches/calls.ts";
 import { mainGlobal } from "../patches/main-realm.ts";
+import { outsideNodes as outside, sandbox } from "../patches/sandbox.ts";
 import { typeScriptFile } from "./typescript.ts";
 
-/** Properties of the importing module that the runtime's resolver reads. */
+/** Properties of the importing module that Node's resolver reads. */
 export interface Requirer {
   readonly id: string;
   readonly filename: string | null;
@@ -18,12 +17,13 @@ export interface ResolveOptions {
 }
 
 /** Resolved names by importing folder, for all nodes and runs of a process. */
-const resolved = new Map<string, string>();
+const createResolveCache = (): Map<string, string> => new Map();
 
-/** The file, or the name of a built-in module, that `require(request)` leads to. @throws `MODULE_NOT_FOUND`, as the runtime does. */
+/** The file, or the name of a built-in module, that `require(request)` leads to. @throws `MODULE_NOT_FOUND`, as Node.js does. */
 export function resolveRequire(request: string, parent: Requirer | undefined, options?: ResolveOptions): string {
-  if (options !== undefined) return outside(() => runtimeModuleClass._resolveFilename(request, parent, false, options));
+  if (options !== undefined) return outside(() => nativeModuleClass._resolveFilename(request, parent, false, options));
   const key = `${parent?.path ?? ""}\0${request}`;
+  const resolved = sandbox.cached(createResolveCache);
   let file = resolved.get(key);
   if (file === undefined) {
     file = outside(() => find(request, parent));
@@ -34,7 +34,7 @@ export function resolveRequire(request: string, parent: Requirer | undefined, op
 
 function find(request: string, parent: Requirer | undefined): string {
   try {
-    return runtimeModuleClass._resolveFilename(request, parent, false);
+    return nativeModuleClass._resolveFilename(request, parent, false);
   } catch (error) {
     const source = /^(?:\.{0,2}\/|\.{1,2}$)/.test(request)
       ? typeScriptFile(resolve(parent?.path ?? "", request))
@@ -44,24 +44,24 @@ function find(request: string, parent: Requirer | undefined): string {
   }
 }
 
-/** Modules that change the whole process for good as soon as they are loaded, and what they are asked for. */
+/** Modules that permanently change the real process when they are loaded, with their exports. */
 const NEVER_LOADED: Readonly<Record<string, readonly string[]>> = {
   domain: ["create", "createDomain", "Domain"],
   repl: ["start", "REPLServer"],
 };
 
 /**
- * A module of the runtime as one process has it: what the process replaces in it stays as it was for others.
+ * Returns a shallow copy of a built-in module, so that monkey patches stay private to one simulated process.
  *
  * @param name  Without `node:`.
  */
-export function ownBuiltin(name: string): unknown {
+export function copyBuiltin(name: string): unknown {
   const calls = NEVER_LOADED[name];
   if (calls !== undefined) return Object.fromEntries(calls.map((call) => [call, refusal(`node:${name}.${call}`)]));
   const module = outside(() => {
-    const loaded = runtimeModule(name);
-    // It may be the first to need this module, whose traps are made only then.
-    trapEscapes()();
+    const loaded = loadBuiltin(name);
+    // A late module is patched only after its first load.
+    sandbox.patchNewModules();
     return loaded;
   });
   if (typeof module !== "object" || module === null) return module;
@@ -70,20 +70,20 @@ export function ownBuiltin(name: string): unknown {
 
 function refusal(api: string): unknown {
   return function call(...args: readonly unknown[]): unknown {
-    return escaped({ api, kind: "act", trap: call })?.(args, () => undefined, undefined);
+    return sandbox.report({ api, kind: "act", patch: call })?.(args, () => undefined, undefined);
   };
 }
 
-/** The runtime's own module of a name without `node:`; an import may give what a test runner has put in its place. */
-function runtimeModule(name: string): unknown {
+/** Node's own module of a name without `node:`; an import may give what a test runner has put in its place. */
+function loadBuiltin(name: string): unknown {
   return mainGlobal.process.getBuiltinModule(`node:${name}`);
 }
 
 /** `Module` with those of its parts that its types leave out. */
-interface RuntimeModule {
+interface NativeModuleClass {
   _nodeModulePaths(directory: string): string[];
   _resolveLookupPaths(request: string, parent: object): string[] | null;
   _resolveFilename(request: string, parent: object | undefined, isMain: boolean, options?: object): string;
 }
 
-export const runtimeModuleClass = runtimeModule("module") as typeof Module & RuntimeModule;
+export const nativeModuleClass = loadBuiltin("module") as typeof Module & NativeModuleClass;

@@ -1,23 +1,23 @@
 import { type AnyNode, type Options, Parser, type Pattern, type Program, type Statement } from "acorn";
 
-/** An expression that gives variables other values. */
+/** An expression that assigns to variables. */
 export interface Write {
   readonly start: number;
   readonly end: number;
   readonly names: readonly string[];
-  /** Of a loop that writes a variable at each turn: its body. */
+  /** For a loop that assigns in each iteration: its body. */
   readonly body?: Statement;
 }
 
-/** A file's syntax tree, and what is to be changed below its statements. */
+/** A file's syntax tree, and the nested nodes that need rewriting. */
 export interface Scan {
   readonly program: Program;
   /** Where `import(…)` and `import.meta` begin. */
   readonly loads: readonly number[];
   readonly metas: readonly number[];
-  /** Found out when it is asked for. */
+  /** Computed on demand. */
   readonly writes: () => Write[];
-  /** It waits at its top level. */
+  /** True if it has top-level await. */
   readonly isAsync: boolean;
 }
 
@@ -33,7 +33,7 @@ const BaseParser = Parser as unknown as new (options: Options, text: string) => 
 class Scanner extends BaseParser {
   readonly loads: number[] = [];
   readonly metas: number[] = [];
-  /** Nodes that write variables, unless they turn out to be defaults of parameters or patterns: only what follows them tells. */
+  /** Candidate assignments. Later tokens may turn one into a default value of a parameter or pattern. */
   readonly writers: AnyNode[] = [];
   isAsync = false;
 
@@ -82,10 +82,10 @@ export function scan(text: string, sourceType: "module" | "script"): Scan {
   const scanner = new Scanner(options, text);
   const program = scanner.parse();
   const { loads, metas, writers, isAsync } = scanner;
-  return { program, loads, metas, isAsync, writes: () => writers.flatMap(writeOf) };
+  return { program, loads, metas, isAsync, writes: () => writers.flatMap(toWrite) };
 }
 
-function writeOf(node: AnyNode): Write | [] {
+function toWrite(node: AnyNode): Write | [] {
   const { start, end } = node;
   switch (node.type) {
     case "AssignmentExpression":
@@ -100,7 +100,7 @@ function writeOf(node: AnyNode): Write | [] {
   }
 }
 
-/** The variables that a pattern gives values. */
+/** Names that a pattern binds. */
 export function namesOf(pattern: Pattern): string[] {
   switch (pattern.type) {
     case "Identifier":
@@ -138,9 +138,9 @@ export class Edits {
   }
 
   /**
-   * Puts `text` in place of a part, with blanks for what is left of it.
+   * Replaces a range with `text`, padded with blanks.
    *
-   * @param spare  Blanks to leave out, for as many characters that are inserted after it on the same line.
+   * @param spare  Blanks to omit, to make up for a later insertion on the same line.
    */
   over(start: number, end: number, text = "", spare = 0): void {
     const rest = this.#text.slice(start, end).replace(/[^\n\r\u2028\u2029]/g, " ");
@@ -149,7 +149,7 @@ export class Edits {
     this.#edits.push({ start, end, text: text + blanks });
   }
 
-  /** @returns the text with everything done: at one place what was inserted first comes first, and before what is replaced there. */
+  /** Applies all edits. Insertions at one offset keep their order, and precede a replacement there. */
   done(): string {
     const order = this.#edits.sort((a, b) => a.start - b.start || a.end - b.end);
     const parts: string[] = [];

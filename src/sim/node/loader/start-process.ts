@@ -5,18 +5,18 @@ import { dirname, join } from "node:path";
 import { inspect } from "node:util";
 import { GLOBAL_DISPATCHERS } from "../api/fetch/fetch-api.ts";
 import type { NodeProcess, OutputName } from "../api/node-process.ts";
-import { ProcessStandIns } from "../api/shims.ts";
+import { ProcessShims } from "../api/shims.ts";
 import { FaultlineError } from "../../../system/ports/errors.ts";
 import type { NodeEnv, Program, RunningProgram } from "../../../system/ports/node.ts";
-import { outsideNodes as outside, running, untilTrapsGo } from "../patches/calls.ts";
 import { mainGlobal } from "../patches/main-realm.ts";
+import { outsideNodes as outside, sandbox } from "../patches/sandbox.ts";
 import type { FileListener } from "./code-file.ts";
 import { IMPORT } from "./es-rewrite.ts";
 import { Modules } from "./modules.ts";
 import { ownGlobals } from "./own-globals.ts";
 import { Lines, OwnProcess } from "./own-process.ts";
 
-/** Hears each whole line that a process prints, as its node's own code. */
+/** Receives each complete line that a process prints; runs as node code. */
 export type LineListener = (stream: OutputName, line: string, env: NodeEnv) => void;
 
 export interface ProcessOptions {
@@ -30,7 +30,7 @@ export interface ProcessOptions {
   readonly cwd?: string;
   /** For a file that only exports: starts what it exports. */
   readonly start?: (exports: never, env: NodeEnv) => unknown;
-  /** Hears of each file that a node loads, at each start. */
+  /** Called for each file that a node loads, at each start. */
   readonly onFile?: FileListener;
   readonly onLine?: LineListener;
 }
@@ -38,10 +38,10 @@ export interface ProcessOptions {
 /** A record keeps this many characters of a longer line. */
 const LINE_MAX = 2_000;
 
-/** Starts a file of everyday Node.js as the process of the node that runs now. */
+/** Starts a Node.js file as the process of the running node. */
 export function startProcess(env: NodeEnv, options: ProcessOptions): RunningProgram {
   const { file, args = [], start, onFile = () => undefined } = options;
-  keepRuntimeSettings();
+  sandbox.applyOnce(saveGlobalSettings);
   const node = nodeProcess(file);
   const fill = (text: string): string => text.replaceAll("{id}", env.id).replaceAll("{peers}", env.peers.join(","));
   for (const [key, value] of Object.entries(options.env ?? {})) node.variables[key] = fill(value);
@@ -52,11 +52,11 @@ export function startProcess(env: NodeEnv, options: ProcessOptions): RunningProg
   const console = Object.assign(new Console(process.stdout, process.stderr), { Console });
   const scope = { process, console, globals: ownGlobals({ process, console }) };
   node.globals = scope.globals;
-  // The runtime's shows there once any process has used fetch.
+  // Hides the real global dispatcher, which exists once any process has used `fetch`.
   for (const key of GLOBAL_DISPATCHERS)
     Object.defineProperty(scope.globals, key, { value: undefined, writable: true, configurable: true });
   const program = new Modules({ scope, onFile });
-  // For code that the program makes out of text.
+  // For `import(…)` in generated code.
   const load = (specifier: unknown, options: unknown): Promise<object> => program.import(specifier, options, file);
   Object.defineProperty(scope.globals, IMPORT, { value: load, configurable: true });
   try {
@@ -75,13 +75,13 @@ export function startProcess(env: NodeEnv, options: ProcessOptions): RunningProg
 }
 
 function nodeProcess(file: string): NodeProcess {
-  const { standIns } = running;
-  if (standIns instanceof ProcessStandIns) return standIns.process;
+  const { shims } = sandbox;
+  if (shims instanceof ProcessShims) return shims.process;
   const message = `${file} uses the API of Node.js, which only scenarios simulate. Run it in a scenario.`;
   throw new FaultlineError("HOSTED_PROGRAM", message, { file });
 }
 
-/** Each whole line becomes a point of the node. @returns ends the last line. */
+/** Records each printed line as an event of the node. @returns a function that flushes the last line. */
 function printLines(node: NodeProcess, { onLine }: ProcessOptions): () => void {
   const { env } = node;
   const linesOf = (stream: "stdout" | "stderr"): Lines =>
@@ -111,30 +111,28 @@ export interface HostedProgramOptions extends ProcessOptions {
   readonly name: string;
 }
 
-/** A program that is a file of everyday Node.js, with its packages. Every start of a node loads it anew. */
+/** Creates a program that runs a Node.js file. Each start of a node loads it again. */
 export function hostedProgram(options: HostedProgramOptions): Program {
   return { name: options.name, start: (env) => startProcess(env, options) };
 }
 
-let areKept = false;
-
-/** Puts back, when the traps go, what programs may set for the whole runtime: how stacks and objects are written, and when to warn. */
-function keepRuntimeSettings(): void {
-  if (areKept) return;
-  areKept = true;
+/**
+ * Saves the process-wide settings that programs may change: stack traces, `inspect` and the listener limit. @returns a
+ * function that restores them.
+ */
+function saveGlobalSettings(): () => void {
   const { Error } = mainGlobal;
   const stacks = ["stackTraceLimit", "prepareStackTrace"].map(
     (key) => [key, Object.getOwnPropertyDescriptor(Error, key)] as const,
   );
   const { defaultMaxListeners } = EventEmitter;
   const options = { ...inspect.defaultOptions };
-  untilTrapsGo(() => {
-    areKept = false;
+  return () => {
     for (const [key, descriptor] of stacks) {
       if (descriptor === undefined) Reflect.deleteProperty(Error, key);
       else Object.defineProperty(Error, key, descriptor);
     }
     EventEmitter.defaultMaxListeners = defaultMaxListeners;
     inspect.defaultOptions = options;
-  });
+  };
 }

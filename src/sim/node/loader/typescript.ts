@@ -2,6 +2,7 @@ import { statSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import type { Jiti, TransformOptions } from "jiti";
+import { sandbox } from "../patches/sandbox.ts";
 import { IMPORT, META } from "./es-rewrite.ts";
 
 export function isTypeScript(path: string): boolean {
@@ -9,7 +10,7 @@ export function isTypeScript(path: string): boolean {
 }
 
 /** The parts of a syntax tree that are changed here, as Babel has them. */
-interface Place {
+interface Position {
   readonly loc: unknown;
   readonly start: number;
   readonly end: number;
@@ -23,18 +24,19 @@ interface File {
   readonly path: { traverse(visitor: object): void };
 }
 
-let jiti: Jiti | undefined;
+function createJiti(): Jiti {
+  const jiti = createRequire(import.meta.url)("jiti") as typeof import("jiti");
+  return jiti.createJiti(import.meta.url, { fsCache: false });
+}
 
 /**
- * Takes the types out of a file, and leaves everything else where it was.
+ * Strips the types from a file, and preserves all positions.
  *
- * @param isModule  Keeps its imports and exports; else it becomes CommonJS, as compilers make of it in a package without `"type": "module"`.
+ * @param isModule  Keeps imports and exports. Otherwise they become CommonJS, as in a package without `"type":
+ * "module"`.
  * @throws {SyntaxError}
  */
 export function withoutTypes(path: string, source: string, isModule: boolean): string {
-  jiti ??= (createRequire(import.meta.url)("jiti") as typeof import("jiti")).createJiti(import.meta.url, {
-    fsCache: false,
-  });
   const options: TransformOptions = {
     source,
     filename: path,
@@ -49,24 +51,30 @@ export function withoutTypes(path: string, source: string, isModule: boolean): s
       generatorOpts: { experimental_preserveFormat: true },
     },
   };
-  const text = jiti.transform(options);
+  const text = sandbox.cached(createJiti).transform(options);
   const failure = /^exports\.__JITI_ERROR__ = (.*)$/s.exec(text)?.[1];
   if (failure === undefined) return text;
   const { line, column, message } = JSON.parse(failure) as { line: number; column: number; message: string };
   throw new SyntaxError(`${path}:${String(line)}:${String(column + 1)}: ${message}`);
 }
 
-/** Puts functions of ours where a file says `import(…)` and `import.meta`, before others see them. */
+/** Babel plugin that redirects `import(…)` and `import.meta` to this loader, before other plugins see them. */
 function ownImports(isModule: boolean): object {
-  const named = (name: string, { loc, start, end }: Place): object => ({ type: "Identifier", name, loc, start, end });
+  const named = (name: string, { loc, start, end }: Position): object => ({
+    type: "Identifier",
+    name,
+    loc,
+    start,
+    end,
+  });
   return {
     name: "faultline-imports",
     pre({ ast, path }: File): void {
       path.traverse({
-        MetaProperty(found: Visited<Place & { readonly meta: { readonly name: string } }>): void {
+        MetaProperty(found: Visited<Position & { readonly meta: { readonly name: string } }>): void {
           if (found.node.meta.name === "import") found.replaceWith(named(META, found.node));
         },
-        CallExpression({ node }: Visited<{ callee: Place & { readonly type: string } }>): void {
+        CallExpression({ node }: Visited<{ callee: Position & { readonly type: string } }>): void {
           if (node.callee.type === "Import") Object.assign(node, { callee: named(IMPORT, node.callee) });
         },
       });
@@ -76,7 +84,7 @@ function ownImports(isModule: boolean): object {
   };
 }
 
-/** The TypeScript file behind a path that says what a compiler would have made of it, or leaves the ending out. */
+/** Finds the TypeScript source for a path with a JavaScript extension, or without an extension. */
 export function typeScriptFile(path: string): string | undefined {
   const [, stem = path, kind] = /^(.*)\.([cm]?)jsx?$/.exec(path) ?? [];
   const endings = kind === undefined ? [".ts", ".tsx", ".mts", ".cts"] : [`.${kind}ts`, `.${kind}tsx`];

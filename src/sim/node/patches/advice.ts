@@ -1,5 +1,5 @@
 /** Advice for calls without a counterpart on a simulated machine, by the beginning of their names. */
-const WAYS: readonly (readonly [RegExp, string])[] = [
+const ADVICE: readonly (readonly [RegExp, string])[] = [
   [
     /^(?:new )?node:child_process/,
     "Run the other program on another node, because a simulated machine runs only one program.",
@@ -28,7 +28,7 @@ const WAYS: readonly (readonly [RegExp, string])[] = [
   [/^process\.dlopen/, "Use a package in JavaScript or WebAssembly, because native code cannot be simulated."],
 ];
 
-export function wayOutOf(api: string): string {
-  const known = WAYS.find(([names]) => names.test(api))?.[1];
+export function findAdvice(api: string): string {
+  const known = ADVICE.find(([names]) => names.test(api))?.[1];
   return known ?? "Skip this call in simulations, because simulated machines do not support it.";
 }

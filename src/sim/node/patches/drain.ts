@@ -1,4 +1,5 @@
 import { mainGlobal } from "./main-realm.ts";
+import { sandbox } from "./sandbox.ts";
 
 /** Method for draining node code: `tick` in the same macrotask, `turn` by a real turn of the event loop. */
 export type DrainMode = "tick" | "turn";
@@ -7,7 +8,7 @@ interface ProcessWithTick {
   _tickCallback?: () => void;
 }
 
-/** The runtime's own turn and microtask, taken before anything is trapped. */
+/** Captured before the patches are installed. */
 const realImmediate = setImmediate;
 const realMicrotask = queueMicrotask;
 /** Read once: on the process it is a getter. */
@@ -30,8 +31,8 @@ export function drainTicks(onError: (error: unknown) => void): void {
 }
 
 /**
- * Drains what is left after a tick threw. The throw leaves the tick's async scope open, for which Node would end the process later; only
- * its handler of uncaught errors closes scopes, so that is given the error.
+ * Continues to drain after a tick threw. The throw leaves the tick's async scope open, which would crash the process
+ * later. Only the uncaught exception handler of Node.js closes it, so the error is routed through that handler.
  */
 function drainAfter(first: unknown, onError: (error: unknown) => void): void {
   const { process } = mainGlobal;
@@ -60,7 +61,7 @@ function drainAfter(first: unknown, onError: (error: unknown) => void): void {
 }
 
 /**
- * Runs `work` up to `count` times, each time as a macrotask of its own, and once more `last`. The runtime drains ticks and microtasks
+ * Runs `work` up to `count` times, each time as a macrotask of its own, and once more `last`. Node.js drains ticks and microtasks
  * between neighbours; timers, messages and sockets of the process get no turn before the last has run.
  *
  * @param work Returns false when it need not run again.
@@ -102,15 +103,12 @@ export function inTurn<T>(work: () => T): Promise<T> {
   });
 }
 
-let chosen: DrainMode | undefined;
-
-/** Picks the drain that works on this runtime, once a process. Call it from a macrotask. */
+/** Selects the drain mode that works on this Node.js version; cached. Call it from a macrotask. */
 export function chooseDrain(): DrainMode {
-  chosen ??= selfTest() ? "tick" : "turn";
-  return chosen;
+  return sandbox.cached(canDrainTicks) ? "tick" : "turn";
 }
 
-function selfTest(): boolean {
+function canDrainTicks(): boolean {
   if (typeof tick !== "function") return false;
   let reached = 0;
   void (async () => {

@@ -1,10 +1,10 @@
-import { isFunctionName, type TrapRow } from "./patch-row.ts";
+import { isFunctionName, type PatchRow } from "./patch-row.ts";
 
-/** Globals of a realm, and what belongs to them. Dates and `process.env` are not here: they take more than a call. */
-export function globalRows(realm: typeof globalThis): TrapRow[] {
+/** Patch table for the globals of a realm. `Date` and `process.env` have special patches. */
+export function globalRows(realm: typeof globalThis): PatchRow[] {
   const { AbortSignal, Atomics, FinalizationRegistry, Math, WeakRef, crypto, performance, process } = realm;
   const prototypeOf = (value: object): object => Object.getPrototypeOf(value) as object;
-  const rows: TrapRow[] = [
+  const rows: PatchRow[] = [
     { owner: realm, name: "", members: GLOBAL_ACTS, kind: "act" },
     { owner: realm, name: "", members: ["WebSocket"], kind: "act", isDeferred: true },
     { owner: realm, name: "", members: CLEARS, kind: "own" },
@@ -46,8 +46,8 @@ export function globalRows(realm: typeof globalThis): TrapRow[] {
 }
 
 export const CLEARS = ["clearTimeout", "clearInterval", "clearImmediate"];
-/** A mark without a time has the present one. */
-export const MARKS: Omit<TrapRow, "owner"> = {
+/** A mark without `startTime` reads the clock. */
+export const MARKS: Omit<PatchRow, "owner"> = {
   name: "",
   members: ["PerformanceMark"],
   kind: "read",
@@ -59,7 +59,7 @@ const GLOBAL_ACTS = [
   ...["EventSource", "MessageChannel", "BroadcastChannel"],
 ];
 const PERFORMANCE = ["now", "mark", "measure", "toJSON", "timeOrigin", "nodeTiming", "eventLoopUtilization"];
-/** They only look at what a node itself has measured. */
+/** These read only the node's own performance entries. */
 const PERFORMANCE_ENTRIES = [
   ...["getEntries", "getEntriesByName", "getEntriesByType", "clearMarks", "clearMeasures", "markResourceTiming"],
 ];
@@ -71,12 +71,12 @@ const PROCESS_READS = [
 const WASM = ["compile", "instantiate", "compileStreaming", "instantiateStreaming"];
 const NAVIGATOR = ["hardwareConcurrency", "language", "languages", "platform", "userAgent"];
 
-/** Locale and time zone of the machine: asked for wherever a call names none of its own. */
-function localeRows({ BigInt, Date, Intl, Number, String }: typeof globalThis): TrapRow[] {
+/** Calls that fall back to the machine's locale or time zone. */
+function localeRows({ BigInt, Date, Intl, Number, String }: typeof globalThis): PatchRow[] {
   const inLocale = (index: number) => (args: readonly unknown[]) => args[index] === undefined;
   const inZone = (args: readonly unknown[]): boolean =>
     args[0] === undefined || (args[1] as { timeZone?: unknown } | undefined)?.timeZone === undefined;
-  const of = (owner: object, name: string, members: readonly string[], when?: TrapRow["when"]): TrapRow => ({
+  const of = (owner: object, name: string, members: readonly string[], when?: PatchRow["when"]): PatchRow => ({
     owner,
     name,
     members,
@@ -90,7 +90,7 @@ function localeRows({ BigInt, Date, Intl, Number, String }: typeof globalThis): 
     of(Intl.DateTimeFormat.prototype, "Intl.DateTimeFormat.prototype", ["formatToParts"], inLocale(0)),
     {
       ...of(Intl.DateTimeFormat.prototype, "Intl.DateTimeFormat.prototype", ["format"]),
-      // Looking it up says nothing of the date.
+      // Reading this getter does not read the clock.
       kind: "own",
     },
     of(String.prototype, "String.prototype", ["localeCompare"], inLocale(1)),
@@ -101,7 +101,7 @@ function localeRows({ BigInt, Date, Intl, Number, String }: typeof globalThis): 
     of(Date.prototype, date, ["toString", "toDateString", "toTimeString", "getTimezoneOffset"]),
     of(Date.prototype, date, ["getFullYear", "getMonth", "getDate", "getDay", "getHours", "getMinutes"]),
     of(Date.prototype, date, ["setFullYear", "setMonth", "setDate", "setHours", "setMinutes"]),
-    // Only where summer begins or ends, or long ago, do these know the zone.
+    // These depend on the time zone only at daylight saving transitions or for historical dates.
     { owner: Date.prototype, name: date, members: ["getSeconds", "setSeconds", "setMilliseconds"], kind: "own" },
     { owner: Date.prototype, name: date, members: ["getYear", "setYear"], kind: "own" },
   ];

@@ -1,10 +1,10 @@
 import { constants, createPrivateKey, KeyObject } from "node:crypto";
 import { CLEARS, MARKS } from "./global-rows.ts";
-import { isFunctionName, type EscapeKind, type TrapRow } from "./patch-row.ts";
+import { isFunctionName, type CallKind, type PatchRow } from "./patch-row.ts";
 
-/** Node's modules whose functions reach the real world, by what they do. `load` is `require`. */
-export function moduleRows(load: (name: string) => object): TrapRow[] {
-  const row = (name: string, members: TrapRow["members"], kind: TrapRow["kind"] = "act"): TrapRow => ({
+/** Patch table for built-in modules that reach the real world. `load` is `require`. */
+export function moduleRows(load: (name: string) => object): PatchRow[] {
+  const row = (name: string, members: PatchRow["members"], kind: PatchRow["kind"] = "act"): PatchRow => ({
     owner: load(name),
     name,
     members,
@@ -55,7 +55,7 @@ export function moduleRows(load: (name: string) => object): TrapRow[] {
     row("node:http", ["request", "get", "createServer"]),
     row("node:https", ["request", "get", "createServer"]),
     row("node:tls", ["connect", "createServer"]),
-    // The runtime's own code goes on from here, so what a node has is its agents and the date of its clock.
+    // The real HTTP code runs, with each node's own agents and `Date` header.
     row("node:http", ["globalAgent"], "own"),
     row("node:https", ["globalAgent"], "own"),
     {
@@ -72,18 +72,18 @@ export function moduleRows(load: (name: string) => object): TrapRow[] {
     row("node:worker_threads", ["Worker"]),
     row("node:os", isFunctionName, "read"),
     row("node:diagnostics_channel", ["channel", "subscribe", "unsubscribe"], "own"),
-    // A function with a synchronous twin works on another thread, and ends with its work.
+    // A function with a `Sync` variant runs on the thread pool.
     row("node:zlib", (key) => `${key}Sync` in zlib || /^create[A-Z]|^[A-Z][a-z]+/.test(key)),
   ];
 }
 
-/** A resolver asks the real name servers; some of its methods belong to the class that it extends. */
-function resolverRows(module: string, prototype: object): TrapRow[] {
+/** A resolver queries the real name servers. It inherits some of its methods. */
+function resolverRows(module: string, prototype: object): PatchRow[] {
   const owners = [prototype, Object.getPrototypeOf(prototype) as object];
   return owners.map((owner) => ({ owner, name: `${module}.Resolver`, members: isFunctionName, kind: readsByName }));
 }
 
-function readsByName(key: string): EscapeKind {
+function readsByName(key: string): CallKind {
   return key.startsWith("get") ? "read" : "act";
 }
 
@@ -94,7 +94,7 @@ function isRandomSignature(given: unknown): boolean {
     const type = (key instanceof KeyObject ? key : createPrivateKey(given as string)).asymmetricKeyType ?? "";
     return !type.startsWith("ed") && (type !== "rsa" || padding === constants.RSA_PKCS1_PSS_PADDING);
   } catch {
-    // No key: the runtime says so.
+    // Node.js reports the invalid key.
     return false;
   }
 }
@@ -107,7 +107,7 @@ const CRYPTO_READS = [
 const CRYPTO_ACTS = [
   ...["randomFill", "generateKeyPair", "generateKey", "generatePrime", "checkPrime", "pbkdf2", "scrypt", "hkdf"],
 ];
-/** Of the file system, what only looks. */
+/** File system calls that only read. */
 const SYNC_READS: ReadonlySet<string> = new Set([
   ...["readFileSync", "existsSync", "statSync", "lstatSync", "accessSync", "readdirSync", "realpathSync"],
 ]);

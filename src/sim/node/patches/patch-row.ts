@@ -1,27 +1,27 @@
 /**
- * Effect of a call that leaves the simulation: `read` returns a value that no seed decides; `act` starts something in
- * the real world (a timer, a request, a thread), whose end would come from outside.
+ * Effect of a non-deterministic call. `read` returns a value that the seed does not decide. `act` starts real
+ * asynchronous work, such as a timer, a request or a thread.
  */
-export type EscapeKind = "read" | "act";
+export type CallKind = "read" | "act";
 
-/** `own` is no escape: it only acts on what a stand-in gave, as `clearTimeout` does. */
-export type TrapKind = EscapeKind | "own";
+/** `own` is deterministic: it acts only on the result of a shim, as `clearTimeout` does. */
+export type PatchKind = CallKind | "own";
 
-/** Trapped members of one object. */
-export interface TrapRow {
+/** Patched members of one object. */
+export interface PatchRow {
   readonly owner: object;
-  /** Its name in front of a member's, as people write it; `""` for a global. */
+  /** Prefix of the members' API names; `""` for globals. */
   readonly name: string;
-  /** Names of its members, or which of its functions. */
+  /** Names of the members, or a filter over the owner's functions. */
   readonly members: readonly string[] | ((key: string) => boolean);
-  readonly kind: TrapKind | ((key: string) => TrapKind);
-  /** Members are functions also where a getter gives them: a call is trapped, not the look-up of the name. */
+  readonly kind: PatchKind | ((key: string) => PatchKind);
+  /** The members are functions behind getters; the patch intercepts the call, not the read. */
   readonly isLazy?: true;
-  /** Members are read and never called: a function that is there in one process and not in another. */
+  /** The members are values, even where they hold a function. */
   readonly isValue?: true;
-  /** Its members are looked at no sooner than the program does: the runtime loads much of itself then. */
+  /** The members are read only when the program reads them, because their getters load large modules. */
   readonly isDeferred?: true;
-  /** True if a call with these arguments leaves the simulation; default always. */
+  /** True if a call with these arguments is non-deterministic; default always. */
   readonly when?: (args: readonly unknown[]) => boolean;
 }
 

@@ -1,54 +1,60 @@
-import type { TrapKind, TrapRow } from "./patch-row.ts";
-import { escaped, LEAVES, running, standIn, type AnyFunction, type Call, type StandIn } from "./calls.ts";
+import type { PatchKind, PatchRow } from "./patch-row.ts";
+import { UNSUPPORTED, type AnyFunction, type Call, type Interceptor, type Shim } from "./calls.ts";
 
-/** One member of one owner, and what stands in its place while runs go on. */
-export interface Trap {
-  /** Name of the call, as errors and stand-ins have it. */
+/** Replacement for one property of one object, installed while runs are active. */
+export interface Patch {
+  /** Name of the call, as errors and shims have it. */
   readonly api: string;
-  readonly kind: TrapKind;
+  readonly kind: PatchKind;
   readonly owner: object;
   readonly key: string;
-  /** Makes the replacement; `undefined` when there is nothing to trap. */
+  /** Creates the replacement; `undefined` if there is nothing to patch. */
   readonly make: (original: PropertyDescriptor) => PropertyDescriptor | undefined;
   /**
    * The replacement and its original. If another tool, such as fake timers, replaced the member since, a new
    * replacement is made.
    */
   made?: { readonly of: unknown; readonly replacement: PropertyDescriptor | undefined };
+  /** The descriptor to restore, while the patch is installed. */
+  original?: PropertyDescriptor;
 }
 
-function functionTrap(original: AnyFunction, api: string, row: Pick<TrapRow, "kind" | "when">, key: string): unknown {
-  const kind = typeof row.kind === "function" ? row.kind(key) : row.kind;
+interface FunctionOptions extends Pick<PatchRow, "when"> {
+  readonly api: string;
+  readonly kind: PatchKind;
+}
+
+function wrapFunction(sandbox: Interceptor, original: AnyFunction, { api, kind, when }: FunctionOptions): unknown {
   const newApi = `new ${api}`;
-  // A call with a callback starts something.
-  const kindOf = (args: readonly unknown[]): TrapKind =>
+  // A call with a callback starts asynchronous work.
+  const classify = (args: readonly unknown[]): PatchKind =>
     kind === "read" && typeof args.at(-1) === "function" ? "act" : kind;
-  const leaves = (args: readonly unknown[]): boolean => running.node !== undefined && (row.when?.(args) ?? true);
-  const left = (call: Omit<Call, "kind">, its: TrapKind): StandIn | undefined =>
-    its === "own" ? undefined : escaped({ ...call, kind: its });
+  const isIntercepted = (args: readonly unknown[]): boolean => sandbox.node !== undefined && (when?.(args) ?? true);
+  const report = (call: Omit<Call, "kind">, its: PatchKind): Shim | undefined =>
+    its === "own" ? undefined : sandbox.report({ ...call, kind: its });
   const handler = {
     apply: (target: AnyFunction, self: unknown, args: unknown[]): unknown => {
-      if (!leaves(args)) return Reflect.apply(target, self, args);
-      const own = standIn(api);
-      const given = own === undefined ? LEAVES : own(args, target, self);
-      if (given !== LEAVES) return given;
-      const instead = left({ api, trap: handler.apply }, kindOf(args));
+      if (!isIntercepted(args)) return Reflect.apply(target, self, args);
+      const own = sandbox.findShim(api);
+      const given = own === undefined ? UNSUPPORTED : own(args, target, self);
+      if (given !== UNSUPPORTED) return given;
+      const instead = report({ api, patch: handler.apply }, classify(args));
       return instead === undefined ? Reflect.apply(target, self, args) : instead(args, target, self);
     },
     construct: (target: AnyFunction, args: unknown[], newTarget: AnyFunction): object => {
-      if (!leaves(args)) return Reflect.construct(target, args, newTarget) as object;
-      const own = standIn(newApi);
+      if (!isIntercepted(args)) return Reflect.construct(target, args, newTarget) as object;
+      const own = sandbox.findShim(newApi);
       const make = (...given: unknown[]): unknown => Reflect.construct(target, given, newTarget);
       if (own !== undefined) return own(args, make, newTarget) as object;
-      const instead = left({ api: newApi, trap: handler.construct }, kind);
+      const instead = report({ api: newApi, patch: handler.construct }, kind);
       return (instead === undefined ? make(...args) : instead(args, make, newTarget)) as object;
     },
   };
   return new Proxy(original, handler);
 }
 
-/** Traps a member: a call of a function, or the reading of anything else. */
-function memberTrap(row: TrapRow, key: string): Trap {
+/** Creates the patch for one member. It intercepts calls of a function, and reads of any other value. */
+function createMemberPatch(sandbox: Interceptor, row: PatchRow, key: string): Patch {
   const api = row.name === "" ? key : `${row.name}.${key}`;
   const kind = typeof row.kind === "function" ? row.kind(key) : row.kind;
   return {
@@ -61,11 +67,11 @@ function memberTrap(row: TrapRow, key: string): Trap {
       const { enumerable = true } = original;
       const get = Reflect.get(original, "get") as ((this: unknown) => unknown) | undefined;
       if (get !== undefined && row.isDeferred === true) {
-        let trap: unknown;
+        let patch: unknown;
         const real = (): AnyFunction => Reflect.apply(get, row.owner, []) as AnyFunction;
-        return { ...original, get: () => (trap ??= functionTrap(real(), api, row, key)) };
+        return { ...original, get: () => (patch ??= wrapFunction(sandbox, real(), { ...row, api, kind })) };
       }
-      // A call that starts something is trapped when it is made, even if the function was read earlier.
+      // A call that starts something is patched when it is made, even if the function was read earlier.
       const isCalled = kind === "act" || row.isLazy === true;
       let value: unknown = get !== undefined && isCalled ? Reflect.apply(get, row.owner, []) : original.value;
       if (typeof value === "function" && row.isValue !== true)
@@ -73,19 +79,20 @@ function memberTrap(row: TrapRow, key: string): Trap {
           configurable: true,
           enumerable,
           writable: true,
-          value: functionTrap(value as AnyFunction, api, row, key),
+          value: wrapFunction(sandbox, value as AnyFunction, { ...row, api, kind }),
         };
       const read = function (this: unknown): unknown {
-        const own = standIn(api);
+        const own = sandbox.findShim(api);
         const real = (): unknown => (get === undefined ? value : Reflect.apply(get, this, []));
         if (own !== undefined) return own([], real, this);
-        const instead = running.node === undefined || kind === "own" ? undefined : escaped({ api, kind, trap: read });
+        const instead =
+          sandbox.node === undefined || kind === "own" ? undefined : sandbox.report({ api, kind, patch: read });
         return instead === undefined ? real() : instead([], real, this);
       };
       const set = Reflect.get(original, "set") as ((value: unknown) => void) | undefined;
       if (set === undefined && kind !== "own") return { configurable: true, enumerable, get: read };
       const write = function (this: unknown, given: unknown): void {
-        const own = standIn(`${api} =`);
+        const own = sandbox.findShim(`${api} =`);
         if (own !== undefined) own([given], () => undefined, this);
         else if (set !== undefined) Reflect.apply(set, this, [given]);
         else value = given;
@@ -95,12 +102,12 @@ function memberTrap(row: TrapRow, key: string): Trap {
   };
 }
 
-export function trapsOf(row: TrapRow): Trap[] {
+export function createPatches(sandbox: Interceptor, row: PatchRow): Patch[] {
   const { owner, members } = row;
   const isFunction = (key: string): boolean => typeof Object.getOwnPropertyDescriptor(owner, key)?.value === "function";
   const keys =
     typeof members === "function"
       ? Object.getOwnPropertyNames(owner).filter((key) => key !== "constructor" && members(key) && isFunction(key))
       : members.filter((key) => Object.hasOwn(owner, key));
-  return keys.map((key) => memberTrap(row, key));
+  return keys.map((key) => createMemberPatch(sandbox, row, key));
 }

@@ -1,34 +1,33 @@
-import type { StandIn, StandIns } from "./calls.ts";
+import type { Shim, Shims } from "./calls.ts";
 
-/** Calls after which nothing goes on. */
+/** Calls that end or block the process. */
 const ENDS = /^process\.|^Atomics\./;
-/** Calls whose answer is a promise. */
+/** Calls that return a promise. */
 const PROMISED = /^fetch$|^node:fs\/promises\.|^crypto\.subtle\.|^WebAssembly\./;
 
-/** Calls that cannot fail: a program that has its node's own goes on as in life. */
+/** Timer calls, whose shims are always safe to use. */
 const TIMERS = /^set|^node:timers|^AbortSignal/;
 
 /**
- * Lets a program go on after a call that leaves the simulation, for who wants to see all such calls: timers run in virtual time, and whatever
- * else was begun takes every call and never answers.
+ * Creates the result of a non-deterministic call in a diagnostic run, so that the program reaches further calls. Timers
+ * run in virtual time; other calls return an inert object.
  *
- * @param standIns  Those of programs that have some.
- * @returns nothing for a call after which the program cannot go on.
+ * @returns `undefined` if the program cannot continue after the call.
  */
-export function placeholderFor(api: string, standIns: StandIns): StandIn | undefined {
+export function createPlaceholder(api: string, shims: Shims): Shim | undefined {
   if (ENDS.test(api)) return undefined;
-  const own = TIMERS.test(api) ? standIns.find(api) : undefined;
-  return own ?? (PROMISED.test(api) ? () => new Promise(() => undefined) : () => silent);
+  const own = TIMERS.test(api) ? shims.find(api) : undefined;
+  return own ?? (PROMISED.test(api) ? () => new Promise(() => undefined) : () => inert);
 }
 
-/** A server, a request or a file that never says anything: every member is a function that gives it again. */
-const silent: unknown = new Proxy(() => undefined, {
+/** Inert server, request or file: every member is a function that returns this object again. */
+const inert: unknown = new Proxy(() => undefined, {
   get: (target, key) => {
     if (key === "then") return undefined;
     if (key === Symbol.toPrimitive) return () => "";
     if (key === Symbol.iterator) return () => [][Symbol.iterator]();
-    return Object.hasOwn(target, key) ? (Reflect.get(target, key) as unknown) : silent;
+    return Object.hasOwn(target, key) ? (Reflect.get(target, key) as unknown) : inert;
   },
-  apply: () => silent,
-  construct: () => silent as object,
+  apply: () => inert,
+  construct: () => inert as object,
 });

@@ -1,23 +1,23 @@
-import { isFunctionName, type TrapRow } from "./patch-row.ts";
+import { isFunctionName, type PatchRow } from "./patch-row.ts";
 
 type Load = (name: string) => object;
 
 /** Rarely used calls that reach the real world or another node. */
-export function rareRows(load: Load): TrapRow[] {
-  const row = (name: string, members: TrapRow["members"], kind: TrapRow["kind"] = "act"): TrapRow => ({
+export function rareRows(load: Load): PatchRow[] {
+  const row = (name: string, members: PatchRow["members"], kind: PatchRow["kind"] = "act"): PatchRow => ({
     ...{ owner: load(name), name, members, kind },
   });
   /** Methods of a class of a module. */
-  const methods = (name: string, type: string, members: TrapRow["members"], kind?: TrapRow["kind"]): TrapRow => ({
+  const methods = (name: string, type: string, members: PatchRow["members"], kind?: PatchRow["kind"]): PatchRow => ({
     ...row(name, members, kind),
     owner: (Reflect.get(load(name), type) as { prototype?: object } | undefined)?.prototype ?? {},
     name: `${name}.${type}`,
   });
-  const native = (name: string, kind: TrapRow["kind"]): TrapRow => ({
+  const native = (name: string, kind: PatchRow["kind"]): PatchRow => ({
     ...{ owner: Reflect.get(load("node:fs"), name) as object, name: `node:fs.${name}`, members: ["native"], kind },
   });
   return [
-    // Events of one slice share what these tell.
+    // Events of one batch share the values that these return.
     row("node:async_hooks", ["createHook"]),
     row("node:async_hooks", ["executionAsyncId", "triggerAsyncId", "executionAsyncResource"], "read"),
     row("node:child_process", ["_forkChild"]),
@@ -72,13 +72,13 @@ const V8_PURE: ReadonlySet<string> = new Set([
 
 const REPORTS = ["getReport", "writeReport", "register", "registerBeforeExit"];
 
-/** The same of a realm's globals. */
-export function rareGlobalRows(realm: typeof globalThis, load: Load): TrapRow[] {
+/** Rarely used calls on a realm's globals. */
+export function rareGlobalRows(realm: typeof globalThis, load: Load): PatchRow[] {
   return [...processRows(realm), ...globalRows(realm, load)];
 }
 
-function processRows({ process }: typeof globalThis): TrapRow[] {
-  const of = (members: readonly string[], kind: TrapRow["kind"]): TrapRow => ({
+function processRows({ process }: typeof globalThis): PatchRow[] {
+  const of = (members: readonly string[], kind: PatchRow["kind"]): PatchRow => ({
     ...{ owner: process, name: "process", members, kind },
   });
   return [
@@ -98,9 +98,9 @@ function processRows({ process }: typeof globalThis): TrapRow[] {
   ];
 }
 
-function globalRows(realm: typeof globalThis, load: Load): TrapRow[] {
+function globalRows(realm: typeof globalThis, load: Load): PatchRow[] {
   const { Event, PerformanceObserver, URL } = realm;
-  const rows: TrapRow[] = [
+  const rows: PatchRow[] = [
     { owner: realm, name: "", members: ["localStorage", "sessionStorage"], kind: "read" },
     { owner: URL, name: "URL", members: ["createObjectURL"], kind: "read" },
     { owner: realm, name: "", members: ["PerformanceObserver"], kind: "own", isLazy: true },
@@ -121,11 +121,11 @@ function globalRows(realm: typeof globalThis, load: Load): TrapRow[] {
   return rows;
 }
 
-/** Modules that load slowly and are rarely used. They are trapped after a program loads them. */
-export const LATE_MODULES: Readonly<Record<string, TrapRow["members"]>> = {
+/** Modules that load slowly and are rarely used. They are patched after a program loads them. */
+export const LATE_MODULES: Readonly<Record<string, PatchRow["members"]>> = {
   "node:domain": ["create", "createDomain", "Domain"],
   "node:ffi": () => true,
-  // Its native part sends in turns of the real event loop: without them it would stay silent.
+  // Its native code sends only in turns of the real event loop.
   "node:http2": ["connect", "createServer", "createSecureServer"],
   "node:repl": ["start", "REPLServer"],
   "node:sqlite": ["DatabaseSync", "Database", "backup"],

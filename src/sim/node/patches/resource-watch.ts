@@ -1,7 +1,10 @@
 import { createHook } from "node:async_hooks";
-import { running } from "./calls.ts";
+import { sandbox } from "./sandbox.ts";
 
-/** Names that Node gives what it begins in the real world, and what that is. Promises, ticks, what users name, and what may also be synchronous (ciphers, compression) are not here. */
+/**
+ * Types of async resources that do real work, with their descriptions. Promises, ticks, user types and possibly
+ * synchronous work (ciphers, compression) are omitted.
+ */
 const REAL: readonly (readonly [RegExp, string])[] = [
   [/^(Timeout|Immediate)$/, "a real timer"],
   [/^(FS|FILEHANDLE|STATWATCHER|DIRHANDLE|BLOBREADER)/, "a read or write of a real file"],
@@ -12,21 +15,21 @@ const REAL: readonly (readonly [RegExp, string])[] = [
 ];
 
 /**
- * Sees what node code begins in the real world without one of the trapped names: by a reference taken before the traps stood, or
- * through the runtime (`import()`). Costs too much for every run. @returns ends it.
+ * Detects real async resources that bypass the patches, through an earlier reference or a native `import()`. Too slow
+ * for every run. @returns a function that stops watching.
  */
 export function watchResources(): () => void {
   const init = (_id: number, type: string): void => {
-    const { node, standIns, onEscape } = running;
+    const { node, shims, onNonDeterministicCall } = sandbox;
     if (node === undefined) return;
     const what = REAL.find(([names]) => names.test(type))?.[1];
     if (what === undefined) return;
-    running.node = undefined;
+    sandbox.node = undefined;
     const holder: { stack?: string } = {};
     Error.captureStackTrace(holder, init);
-    const isRefused = standIns === undefined;
-    onEscape?.({ node, api: `${what} (${type})`, kind: "act", stack: holder.stack ?? "", isRefused });
-    running.node = node;
+    const isRefused = shims === undefined;
+    onNonDeterministicCall?.({ node, api: `${what} (${type})`, kind: "act", stack: holder.stack ?? "", isRefused });
+    sandbox.node = node;
   };
   const hook = createHook({ init }).enable();
   return () => {

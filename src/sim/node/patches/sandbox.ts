@@ -1,161 +1,175 @@
+// Node.js for simulated processes: `patches` intercepts calls, `api` simulates them, and `loader` loads the program.
+//
+// Models: timers, clocks, randomness, `net`, `http`, `fetch`, `dns`, `dgram`, `fs` and `process`. Each simulated
+// process has its own module instances and globals. Node's own JavaScript runs wherever it is deterministic.
+// Omits: child processes, worker threads, native add-ons, HTTP/2 and the cryptography of TLS. A call that has no
+// shim fails the run with its source location.
+
 import { syncBuiltinESMExports } from "node:module";
-import { globalRows } from "./global-rows.ts";
-import { LATE_MODULES, rareGlobalRows, rareRows } from "./rare-rows.ts";
-import { callbackGuard, dateTraps, environmentTrap, hrtimeBigintTrap } from "./special-patches.ts";
-import { moduleRows } from "./module-rows.ts";
-import { trapsOf, type Trap } from "./patch.ts";
-import { running, undoChanges } from "./calls.ts";
+import { findAdvice } from "./advice.ts";
+import {
+  EscapeError,
+  type Call,
+  type ErrorHandler,
+  type Interceptor,
+  type NonDeterministicCall,
+  type Shim,
+  type Shims,
+} from "./calls.ts";
 import { mainGlobal } from "./main-realm.ts";
+import { PatchTable } from "./patch-table.ts";
+import type { Patch } from "./patch.ts";
 
-const load = (name: string): object => mainGlobal.process.getBuiltinModule(name) ?? {};
+/** Matches a stack whose first frame belongs to Node.js. */
+const FROM_NODE = /^ {4}at (?:[^\n]*\()?node:/;
+/** Matches a stack whose first frame is Node's handler of uncaught errors, which calls `setImmediate`. */
+const FROM_ERROR_HANDLER = /^ {4}at (?:[^\n]*\()?node:internal\/process\/execution:/;
+/** Advice for programs without shims. */
+const USE_PORTS = "Use the clock, timers, random numbers and I/O of its NodeEnv.";
 
-function firstTraps(): Trap[] {
-  const guard = (owner: object, key: string): Trap =>
-    callbackGuard(owner, key, (value) => {
-      const patch = patches.find((one) => one.owner === owner && one.key === key);
-      if (patch !== undefined) patch.descriptor = { ...patch.descriptor, value };
-    });
-  const ofRealm = (realm: typeof globalThis): Trap[] => [
-    ...dateTraps(realm),
-    ...[...globalRows(realm), ...rareGlobalRows(realm, load)].flatMap(trapsOf),
-    hrtimeBigintTrap(realm),
-    environmentTrap(realm),
-    guard(realm.process, "nextTick"),
-    guard(realm, "queueMicrotask"),
-  ];
-  // A test runner may have put this file into a realm of its own; programs of everyday Node.js run in that of the process.
-  const realms = [...new Set([mainGlobal, globalThis])].flatMap(ofRealm);
-  const keys = new Map<object, Set<string>>();
-  // Realms have some objects in common.
-  return [...realms, ...[...moduleRows(load), ...rareRows(load)].flatMap(trapsOf)].filter(({ owner, key }) => {
-    const known = keys.get(owner) ?? new Set();
-    keys.set(owner, known);
-    return !known.has(key) && known.add(key);
-  });
-}
+/**
+ * Owns the patches of Node's globals and modules, and all state behind them.
+ *
+ * Overlapping runs share the patches: they stay until each {@link install} has had its {@link dispose}. A thread
+ * handles one event at a time, so one running node is enough.
+ */
+class Sandbox implements Interceptor {
+  node: string | undefined;
+  /** Shims of the running node; `undefined` if its program has none. */
+  shims: Shims | undefined;
+  /** Decides about a call without a shim. @returns true to allow it, false to throw, or a replacement. */
+  onNonDeterministicCall: ((call: NonDeterministicCall) => boolean | Shim) | undefined;
+  onError: ErrorHandler | undefined;
+  limitedWork: { isAbandoned: boolean } | undefined;
+  readonly #table = new PatchTable(this);
+  #users = 0;
+  /** Undo functions of all changes since the installation, oldest first. */
+  readonly #undos: (() => void)[] = [];
+  readonly #applied = new Set<() => () => void>();
+  readonly #caches = new Map<() => unknown, unknown>();
 
-const traps: Trap[] = [];
-/** Number of modules that the runtime had loaded at the last search for {@link LATE_MODULES}. */
-let loadedModules = 0;
-const late = new Map(Object.entries(LATE_MODULES));
-
-/** Makes the traps that are missing. @returns those. */
-function newTraps(): readonly Trap[] {
-  const found = traps.length === 0 ? firstTraps() : [];
-  const { moduleLoadList } = mainGlobal.process as unknown as { moduleLoadList: readonly string[] };
-  if (moduleLoadList.length !== loadedModules) {
-    loadedModules = moduleLoadList.length;
-    for (const [name, members] of late) {
-      if (!moduleLoadList.includes(`NativeModule ${name.replace("node:", "")}`)) continue;
-      late.delete(name);
-      found.push(...trapsOf({ owner: load(name), name, members, kind: "act" }));
+  /** Installs the patches, including those of modules that were loaded since the last call. */
+  install(): void {
+    if (this.#users++ > 0) {
+      this.patchNewModules();
+      return;
     }
+    this.#table.createMissing();
+    this.#apply(this.#table.patches);
+    this.#undos.push(this.#captureRejections());
   }
-  traps.push(...found);
-  return found;
-}
 
-/** Every trap that this process has made. */
-export function allTraps(): readonly Trap[] {
-  newTraps();
-  return traps;
-}
+  /** Ends one {@link install}. The last one restores the globals. */
+  dispose(): void {
+    if (this.#users === 0) throw new Error("The sandbox is not installed.");
+    if (--this.#users > 0) return;
+    for (const undo of this.#undos.splice(0).reverse()) undo();
+    this.#applied.clear();
+    syncBuiltinESMExports();
+  }
 
-interface Patch {
-  readonly owner: object;
-  readonly key: string;
-  /** Original descriptor, restored when the traps are removed. */
-  descriptor: PropertyDescriptor;
-}
+  /** Patches the rarely used modules that Node.js has loaded since the installation. */
+  patchNewModules(): void {
+    const added = this.#table.createMissing();
+    if (added.length > 0 && this.#users > 0) this.#apply(added);
+  }
 
-let installed = 0;
-let patches: Patch[] = [];
+  /** All patches, installed or not. */
+  listPatches(): readonly Patch[] {
+    this.patchNewModules();
+    return this.#table.patches;
+  }
 
-type RejectionListener = (reason: unknown, promise: Promise<unknown>) => void;
-let rejectionListeners: RejectionListener[] = [];
+  /** Registers the undo function of a global change that only simulated programs may see. */
+  onUnpatch(undo: () => void): void {
+    this.#undos.push(undo);
+  }
 
-/** While node code runs its rejections belong to the node, not to the test runner around us. */
-const onRejection: RejectionListener = (reason, promise) => {
-  if (running.node !== undefined) running.onError?.(reason, true);
-  else for (const listener of rejectionListeners) listener(reason, promise);
-};
+  /** Makes a global change at most once for each installation. @param change  Returns its undo function. */
+  applyOnce(change: () => () => void): void {
+    if (this.#applied.has(change)) return;
+    this.#applied.add(change);
+    this.#undos.push(change());
+  }
 
-/**
- * Reading these streams now binds them to the original file functions: a stream to a file takes them on first use.
- */
-const consoleStreams = (): unknown => [process.stdout, process.stderr];
+  /**
+   * Returns the result of `create`, which runs once and is also the key. The result survives {@link dispose}, so it
+   * must not depend on a run: compiled code, resolved paths, properties of this Node.js version.
+   */
+  cached<T>(create: () => T): T {
+    if (!this.#caches.has(create)) this.#caches.set(create, create());
+    return this.#caches.get(create) as T;
+  }
 
-function put(some: readonly Trap[]): void {
-  for (const trap of some) {
-    const { owner, key } = trap;
-    const descriptor = Object.getOwnPropertyDescriptor(owner, key);
-    if (descriptor === undefined) continue;
-    const source: unknown = "value" in descriptor ? descriptor.value : Reflect.get(descriptor, "get");
-    if (trap.made === undefined || trap.made.of !== source)
-      trap.made = { of: source, replacement: trap.make(descriptor) };
-    if (trap.made.replacement === undefined) continue;
-    patches.push({ owner, key, descriptor });
-    Object.defineProperty(owner, key, trap.made.replacement);
+  findShim(api: string): Shim | undefined {
+    return this.node === undefined ? undefined : this.shims?.find(api);
+  }
+
+  report({ api, kind, patch }: Call): Shim | undefined {
+    const { node } = this;
+    if (node === undefined) return undefined;
+    // Formatting the stack may read a source map, which is not a call of the node.
+    this.node = undefined;
+    let decision: boolean | Shim | undefined;
+    const isRefused = this.shims === undefined;
+    const error = new EscapeError(api, node, isRefused ? USE_PORTS : findAdvice(api));
+    try {
+      Error.captureStackTrace(error, patch);
+      const stack = error.stack ?? "";
+      // Node.js makes such calls for itself, too: the console checks for colour, and a warning reads the pid.
+      const frames = stack.slice(stack.indexOf("\n    at ") + 1);
+      if ((kind === "read" ? FROM_NODE : FROM_ERROR_HANDLER).test(frames)) return undefined;
+      decision = this.onNonDeterministicCall?.({ node, api, kind, stack, isRefused });
+    } finally {
+      this.node = node;
+    }
+    if (typeof decision === "function") return decision;
+    if (decision !== true) throw error;
+    return undefined;
+  }
+
+  #apply(patches: readonly Patch[]): void {
+    for (const patch of patches) {
+      const { owner, key } = patch;
+      const original = Object.getOwnPropertyDescriptor(owner, key);
+      if (original === undefined) continue;
+      const source: unknown = "value" in original ? original.value : Reflect.get(original, "get");
+      if (patch.made === undefined || patch.made.of !== source)
+        patch.made = { of: source, replacement: patch.make(original) };
+      if (patch.made.replacement === undefined) continue;
+      patch.original = original;
+      Object.defineProperty(owner, key, patch.made.replacement);
+      this.#undos.push(() => Object.defineProperty(owner, key, patch.original ?? original));
+    }
+    syncBuiltinESMExports();
+  }
+
+  /** Routes unhandled rejections of node code to the node instead of the test runner. @returns the undo function. */
+  #captureRejections(): () => void {
+    const { process } = mainGlobal;
+    const listeners = process.listeners("unhandledRejection");
+    const onRejection = (reason: unknown, promise: Promise<unknown>): void => {
+      if (this.node !== undefined) this.onError?.(reason, true);
+      else for (const listener of listeners) listener(reason, promise);
+    };
+    process.removeAllListeners("unhandledRejection").on("unhandledRejection", onRejection);
+    return () => {
+      process.removeListener("unhandledRejection", onRejection);
+      for (const listener of listeners) process.on("unhandledRejection", listener);
+    };
   }
 }
 
-/**
- * Newer runtimes load everything for `fetch`, in a tenth of a second, when this property is read. This replacement
- * loads it when the class is used.
- */
-function deferWebSocket(): void {
-  const http = load("node:http") as Readonly<Record<string, unknown>>;
-  if (!("WebSocket" in http && "WebSocket" in globalThis)) return;
-  const define = (descriptor: PropertyDescriptor): void => {
-    Object.defineProperty(globalThis, "WebSocket", { ...descriptor, configurable: true, enumerable: false });
-  };
-  // To define it anew is a look, to delete it is none.
-  Reflect.deleteProperty(globalThis, "WebSocket");
-  define({
-    get: () => http["WebSocket"],
-    set: (value: unknown) => {
-      define({ value, writable: true });
-    },
-  });
-}
+/** The sandbox of this thread. There is only one, because there is only one set of globals. */
+export const sandbox = new Sandbox();
 
-function install(): void {
-  consoleStreams();
-  if (traps.length === 0) deferWebSocket();
-  put(allTraps());
-  const { process } = mainGlobal;
-  rejectionListeners = process.listeners("unhandledRejection");
-  process.removeAllListeners("unhandledRejection").on("unhandledRejection", onRejection);
-  syncBuiltinESMExports();
-}
-
-/** A module may have been loaded since. */
-function addNew(): void {
-  const found = newTraps();
-  if (found.length === 0) return;
-  put(found);
-  syncBuiltinESMExports();
-}
-
-function uninstall(): void {
-  undoChanges();
-  const { process } = mainGlobal;
-  process.removeListener("unhandledRejection", onRejection);
-  for (const listener of rejectionListeners) process.on("unhandledRejection", listener);
-  rejectionListeners = [];
-  for (const { owner, key, descriptor } of patches.reverse()) Object.defineProperty(owner, key, descriptor);
-  patches = [];
-  syncBuiltinESMExports();
-}
-
-/** Installs the traps until the returned function is called; runs that overlap share them. */
-export function trapEscapes(): () => void {
-  if (installed++ === 0) install();
-  else addNew();
-  let released = false;
-  return () => {
-    if (released) return;
-    released = true;
-    if (--installed === 0) uninstall();
-  };
+/** Runs simulator code while a node is running, without intercepting its calls. */
+export function outsideNodes<T>(work: () => T): T {
+  const { node } = sandbox;
+  sandbox.node = undefined;
+  try {
+    return work();
+  } finally {
+    sandbox.node = node;
+  }
 }

@@ -1,6 +1,6 @@
 import { fileURLToPath } from "node:url";
 
-/** A column behind the end of every line: the last thing on a line is never taken for one on the line before. */
+/** A column beyond the end of any line, so that the source map resolves to this line. */
 const LINE_END = 100_000;
 
 /** Stack frame as stack formatters expect it; they look for its methods on its prototype. */
@@ -43,7 +43,7 @@ class Frame {
 }
 
 /** `url:line:1` in the original source, if this process maps stacks to sources, as test runners do. */
-export function sourcePlace(url: string, line: number): string {
+export function mapToSource(url: string, line: number): string {
   const asRun = `${url}:${String(line)}:1`;
   const { prepareStackTrace: write } = Error as unknown as {
     prepareStackTrace?: (error: Error, frames: Frame[]) => unknown;

@@ -1,40 +1,42 @@
-import type { Trap } from "./patch.ts";
-import { escaped, running, standIn, type AnyFunction } from "./calls.ts";
-import { limited } from "./time-limit.ts";
+import type { Patch } from "./patch.ts";
+import type { AnyFunction, Interceptor } from "./calls.ts";
 
-/** `Date` itself: a time that is given is computed with, the present one or the machine's time zone is not. */
-export function dateTraps(realm: typeof globalThis): Trap[] {
+/**
+ * Patches `Date`. Arithmetic on a given time is allowed; the current time and the machine's time zone are intercepted.
+ */
+export function createDatePatches(sandbox: Interceptor, realm: typeof globalThis): Patch[] {
   const made = new WeakMap<object, object>();
-  const dateOf = (Real: DateConstructor): object => {
-    const nowTrap = (): number => {
-      const own = standIn("Date.now");
+  const wrapDate = (Real: DateConstructor): object => {
+    const patchedNow = (): number => {
+      const own = sandbox.findShim("Date.now");
       if (own !== undefined) return own([], Real.now, Real) as number;
-      escaped({ api: "Date.now", kind: "read", trap: nowTrap });
+      sandbox.report({ api: "Date.now", kind: "read", patch: patchedNow });
       return Real.now();
     };
-    const now = new Proxy(() => Real.now(), { apply: nowTrap });
-    // A text without a zone means the machine's.
+    const now = new Proxy(() => Real.now(), { apply: patchedNow });
+    // A string without a zone is parsed in the machine's zone.
     const parse = new Proxy(Real.parse.bind(Real), {
       apply: (target, self, args: [string]) => {
-        const own = standIn("Date.parse");
+        const own = sandbox.findShim("Date.parse");
         return own === undefined ? target(...args) : own(args, target as AnyFunction, self);
       },
     });
     const handler = {
       apply: (target: DateConstructor): string => {
-        const own = standIn("Date");
+        const own = sandbox.findShim("Date");
         if (own !== undefined) return own([], target, undefined) as string;
-        escaped({ api: "Date()", kind: "read", trap: handler.apply });
+        sandbox.report({ api: "Date()", kind: "read", patch: handler.apply });
         return target();
       },
       construct: (target: DateConstructor, args: unknown[], newTarget: DateConstructor): object => {
-        const own = standIn("new Date");
-        // For a class that extends it the runtime takes ten times as long.
+        const own = sandbox.findShim("new Date");
+        // `Reflect.construct` with another `new.target` takes ten times as long.
         const make = (...given: unknown[]): unknown =>
           newTarget === proxy ? new target(...(given as [])) : Reflect.construct(target, given, newTarget);
         if (own !== undefined) return own(args, make, newTarget) as object;
-        if (args.length === 0) escaped({ api: "new Date()", kind: "read", trap: handler.construct });
-        if (args.length > 1) escaped({ api: "new Date(year, month, …)", kind: "read", trap: handler.construct });
+        if (args.length === 0) sandbox.report({ api: "new Date()", kind: "read", patch: handler.construct });
+        if (args.length > 1)
+          sandbox.report({ api: "new Date(year, month, …)", kind: "read", patch: handler.construct });
         return Reflect.construct(target, args, newTarget) as object;
       },
       get: (target: DateConstructor, key: string | symbol): unknown => {
@@ -45,32 +47,34 @@ export function dateTraps(realm: typeof globalThis): Trap[] {
     const proxy = new Proxy(Real, handler);
     return proxy;
   };
-  const trap = (owner: object, key: string): Trap => ({
+  const patch = (owner: object, key: string): Patch => ({
     api: "Date",
     kind: "read",
     owner,
     key,
     make({ value, enumerable = false }) {
       const real = value as DateConstructor;
-      if (!made.has(real)) made.set(real, dateOf(real));
+      if (!made.has(real)) made.set(real, wrapDate(real));
       return { configurable: true, writable: true, enumerable, value: made.get(real) };
     },
   });
-  return [trap(realm, "Date"), trap(realm.Date.prototype, "constructor")];
+  return [patch(realm, "Date"), patch(realm.Date.prototype, "constructor")];
 }
 
-/** `process.env`, each variable by its name. */
-export function environmentTrap({ process }: typeof globalThis): Trap {
+/** Patches `process.env`, and reports each variable by name. */
+export function createEnvPatch(sandbox: Interceptor, { process }: typeof globalThis): Patch {
   return {
     api: "process.env",
     kind: "read",
     owner: process,
     key: "env",
     make({ value, enumerable = true }) {
-      const touch = (what: string, trap: unknown): void => {
-        if (running.node !== undefined) escaped({ api: `process.env${what}`, kind: "read", trap: trap as AnyFunction });
+      const touch = (what: string, patch: unknown): void => {
+        if (sandbox.node !== undefined)
+          sandbox.report({ api: `process.env${what}`, kind: "read", patch: patch as AnyFunction });
       };
-      const own = (): object | undefined => standIn("process.env")?.([], () => value as unknown, process) as object;
+      const own = (): object | undefined =>
+        sandbox.findShim("process.env")?.([], () => value as unknown, process) as object;
       const handler = {
         get: (target: Record<string, string>, key: string | symbol): unknown => {
           const variables = own();
@@ -103,7 +107,7 @@ export function environmentTrap({ process }: typeof globalThis): Trap {
   };
 }
 
-export function hrtimeBigintTrap({ process }: typeof globalThis): Trap {
+export function createHrtimePatch(sandbox: Interceptor, { process }: typeof globalThis): Patch {
   return {
     api: "process.hrtime.bigint",
     kind: "read",
@@ -111,30 +115,27 @@ export function hrtimeBigintTrap({ process }: typeof globalThis): Trap {
     key: "bigint",
     make(original) {
       const real = original.value as () => bigint;
-      const trap = (): bigint => {
-        const own = standIn("process.hrtime.bigint");
+      const patch = (): bigint => {
+        const own = sandbox.findShim("process.hrtime.bigint");
         if (own !== undefined) return own([], real, process) as bigint;
-        escaped({ api: "process.hrtime.bigint", kind: "read", trap });
+        sandbox.report({ api: "process.hrtime.bigint", kind: "read", patch });
         return real();
       };
-      return { ...original, value: trap };
+      return { ...original, value: patch };
     },
   };
 }
-
-/** Original functions behind guards. */
-const guarded = new WeakMap<object, AnyFunction>();
 
 /**
  * nextTick and queueMicrotask are drained with the event, so they are allowed. Errors in them belong to the node.
  *
  * A test runner assigns its own nextTick for each of its calls and removes it a tick later, perhaps in the middle of
  * a run. The guard stays, and the assigned value is installed afterwards.
- *
- * @param onAssigned  Receives that value.
  */
-export function callbackGuard(owner: object, key: string, onAssigned: (value: unknown) => void): Trap {
-  return {
+export function createCallbackGuard(sandbox: Interceptor, owner: object, key: string): Patch {
+  /** Original functions by their guards. */
+  const guarded = new WeakMap<object, AnyFunction>();
+  const patch: Patch = {
     api: key === "nextTick" ? `process.${key}` : key,
     kind: "own",
     owner,
@@ -143,11 +144,11 @@ export function callbackGuard(owner: object, key: string, onAssigned: (value: un
       const found = descriptor.value as AnyFunction;
       const original = guarded.get(found) ?? found;
       const guard = function (this: unknown, callback: AnyFunction, ...args: unknown[]): unknown {
-        const onError = running.node === undefined ? undefined : running.onError;
-        const { work } = limited;
+        const onError = sandbox.node === undefined ? undefined : sandbox.onError;
+        const work = sandbox.limitedWork;
         if (onError === undefined && work === undefined) return Reflect.apply(original, this, [callback, ...args]);
         const caught = (...given: unknown[]): void => {
-          if (work?.isGivenUp === true) return;
+          if (work?.isAbandoned === true) return;
           try {
             callback(...given);
           } catch (error) {
@@ -164,9 +165,10 @@ export function callbackGuard(owner: object, key: string, onAssigned: (value: un
         configurable: true,
         get: () => guard,
         set: (value: AnyFunction) => {
-          onAssigned(guarded.get(value) ?? value);
+          patch.original = { ...patch.original, value: guarded.get(value) ?? value };
         },
       };
     },
   };
+  return patch;
 }

@@ -1,14 +1,14 @@
 import { Session, type Profiler } from "node:inspector";
 import { setFlagsFromString } from "node:v8";
-import { sourcePlace } from "./source-location.ts";
+import { mapToSource } from "./source-location.ts";
 
-/** Between two looks at the stack, µs. */
+/** Sampling interval, µs. */
 const INTERVAL_US = 1_000;
 
-/** Options of the runtime that are on by default. */
+/** V8 flags that are on by default. */
 const OPTIMISERS = ["opt", "use-osr", "sparkplug"];
 
-/** A stack as an error has it, innermost frame first, and how often it was seen. */
+/** A stack in the format of `Error.stack`, and its number of samples. */
 export interface SeenStack {
   readonly stack: string;
   readonly count: number;
@@ -21,8 +21,8 @@ export class StackSampler {
   start(): void {
     this.#session.connect();
     this.#session.post("Profiler.enable");
-    // Optimised code counts as its caller, or has the lines of what it calls. To count calls, the runtime throws such code away; then
-    // it must not make it again.
+    // Inlining attributes samples to wrong lines. Precise coverage discards optimised code, and the flags prevent new
+    // code.
     this.#session.post("Profiler.startPreciseCoverage", { callCount: true });
     this.#session.post("Profiler.stopPreciseCoverage");
     for (const flag of OPTIMISERS) setFlagsFromString(`--no-${flag}`);
@@ -31,13 +31,13 @@ export class StackSampler {
   }
 
   /**
-   * Ends the looking.
+   * Stops sampling.
    *
-   * @param lastMs  Only what was seen in so many ms before the end counts.
+   * @param lastMs  Only samples of the last so many ms count.
    */
   stop(lastMs: number): SeenStack[] {
     let profile: Profiler.Profile | undefined;
-    // A session with its own thread answers before `post` returns.
+    // A session on the same thread answers before `post` returns.
     this.#session.post("Profiler.stop", (error, answer) => {
       if (error === null) profile = answer.profile;
     });
@@ -68,7 +68,7 @@ function seenStacks(profile: Profiler.Profile, lastMs: number): SeenStack[] {
   });
 }
 
-/** As an error's stack has it, but for the column. */
+/** Formats a frame as in `Error.stack`, without an exact column. */
 function frameText(node: Profiler.ProfileNode, nodes: readonly Profiler.ProfileNode[]): string {
   const { functionName, url, scriptId, lineNumber } = node.callFrame;
   const ticks = new Map<number, number>();
@@ -78,6 +78,6 @@ function frameText(node: Profiler.ProfileNode, nodes: readonly Profiler.ProfileN
     for (const { line, ticks: count } of other.positionTicks ?? []) ticks.set(line, (ticks.get(line) ?? 0) + count);
   }
   const [line = lineNumber + 1] = [...ticks].sort((a, b) => b[1] - a[1])[0] ?? [];
-  const place = sourcePlace(url, line);
+  const place = mapToSource(url, line);
   return functionName === "" ? place : `${functionName} (${place})`;
 }

@@ -1,23 +1,24 @@
 import { openSync, readSync } from "node:fs";
+import { sandbox } from "./sandbox.ts";
 
-/** Taken before they are trapped. */
+/** Captured before the patches are installed. */
 const [open, read] = [openSync, readSync];
 const processUsage = process.cpuUsage.bind(process);
 const threadUsage = (process as { threadCpuUsage?: () => NodeJS.CpuUsage }).threadCpuUsage?.bind(process);
 
-let meter: (() => number) | undefined;
-
 /**
- * Processor time of this thread so far, ms. That of the process would also count the compiler, the garbage collector
- * and worker threads, so a thread that stood still would look busy. It is used only where nothing better exists: on
- * an older Node outside Linux.
+ * CPU time of this thread so far, ms. The process's CPU time includes compiler, garbage collector and workers, so a
+ * starved thread would look busy. It is only the fallback for older Node.js outside Linux.
  */
 export function threadTimeMs(): number {
-  meter ??= threadUsage === undefined ? (linuxMeter() ?? meterOf(processUsage)) : meterOf(threadUsage);
-  return meter();
+  return sandbox.cached(selectMeter)();
 }
 
-function meterOf(usage: () => NodeJS.CpuUsage): () => number {
+function selectMeter(): () => number {
+  return threadUsage === undefined ? (linuxMeter() ?? createMeter(processUsage)) : createMeter(threadUsage);
+}
+
+function createMeter(usage: () => NodeJS.CpuUsage): () => number {
   return () => {
     const { user, system } = usage();
     return (user + system) / 1_000;

@@ -21,9 +21,9 @@ interface Call {
 }
 
 /**
- * {@link RedisPort} by messages to a {@link redisServer}: what a client on one TCP connection would see of loss and repetition,
- * without the connection. It never knows that the server is away, so that its only failures are refusals and `REDIS_TIMEOUT`; a live
- * client may also know at once (`REDIS_UNAVAILABLE`, `REDIS_LOST`).
+ * {@link RedisPort} over messages to a {@link redisServer}. It hides loss and duplication as TCP would, but has no
+ * connection. It cannot detect that the server is down, so it fails only with error replies and `REDIS_TIMEOUT`. A live
+ * client may also fail at once, with `REDIS_UNAVAILABLE` or `REDIS_LOST`.
  */
 export class SimRedisClient implements RedisPort {
   readonly timeoutMs: number;
@@ -61,7 +61,7 @@ export class SimRedisClient implements RedisPort {
     return left === -2 ? undefined : left === -1 ? Infinity : left;
   }
 
-  /** By digest, and by its text when the server does not know it. */
+  /** Sends `EVALSHA`, and `EVAL` if the server does not know the script. */
   eval(script: string, keys: readonly string[], args: readonly string[]): Promise<RedisReply> {
     let digest = this.#digests.get(script);
     if (digest === undefined) this.#digests.set(script, (digest = scriptDigest(script)));

@@ -6,7 +6,7 @@ export interface Grant {
   /** Decimal text. */
   readonly fencing: string;
   readonly ttlMs: number;
-  /** The node that asked. */
+  /** The requesting node. */
   readonly by: string;
 }
 
@@ -23,7 +23,7 @@ export class LockLedger {
     this.#observer = observer;
   }
 
-  /** Everything until the next call is done for this node, which named these tokens. */
+  /** Attributes the following events to this node and the tokens that it named. */
   actor(by: string, named: readonly string[]): void {
     this.#by = by;
     this.#named = named;
@@ -50,7 +50,7 @@ export class LockLedger {
     else this.#observer.point("lock.release", { key, token, given: this.#given(token), by: this.#by });
   }
 
-  /** The server lost its last writes. @param wallMs now, by the clock on which keys end. */
+  /** Records the loss of a key's last writes. @param wallMs  Current time of the expiry clock. */
   lost({ key, before, after }: Change<Grant>, wallMs: number): void {
     const forget = (grant: Grant, what: "grant" | "extension" | "release", leftMs: number): void =>
       this.#observer.point("lock.forget", { key, token: grant.token, fencing: grant.fencing, what, leftMs });

@@ -21,8 +21,8 @@ export interface RedisAnswer extends Message {
 }
 
 /**
- * Names a script on the wire: 64 bits of its text, in hexadecimal. A stand-in for the SHA-1 of `EVALSHA`; like it, a function of the
- * text alone.
+ * Names a script on the wire: 64 bits of its text, in hexadecimal. It replaces the SHA-1 of `EVALSHA`; like it, a
+ * function of the text alone.
  */
 export function scriptDigest(script: string): string {
   return hash(script, 0x811c9dc5) + hash(script, 0x01000193);

@@ -1,10 +1,10 @@
-import { outsideNodes } from "../../../../src/sim/node/patches/calls.ts";
-import { ProcessStandIns } from "../../../../src/sim/node/api/shims.ts";
+import { ProcessShims } from "../../../../src/sim/node/api/shims.ts";
+import { outsideNodes } from "../../../../src/sim/node/patches/sandbox.ts";
 import { TestWorld, type Body, type WorldOptions } from "../../world.ts";
 
-/** A cluster whose nodes have the runtime's API, as programs of users do. */
+/** A cluster whose nodes have Node's API, as programs of users do. */
 export function hostedWorld(bodies: Readonly<Record<string, Body>>, options: WorldOptions = {}): TestWorld {
-  const standIns = (env: ConstructorParameters<typeof ProcessStandIns>[0]): ProcessStandIns =>
-    new ProcessStandIns(env, outsideNodes);
-  return new TestWorld(bodies, { ...options, cluster: { standIns, ...options.cluster } });
+  const shims = (env: ConstructorParameters<typeof ProcessShims>[0]): ProcessShims =>
+    new ProcessShims(env, outsideNodes);
+  return new TestWorld(bodies, { ...options, cluster: { shims, ...options.cluster } });
 }

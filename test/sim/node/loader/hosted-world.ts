@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { onTestFinished } from "vitest";
 import { hostedProgram, type HostedProgramOptions } from "../../../../src/sim/node/loader/start-process.ts";
-import { outsideNodes } from "../../../../src/sim/node/patches/calls.ts";
-import { ProcessStandIns } from "../../../../src/sim/node/api/shims.ts";
+import { ProcessShims } from "../../../../src/sim/node/api/shims.ts";
+import { outsideNodes } from "../../../../src/sim/node/patches/sandbox.ts";
 import type { NodeEnv } from "../../../../src/system/ports/node.ts";
 import { TestWorld, type WorldOptions } from "../../world.ts";
 
@@ -35,7 +35,7 @@ export class HostedWorld extends TestWorld {
     const start = (env: NodeEnv): unknown => hosted.start(env, {});
     super(Object.fromEntries(nodes.map((node) => [node, start])), {
       ...others,
-      cluster: { standIns: (env) => new ProcessStandIns(env, outsideNodes) },
+      cluster: { shims: (env) => new ProcessShims(env, outsideNodes) },
     });
   }
 

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
-import { allTraps, trapEscapes } from "../../../../src/sim/node/patches/sandbox.ts";
-import { ProcessStandIns } from "../../../../src/sim/node/api/shims.ts";
+import { ProcessShims } from "../../../../src/sim/node/api/shims.ts";
+import { sandbox } from "../../../../src/sim/node/patches/sandbox.ts";
 import type { NodeEnv } from "../../../../src/system/ports/node.ts";
 import { TestWorld } from "../../world.ts";
 import { surface, type Member } from "./surface.ts";
@@ -29,15 +29,15 @@ const sourceOf = ({ owner, key }: Member): unknown => {
 /** They only see what a callback throws. */
 const GUARDS = ["process.nextTick", "queueMicrotask"];
 
-/** Nothing of the runtime's API is called here: what counts is whether a trap stands in its place. */
+/** Nothing of Node's API is called here: what counts is whether a patch stands in its place. */
 describe("the list of ambient calls", () => {
   let open: readonly string[] = [];
   beforeAll(() => {
     const members = surface();
     const before = members.map(sourceOf);
-    const release = trapEscapes();
+    sandbox.install();
     const after = members.map(sourceOf);
-    release();
+    sandbox.dispose();
     open = members.filter((_, i) => after[i] === before[i]).map(({ api }) => api);
   });
 
@@ -49,14 +49,16 @@ describe("the list of ambient calls", () => {
   });
 
   it("says of each whether a node has it, or refuses it", async () => {
-    let standIns: ProcessStandIns | undefined;
+    let shims: ProcessShims | undefined;
     const start = (env: NodeEnv): void => {
-      standIns = new ProcessStandIns(env);
+      shims = new ProcessShims(env);
     };
     await new TestWorld({ n1: start }).run(1);
     const given = (api: string): boolean =>
-      [api, `new ${api}`, `${api} =`].some((name) => standIns?.find(name) !== undefined);
-    const undecided = allTraps().filter(({ api, kind }) => kind === "own" && !given(api) && !GUARDS.includes(api));
+      [api, `new ${api}`, `${api} =`].some((name) => shims?.find(name) !== undefined);
+    const undecided = sandbox
+      .listPatches()
+      .filter(({ api, kind }) => kind === "own" && !given(api) && !GUARDS.includes(api));
     expect(undecided.map(({ api }) => api)).toEqual([]);
   });
 });

@@ -18,8 +18,13 @@ import { WriteStream } from "node:tty";
 import { Worker } from "node:worker_threads";
 import { gzip } from "node:zlib";
 import { describe, expect, it } from "vitest";
-import { Kernel, type Entrant, type KernelError, type LocatedEscape } from "../../../../src/sim/kernel/kernel.ts";
-import { trapEscapes } from "../../../../src/sim/node/patches/sandbox.ts";
+import {
+  Kernel,
+  type ExecutionContext,
+  type KernelError,
+  type LocatedCall,
+} from "../../../../src/sim/kernel/kernel.ts";
+import { sandbox } from "../../../../src/sim/node/patches/sandbox.ts";
 import { TraceWriter } from "../../../../src/trace/trace-writer.ts";
 
 /** A call by which code leaves the simulation, and what the error must call it. */
@@ -85,7 +90,7 @@ const earlierServer = createServer();
 
 async function failureOf(code: () => unknown, drain: "tick" | "turn" = "tick"): Promise<KernelError> {
   const kernel = new Kernel({ trace: new TraceWriter({ keep: false }), drain });
-  const node: Entrant = { name: "n2", onError: () => undefined };
+  const node: ExecutionContext = { name: "n2", onError: () => undefined };
   const handler = kernel.register(() => {
     kernel.enter(node, -1, code);
   });
@@ -113,13 +118,13 @@ describe("traps for escapes", () => {
         .filter(([key, { value }]) => typeof value === "function" && /^[a-z]/.test(key) && key !== "constructor")
         .map(([key, { value }]) => ({ owner, key, value: value as unknown })),
     );
-    const release = trapEscapes();
+    sandbox.install();
     try {
       const open = ways.filter(({ owner, key, value }) => Reflect.get(owner, key) === value);
       expect(open.map(({ key }) => key)).toEqual([]);
       expect(ways.length).toBeGreaterThan(60);
     } finally {
-      release();
+      sandbox.dispose();
     }
   });
 
@@ -154,8 +159,11 @@ describe("traps for escapes", () => {
   });
 
   it("tells of every escape and goes on where it is asked to, with the real value of what only reads", async () => {
-    const told: LocatedEscape[] = [];
-    const kernel = new Kernel({ trace: new TraceWriter({ keep: false }), onEscape: (escape) => told.push(escape) });
+    const told: LocatedCall[] = [];
+    const kernel = new Kernel({
+      trace: new TraceWriter({ keep: false }),
+      onNonDeterministicCall: (escape) => told.push(escape),
+    });
     const seen: unknown[] = [];
     const thrown: unknown[] = [];
     const handler = kernel.register(() => {

@@ -1,7 +1,7 @@
 import { builtinModules, createRequire, isBuiltin } from "node:module";
 import { isMainThread } from "node:worker_threads";
 
-/** One member of the runtime's API that a program can call or read. */
+/** One member of Node's API that a program can call or read. */
 export interface Member {
   /** As errors write it: `node:fs.readFileSync`, `node:net.Socket#connect`, `Math.random`. */
   readonly api: string;
@@ -12,7 +12,7 @@ export interface Member {
 /** What every function has. */
 const OF_FUNCTIONS: ReadonlySet<string> = new Set([
   ...["length", "name", "prototype", "arguments", "caller"],
-  // The runtime's own twin of some.
+  // Node's own twin of some.
   "withoutStackTrace",
 ]);
 /** Shared by all objects, or the way back to where a walk began. */
@@ -24,7 +24,7 @@ const PREFIXED = ["node:sea", "node:sqlite", "node:test", "node:test/reporters"]
 );
 
 /**
- * Every member of every global and built-in module of this runtime, with the prototypes of classes and with nested namespaces. Nothing is called, and a
+ * Every member of every global and built-in module of this Node.js version, with the prototypes of classes and with nested namespaces. Nothing is called, and a
  * getter is only asked where it leads to a part of a module. Some modules change the process for good when they are loaded.
  */
 export function surface(): readonly Member[] {

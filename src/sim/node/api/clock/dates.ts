@@ -1,14 +1,14 @@
 import type { NodeProcess } from "../node-process.ts";
-import type { Original, StandIn, StandIns } from "../shim.ts";
+import type { Original, Shim, Shims } from "../shim.ts";
 
-/** Local time is UTC: what reads or sets a part of it is its UTC twin. */
+/** Local time is UTC, so each local getter and setter maps to its UTC variant. */
 const PARTS = ["FullYear", "Month", "Date", "Day", "Hours", "Minutes", "Seconds", "Milliseconds"];
 const ISO = /^(?:\d{4}|[+-]\d{6})(?:-\d\d(?:-\d\d)?)?(T\d\d:\d\d(?::\d\d(?:\.\d+)?)?)?$/;
 const ZONE_NAME = /(?<![a-z])(?:z|utc?|gmt|[ecmp][sd]t)(?![a-z])/i;
 
 /** `Date` by the node's wall clock, in the time zone UTC. */
-export function dates({ env: { clock } }: NodeProcess): StandIns {
-  const table: Record<string, StandIn> = {
+export function dates({ env: { clock } }: NodeProcess): Shims {
+  const table: Record<string, Shim> = {
     "Date.now": () => clock.wall(),
     "Date.parse": ([text], original) => original(withZone(String(text))),
     Date: () => longText(new Date(clock.wall())),
@@ -32,25 +32,25 @@ export function dates({ env: { clock } }: NodeProcess): StandIns {
   };
   for (const part of PARTS)
     for (const verb of ["get", "set"]) {
-      const twin = Reflect.get(Date.prototype, `${verb}UTC${part}`) as Original | undefined;
-      if (twin !== undefined)
-        table[`Date.prototype.${verb}${part}`] = (args, _original, self) => Reflect.apply(twin, self, args);
+      const syncVariant = Reflect.get(Date.prototype, `${verb}UTC${part}`) as Original | undefined;
+      if (syncVariant !== undefined)
+        table[`Date.prototype.${verb}${part}`] = (args, _original, self) => Reflect.apply(syncVariant, self, args);
     }
   return table;
 }
 
-/** Stand-ins for methods of dates. The runtime rejects other receivers. */
-function forDates(methods: Readonly<Record<string, (date: Date, args: readonly unknown[]) => unknown>>): StandIns {
+/** Shims for methods of dates. Node.js rejects other receivers. */
+function forDates(methods: Readonly<Record<string, (date: Date, args: readonly unknown[]) => unknown>>): Shims {
   return Object.fromEntries(
     Object.entries(methods).map(([name, method]) => {
-      const standIn: StandIn = (args, original, self) =>
+      const shim: Shim = (args, original, self) =>
         self instanceof Date ? method(self, args) : Reflect.apply(original, self, args);
-      return [`Date.prototype.${name}`, standIn];
+      return [`Date.prototype.${name}`, shim];
     }),
   );
 }
 
-/** A date's text with the zone that it means: a text without one, unless it is an ISO date alone, is in local time. */
+/** Appends the zone to a date string that would be parsed as local time. */
 function withZone(text: string): string {
   const iso = ISO.exec(text);
   if (iso !== null) return iso[1] === undefined ? text : `${text}Z`;
@@ -60,19 +60,19 @@ function withZone(text: string): string {
 }
 
 /** `Thu, 01 Jan 1970 00:00:00 GMT` in its parts. */
-function partsOf(date: Date): readonly string[] | undefined {
+function splitUtcString(date: Date): readonly string[] | undefined {
   return Number.isNaN(date.getTime()) ? undefined : date.toUTCString().replace(",", "").split(" ");
 }
 
 function dayText(date: Date): string {
-  const parts = partsOf(date);
+  const parts = splitUtcString(date);
   if (parts === undefined) return "Invalid Date";
   const [weekday, day, month, year] = parts as [string, string, string, string];
   return `${weekday} ${month} ${day} ${year}`;
 }
 
 function timeText(date: Date): string {
-  const time = partsOf(date)?.[4];
+  const time = splitUtcString(date)?.[4];
   return time === undefined ? "Invalid Date" : `${time} GMT+0000 (Coordinated Universal Time)`;
 }
 
@@ -95,12 +95,12 @@ interface TemporalApi {
   readonly Instant: { fromEpochMilliseconds(ms: number): Instant };
 }
 
-/** Clocks that programs read beside `Date`. */
-export function readings({ env, time }: NodeProcess): StandIns {
+/** Clocks other than `Date`. */
+export function readings({ env, time }: NodeProcess): Shims {
   const instant = (): Instant =>
     (globalThis as unknown as { Temporal: TemporalApi }).Temporal.Instant.fromEpochMilliseconds(env.clock.wall());
   const inZone =
-    (read: (now: Zoned) => unknown): StandIn =>
+    (read: (now: Zoned) => unknown): Shim =>
     ([zone = "UTC"]) =>
       read(instant().toZonedDateTimeISO(zone));
   return {

@@ -1,7 +1,7 @@
 import type { PerformanceObserver } from "node:perf_hooks";
 import type { NodeProcess } from "../node-process.ts";
-import type { Original, StandIn, StandIns } from "../shim.ts";
-import { type Entry, entryOf, Timeline } from "./timeline.ts";
+import type { Original, Shim, Shims } from "../shim.ts";
+import { type Entry, createEntry, Timeline } from "./timeline.ts";
 
 interface MarkOptions {
   readonly startTime?: unknown;
@@ -15,19 +15,19 @@ interface MeasureOptions {
   readonly detail?: unknown;
 }
 
-/** Moments of the runtime's own start, which no mark may be called, ms. */
+/** Startup milestones of Node.js, ms; their names are reserved. */
 const MILESTONES = { nodeStart: 1, v8Start: 3, environment: 10, bootstrapComplete: 20, loopStart: 24, loopExit: -1 };
 const IDLE = { idle: 0, active: 0, utilization: 0 };
 
 /** `performance`, with marks and measures of this process alone. */
-export function performanceReadings({ time, timeline }: NodeProcess): StandIns {
+export function performanceReadings({ time, timeline }: NodeProcess): Shims {
   const nodeTiming = (): object => ({
     ...{ name: "node", entryType: "node", startTime: 0, duration: time.now() },
     ...{ ...MILESTONES, idleTime: 0 },
   });
 
-  /** A mark, if its name and options are such as the runtime takes; otherwise the runtime refuses them. */
-  const markOf = (args: readonly unknown[], refuse: Original): Entry => {
+  /** Creates a mark. Node.js itself rejects invalid names and options. */
+  const createMark = (args: readonly unknown[], refuse: Original): Entry => {
     const [name, options = {}] = args as readonly [unknown, MarkOptions?];
     const { startTime = time.now(), detail } = options;
     const isRight = args.length > 0 && !(String(name) in MILESTONES) && typeof startTime === "number" && startTime >= 0;
@@ -35,7 +35,7 @@ export function performanceReadings({ time, timeline }: NodeProcess): StandIns {
     return { name: String(name), entryType: "mark", startTime, duration: 0, detail: copyOf(detail) };
   };
 
-  /** The moment that a measure names: a time, or a mark. */
+  /** Resolves the start or end of a measure: a time, or a mark. */
   const moment = (given: unknown): number => {
     if (typeof given === "number") return given;
     const name = String(given);
@@ -62,8 +62,8 @@ export function performanceReadings({ time, timeline }: NodeProcess): StandIns {
     "performance.nodeTiming": nodeTiming,
     "performance.eventLoopUtilization": () => ({ ...IDLE }),
     "performance.toJSON": () => ({ nodeTiming: nodeTiming(), timeOrigin: time.origin, eventLoopUtilization: IDLE }),
-    "performance.mark": (args, original) => timeline.add(PerformanceMark, markOf(args, original)),
-    "new PerformanceMark": (args, original) => entryOf(PerformanceMark, markOf(args, original)),
+    "performance.mark": (args, original) => timeline.add(PerformanceMark, createMark(args, original)),
+    "new PerformanceMark": (args, original) => createEntry(PerformanceMark, createMark(args, original)),
     "performance.measure": ([name, from, to], original) => {
       if (typeof name !== "string") return original(name);
       const { start, end } = spanOf(from ?? undefined, to);
@@ -96,8 +96,8 @@ interface Observation {
   records: Entry[];
 }
 
-/** `PerformanceObserver`: hears of what its own process marks and measures, and of nothing that the runtime does for others. */
-export function performanceObservers({ timers, timeline }: NodeProcess): StandIns {
+/** `PerformanceObserver`, which receives only the marks and measures of its own process. */
+export function performanceObservers({ timers, timeline }: NodeProcess): Shims {
   const callbacks = new WeakMap<object, Callback>();
   const observations = new Map<PerformanceObserver, Observation>();
 
@@ -113,7 +113,7 @@ export function performanceObservers({ timers, timeline }: NodeProcess): StandIn
       if (observation.types.has(entry.entryType)) tell(observer, observation, entry);
   };
 
-  const observe: StandIn = ([options], _original, self) => {
+  const observe: Shim = ([options], _original, self) => {
     const observer = self as PerformanceObserver;
     const { entryTypes, type, buffered } = options as Parameters<PerformanceObserver["observe"]>[0] & {
       readonly entryTypes?: readonly string[];

@@ -3,8 +3,8 @@ import type { AsyncContexts, Callback } from "../async-contexts.ts";
 
 const DELAY_MS_MAX = 2_147_483_647;
 
-/** Reads a delay as Node does: what is below a millisecond, no number or too long is one millisecond. */
-function delayOf(given: unknown): number {
+/** Parses a delay as Node.js does: a value that is below 1, too large or not a number becomes 1 ms. */
+function parseDelay(given: unknown): number {
   const delay = Number(given);
   return delay >= 1 && delay <= DELAY_MS_MAX ? delay : 1;
 }
@@ -36,7 +36,7 @@ abstract class Waiting {
 }
 
 /**
- * Result of `setTimeout` and `setInterval`. Fields with an underscore match the runtime's: a `clearTimeout` that was
+ * Result of `setTimeout` and `setInterval`. Fields with an underscore match Node's: a `clearTimeout` that was
  * read before the simulation began works through them.
  */
 export class Timeout extends Waiting {
@@ -52,7 +52,7 @@ export class Timeout extends Waiting {
   constructor(timers: Timers, numbers: ProcessTimers, options: TimeoutOptions) {
     super();
     const { callback, delay, args = [], isRepeated = false, name } = options;
-    this._idleTimeout = delayOf(delay);
+    this._idleTimeout = parseDelay(delay);
     this._repeat = isRepeated ? this._idleTimeout : null;
     this.#numbers = numbers;
     this.#callback = callback;
@@ -104,7 +104,7 @@ export class Timeout extends Waiting {
     try {
       if (this.#callback !== null) Reflect.apply(this.#callback, this, this.#args);
     } finally {
-      // The next turn begins when this one is over: what the callback itself began for the same moment comes before it.
+      // The interval is re-armed after the callback, so the callback's own timers for the same moment fire first.
       if (this._repeat !== null && this._idleTimeout >= 0) {
         this._idleTimeout = this._repeat;
         this.#arm();
@@ -120,7 +120,7 @@ export class Timeout extends Waiting {
 
 /** Result of `setImmediate`. */
 export class Immediate extends Waiting {
-  /** True from the start: a real `clearImmediate`, taken before the simulation began, leaves it alone. */
+  /** Always true, so that a real `clearImmediate`, captured before the run, ignores this object. */
   readonly _destroyed = true;
   readonly #timer: Timer;
 
@@ -141,11 +141,11 @@ export class Immediate extends Waiting {
   }
 }
 
-/** The timers of one process, as the runtime's API has them. */
+/** The timers of one process, with the API of Node.js. */
 export class ProcessTimers {
   readonly #timers: Timers;
   readonly #contexts: AsyncContexts;
-  /** Those that the program turned into a number, to clear them by it. */
+  /** Timers that the program converted to a numeric id. */
   readonly #numbered = new Map<number, Timeout>();
   #latest = 0;
 
@@ -165,7 +165,7 @@ export class ProcessTimers {
     return new Immediate(this.#timers, this.#contexts.carry(callback), args);
   }
 
-  /** @param number  Also as a text. */
+  /** @param number  The id, as a number or string. */
   find(number: unknown): Timeout | undefined {
     return this.#numbered.get(Number(number));
   }

@@ -10,7 +10,7 @@ export interface Entry {
 
 /** Marks and measures of one process, by time. */
 export class Timeline {
-  /** Hears of each entry that is added. */
+  /** Called for each added entry. */
   onEntry: (entry: Entry) => void = () => undefined;
   #entries: readonly Entry[];
 
@@ -18,9 +18,9 @@ export class Timeline {
     this.#entries = entries;
   }
 
-  /** @param like  The runtime's class of such entries. */
+  /** @param like  Node's class of such entries. */
   add(like: { readonly prototype: object }, entry: Entry): Entry {
-    const added = entryOf(like, entry);
+    const added = createEntry(like, entry);
     const place = this.#entries.findLastIndex(({ startTime }) => startTime <= entry.startTime) + 1;
     this.#entries = this.#entries.toSpliced(place, 0, added);
     this.onEntry(added);
@@ -38,7 +38,7 @@ export class Timeline {
     );
   }
 
-  /** As observers are given it. */
+  /** Creates the `PerformanceObserverEntryList` for observers. */
   asList(): object {
     return {
       getEntries: () => this.find({}),
@@ -47,7 +47,7 @@ export class Timeline {
     };
   }
 
-  /** @param name  Without one, all. */
+  /** @param name  Default: all entries of the type. */
   clear(type: Entry["entryType"], name?: string): void {
     const isCleared = (entry: Entry): boolean =>
       entry.entryType === type && (name === undefined || entry.name === name);
@@ -55,8 +55,8 @@ export class Timeline {
   }
 }
 
-/** An object of the runtime's class, made without its constructor, which would add it to the real process's list. */
-export function entryOf(like: { readonly prototype: object }, entry: Entry): Entry {
+/** An object of Node's class, made without its constructor, which would add it to the real process's list. */
+export function createEntry(like: { readonly prototype: object }, entry: Entry): Entry {
   const made = Object.create(like.prototype, {
     ...Object.fromEntries(
       Object.entries(entry).map(([key, value]) => [key, { value: value as unknown, enumerable: true }]),

@@ -1,22 +1,22 @@
 import type { Callback } from "../async-contexts.ts";
 import type { NodeProcess } from "../node-process.ts";
-import type { StandIn, StandIns } from "../shim.ts";
+import type { Shim, Shims } from "../shim.ts";
 import { Immediate, Timeout } from "./process-timers.ts";
 
-/** `setTimeout` and its kin, on the node's own clock. */
-export function timers({ timers }: NodeProcess): StandIns {
+/** `setTimeout` and related functions, on the node's clock. */
+export function timers({ timers }: NodeProcess): Shims {
   const timeout =
-    (name: string, isRepeated: boolean): StandIn =>
+    (name: string, isRepeated: boolean): Shim =>
     ([callback, delay, ...args], original) =>
-      // The runtime's own error, which it throws before it begins anything.
+      // Node.js throws its own error before it starts a timer.
       isFunction(callback) ? timers.after({ callback, delay, args, isRepeated, name }) : original(callback);
-  const clear: StandIn = ([given], original) => {
+  const clear: Shim = ([given], original) => {
     const timer = typeof given === "number" || typeof given === "string" ? timers.find(given) : given;
     if (timer instanceof Timeout) timer.close();
-    // One that was begun before the simulation.
+    // A real timer that was started before the run.
     else if (!(timer instanceof Immediate) && typeof timer === "object") original(timer);
   };
-  const calls: StandIns = {
+  const calls: Shims = {
     setTimeout: timeout("setTimeout", false),
     setInterval: timeout("setInterval", true),
     setImmediate: ([callback, ...args], original) =>
@@ -32,7 +32,7 @@ export function timers({ timers }: NodeProcess): StandIns {
 }
 
 /** The same functions as a module exports them. */
-export function inModule(module: string, calls: StandIns): StandIns {
+export function inModule(module: string, calls: Shims): Shims {
   return Object.fromEntries(Object.entries(calls).map(([name, call]) => [`${module}.${name}`, call]));
 }
 
@@ -51,8 +51,8 @@ interface Waiting {
   [Symbol.dispose](): void;
 }
 
-/** `node:timers/promises`. The runtime itself rejects wrong types and aborted signals. */
-export function timerPromises({ timers }: NodeProcess): StandIns {
+/** `node:timers/promises`. Node.js itself rejects wrong types and aborted signals. */
+export function timerPromises({ timers }: NodeProcess): Shims {
   const sleep = (delay: unknown, options: unknown, ending: Ending): unknown =>
     isDelay(delay) && isOptions(options)
       ? wait(options, { ...ending, begin: (callback) => timers.after({ callback, delay, name: "setTimeout" }) })
@@ -81,7 +81,7 @@ export function timerPromises({ timers }: NodeProcess): StandIns {
 
 interface Ending {
   readonly value: unknown;
-  /** The runtime's own call: it answers with an error, and begins nothing. */
+  /** Calls the real function, which rejects the arguments and starts nothing. */
   readonly refuse: () => unknown;
 }
 
@@ -136,7 +136,7 @@ function isDelay(delay: unknown): boolean {
   return delay === undefined || typeof delay === "number";
 }
 
-/** True if the runtime accepts these options; `undefined` stands for none. */
+/** True if Node.js accepts these options; `undefined` stands for none. */
 function isOptions(options: unknown = {}): options is WaitOptions | undefined {
   if (typeof options !== "object" || options === null || Array.isArray(options)) return false;
   const { signal, ref } = options as { signal?: unknown; ref?: unknown };
@@ -147,7 +147,7 @@ function isOptions(options: unknown = {}): options is WaitOptions | undefined {
 const DELAY_MAX = 4_294_967_295;
 
 /** `AbortSignal.timeout` on the node's clock. */
-export function abortSignals({ timers }: NodeProcess): StandIns {
+export function abortSignals({ timers }: NodeProcess): Shims {
   return {
     "AbortSignal.timeout": ([delay], original) => {
       if (!Number.isInteger(delay) || Number(delay) < 0 || Number(delay) > DELAY_MAX) return original(delay);

@@ -1,13 +1,14 @@
 import zlib from "node:zlib";
-import type { NodeProcess, Outside } from "../node-process.ts";
-import type { StandIn, StandIns } from "../shim.ts";
-import { byTwin, later } from "./jobs.ts";
+import { outsideNodes, sandbox } from "../../patches/sandbox.ts";
+import type { NodeProcess } from "../node-process.ts";
+import type { Shim, Shims } from "../shim.ts";
+import { fromSync, later } from "./jobs.ts";
 
 /** The native part of a stream that compresses or decompresses. */
 interface Engine {
-  /** Works on a chunk in another thread, and calls the runtime when it is done. */
+  /** Processes a chunk on the thread pool, and then calls back. */
   write: (...chunk: readonly unknown[]) => void;
-  /** The same at once. */
+  /** Processes a chunk synchronously. */
   writeSync(...chunk: readonly unknown[]): void;
   init: (this: Engine, ...args: readonly unknown[]) => unknown;
 }
@@ -20,16 +21,19 @@ type OnDone = (this: Engine) => void;
 
 const functions = zlib as unknown as Readonly<Record<string, unknown>>;
 
-/** `zlib` with callbacks and as streams: each piece is done at once by the runtime's own engine, and told in a later event. */
-export function compression({ env, outside }: NodeProcess): StandIns {
-  const stream: StandIn = (args, original, self) => {
-    // Older classes call it on an object of theirs.
+/**
+ * `zlib` callbacks and streams. The real engine processes each chunk synchronously, and the callback runs in a later
+ * event.
+ */
+export function compression({ env }: NodeProcess): Shims {
+  const stream: Shim = (args, original, self) => {
+    // Old-style constructors call it with their own `this`.
     const made = (Reflect.apply(original, self, args) ?? self) as CodecStream;
     if (made._handle !== null) workAtOnce(made._handle);
     return made;
   };
   const workAtOnce = (engine: Engine): void => {
-    const onDone = onDoneOf(outside);
+    const onDone = sandbox.cached(findOnDone);
     engine.write = (...chunk) => {
       engine.writeSync(...chunk);
       later(env, "zlib", () => {
@@ -37,22 +41,21 @@ export function compression({ env, outside }: NodeProcess): StandIns {
       });
     };
   };
-  const standIns: Record<string, StandIn> = {};
+  const shims: Record<string, Shim> = {};
   for (const [name, value] of Object.entries(functions)) {
-    const twin = functions[`${name}Sync`];
-    if (typeof twin === "function") standIns[`node:zlib.${name}`] = byTwin(env, `zlib.${name}`, twin as () => unknown);
-    else if (/^create[A-Z]/.test(name)) standIns[`node:zlib.${name}`] = stream;
+    const syncVariant = functions[`${name}Sync`];
+    if (typeof syncVariant === "function")
+      shims[`node:zlib.${name}`] = fromSync(env, `zlib.${name}`, syncVariant as () => unknown);
+    else if (/^create[A-Z]/.test(name)) shims[`node:zlib.${name}`] = stream;
     else if (typeof value === "function" && /^[A-Z]/.test(name))
-      standIns[`node:zlib.${name}`] = standIns[`new node:zlib.${name}`] = stream;
+      shims[`node:zlib.${name}`] = shims[`new node:zlib.${name}`] = stream;
   }
-  return standIns;
+  return shims;
 }
 
-let onDone: OnDone | undefined;
-
-/** Finds the callback that the runtime passes to its engines. Only a new engine receives it, so one is created. */
-function onDoneOf(outside: Outside): OnDone {
-  onDone ??= outside(() => {
+/** Finds the callback that Node.js passes to its engines. Only a new engine receives it, so one is created. */
+function findOnDone(): OnDone {
+  return outsideNodes(() => {
     const engines = Object.getPrototypeOf((zlib.createDeflateRaw() as unknown as CodecStream)._handle) as Engine;
     const { init } = engines;
     let found: OnDone | undefined;
@@ -67,5 +70,4 @@ function onDoneOf(outside: Outside): OnDone {
     }
     return found as OnDone;
   });
-  return onDone;
 }

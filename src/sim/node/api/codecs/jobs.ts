@@ -1,30 +1,33 @@
 import crypto from "node:crypto";
 import type { NodeEnv } from "../../../../system/ports/node.ts";
 import type { NodeProcess } from "../node-process.ts";
-import type { StandIn, StandIns } from "../shim.ts";
+import type { Shim, Shims } from "../shim.ts";
 
 type Callback = (error: unknown, value?: unknown) => void;
 type Work = (...args: readonly unknown[]) => unknown;
 
-/** Runs work in an event of its own, as the end of something that another thread did. */
+/** Runs work in a separate event, like the completion of a thread pool job. */
 export function later({ timers }: NodeEnv, name: string, work: () => void): void {
   timers.create(name, work).arm(0);
 }
 
-/** Errors of a caller, which the runtime throws before it begins anything. */
+/** True for argument errors, which Node.js throws synchronously. */
 function isMisuse(error: unknown): boolean {
   const { code } = error as { code?: unknown };
   return typeof code === "string" && /^ERR_(?:INVALID_ARG|OUT_OF_RANGE|MISSING_ARGS|CRYPTO_INVALID)/.test(code);
 }
 
-/** A call with a callback by its synchronous twin: done at once, told in a later event. Without a callback the runtime refuses it. */
-export function byTwin(env: NodeEnv, name: string, twin: Work): StandIn {
+/**
+ * Implements a callback function by its `Sync` variant. The work is done at once, and the callback runs in a later
+ * event.
+ */
+export function fromSync(env: NodeEnv, name: string, syncVariant: Work): Shim {
   return (args, original, self) => {
     const callback = args.at(-1);
     if (typeof callback !== "function") return Reflect.apply(original, self, args);
     let outcome: Parameters<Callback>;
     try {
-      outcome = [null, twin(...args.slice(0, -1))];
+      outcome = [null, syncVariant(...args.slice(0, -1))];
     } catch (error) {
       if (isMisuse(error)) throw error;
       outcome = [error];
@@ -36,10 +39,10 @@ export function byTwin(env: NodeEnv, name: string, twin: Work): StandIn {
   };
 }
 
-/** `crypto` with callbacks, where no randomness takes part. */
-export function cryptoJobs({ env }: NodeProcess): StandIns {
-  const job = (name: string, twin: unknown): Record<string, StandIn> => ({
-    [`node:crypto.${name}`]: byTwin(env, `crypto.${name}`, twin as () => unknown),
+/** Deterministic `crypto` functions with callbacks. */
+export function cryptoJobs({ env }: NodeProcess): Shims {
+  const job = (name: string, syncVariant: unknown): Record<string, Shim> => ({
+    [`node:crypto.${name}`]: fromSync(env, `crypto.${name}`, syncVariant as () => unknown),
   });
   return {
     ...job("pbkdf2", crypto.pbkdf2Sync),
@@ -50,7 +53,7 @@ export function cryptoJobs({ env }: NodeProcess): StandIns {
   };
 }
 
-/** WebAssembly as the runtime has it; the types of this package know no browser. */
+/** The `WebAssembly` API, whose types are only in the DOM library. */
 interface Wasm {
   readonly Module: new (bytes: unknown) => object;
   readonly Instance: new (module: object, imports?: unknown) => object;
@@ -59,7 +62,7 @@ interface Wasm {
 const { Module, Instance } = (globalThis as unknown as { readonly WebAssembly: Wasm }).WebAssembly;
 
 /** `WebAssembly` without threads: its promises are settled in the same event. */
-export function webAssembly(): StandIns {
+export function webAssembly(): Shims {
   return {
     "WebAssembly.compile": ([bytes]) => promised(() => new Module(bytes)),
     "WebAssembly.instantiate": ([source, imports]) =>

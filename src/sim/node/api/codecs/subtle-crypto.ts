@@ -1,6 +1,6 @@
 import crypto, { KeyObject, type KeyLike, type webcrypto } from "node:crypto";
 import type { NodeProcess } from "../node-process.ts";
-import type { StandIn, StandIns } from "../shim.ts";
+import type { Shim, Shims } from "../shim.ts";
 import { later } from "./jobs.ts";
 
 type CryptoKey = webcrypto.CryptoKey;
@@ -25,7 +25,7 @@ interface Algorithm {
 }
 
 const algorithmOf = (given: unknown): Algorithm => (typeof given === "string" ? { name: given } : (given as Algorithm));
-const bytesOf = (data: unknown): Buffer =>
+const toBytes = (data: unknown): Buffer =>
   ArrayBuffer.isView(data)
     ? Buffer.from(data.buffer, data.byteOffset, data.byteLength)
     : Buffer.from(data as ArrayBuffer);
@@ -40,14 +40,14 @@ const joined = (given: unknown, key: CryptoKey): Algorithm => ({
   ...algorithmOf(given),
 });
 
-/** `crypto.subtle` by the synchronous functions of `node:crypto`: done at once, told in a later event. */
-export function subtleCrypto({ env }: NodeProcess): StandIns {
-  const standIns: Record<string, StandIn> = {
-    // These work in the same event as it is.
+/** `crypto.subtle` on the synchronous functions of `node:crypto`. Each promise settles in a later event. */
+export function subtleCrypto({ env }: NodeProcess): Shims {
+  const shims: Record<string, Shim> = {
+    // These already settle in the same event.
     "crypto.subtle.importKey": (args, original, self) => Reflect.apply(original, self, args),
   };
   for (const [name, work] of Object.entries(CALLS))
-    standIns[`crypto.subtle.${name}`] = (args) =>
+    shims[`crypto.subtle.${name}`] = (args) =>
       new Promise((resolve, reject) => {
         later(env, `crypto.subtle.${name}`, () => {
           try {
@@ -57,7 +57,7 @@ export function subtleCrypto({ env }: NodeProcess): StandIns {
           }
         });
       });
-  return standIns;
+  return shims;
 }
 
 const CALLS: Readonly<Record<string, (...args: readonly unknown[]) => unknown>> = {
@@ -65,17 +65,17 @@ const CALLS: Readonly<Record<string, (...args: readonly unknown[]) => unknown>> 
     arrayOf(
       crypto
         .createHash(hashOf({ name: "", hash: algorithmOf(given).name }))
-        .update(bytesOf(data))
+        .update(toBytes(data))
         .digest(),
     ),
   sign: (given, key, data) =>
-    arrayOf(sign(joined(given, key as CryptoKey), KeyObject.from(key as CryptoKey), bytesOf(data))),
+    arrayOf(sign(joined(given, key as CryptoKey), KeyObject.from(key as CryptoKey), toBytes(data))),
   verify: (given, key, signature, data) =>
-    verify(joined(given, key as CryptoKey), KeyObject.from(key as CryptoKey), bytesOf(signature), bytesOf(data)),
+    verify(joined(given, key as CryptoKey), KeyObject.from(key as CryptoKey), toBytes(signature), toBytes(data)),
   encrypt: (given, key, data) =>
-    arrayOf(encrypt(joined(given, key as CryptoKey), KeyObject.from(key as CryptoKey), bytesOf(data))),
+    arrayOf(encrypt(joined(given, key as CryptoKey), KeyObject.from(key as CryptoKey), toBytes(data))),
   decrypt: (given, key, data) =>
-    arrayOf(decrypt(joined(given, key as CryptoKey), KeyObject.from(key as CryptoKey), bytesOf(data))),
+    arrayOf(decrypt(joined(given, key as CryptoKey), KeyObject.from(key as CryptoKey), toBytes(data))),
   deriveBits: (given, key, length) =>
     arrayOf(derive(algorithmOf(given), KeyObject.from(key as CryptoKey), length as number | null | undefined)),
   deriveKey: (given, key, wanted, isExtractable, uses) => {
@@ -89,7 +89,7 @@ const CALLS: Readonly<Record<string, (...args: readonly unknown[]) => unknown>> 
     if (!/^(?:AES|HMAC)/.test(algorithm.name))
       return keyPair(algorithm, isExtractable === true, uses as readonly webcrypto.KeyUsage[]);
     const bits = algorithm.length ?? (hashOf(algorithm) === "sha512" ? 1_024 : 512);
-    // The node's own randomness.
+    // Uses the node's random stream.
     return importSecret(
       globalThis.crypto.getRandomValues(new Uint8Array(bits / 8)).buffer,
       algorithm,
@@ -108,7 +108,7 @@ function importSecret(secret: ArrayBuffer, algorithm: Algorithm, isExtractable: 
 /** Uses of a public key; the private one has the others. */
 const PUBLIC_USES: ReadonlySet<string> = new Set(["verify", "encrypt", "wrapKey"]);
 
-/** A pair by the node's own randomness. */
+/** Generates a key pair from the node's random stream. */
 async function keyPair(
   algorithm: Algorithm,
   isExtractable: boolean,
@@ -150,7 +150,7 @@ function verify(algorithm: Algorithm, key: KeyObject, signature: Buffer, data: B
 
 function cipherOf({ name, iv, counter }: Algorithm, key: KeyObject): readonly [string, KeyObject, Buffer] {
   const mode = name.replace("AES-", "").toLowerCase();
-  return [`aes-${String((key.symmetricKeySize ?? 0) * 8)}-${mode}`, key, bytesOf(iv ?? counter ?? new Uint8Array(16))];
+  return [`aes-${String((key.symmetricKeySize ?? 0) * 8)}-${mode}`, key, toBytes(iv ?? counter ?? new Uint8Array(16))];
 }
 function encrypt(algorithm: Algorithm, key: KeyObject, data: Buffer): Buffer {
   if (algorithm.name === "RSA-OAEP") return crypto.publicEncrypt({ key, oaepHash: hashOf(algorithm) }, data);
@@ -160,7 +160,7 @@ function encrypt(algorithm: Algorithm, key: KeyObject, data: Buffer): Buffer {
     return Buffer.concat([cipher.update(data), cipher.final()]);
   }
   const cipher = crypto.createCipheriv(name as "aes-256-gcm", secret, iv, { authTagLength: tagBytes(algorithm) });
-  if (algorithm.additionalData !== undefined) cipher.setAAD(bytesOf(algorithm.additionalData));
+  if (algorithm.additionalData !== undefined) cipher.setAAD(toBytes(algorithm.additionalData));
   return Buffer.concat([cipher.update(data), cipher.final(), cipher.getAuthTag()]);
 }
 function decrypt(algorithm: Algorithm, key: KeyObject, data: Buffer): Buffer {
@@ -172,7 +172,7 @@ function decrypt(algorithm: Algorithm, key: KeyObject, data: Buffer): Buffer {
   }
   const end = data.length - tagBytes(algorithm);
   const cipher = crypto.createDecipheriv(name as "aes-256-gcm", secret, iv, { authTagLength: tagBytes(algorithm) });
-  if (algorithm.additionalData !== undefined) cipher.setAAD(bytesOf(algorithm.additionalData));
+  if (algorithm.additionalData !== undefined) cipher.setAAD(toBytes(algorithm.additionalData));
   cipher.setAuthTag(data.subarray(end));
   return Buffer.concat([cipher.update(data.subarray(0, end)), cipher.final()]);
 }
@@ -183,9 +183,9 @@ function tagBytes({ tagLength = 128 }: Algorithm): number {
 function derive(algorithm: Algorithm, key: KeyObject, bits: number | null | undefined): Buffer {
   const { name, salt = new Uint8Array(0), info = new Uint8Array(0), iterations = 1 } = algorithm;
   if (name === "PBKDF2")
-    return crypto.pbkdf2Sync(key.export(), bytesOf(salt), iterations, Number(bits) / 8, hashOf(algorithm));
+    return crypto.pbkdf2Sync(key.export(), toBytes(salt), iterations, Number(bits) / 8, hashOf(algorithm));
   if (name === "HKDF")
-    return Buffer.from(crypto.hkdfSync(hashOf(algorithm), key, bytesOf(salt), bytesOf(info), Number(bits) / 8));
+    return Buffer.from(crypto.hkdfSync(hashOf(algorithm), key, toBytes(salt), toBytes(info), Number(bits) / 8));
   const publicKey = KeyObject.from(algorithm.public as CryptoKey);
   const secret = crypto.diffieHellman({ privateKey: key, publicKey });
   return bits == null ? secret : secret.subarray(0, Math.ceil(bits / 8));

@@ -1,29 +1,29 @@
 import type { Socket } from "node:dgram";
 import type { Machine } from "../../../../system/ports/machine.ts";
-import { type AddressInfo, addressInto, Handle, errnoOf, notSimulated } from "../net/handle.ts";
+import { type AddressInfo, addressInto, Handle, toErrno, notSimulated } from "../net/handle.ts";
 import { Network } from "../net/network.ts";
-import { symbolOf } from "../net/runtime-socket.ts";
+import { findSymbol } from "../net/native-socket.ts";
 import type { NodeProcess } from "../node-process.ts";
-import type { StandIns } from "../shim.ts";
+import type { Shims } from "../shim.ts";
 import { udp, type UdpPort, type UdpStack } from "./udp-stack.ts";
 
-/** Where the runtime keeps the handle of a `dgram.Socket`. */
+/** Where Node.js keeps the handle of a `dgram.Socket`. */
 interface SocketState {
   handle: object;
 }
 
-/** `node:dgram`: the runtime's own sockets, whose handles are simulated. */
-export function dgram(process: NodeProcess): StandIns {
+/** `node:dgram`: Node's own sockets, whose handles are simulated. */
+export function dgram(process: NodeProcess): Shims {
   return {
     "node:dgram.createSocket": (args, original) => {
       const socket = original(...args) as Socket & { readonly type: string };
-      const state = Reflect.get(socket, symbolOf(socket, "state symbol")) as SocketState;
+      const state = Reflect.get(socket, findSymbol(socket, "state symbol")) as SocketState;
       const real = state.handle as { close(): void; lookup: unknown };
       process.outside(() => {
         real.close();
       });
       if (socket.type !== "udp4") throw notSimulated("node:dgram.createSocket", `type "${socket.type}"`, 'Use "udp4".');
-      // With it goes what the runtime has put on the handle: its socket, and how it looks names up.
+      // Copies the properties that Node.js set on the handle: the owner and the lookup function.
       state.handle = Object.assign(new DatagramHandle(Network.of(process), process.env.machine as Machine), real);
       return socket;
     },
@@ -38,7 +38,7 @@ type OnMessage = (count: number, handle: DatagramHandle, data: Buffer, from: Add
 
 /** The {@link Handle} of a `dgram.Socket`: its machine's UDP. */
 class DatagramHandle extends Handle {
-  /** Set by the runtime. */
+  /** Set by Node.js. */
   onmessage: OnMessage | undefined;
   onerror: unknown;
   readonly #network: Network;
@@ -54,9 +54,9 @@ class DatagramHandle extends Handle {
   }
 
   bind(address: string, port: number): number {
-    if (this.#network.machineAt(address) !== this.#network.id) return errnoOf("EADDRNOTAVAIL");
+    if (this.#network.machineAt(address) !== this.#network.id) return toErrno("EADDRNOTAVAIL");
     const open = this.#udp.bind(port);
-    if (typeof open === "string") return errnoOf(open);
+    if (typeof open === "string") return toErrno(open);
     this.#open = open;
     this.#address = address;
     return 0;
@@ -75,10 +75,10 @@ class DatagramHandle extends Handle {
     return 0;
   }
 
-  /** Of an unconnected socket with port and address. @returns one more than the bytes sent, as for a send that is done at once. */
+  /** `send` of an unconnected socket. @returns the number of bytes plus one, which signals a synchronous send. */
   send(_request: unknown, parts: readonly Uint8Array[], _count: number, port: unknown, address?: unknown): number {
     const data = Buffer.concat(parts).toString("latin1");
-    if (data.length > DATA_MAX) return errnoOf("EMSGSIZE");
+    if (data.length > DATA_MAX) return toErrno("EMSGSIZE");
     const to = this.#peer ?? { address: String(address), port: Number(port) };
     this.#udp.send(this.#open?.port ?? 0, this.#network.machineAt(to.address), to.port, data);
     return data.length + 1;
@@ -98,10 +98,10 @@ class DatagramHandle extends Handle {
   }
 
   getsockname(out: AddressInfo): number {
-    return this.#open === undefined ? errnoOf("EBADF") : addressInto(out, this.#address, this.#open.port);
+    return this.#open === undefined ? toErrno("EBADF") : addressInto(out, this.#address, this.#open.port);
   }
   getpeername(out: AddressInfo): number {
-    return this.#peer === undefined ? errnoOf("ENOTCONN") : addressInto(out, this.#peer.address, this.#peer.port);
+    return this.#peer === undefined ? toErrno("ENOTCONN") : addressInto(out, this.#peer.address, this.#peer.port);
   }
 
   bufferSize(): number {

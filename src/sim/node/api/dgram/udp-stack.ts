@@ -14,10 +14,10 @@ export interface Datagram {
   readonly data: string;
 }
 
-/** An open port with what has arrived there. */
+/** A bound port with its receive queue. */
 export class UdpPort {
   readonly port: number;
-  /** A datagram waits, in an event of the process's own. */
+  /** Called in an event of the process when a datagram is queued. */
   onReady: (() => void) | undefined;
   readonly #queue: Datagram[] = [];
   #bytes = 0;
@@ -26,7 +26,7 @@ export class UdpPort {
     this.port = port;
   }
 
-  /** @returns whether there is room for it; what there is none for is lost. */
+  /** @returns false if the buffer is full and the datagram is dropped. */
   put(datagram: Datagram): boolean {
     const bytes = costOf(datagram);
     if (this.#bytes + bytes > BUFFER) return false;
@@ -57,7 +57,7 @@ export class UdpStack implements MachineService {
     this.#ports = new EphemeralPorts(env.random);
   }
 
-  /** @param port  0 for one that is free. */
+  /** @param port  0 for an ephemeral port. */
   bind(port: number): UdpPort | "EADDRINUSE" {
     const given = port === 0 ? this.#ports.next((port) => !this.#open.has(port)) : port;
     if (given === undefined || this.#open.has(given)) return "EADDRINUSE";

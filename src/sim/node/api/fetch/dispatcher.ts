@@ -5,12 +5,12 @@ import type { NodeEnv } from "../../../../system/ports/node.ts";
 import type { Timer, Timers } from "../../../../system/ports/timers.ts";
 import { http, https } from "../http/modules.ts";
 import { fetchAgent, translated, undiciError } from "./fetch-agent.ts";
-import { handlerOf, type RequestHandler } from "./request-handler.ts";
+import { adaptHandler, type RequestHandler } from "./request-handler.ts";
 
-/** Time limit for the head of an answer and for each piece of its body, as in the runtime, ms. */
+/** Time limit for the head of an answer and for each piece of its body, as in Node.js, ms. */
 const ANSWER_MS = 300_000;
 
-/** A request as `fetch` hands it over. */
+/** A request as `fetch` dispatches it. */
 interface Sent {
   readonly origin: string;
   readonly path: string;
@@ -21,8 +21,8 @@ interface Sent {
 }
 
 /**
- * Sends the requests of the runtime's own `fetch` over its own `http`. The client that the runtime has for them keeps timers that all processes
- * would share, and differs from version to version in what it says and when.
+ * Sends the requests of the real `fetch` over `node:http`. The built-in undici client has timers that all processes
+ * would share, and its bytes and timing differ between versions.
  */
 export class Dispatcher {
   readonly #env: NodeEnv;
@@ -39,10 +39,10 @@ export class Dispatcher {
     const { protocol, hostname, port, host } = new URL(sent.origin);
     const given = {
       ...{ host: hostname.replace(/^\[|\]$/g, ""), port, path: sent.path, method: sent.method },
-      ...{ agent: this.#agentFor(protocol), headers: headersOf(sent, host) as unknown as OutgoingHttpHeaders },
+      ...{ agent: this.#agentFor(protocol), headers: listHeaders(sent, host) as unknown as OutgoingHttpHeaders },
     };
     const request = protocol === "https:" ? https.request(given) : http.request(given);
-    new Exchange(request, handlerOf(handler), this.#deadlines).begin();
+    new Exchange(request, adaptHandler(handler), this.#deadlines).begin();
     void send(request, sent.body);
     return true;
   }
@@ -55,7 +55,7 @@ export class Dispatcher {
 }
 
 /** As a flat list, so that they go out in this order and under these names. Only some versions send `sec-fetch-mode`, or take `zstd`. */
-function headersOf({ headers, upgrade }: Sent, host: string): string[] {
+function listHeaders({ headers, upgrade }: Sent, host: string): string[] {
   const list = ["host", host, "connection", upgrade === undefined ? "keep-alive" : "upgrade"];
   if (upgrade !== undefined) list.push("upgrade", upgrade);
   for (const [name, value] of Object.entries(headers)) {
@@ -168,7 +168,7 @@ class Exchange {
     this.#handler.onError(error);
   }
 
-  /** @returns whether it was not over yet. */
+  /** @returns false if it had already ended. */
   #end(): boolean {
     if (this.#isOver) return false;
     this.#isOver = true;
@@ -183,7 +183,7 @@ interface Deadline {
   readonly onMissed: () => void;
 }
 
-/** Many deadlines on one timer: nearly all of them are met, so each would cost more than it is worth. */
+/** Many deadlines on one timer. Nearly all are met, so a timer for each would be wasteful. */
 class Deadlines {
   readonly #clock: Clock;
   readonly #timer: Timer;
@@ -197,14 +197,14 @@ class Deadlines {
     });
   }
 
-  /** Begins a deadline, or begins it again. */
+  /** Starts or restarts a deadline. */
   set(deadline: Deadline, inMs: number): void {
     deadline.untilMs = this.#clock.monotonic() + inMs;
     this.#open.add(deadline);
     this.#arm(deadline.untilMs);
   }
 
-  /** It was met. */
+  /** Cancels a deadline. */
   clear(deadline: Deadline): void {
     this.#open.delete(deadline);
   }

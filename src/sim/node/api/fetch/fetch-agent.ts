@@ -7,12 +7,12 @@ import { http, https } from "../http/modules.ts";
 /** Undici's defaults, ms. */
 const CONNECT_MS = 10_000;
 const IDLE_MS = 4_000;
-/** A server that keeps a connection for so long is believed up to this much less. */
+/** Margin that is subtracted from a server's keep-alive hint. */
 const HINT_MARGIN_MS = 2_000;
 
 type Connect = (this: Agent, options: object, onCreate: unknown) => Duplex;
 
-/** @returns an agent of the runtime's whose connections open and rest for as long as those of `fetch`. */
+/** Creates an HTTP agent with the connect and keep-alive timeouts of `fetch`. */
 export function fetchAgent(protocol: string, timers: Timers): Agent {
   const agent = protocol === "https:" ? new https.Agent({ keepAlive: true }) : new http.Agent({ keepAlive: true });
   const connect = Reflect.get(agent, "createConnection") as unknown as Connect;
@@ -50,12 +50,12 @@ function limit(socket: Duplex, event: string, { host, port }: { host: string; po
     });
 }
 
-/** @returns an error as undici names them: `cause` of what `fetch` rejects with. */
+/** Creates an undici error, the `cause` of a rejected `fetch`. */
 export function undiciError(name: string, code: string, message: string, facts: object = {}): Error {
   return Object.assign(new Error(message), { name, code: `UND_ERR_${code}`, ...facts });
 }
 
-/** Renames errors of connections that ended too early: undici and the runtime's client have different names. */
+/** Renames errors of connections that ended too early: undici and Node's client have different names. */
 export function translated(error: NodeJS.ErrnoException, socket: Socket | null): Error {
   const isEarlyEnd = error.code === "ECONNRESET" && (error.message === "socket hang up" || error.message === "aborted");
   if (isEarlyEnd) return undiciError("SocketError", "SOCKET", "other side closed", { socket: factsOf(socket) });

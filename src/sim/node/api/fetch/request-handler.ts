@@ -13,15 +13,15 @@ export interface RequestHandler {
   onData(chunk: Buffer): void;
   onEnd(): void;
   onError(error: Error): void;
-  /** The connection speaks another protocol from now on. */
+  /** The connection was upgraded to another protocol. */
   onUpgrade(answer: IncomingMessage, socket: Duplex): void;
 }
 
 type Method = (this: object, ...args: readonly unknown[]) => unknown;
 type Methods = Readonly<Record<string, Method | undefined>>;
 
-/** @param handler  Of the runtime's `fetch`, which has the methods of undici 6 (`onConnect`, …) or of later ones (`onRequestStart`, …). */
-export function handlerOf(handler: object): RequestHandler {
+/** @param handler  Of Node's `fetch`, which has the methods of undici 6 (`onConnect`, …) or of later ones (`onRequestStart`, …). */
+export function adaptHandler(handler: object): RequestHandler {
   const methods = handler as Methods;
   const call = (name: string, ...args: readonly unknown[]): unknown => methods[name]?.apply(handler, [...args]);
   return methods["onRequestStart"] === undefined ? byCallbacks(call) : byController(call);
@@ -42,7 +42,7 @@ function byCallbacks(call: Call): RequestHandler {
       const resume = (): void => {
         steering.resume();
       };
-      const goesOn = call("onHeaders", answer.statusCode, bytesOf(answer.rawHeaders), resume, answer.statusMessage);
+      const goesOn = call("onHeaders", answer.statusCode, toBytes(answer.rawHeaders), resume, answer.statusMessage);
       if (goesOn === false) steering.pause();
     },
     onData(chunk) {
@@ -50,7 +50,7 @@ function byCallbacks(call: Call): RequestHandler {
     },
     onEnd: () => call("onComplete", []),
     onError: (error) => call("onError", error),
-    onUpgrade: (answer, socket) => call("onUpgrade", answer.statusCode, bytesOf(answer.rawHeaders), socket),
+    onUpgrade: (answer, socket) => call("onUpgrade", answer.statusCode, toBytes(answer.rawHeaders), socket),
   };
 }
 
@@ -62,14 +62,14 @@ function byController(call: Call): RequestHandler {
       call("onRequestStart", controller, {});
     },
     onHead(answer) {
-      controller.rawHeaders = bytesOf(answer.rawHeaders);
+      controller.rawHeaders = toBytes(answer.rawHeaders);
       call("onResponseStart", controller, answer.statusCode, answer.headers, answer.statusMessage);
     },
     onData: (chunk) => call("onResponseData", controller, chunk),
     onEnd: () => call("onResponseEnd", controller, {}),
     onError: (error) => call("onResponseError", controller, error),
     onUpgrade(answer, socket) {
-      controller.rawHeaders = bytesOf(answer.rawHeaders);
+      controller.rawHeaders = toBytes(answer.rawHeaders);
       call("onRequestUpgrade", controller, answer.statusCode, answer.headers, socket);
     },
   };
@@ -103,6 +103,6 @@ class Controller {
   }
 }
 
-function bytesOf(texts: readonly string[]): Buffer[] {
+function toBytes(texts: readonly string[]): Buffer[] {
   return texts.map((text) => Buffer.from(text, "latin1"));
 }

@@ -1,9 +1,9 @@
 import type { Operations } from "./operations.ts";
-import { bytesOf } from "./operations.ts";
+import { toBytes } from "./operations.ts";
 import type { Steps } from "./steps.ts";
 
-/** Where a read puts bytes, or a write takes them from. */
-interface Place {
+/** Buffer range and file position of a read or write. */
+interface BufferRange {
   readonly buffer: NodeJS.ArrayBufferView;
   readonly offset: number;
   readonly length: number;
@@ -23,7 +23,7 @@ export type Moved = readonly [count: number, of: unknown];
 const READ_BYTES = 16_384;
 
 /** `(buffer, offset, length, position)`, `(buffer, options)` or `(options)`. */
-function placeOf([first, second, third, fourth]: readonly unknown[]): Place {
+function parseRange([first, second, third, fourth]: readonly unknown[]): BufferRange {
   const isBuffer = ArrayBuffer.isView(first);
   const named = (isBuffer ? second : first) as PlaceOptions | number | null | undefined;
   const options: PlaceOptions =
@@ -60,7 +60,7 @@ export class DescriptorOperations {
   }
 
   *read(fd: unknown, ...where: readonly unknown[]): Steps<Moved> {
-    const { buffer, offset, length, position } = placeOf(where);
+    const { buffer, offset, length, position } = parseRange(where);
     const bytes = yield* this.#files.open.read(fd as number, length, position);
     bytes.copy(viewOf(buffer, offset, bytes.length));
     return [bytes.length, buffer];
@@ -78,14 +78,14 @@ export class DescriptorOperations {
 
   *write(fd: unknown, data: unknown, ...where: readonly unknown[]): Steps<Moved> {
     if (ArrayBuffer.isView(data)) {
-      const { buffer, offset, length, position } = placeOf([data, ...where]);
+      const { buffer, offset, length, position } = parseRange([data, ...where]);
       return [yield* this.#write(fd as number, viewOf(buffer, offset, length), position), data];
     }
     const [position, encoding] = where;
-    return [yield* this.#write(fd as number, bytesOf(data, encoding as BufferEncoding), positionOf(position)), data];
+    return [yield* this.#write(fd as number, toBytes(data, encoding as BufferEncoding), positionOf(position)), data];
   }
   *writev(fd: unknown, buffers: unknown, position?: unknown): Steps<Moved> {
-    const bytes = Buffer.concat((buffers as readonly NodeJS.ArrayBufferView[]).map((buffer) => bytesOf(buffer)));
+    const bytes = Buffer.concat((buffers as readonly NodeJS.ArrayBufferView[]).map((buffer) => toBytes(buffer)));
     return [yield* this.#write(fd as number, bytes, positionOf(position)), buffers];
   }
   *#write(fd: number, bytes: Buffer, position: number | null): Steps<number> {

@@ -14,14 +14,14 @@ const CODES: Readonly<Record<DiskErrorCode, string>> = {
   DISK_READ_ONLY: "EROFS",
 };
 
-/** Where a call failed: its name, and the paths that it was given. */
+/** The failed system call and its paths. */
 export interface Where {
   readonly syscall: string;
   readonly path?: string | undefined;
   readonly dest?: string | undefined;
 }
 
-/** @returns an error as the runtime writes it: `ENOENT: no such file or directory, open '/x'`. */
+/** Creates an error in the format of Node.js: `ENOENT: no such file or directory, open '/x'`. */
 export function fileError(code: string, { syscall, path, dest }: Where): NodeJS.ErrnoException {
   const { errno = -1, text = "unknown error" } = KNOWN.get(code) ?? {};
   const paths = (path === undefined ? "" : ` '${path}'`) + (dest === undefined ? "" : ` -> '${dest}'`);
@@ -32,12 +32,12 @@ export function fileError(code: string, { syscall, path, dest }: Where): NodeJS.
   });
 }
 
-/** @returns the same failure as a program knows it. */
+/** Converts a disk error to the matching `node:fs` error. */
 export function asFileError(error: unknown, where: Where): unknown {
   return error instanceof DiskError ? fileError(CODES[error.code as DiskErrorCode], where) : error;
 }
 
-/** True if the runtime accepts this as a path; otherwise it reports the error. */
+/** True if Node.js accepts this as a path; otherwise it reports the error. */
 export function isPath(given: unknown): boolean {
   if (given instanceof URL) return given.protocol === "file:";
   return (typeof given === "string" || given instanceof Uint8Array) && !String(given).includes("\0");

@@ -5,20 +5,20 @@ import type { DiskNow } from "../../../../system/ports/disk.ts";
 import type { NodeProcess, Outside } from "../node-process.ts";
 import type { Steps } from "./steps.ts";
 
-/** The runtime's own, for files of this machine. */
+/** The real module, for files of this machine. */
 const fs = createRequire(import.meta.url)("node:fs") as typeof import("node:fs");
 
-/** Names on the node's disk that hide one of this machine's files, and that stand for a directory without files. As overlayfs has them. */
+/** Markers on the node's disk for a deleted real file and for an empty directory, like whiteouts of overlayfs. */
 const REMOVED = ".wh.";
 const DIRECTORY = ".wh..dir";
 
-/** Places of this machine where files come and go: a program sees only what its node has written there. */
+/** Volatile directories of the real machine. In them a program sees only its node's files. */
 const CHANGING = /^\/(?:tmp|proc|sys|dev|run|var)(?:\/|$)/;
 
 /** Directories that every machine has. */
 const GIVEN: ReadonlySet<string> = new Set(["/", "/tmp", "/home", "/home/node"]);
 
-/** Beginnings of paths on the disk that belong to no folder of the program. */
+/** Disk prefixes for paths outside the program's folder. */
 const ELSEWHERE: ReadonlySet<string> = new Set(["@", "@project"]);
 
 export interface Entry {
@@ -50,8 +50,8 @@ export class FileTree {
     this.#project = outside(() => process.cwd());
   }
 
-  /** Where the disk has a file of this absolute path. */
-  keyOf(path: string): string {
+  /** Maps an absolute path to its path on the disk. */
+  toDiskPath(path: string): string {
     if (path === this.#root) return "";
     if (isBelow(this.#project, path) && this.#root === "/") return `@project${path.slice(this.#project.length)}`;
     return isBelow(this.#root, path)
@@ -60,7 +60,7 @@ export class FileTree {
   }
 
   find(path: string): Entry | undefined {
-    const key = this.keyOf(path);
+    const key = this.toDiskPath(path);
     const size = key === "" ? undefined : this.disk.size(key);
     if (size !== undefined) return { isDirectory: false, size, isReal: false };
     const below = key === "" ? "" : `${key}/`;
@@ -71,22 +71,22 @@ export class FileTree {
     return GIVEN.has(path) || path === this.#root ? { isDirectory: true, size: 4_096, isReal: false } : undefined;
   }
 
-  /** A file's bytes; the entry tells where they are. */
+  /** Reads a file from the layer that its entry names. */
   *read(path: string, { isReal }: Entry): Steps<Buffer> {
     if (isReal) return this.#outside(() => fs.readFileSync(path));
-    const bytes = (yield ["read", this.keyOf(path)]) as Uint8Array | undefined;
+    const bytes = (yield ["read", this.toDiskPath(path)]) as Uint8Array | undefined;
     return Buffer.from(bytes ?? []);
   }
 
-  /** The same at once, for who has waited already. */
+  /** Reads synchronously, for a caller that has already waited for the disk. */
   readNow(path: string): Buffer {
-    const bytes = this.disk.read(this.keyOf(path));
+    const bytes = this.disk.read(this.toDiskPath(path));
     return bytes === undefined ? this.#outside(() => fs.readFileSync(path)) : Buffer.from(bytes);
   }
 
   /** Names in a directory, in order. */
   list(path: string): string[] {
-    const key = this.keyOf(path);
+    const key = this.toDiskPath(path);
     const below = key === "" ? "" : `${key}/`;
     const names = new Set(this.#isHidden(path) || !this.#isVisible(path) ? [] : this.#outside(() => namesIn(path)));
     const removed = new Set<string>();
@@ -98,21 +98,21 @@ export class FileTree {
         if (!isRemoval(other) && (key !== "" || !ELSEWHERE.has(name))) names.add(name);
       } else if (rest !== DIRECTORY) removed.add(name.slice(REMOVED.length));
     }
-    for (const name of removed) if (this.disk.size(this.keyOf(join(path, name))) === undefined) names.delete(name);
+    for (const name of removed) if (this.disk.size(this.toDiskPath(join(path, name))) === undefined) names.delete(name);
     return [...names].sort();
   }
 
-  /** Where one of this machine's files really is. */
+  /** Resolves the symbolic links of a real file. */
   realPath(path: string): string {
     return this.#outside(() => fs.realpathSync(path));
   }
 
   *remove(path: string, { isReal }: Entry): Steps<void> {
-    if (!isReal) yield ["remove", this.keyOf(path)];
+    if (!isReal) yield ["remove", this.toDiskPath(path)];
     yield* this.hideReal(path);
   }
 
-  /** From now on a file of this machine is not seen any more. */
+  /** Hides a real file with a whiteout. */
   *hideReal(path: string): Steps<void> {
     if (this.#real(path) !== undefined) yield ["write", this.#removalOf(path), new Uint8Array(0)];
   }
@@ -126,11 +126,11 @@ export class FileTree {
   }
 
   #markOf(path: string): string {
-    const key = this.keyOf(path);
+    const key = this.toDiskPath(path);
     return key === "" ? DIRECTORY : `${key}/${DIRECTORY}`;
   }
   #removalOf(path: string): string {
-    const key = this.keyOf(path);
+    const key = this.toDiskPath(path);
     const directory = dirname(key);
     return `${directory === "." ? "" : `${directory}/`}${REMOVED}${key.slice(key.lastIndexOf("/") + 1)}`;
   }
@@ -138,7 +138,7 @@ export class FileTree {
   /** True if it, or a directory above it, was removed. */
   #isHidden(path: string): boolean {
     for (let here = path; here !== dirname(here); here = dirname(here))
-      if (this.keyOf(here) !== "" && this.disk.size(this.#removalOf(here)) !== undefined) return true;
+      if (this.toDiskPath(here) !== "" && this.disk.size(this.#removalOf(here)) !== undefined) return true;
     return false;
   }
 

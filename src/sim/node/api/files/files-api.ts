@@ -1,6 +1,6 @@
 import type { Dirent } from "node:fs";
 import type { NodeProcess } from "../node-process.ts";
-import type { Original, StandIn, StandIns } from "../shim.ts";
+import type { Original, Shim, Shims } from "../shim.ts";
 import { later } from "../codecs/jobs.ts";
 import { DescriptorOperations, type Moved } from "./descriptor-operations.ts";
 import { Directory, FileHandle } from "./file-handle.ts";
@@ -15,11 +15,11 @@ type Callback = (...outcome: readonly unknown[]) => void;
 const ON_DESCRIPTORS = /^(?:close|read|readv|write|writev|f[a-z]+)$/;
 /** Operations with two paths. */
 const ON_TWO_PATHS = /^(?:rename|copyFile|cp)$/;
-/** Operations that tell their callbacks how many bytes they moved, and where. */
+/** Operations whose callbacks receive a byte count and the buffer. */
 const MOVES = /^(?:read|write)v?$/;
 
-/** `node:fs`: the program's own files as they are on this machine, below whatever the node writes on its disk. */
-export function files(process: NodeProcess): StandIns {
+/** `node:fs` as an overlay: the node's disk above the read-only files of the real machine. */
+export function files(process: NodeProcess): Shims {
   const { env } = process;
   if (env.disk.now === undefined) return {};
   const { now } = env.disk;
@@ -42,7 +42,7 @@ export function files(process: NodeProcess): StandIns {
   };
 
   const sync =
-    (name: string): StandIn =>
+    (name: string): Shim =>
     (args, original) => {
       if (!isTaken(name, args)) return original(...args);
       try {
@@ -53,7 +53,7 @@ export function files(process: NodeProcess): StandIns {
       }
     };
   const withCallback =
-    (name: string): StandIn =>
+    (name: string): Shim =>
     (args, original) => {
       const callback = args.at(-1) as Callback;
       if (typeof callback !== "function" || !isTaken(name, args)) return original(...args);
@@ -77,31 +77,31 @@ export function files(process: NodeProcess): StandIns {
       return undefined;
     };
   const promised =
-    (name: string): StandIn =>
+    (name: string): Shim =>
     (args, original: Original) => {
       if (!isTaken(name, args)) return original(...args);
       const given = run(name, ...args);
       return name === "open" ? given.then((fd) => new FileHandle(fd as number, run)) : given;
     };
 
-  const standIns: Record<string, StandIn> = {
-    // They call the functions of the module, which have stand-ins.
+  const shims: Record<string, Shim> = {
+    // They call the functions of the module, which have shims.
     "node:fs.createReadStream": (args, original) => original(...args),
     "node:fs.createWriteStream": (args, original) => original(...args),
   };
   for (const name of NAMES) {
-    standIns[`node:fs.${name}Sync`] = sync(name);
-    standIns[`node:fs.${name}`] = withCallback(name);
-    if (!ON_DESCRIPTORS.test(name) && name !== "exists") standIns[`node:fs/promises.${name}`] = promised(name);
+    shims[`node:fs.${name}Sync`] = sync(name);
+    shims[`node:fs.${name}`] = withCallback(name);
+    if (!ON_DESCRIPTORS.test(name) && name !== "exists") shims[`node:fs/promises.${name}`] = promised(name);
   }
-  return standIns;
+  return shims;
 }
 
-/** True if the runtime accepts these arguments. Otherwise the runtime rejects them before it starts anything. */
+/** True if Node.js accepts these arguments. Otherwise Node.js rejects them before it starts anything. */
 function isTaken(name: string, [first, second]: readonly unknown[]): boolean {
   if (ON_DESCRIPTORS.test(name)) return typeof first === "number";
   if (typeof first === "number") return /File$/.test(name) && name !== "copyFile";
-  // A handle of ours stands for its descriptor.
+  // A simulated handle stands for its descriptor.
   if (first instanceof FileHandle) return true;
   return isPath(first) && (!ON_TWO_PATHS.test(name) || isPath(second));
 }

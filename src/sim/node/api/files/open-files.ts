@@ -5,13 +5,13 @@ import type { FileTree } from "./file-tree.ts";
 import type { Steps } from "./steps.ts";
 
 export interface OpenFile {
-  /** Follows the file when it is renamed; nothing once its name is gone. */
+  /** Follows renames; `undefined` after the file is unlinked. */
   path: string | undefined;
   readonly isDirectory: boolean;
   readonly flags: OpenFlags;
-  /** Where the next read or write begins that names no place. */
+  /** Offset of the next read or write without a position. */
   position: number;
-  /** Bytes of a file without a name. */
+  /** Content of an unlinked file. */
   orphan: Buffer | undefined;
 }
 
@@ -34,14 +34,15 @@ export class OpenFiles {
 
   *open(path: string, given: unknown): Steps<number> {
     const where = { syscall: "open", path };
-    const flags = flagsOf(given);
+    const flags = parseFlags(given);
     if (flags === undefined) throw fileError("EINVAL", where);
     const entry = this.#tree.find(path);
     if (entry === undefined && !flags.creates) throw fileError("ENOENT", where);
     if (entry !== undefined && flags.creates && flags.isNew) throw fileError("EEXIST", where);
     if (entry?.isDirectory === true && flags.mayWrite) throw fileError("EISDIR", where);
     if (entry === undefined) this.assertDirectoryOf(path, where);
-    if (entry === undefined || (flags.truncates && entry.size > 0)) yield ["write", this.#tree.keyOf(path), NOTHING];
+    if (entry === undefined || (flags.truncates && entry.size > 0))
+      yield ["write", this.#tree.toDiskPath(path), NOTHING];
     let fd = 3;
     while (this.#open.has(fd)) fd++;
     const isDirectory = entry?.isDirectory ?? false;
@@ -60,14 +61,16 @@ export class OpenFiles {
     return file;
   }
 
-  /** Takes what the process writes to its standard output and error; loggers write there as to a file. */
+  /**
+   * Handles writes to standard output and error, which loggers treat as files. @returns false for other descriptors.
+   */
   prints(fd: number, bytes: Buffer): boolean {
     const output = OUTPUTS.get(fd);
     if (output !== undefined) this.#print(output, bytes.toString("utf8"));
     return output !== undefined;
   }
 
-  /** @param position  `null` for where the last one ended. */
+  /** @param position  `null` for the current offset. */
   *read(fd: number, length: number, position: number | null): Steps<Buffer> {
     // Standard input is empty.
     if (fd === 0) return NOTHING;
@@ -94,7 +97,7 @@ export class OpenFiles {
     const size = yield* this.#ownSize(path);
     const from = file.flags.isAppending ? size : (position ?? file.position);
     if (position === null || file.flags.isAppending) file.position = from + bytes.length;
-    const key = this.#tree.keyOf(path);
+    const key = this.#tree.toDiskPath(path);
     if (from >= size) {
       // Unwritten ranges contain zeros.
       yield ["append", key, from === size ? bytes : Buffer.concat([Buffer.alloc(from - size), bytes])];
@@ -108,7 +111,7 @@ export class OpenFiles {
 
   *truncate(path: string, length: number): Steps<void> {
     const size = yield* this.#ownSize(path);
-    const key = this.#tree.keyOf(path);
+    const key = this.#tree.toDiskPath(path);
     if (length < size) yield ["truncate", key, length];
     else if (length > size) yield ["append", key, Buffer.alloc(length - size)];
   }
@@ -117,7 +120,7 @@ export class OpenFiles {
     if (fd <= 2) return;
     const { path, isDirectory } = this.get(fd, "fsync");
     if (path === undefined || this.#tree.find(path)?.isReal !== false) return;
-    yield [isDirectory ? "syncDirectory" : "sync", this.#tree.keyOf(path)];
+    yield [isDirectory ? "syncDirectory" : "sync", this.#tree.toDiskPath(path)];
   }
 
   onRenamed(from: string, to: string): void {
@@ -125,12 +128,12 @@ export class OpenFiles {
       if (file.path === from) file.path = to;
       else if (file.path === to) this.#lose(file);
   }
-  /** To be called before the name is gone. */
+  /** Call it before the file is unlinked. */
   onRemoved(path: string): void {
     for (const file of this.#open.values()) if (file.path === path) this.#lose(file);
   }
 
-  /** @throws the system's error when there is no directory that could have this name. */
+  /** @throws the system error if the parent directory does not exist. */
   assertDirectoryOf(path: string, where: { readonly syscall: string; readonly path?: string }): void {
     const directory = path.slice(0, Math.max(1, path.lastIndexOf("/")));
     const entry = this.#tree.find(directory);
@@ -138,10 +141,10 @@ export class OpenFiles {
     if (!entry.isDirectory) throw fileError("ENOTDIR", where);
   }
 
-  /** Size of a file on the node's disk; one of this machine is copied there first. */
+  /** Size of a file on the node's disk. A real file is copied up first. */
   *#ownSize(path: string): Steps<number> {
     const entry = this.#tree.find(path);
-    if (entry?.isReal === true) yield ["write", this.#tree.keyOf(path), this.#tree.readNow(path)];
+    if (entry?.isReal === true) yield ["write", this.#tree.toDiskPath(path), this.#tree.readNow(path)];
     return entry?.size ?? 0;
   }
 
@@ -157,7 +160,7 @@ interface OpenFlags {
   /** Every write goes to the end. */
   readonly isAppending: boolean;
   readonly creates: boolean;
-  /** Fails when there is one. */
+  /** `O_EXCL`: fails if the file exists. */
   readonly isNew: boolean;
   readonly truncates: boolean;
 }
@@ -182,9 +185,9 @@ const BY_TEXT: Readonly<Record<string, number>> = {
   "a+": O_RDWR | O_CREAT | O_APPEND,
 };
 
-/** @returns nothing for flags that the runtime does not know. */
-export function flagsOf(given: unknown): OpenFlags | undefined {
-  // `x` means a new file, and `s` that writes do not wait in a cache: the disk decides that here.
+/** @returns `undefined` for invalid flags. */
+export function parseFlags(given: unknown): OpenFlags | undefined {
+  // `x` is `O_EXCL`. `s` is `O_SYNC`, which is not modelled.
   const text = typeof given === "string" ? given : "r";
   const bits = typeof given === "number" ? given : BY_TEXT[text.replace(/[xs]/g, "")];
   if (bits === undefined) return undefined;

@@ -2,8 +2,8 @@ import { basename, dirname, join } from "node:path";
 import type { NodeProcess } from "../node-process.ts";
 import { absolute, fileError, type Where } from "./errors.ts";
 import { FileTree, type Entry } from "./file-tree.ts";
-import { flagsOf, OpenFiles } from "./open-files.ts";
-import { direntOf, statsOf } from "./file-handle.ts";
+import { parseFlags, OpenFiles } from "./open-files.ts";
+import { createDirent, createStats } from "./file-handle.ts";
 import type { Steps } from "./steps.ts";
 
 /** Options as most calls take them: an object, or only the encoding. */
@@ -21,7 +21,7 @@ function optionsOf(given: unknown): Options {
   return typeof given === "string" ? { encoding: given as BufferEncoding } : (given ?? {});
 }
 
-/** Files of this machine look as old as this, wherever and whenever they were installed. */
+/** Fixed modification time of all real files. */
 const REAL_MS = Date.UTC(2_020, 0, 1);
 const NAME_LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
 
@@ -30,7 +30,7 @@ export class Operations {
   readonly tree: FileTree;
   readonly open: OpenFiles;
   readonly #process: NodeProcess;
-  /** When files were written, by the node's clock; those of an earlier process as this one began. */
+  /** Modification times by the node's clock. Files of an earlier incarnation have this process's start time. */
   readonly #writtenMs = new Map<string, number>();
   readonly #startMs: number;
 
@@ -67,19 +67,19 @@ export class Operations {
 
   *writeFile(given: unknown, data: unknown, how?: unknown, usual = "w"): Steps<void> {
     const { encoding, flag = usual } = optionsOf(how);
-    const bytes = bytesOf(data, encoding);
+    const bytes = toBytes(data, encoding);
     if (typeof given === "number") {
       yield* this.open.write(given, bytes, null);
       return;
     }
     const path = this.path(given);
-    const flags = flagsOf(flag);
+    const flags = parseFlags(flag);
     if (flags?.truncates === true && !flags.isNew) {
-      // In one piece, as the disk writes whole files.
+      // One write, because the disk replaces whole files.
       const where = { syscall: "open", path: String(given) };
       if (this.tree.find(path)?.isDirectory === true) throw fileError("EISDIR", where);
       this.open.assertDirectoryOf(path, where);
-      yield ["write", this.tree.keyOf(path), bytes];
+      yield ["write", this.tree.toDiskPath(path), bytes];
     } else {
       const fd = yield* this.open.open(path, flag);
       try {
@@ -109,7 +109,7 @@ export class Operations {
   }
   #stats(path: string, entry: Entry, isBig: boolean): object {
     const writtenMs = entry.isReal ? REAL_MS : (this.#writtenMs.get(path) ?? this.#startMs);
-    return statsOf(path, entry, writtenMs, isBig);
+    return createStats(path, entry, writtenMs, isBig);
   }
 
   access(given: unknown): void {
@@ -135,7 +135,7 @@ export class Operations {
     for (let folder = folders.shift(); folder !== undefined; folder = folders.shift())
       for (const name of this.tree.list(join(top, folder))) {
         const isFolder = this.tree.find(join(top, folder, name))?.isDirectory === true;
-        found.push(withFileTypes ? direntOf(join(String(given), folder), name, isFolder) : join(folder, name));
+        found.push(withFileTypes ? createDirent(join(String(given), folder), name, isFolder) : join(folder, name));
         if (recursive && isFolder) folders.push(join(folder, name));
       }
     return found;
@@ -201,10 +201,10 @@ export class Operations {
     if (from === dest) return;
     this.open.onRenamed(from, dest);
     if (entry.isReal) {
-      yield ["write", this.tree.keyOf(dest), this.tree.readNow(from)];
+      yield ["write", this.tree.toDiskPath(dest), this.tree.readNow(from)];
       yield* this.tree.remove(from, entry);
     } else {
-      yield ["rename", this.tree.keyOf(from), this.tree.keyOf(dest)];
+      yield ["rename", this.tree.toDiskPath(from), this.tree.toDiskPath(dest)];
       yield* this.tree.hideReal(from);
     }
     this.touch(dest, this.#writtenMs.get(from));
@@ -250,7 +250,7 @@ export class Operations {
   }
 }
 
-export function bytesOf(data: unknown, encoding: Options["encoding"] = "utf8"): Buffer {
+export function toBytes(data: unknown, encoding: Options["encoding"] = "utf8"): Buffer {
   if (ArrayBuffer.isView(data)) return Buffer.from(data.buffer, data.byteOffset, data.byteLength);
   return Buffer.from(String(data), encoding === "buffer" ? "utf8" : (encoding ?? "utf8"));
 }

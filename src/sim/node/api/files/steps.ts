@@ -1,11 +1,11 @@
 import type { Disk, DiskCall, DiskNow } from "../../../../system/ports/disk.ts";
 
-/** One thing that a file operation has the disk do. */
+/** One disk call of a file operation. */
 export type Step = { [Call in DiskCall]: readonly [Call, ...Parameters<Disk[Call]>] }[DiskCall];
 
 /**
- * A file operation as the disk's part of it, step by step: one text for the synchronous call, which does each step at once, and for those with a
- * callback or a promise, which wait for the disk.
+ * A file operation as a generator of disk calls. The synchronous API runs the steps at once; callbacks and promises
+ * wait for the disk.
  */
 export type Steps<T> = Generator<Step, T, unknown>;
 
@@ -27,7 +27,7 @@ function takeStep<T>(disk: Record<string, Call>, steps: Steps<T>, [call, ...of]:
   return steps.next(given);
 }
 
-/** @param turn  Lets an event of the process go by, for what needs nothing of the disk. */
+/** @param turn  Waits for one event, for operations without disk calls. */
 export async function doLater<T>(disk: Disk, steps: Steps<T>, turn: () => Promise<void>): Promise<T> {
   const calls = disk as unknown as Record<string, Call>;
   let next = steps.next();

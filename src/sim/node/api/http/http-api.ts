@@ -1,29 +1,26 @@
 import type { AgentOptions, ClientRequest } from "node:http";
 import type { Clock } from "../../../../system/ports/clock.ts";
 import type { NodeProcess } from "../node-process.ts";
-import type { Area, Original, StandIn } from "../shim.ts";
+import { passThrough, type ApiModule, type Original, type Shim } from "../shim.ts";
 import { http, https } from "./modules.ts";
 import { OpenParsers, watchRequests } from "./request-deadlines.ts";
 
-/** Options of the runtime's own global agents. */
+/** Options of Node's own global agents. */
 const GLOBAL_AGENT: AgentOptions = { keepAlive: true, scheduling: "lifo", timeout: 5_000 };
 
-/** A call that the runtime's own code may make: what reaches the real world in it has stand-ins of its own. */
-const asItIs: StandIn = (args, original, self) => Reflect.apply(original, self, args);
-
 /**
- * `http` and `https`: the runtime's own code, over the node's sockets and clock. Each process has global agents of its own; a shared one would
+ * `http` and `https`: Node's own code, over the node's sockets and clock. Each process has global agents of its own; a shared one would
  * hand a connection of one node to another.
  */
-export const httpArea: Area = (process) => {
+export const httpApi: ApiModule = (process) => {
   const parsers = new OpenParsers(process);
-  const watched = (request: StandIn): StandIn => {
+  const watched = (request: Shim): Shim => {
     return (args, original, self) =>
       (request(args, original, self) as ClientRequest).once("socket", (socket) => {
         parsers.watch(socket);
       });
   };
-  const request = watched(requestOf(process));
+  const request = watched(createRequestShim(process));
   const dates = new DateHeader(process.env.clock);
   process.beforeListen.push((server) => {
     watchRequests(process, server, parsers);
@@ -35,10 +32,10 @@ export const httpArea: Area = (process) => {
       sent.end();
       return sent;
     },
-    "node:http.createServer": asItIs,
-    "node:https.request": watched(asItIs),
-    "node:https.get": watched(asItIs),
-    "node:https.createServer": asItIs,
+    "node:http.createServer": passThrough,
+    "node:https.request": watched(passThrough),
+    "node:https.get": watched(passThrough),
+    "node:https.createServer": passThrough,
     "node:http.OutgoingMessage._storeHeader": (args, original, self) => dates.store(args, original, self),
     ...ownAgent("node:http.globalAgent", () => new http.Agent(GLOBAL_AGENT)),
     ...ownAgent("node:https.globalAgent", () => new https.Agent(GLOBAL_AGENT)),
@@ -46,7 +43,7 @@ export const httpArea: Area = (process) => {
 };
 
 /** A module's global agent, which a program may replace. */
-function ownAgent(name: string, make: () => unknown): Record<string, StandIn> {
+function ownAgent(name: string, make: () => unknown): Record<string, Shim> {
   let agent: unknown;
   return {
     [name]: () => (agent ??= make()),
@@ -56,8 +53,8 @@ function ownAgent(name: string, make: () => unknown): Record<string, StandIn> {
   };
 }
 
-/** `http.request(url, options, callback)` with the process's agent where the program names none. */
-function requestOf({ outside }: NodeProcess): StandIn {
+/** `http.request(url, options, callback)`, with the process's agent as the default. */
+function createRequestShim({ outside }: NodeProcess): Shim {
   // Result of an import of `globalAgent` by name: all nodes share one.
   const shared = outside(() => http.globalAgent);
   const withAgent = (options: unknown): object => {
@@ -88,7 +85,7 @@ const STORE = Object.getOwnPropertySymbols(Reflect.construct(http.ServerResponse
 
 const isDate = (name: unknown): boolean => typeof name === "string" && name.length === 4 && /^date$/i.test(name);
 
-/** Gives responses the `Date` of the node's clock. The runtime takes the machine's, and keeps it with a real timer. */
+/** Sets the `Date` header from the node's clock. Node.js would cache the real time with a real timer. */
 class DateHeader {
   readonly #clock: Clock;
   #second = Number.NaN;
@@ -98,7 +95,7 @@ class DateHeader {
     this.#clock = clock;
   }
 
-  /** Stands in for `OutgoingMessage.prototype._storeHeader(firstLine, headers)`. */
+  /** Shim of `OutgoingMessage.prototype._storeHeader(firstLine, headers)`. */
   store([firstLine, headers]: readonly unknown[], original: Original, self: unknown): unknown {
     const message = self as Message;
     if (!message.sendDate) return Reflect.apply(original, self, [firstLine, headers]);

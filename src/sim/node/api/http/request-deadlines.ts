@@ -4,8 +4,8 @@ import type { Timer } from "../../../../system/ports/timers.ts";
 import type { NodeProcess } from "../node-process.ts";
 
 /**
- * Parsers of the connections that a process has open. The runtime keeps each until its connection closes, and with it all that the program knows;
- * but a process that was killed, or whose run is over, closes nothing.
+ * HTTP parsers of a process's open connections. Node.js retains each, and with it the program's heap, until its
+ * connection closes. A killed process or a finished run closes nothing, so they are freed here.
  */
 export class OpenParsers {
   readonly #sockets = new Set<Duplex>();
@@ -14,7 +14,7 @@ export class OpenParsers {
     onEnd.push(() => {
       const sockets = [...this.#sockets];
       this.#sockets.clear();
-      // One of them may be at work just now.
+      // One of them may be running now.
       if (sockets.length > 0) outside(() => setImmediate(closeAll, sockets));
     });
   }
@@ -36,9 +36,9 @@ function closeAll(sockets: readonly Duplex[]): void {
   }
 }
 
-/** The runtime's parser of one connection, in its native part. */
+/** The native HTTP parser of one connection. */
 interface Parser {
-  /** Takes it from its server's list. */
+  /** Removes it from its server's connection list. */
   remove(): void;
   close(): void;
   readonly constructor: { readonly kOnMessageBegin: number };
@@ -51,12 +51,12 @@ interface Parser {
 type ServerSocket = Socket & { readonly parser: Parser | null };
 
 interface Connections {
-  /** Those in whose midst a request is. */
+  /** Parsers with a request in progress. */
   active(): Parser[];
   all(): Parser[];
 }
 
-/** Common part of the runtime's `http.Server` and `https.Server`. */
+/** Common part of Node's `http.Server` and `https.Server`. */
 type HttpServer = Server & {
   readonly headersTimeout: number;
   readonly requestTimeout: number;
@@ -68,19 +68,19 @@ function privateOf(owner: object, name: string): unknown {
   return key === undefined ? undefined : (owner as Record<symbol, unknown>)[key];
 }
 
-/** The function that starts the runtime's own search for slow requests, which goes by a real timer. */
-function ownSearchOf(server: Server): (() => void) | undefined {
+/** Finds the listener that starts the built-in check for slow requests, which uses a real timer. */
+function findBuiltinCheck(server: Server): (() => void) | undefined {
   const found = server.listeners("listening").find(({ name }) => name === "setupConnectionsTracking");
   return found as (() => void) | undefined;
 }
 
 /** `headersTimeout` and `requestTimeout` of an HTTP server by the node's clock. Other servers are left alone. */
 export function watchRequests(process: NodeProcess, server: Server, parsers: OpenParsers): void {
-  const search = ownSearchOf(server);
+  const search = findBuiltinCheck(server);
   if (search === undefined) return;
   server.removeListener("listening", search);
   server.prependListener("listening", () => {
-    // It also makes the list of connections, which the server needs.
+    // It also creates the connection list, which the server needs.
     process.outside(() => {
       search.call(server);
       clearInterval(privateOf(server, "http.server.connectionsCheckingInterval") as NodeJS.Timeout);
@@ -89,7 +89,7 @@ export function watchRequests(process: NodeProcess, server: Server, parsers: Ope
   });
 }
 
-/** Looks for slow requests every `connectionsCheckingInterval` from the moment on at which the server listens, while it has connections. */
+/** Checks for slow requests every `connectionsCheckingInterval` since `listen`, while the server has connections. */
 class RequestDeadlines {
   readonly #server: HttpServer;
   readonly #parsers: OpenParsers;
@@ -118,7 +118,7 @@ class RequestDeadlines {
 
   #watch({ parser }: ServerSocket): void {
     if (parser === null) return;
-    // A connection counts from its first moment, so that one on which nothing is said ends too.
+    // The deadline starts at accept, so that an idle connection times out, too.
     const begin = (): void => {
       this.#begunMs.set(parser, this.#clock.monotonic());
     };
@@ -161,7 +161,7 @@ function isOver({ incoming }: Parser, tookMs: number, headersTimeoutMs: number, 
   );
 }
 
-/** As the runtime does: `clientError`, or an answer of 408 and the end. */
+/** As in Node.js: emits `clientError`, or sends 408 and closes. */
 function refuse(socket: Socket): void {
   const onError = socket.listeners("error").find(({ name }) => name === "socketOnError");
   const error = Object.assign(new Error("Request timeout"), { code: "ERR_HTTP_REQUEST_TIMEOUT" });

@@ -1,13 +1,13 @@
 import { getSystemErrorMap } from "node:util";
 import { FaultlineError } from "../../../../system/ports/errors.ts";
 
-/** A socket's door to the operating system. The runtime calls its methods by these names. */
+/** Simulated libuv handle of a socket. Node.js calls its methods by these names. */
 export abstract class Handle {
   /** No file descriptor. */
   readonly fd = -1;
 
   ref(): void {
-    // Nothing keeps a simulated process alive, and nothing has to.
+    // Reference counting has no effect, because a simulated process never exits when idle.
   }
   unref(): void {
     // See `ref`.
@@ -17,14 +17,14 @@ export abstract class Handle {
   }
 }
 
-/** Object that the runtime passes to a handle for filling. */
+/** Object that Node.js passes to a handle for filling. */
 export interface AddressInfo {
   address?: string;
   family?: string;
   port?: number;
 }
 
-/** @param isMapped  A server that listens for IPv4 and IPv6 sees every address as IPv6. @returns 0, as a system call that worked. */
+/** @param isMapped  True for a dual-stack server, which sees IPv4-mapped addresses. @returns 0 for success. */
 export function addressInto(out: AddressInfo, address: string, port: number, isMapped = false): number {
   out.address = isMapped ? `::ffff:${address}` : address;
   out.family = isMapped || address.includes(":") ? "IPv6" : "IPv4";
@@ -36,17 +36,17 @@ const NUMBERS: ReadonlyMap<string, number> = new Map(
   [...getSystemErrorMap()].map(([number, [name]]) => [name, number]),
 );
 
-/** @returns the number that this runtime has for a system error, below 0: −111 for `ECONNREFUSED`. */
-export function errnoOf(code: string): number {
+/** @returns the negative errno of a code on this platform: −111 for `ECONNREFUSED`. */
+export function toErrno(code: string): number {
   return NUMBERS.get(code) ?? -1;
 }
 
-/** An error of a system call as the runtime writes it: `read ECONNRESET`. */
+/** Creates a system error in the format of Node.js: `read ECONNRESET`. */
 export function systemError(syscall: string, code: string): NodeJS.ErrnoException {
-  return Object.assign(new Error(`${syscall} ${code}`), { errno: errnoOf(code), code, syscall });
+  return Object.assign(new Error(`${syscall} ${code}`), { errno: toErrno(code), code, syscall });
 }
 
-/** @returns the error of a call that a simulated node has, given something that it has not. */
+/** Creates the error for an unsupported argument of a simulated call. */
 export function notSimulated(api: string, given: string, next: string): FaultlineError {
   return new FaultlineError("NOT_SIMULATED", `${api} with ${given} is not simulated. ${next}`, { api, given });
 }

@@ -1,11 +1,11 @@
 import * as runtimeNet from "node:net";
 import { Timeout } from "../clock/process-timers.ts";
 import type { NodeProcess } from "../node-process.ts";
-import type { Original, StandIn, StandIns } from "../shim.ts";
+import type { Original, Shim, Shims } from "../shim.ts";
 import type { Listener } from "../../../tcp/listener.ts";
-import { type AddressInfo, addressInto, errnoOf, Handle, notSimulated } from "./handle.ts";
+import { type AddressInfo, addressInto, toErrno, Handle, notSimulated } from "./handle.ts";
 import { isLoopback, Network } from "./network.ts";
-import { initialize, type RuntimeServer, type RuntimeSocket, setTimeoutOf, timeoutOf } from "./runtime-socket.ts";
+import { initialize, type NativeServer, type NativeSocket, setTimeoutOf, findTimeout } from "./native-socket.ts";
 import { SocketHandle } from "./socket-handle.ts";
 
 /** Normalized arguments of `connect`: options, and the callback or `null`. */
@@ -16,59 +16,59 @@ const { _normalizeArgs: normalize } = runtimeNet as unknown as {
 };
 
 /**
- * `node:net`: the runtime's own sockets and servers, whose handles are simulated. They begin in two places, `Socket.connect` and
- * `Server.listen`, whatever class or function leads there: `net.connect`, `http.request`, a driver's `new Socket()`.
+ * `node:net`: the real sockets and servers with simulated handles. Two methods need shims, `Socket.connect` and
+ * `Server.listen`. All other entry points, such as `net.connect` and `http.request`, call them.
  */
-export function net(process: NodeProcess): StandIns {
-  const runtimes: StandIn = (args, original) => original(...args);
+export function net(process: NodeProcess): Shims {
+  const runtimes: Shim = (args, original) => original(...args);
   return {
     "node:net.connect": runtimes,
     "node:net.createConnection": runtimes,
     "node:net.createServer": runtimes,
     "node:net.Socket.connect": (args, original, self) => {
-      const socket = self as RuntimeSocket;
+      const socket = self as NativeSocket;
       return Reflect.apply(original, socket, prepared(socket, args, Network.of(process)));
     },
     "node:net.Socket.setTimeout": (args, original, self) =>
-      setSocketTimeout(process, self as RuntimeSocket, args, original),
+      setSocketTimeout(process, self as NativeSocket, args, original),
     "node:net.Server.listen": (args, original, self) => {
-      const server = self as RuntimeServer;
+      const server = self as NativeServer;
       for (const prepare of process.beforeListen) prepare(server);
       server._listen2 = listenOn(Network.of(process));
       return Reflect.apply(original, server, args);
     },
     "node:net.Server._listen2": (args, original, self) => {
-      if (!((self as RuntimeServer)._handle instanceof ListenHandle))
+      if (!((self as NativeServer)._handle instanceof ListenHandle))
         throw notSimulated("node:net.Server._listen2", "no handle of the simulation", "Call listen.");
       return Reflect.apply(original, self, args);
     },
   };
 }
 
-/** Gives a socket its handle. @returns the arguments for the runtime's `connect`. */
-function prepared(socket: RuntimeSocket, args: readonly unknown[], network: Network): readonly unknown[] {
+/** Gives a socket its handle. @returns the arguments for Node's `connect`. */
+function prepared(socket: NativeSocket, args: readonly unknown[], network: Network): readonly unknown[] {
   const normalized = Array.isArray(args[0]) ? (args[0] as unknown as Normalized) : normalize(args);
   const [options] = normalized;
   if (options["path"] != null) throw notSimulated("node:net.Socket.connect", "a path", "Connect to a host and a port.");
-  // The runtime refuses it.
+  // Node.js refuses it.
   if (options["port"] === undefined) return args;
   if (socket._handle === null || socket.destroyed) initialize(socket, new SocketHandle(network));
   else if (!(socket._handle instanceof SocketHandle))
     throw notSimulated("node:net.Socket.connect", "a handle of the runtime's own", "Let the socket make its own.");
-  // A machine has one address. For several the runtime would take real handles and timers.
+  // A machine has one address. With several, Node.js would use real handles and timers.
   if (typeof (options["autoSelectFamily"] ?? true) === "boolean")
     normalized[0] = { ...options, autoSelectFamily: false };
   return [normalized];
 }
 
-function listenOn(network: Network): RuntimeServer["_listen2"] {
-  return function (this: RuntimeServer, ...[address, port, family, backlog, fd, flags]) {
+function listenOn(network: Network): NativeServer["_listen2"] {
+  return function (this: NativeServer, ...[address, port, family, backlog, fd, flags]) {
     if (this._handle !== null || typeof fd === "number" || port === -1)
       throw notSimulated("node:net.Server.listen", "a path, a handle or a file descriptor", "Listen on a port.");
     const bound = typeof address === "string" ? address : "::";
     this._handle = new ListenHandle(network, bound, Number(port));
-    // Looked up here: this module may be loaded while the traps of another run stand.
-    Reflect.apply((runtimeNet.Server.prototype as RuntimeServer)._listen2, this, [
+    // Looked up late, because this module may be loaded while another run's patches are installed.
+    Reflect.apply((runtimeNet.Server.prototype as NativeServer)._listen2, this, [
       bound,
       port,
       bound === "::" ? 6 : family,
@@ -79,18 +79,18 @@ function listenOn(network: Network): RuntimeServer["_listen2"] {
   };
 }
 
-/** `socket.setTimeout`: the runtime's own, but for the timer, which lives by the node's clock. */
+/** The real `socket.setTimeout`, with a timer on the node's clock. */
 function setSocketTimeout(
   { timers }: NodeProcess,
-  socket: RuntimeSocket,
+  socket: NativeSocket,
   args: readonly unknown[],
   original: Original,
 ): unknown {
   const [delay, callback] = args;
-  // The runtime rejects invalid delays; 0 ends the timeout and clears the timer.
+  // Node.js rejects invalid delays; 0 ends the timeout and clears the timer.
   if (socket.destroyed || typeof delay !== "number" || !(delay > 0 && delay < Infinity))
     return Reflect.apply(original, socket, args);
-  const before = timeoutOf(socket);
+  const before = findTimeout(socket);
   Reflect.apply(original, socket, [0]);
   Reflect.set(socket, "timeout", delay);
   const onTimeout = (): void => {
@@ -105,16 +105,16 @@ function setSocketTimeout(
   return socket;
 }
 
-/** The {@link Handle} of a server: an open port of its machine. */
+/** The {@link Handle} of a listening server. */
 class ListenHandle extends Handle {
-  /** Set by the runtime: takes each connection. */
+  /** Set by Node.js; receives each accepted connection. */
   onconnection: ((status: number, client: SocketHandle) => void) | undefined;
   readonly #network: Network;
   readonly #address: string;
   readonly #port: number;
   #listener: Listener | undefined;
 
-  /** @param address  `::` for all of the machine's. */
+  /** @param address  `::` for all addresses. */
   constructor(network: Network, address: string, port: number) {
     super();
     this.#network = network;
@@ -125,7 +125,7 @@ class ListenHandle extends Handle {
   listen(backlog: number): number {
     const { id, tcp } = this.#network;
     const isAny = this.#address === "::" || this.#address === "0.0.0.0";
-    if (this.#network.machineAt(this.#address) !== id) return errnoOf("EADDRNOTAVAIL");
+    if (this.#network.machineAt(this.#address) !== id) return toErrno("EADDRNOTAVAIL");
     const listener = tcp.listen({
       port: this.#port,
       backlog,
@@ -137,7 +137,7 @@ class ListenHandle extends Handle {
         this.onconnection?.(0, new SocketHandle(this.#network, { connection, isMapped }));
       }),
     });
-    if (typeof listener === "string") return errnoOf(listener);
+    if (typeof listener === "string") return toErrno(listener);
     this.#listener = listener;
     return 0;
   }

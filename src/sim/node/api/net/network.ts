@@ -22,7 +22,7 @@ export class Network {
     this.hosts = Hosts.of(machine.names);
   }
 
-  /** The network of a process, whose machine speaks TCP from the first call in its cluster on. */
+  /** Returns the network of a process. The first call in a cluster enables TCP on all machines. */
   static of(process: NodeProcess): Network {
     const network = Network.#known.get(process) ?? new Network(process);
     Network.#known.set(process, network);
@@ -33,7 +33,7 @@ export class Network {
     return this.hosts.addressOf(this.id) as string;
   }
 
-  /** The address to which a name leads now. */
+  /** Resolves a name to its current address. */
   lookUp(name: string): string | undefined {
     const address = this.hosts.addressOf(name);
     const machine = address === undefined ? undefined : this.hosts.machineAt(address);
@@ -49,12 +49,12 @@ export class Network {
       : (this.hosts.machineAt(address.replace("::ffff:", "")) ?? (address as NodeId));
   }
 
-  /** Runs work in an event of its own at this moment, as the event loop's next turn does. */
+  /** Runs work in a separate event at the current time, like `setImmediate`. */
   soon(work: () => void): void {
     this.tcp.env.wake(this.carry(work));
   }
 
-  /** @returns work that runs in the `AsyncLocalStorage` context of this moment, as what a handle tells does in that of its making. */
+  /** Binds work to the current `AsyncLocalStorage` context, as Node.js does for the callbacks of a handle. */
   carry(work: () => void): () => void {
     return this.#process.contexts.carry(work);
   }
@@ -70,7 +70,7 @@ class Hosts {
 
   private constructor(names: readonly NodeId[]) {
     for (const name of names) {
-      let place = placeOf(name);
+      let place = deriveAddress(name);
       while (this.#names.has(dotted(place))) place = (place + 1) & 0xff_ffff;
       this.#addresses.set(name, dotted(place));
       this.#names.set(dotted(place), name);
@@ -91,7 +91,7 @@ class Hosts {
     return this.#addresses.get(name) ?? this.#addresses.get(name.toLowerCase());
   }
 
-  /** The machine with this address; none for those that mean every machine itself. */
+  /** The machine with this address; `undefined` for loopback addresses. */
   machineAt(address: string): NodeId | undefined {
     return this.#names.get(address);
   }
@@ -102,8 +102,11 @@ export function isLoopback(address: string): boolean {
   return address.startsWith("127.") || ["::1", "0.0.0.0", "::", "::ffff:127.0.0.1"].includes(address);
 }
 
-/** Address within 10.0.0.0/8: the number of `n12` is its end, so that readers find the machine, and what is before it decides the rest. */
-function placeOf(name: string): number {
+/**
+ * Derives an address within 10.0.0.0/8 from a name. For `n12` it ends in 12, and the prefix of the name decides the
+ * rest.
+ */
+function deriveAddress(name: string): number {
   const [, prefix = name, digits = ""] = /^(.*?)(\d*)$/.exec(name) ?? [];
   const number = Number(digits);
   return number > 0 && number < 65_535 ? ((hash(prefix) & 255) << 16) | number : hash(name) & 0xff_ffff;

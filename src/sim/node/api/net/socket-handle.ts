@@ -1,31 +1,31 @@
 import type { Connection, Failure } from "../../../tcp/connection.ts";
 import type { Network } from "./network.ts";
-import { handInto, ownerOf, type RuntimeSocket, type WriteDone, WRITES } from "./runtime-socket.ts";
-import { type AddressInfo, addressInto, Handle, errnoOf, systemError } from "./handle.ts";
+import { deliverInto, findOwner, type NativeSocket, type WriteDone, WRITES } from "./native-socket.ts";
+import { type AddressInfo, addressInto, Handle, toErrno, systemError } from "./handle.ts";
 
-/** Maximum bytes that the runtime reads from a socket at once. */
+/** Maximum bytes that Node.js reads from a socket at once. */
 const READ_MAX = 65_536;
 
-/** A connection attempt, or the end of writing, as the runtime asks for it. */
+/** A connect or shutdown request of Node.js. */
 interface Request {
   readonly oncomplete: (status: number, handle: SocketHandle, request: Request, ...can: readonly boolean[]) => void;
 }
 
 /** The {@link Handle} of a connection: its machine's {@link Connection}. */
 export class SocketHandle extends Handle {
-  /** Written by the runtime: it wants what arrives. */
+  /** Set by Node.js while it wants data. */
   reading = false;
   bytesRead = 0;
   bytesWritten = 0;
   readonly #network: Network;
   #connection: Connection | undefined;
-  #socket: RuntimeSocket | undefined;
+  #socket: NativeSocket | undefined;
   #connecting: Request | undefined;
-  /** A write whose bytes the machine has no room for yet. */
+  /** Callback of a write that waits for space in the send buffer. */
   #blocked: WriteDone | undefined;
-  /** Memory of the program's own, into which it wants to read. */
+  /** The program's buffer of the `onread` option. */
   #userBuffer: Uint8Array | undefined;
-  /** Port that the program asked for. */
+  /** Local port that the program requested. */
   #port = 0;
   /** IPv4 addresses are shown as IPv6. */
   readonly #isMapped: boolean;
@@ -41,14 +41,14 @@ export class SocketHandle extends Handle {
     this.#take(accepted.connection);
   }
 
-  /** The runtime sets its own reader here, once it has told the handle its socket. */
+  /** Node.js sets this after it has assigned the handle's owner. */
   set onread(_reader: unknown) {
     if (this.#socket !== undefined) return;
-    this.#socket = ownerOf(this);
+    this.#socket = findOwner(this);
     Object.defineProperties(this.#socket, WRITES);
   }
 
-  /** Asked for by the runtime's http client when it gives a connection back. */
+  /** Called by the HTTP agent when it frees a connection. */
   getAsyncId(): number {
     return 0;
   }
@@ -58,11 +58,11 @@ export class SocketHandle extends Handle {
   }
 
   connect(request: Request, address: string, port: number): number {
-    if (this.#connecting !== undefined) return errnoOf("EALREADY");
-    if (this.#connection !== undefined) return errnoOf("EISCONN");
+    if (this.#connecting !== undefined) return toErrno("EALREADY");
+    if (this.#connection !== undefined) return toErrno("EISCONN");
     const peer = this.#network.machineAt(address);
     const connection = this.#network.tcp.connect(peer, port, this.#port);
-    if (typeof connection === "string") return errnoOf(connection);
+    if (typeof connection === "string") return toErrno(connection);
     this.#isLocal = address.startsWith("127.") || address === "::1";
     this.#connecting = request;
     this.#take(connection);
@@ -72,7 +72,7 @@ export class SocketHandle extends Handle {
     return this.connect(request, address, port);
   }
 
-  /** The port of the socket's own end; its address is always its machine's. */
+  /** Sets the local port. The address is always that of the machine. */
   bind(_address: string, port: number): number {
     this.#port = port;
     return 0;
@@ -94,7 +94,7 @@ export class SocketHandle extends Handle {
     this.#userBuffer = buffer;
   }
 
-  /** Hands bytes to the machine. `done` waits while it has more than enough. */
+  /** Appends to the send buffer. `done` waits while the buffer is full. */
   write(data: string, done: WriteDone): void {
     const connection = this.#connection as Connection;
     if (connection.failure !== undefined) {
@@ -103,10 +103,10 @@ export class SocketHandle extends Handle {
     }
     this.bytesWritten += data.length;
     connection.write(data);
-    if (connection.hasRoom) done();
+    if (connection.isWritable) done();
     else {
       this.#blocked = done;
-      connection.wantsRoom = true;
+      connection.wantsWritable = true;
     }
   }
 
@@ -134,7 +134,7 @@ export class SocketHandle extends Handle {
     return addressInto(out, this.#isLocal ? "127.0.0.1" : this.#network.address, port, this.#isMapped);
   }
   getpeername(out: AddressInfo): number {
-    if (this.#connection === undefined) return errnoOf("ENOTCONN");
+    if (this.#connection === undefined) return toErrno("ENOTCONN");
     const { peer, peerPort } = this.#connection;
     const address = this.#isLocal ? "127.0.0.1" : (this.#network.hosts.addressOf(peer) ?? peer);
     return addressInto(out, address, peerPort, this.#isMapped);
@@ -154,12 +154,14 @@ export class SocketHandle extends Handle {
     });
   }
 
-  /** One thing at a time, each in an event of its own, as the event loop does it: what the program begins meanwhile comes to rest. */
+  /**
+   * Handles one readiness condition in each event, so that the program's microtasks drain between them, as in libuv.
+   */
   #onReady(connection: Connection): void {
     const connecting = this.#connecting;
     if (connecting !== undefined) {
       this.#connecting = undefined;
-      const status = connection.failure === undefined ? 0 : errnoOf(connection.failure);
+      const status = connection.failure === undefined ? 0 : toErrno(connection.failure);
       connecting.oncomplete(status, this, connecting, true, true);
       return;
     }
@@ -168,12 +170,12 @@ export class SocketHandle extends Handle {
   }
 
   #read(connection: Connection): void {
-    const socket = this.#socket as RuntimeSocket;
+    const socket = this.#socket as NativeSocket;
     const data = connection.read(this.#userBuffer?.length ?? READ_MAX);
     socket._unrefTimer();
     if (data !== "") {
       this.bytesRead += data.length;
-      if (!this.#hand(socket, data)) {
+      if (!this.#deliver(socket, data)) {
         this.reading = false;
         connection.wantsData = false;
       }
@@ -187,29 +189,29 @@ export class SocketHandle extends Handle {
     this.#lookAgain(connection);
   }
 
-  /** @returns whether the program wants more. */
-  #hand(socket: RuntimeSocket, data: string): boolean {
+  /** @returns true if the program wants more data. */
+  #deliver(socket: NativeSocket, data: string): boolean {
     const buffer = this.#userBuffer;
     if (buffer === undefined) return socket.push(Buffer.from(data, "latin1"));
     Buffer.from(buffer.buffer, buffer.byteOffset, buffer.length).write(data, "latin1");
-    const { wantsMore, next } = handInto(socket, buffer, data.length);
+    const { wantsMore, next } = deliverInto(socket, buffer, data.length);
     this.#userBuffer = next;
     return wantsMore;
   }
 
   #unblock(connection: Connection, done: WriteDone): void {
     const { failure } = connection;
-    if (failure === undefined && !connection.hasRoom) return;
+    if (failure === undefined && !connection.isWritable) return;
     this.#blocked = undefined;
-    connection.wantsRoom = false;
+    connection.wantsWritable = false;
     this.#socket?._unrefTimer();
     done(failure === undefined ? null : systemError("write", failure));
   }
 
-  /** More has arrived than was read, or the writer may go on. */
+  /** Schedules another event if data is unread or a blocked write can continue. */
   #lookAgain(connection: Connection): void {
     const canRead = connection.wantsData && (connection.isReadable || connection.failure !== undefined);
-    if (canRead || (this.#blocked !== undefined && connection.hasRoom)) connection.wake();
+    if (canRead || (this.#blocked !== undefined && connection.isWritable)) connection.wake();
   }
 
   #end(onClosed?: () => void): void {

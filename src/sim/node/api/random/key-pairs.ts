@@ -11,7 +11,7 @@ import {
   type KeyObject,
 } from "node:crypto";
 import type { NodeProcess, Outside } from "../node-process.ts";
-import { LEAVES, type StandIn, type StandIns } from "../shim.ts";
+import { UNSUPPORTED, type Shim, type Shims } from "../shim.ts";
 import { RandomSource } from "./random-source.ts";
 
 /** Prefix of the key's bytes, and their number. */
@@ -21,7 +21,7 @@ const EDWARDS: Readonly<Record<string, readonly [string, number]>> = {
   ed448: ["3047020100300506032b6571043b0439", 57],
   x448: ["3046020100300506032b656f043a0438", 56],
 };
-/** Curves that a key can be read for from its number alone. */
+/** Curves whose keys can be imported from the private scalar alone. */
 const CURVES: Readonly<Record<string, string>> = {
   ...{ "P-256": "prime256v1", "P-384": "secp384r1", "P-521": "secp521r1" },
   ...{ prime256v1: "prime256v1", secp384r1: "secp384r1", secp521r1: "secp521r1", secp256k1: "secp256k1" },
@@ -36,8 +36,8 @@ export interface KeyPairOptions {
   readonly publicExponent?: number;
 }
 
-/** Draws a private key. @returns nothing for a type that only the runtime can make. */
-export function drawPrivateKey(
+/** Generates a private key. @returns `undefined` for an unsupported type. */
+export function generatePrivateKey(
   source: RandomSource,
   type: string,
   { namedCurve = "", modulusLength = 0, publicExponent = 65_537 }: KeyPairOptions,
@@ -53,8 +53,8 @@ export function drawPrivateKey(
   return type === "rsa" ? fromJwk(rsaKey(source, modulusLength, BigInt(publicExponent))) : undefined;
 }
 
-/** Gives a key exchange a private number that its curve takes: one that is too large is drawn anew. */
-export function drawScalar(source: RandomSource, ecdh: ECDH): void {
+/** Sets a random private scalar of a key exchange, and retries while it exceeds the curve's order. */
+export function generateScalar(source: RandomSource, ecdh: ECDH): void {
   const length = (ecdh.generateKeys().length - 1) / 2;
   for (;;) {
     try {
@@ -68,24 +68,27 @@ export function drawScalar(source: RandomSource, ecdh: ECDH): void {
 
 function ellipticKey(source: RandomSource, curve: string): JsonWebKey {
   const ecdh = createECDH(curve);
-  drawScalar(source, ecdh);
+  generateScalar(source, ecdh);
   const point = ecdh.getPublicKey().subarray(1);
   const half = point.length / 2;
   const text = (bytes: Buffer): string => bytes.toString("base64url");
   return {
-    ...{ kty: "EC", crv: CURVE_IDS[curve] as string, d: text(bytesOf(bigintOf(ecdh.getPrivateKey()), half)) },
+    ...{ kty: "EC", crv: CURVE_IDS[curve] as string, d: text(toBytes(bigintOf(ecdh.getPrivateKey()), half)) },
     ...{ x: text(point.subarray(0, half)), y: text(point.subarray(half)) },
   };
 }
 
 function rsaKey(source: RandomSource, bits: number, e: bigint): JsonWebKey {
   for (;;) {
-    const [p, q] = [drawPrime(source, Math.ceil(bits / 2)), drawPrime(source, Math.floor(bits / 2))];
+    const [p, q] = [
+      generateSeededPrime(source, Math.ceil(bits / 2)),
+      generateSeededPrime(source, Math.floor(bits / 2)),
+    ];
     const phi = (p - 1n) * (q - 1n);
     if (p === q || phi % e === 0n) continue;
     const d = inverse(e, phi);
     const parts = { n: p * q, e, d, p, q, dp: d % (p - 1n), dq: d % (q - 1n), qi: inverse(q, p) };
-    const texts = Object.entries(parts).map(([name, value]) => [name, bytesOf(value).toString("base64url")]);
+    const texts = Object.entries(parts).map(([name, value]) => [name, toBytes(value).toString("base64url")]);
     return { kty: "RSA", ...(Object.fromEntries(texts) as JsonWebKey) };
   }
 }
@@ -100,8 +103,12 @@ export interface PrimeOptions {
   readonly safe?: boolean | undefined;
 }
 
-/** Draws a prime of exactly `bits` bits, with the options of `crypto.generatePrime`. */
-export function drawPrime(source: RandomSource, bits: number, { add, rem, safe = false }: PrimeOptions = {}): bigint {
+/** Generates a prime of exactly `bits` bits, with the options of `crypto.generatePrime`. */
+export function generateSeededPrime(
+  source: RandomSource,
+  bits: number,
+  { add, rem, safe = false }: PrimeOptions = {},
+): bigint {
   const top = 1n << BigInt(bits - 1);
   // Below this size no room is left for a second bit.
   const high = bits > 2 ? top | (top >> 1n) : top;
@@ -118,8 +125,8 @@ export function bigintOf(bytes: Uint8Array): bigint {
   return BigInt(`0x${Buffer.from(bytes).toString("hex") || "0"}`);
 }
 
-/** Big-endian, as long as it takes, or padded to `length`. */
-export function bytesOf(value: bigint, length = 0): Buffer {
+/** Big-endian bytes, padded to `length`. */
+export function toBytes(value: bigint, length = 0): Buffer {
   const hex = value.toString(16);
   return Buffer.from(hex.padStart(Math.max(2 * length, hex.length + (hex.length % 2)), "0"), "hex");
 }
@@ -142,35 +149,35 @@ interface PairOptions extends KeyPairOptions {
   readonly privateKeyEncoding?: Encoding;
 }
 
-/** Keys and primes that the seed decides. Types that only the runtime can make leave the simulation. */
-export function keys({ env, timers, outside }: NodeProcess): StandIns {
+/** Keys and primes from the seed. Unsupported key types are reported as non-deterministic calls. */
+export function keys({ env, timers, outside }: NodeProcess): Shims {
   const source = new RandomSource(env.random);
 
   const pair = (type: unknown, options: PairOptions = {}): readonly [unknown, unknown] | undefined => {
-    const privateKey = outside(() => drawPrivateKey(source, String(type), options));
+    const privateKey = outside(() => generatePrivateKey(source, String(type), options));
     if (privateKey === undefined) return undefined;
     const told = (key: KeyObject, encoding?: Encoding): unknown =>
       encoding === undefined ? key : key.export(encoding);
     return [told(createPublicKey(privateKey), options.publicKeyEncoding), told(privateKey, options.privateKeyEncoding)];
   };
   const secret = (args: readonly unknown[]): KeyObject => {
-    // The runtime checks what it is given.
+    // Node.js validates the arguments.
     const { symmetricKeySize = 0 } = outside(() => generateKeySync(...(args as ["hmac", { length: number }])));
     return createSecretKey(source.bytes(symmetricKeySize));
   };
   const prime = ([bits, options = {}]: readonly unknown[]): unknown => {
     const { add, rem, safe, bigint } = options as PrimeOptions & { readonly bigint?: boolean };
-    const value = outside(() => drawPrime(source, bits as number, { add, rem, safe }));
-    return bigint === true ? value : new Uint8Array(bytesOf(value)).buffer;
+    const value = outside(() => generateSeededPrime(source, bits as number, { add, rem, safe }));
+    return bigint === true ? value : new Uint8Array(toBytes(value)).buffer;
   };
-  /** With a callback, which hears of it in a later event. */
+  /** The callback runs in a later event. */
   const later =
-    (work: (args: readonly unknown[]) => readonly unknown[] | undefined): StandIn =>
+    (work: (args: readonly unknown[]) => readonly unknown[] | undefined): Shim =>
     (args, original) => {
       const callback = args.at(-1);
       if (typeof callback !== "function") return original(...args);
       const values = work(args.slice(0, -1));
-      if (values === undefined) return LEAVES;
+      if (values === undefined) return UNSUPPORTED;
       timers.soon(callback as Callback as () => void, [null, ...values]);
       return undefined;
     };
@@ -182,16 +189,16 @@ export function keys({ env, timers, outside }: NodeProcess): StandIns {
     "node:crypto.generatePrime": later((args) => [prime(args)]),
     "node:crypto.generateKeyPairSync": ([type, options]) => {
       const made = pair(type, options as PairOptions);
-      return made === undefined ? LEAVES : { publicKey: made[0], privateKey: made[1] };
+      return made === undefined ? UNSUPPORTED : { publicKey: made[0], privateKey: made[1] };
     },
     "node:crypto.generateKeyPair": later(([type, options]) => pair(type, options as PairOptions)),
     ...exchanges(source, outside),
   };
 }
 
-/** `generateKeys` of key exchanges: the private number is drawn here, and the runtime works out the public one. */
-function exchanges(source: RandomSource, outside: Outside): StandIns {
-  const group: StandIn = ([encoding], original, self) => {
+/** `generateKeys` of key exchanges. The private key comes from the seed, and Node.js computes the public one. */
+function exchanges(source: RandomSource, outside: Outside): Shims {
+  const group: Shim = ([encoding], original, self) => {
     const exchange = self as DiffieHellman;
     const size = exchange.getPrime().length;
     exchange.setPrivateKey(source.bytes(Math.min(size - 1, 32)));
@@ -199,11 +206,11 @@ function exchanges(source: RandomSource, outside: Outside): StandIns {
   };
   return {
     "node:crypto.DiffieHellman.generateKeys": group,
-    "node:crypto.DiffieHellmanGroup.generateKeys": () => LEAVES,
+    "node:crypto.DiffieHellmanGroup.generateKeys": () => UNSUPPORTED,
     "node:crypto.ECDH.generateKeys": ([encoding, format], _original, self) => {
       const ecdh = self as ECDH;
       outside(() => {
-        drawScalar(source, ecdh);
+        generateScalar(source, ecdh);
       });
       return ecdh.getPublicKey(encoding as "hex", format as "compressed");
     },

@@ -1,6 +1,6 @@
 import type { Random } from "../../../../system/ports/random.ts";
 
-/** Random values in the shapes that the runtime's API has, from the stream of one process. */
+/** Random values in the shapes that Node's API has, from the stream of one process. */
 export class RandomSource {
   readonly #random: Random;
 

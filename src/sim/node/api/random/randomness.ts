@@ -1,17 +1,17 @@
 import { randomFillSync } from "node:crypto";
 import type { NodeProcess } from "../node-process.ts";
-import type { Original, StandIn, StandIns } from "../shim.ts";
+import type { Original, Shim, Shims } from "../shim.ts";
 import { RandomSource } from "./random-source.ts";
 
 type Callback = (error: null, value: unknown) => void;
 
-/** `Math.random` and the random functions of `crypto`. The runtime's own functions check the arguments. */
-export function randomness({ env, timers, outside }: NodeProcess): StandIns {
+/** `Math.random` and the random functions of `crypto`. Node's own functions check the arguments. */
+export function randomness({ env, timers, outside }: NodeProcess): Shims {
   const source = new RandomSource(env.random);
 
-  /** A call that answers at once, or with a callback in a later event. */
+  /** A call that returns its result, or passes it to a callback in a later event. */
   const answers =
-    (work: (args: readonly unknown[], check: Original) => unknown): StandIn =>
+    (work: (args: readonly unknown[], check: Original) => unknown): Shim =>
     (args, original, self) => {
       const check: Original = (...given) => Reflect.apply(original, self, given);
       const callback = args.at(-1);
@@ -21,17 +21,17 @@ export function randomness({ env, timers, outside }: NodeProcess): StandIns {
       return undefined;
     };
 
-  const uuid: StandIn = (args, original, self) => {
+  const uuid: Shim = (args, original, self) => {
     Reflect.apply(original, self, args);
     return source.uuid(4);
   };
-  const fillValues: StandIn = (args, original, self) => {
+  const fillValues: Shim = (args, original, self) => {
     Reflect.apply(original, self, args);
     return source.fill(args[0] as ArrayBufferView);
   };
   const bytes = answers(([size], check) => source.fill(check(size) as Buffer));
   const fill = answers((args) => {
-    // The runtime's `randomFill` takes nothing without a callback.
+    // The real `randomFill` requires a callback.
     const view = outside(() => randomFillSync(...(args as [NodeJS.ArrayBufferView])));
     const { BYTES_PER_ELEMENT: width = 1 } = view as { BYTES_PER_ELEMENT?: number };
     const [, from = 0, count] = args as readonly [unknown, number?, number?];

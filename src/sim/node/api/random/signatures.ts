@@ -10,8 +10,8 @@ import {
   publicEncrypt,
 } from "node:crypto";
 import type { NodeProcess } from "../node-process.ts";
-import { LEAVES, type StandIns } from "../shim.ts";
-import { bigintOf, bytesOf, drawScalar, inverse } from "./key-pairs.ts";
+import { UNSUPPORTED, type Shims } from "../shim.ts";
+import { bigintOf, toBytes, generateScalar, inverse } from "./key-pairs.ts";
 import { RandomSource } from "./random-source.ts";
 
 const { RSA_NO_PADDING, RSA_PKCS1_OAEP_PADDING, RSA_PKCS1_PSS_PADDING } = constants;
@@ -34,22 +34,22 @@ const objectOf = (given: unknown, read: (key: never) => KeyObject): KeyObject =>
 };
 const bitsOf = (key: KeyObject): number => key.asymmetricKeyDetails?.modulusLength ?? 0;
 
-/** Signatures and encryption in which the runtime puts random numbers: here they are the seed's. */
-export function signatures({ env, timers, outside }: NodeProcess): StandIns {
+/** Randomised signatures and encryption, with random numbers from the seed. */
+export function signatures({ env, timers, outside }: NodeProcess): Shims {
   const source = new RandomSource(env.random);
   /** Data that a `Sign` has received so far. */
   const hashes = new WeakMap<object, { readonly name: string; readonly hash: Hash }>();
 
-  /** @param byRuntime  The call itself: of most kinds of key a signature is always the same. */
+  /** @param byRuntime  The real call, for key types with deterministic signatures. */
   const signed = (name: string, given: unknown, digest: () => Buffer, byRuntime: () => unknown): unknown =>
     outside(() => {
       const key = objectOf(given, createPrivateKey);
       const { dsaEncoding = "der", padding, saltLength = constants.RSA_PSS_SALTLEN_MAX_SIGN } = optionsOf(given);
       const type = key.asymmetricKeyType ?? "";
-      if (type === "ec") return signEcdsa(source, key, digest(), dsaEncoding) ?? LEAVES;
+      if (type === "ec") return signEcdsa(source, key, digest(), dsaEncoding) ?? UNSUPPORTED;
       if (type.startsWith("ed") || (type === "rsa" && padding !== RSA_PKCS1_PSS_PADDING)) return byRuntime();
-      if (type !== "rsa") return LEAVES;
-      const padded = pssOf(source, digest(), { name, bits: bitsOf(key), saltLength });
+      if (type !== "rsa") return UNSUPPORTED;
+      const padded = encodePss(source, digest(), { name, bits: bitsOf(key), saltLength });
       return privateEncrypt({ key, padding: RSA_NO_PADDING }, padded);
     });
 
@@ -61,7 +61,7 @@ export function signatures({ env, timers, outside }: NodeProcess): StandIns {
           .update(data as Buffer)
           .digest();
       const value = signed(name, key, digest, () => original(algorithm, data, key));
-      if (value === LEAVES || typeof callback !== "function") return value;
+      if (value === UNSUPPORTED || typeof callback !== "function") return value;
       timers.soon(callback as () => void, [null, value]);
       return undefined;
     },
@@ -77,7 +77,7 @@ export function signatures({ env, timers, outside }: NodeProcess): StandIns {
     },
     "node:crypto.Sign.sign": ([key, encoding], original, self) => {
       const known = hashes.get(self as object);
-      if (known === undefined) return LEAVES;
+      if (known === undefined) return UNSUPPORTED;
       const byRuntime = (): unknown => Reflect.apply(original, self, [key]);
       const value = signed(known.name, key, () => known.hash.digest(), byRuntime);
       const isText = typeof encoding === "string" && encoding !== "buffer";
@@ -87,9 +87,9 @@ export function signatures({ env, timers, outside }: NodeProcess): StandIns {
       outside(() => {
         const key = objectOf(given, createPublicKey);
         const { padding = RSA_PKCS1_OAEP_PADDING, oaepHash: name = "sha1", oaepLabel: label } = optionsOf(given);
-        if (padding !== RSA_PKCS1_OAEP_PADDING) return LEAVES;
+        if (padding !== RSA_PKCS1_OAEP_PADDING) return UNSUPPORTED;
         const bytes = Math.ceil(bitsOf(key) / 8);
-        const padded = oaepOf(source, Buffer.from(text as Uint8Array), {
+        const padded = encodeOaep(source, Buffer.from(text as Uint8Array), {
           name,
           bytes,
           label: label ?? new Uint8Array(),
@@ -113,7 +113,7 @@ const CURVES: Readonly<Record<string, readonly [string, bigint]>> = {
   secp256k1: ["secp256k1", 0xfffffffffffffffffffffffffffffffebaaedce6af48a03bbfd25e8cd0364141n],
 };
 
-/** Signs a digest with a number of the seed's where the runtime draws one. @returns nothing for a curve that is not known here. */
+/** Signs a digest with a nonce from the seed. @returns `undefined` for an unknown curve. */
 function signEcdsa(
   source: RandomSource,
   key: KeyObject,
@@ -128,23 +128,23 @@ function signEcdsa(
   // FIPS 186-5, 6.4.1: of a longer digest the leftmost bits count.
   const message = bigintOf(digest) >> BigInt(Math.max(0, digest.length * 8 - size));
   const once = createECDH(name);
-  drawScalar(source, once);
+  generateScalar(source, once);
   const point = once.getPublicKey().subarray(1);
   const r = bigintOf(point.subarray(0, point.length / 2)) % order;
   const secret = bigintOf(Buffer.from(d, "base64url"));
   const s = (inverse(bigintOf(once.getPrivateKey()), order) * (message + r * secret)) % order;
   const length = Math.ceil(size / 8);
-  return encoding === "der" ? derOf(r, s) : Buffer.concat([bytesOf(r, length), bytesOf(s, length)]);
+  return encoding === "der" ? encodeDer(r, s) : Buffer.concat([toBytes(r, length), toBytes(s, length)]);
 }
 
 /** A sequence of two integers. */
-function derOf(...numbers: readonly bigint[]): Buffer {
+function encodeDer(...numbers: readonly bigint[]): Buffer {
   const tagged = (tag: number, content: Buffer): Buffer => {
     const { length } = content;
     return Buffer.concat([Buffer.from(length < 128 ? [tag, length] : [tag, 0x81, length]), content]);
   };
   const integers = numbers.map((number) => {
-    const bytes = bytesOf(number);
+    const bytes = toBytes(number);
     // The first bit is the sign.
     return tagged(0x02, (bytes[0] as number) < 128 ? bytes : Buffer.concat([Buffer.from([0]), bytes]));
   });
@@ -167,7 +167,7 @@ function mask(name: string, seed: Buffer, length: number): Buffer {
 }
 
 /** RFC 8017, 9.1.1: a digest as RSA-PSS signs it. @param saltLength  −1 for that of the digest, −2 for the longest. */
-function pssOf(
+function encodePss(
   source: RandomSource,
   digest: Buffer,
   { name, bits, saltLength }: { readonly name: string; readonly bits: number; readonly saltLength: number },
@@ -184,7 +184,7 @@ function pssOf(
 }
 
 /** RFC 8017, 7.1.1: a text as RSA-OAEP encrypts it. */
-function oaepOf(
+function encodeOaep(
   source: RandomSource,
   text: Buffer,
   { name, bytes, label }: { readonly name: string; readonly bytes: number; readonly label: Uint8Array },

@@ -9,7 +9,7 @@ interface Address {
   readonly port?: number | undefined;
 }
 
-/** Parts of the runtime's `net.Socket` that a socket without a handle fills itself. */
+/** Parts of Node's `net.Socket` that a socket without a handle fills itself. */
 interface Inside {
   _unrefTimer(): void;
   _peername: Address;
@@ -18,8 +18,8 @@ interface Inside {
 const CIPHER = { name: "TLS_AES_256_GCM_SHA384", standardName: "TLS_AES_256_GCM_SHA384", version: "TLSv1.3" } as const;
 
 /**
- * `tls.TLSSocket` over any stream: the same bytes, once both ends have greeted each other. Every certificate is right, and belongs to the name
- * that the client asked for.
+ * `tls.TLSSocket` over any stream. After the handshake it passes the bytes unencrypted. Every certificate is valid for
+ * the requested name.
  */
 export class SecureSocket extends Socket {
   readonly encrypted = true;
@@ -29,7 +29,7 @@ export class SecureSocket extends Socket {
   servername: string | false | null = null;
   secureConnecting = true;
   readonly #under: Duplex;
-  /** Writes and ends before the handshake was complete. */
+  /** Writes and ends that wait for the handshake. */
   #waiting: (() => void)[] = [];
   #hasEnded = false;
   #bytesRead = 0;
@@ -38,7 +38,7 @@ export class SecureSocket extends Socket {
   constructor(under: Duplex, options: { readonly allowHalfOpen?: boolean } = {}) {
     super(options);
     this.#under = under;
-    // The runtime reads these off a handle.
+    // Node.js reads these off a handle.
     Object.defineProperties(this, {
       bytesRead: { get: () => this.#bytesRead },
       bytesWritten: { get: () => this.#bytesWritten },
@@ -57,7 +57,7 @@ export class SecureSocket extends Socket {
     Reflect.set(this, "connecting", isOpening);
   }
 
-  /** Both ends have greeted each other. */
+  /** Completes the handshake. */
   secure({ alpn, servername }: { readonly alpn: string | false; readonly servername: string | false }): void {
     this.secureConnecting = false;
     this.authorized = true;
@@ -150,7 +150,7 @@ export class SecureSocket extends Socket {
     else work();
   }
 
-  /** Something happened: a timeout of the socket begins anew. */
+  /** Restarts the socket's idle timeout. */
   #touch(): void {
     (this as unknown as Inside)._unrefTimer();
   }

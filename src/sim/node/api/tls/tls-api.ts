@@ -1,27 +1,27 @@
 import net, { type NetConnectOpts, type Server, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import type { NodeProcess } from "../node-process.ts";
-import type { StandIns } from "../shim.ts";
+import type { Shims } from "../shim.ts";
 import { SecureSocket } from "./secure-socket.ts";
 
 interface ConnectOptions {
   readonly host?: string;
   readonly port?: number;
   readonly servername?: string;
-  /** A connection that is there already. */
+  /** An existing connection. */
   readonly socket?: Duplex;
   readonly ALPNProtocols?: readonly string[] | Uint8Array;
   readonly timeout?: number;
 }
 
-/** Time limit for a client's greeting, as in the runtime, ms. */
+/** Default handshake timeout of Node.js, ms. */
 const HANDSHAKE_MS = 120_000;
 
 /**
- * `node:tls`, and `https` above it: plain bytes after one round trip for the handshake. Certificates are taken for granted: none is checked, and a
- * server needs none.
+ * `node:tls`, and `https` above it: plain bytes after a handshake of one round trip. Certificates are not verified, and
+ * a server needs none.
  */
-export function tls(process: NodeProcess): StandIns {
+export function tls(process: NodeProcess): Shims {
   process.beforeListen.push(secureServer);
   return {
     "node:tls.connect": (args) => connect(args),
@@ -30,7 +30,7 @@ export function tls(process: NodeProcess): StandIns {
 }
 
 /** `connect(options, callback)`, or with a port and a host in front. */
-function optionsOf(args: readonly unknown[]): ConnectOptions {
+function parseConnectOptions(args: readonly unknown[]): ConnectOptions {
   const options: ConnectOptions = Object.assign({}, ...args.filter((arg) => typeof arg === "object")) as ConnectOptions;
   const [port, host] = args;
   return {
@@ -41,7 +41,7 @@ function optionsOf(args: readonly unknown[]): ConnectOptions {
 }
 
 function connect(args: readonly unknown[]): SecureSocket {
-  const options = optionsOf(args);
+  const options = parseConnectOptions(args);
   const under = options.socket ?? net.connect({ ...options, timeout: undefined } as NetConnectOpts);
   const socket = new SecureSocket(under);
   const onSecure = args.at(-1);
@@ -50,8 +50,8 @@ function connect(args: readonly unknown[]): SecureSocket {
   const servername = options.servername ?? (net.isIP(options.host ?? "") === 0 ? (options.host ?? "localhost") : "");
   const begin = (): void => {
     socket.isOpening = false;
-    under.write(greet({ from: "client", servername, alpn: protocolsOf(options.ALPNProtocols) }));
-    awaitGreeting(under, (hello) => {
+    under.write(encodeHello({ from: "client", servername, alpn: parseAlpn(options.ALPNProtocols) }));
+    awaitHello(under, (hello) => {
       under.removeListener("end", onEnd);
       if (hello === undefined) {
         socket.destroy(wrongVersion());
@@ -76,12 +76,12 @@ function connect(args: readonly unknown[]): SecureSocket {
   return socket;
 }
 
-/** Has a `tls.Server`, which an `https.Server` is too, greet its clients in our way. */
+/** Installs the simulated handshake on a `tls.Server` or `https.Server`. */
 function secureServer(server: Server): void {
   const own = server.listeners("connection").find(({ name }) => name === "tlsConnectionListener");
   if (own === undefined) return;
   server.removeListener("connection", own as () => void);
-  const offered = protocolsOf((server as { readonly ALPNProtocols?: Uint8Array }).ALPNProtocols);
+  const offered = parseAlpn((server as { readonly ALPNProtocols?: Uint8Array }).ALPNProtocols);
   server.on("connection", (under: Socket) => {
     const socket = new SecureSocket(under, { allowHalfOpen: under.allowHalfOpen });
     const refuse = (code: string, message: string): void => {
@@ -94,22 +94,22 @@ function secureServer(server: Server): void {
     under.setTimeout(HANDSHAKE_MS, onTimeout);
     // The outer socket reports the error; without a listener here it would be uncaught.
     socket.on("error", () => undefined);
-    awaitGreeting(under, (hello) => {
+    awaitHello(under, (hello) => {
       under.setTimeout(0, onTimeout);
       if (hello === undefined) {
         refuse("ERR_SSL_HTTP_REQUEST", "SSL routines: http request");
         return;
       }
       const alpn = offered.find((protocol) => hello.alpn?.includes(protocol)) ?? false;
-      under.write(greet({ from: "server", alpn: alpn === false ? [] : [alpn] }));
+      under.write(encodeHello({ from: "server", alpn: alpn === false ? [] : [alpn] }));
       socket.secure({ alpn, servername: hello.servername === "" ? false : (hello.servername ?? false) });
       server.emit("secureConnection", socket);
     });
   });
 }
 
-/** Protocols as people write them, or as they go over the wire: each with its length in front. */
-function protocolsOf(given: readonly string[] | Uint8Array | undefined): readonly string[] {
+/** Parses ALPN protocols: an array, or the length-prefixed wire format. */
+function parseAlpn(given: readonly string[] | Uint8Array | undefined): readonly string[] {
   if (!(given instanceof Uint8Array)) return given ?? [];
   const protocols: string[] = [];
   for (let at = 0; at < given.length; at += 1 + (given[at] as number))
@@ -131,17 +131,17 @@ function endedEarly({ host, port }: ConnectOptions): Error {
 const RECORD = "\u0016";
 const END = "\n";
 
-/** Greeting of each end before a connection is secure. */
+/** ClientHello or ServerHello. */
 interface Hello {
   readonly from: "client" | "server";
-  /** Name of the server that the client wants. */
+  /** SNI host name. */
   readonly servername?: string;
-  /** Protocols above it that the client can speak, or the one that the server chose. */
+  /** The client's ALPN protocols, or the one that the server selected. */
   readonly alpn?: readonly string[];
 }
 
-/** A hello in one record, readable in the timeline. The ciphers and certificates of a real one are taken for granted. */
-function greet(hello: Hello): string {
+/** Encodes a hello as one record that is readable in the timeline, without ciphers or certificates. */
+function encodeHello(hello: Hello): string {
   const { from, servername = "", alpn = [] } = hello;
   return `${RECORD}\u0003\u0003tls ${from} hello servername=${servername} alpn=${alpn.join(",")}${END}`;
 }
@@ -153,11 +153,11 @@ function parse(text: string): Hello | undefined {
 }
 
 /**
- * Waits for the other end's greeting, its first message.
+ * Waits for the peer's hello.
  *
- * @param onHello  Receives `undefined` for any other message. Data after the greeting stays in the stream.
+ * @param onHello  Receives `undefined` for any other message. Data after the hello stays in the stream.
  */
-function awaitGreeting(stream: Duplex, onHello: (hello: Hello | undefined) => void): void {
+function awaitHello(stream: Duplex, onHello: (hello: Hello | undefined) => void): void {
   let text = "";
   const take = (chunk: Buffer): void => {
     text += chunk.toString("latin1");

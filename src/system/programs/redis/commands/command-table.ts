@@ -1,12 +1,12 @@
-import { Refusal } from "../data/refusal.ts";
+import { ReplyError } from "../data/reply-error.ts";
 import type { Command, CommandGroup, CommandLookup } from "./command.ts";
 
-/** All commands, by the words that call them. */
+/** All commands by name. */
 export class CommandTable implements CommandLookup {
   readonly #commands = new Map<string, Command | CommandGroup>();
   readonly #onUnknown: (name: string) => void;
 
-  /** @param onUnknown  Is told of each call of what is not there. */
+  /** @param onUnknown  Called for each unknown command. */
   constructor(commands: readonly (Command | CommandGroup)[], onUnknown: (name: string) => void) {
     this.#onUnknown = onUnknown;
     for (const command of commands)
@@ -29,12 +29,12 @@ export class CommandTable implements CommandLookup {
     return subcommand;
   }
 
-  /** The command that a client calls. @throws {Refusal} */
+  /** The command that a client calls. @throws {ReplyError} */
   find(words: readonly string[]): Command {
     const command = this.lookUp(words);
-    if (command === undefined) throw new Refusal(this.#unknown(words));
+    if (command === undefined) throw new ReplyError(this.#unknown(words));
     if (!isGroup(command) && hasArity(command, words)) return command;
-    throw new Refusal(`ERR wrong number of arguments for '${command.name}' command`);
+    throw new ReplyError(`ERR wrong number of arguments for '${command.name}' command`);
   }
 
   #unknown([name = "", ...args]: readonly string[]): string {

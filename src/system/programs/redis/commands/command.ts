@@ -6,36 +6,36 @@ import type { Grant, LockLedger } from "../lock-ledger.ts";
 import type { Reply, RespVersion } from "../resp/reply.ts";
 import type { ScriptStore } from "../scripting/script-store.ts";
 
-/** A database of a server, which knows the grants of locks. */
+/** A database whose entries can carry a lock grant. */
 export type Db = Database<Grant>;
 
-/** The words after a command's name. Its arity was checked: a command takes out no more than that promises. */
+/** The arguments of a command. The arity was checked, so a command may read that many. */
 export type Words = readonly [string, string, string, string, string, ...string[]];
 
 export interface Client extends Subscriber {
   readonly id: number;
-  /** The node that asks. */
+  /** The client's node. */
   readonly by: string;
   name: string;
   version: RespVersion;
-  /** Index of the database that it has selected. */
+  /** Index of the selected database. */
   database: number;
   readonly channels: Set<string>;
   readonly patterns: Set<string>;
-  /** A key that it watches has changed. */
-  isSpoiled: boolean;
+  /** True if a watched key has changed. */
+  isWatchDirty: boolean;
   readonly isListening: boolean;
   readonly isWaiting: boolean;
   readonly isQueueing: boolean;
-  /** From now on its commands wait for `EXEC`. */
+  /** Starts a transaction: commands are queued until `EXEC`. */
   begin(): void;
-  /** Ends the transaction. @returns its commands; nothing when one of them was refused. */
+  /** Ends the transaction. @returns its commands; `undefined` if one was rejected. */
   takeQueue(): readonly Queued[] | undefined;
-  /** Forgets everything that it began. */
+  /** Resets the connection's state, as `RESET` does. */
   reset(): void;
-  /** Sends it away with the answer to this command. */
+  /** Closes the connection after the reply to this command. */
   leave(): void;
-  /** Ends its connection now. */
+  /** Closes the connection now. */
   close(): void;
 }
 
@@ -56,9 +56,9 @@ export interface Host extends Pick<NodeEnv, "clock" | "random"> {
   readonly channels: Channels;
   readonly scripts: ScriptStore;
   readonly clients: ReadonlyMap<number, Client>;
-  /** 160 bits in hexadecimal, other ones for each life of the server. */
+  /** 160 bits in hexadecimal; different for each incarnation. */
   readonly runId: string;
-  /** Since when it runs, monotonic ms. */
+  /** Start time, monotonic ms. */
   readonly startedMs: number;
   /** Databases that were used, by their index. */
   readonly databases: ReadonlyMap<number, Db>;
@@ -78,24 +78,24 @@ export interface Call {
 }
 
 export interface Command {
-  /** In small letters; with its group's, `client|id`. */
+  /** Lower case; a subcommand includes its group: `client|id`. */
   readonly name: string;
-  /** Number of words with the name; negative: at least so many. */
+  /** Number of arguments including the name; negative for a minimum. */
   readonly arity: number;
-  /** As `COMMAND` gives them, with a space between two. */
+  /** Flags of `COMMAND`, separated by spaces. */
   readonly flags: string;
-  /** Places of the first and last key among the words, and the step between two; −1 is the last word. Default none. */
+  /** Indexes of the first and last key among the arguments, and the step; −1 is the last argument. Default none. */
   readonly keys?: readonly [first: number, last: number, step: number];
   /** @throws {Refusal} */
   run(call: Call, words: Words): Reply | Wait;
 }
 
-/** A command whose second word says what it does: `CLIENT ID`. */
+/** A command with subcommands, such as `CLIENT ID`. */
 export interface CommandGroup {
   readonly name: string;
   readonly arity: number;
   readonly flags: string;
-  /** Their arity counts the group's name too, and their words begin after their own. */
+  /** Their arity includes the group's name, and their arguments start after their own name. */
   readonly subcommands: readonly Command[];
 }
 

@@ -1,4 +1,4 @@
-import { NOT_AN_INTEGER, Refusal, SYNTAX } from "../data/refusal.ts";
+import { NOT_AN_INTEGER, ReplyError, SYNTAX } from "../data/reply-error.ts";
 import { parseInteger } from "../resp/numbers.ts";
 import { ErrorReply, MapReply, NO_ARRAY, OK, type Reply, Status, Verbatim } from "../resp/reply.ts";
 import {
@@ -14,7 +14,7 @@ import {
 } from "./command.ts";
 import { Options } from "./options.ts";
 
-/** The Redis whose answers these are. */
+/** The Redis version that this server imitates. */
 export const REDIS_VERSION = "7.0.15";
 
 const FLAGS = "noscript loading stale fast no_auth allow_busy";
@@ -49,7 +49,7 @@ export const CONNECTION_COMMANDS: readonly (Command | CommandGroup)[] = [
         client.name = checkedName(name);
         return OK;
       }),
-      // A later version's; clients send it and pass over a refusal.
+      // From a later version; clients send it and ignore an error.
       command(`client|setinfo 4 ${CLIENT_FLAGS}`, NO_KEYS, () => OK),
       command(`client|no-evict 3 ${CLIENT_FLAGS}`, NO_KEYS, () => OK),
       command(`client|info 2 ${CLIENT_FLAGS}`, NO_KEYS, ({ client }) => new Verbatim(`${describe(client)}\n`)),
@@ -65,19 +65,19 @@ export const CONNECTION_COMMANDS: readonly (Command | CommandGroup)[] = [
 
 function ping({ client }: Call, words: Words): Reply {
   const [text] = words as readonly string[];
-  if (words.length > 1) throw new Refusal("ERR wrong number of arguments for 'ping' command");
+  if (words.length > 1) throw new ReplyError("ERR wrong number of arguments for 'ping' command");
   if (client.isListening && client.version === 2) return ["pong", text ?? ""];
   return text ?? new Status("PONG");
 }
 
 /** There is one user, who has no password. */
 function authenticate(words: readonly string[]): Reply {
-  if (words.length > 2) throw new Refusal(SYNTAX);
+  if (words.length > 2) throw new ReplyError(SYNTAX);
   if (words.length === 1)
-    throw new Refusal(
+    throw new ReplyError(
       "ERR AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?",
     );
-  if (words[0] !== "default") throw new Refusal("WRONGPASS invalid username-password pair or user is disabled.");
+  if (words[0] !== "default") throw new ReplyError("WRONGPASS invalid username-password pair or user is disabled.");
   return OK;
 }
 
@@ -86,13 +86,13 @@ function hello({ client }: Call, words: readonly string[]): Reply {
   let { version, name } = client;
   if (!options.isEmpty) {
     const asked = parseInteger(options.word(), "ERR Protocol version is not an integer or out of range");
-    if (asked !== 2 && asked !== 3) throw new Refusal("NOPROTO unsupported protocol version");
+    if (asked !== 2 && asked !== 3) throw new ReplyError("NOPROTO unsupported protocol version");
     version = asked;
   }
   while (!options.isEmpty) {
     if (options.takes("AUTH")) authenticate([options.word(), options.word()]);
     else if (options.takes("SETNAME")) name = checkedName(options.word());
-    else throw new Refusal(`ERR Syntax error in HELLO option '${options.word()}'`);
+    else throw new ReplyError(`ERR Syntax error in HELLO option '${options.word()}'`);
   }
   Object.assign(client, { version, name } satisfies Partial<Client>);
   return new MapReply([
@@ -107,7 +107,8 @@ function hello({ client }: Call, words: readonly string[]): Reply {
 }
 
 function checkedName(name: string): string {
-  if (/[^!-~]/.test(name)) throw new Refusal("ERR Client names cannot contain spaces, newlines or special characters.");
+  if (/[^!-~]/.test(name))
+    throw new ReplyError("ERR Client names cannot contain spaces, newlines or special characters.");
   return name;
 }
 
@@ -124,7 +125,7 @@ function describe(client: Client): string {
 
 function kill({ host, client: self }: Call, words: readonly string[]): Reply {
   const options = new Options(words);
-  if (!options.takes("ID")) throw new Refusal(SYNTAX);
+  if (!options.takes("ID")) throw new ReplyError(SYNTAX);
   const client = host.clients.get(parseInteger(options.word()));
   options.end();
   if (client === self) self.leave();
@@ -136,21 +137,21 @@ const TRANSACTION_FLAGS = "noscript loading stale fast allow_busy";
 
 export const TRANSACTION_COMMANDS: readonly Command[] = [
   command(`multi 1 ${TRANSACTION_FLAGS}`, NO_KEYS, ({ client }) => {
-    if (client.isQueueing) throw new Refusal("ERR MULTI calls can not be nested");
+    if (client.isQueueing) throw new ReplyError("ERR MULTI calls can not be nested");
     client.begin();
     return OK;
   }),
   command("exec 1 noscript loading stale skip_slowlog", NO_KEYS, execute),
   command(`discard 1 ${TRANSACTION_FLAGS}`, NO_KEYS, ({ client, host }) => {
-    if (!client.isQueueing) throw new Refusal("ERR DISCARD without MULTI");
+    if (!client.isQueueing) throw new ReplyError("ERR DISCARD without MULTI");
     client.takeQueue();
     host.unwatch(client);
     return OK;
   }),
   command(`watch -2 ${TRANSACTION_FLAGS}`, ALL_KEYS, ({ client, host, db }, keys) => {
-    if (client.isQueueing) throw new Refusal("ERR WATCH inside MULTI is not allowed");
+    if (client.isQueueing) throw new ReplyError("ERR WATCH inside MULTI is not allowed");
     for (const key of keys) {
-      // One that is over ends now, and not while it is watched.
+      // Expires the key now if it is due, so that this does not count as a watched change.
       db.find(key);
       host.watch(client, key);
     }
@@ -163,20 +164,20 @@ export const TRANSACTION_COMMANDS: readonly Command[] = [
 ];
 
 function execute({ client, host }: Call): Reply {
-  if (!client.isQueueing) throw new Refusal("ERR EXEC without MULTI");
+  if (!client.isQueueing) throw new ReplyError("ERR EXEC without MULTI");
   const queue = client.takeQueue();
   for (const db of host.databases.values()) db.sweep();
-  const { isSpoiled } = client;
+  const { isWatchDirty } = client;
   host.unwatch(client);
-  if (queue === undefined) throw new Refusal("EXECABORT Transaction discarded because of previous errors.");
-  return isSpoiled ? NO_ARRAY : queue.map((queued) => answerTo(queued, client, host));
+  if (queue === undefined) throw new ReplyError("EXECABORT Transaction discarded because of previous errors.");
+  return isWatchDirty ? NO_ARRAY : queue.map((queued) => answerTo(queued, client, host));
 }
 
 function answerTo({ command, words }: Queued, client: Call["client"], host: Call["host"]): Reply {
   try {
     return host.runInside(client, command, words);
   } catch (error) {
-    if (error instanceof Refusal) return new ErrorReply(error.message);
+    if (error instanceof ReplyError) return new ErrorReply(error.message);
     throw error;
   }
 }

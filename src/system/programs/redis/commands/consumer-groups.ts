@@ -1,12 +1,12 @@
 import { compareIds, type ConsumerGroup, idText, type Pending, type StreamId, StreamValue } from "../data/stream.ts";
-import { NO_SUCH_KEY, Refusal, SYNTAX } from "../data/refusal.ts";
+import { NO_SUCH_KEY, ReplyError, SYNTAX } from "../data/reply-error.ts";
 import { Wait } from "../engine/waiting.ts";
 import { parseInteger } from "../resp/numbers.ts";
 import { MapReply, NO_ARRAY, OK, Table, type Reply } from "../resp/reply.ts";
 import { command, NO_KEYS, ONE_KEY, type Command, type CommandGroup, type Words, type Db } from "./command.ts";
 import { Options } from "./options.ts";
 import { parseId, parseLimit, type ReadForm, shownEntry, takeReadForm } from "./streams.ts";
-import { groupOf, type Found } from "./stream-claims.ts";
+import { findGroup, type Found } from "./stream-claims.ts";
 
 const NO_STREAM =
   "ERR The XGROUP subcommand requires the key to exist. Note that for CREATE you may want to use the MKSTREAM option to create an empty stream automatically.";
@@ -48,16 +48,16 @@ export const CONSUMER_GROUP_COMMANDS: readonly (Command | CommandGroup)[] = [
       command("xinfo|groups 3 readonly", KEY_AFTER, ({ db }, [key]) => aboutGroups(streamOf(db, key))),
       command("xinfo|consumers 4 readonly", KEY_AFTER, ({ db }, [key, name]) => {
         const group = streamOf(db, key).groups.get(name);
-        if (group === undefined) throw new Refusal(`NOGROUP No such consumer group '${name}' for key name '${key}'`);
+        if (group === undefined) throw new ReplyError(`NOGROUP No such consumer group '${name}' for key name '${key}'`);
         return aboutConsumers(group, db.now);
       }),
     ],
   },
 ];
 
-function streamOf(db: Db, key: string, complaint = NO_SUCH_KEY): StreamValue {
+function streamOf(db: Db, key: string, errorText = NO_SUCH_KEY): StreamValue {
   const stream = db.read(key, StreamValue);
-  if (stream === undefined) throw new Refusal(complaint);
+  if (stream === undefined) throw new ReplyError(errorText);
   return stream;
 }
 
@@ -68,7 +68,7 @@ function streamForChange(db: Db, key: string): StreamValue {
 function groupForChange(db: Db, key: string, name: string): Found {
   const stream = streamForChange(db, key);
   const group = stream.groups.get(name);
-  if (group === undefined) throw new Refusal(`NOGROUP No such consumer group '${name}' for key name '${key}'`);
+  if (group === undefined) throw new ReplyError(`NOGROUP No such consumer group '${name}' for key name '${key}'`);
   return { stream, group };
 }
 
@@ -81,11 +81,11 @@ function create(db: Db, [key, name, id, ...rest]: Words): Reply {
   const mayCreate = options.takes("MKSTREAM");
   if (options.takes("ENTRIESREAD")) parseInteger(options.word());
   if (!options.isEmpty)
-    throw new Refusal("ERR unknown subcommand or wrong number of arguments for 'CREATE'. Try XGROUP HELP.");
+    throw new ReplyError("ERR unknown subcommand or wrong number of arguments for 'CREATE'. Try XGROUP HELP.");
   if (id !== "$") parseId(id);
   if (!mayCreate) streamForChange(db, key);
   return db.update(key, StreamValue, (stream) => {
-    if (stream.groups.has(name)) throw new Refusal("BUSYGROUP Consumer Group name already exists");
+    if (stream.groups.has(name)) throw new ReplyError("BUSYGROUP Consumer Group name already exists");
     stream.addGroup(name, startOf(id, stream));
     return OK;
   });
@@ -93,13 +93,13 @@ function create(db: Db, [key, name, id, ...rest]: Words): Reply {
 
 function readAs(db: Db, words: readonly string[]): Reply | Wait {
   const options = new Options(words);
-  if (!options.takes("GROUP")) throw new Refusal(SYNTAX);
+  if (!options.takes("GROUP")) throw new ReplyError(SYNTAX);
   const [name, consumer] = [options.word(), options.word()];
   const form = takeReadForm(options, "xreadgroup");
-  for (const key of form.keys) groupOf(db, key, name, " in XREADGROUP with GROUP option");
+  for (const key of form.keys) findGroup(db, key, name, " in XREADGROUP with GROUP option");
   const attempt = (): Reply | undefined => {
     const found = form.keys.flatMap((key, i): [Reply, Reply][] => {
-      const where = groupOf(db, key, name);
+      const where = findGroup(db, key, name);
       where.group.see(consumer, db.now);
       const id = form.ids[i] as string;
       if (id !== ">") return [[key, readAgain({ ...where, consumer, after: parseId(id), now: db.now }, form)]];
@@ -142,7 +142,7 @@ function readAgain(
 
 function pending(db: Db, [key, name, ...rest]: Words): Reply {
   const options = new Options(rest);
-  const { group } = groupOf(db, key, name);
+  const { group } = findGroup(db, key, name);
   if (options.isEmpty) return summary(group.pending);
   const idleMs = options.takes("IDLE") ? parseInteger(options.word()) : 0;
   const [first, last] = [parseLimit(options.word(), "first"), parseLimit(options.word(), "last")];

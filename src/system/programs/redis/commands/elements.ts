@@ -1,18 +1,21 @@
 import type { Random } from "../../../ports/random.ts";
-import { Refusal, SYNTAX } from "../data/refusal.ts";
+import { ReplyError, SYNTAX } from "../data/reply-error.ts";
 import { parseInteger } from "../resp/numbers.ts";
 import type { Reply } from "../resp/reply.ts";
 import { Options } from "./options.ts";
 import { matcher } from "./pattern.ts";
 
 export interface Scannable {
-  /** Its place in an order that does not change while it is there; ≥ 1. */
+  /** Stable position of the key in scan order; ≥ 1. */
   readonly at: number;
   readonly name: string;
   readonly type: string;
 }
 
-/** Answers `SCAN`. The cursor is the place of the last key that was looked at, so that what is there all the time is given once. */
+/**
+ * Implements `SCAN`. The cursor is the position of the last visited key, so a key that exists throughout is returned
+ * once.
+ */
 export function scanKeys(
   cursor: string,
   words: readonly string[],
@@ -29,7 +32,10 @@ export function scanKeys(
   return ["0", found];
 }
 
-/** Answers `HSCAN` and its like: everything at once, as Redis does for small collections. @param elements  The first text of each is its name. */
+/**
+ * Implements `HSCAN`, `SSCAN` and `ZSCAN` in one reply, as Redis does for small collections. @param elements  Each
+ * starts with its name.
+ */
 export function scanElements(
   cursor: string,
   words: readonly string[],
@@ -43,31 +49,31 @@ function scanOptions(
   cursor: string,
   words: readonly string[],
 ): { readonly matches: (name: string) => boolean; readonly type: string | undefined; readonly count: number } {
-  if (!/^\d{1,20}$/.test(cursor)) throw new Refusal("ERR invalid cursor");
+  if (!/^\d{1,20}$/.test(cursor)) throw new ReplyError("ERR invalid cursor");
   const options = new Options(words);
   let [count, matches] = [10, matcher("*")];
   let type: string | undefined;
   while (!options.isEmpty) {
     if (options.takes("COUNT")) {
       count = parseInteger(options.word());
-      if (count < 1) throw new Refusal(SYNTAX);
+      if (count < 1) throw new ReplyError(SYNTAX);
     } else if (options.takes("MATCH")) matches = matcher(options.word());
     else if (options.takes("TYPE")) type = options.word().toLowerCase();
-    else throw new Refusal(SYNTAX);
+    else throw new ReplyError(SYNTAX);
   }
   return { matches, type, count };
 }
 
 /**
- * Elements as `SRANDMEMBER` and its like choose them.
+ * Selects elements as `SRANDMEMBER` does.
  *
- * @param count  Different ones, at most so many; negative: exactly so many, any of them more than once.
+ * @param count  Limit on distinct elements; if negative, the exact number, with repetition.
  */
 export function randomElements<Element>(elements: readonly Element[], count: number, random: Random): Element[] {
   if (elements.length === 0) return [];
   const pick = (from: number): number => random.integer(from, elements.length - 1);
   if (count < 0) {
-    if (count < -1_000_000) throw new Refusal("ERR value is out of range");
+    if (count < -1_000_000) throw new ReplyError("ERR value is out of range");
     return Array.from({ length: -count }, () => elements[pick(0)] as Element);
   }
   if (count >= elements.length) return [...elements];

@@ -1,5 +1,5 @@
 import { HashValue } from "../data/collections.ts";
-import { Refusal } from "../data/refusal.ts";
+import { ReplyError } from "../data/reply-error.ts";
 import { parseFloat64, parseInt64, parseInteger } from "../resp/numbers.ts";
 import { MapReply, OK, Pairs } from "../resp/reply.ts";
 import { command, ONE_KEY, type Command, type Db } from "./command.ts";
@@ -53,7 +53,7 @@ export const HASH_COMMANDS: readonly Command[] = [
   ),
   command("hrandfield -2 readonly", ONE_KEY, ({ db, host }, [key, count, ...words]) => {
     const fields = [...fieldsOf(db, key)];
-    // Without a count one field is asked for, and not a list.
+    // Without a count the reply is one field, not an array.
     if ((count as string | undefined) === undefined) return randomElements(fields, 1, host.random)[0]?.[0] ?? null;
     const options = new Options(words);
     const isWithValues = options.takes("WITHVALUES");
@@ -65,7 +65,7 @@ export const HASH_COMMANDS: readonly Command[] = [
 
 /** @returns how many fields are new. */
 function setFields(db: Db, key: string, words: readonly string[], command: string): number {
-  if (words.length % 2 !== 0) throw new Refusal(`ERR wrong number of arguments for '${command}' command`);
+  if (words.length % 2 !== 0) throw new ReplyError(`ERR wrong number of arguments for '${command}' command`);
   return db.update(key, HashValue, (hash) => {
     let added = 0;
     for (let i = 0; i < words.length; i += 2) if (hash.set(words[i] as string, words[i + 1] as string)) added++;

@@ -1,6 +1,6 @@
 import { Collection, HashValue, ListValue, SetValue } from "../data/collections.ts";
 import type { Value } from "../data/database.ts";
-import { NO_SUCH_KEY, Refusal, SYNTAX } from "../data/refusal.ts";
+import { NO_SUCH_KEY, ReplyError, SYNTAX } from "../data/reply-error.ts";
 import { SortedSetValue } from "../data/sorted-set.ts";
 import { StreamValue } from "../data/stream.ts";
 import { parseInteger } from "../resp/numbers.ts";
@@ -19,19 +19,19 @@ export const KEY_COMMANDS: readonly Command[] = [
   command("touch -2 readonly fast", ALL_KEYS, ({ db }, keys) => count(keys, (key) => db.find(key) !== undefined)),
   command("type 2 readonly fast", ONE_KEY, ({ db }, [key]) => new Status(typeOf(db.find(key)?.value))),
   command("rename 3 write", TWO_KEYS, ({ db }, [from, to]) => {
-    if (db.find(from) === undefined) throw new Refusal(NO_SUCH_KEY);
+    if (db.find(from) === undefined) throw new ReplyError(NO_SUCH_KEY);
     if (from !== to) move(db, { from, to, target: db });
     return OK;
   }),
   command("renamenx 3 write fast", TWO_KEYS, ({ db }, [from, to]) => {
-    if (db.find(from) === undefined) throw new Refusal(NO_SUCH_KEY);
+    if (db.find(from) === undefined) throw new ReplyError(NO_SUCH_KEY);
     if (db.find(to) !== undefined) return 0;
     move(db, { from, to, target: db });
     return 1;
   }),
   command("move 3 write fast", ONE_KEY, ({ db, host }, [key, index]) => {
     const target = host.database(parseInteger(index, "ERR value is not an integer or out of range"));
-    if (target === db) throw new Refusal("ERR source and destination objects are the same");
+    if (target === db) throw new ReplyError("ERR source and destination objects are the same");
     if (db.find(key) === undefined || target.find(key) !== undefined) return 0;
     move(db, { from: key, to: key, target });
     return 1;
@@ -43,9 +43,9 @@ export const KEY_COMMANDS: readonly Command[] = [
     while (!options.isEmpty) {
       if (options.takes("REPLACE")) isReplacing = true;
       else if (options.takes("DB")) target = host.database(parseInteger(options.word()));
-      else throw new Refusal(SYNTAX);
+      else throw new ReplyError(SYNTAX);
     }
-    if (target === db && from === to) throw new Refusal("ERR source and destination objects are the same");
+    if (target === db && from === to) throw new ReplyError("ERR source and destination objects are the same");
     const entry = db.find(from);
     if (entry === undefined || (!isReplacing && target.find(to) !== undefined)) return 0;
     target.delete(to);
@@ -58,8 +58,8 @@ export const KEY_COMMANDS: readonly Command[] = [
     return [...db.keys()].flatMap(([key]) => (matches(key) ? [key] : []));
   }),
   command("scan -2 readonly", NO_KEYS, ({ db }, [cursor, ...rest]) =>
-    scanKeys(cursor, rest, function* (birth) {
-      for (const [name, entry] of db.keys(birth)) yield { at: entry.birth, name, type: typeOf(entry.value) };
+    scanKeys(cursor, rest, function* (sequence) {
+      for (const [name, entry] of db.keys(sequence)) yield { at: entry.sequence, name, type: typeOf(entry.value) };
     }),
   ),
   command("randomkey 1 readonly", NO_KEYS, ({ db, host }) => {
@@ -144,18 +144,18 @@ interface ExpireForm {
 function expire(db: Db, [key, text, ...rest]: Words, { name, unit, isMoment = false }: ExpireForm): Reply {
   const time = parseInteger(text) * unit;
   const end = isMoment ? time : db.now + time;
-  if (Math.abs(end) >= TIME_MAX) throw new Refusal(`ERR invalid expire time in '${name}' command`);
+  if (Math.abs(end) >= TIME_MAX) throw new ReplyError(`ERR invalid expire time in '${name}' command`);
   const conditions = new Set<string>();
   const options = new Options(rest);
   while (!options.isEmpty) {
     const condition = options.oneOf("NX", "XX", "GT", "LT");
-    if (condition === undefined) throw new Refusal(`ERR Unsupported option ${options.word()}`);
+    if (condition === undefined) throw new ReplyError(`ERR Unsupported option ${options.word()}`);
     conditions.add(condition);
   }
   if (conditions.has("NX") && conditions.size > 1)
-    throw new Refusal("ERR NX and XX, GT or LT options at the same time are not compatible");
+    throw new ReplyError("ERR NX and XX, GT or LT options at the same time are not compatible");
   if (conditions.has("GT") && conditions.has("LT"))
-    throw new Refusal("ERR GT and LT options at the same time are not compatible");
+    throw new ReplyError("ERR GT and LT options at the same time are not compatible");
   const entry = db.find(key);
   if (entry === undefined) return 0;
   const old = entry.until;

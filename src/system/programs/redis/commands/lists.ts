@@ -1,5 +1,5 @@
 import { ListValue } from "../data/collections.ts";
-import { NO_SUCH_KEY, OUT_OF_RANGE, Refusal, SYNTAX } from "../data/refusal.ts";
+import { NO_SUCH_KEY, OUT_OF_RANGE, ReplyError, SYNTAX } from "../data/reply-error.ts";
 import { Wait, type WaitOptions } from "../engine/waiting.ts";
 import { parseInteger } from "../resp/numbers.ts";
 import { NO_ARRAY, OK, type Reply } from "../resp/reply.ts";
@@ -34,16 +34,16 @@ export const LIST_COMMANDS: readonly Command[] = [
   }),
   command("lset 4 write denyoom", ONE_KEY, ({ db }, [key, text, value]) => {
     const list = db.read(key, ListValue);
-    if (list === undefined) throw new Refusal(NO_SUCH_KEY);
+    if (list === undefined) throw new ReplyError(NO_SUCH_KEY);
     const index = parseInteger(text);
     const place = index < 0 ? list.size + index : index;
-    if (place < 0 || place >= list.size) throw new Refusal(OUT_OF_RANGE);
+    if (place < 0 || place >= list.size) throw new ReplyError(OUT_OF_RANGE);
     list.set(place, value);
     return OK;
   }),
   command("linsert 5 write denyoom", ONE_KEY, ({ db }, [key, where, pivot, value]) => {
     const side = where.toUpperCase();
-    if (side !== "BEFORE" && side !== "AFTER") throw new Refusal(SYNTAX);
+    if (side !== "BEFORE" && side !== "AFTER") throw new ReplyError(SYNTAX);
     const list = db.read(key, ListValue);
     if (list === undefined) return 0;
     const at = list.elements.indexOf(pivot);
@@ -85,7 +85,7 @@ export function pop(db: Db, key: string, end: End, count: number): string[] {
 function popSome(db: Db, key: string, end: End, rest: readonly string[]): Reply {
   const [text] = rest;
   if (rest.length > 1)
-    throw new Refusal(`ERR wrong number of arguments for '${end === "left" ? "lpop" : "rpop"}' command`);
+    throw new ReplyError(`ERR wrong number of arguments for '${end === "left" ? "lpop" : "rpop"}' command`);
   if (text === undefined) return pop(db, key, end, 1)[0] ?? null;
   const count = parseCount(text);
   return db.read(key, ListValue) === undefined ? NO_ARRAY : pop(db, key, end, count);
@@ -110,12 +110,12 @@ function positions(read: () => readonly string[], value: string, words: readonly
     if (options.takes("RANK")) {
       rank = parseInteger(options.word());
       if (rank === 0)
-        throw new Refusal(
+        throw new ReplyError(
           "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... or use negative to start from the end of the list",
         );
     } else if (options.takes("COUNT")) count = parseCount(options.word(), "ERR COUNT can't be negative");
     else if (options.takes("MAXLEN")) length = parseCount(options.word(), "ERR MAXLEN can't be negative");
-    else throw new Refusal(SYNTAX);
+    else throw new ReplyError(SYNTAX);
   }
   const elements = read();
   const found: number[] = [];
@@ -129,7 +129,7 @@ function positions(read: () => readonly string[], value: string, words: readonly
   return count === undefined ? (found[0] ?? null) : found;
 }
 
-/** Commands that take elements of one of several lists, or from one to another, and those that wait for them. */
+/** Commands that pop from one of several lists or move between lists, with their blocking variants. */
 export const LIST_MOVE_COMMANDS: readonly Command[] = [
   command(
     "lmove 5 write denyoom",
@@ -166,7 +166,7 @@ export const LIST_MOVE_COMMANDS: readonly Command[] = [
 function endOf(word: string): End {
   const end = word.toLowerCase();
   if (end === "left" || end === "right") return end;
-  throw new Refusal(SYNTAX);
+  throw new ReplyError(SYNTAX);
 }
 
 interface Move {
@@ -202,7 +202,7 @@ function multiPop(db: Db, words: readonly string[]): Pick<WaitOptions, "keys" | 
   const { keys, options } = countedKeys(words);
   const end = endOf(options.word());
   const count = options.takes("COUNT") ? parseInteger(options.word(), "ERR count should be greater than 0") : 1;
-  if (count < 1) throw new Refusal("ERR count should be greater than 0");
+  if (count < 1) throw new ReplyError("ERR count should be greater than 0");
   options.end();
   return {
     keys,

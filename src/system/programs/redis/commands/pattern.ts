@@ -58,7 +58,7 @@ function classOf(text: string): (character: string) => boolean {
   return (character) => ranges.some(([first, last]) => first <= character && character <= last) !== isNegative;
 }
 
-/** Goes back to the last `*` only: an earlier one could not help where that one does not. */
+/** Backtracks only to the last `*`, because an earlier one cannot succeed where that one fails. */
 function matches(parts: readonly Part[], text: string): boolean {
   let [part, at] = [0, 0];
   let [anyPart, anyAt] = [-1, 0];

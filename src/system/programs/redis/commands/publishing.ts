@@ -41,7 +41,7 @@ export const PUBLISHING_COMMANDS: readonly (Command | CommandGroup)[] = [
   },
 ];
 
-/** Each channel is answered for itself. */
+/** Each channel gets its own reply. */
 function notice(client: Client, what: string, name: string | null): Push {
   return new Push([what, name, client.channels.size + client.patterns.size]);
 }

@@ -1,5 +1,5 @@
 import { ACQUIRE, TAKE_OVER } from "../../../components/lock/lock-scripts.ts";
-import { Refusal } from "../data/refusal.ts";
+import { ReplyError } from "../data/reply-error.ts";
 import { parseInteger } from "../resp/numbers.ts";
 import { isList, OK, type Reply } from "../resp/reply.ts";
 import { scriptRunner } from "../scripting/script-runner.ts";
@@ -29,12 +29,12 @@ export const SCRIPTING_COMMANDS: readonly (Command | CommandGroup)[] = [
       command("script|flush -2 noscript", NO_KEYS, ({ host }, words) => {
         const options = new Options(words);
         options.oneOf("ASYNC", "SYNC");
-        if (!options.isEmpty) throw new Refusal("ERR SCRIPT FLUSH only support SYNC|ASYNC option");
+        if (!options.isEmpty) throw new ReplyError("ERR SCRIPT FLUSH only support SYNC|ASYNC option");
         host.scripts.clear();
         return OK;
       }),
       command("script|kill 2 noscript allow_busy", NO_KEYS, () => {
-        throw new Refusal("NOTBUSY No scripts in execution right now.");
+        throw new ReplyError("NOTBUSY No scripts in execution right now.");
       }),
     ],
   },
@@ -42,14 +42,14 @@ export const SCRIPTING_COMMANDS: readonly (Command | CommandGroup)[] = [
 
 function textOf({ host }: Call, digest: string): string {
   const text = host.scripts.get(digest);
-  if (text === undefined) throw new Refusal("NOSCRIPT No matching script. Please use EVAL.");
+  if (text === undefined) throw new ReplyError("NOSCRIPT No matching script. Please use EVAL.");
   return text;
 }
 
 function run(call: Call, text: string, [count = "", ...rest]: readonly string[], isReadOnly = false): Reply {
   const length = parseInteger(count);
-  if (length > rest.length) throw new Refusal("ERR Number of keys can't be greater than number of args");
-  if (length < 0) throw new Refusal("ERR Number of keys can't be negative");
+  if (length > rest.length) throw new ReplyError("ERR Number of keys can't be greater than number of args");
+  if (length < 0) throw new ReplyError("ERR Number of keys can't be negative");
   const [keys, args] = [rest.slice(0, length), rest.slice(length)];
   call.host.scripts.add(scriptRunner.compile(text).digest, text);
   call.host.ledger.actor(call.client.by, args);
@@ -71,8 +71,8 @@ const GRANTING: ReadonlyMap<string, number> = new Map([
 ]);
 
 /**
- * Records a grant of the package's own lock: what its script *answered*, since that is what the caller goes by. A script that grants a
- * lock twice is seen by that, whatever it wrote.
+ * Records a grant of the package's own lock from the script's reply, because the caller acts on that. This exposes a
+ * script that grants a lock twice, regardless of its writes.
  */
 function noteGrant({ host, db, client }: Call, { text, keys, args }: GivenScript, reply: Reply): void {
   const time = GRANTING.get(text);

@@ -1,6 +1,6 @@
 import { HashValue, ListValue, SetValue } from "../data/collections.ts";
 import type { Value } from "../data/database.ts";
-import { Refusal } from "../data/refusal.ts";
+import { ReplyError } from "../data/reply-error.ts";
 import { SortedSetValue } from "../data/sorted-set.ts";
 import { isInt64 } from "../resp/numbers.ts";
 import { MapReply, NO_ARRAY, OK, Status, Verbatim, type Reply } from "../resp/reply.ts";
@@ -9,7 +9,7 @@ import { command, NO_KEYS, type Command, type CommandGroup, type Host } from "./
 import { REDIS_VERSION } from "./connection.ts";
 import { matcher } from "./pattern.ts";
 
-/** Settings that clients ask for. The server keeps nothing on disk and evicts nothing. */
+/** Settings that clients request. The server has no persistence and no eviction. */
 const SETTINGS: ReadonlyMap<string, string> = new Map([
   ["appendonly", "no"],
   ["databases", "16"],
@@ -39,9 +39,9 @@ export const SERVER_COMMANDS: readonly (Command | CommandGroup)[] = [
       command("config|set -4 admin noscript loading stale", NO_KEYS, (_call, [name, value]) => {
         const known = SETTINGS.get(name.toLowerCase());
         if (known === undefined)
-          throw new Refusal(`ERR Unknown option or number of arguments for CONFIG SET - '${name}'`);
+          throw new ReplyError(`ERR Unknown option or number of arguments for CONFIG SET - '${name}'`);
         if (known !== value)
-          throw new Refusal(
+          throw new ReplyError(
             `ERR CONFIG SET failed (possibly related to argument '${name}') - can't set immutable config`,
           );
         return OK;
@@ -63,7 +63,7 @@ export const SERVER_COMMANDS: readonly (Command | CommandGroup)[] = [
   },
 ];
 
-/** Sections of `INFO`: what clients and scripts look for there. */
+/** Sections of `INFO` that clients and scripts read. */
 const SECTIONS: Readonly<Record<string, (host: Host) => readonly string[]>> = {
   Server: ({ runId, clock, startedMs }) => [
     ...[`redis_version:${REDIS_VERSION}`, "redis_mode:standalone", "os:Faultline", "arch_bits:64", "process_id:1"],
@@ -109,11 +109,11 @@ function describeCommands({ commands }: Host, [subcommand, ...names]: readonly s
         const command = all.find((one) => one.name === name.toLowerCase());
         return command === undefined ? NO_ARRAY : describe(command);
       });
-    // Texts for people, which clients can do without.
+    // Documentation, which clients do not need.
     case "docs":
       return new MapReply([]);
     default:
-      throw new Refusal(`ERR unknown subcommand '${subcommand ?? ""}'. Try COMMAND HELP.`);
+      throw new ReplyError(`ERR unknown subcommand '${subcommand ?? ""}'. Try COMMAND HELP.`);
   }
 }
 

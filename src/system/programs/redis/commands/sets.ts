@@ -1,5 +1,5 @@
 import { SetValue } from "../data/collections.ts";
-import { Refusal } from "../data/refusal.ts";
+import { ReplyError } from "../data/reply-error.ts";
 import { parseInteger } from "../resp/numbers.ts";
 import { SetReply } from "../resp/reply.ts";
 import { command, NO_KEYS, ALL_KEYS, ONE_KEY, TWO_KEYS, type Command, type Db } from "./command.ts";
@@ -46,15 +46,15 @@ export const SET_COMMANDS: readonly Command[] = [
     return 1;
   }),
   command("spop -2 write fast", ONE_KEY, ({ db, host }, [key, text, ...rest]) => {
-    if (rest.length > 0) throw new Refusal("ERR syntax error");
-    // Without a count one member is asked for, and not a set.
+    if (rest.length > 0) throw new ReplyError("ERR syntax error");
+    // Without a count the reply is one member, not a set.
     const isOne = (text as string | undefined) === undefined;
     const found = randomElements(membersOf(db, key), isOne ? 1 : parseCount(text), host.random);
     if (found.length > 0) db.update(key, SetValue, (set) => found.forEach((member) => set.delete(member)));
     return isOne ? (found[0] ?? null) : new SetReply(found);
   }),
   command("srandmember -2 readonly", ONE_KEY, ({ db, host }, [key, text, ...rest]) => {
-    if (rest.length > 0) throw new Refusal("ERR syntax error");
+    if (rest.length > 0) throw new ReplyError("ERR syntax error");
     if ((text as string | undefined) === undefined)
       return randomElements(membersOf(db, key), 1, host.random)[0] ?? null;
     return randomElements(membersOf(db, key), parseInteger(text), host.random);

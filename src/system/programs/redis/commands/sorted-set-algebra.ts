@@ -1,5 +1,5 @@
 import { SetValue } from "../data/collections.ts";
-import { Refusal, SYNTAX, WRONG_TYPE } from "../data/refusal.ts";
+import { ReplyError, SYNTAX, WRONG_TYPE } from "../data/reply-error.ts";
 import { SortedSetValue, type Scored } from "../data/sorted-set.ts";
 import { parseFloat64 } from "../resp/numbers.ts";
 import type { Reply } from "../resp/reply.ts";
@@ -37,7 +37,7 @@ export const SORTED_SET_ALGEBRA: readonly Command[] = [
     const limit = options.takes("LIMIT") ? parseCount(options.word(), "ERR LIMIT can't be negative") : 0;
     options.end();
     const { size } = join(
-      keys.map((key) => scoresOf(db, key)),
+      keys.map((key) => readScores(db, key)),
       "inter",
       AGGREGATES.SUM,
     );
@@ -46,12 +46,12 @@ export const SORTED_SET_ALGEBRA: readonly Command[] = [
 ];
 
 /** Members with their scores; those of a set have 1. */
-function scoresOf(db: Db, key: string): Scores {
+function readScores(db: Db, key: string): Scores {
   const value = db.find(key)?.value;
   if (value === undefined) return new Map();
   if (value instanceof SortedSetValue) return new Map(value.entries.map(({ member, score }) => [member, score]));
   if (value instanceof SetValue) return new Map(value.members.map((member) => [member, 1]));
-  throw new Refusal(WRONG_TYPE);
+  throw new ReplyError(WRONG_TYPE);
 }
 
 function combine(
@@ -60,7 +60,7 @@ function combine(
   { how, command, mayShowScores }: { how: How; command: string; mayShowScores: boolean },
 ): { readonly entries: readonly Scored[]; readonly isWithScores: boolean } {
   const { keys, options } = countedKeys(words, `ERR at least 1 input key is needed for '${command}' command`);
-  const sets = keys.map((key) => scoresOf(db, key));
+  const sets = keys.map((key) => readScores(db, key));
   let weights: readonly number[] = [];
   let aggregate: (a: number, b: number) => number = AGGREGATES.SUM;
   let isWithScores = false;
@@ -68,10 +68,10 @@ function combine(
     if (how !== "diff" && options.takes("WEIGHTS")) weights = takeWeights(options, keys.length);
     else if (how !== "diff" && options.takes("AGGREGATE")) {
       const name = options.oneOf("SUM", "MIN", "MAX");
-      if (name === undefined) throw new Refusal(SYNTAX);
+      if (name === undefined) throw new ReplyError(SYNTAX);
       aggregate = AGGREGATES[name];
     } else if (mayShowScores && options.takes("WITHSCORES")) isWithScores = true;
-    else throw new Refusal(SYNTAX);
+    else throw new ReplyError(SYNTAX);
   }
   const weighted = sets.map((set, i) => weigh(set, weights[i] ?? 1));
   const result = new SortedSetValue(() => undefined);

@@ -1,4 +1,4 @@
-import { Refusal, SYNTAX } from "../data/refusal.ts";
+import { ReplyError, SYNTAX } from "../data/reply-error.ts";
 import { type Scored, SortedSetValue } from "../data/sorted-set.ts";
 import { parseFloat64, parseInteger } from "../resp/numbers.ts";
 import type { Reply } from "../resp/reply.ts";
@@ -7,8 +7,8 @@ import { Options } from "./options.ts";
 import { scored } from "./sorted-sets.ts";
 import { span } from "./strings.ts";
 
-/** Places in a sorted set, from the first to before the last. */
-type Places = readonly [from: number, to: number];
+/** A half-open range of ranks. */
+type RankRange = readonly [from: number, to: number];
 
 type Bound = (entry: Scored) => boolean;
 
@@ -27,12 +27,12 @@ function lexBound(text: string, isUpper: boolean): Bound {
   if (text === "+") return () => false;
   const limit = text.slice(1);
   const isOpen = text.startsWith("(");
-  if (!isOpen && !text.startsWith("[")) throw new Refusal(LEX);
+  if (!isOpen && !text.startsWith("[")) throw new ReplyError(LEX);
   return isOpen === isUpper ? ({ member }) => member >= limit : ({ member }) => member > limit;
 }
 
-/** Says for a range of a kind which places it has in a set. @throws {Refusal} */
-function rangeOf(kind: "rank" | "score" | "lex", min: string, max: string): (set: SortedSetValue) => Places {
+/** Parses a range into a function that finds its ranks in a set. @throws {ReplyError} */
+function parseRange(kind: "rank" | "score" | "lex", min: string, max: string): (set: SortedSetValue) => RankRange {
   if (kind === "rank") {
     const [start, end] = [parseInteger(min), parseInteger(max)];
     return (set) => span(set.size, start, end);
@@ -53,7 +53,7 @@ interface Query {
   readonly kind: Kind;
   /** The highest first. */
   readonly isReverse: boolean;
-  /** `ZRANGE` and its heirs: which kind, and which direction, is one of their options. */
+  /** True for `ZRANGE` and `ZRANGESTORE`, whose options select kind and direction. */
   readonly isOpen?: boolean;
 }
 
@@ -81,7 +81,7 @@ export const SORTED_SET_RANGE_COMMANDS: readonly Command[] = [
   command("zremrangebylex 4 write", ONE_KEY, ({ db }, words) => remove(db, words, "lex")),
 ];
 
-/** Puts entries into a key in place of what is there. @returns how many. */
+/** Replaces a key's value with these entries. @returns their number. */
 export function storeEntries(db: Db, key: string, entries: readonly Scored[]): number {
   db.delete(key);
   if (entries.length > 0)
@@ -110,17 +110,17 @@ function select(
     else if (isOpen && options.takes("REV")) isReverse = true;
     else if (isOpen && options.takes("BYSCORE")) kind = "score";
     else if (isOpen && options.takes("BYLEX")) kind = "lex";
-    else throw new Refusal(SYNTAX);
+    else throw new ReplyError(SYNTAX);
   }
-  if (limit !== undefined && kind === "rank") throw new Refusal(BACKWARDS);
+  if (limit !== undefined && kind === "rank") throw new ReplyError(BACKWARDS);
   if (isWithScores && kind === "lex")
-    throw new Refusal("ERR syntax error, WITHSCORES not supported in combination with BYLEX");
+    throw new ReplyError("ERR syntax error, WITHSCORES not supported in combination with BYLEX");
   // Backwards the larger limit comes first; ranks are counted from the other end instead.
   const isSwapped = isReverse && kind !== "rank";
-  const find = isSwapped ? rangeOf(kind, second, first) : rangeOf(kind, first, second);
+  const find = isSwapped ? parseRange(kind, second, first) : parseRange(kind, first, second);
   const set = db.read(key, SortedSetValue);
   if (set === undefined) return { entries: [], isWithScores };
-  let [from, to]: Places = find(set);
+  let [from, to]: RankRange = find(set);
   if (isReverse && kind === "rank") [from, to] = [set.size - to, set.size - from];
   const entries = set.entries.slice(from, to);
   if (isReverse) entries.reverse();
@@ -135,7 +135,7 @@ function limited(entries: readonly Scored[], limit: readonly [number, number] | 
 }
 
 function count(db: Db, [key = "", min = "", max = ""]: readonly string[], kind: Kind): number {
-  const find = rangeOf(kind, min, max);
+  const find = parseRange(kind, min, max);
   const set = db.read(key, SortedSetValue);
   if (set === undefined) return 0;
   const [from, to] = find(set);
@@ -143,7 +143,7 @@ function count(db: Db, [key = "", min = "", max = ""]: readonly string[], kind: 
 }
 
 function remove(db: Db, [key = "", min = "", max = ""]: readonly string[], kind: Kind): number {
-  const find = rangeOf(kind, min, max);
+  const find = parseRange(kind, min, max);
   return db.update(key, SortedSetValue, (set) => {
     const entries = set.entries.slice(...find(set));
     for (const { member } of entries) set.delete(member);

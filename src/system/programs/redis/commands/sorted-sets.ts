@@ -1,4 +1,4 @@
-import { NOT_A_FLOAT, Refusal, SYNTAX } from "../data/refusal.ts";
+import { NOT_A_FLOAT, ReplyError, SYNTAX } from "../data/reply-error.ts";
 import { SortedSetValue, type Scored } from "../data/sorted-set.ts";
 import { Wait, type WaitOptions } from "../engine/waiting.ts";
 import { formatDouble, parseFloat64, parseInteger } from "../resp/numbers.ts";
@@ -41,7 +41,7 @@ export const SORTED_SET_COMMANDS: readonly Command[] = [
   ),
   command("zrandmember -2 readonly", ONE_KEY, ({ db, host }, [key, count, ...words]) => {
     const entries = setOf(db, key)?.entries ?? [];
-    // Without a count one member is asked for, and not a list.
+    // Without a count the reply is one member, not an array.
     if ((count as string | undefined) === undefined) return randomElements(entries, 1, host.random)[0]?.member ?? null;
     const options = new Options(words);
     const isWithScores = options.takes("WITHSCORES");
@@ -67,7 +67,7 @@ function add(db: Db, key: string, words: readonly string[]): Reply {
   const chosen = new Set<string>();
   for (let name; (name = options.oneOf("NX", "XX", "GT", "LT", "CH", "INCR")) !== undefined;) chosen.add(name);
   const { rest } = options;
-  if (rest.length === 0 || rest.length % 2 !== 0) throw new Refusal(SYNTAX);
+  if (rest.length === 0 || rest.length % 2 !== 0) throw new ReplyError(SYNTAX);
   checkOptions(chosen, rest.length / 2);
   const entries: Scored[] = [];
   for (let i = 0; i < rest.length; i += 2)
@@ -79,7 +79,7 @@ function add(db: Db, key: string, words: readonly string[]): Reply {
     for (const { member, score: given } of entries) {
       const old = set.score(member);
       const score = chosen.has("INCR") ? (old ?? 0) + given : given;
-      if (Number.isNaN(score)) throw new Refusal("ERR resulting score is not a number (NaN)");
+      if (Number.isNaN(score)) throw new ReplyError("ERR resulting score is not a number (NaN)");
       if (old === undefined ? chosen.has("XX") : !mayReplace(chosen, old, score)) continue;
       if (old === undefined) added++;
       else if (old !== score) changed++;
@@ -93,10 +93,11 @@ function add(db: Db, key: string, words: readonly string[]): Reply {
 
 function checkOptions(chosen: ReadonlySet<string>, entries: number): void {
   if (chosen.has("NX") && chosen.has("XX"))
-    throw new Refusal("ERR XX and NX options at the same time are not compatible");
+    throw new ReplyError("ERR XX and NX options at the same time are not compatible");
   const limits = ["GT", "LT", "NX"].filter((name) => chosen.has(name));
-  if (limits.length > 1) throw new Refusal("ERR GT, LT, and/or NX options at the same time are not compatible");
-  if (chosen.has("INCR") && entries > 1) throw new Refusal("ERR INCR option supports a single increment-element pair");
+  if (limits.length > 1) throw new ReplyError("ERR GT, LT, and/or NX options at the same time are not compatible");
+  if (chosen.has("INCR") && entries > 1)
+    throw new ReplyError("ERR INCR option supports a single increment-element pair");
 }
 
 function mayReplace(chosen: ReadonlySet<string>, old: number, score: number): boolean {
@@ -113,9 +114,9 @@ function pop(db: Db, key: string, side: Side, count: number): Scored[] {
 
 function popSome(db: Db, key: string, side: Side, rest: readonly string[]): Reply {
   const [text, ...more] = rest;
-  if (more.length > 0) throw new Refusal(SYNTAX);
+  if (more.length > 0) throw new ReplyError(SYNTAX);
   if (text !== undefined) return scored(pop(db, key, side, parseCount(text)));
-  // One entry stands alone, also where many would be pairs.
+  // A single entry is a flat array, even in RESP3.
   return pop(db, key, side, 1).flatMap(({ member, score }) => [member, new Double(score)]);
 }
 
@@ -136,11 +137,11 @@ function blockingPop(db: Db, side: Side, words: readonly string[]): Wait {
 function multiPop(db: Db, words: readonly string[]): Pick<WaitOptions, "keys" | "attempt"> {
   const { keys, options } = countedKeys(words);
   const name = options.oneOf("MIN", "MAX");
-  if (name === undefined) throw new Refusal(SYNTAX);
+  if (name === undefined) throw new ReplyError(SYNTAX);
   const side = name === "MIN" ? "min" : "max";
-  const complaint = "ERR count should be greater than 0";
-  const count = options.takes("COUNT") ? parseInteger(options.word(), complaint) : 1;
-  if (count < 1) throw new Refusal(complaint);
+  const errorText = "ERR count should be greater than 0";
+  const count = options.takes("COUNT") ? parseInteger(options.word(), errorText) : 1;
+  if (count < 1) throw new ReplyError(errorText);
   options.end();
   return {
     keys,

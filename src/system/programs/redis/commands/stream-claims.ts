@@ -1,5 +1,5 @@
 import { compareIds, type ConsumerGroup, FIRST_ID, idText, type StreamId, StreamValue } from "../data/stream.ts";
-import { Refusal } from "../data/refusal.ts";
+import { ReplyError } from "../data/reply-error.ts";
 import { parseInteger } from "../resp/numbers.ts";
 import type { Reply } from "../resp/reply.ts";
 import { command, ONE_KEY, type Command, type Words, type Db } from "./command.ts";
@@ -12,23 +12,23 @@ export interface Found {
   readonly group: ConsumerGroup;
 }
 
-/** Commands that give a consumer what another has left undone. */
+/** Commands that transfer pending entries to another consumer. */
 export const CLAIM_COMMANDS: readonly Command[] = [
   command("xclaim -6 write fast", ONE_KEY, ({ db }, words) => claim(db, words)),
   command("xautoclaim -6 write fast", ONE_KEY, ({ db }, words) => claimNext(db, words)),
 ];
 
-/** @throws {Refusal} `NOGROUP` */
-export function groupOf(db: Db, key: string, name: string, where = ""): Found {
+/** @throws {ReplyError} `NOGROUP` */
+export function findGroup(db: Db, key: string, name: string, where = ""): Found {
   const stream = db.read(key, StreamValue);
   const group = stream?.groups.get(name);
   if (stream === undefined || group === undefined)
-    throw new Refusal(`NOGROUP No such key '${key}' or consumer group '${name}'${where}`);
+    throw new ReplyError(`NOGROUP No such key '${key}' or consumer group '${name}'${where}`);
   return { stream, group };
 }
 
 function claim(db: Db, [key, name, consumer, idle, ...rest]: Words): Reply {
-  const found = groupOf(db, key, name);
+  const found = findGroup(db, key, name);
   const idleMs = parseInteger(idle, "ERR Invalid min-idle-time argument for XCLAIM");
   const ids: StreamId[] = [];
   const options = new Options(rest);
@@ -52,10 +52,10 @@ function claimNext(db: Db, [key, name, consumer, idle, start, ...rest]: Words): 
   const first = parseLimit(start, "first");
   const options = new Options(rest);
   const count = options.takes("COUNT") ? parseInteger(options.word(), "ERR COUNT must be > 0") : 100;
-  if (count < 1) throw new Refusal("ERR COUNT must be > 0");
+  if (count < 1) throw new ReplyError("ERR COUNT must be > 0");
   const isIdOnly = options.takes("JUSTID");
   options.end();
-  const { stream, group } = groupOf(db, key, name);
+  const { stream, group } = findGroup(db, key, name);
   group.see(consumer, db.now);
   const [claimed, deleted]: [Reply[], Reply[]] = [[], []];
   const all = group.pending.filter(({ id }) => compareIds(id, first) >= 0);
@@ -93,7 +93,7 @@ function takeClaimForm(options: Options, now: number): ClaimForm {
     else if (options.takes("LASTID")) options.word();
     else if (options.takes("FORCE")) form.isForced = true;
     else if (options.takes("JUSTID")) form.isIdOnly = true;
-    else throw new Refusal(`ERR Unrecognized XCLAIM option '${options.word()}'`);
+    else throw new ReplyError(`ERR Unrecognized XCLAIM option '${options.word()}'`);
   }
   return form;
 }

@@ -1,4 +1,4 @@
-import { Refusal, SYNTAX } from "../data/refusal.ts";
+import { ReplyError, SYNTAX } from "../data/reply-error.ts";
 import {
   compareIds,
   FIRST_ID,
@@ -17,10 +17,10 @@ import { Options, parseCount } from "./options.ts";
 
 const INVALID = "ERR Invalid stream ID specified as stream command argument";
 
-/** @param seq  Default for a missing second number. @throws {Refusal} */
+/** @param seq  Default for a missing second number. @throws {ReplyError} */
 export function parseId(text: string, seq = 0): StreamId {
   const match = /^(\d{1,16})(?:-(\d{1,16}))?$/.exec(text);
-  if (match === null) throw new Refusal(INVALID);
+  if (match === null) throw new ReplyError(INVALID);
   return { ms: Number(match[1]), seq: match[2] === undefined ? seq : Number(match[2]) };
 }
 
@@ -38,15 +38,15 @@ function before({ ms, seq }: StreamId): StreamId {
   return seq > 0 ? { ms, seq: seq - 1 } : { ms: ms - 1, seq: SEQ_MAX };
 }
 
-/** The id of a new entry, from what the client asked for: `*`, `MS-*` or a whole id. @throws {Refusal} */
+/** Creates the id of a new entry from `*`, `MS-*` or a complete id. @throws {ReplyError} */
 function nextId(text: string, last: StreamId, now: number): StreamId {
   if (text === "*") return now > last.ms ? { ms: now, seq: 0 } : { ms: last.ms, seq: last.seq + 1 };
   const isOpen = text.endsWith("-*");
   const id = parseId(isOpen ? text.slice(0, -2) : text);
   const chosen = isOpen ? { ms: id.ms, seq: id.ms === last.ms ? last.seq + 1 : id.ms === 0 ? 1 : 0 } : id;
-  if (compareIds(chosen, FIRST_ID) === 0) throw new Refusal("ERR The ID specified in XADD must be greater than 0-0");
+  if (compareIds(chosen, FIRST_ID) === 0) throw new ReplyError("ERR The ID specified in XADD must be greater than 0-0");
   if (compareIds(chosen, last) <= 0)
-    throw new Refusal("ERR The ID specified in XADD is equal or smaller than the target stream top item");
+    throw new ReplyError("ERR The ID specified in XADD is equal or smaller than the target stream top item");
   return chosen;
 }
 
@@ -74,7 +74,7 @@ export const STREAM_COMMANDS: readonly Command[] = [
   command("xtrim -4 write", ONE_KEY, ({ db }, [key, ...words]) => {
     const options = new Options(words);
     const trim = takeTrim(options);
-    if (trim === undefined) throw new Refusal(SYNTAX);
+    if (trim === undefined) throw new ReplyError(SYNTAX);
     options.end();
     const stream = db.read(key, StreamValue);
     return stream === undefined ? 0 : trim(stream);
@@ -82,10 +82,10 @@ export const STREAM_COMMANDS: readonly Command[] = [
   command("xread -4 readonly blocking movablekeys", NO_KEYS, ({ db }, words) => read(db, words)),
 ];
 
-/** @returns how many entries it took away. */
+/** @returns the number of removed entries. */
 type Trim = (stream: StreamValue) => number;
 
-/** Takes `MAXLEN` or `MINID` with what belongs to it. `~` is as exact as `=` here. */
+/** Consumes `MAXLEN` or `MINID` with its arguments. `~` trims exactly, like `=`. */
 function takeTrim(options: Options): Trim | undefined {
   const how = options.oneOf("MAXLEN", "MINID");
   if (how === undefined) return undefined;
@@ -94,7 +94,7 @@ function takeTrim(options: Options): Trim | undefined {
   const threshold = how === "MAXLEN" ? parseCount(text, "ERR The MAXLEN argument must be >= 0.") : parseId(text);
   if (options.takes("LIMIT")) {
     parseCount(options.word(), "ERR The LIMIT argument must be >= 0.");
-    if (sign !== "~") throw new Refusal("ERR syntax error, LIMIT cannot be used without the special ~ option");
+    if (sign !== "~") throw new ReplyError("ERR syntax error, LIMIT cannot be used without the special ~ option");
   }
   return (stream) => {
     const first =
@@ -113,7 +113,7 @@ function add(db: Db, key: string, words: readonly string[]): Reply {
   const text = options.word();
   const fields = options.rest;
   if (fields.length === 0 || fields.length % 2 !== 0)
-    throw new Refusal("ERR wrong number of arguments for 'xadd' command");
+    throw new ReplyError("ERR wrong number of arguments for 'xadd' command");
   const last = db.read(key, StreamValue)?.lastId ?? FIRST_ID;
   const id = nextId(text, last, db.now);
   if (!mayCreate && db.find(key) === undefined) return null;
@@ -148,9 +148,9 @@ function range(
 export interface ReadForm {
   readonly keys: readonly string[];
   readonly ids: readonly string[];
-  /** Most entries of each stream. */
+  /** Limit on the entries of each stream. */
   readonly count: number | undefined;
-  /** Nothing when the client does not wait. */
+  /** `undefined` for a non-blocking read. */
   readonly blockMs: number | undefined;
   readonly isUnacknowledged: boolean;
 }
@@ -163,13 +163,13 @@ export function takeReadForm(options: Options, command: string): ReadForm {
     if (options.takes("COUNT")) count = Math.max(0, parseInteger(options.word())) || undefined;
     else if (options.takes("BLOCK")) {
       blockMs = parseInteger(options.word(), "ERR timeout is not an integer or out of range");
-      if (blockMs < 0) throw new Refusal("ERR timeout is negative");
+      if (blockMs < 0) throw new ReplyError("ERR timeout is negative");
     } else if (command === "xreadgroup" && options.takes("NOACK")) isUnacknowledged = true;
-    else throw new Refusal(SYNTAX);
+    else throw new ReplyError(SYNTAX);
   }
   const { rest } = options;
   if (rest.length === 0 || rest.length % 2 !== 0)
-    throw new Refusal(
+    throw new ReplyError(
       `ERR Unbalanced '${command}' list of streams: for each stream key an ID or '${command === "xread" ? "$" : ">"}' must be specified.`,
     );
   const half = rest.length / 2;
@@ -179,7 +179,7 @@ export function takeReadForm(options: Options, command: string): ReadForm {
 function read(db: Db, words: Words): Reply | Wait {
   const { keys, ids, count, blockMs } = takeReadForm(new Options(words), "xread");
   if (ids.includes(">"))
-    throw new Refusal(
+    throw new ReplyError(
       "ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.",
     );
   const after = ids.map((text, i): StreamId => {
@@ -200,7 +200,7 @@ function read(db: Db, words: Words): Reply | Wait {
   return new Wait({ keys, timeoutMs: blockMs, late: NO_ARRAY, attempt });
 }
 
-/** Streams that have something; nothing when none has. */
+/** Reply with the non-empty streams; nil if there are none. */
 export function shownStreams(
   streams: readonly (readonly [key: string, entries: readonly StreamEntry[]])[],
 ): Reply | undefined {

@@ -1,4 +1,4 @@
-import { NOT_A_FLOAT, Refusal, SYNTAX } from "../data/refusal.ts";
+import { NOT_A_FLOAT, ReplyError, SYNTAX } from "../data/reply-error.ts";
 import { addDecimals, isInt64, parseFloat64, parseInt64, parseInteger } from "../resp/numbers.ts";
 import { OK, type Reply } from "../resp/reply.ts";
 import { ALL_KEYS, type Call, command, type Command, ONE_KEY, type Words, type Db } from "./command.ts";
@@ -48,7 +48,7 @@ export const STRING_COMMANDS: readonly Command[] = [
   command("incrby 3 write denyoom fast", ONE_KEY, (call, [key, by]) => add(call, key, parseInt64(by))),
   command("decrby 3 write denyoom fast", ONE_KEY, (call, [key, text]) => {
     const by = parseInt64(text);
-    if (!isInt64(-by)) throw new Refusal("ERR decrement would overflow");
+    if (!isInt64(-by)) throw new ReplyError("ERR decrement would overflow");
     return add(call, key, -by);
   }),
   command("incrbyfloat 3 write denyoom fast", ONE_KEY, ({ db }, [key, by]) => {
@@ -71,7 +71,7 @@ export const STRING_COMMANDS: readonly Command[] = [
   command("substr 4 readonly", ONE_KEY, ({ db }, [key, start, end]) => range(db, key, [start, end])),
   command("setrange 4 write denyoom", ONE_KEY, ({ db }, [key, text, value]) => {
     const start = parseInteger(text);
-    if (start < 0) throw new Refusal("ERR offset is out of range");
+    if (start < 0) throw new ReplyError("ERR offset is out of range");
     const old = db.text(key) ?? "";
     if (value === "") return old.length;
     checkLength(start + value.length);
@@ -90,7 +90,7 @@ function set(db: Db, key: string, value: string, words: readonly string[]): Repl
   let until: number | undefined;
   const options = new Options(words);
   const once = (isFree: boolean): void => {
-    if (!isFree) throw new Refusal(SYNTAX);
+    if (!isFree) throw new ReplyError(SYNTAX);
   };
   while (!options.isEmpty) {
     const name = options.oneOf("NX", "XX", "GET", "KEEPTTL");
@@ -121,7 +121,7 @@ function amend(db: Db, key: string, value: string): number {
 }
 
 function checkLength(length: number): void {
-  if (length > TEXT_MAX) throw new Refusal("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
+  if (length > TEXT_MAX) throw new ReplyError("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
 }
 
 function add({ db }: Call, key: string, by: bigint): bigint {
@@ -130,30 +130,30 @@ function add({ db }: Call, key: string, by: bigint): bigint {
   return sum;
 }
 
-/** @throws {Refusal} */
-export function addIntegers(text: string, by: bigint, complaint?: string): bigint {
-  const sum = parseInt64(text, complaint) + by;
-  if (!isInt64(sum)) throw new Refusal(OVERFLOW);
+/** @throws {ReplyError} */
+export function addIntegers(text: string, by: bigint, errorText?: string): bigint {
+  const sum = parseInt64(text, errorText) + by;
+  if (!isInt64(sum)) throw new ReplyError(OVERFLOW);
   return sum;
 }
 
-/** @throws {Refusal} */
-export function addFloats(text: string, by: string, complaint: string): string {
-  parseFloat64(text, complaint);
+/** @throws {ReplyError} */
+export function addFloats(text: string, by: string, errorText: string): string {
+  parseFloat64(text, errorText);
   parseFloat64(by);
   const sum = addDecimals(text, by);
-  if (sum === undefined) throw new Refusal("ERR increment would produce NaN or Infinity");
+  if (sum === undefined) throw new ReplyError("ERR increment would produce NaN or Infinity");
   return sum;
 }
 
 function pairs(words: readonly string[], command: string): readonly (readonly [string, string])[] {
-  if (words.length % 2 !== 0) throw new Refusal(`ERR wrong number of arguments for '${command}' command`);
+  if (words.length % 2 !== 0) throw new ReplyError(`ERR wrong number of arguments for '${command}' command`);
   const found: [string, string][] = [];
   for (let i = 0; i < words.length; i += 2) found.push([words[i] as string, words[i + 1] as string]);
   return found;
 }
 
-/** Places from `start` to `end`, both counted from the end when they are negative. @returns the first, and the one after the last. */
+/** Converts an inclusive range, whose negative indexes count from the end, to a half-open one. */
 export function span(length: number, start: number, end: number): readonly [from: number, to: number] {
   const from = Math.max(0, start < 0 ? length + start : start);
   const to = Math.min(length, (end < 0 ? length + end : end) + 1);
@@ -168,8 +168,8 @@ function range(db: Db, key: string, [first, last]: readonly [string, string]): s
 }
 
 const PLACE = "ERR bit offset is not an integer or out of range";
-/** Bits of the longest text. */
-const PLACE_MAX = 4_294_967_295;
+/** Largest bit offset in a string. */
+const BIT_OFFSET_MAX = 4_294_967_295;
 
 export const BIT_COMMANDS: readonly Command[] = [
   command("getbit 3 readonly fast", ONE_KEY, ({ db }, [key, text]) => {
@@ -178,7 +178,7 @@ export const BIT_COMMANDS: readonly Command[] = [
   }),
   command("setbit 4 write denyoom", ONE_KEY, ({ db }, [key, text, bit]) => {
     const place = placeOf(text);
-    if (bit !== "0" && bit !== "1") throw new Refusal("ERR bit is not an integer or out of range");
+    if (bit !== "0" && bit !== "1") throw new ReplyError("ERR bit is not an integer or out of range");
     const byte = Math.floor(place / 8);
     const old = (db.text(key) ?? "").padEnd(byte + 1, "\0");
     const mask = 128 >> (place % 8);
@@ -191,7 +191,7 @@ export const BIT_COMMANDS: readonly Command[] = [
 
 function placeOf(text: string): number {
   const place = parseInteger(text, PLACE);
-  if (place < 0 || place > PLACE_MAX) throw new Refusal(PLACE);
+  if (place < 0 || place > BIT_OFFSET_MAX) throw new ReplyError(PLACE);
   return place;
 }
 
@@ -204,7 +204,7 @@ function countBits(db: Db, [key, ...rest]: Words): number {
   const options = new Options(rest);
   const limits = options.isEmpty ? undefined : ([parseInteger(options.word()), parseInteger(options.word())] as const);
   const isInBits = options.oneOf("BYTE", "BIT") === "BIT";
-  if (options.rest.length > 0) throw new Refusal(SYNTAX);
+  if (options.rest.length > 0) throw new ReplyError(SYNTAX);
   const text = db.text(key) ?? "";
   const length = isInBits ? text.length * 8 : text.length;
   const [from, to] = span(length, ...(limits ?? [0, -1]));

@@ -1,4 +1,4 @@
-/** Is told how to take back each change of a value, before it happens. */
+/** Receives the undo function of each change, before the change. */
 export type Track = (undo: () => unknown) => void;
 
 export abstract class Collection {
@@ -9,15 +9,15 @@ export abstract class Collection {
   }
 
   abstract readonly size: number;
-  /** True if its key ends, because it has no elements; only an empty stream remains. */
+  /** True if the collection is empty and its key must be deleted. An empty stream remains. */
   get isOver(): boolean {
     return this.size === 0;
   }
-  /** A copy of its own, for another key. */
+  /** Copies the value for another key. */
   abstract copy(track: Track): Collection;
 }
 
-/** Fields with texts, in the order in which they came. */
+/** A Redis hash, in insertion order. */
 export class HashValue extends Collection {
   readonly #fields: Map<string, string>;
 
@@ -55,7 +55,7 @@ export class HashValue extends Collection {
   }
 }
 
-/** Texts in a row. */
+/** A Redis list. */
 export class ListValue extends Collection {
   #elements: string[];
 
@@ -90,7 +90,7 @@ export class ListValue extends Collection {
     this.track(() => (this.#elements[index] = old));
     this.#elements[index] = element;
   }
-  /** Other elements in their place: for what changes the middle of the list. */
+  /** Replaces all elements, for changes in the middle of the list. */
   replace(elements: string[]): void {
     const old = this.#elements;
     this.track(() => (this.#elements = old));
@@ -101,11 +101,11 @@ export class ListValue extends Collection {
   }
 }
 
-/** Most elements of a set of integers that Redis keeps in their order. */
+/** Size limit of an intset, which Redis keeps sorted. */
 const INTEGERS_MAX = 512;
 const INTEGER = /^(?:0|-?[1-9][0-9]{0,18})$/;
 
-/** Texts that are there once. */
+/** A Redis set. */
 export class SetValue extends Collection {
   readonly #members: Set<string>;
   /** True while Redis would store it as integers, which ends with the first other value. */
@@ -125,7 +125,7 @@ export class SetValue extends Collection {
   has(member: string): boolean {
     return this.#members.has(member);
   }
-  /** Integers by their size, anything else in the order in which it came. */
+  /** An intset in numeric order; otherwise in insertion order. */
   get members(): readonly string[] {
     const members = [...this.#members];
     return this.#isIntegers ? members.sort((a, b) => (BigInt(a) < BigInt(b) ? -1 : 1)) : members;

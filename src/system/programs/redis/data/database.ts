@@ -1,28 +1,28 @@
 import type { Collection, Track } from "./collections.ts";
 import { ExpiryQueue, type KeyUntil } from "./expiry-queue.ts";
-import { Refusal, WRONG_TYPE } from "./refusal.ts";
+import { ReplyError, WRONG_TYPE } from "./reply-error.ts";
 import { WriteJournal } from "./write-journal.ts";
 
 export type Value = string | Collection;
 
-/** End of a key's value. `overwrite`: another value replaced it. */
+/** Reason why a key lost its value. `overwrite`: another value replaced it. */
 export type KeyEnd = "del" | "expire" | "overwrite";
 
-/** A key's value and what is known of it. Never changed: a write puts another in its place, but for the elements of a collection. */
+/** A key's value and metadata. A write replaces the entry; only the elements of a collection change in place. */
 export interface Entry<Mark> {
   readonly value: Value;
-  /** Wall time of its last moment, ms; `Infinity` for none. */
+  /** Expiry time in wall ms, inclusive; `Infinity` for none. */
   readonly until: number;
   /** Data of the writer about the value. */
   readonly mark?: Mark | undefined;
-  /** Counts the keys of this database in the order in which they came. */
-  readonly birth: number;
+  /** Sequence number of the key's creation in this database. */
+  readonly sequence: number;
 }
 
-/** Sees what happens to keys, at the moment it does. */
+/** Receives changes of keys as they happen. */
 export interface DatabaseWatcher<Mark> {
   ended(key: string, entry: Entry<Mark>, how: KeyEnd): void;
-  /** The key's time was set anew. */
+  /** The key's expiry time was set. */
   timed(key: string, entry: Entry<Mark>, ttlMs: number): void;
   /** Anything about the key changed. */
   changed(key: string): void;
@@ -38,19 +38,19 @@ export interface Change<Mark> {
 export type CollectionType<Kind extends Collection> = new (track: Track) => Kind;
 
 /**
- * Keys with their values and ends, as Redis keeps them: a key lives up to and including its last millisecond of the server's *wall* clock
- * (`now > when` is the server's own test), which is how a stepped clock ends locks early.
+ * A Redis keyspace. A key lives up to and including its expiry time on the server's *wall* clock, as in Redis. A clock
+ * step can therefore expire locks early.
  */
 export class Database<Mark> {
   readonly #now: () => number;
   readonly #watcher: DatabaseWatcher<Mark>;
   readonly #journal: WriteJournal;
   readonly #expiry = new ExpiryQueue();
-  /** In the order of their births. */
+  /** In creation order. */
   readonly #entries = new Map<string, Entry<Mark>>();
   #births = 0;
 
-  /** @param options `now`: wall ms; `monotonic`: ms by which the age of a write is told. */
+  /** @param options `now`: wall ms; `monotonic`: ms, for the age of a write. */
   constructor(options: { now: () => number; monotonic: () => number; watcher: DatabaseWatcher<Mark> }) {
     this.#now = options.now;
     this.#watcher = options.watcher;
@@ -74,29 +74,32 @@ export class Database<Mark> {
     return undefined;
   }
 
-  /** Living keys that came after this birth, in their order. */
+  /** Live keys that were created after this sequence number, in order. */
   *keys(after = 0): Iterable<readonly [key: string, entry: Entry<Mark>]> {
-    for (const [key, { birth }] of this.#entries) {
+    for (const [key, { sequence: birth }] of this.#entries) {
       const entry = birth > after ? this.find(key) : undefined;
       if (entry !== undefined) yield [key, entry];
     }
   }
 
-  /** @throws {Refusal} `WRONGTYPE` */
+  /** @throws {ReplyError} `WRONGTYPE` */
   text(key: string): string | undefined {
     const value = this.find(key)?.value;
     if (value === undefined || typeof value === "string") return value;
-    throw new Refusal(WRONG_TYPE);
+    throw new ReplyError(WRONG_TYPE);
   }
 
-  /** @throws {Refusal} `WRONGTYPE` */
+  /** @throws {ReplyError} `WRONGTYPE` */
   read<Kind extends Collection>(key: string, type: CollectionType<Kind>): Kind | undefined {
     const value = this.find(key)?.value;
     if (value === undefined || value instanceof type) return value;
-    throw new Refusal(WRONG_TYPE);
+    throw new ReplyError(WRONG_TYPE);
   }
 
-  /** Works on a key's elements. The key is there from its first element to its last. @throws {Refusal} `WRONGTYPE` */
+  /**
+   * Updates a collection. The key is created with the first element and deleted with the last. @throws {ReplyError}
+   * `WRONGTYPE`
+   */
   update<Kind extends Collection, Result>(
     key: string,
     type: CollectionType<Kind>,
@@ -110,20 +113,20 @@ export class Database<Mark> {
     return result;
   }
 
-  /** For a collection that is going to be this key's. */
+  /** Creates the undo tracker for a collection that will be stored under this key. */
   track(key: string): Track {
     return (undo) => this.#note(key, undo);
   }
 
-  /** Puts a value there, which ends what was there. @param until  Wall ms; default never. */
+  /** Sets a value, and ends the previous one. @param until  Expiry time in wall ms; default never. */
   put(key: string, value: Value, until = Infinity, mark?: Mark): void {
     const old = this.find(key);
     if (old !== undefined && old.value !== value) this.#watcher.ended(key, old, "overwrite");
     const kept = mark ?? (old?.value === value ? old.mark : undefined);
-    this.#set(key, old, { value, until, mark: kept, birth: old?.birth ?? ++this.#births });
+    this.#set(key, old, { value, until, mark: kept, sequence: old?.sequence ?? ++this.#births });
   }
 
-  /** Puts another text there without ending the key. */
+  /** Replaces a string, and keeps the key's metadata. */
   amend(key: string, value: string): void {
     const old = this.find(key);
     if (old === undefined) this.put(key, value);
@@ -143,7 +146,7 @@ export class Database<Mark> {
     this.#expiry.clear();
   }
 
-  /** Sets a key's end; one that has passed ends it now. @param until  Wall ms; `Infinity` for never. */
+  /** Sets the expiry time; a past time deletes the key now. @param until  Wall ms; `Infinity` for never. */
   expire(key: string, until: number): boolean {
     const old = this.find(key);
     if (old === undefined) return false;
@@ -154,20 +157,21 @@ export class Database<Mark> {
     return true;
   }
 
-  /** Lets an entry's writer know something of it from now on. It is no write. */
+  /** Attaches a mark to an entry. This does not count as a write. */
   mark(key: string, mark: Mark): void {
     const entry = this.#entries.get(key);
     if (entry !== undefined) this.#entries.set(key, { ...entry, mark });
   }
 
-  /** Ends what is over; @returns wall ms until the next key is over, `Infinity` for none. */
+  /** Deletes expired keys. @returns wall ms until the next expiry; `Infinity` for none. */
   sweep(): number {
-    const isStanding = ({ key, until }: KeyUntil): boolean => this.#entries.get(key)?.until === until;
+    const isValid = ({ key, until }: KeyUntil): boolean => this.#entries.get(key)?.until === until;
     const now = this.#now();
-    const over = this.#expiry.takeBefore(now, isStanding);
-    if (over.length > 1) over.sort((a, b) => (this.#entries.get(a)?.birth ?? 0) - (this.#entries.get(b)?.birth ?? 0));
+    const over = this.#expiry.takeBefore(now, isValid);
+    if (over.length > 1)
+      over.sort((a, b) => (this.#entries.get(a)?.sequence ?? 0) - (this.#entries.get(b)?.sequence ?? 0));
     for (const key of over) this.find(key);
-    return (this.#expiry.first(isStanding)?.until ?? Infinity) + 1 - now;
+    return (this.#expiry.first(isValid)?.until ?? Infinity) + 1 - now;
   }
 
   /**
@@ -192,7 +196,7 @@ export class Database<Mark> {
 
   #set(key: string, old: Entry<Mark> | undefined, entry: Entry<Mark> | undefined): void {
     this.#note(key, () =>
-      this.#place(key, old === undefined || this.#entries.has(key) ? old : { ...old, birth: ++this.#births }),
+      this.#place(key, old === undefined || this.#entries.has(key) ? old : { ...old, sequence: ++this.#births }),
     );
     this.#place(key, entry);
     if (entry !== undefined && entry.until !== Infinity && entry.until !== old?.until)

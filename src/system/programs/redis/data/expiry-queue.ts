@@ -1,4 +1,4 @@
-/** A key and the last moment that it was given. */
+/** A key with an expiry time. */
 export interface KeyUntil {
   readonly key: string;
   readonly until: number;
@@ -22,19 +22,19 @@ export class ExpiryQueue {
     heap[at] = end;
   }
 
-  /** The first end that holds; what does not is forgotten. */
-  first(isStanding: (end: KeyUntil) => boolean): KeyUntil | undefined {
+  /** The earliest valid entry; discards outdated ones. */
+  first(isValid: (end: KeyUntil) => boolean): KeyUntil | undefined {
     for (;;) {
       const end = this.#heap[0];
-      if (end === undefined || isStanding(end)) return end;
+      if (end === undefined || isValid(end)) return end;
       this.#removeFirst();
     }
   }
 
-  /** Takes out the keys whose end has passed. */
-  takeBefore(now: number, isStanding: (end: KeyUntil) => boolean): string[] {
+  /** Removes and returns the expired keys. */
+  takeBefore(now: number, isValid: (end: KeyUntil) => boolean): string[] {
     const keys = new Set<string>();
-    for (let end = this.first(isStanding); end !== undefined && end.until < now; end = this.first(isStanding)) {
+    for (let end = this.first(isValid); end !== undefined && end.until < now; end = this.first(isValid)) {
       keys.add(end.key);
       this.#removeFirst();
     }

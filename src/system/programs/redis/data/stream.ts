@@ -17,7 +17,7 @@ export function idText({ ms, seq }: StreamId): string {
   return `${String(ms)}-${String(seq)}`;
 }
 
-/** An entry that a consumer was given and has not acknowledged. */
+/** An entry that was delivered to a consumer and not acknowledged. */
 export interface Pending {
   readonly id: StreamId;
   readonly consumer: string;
@@ -41,7 +41,7 @@ export class ConsumerGroup {
     for (const [name, seenMs] of from?.consumers ?? []) this.#consumers.set(name, seenMs);
   }
 
-  /** The last entry that any consumer was given. */
+  /** Id of the last delivered entry. */
   get lastId(): StreamId {
     return this.#lastId;
   }
@@ -95,11 +95,11 @@ export class ConsumerGroup {
 
 export interface StreamEntry {
   readonly id: StreamId;
-  /** Names and values in turns. */
+  /** Alternating names and values. */
   readonly fields: readonly string[];
 }
 
-/** A log of entries, which is there also when it has none. */
+/** A Redis stream, which exists even when empty. */
 export class StreamValue extends Collection {
   #entries: StreamEntry[];
   readonly #groups = new Map<string, ConsumerGroup>();
@@ -134,7 +134,7 @@ export class StreamValue extends Collection {
     this.#entries.push(entry);
     this.lastId = entry.id;
   }
-  /** Other entries in place of those that are there. */
+  /** Replaces all entries. */
   replace(entries: StreamEntry[]): void {
     const old = this.#entries;
     this.track(() => (this.#entries = old));
@@ -156,17 +156,17 @@ export class StreamValue extends Collection {
 
   /** Entries between two ids, both included. */
   between(first: StreamId, last: StreamId): readonly StreamEntry[] {
-    return this.#entries.slice(this.#placeOf(first), this.#placeOf({ ms: last.ms, seq: last.seq + 1 }));
+    return this.#entries.slice(this.#findIndex(first), this.#findIndex({ ms: last.ms, seq: last.seq + 1 }));
   }
   after(id: StreamId): readonly StreamEntry[] {
-    return this.#entries.slice(this.#placeOf({ ms: id.ms, seq: id.seq + 1 }));
+    return this.#entries.slice(this.#findIndex({ ms: id.ms, seq: id.seq + 1 }));
   }
   get(id: StreamId): StreamEntry | undefined {
     return this.between(id, id)[0];
   }
 
-  /** Place of the first entry with this id or a later one. */
-  #placeOf(id: StreamId): number {
+  /** Index of the first entry with this id or a later one. */
+  #findIndex(id: StreamId): number {
     let [low, high] = [0, this.#entries.length];
     while (low < high) {
       const middle = (low + high) >> 1;

@@ -20,7 +20,7 @@ export class WriteJournal {
   add(key: string, undo: () => unknown): void {
     const atMs = this.#now();
     this.#writes.push({ atMs, key, undo });
-    // Half of what is kept is over: forget it, in time that all its additions share.
+    // Half of the journal is too old; dropping it then takes amortised constant time.
     const middle = this.#writes[this.#writes.length >> 1] as Write;
     if (atMs - middle.atMs > JOURNAL_MS) this.#writes = this.#writes.filter((write) => atMs - write.atMs <= JOURNAL_MS);
   }

@@ -29,7 +29,7 @@ export class Channels {
     if (known?.who.delete(who) === true && known.who.size === 0) this.patterns.delete(pattern);
   }
 
-  /** @returns how many were told. */
+  /** @returns the number of receivers. */
   publish(name: string, text: string): number {
     let told = 0;
     const tell = (listeners: Iterable<Subscriber>, ...elements: readonly Reply[]): void => {

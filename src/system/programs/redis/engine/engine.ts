@@ -5,16 +5,16 @@ import { COMMANDS } from "../commands/all.ts";
 import { CommandTable } from "../commands/command-table.ts";
 import type { Client, Command, Host, Words } from "../commands/command.ts";
 import { Database } from "../data/database.ts";
-import { Refusal } from "../data/refusal.ts";
+import { ReplyError } from "../data/reply-error.ts";
 import { LockLedger, type Grant } from "../lock-ledger.ts";
 import type { Reply } from "../resp/reply.ts";
 import { ScriptStore } from "../scripting/script-store.ts";
 import { Channels } from "./channels.ts";
-import { Wait, WaitingRoom } from "./waiting.ts";
+import { Wait, BlockedClients } from "./waiting.ts";
 
 const DATABASES = 16;
 
-/** Everything that the clients of one server share, whichever way they came. */
+/** State that all clients of one server share, across front ends. */
 export class Engine implements Host {
   readonly clock: Clock;
   readonly random: Random;
@@ -27,12 +27,12 @@ export class Engine implements Host {
   readonly startedMs: number;
   runId: string;
   readonly #onSettled: () => void;
-  readonly #waiting: WaitingRoom;
+  readonly #waiting: BlockedClients;
   /** Clients that watch a key, by {@link keyIn}. */
   readonly #watches = new Map<string, Set<Client>>();
   #lastClient = 0;
 
-  /** @param onSettled  Runs whenever commands are through: keys may have another end. */
+  /** @param onSettled  Called after each batch of commands, because expiry times may have changed. */
   constructor(env: NodeEnv, onSettled: () => void) {
     this.#onSettled = onSettled;
     this.clock = env.clock;
@@ -42,14 +42,14 @@ export class Engine implements Host {
       env.observer.point("redis.unknown", { command: name.replace("|", " ") }),
     );
     this.startedMs = env.clock.monotonic();
-    this.#waiting = new WaitingRoom(env.timers);
+    this.#waiting = new BlockedClients(env.timers);
     this.runId = this.#newRunId();
   }
 
   database(index: number): Database<Grant> {
     const known = this.databases.get(index);
     if (known !== undefined) return known;
-    if (index < 0 || index >= DATABASES) throw new Refusal("ERR DB index is out of range");
+    if (index < 0 || index >= DATABASES) throw new ReplyError("ERR DB index is out of range");
     const { clock, ledger } = this;
     const db = new Database<Grant>({
       now: () => clock.wall(),
@@ -70,37 +70,37 @@ export class Engine implements Host {
     return this.#lastClient;
   }
 
-  /** Runs a command for a client. @throws {Refusal} */
+  /** Runs a command for a client. @throws {ReplyError} */
   run(client: Client, command: Command, words: readonly string[]): Reply | Wait {
     this.ledger.actor(client.by, []);
     return this.#call(client, command, words);
   }
 
-  /** {@link Host}: nothing may wait there. */
+  /** {@link Host}: commands never block here. */
   runInside(client: Client, command: Command, words: readonly string[]): Reply {
     const reply = this.#call(client, command, words);
     return reply instanceof Wait ? (reply.attempt() ?? reply.late) : reply;
   }
 
-  /** Lets a client wait. @returns Ends it without an answer. */
+  /** Blocks a client. @returns a function that cancels the wait without a reply. */
   wait({ database }: Client, wait: Wait, answer: (reply: Reply) => void): () => void {
     return this.#waiting.add(wait, database, answer);
   }
 
-  /** Commands are through: serves who waited for what they changed. */
+  /** Serves blocked clients after a batch of commands. */
   settle(): void {
     this.#waiting.serve();
     this.#onSettled();
   }
 
-  /** Ends what is over; @returns wall ms until the next key is over, `Infinity` for none. */
+  /** Deletes expired keys. @returns wall ms until the next expiry; `Infinity` for none. */
   sweep(): number {
     let next = Infinity;
     for (const db of this.databases.values()) next = Math.min(next, db.sweep());
     return next;
   }
 
-  /** Becomes a replica that got no write for so long, and knows no client. */
+  /** Becomes a replica that missed the writes of the last `loseMs`, and has no clients. */
   failOver(loseMs: number): void {
     this.runId = this.#newRunId();
     for (const client of [...this.clients.values()]) client.close();
@@ -115,7 +115,7 @@ export class Engine implements Host {
     else all.add(client);
   }
   unwatch(client: Client): void {
-    client.isSpoiled = false;
+    client.isWatchDirty = false;
     for (const [name, clients] of this.#watches)
       if (clients.delete(client) && clients.size === 0) this.#watches.delete(name);
   }
@@ -128,7 +128,7 @@ export class Engine implements Host {
   #onChange(database: number, key: string): void {
     this.#waiting.changed(database, key);
     if (this.#watches.size === 0) return;
-    for (const client of this.#watches.get(keyIn(database, key)) ?? []) client.isSpoiled = true;
+    for (const client of this.#watches.get(keyIn(database, key)) ?? []) client.isWatchDirty = true;
   }
 
   /** As `INFO` has it. */

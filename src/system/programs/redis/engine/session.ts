@@ -1,31 +1,31 @@
 import { hasFlag, type Client, type Command, type Queued } from "../commands/command.ts";
-import { Refusal } from "../data/refusal.ts";
+import { ReplyError } from "../data/reply-error.ts";
 import { CommandParser, ProtocolError } from "../resp/command-parser.ts";
 import { encodeReply, ErrorReply, type Push, QUEUED, type Reply, type RespVersion } from "../resp/reply.ts";
 import type { Engine } from "./engine.ts";
 import { Wait } from "./waiting.ts";
 
-/** A session's way to its client: bytes, one to a character. */
+/** Output of a session; one character for each byte. */
 export interface Wire {
   write(bytes: string): void;
   close(): void;
 }
 
-/** Commands that a transaction does not keep for later. */
+/** Commands that a transaction does not queue. */
 const AT_ONCE: ReadonlySet<string> = new Set(["exec", "discard", "multi", "watch", "quit", "reset"]);
-/** Commands that a RESP2 client may still send while it listens to channels. */
+/** Commands that a subscribed RESP2 client may still send. */
 const WHILE_LISTENING: ReadonlySet<string> = new Set([
   ...["subscribe", "unsubscribe", "psubscribe", "punsubscribe", "ping", "quit", "reset"],
 ]);
 
-/** One client's connection, from its bytes to the server's: what it selected, watches, listens to and has begun. */
+/** State of one client connection: parser, selected database, watches, subscriptions and transaction. */
 export class Session implements Client {
   readonly id: number;
   readonly by: string;
   name = "";
   version: RespVersion = 2;
   database = 0;
-  isSpoiled = false;
+  isWatchDirty = false;
   readonly channels = new Set<string>();
   readonly patterns = new Set<string>();
   readonly #engine: Engine;
@@ -57,7 +57,7 @@ export class Session implements Client {
     return this.#stopWaiting !== undefined;
   }
 
-  /** Takes bytes of the client, and answers every whole command in them. */
+  /** Parses received bytes, and replies to each complete command. */
   receive(bytes: string): void {
     this.#parser.push(bytes);
     this.#work();
@@ -134,7 +134,7 @@ export class Session implements Client {
     });
   }
 
-  /** The answer, or what has to come before there is one. */
+  /** Runs a command. @returns its reply, or a wait for a blocking command. */
   #replyTo(words: readonly string[]): Reply | Wait {
     try {
       const command = this.#accept(words);
@@ -145,21 +145,21 @@ export class Session implements Client {
       const reply = this.#engine.run(this, command, words);
       return reply instanceof Wait ? (reply.attempt() ?? reply) : reply;
     } catch (error) {
-      if (error instanceof Refusal) return new ErrorReply(error.message);
+      if (error instanceof ReplyError) return new ErrorReply(error.message);
       throw error;
     }
   }
 
-  /** The command that the client may call now. One that cannot be kept spoils the transaction. @throws {Refusal} */
+  /** Looks up and validates a command. A rejected one aborts the transaction. @throws {ReplyError} */
   #accept(words: readonly string[]): Command {
     try {
       const command = this.#engine.commands.find(words);
       if (this.isListening && this.version === 2 && !WHILE_LISTENING.has(command.name))
-        throw new Refusal(
+        throw new ReplyError(
           `ERR Can't execute '${command.name}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context`,
         );
       if (this.#queue !== undefined && hasFlag(command, "no_multi"))
-        throw new Refusal("ERR Command not allowed inside a transaction");
+        throw new ReplyError("ERR Command not allowed inside a transaction");
       return command;
     } catch (error) {
       this.#isRefused = true;

@@ -1,12 +1,12 @@
 import type { Timer, Timers } from "../../../ports/timers.ts";
-import { Refusal } from "../data/refusal.ts";
+import { ReplyError } from "../data/reply-error.ts";
 import type { Reply } from "../resp/reply.ts";
 
 export interface WaitOptions {
   readonly keys: readonly string[];
-  /** 0 for any length, ms. */
+  /** Timeout in ms; 0 for none. */
   readonly timeoutMs: number;
-  /** Does what the command is there for; nothing when there is nothing yet. */
+  /** Tries the command; `undefined` if it must keep waiting. */
   readonly attempt: () => Reply | undefined;
   /** Reply after the time limit. */
   readonly late: Reply;
@@ -34,11 +34,11 @@ interface Waiter {
   readonly timer: Timer;
 }
 
-/** Clients that wait for keys, in the order in which they came. */
-export class WaitingRoom {
+/** Blocked clients, in arrival order. */
+export class BlockedClients {
   readonly #timers: Timers;
   readonly #waiters = new Set<Waiter>();
-  /** Changes since the last service. */
+  /** Keys that changed since clients were last served. */
   #changes: { readonly database: number; readonly key: string }[] = [];
   #isServing = false;
 
@@ -46,7 +46,7 @@ export class WaitingRoom {
     this.#timers = timers;
   }
 
-  /** Lets a client wait. @returns Ends it without an answer. */
+  /** Blocks a client. @returns a function that cancels the wait without a reply. */
   add(wait: Wait, database: number, answer: (reply: Reply) => void): () => void {
     const timer = this.#timers.create("redis blocked command", () => {
       this.#waiters.delete(waiter);
@@ -76,7 +76,7 @@ export class WaitingRoom {
   }
 
   #serve(waiter: Waiter): void {
-    // Another one's answer may have sent it away.
+    // The reply to another client may have removed this one.
     if (!this.#waiters.has(waiter)) return;
     const reply = attemptOrWait(waiter.wait);
     if (reply === undefined) return;
@@ -90,12 +90,12 @@ export class WaitingRoom {
   }
 }
 
-/** A key that has become something else is no reason to stop waiting. */
+/** A key that changed its type does not end the wait. */
 function attemptOrWait(wait: Wait): Reply | undefined {
   try {
     return wait.attempt();
   } catch (error) {
-    if (error instanceof Refusal) return undefined;
+    if (error instanceof ReplyError) return undefined;
     throw error;
   }
 }

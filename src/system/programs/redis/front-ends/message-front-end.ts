@@ -2,13 +2,13 @@ import { ACQUIRE, EXTEND, RELEASE, TAKE_OVER } from "../../../components/lock/lo
 import { PUBLISH } from "../../../components/replication/lease-notes.ts";
 import type { NodeEnv } from "../../../ports/node.ts";
 import type { RedisReply } from "../../../ports/redis.ts";
-import { Refusal } from "../data/refusal.ts";
+import { ReplyError } from "../data/reply-error.ts";
 import type { Engine } from "../engine/engine.ts";
 import { Session } from "../engine/session.ts";
 import { Wait } from "../engine/waiting.ts";
 import { type RedisAnswer, type RedisRequest, scriptDigest } from "../protocol.ts";
 import { as2, ErrorReply, isList, NO_ARRAY, type Reply, Several, Status } from "../resp/reply.ts";
-import type { Mood } from "./server-mode.ts";
+import type { ServerMode } from "./server-mode.ts";
 
 type NodeId = NodeEnv["id"];
 
@@ -16,28 +16,28 @@ type NodeId = NodeEnv["id"];
 const OWN_SCRIPTS = [ACQUIRE, EXTEND, RELEASE, TAKE_OVER, PUBLISH].map((text) => [scriptDigest(text), text] as const);
 
 /**
- * Answers messages of a `SimRedisClient`. It runs a command at the moment it arrives. Unlike on one TCP connection, two commands of a client may
- * overtake each other on a network that reorders; a command is run at most once for each life of the server.
+ * Serves the messages of a `SimRedisClient`, and runs each command on arrival. Unlike over TCP, the network may reorder
+ * two commands of a client. Each incarnation of the server runs a command at most once.
  */
-export class MessageDoor {
+export class MessageFrontEnd {
   readonly #env: NodeEnv;
   readonly #engine: Engine;
-  readonly #mood: Mood;
-  /** Connections of this life: another one has others. */
+  readonly #mode: ServerMode;
+  /** Sessions of this incarnation. */
   #sessions = new Sessions();
   #clients = new Map<string, Session>();
   #scripts = new Map(OWN_SCRIPTS);
 
-  constructor(env: NodeEnv, engine: Engine, mood: Mood) {
+  constructor(env: NodeEnv, engine: Engine, mode: ServerMode) {
     this.#env = env;
     this.#engine = engine;
-    this.#mood = mood;
+    this.#mode = mode;
     env.transport.subscribe((from, message) => {
       if (message.type === "redis.request") this.#receive(from, message as RedisRequest);
     });
   }
 
-  /** Deletes all sessions at the start of another life. */
+  /** Deletes all sessions at a failover. */
   forget(): void {
     this.#sessions = new Sessions();
     this.#clients = new Map();
@@ -45,24 +45,24 @@ export class MessageDoor {
   }
 
   #receive(from: NodeId, request: RedisRequest): void {
-    // Sent again while its answer is held back: that one answers it.
-    if (!this.#mood.isServing || this.#sessions.isHeldBack(from, request)) return;
+    // A retransmission during a delayed reply needs no second reply.
+    if (!this.#mode.isServing || this.#sessions.isHeldBack(from, request)) return;
     const answer = this.#answer(from, request);
-    if (this.#mood.slowMs === 0) this.#env.transport.send(from, answer);
+    if (this.#mode.slowMs === 0) this.#env.transport.send(from, answer);
     else this.#holdBack(from, answer);
   }
 
-  /** An answer under way is lost with the life that gave it. */
+  /** A delayed reply is lost with its incarnation. */
   #holdBack(to: NodeId, answer: RedisAnswer): void {
     const sessions = this.#sessions;
     sessions.holdBack(to, answer);
-    this.#env.observer.point("redis.hold", { to, byMs: this.#mood.slowMs });
+    this.#env.observer.point("redis.hold", { to, byMs: this.#mode.slowMs });
     const timer = this.#env.timers.create("slow answer", () => {
       if (this.#sessions !== sessions) return;
       sessions.letGo(to, answer);
       this.#env.transport.send(to, answer);
     });
-    timer.arm(this.#mood.slowMs);
+    timer.arm(this.#mode.slowMs);
   }
 
   #answer(from: NodeId, { session, id, command }: RedisRequest): RedisAnswer {
@@ -77,10 +77,10 @@ export class MessageDoor {
   #run(from: NodeId, command: readonly string[]): { value: RedisReply; error: string } {
     try {
       const reply = this.#execute(this.#clientOf(from), this.#withScript(command.map(toBytes)));
-      if (reply instanceof ErrorReply) throw new Refusal(reply.text);
+      if (reply instanceof ErrorReply) throw new ReplyError(reply.text);
       return { value: toPlain(reply), error: "" };
     } catch (error) {
-      if (error instanceof Refusal) return { value: null, error: error.message };
+      if (error instanceof ReplyError) return { value: null, error: error.message };
       throw error;
     }
   }
@@ -90,7 +90,7 @@ export class MessageDoor {
     return reply instanceof Wait ? (reply.attempt() ?? reply.late) : reply;
   }
 
-  /** Puts a script's text in place of its name, which these clients make in their own way. */
+  /** Replaces a script's digest with its text, because these clients do not use SHA-1. */
   #withScript(words: readonly string[]): readonly string[] {
     const [command, script = "", ...rest] = words;
     if (command === "EVAL") this.#scripts.set(scriptDigest(toText(script)), script);
@@ -129,7 +129,7 @@ function toPlain(reply: Reply): RedisReply {
   return toPlain(reply instanceof Several ? reply.replies : as2(reply));
 }
 
-/** Connections remembered, and answers remembered of each. */
+/** Limits on the stored sessions, and on the stored replies of each. */
 const SESSIONS_MAX = 256;
 const ANSWERS_MAX = 256;
 

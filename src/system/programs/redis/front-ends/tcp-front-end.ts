@@ -3,37 +3,37 @@ import type { NodeEnv } from "../../../ports/node.ts";
 import type { TcpConnection, TcpListener } from "../../../ports/tcp.ts";
 import type { Engine } from "../engine/engine.ts";
 import { Session } from "../engine/session.ts";
-import type { Mood } from "./server-mode.ts";
+import type { ServerMode } from "./server-mode.ts";
 
 const PORT = 6_379;
 /** Redis's default. */
 const BACKLOG = 511;
 const READ_MAX = 16_384;
 
-export interface TcpDoorOptions {
+export interface TcpFrontEndOptions {
   readonly env: NodeEnv;
   readonly machine: Machine;
   readonly engine: Engine;
-  readonly mood: Mood;
+  readonly mode: ServerMode;
 }
 
 /** Answers unmodified clients of Redis on port 6379 of the node. */
-export class TcpDoor {
+export class TcpFrontEnd {
   readonly #env: NodeEnv;
   readonly #engine: Engine;
-  readonly #mood: Mood;
+  readonly #mode: ServerMode;
   readonly #machine: Machine;
   #listener: TcpListener | undefined;
 
-  constructor({ env, machine, engine, mood }: TcpDoorOptions) {
+  constructor({ env, machine, engine, mode }: TcpFrontEndOptions) {
     this.#env = env;
     this.#engine = engine;
-    this.#mood = mood;
+    this.#mode = mode;
     this.#machine = machine;
     this.open();
   }
 
-  /** Takes connections from now on. */
+  /** Starts listening. */
   open(): void {
     if (this.#listener !== undefined) return;
     const onReady = (): void => {
@@ -44,14 +44,14 @@ export class TcpDoor {
     if (typeof listener !== "string") this.#listener = listener;
   }
 
-  /** Refuses connections from now on. */
+  /** Stops listening. */
   close(): void {
     this.#listener?.close();
     this.#listener = undefined;
   }
 
   #admit(connection: TcpConnection): void {
-    const wire = new SlowWire(this.#env, this.#mood, connection);
+    const wire = new SlowWire(this.#env, this.#mode, connection);
     const session = new Session(this.#engine, connection.peer, wire);
     connection.onReady = () => {
       const bytes = connection.read(READ_MAX);
@@ -73,20 +73,20 @@ interface HeldBack {
 /** A connection whose answers are held back while the server is slow. They keep their order. */
 class SlowWire {
   readonly #env: NodeEnv;
-  readonly #mood: Mood;
+  readonly #mode: ServerMode;
   readonly #connection: TcpConnection;
   readonly #held: HeldBack[] = [];
   readonly #timer;
 
-  constructor(env: NodeEnv, mood: Mood, connection: TcpConnection) {
+  constructor(env: NodeEnv, mode: ServerMode, connection: TcpConnection) {
     this.#env = env;
-    this.#mood = mood;
+    this.#mode = mode;
     this.#connection = connection;
-    this.#timer = env.timers.create("slow answer", () => this.#letGo());
+    this.#timer = env.timers.create("slow answer", () => this.#flushDue());
   }
 
   write(bytes: string): void {
-    const { slowMs } = this.#mood;
+    const { slowMs } = this.#mode;
     if (slowMs === 0 && this.#held.length === 0) {
       this.#connection.write(bytes);
       return;
@@ -104,7 +104,7 @@ class SlowWire {
     this.#connection.close();
   }
 
-  #letGo(): void {
+  #flushDue(): void {
     const now = this.#env.clock.monotonic();
     while ((this.#held[0]?.atMs ?? Infinity) <= now) this.#connection.write(this.#held.shift()?.bytes ?? "");
     const next = this.#held[0];

@@ -3,22 +3,19 @@ const LINE_MAX = 65_536;
 const ARGUMENT_MAX = 512 * 1_024 * 1_024;
 const ARGUMENTS_MAX = 1_024 * 1_024;
 
-/** The client speaks something else; nothing more can be read of it. */
+/** Thrown for invalid RESP; the connection cannot continue. */
 export class ProtocolError extends Error {
   override name = "ProtocolError";
 }
 
-/**
- * Takes a connection's bytes, one to a character, in pieces of any size, and gives the commands in them: arrays of bulk strings, or lines
- * as people type them.
- */
+/** Incremental RESP parser for commands: arrays of bulk strings, or inline commands. Each character is one byte. */
 export class CommandParser {
   #text = "";
   #at = 0;
-  /** Arguments of the command that has begun, and how many are to come. */
+  /** Arguments of the current command, and the number still expected. */
   #words: string[] = [];
   #left = 0;
-  /** Bytes without which there is no need to look. */
+  /** Bytes that must arrive before parsing can continue. */
   #need = 0;
 
   push(bytes: string): void {
@@ -26,7 +23,7 @@ export class CommandParser {
     this.#at = 0;
   }
 
-  /** The next whole command; an empty one is to be passed over. @throws {ProtocolError} */
+  /** The next complete command; the caller skips empty ones. @throws {ProtocolError} */
   next(): readonly string[] | undefined {
     if (this.#text.length - this.#at < this.#need) return undefined;
     if (this.#left === 0 && !this.#begin()) return this.#takeInline();
@@ -41,7 +38,7 @@ export class CommandParser {
     return words;
   }
 
-  /** @returns whether what comes is an array. An empty one is no command, and the next begins at once. */
+  /** @returns true if an array starts. An empty array is skipped. */
   #begin(): boolean {
     while (this.#text.charCodeAt(this.#at) === 42) {
       const count = this.#takeCount("*", "invalid multibulk length", ARGUMENTS_MAX);
@@ -86,8 +83,8 @@ export class CommandParser {
     return word;
   }
 
-  /** The number of a line that begins with a sign; nothing when the line has no end yet. */
-  #takeCount(sign: "*" | "$", complaint: string, max: number): number | undefined {
+  /** Parses a length line; `undefined` if the line is incomplete. */
+  #takeCount(sign: "*" | "$", errorText: string, max: number): number | undefined {
     const end = this.#text.indexOf("\r", this.#at);
     if (end < 0 || end + 1 >= this.#text.length) {
       if (this.#text.length - this.#at > LINE_MAX)
@@ -96,7 +93,7 @@ export class CommandParser {
     }
     const digits = this.#text.slice(this.#at + 1, end);
     const count = Number(digits);
-    if (!/^-?\d+$/.test(digits) || count > max) throw new ProtocolError(complaint);
+    if (!/^-?\d+$/.test(digits) || count > max) throw new ProtocolError(errorText);
     this.#at = end + 2;
     return count;
   }
@@ -104,7 +101,7 @@ export class CommandParser {
 
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", b: "\b", a: "\x07" };
 
-/** Words of a line, in quotes or without. @returns nothing when a quote has no end, or something follows it at once. */
+/** Splits an inline command. @returns `undefined` for unbalanced quotes, or text directly after a quote. */
 export function splitLine(line: string): string[] | undefined {
   const words: string[] = [];
   let rest = line.trimStart();

@@ -1,4 +1,4 @@
-import { NOT_A_FLOAT, NOT_AN_INTEGER, Refusal } from "../data/refusal.ts";
+import { NOT_A_FLOAT, NOT_AN_INTEGER, ReplyError } from "../data/reply-error.ts";
 
 const INTEGER = /^(?:0|-?[1-9][0-9]{0,18})$/;
 const FLOAT = /^[+-]?(?:\d+\.?\d*(?:e[+-]?\d+)?|\.\d+(?:e[+-]?\d+)?|inf(?:inity)?)$/i;
@@ -9,25 +9,25 @@ export function isInt64(value: bigint): boolean {
   return value >= INT64_MIN && value <= INT64_MAX;
 }
 
-/** An integer of 64 bits. @throws {Refusal} */
-export function parseInt64(text: string, complaint = NOT_AN_INTEGER): bigint {
+/** An integer of 64 bits. @throws {ReplyError} */
+export function parseInt64(text: string, errorText = NOT_AN_INTEGER): bigint {
   const value = INTEGER.test(text) ? BigInt(text) : undefined;
-  if (value === undefined || !isInt64(value)) throw new Refusal(complaint);
+  if (value === undefined || !isInt64(value)) throw new ReplyError(errorText);
   return value;
 }
 
-/** An integer for counts, places and times; one beyond 2^53 is as good as the largest. @throws {Refusal} */
-export function parseInteger(text: string, complaint = NOT_AN_INTEGER): number {
+/** Parses a count, index or time; values beyond 2^53 saturate. @throws {ReplyError} */
+export function parseInteger(text: string, errorText = NOT_AN_INTEGER): number {
   const value = Number(text);
   if (INTEGER.test(text) && Number.isSafeInteger(value)) return value;
-  return Number(parseInt64(text, complaint));
+  return Number(parseInt64(text, errorText));
 }
 
-/** @throws {Refusal} */
-export function parseFloat64(text: string, complaint = NOT_A_FLOAT): number {
-  if (!FLOAT.test(text)) throw new Refusal(complaint);
+/** @throws {ReplyError} */
+export function parseFloat64(text: string, errorText = NOT_A_FLOAT): number {
+  if (!FLOAT.test(text)) throw new ReplyError(errorText);
   const value = Number(text.replace(/^([+-]?)inf(?:inity)?$/i, "$1Infinity"));
-  if (!Number.isFinite(value) && !/inf/i.test(text)) throw new Refusal(complaint);
+  if (!Number.isFinite(value) && !/inf/i.test(text)) throw new ReplyError(errorText);
   return value;
 }
 
@@ -54,7 +54,7 @@ interface LongDouble {
 
 const BITS = 64;
 const DECIMALS = 17;
-/** More zeros than that are as good as infinitely many. */
+/** A larger exponent counts as infinite. */
 const EXPONENT_MAX = 400;
 
 /** Adds decimal texts as `INCRBYFLOAT` does, to the last digit. @returns nothing when the sum is no finite number. */
@@ -66,7 +66,7 @@ export function addDecimals(a: string, b: string): string | undefined {
   return format(round(at(left) + at(right), 1n, power));
 }
 
-/** The nearest such number to a fraction times a power of two; of two that are as near the even one. */
+/** Rounds a fraction times a power of two to the nearest long double, ties to even. */
 function round(numerator: bigint, denominator: bigint, power: number): LongDouble {
   if (numerator === 0n) return { digits: 0n, power: 0 };
   if (numerator < 0n) {

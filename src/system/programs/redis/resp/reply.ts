@@ -1,6 +1,6 @@
 import { formatDouble } from "./numbers.ts";
 
-/** `+OK` and its like. */
+/** A simple string, such as `+OK`. */
 export class Status {
   readonly text: string;
   constructor(text: string) {
@@ -18,7 +18,7 @@ export class ErrorReply {
   }
 }
 
-/** A number with a fraction: a text for clients of RESP2. */
+/** A RESP3 double; a bulk string in RESP2. */
 export class Double {
   readonly value: number;
   constructor(value: number) {
@@ -26,7 +26,7 @@ export class Double {
   }
 }
 
-/** Names with values; for clients of RESP2 one after the other. */
+/** A RESP3 map; a flat array in RESP2. */
 export class MapReply {
   readonly entries: readonly (readonly [Reply, Reply])[];
   constructor(entries: Iterable<readonly [Reply, Reply]>) {
@@ -34,10 +34,10 @@ export class MapReply {
   }
 }
 
-/** Names with values; for clients of RESP2 an array of pairs. */
+/** A RESP3 map; an array of pairs in RESP2. */
 export class Table extends MapReply {}
 
-/** Pairs, which clients of RESP2 get one after the other. */
+/** An array of pairs in RESP3; a flat array in RESP2. */
 export class Pairs extends MapReply {}
 
 export class SetReply {
@@ -47,7 +47,7 @@ export class SetReply {
   }
 }
 
-/** A text for people. */
+/** A RESP3 verbatim string. */
 export class Verbatim {
   readonly text: string;
   constructor(text: string) {
@@ -55,7 +55,7 @@ export class Verbatim {
   }
 }
 
-/** Unrequested message of a channel. */
+/** A RESP3 push message. */
 export class Push {
   readonly elements: readonly Reply[];
   constructor(elements: readonly Reply[]) {
@@ -63,9 +63,9 @@ export class Push {
   }
 }
 
-/** No array, where an array was asked for. */
+/** The null array. */
 export const NO_ARRAY = new Status("");
-/** Answers that stand for themselves, one after the other, also where one is expected. */
+/** Several consecutive replies to one command. */
 export class Several {
   readonly replies: readonly Reply[];
   constructor(replies: readonly Reply[]) {

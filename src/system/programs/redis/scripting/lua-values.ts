@@ -17,7 +17,7 @@ import { formatDouble } from "../resp/numbers.ts";
 
 const INT64_LIMIT = 9_223_372_036_854_775_808;
 
-/** Puts a command's answer on top, as `redis.call` gives it to a script that speaks this version of the protocol. */
+/** Pushes a reply as `redis.call` returns it in this protocol version. */
 export function pushReply(stack: LuaStack, reply: Reply, version: 2 | 3): void {
   if (typeof reply === "string") stack.pushText(reply);
   else if (typeof reply === "number") stack.pushNumber(reply);
@@ -144,14 +144,14 @@ function textField(stack: LuaStack, at: number, name: string): string | undefine
   return text;
 }
 
-/** A number without its fraction, as C makes an integer of 64 bits of it. */
+/** Truncates a number, like C's cast to a 64-bit integer. */
 function toInteger(value: number): number | bigint {
   if (!(Math.abs(value) < INT64_LIMIT)) return -9_223_372_036_854_775_808n;
   const whole = Math.trunc(value);
   return Number.isSafeInteger(whole) ? whole + 0 : BigInt(whole);
 }
 
-/** A script's word for a command; nothing for what can be none. */
+/** Reads a command argument from the stack; `undefined` for an invalid type. */
 export function readWord(stack: LuaStack, at: number): string | undefined {
   const type = stack.typeOf(at);
   if (type === "string") return stack.text(at);

@@ -2,8 +2,9 @@
 export const SCRIPT_NAME = "user_script";
 
 /**
- * Makes of plain Lua what Redis gives its scripts: the table `redis`, globals that cannot be changed, errors that know where they were raised.
- * Functions of the host are `command`, `try_command`, `sha1hex`, `log`, `random` and `set_version`. It leaves the handler of errors, `KEYS` and `ARGV`.
+ * Sets up the script environment of Redis: the table `redis`, read-only globals, and errors with their location.
+ * Functions of the host are `command`, `try_command`, `sha1hex`, `log`, `random` and `set_version`. It leaves the
+ * handler of errors, `KEYS` and `ARGV`.
  *
  * @see redis.io, Redis Lua API reference.
  */

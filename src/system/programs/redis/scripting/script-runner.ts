@@ -2,7 +2,7 @@ import { LuaMachine, type LuaScript, RAISE, sha1 } from "../../../lua/lua-machin
 import type { LuaStack } from "../../../lua/lua-stack.ts";
 import { hasArity, isGroup } from "../commands/command-table.ts";
 import { hasFlag, type Call } from "../commands/command.ts";
-import { Refusal } from "../data/refusal.ts";
+import { ReplyError } from "../data/reply-error.ts";
 import { ErrorReply, type Reply } from "../resp/reply.ts";
 import { pushReply, readReply, readWord } from "./lua-values.ts";
 import { PRELUDE, SCRIPT_NAME } from "./prelude.ts";
@@ -49,20 +49,20 @@ class ScriptRunner {
   });
   #running: Running | undefined;
 
-  /** @throws {Refusal} for what is no Lua. */
+  /** @throws {ReplyError} for invalid Lua. */
   compile(text: string): Compiled {
     const known = this.#compiled.get(text);
     if (known !== undefined) return known;
-    // The first line may name the engine; it keeps its number.
+    // Blanks a shebang line, so that line numbers stay correct.
     const script = this.#machine.compile(text.replace(/^#!lua[^\n]*/, ""), SCRIPT_NAME);
-    if (typeof script === "string") throw new Refusal(`ERR Error compiling script (new function): ${script}`);
+    if (typeof script === "string") throw new ReplyError(`ERR Error compiling script (new function): ${script}`);
     const compiled = { script, digest: sha1(text) };
     this.#compiled.set(text, compiled);
     if (this.#compiled.size > COMPILED_MAX) this.#compiled.delete(this.#compiled.keys().next().value ?? "");
     return compiled;
   }
 
-  /** @throws {Refusal} */
+  /** @throws {ReplyError} */
   run(call: Call, { text, keys, args, isReadOnly }: ScriptCall): Reply {
     const { script, digest } = this.compile(text);
     this.#running = { call, isReadOnly, version: 2 };
@@ -77,7 +77,7 @@ class ScriptRunner {
           stack.setElement(i + 1, ARGV);
         });
         if (stack.call(HANDLER, 1)) return readReply(stack, stack.height);
-        throw new Refusal(problemOf(stack, digest));
+        throw new ReplyError(problemOf(stack, digest));
       });
     } finally {
       this.#running = undefined;
@@ -90,7 +90,7 @@ class ScriptRunner {
       pushReply(stack, reply, this.#running?.version ?? 2);
       return 1;
     } catch (error) {
-      if (!(error instanceof Refusal)) throw error;
+      if (!(error instanceof ReplyError)) throw error;
       pushReply(stack, new ErrorReply(error.message), 2);
       return isRaised ? RAISE : 1;
     }
@@ -101,17 +101,17 @@ class ScriptRunner {
     const words: string[] = [];
     for (let at = 1; at <= stack.height; at++) {
       const word = readWord(stack, at);
-      if (word === undefined) throw new Refusal("ERR Lua redis lib command arguments must be strings or integers");
+      if (word === undefined) throw new ReplyError("ERR Lua redis lib command arguments must be strings or integers");
       words.push(word);
     }
-    if (words.length === 0) throw new Refusal("ERR Please specify at least one argument for this redis lib call");
+    if (words.length === 0) throw new ReplyError("ERR Please specify at least one argument for this redis lib call");
     const command = call.host.commands.lookUp(words);
-    if (command === undefined) throw new Refusal("ERR Unknown Redis command called from script");
+    if (command === undefined) throw new ReplyError("ERR Unknown Redis command called from script");
     if (isGroup(command) || !hasArity(command, words))
-      throw new Refusal("ERR Wrong number of args calling Redis command from script");
-    if (hasFlag(command, "noscript")) throw new Refusal("ERR This Redis command is not allowed from script");
+      throw new ReplyError("ERR Wrong number of args calling Redis command from script");
+    if (hasFlag(command, "noscript")) throw new ReplyError("ERR This Redis command is not allowed from script");
     if (isReadOnly && hasFlag(command, "write"))
-      throw new Refusal("ERR Write commands are not allowed from read-only scripts.");
+      throw new ReplyError("ERR Write commands are not allowed from read-only scripts.");
     return call.host.runInside(call.client, command, words);
   }
 
@@ -144,5 +144,5 @@ function problemOf(stack: LuaStack, digest: string): string {
   return `${text} script: ${digest}, on @${SCRIPT_NAME}:${stack.text(-1)}.`;
 }
 
-/** The one of this process. */
+/** The runner that all servers of this process share. */
 export const scriptRunner = new ScriptRunner();

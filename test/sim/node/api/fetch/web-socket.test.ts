@@ -9,7 +9,7 @@ function frame(text: string): Buffer {
   return Buffer.concat([Buffer.from([0x81, text.length]), Buffer.from(text)]);
 }
 
-/** Greets each client by the protocol that it wants. */
+/** Welcomes each client with the protocol that it requested. */
 function serve(note: Note): void {
   http
     .createServer()
@@ -26,7 +26,7 @@ function serve(note: Note): void {
     .listen(80);
 }
 
-// The runtime has it from version 22 on.
+// Node.js has it from version 22 on.
 it.skipIf(!("WebSocket" in globalThis))("opens a WebSocket of the runtime's own", async () => {
   const world = new NetWorld({
     n1: serve,

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { promisify } from "node:util";
 import { describe, expect, it } from "vitest";
-import { outsideNodes } from "../../../../../src/sim/node/patches/calls.ts";
-import { ProcessStandIns } from "../../../../../src/sim/node/api/shims.ts";
+import { ProcessShims } from "../../../../../src/sim/node/api/shims.ts";
+import { outsideNodes } from "../../../../../src/sim/node/patches/sandbox.ts";
 import type { NodeEnv } from "../../../../../src/system/ports/node.ts";
 import { NetWorld, type Note } from "../net/net-world.ts";
 
@@ -144,8 +144,8 @@ describe("fs on a node", () => {
 
   it("prints what is written to descriptors 1 and 2", async () => {
     const printed: string[] = [];
-    const standIns = (env: NodeEnv): ProcessStandIns => {
-      const made = new ProcessStandIns(env, outsideNodes);
+    const shims = (env: NodeEnv): ProcessShims => {
+      const made = new ProcessShims(env, outsideNodes);
       made.process.print = (stream, text) => printed.push(`${stream} ${text}`);
       return made;
     };
@@ -156,7 +156,7 @@ describe("fs on a node", () => {
           fs.write(2, Buffer.from("second"), (_error, count) => printed.push(String(count)));
         },
       },
-      { cluster: { standIns } },
+      { cluster: { shims } },
     );
     await world.run(10);
     expect(printed).toEqual(["stdout first", "stderr second", "6"]);

@@ -3,7 +3,7 @@ import { Duplex } from "node:stream";
 import { describe, expect, it } from "vitest";
 import { NodeProcess } from "../../../../../src/sim/node/api/node-process.ts";
 import { OpenParsers, watchRequests } from "../../../../../src/sim/node/api/http/request-deadlines.ts";
-import { outsideNodes } from "../../../../../src/sim/node/patches/calls.ts";
+import { outsideNodes } from "../../../../../src/sim/node/patches/sandbox.ts";
 import { hostedWorld } from "../hosts.ts";
 
 /** Two ends of a connection without a network: what one writes the other reads in the same event. */

@@ -152,7 +152,7 @@ describe("http between nodes", () => {
       },
     });
     await world.run(10_000);
-    // The runtime adds a second, so that no request meets the end.
+    // Node.js adds a second, so that no request meets the end.
     expect(world.log).toEqual(["3013 n1 closed"]);
   });
 

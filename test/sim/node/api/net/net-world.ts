@@ -1,14 +1,14 @@
 import { faultSchema, type FaultText } from "../../../../../src/sim/faults/registry.ts";
 import { scheduleFaults } from "../../../../../src/sim/faults/schedule.ts";
-import type { StandIns } from "../../../../../src/sim/node/patches/calls.ts";
-import { outsideNodes } from "../../../../../src/sim/node/patches/calls.ts";
-import { ProcessStandIns } from "../../../../../src/sim/node/api/shims.ts";
+import type { Shims } from "../../../../../src/sim/node/patches/calls.ts";
+import { ProcessShims } from "../../../../../src/sim/node/api/shims.ts";
+import { outsideNodes } from "../../../../../src/sim/node/patches/sandbox.ts";
 import { TestWorld, type WorldOptions } from "../../../world.ts";
 
 /** Notes what happens at a node, with the virtual time in ms. */
 export type Note = (what: string) => void;
 
-/** A cluster whose nodes run code that is written for the runtime alone. */
+/** A cluster whose nodes run code that is written for Node.js alone. */
 export class NetWorld extends TestWorld {
   readonly log: string[] = [];
 
@@ -25,7 +25,7 @@ export class NetWorld extends TestWorld {
     ]);
     super(Object.fromEntries(bodies) as Record<string, () => void>, {
       ...options,
-      cluster: { standIns: (env): StandIns => new ProcessStandIns(env, outsideNodes), ...options.cluster },
+      cluster: { shims: (env): Shims => new ProcessShims(env, outsideNodes), ...options.cluster },
     });
     this.log = log;
     scheduleFaults({ cluster: this.cluster, faults: faults.map((fault) => faultSchema.parse(fault)) });

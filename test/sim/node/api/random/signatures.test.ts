@@ -4,7 +4,7 @@ import { notesOf, type Note } from "../everyday-node.ts";
 
 const data = Buffer.from("what is signed");
 
-/** Signs with every kind of key whose signatures are random, and notes whether the runtime takes them for right. */
+/** Signs with every kind of key whose signatures are random, and notes whether Node.js takes them for right. */
 function signAll(note: Note): void {
   const told = (name: string, signature: Buffer, isRight: boolean): void => {
     note(`${name} ${String(isRight)} ${signature.toString("hex")}`);

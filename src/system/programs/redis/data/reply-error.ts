@@ -1,6 +1,6 @@
-/** A command's error reply: its first word is a code, as clients read it. */
-export class Refusal extends Error {
-  override name = "Refusal";
+/** Thrown for an error reply, whose first word is the error code. */
+export class ReplyError extends Error {
+  override name = "ReplyError";
 }
 
 // Errors of several commands, in the words of Redis.

@@ -1,13 +1,13 @@
 import type { RecordId } from "../record.ts";
 import type { Trace } from "../trace.ts";
-import { causeAt, COMPLETE, DELIVERED, FAULT, kindAt, likenessOf, linkedAt, TIMER } from "./columns.ts";
+import { causeAt, COMPLETE, DELIVERED, FAULT, kindAt, similarityKey, linkedAt, TIMER } from "./columns.ts";
 
-/** One record on the way from an effect back to its first cause. */
+/** One record of a causal chain. */
 export interface Step {
   readonly index: RecordId;
-  /** The record it led to; of those told. */
+  /** The step's effect in the chain. */
   readonly explains: RecordId;
-  /** Records told before it. */
+  /** Number of earlier steps. */
   readonly hops: number;
 }
 
@@ -20,16 +20,16 @@ export interface Step {
  *
  * @param seen Visited records; grows.
  */
-export function wayBack(trace: Trace, from: RecordId, seen: Set<RecordId>): Step[] {
+export function followCauses(trace: Trace, from: RecordId, seen: Set<RecordId>): Step[] {
   const steps: Step[] = [];
-  const told = new Set<number>();
+  const included = new Set<number>();
   let explains = -1;
   for (let id = from; id >= 0 && !seen.has(id); id = causeAt(trace, id)) {
     seen.add(id);
-    const likeness = likenessOf(trace, id);
-    // Phases of one fault are alike and each is told.
-    if (told.has(likeness) && kindAt(trace, id) !== FAULT) continue;
-    told.add(likeness);
+    const likeness = similarityKey(trace, id);
+    // The phases of a fault look alike, but all are kept.
+    if (included.has(likeness) && kindAt(trace, id) !== FAULT) continue;
+    included.add(likeness);
     steps.push({ index: id, explains, hops: steps.length });
     if (kindAt(trace, id) === COMPLETE && !seen.has(linkedAt(trace, id)))
       steps.push({ index: linkedAt(trace, id), explains: id, hops: steps.length });
@@ -38,8 +38,8 @@ export function wayBack(trace: Trace, from: RecordId, seen: Set<RecordId>): Step
   return steps;
 }
 
-/** The first message or timer on the way back from a record, which may be itself: whose handling made it. −1 when there is none. */
-export function triggerOf(trace: Trace, from: RecordId): RecordId {
+/** Finds the nearest delivery or timer among a record and its causes; −1 for none. */
+export function findTrigger(trace: Trace, from: RecordId): RecordId {
   let id = from;
   while (id >= 0 && kindAt(trace, id) !== DELIVERED && kindAt(trace, id) !== TIMER) id = causeAt(trace, id);
   return id;

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { NameNumbers } from "../../src/trace/name-numbers.ts";
+import { Interner } from "../../src/trace/interner.ts";
 
 /** Few letters and lengths, so that many texts share a place. */
 const text = fc.string({ unit: fc.constantFrom("a", "b", "1", "ž"), maxLength: 3 });
@@ -13,7 +13,7 @@ describe("NameNumbers", () => {
     );
     fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
-        const table = new NameNumbers();
+        const table = new Interner();
         const model = new Map<string, number>();
         for (const one of steps) {
           if ("set" in one) {
@@ -27,7 +27,7 @@ describe("NameNumbers", () => {
   });
 
   it("tells texts apart that share a place", () => {
-    const table = new NameNumbers();
+    const table = new Interner();
     const names = Array.from({ length: 200 }, (_, id) => `node-${String(id)}`);
     names.forEach((name, id) => {
       table.set(name, id);

@@ -1,22 +1,22 @@
 import type { RecordId } from "../record.ts";
 import type { Trace } from "../trace.ts";
-import { DELIVERED, DROPPED, familyAt, faultOf, kindAt, nameAt, nodeAt, otherAt } from "./columns.ts";
+import { DELIVERED, DROPPED, familyAt, faultOf, kindAt, nameAt, nodeAt, subjectAt } from "./columns.ts";
 
-/** A moment at which a node acted because it had not heard something, or may have. */
+/** A moment at which a node may have acted because messages were missing. */
 export interface Moment {
   readonly node: string;
   /** The record that the absence explains. */
   readonly explains: RecordId;
   /** Last record of the moment. */
   readonly at: RecordId;
-  /** Only messages dropped after this record count; −1: those since which the link has been silent. */
+  /** Only drops after this record count; −1 for those since the link's last delivery. */
   readonly since: RecordId;
-  /** Messages of this family (what stands before the dot of their type) tell most; `""` for none. */
+  /** Protocol whose drops are preferred: a message type up to the dot; `""` for none. */
   readonly family: string;
 }
 
 /** Messages of one link that did not arrive. */
-export interface Silence {
+export interface LossBurst {
   readonly moment: Moment;
   /** The last of them. */
   readonly drop: RecordId;
@@ -38,27 +38,27 @@ interface Link {
 }
 
 /**
- * Finds, for each moment, the links of its node on which messages were missing then; those that a fault took first, then those that
- * the node would have heard, then the latest. One pass over the records, whatever the number of moments.
+ * Finds, for each moment, the links of its node that were losing messages. Drops by a fault come first, then inbound
+ * ones, then the latest. It takes one pass over the records for any number of moments.
  */
-export function silencesAt(trace: Trace, moments: readonly Moment[]): Silence[] {
+export function findLossBursts(trace: Trace, moments: readonly Moment[]): LossBurst[] {
   const ordered = [...moments].sort((a, b) => a.at - b.at || a.explains - b.explains);
   const links = new Map<number, Link>();
   const numbers = new Map(trace.strings.map((text, number) => [text, number]));
-  const found: Silence[] = [];
+  const found: LossBurst[] = [];
   let id = 0;
   for (const moment of ordered) {
     for (; id <= moment.at; id++) {
       const kind = kindAt(trace, id);
       if (kind === DELIVERED || kind === DROPPED) note(trace, id, kind === DROPPED, links);
     }
-    found.push(...silencesOf(trace, moment, links, numbers.get(moment.node) ?? -1));
+    found.push(...findMomentBursts(trace, moment, links, numbers.get(moment.node) ?? -1));
   }
   return found;
 }
 
 function note(trace: Trace, id: RecordId, isDrop: boolean, links: Map<number, Link>): void {
-  const from = otherAt(trace, id);
+  const from = subjectAt(trace, id);
   const to = nodeAt(trace, id);
   const key = from * 4_194_304 + to;
   let link = links.get(key);
@@ -74,24 +74,24 @@ function note(trace: Trace, id: RecordId, isDrop: boolean, links: Map<number, Li
   }
 }
 
-function silencesOf(trace: Trace, moment: Moment, links: ReadonlyMap<number, Link>, node: number): Silence[] {
-  const silences: Silence[] = [];
+function findMomentBursts(trace: Trace, moment: Moment, links: ReadonlyMap<number, Link>, node: number): LossBurst[] {
+  const bursts: LossBurst[] = [];
   for (const link of links.values()) {
     const { from, to, lastDrop, lastDelivery, count } = link;
     if (from !== node && to !== node) continue;
     const since = moment.since < 0 ? lastDelivery : moment.since;
     if (lastDrop <= since) continue;
-    const drop = tellingDrop(trace, link, moment.family, since);
-    silences.push({ moment, drop, count: Math.max(1, count), isToNode: to === node });
+    const drop = selectDrop(trace, link, moment.family, since);
+    bursts.push({ moment, drop, count: Math.max(1, count), isToNode: to === node });
   }
-  const isTaken = (one: Silence): number => (faultOf(trace, one.drop) === "" ? 1 : 0);
-  return silences.sort((a, b) => isTaken(a) - isTaken(b) || Number(b.isToNode) - Number(a.isToNode) || b.drop - a.drop);
+  const isTaken = (one: LossBurst): number => (faultOf(trace, one.drop) === "" ? 1 : 0);
+  return bursts.sort((a, b) => isTaken(a) - isTaken(b) || Number(b.isToNode) - Number(a.isToNode) || b.drop - a.drop);
 }
 
-/** Of the drops of a silent link the last of the family asked for, else the last. */
-function tellingDrop(trace: Trace, link: Link, family: string, since: RecordId): RecordId {
-  let telling = -1;
+/** The last drop of the given protocol on a link, or else its last drop. */
+function selectDrop(trace: Trace, link: Link, family: string, since: RecordId): RecordId {
+  let selected = -1;
   for (const drop of link.drops.values())
-    if (drop > since && drop > telling && familyAt(trace, drop) === family) telling = drop;
-  return telling < 0 ? link.lastDrop : telling;
+    if (drop > since && drop > selected && familyAt(trace, drop) === family) selected = drop;
+  return selected < 0 ? link.lastDrop : selected;
 }
