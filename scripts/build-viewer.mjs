@@ -1,13 +1,11 @@
 // Builds the scripts that every page with a timeline carries: the modules of src/lab/report/viewer and what they import, in one file,
-// and the small one that unpacks it, without types and comments. `npm run build` calls it.
-import { mkdirSync, writeFileSync } from "node:fs";
+// and the small one that unpacks it, without types and comments.
 import { dirname, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { Script } from "node:vm";
 import { rolldown } from "rolldown";
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), "..");
-const out = resolve(root, "dist/lab/report/viewer");
 
 /** Scripts by the module they begin with. */
 const SCRIPTS = { "timeline.js": "main.ts", "start.js": "start.ts" };
@@ -42,5 +40,9 @@ const ownOnly = {
   },
 };
 
-mkdirSync(out, { recursive: true });
-for (const [file, input] of Object.entries(SCRIPTS)) writeFileSync(resolve(out, file), await scriptOf(input));
+/** @returns {Promise<Map<string, string>>} The scripts, by their path in dist. */
+export async function bundleViewer() {
+  const files = new Map();
+  for (const [file, input] of Object.entries(SCRIPTS)) files.set(`lab/report/viewer/${file}`, await scriptOf(input));
+  return files;
+}

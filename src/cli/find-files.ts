@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
+import { createRequire } from "node:module";
 import { basename, join, relative } from "node:path";
-import { globSync, isDynamicPattern } from "tinyglobby";
 import { decodeText } from "../lab/scenario/decode-text.ts";
 import { fileKind, SCENARIO_FILES } from "../lab/scenario/load-kinds.ts";
 import { readYaml } from "../lab/scenario/load-yaml.ts";
@@ -30,7 +30,7 @@ export function findFiles(paths: readonly string[]): FoundFiles {
   const problems: Problem[] = [];
   for (const path of paths.map(presentPath)) {
     const found = statSync(path, { throwIfNoEntry: false });
-    const matched = found === undefined && isDynamicPattern(path) ? matches(path) : [];
+    const matched = found === undefined ? matches(path) : [];
     if (found?.isFile() === true) {
       named.add(relative(".", path));
       scenarios.add(relative(".", path));
@@ -61,6 +61,9 @@ export function presentPath(path: string): string {
 }
 
 function matches(pattern: string): string[] {
+  // Loaded only here, because most commands name files or folders.
+  const { globSync, isDynamicPattern } = createRequire(import.meta.url)("tinyglobby") as typeof import("tinyglobby");
+  if (!isDynamicPattern(pattern)) return [];
   return globSync(pattern, { ignore: "**/node_modules/**", expandDirectories: false })
     .filter(isCalledAsScenario)
     .toSorted(byCodeUnit);

@@ -1,5 +1,3 @@
-import { spawn } from "node:child_process";
-
 /** When `run` opens a timeline: always, never, or when a run did not pass. */
 export type Opening = boolean | "on-failure";
 
@@ -51,7 +49,8 @@ function openerOf(platform: NodeJS.Platform): Opener {
 const PATIENCE_MS = 1_000;
 
 /** Opens a page in the reader's browser. @returns why not, in words, when that went wrong. */
-export function openPage(path: string, opener = openerOf(process.platform)): Promise<string | undefined> {
+export async function openPage(path: string, opener = openerOf(process.platform)): Promise<string | undefined> {
+  const { spawn } = await import("node:child_process");
   const { command, args } = opener;
   const failed = (why: string): string => `Cannot open ${path}: ${command} ${why}. Open the file in a browser.`;
   return new Promise((resolve) => {

@@ -1,9 +1,9 @@
 import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync, symlinkSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { pathToFileURL } from "node:url";
 import ts from "typescript";
 import { describe, expect, it } from "vitest";
+import { listSources } from "./bundle.ts";
 import { testFolder } from "./run-cli.ts";
 
 /** A name by which each entry is known; the rest of its names are in its own file. */
@@ -22,17 +22,16 @@ const ENTRIES: Readonly<Record<string, string>> = {
   settings: "PrimaryMarker",
 };
 
-const OURS = /^system\/(components|ports)\/|^node:zlib$/;
+const OURS = /^src\/system\/(components|ports)\/|^node:zlib$/;
 /** The settings' schema is written with it. */
-const ZOD = /\/node_modules\/zod\//;
+const ZOD = /^node_modules\/zod\//;
 
 interface Loaded {
   readonly names: readonly string[];
-  /** Everything that Node loaded for it: files as paths in the package, packages and built-in modules as their names. */
+  /** Everything that Node loaded for it: the sources of its chunks, and built-in modules. */
   readonly files: readonly string[];
 }
 
-const dist = pathToFileURL(`${process.cwd()}/dist/`).href;
 const folder = testFolder();
 mkdirSync(join(folder.path, "node_modules"));
 symlinkSync(process.cwd(), join(folder.path, "node_modules", "faultline"));
@@ -60,7 +59,7 @@ function load(entry: string): Loaded {
     encoding: "utf8",
   });
   expect(status, stderr).toBe(0);
-  const files = [...stderr.matchAll(/^loaded (.*)$/gm)].map(([, url]) => url?.replace(dist, "") ?? "");
+  const files = [...stderr.matchAll(/^loaded (.*)$/gm)].flatMap(([, url = ""]) => listSources(url));
   const now = { names: JSON.parse(stdout) as string[], files };
   loaded.set(entry, now);
   return now;
@@ -82,11 +81,15 @@ describe("the entry points of the components", () => {
     (entry, name) => {
       const { names, files } = load(`faultline/components/${entry}`);
       expect(names).toContain(name);
-      expect(files).toContain(`system/components/${entry}/index.js`);
+      expect(files.some((file) => file.startsWith(`src/system/components/${entry}/`))).toBe(true);
       const mayLoad = entry === "settings" ? [OURS, ZOD] : [OURS];
       expect(files.filter((file) => !mayLoad.some((one) => one.test(file)))).toEqual([]);
     },
   );
+
+  it("load no other component that they do not use", () => {
+    expect(load("faultline/components/hlc").files.filter((file) => !/\/(hlc|ports)\/|^node:/.test(file))).toEqual([]);
+  });
 
   it("are all in faultline/components", () => {
     const all = load("faultline/components");

@@ -1,29 +1,30 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
+import { listSources } from "./bundle.ts";
 import { faultline, testFolder } from "./run-cli.ts";
 
-/** Parts of the package that a run of its own programs has no use for. Each module costs about 1 ms of every start. */
+/** Parts of the package that a run of its own programs has no use for. Every start would compile them. */
 const UNUSED = [
   ...[
     "sim/node/api/",
     "system/live/",
     "system/lua/",
-    "system/programs/redis/server.js",
+    "system/programs/redis/server.ts",
     "system/programs/pos-adapter/",
   ],
   ...[
-    "sim/node/loader/hosted-program.js",
-    "sim/node/loader/modules.js",
-    "lab/report/page/runs-page.js",
-    "lab/report/write-report.js",
-    "lab/report/picture/overview-thread.js",
+    "sim/node/loader/hosted-program.ts",
+    "sim/node/loader/modules.ts",
+    "lab/report/page/runs-page.ts",
+    "lab/report/write-report.ts",
+    "lab/report/picture/overview-thread.ts",
     "lab/explore/sweep",
-    "lab/run/verify.js",
-    "lab/run/spinning.js",
+    "lab/run/verify.ts",
+    "lab/run/spinning.ts",
   ],
-  ...["integrations/", "cli/reporters/html.js", "cli/reporters/junit.js", "cli/sweep"],
-  ...["node_modules/jiti/", "node_modules/fast-check/", "node_modules/acorn/"],
+  ...["integrations/", "cli/reporters/html.ts", "cli/reporters/junit.ts", "cli/sweep"],
+  ...["node_modules/jiti/", "node_modules/fast-check/", "node_modules/acorn/", "node_modules/tinyglobby/"],
 ];
 
 const folder = testFolder();
@@ -41,7 +42,10 @@ function scriptsOf(args: readonly string[]): readonly string[] {
 }
 
 it("loads for a small run only what it needs", () => {
-  const scripts = scriptsOf(["run", "small.yaml", "--no-report"]);
-  expect(scripts.some((url) => url.endsWith("system/programs/ha-node/ha-node.js"))).toBe(true);
-  expect(scripts.filter((url) => UNUSED.some((part) => url.includes(`/${part}`)))).toEqual([]);
+  const files = scriptsOf(["run", "small.yaml", "--no-report"]).filter((url) => url.startsWith("file:"));
+  // Each file costs about 1 ms.
+  expect(files.length).toBeLessThan(100);
+  const scripts = files.flatMap(listSources);
+  expect(scripts.some((url) => url.endsWith("system/programs/ha-node/ha-node.ts"))).toBe(true);
+  expect(scripts.filter((url) => UNUSED.some((part) => url.includes(part)))).toEqual([]);
 });

@@ -3,11 +3,18 @@ import { fileURLToPath } from "node:url";
 
 /** Folders of this package's own code. Test runners map the frames of what is built to its sources, installed or not. */
 const OWN = ["dist", "src"].map((name) => fileURLToPath(new URL(`../../../${name}/`, import.meta.url)));
-/** Code that runs and watches programs. Programs and components are excluded, because a leak may be there. */
-const HARNESS = OWN.flatMap((own) => [
-  ...["cli", "integrations", "lab", "sim", "trace"].map((room) => `${own}${room}${sep}`),
-  `${own}system${sep}programs${sep}define-program.`,
-]);
+/**
+ * Files of those folders that hold programs and components. Their frames are shown, because a leak may be there. The
+ * bundle keeps all other code in chunks named `engine-HASH.js`, or outside `system`.
+ */
+const PROGRAM = /^system\/(?!programs\/define-program\.|(?:[\w-]+\/)*engine-[\da-f]{8}\.js)/;
+
+/** True for a frame of the code that runs and watches programs. */
+function isEngineFrame(frame: string): boolean {
+  const folder = OWN.find((own) => frame.includes(own));
+  if (folder === undefined) return false;
+  return !PROGRAM.test(frame.slice(frame.indexOf(folder) + folder.length).replaceAll(sep, "/"));
+}
 
 /** The frames of a stack that are the program's, innermost first, with paths as one reads them here. */
 export function programFrames(stack: string): string[] {
@@ -16,9 +23,7 @@ export function programFrames(stack: string): string[] {
     .map((line) => line.trim())
     .filter((line) => line.startsWith("at "))
     .map((line) => line.replace(/file:\/\/[^\s)]+/g, pathOf))
-    .filter(
-      (line) => !/\bnode:|evalmachine\.<anonymous>/.test(line) && !HARNESS.some((folder) => line.includes(folder)),
-    )
+    .filter((line) => !/\bnode:|evalmachine\.<anonymous>/.test(line) && !isEngineFrame(line))
     .map((line) => line.replaceAll(`${process.cwd()}${sep}`, ""));
 }
 

@@ -1,0 +1,154 @@
+// Bundles src into chunks that the command line and all entry points share: Node.js needs about 1 ms for each file that it loads.
+// Each source also gets a small file at its own path that re-exports it, so every import of dist reaches the same module.
+import { readdirSync, readFileSync } from "node:fs";
+import { isBuiltin } from "node:module";
+import { join, posix, relative } from "node:path";
+import { rolldown } from "rolldown";
+import { transformSync } from "rolldown/utils";
+import { assignChunks } from "./chunks.mjs";
+import { leanYargs } from "./lean-yargs.mjs";
+import { formatLicences } from "./licences.mjs";
+
+/** Packages that every command loads. All others stay imports. */
+const BUNDLED = /^(picocolors|seedrandom|yaml|yargs|zod)(\/|$)/;
+/** Code of programs and components. It has chunks of its own, so that `stack-frames.ts` can recognise a frame by its file. */
+const PROGRAM = /^system\/(?!programs\/define-program\.)/;
+/** The entry point whose start matters most. */
+const COMMON_ENTRY = "cli/run.js";
+/** Stands for the path from a chunk to dist until the chunk is known. */
+const DIST = "__DIST__";
+
+/**
+ * @param {string} root  Folder of the package.
+ * @param {Map<string, string>} [replaced]  Texts that replace source files, by absolute path.
+ * @returns {Promise<Map<string, string>>} The files, by their path in dist.
+ */
+export async function bundlePackage(root, replaced = new Map()) {
+  const src = join(root, "src");
+  const sources = readdirSync(src, { recursive: true })
+    .map(withSlashes)
+    .filter((path) => /(?<!\.d)\.ts$/.test(path) && !path.startsWith("lab/report/viewer/"))
+    .toSorted();
+  const pathInDist = (id) =>
+    id.startsWith(src)
+      ? withSlashes(relative(src, id)).replace(/\.ts$/, ".js")
+      : `packages/${withSlashes(id).replace(/^.*\/node_modules\/|^\0/, "")}`;
+  const { exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+  const exported = new Set(Object.values(exports).map((entry) => entry.default?.replace("./dist/", "")));
+  let chunks;
+  const bundle = await rolldown({
+    cwd: root,
+    input: Object.fromEntries(sources.map((path) => [path.replace(/\.ts$/, ""), join(src, path)])),
+    platform: "node",
+    tsconfig: join(root, "tsconfig.json"),
+    external: (name, importer, isResolved) =>
+      !isResolved && importer?.startsWith(src) === true && !name.startsWith(".") && !BUNDLED.test(name),
+    // The CommonJS build of yaml cannot be reduced to what is used.
+    resolve: { alias: { yaml: join(root, "node_modules/yaml/browser/index.js") } },
+    preserveEntrySignatures: "allow-extension",
+    onLog(level, log) {
+      if (level === "warn" && log.code !== "INEFFECTIVE_DYNAMIC_IMPORT" && log.code !== "PLUGIN_TIMINGS")
+        throw new Error(log.message);
+    },
+    plugins: [
+      {
+        name: "sources",
+        load: {
+          filter: { id: /\.ts$/ },
+          // "sideEffects" of package.json describes dist.
+          handler: (id) => ({ code: replaced.get(id) ?? readFileSync(id, "utf8"), moduleSideEffects: true }),
+        },
+        buildEnd(error) {
+          if (error === undefined) chunks = planChunks(this, pathInDist, exported);
+        },
+      },
+      keepPlaces(pathInDist),
+      leanYargs,
+      dropUnusedHelper,
+    ],
+  });
+  const { output } = await bundle.generate({
+    dir: join(root, "dist"),
+    chunkFileNames: "[name].js",
+    comments: false,
+    keepNames: true,
+    // V8 reads ASCII faster. Minified code would not start sooner, and Node.js prints the whole line of an uncaught error.
+    minify: { compress: false, mangle: false, codegen: { removeWhitespace: false, asciiOnly: true } },
+    minifyInternalExports: false,
+    sourcemap: true,
+    sourcemapExcludeSources: true,
+    codeSplitting: {
+      includeDependenciesRecursively: false,
+      groups: [{ debugName: "chunks", name: (id) => chunks.get(id) }],
+    },
+  });
+  await bundle.close();
+  return new Map([
+    ...output.map((file) => [file.fileName, file.code ?? file.source]),
+    ["packages/LICENSES.txt", formatLicences(output.flatMap((file) => file.moduleIds ?? []))],
+    ["packages/yargs/locales/en.json", readFileSync(join(root, "node_modules/yargs/locales/en.json"), "utf8")],
+  ]);
+}
+
+/** Loading begins at an export of the package, or at a script: a module that exports nothing and that nothing imports statically. */
+function planChunks(context, pathInDist, exported) {
+  const infos = [...context.getModuleIds()]
+    .toSorted()
+    .map((id) => context.getModuleInfo(id))
+    .filter(({ id, code }) => code !== null && !isBuiltin(id));
+  const ids = new Set(infos.map(({ id }) => id));
+  const bundled = (list) => list.filter((id) => ids.has(id));
+  const modules = new Map(
+    infos.map(({ id, importedIds, dynamicallyImportedIds }) => {
+      const path = pathInDist(id);
+      const side = path.startsWith("packages/") ? "package" : PROGRAM.test(path) ? "program" : "engine";
+      return [id, { path, side, imports: bundled(importedIds), lazyImports: bundled(dynamicallyImportedIds) }];
+    }),
+  );
+  const scripts = infos.filter(({ importers, exports }) => importers.length === 0 && exports.length === 0);
+  const roots = infos.filter((info) => exported.has(pathInDist(info.id)) || scripts.includes(info));
+  const common = infos.find(({ id }) => pathInDist(id) === COMMON_ENTRY);
+  const chunks = assignChunks(
+    modules,
+    roots.map(({ id }) => id),
+    common.id,
+  );
+  // A script stays in its own file, below its "#!" line.
+  for (const { id } of scripts) chunks.delete(id);
+  return chunks;
+}
+
+/** Modules find other files by `import.meta.url`. It stays the URL of the module's own path, whichever chunk has the code. */
+function keepPlaces(pathInDist) {
+  return {
+    name: "places",
+    transform: {
+      filter: { code: "import.meta.url" },
+      handler(code, id) {
+        const url = `new URL("${DIST}/${pathInDist(id)}", import.meta.url).href`;
+        const options = {
+          define: { "import.meta.url": url },
+          sourcemap: true,
+          typescript: { onlyRemoveTypeImports: true },
+        };
+        const { code: changed, map } = transformSync(id, code, options);
+        return { code: changed, map };
+      },
+    },
+    renderChunk(code, { fileName }) {
+      if (!code.includes(DIST)) return null;
+      return { code: code.replaceAll(DIST, posix.relative(posix.dirname(fileName), ".") || "."), map: null };
+    },
+  };
+}
+
+/** With `keepNames` every chunk imports a helper, which few of them call. The line stays, for the source map. */
+const dropUnusedHelper = {
+  name: "unused-helper",
+  renderChunk: (code) =>
+    code.includes("__name(") ? null : { code: code.replace(/^import \{ __name \} from .*/m, ""), map: null },
+};
+
+function withSlashes(path) {
+  return path.replaceAll("\\", "/");
+}

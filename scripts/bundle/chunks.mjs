@@ -1,0 +1,90 @@
+// Assigns modules to chunks. Two modules share a chunk if the same entry points load them, so an import loads little that it does not use.
+import { createHash } from "node:crypto";
+import { posix } from "node:path";
+
+/**
+ * @typedef {object} Module
+ * @property {string} path  Path in dist if it were a file of its own.
+ * @property {string} side  Modules of different sides never share a chunk.
+ * @property {readonly string[]} imports  Ids of the modules that it imports statically.
+ * @property {readonly string[]} lazyImports  Ids of those that it imports dynamically.
+ */
+
+/**
+ * @param {Map<string, Module>} modules  By id.
+ * @param {readonly string[]} roots  Ids of the modules at which a process can begin to load the package.
+ * @param {string} common  Id of the entry point whose start matters most. Its modules are the core.
+ * @returns {Map<string, string>} The path of each module's chunk, without extension, by id.
+ */
+export function assignChunks(modules, roots, common) {
+  const loadedBy = findLoaders(modules, roots, reachFrom(common, modules));
+  const chunks = new Map();
+  for (const ids of groupBy(modules.keys(), (id) => [...loadedBy.get(id)].sort().join()).values()) {
+    const levels = assignLevels(ids, modules);
+    for (const members of groupBy(ids, (id) => `${modules.get(id).side} ${levels.get(id)}`).values()) {
+      const name = nameChunk(members.map((id) => modules.get(id)));
+      for (const id of members) chunks.set(id, name);
+    }
+  }
+  return chunks;
+}
+
+/** The entry points that load each module. One that needs most of the core, or follows one that does, loads all of it. */
+function findLoaders(modules, roots, core) {
+  const loadedBy = new Map([...modules.keys()].map((id) => [id, new Set(core.has(id) ? ["core"] : [])]));
+  const seen = new Set();
+  const visit = (entry, hadCore) => {
+    if (seen.has(`${entry} ${hadCore}`)) return;
+    seen.add(`${entry} ${hadCore}`);
+    const reached = [...reachFrom(entry, modules)];
+    const hasCore = hadCore || reached.filter((id) => core.has(id)).length > core.size / 2;
+    for (const id of reached) {
+      if (!hasCore || !core.has(id)) loadedBy.get(id).add(entry);
+      for (const lazy of modules.get(id).lazyImports) visit(lazy, hasCore);
+    }
+  };
+  for (const root of roots) visit(root, false);
+  return loadedBy;
+}
+
+function reachFrom(entry, modules) {
+  const reached = new Set([entry]);
+  for (const id of reached) for (const next of modules.get(id).imports) reached.add(next);
+  return reached;
+}
+
+/** An import of another side raises the level. Chunks of one side and level then import each other in one direction only. */
+function assignLevels(ids, modules) {
+  const levels = new Map(ids.map((id) => [id, 0]));
+  for (let isChanged = true; isChanged;) {
+    isChanged = false;
+    for (const id of ids) {
+      const { side, imports, path } = modules.get(id);
+      for (const imported of imports.filter((one) => levels.has(one))) {
+        const level = levels.get(imported) + (modules.get(imported).side === side ? 0 : 1);
+        if (level <= levels.get(id)) continue;
+        if (level > ids.length) throw new Error(`${path} depends on an import cycle between programs and the engine.`);
+        levels.set(id, level);
+        isChanged = true;
+      }
+    }
+  }
+  return levels;
+}
+
+/** A chunk lies in the innermost folder that has all its modules. Its name is its side and a hash of their paths. */
+function nameChunk(members) {
+  const paths = members.map(({ path }) => path);
+  let folder = posix.dirname(paths[0]);
+  while (folder !== "." && !paths.every((path) => path.startsWith(`${folder}/`))) folder = posix.dirname(folder);
+  return posix.join(
+    folder,
+    `${members[0].side}-${createHash("sha256").update(paths.toSorted().join()).digest("hex").slice(0, 8)}`,
+  );
+}
+
+function groupBy(items, keyOf) {
+  const groups = new Map();
+  for (const item of items) groups.set(keyOf(item), [...(groups.get(keyOf(item)) ?? []), item]);
+  return groups;
+}
