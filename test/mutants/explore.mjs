@@ -7,11 +7,10 @@ import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
-import prettier from "prettier";
+import { fileURLToPath } from "node:url";
 import { parse, parseDocument } from "yaml";
-import { catalogue, plant, root } from "./mutate.mjs";
-import { isWorker, serve, spread } from "./pool.mjs";
+import { isMain, spread } from "../pool.mjs";
+import { buildWithBug, catalogue, clean as fromClean, root, withBug } from "./mutate.mjs";
 
 /** What must come true of each bug, and of all of them. */
 const SEEDS_MAX = { E: 2_000, M: 2_000, H: 10_000 };
@@ -27,18 +26,17 @@ const HARD_MIN = 3;
 const tablePath = fileURLToPath(new URL("explore.json", import.meta.url));
 const table = JSON.parse(readFileSync(tablePath, "utf8"));
 process.chdir(root);
-const clean = await packageAt(root);
-if (isWorker) serve(judged);
-else await main();
+const clean = await loadPackage(fromClean);
+if (isMain(import.meta.url)) process.exitCode = (await main(process.argv.slice(2))) ? 0 : 1;
 
-async function main() {
-  const args = process.argv.slice(2);
+/** @returns {Promise<boolean>} true if all bugs were found as recorded. */
+export async function main(args) {
   const isFull = args.includes("--full");
   const wanted = args.filter((arg) => /^[AB]\d+$/.test(arg));
   const chosen = table.filter(({ id }) => wanted.length === 0 || wanted.includes(id));
   let failed = 0;
   const tasks = chosen.map(({ id }) => ({ id, isFull }));
-  await spread(import.meta.url, tasks, ({ problems, row: told }, { id }) => {
+  await spread(import.meta.url, judged, tasks, ({ problems, row: told }, { id }) => {
     const row = table.find((one) => one.id === id);
     const { difficulty, title } = catalogue.find((one) => one.id === id);
     if (problems.length > 0) failed++;
@@ -62,27 +60,26 @@ async function main() {
     console.log(`✗ ${components} components and ${hard} bugs marked H, not ${COMPONENTS_MIN} and ${HARD_MIN}`);
   }
   console.log(`${chosen.length} planted bugs, ${failed} failed`);
-  if (failed > 0) process.exitCode = 1;
+  return failed === 0;
 }
 
 /** What is wrong with a planted bug, and its row, with what was measured. */
-async function judged({ id, isFull }) {
+export async function judged({ id, isFull }) {
   const row = table.find((one) => one.id === id);
   const mutant = catalogue.find((one) => one.id === id);
-  const planted = plant(mutant);
+  const built = isFull ? await buildWithBug(mutant) : undefined;
   try {
-    const problems = await (isFull ? measure(row, mutant, planted.directory) : check(row, planted.directory));
+    const problems = await (isFull ? measure(row, mutant, built.directory) : check(row));
     return { problems, row };
   } catch (error) {
     return { problems: [String(error.stack ?? error)], row };
   } finally {
-    planted.remove();
+    built?.remove();
   }
 }
 
 /** What of a package this page calls by itself; the rest goes through its command line. */
-async function packageAt(directory) {
-  const from = (path) => import(pathToFileURL(join(directory, "dist", path)).href);
+async function loadPackage(from) {
   const { loadFile } = await from("cli/scenario-files.js");
   const { runScenario } = await from("lab/run/run-scenario.js");
   const { drawPlan } = await from("lab/explore/random-plan.js");
@@ -104,8 +101,8 @@ async function packageAt(directory) {
 }
 
 /** The recorded seed, and the kept failure. */
-async function check({ template, seed, corpus, fingerprint }, directory) {
-  const planted = await packageAt(directory);
+async function check({ id, template, seed, corpus, fingerprint }) {
+  const planted = await loadPackage(withBug(id));
   const problems = [];
   const expectFailure = (where, run, wantedPrint) => {
     if (run.fingerprint !== wantedPrint)
@@ -131,7 +128,7 @@ async function measure(row, mutant, directory) {
     return [];
   }
   const problems = [];
-  const planted = await packageAt(directory);
+  const planted = await loadPackage(withBug(row.id));
   const cli = (...command) => faultline(directory, command);
 
   // Find it.
@@ -218,6 +215,7 @@ function tamper(cli, stored, folder) {
 
 /** Puts what a person would add into the file that `shrink` wrote. */
 async function keep(path, mutant) {
+  const prettier = await import("prettier");
   const document = parseDocument(readFileSync(path, "utf8"));
   document.set("source", `planted bug: ${mutant.title} (${mutant.source})`);
   document.setIn(["found", "fixedBy"], "Never part of a release: test/mutants plants it.");

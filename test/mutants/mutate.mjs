@@ -1,60 +1,41 @@
-// Plants a bug from outside: a source replacement applied to a copy of the built package. Production code carries no switches.
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+// Plants a bug of the catalogue: in this process, or in a package of its own for checks that need a command line.
+import { cpSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { register } from "node:module";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
-import ts from "typescript";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { mutateSources, root } from "./catalogue.mjs";
 
-export const root = fileURLToPath(new URL("../../", import.meta.url));
-/** As the build compiles, as far as one file can tell. */
-const compilerOptions = {
-  rewriteRelativeImportExtensions: true,
-  allowImportingTsExtensions: true,
-  verbatimModuleSyntax: true,
-  isolatedModules: true,
-};
+export { catalogue, root } from "./catalogue.mjs";
 
-/** Copies the build, replaces one place of one source file, and returns where the mutated package is. */
-export function plant(mutant) {
+let hasHooks = false;
+
+/** Imports a file of dist, such as `lab/run/run-scenario.js`. */
+export function clean(path) {
+  return import(pathToFileURL(join(root, "dist", path)).href);
+}
+
+/** Returns a function like {@link clean} whose modules have the bug. They load once in a process, and no file is copied. */
+export function withBug(id) {
+  if (!hasHooks) register("./hooks.mjs", import.meta.url);
+  hasHooks = true;
+  return (path) => import(`${pathToFileURL(join(root, "dist", path)).href}?mutant=${id}`);
+}
+
+/** Builds a package that has the bug. */
+export async function buildWithBug(mutant) {
+  const { build } = await import("../../scripts/build.mjs");
+  const sources = mutateSources(mutant);
   const directory = mkdtempSync(join(tmpdir(), `faultline-mutant-${mutant.id}-`));
-  // What runs; types and maps are most of it.
-  const isRun = (path) => !/\.(d\.ts|map)$/.test(path);
-  cpSync(join(root, "dist"), join(directory, "dist"), { recursive: true, filter: isRun });
+  await build(join(directory, "dist"), sources);
   for (const name of ["package.json", "scenarios", "vendor"])
     cpSync(join(root, name), join(directory, name), { recursive: true });
   symlinkSync(join(root, "node_modules"), join(directory, "node_modules"));
-  const sources = new Map();
-  for (const { file, find, replace } of mutant.changes) {
-    const source = sources.get(file) ?? readFileSync(join(root, "src", file), "utf8");
-    const parts = source.split(find);
-    if (parts.length !== 2) {
-      rmSync(directory, { recursive: true, force: true });
-      throw new Error(
-        `${mutant.id}: the text to replace stands ${parts.length - 1} times in src/${file}; it must stand once:\n${find}`,
-      );
-    }
-    sources.set(file, parts.join(replace));
-  }
-  for (const [file, source] of sources) {
-    const { outputText, diagnostics } = ts.transpileModule(source, {
-      fileName: file,
-      reportDiagnostics: true,
-      compilerOptions: { ...compilerOptions, target: ts.ScriptTarget.ES2023, module: ts.ModuleKind.ESNext },
-    });
-    if (diagnostics?.length)
-      throw new Error(
-        `${mutant.id}: the mutated source does not parse: ${ts.flattenDiagnosticMessageText(diagnostics[0].messageText, "\n")}`,
-      );
-    const target = join(directory, "dist", file.replace(/\.ts$/, ".js"));
-    mkdirSync(dirname(target), { recursive: true });
-    writeFileSync(target, outputText);
-  }
   return { directory, remove: () => rmSync(directory, { recursive: true, force: true }) };
 }
 
-/** The runner of a package directory: `run(scenarioPath, seed)` → RunResult. */
-export async function runnerOf(directory) {
-  const from = (path) => import(pathToFileURL(join(directory, "dist", path)).href);
+/** Returns `run(scenarioPath, seed)` → RunResult. @param from  {@link clean}, or the result of {@link withBug}. */
+export async function runnerOf(from) {
   const { loadScenarios } = await from("cli/scenario-files.js");
   const { runScenario } = await from("lab/run/run-scenario.js");
   const loaded = new Map();
@@ -64,8 +45,6 @@ export async function runnerOf(directory) {
     return result;
   };
 }
-
-export const catalogue = JSON.parse(readFileSync(new URL("catalogue.json", import.meta.url), "utf8"));
 
 /** Seeds a difficulty may take. */
 export const SEEDS_MAX = { E: 500, M: 500, H: 5_000 };

@@ -2,14 +2,13 @@
 // checkout. For a change that makes every seed another run. SEEDS sets the number of seeds. Takes about half an hour.
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
+import { isMain, spread } from "../pool.mjs";
 import { catalogue, root } from "./mutate.mjs";
-import { isWorker, serve, spread } from "./pool.mjs";
 
 const SEEDS = Number(process.env.SEEDS ?? 300);
 const SHARE_MIN = 0.8;
 
-if (isWorker) serve(compare);
-else await main();
+if (isMain(import.meta.url)) await main();
 
 async function main() {
   const [base, ...wanted] = process.argv.slice(2);
@@ -21,7 +20,7 @@ async function main() {
   const ids = wanted.length > 0 ? wanted : catalogue.map(({ id }) => id);
   const tasks = ids.map((id) => ({ id, base: resolve(base) }));
   let failed = 0;
-  await spread(import.meta.url, tasks, ({ now, before }, { id }) => {
+  await spread(import.meta.url, compare, tasks, ({ now, before }, { id }) => {
     const isGood = now > 0 && now >= SHARE_MIN * (before ?? SEEDS);
     if (!isGood) failed++;
     console.log(
@@ -33,7 +32,7 @@ async function main() {
 }
 
 /** The base runs only if it can have caught too many. */
-async function compare({ id, base }) {
+export async function compare({ id, base }) {
   const now = await caughtIn(root, id);
   return { now, before: now >= SHARE_MIN * SEEDS ? undefined : await caughtIn(base, id) };
 }
@@ -42,9 +41,10 @@ async function compare({ id, base }) {
 async function caughtIn(checkout, id) {
   const tools = await import(pathToFileURL(join(checkout, "test/mutants/mutate.mjs")).href);
   const mutant = tools.catalogue.find((one) => one.id === id);
-  const planted = tools.plant(mutant);
+  // Release 0.2.0 plants a bug in a copy of its build.
+  const copy = tools.plant?.(mutant);
   try {
-    const run = await tools.runnerOf(planted.directory);
+    const run = await tools.runnerOf(copy?.directory ?? tools.withBug(id));
     let count = 0;
     for (let seed = 1; seed <= SEEDS; seed++) {
       const violated = tools.violatedBy(await run(mutant.scenario, seed));
@@ -52,6 +52,6 @@ async function caughtIn(checkout, id) {
     }
     return count;
   } finally {
-    planted.remove();
+    copy?.remove();
   }
 }

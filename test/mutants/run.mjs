@@ -1,21 +1,22 @@
 // `node test/mutants/run.mjs`: each planted bug is caught at its recorded seed, the unmutated build is clean there.
 // `… --search [B01 …]`: looks for the first catching seed and records it, running the unmutated build on every seed up to it.
 import { writeFileSync } from "node:fs";
-import { catalogue, plant, root, runnerOf, SEEDS_MAX, violatedBy } from "./mutate.mjs";
-import { isWorker, serve, spread } from "./pool.mjs";
+import { isMain, spread } from "../pool.mjs";
+import { catalogue, clean, runnerOf, SEEDS_MAX, violatedBy, withBug } from "./mutate.mjs";
 
-if (isWorker) await work();
-else await main();
+const cleanSeeds = new Map();
 
-async function main() {
-  const args = process.argv.slice(2);
+if (isMain(import.meta.url)) process.exitCode = (await main(process.argv.slice(2))) ? 0 : 1;
+
+/** @returns {Promise<boolean>} true if all bugs were caught. */
+export async function main(args) {
   const isSearch = args.includes("--search");
   const wanted = args.filter((arg) => /^[A-Z]\d+$/.test(arg));
   const chosen = catalogue.filter(({ id }) => wanted.length === 0 || wanted.includes(id));
   let passed = 0;
   let failed = 0;
   const tasks = chosen.map(({ id }) => ({ id, isSearch }));
-  await spread(import.meta.url, tasks, ({ isGood, text, found }, { id }) => {
+  await spread(import.meta.url, work, tasks, ({ isGood, text, found }, { id }) => {
     if (isGood) passed++;
     else failed++;
     console.log(`${isGood ? "✓" : "✗"} ${text}`);
@@ -27,29 +28,21 @@ async function main() {
     writeFileSync(new URL("catalogue.json", import.meta.url), `${JSON.stringify(catalogue, null, 2)}\n`);
   });
   console.log(`${passed} passed, ${failed} failed`);
-  if (failed > 0) process.exitCode = 1;
+  return failed === 0;
 }
 
-async function work() {
-  const clean = await runnerOf(root);
-  const cleanSeeds = new Map();
-  const isClean = async (scenario, seed) => {
-    const key = `${scenario} ${seed}`;
-    if (!cleanSeeds.has(key)) {
-      const result = await clean(scenario, seed);
-      cleanSeeds.set(key, { outcome: result.outcome, violated: violatedBy(result) });
-    }
-    return cleanSeeds.get(key);
-  };
-  serve(async ({ id, isSearch }) => {
-    const mutant = catalogue.find((one) => one.id === id);
-    const planted = plant(mutant);
-    try {
-      return await (isSearch ? search : check)(mutant, await runnerOf(planted.directory), isClean);
-    } finally {
-      planted.remove();
-    }
-  });
+export async function work({ id, isSearch }) {
+  const mutant = catalogue.find((one) => one.id === id);
+  return (isSearch ? search : check)(mutant, await runnerOf(withBug(id)));
+}
+
+async function isClean(scenario, seed) {
+  const key = `${scenario} ${seed}`;
+  if (!cleanSeeds.has(key)) {
+    const result = await (await runnerOf(clean))(scenario, seed);
+    cleanSeeds.set(key, { outcome: result.outcome, violated: violatedBy(result) });
+  }
+  return cleanSeeds.get(key);
 }
 
 /** What is told of a mutant; `found` is what a search records of it. */
@@ -57,7 +50,7 @@ function report(isGood, text, found) {
   return { isGood, text, found };
 }
 
-async function check(mutant, run, isClean) {
+async function check(mutant, run) {
   const { id, scenario, seed, caughtBy, title } = mutant;
   if (seed === undefined) return report(false, `${id} ${title}: no seed is recorded that catches it`);
   const found = violatedBy(await run(scenario, seed));
@@ -69,7 +62,7 @@ async function check(mutant, run, isClean) {
   );
 }
 
-async function search(mutant, run, isClean) {
+async function search(mutant, run) {
   const { id, scenario, caughtBy, difficulty, title } = mutant;
   const began = performance.now();
   for (let seed = 1; seed <= SEEDS_MAX[difficulty]; seed++) {

@@ -3,40 +3,31 @@
 // scenario of its own is about a failure that the explorer found and shrank, at the seed it was kept with.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { pathToFileURL } from "node:url";
-import { catalogue, plant, root } from "./mutate.mjs";
-import { isWorker, serve, spread } from "./pool.mjs";
+import { isMain, spread } from "../pool.mjs";
+import { catalogue, root, withBug } from "./mutate.mjs";
 
 const RECORDS_MAX = 40;
 
-if (isWorker) serve(problemsOf);
-else await main();
+if (isMain(import.meta.url)) process.exitCode = (await main(process.argv.slice(2))) ? 0 : 1;
 
-async function main() {
-  const wanted = process.argv.slice(2);
+/** @returns {Promise<boolean>} true if all slices are as expected. */
+export async function main(wanted) {
+  let isGood = true;
   const expectations = JSON.parse(readFileSync(new URL("why-expectations.json", import.meta.url), "utf8"));
   const chosen = expectations.filter(({ id }) => wanted.length === 0 || wanted.includes(id));
-  await spread(import.meta.url, chosen, (problems, { id, scenario }) => {
+  await spread(import.meta.url, problemsOf, chosen, (problems, { id, scenario }) => {
     const { title } = catalogue.find((one) => one.id === id);
     const where = scenario === undefined ? "" : `, as ${scenario} has it`;
     console.log(`${problems.length === 0 ? "✓" : "✗"} ${id} ${title}${where}`);
     for (const problem of problems) console.log(`    ${problem}`);
-    if (problems.length > 0) process.exitCode = 1;
+    if (problems.length > 0) isGood = false;
   });
+  return isGood;
 }
 
-async function problemsOf(expected) {
-  const mutant = catalogue.find(({ id }) => id === expected.id);
-  const planted = plant(mutant);
-  try {
-    return await check(planted.directory, { ...mutant, ...expected }, expected);
-  } finally {
-    planted.remove();
-  }
-}
-
-async function check(directory, { scenario, seed: recorded }, expected) {
-  const from = (path) => import(pathToFileURL(join(directory, "dist", path)).href);
+export async function problemsOf(expected) {
+  const { scenario, seed: recorded } = { ...catalogue.find(({ id }) => id === expected.id), ...expected };
+  const from = withBug(expected.id);
   const { loadScenarios } = await from("cli/scenario-files.js");
   const { runScenario } = await from("lab/run/run-scenario.js");
   const { whySlice } = await from("trace/why/slice.js");

@@ -2,9 +2,9 @@
 // settings seeds draw, one seed of every template after the other, until a run fails that passes without the bug.
 import { appendFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
-import { catalogue, plant, root, violatedBy } from "../mutants/mutate.mjs";
-import { isWorker, serve, spread } from "../mutants/pool.mjs";
+import { fileURLToPath } from "node:url";
+import { catalogue, clean, root, violatedBy, withBug } from "../mutants/mutate.mjs";
+import { spread } from "../pool.mjs";
 
 const TEMPLATES = "scenarios/random";
 const recordedPath = fileURLToPath(new URL("planted.json", import.meta.url));
@@ -14,11 +14,10 @@ const CI_RUNS = 100;
 /** A bug that was found in so many shows itself often. */
 const FREQUENT_RUNS = 10;
 
-if (isWorker)
-  serve(async ({ id, runs, found }) => {
-    const again = found === undefined ? undefined : await check(id, found);
-    return again ?? search(id, runs);
-  });
+export async function work({ id, runs, found }) {
+  const again = found === undefined ? undefined : await check(id, found);
+  return again ?? search(id, runs);
+}
 
 /**
  * Looks for the sampled bugs, and records where each was found first; in CI it only makes some of the recorded runs again.
@@ -44,7 +43,7 @@ export async function findPlanted({ runs, ciBugs }, { isCi, log }) {
   const tasks = (isCi ? quick : sample)
     .filter(({ id }) => !rows.has(id))
     .map((bug) => (isCi ? { id: bug.id, runs: CI_RUNS, found: before(bug) } : { id: bug.id, runs }));
-  await spread(import.meta.url, tasks, (row) => {
+  await spread(import.meta.url, work, tasks, (row) => {
     rows.set(row.id, row);
     if (!isCi) appendFileSync(log, `${JSON.stringify(row)}\n`);
     console.log(lineOf(row));
@@ -64,9 +63,8 @@ function lineOf({ id, template, seed, runs, by }) {
   return `✓ ${id} ${title}: found by ${by.join(" ")} in run ${String(runs)}, ${template} seed ${seed}`;
 }
 
-/** The templates of a package directory, each as a function from a seed to the rules that its run violates. */
-async function templatesOf(directory) {
-  const from = (path) => import(pathToFileURL(join(directory, "dist", path)).href);
+/** The templates of a package, each as a function from a seed to the rules that its run violates. */
+async function templatesOf(from) {
   const { loadFile } = await from("cli/scenario-files.js");
   const { runScenario } = await from("lab/explore/drawn.js");
   const names = readdirSync(join(root, TEMPLATES)).filter((name) => name.endsWith(".yaml"));
@@ -82,34 +80,24 @@ async function templatesOf(directory) {
 
 /** The first run that fails with the bug and passes without it. */
 async function search(id, runsMax) {
-  const clean = await templatesOf(root);
-  const planted = plant(catalogue.find((bug) => bug.id === id));
-  try {
-    const templates = await templatesOf(planted.directory);
-    let runs = 0;
-    for (let seed = 1; runs < runsMax; seed++)
-      for (const [i, { template, violated }] of templates.entries()) {
-        if (runs++ >= runsMax) break;
-        const by = await violated(String(seed));
-        if (by.length > 0 && (await clean[i].violated(String(seed))).length === 0)
-          return { id, template, seed: String(seed), runs, by };
-      }
-    return { id, runs: runsMax };
-  } finally {
-    planted.remove();
-  }
+  const unmutated = await templatesOf(clean);
+  const templates = await templatesOf(withBug(id));
+  let runs = 0;
+  for (let seed = 1; runs < runsMax; seed++)
+    for (const [i, { template, violated }] of templates.entries()) {
+      if (runs++ >= runsMax) break;
+      const by = await violated(String(seed));
+      if (by.length > 0 && (await unmutated[i].violated(String(seed))).length === 0)
+        return { id, template, seed: String(seed), runs, by };
+    }
+  return { id, runs: runsMax };
 }
 
 /** The recorded run, if it still fails with the bug and passes without it. */
 async function check(id, { template, seed, runs }) {
-  const planted = plant(catalogue.find((bug) => bug.id === id));
-  const inRun = async (directory) =>
-    (await templatesOf(directory)).find((one) => one.template === template)?.violated(seed) ?? [];
-  try {
-    const by = await inRun(planted.directory);
-    const isFound = by.length > 0 && (await inRun(root)).length === 0;
-    return isFound ? { id, template, seed, runs, by } : undefined;
-  } finally {
-    planted.remove();
-  }
+  const inRun = async (from) =>
+    (await templatesOf(from)).find((one) => one.template === template)?.violated(seed) ?? [];
+  const by = await inRun(withBug(id));
+  const isFound = by.length > 0 && (await inRun(clean)).length === 0;
+  return isFound ? { id, template, seed, runs, by } : undefined;
 }

@@ -1,19 +1,18 @@
-// The soak: many seeds of many scenarios, in two processes. It continues where an earlier run of the same build stopped.
+// The soak: many seeds of many scenarios, on all processors. It continues where an earlier run of the same build stopped.
 // `npm run soak -- [--area receipts] [--only NAME] [--ci]`; without an area it runs all of plan.json.
-import { fork } from "node:child_process";
 import { createHash } from "node:crypto";
 import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
+import { parseArgs } from "node:util";
+import { isMain, spread } from "../pool.mjs";
 import { REGRESS_SEEDS } from "../regress/seeds.mjs";
 
-const WORKERS = 2;
 /** Seeds of an entry with `--ci`, unless it has `ciSeeds`. */
 const CI_SEEDS = 2;
 const root = new URL("../../", import.meta.url);
 
-if (process.send === undefined) await main();
-else await work();
+if (isMain(import.meta.url)) process.exitCode = (await main(process.argv.slice(2))) ? 0 : 1;
 
 /** One run: an entry of the plan and a seed. */
 function tasksOf(plan, { isCi, only }) {
@@ -46,8 +45,10 @@ function entriesOf({ name, folders, ...rest }) {
   );
 }
 
-async function main() {
-  const { values } = (await import("node:util")).parseArgs({
+/** @returns {Promise<boolean>} true if all runs passed. */
+export async function main(args) {
+  const { values } = parseArgs({
+    args,
     options: {
       area: { type: "string" },
       ci: { type: "boolean", default: false },
@@ -56,14 +57,17 @@ async function main() {
   });
   const areas = JSON.parse(readFileSync(new URL("plan.json", import.meta.url), "utf8"));
   const names = values.area === undefined ? Object.keys(areas) : [values.area];
+  let failed = 0;
   for (const name of names) {
     if (areas[name] === undefined)
       throw new Error(`There is no area "${name}". The areas are ${Object.keys(areas).join(", ")}.`);
     if (names.length > 1) console.log(`\n${name}`);
-    await soakArea(name, areas[name], values);
+    failed += await soakArea(name, areas[name], values);
   }
+  return failed === 0;
 }
 
+/** @returns {Promise<number>} the number of failures. */
 async function soakArea(area, entries, values) {
   const plan = entries.flatMap((entry) =>
     entry.folders === undefined ? (entry.scenario === undefined ? [] : [entry]) : entriesOf(entry),
@@ -81,23 +85,23 @@ async function soakArea(area, entries, values) {
     `${String(tasks.length)} runs, ${String(tasks.length - open.length)} already done by this build (${build}); log ${log}`,
   );
   const startedAt = Date.now();
-  await runAll(open, (row) => {
+  await spread(import.meta.url, runOne, open, (row) => {
     done.set(keyOf(row), row);
     appendFileSync(log, `${JSON.stringify(row)}\n`);
     if (row.exitCode !== 0) console.log(`✗ ${row.name} seed ${row.seed}: ${row.outcome}: ${row.why}`);
   });
-  if (tasks.length > 0 && table(plan, tasks, done, (Date.now() - startedAt) / 1_000) > 0) process.exitCode = 1;
+  let failed = tasks.length > 0 ? table(plan, tasks, done, (Date.now() - startedAt) / 1_000) : 0;
   for (const { module, ...entry } of entries.filter(
     (one) => one.module !== undefined && one.name.includes(values.only ?? ""),
   )) {
     const { soak } = await import(new URL(module, import.meta.url).href);
-    if ((await soak(entry, { isCi: values.ci })) > 0) process.exitCode = 1;
+    failed += await soak(entry, { isCi: values.ci });
   }
   const planted = entries.find(({ name, runs }) => runs !== undefined && (values.only ?? name) === name);
-  if (planted === undefined) return;
+  if (planted === undefined) return failed;
   const { findPlanted } = await import("./planted.mjs");
   const missed = await findPlanted(planted, { isCi: values.ci, log: log.replace(".jsonl", "-planted.jsonl") });
-  if (missed > 0) process.exitCode = 1;
+  return failed + missed;
 }
 
 function keyOf({ name, seed }) {
@@ -118,32 +122,6 @@ function buildHash() {
   add(fileURLToPath(new URL("scenarios", root)), /\.(yaml|ts)$/);
   hash.update(readFileSync(new URL("plan.json", import.meta.url)));
   return hash.digest("hex").slice(0, 12);
-}
-
-function runAll(tasks, onRow) {
-  return new Promise((resolve, reject) => {
-    const queue = [...tasks];
-    let busy = 0;
-    const next = (worker) => {
-      const task = queue.shift();
-      if (task === undefined) worker.disconnect();
-      else worker.send(task);
-    };
-    for (let i = 0; i < Math.min(WORKERS, tasks.length); i++) {
-      const worker = fork(fileURLToPath(import.meta.url));
-      busy++;
-      worker.on("message", (row) => {
-        onRow(row);
-        next(worker);
-      });
-      worker.on("exit", (code) => {
-        if (code !== 0) reject(new Error(`A worker ended with ${String(code)}.`));
-        else if (--busy === 0) resolve();
-      });
-      next(worker);
-    }
-    if (tasks.length === 0) resolve();
-  });
 }
 
 function table(plan, tasks, done, seconds) {
@@ -168,7 +146,7 @@ function table(plan, tasks, done, seconds) {
   return failed === 0 ? 0 : 1;
 }
 
-async function work() {
+export async function runOne({ entry, seed }) {
   const dist = new URL("dist/", root);
   const [{ loadFile }, { runScenario }, { drawPlan }, { patchScenario }, { Rng }] = await Promise.all(
     [
@@ -180,43 +158,37 @@ async function work() {
     ].map((path) => import(new URL(path, dist).href)),
   );
   process.chdir(fileURLToPath(root));
-  process.on("message", ({ entry, seed }) => {
-    void runOne(entry, seed).then((row) => process.send(row));
-  });
-
-  async function runOne(entry, seed) {
-    const startedAt = Date.now();
-    try {
-      const [loaded] = await loadFile(`scenarios/${entry.scenario}.yaml`);
-      // As `sweep --plans random` has it: drawn faults in place of those that are written.
-      const input =
-        entry.plans === "random" ? drawPlan(loaded, seed) : patchScenario(loaded.input, drawn(entry, seed, Rng));
-      const { result } = await runScenario(input, { seed });
-      const judged = result.verdicts.reduce((sum, verdict) => sum + verdict.judged, 0);
-      const odd = oddFigures(result, entry.figures ?? {});
-      const isOdd = result.exitCode === 0 && odd !== "";
-      return {
-        name: entry.name,
-        seed,
-        exitCode: isOdd ? 1 : result.exitCode,
-        outcome: isOdd ? "figures" : result.outcome,
-        digest: result.digest,
-        judged,
-        wallMs: Date.now() - startedAt,
-        why: isOdd ? odd : whyOf(result),
-      };
-    } catch (error) {
-      return {
-        name: entry.name,
-        seed,
-        exitCode: 70,
-        outcome: "internal-error",
-        digest: "",
-        judged: 0,
-        wallMs: Date.now() - startedAt,
-        why: String(error.stack ?? error),
-      };
-    }
+  const startedAt = Date.now();
+  try {
+    const [loaded] = await loadFile(`scenarios/${entry.scenario}.yaml`);
+    // As `sweep --plans random` has it: drawn faults in place of those that are written.
+    const input =
+      entry.plans === "random" ? drawPlan(loaded, seed) : patchScenario(loaded.input, drawn(entry, seed, Rng));
+    const { result } = await runScenario(input, { seed });
+    const judged = result.verdicts.reduce((sum, verdict) => sum + verdict.judged, 0);
+    const odd = oddFigures(result, entry.figures ?? {});
+    const isOdd = result.exitCode === 0 && odd !== "";
+    return {
+      name: entry.name,
+      seed,
+      exitCode: isOdd ? 1 : result.exitCode,
+      outcome: isOdd ? "figures" : result.outcome,
+      digest: result.digest,
+      judged,
+      wallMs: Date.now() - startedAt,
+      why: isOdd ? odd : whyOf(result),
+    };
+  } catch (error) {
+    return {
+      name: entry.name,
+      seed,
+      exitCode: 70,
+      outcome: "internal-error",
+      digest: "",
+      judged: 0,
+      wallMs: Date.now() - startedAt,
+      why: String(error.stack ?? error),
+    };
   }
 }
 

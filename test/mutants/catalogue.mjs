@@ -1,0 +1,23 @@
+// The planted bugs. Each replaces text in sources, so production code carries no switches.
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+
+export const root = fileURLToPath(new URL("../../", import.meta.url));
+
+export const catalogue = JSON.parse(readFileSync(new URL("catalogue.json", import.meta.url), "utf8"));
+
+/** @returns {Map<string, string>} The sources that a bug changes, by absolute path. */
+export function mutateSources({ id, changes }) {
+  const sources = new Map();
+  for (const { file, find, replace } of changes) {
+    const path = join(root, "src", file);
+    const parts = (sources.get(path) ?? readFileSync(path, "utf8")).split(find);
+    if (parts.length !== 2)
+      throw new Error(
+        `${id}: the text to replace stands ${parts.length - 1} times in src/${file}; it must stand once:\n${find}`,
+      );
+    sources.set(path, parts.join(replace));
+  }
+  return sources;
+}
