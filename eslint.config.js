@@ -13,7 +13,7 @@ const OLD_VOCABULARY = [
 ];
 
 /** Rooms whose code may run in a simulation: one seed must decide everything that happens in them. */
-const SIMULATED_ROOMS = ["system/components", "system/programs", "sim", "lab/checkers", "lab/workloads"].map(
+const SIMULATED_ROOMS = ["system/components", "system/programs", "sim", "history", "lab/checkers", "packs"].map(
   (room) => `src/${room}/**/*.ts`,
 );
 

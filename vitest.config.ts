@@ -29,7 +29,7 @@ const REAL = [
   // Long searches, and pages of whole incidents.
   "test/system/raft/{raft-chaos,log-compaction}.test.ts",
   "test/lab/report/{build-diff,write-report}.test.ts",
-  "test/lab/checkers/linear/search.test.ts",
+  "test/history/search.test.ts",
   "test/lab/explore/own-faults.test.ts",
   "test/system/circuit-breaker/breaker-model.test.ts",
   "test/system/lock/{forgetful-server,one-server-model}.test.ts",

@@ -256,7 +256,7 @@ function checksPage(checkers, schema) {
       '  - { leader-exists: { bound: "5s" } } # one with another bound',
       "```",
     ].join("\n"),
-    "`all` means every built-in rule, also within a list. `no-uncaught-exception` always runs. [The guide](guide.md#your-own-rule) defines rules in code.",
+    "`all` means every rule that applies to the programs of the run, also within a list: the rules of Raft judge only programs that record Raft. `no-uncaught-exception` always runs. [The guide](guide.md#your-own-rule) defines rules in code.",
     table(
       ["verdict", "meaning", "exit code"],
       [
@@ -533,15 +533,15 @@ function page(blocks) {
 }
 
 if (process.argv[1] !== undefined && resolve(process.argv[1]) === fileURLToPath(import.meta.url)) {
-  const { FAULT_KINDS } = await import("../dist/sim/faults/registry.js");
-  const { scenarioSchema } = await import("../dist/lab/scenario/model.js");
-  const { knownCheckers } = await import("../dist/lab/packs/packs.js");
+  const { builtInFaultKinds } = await import("../dist/sim/faults/registry.js");
+  const { currentScenarioSchema } = await import("../dist/lab/scenario/model.js");
+  const { knownCheckers } = await import("../dist/lab/catalog/catalog.js");
   const { exampleHearing } = await import("../dist/sim/faults/hearing.js");
-  const { knownNames } = await import("../dist/lab/run/known-names.js");
+  const { knownNames } = await import("../dist/lab/catalog/known-names.js");
   const pages = referencePages({
     known: knownNames(),
-    faultKinds: FAULT_KINDS,
-    scenarioSchema,
+    faultKinds: builtInFaultKinds(),
+    scenarioSchema: currentScenarioSchema(),
     checkers: knownCheckers(),
     hearingOf: exampleHearing,
   });

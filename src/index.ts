@@ -14,11 +14,19 @@ export type { HostedOptions, HostedProgram, Observe } from "./sim/node/loader/ho
 export { rpc } from "./system/programs/rpc/rpc.ts";
 export type { Rpc, RpcHandlers, RpcOptions, RpcResult, RpcService, RpcTimes } from "./system/programs/rpc/rpc.ts";
 export { RpcRefusal } from "./system/programs/rpc/protocol.ts";
-export { registerProgram } from "./lab/run/programs.ts";
 
 // Scenarios: a cluster, what its clients do, what breaks, what must hold.
 export { at, defineScenario } from "./lab/scenario/dsl.ts";
 export * from "./sim/faults/kinds.ts";
+export {
+  ofdDuplicateDelivery,
+  ofdFails,
+  ofdSlow,
+  ofdTimeoutAfterAccept,
+  redisDown,
+  redisFailover,
+  redisSlow,
+} from "./packs/compat.ts";
 // Kinds of faults of your own.
 export { defineFault } from "./lab/scenario/define-fault.ts";
 export type { FaultContext, FaultDefinition } from "./sim/faults/fault.ts";
@@ -35,52 +43,49 @@ export { patchScenario } from "./lab/scenario/patch.ts";
 export type { ScenarioPatch } from "./lab/scenario/patch.ts";
 export { ScenarioError } from "./lab/scenario/problems.ts";
 export type { Problem } from "./lab/scenario/problems.ts";
-export { registerWorkload } from "./lab/run/workloads.ts";
-export type { ClientConfig, Workload } from "./lab/workloads/definition.ts";
+export type { ClientConfig, Workload } from "./lab/pack/workload.ts";
 
 // Checkers: what must hold.
-export { defineChecker } from "./lab/checkers/checker.ts";
+export { defineChecker } from "./packs/compat.ts";
 export { defineInvariant } from "./lab/checkers/define-invariant.ts";
-export type { NodeStates } from "./lab/checkers/define-invariant.ts";
-export type { Checker, CheckerContext, CheckerFold, CheckerOptions } from "./lab/checkers/checker.ts";
-export { registerChecker } from "./lab/run/checks.ts";
+export type { NodeStates } from "./trace/state-table.ts";
+export type { Checker, CheckerContext, CheckerOptions } from "./packs/compat.ts";
+export type { CheckerFold } from "./lab/checkers/checker.ts";
+export { defineView } from "./lab/checkers/views/views.ts";
+export type { View } from "./lab/checkers/views/views.ts";
+
+// Packs: everything about one subject. Single parts can have a name for scenario files, too.
+export { definePack, registerChecker, registerProgram, registerWorkload } from "./lab/catalog/register.ts";
+export type { PackDefinition } from "./lab/catalog/register.ts";
+export type { Caveat, Pack } from "./lab/pack/pack.ts";
+export type { ProgramDefinition as PackProgram } from "./lab/pack/program.ts";
+export type { DecodedMessage, Decoder } from "./trace/decoder.ts";
 
 // Histories: what clients saw, judged by itself, wherever it comes from.
-export { checkLinearizable } from "./lab/checkers/linear/check.ts";
-export type { LinearizabilityOptions } from "./lab/checkers/linear/check.ts";
-export type {
-  Counterexample,
-  Layer,
-  LinearizabilityResult,
-  LinearizabilityVerdict,
-} from "./lab/checkers/linear/result.ts";
-export type { History, Operation, Value } from "./lab/checkers/linear/operation.ts";
-export type { Access, Model } from "./lab/checkers/linear/model.ts";
-export { casRegister, register } from "./lab/checkers/linear/register-model.ts";
-export type { RegisterOp } from "./lab/checkers/linear/register-model.ts";
-export { kv } from "./lab/checkers/linear/kv-model.ts";
-export type { KvOp } from "./lab/checkers/linear/kv-model.ts";
-export { multiRegister } from "./lab/checkers/linear/multi-register-model.ts";
-export type { MicroOp, TransactionOp } from "./lab/checkers/linear/multi-register-model.ts";
-export { fencedLock, fencedResource, leaderRegister, mutex, ownedLock } from "./lab/checkers/linear/lock-models.ts";
-export type {
-  FencedLockOp,
-  FencedResourceOp,
-  LeaderOp,
-  MutexOp,
-  OwnedLockOp,
-} from "./lab/checkers/linear/lock-models.ts";
-export { importHistory } from "./lab/checkers/linear/import-history.ts";
-export type { HistoryFormat } from "./lab/checkers/linear/import-history.ts";
-export type { KnossosOp, KnossosType } from "./lab/checkers/linear/import-knossos.ts";
-export { HistoryFormatError } from "./lab/checkers/linear/history-format-error.ts";
+export { checkLinearizable } from "./history/check.ts";
+export type { LinearizabilityOptions } from "./history/check.ts";
+export type { Counterexample, Layer, LinearizabilityResult, LinearizabilityVerdict } from "./history/result.ts";
+export type { History, Operation, Value } from "./history/operation.ts";
+export type { Access, Model } from "./history/model.ts";
+export { casRegister, register } from "./history/register-model.ts";
+export type { RegisterOp } from "./history/register-model.ts";
+export { kv } from "./history/kv-model.ts";
+export type { KvOp } from "./history/kv-model.ts";
+export { multiRegister } from "./history/multi-register-model.ts";
+export type { MicroOp, TransactionOp } from "./history/multi-register-model.ts";
+export { fencedLock, fencedResource, leaderRegister, mutex, ownedLock } from "./history/lock-models.ts";
+export type { FencedLockOp, FencedResourceOp, LeaderOp, MutexOp, OwnedLockOp } from "./history/lock-models.ts";
+export { importHistory } from "./history/import-history.ts";
+export type { HistoryFormat } from "./history/import-history.ts";
+export type { KnossosOp, KnossosType } from "./history/import-knossos.ts";
+export { HistoryFormatError } from "./history/history-format-error.ts";
 
 // The settings of a project: faultline.config.ts.
 export { defineConfig } from "./cli/config/define-config.ts";
 export type { Config } from "./cli/config/config-schema.ts";
 
 // Runs: one scenario and one seed, judged.
-export { runScenario } from "./lab/explore/drawn.ts";
+export { runScenario } from "./lab/run/run-scenario.ts";
 export type { FinishedRun, RunOptions } from "./lab/run/run-scenario.ts";
 export type { TraceRecord } from "./trace/record.ts";
 export type { RunResult } from "./trace/result.ts";

@@ -31,8 +31,21 @@ const SIM = ["sim", KERNEL, TCP, PATCHES, NODE_API, LOADER];
 /** Redis's own Lua for the program `redis`: an engine that knows nothing of simulations, and has to read its binary. */
 const LUA = "system/lua";
 const SYSTEM = [PORTS, ...COMPONENTS, LUA, "system/programs", "system/programs/protocols"];
-const LAB_BELOW_RUN = ["lab/scenario", "lab/programs", "lab/workloads", "lab/checkers", "lab/report"];
-const PACK_NEEDS = [PORTS, TRACE, "sim", "sim/faults", ...LAB_BELOW_RUN];
+const HISTORY = "history";
+const LAB_BELOW_RUN = ["lab/scenario", "lab/pack", "lab/checkers", "lab/report", "lab/catalog"];
+
+/** Each pack, and the packs on whose records its rules depend. */
+const PACKS: Readonly<Record<string, readonly string[]>> = {
+  breakers: [],
+  ha: ["breakers", "locks"],
+  http: [],
+  "hybrid-clocks": [],
+  locks: [],
+  receipts: ["breakers", "ha", "hybrid-clocks", "locks"],
+  redis: [],
+};
+const PACK_ROOMS = Object.keys(PACKS).map((name) => `packs/${name}`);
+const PACK_NEEDS = [...SYSTEM, TRACE, HISTORY, "sim", TCP, "sim/faults", "lab/scenario", "lab/pack", "lab/checkers"];
 
 /** Who may import whom. What is not here may not be. */
 export const ROOMS: readonly Room[] = [
@@ -66,17 +79,40 @@ export const ROOMS: readonly Room[] = [
   { room: LOADER, mayImport: [PORTS, NODE_API, PATCHES, KERNEL, "sim"] },
 
   // The lab: breaks that world and judges what happens.
-  { room: "lab/workloads", mayImport: [PORTS, "system/programs/protocols", TRACE], packages: ["zod"] },
-  { room: "lab/programs", mayImport: [PORTS, ...COMPONENTS, "system/programs", "lab/scenario"], packages: ["zod"] },
-  { room: "lab/checkers", mayImport: [TRACE], packages: [] },
-  { room: "lab/report", mayImport: [TRACE] },
+  { room: HISTORY, mayImport: [], packages: [] },
+  { room: "lab/checkers", mayImport: [TRACE, HISTORY], packages: [] },
+  { room: "lab/report", mayImport: [TRACE, "lab/pack", "lab/catalog"] },
   { room: "lab/scenario", mayImport: [KERNEL, PATCHES, "sim/faults", LOADER, TRACE] },
-  // What a pack is, and the list of packs. Whoever reads the list cannot import a pack.
-  { room: "lab/packs", mayImport: [...PACK_NEEDS, "lab/packs/ha", "lab/packs/receipts"] },
-  { room: "lab/packs/ha", mayImport: ["lab/packs", ...PACK_NEEDS] },
-  { room: "lab/packs/receipts", mayImport: ["lab/packs", ...PACK_NEEDS] },
-  { room: "lab/run", mayImport: [...SYSTEM, TRACE, ...SIM, "sim/faults", ...LAB_BELOW_RUN, "lab/packs"] },
-  { room: "lab/explore", mayImport: ["lab/run", "lab/packs", "lab/scenario", "sim/faults", KERNEL, PATCHES, TRACE] },
+  // The parts of a pack, as types.
+  { room: "lab/pack", mayImport: [PORTS, TRACE, "sim", "sim/faults", "lab/scenario", "lab/checkers", "lab/report"] },
+  // The only room of the engine that reads the list of packs.
+  {
+    room: "lab/catalog",
+    mayImport: [
+      PORTS,
+      TRACE,
+      "sim/faults",
+      "lab/scenario",
+      "lab/pack",
+      "lab/checkers",
+      "packs/list.ts",
+      "packs/compat.ts",
+    ],
+  },
+  { room: "lab/plan", mayImport: ["lab/catalog", "lab/pack", "lab/scenario", "sim/faults", KERNEL, TRACE] },
+  { room: "lab/run", mayImport: [PORTS, TRACE, ...SIM, "sim/faults", ...LAB_BELOW_RUN, "lab/plan"] },
+  {
+    room: "lab/explore",
+    mayImport: ["lab/run", "lab/plan", "lab/catalog", "lab/pack", "lab/scenario", "sim/faults", KERNEL, PATCHES, TRACE],
+  },
+
+  // The packs: everything about one subject.
+  ...Object.entries(PACKS).map(([name, others]) => ({
+    room: `packs/${name}`,
+    mayImport: [...PACK_NEEDS, "lab/report", ...others.map((other) => `packs/${other}`)],
+  })),
+  { room: "packs/list.ts", mayImport: ["lab/pack", ...PACK_ROOMS] },
+  { room: "packs/compat.ts", mayImport: ["lab/checkers", "sim/faults", ...PACK_ROOMS] },
 
   // The doors.
   { room: "integrations", mayImport: ["*"] },

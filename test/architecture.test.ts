@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { knownPacks } from "../src/lab/packs/packs.ts";
 import { findCycle, forbiddenImports, importsOf, roomOf, textsOf } from "./architecture-check.ts";
 import { ROOMS } from "./architecture-table.ts";
+import { PACKS } from "../src/packs/list.ts";
 
 const SRC = join(import.meta.dirname, "..", "src");
 
@@ -32,18 +32,37 @@ describe("architecture of src/", () => {
   });
 });
 
-describe("runs and random plans", () => {
-  it("name no program, workload or rule of a pack", () => {
-    const named = knownPacks().flatMap(({ programs = [], workloads = [], checkers = [] }) =>
-      [...programs, ...workloads, ...checkers].map(({ name }) => name),
-    );
-    const isNamed = new RegExp(`(?<![\\w-])(${named.join("|")})(?![\\w-])`);
-    const engine = [...sources()].filter(([file]) => /^lab\/(run|explore)\//.test(file));
-    const found = engine.flatMap(([file, text]) =>
-      textsOf(text).flatMap((one) => (isNamed.test(one) ? `${file}: ${one}` : [])),
-    );
-    expect(named).toContain("ha-node");
-    expect(found).toEqual([]);
+describe("the engine", () => {
+  const isEngine = (file: string): boolean => /^(trace|history|sim|lab)\//.test(file);
+  const parts = PACKS.flatMap(({ programs = [], workloads = [], checkers = [], faults = [] }) => [
+    ...[...programs, ...workloads, ...checkers].map(({ name }) => name),
+    ...faults.map(({ kind }) => kind),
+  ]);
+  // These are also the names of a kind of history, and of parts of the API of Node.js.
+  const common = ["kv", "sessions", "http", "locks"];
+  const names = [...PACKS.map(({ name }) => name), ...parts, "raft"].filter((name) => !common.includes(name));
+  const isNamed = new RegExp(`(?<![\\w-])(${names.join("|")})(?![\\w-])`);
+  const naming = (files: ReadonlyMap<string, string>): string[] =>
+    [...files]
+      .filter(([file]) => isEngine(file))
+      .flatMap(([file, text]) => textsOf(text).flatMap((one) => (isNamed.test(one) ? `${file}: ${one}` : [])));
+
+  it("names no pack, and no program, workload, fault or rule of one", () => {
+    expect(naming(sources())).toEqual([]);
+  });
+
+  it.each(["ha-node", "no-lost-ack", "redis-down", "receipts", "point:raft.commit"])(
+    "would be caught naming %s",
+    (name) => {
+      expect(naming(plant({ "lab/run/x.ts": `const x = "${name}";` }))).toHaveLength(1);
+    },
+  );
+
+  it("imports a pack only through the list and the compatibility file, as do the command line and the integrations", () => {
+    const imports = [...sources()]
+      .filter(([file]) => !file.startsWith("packs/"))
+      .flatMap(([, text]) => importsOf(text).flatMap((path) => /\/packs\/(.*)/.exec(path)?.[1] ?? []));
+    expect([...new Set(imports)].sort()).toEqual(["compat.ts", "list.ts"]);
   });
 });
 
@@ -70,11 +89,7 @@ describe("the architecture test itself", () => {
       "lab/checkers/x.ts",
       `import { Raft } from "../../system/components/raft/raft.ts";`,
     ],
-    [
-      "a workload that knows more than a protocol",
-      "lab/workloads/kv.ts",
-      `export * from "../../system/programs/ha-node/ha-node.ts";`,
-    ],
+    ["an engine that knows a pack", "lab/run/story.ts", `import { ha } from "../../packs/ha/pack.ts";`],
     ["a station that reaches back", "lab/scenario/load.ts", `const run = await import("../run/run.ts");`],
     ["a live port in the simulator", "sim/disk/sim-disk.ts", `import { FsDisk } from "../../system/live/fs-disk.ts";`],
     ["a file outside every room", "helpers/misc.ts", ``],
@@ -82,10 +97,9 @@ describe("the architecture test itself", () => {
     expect(forbiddenImports(plant({ [file]: text }))).toHaveLength(1);
   });
 
-  it("lets a component know those to its left, and a workload a protocol", () => {
+  it("lets a component know those to its left", () => {
     const files = plant({
       "system/components/raft/raft.ts": `import { x } from "../lock/lock.ts"; import type { Clock } from "../../ports/clock.ts";`,
-      "lab/workloads/kv.ts": `import type { KvRequest } from "../../system/programs/ha-node/protocol.ts";`,
     });
     expect(forbiddenImports(files)).toEqual([]);
   });

@@ -1,7 +1,7 @@
 import { programFrames } from "../lab/run/stack-frames.ts";
 import type { Verification } from "../lab/run/verify.ts";
 import { formatCount, plural } from "../lab/report/words.ts";
-import { packDevices } from "../lab/packs/packs.ts";
+import { packDevices } from "../lab/catalog/catalog.ts";
 import type { ScenarioInput } from "../lab/scenario/model.ts";
 import { errorOf, hasJudged } from "../trace/findings.ts";
 import type { Micros, RecordId } from "../trace/record.ts";

@@ -4,7 +4,7 @@ import { basename, join, relative } from "node:path";
 import { decodeText } from "../lab/scenario/decode-text.ts";
 import { fileKind, SCENARIO_FILES } from "../lab/scenario/load-kinds.ts";
 import { readYaml } from "../lab/scenario/load-yaml.ts";
-import { nearest } from "../lab/scenario/nearest.ts";
+import { nearest } from "../trace/nearest.ts";
 import { ScenarioError, type Problem } from "../lab/scenario/problems.ts";
 import { byCodeUnit } from "../trace/plain.ts";
 

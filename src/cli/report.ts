@@ -3,7 +3,7 @@ import { statSync } from "node:fs";
 import { writeReport } from "../lab/report/write-report.ts";
 import { EXPORT_FORMATS } from "../lab/report/exports/formats.ts";
 import { writeWhole } from "../lab/report/write-whole.ts";
-import { nearest } from "../lab/scenario/nearest.ts";
+import { nearest } from "../trace/nearest.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { RESULT_VERSION, type RunResult } from "../trace/result.ts";
 import type { Trace } from "../trace/trace.ts";

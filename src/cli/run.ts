@@ -1,5 +1,4 @@
 import { resolve } from "node:path";
-import { runScenario } from "../lab/explore/drawn.ts";
 import { worstExitCode } from "../lab/run/outcome.ts";
 import type { Verification } from "../lab/run/verify.ts";
 import { placeOfRun, writeRun } from "../lab/run/write-run.ts";
@@ -20,6 +19,7 @@ import { prepareFiles, reporterChoice, withJson } from "./reporters/names.ts";
 import { Reporters } from "./reporters/reporters.ts";
 import { folderNames, makeFolder, writing } from "./reports-folder.ts";
 import { loadScenarios, matching } from "./scenario-files.ts";
+import { runScenario } from "../lab/run/run-scenario.ts";
 
 /** Records of which the machine of a user, with a heap of 4 GB, can make a report. */
 const REPORT_MAX = 8_000_000;

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
-import { knownNames } from "../lab/run/known-names.ts";
+import { knownNames } from "../lab/catalog/known-names.ts";
 import { definesScenario, isScenarioLike } from "../lab/scenario/file-as-program.ts";
 import { loadScenarioFile, NoScenarioError } from "../lab/scenario/load.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
-import { nearest } from "../lab/scenario/nearest.ts";
+import { nearest } from "../trace/nearest.ts";
 import { ScenarioError, type Problem } from "../lab/scenario/problems.ts";
 import { runUsed, type PackageModules } from "../lab/scenario/run-code.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";

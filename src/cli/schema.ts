@@ -1,11 +1,11 @@
 import { mkdir } from "node:fs/promises";
 import { dirname } from "node:path";
 import { writeWhole } from "../lab/report/write-whole.ts";
-import { scenarioJsonSchema } from "../lab/scenario/json-schema.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import type { FlagsOf, SCHEMA } from "./flags.ts";
 import { stdout } from "./output.ts";
 import { runUsedFiles } from "./scenario-files.ts";
+import { scenarioJsonSchema } from "../lab/catalog/json-schema.ts";
 
 /** Writes the JSON Schema of scenario files, with the kinds of faults that the files define. */
 export async function run({ files, out }: FlagsOf<typeof SCHEMA>): Promise<number> {

@@ -1,11 +1,12 @@
-import { drawn } from "../lab/explore/drawn.ts";
+import { drawn } from "../lab/plan/drawn.ts";
 import { verdictsOf } from "../lab/scenario/check-schema.ts";
-import { clientIdsOf, nodeIdsOf, type LoadedScenario } from "../lab/scenario/model.ts";
-import { hearingOf, type ExampleNode } from "../sim/faults/hearing.ts";
+import type { LoadedScenario } from "../lab/scenario/model.ts";
+import { hearingOf } from "../sim/faults/hearing.ts";
 import { pathsOf, settingsFor } from "./config/settings.ts";
 import type { FlagsOf, SHOW } from "./flags.ts";
 import { forPeople, pc, stdout } from "./output.ts";
 import { loadScenarios } from "./scenario-files.ts";
+import { resolveNodes } from "../lab/scenario/nodes.ts";
 
 /** Prints what scenarios are: the cluster, its faults, and who hears whom meanwhile. */
 export async function run(flags: FlagsOf<typeof SHOW>): Promise<number> {
@@ -20,17 +21,17 @@ export async function run(flags: FlagsOf<typeof SHOW>): Promise<number> {
 
 /** Describes a scenario with its drawn faults. */
 function scenarioText({ scenario, input }: LoadedScenario): string {
-  const { about, source, nodes, workload, expect, sometimes } = scenario;
-  const clients = clientIdsOf(scenario);
+  const { about, source, nodes, expect, sometimes } = scenario;
+  const { workloads, memberIds } = resolveNodes(scenario);
   const lines = [
     `${pc.bold(scenario.name)}  ${pc.dim(input.duration)}`,
     ...[about, source === undefined ? "" : `source: ${source}`]
       .filter((line) => line !== "")
       .map((line) => `  ${line}`),
     "",
-    `  ${pc.bold("nodes")}    ${nodes.map(({ program, count }) => `${String(count)} × ${program}`).join(", ")}: ${nodeIdsOf(scenario).join(" ")}`,
-    ...workload.map(
-      ({ kind, target }, i) => `  ${pc.bold("clients")}  ${kind} to ${target}: ${(clients[i] ?? []).join(" ")}`,
+    `  ${pc.bold("nodes")}    ${nodes.map(({ program, count }) => `${String(count)} × ${program}`).join(", ")}: ${memberIds.join(" ")}`,
+    ...workloads.map(
+      ({ spec: { kind, target }, ids }) => `  ${pc.bold("clients")}  ${kind} to ${target}: ${ids.join(" ")}`,
     ),
     `  ${pc.bold("checks")}   ${typeof input.checks === "object" ? input.checks.flatMap(verdictsOf).join(", ") : "all that apply"}`,
     `  ${pc.bold("expects")}  ${String(expect.length)}${sometimes.length === 0 ? "" : `, and ${String(sometimes.length)} sometimes`}`,
@@ -49,7 +50,7 @@ interface WrittenFault {
 }
 
 function faultTexts({ scenario, input }: Pick<LoadedScenario, "scenario" | "input">): string[] {
-  const members = membersOf(scenario);
+  const members = resolveNodes(scenario).members.map(({ id, group }) => ({ id, program: group.program }));
   return scenario.faults.flatMap((fault, i) => {
     const { id, kind, at, for: length, until, optional: _, ...rest } = (input.faults?.[i] ?? {}) as WrittenFault;
     const when = [
@@ -69,9 +70,4 @@ function faultTexts({ scenario, input }: Pick<LoadedScenario, "scenario" | "inpu
       ...(roles.length === 0 ? [] : [pc.dim(`      were ${members[0]?.id ?? "?"} to lead: ${roles.join(", ")}`)]),
     ];
   });
-}
-
-function membersOf(scenario: LoadedScenario["scenario"]): ExampleNode[] {
-  const programs = scenario.nodes.flatMap(({ count, program }) => Array.from({ length: count }, () => program));
-  return nodeIdsOf(scenario).map((id, i) => ({ id, program: programs[i] ?? "" }));
 }

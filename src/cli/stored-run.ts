@@ -1,12 +1,12 @@
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, extname, join } from "node:path";
-import { drawn } from "../lab/explore/drawn.ts";
-import { knownNames } from "../lab/run/known-names.ts";
+import { drawn } from "../lab/plan/drawn.ts";
+import { knownNames } from "../lab/catalog/known-names.ts";
 import { toolVersion } from "../lab/run/run-scenario.ts";
 import { fileKind } from "../lab/scenario/load-kinds.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
-import { nearest } from "../lab/scenario/nearest.ts";
+import { nearest } from "../trace/nearest.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
 import { decodeTrace, TraceFormatError } from "../trace/codec.ts";

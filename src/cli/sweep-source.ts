@@ -1,7 +1,7 @@
 import type { CarriedPlan } from "../integrations/bullmq/sweep-order.ts";
 import { hashOf, type SweepPlan, type SweptScenario } from "../lab/explore/sweep/plan.ts";
 import type { SweepSource } from "../lab/explore/sweep/run-unit.ts";
-import { knownNames } from "../lab/run/known-names.ts";
+import { knownNames } from "../lab/catalog/known-names.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
 import { loadFile, runUsedFiles } from "./scenario-files.ts";

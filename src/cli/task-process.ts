@@ -1,5 +1,4 @@
 import { writeFileSync } from "node:fs";
-import { runScenario } from "../lab/explore/drawn.ts";
 import { serveUnits } from "../lab/explore/sweep/worker-pool.ts";
 import { WriterOf } from "../lab/run/checkup.ts";
 import type { RunAnswer, RunTask } from "../lab/run/elsewhere.ts";
@@ -7,6 +6,7 @@ import { encodeTrace } from "../trace/codec.ts";
 import { actAsAnotherMachine } from "./other-machine.ts";
 import { loadFile } from "./scenario-files.ts";
 import { sweepSource } from "./sweep-source.ts";
+import { runScenario } from "../lab/run/run-scenario.ts";
 
 /** The one script of every process that a command starts for its work. Its argument says what it is to do; without one it runs units of a sweep. */
 const [, , task] = process.argv;

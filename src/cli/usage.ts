@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { nearest } from "../lab/scenario/nearest.ts";
+import { nearest } from "../trace/nearest.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { SEED_PATTERN } from "../sim/kernel/rng.ts";
 import { shellWord } from "../trace/replay-line.ts";

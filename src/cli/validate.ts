@@ -1,4 +1,4 @@
-import { drawn } from "../lab/explore/drawn.ts";
+import { drawn } from "../lab/plan/drawn.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { pathsOf, settingsFor } from "./config/settings.ts";

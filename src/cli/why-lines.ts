@@ -1,12 +1,13 @@
 import { pc } from "./output.ts";
 import { recordText } from "../lab/report/text-trace.ts";
 import type { TraceRecord } from "../trace/record.ts";
-import { spokenIn } from "../trace/spoken.ts";
+import { decodeRecord } from "../trace/decoder.ts";
 import type { Trace } from "../trace/trace.ts";
 import { formatSeconds } from "../trace/units.ts";
 import type { Violation } from "../trace/verdict.ts";
 import { whySlice } from "../trace/why/slice.ts";
 import type { WhyRecord, WhyRole, WhySlice } from "../trace/why/why-slice.ts";
+import { knownDecoders } from "../lab/catalog/catalog.ts";
 
 /** Records told of each role: enough to see what happened, and the report has the rest. */
 const TOLD: Readonly<Record<WhyRole, number>> = { fault: 2, missing: 2, decisive: 3, cause: 0 };
@@ -47,16 +48,16 @@ function lastOf(records: readonly WhyRecord[], role: WhyRole, violating: number)
 }
 
 /** A message of a connection, as its ends read it. */
-function spokenText(trace: Trace, record: TraceRecord): string | undefined {
-  const spoken = spokenIn(trace, record);
-  if (spoken === undefined) return undefined;
-  if (record.kind === "sent") return `${record.node} -> ${record.to} ${spoken.text}`;
-  if (record.kind === "delivered") return `${record.node} <- ${record.from} ${spoken.text}`;
+function decodedText(trace: Trace, record: TraceRecord): string | undefined {
+  const decoded = decodeRecord(knownDecoders(), trace, record);
+  if (decoded === undefined) return undefined;
+  if (record.kind === "sent") return `${record.node} -> ${record.to} ${decoded.text}`;
+  if (record.kind === "delivered") return `${record.node} <- ${record.from} ${decoded.text}`;
   if (record.kind !== "dropped") return undefined;
   const by = record.fault === "" ? record.reason : `${record.reason} by ${record.fault}`;
-  return spoken.kind === "connect"
+  return decoded.kind === "connect"
     ? `${record.from} cannot connect to ${record.node}: ${by}`
-    : `${record.node} x- ${record.from} ${spoken.text} ${by}`;
+    : `${record.node} x- ${record.from} ${decoded.text} ${by}`;
 }
 
 function textOf(trace: Trace, index: number): string {
@@ -66,6 +67,6 @@ function textOf(trace: Trace, index: number): string {
     return typeof kind === "string" ? `fault ${record.fault} (${kind})` : `fault ${record.fault} ${record.phase}`;
   }
   // The time stands before it already.
-  const text = spokenText(trace, record) ?? recordText(record).replace(/^\S+ /, "");
+  const text = decodedText(trace, record) ?? recordText(record).replace(/^\S+ /, "");
   return text.length <= TEXT_MAX ? text : `${text.slice(0, TEXT_MAX - 1)}…`;
 }

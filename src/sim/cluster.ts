@@ -12,7 +12,7 @@ import { ServiceRegistry } from "./process/sim-machine.ts";
 import type { NodeSpec, NodeWorld, ProgramError } from "./process/node-world.ts";
 import { SimNode } from "./process/sim-node.ts";
 import { registerTimers } from "./process/sim-timers.ts";
-import { StateBoard } from "./state-board.ts";
+import { StateTable } from "../trace/state-table.ts";
 
 /** 2026-01-01T00:00:00Z: what a correct wall clock shows when a run begins. */
 export const EPOCH_MS = 1_767_225_600_000;
@@ -42,7 +42,7 @@ export class Cluster {
   readonly network: SimNetwork;
   readonly nodes: readonly SimNode[];
   /** The last value of every state of every node. */
-  readonly board = new StateBoard();
+  readonly board = new StateTable({ survives: "until-restart" });
   readonly #errors: ProgramError[] = [];
   readonly #worldHandler: number;
 

@@ -19,8 +19,7 @@ it("prints what its last lines say", async () => {
   });
   // The sources of now stand for the package: those lines of its door that lead to this room.
   const door = join(folder, "faultline.ts");
-  const exports =
-    readFileSync("src/index.ts", "utf8").match(/^export [^;]*"\.\/lab\/checkers\/linear\/[^;]*;$/gm) ?? [];
+  const exports = readFileSync("src/index.ts", "utf8").match(/^export [^;]*"\.\/history\/[^;]*;$/gm) ?? [];
   writeFileSync(door, exports.join("\n").replaceAll('"./', `"${resolve("src")}/`));
   await createJiti(import.meta.url, { alias: { faultline: door }, fsCache: false }).import(file);
   log.mockRestore();

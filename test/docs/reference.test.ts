@@ -1,21 +1,18 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { referencePages } from "../../scripts/build-docs.mjs";
-import { knownCheckers } from "../../src/lab/packs/packs.ts";
-import { knownNames } from "../../src/lab/run/known-names.ts";
-import { registeredCode } from "../../src/lab/scenario/registry.ts";
-import { scenarioJsonSchema } from "../../src/lab/scenario/json-schema.ts";
-import { scenarioSchema } from "../../src/lab/scenario/model.ts";
+import { knownCheckers } from "../../src/lab/catalog/catalog.ts";
+import { packNames } from "../../src/lab/catalog/known-names.ts";
+import { scenarioSchemaOf } from "../../src/lab/scenario/model.ts";
 import { shapeSchema } from "../../src/sim/faults/partition.ts";
 import { exampleHearing } from "../../src/sim/faults/hearing.ts";
-import { FAULT_KINDS } from "../../src/sim/faults/registry.ts";
+import { scenarioJsonSchema } from "../../src/lab/catalog/json-schema.ts";
+import { FAULT_KINDS } from "../sim/faults/built-in.ts";
 
 // Tests of the same process may have registered code of theirs.
-const own = (kind: "program" | "workload", all: ReadonlyMap<string, unknown>) =>
-  new Map([...all].filter(([name]) => !registeredCode(kind).has(name)));
-const { programs, workloads } = knownNames();
+const scenarioSchema = scenarioSchemaOf(FAULT_KINDS);
 const pages = referencePages({
-  known: { programs: own("program", programs), workloads: own("workload", workloads) },
+  known: packNames(),
   faultKinds: FAULT_KINDS,
   scenarioSchema,
   checkers: knownCheckers(),
@@ -52,6 +49,8 @@ describe("the reference", () => {
   });
 
   it("has a JSON Schema for editors that is what the code says now (npm run schema writes it)", () => {
-    expect(JSON.parse(readFileSync("schema/scenario.json", "utf8"))).toEqual(scenarioJsonSchema(scenarioSchema));
+    expect(JSON.parse(readFileSync("schema/scenario.json", "utf8"))).toEqual(
+      scenarioJsonSchema(scenarioSchema, packNames()),
+    );
   });
 });

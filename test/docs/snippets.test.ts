@@ -3,7 +3,7 @@ import { dirname, join, resolve } from "node:path";
 import ts from "typescript";
 import { afterAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { knownNames } from "../../src/lab/run/known-names.ts";
+import { knownNames } from "../../src/lab/catalog/known-names.ts";
 import { loadScenarioFile } from "../../src/lab/scenario/load.ts";
 import { checkScenario } from "../../src/lab/scenario/validate.ts";
 import { placeOf, readersFolder } from "./readers-folder.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { writeReport } from "../../src/lab/report/write-report.ts";
-import { knownNames } from "../../src/lab/run/known-names.ts";
+import { knownNames } from "../../src/lab/catalog/known-names.ts";
 import { runScenario } from "../../src/lab/run/run-scenario.ts";
 import { loadScenarioFile } from "../../src/lab/scenario/load.ts";
 import type { LoadedScenario } from "../../src/lab/scenario/model.ts";

@@ -82,7 +82,7 @@ export async function judged({ id, isFull }) {
 async function loadPackage(from) {
   const { loadFile } = await from("cli/scenario-files.js");
   const { runScenario } = await from("lab/run/run-scenario.js");
-  const { drawPlan } = await from("lab/explore/random-plan.js");
+  const { drawPlan } = await from("lab/plan/random-plan.js");
   const { runKept } = await from("lab/explore/corpus.js");
   return {
     async kept(path) {

@@ -52,7 +52,7 @@ function seedsOf({ input }) {
 /** A run that did not pass, or not as it was kept to, is made again, with its records, for the timeline. */
 export async function runOne({ path, name, seed, reports }) {
   const [{ loadFile }, { runScenario }, { writeRun }, { asKeptResult, judgeKept, runKept }] = await Promise.all(
-    ["cli/scenario-files.js", "lab/explore/drawn.js", "lab/run/write-run.js", "lab/explore/corpus.js"].map(load),
+    ["cli/scenario-files.js", "lab/plan/drawn.js", "lab/run/write-run.js", "lab/explore/corpus.js"].map(load),
   );
   const loaded = (await loadFile(path)).find(({ scenario }) => scenario.name === name);
   const { found } = loaded.input;

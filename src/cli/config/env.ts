@@ -1,4 +1,4 @@
-import { nearest } from "../../lab/scenario/nearest.ts";
+import { nearest } from "../../trace/nearest.ts";
 import { type configSchema } from "./config-schema.ts";
 
 /** Type of a variable's value. */

@@ -1,5 +1,5 @@
 import { dirname } from "node:path";
-import { nearest } from "../../lab/scenario/nearest.ts";
+import { nearest } from "../../trace/nearest.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { makeFolder } from "../reports-folder.ts";
 

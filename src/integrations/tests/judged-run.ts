@@ -1,8 +1,10 @@
 import { inspect } from "node:util";
-import { nearest } from "../../lab/scenario/nearest.ts";
+import { nearest } from "../../trace/nearest.ts";
 import type { FinishedRun } from "../../lab/run/run-scenario.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { Verdict } from "../../trace/verdict.ts";
+import { knownCheckers } from "../../lab/catalog/catalog.ts";
+import type { ScenarioInput } from "../../lab/scenario/model.ts";
 
 /** The return value of `runScenario`, or its result, as assertions take it. Records let a failure name its causes. */
 export type JudgedRun = FinishedRun | RunResult;
@@ -20,10 +22,13 @@ export function finishedRun(run: unknown): FinishedRun {
  * @throws {Error} when the run judged no such rule, with what it judged.
  * @throws {TypeError} for what is no name, as plain JavaScript may pass.
  */
-export function verdictOf({ verdicts, scenarioName }: RunResult, rule: string): Verdict {
+export function verdictOf({ verdicts, scenario, scenarioName }: RunResult, rule: string): Verdict {
   if (typeof (rule as unknown) !== "string")
     throw new TypeError(`Invalid rule ${inspect(rule)}; expected its name, such as "election-safety".`);
-  const found = verdicts.find(({ checker, invariant }) => checker === rule || (invariant !== "" && invariant === rule));
+  const isMeant = ({ checker, invariant }: Verdict): boolean =>
+    checker === rule || (invariant !== "" && invariant === rule);
+  const { checks = "all" } = scenario as ScenarioInput;
+  const found = verdicts.find(isMeant) ?? ([checks].flat().includes("all") ? notApplying().find(isMeant) : undefined);
   if (found !== undefined) return found;
   const names = verdicts.flatMap(({ checker, invariant }) => (invariant === "" ? [checker] : [checker, invariant]));
   const near = nearest(rule, names);
@@ -33,6 +38,19 @@ export function verdictOf({ verdicts, scenarioName }: RunResult, rule: string): 
       `${near === undefined ? "" : ` Did you mean ${JSON.stringify(near)}?`}\n  ` +
       `Checked rules: ${judged.length === 0 ? "none" : judged.join(", ")}. The scenario selects them under checks.`,
   );
+}
+
+/** Verdicts for the rules that `checks: all` leaves out of a run. */
+function notApplying(): Verdict[] {
+  return knownCheckers().map(({ name, invariant, rule, title, unexercised }) => ({
+    checker: name,
+    invariant,
+    rule,
+    title,
+    judged: 0,
+    verdict: "not-exercised",
+    reason: unexercised ?? "it applies to no program of the run",
+  }));
 }
 
 export function verdictText({ verdict, judged, reason, violation }: Verdict): string {

@@ -9,7 +9,6 @@ import { asFound, shrunkName, shrunkText } from "../../lab/explore/shrunk-file.t
 import { toolVersion } from "../../lab/run/run-scenario.ts";
 import { writeWhole } from "../../lab/report/write-whole.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
-import { registeredCode } from "../../lab/scenario/registry.ts";
 import { shellWord } from "../../trace/replay-line.ts";
 import { addNotes, declareTest, optionsOf, type Declare, type RunningTest } from "../tests/declare-test.ts";
 import { replayLines, reportLine, writtenRun } from "../tests/replay-lines.ts";
@@ -17,6 +16,7 @@ import { ScenarioFailure } from "../tests/scenario-failure.ts";
 import { loadSource, type ScenarioSource } from "../tests/scenario-source.ts";
 import type { SimTestBody } from "../tests/sim-test.ts";
 import { beginningOf, reportsOf, type Beginning } from "../tests/settings.ts";
+import { namesProjectCode } from "../../lab/catalog/catalog.ts";
 
 export interface ExploreOptions extends Pick<SearchOptions, "runs" | "shrinkRuns"> {
   /** Scenario whose faults are drawn: by its `plan`, if it has one; otherwise drawn faults replace its own. */
@@ -118,7 +118,7 @@ async function fail({ found, runs, template, options, beginning, test: running }
     const written = await reportLine("scenario  ", reports, writeScenario);
     foot.push(written);
     // Code that a test file registers is known to that file alone.
-    const isForAll = codeFile !== undefined || !usesOwnCode(template);
+    const isForAll = codeFile !== undefined || !namesProjectCode(template.scenario);
     if (isForAll && written.endsWith(file)) foot.push(`replay    npx faultline replay ${shellWord(file)}`);
   }
   const variable = `FAULTLINE_EXPLORE=${String(beginning.seed)}:${path}`;
@@ -146,14 +146,4 @@ function times(count: number): string {
 
 function codeFileOf({ source }: LoadedScenario): string | undefined {
   return source !== undefined && /\.[mc]?[jt]s$/.test(source.path) ? source.path : undefined;
-}
-
-/** True if a scenario names code that the user registered. */
-function usesOwnCode({ input }: LoadedScenario): boolean {
-  const checks = input.checks === undefined || input.checks === "all" ? [] : input.checks;
-  return (
-    input.nodes.some(({ program = "" }) => registeredCode("program").has(program)) ||
-    (input.workload ?? []).some(({ kind }) => registeredCode("workload").has(kind)) ||
-    checks.some((check) => typeof check === "string" && registeredCode("checker").has(check))
-  );
 }

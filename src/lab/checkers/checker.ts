@@ -1,7 +1,6 @@
 import type { Micros, TraceRecord } from "../../trace/record.ts";
 import type { TraceTarget } from "../../trace/route.ts";
 import type { EffectOrder, Violation } from "../../trace/verdict.ts";
-import type { Cluster } from "./cluster.ts";
 import type { RunFacts } from "./facts.ts";
 import type { Views } from "./views/views.ts";
 
@@ -19,7 +18,6 @@ export interface Excuse {
 /** Facts and reporting functions of a checker for one run. */
 export interface CheckerContext {
   readonly run: RunFacts;
-  readonly cluster: Cluster;
   /** Shared folds, each already up to date with the record that is being judged. Ask for them in `create`, not later. */
   readonly views: Views;
   /** True if the run's details will be read. Only then are expensive details computed. */
@@ -46,6 +44,8 @@ export interface CheckerContext {
    * `inconclusive` if the scenario names the rule. An earlier violation stands.
    */
   notApplicable(reason: string): void;
+  /** The rule cannot judge what follows. Its verdict covers the run up to this time, and says so. */
+  stopAt(time: Micros, reason: string): void;
 }
 
 /** One run of a checker. */
@@ -72,14 +72,14 @@ export interface CheckerOptions {
    */
   readonly takesBound?: boolean | "count";
   /**
-   * It counts the voters as the group is founded, each alike. A group with weights it cannot judge at all; of one that changes it judges
-   * what was before, and its verdict says so.
+   * Records that make the rule apply, written like triggers. `checks: all` includes it if a program declares one of them in
+   * `records`, or if the run has one. Default: it applies to every run.
    */
-  readonly countsVoters?: boolean;
+  readonly needs?: readonly string[];
   /** The scenario wrote it for itself: to have judged nothing is no pass, also beside `checks: all`. */
   readonly isAsked?: boolean;
   /** Why this run has no subject for the rule (its configuration is of another kind); `undefined` when it has one. */
-  premises?(run: RunFacts, cluster: Cluster): string | undefined;
+  premises?(run: RunFacts): string | undefined;
   create(context: CheckerContext): CheckerFold;
 }
 
@@ -109,13 +109,11 @@ export function misdefined(name: string, lack: string, example: string): TypeErr
   return new TypeError(`Checker ${JSON.stringify(name)} ${lack}. Expected something like ${example}.`);
 }
 
-/** Premise of rules about leaders that voters elect. */
-export function needsElection(_run: RunFacts, cluster: Cluster): string | undefined {
-  if (cluster.isLeased) return "the lease of a store decides who leads, no votes";
-  return cluster.isStatic ? "the primary is designated, not elected" : undefined;
-}
-
-/** Premise of rules about records that only `ha-node` writes. */
-export function needsHaNode(_run: RunFacts, cluster: Cluster): string | undefined {
-  return cluster.runsHaNode ? undefined : "no node runs ha-node";
+/** Completes what `create` returned. A fold that cannot take records fails with the first of them, as an error of the run. */
+export function completeFold(name: string, created: Partial<CheckerFold> | undefined): CheckerFold {
+  const fold = created ?? {};
+  fold.on ??= () => {
+    throw misdefined(name, "has no method on", "create: (context) => ({ on(record) {} })");
+  };
+  return fold as CheckerFold;
 }

@@ -1,10 +1,5 @@
 import { defineChecker, type Checker } from "./checker.ts";
-
-/** A node and the states it is in now: `{ id: "n1", role: "leader" }`. A process that is down has none. */
-export interface NodeStates {
-  readonly id: string;
-  readonly [state: string]: string | undefined;
-}
+import { isLink, StateTable, type NodeStates } from "../../trace/state-table.ts";
 
 /**
  * Defines a checker from one sentence and a predicate over the states of all nodes. It runs after every change of a
@@ -22,19 +17,13 @@ export function defineInvariant(name: string, rule: string, holds: (nodes: reado
     rule,
     triggers: ["state"],
     create(context) {
-      const nodes = new Map<string, Record<string, string> & { id: string }>();
-      for (const { id } of context.run.nodes) nodes.set(id, { id });
+      const table = new StateTable({ programKeys: context.run.stateKeys });
+      const ids = context.run.nodes.map(({ id }) => id);
       return {
         on(record) {
-          if (record.kind !== "state" || record.key.startsWith("link>")) return;
-          let node = nodes.get(record.node);
-          if (node === undefined || (record.key === "process" && record.value === "down")) {
-            node = { id: record.node };
-            nodes.set(record.node, node);
-          }
-          // The node's name is not a state, whatever a program calls its states.
-          if (record.key !== "id") node[record.key] = record.value;
-          const now = [...nodes.values()];
+          if (record.kind !== "state" || isLink(record.key, record)) return;
+          table.on(record);
+          const now = table.snapshot(ids);
           context.judged();
           if (holds(now)) return;
           context.violated({
@@ -51,7 +40,7 @@ export function defineInvariant(name: string, rule: string, holds: (nodes: reado
   });
 }
 
-function describe({ id, ...states }: Record<string, string> & { id: string }): string {
+function describe({ id, ...states }: NodeStates): string {
   const shown = Object.entries(states).filter(([key]) => key !== "process" && key !== "clock");
-  return `${id} ${shown.map(([key, value]) => `${key}=${value}`).join(" ")}`.trimEnd();
+  return `${id} ${shown.map(([key, value]) => `${key}=${value ?? ""}`).join(" ")}`.trimEnd();
 }

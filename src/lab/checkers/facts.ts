@@ -7,7 +7,7 @@ export interface NodeFacts {
   readonly id: string;
   readonly program: string;
   readonly role: "node" | "client";
-  /** Resolved configuration; durations are integer ms under `electionTimeoutMs`, `heartbeatMs`, `leaseMs`, `pollMs`. */
+  /** Configuration with the program's defaults; durations are integer ms under keys that end in `Ms`. */
   readonly config: Plain;
 }
 
@@ -26,6 +26,10 @@ export interface FaultFacts {
 export interface RunFacts {
   readonly nodes: readonly NodeFacts[];
   readonly faults: readonly FaultFacts[];
+  /** Records that the programs declare, written like triggers. */
+  readonly records?: readonly string[];
+  /** Keys of the states that the programs declare. */
+  readonly stateKeys?: readonly string[];
   /** When the scenario ends, in virtual time. */
   readonly endTime: Micros;
   /** Bounds that the scenario states, by name of the checker; they replace the checker's own. */

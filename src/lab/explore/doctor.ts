@@ -1,12 +1,12 @@
 import { checkUp, eventText, WriterOf, type Leak } from "../run/checkup.ts";
-import type { FinishedRun } from "../run/run-scenario.ts";
+import { type FinishedRun, runScenario } from "../run/run-scenario.ts";
 import { placeOf } from "../run/stack-frames.ts";
 import { firstDivergence } from "../run/verify.ts";
 import type { LoadedScenario } from "../scenario/model.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { runElsewhere, type Elsewhere, type Runtime } from "../run/elsewhere.ts";
 import { ALL_SURROUNDINGS, SURROUNDINGS, type Surroundings } from "../run/surroundings.ts";
-import { drawn, runScenario } from "./drawn.ts";
+import { drawn } from "../plan/drawn.ts";
 
 interface DoctorOptions {
   readonly seed: string;

@@ -1,5 +1,5 @@
 import * as fc from "fast-check";
-import { knownNames } from "../run/known-names.ts";
+import { knownNames } from "../catalog/known-names.ts";
 import type { LoadedScenario } from "../scenario/model.ts";
 import { checkScenario } from "../scenario/validate.ts";
 

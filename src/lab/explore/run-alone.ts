@@ -1,6 +1,5 @@
-import type { FinishedRun, RunOptions } from "../run/run-scenario.ts";
+import { type FinishedRun, type RunOptions, runScenario } from "../run/run-scenario.ts";
 import type { LoadedScenario, ScenarioInput } from "../scenario/model.ts";
-import { runScenario } from "./drawn.ts";
 
 let last: Promise<unknown> = Promise.resolve();
 

@@ -1,6 +1,6 @@
 import type { FinishedRun } from "../run/run-scenario.ts";
 import type { LoadedScenario, ScenarioInput } from "../scenario/model.ts";
-import type { Budget } from "./budget.ts";
+import type { Budget } from "../plan/budget.ts";
 import { fingerprintOf } from "./failure.ts";
 import { loadedOf } from "../run/run-scenario.ts";
 import { runAlone } from "./run-alone.ts";
@@ -58,7 +58,7 @@ const SHRINK_RUNS = 200;
 export async function searchPlans(scenario: LoadedScenario | ScenarioInput, options: SearchOptions): Promise<Search> {
   const [fc, { scenarioArbitrary }, { FewerFaults }] = await Promise.all([
     import("fast-check"),
-    import("./random-plan.ts"),
+    import("../plan/random-plan.ts"),
     import("./fewer-faults.ts"),
   ]);
   const template = loadedOf(scenario);

@@ -1,9 +1,8 @@
-import { knownNames } from "../run/known-names.ts";
-import { runScenario as runWritten, toolVersion, type FinishedRun } from "../run/run-scenario.ts";
+import { knownNames } from "../catalog/known-names.ts";
+import { runScenario, toolVersion, type FinishedRun } from "../run/run-scenario.ts";
 import type { LoadedScenario, ScenarioInput } from "../scenario/model.ts";
 import { ScenarioError } from "../scenario/problems.ts";
 import { checkScenario } from "../scenario/validate.ts";
-import { runScenario } from "./drawn.ts";
 import { fingerprintOf, reasonOf } from "./failure.ts";
 import { shrink, type Attempt, type ShrinkStep } from "./shrink.ts";
 import { asFound, shrunkName } from "./shrunk-file.ts";
@@ -81,7 +80,7 @@ async function attempt(
   const { loaded } = checkScenario(input, knownNames());
   if (loaded === undefined) return "invalid";
   const options = { seed, keepTrace: true, ...(signal === undefined ? {} : { signal }) };
-  const { result, trace } = await runWritten(loaded, options);
+  const { result, trace } = await runScenario(loaded, options);
   if (result.exitCode === 0 || trace === undefined || signal?.aborted === true) return "passes";
   return { fingerprint: fingerprintOf(result, trace), time: reasonOf(result).time };
 }

@@ -2,7 +2,7 @@ import type { Fields, Plain } from "../../trace/plain.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
 
 /**
- * One record as one line, to the microsecond: `t=12.408113 n1 -> n2 raft.append term=3 …`.
+ * One record as one line, to the microsecond: `t=12.408113 n1 -> n2 vote term=3 …`.
  *
  * @returns Everything the record says but its id and its cause.
  */

@@ -80,12 +80,16 @@ function subWords(key: string, value: string, fields: Fields): string {
   return `${key} ${text}`;
 }
 
-/** A message type in words: without its protocol, hyphens as spaces. */
-export function messageWords(type: string): { readonly one: string; readonly many: string; readonly isReply: boolean } {
+/** A message type in words, hyphens as spaces; for the bare protocols without their prefix. */
+export function messageWords(
+  type: string,
+  bareProtocols: readonly string[] = [],
+): { readonly one: string; readonly many: string; readonly isReply: boolean } {
   const dot = type.indexOf(".");
   const protocol = dot < 0 ? "" : type.slice(0, dot);
   const name = type.slice(dot + 1).replaceAll("-", " ") || type;
-  const one = protocol === "" || protocol === "raft" ? name.replace(/^(pre) /, "$1-") : `${protocol} ${name}`;
+  const one =
+    protocol === "" || bareProtocols.includes(protocol) ? name.replace(/^(pre) /, "$1-") : `${protocol} ${name}`;
   const many = /[^aeiou]y$/.test(one) ? `${one.slice(0, -1)}ies` : `${one}s`;
   return { one, many, isReply: /(?:^|[.-])(?:reply|ack|response|answer)$/.test(type) };
 }

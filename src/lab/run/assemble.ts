@@ -10,20 +10,19 @@ import { Kernel, type KernelOptions } from "../../sim/kernel/kernel.ts";
 import { Rng } from "../../sim/kernel/rng.ts";
 import type { NodeSpec } from "../../sim/process/node-world.ts";
 import { CheckerSet } from "../checkers/checker-set.ts";
-import { membersOf, nodeIdsOf, wantedDevices, type PlainConfig, type Scenario } from "../scenario/model.ts";
-import { checkerRequest } from "./checks.ts";
+import type { PlainConfig, Scenario } from "../scenario/model.ts";
+import { checkerRequest, declaredStateKeys } from "./checks.ts";
 import { programConfig } from "../scenario/program-config.ts";
 import { Expectations } from "./expectations.ts";
 import { ObserveWatch } from "./observed.ts";
 import { OutcomeCounter } from "./outcome.ts";
-import type { Device } from "../packs/pack.ts";
-import { packDevices } from "../packs/packs.ts";
-import type { AnyProgram } from "../programs/definition.ts";
+import type { Device } from "../pack/pack.ts";
+import { packDevices, loadProgram, runsProjectCode } from "../catalog/catalog.ts";
+import type { AnyProgram } from "../pack/program.ts";
 import { heardBy, programOfFile, RunFiles } from "./files-of-run.ts";
-import { findProgram } from "./programs.ts";
 import { storyOf, type Story } from "./story.ts";
-import { hasUsersCode } from "./users-code.ts";
 import { clientsOf } from "./workloads.ts";
+import { resolveNodes, wantedDevices } from "../scenario/nodes.ts";
 
 export interface AssembleOptions extends Omit<KernelOptions, "trace"> {
   readonly seed: string;
@@ -60,16 +59,15 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
   for (const path of scenario.use ?? []) files.addUsed(path);
   const { specs, nodes, devices } = await nodesOf(scenario, files);
   const shims = await shimsFor(specs, options);
-  const members = nodeIdsOf(scenario);
   const checkers = new CheckerSet({ ...checkerRequest(scenario, nodes), isKept: options.keepTrace ?? false });
-  const expects = new Expectations(scenario.expect, members);
+  const expects = new Expectations(scenario.expect, resolveNodes(scenario).memberIds, declaredStateKeys(scenario));
   const story = await storyOf(scenario, nodes);
   const outcomes = new OutcomeCounter();
   const observed = new ObserveWatch(scenario);
   const effects = devices.map((device) => device.effect());
   const judges = [...checkers.listeners, ...expects.listeners, ...story.listeners, outcomes, observed];
   // A user's program may change an object after recording it, and a user's rule may read live objects.
-  const isBatched = !hasUsersCode(scenario);
+  const isBatched = !runsProjectCode(scenario);
   const trace = new TraceWriter({
     keep: options.keepTrace ?? false,
     keptMax: options.keptMax,
@@ -123,20 +121,22 @@ async function nodesOf(
   scenario: Scenario,
   files: RunFiles,
 ): Promise<{ specs: NodeSpec[]; nodes: RunResult["nodes"]; devices: readonly Device[] }> {
-  const members = membersOf(scenario);
-  const ids = members.map(({ id }) => id) as NodeId[];
+  const { groups, memberIds } = resolveNodes(scenario);
+  const ids = memberIds as readonly NodeId[];
   const devices = packDevices();
   const specs: NodeSpec[] = [];
   const nodes: RunResult["nodes"][number][] = [];
-  for (const group of scenario.nodes) {
+  for (const { spec: group, ids: own } of groups) {
     const program =
-      group.run === undefined ? heardBy(await findProgram(group.program), files) : await programOfFile(group, files);
+      group.run === undefined
+        ? heardBy(await loadProgram(scenario, group.program), files)
+        : await programOfFile(group, files);
     const config = devices.reduce(withDevice, programConfig(group.config));
     const stored = resolved(program, config);
     const clock =
       group.clock === undefined ? undefined : { offsetUs: group.clock.offset ?? 0, ppm: group.clock.ppm ?? 0 };
-    const alike = ids.filter((_, i) => members[i]?.group.program === group.program);
-    for (const id of ids.filter((_, i) => members[i]?.group === group)) {
+    const alike = groups.flatMap((one) => (one.spec.program === group.program ? one.ids : [])) as NodeId[];
+    for (const id of own as readonly NodeId[]) {
       const peers = alike.filter((other) => other !== id);
       specs.push({ id, role: "node", program, config, peers, ...(clock === undefined ? {} : { clock }) });
       nodes.push({ id, program: group.program, role: "node", config: stored });

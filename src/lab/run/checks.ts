@@ -6,48 +6,35 @@ import type { Checker } from "../checkers/checker.ts";
 import { noUncaughtException } from "../checkers/no-uncaught-exception.ts";
 import type { CheckerSet } from "../checkers/checker-set.ts";
 import type { FaultFacts } from "../checkers/facts.ts";
-import { stateChecker } from "../checkers/rules/state-checker.ts";
-import { knownCheckers } from "../packs/packs.ts";
+import { stateChecker } from "../checkers/states/state-checker.ts";
+import { knownCheckers, findDefinition, listedRules, projectCheckers } from "../catalog/catalog.ts";
 import { stateRulesOf } from "../scenario/check-schema.ts";
-import { nodeIdsOf, type Scenario } from "../scenario/model.ts";
-import { registerCode, registeredCode } from "../scenario/registry.ts";
+import type { Scenario } from "../scenario/model.ts";
 import { FaultTargets } from "./expect-targets.ts";
+import { knownNames } from "../catalog/known-names.ts";
+import { carriedCode } from "../scenario/registry.ts";
+import { stateSources, withCode } from "../scenario/validate.ts";
+import { resolveNodes } from "../scenario/nodes.ts";
 
 type Request = ConstructorParameters<typeof CheckerSet>[0];
 
-/** Makes a checker known to scenarios of this process under its name, and returns it. */
-export function registerChecker(checker: Checker): Checker {
-  registerCode("checker", checker);
-  return checker;
-}
-
-/**
- * Checkers that a scenario requests. A list with `all` requests every checker of the package and the others that it
- * names.
- */
+/** The rules that a scenario requests, and the facts that they start with. */
 export function checkerRequest(scenario: Scenario, nodes: RunResult["nodes"]): Request {
-  const entries = scenario.checks === "all" ? ["all"] : scenario.checks;
   const bounds: Record<string, { bound: Micros }> = {};
-  const names: string[] = [];
-  for (const entry of entries) {
-    if (typeof entry === "string") {
-      names.push(entry);
-      continue;
-    }
-    for (const [name, given] of Object.entries(entry)) {
-      names.push("kind" in given ? given.name : name);
+  for (const entry of [scenario.checks].flat())
+    for (const [name, given] of typeof entry === "string" ? [] : Object.entries(entry))
       if ("bound" in given && given.bound !== undefined) bounds[name] = { bound: given.bound };
-    }
-  }
-  const own = [...registeredCode("checker").values()] as unknown as Checker[];
-  const named = own.filter((checker) => names.includes(checker.name));
+  const own = projectCheckers(scenario);
+  const known = knownCheckers().filter(({ name }) => !own.some((one) => one.name === name));
   return {
-    checks: names.includes("all") ? "all" : names,
-    catalogue: [...knownCheckers(), ...named, ...stateCheckers(scenario)],
+    checks: listedRules(scenario),
+    catalogue: [...known, ...own, ...stateCheckers(scenario)],
     // Requirements on programs say nothing after a program died.
     always: [noUncaughtException],
     run: {
       nodes,
+      records: scenario.nodes.flatMap(({ program }) => findDefinition(scenario, program)?.records ?? []),
+      stateKeys: declaredStateKeys(scenario),
       faults: scenario.faults.map(faultFacts),
       endTime: scenario.duration,
       bounds,
@@ -57,10 +44,16 @@ export function checkerRequest(scenario: Scenario, nodes: RunResult["nodes"]): R
   };
 }
 
+/** Keys of the states that the programs of a scenario declare, or that `observe` reads from their output. */
+export function declaredStateKeys(scenario: Scenario): string[] {
+  const known = withCode(knownNames(), (kind) => carriedCode(scenario, kind));
+  return stateSources(scenario, known).flatMap(({ states = {} }) => Object.keys(states));
+}
+
 /** Checkers of the rules about states that a scenario holds, each under its own name. */
 function stateCheckers(scenario: Scenario): Checker[] {
   const entries = scenario.checks === "all" ? [] : scenario.checks;
-  const members = new FaultTargets(nodeIdsOf(scenario));
+  const members = new FaultTargets(resolveNodes(scenario).memberIds);
   return entries.flatMap(stateRulesOf).map(({ who, ...rule }) => {
     if (who === undefined) return stateChecker(rule);
     const nodes = [...new Set(who.targets.flatMap((target) => members.resolve(target)))];

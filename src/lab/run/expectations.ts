@@ -13,10 +13,11 @@ export class Expectations {
   readonly #ofSuccess: readonly (SuccessJudge | undefined)[];
 
   /** @param nodes The cluster's nodes, whom `all` means. */
-  constructor(expects: readonly ExpectSpec[], nodes: readonly string[]) {
+  constructor(expects: readonly ExpectSpec[], nodes: readonly string[], programKeys?: readonly string[]) {
     this.#ofStates = new ExpectJudge(
       expects.filter((spec) => spec.state !== undefined),
       nodes,
+      programKeys,
     );
     this.#ofSuccess = expects.map((spec) => (spec.state === undefined ? new SuccessJudge(spec) : undefined));
     this.listeners = [this.#ofStates, ...this.#ofSuccess.filter((judge) => judge !== undefined)];

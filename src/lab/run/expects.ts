@@ -6,6 +6,7 @@ import { sameText } from "../scenario/check-states.ts";
 import type { ExpectSpec } from "../scenario/model.ts";
 import { parseMoment } from "../scenario/targets.ts";
 import { FaultTargets } from "./expect-targets.ts";
+import { StateTable } from "../../trace/state-table.ts";
 
 /** An {@link ExpectOutcome}, and whether the run was too short (or its fault never came) to decide it. */
 export interface JudgedExpect {
@@ -38,10 +39,11 @@ export class ExpectJudge implements TraceListener {
   readonly triggers: readonly string[];
   readonly #open: readonly Open[];
   readonly #targets: FaultTargets;
-  readonly #states = new Map<string, Map<string, string>>();
+  readonly #states: StateTable;
 
   /** @param nodes The cluster's nodes, whom `all` means. */
-  constructor(expects: readonly ExpectSpec[], nodes: readonly string[]) {
+  constructor(expects: readonly ExpectSpec[], nodes: readonly string[], programKeys?: readonly string[]) {
+    this.#states = new StateTable({ programKeys });
     this.#targets = new FaultTargets(nodes);
     this.#open = expects.map((spec) => ({
       spec,
@@ -65,19 +67,12 @@ export class ExpectJudge implements TraceListener {
       if (record.phase === "start") this.#targets.remember(record);
       for (const open of this.#open) this.#anchor(open, record.fault, record.phase, record.time);
     } else if (record.kind === "state") {
-      this.#remember(record);
+      this.#states.on(record);
       for (const open of this.#open) {
         this.#look(open, record.time);
         if (open.spec.never && open.misspelt === undefined) open.misspelt = misspelling(open, record);
       }
     }
-  }
-
-  #remember(record: StateRecord): void {
-    let states = this.#states.get(record.node);
-    if (record.key === "process" && record.origin === "world" && record.value === "down") states?.clear();
-    if (states === undefined) this.#states.set(record.node, (states = new Map<string, string>()));
-    states.set(record.key, record.value);
   }
 
   #anchor(open: Open, fault: string, phase: "start" | "stop", time: Micros): void {
@@ -121,7 +116,7 @@ export class ExpectJudge implements TraceListener {
 
   #holds(open: Open): boolean {
     const matches = (node: string): boolean =>
-      open.wanted.every(([key, values]) => values.includes(this.#states.get(node)?.get(key) ?? ""));
+      open.wanted.every(([key, values]) => values.includes(this.#states.get(node, key)?.value ?? ""));
     if (open.names.length === 0) return false;
     return open.spec["some-of"] === undefined ? open.names.every(matches) : open.names.some(matches);
   }
@@ -168,7 +163,7 @@ export class ExpectJudge implements TraceListener {
     if (open.names.length === 0) return "It is about nobody: the fault meant no such node.";
     const keys = open.wanted.map(([key]) => key);
     const seen = open.names.map(
-      (node) => `${node} ${keys.map((key) => `${key}=${this.#states.get(node)?.get(key) ?? "?"}`).join(" ")}`,
+      (node) => `${node} ${keys.map((key) => `${key}=${this.#states.get(node, key)?.value ?? "?"}`).join(" ")}`,
     );
     return `Not reached by ${formatSeconds(at)}; at the end: ${seen.join(", ")}.`;
   }

@@ -5,7 +5,7 @@ import type { HostedProgram } from "../../sim/node/loader/hosted.ts";
 import { lineReader } from "../../sim/node/loader/observe.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { runFile } from "../scenario/run-files.ts";
-import type { AnyProgram } from "../programs/definition.ts";
+import type { AnyProgram } from "../pack/program.ts";
 
 /** Files that one run is made of, beside its scenario: the run is only the same again while they are. */
 export class RunFiles {

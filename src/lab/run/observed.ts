@@ -1,8 +1,9 @@
 import { observedState, type LinePattern, type Observe } from "../../sim/node/loader/observe.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { StateRecord, TraceRecord } from "../../trace/record.ts";
-import { nodeIdsOf, type Scenario } from "../scenario/model.ts";
-import { registeredCode } from "../scenario/registry.ts";
+import type { Scenario } from "../scenario/model.ts";
+import { codeOf } from "../scenario/registry.ts";
+import { resolveNodes } from "../scenario/nodes.ts";
 
 /** A pattern of `observe`, and the states that a line gives which matches it. */
 export interface ObservedPattern {
@@ -19,10 +20,8 @@ export interface ObservedPattern {
 
 /** The patterns of a scenario: those it has for files that its nodes run, and those of hosted programs. */
 export function observedPatterns(scenario: Scenario): ObservedPattern[] {
-  const ids = nodeIdsOf(scenario);
-  return scenario.nodes.flatMap(({ program, count, run, observe }) => {
-    const nodes = ids.splice(0, count);
-    const code = run === undefined ? registeredCode("program").get(program) : undefined;
+  return resolveNodes(scenario).groups.flatMap(({ spec: { program, run, observe }, ids: nodes }) => {
+    const code = run === undefined ? codeOf(scenario, "program").get(program) : undefined;
     const all = observe ?? (code as { readonly observe?: Observe } | undefined)?.observe ?? {};
     return Object.entries(all).map(([name, pattern]) => patternOf(name, pattern, nodes));
   });

@@ -3,8 +3,9 @@ import type { TraceListener } from "../../trace/listeners.ts";
 import type { TraceRecord } from "../../trace/record.ts";
 import type { FaultOutcome, Outcome, RunResult } from "../../trace/result.ts";
 import type { Verdict } from "../../trace/verdict.ts";
-import { clientIdsOf, type LoadedScenario } from "../scenario/model.ts";
+import type { LoadedScenario } from "../scenario/model.ts";
 import type { JudgedExpect } from "./expects.ts";
+import { resolveNodes } from "../scenario/nodes.ts";
 
 /** Facts that decide the outcome of a run. */
 export interface Evidence {
@@ -113,9 +114,7 @@ export function unprovenOf({ scenario, input, source }: LoadedScenario, shown: S
     reasons.push(
       "None of the rules that `checks: all` asks for had anything to judge: name rules about these programs, such as `at-most-one role=leader`.",
     );
-  const clients = clientIdsOf(scenario);
-  scenario.workload.forEach(({ kind }, i) => {
-    const ids = clients[i] ?? [];
+  resolveNodes(scenario).workloads.forEach(({ spec: { kind }, ids }) => {
     if (ids.some((id) => shown.activeClients.has(id))) return;
     const who = ids.length === 1 ? (ids[0] as string) : `${ids[0] as string} … ${ids.at(-1) as string}`;
     reasons.push(`The workload "${kind}" (${who}) made no operation.`);

@@ -10,9 +10,10 @@ import type { LoadedScenario, ScenarioInput } from "../scenario/model.ts";
 import { ScenarioError } from "../scenario/problems.ts";
 import { checkScenario } from "../scenario/validate.ts";
 import { assemble, type AssembledRun, type AssembleOptions } from "./assemble.ts";
-import { knownNames } from "./known-names.ts";
+import { knownNames } from "../catalog/known-names.ts";
 import { decideOutcome, unprovenOf } from "./outcome.ts";
 import { errorOutcomes } from "./program-errors.ts";
+import { drawn } from "../plan/drawn.ts";
 
 export interface RunOptions extends Omit<AssembleOptions, "listeners"> {
   /** See records beside the run's own judges; as a function asked anew for each time the run begins. */
@@ -35,15 +36,16 @@ const BEGINNINGS = 3;
 const PATIENCE = 4;
 
 /**
- * Runs a scenario. If the machine gave the process too little time, the run says nothing about the scenario and is
+ * Runs a scenario once. If it has a `plan`, its faults are generated from the seed first, and the result contains them.
+ *
+ * If the machine gave the process too little time, the run says nothing about the scenario and is
  * repeated, unless a listener already received records and cannot be reset.
  *
  * @throws {ScenarioError} for an invalid scenario that was not loaded before; nothing ran. Errors during the run are
  * in the result.
  */
 export async function runScenario(scenario: LoadedScenario | ScenarioInput, options: RunOptions): Promise<FinishedRun> {
-  const loaded = loadedOf(scenario);
-  refusePlan(loaded);
+  const loaded = await drawn(loadedOf(scenario), options.seed);
   const { listeners, ...others } = options;
   const isHeard =
     (Array.isArray(listeners) && listeners.length > 0) ||
@@ -105,15 +107,6 @@ async function runOnce(
 /** True if code of a node never ended, in real or in virtual time. */
 function isSpinning(error: RunResult["error"]): error is NonNullable<RunResult["error"]> {
   return error?.code === "DRAIN_WITHOUT_END" || error?.code === "TIME_STANDS_STILL";
-}
-
-/** A plan is drawn before the run, by those who know how: the run itself has no faults but written ones. */
-function refusePlan({ scenario, source }: LoadedScenario): void {
-  if (scenario.plan === undefined) return;
-  const file = source === undefined ? {} : { file: source.path };
-  const message = "The scenario has a plan whose faults are not generated yet.";
-  const expected = "the scenario of one seed, as returned by drawPlan";
-  throw new ScenarioError([{ code: "SCENARIO_PLAN", path: ["plan"], message, expected, ...file }]);
 }
 
 /**

@@ -4,9 +4,9 @@ import type { TraceListener } from "../../trace/listeners.ts";
 import type { Fields } from "../../trace/plain.ts";
 import type { FaultRecord, Micros, StateRecord, TraceRecord } from "../../trace/record.ts";
 import type { RunResult } from "../../trace/result.ts";
-import type { Storyteller } from "../packs/pack.ts";
-import { knownPacks } from "../packs/packs.ts";
-import { Thread, type Incident } from "../packs/thread.ts";
+import type { Storyteller } from "../pack/pack.ts";
+import { knownPacks } from "../catalog/catalog.ts";
+import { Thread, type Incident } from "../pack/thread.ts";
 import type { Scenario } from "../scenario/model.ts";
 
 /** Tells the story of a run from its records alone: faults, processes that end, and what packs tell of their programs. */

@@ -1,15 +1,9 @@
-import { registerCode, registeredCode } from "../scenario/registry.ts";
-import { clientIdsOf, membersOf, type PlainConfig, type Scenario } from "../scenario/model.ts";
+import type { PlainConfig, Scenario } from "../scenario/model.ts";
 import { programConfig } from "../scenario/program-config.ts";
-import { packWorkloads } from "../packs/packs.ts";
-import type { AnyProgram } from "../programs/definition.ts";
-import type { ClientConfig, Workload } from "../workloads/definition.ts";
-
-/** Makes a workload known to scenarios of this process under its name, and returns it. */
-export function registerWorkload(workload: Workload): Workload {
-  registerCode("workload", workload);
-  return workload;
-}
+import type { AnyProgram } from "../pack/program.ts";
+import type { ClientConfig } from "../pack/workload.ts";
+import { findWorkload } from "../catalog/catalog.ts";
+import { resolveNodes } from "../scenario/nodes.ts";
 
 /** A client of a scenario: its id, its program and what that is started with. */
 export interface ClientSpec {
@@ -20,14 +14,13 @@ export interface ClientSpec {
 
 /** Every client of a scenario, in order. */
 export function clientsOf(scenario: Scenario): ClientSpec[] {
-  const ids = clientIdsOf(scenario);
   const clients: ClientSpec[] = [];
-  for (const [i, workload] of scenario.workload.entries()) {
-    const { program, serves, history } = findWorkload(workload.kind);
+  for (const { spec: workload, ids } of resolveNodes(scenario).workloads) {
+    const { program, serves, history } = findWorkload(scenario, workload.kind);
     const nodes = serversOf(scenario, serves);
     const until = workload.until ?? lastMoment(scenario.duration);
     const { count, per } = workload.rate;
-    (ids[i] ?? []).forEach((id, client) => {
+    ids.forEach((id, client) => {
       const own: ClientConfig = {
         client,
         clients: workload.clients,
@@ -52,14 +45,7 @@ function lastMoment(duration: number): number {
 
 /** The nodes of a program; every node when none runs it. */
 function serversOf(scenario: Scenario, program: string | undefined): string[] {
-  const members = membersOf(scenario);
+  const members = resolveNodes(scenario).members;
   const serving = members.filter(({ group }) => group.program === program);
   return (serving.length > 0 ? serving : members).map(({ id }) => id);
-}
-
-function findWorkload(name: string): Workload {
-  const own = registeredCode("workload").get(name) as Workload | undefined;
-  const found = own ?? packWorkloads().find((workload) => workload.name === name);
-  if (found === undefined) throw new RangeError(`Unknown workload "${name}".`);
-  return found;
 }

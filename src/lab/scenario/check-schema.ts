@@ -34,6 +34,7 @@ const entrySchema = z
 /** `at-most-one lock=held` is `{ at-most-one: { lock: held } }`; any other text is a checker's name. */
 const textSchema = z
   .string({ error: 'the name of a checker, { name: { bound: "10s" } }' })
+  .meta({ offers: "check" })
   .transform((text, context): string | Entry => {
     const rule = parseRuleText(text);
     if (rule === undefined) return text;

@@ -1,9 +1,10 @@
 import { dirname, relative } from "node:path";
 import { callerFile } from "../../sim/node/loader/caller-file.ts";
 import type { FaultInput, ScenarioInput } from "./model.ts";
-import { freeName, registerCode, type CodeKind, type NamedCode } from "./registry.ts";
+import { freeName, registerCode, type NamedCode, bindCode } from "./registry.ts";
 import { asPlaced, withRunFrom } from "./run-files.ts";
 import type { StateProbe } from "./sometimes.ts";
+import { ScenarioError } from "./problems.ts";
 
 type FaultKindName = FaultInput["kind"];
 type WithoutTime<F> = F extends FaultInput ? Omit<F, "kind" | "at"> : never;
@@ -31,30 +32,52 @@ export interface ScenarioDefinition extends Omit<ScenarioInput, "nodes" | "workl
 }
 
 /**
- * Makes scenario data of a definition: code in it is registered under its name, and the name takes its place.
+ * Makes scenario data of a definition. Names take the place of its code, and the data stays bound to that code, also where
+ * another scenario has a program of the same name.
  *
- * @remarks Code given inline is known to this process alone; a file that is run by its path is loaded anew by each process.
+ * @throws {ScenarioError} `SCENARIO_DUPLICATE_NAME` if two programs, workloads, rules or probes of this scenario share a name.
+ * @remarks Code given inline is known to this process alone; each process loads a scenario file itself.
  */
 export function defineScenario(definition: ScenarioDefinition): ScenarioInput {
   const { nodes, workload, checks, sometimes, ...rest } = definition;
-  return placed(definition, {
+  const bind = createBinder();
+  const rules = checks === undefined || checks === "all" ? [] : checks;
+  let input: ScenarioInput = {
     ...rest,
-    nodes: nodes.map(({ program, ...group }) =>
-      program === undefined ? group : { ...group, program: nameOf("program", program) },
-    ),
-    ...(workload === undefined
-      ? {}
-      : { workload: workload.map((entry) => ({ ...entry, kind: nameOf("workload", entry.kind) })) }),
-    ...(checks === undefined
-      ? {}
-      : {
-          checks:
-            checks === "all" ? checks : checks.map((check) => (isNamed(check) ? nameOf("checker", check) : check)),
-        }),
-    ...(sometimes === undefined
-      ? {}
-      : { sometimes: sometimes.map((entry) => (isProbe(entry) ? nameOf("probe", entry) : entry)) }),
-  });
+    nodes: nodes.map(({ program, ...group }) => {
+      if (program === undefined) return group;
+      if (typeof program === "string") return { ...group, program };
+      // Files often share a name, and each call of `hosted` creates another program.
+      if (!("file" in program)) return bind({ ...group, program: program.name }, "program", program);
+      const name = freeName("program", program);
+      registerCode("program", program, name);
+      return { ...group, program: name };
+    }),
+    ...(workload && {
+      workload: workload.map(({ kind, ...entry }) =>
+        typeof kind === "string" ? { kind, ...entry } : bind({ kind: kind.name, ...entry }, "workload", kind),
+      ),
+    }),
+    ...(checks && { checks: checks === "all" ? checks : rules.map((one) => (isChecker(one) ? one.name : one)) }),
+    ...(sometimes && { sometimes: sometimes.map((one) => (isProbe(one) ? one.name : one)) }),
+  };
+  for (const rule of rules.filter(isChecker)) input = bind(input, "checker", rule);
+  for (const probe of sometimes?.filter(isProbe) ?? []) input = bind(input, "probe", probe);
+  return placed(definition, input);
+}
+
+/** {@link bindCode} for one scenario, in which a name has one meaning. */
+function createBinder(): typeof bindCode {
+  const bound = new Map<string, NamedCode>();
+  return (data, kind, code) => {
+    const key = `${kind} ${code.name}`;
+    if ((bound.get(key) ?? code) !== code) {
+      const message = `Two different ${kind}s have the name "${code.name}".`;
+      throw new ScenarioError([{ code: "SCENARIO_DUPLICATE_NAME", path: [], message, expected: "unique names" }]);
+    }
+    bound.set(key, code);
+    return bindCode(data, kind, code);
+  };
 }
 
 /** Files that nodes run are named as one sees them from the file that calls {@link defineScenario}. */
@@ -64,20 +87,12 @@ function placed({ nodes }: ScenarioDefinition, input: ScenarioInput): ScenarioIn
   return asPlaced(caller === undefined ? input : withRunFrom(relative(".", dirname(caller)), input));
 }
 
-function isNamed(check: unknown): check is string | Checker {
-  return typeof check === "string" || typeof (check as { create?: unknown }).create === "function";
+function isChecker(check: unknown): check is Checker {
+  return typeof (check as { create?: unknown } | null)?.create === "function";
 }
 
 function isProbe(entry: NonNullable<ScenarioDefinition["sometimes"]>[number]): entry is StateProbe {
   return typeof entry === "object" && "happens" in entry;
-}
-
-function nameOf(kind: CodeKind, code: string | NamedCode): string {
-  if (typeof code === "string") return code;
-  // Files are often called alike, and each call of `hosted` makes a program of its own.
-  const name = "file" in code ? freeName(kind, code) : code.name;
-  registerCode(kind, code, name);
-  return name;
 }
 
 /** A fault of a kind that the project defines. */

@@ -1,7 +1,7 @@
 import { inspect } from "node:util";
 import type { z } from "zod";
 import { nearestDuration } from "../../sim/faults/units.ts";
-import { nearest } from "./nearest.ts";
+import { nearest } from "../../trace/nearest.ts";
 import { pathText, valueAt, type Path, type Problem } from "./problems.ts";
 import { alternativesAt, fieldsAt } from "./schema-walk.ts";
 

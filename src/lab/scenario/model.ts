@@ -56,7 +56,11 @@ const runFields = {
 };
 
 const groupSchema = z.strictObject({
-  program: z.string({ error: programText }).min(1).optional().describe("Name of the program these nodes run."),
+  program: z
+    .string({ error: programText })
+    .min(1)
+    .optional()
+    .meta({ description: "Name of the program these nodes run.", offers: "program" }),
   ...runFields,
   count: z.int().min(1).max(1_000).default(1).describe("Number of nodes."),
   prefix: z
@@ -103,7 +107,10 @@ const nodeGroupSchema = groupSchema
   .transform(({ program, ...group }) => ({ ...group, program: program ?? fileName(group.run as string) }));
 
 const workloadSchema = z.strictObject({
-  kind: z.string({ error: "the name of a workload" }).min(1).describe("Name of the workload; kv is the package's own."),
+  kind: z
+    .string({ error: "the name of a workload" })
+    .min(1)
+    .meta({ description: "Name of the workload.", offers: "workload" }),
   clients: z.int().min(1).max(1_000).default(1).describe("Number of clients."),
   prefix: z
     .string()
@@ -177,7 +184,7 @@ function planField(plan: typeof planSchema) {
   return plan.optional().describe("Random faults, drawn from the seed before the run; `plan: {}` uses all defaults.");
 }
 
-/** The one model of both spellings, with the faults of the package. */
+/** The one model of both spellings, with the faults that act on any program. */
 export const scenarioSchema = z
   .strictObject({
     $schema: z.string().optional().describe("Path of the JSON Schema, for editors."),
@@ -237,14 +244,18 @@ export function currentScenarioSchema(): typeof scenarioSchema {
   const kinds = knownFaultKinds();
   if (kinds.length === current.kinds.length && kinds.every((kind, i) => kind === current.kinds[i]))
     return current.schema;
-  const schema = scenarioSchema
+  current = { kinds, schema: scenarioSchemaOf(kinds) };
+  return current.schema;
+}
+
+/** {@link scenarioSchema} with these kinds of faults. */
+export function scenarioSchemaOf(kinds: ReturnType<typeof knownFaultKinds>): typeof scenarioSchema {
+  return scenarioSchema
     .extend({
       faults: faultsField(faultSchemaOf(kinds)),
       plan: planField(planSchema.extend({ kinds: drawnKindsSchema(kinds) })),
     })
     .meta(scenarioSchema.meta() ?? {});
-  current = { kinds, schema };
-  return schema;
 }
 
 /** A scenario as written: durations in text. Plain JSON. */
@@ -266,48 +277,4 @@ export interface LoadedScenario {
   };
   /** Warnings for people about unusual but valid input. */
   readonly warnings: readonly string[];
-}
-
-/** The devices that nodes ask for, each by a setting with its name. */
-export function wantedDevices<Device extends { readonly id: string }>(
-  { nodes }: Scenario,
-  devices: readonly Device[],
-): Device[] {
-  return devices.filter(({ id }) => nodes.some(({ config }) => config[id] === true));
-}
-
-/** Ids of the nodes, group after group; groups with one prefix share its numbers. */
-export function nodeIdsOf(scenario: {
-  readonly nodes: readonly { readonly prefix: string; readonly count: number }[];
-}): string[] {
-  return numbered(scenario.nodes).flat();
-}
-
-/** Every node with its group, in the order of {@link nodeIdsOf}. */
-export function membersOf({ nodes }: Pick<Scenario, "nodes">): { id: string; group: Scenario["nodes"][number] }[] {
-  return numbered(nodes).flatMap((ids, i) => ids.map((id) => ({ id, group: nodes[i] as (typeof nodes)[number] })));
-}
-
-function numbered(groups: readonly { readonly prefix: string; readonly count: number }[]): string[][] {
-  const used = new Map<string, number>();
-  return groups.map(({ prefix, count }) => {
-    const first = used.get(prefix) ?? 0;
-    used.set(prefix, first + count);
-    return Array.from({ length: count }, (_, i) => oneText(`${prefix}${String(first + i + 1)}`));
-  });
-}
-
-/**
- * Returns the string object that the runtime shares for all equal texts, as for property keys. Ids are compared for
- * every record, and two shared strings are compared by their address.
- */
-function oneText(text: string): string {
-  return Object.keys({ [text]: true })[0] as string;
-}
-
-/** Ids of each workload's clients. */
-export function clientIdsOf(scenario: {
-  readonly workload: readonly { readonly prefix?: string | undefined; readonly clients: number }[];
-}): string[][] {
-  return numbered(scenario.workload.map(({ prefix, clients }) => ({ prefix: prefix ?? "c", count: clients })));
 }

@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { FAULT_KINDS } from "../../sim/faults/registry.ts";
 import { durationSchema } from "../../sim/faults/units.ts";
+import { builtInFaultKinds } from "../../sim/faults/registry.ts";
 
 /** Limits for the simultaneous damage of random faults. */
 export const BUDGETS = ["minority-down", "quorum-returns", "none"] as const;
@@ -58,7 +58,7 @@ export function drawnKindsSchema(known: readonly { readonly kind: string }[]) {
 
 /** Random faults of a scenario. Its written faults remain. */
 export const planSchema = z.strictObject({
-  kinds: drawnKindsSchema(FAULT_KINDS),
+  kinds: drawnKindsSchema(builtInFaultKinds()),
   targets: z
     .array(
       z.string({ error: "a node, or a role of one node" }).regex(/^(random\(1\)|[a-z][a-z0-9-]{0,31})$/, {

@@ -2,17 +2,18 @@ import { startRange } from "../../sim/faults/fault.ts";
 import { findContradictions } from "../../sim/faults/registry.ts";
 import { isRole } from "../../sim/faults/targets.ts";
 import { checkExpect } from "./expect-references.ts";
-import { clientIdsOf, nodeIdsOf, type Scenario, type ScenarioInput } from "./model.ts";
+import type { Scenario, ScenarioInput } from "./model.ts";
 import { SINGLE_ROLES } from "./plan-schema.ts";
 import type { Path, Problem } from "./problems.ts";
 import { checkStateRules } from "./check-states.ts";
 import { ROLE_NAMES, targetsOf } from "./targets.ts";
 import { unknownName } from "./unknown-name.ts";
+import { resolveNodes } from "./nodes.ts";
 
 /** Everything a scenario names that must exist in it: nodes, roles, faults; and parts that contradict each other. */
 export function checkReferences(scenario: Scenario, input: ScenarioInput, devices: readonly string[]): Problem[] {
-  const nodes = nodeIdsOf(scenario);
-  const ids = [...nodes, ...clientIdsOf(scenario).flat(), ...devices];
+  const nodes = resolveNodes(scenario).memberIds;
+  const ids = [...nodes, ...resolveNodes(scenario).clientIds, ...devices];
   const faults = scenario.faults.map((fault) => fault.id ?? fault.kind);
   return [
     ...checkIds(ids),

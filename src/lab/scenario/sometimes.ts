@@ -1,10 +1,8 @@
 import type { NamedCode } from "./registry.ts";
+import type { NodeStates } from "../../trace/state-table.ts";
 
 /** A node and the states it is in now, as a predicate sees it: `{ id: "n1", role: "leader" }`. */
-export interface StatesOfNode {
-  readonly id: string;
-  readonly [state: string]: string | undefined;
-}
+export type StatesOfNode = NodeStates;
 
 /** Something that should happen in at least one seed of a sweep, told by code. */
 export interface StateProbe extends NamedCode {

@@ -1,4 +1,4 @@
-import { nearest } from "./nearest.ts";
+import { nearest } from "../../trace/nearest.ts";
 import type { Path, Problem } from "./problems.ts";
 
 /** A name that nothing has: with the names that would do, and the nearest of them. */

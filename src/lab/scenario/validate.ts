@@ -5,25 +5,18 @@ import { checkEntries, withBoundsInText, withUnknownChecks, type BoundKind } fro
 import { checkProgramConfig } from "./check-program-config.ts";
 import { checkStates, isDoubt, type KnownStates, type StateSource } from "./check-states.ts";
 import { explainIssues } from "./explain.ts";
-import {
-  clientIdsOf,
-  currentScenarioSchema,
-  nodeIdsOf,
-  wantedDevices,
-  type LoadedScenario,
-  type Scenario,
-  type ScenarioInput,
-} from "./model.ts";
+import { currentScenarioSchema, type LoadedScenario, type Scenario, type ScenarioInput } from "./model.ts";
 import { observedStates } from "./observe-schema.ts";
 import { valueAt, type Path, type Problem } from "./problems.ts";
 import { checkReferences } from "./references.ts";
-import { registeredCode } from "./registry.ts";
 import { missingFile } from "./run-files.ts";
 import { checkName } from "./unknown-name.ts";
 import { checkVariations } from "./variation.ts";
+import { carriedCode, codeOf, withCarried, type NamedCode } from "./registry.ts";
+import { resolveNodes, wantedDevices } from "./nodes.ts";
 
 /**
- * Maximum nodes and clients of one run. The state for all pairs of 2,000 `ha-node`s takes about 4 GB, the default
+ * Maximum nodes and clients of one run. The state for all pairs of 2,000 nodes takes about 4 GB, the default
  * heap of Node.js.
  */
 const MACHINES_MAX = 2_000;
@@ -45,10 +38,15 @@ export interface KnownCode {
  * name for anything.
  */
 export function knownCode(code: object): KnownCode {
-  const { config, observe } = code as { readonly config?: Partial<z.ZodType> | null; readonly observe?: Observe };
+  const { config, observe, waits } = code as {
+    readonly waits?: unknown;
+    readonly config?: Partial<z.ZodType> | null;
+    readonly observe?: Observe;
+  };
   return {
     ...(typeof config?.safeParse === "function" ? { config: config as z.ZodType } : {}),
     ...(observe === undefined ? {} : { states: observedStates(observe), isOpen: true }),
+    ...(waits === true ? { waits } : {}),
   };
 }
 
@@ -62,6 +60,32 @@ export interface KnownNames {
   readonly devices?: readonly { readonly id: string; readonly program: KnownCode & { readonly name: string } }[];
 }
 
+/** Adds a project's code to the known names; it hides built-in code of its name. */
+export function withCode(
+  known: KnownNames,
+  code: (kind: "program" | "workload" | "checker") => ReadonlyMap<string, NamedCode>,
+): KnownNames {
+  const add = <Facts>(
+    to: ReadonlyMap<string, Facts>,
+    from: ReadonlyMap<string, object>,
+    facts: (one: object) => Facts,
+  ) => new Map([...to, ...[...from].map(([name, one]) => [name, facts(one)] as const)]);
+  return {
+    ...known,
+    programs: add(known.programs, code("program"), knownCode),
+    workloads: add(known.workloads, code("workload"), knownCode),
+    // A project's rule may ask for a bound without having declared it.
+    checks: add(known.checks, code("checker"), (one) => boundKind(one) ?? "any"),
+  };
+}
+
+/** The bound that a rule declares. */
+export function boundKind({ takesBound }: { readonly takesBound?: boolean | "count" }): BoundKind | undefined {
+  if (takesBound === undefined) return undefined;
+  if (takesBound === "count") return "count";
+  return takesBound ? "duration" : "none";
+}
+
 export type Checked =
   | { readonly loaded: LoadedScenario; readonly problems: readonly [] }
   | { readonly loaded: undefined; readonly problems: readonly Problem[] };
@@ -71,7 +95,8 @@ export type Checked =
  *
  * @param from  `file`: people wrote it, and each time has its unit. `code` (default): a bound may be a number of µs.
  */
-export function checkScenario(raw: unknown, known: KnownNames, from: "file" | "code" = "code"): Checked {
+export function checkScenario(raw: unknown, names: KnownNames, from: "file" | "code" = "code"): Checked {
+  const known = withCode(names, (kind) => carriedCode(raw, kind));
   const named = withFaultIds(raw);
   const input = from === "file" ? named : withBoundsInText(named, (name) => known.checks.get(name));
   const schema = currentScenarioSchema();
@@ -80,7 +105,7 @@ export function checkScenario(raw: unknown, known: KnownNames, from: "file" | "c
     const found = explainIssues(parsed.error.issues, { input: raw, schema });
     return { loaded: undefined, problems: withUnknownChecks(found, known.checks) };
   }
-  const scenario = parsed.data;
+  const scenario = withCarried(parsed.data, raw);
   const tooLarge = checkSize(scenario);
   if (tooLarge !== undefined) return { loaded: undefined, problems: [tooLarge] };
   const states = checkStates(scenario, stateSources(scenario, known));
@@ -130,19 +155,16 @@ function withFaultIds(raw: unknown): unknown {
   return { ...(raw as object), faults: named };
 }
 
-function stateSources(scenario: Scenario, { programs, workloads, devices = [] }: KnownNames): StateSource[] {
-  const ids = nodeIdsOf(scenario);
-  const clients = clientIdsOf(scenario);
+/** The states that each entry of a scenario is known to record. */
+export function stateSources(scenario: Scenario, { programs, workloads, devices = [] }: KnownNames): StateSource[] {
+  const list = resolveNodes(scenario);
   return [
-    ...scenario.nodes.map(({ program, count, run, observe = {} }) => {
-      const group = { program, ids: ids.splice(0, count) };
-      if (run !== undefined) return { ...group, states: observedStates(observe), isOpen: true };
+    ...list.groups.map(({ spec: { program, run, observe = {} }, ids }) => {
+      if (run !== undefined) return { program, ids, states: observedStates(observe), isOpen: true };
       const { states, isOpen = false } = programs.get(program) ?? {};
-      return { ...group, states, isOpen };
+      return { program, ids, states, isOpen };
     }),
-    ...scenario.workload.map(({ kind }, i) => {
-      return { program: kind, ids: clients[i] ?? [], states: workloads.get(kind)?.states };
-    }),
+    ...list.workloads.map(({ spec: { kind }, ids }) => ({ program: kind, ids, states: workloads.get(kind)?.states })),
     ...wantedDevices(scenario, devices).map(({ id, program }) => ({
       program: program.name,
       ids: [id],
@@ -153,11 +175,10 @@ function stateSources(scenario: Scenario, { programs, workloads, devices = [] }:
 
 function checkNames(scenario: Scenario, input: ScenarioInput, known: KnownNames): Problem[] {
   const { programs, workloads, checks } = known;
-  const ids = nodeIdsOf(scenario);
-  const programOf = scenario.nodes.flatMap((group) => Array.from({ length: group.count }, () => group.program));
+  const { members, memberIds: ids } = resolveNodes(scenario);
   const configOf = (code: KnownCode | undefined, config: Written, base: Path, program?: string): Problem[] => {
     if (code?.config === undefined) return [];
-    const peer = ids.filter((_, i) => programOf[i] === program);
+    const peer = members.filter(({ group }) => group.program === program).map(({ id }) => id);
     return checkProgramConfig({
       config,
       schema: code.config,
@@ -178,7 +199,7 @@ function checkNames(scenario: Scenario, input: ScenarioInput, known: KnownNames)
       ...configOf(workloads.get(kind), config, ["workload", i, "config"]),
     ]),
     ...scenario.sometimes.flatMap((entry, i) =>
-      typeof entry === "string" ? checkName("probe", entry, registeredCode("probe").keys(), ["sometimes", i]) : [],
+      typeof entry === "string" ? checkName("probe", entry, codeOf(scenario, "probe").keys(), ["sometimes", i]) : [],
     ),
     ...checkEntries(input.checks, checks),
   ];

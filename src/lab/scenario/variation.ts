@@ -86,7 +86,10 @@ function merged(data: unknown, over: unknown): unknown {
 }
 
 function without(settings: Readonly<Record<string, unknown>>): object {
-  return Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== null));
+  // A spread keeps the code that the data carries.
+  const kept = { ...settings };
+  for (const key of Object.keys(kept)) if (kept[key] === null) Reflect.deleteProperty(kept, key);
+  return kept;
 }
 
 function isData(value: unknown): value is Data {

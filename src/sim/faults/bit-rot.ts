@@ -8,10 +8,10 @@ export const bitRot = defineFault({
   about:
     "Inverts random bits of a node's files, or of one file, in durable data and page cache. Programs receive no error. It ends at once, and the damage remains.",
   touches: "An inverted bit.",
-  examples: ["{ kind: bit-rot, node: n2, path: raft/log, bits: 3, at: 10s }"],
+  examples: ["{ kind: bit-rot, node: n2, path: data/log, bits: 3, at: 10s }"],
   fields: {
     bits: z.int().min(1).max(1_000_000).default(1).describe("Number of draws on each node."),
-    path: z.string().min(1).optional().describe("The file, as raft/log; without it, all of them."),
+    path: z.string().min(1).optional().describe("The file, as data/log; without it, all of them."),
   },
   endsItself: true,
   mayLeaveDown: true,

@@ -1,5 +1,5 @@
 import { Rng } from "../kernel/rng.ts";
-import { faultSchema, kindOf, type FaultSpec } from "./registry.ts";
+import { kindOf, type FaultSpec, faultSchemaOf, knownFaultKinds } from "./registry.ts";
 import { formatHearing, hearingMatrix } from "./shapes.ts";
 import { resolveTargets, type NodeId, type TargetNode, type TargetWorld } from "./targets.ts";
 
@@ -35,8 +35,8 @@ export function hearingOf(fault: FaultSpec, nodes: readonly ExampleNode[]): Hear
 
 /** The matrix of a fault as it is written, in a cluster of n1 … n5; for the reference. */
 export function exampleHearing(written: unknown): string | undefined {
-  const nodes = ["n1", "n2", "n3", "n4", "n5"].map((id) => ({ id, program: "ha-node" }));
-  return hearingOf(faultSchema.parse(written), nodes)?.matrix;
+  const nodes = ["n1", "n2", "n3", "n4", "n5"].map((id) => ({ id, program: "" }));
+  return hearingOf(faultSchemaOf(knownFaultKinds()).parse(written), nodes)?.matrix;
 }
 
 function exampleWorld(nodes: readonly ExampleNode[]): TargetWorld {

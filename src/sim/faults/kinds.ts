@@ -1,4 +1,4 @@
-// The package's own kinds of faults, each a definition and the function that makes such a fault in a scenario.
+// The kinds of faults that act on any program, each a definition and the function that makes such a fault in a scenario.
 export { bandwidth } from "./bandwidth.ts";
 export { bitRot } from "./bit-rot.ts";
 export { blackhole } from "./blackhole.ts";
@@ -23,17 +23,10 @@ export { jitter } from "./jitter.ts";
 export { kill } from "./kill.ts";
 export { leapSecond } from "./leap-second.ts";
 export { loss } from "./loss.ts";
-export { ofdDuplicateDelivery } from "./ofd-duplicate-delivery.ts";
-export { ofdFails } from "./ofd-fails.ts";
-export { ofdSlow } from "./ofd-slow.ts";
-export { ofdTimeoutAfterAccept } from "./ofd-timeout-after-accept.ts";
 export { order } from "./order.ts";
 export { partition } from "./partition.ts";
 export { pause } from "./pause.ts";
 export { queueLimit } from "./queue-limit.ts";
-export { redisDown } from "./redis-down.ts";
-export { redisFailover } from "./redis-failover.ts";
-export { redisSlow } from "./redis-slow.ts";
 export { release } from "./release.ts";
 export { reorder } from "./reorder.ts";
 export { restart } from "./restart.ts";

@@ -6,14 +6,14 @@ export const order = defineFault({
   kind: "order",
   family: "services",
   about:
-    "Sends an operator's order to nodes once. An `ha-node` accepts `raft.transfer` (`to`: a voter) and `raft.reconfigure` (`addVoters`, `addWitnesses`, `addLearners`, `remove`, `weights`). It ends at once.",
+    "Sends an operator's order to nodes once. [Programs](programs.md) lists the orders that they accept. It ends at once.",
   touches: "A node whose program accepts orders.",
-  examples: ["{ kind: order, node: leader, order: { type: raft.transfer, to: n2 }, at: 10s }"],
+  examples: ["{ kind: order, node: leader, order: { type: cache.clear }, at: 10s }"],
   fields: {
     order: z
       .looseObject(
-        { type: z.string().min(1).describe("Type of the order, such as raft.transfer.") },
-        { error: "an order, such as { type: raft.transfer, to: n2 }" },
+        { type: z.string().min(1).describe("Type of the order, such as cache.clear.") },
+        { error: "an order, such as { type: cache.clear }" },
       )
       .describe("The order: its type and further fields."),
   },
@@ -28,7 +28,7 @@ export const order = defineFault({
   draws: "What an operator can order is a matter of the program.",
 });
 
-/** `raft.reconfigure, remove n1 n2`. */
+/** `group.change, remove n1 n2`. */
 function orderText(order: unknown): string {
   const { type, ...more } = (order ?? {}) as Readonly<Record<string, unknown>>;
   const parts = Object.entries(more).map(([key, value]) => {

@@ -4,9 +4,13 @@ import { contradictionsOf } from "./contradictions.ts";
 import type { CommonSpec, Contradiction, FaultKind } from "./fault.ts";
 import * as own from "./kinds.ts";
 
-type AnyOwn = (typeof own)[keyof typeof own];
+/** Kinds that packs add to the types of scenarios, by declaration merging. */
+// eslint-disable-next-line @typescript-eslint/no-empty-object-type -- Its members are declared elsewhere.
+export interface PackFaults {}
 
-/** Seeds draw kinds by their place, so these keep theirs. */
+type AnyOwn = (typeof own)[keyof typeof own] | PackFaults[keyof PackFaults];
+
+/** Seeds generate kinds by their index, so these keep theirs. Those of packs follow, then newer ones. */
 const FIRST: readonly AnyOwn[] = [
   ...[own.partition, own.flap],
   ...[own.delay, own.jitter, own.loss, own.burstLoss, own.bandwidth, own.queueLimit],
@@ -15,38 +19,46 @@ const FIRST: readonly AnyOwn[] = [
   ...[own.crash, own.kill, own.restart, own.rollingRestart, own.restartLoop, own.slow, own.pause, own.wipe],
   ...[own.diskSlow, own.diskLoseUnsynced, own.diskTornWrite, own.diskStuck],
   ...[own.diskFull, own.diskFsyncFails, own.diskReadOnly, own.bitRot, own.sharedDisk],
-  ...[own.redisDown, own.redisSlow, own.redisFailover, own.order],
-  ...[own.ofdFails, own.ofdTimeoutAfterAccept, own.ofdSlow, own.ofdDuplicateDelivery],
-  ...[own.dnsStale],
+  ...[own.order],
 ];
 
-/** The package's own kinds: all that `kinds.ts` exports. */
-export const FAULT_KINDS: readonly AnyOwn[] = [...FIRST, ...Object.values(own).filter((kind) => !FIRST.includes(kind))];
+const LATER = Object.values(own).filter((kind) => !FIRST.includes(kind));
 
 export type FaultSpec = z.output<AnyOwn["schema"]>;
 export type FaultText = z.input<AnyOwn["schema"]>;
 
 type AnyKind = FaultKind<never>;
-const kinds = new Map<string, AnyKind>(FAULT_KINDS.map((kind) => [kind.kind, kind as unknown as AnyKind]));
-/** Where kinds of projects are defined, by their names. */
-const places = new Map<string, string>();
+let builtIn = [...FIRST, ...LATER] as unknown as readonly AnyKind[];
+/** Kinds that projects define, by their names, each with its file. */
+const defined = new Map<string, { readonly kind: AnyKind; readonly place: string }>();
+
+/** Adds the kinds of the built-in packs. */
+export function setPackFaults(kinds: readonly Pick<AnyKind, "kind">[]): void {
+  builtIn = [...FIRST, ...kinds, ...LATER] as unknown as readonly AnyKind[];
+}
+
+/** The package's own kinds, in the order in which seeds generate them. */
+export function builtInFaultKinds(): readonly AnyKind[] {
+  return builtIn;
+}
 
 /**
- * Registers a kind for scenarios of this process. A file that is loaded again replaces its own kinds.
+ * Registers a kind for scenarios of this process. A file that is loaded again replaces its own kinds. A project's kind
+ * hides a built-in one of its name that is newer than version 0.2.
  *
  * @param place  File that defines it.
  * @returns false if the package or another file has a kind with this name.
  */
 export function addFaultKind(kind: AnyKind, place: string): boolean {
-  if (kinds.has(kind.kind) && places.get(kind.kind) !== place) return false;
-  kinds.set(kind.kind, kind);
-  places.set(kind.kind, place);
+  const isReserved = builtIn.some((one) => one.kind === kind.kind && one.since === undefined);
+  if (isReserved || (defined.get(kind.kind)?.place ?? place) !== place) return false;
+  defined.set(kind.kind, { kind, place });
   return true;
 }
 
 /** Every kind that is known now: the package's own first. */
 export function knownFaultKinds(): readonly AnyKind[] {
-  return [...kinds.values()];
+  return [...builtIn.filter(({ kind }) => !defined.has(kind)), ...[...defined.values()].map(({ kind }) => kind)];
 }
 
 /** A fault of one of these kinds as plain data: durations in text outside, in integer µs inside; roles stay names. */
@@ -55,16 +67,16 @@ export function faultSchemaOf(all: readonly AnyKind[]): z.ZodType<FaultSpec, Fau
   return z.discriminatedUnion("kind", schemas);
 }
 
-/** {@link faultSchemaOf} the package's own kinds. */
+/** {@link faultSchemaOf} the kinds that act on any program. */
 export const faultSchema = faultSchemaOf(knownFaultKinds());
 
 /** The kind of a parsed fault, ready to take it. */
 export function kindOf<Spec extends CommonSpec>(spec: Spec): FaultKind<Spec> {
-  return kinds.get(spec.kind) as unknown as FaultKind<Spec>;
+  return faultKind(spec.kind) as unknown as FaultKind<Spec>;
 }
 
 export function faultKind(name: string): AnyKind | undefined {
-  return kinds.get(name);
+  return defined.get(name)?.kind ?? builtIn.find(({ kind }) => kind === name);
 }
 
 /** A parsed fault as it would be written, defaults included; its schema reads it back as it was. */

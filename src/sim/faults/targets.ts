@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { RngStream } from "../kernel/rng.ts";
 import type { SimNode } from "../process/sim-node.ts";
-import type { BoardEntry } from "../state-board.ts";
+import type { StateEntry } from "../../trace/state-table.ts";
 
 /** Name of a node: the ports' brand, which this room does not import. */
 export type NodeId = SimNode["id"];
@@ -15,7 +15,7 @@ const PROGRAM = /^program\(([a-z][a-z0-9-]*)\)$/;
 export const targetSchema = z
   .string({ error: "a node, or a role" })
   .regex(/^(random\([1-9]\d*\)|program\([a-z][a-z0-9-]*\)|[a-z][a-z0-9-]{0,31})$/, {
-    error: "a node, such as n1, or a role, such as leader, random(2) or program(redis)",
+    error: "a node, such as n1, or a role, such as leader, random(2) or program(NAME)",
   })
   .describe(
     `A node, or one of ${ROLES.join(", ")}, random(k), program(NAME) (all nodes with this program). Roles are resolved at the start of the fault.`,
@@ -30,7 +30,7 @@ export function isRole(target: Target): boolean {
 export interface TargetWorld {
   readonly nodes: readonly TargetNode[];
   node(id: string): TargetNode;
-  readonly board: { get(node: NodeId, key: string): Pick<BoardEntry, "value" | "fields"> | undefined };
+  readonly board: { get(node: NodeId, key: string): Pick<StateEntry, "value" | "fields"> | undefined };
 }
 export type TargetNode = Pick<SimNode, "id" | "role" | "state" | "program">;
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { knownCheckers } from "../../../src/lab/packs/packs.ts";
+import { knownCheckers } from "../../../src/lab/catalog/catalog.ts";
 import { defineChecker } from "../../../src/lab/checkers/checker.ts";
 import { CheckerSet, UnknownCheckerError } from "../../../src/lab/checkers/checker-set.ts";
 import type { RunFacts } from "../../../src/lab/checkers/facts.ts";
@@ -141,5 +141,4 @@ it("gives the same verdicts offline as online", () => {
   expect(online.filter((verdict) => verdict.verdict === "violated").map((verdict) => verdict.checker)).toEqual([
     "election-safety",
   ]);
-  expect(offline.hasViolation).toBe(true);
 });

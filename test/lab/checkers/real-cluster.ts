@@ -1,6 +1,6 @@
-import { knownCheckers } from "../../../src/lab/packs/packs.ts";
+import { knownCheckers } from "../../../src/lab/catalog/catalog.ts";
 import { CheckerSet } from "../../../src/lab/checkers/checker-set.ts";
-import { kvClient, type KvClientConfig } from "../../../src/lab/workloads/kv.ts";
+import { kvClient, type KvClientConfig } from "../../../src/packs/ha/workloads/kv.ts";
 import { Cluster } from "../../../src/sim/cluster.ts";
 import { Kernel } from "../../../src/sim/kernel/kernel.ts";
 import { Rng } from "../../../src/sim/kernel/rng.ts";

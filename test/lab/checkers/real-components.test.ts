@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { knownCheckers } from "../../../src/lab/packs/packs.ts";
+import { knownCheckers } from "../../../src/lab/catalog/catalog.ts";
 import { CheckerSet } from "../../../src/lab/checkers/checker-set.ts";
 import { CircuitBreaker } from "../../../src/system/components/circuit-breaker/circuit-breaker.ts";
 import { HlcClock } from "../../../src/system/components/hlc/hlc-clock.ts";

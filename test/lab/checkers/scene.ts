@@ -1,4 +1,4 @@
-import { knownCheckers } from "../../../src/lab/packs/packs.ts";
+import { knownCheckers } from "../../../src/lab/catalog/catalog.ts";
 import type { Checker } from "../../../src/lab/checkers/checker.ts";
 import { CheckerSet } from "../../../src/lab/checkers/checker-set.ts";
 import type { FaultFacts, RunFacts } from "../../../src/lab/checkers/facts.ts";
@@ -42,6 +42,8 @@ export class Scene {
     this.facts = {
       nodes: [...members, { id: "c1", program: "kv-client", role: "client", config: {} }],
       faults: this.#faults,
+      // Every rule gets a verdict.
+      records: knownCheckers().flatMap(({ needs = [] }) => needs),
       endTime: 60_000_000,
       bounds: options.bounds ?? {},
       ...(options.network === undefined ? {} : { network: options.network }),

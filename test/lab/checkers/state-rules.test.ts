@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { stateChecker } from "../../../src/lab/checkers/rules/state-checker.ts";
-import type { StateRule } from "../../../src/lab/checkers/rules/state-rule.ts";
+import { stateChecker } from "../../../src/lab/checkers/states/state-checker.ts";
+import type { StateRule } from "../../../src/lab/checkers/states/state-rule.ts";
 import { Scene } from "./scene.ts";
 
 const S = 1_000_000;

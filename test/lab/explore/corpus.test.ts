@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { asKeptResult, judgeKept, runKept } from "../../../src/lab/explore/corpus.ts";
-import { knownNames } from "../../../src/lab/run/known-names.ts";
+import { knownNames } from "../../../src/lab/catalog/known-names.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
 import { casesOf, didFail } from "../../../src/cli/reporters/cases.ts";
 import type { LoadedScenario } from "../../../src/lab/scenario/model.ts";

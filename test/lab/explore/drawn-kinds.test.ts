@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { drawing, drawnKind, drawnKinds } from "../../../src/lab/explore/drawn-kinds.ts";
-import { knownNames } from "../../../src/lab/run/known-names.ts";
+import { drawing, drawnKind, drawnKinds } from "../../../src/lab/plan/drawn-kinds.ts";
+import { knownNames } from "../../../src/lab/catalog/known-names.ts";
 import type { FaultInput } from "../../../src/lab/scenario/model.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
-import { FAULT_KINDS } from "../../../src/sim/faults/registry.ts";
+import { FAULT_KINDS } from "../../sim/faults/built-in.ts";
 
 const namesOf = (kinds: readonly { readonly kind: string }[]): string[] => kinds.map(({ kind }) => kind);
 

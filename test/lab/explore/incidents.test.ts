@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { drawPlan } from "../../../src/lab/explore/random-plan.ts";
+import { drawPlan } from "../../../src/lab/plan/random-plan.ts";
 import { loadedOf } from "../../../src/lab/run/run-scenario.ts";
 import { defineScenario, type ScenarioDefinition } from "../../../src/lab/scenario/dsl.ts";
 import type { FaultInput } from "../../../src/lab/scenario/model.ts";

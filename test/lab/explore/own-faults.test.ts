@@ -11,15 +11,15 @@ import {
   type FaultInput,
   type ScenarioInput,
 } from "../../../src/index.ts";
-import { knownCheckers } from "../../../src/lab/packs/packs.ts";
+import { knownCheckers } from "../../../src/lab/catalog/catalog.ts";
 import { writeReport } from "../../../src/lab/report/write-report.ts";
-import { knownNames } from "../../../src/lab/run/known-names.ts";
-import { scenarioJsonSchema } from "../../../src/lab/scenario/json-schema.ts";
+import { knownNames } from "../../../src/lab/catalog/known-names.ts";
 import { scenarioSchema } from "../../../src/lab/scenario/model.ts";
 import { ScenarioError } from "../../../src/lab/scenario/problems.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
 import { exampleHearing } from "../../../src/sim/faults/hearing.ts";
 import { collecting, gcPauses } from "./own-faults.ts";
+import { scenarioJsonSchema } from "../../../src/lab/catalog/json-schema.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-own-faults-"));
 afterAll(() => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { ownProbes } from "../../../src/lab/explore/sweep/probes.ts";
 import { ProbeSet } from "../../../src/lab/explore/sweep/probes.ts";
-import { knownNames } from "../../../src/lab/run/known-names.ts";
+import { knownNames } from "../../../src/lab/catalog/known-names.ts";
 import { defineScenario, type ScenarioDefinition } from "../../../src/lab/scenario/dsl.ts";
 import { formatProblem } from "../../../src/lab/scenario/problems.ts";
 import { sometimes } from "../../../src/lab/scenario/sometimes.ts";
@@ -55,7 +55,7 @@ describe("what a scenario says should happen sometimes", () => {
   it("does not happen with states of a process that has ended", () => {
     const run = happened([fenced], (trace) => {
       trace.state(0, "n1", "role", "leader");
-      trace.state(0, "n1", "process", "down");
+      trace.state(1, "n1", "process", "down");
       trace.state(0, "n1", "fence", "fenced");
     });
     expect(run).toEqual({ "a leader was fenced": false });

@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { fitsBudget, minorityBudget } from "../../../src/lab/explore/budget.ts";
-import { drawnKinds } from "../../../src/lab/explore/drawn-kinds.ts";
-import { drawPlan } from "../../../src/lab/explore/random-plan.ts";
-import type { Cost } from "../../../src/lab/packs/incident.ts";
-import { knownNames } from "../../../src/lab/run/known-names.ts";
+import { fitsBudget, minorityBudget } from "../../../src/lab/plan/budget.ts";
+import { drawnKinds } from "../../../src/lab/plan/drawn-kinds.ts";
+import { drawPlan } from "../../../src/lab/plan/random-plan.ts";
+import type { Cost } from "../../../src/lab/pack/incident.ts";
+import { knownNames } from "../../../src/lab/catalog/known-names.ts";
 import { runScenario } from "../../../src/lab/run/run-scenario.ts";
 import type { LoadedScenario, ScenarioInput } from "../../../src/lab/scenario/model.ts";
 import { targetsOf } from "../../../src/lab/scenario/targets.ts";

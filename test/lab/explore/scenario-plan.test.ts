@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
-import { runScenario, undrawn } from "../../../src/lab/explore/drawn.ts";
-import { drawPlan } from "../../../src/lab/explore/random-plan.ts";
-import { knownNames } from "../../../src/lab/run/known-names.ts";
-import { runScenario as runWritten } from "../../../src/lab/run/run-scenario.ts";
+import { undrawn } from "../../../src/lab/plan/drawn.ts";
+import { drawPlan } from "../../../src/lab/plan/random-plan.ts";
+import { knownNames } from "../../../src/lab/catalog/known-names.ts";
+import { runScenario } from "../../../src/lab/run/run-scenario.ts";
 import { at, defineScenario, type ScenarioDefinition } from "../../../src/lab/scenario/dsl.ts";
 import { readYaml } from "../../../src/lab/scenario/load-yaml.ts";
 import type { LoadedScenario, ScenarioInput } from "../../../src/lab/scenario/model.ts";
@@ -125,11 +125,8 @@ describe("the plan of a scenario", () => {
     const stored = result.scenario as unknown as ScenarioInput;
     expect(stored.plan).toBeUndefined();
     expect(stored.faults).toEqual(drawPlan(loaded(input), "3").input.faults);
-    const again = await runWritten(stored, { seed: "3" });
+    const again = await runScenario(stored, { seed: "3" });
     expect(again.result.digest).toBe(result.digest);
-    await expect(runWritten(input, { seed: "3" })).rejects.toThrow(
-      "SCENARIO_PLAN: The scenario has a plan whose faults are not generated yet.",
-    );
   });
 
   it.each<[string, object, string, string]>([

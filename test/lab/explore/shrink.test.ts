@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { shrink, type Attempt } from "../../../src/lab/explore/shrink.ts";
 import { asFound, shrunkName, shrunkText } from "../../../src/lab/explore/shrunk-file.ts";
-import { knownNames } from "../../../src/lab/run/known-names.ts";
+import { knownNames } from "../../../src/lab/catalog/known-names.ts";
 import { readYaml } from "../../../src/lab/scenario/load-yaml.ts";
 import type { FaultInput, ScenarioInput } from "../../../src/lab/scenario/model.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";

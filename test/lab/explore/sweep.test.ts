@@ -6,7 +6,7 @@ import { mergeSweeps } from "../../../src/lab/explore/sweep/merge.ts";
 import { runUnits, sweep } from "../../../src/lab/explore/sweep/sweep.ts";
 import { sweepJson } from "../../../src/lab/explore/sweep/result.ts";
 import { unitsOf } from "../../../src/lab/explore/sweep/plan.ts";
-import { knownNames } from "../../../src/lab/run/known-names.ts";
+import { knownNames } from "../../../src/lab/catalog/known-names.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
 import type { LoadedScenario, ScenarioInput } from "../../../src/lab/scenario/model.ts";
 import { somePart, somePlan } from "./some-parts.ts";

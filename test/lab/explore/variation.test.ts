@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
-import { runScenario } from "../../../src/lab/explore/drawn.ts";
-import { drawPlan } from "../../../src/lab/explore/random-plan.ts";
+import { drawPlan } from "../../../src/lab/plan/random-plan.ts";
 import { shrinkScenario } from "../../../src/lab/explore/shrink-scenario.ts";
-import { knownNames } from "../../../src/lab/run/known-names.ts";
+import { knownNames } from "../../../src/lab/catalog/known-names.ts";
 import { defineScenario, type ScenarioDefinition } from "../../../src/lab/scenario/dsl.ts";
 import { readYaml } from "../../../src/lab/scenario/load-yaml.ts";
 import type { LoadedScenario, ScenarioInput } from "../../../src/lab/scenario/model.ts";
 import { formatProblem } from "../../../src/lab/scenario/problems.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
+import { runScenario } from "../../../src/lab/run/run-scenario.ts";
 
 type Vary = NonNullable<NonNullable<ScenarioDefinition["plan"]>["vary"]>;
 

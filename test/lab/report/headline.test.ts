@@ -1,38 +1,39 @@
 import { describe, expect, it } from "vitest";
 import { buildModel } from "../../../src/lab/report/model/build-model.ts";
-import { headlineOf, LeftBehind } from "../../../src/lab/report/model/headline.ts";
-import type { PointRecord } from "../../../src/trace/record.ts";
+import { headlineOf } from "../../../src/lab/report/model/headline.ts";
 import type { SummaryRow } from "../../../src/trace/result.ts";
 import type { Verdict } from "../../../src/trace/verdict.ts";
 import { syntheticRun } from "./synthetic.ts";
+import { TraceWriter } from "../../../src/trace/trace-writer.ts";
 
 const { result, trace } = syntheticRun();
 const { names, writers, acknowledged } = buildModel(result, trace);
-const facts = { names, writers, acknowledged, firstFault: 10_000_000 };
+const facts = { names, writers, acknowledged, trace, firstFault: 10_000_000 };
 
-/** A node's word that it has kept something. */
-function kept(epoch: number, txids: string, name = "lost-found"): PointRecord {
-  const fields = { epoch, txids, path: "lost+found/2", from: "" };
-  return { kind: "point", id: 0, time: 0, node: "n1", cause: -1, origin: "program", name, fields };
+/** The sentence for a run with these points, each as epoch, transactions and name. */
+function ledeWith(...points: [number, string, string?][]): string {
+  const writer = new TraceWriter({ keep: true });
+  for (const [epoch, txids, name = "lost-found"] of points) writer.point(0, "n1", name, { epoch, txids });
+  return headlineOf(result, { ...facts, trace: writer.trace ?? trace }).lede;
 }
 
 describe("the sentences under the headline", () => {
   it("say that nothing was lost when nothing was", () => {
-    expect(headlineOf(result, { ...facts, leftBehind: 0 }).lede).toContain("and no acknowledged write was lost.");
+    expect(ledeWith()).toContain("and no acknowledged write was lost.");
   });
 
   it("say how much never reached the cluster, and not that nothing was lost", () => {
-    const { lede } = headlineOf(result, { ...facts, leftBehind: 17 });
+    const lede = ledeWith([2, "1-17"]);
     expect(lede).toContain("before n3 began. 17 transactions never reached the cluster: listed, and kept.");
     expect(lede).not.toContain("no acknowledged write was lost");
-    expect(headlineOf(result, { ...facts, leftBehind: 1 }).lede).toContain("1 transaction never reached");
+    expect(ledeWith([2, "1"])).toContain("1 transaction never reached");
   });
 });
 
 describe("the sentence under the headline of a run of receipts", () => {
   const row = (name: string, value: string): SummaryRow => ({ name, value, isGood: true });
   const ledeOf = (...summary: readonly SummaryRow[]): string =>
-    headlineOf({ ...result, summary }, { ...facts, writers: undefined, leftBehind: 0 }).lede;
+    headlineOf({ ...result, summary }, { ...facts, writers: undefined }).lede;
 
   it("says that all of them arrived, and how", () => {
     const arrived = [
@@ -58,10 +59,7 @@ describe("the sentence under the headline of two who write", () => {
       message: "Something else was wrong.",
     };
     const verdicts = [{ ...verdict, violation: before } as Verdict, ...broken.result.verdicts];
-    const { headline, lede } = headlineOf(
-      { ...broken.result, verdicts },
-      { ...model, firstFault: 10_000_000, leftBehind: 0 },
-    );
+    const { headline, lede } = headlineOf({ ...broken.result, verdicts }, { ...model, firstFault: 10_000_000, trace });
     expect(headline).toBe(model.headline);
     expect(lede).toContain(verdict?.violation?.message ?? "a violation");
     expect(lede).not.toContain("Something else");
@@ -70,12 +68,7 @@ describe("the sentence under the headline of two who write", () => {
 
 describe("what was left behind", () => {
   it("is counted once, however many nodes name it", () => {
-    const leftBehind = new LeftBehind();
-    leftBehind.point(kept(2, "1460"));
-    leftBehind.point(kept(2, "1460-1476"));
-    leftBehind.point(kept(2, "1460-1476"));
-    leftBehind.point(kept(3, "1476"));
-    leftBehind.point(kept(2, "1-9", "divergence"));
-    expect(leftBehind.count).toBe(18);
+    const lede = ledeWith([2, "1460"], [2, "1460-1476"], [2, "1460-1476"], [3, "1476"], [2, "1-9", "divergence"]);
+    expect(lede).toContain("18 transactions never reached");
   });
 });

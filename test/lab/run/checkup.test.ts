@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { checkUp, trapFromNowOn, type Leak } from "../../../src/lab/run/checkup.ts";
-import { knownNames } from "../../../src/lab/run/known-names.ts";
+import { knownNames } from "../../../src/lab/catalog/known-names.ts";
 import { loadScenarioFile } from "../../../src/lab/scenario/load.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-leaks-"));

@@ -1,14 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
 import { defineChecker } from "../../../src/lab/checkers/checker.ts";
-import { registerChecker } from "../../../src/lab/run/checks.ts";
-import { knownNames } from "../../../src/lab/run/known-names.ts";
-import { registerProgram } from "../../../src/lab/run/programs.ts";
-import { registerWorkload } from "../../../src/lab/run/workloads.ts";
+import { knownNames } from "../../../src/lab/catalog/known-names.ts";
 import { runScenario } from "../../../src/lab/run/run-scenario.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
 import type { Program } from "../../../src/system/ports/node.ts";
 import { defineProgram } from "../../../src/system/programs/define-program.ts";
+import { registerProgram, registerWorkload, registerChecker } from "../../../src/lab/catalog/register.ts";
 
 const started: unknown[] = [];
 registerProgram(

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { beginning, ending } from "../../../src/lab/run/story.ts";
-import { FAULT_KINDS } from "../../../src/sim/faults/registry.ts";
 import type { ToldFault } from "../../../src/sim/faults/words.ts";
+import { FAULT_KINDS } from "../../sim/faults/built-in.ts";
 
 const told = (kind: string, groups: readonly (readonly string[])[], spec: object = {}): ToldFault => ({
   id: "f",

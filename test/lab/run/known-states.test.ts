@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { knownNames } from "../../../src/lab/run/known-names.ts";
-import { registerProgram } from "../../../src/lab/run/programs.ts";
+import { knownNames } from "../../../src/lab/catalog/known-names.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
 import { defineProgram } from "../../../src/system/programs/define-program.ts";
+import { registerProgram } from "../../../src/lab/catalog/register.ts";
 
 registerProgram(defineProgram("moody", ({ observer }) => observer.state("mood", "Good")));
 

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { consoleReport } from "../../../src/cli/console-report.ts";
 import { lineProbes } from "../../../src/lab/explore/sweep/probes.ts";
-import { knownNames } from "../../../src/lab/run/known-names.ts";
+import { knownNames } from "../../../src/lab/catalog/known-names.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
 import { at, defineScenario, hosted, partition, pause, runScenario, type ScenarioInput } from "../../../src/index.ts";
 import { programFiles } from "../../sim/node/loader/hosted-world.ts";

@@ -2,11 +2,11 @@ import { describe, expect, it } from "vitest";
 import type { TraceListener } from "../../../src/trace/listeners.ts";
 import { digestOf } from "../../../src/trace/trace.ts";
 import { runScenario } from "../../../src/lab/run/run-scenario.ts";
-import { registerProgram } from "../../../src/lab/run/programs.ts";
 import { patchScenario } from "../../../src/lab/scenario/patch.ts";
 import { ScenarioError } from "../../../src/lab/scenario/problems.ts";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
 import type { NodeEnv, RunningProgram } from "../../../src/system/ports/node.ts";
+import { registerProgram } from "../../../src/lab/catalog/register.ts";
 
 const split: ScenarioInput = {
   name: "short-split",

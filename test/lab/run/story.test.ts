@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { TraceWriter } from "../../../src/trace/trace-writer.ts";
-import { LeaderStory } from "../../../src/lab/packs/ha/story.ts";
-import { Thread } from "../../../src/lab/packs/thread.ts";
+import { LeaderStory } from "../../../src/packs/ha/story/story.ts";
+import { Thread } from "../../../src/lab/pack/thread.ts";
 import { Story } from "../../../src/lab/run/story.ts";
 
 const SECOND = 1_000_000;

@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { consoleReport } from "../../../src/cli/console-report.ts";
-import { defineProgram, defineScenario, registerWorkload, runScenario } from "../../../src/index.ts";
+import { defineProgram, defineScenario, runScenario } from "../../../src/index.ts";
+import { registerWorkload } from "../../../src/lab/catalog/register.ts";
 
 const silent = defineProgram("silent", () => {});
 

@@ -1,9 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { registerProgram } from "../../../src/lab/run/programs.ts";
 import { runScenario } from "../../../src/lab/run/run-scenario.ts";
-import { registerWorkload } from "../../../src/lab/run/workloads.ts";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
 import type { NodeEnv, RunningProgram } from "../../../src/system/ports/node.ts";
+import { registerProgram, registerWorkload } from "../../../src/lab/catalog/register.ts";
 
 /** A program that says who its peers are. */
 const tells = (name: string) =>

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
-import { knownNames } from "../../../src/lab/run/known-names.ts";
+import { knownNames } from "../../../src/lab/catalog/known-names.ts";
 import { runScenario } from "../../../src/lab/run/run-scenario.ts";
-import { registerWorkload } from "../../../src/lab/run/workloads.ts";
-import type { ClientConfig } from "../../../src/lab/workloads/definition.ts";
+import type { ClientConfig } from "../../../src/lab/pack/workload.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
 import { defineProgram } from "../../../src/system/programs/define-program.ts";
+import { registerWorkload } from "../../../src/lab/catalog/register.ts";
 
 const scenario = (kind: string, config: Readonly<Record<string, unknown>>) => ({
   name: "options",

@@ -5,7 +5,8 @@ import { at, defineScenario } from "../../../src/lab/scenario/dsl.ts";
 import { ScenarioError } from "../../../src/lab/scenario/problems.ts";
 import { scenarioSchema } from "../../../src/lab/scenario/model.ts";
 import { crash, flap, partition, skew } from "../../../src/sim/faults/kinds.ts";
-import { FAULT_KINDS } from "../../../src/sim/faults/registry.ts";
+import { FAULT_KINDS } from "../../sim/faults/built-in.ts";
+import { registerProgram } from "../../../src/lab/catalog/register.ts";
 
 const program = (name: string): Program => ({ name, start: () => ({}) });
 
@@ -47,11 +48,9 @@ describe("a scenario in TypeScript", () => {
     expect(defineScenario({ name: "own", nodes: [{ program: own }], duration: "1s" }).nodes).toEqual([
       { program: "dsl-own" },
     ]);
-    // The same object again is no conflict, another one of the name is.
+    // The same object again is no conflict; in the registry, another one of the name is.
     defineScenario({ name: "own-2", nodes: [{ program: own }], duration: "1s" });
-    expect(() => defineScenario({ name: "own-3", nodes: [{ program: program("dsl-own") }], duration: "1s" })).toThrow(
-      ScenarioError,
-    );
+    expect(() => registerProgram(program("dsl-own"))).toThrow(ScenarioError);
   });
 
   it("has a function for every kind of fault", () => {

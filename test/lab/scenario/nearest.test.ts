@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { editDistance, nearest } from "../../../src/lab/scenario/nearest.ts";
+import { editDistance, nearest } from "../../../src/trace/nearest.ts";
 
 describe("nearest", () => {
   it("counts insertions, deletions and replacements", () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { knownNames } from "../../../src/lab/run/known-names.ts";
+import { knownNames } from "../../../src/lab/catalog/known-names.ts";
 import { readYaml } from "../../../src/lab/scenario/load-yaml.ts";
 import { verdictsOf } from "../../../src/lab/scenario/check-schema.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { faultSchema, findContradictions, type FaultText } from "../../../src/sim/faults/registry.ts";
+import { findContradictions, type FaultText } from "../../../src/sim/faults/registry.ts";
+import { faultSchema } from "./built-in.ts";
 
 const found = (...faults: FaultText[]): string[] =>
   findContradictions(faults.map((fault) => faultSchema.parse(fault))).map(

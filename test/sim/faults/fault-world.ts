@@ -1,8 +1,9 @@
-import { faultSchema, type FaultText } from "../../../src/sim/faults/registry.ts";
+import type { FaultText } from "../../../src/sim/faults/registry.ts";
 import { scheduleFaults, type FaultRun } from "../../../src/sim/faults/schedule.ts";
 import type { NodeId } from "../../../src/system/ports/node.ts";
 import type { FaultOutcome } from "../../../src/trace/result.ts";
 import { TestWorld, type Body, type WorldOptions } from "../world.ts";
+import { faultSchema } from "./built-in.ts";
 
 export const id = (name: string): NodeId => name as NodeId;
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { hearingOf, type Hearing } from "../../../src/sim/faults/hearing.ts";
-import { faultSchema } from "../../../src/sim/faults/registry.ts";
+import { faultSchema } from "./built-in.ts";
 
 const NODES = ["n1", "n2", "n3", "n4", "n5"].map((id) => ({ id, program: "ha-node" }));
 

@@ -1,9 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { faultSchema, type FaultText } from "../../../src/sim/faults/registry.ts";
+import type { FaultText } from "../../../src/sim/faults/registry.ts";
 import { SimOfdClient } from "../../../src/system/programs/ofd/client.ts";
 import { ofdServer } from "../../../src/system/programs/ofd/server.ts";
 import type { NodeEnv, Program } from "../../../src/system/ports/node.ts";
 import { FaultWorld, id } from "./fault-world.ts";
+import { faultSchema } from "./built-in.ts";
 
 /** Registers a receipt every 500 ms, from 250 ms on, and gives each up after 400 ms; says how it went. */
 const till: Program<unknown> = {

@@ -1,9 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { faultSchema, type FaultText } from "../../../src/sim/faults/registry.ts";
+import type { FaultText } from "../../../src/sim/faults/registry.ts";
 import { SimRedisClient } from "../../../src/system/programs/redis/client.ts";
 import { redisServer } from "../../../src/system/programs/redis/server.ts";
 import type { NodeEnv, Program } from "../../../src/system/ports/node.ts";
 import { FaultWorld, id } from "./fault-world.ts";
+import { faultSchema } from "./built-in.ts";
 
 /** Writes `kN` each 500 ms, from 250 ms on, waits 400 ms for the answer, and says how it went; reads them all at 3,900 ms. */
 const writer: Program<unknown> = {

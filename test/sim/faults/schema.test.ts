@@ -1,12 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
-import {
-  FAULT_KINDS,
-  faultSchema,
-  withFaultIds,
-  writeFault,
-  type FaultText,
-} from "../../../src/sim/faults/registry.ts";
+import { withFaultIds, writeFault, type FaultText } from "../../../src/sim/faults/registry.ts";
+import { faultSchema, FAULT_KINDS } from "./built-in.ts";
 
 /** One of each kind and shape, in every spelling. */
 const ALL: FaultText[] = [

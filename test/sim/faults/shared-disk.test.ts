@@ -1,9 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { faultSchema, findContradictions } from "../../../src/sim/faults/registry.ts";
+import { findContradictions } from "../../../src/sim/faults/registry.ts";
 import { FailStopError } from "../../../src/system/ports/errors.ts";
 import type { NodeEnv } from "../../../src/system/ports/node.ts";
 import type { Body } from "../world.ts";
 import { FaultWorld, id, nodes } from "./fault-world.ts";
+import { faultSchema } from "./built-in.ts";
 
 const text = new TextEncoder();
 const read = (bytes: Uint8Array | undefined): string => new TextDecoder().decode(bytes);

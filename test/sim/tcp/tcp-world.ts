@@ -1,11 +1,12 @@
 import { scheduleFaults } from "../../../src/sim/faults/schedule.ts";
-import { faultSchema, type FaultText } from "../../../src/sim/faults/registry.ts";
+import type { FaultText } from "../../../src/sim/faults/registry.ts";
 import type { Connection } from "../../../src/sim/tcp/connection.ts";
 import { Listener } from "../../../src/sim/tcp/listener.ts";
 import { tcp, type TcpStack } from "../../../src/sim/tcp/tcp-stack.ts";
 import type { Machine } from "../../../src/system/ports/machine.ts";
 import type { NodeEnv, NodeId } from "../../../src/system/ports/node.ts";
 import { TestWorld, type WorldOptions } from "../world.ts";
+import { faultSchema } from "../faults/built-in.ts";
 
 export const PORT = 80;
 export const SERVER = "server" as NodeId;

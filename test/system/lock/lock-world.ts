@@ -1,4 +1,4 @@
-import { knownCheckers } from "../../../src/lab/packs/packs.ts";
+import { knownCheckers } from "../../../src/lab/catalog/catalog.ts";
 import { CheckerSet } from "../../../src/lab/checkers/checker-set.ts";
 import { Cluster } from "../../../src/sim/cluster.ts";
 import { Kernel } from "../../../src/sim/kernel/kernel.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { knownCheckers } from "../../../src/lab/packs/packs.ts";
+import { knownCheckers } from "../../../src/lab/catalog/catalog.ts";
 import { CheckerSet } from "../../../src/lab/checkers/checker-set.ts";
 import type { Message } from "../../../src/system/ports/transport.ts";
 import { raftWorld, type RaftWorld } from "./raft-world.ts";

@@ -1,7 +1,7 @@
 // Whatever happens to a group, and whatever an operator does to it meanwhile: it stays safe, and comes back when it is let be.
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { knownCheckers } from "../../../src/lab/packs/packs.ts";
+import { knownCheckers } from "../../../src/lab/catalog/catalog.ts";
 import { CheckerSet } from "../../../src/lab/checkers/checker-set.ts";
 import type { GroupChange } from "../../../src/system/components/raft/group-config.ts";
 import { nodeId } from "../../../src/system/ports/node.ts";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { knownCheckers } from "../../../src/lab/packs/packs.ts";
+import { knownCheckers } from "../../../src/lab/catalog/catalog.ts";
 import { CheckerSet } from "../../../src/lab/checkers/checker-set.ts";
 import type { Acquisition, HeldLock } from "../../../src/system/components/lock/lock-port.ts";
 import { LockTable } from "../../../src/system/components/raft/lock-table.ts";

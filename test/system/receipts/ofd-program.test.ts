@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { knownCheckers } from "../../../src/lab/packs/packs.ts";
+import { knownCheckers } from "../../../src/lab/catalog/catalog.ts";
 import { CheckerSet } from "../../../src/lab/checkers/checker-set.ts";
 import { HlcClock } from "../../../src/system/components/hlc/hlc-clock.ts";
 import { encodeStamp } from "../../../src/system/components/hlc/stamp.ts";

@@ -1,12 +1,18 @@
 import type { Micros } from "../../../trace/record.ts";
-import { rowReader, type RecordPlace } from "../../../trace/rows.ts";
+import { rowReader, type RecordPlace, type RowLayout, type RowReader } from "../../../trace/rows.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
-import { LEADER_MESSAGE, PING_SENT } from "./layouts.ts";
 
 /** A moment at which something must have come true. Arming an armed one moves it. */
 export interface Deadline {
   arm(time: Micros): void;
   cancel(): void;
+}
+
+/** Records before which due deadlines pass. */
+export interface Ticks {
+  readonly triggers: readonly string[];
+  /** Layouts of the frequent ones among them. */
+  readonly layouts?: readonly RowLayout<unknown>[];
 }
 
 class Entry implements Deadline {
@@ -31,24 +37,17 @@ class Entry implements Deadline {
  * record. So what the callback finds is the world exactly as it was at the deadline, as far as records tell.
  */
 export class Deadlines implements TraceListener {
-  // Everything a deadline may depend on, and messages that go on in any cluster that is alive, so that no deadline waits long.
-  readonly triggers = [
-    "state",
-    "fault",
-    "sent:detector.ping",
-    "sent:raft.heartbeat",
-    "sent:raft.pre-vote",
-    "point:store.accept",
-    "point:receipt.status",
-    "point:breaker.*",
-    "point:lock.*",
-  ];
-  readonly rowReaders = [
-    rowReader(PING_SENT, (head) => this.on(head)),
-    rowReader(LEADER_MESSAGE, (head) => this.on(head)),
-  ];
+  readonly triggers = ["state", "fault"];
+  readonly rowReaders: RowReader[] = [];
   readonly #entries: Entry[] = [];
   #next: Micros = Infinity;
+
+  passBefore({ triggers, layouts = [] }: Ticks): void {
+    this.triggers.push(...triggers.filter((one) => !this.triggers.includes(one)));
+    for (const layout of layouts)
+      if (!this.rowReaders.some((reader) => reader.layout === layout))
+        this.rowReaders.push(rowReader(layout, (head) => this.on(head)));
+  }
 
   create(callback: (due: Micros) => void): Deadline {
     const entry = new Entry(this, callback);

@@ -1,12 +1,12 @@
 import type { Disturbance } from "../../../trace/disturbance.ts";
 import type { FaultRecord, Micros } from "../../../trace/record.ts";
-import type { Cluster } from "../cluster.ts";
 import { textOf } from "./fields.ts";
+import type { FaultFacts } from "../facts.ts";
 
 /** Loss that bounds on time allow for, in parts per million. */
 const MILD_LOSS_PPM = 20_000;
-/** An OFD that takes so long is slow, and well: far below the time that a call may take. */
-export const MILD_OFD_DELAY: Micros = 500_000;
+/** A service that takes so long is slow, and well: far below the time that a call may take. */
+export const MILD_ANSWER_DELAY: Micros = 500_000;
 
 /** Effect of a starting fault on rules about time. */
 export interface Disturbed {
@@ -16,12 +16,18 @@ export interface Disturbed {
   readonly isSlow: boolean;
 }
 
-/** Tells if bounds on time hold during this fault. An unknown fault disturbs the nodes that it names. */
-export function disturbedBy(start: FaultRecord, cluster: Cluster): Disturbed {
+/** The faults of a run, and the delay of messages that bounds on time allow for. */
+export interface Tolerance {
+  readonly faults: readonly FaultFacts[];
+  readonly heartbeat: Micros;
+}
+
+/** Decides if bounds on time hold during this fault. An unknown fault disturbs the nodes that it names. */
+export function disturbedBy(start: FaultRecord, { faults, heartbeat }: Tolerance): Disturbed {
   const nodes = (JSON.parse(textOf(start.fields["groups"]) || "[]") as string[][]).flat();
-  const disturbance = cluster.faults.find(({ id }) => id === start.fault)?.disturbs ?? { whom: "its-nodes" };
+  const disturbance = faults.find(({ id }) => id === start.fault)?.disturbs ?? { whom: "its-nodes" };
   const isSlow = disturbance.slowsNodes === true;
-  if (disturbance.whom === "nobody" || isMild(disturbance, cluster.heartbeat)) return { whom: "nobody", nodes, isSlow };
+  if (disturbance.whom === "nobody" || isMild(disturbance, heartbeat)) return { whom: "nobody", nodes, isSlow };
   return { whom: disturbance.whom === "everybody" || nodes.length === 0 ? "everybody" : "nodes", nodes, isSlow };
 }
 
@@ -32,7 +38,7 @@ export function disturbedBy(start: FaultRecord, cluster: Cluster): Disturbed {
 function isMild({ messagesLateBy, answersLateBy, lostPpm }: Disturbance, heartbeat: Micros): boolean {
   const parts = [
     ...(messagesLateBy === undefined ? [] : [messagesLateBy <= heartbeat]),
-    ...(answersLateBy === undefined ? [] : [answersLateBy <= MILD_OFD_DELAY]),
+    ...(answersLateBy === undefined ? [] : [answersLateBy <= MILD_ANSWER_DELAY]),
     ...(lostPpm === undefined ? [] : [lostPpm <= MILD_LOSS_PPM]),
   ];
   return parts.length > 0 && parts.every(Boolean);

@@ -11,3 +11,8 @@ export function intOf(value: Plain | undefined): number {
 export function textOf(value: Plain | undefined): string {
   return typeof value === "string" ? value : "";
 }
+
+/** One entry of a node's configuration. */
+export function configEntry(config: unknown, key: string): unknown {
+  return typeof config === "object" && config !== null ? (config as Readonly<Record<string, unknown>>)[key] : undefined;
+}

@@ -1,12 +1,17 @@
 import type { FaultRecord, Micros, TraceRecord } from "../../../trace/record.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
-import type { Cluster } from "../cluster.ts";
-import { disturbedBy } from "./disturbances.ts";
+import { disturbedBy, type Tolerance } from "./disturbances.ts";
+import type { RunFacts } from "../facts.ts";
+import { configEntry } from "./fields.ts";
+import { defineView } from "./views.ts";
+
+/** Tolerated delay of messages where no program has a heartbeat. */
+const HEARTBEAT_MS = 50;
 
 /** Processes, links and disturbances of every node by name, members or not: from records of the world alone. */
 export class NodeWorld implements TraceListener {
   readonly triggers = ["state:process", "state:link>*", "fault"];
-  readonly #cluster: Cluster;
+  readonly #tolerance: Tolerance;
   readonly #runningSince = new Map<string, Micros>();
   /** Nodes with a slow CPU by fault, and when the last such fault of each has ended. */
   readonly #slowed = new Map<string, readonly string[]>();
@@ -14,8 +19,11 @@ export class NodeWorld implements TraceListener {
   readonly #cut = new Set<string>();
   readonly #faults = new Set<string>();
 
-  constructor(cluster: Cluster) {
-    this.#cluster = cluster;
+  constructor({ nodes, faults }: RunFacts) {
+    const intervals = nodes
+      .map(({ config }) => configEntry(config, "heartbeatMs"))
+      .filter((ms) => typeof ms === "number");
+    this.#tolerance = { faults, heartbeat: 1_000 * (intervals.length === 0 ? HEARTBEAT_MS : Math.min(...intervals)) };
   }
 
   /** Since when it runs without a stop, a pause or a slow CPU, and so does what is due; `Infinity` when it does not. */
@@ -37,7 +45,7 @@ export class NodeWorld implements TraceListener {
 
   #onFault(record: FaultRecord): void {
     if (record.phase === "start") {
-      const { whom, nodes, isSlow } = disturbedBy(record, this.#cluster);
+      const { whom, nodes, isSlow } = disturbedBy(record, this.#tolerance);
       if (whom !== "nobody") this.#faults.add(record.fault);
       if (isSlow) this.#slowed.set(record.fault, nodes);
     } else if (record.phase === "stop") {
@@ -63,3 +71,5 @@ export class NodeWorld implements TraceListener {
     }
   }
 }
+
+export const NODES = defineView(({ run }) => new NodeWorld(run));

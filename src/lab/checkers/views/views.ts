@@ -1,129 +1,48 @@
-import type { Micros } from "../../../trace/record.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
-import type { Cluster } from "../cluster.ts";
-import { BreakerView } from "./breaker-view.ts";
-import { ClaimView } from "./claim-view.ts";
-import { CommitView } from "./commit-view.ts";
-import { ConfigView } from "./config-view.ts";
-import { ContactView } from "./contact-view.ts";
-import { Deadlines } from "./deadlines.ts";
-import { GroupView } from "./group-view.ts";
-import { HlcView } from "./hlc-view.ts";
-import { LeaseView } from "./lease-view.ts";
-import { LockView } from "./lock-view.ts";
-import { LogView } from "./log-view.ts";
-import { MarkerView } from "./marker-view.ts";
-import { NodeWorld } from "./node-world.ts";
-import { ReceiptView } from "./receipt-view.ts";
-import { ReplicationView } from "./replication-view.ts";
-import { RequestView } from "./request-view.ts";
-import { StoreView } from "./store-view.ts";
-import { WorldView } from "./world-view.ts";
+import type { Micros } from "../../../trace/record.ts";
+import type { RunFacts } from "../facts.ts";
+import { Deadlines, type Ticks } from "./deadlines.ts";
 
-/** The shared folds of one run. Each is made when a checker first asks for it, so a run pays for what its checkers use. */
+/** A fold that several rules share. */
+export interface View<Fold extends TraceListener> {
+  /** Views receive a record in the order of their definitions. */
+  readonly rank: number;
+  readonly create: (views: Views) => Fold;
+}
+
+let defined = 0;
+
+/** Defines a view. Those that `create` requests must be defined before it. */
+export function defineView<Fold extends TraceListener>(create: (views: Views) => Fold): View<Fold> {
+  return { rank: defined++, create };
+}
+
+/** The shared folds of one run. Each is created at the first request, so a run pays only for what its rules use. */
 export class Views {
-  readonly #cluster: Cluster;
+  readonly run: RunFacts;
+  readonly #folds = new Map<View<TraceListener>, TraceListener>();
   #deadlines: Deadlines | undefined;
-  #world: WorldView | undefined;
-  #claims: ClaimView | undefined;
-  #leases: LeaseView | undefined;
-  #logs: LogView | undefined;
-  #commits: CommitView | undefined;
-  #contacts: ContactView | undefined;
-  #configs: ConfigView | undefined;
-  #group: GroupView | undefined;
-  #store: StoreView | undefined;
-  #requests: RequestView | undefined;
-  #markers: MarkerView | undefined;
-  #nodes: NodeWorld | undefined;
-  #locks: LockView | undefined;
-  #breakers: BreakerView | undefined;
-  #hlc: HlcView | undefined;
-  #receipts: ReceiptView | undefined;
-  #replication: ReplicationView | undefined;
 
-  constructor(cluster: Cluster) {
-    this.#cluster = cluster;
+  constructor(run: RunFacts) {
+    this.run = run;
   }
 
-  get deadlines(): Deadlines {
-    return (this.#deadlines ??= new Deadlines());
+  of<Fold extends TraceListener>(view: View<Fold>): Fold {
+    if (!this.#folds.has(view)) this.#folds.set(view, view.create(this));
+    return this.#folds.get(view) as Fold;
   }
-  get world(): WorldView {
-    return (this.#world ??= new WorldView(this.#cluster));
-  }
-  get claims(): ClaimView {
-    return (this.#claims ??= new ClaimView(this.#cluster));
-  }
-  get leases(): LeaseView {
-    return (this.#leases ??= new LeaseView(this.#cluster, this.world));
-  }
-  get logs(): LogView {
-    return (this.#logs ??= new LogView(this.#cluster));
-  }
-  get commits(): CommitView {
-    return (this.#commits ??= new CommitView(this.#cluster, this.claims, this.logs));
-  }
-  get contacts(): ContactView {
-    return (this.#contacts ??= new ContactView(this.#cluster));
-  }
-  get configs(): ConfigView {
-    return (this.#configs ??= new ConfigView(this.#cluster));
-  }
-  get group(): GroupView {
-    return (this.#group ??= new GroupView(this.#cluster, this.configs));
-  }
-  get store(): StoreView {
-    return (this.#store ??= new StoreView(this.#cluster));
-  }
-  get requests(): RequestView {
-    return (this.#requests ??= new RequestView());
-  }
-  get markers(): MarkerView {
-    return (this.#markers ??= new MarkerView(this.#cluster));
-  }
-  get nodes(): NodeWorld {
-    return (this.#nodes ??= new NodeWorld(this.#cluster));
-  }
-  get locks(): LockView {
-    return (this.#locks ??= new LockView(this.nodes));
-  }
-  get breakers(): BreakerView {
-    return (this.#breakers ??= new BreakerView());
-  }
-  get hlc(): HlcView {
-    return (this.#hlc ??= new HlcView());
-  }
-  get receipts(): ReceiptView {
-    return (this.#receipts ??= new ReceiptView());
-  }
-  get replication(): ReplicationView {
-    return (this.#replication ??= new ReplicationView(this.#cluster));
+
+  /** @param ticks  Records, beside states and faults, on which the caller's deadlines depend. */
+  timetable(ticks?: Ticks): Deadlines {
+    this.#deadlines ??= new Deadlines();
+    if (ticks !== undefined) this.#deadlines.passBefore(ticks);
+    return this.#deadlines;
   }
 
   /** Those in use, in the order in which they must see a record: deadlines while everything still shows the time before it. */
   listeners(): TraceListener[] {
-    const all: readonly (TraceListener | undefined)[] = [
-      this.#deadlines,
-      this.#world,
-      this.#claims,
-      this.#leases,
-      this.#logs,
-      this.#commits,
-      this.#contacts,
-      this.#configs,
-      this.#group,
-      this.#store,
-      this.#requests,
-      this.#markers,
-      this.#nodes,
-      this.#locks,
-      this.#breakers,
-      this.#hlc,
-      this.#receipts,
-      this.#replication,
-    ];
-    return all.filter((view) => view !== undefined);
+    const folds = [...this.#folds].sort(([a], [b]) => a.rank - b.rank).map(([, fold]) => fold);
+    return this.#deadlines === undefined ? folds : [this.#deadlines, ...folds];
   }
 
   /** The run ends: every deadline before `endTime` passes. */

@@ -1,12 +1,14 @@
 import type { TraceListener } from "../../../trace/listeners.ts";
 import type { TraceRecord } from "../../../trace/record.ts";
-import { knownPacks } from "../../packs/packs.ts";
-import { onRecord, type Probe } from "../../packs/probe.ts";
+import { knownPacks } from "../../catalog/catalog.ts";
+import { onRecord, type Probe } from "../../pack/probe.ts";
 import { observedPatterns } from "../../run/observed.ts";
-import { clientIdsOf, nodeIdsOf, type Scenario } from "../../scenario/model.ts";
-import { registeredCode } from "../../scenario/registry.ts";
+import type { Scenario } from "../../scenario/model.ts";
 import type { WrittenProbe } from "../../scenario/sometimes-schema.ts";
-import type { StateProbe, StatesOfNode } from "../../scenario/sometimes.ts";
+import type { StateProbe } from "../../scenario/sometimes.ts";
+import { isLink, StateTable, type StateEntry } from "../../../trace/state-table.ts";
+import { codeOf } from "../../scenario/registry.ts";
+import { resolveNodes } from "../../scenario/nodes.ts";
 
 /**
  * Events that every sweep looks for, beside those of the packs. Only those count that the programs can record, see {@link ProbeSet.happened}.
@@ -21,9 +23,9 @@ const PROBES: readonly Probe[] = [
 export function ownProbes(scenario: Scenario): Probe[] {
   return scenario.sometimes.map((entry) => {
     if (typeof entry !== "string") return writtenProbe(entry);
-    const code = registeredCode("probe").get(entry) as StateProbe | undefined;
+    const code = codeOf(scenario, "probe").get(entry) as StateProbe | undefined;
     if (code === undefined) throw new Error(`Unknown probe "${entry}".`);
-    const ids = [...nodeIdsOf(scenario), ...clientIdsOf(scenario).flat()];
+    const ids = [...resolveNodes(scenario).memberIds, ...resolveNodes(scenario).clientIds];
     return { name: entry, triggers: ["state"], watch: () => watchCode(code, ids) };
   });
 }
@@ -54,13 +56,11 @@ function writtenProbe(written: WrittenProbe): Probe {
     name,
     triggers: ["state:process", ...wanted.flatMap(({ key }) => [`state:${key}`, `state:${key}>*`])],
     watch() {
-      const states = new Map<string, Map<string, string>>();
+      const table = new StateTable();
       return (record) => {
         if (record.kind !== "state" || !isThere(record)) return false;
-        if (isEndOfProcess(record)) states.delete(record.node);
-        const own = states.get(record.node) ?? new Map<string, string>();
-        states.set(record.node, own.set(record.key, record.value));
-        return wanted.every((one) => holds(own, one));
+        table.on(record);
+        return wanted.every((one) => holds(table.of(record.node), one));
       };
     },
   };
@@ -72,30 +72,19 @@ interface Wanted {
 }
 
 /** A component that has a name claims its states with it: `breaker>ofd`; `breaker` means any of them. */
-function holds(states: ReadonlyMap<string, string>, { key, values }: Wanted): boolean {
-  for (const [name, value] of states)
+function holds(states: ReadonlyMap<string, StateEntry>, { key, values }: Wanted): boolean {
+  for (const [name, { value }] of states)
     if ((name === key || name.startsWith(`${key}>`)) && values.includes(value)) return true;
   return false;
 }
 
 function watchCode({ happens }: StateProbe, ids: readonly string[]): ReturnType<Probe["watch"]> {
-  const nodes = new Map<string, Record<string, string> & { id: string }>(ids.map((id) => [id, { id }]));
+  const table = new StateTable();
   return (record) => {
-    if (record.kind !== "state" || record.key.startsWith("link>")) return false;
-    let node = nodes.get(record.node);
-    if (node === undefined || isEndOfProcess(record)) {
-      node = { id: record.node };
-      nodes.set(record.node, node);
-    }
-    // The node's name is not a state, whatever a program calls its states.
-    if (record.key !== "id") node[record.key] = record.value;
-    return happens([...nodes.values()] satisfies StatesOfNode[]);
+    if (record.kind !== "state" || isLink(record.key, record)) return false;
+    table.on(record);
+    return happens(table.snapshot(ids));
   };
-}
-
-/** The states of a process end with it. */
-function isEndOfProcess(record: TraceRecord): boolean {
-  return record.kind === "state" && record.key === "process" && record.value === "down";
 }
 
 /** The probes of one run. */

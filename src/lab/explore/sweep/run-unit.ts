@@ -2,7 +2,7 @@ import type { RunResult } from "../../../trace/result.ts";
 import { runScenario } from "../../run/run-scenario.ts";
 import { asNonDeterministic } from "../../run/verify.ts";
 import type { LoadedScenario } from "../../scenario/model.ts";
-import { drawnAnew, undrawn } from "../drawn.ts";
+import { drawnAnew, undrawn } from "../../plan/drawn.ts";
 import { failureOf, fingerprintOf } from "../failure.ts";
 import { Places, type Place, type Span, type SweepPlan } from "./plan.ts";
 import { lineProbes, ownProbes, ProbeSet } from "./probes.ts";

@@ -8,12 +8,13 @@ import { foldEffects, OperationFold } from "./fold-operations.ts";
 import { PointFold } from "./fold-points.ts";
 import { foldStamps } from "./fold-stamps.ts";
 import { arrangeRows, NodeStates } from "./fold-states.ts";
-import { headlineOf, LeftBehind } from "./headline.ts";
+import { headlineOf } from "./headline.ts";
 import type { ClientLane, Histogram, NodeLane, ReportModel } from "./model.ts";
 import { originOf } from "./origin.ts";
 import { byNumberedName, faultWindows, laneOrder, LinkFold } from "./partitions.ts";
 import { bandsOf } from "./state-at.ts";
 import { foldWriters } from "./write-row.ts";
+import { knownPacks } from "../../catalog/catalog.ts";
 
 /** Findings around which messages are kept when there is no room for all. */
 const MOMENTS_MAX = 20;
@@ -31,7 +32,7 @@ export function buildModel(result: RunResult, trace: Trace, options: ModelOption
   const nodeIds =
     options.together === undefined ? own : laneOrder(...options.together).filter((id) => own.includes(id));
   const points = new PointFold(new Map(nodeIds.map((id, lane) => [id, lane])));
-  const { states, operations, links, leftBehind } = foldRecords(trace, points);
+  const { states, operations, links } = foldRecords(trace, points);
   const clientIds = clientOrder(result, nodeIds, operations.callers());
   const names = [...nodeIds, ...clientIds];
   const endTime = result.endTime;
@@ -79,7 +80,7 @@ export function buildModel(result: RunResult, trace: Trace, options: ModelOption
     seed: result.seed,
     outcome: result.outcome,
     ...described,
-    ...headlineOf(result, { names, writers, acknowledged, firstFault, leftBehind: leftBehind.count }),
+    ...headlineOf(result, { names, writers, acknowledged, firstFault, trace }),
     endTime,
     window,
     cursor: firstCursor(window, { writers, firstFault, firstViolation }),
@@ -110,7 +111,6 @@ function foldRecords(
   states: Map<string, NodeStates>;
   operations: OperationFold;
   links: LinkFold;
-  leftBehind: LeftBehind;
 } {
   const states = new Map<string, NodeStates>();
   const of = (node: string): NodeStates => {
@@ -120,7 +120,7 @@ function foldRecords(
   };
   const operations = new OperationFold();
   const links = new LinkFold();
-  const leftBehind = new LeftBehind();
+  const commitPoints = knownPacks().map(({ page }) => page?.commitPoint);
   for (let id = 0; id < trace.count; id++) {
     const kind = trace.cell(id, 2) & 255;
     // Messages (0…3) and timers (9) are most of a trace and are read by column elsewhere.
@@ -130,13 +130,12 @@ function foldRecords(
       if (record.origin === "world" && record.key.startsWith("link>")) links.state(record);
       else of(record.node).state(record, originOf(trace, id));
     } else if (record.kind === "point") {
-      of(record.node).point(record);
-      leftBehind.point(record);
+      if (commitPoints.includes(record.name)) of(record.node).commit(record);
       points.point(record, originOf(trace, id));
     } else if (record.kind === "invoke") operations.invoke(record);
     else if (record.kind === "complete") operations.complete(record, originOf(trace, id));
   }
-  return { states, operations, links, leftBehind };
+  return { states, operations, links };
 }
 
 function clientOrder(result: RunResult, nodeIds: readonly string[], callers: ReadonlySet<string>): string[] {

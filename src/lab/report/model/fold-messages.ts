@@ -1,10 +1,11 @@
 import type { Micros, RecordId } from "../../../trace/record.ts";
-import { spokenOf, type Spoken } from "../../../trace/spoken.ts";
+import { decodeMessage, type DecodedMessage } from "../../../trace/decoder.ts";
 import type { Trace } from "../../../trace/trace.ts";
 import { TextList } from "../packed/columns.ts";
 import type { DropCause, LeftOut, Messages, MessageType } from "./model.ts";
 import { originOf } from "./origin.ts";
 import { dropWords, messageTone, messageWords } from "../words.ts";
+import { knownDecoders, knownPacks } from "../../catalog/catalog.ts";
 
 /** Fate of a message that was still on its way when the run ended. */
 const IN_FLIGHT = -2;
@@ -145,8 +146,14 @@ function columns(
     out.record[index] = sent;
     out.cause[index] = originOf(trace, sent);
   }
-  const messageTypes = types.rows.map(({ name, spoken, isClient, count }): MessageType => {
-    const words = spoken === undefined ? messageWords(name) : spokenWords(spoken);
+  const messageTypes = types.rows.map(({ name, decoded, isClient, count }): MessageType => {
+    const words =
+      decoded === undefined
+        ? messageWords(
+            name,
+            knownPacks().flatMap(({ page }) => page?.bareProtocols ?? []),
+          )
+        : decodedWords(decoded);
     return { name, ...words, tone: isClient ? "client" : messageTone(name), count };
   });
   const shown = lanesShown(trace, copies, lanes);
@@ -187,13 +194,13 @@ function keptRows(
 interface TypeRow {
   readonly name: string;
   /** Of a connection that speaks a known protocol. */
-  readonly spoken?: Spoken | undefined;
+  readonly decoded?: DecodedMessage | undefined;
   readonly isClient: boolean;
   count: number;
 }
 
 /** Texts of connections that a page tells apart; what comes later is told by its kind, and then by its type. */
-const SPOKEN_MAX = 256;
+const DECODED_MAX = 256;
 
 /** Types of messages, counted separately for nodes and clients. Requests inside connections also count as types. */
 class TypeTable {
@@ -219,8 +226,8 @@ class TypeTable {
   #first(sent: RecordId, key: number, isClient: boolean): number {
     const record = this.#trace.record(sent);
     const name = this.#trace.strings[key >> 1] ?? "";
-    const spoken = record.kind === "sent" ? spokenOf(name, record.message) : undefined;
-    if (spoken === undefined) {
+    const decoded = record.kind === "sent" ? decodeMessage(knownDecoders(), name, record.message) : undefined;
+    if (decoded === undefined) {
       const place = this.rows.push({ name, isClient, count: 1 }) - 1;
       this.#places.set(key, place);
       return place;
@@ -229,9 +236,9 @@ class TypeTable {
     let said = this.#said.get(key);
     if (said === undefined) this.#said.set(key, (said = new Map<string, number>()));
     const isTold = (text: string, max: number): boolean => said.has(text) || said.size < max;
-    const { text, kind } = spoken;
-    const own = isTold(text, SPOKEN_MAX) ? text : isTold(kind, 2 * SPOKEN_MAX) ? kind : name;
-    const place = said.get(own) ?? this.rows.push({ name: own, spoken, isClient, count: 0 }) - 1;
+    const { text, kind } = decoded;
+    const own = isTold(text, DECODED_MAX) ? text : isTold(kind, 2 * DECODED_MAX) ? kind : name;
+    const place = said.get(own) ?? this.rows.push({ name: own, decoded, isClient, count: 0 }) - 1;
     said.set(own, place);
     (this.rows[place] as TypeRow).count++;
     return place;
@@ -239,7 +246,7 @@ class TypeTable {
 }
 
 /** A burst of messages is told by their kind. */
-function spokenWords({ kind, isReply }: Spoken): Pick<MessageType, "one" | "many" | "isReply"> {
+function decodedWords({ kind, isReply }: DecodedMessage): Pick<MessageType, "one" | "many" | "isReply"> {
   if (kind === "connect") return { one: "connection attempt", many: "connection attempts", isReply };
   return { one: kind, many: isReply ? `answers ${kind}` : `${kind}s`, isReply };
 }

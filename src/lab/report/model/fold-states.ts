@@ -51,9 +51,9 @@ export class NodeStates {
     }
   }
 
-  point(record: PointRecord): void {
+  commit(record: PointRecord): void {
     const index = record.fields["index"];
-    if (record.name === "raft.commit" && typeof index === "number") push(this.#commit, record.time, index);
+    if (typeof index === "number") push(this.#commit, record.time, index);
   }
 
   fold(endTime: Micros): NodeFold {

@@ -1,6 +1,6 @@
 import type { Fields, Plain } from "../../../trace/plain.ts";
 import type { RecordId, TraceRecord } from "../../../trace/record.ts";
-import { spokenIn, spokenOf, type Spoken } from "../../../trace/spoken.ts";
+import { decodeRecord, decodeMessage, type DecodedMessage } from "../../../trace/decoder.ts";
 import type { Trace } from "../../../trace/trace.ts";
 import { formatSeconds } from "../../../trace/units.ts";
 import type { Violation } from "../../../trace/verdict.ts";
@@ -8,6 +8,7 @@ import { whySlice } from "../../../trace/why/slice.ts";
 import type { WhyRecord, WhyRole } from "../../../trace/why/why-slice.ts";
 import type { Why, WhyStep } from "./told-model.ts";
 import { shorten } from "../words.ts";
+import { knownDecoders } from "../../catalog/catalog.ts";
 
 /** Steps a reader takes in at once; the others are behind one line. */
 const SHOWN_MAX = 12;
@@ -68,7 +69,7 @@ function textOf(trace: Trace, record: TraceRecord): string {
     case "delivered":
       return `gets ${messageText(record.type, record.message, formatSeconds(record.time - trace.time(record.sent)))}`;
     case "dropped":
-      return `${lostText(spokenIn(trace, record), record)}: ${record.fault === "" ? record.reason : `${record.reason}, by ${record.fault}`}`;
+      return `${lostText(decodeRecord(knownDecoders(), trace, record), record)}: ${record.fault === "" ? record.reason : `${record.reason}, by ${record.fault}`}`;
     case "duplicated":
       return `is sent ${record.type} once more`;
     case "state":
@@ -89,15 +90,15 @@ function textOf(trace: Trace, record: TraceRecord): string {
 /** Describes a message: a request in its own protocol, or a type with fields. */
 function messageText(type: string, message: Readonly<Record<string, Plain>>, after = ""): string {
   const delay = after === "" ? "" : ` after ${after}`;
-  const spoken = spokenOf(type, message);
-  return spoken === undefined ? `${type}${delay}${fieldsText(message)}` : `${spoken.text}${delay}`;
+  const decoded = decodeMessage(knownDecoders(), type, message);
+  return decoded === undefined ? `${type}${delay}${fieldsText(message)}` : `${decoded.text}${delay}`;
 }
 
 function lostText(
-  spoken: Spoken | undefined,
+  decoded: DecodedMessage | undefined,
   { type, from }: { readonly type: string; readonly from: string },
 ): string {
-  return spoken?.kind === "connect" ? `cannot be reached by ${from}` : `never gets ${spoken?.text ?? type}`;
+  return decoded?.kind === "connect" ? `cannot be reached by ${from}` : `never gets ${decoded?.text ?? type}`;
 }
 
 function faultText(fault: string, phase: string, fields: Fields): string {

@@ -55,7 +55,7 @@ const HEALTH_PATH = "/litefs/health";
  * lost what the session has written, it is told so (409) and never shown another transaction of that number.
  *
  * @remarks The cookie is taken when the answer begins: an application must have committed by then.
- * @see superfly/litefs `http/proxy_server.go`, and its issue 112 for numbers that repeat. Checked by `lab/checkers/read-your-writes.ts`.
+ * @see superfly/litefs `http/proxy_server.go`, and its issue 112 for numbers that repeat. Checked by `lab/checkers/history/read-your-writes.ts`.
  */
 export class ReadYourWritesProxy {
   readonly #node: ProxyNode;

@@ -1,9 +1,10 @@
-import { faultSchema, type FaultText } from "../../../../../src/sim/faults/registry.ts";
+import type { FaultText } from "../../../../../src/sim/faults/registry.ts";
 import { scheduleFaults } from "../../../../../src/sim/faults/schedule.ts";
 import type { Shims } from "../../../../../src/sim/node/patches/calls.ts";
 import { ProcessShims } from "../../../../../src/sim/node/api/shims.ts";
 import { outsideNodes } from "../../../../../src/sim/node/patches/sandbox.ts";
 import { TestWorld, type WorldOptions } from "../../../world.ts";
+import { faultSchema } from "../../../faults/built-in.ts";
 
 /** Notes what happens at a node, with the virtual time in ms. */
 export type Note = (what: string) => void;

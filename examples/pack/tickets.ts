@@ -1,0 +1,86 @@
+import {
+  defineChecker,
+  defineFault,
+  definePack,
+  defineProgram,
+  orderNodes,
+  type Message,
+  type NodeEnv,
+} from "faultline";
+
+// A server that answers each line "NEXT" with "TICKET <number>".
+const server = defineProgram("ticket-server", ({ machine, observer }: NodeEnv) => {
+  let last = 0;
+  let isStuck = false;
+  const listener = machine?.listen({
+    port: 7000,
+    backlog: 16,
+    onReady() {
+      const connection = listener?.accept();
+      if (connection === undefined) return;
+      connection.wantsData = true;
+      connection.onReady = () => {
+        for (const _ of connection.read(4_096).matchAll(/NEXT\n/g)) {
+          if (!isStuck) last++;
+          observer.point("ticket.issue", { number: last });
+          connection.write(`TICKET ${last}\n`);
+        }
+      };
+    },
+  });
+  return { control: (order: Message) => void (isStuck = order["stuck"] === true) };
+});
+
+const counterStuck = defineFault({
+  kind: "counter-stuck",
+  family: "services",
+  about: "Stops the counter of a ticket server.",
+  touches: "A ticket issued meanwhile.",
+  on: { program: "ticket-server" },
+  begins: ({ who }) => `The counter of ${who} is stuck.`,
+  start: (fault) =>
+    orderNodes(fault, {
+      order: { type: "counter", stuck: true },
+      normal: { type: "counter", stuck: false },
+      point: "ticket.issue",
+    }),
+});
+
+const uniqueTickets = defineChecker("unique-tickets", {
+  title: "No ticket is issued twice",
+  rule: "Each ticket has a number of its own.",
+  needs: ["point:ticket.issue"],
+  triggers: ["point:ticket.issue"],
+  create(context) {
+    const issued = new Set<unknown>();
+    return {
+      on(record) {
+        if (record.kind !== "point") return;
+        const { id, time, node, fields } = record;
+        const observed = `ticket ${String(fields["number"])} again`;
+        const message = `${node} issued ${observed}`;
+        context.judged();
+        if (issued.has(fields["number"]))
+          context.violated({ record: id, time, nodes: [node], message, expected: "a new number", observed });
+        issued.add(fields["number"]);
+      },
+    };
+  },
+});
+
+export default definePack({
+  name: "tickets",
+  programs: [server],
+  faults: [counterStuck],
+  checkers: [uniqueTickets],
+  decoders: [
+    {
+      protocol: "tickets",
+      describe(data) {
+        if (data === "NEXT\n") return { kind: "next", text: "next ticket", isReply: false };
+        const number = /^TICKET (\d+)\n/.exec(data)?.[1];
+        return number === undefined ? undefined : { kind: "ticket", text: `→ ticket ${number}`, isReply: true };
+      },
+    },
+  ],
+});

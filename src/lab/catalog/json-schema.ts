@@ -1,0 +1,21 @@
+import { z } from "zod";
+import { currentScenarioSchema } from "../scenario/model.ts";
+import { knownNames } from "./known-names.ts";
+
+/** JSON Schema (draft 2020-12) of scenario files; default with every fault, program, workload and rule that is known now. */
+export function scenarioJsonSchema(
+  schema = currentScenarioSchema(),
+  { programs, workloads, checks } = knownNames(),
+): Record<string, unknown> {
+  const names = { program: programs, workload: workloads, check: checks };
+  return z.toJSONSchema(schema, {
+    io: "input",
+    // Editors offer examples, and accept names that a file in `use` adds.
+    override({ jsonSchema }) {
+      const kind = jsonSchema["offers"] as keyof typeof names | undefined;
+      if (kind === undefined) return;
+      delete jsonSchema["offers"];
+      jsonSchema.examples = [...names[kind].keys()];
+    },
+  });
+}

@@ -1,0 +1,19 @@
+import { registeredCode } from "../scenario/registry.ts";
+import { boundKind, knownCode, withCode, type KnownNames } from "../scenario/validate.ts";
+import { knownCheckers, packDevices, packPrograms, packWorkloads } from "./catalog.ts";
+
+/** Every name that a scenario of this process may use now. */
+export function knownNames(): KnownNames {
+  return withCode(packNames(), registeredCode);
+}
+
+/** The names that the engine and the packs define. */
+export function packNames(): KnownNames {
+  return {
+    programs: new Map(packPrograms().map((program) => [program.name, program])),
+    // Clients of packs record operations, and no states.
+    workloads: new Map(packWorkloads().map((workload) => [workload.name, { ...knownCode(workload), states: {} }])),
+    checks: new Map(knownCheckers().map((checker) => [checker.name, boundKind(checker) ?? "none"])),
+    devices: packDevices(),
+  };
+}

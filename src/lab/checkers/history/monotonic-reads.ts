@@ -1,0 +1,40 @@
+import { formatSeconds } from "../../../trace/units.ts";
+import { defineChecker } from "../checker.ts";
+import { needsSessions, SESSION_TRIGGERS, SessionBook, SESSION_CALLS } from "./session-book.ts";
+
+export const monotonicReads = defineChecker("monotonic-reads", {
+  invariant: "I21",
+  unexercised: "no session read a key twice",
+  title: "What a session has seen stays",
+  rule: "A session never reads an older value of a key than before; if that history is lost, it receives an error (409).",
+  needs: SESSION_CALLS,
+  triggers: SESSION_TRIGGERS,
+  premises: needsSessions,
+  create(context) {
+    const book = new SessionBook();
+    return {
+      on(record) {
+        const call = book.take(record);
+        if (call?.isRead !== true || record.kind !== "complete") return;
+        const floor = book.floor(record.node, call.key, record.time);
+        // A first value after none is progress; unwritten values belong to another rule.
+        if (call.version >= (floor?.version ?? -1)) {
+          book.raise(record, call);
+          if (floor !== undefined) context.judged();
+          return;
+        }
+        context.judged();
+        const [before, shown] = [JSON.stringify(floor?.value ?? null), JSON.stringify(call.value)];
+        context.violated({
+          record: record.id,
+          time: record.time,
+          nodes: [record.node],
+          message: `${record.node} saw ${before} of "${call.key}" at ${formatSeconds(floor?.time ?? 0)}, and the older ${shown} at ${formatSeconds(record.time)}`,
+          expected: `${before}, a later value, or an error`,
+          observed: shown,
+          related: [floor?.record ?? -1, call.invoke],
+        });
+      },
+    };
+  },
+});

@@ -1,0 +1,43 @@
+import { formatSeconds } from "../../../trace/units.ts";
+import { defineChecker } from "../checker.ts";
+import { needsSessions, SESSION_TRIGGERS, SessionBook, SESSION_CALLS } from "./session-book.ts";
+
+/**
+ * A write with an unknown outcome (`info`) requires nothing. A session that was told about a loss (409) starts again.
+ */
+export const readYourWrites = defineChecker("read-your-writes", {
+  invariant: "I20",
+  unexercised: "no session read what it had written",
+  title: "Sessions see their own writes",
+  rule: "After an acknowledged write, a session reads that value or a later one at any node, or receives an explicit error (409, 503, 504).",
+  needs: SESSION_CALLS,
+  triggers: SESSION_TRIGGERS,
+  premises: needsSessions,
+  create(context) {
+    const book = new SessionBook();
+    return {
+      on(record) {
+        const call = book.take(record);
+        if (call === undefined || record.kind !== "complete") return;
+        if (!call.isRead) {
+          book.raise(record, call);
+          return;
+        }
+        const floor = book.floor(record.node, call.key, record.time);
+        if (floor === undefined) return;
+        context.judged();
+        if (call.version >= floor.version) return;
+        const [mine, shown] = [JSON.stringify(floor.value), JSON.stringify(call.value)];
+        context.violated({
+          record: record.id,
+          time: record.time,
+          nodes: [record.node],
+          message: `${record.node} wrote ${mine} to "${call.key}", acknowledged at ${formatSeconds(floor.time)}, and was shown ${shown} at ${formatSeconds(record.time)}`,
+          expected: `${mine}, a later value, or an error`,
+          observed: shown,
+          related: [floor.record, call.invoke],
+        });
+      },
+    };
+  },
+});

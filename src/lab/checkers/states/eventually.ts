@@ -1,0 +1,161 @@
+import type { FaultRecord, Micros, RecordId, StateRecord, TraceRecord } from "../../../trace/record.ts";
+import { formatDuration, formatSeconds } from "../../../trace/units.ts";
+import type { Violation } from "../../../trace/verdict.ts";
+import type { CheckerContext, CheckerFold } from "../checker.ts";
+import type { Deadline } from "../views/deadlines.ts";
+import { Condition } from "./condition.ts";
+import { beginningText, sentenceOf, wantedText } from "./rule-text.ts";
+import type { StateRule } from "./state-rule.ts";
+
+/** Since when something is waited for. */
+interface Wait {
+  readonly since: Micros;
+  readonly record: RecordId;
+}
+
+/** As a key of what is waited for: not of one node alone. No node is called so. */
+const ANYBODY = "";
+
+/**
+ * Judges the time limit of a state: always, or after each start event (`after`). Periods cut short by the end of the
+ * run are not judged.
+ */
+export class Eventually implements CheckerFold {
+  static readonly triggers = ["fault"];
+  readonly #context: CheckerContext;
+  readonly #rule: StateRule;
+  readonly #within: Micros;
+  readonly #condition: Condition;
+  /** Of `after: job=taken`: who is in that state. */
+  readonly #beginning: Condition | undefined;
+  readonly #deadline: Deadline;
+  /** By node, the earliest first: all may take equally long. */
+  readonly #waits = new Map<string, Wait>();
+  readonly #faults = new Set<string>();
+  #hasBegun = false;
+  #hasJudged = false;
+  #missed: Violation | undefined;
+
+  constructor(context: CheckerContext, rule: StateRule) {
+    const { after, within = Infinity } = rule;
+    this.#context = context;
+    this.#rule = rule;
+    this.#within = within;
+    this.#condition = new Condition(rule, context.run);
+    if (after !== undefined && "key" in after)
+      this.#beginning = new Condition({ wanted: { [after.key]: [after.value] } }, context.run);
+    this.#deadline = context.views.timetable().create((due) => this.#miss(due));
+    if (after === undefined || this.#isAfterAll) this.#begin(ANYBODY, { since: 0, record: -1 });
+  }
+
+  get #isAfterAll(): boolean {
+    const { after } = this.#rule;
+    return after !== undefined && "fault" in after && after.fault === "all";
+  }
+
+  on(record: TraceRecord): void {
+    if (record.kind === "fault") this.#onFault(record);
+    else if (record.kind === "state") this.#onState(record);
+  }
+
+  #onFault({ fault, phase, time, id }: FaultRecord): void {
+    const { after } = this.#rule;
+    if (phase === "touch" || after === undefined || "key" in after) return;
+    if (phase === "start") this.#faults.add(fault);
+    else this.#faults.delete(fault);
+    if (!this.#isAfterAll) {
+      if (after.fault === fault && after.phase === phase) this.#begin(ANYBODY, { since: time, record: id });
+    } else if (this.#faults.size === 0) this.#begin(ANYBODY, { since: time, record: id });
+    // While a fault is in force nothing is asked.
+    else this.#forget(ANYBODY);
+  }
+
+  #onState(record: StateRecord): void {
+    const wait = { since: record.time, record: record.id };
+    for (const { node, answer } of this.#condition.on(record)) {
+      if (answer !== "so") continue;
+      for (const key of [node, ANYBODY]) if (this.#isMet(key) && this.#forget(key)) this.#judge();
+    }
+    if (this.#rule.after === undefined && !this.#isMet(ANYBODY)) this.#begin(ANYBODY, wait);
+    for (const { node, answer, isEnd } of this.#beginning?.on(record) ?? []) {
+      // A dead node has no obligations.
+      if (isEnd) this.#forget(node);
+      else if (answer === "so") this.#begin(this.#rule.who === undefined ? node : ANYBODY, wait);
+    }
+  }
+
+  #begin(key: string, wait: Wait): void {
+    this.#hasBegun = true;
+    if (this.#isMet(key)) this.#judge();
+    else if (!this.#waits.has(key)) this.#waits.set(key, wait);
+    this.#arm();
+  }
+
+  #judge(): void {
+    this.#hasJudged = true;
+    this.#context.judged();
+  }
+
+  #forget(key: string): boolean {
+    const isWaiting = this.#waits.delete(key);
+    this.#arm();
+    return isWaiting;
+  }
+
+  #arm(): void {
+    const [first] = this.#waits.values();
+    if (first === undefined) this.#deadline.cancel();
+    else this.#deadline.arm(first.since + this.#within);
+  }
+
+  #isMet(key: string): boolean {
+    const is = (node: string): boolean => this.#condition.isIn(node);
+    const { who } = this.#rule;
+    if (key !== ANYBODY) return is(key);
+    if (who === undefined) return this.#condition.nodes.some(is);
+    return who.how === "some" ? who.nodes.some(is) : who.nodes.every(is);
+  }
+
+  /** Nodes that recorded the state, in the order of the run. */
+  get #everybody(): readonly string[] {
+    return this.#context.run.nodes.map(({ id }) => id).filter((id) => this.#condition.nodes.includes(id));
+  }
+
+  #miss(due: Micros): void {
+    const [first] = this.#waits;
+    if (first === undefined || this.#missed !== undefined) return;
+    const [node, { since, record }] = first;
+    const { wanted, who } = this.#rule;
+    const nodes = node === ANYBODY ? (who?.nodes ?? this.#everybody) : [node];
+    this.#judge();
+    this.#missed = {
+      record,
+      time: due,
+      nodes,
+      message: `${subject(node, who)} ${wantedText(wanted)} from ${formatSeconds(since)} to ${formatSeconds(due)}`,
+      expected: sentenceOf(this.#rule),
+      observed: this.#condition.describe(nodes),
+    };
+  }
+
+  end(endTime: Micros): void {
+    const { silence } = this.#condition;
+    const { after } = this.#rule;
+    if (silence !== undefined) this.#context.notApplicable(silence);
+    else if (this.#missed !== undefined) this.#context.violated(this.#missed);
+    else if (!this.#hasBegun && after !== undefined) this.#context.notApplicable(`${beginningText(after)} never came`);
+    else if (!this.#hasJudged)
+      this.#context.notApplicable(
+        `the run ended at ${formatSeconds(endTime)}, before ${formatDuration(this.#within)} were over`,
+      );
+  }
+}
+
+/** Nodes that were not in the state, as text: `nobody was`, `n1 was not`, `not all of n1, n2 were`. */
+function subject(node: string, who: StateRule["who"]): string {
+  if (node !== ANYBODY) return `${node} was not`;
+  if (who === undefined) return "nobody was";
+  const [only, ...others] = who.nodes;
+  if (others.length === 0) return `${only ?? "nobody"} was not`;
+  return who.how === "some" ? `none of ${who.nodes.join(", ")} was` : `not all of ${who.nodes.join(", ")} were`;
+}

@@ -1,0 +1,87 @@
+import type { Arbitrary } from "fast-check";
+import type { Cluster } from "../../sim/cluster.ts";
+import type { TraceListener } from "../../trace/listeners.ts";
+import type { FaultRecord, Micros, TraceRecord } from "../../trace/record.ts";
+import type { RunResult, StoryLine, SummaryRow } from "../../trace/result.ts";
+import type { Checker, CheckerContext } from "../checkers/checker.ts";
+import type { ProgramDefinition } from "./program.ts";
+import type { Scenario } from "../scenario/model.ts";
+import type { Workload } from "./workload.ts";
+import type { Drafted, IncidentDrawing } from "./incident.ts";
+import type { Probe } from "./probe.ts";
+import type { Incident, Thread } from "./thread.ts";
+import type { FaultKind } from "../../sim/faults/fault.ts";
+import type { Decoder } from "../../trace/decoder.ts";
+import type { PackPage } from "./page.ts";
+import type { RunFacts } from "../checkers/facts.ts";
+
+/** Programs that belong together, and everything that only they need. The engine iterates over packs and names none. */
+export interface Pack {
+  readonly name: string;
+  readonly programs?: readonly ProgramDefinition[];
+  readonly workloads?: readonly Workload[];
+  /** Results of `defineFault`. */
+  readonly faults?: readonly Pick<FaultKind<never>, "kind" | "family">[];
+  readonly checkers?: readonly Checker[];
+  readonly caveats?: readonly Caveat[];
+  /** Protocols that its programs use on TCP connections. */
+  readonly decoders?: readonly Decoder[];
+  readonly page?: PackPage;
+  /** Events that the coverage table of a sweep counts. */
+  readonly probes?: readonly Probe[];
+  /** Loads the words for the records of its programs when a run begins. */
+  readonly story?: (run: { readonly thread: Thread; readonly nodes: RunResult["nodes"] }) => Promise<Storyteller>;
+  readonly draws?: PackDraws;
+  readonly device?: Device;
+}
+
+/** A limit of what the pack's programs promise, for rules that belong to the engine or to another pack. */
+export interface Caveat {
+  /** Names of the rules. */
+  readonly rules: readonly string[];
+  /** True if the pack's programs promise these rules in a run, which replaces the rules' own premises. */
+  readonly isPromised?: (run: RunFacts) => boolean;
+  /** Records that it needs beside those of the rule. */
+  readonly triggers?: readonly string[];
+  /**
+   * Called before each of the rules starts, with its context: `notApplicable` and `excuse` limit the verdict.
+   *
+   * @returns a listener that sees each record before the rule does, if it needs one.
+   */
+  readonly watch: (context: CheckerContext) => ((record: TraceRecord) => void) | undefined;
+}
+
+/** Tells a run's story from its records. Lines go to the thread of the faults, or into a chapter of their own. */
+export interface Storyteller extends TraceListener {
+  /** A fault starts. @returns more sentences for its line, each after a space. */
+  begins?(incident: Incident): string;
+  /** A fault ends. @returns more sentences for its line, each after a space. */
+  ends?(incident: Incident, record: FaultRecord): string;
+  /** The run is over. */
+  finish?(endTime: Micros): Chapter;
+}
+
+/** Lines beside the thread of the faults, and figures. */
+export interface Chapter {
+  readonly story?: readonly StoryLine[];
+  readonly summary?: readonly SummaryRow[];
+}
+
+/** Parts of random plans for clusters with programs of the pack. */
+export interface PackDraws {
+  /** Nodes on whose memory and clock others rely: nothing could be promised once such a node has forgotten. */
+  readonly stores?: (scenario: Scenario) => readonly string[];
+  /** Nodes that form one group and lose power together, without the services beside it. */
+  readonly group?: (scenario: Scenario) => readonly string[];
+  /** Acts of operators, and faults that hit a whole group. A correct cluster survives each, if the next one leaves it time. */
+  readonly incidents?: (scenario: Scenario, draw: IncidentDrawing) => readonly Arbitrary<Drafted>[];
+}
+
+/** A machine that a node asks for by a setting with its name (`isolation: true`). No fault of the members reaches its network. */
+export interface Device {
+  /** Its name as a node, which the program receives instead of `true`. */
+  readonly id: string;
+  readonly program: ProgramDefinition;
+  /** Its effect on the cluster. It is connected before the run starts. */
+  readonly effect: () => TraceListener & { connect(cluster: Cluster): void };
+}

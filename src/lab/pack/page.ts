@@ -1,0 +1,36 @@
+import type { Micros } from "../../trace/record.ts";
+import type { RunResult } from "../../trace/result.ts";
+import type { Trace } from "../../trace/trace.ts";
+import type { WriteSpan } from "../report/model/model.ts";
+import type { Column } from "../report/packed/columns.ts";
+
+/** Parts of a run's page that depend on the programs of a pack. */
+export interface PackPage {
+  /** The first sentences; `undefined` for a run about which the pack knows nothing. */
+  readonly headline?: (result: RunResult, facts: HeadlineFacts) => Headline | undefined;
+  /** Name of the point whose field `index` is a node's commit index. */
+  readonly commitPoint?: string;
+  /** Protocols whose messages are labelled without their prefix. */
+  readonly bareProtocols?: readonly string[];
+}
+
+export interface HeadlineFacts {
+  readonly trace: Trace;
+  /** Nodes and clients in the order of their lanes. */
+  readonly names: readonly string[];
+  readonly writers: readonly WriteSpan[] | undefined;
+  /** Times of acknowledged operations. */
+  readonly acknowledged: Column;
+  readonly firstFault: Micros | undefined;
+}
+
+/** Replacements for the usual sentences. */
+export interface Headline {
+  readonly headline?: string;
+  /** Replaces the sentence under the headline. */
+  readonly lede?: string;
+  /** Stands before the usual sentence under the headline. */
+  readonly opening?: string;
+  /** The period that the headline describes. The sentence under it then names a violation in that period. */
+  readonly during?: { readonly from: Micros; readonly to: Micros };
+}

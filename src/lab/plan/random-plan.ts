@@ -1,0 +1,229 @@
+import * as fc from "fast-check";
+import type { Micros } from "../../trace/record.ts";
+import type { DrawnKind } from "../../sim/faults/fault.ts";
+import { faultKind, knownFaultKinds } from "../../sim/faults/registry.ts";
+import { hashText } from "../../trace/hash.ts";
+import { formatDuration } from "../../trace/units.ts";
+import type { Draft, Drafted } from "../pack/incident.ts";
+import { knownNames } from "../catalog/known-names.ts";
+import type { FaultInput, LoadedScenario, Scenario, ScenarioInput } from "../scenario/model.ts";
+import type { CountRange } from "../scenario/plan-schema.ts";
+import { ScenarioError } from "../scenario/problems.ts";
+import { unknownName } from "../scenario/unknown-name.ts";
+import { checkScenario } from "../scenario/validate.ts";
+import { aimed } from "./aim.ts";
+import { budgetOf, fitsBudget, minorityBudget, type Budget } from "./budget.ts";
+import { drawing, drawnKind, drawnKinds } from "./drawn-kinds.ts";
+import { incidentArbitrary } from "./incidents.ts";
+import { sparedOf, sparing } from "./spared.ts";
+import { varied } from "./variation.ts";
+import { resolveNodes } from "../scenario/nodes.ts";
+
+const KINDS_MAX = 5;
+const MS = 1_000;
+/** The most that is left of a run for healing; half of it for the core alone. */
+const HEALING_MAX: Micros = 20_000_000;
+
+/**
+ * Plans of faults as a swarm draws them: first which kinds are on, then how many, when and how strong; for what is always slightly
+ * on finds less. The last part of the run heals everything: first a core that keeps its quorum, drawn like the rest, while the
+ * others are still kept out in one of several ways; then all.
+ *
+ * @see Groce et al. 2012, "Swarm Testing". TigerBeetle's simulator, "liveness mode" (a core that must recover without the others).
+ */
+function planArbitrary(scenario: Scenario, budget: Budget, taken: readonly string[]): fc.Arbitrary<FaultInput[]> {
+  const { plan, duration } = scenario;
+  const all = plan?.kinds?.map(namedKind) ?? drawnKinds(new Set(scenario.nodes.map(({ program }) => program)));
+  const kinds = fc.subarray([...all], { minLength: 1, maxLength: Math.min(KINDS_MAX, all.length) });
+  const window = plan?.window ?? windowOf(duration);
+  const several = <Part>(part: fc.Arbitrary<Part>, { min, max }: CountRange): fc.Arbitrary<Part[]> =>
+    fc.array(part, { minLength: min, maxLength: max });
+  const faults = kinds.chain((on) =>
+    several(
+      fc.constantFrom(...on).chain((kind) => draftArbitrary(kind, window, scenario)),
+      plan?.count ?? { min: 1, max: 10 },
+    ),
+  );
+  const incidents = plan?.incidents?.max
+    ? several(incidentArbitrary(scenario, window), plan.incidents)
+    : fc.constant([]);
+  // Later draws never change earlier ones.
+  return fc.tuple(faults, outsideArbitrary(scenario, budget, window[1]), incidents).map(([drafts, outside, more]) => {
+    const kept = withinBudget([...drafts, ...more], budget).flatMap((one) => one.drafts);
+    const spared = sparedOf(scenario);
+    const all = outside === undefined ? kept : [...kept, outside];
+    return named(
+      all.flatMap((draft) => sparing(draft, spared) ?? []),
+      taken,
+    );
+  });
+}
+
+/** From when until when things break: until a third of the run is left, 20 s at most. */
+function windowOf(duration: Micros): readonly [Micros, Micros] {
+  const healFrom = duration - Math.min(HEALING_MAX, Math.floor(duration / 3));
+  // A cluster that never came to be finds nothing.
+  return [Math.min(2_000_000, Math.floor(healFrom / 4)), healFrom];
+}
+
+function draftArbitrary(kind: DrawnKind, window: readonly [Micros, Micros], scenario: Scenario): fc.Arbitrary<Drafted> {
+  const { plan, duration } = scenario;
+  const first = Math.ceil(window[0] / MS);
+  const last = Math.max(first, Math.floor(window[1] / MS) - 1);
+  const times = fc
+    .tuple(fc.integer({ min: first, max: last }), fc.integer({ min: 50, max: 15_000 }))
+    .map(([from, length]) => ({ from: from * MS, to: Math.min(from + length, last + 1) * MS }));
+  const own = kind.effect(drawing);
+  const effect =
+    plan?.targets === undefined
+      ? own
+      : fc.tuple(own, fc.constantFrom(...plan.targets)).map(([drawn, target]) => aimed(drawn, target));
+  return fc.tuple(times, effect).map(([drawnTimes, drawn]) => {
+    // Faults that end by themselves start early enough to end before the recovery.
+    const lasts = kind.lasts?.(drawn, resolveNodes(scenario).memberIds.length) ?? 0;
+    const from = Math.max(first * MS, Math.min(drawnTimes.from, (last + 1) * MS - lasts));
+    const to = kind.isMoment ? from + lasts : drawnTimes.to;
+    return {
+      drafts: [
+        {
+          kind: kind.kind,
+          ...drawn,
+          at: formatDuration(from),
+          // A moment, not a length: a fault that has to wait for a leader must not reach into the part that heals.
+          ...(kind.isMoment ? {} : { until: formatDuration(to) }),
+          // A drawn fault that touched nothing appears in the table and is no error.
+          optional: true,
+        },
+      ],
+      cost: {
+        from,
+        to: faultKind(kind.kind)?.mayLeaveDown === true ? duration : to,
+        takesDown: kind.risks === "node" ? 1 : 0,
+        endangersQuorum: kind.risks !== "nothing",
+      },
+    };
+  });
+}
+
+/**
+ * Keeps a random minority away for the first half of the recovery, while the others, which have a quorum, must
+ * recover without it. Some plans keep no node away, so all recover at once. Each node away is isolated, deaf, mute,
+ * without power, or paused.
+ */
+function outsideArbitrary(scenario: Scenario, budget: Budget, healFrom: Micros): fc.Arbitrary<Draft | undefined> {
+  const { duration, plan: { targets } = {} } = scenario;
+  const half = Math.floor(Math.min(HEALING_MAX, duration - healFrom) / 2 / MS) * MS;
+  const minority = minorityBudget(resolveNodes(scenario).memberIds.length).downMax;
+  if (half < 2 * MS || minority === 0) return fc.constant(undefined);
+  const times = {
+    // Faults that end when the recovery starts have ended by then.
+    at: formatDuration(Math.ceil(healFrom / MS) * MS + MS),
+    until: formatDuration(Math.ceil(healFrom / MS) * MS + half),
+    optional: true,
+  };
+  const anybody = minority === 1 ? fc.constant("minority") : fc.constantFrom("minority", "random(1)");
+  const who = targets === undefined || targets.includes("random(1)") ? anybody : fc.constantFrom(...targets);
+  const ways: ((target: string) => Draft | undefined)[] = [
+    (target) => ({ kind: "partition", shape: "split", groups: [[target], ["rest"]], ...times }),
+    ...["isolate", "deaf", "mute"].map((shape) => (target: string): Draft => ({
+      kind: "partition",
+      shape,
+      nodes: [target],
+      ...times,
+    })),
+    ...(budget.downMax < minority ? [] : ["crash", "pause"]).map((kind) => (target: string): Draft => ({
+      kind,
+      nodes: [target],
+      ...times,
+    })),
+    () => undefined,
+  ];
+  return fc.tuple(fc.constantFrom(...ways), who).map(([way, target]) => way(target));
+}
+
+/** The faults that the budget has room for, the first drawn first. */
+function withinBudget(drafts: readonly Drafted[], budget: Budget): readonly Drafted[] {
+  const kept: Drafted[] = [];
+  for (const draft of drafts) {
+    if (
+      fitsBudget(
+        [...kept, draft].map(({ cost }) => cost),
+        budget,
+      )
+    )
+      kept.push(draft);
+  }
+  return kept;
+}
+
+/** `crash-1`, `crash-2` …; names that others have are left out. */
+function named(drafts: readonly Draft[], taken: readonly string[]): FaultInput[] {
+  const used = new Set(taken);
+  return drafts.map((draft) => {
+    let number = 1;
+    while (used.has(`${draft.kind}-${String(number)}`)) number++;
+    const id = `${draft.kind}-${String(number)}`;
+    used.add(id);
+    return { id, ...draft } as unknown as FaultInput;
+  });
+}
+
+/**
+ * Generates the scenarios of seeds, with drawn faults. A scenario with a `plan` keeps its written faults. For any
+ * other scenario, drawn faults replace the written ones, and its expectations are removed. Generated scenarios have
+ * no `plan`.
+ *
+ * @param budget  Replaces the plan's budget.
+ * @throws {ScenarioError} `SCENARIO_PLAN` if the plan names a kind that cannot be drawn.
+ */
+export function scenarioArbitrary(template: LoadedScenario, budget?: Budget): fc.Arbitrary<LoadedScenario> {
+  if (template.input.plan?.vary === undefined) return faultsArbitrary(template, budget);
+  const seeds = fc.noShrink(fc.nat({ max: 0x7fff_ffff }));
+  return seeds.chain((seed) => faultsArbitrary(varied(template, String(seed)), budget));
+}
+
+/** The scenario with drawn faults, its other parts as they are. */
+function faultsArbitrary(template: LoadedScenario, budget?: Budget): fc.Arbitrary<LoadedScenario> {
+  const { scenario, source } = template;
+  const { plan, ...input } = template.input;
+  const kept = plan === undefined ? { faults: [], expect: [] } : { faults: [...(input.faults ?? [])] };
+  const limits = budget ?? budgetOf(scenario.plan?.budget ?? "quorum-returns", resolveNodes(scenario).memberIds.length);
+  const taken = kept.faults.map(({ id, kind }) => id ?? kind);
+  const first = kept.faults.length;
+  return planArbitrary(scenario, limits, taken).map((faults) => {
+    const drawn = checkScenario(valid({ ...input, ...kept, faults: [...kept.faults, ...faults] }, first), knownNames());
+    if (drawn.loaded === undefined)
+      throw new Error(`The generated faults are invalid: ${JSON.stringify(drawn.problems)}`);
+    return source === undefined ? drawn.loaded : { ...drawn.loaded, source };
+  });
+}
+
+/** The scenario that a seed runs: see {@link scenarioArbitrary}; what its plan varies is drawn first, from streams of its own. */
+export function drawPlan(template: LoadedScenario, seed: string, budget?: Budget): LoadedScenario {
+  const arbitrary = faultsArbitrary(varied(template, seed), budget);
+  const drawn = fc.sample(fc.noBias(arbitrary), { seed: hashText(`plan/${seed}`)[0], numRuns: 1 })[0];
+  if (drawn === undefined) throw new Error("No faults were generated.");
+  return drawn;
+}
+
+function namedKind(name: string, place: number): DrawnKind {
+  const kind = drawnKind(name);
+  if (kind !== undefined) return kind;
+  const names = knownFaultKinds().flatMap(({ kind: one, draws }) => (typeof draws === "string" ? [] : [one]));
+  const message = `Plans cannot generate faults of kind "${name}". Add the fault under faults.`;
+  throw new ScenarioError([unknownName("SCENARIO_PLAN", ["plan", "kinds", place], message, name, names, [])]);
+}
+
+/** Without the drawn faults (from place `first` on) that contradict others, or that this scenario has no nodes for. */
+function valid(input: ScenarioInput, first: number): ScenarioInput {
+  let current = input;
+  for (let tries = (input.faults?.length ?? 0) - first; tries > 0; tries--) {
+    const { problems } = checkScenario(current, knownNames());
+    // The later of two that contradict each other may be one that is written.
+    const bad = problems.flatMap(({ path }) => (path[0] === "faults" && Number(path[1]) >= first ? [path[1]] : []))[0];
+    if (bad === undefined && problems.length === 0) return current;
+    const out = bad ?? (current.faults?.length ?? 0) - 1;
+    current = { ...current, faults: (current.faults ?? []).filter((_, i) => i !== out) };
+  }
+  return current;
+}

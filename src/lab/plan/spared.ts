@@ -1,0 +1,35 @@
+import type { Draft } from "../pack/incident.ts";
+import { knownPacks } from "../catalog/catalog.ts";
+import type { Scenario } from "../scenario/model.ts";
+import { drawnKind } from "./drawn-kinds.ts";
+import { resolveNodes } from "../scenario/nodes.ts";
+
+/** Nodes whose memory and clock a whole group relies on, and those that rely on them. */
+export interface Spared {
+  readonly stores: readonly string[];
+  readonly members: readonly string[];
+}
+
+/** Nodes that may not forget, as the packs know them. */
+export function storesOf(scenario: Scenario): readonly string[] {
+  return knownPacks().flatMap(({ draws }) => draws?.stores?.(scenario) ?? []);
+}
+
+export function sparedOf(scenario: Scenario): Spared {
+  const stores = storesOf(scenario);
+  return { stores, members: resolveNodes(scenario).memberIds.filter((id) => !stores.includes(id)) };
+}
+
+/** Removes spared nodes from those that the fault's roles may mean; `undefined` if no target remains. */
+export function sparing(draft: Draft, { stores, members }: Spared): Draft | undefined {
+  if (stores.length === 0) return draft;
+  if (drawnKind(draft.kind)?.breaksPromises !== true) return draft;
+  const { node, nodes } = draft;
+  const meant = (role: unknown): readonly string[] => {
+    if (role === "all") return members;
+    return [role === "random(1)" || role === "minority" ? "any-follower" : String(role)];
+  };
+  if (node !== undefined) return { ...draft, node: meant(node)[0] as string };
+  // Without either it acts on services, as a store is one.
+  return Array.isArray(nodes) ? { ...draft, nodes: nodes.flatMap(meant) } : undefined;
+}

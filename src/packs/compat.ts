@@ -1,0 +1,94 @@
+// Public names that belong to a pack: the cluster and the named views in the context of a user's rule, and kinds of faults.
+import { defineChecker as defineEngineChecker, type Checker as EngineChecker } from "../lab/checkers/checker.ts";
+import type { Deadlines } from "../lab/checkers/views/deadlines.ts";
+import { NODES } from "../lab/checkers/views/node-world.ts";
+import type { Views } from "../lab/checkers/views/views.ts";
+import { BREAKER_RECORDS, BREAKERS } from "./breakers/breaker-view.ts";
+import { toChecker, type ClusterContext, type ClusterRuleOptions } from "./ha/rule.ts";
+import * as ha from "./ha/views/views.ts";
+import { HLC } from "./hybrid-clocks/hlc-view.ts";
+import { LOCKS } from "./locks/lock-view.ts";
+import { ofdDuplicateDelivery } from "./receipts/faults/ofd-duplicate-delivery.ts";
+import { ofdFails } from "./receipts/faults/ofd-fails.ts";
+import { ofdSlow } from "./receipts/faults/ofd-slow.ts";
+import { ofdTimeoutAfterAccept } from "./receipts/faults/ofd-timeout-after-accept.ts";
+import { redisDown } from "./redis/faults/redis-down.ts";
+import { redisFailover } from "./redis/faults/redis-failover.ts";
+import { redisSlow } from "./redis/faults/redis-slow.ts";
+import { RECEIPT_RECORDS, RECEIPTS } from "./receipts/views/receipt-view.ts";
+
+export { ofdDuplicateDelivery, ofdFails, ofdSlow, ofdTimeoutAfterAccept, redisDown, redisFailover, redisSlow };
+
+declare module "../sim/faults/registry.ts" {
+  interface PackFaults {
+    ofdDuplicateDelivery: typeof ofdDuplicateDelivery;
+    ofdFails: typeof ofdFails;
+    ofdSlow: typeof ofdSlow;
+    ofdTimeoutAfterAccept: typeof ofdTimeoutAfterAccept;
+    redisDown: typeof redisDown;
+    redisFailover: typeof redisFailover;
+    redisSlow: typeof redisSlow;
+  }
+}
+
+const NAMED_VIEWS = {
+  world: ha.WORLD,
+  claims: ha.CLAIMS,
+  leases: ha.LEASES,
+  logs: ha.LOGS,
+  commits: ha.COMMITS,
+  contacts: ha.CONTACTS,
+  configs: ha.CONFIGS,
+  group: ha.GROUP,
+  store: ha.STORE,
+  requests: ha.REQUESTS,
+  markers: ha.MARKERS,
+  replication: ha.REPLICATION,
+  nodes: NODES,
+  locks: LOCKS,
+  breakers: BREAKERS,
+  hlc: HLC,
+  receipts: RECEIPTS,
+};
+
+type NamedViews = { readonly [Name in keyof typeof NAMED_VIEWS]: ReturnType<(typeof NAMED_VIEWS)[Name]["create"]> };
+
+/** Facts and reporting functions of a checker for one run. */
+export interface CheckerContext extends ClusterContext {
+  readonly views: Views & NamedViews & { readonly deadlines: Deadlines };
+}
+
+export type CheckerOptions = ClusterRuleOptions<CheckerContext>;
+
+export interface Checker extends CheckerOptions {
+  readonly name: string;
+  readonly invariant: string;
+}
+
+/**
+ * Defines a rule.
+ *
+ * @param name Kebab-case, unique: what `checks` in a scenario calls it.
+ * @throws {TypeError} without `triggers` or `create`.
+ */
+export const defineChecker = defineEngineChecker as unknown as (name: string, options: CheckerOptions) => Checker;
+
+/** Adapts a user's rule to the engine. */
+export function adaptChecker(checker: Checker): EngineChecker {
+  return toChecker(checker.name, {
+    ...checker,
+    ...(checker.premises === undefined ? {} : { premises: checker.premises.bind(checker) }),
+    create: (context) => checker.create({ ...context, views: withNames(context.views) }),
+  });
+}
+
+function withNames(views: Views): CheckerContext["views"] {
+  if (!("deadlines" in views)) {
+    const { triggers, layouts = [] } = ha.CLUSTER_TICKS;
+    const ticks = { triggers: [...triggers, ...BREAKER_RECORDS, ...RECEIPT_RECORDS], layouts };
+    Object.defineProperty(views, "deadlines", { get: () => views.timetable(ticks) });
+    for (const [name, view] of Object.entries(NAMED_VIEWS))
+      Object.defineProperty(views, name, { get: () => views.of<NamedViews[keyof NamedViews]>(view) });
+  }
+  return views as CheckerContext["views"];
+}

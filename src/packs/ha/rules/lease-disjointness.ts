@@ -1,0 +1,65 @@
+import type { StateRecord, TraceRecord } from "../../../trace/record.ts";
+import { formatSeconds } from "../../../trace/units.ts";
+import type { CheckerFold } from "../../../lab/checkers/checker.ts";
+import { LEASE_EXCUSE_TRIGGERS, LeaseExcuses } from "./lease-excuses.ts";
+import { intOf } from "../../../lab/checkers/views/fields.ts";
+import { LEASES } from "../views/views.ts";
+import { defineClusterRule, type ClusterContext, RAFT, DATABASE } from "../rule.ts";
+
+/** Why leases promise nothing in this run; `undefined` when they do. */
+export function leasePremise(_run: unknown, cluster: { readonly usesLeases: boolean }): string | undefined {
+  return cluster.usesLeases ? undefined : "leases are off";
+}
+
+export const leaseDisjointness = defineClusterRule("lease-disjointness", {
+  invariant: "I07",
+  unexercised: "no lease was held",
+  title: "Leases never overlap",
+  rule: "In true time the valid leases of two nodes never overlap, as long as clock rates stay within rho.",
+  needs: [...RAFT, ...DATABASE],
+  triggers: ["state:lease", ...LEASE_EXCUSE_TRIGGERS],
+  premises: leasePremise,
+  create: (context) => new LeaseDisjointness(context),
+});
+
+class LeaseDisjointness implements CheckerFold {
+  readonly #context: ClusterContext;
+  readonly #leases;
+  readonly #excuses: LeaseExcuses;
+
+  constructor(context: ClusterContext) {
+    this.#context = context;
+    this.#leases = context.views.of(LEASES);
+    this.#excuses = new LeaseExcuses(context);
+  }
+
+  on(record: TraceRecord): void {
+    this.#excuses.on(record);
+    if (record.kind !== "state") return;
+    const member = this.#context.cluster.number(record.node);
+    if (member < 0 || record.key !== "lease" || record.value !== "valid") return;
+    this.#context.judged();
+    for (let other = 0; other < this.#context.cluster.size; other++) {
+      if (other !== member && this.#leases.isHeld(other, record.time)) this.#overlap(record, other);
+    }
+  }
+
+  #overlap(record: StateRecord, other: number): void {
+    const id = this.#context.cluster.id(other);
+    const until = this.#leases.until(other, record.time);
+    const end =
+      until === Infinity
+        ? `is held on beyond its deadline at ${formatSeconds(this.#leases.deadline(other))}`
+        : `lasts until ${formatSeconds(until)}`;
+    const term = intOf(record.fields["term"]);
+    this.#context.violated({
+      record: record.id,
+      time: record.time,
+      nodes: [id, record.node],
+      message: `${record.node} got a lease of term ${String(term)} at ${formatSeconds(record.time)}, but the lease of ${id} of term ${String(this.#leases.term(other))}, held since ${formatSeconds(this.#leases.since(other))}, ${end}`,
+      expected: `no lease before that of ${id} has ended`,
+      observed: `two leases at ${formatSeconds(record.time)}`,
+      facts: { term, otherTerm: this.#leases.term(other) },
+    });
+  }
+}

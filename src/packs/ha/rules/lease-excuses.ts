@@ -1,0 +1,64 @@
+import type { Micros, TraceRecord } from "../../../trace/record.ts";
+import { formatSeconds } from "../../../trace/units.ts";
+import { RHO_PPM } from "../cluster.ts";
+import { ClockRates } from "../../../lab/checkers/views/clock-rates.ts";
+import type { ClusterContext } from "../rule.ts";
+import { memoryLoss } from "../../locks/lock-view.ts";
+
+/** Records that {@link LeaseExcuses} reads in addition to those of its rule. */
+export const LEASE_EXCUSE_TRIGGERS = ["state:clock", "state:process", "point:lock.forget"] as const;
+
+/** Excuses what is found from the moment on at which a member's clock runs outside of what leases are safe under. */
+export function watchClockRate(context: ClusterContext, record: TraceRecord): void {
+  if (record.kind !== "state" || record.origin !== "world" || record.key !== "clock") return;
+  const { node, time, fields } = record;
+  const ppm = Number(fields["ppm"] ?? 0);
+  const isCounted = context.cluster.number(node) >= 0 || context.cluster.leaseStores.has(node);
+  if (!isCounted || Math.abs(ppm) <= RHO_PPM) return;
+  const reason = `the clock of ${node} ran at ${String(ppm)} ppm from ${formatSeconds(time)}; leases are safe up to ${String(RHO_PPM)} ppm`;
+  context.excuse({ reason, from: time });
+}
+
+/**
+ * Events that let two nodes hold a lease at once although both are correct: clocks at a wrong rate, and a store that
+ * ends a lease early, because its wall clock was set or its memory was lost. The second excuse ends with the leases
+ * granted before.
+ */
+export class LeaseExcuses {
+  readonly #context: ClusterContext;
+  readonly #rates = new ClockRates();
+
+  constructor(context: ClusterContext) {
+    this.#context = context;
+  }
+
+  on(record: TraceRecord): void {
+    watchClockRate(this.#context, record);
+    if (!this.#context.cluster.leaseStores.has(record.node)) return;
+    const lost = memoryLoss(record);
+    if (lost !== undefined) this.#given(record, lost);
+    else if (record.kind !== "state" || record.origin !== "world") return;
+    else if (record.key === "clock" && this.#rates.change(record)) this.#given(record, "had its clock set anew");
+  }
+
+  #given({ node, time }: TraceRecord, how: string): void {
+    const { cluster } = this.#context;
+    const longest = 1_000 * Math.max(...cluster.settings.map(({ leaseMs }) => leaseMs));
+    const until = time + Math.ceil((longest * (1_000_000 + RHO_PPM)) / 1_000_000);
+    this.#context.excuse({ reason: keeper(node, how, time), from: time, until });
+  }
+}
+
+/**
+ * Excuses what is found once the store of the leases has lost its memory: a number that it had given, and that no member has seen, may be
+ * given again.
+ */
+export function watchLeaseMemory(context: ClusterContext, record: TraceRecord): void {
+  const { node, time } = record;
+  const lost = context.cluster.leaseStores.has(node) ? memoryLoss(record) : undefined;
+  if (lost !== undefined) context.excuse({ reason: keeper(node, lost, time), from: time });
+}
+
+function keeper(node: string, what: string, time: Micros): string {
+  return `${node}, which keeps the leases, ${what} at ${formatSeconds(time)}`;
+}

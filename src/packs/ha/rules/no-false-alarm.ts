@@ -1,0 +1,158 @@
+import type { FaultRecord, Micros, RecordId, StateRecord, TraceRecord } from "../../../trace/record.ts";
+import { formatSeconds } from "../../../trace/units.ts";
+import type { CheckerFold } from "../../../lab/checkers/checker.ts";
+import { livenessPremise } from "./leader-exists.ts";
+import { disturbedBy } from "../../../lab/checkers/views/disturbances.ts";
+import { intOf, textOf } from "../../../lab/checkers/views/fields.ts";
+import { ShortCuts } from "../views/short-cuts.ts";
+import { defineClusterRule, type ClusterContext } from "../rule.ts";
+
+const HOUR: Micros = 3_600_000_000;
+
+/**
+ * In this run every alarm is false. Judging ends at the first event that would justify an alarm: a stopped process, a
+ * long cut, or any fault that is not mild.
+ *
+ * Alarms count from 2·ET after the first leader, because nodes know nothing about each other before.
+ */
+export const noFalseAlarm = defineClusterRule("no-false-alarm", {
+  invariant: "I47",
+  unexercised: "no leader long enough",
+  title: "No false alarms",
+  rule: "Delays up to one heartbeat, 2 % loss or cuts shorter than a lease less 3 heartbeats cause no suspicion, isolation, election or detected split.",
+  takesBound: "count",
+  triggers: [
+    "fault",
+    "state:process",
+    "state:link>*",
+    "state:role",
+    "state:view",
+    "state:coordinator",
+    "state:isolates>*",
+  ],
+  premises: livenessPremise,
+  create: (context) => new NoFalseAlarm(context),
+});
+
+class NoFalseAlarm implements CheckerFold {
+  readonly #context: ClusterContext;
+  readonly #cuts: ShortCuts;
+  readonly #budget: number;
+  /** Faults under way that are no premise of the rule, by id. */
+  readonly #others = new Map<string, string>();
+  /** Members that each member considers available. */
+  readonly #views: (readonly string[])[];
+  #leader = "";
+  #leaderRecord: RecordId = -1;
+  #settledAt: Micros = Infinity;
+  #alarms = 0;
+
+  constructor(context: ClusterContext) {
+    const { cluster, run } = context;
+    this.#context = context;
+    this.#budget = context.bound(0);
+    this.#views = cluster.ids.map(() => []);
+    const latency = run.network?.latencyUsHigh ?? 0;
+    const shortest = Math.min(...cluster.settings.map((one) => Math.min(one.electionTimeoutMs, one.leaseMs)));
+    this.#cuts = new ShortCuts({
+      limit: 1_000 * shortest - 3 * cluster.heartbeat - 2 * latency,
+      gap: 2 * cluster.heartbeat,
+    });
+  }
+
+  on(record: TraceRecord): void {
+    const cut = this.#cuts.tooLong(record.time);
+    if (cut !== undefined) this.#context.notApplicable(`${cut} was cut for too long to be overlooked`);
+    else if (record.kind === "fault") this.#onFault(record);
+    else if (record.kind === "state" && record.origin === "world") this.#onWorld(record);
+    else if (record.kind === "state") this.#onClaim(record);
+  }
+
+  end(endTime: Micros): void {
+    const cut = this.#cuts.tooLong(endTime);
+    if (cut !== undefined) this.#context.notApplicable(`${cut} was cut for too long to be overlooked`);
+    else if (endTime >= this.#settledAt) this.#context.judged();
+  }
+
+  #onFault(record: FaultRecord): void {
+    if (record.phase === "start") {
+      const { cluster } = this.#context;
+      const family = cluster.faults.find(({ id }) => id === record.fault)?.family;
+      // A mild fault of the network is allowed for; of cuts, the links tell how long they lasted.
+      if (family !== "network" || disturbedBy(record, cluster).whom !== "nobody")
+        this.#others.set(record.fault, textOf(record.fields["kind"]));
+    } else if (record.phase === "touch" && this.#others.has(record.fault))
+      this.#context.notApplicable(
+        `a fault (${String(this.#others.get(record.fault))}) did more than the rule allows for`,
+      );
+  }
+
+  #onWorld(record: StateRecord): void {
+    const { cluster } = this.#context;
+    if (cluster.number(record.node) < 0) return;
+    if (record.key === "process") {
+      if (record.value !== "up") this.#context.notApplicable(`the process of ${record.node} was ${record.value}`);
+      return;
+    }
+    const to = record.key.slice("link>".length);
+    if (cluster.number(to) < 0) return;
+    const isOver = this.#cuts.change(`${record.node}>${to}`, record.value === "cut", record.time);
+    // A cut that caused no alarm.
+    if (isOver && record.time >= this.#settledAt) this.#context.judged();
+  }
+
+  #onClaim(record: StateRecord): void {
+    const { key, value, node } = record;
+    if (key.startsWith("isolates>")) {
+      if (value === "yes") this.#alarm(record, `${node} cut ${key.slice("isolates>".length)} off`);
+      return;
+    }
+    const member = this.#context.cluster.number(node);
+    if (member < 0) return;
+    if (key === "role") this.#onRole(record);
+    else if (key === "view") this.#onView(member, record);
+    else if (value === "split_brain_detected")
+      this.#alarm(record, `${node} detected a split (${textOf(record.fields["reason"])})`);
+  }
+
+  #onRole(record: StateRecord): void {
+    const { node, value, time } = record;
+    const term = String(intOf(record.fields["term"]));
+    if (value === "leader") {
+      if (this.#leader !== "")
+        this.#alarm(record, `${node} became leader of term ${term} in the place of ${this.#leader}`);
+      if (time < this.#settledAt) this.#settledAt = time + 2 * this.#context.cluster.electionTimeout;
+      this.#leader = node;
+      this.#leaderRecord = record.id;
+    } else if (value !== "follower")
+      this.#alarm(record, `${node} is ${value} in term ${term}, as if there were no leader`);
+    else if (node === this.#leader) this.#alarm(record, `${node} leads no more`);
+  }
+
+  #onView(member: number, record: StateRecord): void {
+    const before = this.#views[member] ?? [];
+    const now = record.value.split(" ").filter((id) => id !== "");
+    this.#views[member] = now;
+    const kept = new Set(now);
+    const gone = before.filter((id) => !kept.has(id));
+    if (gone.length > 0) this.#alarm(record, `${record.node} suspects ${gone.join(", ")}`);
+  }
+
+  #alarm(record: StateRecord, what: string): void {
+    const { node, id, time } = record;
+    if (time < this.#settledAt) return;
+    this.#context.judged();
+    this.#alarms++;
+    const allowed = this.#budget * Math.ceil(time / HOUR);
+    if (this.#alarms <= allowed) return;
+    this.#context.violated({
+      record: id,
+      time,
+      nodes: [node],
+      message: `${what} at ${formatSeconds(time)}, though every process ran, no link was cut for longer than ${formatSeconds(this.#cuts.limit)} and no more was late or lost than the rule allows for`,
+      expected: `at most ${String(this.#budget)} alarms an hour`,
+      observed: `alarm ${String(this.#alarms)}`,
+      related: [this.#leaderRecord].filter((related) => related >= 0 && related !== id),
+    });
+  }
+}

@@ -1,0 +1,17 @@
+import { truncate, type DecodedMessage, type Decoder } from "../../trace/decoder.ts";
+
+const REQUEST_LINE = /^([A-Z]{3,10}) (\S+) HTTP\/1\.[01]\r\n/;
+const STATUS_LINE = /^HTTP\/1\.[01] (\d{3})(?: ([^\r\n]*))?\r\n/;
+
+export const httpDecoder: Decoder = { protocol: "http", describe: describeHead };
+
+function describeHead(data: string): DecodedMessage | undefined {
+  const [, method, path = ""] = REQUEST_LINE.exec(data) ?? [];
+  if (method !== undefined) {
+    const [route = ""] = path.split("?");
+    return { kind: `${method} ${truncate(route, 24)}`, text: truncate(`${method} ${path}`), isReply: false };
+  }
+  const [, status, reason = ""] = STATUS_LINE.exec(data) ?? [];
+  if (status === undefined) return undefined;
+  return { kind: status, text: `→ ${status} ${reason}`.trimEnd(), isReply: true };
+}

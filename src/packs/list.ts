@@ -1,0 +1,11 @@
+import type { Pack } from "../lab/pack/pack.ts";
+import { breakers } from "./breakers/pack.ts";
+import { ha } from "./ha/pack.ts";
+import { http } from "./http/pack.ts";
+import { hybridClocks } from "./hybrid-clocks/pack.ts";
+import { locks } from "./locks/pack.ts";
+import { receipts } from "./receipts/pack.ts";
+import { redis } from "./redis/pack.ts";
+
+/** The built-in packs. Seeds generate faults and incidents by their index, so a new pack goes last. */
+export const PACKS: readonly Pack[] = [redis, receipts, ha, locks, breakers, hybridClocks, http];

@@ -1,0 +1,11 @@
+import { defineFault } from "../../../sim/faults/define-fault.ts";
+import { ofdFault, orderOfd } from "./ofd-order.ts";
+
+export const ofdTimeoutAfterAccept = defineFault({
+  ...ofdFault,
+  kind: "ofd-timeout-after-accept",
+  about: "Makes an OFD accept registrations without an answer.",
+  examples: ["{ kind: ofd-timeout-after-accept, at: 10s, for: 30s }"],
+  start: (context) => orderOfd(context, { mode: "timeout-after-accept" }),
+  begins: ({ does }) => `${does("accepts registrations and answers", "accept registrations and answer")} none.`,
+});

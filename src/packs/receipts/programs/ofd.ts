@@ -1,0 +1,11 @@
+import { z } from "zod";
+import type { ProgramDefinition } from "../../../lab/pack/program.ts";
+
+export const ofd: ProgramDefinition = {
+  name: "ofd",
+  config: z.strictObject({
+    checksTokens: z.boolean().optional().describe("Refuse fencing numbers below the largest one seen. Default true."),
+  }),
+  states: { ofd: "any" },
+  load: async () => (await import("../../../system/programs/ofd/server.ts")).ofdServer,
+};

@@ -1,0 +1,34 @@
+import { defineFault } from "../../../sim/faults/define-fault.ts";
+import { durationSchema } from "../../../sim/faults/units.ts";
+
+/** Maximum age of writes that a server can lose, µs. */
+const LOSE_MAX = 60_000_000;
+
+export const redisFailover = defineFault({
+  kind: "redis-failover",
+  family: "services",
+  about:
+    "Ends a Redis server. Connections end, and new ones are refused. Its end starts a replica under the same name, with another run id and without the last writes.",
+  touches: "A process that was running or paused.",
+  examples: ["{ kind: redis-failover, lose: 1s, at: 10s, for: 3s }"],
+  on: { program: "redis" },
+  fields: {
+    lose: durationSchema()
+      .default(1_000_000)
+      .describe("Age of the oldest lost write at its start, in whole milliseconds of the server's clock; at most 1m."),
+  },
+  check: ({ lose }, context) => {
+    if (lose > LOSE_MAX) context.addIssue({ code: "custom", message: "a duration up to 1m", path: ["lose"] });
+  },
+  start: ({ cluster, nodes, spec, touch }) =>
+    nodes.flatMap((id) => {
+      const server = cluster.node(id);
+      if (!server.control({ type: "redis.failover", loseMs: Math.ceil(spec.lose / 1_000) })) return [];
+      touch();
+      // One that was started since serves already, and is told nothing new.
+      return [() => server.control({ type: "redis.serve" })];
+    }),
+  begins: ({ does }) => `${does("goes", "go")} away with the last writes.`,
+  ends: ({ who }) => `A replica takes the place of ${who}.`,
+  draws: { fields: ({ ms }) => ({ lose: ms(0, 5_000) }), breaksPromises: true },
+});

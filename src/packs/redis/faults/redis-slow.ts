@@ -1,0 +1,26 @@
+import { defineFault } from "../../../sim/faults/define-fault.ts";
+import { orderNodes } from "../../../sim/faults/services.ts";
+import { durationSchema } from "../../../sim/faults/units.ts";
+
+export const redisSlow = defineFault({
+  kind: "redis-slow",
+  family: "services",
+  about:
+    "Delays the answers of a Redis server. Commands take effect on arrival. After its end, new answers are immediate, but never overtake earlier ones on a connection.",
+  touches: "A delayed answer.",
+  examples: ["{ kind: redis-slow, by: 800ms, at: 10s, for: 20s }"],
+  on: { program: "redis" },
+  fields: { by: durationSchema({ min: 1_000 }).describe("Delay in whole milliseconds of its own clock.") },
+  start: (context) => {
+    const byMs = Math.ceil(context.spec.by / 1_000);
+    return orderNodes(context, {
+      order: { type: "redis.slow", byMs },
+      normal: { type: "redis.slow", byMs: 0 },
+      point: "redis.hold",
+      isTouch: (record) => record.fields["byMs"] === byMs,
+    });
+  },
+  begins: ({ does, field }) => `${does("answers", "answer")} ${field("by")} later.`,
+  ends: ({ does }) => `${does("answers", "answer")} at once again.`,
+  draws: { fields: ({ ms }) => ({ by: ms(5, 3_000) }) },
+});

@@ -1,0 +1,68 @@
+import type { Plain } from "./plain.ts";
+import type { TraceRecord } from "./record.ts";
+import type { Trace } from "./trace.ts";
+
+/** Meaning of a connection's message in its own protocol. */
+export interface DecodedMessage {
+  /** Kind of the message, few for a run: `SET`, `GET /ping`, `200`, `connect`. */
+  readonly kind: string;
+  /** All of it, in one line: `SET lock a1 NX PX 1500`, `→ 200 OK`. */
+  readonly text: string;
+  readonly isReply: boolean;
+}
+
+/** Reads one application protocol on TCP connections. */
+export interface Decoder {
+  /** Name of the protocol. */
+  readonly protocol: string;
+  /**
+   * Describes the payload of one segment.
+   *
+   * @param data  One character for each byte.
+   * @returns `undefined` unless a message of this protocol begins there.
+   */
+  describe(data: string): DecodedMessage | undefined;
+}
+
+/**
+ * Decodes a TCP segment with the first decoder that recognises it; any other payload is described by its size.
+ *
+ * @returns `undefined` for a message that is no segment.
+ */
+export function decodeMessage(
+  decoders: readonly Decoder[],
+  type: string,
+  message: Readonly<Record<string, Plain>>,
+): DecodedMessage | undefined {
+  if (!type.startsWith("tcp.")) return undefined;
+  const { data } = message;
+  if (type === "tcp.data" && typeof data === "string") {
+    for (const decoder of decoders) {
+      const decoded = decoder.describe(data);
+      if (decoded !== undefined) return decoded;
+    }
+    return { kind: "data", text: `${data.length} bytes`, isReply: false };
+  }
+  const kind = type.slice("tcp.".length);
+  const port = message["dport"];
+  const isRequest = kind === "connect" && typeof port === "number";
+  return { kind, text: isRequest ? `connect to port ${port}` : kind, isReply: kind !== "connect" };
+}
+
+/** Decodes the message of a record, also of one that holds only the message's number. */
+export function decodeRecord(
+  decoders: readonly Decoder[],
+  trace: Trace,
+  record: TraceRecord,
+): DecodedMessage | undefined {
+  if (record.kind === "sent") return decodeMessage(decoders, record.type, record.message);
+  const isCopy = record.kind === "delivered" || record.kind === "dropped" || record.kind === "duplicated";
+  return isCopy && record.type.startsWith("tcp.")
+    ? decodeRecord(decoders, trace, trace.record(record.sent))
+    : undefined;
+}
+
+/** Cuts a text to the length of a label. */
+export function truncate(text: string, length = 80): string {
+  return text.length <= length ? text : `${text.slice(0, length - 1)}…`;
+}
