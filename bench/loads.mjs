@@ -140,18 +140,18 @@ const engines = {
     async sweep(seeds) {
       // What a worker of a sweep does, without its process: seeds of split-2-3 with every checker and the probes of the coverage table.
       const { loadScenarios } = await import("../dist/cli/scenario-files.js");
-      const { planOf } = await import("../dist/lab/explore/sweep/plan.js");
-      const { runUnit } = await import("../dist/lab/explore/sweep/run-unit.js");
+      const { createSweepPlan } = await import("../dist/lab/explore/sweep/plan.js");
+      const { runBatch } = await import("../dist/lab/explore/sweep/run-batch.js");
       const [loaded] = await loadScenarios([
         fileURLToPath(new URL("../scenarios/examples/split-2-3.yaml", import.meta.url)),
       ]);
       const warmUp = 2 * seeds;
-      const plan = planOf([loaded], { seeds: `1..${warmUp + seeds}`, plans: "written" });
+      const plan = createSweepPlan([loaded], { seeds: `1..${warmUp + seeds}`, plans: "written" });
       const source = { plan, scenarios: [loaded] };
       // A worker of a long sweep is warm nearly all its life.
-      await runUnit(source, { from: 0, to: warmUp });
+      await runBatch(source, { from: 0, to: warmUp });
       const began = processorMs();
-      const part = await runUnit(source, { from: warmUp, to: warmUp + seeds });
+      const part = await runBatch(source, { from: warmUp, to: warmUp + seeds });
       if (part.failures.length > 0) throw new Error("split-2-3 is the safe program: no seed of it fails.");
       return { events: part.to - part.from, ms: processorMs() - began };
     },

@@ -10,9 +10,9 @@ const root = resolve(dirname(fileURLToPath(import.meta.url)), "..");
 const MADE = "<!-- Made by scripts/build-docs.mjs; change the code it is made from, then run it again. -->";
 
 /** The pages, by path, of the parts of the product they describe. */
-export function referencePages({ faultKinds, scenarioSchema, checkers, hearingOf, known }) {
+export function referencePages({ faultKinds, scenarioSchema, checkers, describeConnectivity, known }) {
   return {
-    "docs/faults.md": faultsPage(faultKinds, hearingOf),
+    "docs/faults.md": faultsPage(faultKinds, describeConnectivity),
     "docs/scenario.md": scenarioPage(scenarioSchema),
     "docs/checks.md": checksPage(checkers, scenarioSchema),
     "docs/programs.md": programsPage(known),
@@ -22,7 +22,7 @@ export function referencePages({ faultKinds, scenarioSchema, checkers, hearingOf
 const COMMON = ["id", "at", "for", "until", "optional"];
 const TARGETS = ["node", "nodes", "links", "both"];
 
-function faultsPage(kinds, hearingOf) {
+function faultsPage(kinds, describeConnectivity) {
   const anyKind = variantsOf(jsonSchema(kinds[0].schema))[0];
   const short = kinds.filter(({ endsItself }) => endsItself).map(({ kind }) => `\`${kind}\``);
   return page([
@@ -73,7 +73,7 @@ function faultsPage(kinds, hearingOf) {
       familyOf(
         family,
         kinds.filter((kind) => kind.family === family),
-        hearingOf,
+        describeConnectivity,
       ),
     ),
     "## Touches",
@@ -90,7 +90,7 @@ function touchesOf(kinds) {
 }
 
 /** The faults of a family: a row for each kind, followed by its own fields, and an example of each that has several. */
-function familyOf(family, kinds, hearingOf) {
+function familyOf(family, kinds, describeConnectivity) {
   const known = kinds.map((kind) => ({
     kind,
     fields: shapesOf(kind) === undefined ? fieldRows(jsonSchema(kind.schema), (key) => !isShared(key)) : [],
@@ -103,7 +103,7 @@ function familyOf(family, kinds, hearingOf) {
     `## ${family[0].toUpperCase()}${family.slice(1)}`,
     table(["**kind**, field", "targets, values", "meaning"], rows),
     yamlList(examples),
-    ...kinds.filter((kind) => shapesOf(kind) !== undefined).flatMap((kind) => shapeSection(kind, hearingOf)),
+    ...kinds.filter((kind) => shapesOf(kind) !== undefined).flatMap((kind) => shapeSection(kind, describeConnectivity)),
   ];
 }
 
@@ -125,7 +125,7 @@ function shapesOf({ schema }) {
 }
 
 /** The shapes of a partition with their fields, an example of each, and the links that it leaves. */
-function shapeSection(kind, hearingOf) {
+function shapeSection(kind, describeConnectivity) {
   const shapes = new Map();
   for (const variant of shapesOf(kind)) {
     const rows = fieldRows(variant, (key) => !["kind", "shape", ...COMMON].includes(key));
@@ -134,7 +134,7 @@ function shapeSection(kind, hearingOf) {
   }
   const nodes = ["n1", "n2", "n3", "n4", "n5"];
   const hearing = kind.examples.map((example) => {
-    const matrix = hearingOf(parse(example));
+    const matrix = describeConnectivity(parse(example));
     if (matrix === undefined) throw new Error(`scripts/build-docs.mjs: "${example}" is no partition.`);
     const lines = matrix.split("\n").slice(1);
     return [parse(example).shape, ...lines.map((line) => line.slice(2).replaceAll(" ", ""))];
@@ -536,14 +536,14 @@ if (process.argv[1] !== undefined && resolve(process.argv[1]) === fileURLToPath(
   const { builtInFaultKinds } = await import("../dist/sim/faults/registry.js");
   const { currentScenarioSchema } = await import("../dist/lab/scenario/model.js");
   const { knownCheckers } = await import("../dist/lab/catalog/catalog.js");
-  const { exampleHearing } = await import("../dist/sim/faults/hearing.js");
+  const { exampleConnectivity } = await import("../dist/sim/faults/connectivity.js");
   const { knownNames } = await import("../dist/lab/catalog/known-names.js");
   const pages = referencePages({
     known: knownNames(),
     faultKinds: builtInFaultKinds(),
     scenarioSchema: currentScenarioSchema(),
     checkers: knownCheckers(),
-    hearingOf: exampleHearing,
+    describeConnectivity: exampleConnectivity,
   });
   for (const [path, text] of Object.entries(pages)) {
     const file = resolve(root, path);

@@ -3,7 +3,7 @@ import type { Verification } from "../lab/run/verify.ts";
 import { formatCount, plural } from "../lab/report/words.ts";
 import { packDevices } from "../lab/catalog/catalog.ts";
 import type { ScenarioInput } from "../lab/scenario/model.ts";
-import { errorOf, hasJudged } from "../trace/findings.ts";
+import { findError, hasJudged } from "../trace/findings.ts";
 import type { Micros, RecordId } from "../trace/record.ts";
 import { replayLine } from "../trace/replay-line.ts";
 import type { RunResult } from "../trace/result.ts";
@@ -123,7 +123,7 @@ function problems(report: ConsoleReport): string[] {
       `${pc.red("✗")} ${pc.bold(verdict.checker)} violated  scenario=${result.scenarioName} seed=${result.seed} t=${formatSeconds(violation.time).replace(" ", "")}`,
     );
     lines.push(`  ${violation.message}`);
-    const error = errorOf(result, violation);
+    const error = findError(result, violation);
     // An error says itself what was expected and observed.
     if (error === undefined) lines.push(`  expected ${violation.expected}`, `  observed ${violation.observed}`);
     else lines.push(...stackLines(error.stack));

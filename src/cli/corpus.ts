@@ -1,5 +1,10 @@
 import { readFile } from "node:fs/promises";
-import { CORPUS_FOLDER, judgeKept, runKept, type KeptVerdict } from "../lab/explore/corpus.ts";
+import {
+  CORPUS_FOLDER,
+  checkRegressionCase,
+  runRegressionCase,
+  type RegressionVerdict,
+} from "../lab/explore/corpus.ts";
 import type { Found } from "../lab/explore/shrunk-file.ts";
 import { toolVersion } from "../lab/run/run-scenario.ts";
 import { writeWhole } from "../lab/report/write-whole.ts";
@@ -24,7 +29,7 @@ export async function run(flags: FlagsOf<typeof CORPUS>): Promise<number> {
   let others = 0;
   for (const loaded of kept) {
     const found = loaded.input.found as Found;
-    const verdict = judgeKept(found, await runKept(loaded, found.seed));
+    const verdict = checkRegressionCase(found, await runRegressionCase(loaded, found.seed));
     if (!verdict.isAsKept) others++;
     stdout.write(lineOf(loaded, found, verdict));
     if (flags.update && verdict.isAsKept && verdict.state === "open") await updateVersion(loaded, found);
@@ -36,7 +41,7 @@ export async function run(flags: FlagsOf<typeof CORPUS>): Promise<number> {
   return others === 0 ? 0 : 1;
 }
 
-function lineOf({ scenario, source }: LoadedScenario, { seed }: Found, verdict: KeptVerdict): string {
+function lineOf({ scenario, source }: LoadedScenario, { seed }: Found, verdict: RegressionVerdict): string {
   const { state, isAsKept, expected, observed, next } = verdict;
   const name = source?.path ?? scenario.name;
   if (isAsKept) return `${pc.green("✓")} ${state.padEnd(5)} ${name}  ${pc.dim(`seed ${seed}, ${observed}`)}\n`;

@@ -1,6 +1,6 @@
 import { pc } from "./output.ts";
-import { adviceFor, PARTING_ADVICE } from "../lab/explore/doctor-advice.ts";
-import { isClean, type Check, type Examination, type Parting } from "../lab/explore/doctor.ts";
+import { adviceFor, DIVERGENCE_ADVICE } from "../lab/explore/doctor-advice.ts";
+import { isClean, type Check, type Examination, type DivergenceReport } from "../lab/explore/doctor.ts";
 import type { Leak } from "../lab/run/checkup.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { formatSeconds } from "../trace/units.ts";
@@ -72,7 +72,17 @@ function leakLines(leak: Leak): string[] {
   ];
 }
 
-function partingLines({ check, record, first, second, event, node, place, stack, suspects }: Parting): string[] {
+function partingLines({
+  check,
+  record,
+  first,
+  second,
+  event,
+  node,
+  place,
+  stack,
+  suspects,
+}: DivergenceReport): string[] {
   const where = place === undefined ? "" : `  ${place}`;
   const cause = event === "" ? "" : `, written while ${who(node)} handled ${event}`;
   return [
@@ -82,7 +92,7 @@ function partingLines({ check, record, first, second, event, node, place, stack,
     `  of ${who(node)}${cause}`,
     ...shown(stack),
     ...(suspects.length === 0 ? [] : [`  depends on: ${suspects.join(", ")}`]),
-    `  next: ${PARTING_ADVICE}`,
+    `  next: ${DIVERGENCE_ADVICE}`,
   ];
 }
 

@@ -1,6 +1,6 @@
 import { adviceFor } from "../lab/explore/doctor-advice.ts";
 import { examine, isClean, type Examination } from "../lab/explore/doctor.ts";
-import { ownDrain, trapFromNowOn } from "../lab/run/checkup.ts";
+import { ownDrain, installSandbox } from "../lab/run/checkup.ts";
 import { toolVersion } from "../lab/run/run-scenario.ts";
 import {
   checkLine,
@@ -21,7 +21,7 @@ export async function run(flags: FlagsOf<typeof DOCTOR>): Promise<number> {
   const runtimes = findRuntimes({ named: flags.node.map(String), environment: process.env });
   const environment = await environmentHere();
   // Before the files are loaded: what they take from the globals for later is trapped, too.
-  const release = trapFromNowOn();
+  const release = installSandbox();
   const examinations: Examination[] = [];
   const people = forPeople(flags.json);
   try {

@@ -1,4 +1,4 @@
-import type { RunEvent } from "../lab/explore/sweep/run-unit.ts";
+import type { RunEvent } from "../lab/explore/sweep/run-batch.ts";
 import { formatCount } from "../lab/report/words.ts";
 import { inert } from "./output.ts";
 

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { fingerprintOf, isSameWay } from "../lab/explore/failure.ts";
+import { fingerprintOf, isSameSignature } from "../lab/explore/failure.ts";
 import { compareRuns, type Comparison } from "../lab/explore/replay.ts";
 import { runElsewhere } from "../lab/run/elsewhere.ts";
 import { runScenario } from "../lab/run/run-scenario.ts";
@@ -78,6 +78,6 @@ function comparisonText({ isSame, divergence, contradiction }: Comparison, refer
 }
 
 function foundText(found: { readonly fingerprint: string; readonly version: string }, now: string): string {
-  if (isSameWay(found.fingerprint, now)) return `${pc.green("✓")} it fails as recorded  ${pc.dim(now)}`;
+  if (isSameSignature(found.fingerprint, now)) return `${pc.green("✓")} it fails as recorded  ${pc.dim(now)}`;
   return `${pc.yellow("!")} it was found to end ${found.fingerprint} by version ${found.version}; now it ends ${now}`;
 }

@@ -1,7 +1,7 @@
-import { drawn } from "../lab/plan/drawn.ts";
+import { generatePlan } from "../lab/plan/generate-plan.ts";
 import { verdictsOf } from "../lab/scenario/check-schema.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
-import { hearingOf } from "../sim/faults/hearing.ts";
+import { describeConnectivity } from "../sim/faults/connectivity.ts";
 import { pathsOf, settingsFor } from "./config/settings.ts";
 import type { FlagsOf, SHOW } from "./flags.ts";
 import { forPeople, pc, stdout } from "./output.ts";
@@ -13,7 +13,7 @@ export async function run(flags: FlagsOf<typeof SHOW>): Promise<number> {
   const settings = await settingsFor(flags);
   const shown: LoadedScenario[] = [];
   for (const loaded of await loadScenarios(pathsOf(flags.paths, settings)))
-    shown.push(await drawn(loaded, settings.seed));
+    shown.push(await generatePlan(loaded, settings.seed));
   forPeople(flags.json).write(shown.map(scenarioText).join("\n"));
   if (flags.json) for (const { input } of shown) stdout.write(`${JSON.stringify(input)}\n`);
   return 0;
@@ -60,7 +60,7 @@ function faultTexts({ scenario, input }: Pick<LoadedScenario, "scenario" | "inpu
     ];
     const details = Object.entries(rest).map(([key, value]) => `${key}: ${JSON.stringify(value).replaceAll('"', "")}`);
     const head = `  ${pc.bold(String(id))}  ${String(kind)} ${when.join(" ")}  ${pc.dim(details.join(", "))}`.trimEnd();
-    const hearing = hearingOf(fault, members);
+    const hearing = describeConnectivity(fault, members);
     if (hearing === undefined) return ["", head];
     const roles = Object.entries(hearing.roles).map(([role, nodes]) => `${role} = ${nodes.join(" ")}`);
     return [

@@ -1,6 +1,6 @@
 import { basename, dirname, extname, join } from "node:path";
 import { CORPUS_FOLDER } from "../lab/explore/corpus.ts";
-import { fingerprintOf, reasonOf } from "../lab/explore/failure.ts";
+import { fingerprintOf, findReason } from "../lab/explore/failure.ts";
 import { shrinkRun } from "../lab/explore/shrink-scenario.ts";
 import type { ShrinkStep } from "../lab/explore/shrink.ts";
 import { shrunkName, shrunkText } from "../lab/explore/shrunk-file.ts";
@@ -31,7 +31,7 @@ export async function run(flags: FlagsOf<typeof SHRINK>): Promise<number> {
       message: `It passes at seed ${seed}.`,
       expected: "a scenario and a seed at which it fails, or the result of a failed run",
     });
-  const what = reasonOf(result).what[0] ?? "";
+  const what = findReason(result).what[0] ?? "";
   const extension = codeFile === undefined ? ".yaml" : ".ts";
   const folder = flags.keep ? CORPUS_FOLDER : reports;
   const out = flags.out ?? join(folder, `${shrunkName(loaded.scenario.name, seed, what)}${extension}`);

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, extname, join } from "node:path";
-import { drawn } from "../lab/plan/drawn.ts";
+import { generatePlan } from "../lab/plan/generate-plan.ts";
 import { knownNames } from "../lab/catalog/known-names.ts";
 import { toolVersion } from "../lab/run/run-scenario.ts";
 import { fileKind } from "../lab/scenario/load-kinds.ts";
@@ -56,7 +56,7 @@ export async function loadStoredRun(path: string, seed: string | undefined): Pro
       "a file with one scenario, or a result.json",
     );
   const own = seed ?? loaded.input.found?.seed ?? SEED;
-  return { loaded: await drawn(loaded, own), seed: own, ...codeFileOf(loaded.source?.path) };
+  return { loaded: await generatePlan(loaded, own), seed: own, ...codeFileOf(loaded.source?.path) };
 }
 
 function codeFileOf(path: string | undefined): { readonly codeFile?: string } {

@@ -1,8 +1,8 @@
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { Failure } from "../lab/explore/failure.ts";
-import { isWhole, quickestOf, scenarioAt, sweepJson } from "../lab/explore/sweep/result.ts";
-import { scenarioOf } from "../lab/explore/sweep/run-unit.ts";
+import { isWhole, findQuickest, scenarioAt, sweepJson } from "../lab/explore/sweep/result.ts";
+import { resolveScenario } from "../lab/explore/sweep/run-batch.ts";
 import { runScenario } from "../lab/run/run-scenario.ts";
 import { writeWhole } from "../lab/report/write-whole.ts";
 import { writeRun } from "../lab/run/write-run.ts";
@@ -38,7 +38,7 @@ export async function writeSweep(told: ToldSweep, files: SweepFiles): Promise<To
   const writtenTo = join(directory, "sweep.json");
   await writing(writtenTo, () => writeWhole(writtenTo, sweepJson(result)));
   const names = folderNames(scenarios);
-  const shown = isCut ? [] : result.groups.slice(0, WRITTEN_RUNS).map((group) => quickestOf(result, group));
+  const shown = isCut ? [] : result.groups.slice(0, WRITTEN_RUNS).map((group) => findQuickest(result, group));
   if (!isCut) {
     if (isWhole(result)) {
       await rm(journalIn(directory), { force: true });
@@ -47,7 +47,7 @@ export async function writeSweep(told: ToldSweep, files: SweepFiles): Promise<To
     // The quickest run of each way to fail, as `run` writes it.
     for (const { seed, place } of shown) {
       const scenario = scenarioAt(result, { place });
-      const loaded = await scenarioOf({ plan: result.plan, scenarios }, scenario, seed);
+      const loaded = await resolveScenario({ plan: result.plan, scenarios }, scenario, seed);
       const { result: failed, trace } = await runScenario(loaded, { seed, keepTrace: true });
       await writing(directory, () => writeRun(directory, failed, trace, names[scenario]));
     }

@@ -1,7 +1,7 @@
 import type { Failure } from "../lab/explore/failure.ts";
 import { parseSeeds } from "../lab/explore/seeds.ts";
-import { quickestOf, runsIn, scenarioAt, type SweepResult } from "../lab/explore/sweep/result.ts";
-import { rowsOf, type Tally } from "../lab/explore/sweep/tally.ts";
+import { findQuickest, runsIn, scenarioAt, type SweepResult } from "../lab/explore/sweep/result.ts";
+import { sortRows, type RunStatistics } from "../lab/explore/sweep/statistics.ts";
 import {
   CELLS_MAX,
   type CoverageRow,
@@ -25,7 +25,7 @@ export function sweepPageModel(result: SweepResult, options: SweepPageOptions): 
   const perScenario = total / Math.max(1, plan.scenarios.length);
   const [only] = plan.scenarios;
   const ways = groups.map((group) => {
-    const shown = quickestOf(result, group);
+    const shown = findQuickest(result, group);
     const href = options.hrefOf(shown);
     return {
       ...group,
@@ -101,9 +101,9 @@ function cellsOf(result: SweepResult, scenario: number, options: CellOptions): R
 }
 
 /** Coverage rows. Missing events come last, where readers notice them. */
-export function coverageOf(tally: Tally): CoverageRow[] {
+export function coverageOf(tally: RunStatistics): CoverageRow[] {
   const rows: CoverageRow[] = [];
-  for (const [name, { holds = 0, violated = 0, inconclusive = 0, judged = 0 }] of rowsOf(tally.checkers)) {
+  for (const [name, { holds = 0, violated = 0, inconclusive = 0, judged = 0 }] of sortRows(tally.checkers)) {
     const runs = holds + violated + inconclusive;
     const state = violated > 0 ? "bad" : inconclusive > 0 ? "open" : runs > 0 ? "good" : "never";
     const notes = [
@@ -113,14 +113,14 @@ export function coverageOf(tally: Tally): CoverageRow[] {
     ];
     rows.push({ kind: "rule", name, words: notes.join(", "), state });
   }
-  for (const [name, { held = 0, failed = 0 }] of rowsOf(tally.expects)) {
+  for (const [name, { held = 0, failed = 0 }] of sortRows(tally.expects)) {
     const words =
       failed === 0
         ? `held in ${formatCount(held)}`
         : `failed in ${formatCount(failed)} of ${formatCount(held + failed)}`;
     rows.push({ kind: "expectation", name, words, state: failed === 0 ? "good" : "bad" });
   }
-  for (const [name, { planned = 0, touched = 0, touches = 0 }] of rowsOf(tally.faults)) {
+  for (const [name, { planned = 0, touched = 0, touches = 0 }] of sortRows(tally.faults)) {
     const words =
       touched === 0
         ? `touched nothing in ${formatCount(planned)}`

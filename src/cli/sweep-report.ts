@@ -1,6 +1,6 @@
 import type { Failure } from "../lab/explore/failure.ts";
-import { quickestOf, runsIn, scenarioAt, type SweepResult } from "../lab/explore/sweep/result.ts";
-import { rowsOf, type Tally } from "../lab/explore/sweep/tally.ts";
+import { findQuickest, runsIn, scenarioAt, type SweepResult } from "../lab/explore/sweep/result.ts";
+import { sortRows, type RunStatistics } from "../lab/explore/sweep/statistics.ts";
 import { formatCount, plural } from "../lab/report/words.ts";
 import { ALWAYS_JUDGED } from "../trace/findings.ts";
 import { commandLine, runLine, shellWord } from "../trace/replay-line.ts";
@@ -57,9 +57,9 @@ export function sweepReport(report: ToldSweep): string {
     .join("\n\n")}\n`;
 }
 
-function coverage(name: string, tally: Tally): string[] {
+function coverage(name: string, tally: RunStatistics): string[] {
   const lines = [`${pc.bold(name)}  ${plural(tally.runs, "run")}  ${pc.dim(`digest ${tally.digest}`)}`];
-  const checkers = rowsOf(tally.checkers);
+  const checkers = sortRows(tally.checkers);
   const width = Math.max(0, ...checkers.map(([checker]) => checker.length));
   const silent: string[] = [];
   for (const [checker, row] of checkers) {
@@ -81,8 +81,8 @@ function coverage(name: string, tally: Tally): string[] {
   return [...lines, ...expectations(tally), ...faults(tally), ...probes(tally)];
 }
 
-function expectations(tally: Tally): string[] {
-  return rowsOf(tally.expects).map(([text, { held = 0, failed = 0 }]) => {
+function expectations(tally: RunStatistics): string[] {
+  return sortRows(tally.expects).map(([text, { held = 0, failed = 0 }]) => {
     const note =
       failed === 0
         ? `held in ${formatCount(held)}`
@@ -91,17 +91,17 @@ function expectations(tally: Tally): string[] {
   });
 }
 
-function faults(tally: Tally): string[] {
-  return rowsOf(tally.faults).map(([name, { planned = 0, started = 0, touched = 0, touches = 0 }]) => {
+function faults(tally: RunStatistics): string[] {
+  return sortRows(tally.faults).map(([name, { planned = 0, started = 0, touched = 0, touches = 0 }]) => {
     const mark = touched === 0 ? pc.yellow("!") : pc.green("✓");
     const note = `touched something in ${formatCount(touched)} of ${formatCount(planned)}${started < planned ? `, started in ${formatCount(started)}` : ""}, ${formatCount(touches)} touches`;
     return `  ${mark} fault ${name}  ${pc.dim(note)}`;
   });
 }
 
-function probes(tally: Tally): string[] {
+function probes(tally: RunStatistics): string[] {
   // Requests of the scenario itself come first.
-  const rows = [tally.sometimes, tally.probes].flatMap(rowsOf);
+  const rows = [tally.sometimes, tally.probes].flatMap(sortRows);
   const lines = rows
     .filter(([, runs]) => runs > 0)
     .map(([name, runs]) => `  ${pc.green("✓")} sometimes ${name}  ${pc.dim(`in ${formatCount(runs)}`)}`);
@@ -116,7 +116,7 @@ function failures(told: ToldSweep): string[] {
     lines.push(
       `${pc.red("✗")} ${pc.bold(group.what[0] ?? group.fingerprint)}  ${plural(group.count, "run")}, first seed ${group.first}, quickest ${group.quickest}  ${pc.dim(group.fingerprint)}`,
       `  ${group.message}`,
-      `  replay ${replayOf(told, quickestOf(result, group))}`,
+      `  replay ${replayOf(told, findQuickest(result, group))}`,
     );
   }
   const more = result.groups.length - GROUPS_SHOWN;

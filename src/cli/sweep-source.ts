@@ -1,6 +1,6 @@
 import type { CarriedPlan } from "../integrations/bullmq/sweep-order.ts";
-import { hashOf, type SweepPlan, type SweptScenario } from "../lab/explore/sweep/plan.ts";
-import type { SweepSource } from "../lab/explore/sweep/run-unit.ts";
+import { hashScenario, type SweepPlan, type SweptScenario } from "../lab/explore/sweep/plan.ts";
+import type { SweepSource } from "../lab/explore/sweep/run-batch.ts";
 import { knownNames } from "../lab/catalog/known-names.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
@@ -23,7 +23,7 @@ export async function sweepSource(plan: SweepPlan | CarriedPlan): Promise<SweepS
 async function fromFile({ path, name, hash, checks }: SweptScenario): Promise<LoadedScenario> {
   const loaded = (await loadFile(path, checks)).find(({ scenario }) => scenario.name === name);
   if (loaded === undefined) throw new Error(`${path} no longer contains the scenario "${name}".`);
-  if (hashOf(loaded) !== hash) throw new Error(`${path} has changed since the start of the sweep.`);
+  if (hashScenario(loaded) !== hash) throw new Error(`${path} has changed since the start of the sweep.`);
   return loaded;
 }
 
@@ -35,7 +35,7 @@ async function unpacked(
   const { loaded, problems } = checkScenario(carried.input, knownNames());
   if (loaded === undefined) throw new Error(`${path} cannot be read on this machine: ${problems[0]?.message ?? "?"}`);
   const { source } = carried;
-  if (hashOf({ ...loaded, source }) !== hash)
+  if (hashScenario({ ...loaded, source }) !== hash)
     throw new Error(`${path} differs from the file on the machine that started the sweep.`);
   return { ...loaded, source };
 }

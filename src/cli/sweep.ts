@@ -1,7 +1,7 @@
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import type { Executor } from "../lab/explore/sweep/executor.ts";
-import { countRuns, Places, unitsOf } from "../lab/explore/sweep/plan.ts";
+import { countRuns, RunIndex, splitIntoBatches } from "../lab/explore/sweep/plan.ts";
 import { exitCodeOfSweep, type SweepResult } from "../lab/explore/sweep/result.ts";
 import { sweep, SweepCutError, type SweepWork } from "../lab/explore/sweep/sweep.ts";
 import { WorkerPool } from "../lab/explore/sweep/worker-pool.ts";
@@ -111,7 +111,7 @@ async function runSweep({ scenarios, ...chosen }: ChosenRuns, settings: SweepSet
 
 /** Processes of this machine. */
 function localPool({ plan, open }: SweepWork, progress: Progress, workers = availableParallelism()): Executor {
-  const units = [...unitsOf(open, new Places(plan).total)].length;
+  const units = [...splitIntoBatches(open, new RunIndex(plan).total)].length;
   return new WorkerPool({
     plan,
     workers: Math.max(1, Math.min(workers, units)),

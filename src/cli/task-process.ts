@@ -1,5 +1,5 @@
 import { writeFileSync } from "node:fs";
-import { serveUnits } from "../lab/explore/sweep/worker-pool.ts";
+import { serveBatches } from "../lab/explore/sweep/worker-pool.ts";
 import { WriterOf } from "../lab/run/checkup.ts";
 import type { RunAnswer, RunTask } from "../lab/run/elsewhere.ts";
 import { encodeTrace } from "../trace/codec.ts";
@@ -10,7 +10,7 @@ import { runScenario } from "../lab/run/run-scenario.ts";
 
 /** The one script of every process that a command starts for its work. Its argument says what it is to do; without one it runs units of a sweep. */
 const [, , task] = process.argv;
-if (task === undefined) serveUnits(sweepSource);
+if (task === undefined) serveBatches(sweepSource);
 else await runOnce(JSON.parse(task) as RunTask);
 
 /** Runs a scenario once, for a comparison with another run. */

@@ -1,9 +1,9 @@
 import { availableParallelism } from "node:os";
 import { BullmqServer, workerName } from "../integrations/bullmq/bullmq-server.ts";
 import { loadPackages, parseAddress, probe } from "../integrations/bullmq/connect.ts";
-import type { UnitJob } from "../integrations/bullmq/sweep-order.ts";
-import type { UnitAnswer } from "../integrations/bullmq/unit-queue.ts";
-import { UnitRunner } from "../integrations/bullmq/unit-runner.ts";
+import type { BatchJob } from "../integrations/bullmq/sweep-order.ts";
+import type { BatchAnswer } from "../integrations/bullmq/batch-queue.ts";
+import { BatchRunner } from "../integrations/bullmq/batch-runner.ts";
 import { runsText } from "../lab/explore/sweep/merge.ts";
 import { toolVersion } from "../lab/run/run-scenario.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
@@ -32,10 +32,10 @@ export async function run(flags: FlagsOf<typeof WORKER>): Promise<number> {
   const packages = await loadPackages();
   for (const warning of await probe(address, packages)) say(warning);
   const workers = Math.max(1, settings.workers ?? availableParallelism());
-  const runner = new UnitRunner({ script: TASK_PROCESS, workers, say });
+  const runner = new BatchRunner({ script: TASK_PROCESS, workers, say });
   const idle = new IdleWatch(idleMs);
   const interruption = onSignals();
-  const answer = async (job: UnitJob): Promise<UnitAnswer> => {
+  const answer = async (job: BatchJob): Promise<BatchAnswer> => {
     idle.begin();
     const startedAt = performance.now();
     const given = await runner.run(job).finally(() => {
@@ -60,7 +60,7 @@ export async function run(flags: FlagsOf<typeof WORKER>): Promise<number> {
   return code;
 }
 
-function tell({ order, unit }: UnitJob, answer: UnitAnswer, wallMs: number): void {
+function tell({ order, unit }: BatchJob, answer: BatchAnswer, wallMs: number): void {
   if ("refused" in answer) {
     say(`Refused ${order.sweep}: ${answer.refused}`);
     return;

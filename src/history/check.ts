@@ -1,6 +1,6 @@
 import type { Model } from "./model.ts";
 import type { History } from "./operation.ts";
-import { partitionsOf, type Partition } from "./partition.ts";
+import { partitionHistory, type Partition } from "./partition.ts";
 import type { LinearizabilityResult, Layer } from "./result.ts";
 import type { Search } from "./search.ts";
 import { provesLinearizable } from "./witness.ts";
@@ -49,7 +49,7 @@ export function checkLinearizable<Op, State>(
   options: LinearizabilityOptions = {},
 ): LinearizabilityResult {
   const { stepsMax = STEPS_MAX, witness, without = [], withOrders = false } = options;
-  const partitions = partitionsOf(history, model);
+  const partitions = partitionHistory(history, model);
   const facts = { operations: history.length, partitions: partitions.length };
   const right = (layer: Layer, steps: number): LinearizabilityResult => ({ verdict: "ok", layer, steps, ...facts });
   if (witness !== undefined && !without.includes("witness") && provesLinearizable(history, model, witness))

@@ -61,7 +61,7 @@ function split(event: ClientEvent): ClientEvent {
 }
 
 /** An operation of a register, as asked for or as answered. A read of `nil` has no value. */
-export function registerOpOf(event: ClientEvent): RegisterOp {
+export function parseRegisterOp(event: ClientEvent): RegisterOp {
   const op = accessOf(event, event.value);
   if (event.key === undefined || event.pair === undefined) return op;
   return { ...accessOf(event, event.pair), independent: { key: event.key, op } };

@@ -1,4 +1,4 @@
-import { registerOpOf, splitKeys, valueOf, withSuccess, type ClientEvent } from "./client-event.ts";
+import { parseRegisterOp, splitKeys, valueOf, withSuccess, type ClientEvent } from "./client-event.ts";
 import { isEdnList, readFirstEdn } from "./edn.ts";
 import { HistoryFormatError } from "./history-format-error.ts";
 import { nothingRecognised } from "./history-text.ts";
@@ -35,7 +35,7 @@ export function importJepsenEtcd(text: string): Operation<RegisterOp>[] {
     else if (type === "info") calls.crash(client);
     else calls.complete(client, line, (call) => ended(call, event));
   }
-  return calls.end((call) => (call.f === ":read" ? undefined : registerOpOf(call)));
+  return calls.end((call) => (call.f === ":read" ? undefined : parseRegisterOp(call)));
 }
 
 function eventOf(text: string, line: number): ClientEvent | undefined {
@@ -52,8 +52,8 @@ function ended(call: ClientEvent, event: ClientEvent): RegisterOp | undefined {
   const { f, type, line, client, value, hasError } = event;
   if (call.f !== f) throw new HistoryFormatError(line, `process ${client} called ${call.f}, but the result is of ${f}`);
   if (type === "fail")
-    return f === ":cas" && isEdnList(value) && !hasError ? withSuccess(registerOpOf(call), false) : undefined;
-  return f === ":read" ? found(call, event) : withSuccess(registerOpOf(call), true);
+    return f === ":cas" && isEdnList(value) && !hasError ? withSuccess(parseRegisterOp(call), false) : undefined;
+  return f === ":read" ? found(call, event) : withSuccess(parseRegisterOp(call), true);
 }
 
 /** A read that found `nil` found no value: here that is an answer. */

@@ -1,4 +1,4 @@
-import { registerOpOf, splitKeys, valueOf, withSuccess, type ClientEvent } from "./client-event.ts";
+import { parseRegisterOp, splitKeys, valueOf, withSuccess, type ClientEvent } from "./client-event.ts";
 import { isEdnList, isEdnMap, printEdn, readEdnItems, type Edn, type EdnAt } from "./edn.ts";
 import { HistoryFormatError } from "./history-format-error.ts";
 import { nothingRecognised } from "./history-text.ts";
@@ -101,7 +101,7 @@ function opOf(event: ClientEvent): KnossosOp {
     const op: MutexOp = { f: f === ":acquire" ? "acquire" : "release" };
     return key === undefined ? op : { ...op, independent: { key, op } };
   }
-  if (f !== ":txn") return registerOpOf(event);
+  if (f !== ":txn") return parseRegisterOp(event);
   if (!isEdnList(value))
     throw new HistoryFormatError(line, `invalid :txn ${printEdn(value)}; expected a vector of accesses`);
   const op: TransactionOp = { f: "txn", accesses: value.map((access) => accessOf(access, line)) };

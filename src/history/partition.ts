@@ -5,7 +5,7 @@ import type { Counterexample } from "./result.ts";
 import { RegisterZones } from "./register-zones.ts";
 import { Search } from "./search.ts";
 import { shrink } from "./shrink.ts";
-import { OPEN, timelineOf, type Timeline } from "./timeline.ts";
+import { OPEN, buildTimeline, type Timeline } from "./timeline.ts";
 
 /** States that a counterexample names at most. */
 const STATES_MAX = 16;
@@ -28,7 +28,7 @@ export class Partition<Op, State> {
     const { model } = options;
     this.name = name;
     this.#model = model;
-    this.timeline = timelineOf(history, options.places);
+    this.timeline = buildTimeline(history, options.places);
     this.#accesses = this.timeline.operations.map(({ op }) => model.access?.(op));
     this.zones = RegisterZones.of(this.timeline, this.#accesses, model.registerInitial);
   }
@@ -145,7 +145,7 @@ export class Partition<Op, State> {
 }
 
 /** The history by partition, in the order of their first calls; open operations that change nothing are left out. */
-export function partitionsOf<Op, State>(history: History<Op>, model: Model<Op, State>): Partition<Op, State>[] {
+export function partitionHistory<Op, State>(history: History<Op>, model: Model<Op, State>): Partition<Op, State>[] {
   const places = new Map<string, number[]>();
   for (const [place, operation] of history.entries()) {
     const { call, return: end = OPEN, op } = operation;

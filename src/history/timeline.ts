@@ -24,7 +24,7 @@ export interface Timeline<Op> {
  * Orders the operations at `places` of a history. At equal times calls come first (intervals are closed: operations that touch are
  * concurrent, as porcupine has it), then the place in the history decides.
  */
-export function timelineOf<Op>(history: History<Op>, places: readonly number[]): Timeline<Op> {
+export function buildTimeline<Op>(history: History<Op>, places: readonly number[]): Timeline<Op> {
   // In loops: what a run makes anew, as a function for each list, the runtime compiles anew as well.
   const calls = inOrderOfCalls(history, places);
   const done: number[] = [];

@@ -10,6 +10,6 @@ export function hasJudged({ verdicts, expects }: Pick<RunResult, "verdicts" | "e
 }
 
 /** Finds the uncaught error behind a violation, if any. */
-export function errorOf({ errors = [] }: RunResult, violation: Violation): ErrorOutcome | undefined {
+export function findError({ errors = [] }: RunResult, violation: Violation): ErrorOutcome | undefined {
   return violation.record < 0 ? undefined : errors.find(({ record }) => record === violation.record);
 }

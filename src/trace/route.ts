@@ -4,7 +4,7 @@ import type { RowLayout, RowReader, RunNames } from "./rows.ts";
 import { fieldsOf, buildRecord, type Body, type NameId } from "./trace.ts";
 
 /** Arguments for a sent or delivered message. `node` is its sender or receiver, and `peer` the other end. */
-export type ToldMessage = [
+export type MessageArgs = [
   kind: "sent" | "delivered",
   id: RecordId,
   time: Micros,
@@ -21,7 +21,7 @@ export interface TraceTarget {
    * record object is created then. Listeners with very many messages use it, because the records would cost more than
    * their own work.
    */
-  onMessage?(...args: ToldMessage): void;
+  onMessage?(...args: MessageArgs): void;
   /**
    * Each receives the records of its layout instead of {@link TraceTarget.on}, and only those of members. For the
    * package's own rules.
@@ -135,7 +135,7 @@ export class Route {
       else
         subscriber.onMessage?.call(
           subscriber.target,
-          this.#kind as ToldMessage[0],
+          this.#kind as MessageArgs[0],
           id,
           time,
           node,

@@ -181,7 +181,7 @@ export function fieldsOf(body: Body | undefined): Fields {
 }
 
 /** Recomputes the digest of a stored trace. It equals the writer's digest of the same records. */
-export function digestOf(trace: Trace): string {
+export function computeDigest(trace: Trace): string {
   const digest = new Digest();
   trace.strings.forEach((text, id) => {
     digest.text(id, text);

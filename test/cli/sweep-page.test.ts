@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { sweepPageModel } from "../../src/cli/sweep-page.ts";
 import { groupFailures, type Failure } from "../../src/lab/explore/failure.ts";
 import type { SweepResult } from "../../src/lab/explore/sweep/result.ts";
-import { EMPTY_TALLY } from "../../src/lab/explore/sweep/tally.ts";
+import { EMPTY_STATISTICS } from "../../src/lab/explore/sweep/statistics.ts";
 import { CELLS_MAX } from "../../src/lab/report/page/runs-page.ts";
 
 const failure = (place: number, fingerprint: string): Failure => ({
@@ -22,7 +22,7 @@ const failure = (place: number, fingerprint: string): Failure => ({
 function swept(failures: readonly Failure[]): SweepResult {
   const scenario = (name: string): SweepResult["plan"]["scenarios"][0] => ({ name, path: `${name}.yaml`, hash: name });
   const tally = {
-    ...EMPTY_TALLY,
+    ...EMPTY_STATISTICS,
     runs: 1000,
     checkers: {
       "single-primary": { judged: 5, holds: 998, violated: 2, inconclusive: 0, "not-exercised": 0 },
@@ -38,7 +38,7 @@ function swept(failures: readonly Failure[]): SweepResult {
     plan: { scenarios: [scenario("calm"), scenario("storm")], seeds: "1..1000", plans: "scenario" },
     total: 2000,
     spans: [{ from: 0, to: 1900 }],
-    tallies: [EMPTY_TALLY, tally],
+    tallies: [EMPTY_STATISTICS, tally],
     failures,
     groups: groupFailures(failures),
   };

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { sweepSource } from "../../src/cli/sweep-source.ts";
 import { loadScenarios } from "../../src/cli/scenario-files.ts";
 import { orderOf } from "../../src/integrations/bullmq/sweep-order.ts";
-import { planOf } from "../../src/lab/explore/sweep/plan.ts";
+import { createSweepPlan } from "../../src/lab/explore/sweep/plan.ts";
 import { testFolder } from "../e2e/run-cli.ts";
 
 const folder = testFolder();
@@ -16,7 +16,7 @@ export default defineScenario({ name: "code", nodes: [{ program: { name: "quiet"
 const scenarios = await loadScenarios([`${folder.path}/plain.json`, `${folder.path}/code.ts`]);
 // What is on its way to a worker is JSON.
 const order = JSON.parse(
-  JSON.stringify(orderOf(planOf(scenarios, { seeds: "1..3", plans: "written" }), scenarios)),
+  JSON.stringify(orderOf(createSweepPlan(scenarios, { seeds: "1..3", plans: "written" }), scenarios)),
 ) as ReturnType<typeof orderOf>;
 
 describe("scenarios that came with a unit", () => {

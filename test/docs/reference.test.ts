@@ -5,7 +5,7 @@ import { knownCheckers } from "../../src/lab/catalog/catalog.ts";
 import { packNames } from "../../src/lab/catalog/known-names.ts";
 import { scenarioSchemaOf } from "../../src/lab/scenario/model.ts";
 import { shapeSchema } from "../../src/sim/faults/partition.ts";
-import { exampleHearing } from "../../src/sim/faults/hearing.ts";
+import { exampleConnectivity } from "../../src/sim/faults/connectivity.ts";
 import { scenarioJsonSchema } from "../../src/lab/catalog/json-schema.ts";
 import { FAULT_KINDS } from "../sim/faults/built-in.ts";
 
@@ -16,7 +16,7 @@ const pages = referencePages({
   faultKinds: FAULT_KINDS,
   scenarioSchema,
   checkers: knownCheckers(),
-  hearingOf: exampleHearing,
+  describeConnectivity: exampleConnectivity,
 });
 
 describe("the reference", () => {

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { decodeTrace } from "../../src/trace/codec.ts";
 import type { RunResult } from "../../src/trace/result.ts";
-import { digestOf } from "../../src/trace/trace.ts";
+import { computeDigest } from "../../src/trace/trace.ts";
 import { BULLY, oneProgram } from "./programs.ts";
 import { faultline, faultlineUntil, testFolder } from "./run-cli.ts";
 
@@ -67,7 +67,7 @@ describe("faultline run", () => {
     );
     expect(readdirSync(files).filter((file) => file.endsWith(".tmp"))).toEqual([]);
     const result = resultOf(readFileSync(join(files, "result.json"), "utf8"));
-    expect(digestOf(decodeTrace(readFileSync(join(files, "trace.bin"))))).toBe(result.digest);
+    expect(computeDigest(decodeTrace(readFileSync(join(files, "trace.bin"))))).toBe(result.digest);
     expect(stdout).toContain(join("out", "bully-r1", "timeline.html"));
   });
 

@@ -4,7 +4,7 @@ import { loadFile } from "../../src/cli/scenario-files.ts";
 import { assemble, type AssembledRun } from "../../src/lab/run/assemble.ts";
 import { runScenario } from "../../src/lab/run/run-scenario.ts";
 import type { FaultInput, LoadedScenario, ScenarioInput } from "../../src/lab/scenario/model.ts";
-import { digestOf, type Trace } from "../../src/trace/trace.ts";
+import { computeDigest, type Trace } from "../../src/trace/trace.ts";
 import { formatDuration, parseDuration } from "../../src/trace/units.ts";
 
 interface Golden {
@@ -64,7 +64,7 @@ describe("golden runs do not move", () => {
     expect(inert.map(({ kind, touched }) => [kind, touched])).toEqual(INERT.map(({ kind }) => [kind, 0]));
     expect(inert.every(({ startedAt, stoppedAt }) => startedAt >= 1_000_000 && stoppedAt > startedAt)).toBe(true);
     expect(result.digest).not.toBe(without.result.digest);
-    expect(digestOf(withoutInert(trace as Trace))).toBe(without.result.digest);
+    expect(computeDigest(withoutInert(trace as Trace))).toBe(without.result.digest);
   });
 
   it.each(goldens)("when a new random stream is drawn from in $name", async ({ path, seed }) => {

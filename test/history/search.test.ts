@@ -8,7 +8,7 @@ import { multiRegister } from "../../src/history/multi-register-model.ts";
 import type { History, Operation } from "../../src/history/operation.ts";
 import { casRegister, register } from "../../src/history/register-model.ts";
 import { Search } from "../../src/history/search.ts";
-import { timelineOf } from "../../src/history/timeline.ts";
+import { buildTimeline } from "../../src/history/timeline.ts";
 import { provesLinearizable } from "../../src/history/witness.ts";
 import {
   distinctWrites,
@@ -94,7 +94,7 @@ describe("the search", () => {
     fc.assert(
       fc.property(histories(REGISTER_OPS, 14), (history) => {
         const model = casRegister(0);
-        const timeline = timelineOf(history, [...history.keys()]);
+        const timeline = buildTimeline(history, [...history.keys()]);
         const search = new Search(model, timeline, { ints: 1_000_000 });
         if (search.run(1_000_000) !== "ok") return;
         found++;
@@ -109,7 +109,7 @@ describe("the search", () => {
   it("says the same whether it is interrupted after each step or not at all, with a memory or without", () => {
     fc.assert(
       fc.property(histories(REGISTER_OPS, 10), (history) => {
-        const timeline = timelineOf(history, [...history.keys()]);
+        const timeline = buildTimeline(history, [...history.keys()]);
         const whole = new Search(casRegister(0), timeline, { ints: 1_000_000 });
         const parts = new Search(casRegister(0), timeline, { ints: 1_000_000 });
         const forgetful = new Search(casRegister(0), timeline, { ints: 0 });

@@ -83,15 +83,15 @@ async function loadPackage(from) {
   const { loadFile } = await from("cli/scenario-files.js");
   const { runScenario } = await from("lab/run/run-scenario.js");
   const { drawPlan } = await from("lab/plan/random-plan.js");
-  const { runKept } = await from("lab/explore/corpus.js");
+  const { runRegressionCase } = await from("lab/explore/corpus.js");
   return {
     async kept(path) {
       const [loaded] = await loadFile(path);
-      return runKept(loaded, loaded.input.found.seed);
+      return runRegressionCase(loaded, loaded.input.found.seed);
     },
     async drawn(path, seed) {
       const [loaded] = await loadFile(path);
-      return runKept(drawPlan(loaded, seed), seed);
+      return runRegressionCase(drawPlan(loaded, seed), seed);
     },
     async digest(path, seed) {
       const [loaded] = await loadFile(path);

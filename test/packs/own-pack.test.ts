@@ -65,11 +65,11 @@ const tea = definePack({
     },
     effect: () => ({ triggers: [], on: () => undefined, connect: () => undefined }),
   },
-  story: ({ thread }) =>
+  story: ({ log }) =>
     Promise.resolve({
       triggers: ["state:water"],
       begins: () => " The tea gets cold.",
-      on: (record) => void thread.say(record, "The water boils."),
+      on: (record) => void log.add(record, "The water boils."),
       finish: () => ({ summary: [{ name: "taste", value: "good", isGood: true }] }),
     }),
   draws: {

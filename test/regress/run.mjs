@@ -51,9 +51,10 @@ function seedsOf({ input }) {
 
 /** A run that did not pass, or not as it was kept to, is made again, with its records, for the timeline. */
 export async function runOne({ path, name, seed, reports }) {
-  const [{ loadFile }, { runScenario }, { writeRun }, { asKeptResult, judgeKept, runKept }] = await Promise.all(
-    ["cli/scenario-files.js", "lab/plan/drawn.js", "lab/run/write-run.js", "lab/explore/corpus.js"].map(load),
-  );
+  const [{ loadFile }, { runScenario }, { writeRun }, { asRegressionResult, checkRegressionCase, runRegressionCase }] =
+    await Promise.all(
+      ["cli/scenario-files.js", "lab/plan/generate-plan.js", "lab/run/write-run.js", "lab/explore/corpus.js"].map(load),
+    );
   const loaded = (await loadFile(path)).find(({ scenario }) => scenario.name === name);
   const { found } = loaded.input;
   const result = found === undefined ? (await runScenario(loaded, { seed })).result : await judged(loaded, found);
@@ -63,7 +64,7 @@ export async function runOne({ path, name, seed, reports }) {
   return { result, reportPath: html };
 
   async function judged(loaded, found) {
-    const run = await runKept(loaded, found.seed);
-    return asKeptResult(run, judgeKept(found, run));
+    const run = await runRegressionCase(loaded, found.seed);
+    return asRegressionResult(run, checkRegressionCase(found, run));
   }
 }

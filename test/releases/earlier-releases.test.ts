@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { compareRuns } from "../../src/lab/explore/replay.ts";
-import { judgeKept, runKept } from "../../src/lab/explore/corpus.ts";
+import { checkRegressionCase, runRegressionCase } from "../../src/lab/explore/corpus.ts";
 import { runScenario } from "../../src/lab/run/run-scenario.ts";
 import { loadFile } from "../../src/cli/scenario-files.ts";
 import { loadStoredRun, readStored } from "../../src/cli/stored-run.ts";
@@ -49,7 +49,10 @@ describe("a file of an earlier release", () => {
   it.each(filesIn("corpus"))("is kept as the failure that it was: %s", async (file) => {
     const [loaded] = await loadFile(join(here, file));
     const { found } = loaded!.input;
-    expect(judgeKept(found!, await runKept(loaded!, found!.seed))).toMatchObject({ state: "fixed", isAsKept: true });
+    expect(checkRegressionCase(found!, await runRegressionCase(loaded!, found!.seed))).toMatchObject({
+      state: "fixed",
+      isAsKept: true,
+    });
   });
 
   it.each(filesIn("runs"))("is read as a stored run, and drawn: %s", async (folder) => {

@@ -4,7 +4,7 @@ import { decodeTrace, encodeTrace } from "../../src/trace/codec.ts";
 import { Digest } from "../../src/trace/digest.ts";
 import { TraceWriter } from "../../src/trace/trace-writer.ts";
 import { RECORD_WIDTH } from "../../src/trace/column.ts";
-import { digestOf, type Trace } from "../../src/trace/trace.ts";
+import { computeDigest, type Trace } from "../../src/trace/trace.ts";
 
 type FixedCells = readonly [number, number, number, number, number, number, number, number, number, number];
 
@@ -60,8 +60,8 @@ function* variants(value: unknown): Generator<unknown> {
 describe("digest", () => {
   it("is the same when it is folded anew from the kept trace, and from the stored one", () => {
     const writer = sample();
-    expect(digestOf(kept(writer))).toBe(writer.digest());
-    expect(digestOf(decodeTrace(encodeTrace(kept(writer))))).toBe(writer.digest());
+    expect(computeDigest(kept(writer))).toBe(writer.digest());
+    expect(computeDigest(decodeTrace(encodeTrace(kept(writer))))).toBe(writer.digest());
     expect(writer.digest()).toMatch(/^[0-9a-f]{16}$/);
   });
 
@@ -89,7 +89,7 @@ describe("digest", () => {
         const cell = id * RECORD_WIDTH + column;
         const isText = [3, 5, 6, 8, 9].includes(column);
         chunk[cell] = isText ? copy.strings.push("tampered") - 1 : (chunk[cell] as number) + 1;
-        expect(digestOf(copy), `record ${String(id)}, column ${String(column)}`).not.toBe(original);
+        expect(computeDigest(copy), `record ${String(id)}, column ${String(column)}`).not.toBe(original);
       }
     }
   });
@@ -100,7 +100,7 @@ describe("digest", () => {
     for (let i = 1; i < trace.strings.length; i++) {
       const copy = decodeTrace(encodeTrace(trace));
       copy.strings[i] = `${copy.strings[i] as string}'`;
-      expect(digestOf(copy), trace.strings[i] as string).not.toBe(writer.digest());
+      expect(computeDigest(copy), trace.strings[i] as string).not.toBe(writer.digest());
     }
   });
 
@@ -113,7 +113,7 @@ describe("digest", () => {
       for (const other of variants(body)) {
         const copy = decodeTrace(stored);
         copy.bodies[place] = other as (typeof bodies)[number];
-        expect(digestOf(copy), JSON.stringify(other)).not.toBe(writer.digest());
+        expect(computeDigest(copy), JSON.stringify(other)).not.toBe(writer.digest());
         tried++;
       }
     });
@@ -123,7 +123,7 @@ describe("digest", () => {
       const cell = id * RECORD_WIDTH + 10;
       if ((copy.chunks[0] as Int32Array)[cell] === -1) continue;
       (copy.chunks[0] as Int32Array)[cell] = -1;
-      expect(digestOf(copy)).not.toBe(writer.digest());
+      expect(computeDigest(copy)).not.toBe(writer.digest());
     }
   });
 

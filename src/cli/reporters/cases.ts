@@ -1,5 +1,5 @@
 import type { ExpectOutcome, FaultOutcome, RunResult } from "../../trace/result.ts";
-import { errorOf } from "../../trace/findings.ts";
+import { findError } from "../../trace/findings.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import type { Verdict } from "../../trace/verdict.ts";
 import { verdictsOf } from "../../lab/scenario/check-schema.ts";
@@ -72,7 +72,7 @@ function verdictCase(verdict: Verdict, { checks, result }: { checks: unknown; re
           ? []
           : [`at ${formatSeconds(violation.time)}`, `expected ${violation.expected}`, `observed ${violation.observed}`];
       const message = violation?.message ?? rule;
-      const { stack = [], place } = (violation === undefined ? undefined : errorOf(result, violation)) ?? {};
+      const { stack = [], place } = (violation === undefined ? undefined : findError(result, violation)) ?? {};
       const details = [...stack, ...seen, `rule ${rule}`];
       return {
         ...base,

@@ -1,5 +1,5 @@
 import { dirname, relative } from "node:path";
-import { addTallies, EMPTY_TALLY, tallyOf, type Tally } from "../../lab/explore/sweep/tally.ts";
+import { addStatistics, EMPTY_STATISTICS, countRun, type RunStatistics } from "../../lab/explore/sweep/statistics.ts";
 import { runsPage, type FailureWay, type RunsCell, type RunsRow } from "../../lab/report/page/runs-page.ts";
 import { toolVersion } from "../../lab/run/run-scenario.ts";
 import { coverageOf } from "../sweep-page.ts";
@@ -19,7 +19,7 @@ export class HtmlReporter implements Reporter {
   readonly #seeds = new Set<string>();
   /** By scenario and what failed. */
   readonly #ways = new Map<string, Way>();
-  #tally: Tally = EMPTY_TALLY;
+  #tally: RunStatistics = EMPTY_STATISTICS;
   #failed = 0;
 
   /** @param file  Where the page will be; its links are relative to it. */
@@ -31,9 +31,9 @@ export class HtmlReporter implements Reporter {
     const { result, reportPath } = run;
     const { scenarioName, seed } = result;
     this.#seeds.add(seed);
-    const tally = tallyOf({ place: this.#tally.runs, result, probes: {} });
+    const tally = countRun({ place: this.#tally.runs, result, probes: {} });
     // Faults and expectations have their names in their scenario alone.
-    this.#tally = addTallies(this.#tally, { ...tally, faults: {}, expects: {} });
+    this.#tally = addStatistics(this.#tally, { ...tally, faults: {}, expects: {} });
     const href = reportPath === undefined ? undefined : relative(this.#folder, reportPath).replaceAll("\\", "/");
     const cells = this.#cells.get(scenarioName) ?? [];
     this.#cells.set(scenarioName, cells);

@@ -1,6 +1,6 @@
 import type { FailureGroup } from "../../lab/explore/failure.ts";
-import { quickestOf, scenarioAt } from "../../lab/explore/sweep/result.ts";
-import { EMPTY_TALLY, rowsOf, type Tally } from "../../lab/explore/sweep/tally.ts";
+import { findQuickest, scenarioAt } from "../../lab/explore/sweep/result.ts";
+import { EMPTY_STATISTICS, sortRows, type RunStatistics } from "../../lab/explore/sweep/statistics.ts";
 import { replayOf, type ToldSweep } from "../sweep-report.ts";
 import type { Case } from "./cases.ts";
 
@@ -13,10 +13,10 @@ const PASSED = { state: "passed", kind: "", message: "", details: [] } as const;
  * @param scenario  Its index in the plan.
  */
 export function sweepCases(told: ToldSweep, scenario: number): Case[] {
-  const tally = told.result.tallies[scenario] ?? EMPTY_TALLY;
+  const tally = told.result.tallies[scenario] ?? EMPTY_STATISTICS;
   const ways = new Ways(told, scenario);
-  const checkers = rowsOf(tally.checkers).map(([name, row]) => checkerCase(name, row, ways));
-  const expects = rowsOf(tally.expects).map(([text, { failed = 0 }]): Case => {
+  const checkers = sortRows(tally.checkers).map(([name, row]) => checkerCase(name, row, ways));
+  const expects = sortRows(tally.expects).map(([text, { failed = 0 }]): Case => {
     const base = { name: `expect ${text}`, path: ["expect"] };
     if (failed === 0) return { ...base, ...PASSED };
     return { ...base, ...ways.failed("expectation", base.name, `It failed in ${plural(failed, "run")}.`) };
@@ -27,12 +27,12 @@ export function sweepCases(told: ToldSweep, scenario: number): Case[] {
     endCase(tally, ways),
     ...checkers,
     ...expects,
-    ...rowsOf(tally.faults).map(([name, row]) => faultCase(name, row, { ways, required })),
-    ...rowsOf(tally.sometimes).map(([name, runs]) => sometimesCase(name, runs, required)),
+    ...sortRows(tally.faults).map(([name, row]) => faultCase(name, row, { ways, required })),
+    ...sortRows(tally.sometimes).map(([name, runs]) => sometimesCase(name, runs, required)),
   ];
 }
 
-function endCase({ outcomes }: Tally, ways: Ways): Case {
+function endCase({ outcomes }: RunStatistics, ways: Ways): Case {
   const base = { name: "runs to its end", path: [] };
   const broken = (["internal-error", "non-deterministic"] as const).filter((kind) => (outcomes[kind] ?? 0) > 0);
   const [kind] = broken;
@@ -109,7 +109,7 @@ class Ways {
 
   details(groups: readonly FailureGroup[]): string[] {
     return groups.flatMap((group) => {
-      const failure = quickestOf(this.#told.result, group);
+      const failure = findQuickest(this.#told.result, group);
       return [
         group.message,
         `${plural(group.count, "run")}, first seed ${group.first}, quickest seed ${group.quickest}, ${group.fingerprint}`,

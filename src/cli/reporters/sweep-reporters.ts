@@ -1,7 +1,7 @@
 import { appendFile } from "node:fs/promises";
 import { dirname, join, relative, resolve } from "node:path";
 import type { Failure } from "../../lab/explore/failure.ts";
-import { quickestOf, runsIn, scenarioAt, uncovered } from "../../lab/explore/sweep/result.ts";
+import { findQuickest, runsIn, scenarioAt, uncovered } from "../../lab/explore/sweep/result.ts";
 import { runsPage } from "../../lab/report/page/runs-page.ts";
 import { writeWhole } from "../../lab/report/write-whole.ts";
 import { writing } from "../reports-folder.ts";
@@ -144,7 +144,7 @@ function sweepSummary(told: ToldSweep): string {
   const notRun = open === 0 ? "" : `${String(open)} of ${String(result.total)} are not in here.\n\n`;
   const rows = result.groups.map((group) => {
     const cells = [group.what[0] ?? "", String(group.count), group.first, group.message].map(cell);
-    return `| ${cells.join(" | ")} | <code>${cell(replayOf(told, quickestOf(result, group)))}</code> |\n`;
+    return `| ${cells.join(" | ")} | <code>${cell(replayOf(told, findQuickest(result, group)))}</code> |\n`;
   });
   const table =
     rows.length === 0

@@ -1,9 +1,9 @@
 import type { Queue, QueueEvents } from "bullmq";
 import type { Redis } from "ioredis";
-import type { Part } from "../../lab/explore/sweep/tally.ts";
+import type { BatchResult } from "../../lab/explore/sweep/statistics.ts";
 import { connectionOf, type FleetPackages, openClient, type RedisAddress, within } from "./connect.ts";
-import type { UnitJob } from "./sweep-order.ts";
-import type { QueueEvent, UnitOutcome, UnitQueue, UnitState } from "./unit-queue.ts";
+import type { BatchJob } from "./sweep-order.ts";
+import type { QueueEvent, BatchOutcome, BatchQueue, BatchState } from "./batch-queue.ts";
 
 /** Where every unit of every sweep stands: keys of Redis begin with `faultline:units:`. */
 export const QUEUE_NAME = "units";
@@ -23,7 +23,7 @@ export interface Refusal {
   readonly refused: string;
 }
 
-const STATES: Readonly<Record<string, UnitState>> = {
+const STATES: Readonly<Record<string, BatchState>> = {
   waiting: "waiting",
   delayed: "waiting",
   prioritized: "waiting",
@@ -32,9 +32,9 @@ const STATES: Readonly<Record<string, UnitState>> = {
   failed: "failed",
 };
 
-/** {@link UnitQueue} on BullMQ: a unit is a job, and its outcome what the job returned. */
-export class BullmqQueue implements UnitQueue {
-  readonly #queue: Queue<UnitJob, Part>;
+/** {@link BatchQueue} on BullMQ: a unit is a job, and its outcome what the job returned. */
+export class BullmqQueue implements BatchQueue {
+  readonly #queue: Queue<BatchJob, BatchResult>;
   readonly #events: QueueEvents;
   readonly #client: Redis;
   readonly #life = new AbortController();
@@ -43,7 +43,7 @@ export class BullmqQueue implements UnitQueue {
   constructor(address: RedisAddress, packages: FleetPackages) {
     const { bullmq } = packages;
     this.#client = openClient(address, packages, this.#life.signal, (event) => {
-      this.#tell(event);
+      this.#report(event);
     });
     this.#queue = new bullmq.Queue(QUEUE_NAME, {
       connection: this.#client,
@@ -60,13 +60,13 @@ export class BullmqQueue implements UnitQueue {
       connection: connectionOf(address, this.#life.signal),
       prefix: KEY_PREFIX,
     });
-    this.#events.on("active", ({ jobId }) => this.#tell({ type: "taken", id: jobId }));
-    this.#events.on("completed", ({ jobId }) => this.#tell({ type: "ended", id: jobId }));
-    this.#events.on("failed", ({ jobId }) => this.#tell({ type: "ended", id: jobId }));
+    this.#events.on("active", ({ jobId }) => this.#report({ type: "taken", id: jobId }));
+    this.#events.on("completed", ({ jobId }) => this.#report({ type: "ended", id: jobId }));
+    this.#events.on("failed", ({ jobId }) => this.#report({ type: "ended", id: jobId }));
     this.#events.on("progress", ({ jobId, data }) => {
       const { worker, refused } = data as Partial<Refusal>;
       if (worker !== undefined && refused !== undefined)
-        this.#tell({ type: "refused", id: jobId, worker, reason: refused });
+        this.#report({ type: "refused", id: jobId, worker, reason: refused });
     });
     // Connections tell of themselves; what a command says goes to who gave it.
     this.#queue.on("error", () => undefined);
@@ -78,15 +78,15 @@ export class BullmqQueue implements UnitQueue {
     await Promise.all([this.#queue.waitUntilReady(), this.#events.waitUntilReady()]);
   }
 
-  async add(id: string, job: UnitJob): Promise<void> {
+  async add(id: string, job: BatchJob): Promise<void> {
     await this.#queue.add("unit", job, { jobId: id });
   }
 
-  async stateOf(id: string): Promise<UnitState> {
+  async stateOf(id: string): Promise<BatchState> {
     return STATES[await this.#queue.getJobState(id)] ?? "absent";
   }
 
-  async outcomeOf(id: string): Promise<UnitOutcome | undefined> {
+  async outcomeOf(id: string): Promise<BatchOutcome | undefined> {
     const job = await this.#queue.getJob(id);
     if (job?.finishedOn === undefined) return undefined;
     // The types say that there is always a reason.
@@ -115,7 +115,7 @@ export class BullmqQueue implements UnitQueue {
     this.#client.disconnect();
   }
 
-  #tell(event: QueueEvent): void {
+  #report(event: QueueEvent): void {
     for (const listener of this.#listeners) listener(event);
   }
 }

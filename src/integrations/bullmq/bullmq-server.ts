@@ -1,11 +1,11 @@
 import { hostname } from "node:os";
 import type { Job, Worker } from "bullmq";
 import type { Redis } from "ioredis";
-import type { Part } from "../../lab/explore/sweep/tally.ts";
+import type { BatchResult } from "../../lab/explore/sweep/statistics.ts";
 import { KEY_PREFIX, QUEUE_NAME, type Refusal } from "./bullmq-queue.ts";
 import { connectionOf, type FleetPackages, openClient, type RedisAddress, within } from "./connect.ts";
-import type { UnitJob } from "./sweep-order.ts";
-import type { UnitAnswer, UnitServer } from "./unit-queue.ts";
+import type { BatchJob } from "./sweep-order.ts";
+import type { BatchAnswer, BatchServer } from "./batch-queue.ts";
 
 export interface BullmqServerOptions {
   readonly address: RedisAddress;
@@ -14,7 +14,7 @@ export interface BullmqServerOptions {
   readonly workers: number;
   /** Time after which a silent worker loses its unit, ms. */
   readonly lockMs: number;
-  readonly answer: (job: UnitJob) => Promise<UnitAnswer>;
+  readonly answer: (job: BatchJob) => Promise<BatchAnswer>;
   readonly say: (text: string) => void;
 }
 
@@ -35,9 +35,9 @@ export function workerName(): string {
  * Takes units from BullMQ. Other processes run them, because this event loop must renew their locks. BullMQ gives a
  * unit with an expired lock to another worker.
  */
-export class BullmqServer implements UnitServer {
+export class BullmqServer implements BatchServer {
   readonly #options: BullmqServerOptions;
-  readonly #worker: Worker<UnitJob, Part>;
+  readonly #worker: Worker<BatchJob, BatchResult>;
   readonly #client: Redis;
   readonly #life = new AbortController();
   #resumeTimer: NodeJS.Timeout | undefined;
@@ -49,15 +49,19 @@ export class BullmqServer implements UnitServer {
     this.#client = openClient(address, packages, this.#life.signal, (event) => {
       options.say(event.type === "away" ? `${event.reason} The worker waits for it.` : "The queue answers again.");
     });
-    this.#worker = new packages.bullmq.Worker<UnitJob, Part>(QUEUE_NAME, (job, token) => this.#process(job, token), {
-      connection: connectionOf(address, this.#life.signal),
-      prefix: KEY_PREFIX,
-      name: workerName(),
-      concurrency: workers,
-      lockDuration: lockMs,
-      stalledInterval: Math.max(1_000, Math.floor(lockMs / 2)),
-      maxStalledCount: STALLED_MAX,
-    });
+    this.#worker = new packages.bullmq.Worker<BatchJob, BatchResult>(
+      QUEUE_NAME,
+      (job, token) => this.#process(job, token),
+      {
+        connection: connectionOf(address, this.#life.signal),
+        prefix: KEY_PREFIX,
+        name: workerName(),
+        concurrency: workers,
+        lockDuration: lockMs,
+        stalledInterval: Math.max(1_000, Math.floor(lockMs / 2)),
+        maxStalledCount: STALLED_MAX,
+      },
+    );
     this.#worker.on("error", (error) => {
       if (isAboutLock(error))
         options.say(`A unit was given to another worker, because this one could not extend its lock in time.`);
@@ -74,7 +78,7 @@ export class BullmqServer implements UnitServer {
     return isLeft;
   }
 
-  async #process(job: Job<UnitJob, Part>, token = ""): Promise<Part> {
+  async #process(job: Job<BatchJob, BatchResult>, token = ""): Promise<BatchResult> {
     const { bullmq } = this.#options.packages;
     const answer = await this.#options.answer(job.data);
     if ("part" in answer) return answer.part;

@@ -2,7 +2,7 @@ import type { Redis } from "ioredis";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { addressText, redisAddresses, type RedisServerAddress } from "../../system/live/redis-connection.ts";
 import { wrongPackageText } from "../../system/live/wrong-package.ts";
-import type { QueueEvent } from "./unit-queue.ts";
+import type { QueueEvent } from "./batch-queue.ts";
 
 /** The packages of a fleet, which only who has one installs. */
 export interface FleetPackages {

@@ -1,13 +1,13 @@
 import { WorkerLostError, type Executor } from "../../lab/explore/sweep/executor.ts";
-import type { Part } from "../../lab/explore/sweep/tally.ts";
-import type { Span } from "../../lab/explore/sweep/plan.ts";
-import type { RunEvent } from "../../lab/explore/sweep/run-unit.ts";
+import type { BatchResult } from "../../lab/explore/sweep/statistics.ts";
+import type { RunRange } from "../../lab/explore/sweep/plan.ts";
+import type { RunEvent } from "../../lab/explore/sweep/run-batch.ts";
 
 import { unitIdOf, type SweepOrder } from "./sweep-order.ts";
-import type { QueueEvent, UnitQueue } from "./unit-queue.ts";
+import type { QueueEvent, BatchQueue } from "./batch-queue.ts";
 
 export interface FleetOptions {
-  readonly queue: UnitQueue;
+  readonly queue: BatchQueue;
   readonly order: SweepOrder;
   /** Tells people what they may want to act on. */
   readonly say: (text: string) => void;
@@ -18,9 +18,9 @@ export interface FleetOptions {
 }
 
 interface Pending {
-  readonly unit: Span;
+  readonly unit: RunRange;
   readonly onRun: (run: RunEvent) => void;
-  readonly resolve: (part: Part) => void;
+  readonly resolve: (part: BatchResult) => void;
   readonly reject: (error: unknown) => void;
 }
 
@@ -61,12 +61,12 @@ export class FleetExecutor implements Executor {
     const size = JSON.stringify(options.order).length;
     this.width = Math.max(WIDTH.min, Math.min(WIDTH.max, Math.floor(WIDTH.bytes / size)));
     options.queue.listen((event) => {
-      this.#hear(event);
+      this.#receive(event);
     });
     this.#timer = setInterval(() => void this.look(), options.lookEveryMs ?? LOOK_EVERY_MS);
   }
 
-  run(unit: Span, onRun: (run: RunEvent) => void): Promise<Part> {
+  run(unit: RunRange, onRun: (run: RunEvent) => void): Promise<BatchResult> {
     if (this.#isStopped) return Promise.resolve(nothingOf(unit));
     return new Promise((resolve, reject) => {
       const id = unitIdOf(this.#options.order.sweep, unit);
@@ -77,7 +77,7 @@ export class FleetExecutor implements Executor {
   }
 
   /** A part is kept: its unit may leave the queue. */
-  forget(part: Span): void {
+  forget(part: RunRange): void {
     this.#remove(unitIdOf(this.#options.order.sweep, part));
   }
 
@@ -162,18 +162,18 @@ export class FleetExecutor implements Executor {
     resolve(part);
   }
 
-  #hear(event: QueueEvent): void {
+  #receive(event: QueueEvent): void {
     if (event.type === "away") this.#options.say(`${event.reason} The sweep waits for it.`);
     else if (event.type === "back") {
       this.#options.say("The queue answers again.");
       void this.look();
     } else if (!this.#pending.has(event.id)) return;
-    else if (event.type === "refused") this.#tellRefusal(event.worker, event.reason);
+    else if (event.type === "refused") this.#reportRefusal(event.worker, event.reason);
     else if (event.type === "taken") this.#idleLooks = 0;
     else void this.#trying(() => this.#settle(event.id));
   }
 
-  #tellRefusal(worker: string, reason: string): void {
+  #reportRefusal(worker: string, reason: string): void {
     const text = `Worker ${worker} rejected this sweep: ${reason}`;
     if (this.#refusals.has(text)) return;
     this.#refusals.add(text);
@@ -202,7 +202,7 @@ export class FleetExecutor implements Executor {
   }
 }
 
-function nothingOf(unit: Span): Part {
+function nothingOf(unit: RunRange): BatchResult {
   return { ...unit, to: unit.from, tallies: {}, failures: [] };
 }
 

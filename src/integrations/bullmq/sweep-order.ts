@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { canonicalJson } from "../../trace/plain.ts";
-import type { Span, SweepPlan } from "../../lab/explore/sweep/plan.ts";
+import type { RunRange, SweepPlan } from "../../lab/explore/sweep/plan.ts";
 import { toolVersion } from "../../lab/run/run-scenario.ts";
 import { fileKind } from "../../lab/scenario/load-kinds.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
@@ -30,9 +30,9 @@ export interface SweepOrder {
   readonly plan: CarriedPlan;
 }
 
-export interface UnitJob {
+export interface BatchJob {
   readonly order: SweepOrder;
-  readonly unit: Span;
+  readonly unit: RunRange;
 }
 
 /** @param sweep  An earlier name, to go on with its units. */
@@ -48,7 +48,7 @@ export function isCode(path: string): boolean {
 }
 
 /** The same unit of the same sweep has the same name, however often it is put on the queue. */
-export function unitIdOf(sweep: string, { from, to }: Span): string {
+export function unitIdOf(sweep: string, { from, to }: RunRange): string {
   return `${sweep}-${String(from)}-${String(to)}`;
 }
 

@@ -1,8 +1,8 @@
 import { stripVTControlCharacters } from "node:util";
 import { whyLines } from "../../cli/why-lines.ts";
-import { reasonOf } from "../../lab/explore/failure.ts";
+import { findReason } from "../../lab/explore/failure.ts";
 import type { FinishedRun } from "../../lab/run/run-scenario.ts";
-import { errorOf } from "../../trace/findings.ts";
+import { findError } from "../../trace/findings.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { formatSeconds } from "../../trace/units.ts";
 
@@ -55,7 +55,7 @@ export function failureText(run: FinishedRun): string {
 
 /** `one-leader violated at 2.300 s`: the first thing that was wrong. */
 export function failureTitle(result: RunResult): string {
-  const { what, time } = reasonOf(result);
+  const { what, time } = findReason(result);
   const [first = result.outcome] = what;
   const more = what.length > 1 ? ` and ${String(what.length - 1)} more` : "";
   switch (result.outcome) {
@@ -87,20 +87,20 @@ function reasonLines({ result, trace }: FinishedRun): string[] {
       `  ${checker}: ${violation.message}`,
       `  expected ${violation.expected}`,
       `  observed ${violation.observed}`,
-      ...(errorOf(result, violation)?.stack ?? []).map((frame) => `    ${frame}`),
+      ...(findError(result, violation)?.stack ?? []).map((frame) => `    ${frame}`),
       // The rules broken after the first one mostly follow from it.
       ...(trace === undefined || i > 0 ? [] : whyLines(trace, violation)),
     ]);
   if (broken.length > VIOLATIONS_MAX) lines.push(`  and ${String(broken.length - VIOLATIONS_MAX)} more rules`);
   for (const { text, held, reason } of result.expects)
     if (!held) lines.push(`  expected ${text}: ${reason ?? "it did not happen"}`);
-  if (lines.length === 0 && result.exitCode !== 0) lines.push(`  ${reasonOf(result).message}`);
+  if (lines.length === 0 && result.exitCode !== 0) lines.push(`  ${findReason(result).message}`);
   if (result.outcome === "inert-fault") lines.push("  For a fault that may touch nothing, set `optional: true`.");
   return lines;
 }
 
 function storyLines(result: RunResult): string[] {
-  const { time } = reasonOf(result);
+  const { time } = findReason(result);
   const until = result.story.filter((line) => line.time <= time);
   const after = result.story.slice(until.length, until.length + AFTER);
   const told = [...until.slice(-BEFORE), ...after].map(({ time: at, since, text }) => {

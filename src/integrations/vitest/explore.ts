@@ -1,7 +1,7 @@
 import { dirname, join } from "node:path";
 import { inspect } from "node:util";
 import { test } from "vitest";
-import { reasonOf } from "../../lab/explore/failure.ts";
+import { findReason } from "../../lab/explore/failure.ts";
 import { scenarioYaml } from "../../lab/explore/scenario-yaml.ts";
 import { searchPlans, type Search, type SearchOptions } from "../../lab/explore/search-plans.ts";
 import { withRunFor } from "../../lab/scenario/run-files.ts";
@@ -98,7 +98,7 @@ interface Failed {
 async function fail({ found, runs, template, options, beginning, test: running }: Failed): Promise<never> {
   const { run, seed, path, fingerprint } = found;
   const codeFile = codeFileOf(template);
-  const name = shrunkName(template.scenario.name, seed, reasonOf(run.result).what[0] ?? "judged");
+  const name = shrunkName(template.scenario.name, seed, findReason(run.result).what[0] ?? "judged");
   const input = asFound(found.input, name, { seed, fingerprint, version: toolVersion() });
   const yaml = scenarioYaml(input);
   const reports = reportsOf(options.reports, process.env);

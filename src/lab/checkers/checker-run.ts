@@ -29,7 +29,7 @@ export class CheckerRun implements TraceListener {
   isDone = false;
   readonly #options: CheckerRunOptions;
   readonly #orders: EffectOrder[] = [];
-  readonly #excuses: Excuse[] = [];
+  readonly #exemptions: Excuse[] = [];
   #judged = 0;
   /** Verdict and reason of a checker that ended before the run. */
   #ending: Pick<Verdict, "verdict" | "reason" | "violation"> | undefined;
@@ -73,7 +73,7 @@ export class CheckerRun implements TraceListener {
         if (!this.isDone) this.#orders.push(order);
       },
       violated: (violation) => this.#violated(violation),
-      excuse: (excuse) => void this.#excuses.push(excuse),
+      excuse: (excuse) => void this.#exemptions.push(excuse),
       inconclusive,
       premiseBroken: inconclusive,
       notApplicable: (reason) => this.#end(this.#vacuous(reason)),
@@ -93,7 +93,7 @@ export class CheckerRun implements TraceListener {
       const example = "violated({ record: record.id, time: record.time, nodes, message, expected, observed })";
       throw misdefined(this.checker.name, "reported a violation without a time or a message", example);
     }
-    const excuse = this.#excuses.find(({ from, until = Infinity }) => from <= time && time <= until);
+    const excuse = this.#exemptions.find(({ from, until = Infinity }) => from <= time && time <= until);
     if (excuse === undefined)
       this.#end({ verdict: "violated", violation: { ...violation, nodes, expected, observed } });
     else this.#end({ verdict: "inconclusive", reason: `${message}; ${excuse.reason}` });

@@ -2,21 +2,21 @@ import { commandLine, shellWord } from "../../trace/replay-line.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { runScenario } from "../run/run-scenario.ts";
 import type { LoadedScenario } from "../scenario/model.ts";
-import { fingerprintOf, isSameWay } from "./failure.ts";
+import { fingerprintOf, isSameSignature } from "./failure.ts";
 import type { Found } from "./shrunk-file.ts";
 
 /** Where failures are kept that `shrink --keep` writes. */
 export const CORPUS_FOLDER = "scenarios/corpus";
 
 /** Result of a kept failure's run with its seed. */
-interface KeptRun {
+interface RegressionRun {
   readonly result: RunResult;
   /** Fingerprint of its failure; `undefined` if it passed. */
   readonly fingerprint: string | undefined;
 }
 
 /** Comparison of a kept failure with its file. */
-export interface KeptVerdict {
+export interface RegressionVerdict {
   /** `open`: it fails to this day. `fixed`: something made it pass. */
   readonly state: "open" | "fixed";
   readonly isAsKept: boolean;
@@ -27,7 +27,7 @@ export interface KeptVerdict {
 }
 
 /** Runs a kept failure at its seed; only what fails needs its records, to say how. */
-export async function runKept(loaded: LoadedScenario, seed: string): Promise<KeptRun> {
+export async function runRegressionCase(loaded: LoadedScenario, seed: string): Promise<RegressionRun> {
   const { result } = await runScenario(loaded, { seed });
   if (result.exitCode === 0) return { result, fingerprint: undefined };
   const again = await runScenario(loaded, { seed, keepTrace: true });
@@ -36,7 +36,7 @@ export async function runKept(loaded: LoadedScenario, seed: string): Promise<Kep
 }
 
 /** An open failure must fail as it was found to; a fixed one must pass, and does not come back unseen. */
-export function judgeKept(found: Found, { result, fingerprint }: KeptRun): KeptVerdict {
+export function checkRegressionCase(found: Found, { result, fingerprint }: RegressionRun): RegressionVerdict {
   const observed = fingerprint === undefined ? "it passes" : `it fails as ${fingerprint}`;
   if (found.fixedBy !== undefined) {
     const isAsKept = fingerprint === undefined;
@@ -44,7 +44,7 @@ export function judgeKept(found: Found, { result, fingerprint }: KeptRun): KeptV
     return { state: "fixed", isAsKept, expected: "it passes", observed, next: isAsKept ? "" : next };
   }
   const expected = `it fails as ${found.fingerprint}`;
-  if (fingerprint !== undefined && isSameWay(found.fingerprint, fingerprint))
+  if (fingerprint !== undefined && isSameSignature(found.fingerprint, fingerprint))
     return { state: "open", isAsKept: true, expected, observed, next: "" };
   const next =
     fingerprint === undefined
@@ -54,7 +54,7 @@ export function judgeKept(found: Found, { result, fingerprint }: KeptRun): KeptV
 }
 
 /** The run as a report of kept failures tells it: judged by whether it is what its file says, and by nothing else. */
-export function asKeptResult({ result }: KeptRun, verdict: KeptVerdict): RunResult {
+export function asRegressionResult({ result }: RegressionRun, verdict: RegressionVerdict): RunResult {
   const { isAsKept, state, expected, observed, next } = verdict;
   // Errors and interruptions of the run itself are reported unchanged.
   if (!isAsKept && result.error !== undefined) return result;

@@ -42,5 +42,5 @@ export function adviceFor({ kind, what, isRefused = true }: Pick<Leak, "kind" | 
 }
 
 /** Advice for two runs that differ although no leak was found. */
-export const PARTING_ADVICE =
+export const DIVERGENCE_ADVICE =
   "read values from env or config when the program starts, because those computed at import or kept from an earlier run do not depend on the seed";

@@ -6,7 +6,7 @@ import type { LoadedScenario } from "../scenario/model.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { runElsewhere, type Elsewhere, type Runtime } from "../run/elsewhere.ts";
 import { ALL_SURROUNDINGS, SURROUNDINGS, type Surroundings } from "../run/surroundings.ts";
-import { drawn } from "../plan/drawn.ts";
+import { generatePlan } from "../plan/generate-plan.ts";
 
 interface DoctorOptions {
   readonly seed: string;
@@ -28,7 +28,7 @@ export interface Check {
 }
 
 /** The first record in which two runs of one scenario and seed differ, and what wrote it. */
-export interface Parting {
+export interface DivergenceReport {
   readonly check: Check["name"];
   readonly record: number;
   readonly first: string;
@@ -52,7 +52,7 @@ export interface Examination {
   readonly events: number;
   readonly checks: readonly Check[];
   readonly leaks: readonly Leak[];
-  readonly partings: readonly Parting[];
+  readonly partings: readonly DivergenceReport[];
 }
 
 /** True if a run depends only on its scenario and its seed. */
@@ -66,7 +66,7 @@ export function isClean({ leaks, checks }: Pick<Examination, "leaks" | "checks">
  */
 export async function examine(loaded: LoadedScenario, options: DoctorOptions): Promise<Examination> {
   if (loaded.source === undefined) throw new Error("Only scenarios from files can run in another process.");
-  return new Doctor(await drawn(loaded, options.seed), loaded.source.path, options).examine();
+  return new Doctor(await generatePlan(loaded, options.seed), loaded.source.path, options).examine();
 }
 
 interface Other {
@@ -79,7 +79,7 @@ class Doctor {
   readonly #path: string;
   readonly #options: DoctorOptions;
   readonly #checks: Check[] = [];
-  readonly #partings: Parting[] = [];
+  readonly #partings: DivergenceReport[] = [];
 
   constructor(loaded: LoadedScenario, path: string, options: DoctorOptions) {
     this.#loaded = loaded;
@@ -92,9 +92,10 @@ class Doctor {
     const { events } = run.result.counts;
     const escapes = leaks.filter(({ kind }) => kind !== "rejection");
     const found = escapes.length === 0 ? "no program made such a call" : `${String(escapes.length)} found`;
-    this.#tell("traps", escapes.length === 0 ? "ok" : "differs", found);
+    this.#report("traps", escapes.length === 0 ? "ok" : "differs", found);
     if (escapes.length === 0) await this.#compare();
-    else for (const name of COMPARISONS) this.#tell(name, "skipped", "calls that leave the simulation change the run");
+    else
+      for (const name of COMPARISONS) this.#report(name, "skipped", "calls that leave the simulation change the run");
     const { digest } = run.result;
     const { scenario } = this.#loaded;
     const { seed } = this.#options;
@@ -113,7 +114,7 @@ class Doctor {
     await this.#elsewhere("other process", first, {});
     if (this.#checks.at(-1)?.outcome !== "ok") {
       for (const name of ["other surroundings", "other Node"] as const)
-        this.#tell(name, "skipped", "the run differs in any other process");
+        this.#report(name, "skipped", "the run differs in any other process");
       return;
     }
     await this.#elsewhere("other surroundings", first, { surroundings: ALL_SURROUNDINGS });
@@ -146,15 +147,15 @@ class Doctor {
     try {
       second = await run();
     } catch (error) {
-      this.#tell(name, "failed", [note, error instanceof Error ? error.message : String(error)].join(" ").trim());
+      this.#report(name, "failed", [note, error instanceof Error ? error.message : String(error)].join(" ").trim());
       return;
     }
     const parting = firstDivergence(first.trace, second.trace);
     if (parting === undefined && first.digest === second.digest) {
-      this.#tell(name, "ok", note === "" ? `digest ${first.digest}` : note);
+      this.#report(name, "ok", note === "" ? `digest ${first.digest}` : note);
       return;
     }
-    this.#tell(name, "differs", note);
+    this.#report(name, "differs", note);
     if (parting === undefined) return;
     const { record } = parting;
     const writer = new WriterOf(record);
@@ -174,7 +175,7 @@ class Doctor {
     b: Trace,
     parting: { readonly record: number; readonly first: string; readonly second: string },
     stack: readonly string[],
-  ): Parting {
+  ): DivergenceReport {
     const trace = parting.record < a.count ? a : b;
     const { node, time: timeUs, cause } = trace.record(parting.record);
     const place = placeOf(stack);
@@ -202,7 +203,7 @@ class Doctor {
       this.#checks[failed] = { ...check, note: `${check.note} It depends on ${suspects.join(", ")}.` };
   }
 
-  #tell(name: Check["name"], outcome: Check["outcome"], note: string): void {
+  #report(name: Check["name"], outcome: Check["outcome"], note: string): void {
     const check: Check = { name, outcome, note };
     this.#checks.push(check);
     this.#options.onCheck?.(check);

@@ -3,11 +3,11 @@ import type { Outcome, RunResult } from "../../trace/result.ts";
 import type { Trace } from "../../trace/trace.ts";
 import type { Verdict, Violation } from "../../trace/verdict.ts";
 import { findTrigger } from "../../trace/why/causal-chain.ts";
-import type { Place } from "./sweep/plan.ts";
+import type { RunNumber } from "./sweep/plan.ts";
 
 /** Stored facts about a failed run. */
 export interface Failure {
-  readonly place: Place;
+  readonly place: RunNumber;
   readonly seed: string;
   readonly outcome: Outcome;
   readonly exitCode: number;
@@ -22,8 +22,8 @@ export interface Failure {
   readonly digest: string;
 }
 
-export function failureOf(place: Place, result: RunResult, fingerprint: string): Failure {
-  const { what, message, time } = reasonOf(result);
+export function createFailure(place: RunNumber, result: RunResult, fingerprint: string): Failure {
+  const { what, message, time } = findReason(result);
   return {
     place,
     seed: result.seed,
@@ -45,7 +45,7 @@ interface Reason {
 }
 
 /** Why a run did not pass, the weightiest reason first. */
-export function reasonOf(result: RunResult): Reason {
+export function findReason(result: RunResult): Reason {
   const { error } = result;
   if (error !== undefined) return { what: [error.code], message: error.message, time: result.endTime };
   const broken = result.verdicts.flatMap(({ checker, violation }) =>
@@ -122,7 +122,7 @@ function isDisturbed({ faults }: RunResult, before: Micros): boolean {
  * True if a stored fingerprint names this failure. Fingerprints of release e06ae3f contain counts (`…: 2 of 10 did`),
  * and do not say if a fault was active.
  */
-export function isSameWay(kept: string, now: string): boolean {
+export function isSameSignature(kept: string, now: string): boolean {
   return kept === now || kept.replace(/: \d+ of \d+ did$/, "") === now.replace(/:undisturbed$/, "");
 }
 

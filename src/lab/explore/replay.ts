@@ -1,5 +1,5 @@
 import type { RunResult } from "../../trace/result.ts";
-import { digestOf, type Trace } from "../../trace/trace.ts";
+import { computeDigest, type Trace } from "../../trace/trace.ts";
 import { runScenario, type FinishedRun } from "../run/run-scenario.ts";
 import { firstDivergence, type Divergence } from "../run/verify.ts";
 import type { ScenarioInput } from "../scenario/model.ts";
@@ -28,7 +28,7 @@ export function compareRuns(first: RecordedRun, second: RecordedRun): Comparison
     ["first", first],
     ["second", second],
   ] as const)
-    if (trace !== undefined && digestOf(trace) !== result.digest) return { isSame: false, contradiction: which };
+    if (trace !== undefined && computeDigest(trace) !== result.digest) return { isSame: false, contradiction: which };
   return { isSame: first.result.digest === second.result.digest };
 }
 

@@ -10,7 +10,7 @@ export interface SeedList {
   at(place: number): string;
 }
 
-interface Part {
+interface SeedRange {
   readonly from: number;
   readonly count: number;
   /** A seed that is no number of a range. */
@@ -29,11 +29,11 @@ const COUNT_MAX = 1_000_000_000;
  * @throws {ScenarioError} `SEEDS` for anything else, and for a seed that is named twice.
  */
 export function parseSeeds(text: string): SeedList {
-  const parts: Part[] = [];
+  const parts: SeedRange[] = [];
   for (const piece of text.split(",").map((one) => one.trim())) {
     const [, from, to] = /^(\d+)-(\d+)$/.exec(piece) ?? [];
     if (Number(from) < Number(to)) throw bad(text, `a range with two dots, such as ${String(from)}..${String(to)}`);
-    const part = partOf(piece);
+    const part = parseRange(piece);
     if (part === undefined) throw bad(text, "ranges and seeds, such as 1..2000 or 7,nightly-3,30..40");
     const last = parts.at(-1);
     // Neighbours become one range, so that a list is written in one way.
@@ -52,7 +52,7 @@ export function parseSeeds(text: string): SeedList {
   return { text: parts.map(textOf).join(","), count, at: (place) => seedAt(parts, place) };
 }
 
-function partOf(piece: string): Part | undefined {
+function parseRange(piece: string): SeedRange | undefined {
   const range = RANGE.exec(piece);
   if (range !== null) {
     const [from, to] = [Number(range[1]), Number(range[2])];
@@ -63,7 +63,7 @@ function partOf(piece: string): Part | undefined {
   return { from: 0, count: 1, name: piece };
 }
 
-function hasTwice(parts: readonly Part[]): boolean {
+function hasTwice(parts: readonly SeedRange[]): boolean {
   const names = parts.flatMap(({ name }) => (name === undefined ? [] : [name]));
   if (new Set(names).size < names.length) return true;
   const ranges = parts.filter(({ name }) => name === undefined).toSorted((a, b) => a.from - b.from);
@@ -73,11 +73,11 @@ function hasTwice(parts: readonly Part[]): boolean {
   });
 }
 
-function textOf({ from, count, name }: Part): string {
+function textOf({ from, count, name }: SeedRange): string {
   return name ?? (count === 1 ? String(from) : `${String(from)}..${String(from + count - 1)}`);
 }
 
-function seedAt(parts: readonly Part[], place: number): string {
+function seedAt(parts: readonly SeedRange[], place: number): string {
   let left = place;
   for (const part of parts) {
     if (left < part.count) return part.name ?? String(part.from + left);

@@ -3,7 +3,7 @@ import { runScenario, toolVersion, type FinishedRun } from "../run/run-scenario.
 import type { LoadedScenario, ScenarioInput } from "../scenario/model.ts";
 import { ScenarioError } from "../scenario/problems.ts";
 import { checkScenario } from "../scenario/validate.ts";
-import { fingerprintOf, reasonOf } from "./failure.ts";
+import { fingerprintOf, findReason } from "./failure.ts";
 import { shrink, type Attempt, type ShrinkStep } from "./shrink.ts";
 import { asFound, shrunkName } from "./shrunk-file.ts";
 
@@ -55,7 +55,7 @@ export async function shrinkRun(
   name?: string,
 ): Promise<ShrunkScenario> {
   const { seed, scenarioName } = result;
-  const { what, time } = reasonOf(result);
+  const { what, time } = findReason(result);
   const fingerprint = fingerprintOf(result, trace);
   const { input, runs, isMinimal } = await shrink({
     // With the faults that its plan drew, if it has one.
@@ -82,5 +82,5 @@ async function attempt(
   const options = { seed, keepTrace: true, ...(signal === undefined ? {} : { signal }) };
   const { result, trace } = await runScenario(loaded, options);
   if (result.exitCode === 0 || trace === undefined || signal?.aborted === true) return "passes";
-  return { fingerprint: fingerprintOf(result, trace), time: reasonOf(result).time };
+  return { fingerprint: fingerprintOf(result, trace), time: findReason(result).time };
 }

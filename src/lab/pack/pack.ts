@@ -9,7 +9,7 @@ import type { Scenario } from "../scenario/model.ts";
 import type { Workload } from "./workload.ts";
 import type { Drafted, IncidentDrawing } from "./incident.ts";
 import type { Probe } from "./probe.ts";
-import type { Incident, Thread } from "./thread.ts";
+import type { Incident, StoryLog } from "./story-log.ts";
 import type { FaultKind } from "../../sim/faults/fault.ts";
 import type { Decoder } from "../../trace/decoder.ts";
 import type { PackPage } from "./page.ts";
@@ -30,7 +30,7 @@ export interface Pack {
   /** Events that the coverage table of a sweep counts. */
   readonly probes?: readonly Probe[];
   /** Loads the words for the records of its programs when a run begins. */
-  readonly story?: (run: { readonly thread: Thread; readonly nodes: RunResult["nodes"] }) => Promise<Storyteller>;
+  readonly story?: (run: { readonly log: StoryLog; readonly nodes: RunResult["nodes"] }) => Promise<Narrator>;
   readonly draws?: PackDraws;
   readonly device?: Device;
 }
@@ -52,7 +52,7 @@ export interface Caveat {
 }
 
 /** Tells a run's story from its records. Lines go to the thread of the faults, or into a chapter of their own. */
-export interface Storyteller extends TraceListener {
+export interface Narrator extends TraceListener {
   /** A fault starts. @returns more sentences for its line, each after a space. */
   begins?(incident: Incident): string;
   /** A fault ends. @returns more sentences for its line, each after a space. */

@@ -16,7 +16,7 @@ export function minorityBudget(nodes: number): Budget {
 }
 
 /** The budget that a scenario's plan names, for so many nodes. */
-export function budgetOf(name: BudgetName, nodes: number): Budget {
+export function resolveBudget(name: BudgetName, nodes: number): Budget {
   switch (name) {
     case "quorum-returns":
       return minorityBudget(nodes);

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import type { Micros } from "../../trace/record.ts";
-import type { DrawnKind } from "../../sim/faults/fault.ts";
+import type { GeneratedKind } from "../../sim/faults/fault.ts";
 import { faultKind, knownFaultKinds } from "../../sim/faults/registry.ts";
 import { hashText } from "../../trace/hash.ts";
 import { formatDuration } from "../../trace/units.ts";
@@ -11,11 +11,11 @@ import type { CountRange } from "../scenario/plan-schema.ts";
 import { ScenarioError } from "../scenario/problems.ts";
 import { unknownName } from "../scenario/unknown-name.ts";
 import { checkScenario } from "../scenario/validate.ts";
-import { aimed } from "./aim.ts";
-import { budgetOf, fitsBudget, minorityBudget, type Budget } from "./budget.ts";
-import { drawing, drawnKind, drawnKinds } from "./drawn-kinds.ts";
+import { retarget } from "./retarget.ts";
+import { resolveBudget, fitsBudget, minorityBudget, type Budget } from "./budget.ts";
+import { drawing, findGeneratedKind, listGeneratedKinds } from "./generated-kinds.ts";
 import { incidentArbitrary } from "./incidents.ts";
-import { sparedOf, sparing } from "./spared.ts";
+import { findExcludedNodes, sparing } from "./excluded-nodes.ts";
 import { varied } from "./variation.ts";
 import { resolveNodes } from "../scenario/nodes.ts";
 
@@ -33,10 +33,10 @@ const HEALING_MAX: Micros = 20_000_000;
  */
 function planArbitrary(scenario: Scenario, budget: Budget, taken: readonly string[]): fc.Arbitrary<FaultInput[]> {
   const { plan, duration } = scenario;
-  const all = plan?.kinds?.map(namedKind) ?? drawnKinds(new Set(scenario.nodes.map(({ program }) => program)));
+  const all = plan?.kinds?.map(namedKind) ?? listGeneratedKinds(new Set(scenario.nodes.map(({ program }) => program)));
   const kinds = fc.subarray([...all], { minLength: 1, maxLength: Math.min(KINDS_MAX, all.length) });
   const window = plan?.window ?? windowOf(duration);
-  const several = <Part>(part: fc.Arbitrary<Part>, { min, max }: CountRange): fc.Arbitrary<Part[]> =>
+  const several = <PlanPart>(part: fc.Arbitrary<PlanPart>, { min, max }: CountRange): fc.Arbitrary<PlanPart[]> =>
     fc.array(part, { minLength: min, maxLength: max });
   const faults = kinds.chain((on) =>
     several(
@@ -50,10 +50,10 @@ function planArbitrary(scenario: Scenario, budget: Budget, taken: readonly strin
   // Later draws never change earlier ones.
   return fc.tuple(faults, outsideArbitrary(scenario, budget, window[1]), incidents).map(([drafts, outside, more]) => {
     const kept = withinBudget([...drafts, ...more], budget).flatMap((one) => one.drafts);
-    const spared = sparedOf(scenario);
+    const excluded = findExcludedNodes(scenario);
     const all = outside === undefined ? kept : [...kept, outside];
     return named(
-      all.flatMap((draft) => sparing(draft, spared) ?? []),
+      all.flatMap((draft) => sparing(draft, excluded) ?? []),
       taken,
     );
   });
@@ -66,7 +66,11 @@ function windowOf(duration: Micros): readonly [Micros, Micros] {
   return [Math.min(2_000_000, Math.floor(healFrom / 4)), healFrom];
 }
 
-function draftArbitrary(kind: DrawnKind, window: readonly [Micros, Micros], scenario: Scenario): fc.Arbitrary<Drafted> {
+function draftArbitrary(
+  kind: GeneratedKind,
+  window: readonly [Micros, Micros],
+  scenario: Scenario,
+): fc.Arbitrary<Drafted> {
   const { plan, duration } = scenario;
   const first = Math.ceil(window[0] / MS);
   const last = Math.max(first, Math.floor(window[1] / MS) - 1);
@@ -77,7 +81,7 @@ function draftArbitrary(kind: DrawnKind, window: readonly [Micros, Micros], scen
   const effect =
     plan?.targets === undefined
       ? own
-      : fc.tuple(own, fc.constantFrom(...plan.targets)).map(([drawn, target]) => aimed(drawn, target));
+      : fc.tuple(own, fc.constantFrom(...plan.targets)).map(([drawn, target]) => retarget(drawn, target));
   return fc.tuple(times, effect).map(([drawnTimes, drawn]) => {
     // Faults that end by themselves start early enough to end before the recovery.
     const lasts = kind.lasts?.(drawn, resolveNodes(scenario).memberIds.length) ?? 0;
@@ -187,7 +191,8 @@ function faultsArbitrary(template: LoadedScenario, budget?: Budget): fc.Arbitrar
   const { scenario, source } = template;
   const { plan, ...input } = template.input;
   const kept = plan === undefined ? { faults: [], expect: [] } : { faults: [...(input.faults ?? [])] };
-  const limits = budget ?? budgetOf(scenario.plan?.budget ?? "quorum-returns", resolveNodes(scenario).memberIds.length);
+  const limits =
+    budget ?? resolveBudget(scenario.plan?.budget ?? "quorum-returns", resolveNodes(scenario).memberIds.length);
   const taken = kept.faults.map(({ id, kind }) => id ?? kind);
   const first = kept.faults.length;
   return planArbitrary(scenario, limits, taken).map((faults) => {
@@ -206,8 +211,8 @@ export function drawPlan(template: LoadedScenario, seed: string, budget?: Budget
   return drawn;
 }
 
-function namedKind(name: string, place: number): DrawnKind {
-  const kind = drawnKind(name);
+function namedKind(name: string, place: number): GeneratedKind {
+  const kind = findGeneratedKind(name);
   if (kind !== undefined) return kind;
   const names = knownFaultKinds().flatMap(({ kind: one, draws }) => (typeof draws === "string" ? [] : [one]));
   const message = `Plans cannot generate faults of kind "${name}". Add the fault under faults.`;

@@ -19,8 +19,8 @@ import { OutcomeCounter } from "./outcome.ts";
 import type { Device } from "../pack/pack.ts";
 import { packDevices, loadProgram, runsProjectCode } from "../catalog/catalog.ts";
 import type { AnyProgram } from "../pack/program.ts";
-import { heardBy, programOfFile, RunFiles } from "./files-of-run.ts";
-import { storyOf, type Story } from "./story.ts";
+import { withLoadListener, programOfFile, RunFiles } from "./files-of-run.ts";
+import { createStory, type Story } from "./story.ts";
 import { clientsOf } from "./workloads.ts";
 import { resolveNodes, wantedDevices } from "../scenario/nodes.ts";
 
@@ -61,7 +61,7 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
   const shims = await shimsFor(specs, options);
   const checkers = new CheckerSet({ ...checkerRequest(scenario, nodes), isKept: options.keepTrace ?? false });
   const expects = new Expectations(scenario.expect, resolveNodes(scenario).memberIds, declaredStateKeys(scenario));
-  const story = await storyOf(scenario, nodes);
+  const story = await createStory(scenario, nodes);
   const outcomes = new OutcomeCounter();
   const observed = new ObserveWatch(scenario);
   const effects = devices.map((device) => device.effect());
@@ -129,7 +129,7 @@ async function nodesOf(
   for (const { spec: group, ids: own } of groups) {
     const program =
       group.run === undefined
-        ? heardBy(await loadProgram(scenario, group.program), files)
+        ? withLoadListener(await loadProgram(scenario, group.program), files)
         : await programOfFile(group, files);
     const config = devices.reduce(withDevice, programConfig(group.config));
     const stored = resolved(program, config);

@@ -1,4 +1,4 @@
-import { kindOf } from "../../sim/faults/registry.ts";
+import { findKind } from "../../sim/faults/registry.ts";
 import type { Plain } from "../../trace/plain.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { RunResult } from "../../trace/result.ts";
@@ -63,7 +63,7 @@ function stateCheckers(scenario: Scenario): Checker[] {
 
 /** Facts about a fault for checkers, from the definition of its kind. */
 export function faultFacts(fault: Scenario["faults"][number]): FaultFacts {
-  const kind = kindOf(fault);
+  const kind = findKind(fault);
   return {
     id: fault.id ?? fault.kind,
     kind: fault.kind,

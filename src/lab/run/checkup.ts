@@ -52,7 +52,7 @@ export function ownDrain(): Promise<DrainMode> {
 }
 
 /** Sets the traps for code that is loaded, too: what it takes from the globals for later is trapped then. @returns ends it. */
-export function trapFromNowOn(): () => void {
+export function installSandbox(): () => void {
   sandbox.install();
   return () => sandbox.dispose();
 }

@@ -41,8 +41,8 @@ function byPath([a]: readonly [string, string], [b]: readonly [string, string]):
 }
 
 /** The same program; where it is a file, its files are taken down. */
-export function heardBy(program: AnyProgram, files: RunFiles): AnyProgram {
-  return "heardBy" in program ? (program as unknown as HostedProgram).heardBy(files.add) : program;
+export function withLoadListener(program: AnyProgram, files: RunFiles): AnyProgram {
+  return "withLoadListener" in program ? (program as unknown as HostedProgram).withLoadListener(files.add) : program;
 }
 
 /** The program of nodes that run a file. */

@@ -13,7 +13,7 @@ import { assemble, type AssembledRun, type AssembleOptions } from "./assemble.ts
 import { knownNames } from "../catalog/known-names.ts";
 import { decideOutcome, unprovenOf } from "./outcome.ts";
 import { errorOutcomes } from "./program-errors.ts";
-import { drawn } from "../plan/drawn.ts";
+import { generatePlan } from "../plan/generate-plan.ts";
 
 export interface RunOptions extends Omit<AssembleOptions, "listeners"> {
   /** See records beside the run's own judges; as a function asked anew for each time the run begins. */
@@ -45,7 +45,7 @@ const PATIENCE = 4;
  * in the result.
  */
 export async function runScenario(scenario: LoadedScenario | ScenarioInput, options: RunOptions): Promise<FinishedRun> {
-  const loaded = await drawn(loadedOf(scenario), options.seed);
+  const loaded = await generatePlan(loadedOf(scenario), options.seed);
   const { listeners, ...others } = options;
   const isHeard =
     (Array.isArray(listeners) && listeners.length > 0) ||

@@ -1,12 +1,12 @@
 import { faultKind } from "../../sim/faults/registry.ts";
-import { endOfFault, startOfFault, tellingOf, type ToldFault } from "../../sim/faults/words.ts";
+import { endOfFault, startOfFault, createNarration, type RecordedFault } from "../../sim/faults/words.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { Fields } from "../../trace/plain.ts";
 import type { FaultRecord, Micros, StateRecord, TraceRecord } from "../../trace/record.ts";
 import type { RunResult } from "../../trace/result.ts";
-import type { Storyteller } from "../pack/pack.ts";
+import type { Narrator } from "../pack/pack.ts";
 import { knownPacks } from "../catalog/catalog.ts";
-import { Thread, type Incident } from "../pack/thread.ts";
+import { StoryLog, type Incident } from "../pack/story-log.ts";
 import type { Scenario } from "../scenario/model.ts";
 
 /** Tells the story of a run from its records alone: faults, processes that end, and what packs tell of their programs. */
@@ -14,13 +14,13 @@ export class Story implements TraceListener {
   readonly triggers = ["fault", "state:process"];
   /** The story itself, and the storytellers of the packs. */
   readonly listeners: readonly TraceListener[];
-  readonly #thread: Thread;
-  readonly #tellers: readonly Storyteller[];
+  readonly #log: StoryLog;
+  readonly #narrators: readonly Narrator[];
 
-  constructor(thread: Thread, tellers: readonly Storyteller[]) {
-    this.#thread = thread;
-    this.#tellers = tellers;
-    this.listeners = [this, ...tellers];
+  constructor(thread: StoryLog, narrators: readonly Narrator[]) {
+    this.#log = thread;
+    this.#narrators = narrators;
+    this.listeners = [this, ...narrators];
   }
 
   on(record: TraceRecord): void {
@@ -33,42 +33,40 @@ export class Story implements TraceListener {
   #begin(record: FaultRecord): void {
     const fault = readFault(record.fault, record.fields);
     const incident: Incident = { fault, startedAt: record.time, stoppedAt: -1 };
-    const more = this.#tellers.map((teller) => teller.begins?.(incident) ?? "");
-    this.#thread.incidents.push(incident);
-    this.#thread.say(record, beginning(fault) + more.join(""), { since: -1 });
+    const more = this.#narrators.map((narrator) => narrator.begins?.(incident) ?? "");
+    this.#log.incidents.push(incident);
+    this.#log.add(record, beginning(fault) + more.join(""), { since: -1 });
   }
 
   #end(record: FaultRecord): void {
-    const incident = this.#thread.incidents.findLast(
-      ({ fault, stoppedAt }) => fault.id === record.fault && stoppedAt < 0,
-    );
+    const incident = this.#log.incidents.findLast(({ fault, stoppedAt }) => fault.id === record.fault && stoppedAt < 0);
     if (incident === undefined) return;
-    const more = this.#tellers.map((teller) => teller.ends?.(incident, record) ?? "");
+    const more = this.#narrators.map((narrator) => narrator.ends?.(incident, record) ?? "");
     incident.stoppedAt = record.time;
     const text = ending(incident.fault);
-    if (text !== "") incident.endLine = this.#thread.say(record, text + more.join(""), { since: -1 });
+    if (text !== "") incident.endLine = this.#log.add(record, text + more.join(""), { since: -1 });
   }
 
   #process(record: StateRecord): void {
     const text = record.value === "down" ? endOfProcess(record) : "";
-    if (text !== "") this.#thread.say(record, `${record.node} ${text}`);
+    if (text !== "") this.#log.add(record, `${record.node} ${text}`);
   }
 
   /** Call it once, at the end of the run. */
   finish(endTime: Micros): Pick<RunResult, "story" | "summary"> {
-    const chapters = this.#tellers.map((teller) => teller.finish?.(endTime) ?? {});
+    const chapters = this.#narrators.map((narrator) => narrator.finish?.(endTime) ?? {});
     return {
-      story: [this.#thread.lines(), ...chapters.map(({ story = [] }) => story)].flat().sort((a, b) => a.time - b.time),
+      story: [this.#log.lines(), ...chapters.map(({ story = [] }) => story)].flat().sort((a, b) => a.time - b.time),
       summary: chapters.flatMap(({ summary = [] }) => summary),
     };
   }
 }
 
 /** The story of a run with these nodes. */
-export async function storyOf({ expect }: Pick<Scenario, "expect">, nodes: RunResult["nodes"]): Promise<Story> {
-  const thread = new Thread({ limits: limitsOf(expect) });
-  const tellers = knownPacks().flatMap(({ story }) => (story === undefined ? [] : [story({ thread, nodes })]));
-  return new Story(thread, await Promise.all(tellers));
+export async function createStory({ expect }: Pick<Scenario, "expect">, nodes: RunResult["nodes"]): Promise<Story> {
+  const thread = new StoryLog({ limits: limitsOf(expect) });
+  const narrators = knownPacks().flatMap(({ story }) => (story === undefined ? [] : [story({ log: thread, nodes })]));
+  return new Story(thread, await Promise.all(narrators));
 }
 
 /** Time limits of states after the start of a fault, from the expectations of a scenario. */
@@ -97,25 +95,25 @@ function endOfProcess({ fields: { reason, error, code } }: StateRecord): string 
   }
 }
 
-function readFault(id: string, fields: Fields): ToldFault {
+function readFault(id: string, fields: Fields): RecordedFault {
   const parse = (key: string): unknown =>
     typeof fields[key] === "string" ? (JSON.parse(fields[key]) as unknown) : undefined;
   return {
     id,
     kind: String(fields["kind"] ?? "fault"),
-    spec: (parse("spec") as ToldFault["spec"] | undefined) ?? {},
+    spec: (parse("spec") as RecordedFault["spec"] | undefined) ?? {},
     groups: (parse("groups") as string[][] | undefined) ?? [],
   };
 }
 
 /** One sentence: what begins. */
-export function beginning(fault: ToldFault): string {
-  const telling = tellingOf(fault);
+export function beginning(fault: RecordedFault): string {
+  const telling = createNarration(fault);
   return faultKind(fault.kind)?.begins(telling) ?? startOfFault(telling);
 }
 
 /** One sentence: what ends; `""` when the end is no event of its own. */
-export function ending(fault: ToldFault): string {
-  const telling = tellingOf(fault);
+export function ending(fault: RecordedFault): string {
+  const telling = createNarration(fault);
   return faultKind(fault.kind)?.ends(telling) ?? endOfFault(telling);
 }

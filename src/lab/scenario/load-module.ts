@@ -4,7 +4,7 @@ import { chooseDrain, drainTicks, inTurn } from "../../sim/node/patches/drain.ts
 import { sandbox } from "../../sim/node/patches/sandbox.ts";
 import { StackSampler } from "../../sim/node/patches/stack-sampler.ts";
 import { limitedTurn } from "../../sim/node/patches/time-limit.ts";
-import { DEFINES, LoadWatch, Misdeed, placeIn } from "./load-watch.ts";
+import { DEFINES, LoadWatch, LoadViolation, placeIn } from "./load-watch.ts";
 import { ScenarioError, type Problem } from "./problems.ts";
 
 /** Modules that a file gets instead of those it would find, by name; those that are promises are waited for. */
@@ -49,7 +49,7 @@ export async function loadModule(options: ModuleOptions): Promise<{ readonly def
     await watch.settled();
     return module;
   } catch (error) {
-    const misdeed = watch.misdeed ?? (error instanceof Misdeed ? error : undefined);
+    const misdeed = watch.violation ?? (error instanceof LoadViolation ? error : undefined);
     if (misdeed !== undefined) throw refusal(options.path, misdeed);
     if (!(error instanceof ScenarioError)) throw refusal(options.path, doesNotRun(error));
     throw new ScenarioError(
@@ -109,7 +109,7 @@ async function guarded<T>(
   const expected = isStarved
     ? `a less busy machine, because the file had only ${String(Math.round(cpuMs))} ms of CPU time`
     : DEFINES;
-  throw refusal(path, new Misdeed(message, { expected, stack }));
+  throw refusal(path, new LoadViolation(message, { expected, stack }));
 }
 
 /**
@@ -131,13 +131,13 @@ async function stackOfLoop(firstMs: number, work: () => void): Promise<string> {
 }
 
 /** An error of the file itself, with the beginning of its stack. */
-function doesNotRun(error: unknown): Misdeed {
+function doesNotRun(error: unknown): LoadViolation {
   const stack = error instanceof Error ? (error.stack ?? error.message) : String(error);
   const message = `The file failed with an error: ${stack.split("\n").slice(0, 4).join("\n  ")}`;
-  return new Misdeed(message, { expected: "", stack, cause: error });
+  return new LoadViolation(message, { expected: "", stack, cause: error });
 }
 
-function refusal(path: string, { message, expected, stack = "", cause }: Misdeed): ScenarioError {
+function refusal(path: string, { message, expected, stack = "", cause }: LoadViolation): ScenarioError {
   const place = placeIn(stack);
   const isItself = place?.file === realpathSync(path);
   const here = place === undefined || isItself ? path : relative(".", place.file);

@@ -3,7 +3,7 @@ import { fileURLToPath } from "node:url";
 import { threadTimeMs } from "../../sim/node/patches/thread-time.ts";
 
 /** A forbidden action of a code file while it was loaded. */
-export class Misdeed extends Error {
+export class LoadViolation extends Error {
   readonly expected: string;
 
   /** @param stack  Stack of the action; `""` if unknown. */
@@ -53,11 +53,11 @@ const { setTimeout: later, clearInterval: endInterval, setInterval: repeatedly }
  * Only what the file itself leads to counts; a test runner around it has timers and promises of its own.
  */
 export class LoadWatch {
-  /** Rejects with a {@link Misdeed} as soon as there is one; never resolves. */
+  /** Rejects with a {@link LoadViolation} as soon as there is one; never resolves. */
   readonly trouble: Promise<never>;
   /** The first one, also where what it led to was seen before it. */
-  misdeed: Misdeed | undefined;
-  #reject: (misdeed: Misdeed) => void = () => undefined;
+  violation: LoadViolation | undefined;
+  #reject: (violation: LoadViolation) => void = () => undefined;
   readonly #patienceMs: number;
   readonly #opened = new Map<number, Opened>();
   readonly #promises = new WeakMap<object, Holder>();
@@ -72,10 +72,10 @@ export class LoadWatch {
   /** @param patienceMs  Real time for which nothing may happen while a file is awaited. */
   constructor(patienceMs: number) {
     this.#patienceMs = patienceMs;
-    this.trouble = new Promise((_, reject: (misdeed: Misdeed) => void) => {
-      this.#reject = (misdeed) => {
-        this.misdeed ??= misdeed;
-        reject(misdeed);
+    this.trouble = new Promise((_, reject: (violation: LoadViolation) => void) => {
+      this.#reject = (violation) => {
+        this.violation ??= violation;
+        reject(violation);
       };
     });
     // The watch may end before its promise is awaited.
@@ -97,7 +97,7 @@ export class LoadWatch {
       const holder: Holder = {};
       Error.captureStackTrace(holder);
       const message = `The file called process.exit while it was loaded: process.exit(${code === undefined ? "" : String(code)}).`;
-      this.#reject(new Misdeed(message, { expected: DEFINES, stack: holder.stack ?? "" }));
+      this.#reject(new LoadViolation(message, { expected: DEFINES, stack: holder.stack ?? "" }));
       throw new Error(message);
     };
     this.#listeners = process.listeners("unhandledRejection");
@@ -114,7 +114,7 @@ export class LoadWatch {
     return loading.run(this, work);
   }
 
-  /** Waits until nothing that the file began keeps the process alive. @throws {Misdeed} when something does for good. */
+  /** Waits until nothing that the file began keeps the process alive. @throws {LoadViolation} when something does for good. */
   async settled(): Promise<void> {
     // Rejections are told between two turns.
     await Promise.race([this.trouble, new Promise((resolve) => setImmediate(resolve))]);
@@ -164,9 +164,9 @@ export class LoadWatch {
     });
   }
 
-  #waiting(what: string): Misdeed {
+  #waiting(what: string): LoadViolation {
     const stacks = this.#waits.map(({ stack = "" }) => stack).reverse();
-    return new Misdeed(`The file awaits a promise that ${what}.`, {
+    return new LoadViolation(`The file awaits a promise that ${what}.`, {
       expected: "no top-level await, or one that settles within seconds",
       stack: stacks.find((stack) => placeIn(stack) !== undefined) ?? "",
     });
@@ -186,9 +186,9 @@ export class LoadWatch {
   };
 }
 
-function thrown(what: string, error: unknown, stack: string): Misdeed {
+function thrown(what: string, error: unknown, stack: string): LoadViolation {
   const text = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
-  return new Misdeed(`${what}: ${text}.`, { expected: DEFINES, stack });
+  return new LoadViolation(`${what}: ${text}.`, { expected: DEFINES, stack });
 }
 
 function stackOf(error: unknown): string {
@@ -205,9 +205,9 @@ const NAMES: readonly (readonly [RegExp, string])[] = [
   [/^(FSEVENT|STATWATCHER)/, "a watch on files"],
 ];
 
-function leftOpen({ type, holder }: Opened): Misdeed {
+function leftOpen({ type, holder }: Opened): LoadViolation {
   const name = NAMES.find(([types]) => types.test(type))?.[1] ?? `a resource of this machine (${type})`;
-  return new Misdeed(`The file leaves ${name} open, which keeps the process alive.`, {
+  return new LoadViolation(`The file leaves ${name} open, which keeps the process alive.`, {
     expected: "timers, files and connections that are opened by programs, through the ports of their NodeEnv",
     stack: holder.stack ?? "",
   });

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { faultSchema, faultSchemaOf, knownFaultKinds } from "../../sim/faults/registry.ts";
+import { faultSchema, createFaultSchema, knownFaultKinds } from "../../sim/faults/registry.ts";
 import { durationSchema, shareSchema } from "../../sim/faults/units.ts";
 import { checkSchema } from "./check-schema.ts";
 import { observeSchema } from "./observe-schema.ts";
@@ -252,7 +252,7 @@ export function currentScenarioSchema(): typeof scenarioSchema {
 export function scenarioSchemaOf(kinds: ReturnType<typeof knownFaultKinds>): typeof scenarioSchema {
   return scenarioSchema
     .extend({
-      faults: faultsField(faultSchemaOf(kinds)),
+      faults: faultsField(createFaultSchema(kinds)),
       plan: planField(planSchema.extend({ kinds: drawnKindsSchema(kinds) })),
     })
     .meta(scenarioSchema.meta() ?? {});

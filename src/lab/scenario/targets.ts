@@ -1,4 +1,4 @@
-import { kindOf, type FaultSpec } from "../../sim/faults/registry.ts";
+import { findKind, type FaultSpec } from "../../sim/faults/registry.ts";
 
 /** Roles a fault's targets may name, for suggestions; `random(k)` and `program(NAME)` are more. */
 export const ROLE_NAMES = ["leader", "any-follower", "followers", "minority", "majority", "all", "rest"] as const;
@@ -31,5 +31,5 @@ export function parseMoment(text: string): { readonly fault: string; readonly ph
 
 /** The groups of targets of a fault, as written: names and roles. */
 export function targetsOf(fault: FaultSpec): readonly (readonly string[])[] {
-  return kindOf(fault).groups(fault);
+  return findKind(fault).groups(fault);
 }

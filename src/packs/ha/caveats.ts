@@ -2,7 +2,7 @@
 import type { RunFacts } from "../../lab/checkers/facts.ts";
 import type { Caveat } from "../../lab/pack/pack.ts";
 import { clusterOf, needsQuorum } from "./rule.ts";
-import { watchClockRate, watchLeaseMemory } from "./rules/lease-excuses.ts";
+import { watchClockRate, watchLeaseMemory } from "./rules/lease-exemptions.ts";
 import { proxySetting } from "./cluster.ts";
 
 export const CAVEATS: readonly Caveat[] = [

@@ -24,12 +24,9 @@ export const ha: Pack = {
     onState("a node was fenced", "fence", "fenced"),
     onStates("a node that still led was fenced", { role: "leader", fence: "fenced" }),
   ],
-  story: async ({ thread, nodes }) => {
+  story: async ({ log, nodes }) => {
     const { leaseMs } = (nodes[0]?.config ?? {}) as { readonly leaseMs?: number };
-    return new (await import("./story/story.ts")).LeaderStory(
-      thread,
-      leaseMs === undefined ? undefined : leaseMs * 1_000,
-    );
+    return new (await import("./story/story.ts")).LeaderStory(log, leaseMs === undefined ? undefined : leaseMs * 1_000);
   },
   draws: { stores: leaseStores, group: possibleLeaders, incidents: leaderIncidents },
   device: { id: ISOLATION_DEVICE, program: isolationDevice, effect: () => new IsolationSwitch() },

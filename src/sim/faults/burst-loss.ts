@@ -2,13 +2,13 @@ import type { Micros } from "../../trace/record.ts";
 import type { RngStream } from "../kernel/rng.ts";
 import { defineFault } from "./define-fault.ts";
 import { affectLinks } from "./links.ts";
-import { drawSpan, refuseTurnedRound, shareSchema, spanSchema, type Span } from "./units.ts";
+import { sampleDuration, refuseTurnedRound, shareSchema, durationRangeSchema, type DurationRange } from "./units.ts";
 
 const ALWAYS_PPM = 1_000_000;
 
 interface Bursts {
-  readonly burst: Span;
-  readonly gap: Span;
+  readonly burst: DurationRange;
+  readonly gap: DurationRange;
   readonly rate?: number | undefined;
 }
 
@@ -22,7 +22,7 @@ function burstsOf(
   return (random, now) => {
     while (now >= until) {
       isBurst = !isBurst;
-      until += drawSpan(isBurst ? burst : gap, random);
+      until += sampleDuration(isBurst ? burst : gap, random);
     }
     return random.chance(rate) && isBurst;
   };
@@ -38,8 +38,8 @@ export const burstLoss = defineFault({
   ],
   on: "links",
   fields: {
-    burst: spanSchema.describe("Duration of a burst."),
-    gap: spanSchema.describe("Time between two bursts."),
+    burst: durationRangeSchema.describe("Duration of a burst."),
+    gap: durationRangeSchema.describe("Time between two bursts."),
     rate: shareSchema().optional().describe("Share of the messages in a burst; default all."),
   },
   check: refuseTurnedRound("burst", "gap"),

@@ -10,7 +10,7 @@ import {
 import { isRole } from "./targets.ts";
 
 /** Everything that cannot be meant in a list of faults, as far as it shows before the run: names and moments, no roles. */
-export function contradictionsOf(faults: readonly KnownFault[]): Contradiction[] {
+export function listContradictions(faults: readonly KnownFault[]): Contradiction[] {
   return [
     ...faults.flatMap(({ spec, kind }, i) =>
       [

@@ -8,13 +8,13 @@ import {
   nodeFields,
   nodesOf,
   type CommonSpec,
-  type DrawnKind,
+  type GeneratedKind,
   type FaultDefinition,
   type FaultKind,
   type NodesSpec,
 } from "./fault.ts";
 import { linkFields, linkGroups, oneScope, type LinksSpec } from "./links.ts";
-import { maySayNodes, servicesOf } from "./services.ts";
+import { allowsNodes, servicesOf } from "./services.ts";
 import { outagesOf } from "./outage.ts";
 import type { Target } from "./targets.ts";
 import { startOfFault } from "./words.ts";
@@ -114,7 +114,7 @@ export function defineFault(definition: object): unknown {
             isMoment: endsItself,
             ...draws,
             kind,
-          } satisfies DrawnKind),
+          } satisfies GeneratedKind),
   };
   return Object.assign((written: object) => ({ ...written, kind }), complete);
 }
@@ -159,7 +159,7 @@ function targetOf(on: ActsOn): TargetKind {
     default:
       return {
         fields: nodeFields,
-        check: (spec, context) => maySayNodes(spec as NodesSpec, context),
+        check: (spec, context) => allowsNodes(spec as NodesSpec, context),
         groups: (spec) => [servicesOf(spec as NodesSpec, on.program)],
         draw: ({ fc }, fields) => (fields === undefined ? fc.constant({}) : fc.record(fields)),
       };

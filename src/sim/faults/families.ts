@@ -1,5 +1,5 @@
 import type { Disturbed } from "../../trace/disturbance.ts";
-import { endOfFault, type Telling } from "./words.ts";
+import { endOfFault, type FaultNarration } from "./words.ts";
 
 /** Possible loss during a fault: `node` is a node that cannot serve, which may also cost the quorum. */
 export type Risk = "nothing" | "quorum" | "node";
@@ -7,7 +7,7 @@ export type Risk = "nothing" | "quorum" | "node";
 interface Family {
   readonly disturbs: Disturbed;
   readonly risks: Risk;
-  readonly ends: (fault: Telling) => string;
+  readonly ends: (fault: FaultNarration) => string;
 }
 
 export const FAMILIES = {

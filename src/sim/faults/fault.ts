@@ -9,7 +9,7 @@ import type { FamilyName, Risk } from "./families.ts";
 import type { Shape } from "./shapes.ts";
 import { targetSchema, type NodeId, type Target } from "./targets.ts";
 import { durationSchema } from "./units.ts";
-import type { Telling } from "./words.ts";
+import type { FaultNarration } from "./words.ts";
 
 export const commonFields = {
   id: z
@@ -132,9 +132,9 @@ export interface FaultDefinition<Spec> {
   cuts?(spec: Spec): Shape;
   /** Nodes whose time bounds do not hold while it lasts; default that of its family. */
   readonly disturbs?: Disturbed | ((spec: Spec) => Disturbance);
-  begins?(fault: Telling): string;
+  begins?(fault: FaultNarration): string;
   /** The story's sentence for its end; `""` when that is no event of its own. */
-  ends?(fault: Telling): string;
+  ends?(fault: FaultNarration): string;
   /** Generator for random plans, or the reason why there is none. */
   readonly draws?: Draws | string;
   /** Takes effect at this moment. @returns its ends, if there is anything to undo; calling one twice is the same as once. */
@@ -156,13 +156,13 @@ export interface FaultKind<Spec> extends FaultDefinition<Spec> {
   outages(spec: Spec): Outage[];
   startsNodes(spec: Spec): boolean;
   disturbs(spec: Spec): Disturbance;
-  begins(fault: Telling): string;
-  ends(fault: Telling): string;
-  readonly draws: DrawnKind | string;
+  begins(fault: FaultNarration): string;
+  ends(fault: FaultNarration): string;
+  readonly draws: GeneratedKind | string;
 }
 
 /** Facts about a kind for random plans. */
-export interface DrawnKind extends Draws {
+export interface GeneratedKind extends Draws {
   readonly kind: string;
   readonly effect: (draw: Drawing) => Arbitrary<Effect>;
   readonly risks: Risk;
@@ -198,7 +198,7 @@ export function startRange(spec: CommonSpec): readonly [Micros, Micros] {
 }
 
 /** From when until when a fault is certainly active, if it starts when it is due; empty when `from` ≥ `to`. */
-export function certainSpan(spec: CommonSpec): { readonly from: Micros; readonly to: Micros } {
+export function certainInterval(spec: CommonSpec): { readonly from: Micros; readonly to: Micros } {
   const [earliest, latest] = startRange(spec);
   return { from: latest, to: spec.until ?? (spec.for === undefined ? Infinity : earliest + spec.for) };
 }

@@ -2,7 +2,7 @@ import type { Micros } from "../../trace/record.ts";
 import { defineFault } from "./define-fault.ts";
 import { cut, drawnShape, shapeGroups, shapeOf, shapeProblems, shapeSchema } from "./partition.ts";
 import { beginningOfShape } from "./shapes.ts";
-import { drawSpan, durationSchema, refuseTurnedRound, shareSchema, spanSchema } from "./units.ts";
+import { sampleDuration, durationSchema, refuseTurnedRound, shareSchema, durationRangeSchema } from "./units.ts";
 
 const positive = durationSchema({ min: 1 });
 function spansOfDuty(spec: { period?: Micros | undefined; duty?: number | undefined }): [Micros, Micros] {
@@ -26,8 +26,8 @@ export const flap = defineFault({
   on: "own-fields",
   fields: {
     shape: shapeSchema.describe("The partition that comes and goes."),
-    down: spanSchema.optional().describe("Duration of the cut at the beginning of each cycle."),
-    up: spanSchema.optional().describe("Duration without a cut in each cycle."),
+    down: durationRangeSchema.optional().describe("Duration of the cut at the beginning of each cycle."),
+    up: durationRangeSchema.optional().describe("Duration without a cut in each cycle."),
     period: positive.optional().describe("Length of a cycle, with duty instead of down and up."),
     duty: shareSchema().optional().describe("The share of each period in which it is cut."),
   },
@@ -50,9 +50,9 @@ export const flap = defineFault({
     let heal = (): void => undefined;
     const cycle = (): void => {
       heal = cut(cluster, shape, { fault: id, touch });
-      after(drawSpan(down, random), () => {
+      after(sampleDuration(down, random), () => {
         heal();
-        after(drawSpan(up, random), cycle);
+        after(sampleDuration(up, random), cycle);
       });
     };
     cycle();

@@ -1,7 +1,7 @@
 import type { Micros } from "../../trace/record.ts";
 import type { Cluster } from "../cluster.ts";
 import {
-  certainSpan,
+  certainInterval,
   endAll,
   nodesOf,
   type CommonSpec,
@@ -10,7 +10,7 @@ import {
   type Outage,
 } from "./fault.ts";
 import { isRole, type NodeId } from "./targets.ts";
-import type { Telling } from "./words.ts";
+import type { FaultNarration } from "./words.ts";
 
 /** Ways to take a process down: with the machine's power, or alone. */
 export type Takedown = "crash" | "kill";
@@ -45,7 +45,7 @@ export function takeNodesDown<Spec>({ cluster, nodes, touch }: FaultContext<Spec
 }
 
 /** The story's sentence for the end of a fault that took nodes down. */
-export function startAgain({ does }: Telling): string {
+export function startAgain({ does }: FaultNarration): string {
   return `${does("starts", "start")} again.`;
 }
 
@@ -53,7 +53,7 @@ export function startAgain({ does }: Telling): string {
 export function outagesOf(
   spec: CommonSpec & Partial<NodesSpec>,
   how: Outage["how"],
-  span: { readonly from: Micros; readonly to: Micros } = certainSpan(spec),
+  span: { readonly from: Micros; readonly to: Micros } = certainInterval(spec),
 ): Outage[] {
   const names = nodesOf(spec).filter((target) => target === "all" || !isRole(target));
   return names.map((node) => ({ node, ...span, how }));

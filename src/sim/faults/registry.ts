@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { Plain } from "../../trace/plain.ts";
-import { contradictionsOf } from "./contradictions.ts";
+import { listContradictions } from "./contradictions.ts";
 import type { CommonSpec, Contradiction, FaultKind } from "./fault.ts";
 import * as own from "./kinds.ts";
 
@@ -62,16 +62,16 @@ export function knownFaultKinds(): readonly AnyKind[] {
 }
 
 /** A fault of one of these kinds as plain data: durations in text outside, in integer µs inside; roles stay names. */
-export function faultSchemaOf(all: readonly AnyKind[]): z.ZodType<FaultSpec, FaultText> {
+export function createFaultSchema(all: readonly AnyKind[]): z.ZodType<FaultSpec, FaultText> {
   const schemas = all.map(({ schema }) => schema) as unknown as readonly [AnyOwn["schema"]];
   return z.discriminatedUnion("kind", schemas);
 }
 
-/** {@link faultSchemaOf} the kinds that act on any program. */
-export const faultSchema = faultSchemaOf(knownFaultKinds());
+/** {@link createFaultSchema} the kinds that act on any program. */
+export const faultSchema = createFaultSchema(knownFaultKinds());
 
 /** The kind of a parsed fault, ready to take it. */
-export function kindOf<Spec extends CommonSpec>(spec: Spec): FaultKind<Spec> {
+export function findKind<Spec extends CommonSpec>(spec: Spec): FaultKind<Spec> {
   return faultKind(spec.kind) as unknown as FaultKind<Spec>;
 }
 
@@ -81,12 +81,12 @@ export function faultKind(name: string): AnyKind | undefined {
 
 /** A parsed fault as it would be written, defaults included; its schema reads it back as it was. */
 export function writeFault(spec: FaultSpec): Plain {
-  return JSON.parse(JSON.stringify(z.encode(kindOf(spec).schema, spec))) as Plain;
+  return JSON.parse(JSON.stringify(z.encode(findKind(spec).schema, spec))) as Plain;
 }
 
 /** Faults that cannot both be meant, and faults that cannot be meant at all. Paths start at the list. */
 export function findContradictions(faults: readonly FaultSpec[]): Contradiction[] {
-  return contradictionsOf(faults.map((spec) => ({ spec, kind: kindOf(spec) as unknown as AnyKind })));
+  return listContradictions(faults.map((spec) => ({ spec, kind: findKind(spec) as unknown as AnyKind })));
 }
 
 /** The faults, each with an id: its own, or its kind, numbered from the second on. */

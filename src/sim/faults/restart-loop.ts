@@ -2,7 +2,7 @@ import { z } from "zod";
 import { defineFault } from "./define-fault.ts";
 import { startRange } from "./fault.ts";
 import { outagesOf, takeDown } from "./outage.ts";
-import { drawSpan, refuseTurnedRound, spanSchema } from "./units.ts";
+import { sampleDuration, refuseTurnedRound, durationRangeSchema } from "./units.ts";
 
 export const restartLoop = defineFault({
   kind: "restart-loop",
@@ -13,8 +13,8 @@ export const restartLoop = defineFault({
   examples: ["{ kind: restart-loop, node: any-follower, up: { min: 200ms, max: 1s }, down: 500ms, at: 10s, for: 15s }"],
   fields: {
     how: z.enum(["crash", "kill"]).default("kill").describe("crash: power loss; kill: the process alone."),
-    up: spanSchema.describe("Lifetime of each process."),
-    down: spanSchema.describe("Time until the next start."),
+    up: durationRangeSchema.describe("Lifetime of each process."),
+    down: durationRangeSchema.describe("Time until the next start."),
   },
   check: refuseTurnedRound("up", "down"),
   outages: (spec) => {
@@ -29,10 +29,10 @@ export const restartLoop = defineFault({
       const cycle = (): void => {
         startAgain = takeDown(cluster, id, spec.how);
         if (startAgain !== undefined) touch();
-        after(drawSpan(spec.down, random), () => {
+        after(sampleDuration(spec.down, random), () => {
           startAgain?.();
           startAgain = undefined;
-          after(drawSpan(spec.up, random), cycle);
+          after(sampleDuration(spec.up, random), cycle);
         });
       };
       cycle();

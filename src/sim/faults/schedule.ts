@@ -4,7 +4,7 @@ import type { FaultOutcome } from "../../trace/result.ts";
 import type { Cluster } from "../cluster.ts";
 import type { RngStream } from "../kernel/rng.ts";
 import { startRange, type Contradiction, type Ends, type FaultContext, type FaultKind } from "./fault.ts";
-import { findContradictions, kindOf, withFaultIds, writeFault, type FaultSpec } from "./registry.ts";
+import { findContradictions, findKind, withFaultIds, writeFault, type FaultSpec } from "./registry.ts";
 import { isRole, resolveTargets, type NodeId, type ResolvedTargets } from "./targets.ts";
 
 /** Faults that cannot run on this cluster. The scenario loader finds all of this earlier, with its place in the file. */
@@ -41,7 +41,7 @@ export function scheduleFaults(options: { cluster: Cluster; faults: readonly Fau
   if (contradictions.length > 0) throw new FaultError("FAULT_CONTRADICTION", contradictions);
   const strangers = findStrangers(cluster, faults);
   if (strangers.length > 0) throw new FaultError("FAULT_UNKNOWN_NODE", strangers);
-  const active = withFaultIds(faults).map((spec) => new ActiveFault({ cluster, spec, kind: kindOf(spec) }));
+  const active = withFaultIds(faults).map((spec) => new ActiveFault({ cluster, spec, kind: findKind(spec) }));
   for (const fault of active) fault.schedule();
   return {
     outcomes: () => active.map((fault) => fault.outcome()),
@@ -54,7 +54,7 @@ export function scheduleFaults(options: { cluster: Cluster; faults: readonly Fau
 function findStrangers(cluster: Cluster, faults: readonly FaultSpec[]): Contradiction[] {
   const known = cluster.nodes.map((node) => node.id as string);
   return faults.flatMap((spec, i) =>
-    [...new Set(kindOf(spec).groups(spec).flat())]
+    [...new Set(findKind(spec).groups(spec).flat())]
       .filter((target) => !isRole(target) && !known.includes(target))
       .map((target) => ({
         path: [i],

@@ -7,7 +7,7 @@ import { endAll, nodesOf, type FaultContext, type NodesSpec } from "./fault.ts";
 import type { Target } from "./targets.ts";
 
 /** For `superRefine`: at most one of `node` and `nodes`. */
-export function maySayNodes(spec: NodesSpec, context: z.RefinementCtx): void {
+export function allowsNodes(spec: NodesSpec, context: z.RefinementCtx): void {
   if (spec.node === undefined || spec.nodes === undefined) return;
   context.addIssue({ code: "custom", message: "node or nodes, not both", path: ["nodes"] });
 }
@@ -25,7 +25,7 @@ const standing = new WeakMap<SimNode, Map<string, Message[]>>();
  * Tells a node an order that stands, also over restarts, until the returned function is called. Of several of one type the youngest is in
  * force; when it ends, the one before it is told again, after the last one `normal`.
  */
-export function giveOrder(
+export function sendStandingCommand(
   node: SimNode,
   order: Message,
   normal: Message,
@@ -96,7 +96,7 @@ export function orderNodes<Spec>(
   const { order, normal, point, isTouch = () => true } = options;
   return endAll(
     nodes.flatMap((id) => {
-      const given = giveOrder(cluster.node(id), order, normal);
+      const given = sendStandingCommand(cluster.node(id), order, normal);
       const unwatch = watchPoints(cluster, point, (record) => {
         if (record.node === id && given.isInForce() && isTouch(record)) touch();
       });

@@ -1,4 +1,4 @@
-import { list, type Telling } from "./words.ts";
+import { list, type FaultNarration } from "./words.ts";
 
 /** Partition of a set of nodes, with resolved targets. */
 export interface Shape {
@@ -91,13 +91,13 @@ function pairs(senders: readonly string[], receivers: readonly string[]): Link[]
 }
 
 /** Working connections: row = receiver, column = sender, in the order of `nodes`. Every node hears itself. */
-export function hearingMatrix(shape: Shape, nodes: readonly string[]): boolean[][] {
+export function connectivityMatrix(shape: Shape, nodes: readonly string[]): boolean[][] {
   const cut = new Set(cutLinks(shape, nodes).map(([from, to]) => `${from}>${to}`));
   return nodes.map((listener) => nodes.map((speaker) => !cut.has(`${speaker}>${listener}`)));
 }
 
 /** A matrix as text: one line a listener, `x` where it hears, `.` where it does not. */
-export function formatHearing(matrix: readonly (readonly boolean[])[], nodes: readonly string[]): string {
+export function formatConnectivity(matrix: readonly (readonly boolean[])[], nodes: readonly string[]): string {
   const width = Math.max(...nodes.map((node) => node.length));
   const line = (name: string, cells: readonly string[]): string =>
     [name.padEnd(width), ...cells.map((cell, i) => cell.padStart((nodes[i] as string).length))].join(" ").trimEnd();
@@ -116,7 +116,7 @@ function side(names: readonly string[]): string {
 }
 
 /** One sentence: what a partition does. @param written  Its shape with its fields. */
-export function beginningOfShape({ groups, nodes }: Telling, written: unknown): string {
+export function beginningOfShape({ groups, nodes }: FaultNarration, written: unknown): string {
   const { shape = "split", both } = (written ?? {}) as { readonly shape?: string; readonly both?: boolean };
   const [a = [], b = []] = groups;
   const sides = groups.map(side).join(" | ");

@@ -122,8 +122,8 @@ class Resolution {
 
   resolve(role: Target): readonly NodeId[] | undefined {
     const known = this.roles.get(role);
-    const isDrawnAnew = role === "any-follower" || RANDOM.test(role);
-    if (known !== undefined && !isDrawnAnew) return known;
+    const isResolvedEachTime = role === "any-follower" || RANDOM.test(role);
+    if (known !== undefined && !isResolvedEachTime) return known;
     const meant = this.#meaningOf(role);
     if (meant === undefined) return undefined;
     this.roles.set(role, [...(known ?? []), ...meant]);

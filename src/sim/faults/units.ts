@@ -112,15 +112,15 @@ function parseShare(text: string): number | undefined {
 const positive = durationSchema({ min: 1 });
 
 /** Duration of a repeated phase: constant, or drawn each time. */
-export const spanSchema = z.union([positive, z.strictObject({ min: positive, max: positive })], {
+export const durationRangeSchema = z.union([positive, z.strictObject({ min: positive, max: positive })], {
   error: 'a duration, such as "300ms", or { min, max } for random durations',
 });
-export type Span = z.output<typeof spanSchema>;
+export type DurationRange = z.output<typeof durationRangeSchema>;
 
 /** Checks that a span whose two ends are given has the shorter one first, in each of these fields. */
 export function refuseTurnedRound<Key extends string>(
   ...keys: readonly Key[]
-): (spec: { readonly [K in Key]?: Span | undefined }, context: z.RefinementCtx) => void {
+): (spec: { readonly [K in Key]?: DurationRange | undefined }, context: z.RefinementCtx) => void {
   return (spec, context) => {
     for (const key of keys) {
       const span = spec[key];
@@ -130,6 +130,6 @@ export function refuseTurnedRound<Key extends string>(
   };
 }
 
-export function drawSpan(span: Span, random: RngStream): Micros {
+export function sampleDuration(span: DurationRange, random: RngStream): Micros {
   return typeof span === "number" ? span : random.integer(span.min, span.max);
 }

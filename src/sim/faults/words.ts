@@ -1,7 +1,7 @@
 import { formatDuration } from "../../trace/units.ts";
 
 /** A fault as its start record describes it. */
-export interface ToldFault {
+export interface RecordedFault {
   readonly id: string;
   readonly kind: string;
   /** As written in a scenario, after defaults. */
@@ -11,7 +11,7 @@ export interface ToldFault {
 }
 
 /** A fault with the parts that its sentences are made of. */
-export interface Telling extends ToldFault {
+export interface FaultNarration extends RecordedFault {
   readonly nodes: readonly string[];
   /** `n1, n2 and n3` */
   readonly who: string;
@@ -25,7 +25,7 @@ export interface Telling extends ToldFault {
   readonly shift: (key: string) => string;
 }
 
-export function tellingOf(fault: ToldFault): Telling {
+export function createNarration(fault: RecordedFault): FaultNarration {
   const nodes = [...new Set(fault.groups.flat())];
   const who = list(nodes);
   return {
@@ -39,11 +39,11 @@ export function tellingOf(fault: ToldFault): Telling {
   };
 }
 
-export function startOfFault({ id, kind, nodes, who }: Telling): string {
+export function startOfFault({ id, kind, nodes, who }: FaultNarration): string {
   return `The fault ${id} (${kind}) starts${nodes.length > 0 ? ` on ${who}` : ""}.`;
 }
 
-export function endOfFault({ id }: Telling): string {
+export function endOfFault({ id }: FaultNarration): string {
   return `The fault ${id} ends.`;
 }
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { DEFAULTS, pathsOf } from "../../../src/cli/config/settings.ts";
 import { replayLine } from "../../../src/trace/replay-line.ts";
 import { loadScenarios, scenarioFiles } from "../../../src/cli/scenario-files.ts";
-import { hashOf, planOf } from "../../../src/lab/explore/sweep/plan.ts";
+import { hashScenario, createSweepPlan } from "../../../src/lab/explore/sweep/plan.ts";
 import { sweepSource } from "../../../src/cli/sweep-source.ts";
 import { runScenario } from "../../../src/lab/run/run-scenario.ts";
 
@@ -50,11 +50,14 @@ describe("--checks", () => {
   });
 
   it("makes another plan of a sweep, which its workers load alike", async () => {
-    const plan = planOf(await loadScenarios([PATH], "all"), { seeds: "1..3", plans: "written" });
+    const plan = createSweepPlan(await loadScenarios([PATH], "all"), { seeds: "1..3", plans: "written" });
     expect(plan.scenarios[0]?.checks).toBe("all");
     const source = await sweepSource(plan);
-    expect(source.scenarios.map(hashOf)).toEqual(plan.scenarios.map(({ hash }) => hash));
-    const [named] = planOf(await loadScenarios([PATH], "log-matching"), { seeds: "1..3", plans: "written" }).scenarios;
+    expect(source.scenarios.map(hashScenario)).toEqual(plan.scenarios.map(({ hash }) => hash));
+    const [named] = createSweepPlan(await loadScenarios([PATH], "log-matching"), {
+      seeds: "1..3",
+      plans: "written",
+    }).scenarios;
     expect(named?.hash).not.toBe(plan.scenarios[0]?.hash);
   });
 

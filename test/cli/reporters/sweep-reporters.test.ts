@@ -5,8 +5,8 @@ import { replayOf, type ToldSweep } from "../../../src/cli/sweep-report.ts";
 import { exitCodeOfSweep, uncovered } from "../../../src/lab/explore/sweep/result.ts";
 import type { Failure } from "../../../src/lab/explore/failure.ts";
 import { mergeSweeps } from "../../../src/lab/explore/sweep/merge.ts";
-import { sweepResultOf, type SweepResult } from "../../../src/lab/explore/sweep/result.ts";
-import { EMPTY_TALLY, type Tally } from "../../../src/lab/explore/sweep/tally.ts";
+import { createSweepResult, type SweepResult } from "../../../src/lab/explore/sweep/result.ts";
+import { EMPTY_STATISTICS, type RunStatistics } from "../../../src/lab/explore/sweep/statistics.ts";
 import { resultOf, somePlan } from "../../lab/explore/some-parts.ts";
 import { junitProblems } from "./junit-schema.ts";
 
@@ -24,8 +24,8 @@ const failure: Failure = {
   records: 9,
   digest: "0123456789abcdef",
 };
-const alpha: Tally = {
-  ...EMPTY_TALLY,
+const alpha: RunStatistics = {
+  ...EMPTY_STATISTICS,
   runs: 10,
   outcomes: { holds: 9, violated: 1 },
   checkers: {
@@ -41,8 +41,8 @@ const alpha: Tally = {
 };
 
 function result(): SweepResult {
-  const beta = { ...EMPTY_TALLY, runs: 10, outcomes: { holds: 10 } };
-  return sweepResultOf(plan, [{ tallies: [alpha, beta], failures: [failure] }], { spans: [{ from: 0, to: 20 }] });
+  const beta = { ...EMPTY_STATISTICS, runs: 10, outcomes: { holds: 10 } };
+  return createSweepResult(plan, [{ tallies: [alpha, beta], failures: [failure] }], { spans: [{ from: 0, to: 20 }] });
 }
 
 function told(change: Partial<ToldSweep> = {}): ToldSweep {
@@ -110,7 +110,7 @@ describe("a sweep as JUnit", () => {
     const faults = { cut: { planned: 10, touched: 9 } };
     const tally = { ...alpha, faults, outcomes: { "non-deterministic": 1 } };
     const outcomes = { tallies: [tally], failures: [broken as Failure, inert as Failure] };
-    const whole = sweepResultOf(plan, [outcomes], { spans: [{ from: 0, to: 20 }] });
+    const whole = createSweepResult(plan, [outcomes], { spans: [{ from: 0, to: 20 }] });
     const cases = casesIn(sweepJunit(told({ result: whole })));
     expect(cases["runs to its end"]).toBe("error");
     expect(cases["fault cut touches something"]).toBe("failure");

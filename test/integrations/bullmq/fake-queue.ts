@@ -1,31 +1,31 @@
-import type { UnitJob } from "../../../src/integrations/bullmq/sweep-order.ts";
-import type { QueueEvent, UnitOutcome, UnitQueue, UnitState } from "../../../src/integrations/bullmq/unit-queue.ts";
+import type { BatchJob } from "../../../src/integrations/bullmq/sweep-order.ts";
+import type { QueueEvent, BatchOutcome, BatchQueue, BatchState } from "../../../src/integrations/bullmq/batch-queue.ts";
 
 interface Entry {
-  readonly job: UnitJob;
-  state: Exclude<UnitState, "absent">;
-  outcome?: UnitOutcome;
+  readonly job: BatchJob;
+  state: Exclude<BatchState, "absent">;
+  outcome?: BatchOutcome;
 }
 
 /** A queue in memory, whose workers are the test; it can be told to forget, and to say nothing. */
-export class FakeQueue implements UnitQueue {
+export class FakeQueue implements BatchQueue {
   readonly entries = new Map<string, Entry>();
   isClosed = false;
   /** What every call throws, while it is set. */
   broken: Error | undefined;
   #listener: (event: QueueEvent) => void = () => undefined;
 
-  add(id: string, job: UnitJob): Promise<void> {
+  add(id: string, job: BatchJob): Promise<void> {
     return this.#answer(() => {
       if (!this.entries.has(id)) this.entries.set(id, { job, state: "waiting" });
     });
   }
 
-  stateOf(id: string): Promise<UnitState> {
+  stateOf(id: string): Promise<BatchState> {
     return this.#answer(() => this.entries.get(id)?.state ?? "absent");
   }
 
-  outcomeOf(id: string): Promise<UnitOutcome | undefined> {
+  outcomeOf(id: string): Promise<BatchOutcome | undefined> {
     return this.#answer(() => this.entries.get(id)?.outcome);
   }
 
@@ -57,7 +57,7 @@ export class FakeQueue implements UnitQueue {
     this.#entry(id).state = "active";
   }
 
-  end(id: string, outcome: UnitOutcome): void {
+  end(id: string, outcome: BatchOutcome): void {
     const entry = this.#entry(id);
     entry.state = "part" in outcome ? "done" : "failed";
     entry.outcome = outcome;

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { FleetExecutor } from "../../../src/integrations/bullmq/fleet-executor.ts";
 import { orderOf, unitIdOf } from "../../../src/integrations/bullmq/sweep-order.ts";
-import type { RunEvent } from "../../../src/lab/explore/sweep/run-unit.ts";
+import type { RunEvent } from "../../../src/lab/explore/sweep/run-batch.ts";
 import { somePart, somePlan } from "../../lab/explore/some-parts.ts";
 import { FakeQueue } from "./fake-queue.ts";
 

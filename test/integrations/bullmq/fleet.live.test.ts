@@ -14,9 +14,9 @@ import {
   type RedisAddress,
 } from "../../../src/integrations/bullmq/connect.ts";
 import { FleetExecutor } from "../../../src/integrations/bullmq/fleet-executor.ts";
-import { orderOf, unitIdOf, type UnitJob } from "../../../src/integrations/bullmq/sweep-order.ts";
-import type { QueueEvent, UnitAnswer } from "../../../src/integrations/bullmq/unit-queue.ts";
-import { UnitRunner } from "../../../src/integrations/bullmq/unit-runner.ts";
+import { orderOf, unitIdOf, type BatchJob } from "../../../src/integrations/bullmq/sweep-order.ts";
+import type { QueueEvent, BatchAnswer } from "../../../src/integrations/bullmq/batch-queue.ts";
+import { BatchRunner } from "../../../src/integrations/bullmq/batch-runner.ts";
 import { toolVersion } from "../../../src/lab/run/run-scenario.ts";
 import { RedisServer } from "../../contract/redis-server.ts";
 import { somePart, somePlan } from "../../lab/explore/some-parts.ts";
@@ -57,11 +57,11 @@ async function openQueue(): Promise<BullmqQueue> {
   return queue;
 }
 
-function serve(answer: (job: UnitJob) => Promise<UnitAnswer>): BullmqServer {
+function serve(answer: (job: BatchJob) => Promise<BatchAnswer>): BullmqServer {
   return closed(new BullmqServer({ address, packages, workers: 1, lockMs: 10_000, answer, say: () => undefined }));
 }
 
-const wholeOf = ({ unit: span }: UnitJob): Promise<UnitAnswer> => Promise.resolve({ part: somePart(plan, span) });
+const wholeOf = ({ unit: span }: BatchJob): Promise<BatchAnswer> => Promise.resolve({ part: somePart(plan, span) });
 
 /** Resolves with the first event that fits. */
 function event(queue: BullmqQueue, fits: (one: QueueEvent) => boolean): Promise<QueueEvent> {
@@ -138,7 +138,7 @@ describe("a queue on a real Redis", () => {
       isRefused();
     };
     const fleet = closed(new FleetExecutor({ queue, order, say, workerLine: "" }));
-    const runner = closed(new UnitRunner({ script: "none", workers: 1, say }));
+    const runner = closed(new BatchRunner({ script: "none", workers: 1, say }));
     const part = fleet.run(unit, () => undefined);
     serve((job) => runner.run(job));
     await refused;

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { drawing, drawnKind, drawnKinds } from "../../../src/lab/plan/drawn-kinds.ts";
+import { drawing, findGeneratedKind, listGeneratedKinds } from "../../../src/lab/plan/generated-kinds.ts";
 import { knownNames } from "../../../src/lab/catalog/known-names.ts";
 import type { FaultInput } from "../../../src/lab/scenario/model.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
@@ -10,7 +10,7 @@ const namesOf = (kinds: readonly { readonly kind: string }[]): string[] => kinds
 
 describe("kinds of faults that plans draw", () => {
   it("are all but those that say why not", () => {
-    const others = FAULT_KINDS.filter(({ kind }) => drawnKind(kind) === undefined);
+    const others = FAULT_KINDS.filter(({ kind }) => findGeneratedKind(kind) === undefined);
     expect(others.map(({ kind, draws }) => [kind, draws])).toEqual([
       ["release", "It only ends a hold, as the end of the hold does."],
       ["order", "What an operator can order is a matter of the program."],
@@ -18,7 +18,7 @@ describe("kinds of faults that plans draw", () => {
   });
 
   const all = FAULT_KINDS.flatMap(({ kind, endsItself }) => {
-    const drawn = drawnKind(kind);
+    const drawn = findGeneratedKind(kind);
     return drawn === undefined ? [] : [{ kind, endsItself, drawn }];
   });
   it.each(all)("give a valid fault for $kind", ({ kind, endsItself, drawn }) => {
@@ -49,11 +49,11 @@ describe("kinds of faults that plans draw", () => {
   });
 
   it("are drawn for a cluster that has what they break, and unasked only where a right program survives", () => {
-    const plain = namesOf(drawnKinds(new Set(["ha-node"])));
+    const plain = namesOf(listGeneratedKinds(new Set(["ha-node"])));
     expect(plain).toContain("crash");
     expect(plain).not.toContain("redis-down");
     expect(plain).not.toContain("wipe");
-    const pos = namesOf(drawnKinds(new Set(["pos-adapter", "redis", "ofd"])));
+    const pos = namesOf(listGeneratedKinds(new Set(["pos-adapter", "redis", "ofd"])));
     expect(pos.filter((kind) => !plain.includes(kind))).toEqual([
       ...["redis-down", "redis-slow", "redis-failover"],
       ...["ofd-fails", "ofd-timeout-after-accept", "ofd-slow", "ofd-duplicate-delivery"],
@@ -61,6 +61,8 @@ describe("kinds of faults that plans draw", () => {
   });
 
   it("know how long a rolling restart takes", () => {
-    expect(drawnKind("rolling-restart")?.lasts?.({ nodes: ["all"], down: "2s", gap: "500ms" }, 4)).toBe(10_000_000);
+    expect(findGeneratedKind("rolling-restart")?.lasts?.({ nodes: ["all"], down: "2s", gap: "500ms" }, 4)).toBe(
+      10_000_000,
+    );
   });
 });

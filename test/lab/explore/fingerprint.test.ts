@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { fingerprintOf, isSameWay } from "../../../src/lab/explore/failure.ts";
+import { fingerprintOf, isSameSignature } from "../../../src/lab/explore/failure.ts";
 import { runScenario } from "../../../src/lab/run/run-scenario.ts";
 import type { RunResult } from "../../../src/trace/result.ts";
 import type { Verdict, Violation } from "../../../src/trace/verdict.ts";
@@ -91,8 +91,8 @@ describe("fingerprintOf", () => {
 
   it("knows the failures that e06ae3f kept with what was counted", () => {
     const now = "expect:90% of the operations begun within 4s of cut.start succeed";
-    expect(isSameWay(`${now}: 2 of 10 did`, now)).toBe(true);
-    expect(isSameWay("expect:* role=leader by 15s", now)).toBe(false);
+    expect(isSameSignature(`${now}: 2 of 10 did`, now)).toBe(true);
+    expect(isSameSignature("expect:* role=leader by 15s", now)).toBe(false);
   });
 
   it("names what broke the run, the faults that touched nothing, and what could not be decided", () => {

@@ -2,14 +2,14 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { mergeSweeps, type MergePart } from "../../../src/lab/explore/sweep/merge.ts";
 import { exitCodeOfSweep, parseSweep, sweepJson } from "../../../src/lab/explore/sweep/result.ts";
-import { spanOf } from "../../../src/lab/explore/sweep/plan.ts";
+import { selectShard } from "../../../src/lab/explore/sweep/plan.ts";
 import { resultOf, somePlan } from "./some-parts.ts";
 
 const plan = somePlan();
 const shards = (of: number): MergePart[] =>
   Array.from({ length: of }, (_, i) => {
     const shard = `${String(i + 1)}/${String(of)}`;
-    return { file: `${shard}.json`, result: resultOf(plan, spanOf(200, shard), shard) };
+    return { file: `${shard}.json`, result: resultOf(plan, selectShard(200, shard), shard) };
   });
 const changed = (part: MergePart, change: object): MergePart => ({ ...part, result: { ...part.result, ...change } });
 

@@ -17,7 +17,7 @@ import { knownNames } from "../../../src/lab/catalog/known-names.ts";
 import { scenarioSchema } from "../../../src/lab/scenario/model.ts";
 import { ScenarioError } from "../../../src/lab/scenario/problems.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
-import { exampleHearing } from "../../../src/sim/faults/hearing.ts";
+import { exampleConnectivity } from "../../../src/sim/faults/connectivity.ts";
 import { collecting, gcPauses } from "./own-faults.ts";
 import { scenarioJsonSchema } from "../../../src/lab/catalog/json-schema.ts";
 
@@ -56,7 +56,7 @@ describe("a kind of fault that a project defines", () => {
   it("has its section in the reference", () => {
     const pages = referencePages({
       ...{ known: { programs: new Map(), workloads: new Map() }, checkers: knownCheckers() },
-      ...{ faultKinds: [gcPauses], scenarioSchema, hearingOf: exampleHearing },
+      ...{ faultKinds: [gcPauses], scenarioSchema, describeConnectivity: exampleConnectivity },
     });
     const section = (pages["docs/faults.md"] ?? "").split("\n| **gc-pauses** |")[1];
     expect(section).toContain(gcPauses.about);

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { fitsBudget, minorityBudget } from "../../../src/lab/plan/budget.ts";
-import { drawnKinds } from "../../../src/lab/plan/drawn-kinds.ts";
+import { listGeneratedKinds } from "../../../src/lab/plan/generated-kinds.ts";
 import { drawPlan } from "../../../src/lab/plan/random-plan.ts";
 import type { Cost } from "../../../src/lab/pack/incident.ts";
 import { knownNames } from "../../../src/lab/catalog/known-names.ts";
@@ -42,7 +42,7 @@ describe("a random plan", () => {
     for (const kinds of drawn) expect(kinds.size).toBeLessThanOrEqual(6);
     const seen = new Set(drawn.flatMap((kinds) => [...kinds]));
     expect(
-      drawnKinds(new Set(["ha-node"]))
+      listGeneratedKinds(new Set(["ha-node"]))
         .map(({ kind }) => kind)
         .filter((kind) => !seen.has(kind)),
     ).toEqual([]);

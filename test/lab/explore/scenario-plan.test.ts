@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
-import { undrawn } from "../../../src/lab/plan/drawn.ts";
+import { undrawn } from "../../../src/lab/plan/generate-plan.ts";
 import { drawPlan } from "../../../src/lab/plan/random-plan.ts";
 import { knownNames } from "../../../src/lab/catalog/known-names.ts";
 import { runScenario } from "../../../src/lab/run/run-scenario.ts";

@@ -1,9 +1,9 @@
 import type { Failure } from "../../../src/lab/explore/failure.ts";
-import { sumOf, type Part } from "../../../src/lab/explore/sweep/tally.ts";
-import type { Span, SweepPlan } from "../../../src/lab/explore/sweep/plan.ts";
-import { Places } from "../../../src/lab/explore/sweep/plan.ts";
-import { sweepResultOf, type SweepResult } from "../../../src/lab/explore/sweep/result.ts";
-import { EMPTY_TALLY, type Tally } from "../../../src/lab/explore/sweep/tally.ts";
+import { sumOutcomes, type BatchResult } from "../../../src/lab/explore/sweep/statistics.ts";
+import type { RunRange, SweepPlan } from "../../../src/lab/explore/sweep/plan.ts";
+import { RunIndex } from "../../../src/lab/explore/sweep/plan.ts";
+import { createSweepResult, type SweepResult } from "../../../src/lab/explore/sweep/result.ts";
+import { EMPTY_STATISTICS, type RunStatistics } from "../../../src/lab/explore/sweep/statistics.ts";
 
 export function somePlan(seeds = "1..200", names = ["alpha"]): SweepPlan {
   const scenarios = names.map((name) => ({ name, path: `scenarios/${name}.yaml`, hash: `hash of ${name}` }));
@@ -11,23 +11,23 @@ export function somePlan(seeds = "1..200", names = ["alpha"]): SweepPlan {
 }
 
 /** A part as runs would give it of which every seventh fails, each with figures of its own. */
-export function somePart(plan: SweepPlan, span: Span): Part {
-  const places = new Places(plan);
+export function somePart(plan: SweepPlan, span: RunRange): BatchResult {
+  const places = new RunIndex(plan);
   const runs = Array.from({ length: span.to - span.from }, (_, i) => {
     const place = span.from + i;
     const failures = place % 7 === 3 ? [failureAt(plan, place)] : [];
-    return { tallies: { [places.scenarioOf(place)]: tallyAt(place) }, failures };
+    return { tallies: { [places.resolveScenario(place)]: tallyAt(place) }, failures };
   });
-  return { ...span, ...sumOf(runs) };
+  return { ...span, ...sumOutcomes(runs) };
 }
 
-export function resultOf(plan: SweepPlan, span: Span, shard?: string): SweepResult {
-  return sweepResultOf(plan, [somePart(plan, span)], { spans: [span], shard });
+export function resultOf(plan: SweepPlan, span: RunRange, shard?: string): SweepResult {
+  return createSweepResult(plan, [somePart(plan, span)], { spans: [span], shard });
 }
 
-function tallyAt(place: number): Tally {
+function tallyAt(place: number): RunStatistics {
   return {
-    ...EMPTY_TALLY,
+    ...EMPTY_STATISTICS,
     runs: 1,
     outcomes: { [place % 7 === 3 ? "violated" : "holds"]: 1 },
     counts: { records: 100 + place },
@@ -39,7 +39,7 @@ function tallyAt(place: number): Tally {
 function failureAt(plan: SweepPlan, place: number): Failure {
   return {
     place,
-    seed: new Places(plan).seedOf(place),
+    seed: new RunIndex(plan).seedOf(place),
     outcome: "violated",
     exitCode: 1,
     fingerprint: `way ${String(place % 2)}`,

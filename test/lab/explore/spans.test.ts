@@ -1,20 +1,26 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { gapsIn, joinSpans, spanOf, unitLength, unitsOf } from "../../../src/lab/explore/sweep/plan.ts";
+import {
+  findGaps,
+  joinRanges,
+  selectShard,
+  computeBatchSize,
+  splitIntoBatches,
+} from "../../../src/lab/explore/sweep/plan.ts";
 
 describe("units and shards", () => {
   it("are a partition of the runs, for any number of runs and shards", () => {
     const shards = fc.integer({ min: 1, max: 40 });
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 300_000 }), shards, (total, of) => {
-        const spans = Array.from({ length: of }, (_, i) => spanOf(total, `${String(i + 1)}/${String(of)}`));
+        const spans = Array.from({ length: of }, (_, i) => selectShard(total, `${String(i + 1)}/${String(of)}`));
         expect(spans[0]?.from).toBe(0);
         expect(spans.at(-1)?.to).toBe(total);
         spans.forEach(({ to }, i) => {
           expect(spans[i + 1]?.from ?? total).toBe(to);
         });
-        const units = [...unitsOf(spans, total)];
-        expect(joinSpans(units)).toEqual([{ from: 0, to: total }]);
+        const units = [...splitIntoBatches(spans, total)];
+        expect(joinRanges(units)).toEqual([{ from: 0, to: total }]);
         expect(Math.max(...units.map(({ from, to }) => to - from))).toBeLessThanOrEqual(1_000);
       }),
     );
@@ -22,15 +28,15 @@ describe("units and shards", () => {
 
   it("leave no shard without work while there are units enough", () => {
     for (let index = 1; index <= 4; index++) {
-      const { from, to } = spanOf(2_000, `${String(index)}/4`);
+      const { from, to } = selectShard(2_000, `${String(index)}/4`);
       expect(to - from).toBe(500);
     }
-    expect(unitLength(2_000)).toBe(20);
-    expect(unitLength(10_000_000)).toBe(1_000);
+    expect(computeBatchSize(2_000)).toBe(20);
+    expect(computeBatchSize(10_000_000)).toBe(1_000);
   });
 
   it("fill exactly what is open, and end where other units end", () => {
-    const gaps = gapsIn({ from: 0, to: 200 }, [
+    const gaps = findGaps({ from: 0, to: 200 }, [
       { from: 10, to: 13 },
       { from: 4, to: 10 },
       { from: 100, to: 250 },
@@ -39,7 +45,7 @@ describe("units and shards", () => {
       { from: 0, to: 4 },
       { from: 13, to: 100 },
     ]);
-    const units = [...unitsOf([{ from: 3, to: 45 }], 2_000)];
+    const units = [...splitIntoBatches([{ from: 3, to: 45 }], 2_000)];
     expect(units.map(({ to }) => to)).toEqual([20, 40, 45]);
   });
 });

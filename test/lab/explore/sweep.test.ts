@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
 import type { Executor } from "../../../src/lab/explore/sweep/executor.ts";
-import type { Part } from "../../../src/lab/explore/sweep/tally.ts";
-import type { Span } from "../../../src/lab/explore/sweep/plan.ts";
+import type { BatchResult } from "../../../src/lab/explore/sweep/statistics.ts";
+import type { RunRange } from "../../../src/lab/explore/sweep/plan.ts";
 import { mergeSweeps } from "../../../src/lab/explore/sweep/merge.ts";
-import { runUnits, sweep } from "../../../src/lab/explore/sweep/sweep.ts";
+import { runBatches, sweep } from "../../../src/lab/explore/sweep/sweep.ts";
 import { sweepJson } from "../../../src/lab/explore/sweep/result.ts";
-import { unitsOf } from "../../../src/lab/explore/sweep/plan.ts";
+import { splitIntoBatches } from "../../../src/lab/explore/sweep/plan.ts";
 import { knownNames } from "../../../src/lab/catalog/known-names.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
 import type { LoadedScenario, ScenarioInput } from "../../../src/lab/scenario/model.ts";
@@ -51,11 +51,11 @@ describe("a sweep", () => {
 /** An executor whose units end when the test says so. */
 class HandExecutor implements Executor {
   readonly width = 2;
-  readonly begun: Span[] = [];
-  readonly #ends: ((part: Part | Error) => void)[] = [];
+  readonly begun: RunRange[] = [];
+  readonly #ends: ((part: BatchResult | Error) => void)[] = [];
   isStopped = false;
 
-  run(unit: Span): Promise<Part> {
+  run(unit: RunRange): Promise<BatchResult> {
     this.begun.push(unit);
     return new Promise((resolve, reject) => {
       this.#ends.push((part) => {
@@ -64,7 +64,7 @@ class HandExecutor implements Executor {
       });
     });
   }
-  end(index: number, part: Part | Error): void {
+  end(index: number, part: BatchResult | Error): void {
     this.#ends[index]?.(part);
   }
   stop(): void {
@@ -77,12 +77,12 @@ class HandExecutor implements Executor {
 
 describe("the order of a sweep", () => {
   const plan = somePlan("1..50");
-  const units = [...unitsOf([{ from: 0, to: 5 }], 50)];
-  const part = (i: number): Part => somePart(plan, units[i] as Span);
+  const units = [...splitIntoBatches([{ from: 0, to: 5 }], 50)];
+  const part = (i: number): BatchResult => somePart(plan, units[i] as RunRange);
 
   it("keeps as many units running as the executor takes, and gives parts as they end", async () => {
     const executor = new HandExecutor();
-    const parts = runUnits(units, executor);
+    const parts = runBatches(units, executor);
     const first = parts.next();
     expect(executor.begun).toHaveLength(2);
     executor.end(1, part(1));
@@ -96,7 +96,7 @@ describe("the order of a sweep", () => {
   it("begins nothing more once it is told to end, and still gives what was done", async () => {
     const executor = new HandExecutor();
     const controller = new AbortController();
-    const parts = runUnits(units, executor, { signal: controller.signal });
+    const parts = runBatches(units, executor, { signal: controller.signal });
     const first = parts.next();
     controller.abort(130);
     expect(executor.isStopped).toBe(true);
@@ -111,7 +111,7 @@ describe("the order of a sweep", () => {
 
   it("throws what an executor throws, after the others have given what they did", async () => {
     const executor = new HandExecutor();
-    const parts = runUnits(units, executor);
+    const parts = runBatches(units, executor);
     const first = parts.next();
     executor.end(0, new Error("lost"));
     executor.end(1, part(1));

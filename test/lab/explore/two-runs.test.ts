@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from "vitest";
-import { ofTwo } from "../../../src/lab/explore/sweep/run-unit.ts";
+import { ofTwo } from "../../../src/lab/explore/sweep/run-batch.ts";
 import { runScenario } from "../../../src/lab/run/run-scenario.ts";
 import type { RunResult } from "../../../src/trace/result.ts";
 

@@ -1,6 +1,6 @@
 import { gunzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
-import { Arrivals } from "../../../src/lab/report/packed/squeezed.ts";
+import { Arrivals } from "../../../src/lab/report/packed/delta-coded.ts";
 import { buildModel } from "../../../src/lab/report/model/build-model.ts";
 import { packColumns, unpackColumns } from "../../../src/lab/report/packed/columns.ts";
 import { encodeModel } from "../../../src/lab/report/packed/data-block.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { buildModel } from "../../../src/lab/report/model/build-model.ts";
-import { headlineOf } from "../../../src/lab/report/model/headline.ts";
+import { createHeadline } from "../../../src/lab/report/model/headline.ts";
 import type { SummaryRow } from "../../../src/trace/result.ts";
 import type { Verdict } from "../../../src/trace/verdict.ts";
 import { syntheticRun } from "./synthetic.ts";
@@ -14,7 +14,7 @@ const facts = { names, writers, acknowledged, trace, firstFault: 10_000_000 };
 function ledeWith(...points: [number, string, string?][]): string {
   const writer = new TraceWriter({ keep: true });
   for (const [epoch, txids, name = "lost-found"] of points) writer.point(0, "n1", name, { epoch, txids });
-  return headlineOf(result, { ...facts, trace: writer.trace ?? trace }).lede;
+  return createHeadline(result, { ...facts, trace: writer.trace ?? trace }).lede;
 }
 
 describe("the sentences under the headline", () => {
@@ -33,7 +33,7 @@ describe("the sentences under the headline", () => {
 describe("the sentence under the headline of a run of receipts", () => {
   const row = (name: string, value: string): SummaryRow => ({ name, value, isGood: true });
   const ledeOf = (...summary: readonly SummaryRow[]): string =>
-    headlineOf({ ...result, summary }, { ...facts, writers: undefined }).lede;
+    createHeadline({ ...result, summary }, { ...facts, writers: undefined }).lede;
 
   it("says that all of them arrived, and how", () => {
     const arrived = [
@@ -59,7 +59,10 @@ describe("the sentence under the headline of two who write", () => {
       message: "Something else was wrong.",
     };
     const verdicts = [{ ...verdict, violation: before } as Verdict, ...broken.result.verdicts];
-    const { headline, lede } = headlineOf({ ...broken.result, verdicts }, { ...model, firstFault: 10_000_000, trace });
+    const { headline, lede } = createHeadline(
+      { ...broken.result, verdicts },
+      { ...model, firstFault: 10_000_000, trace },
+    );
     expect(headline).toBe(model.headline);
     expect(lede).toContain(verdict?.violation?.message ?? "a violation");
     expect(lede).not.toContain("Something else");

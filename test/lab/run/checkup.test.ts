@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { checkUp, trapFromNowOn, type Leak } from "../../../src/lab/run/checkup.ts";
+import { checkUp, installSandbox, type Leak } from "../../../src/lab/run/checkup.ts";
 import { knownNames } from "../../../src/lab/catalog/known-names.ts";
 import { loadScenarioFile } from "../../../src/lab/scenario/load.ts";
 
@@ -29,7 +29,7 @@ async function leaksOf(name: string, leak: string, head = ""): Promise<readonly 
     `export default defineScenario({ name: "${name}", nodes: [{ program, count: 3 }], duration: "1s" });`,
   ];
   writeFileSync(path, `${lines.join("\n")}\n`);
-  const release = trapFromNowOn();
+  const release = installSandbox();
   try {
     const [loaded] = await loadScenarioFile({
       path,

@@ -1,17 +1,17 @@
 import { describe, expect, it } from "vitest";
 import { beginning, ending } from "../../../src/lab/run/story.ts";
-import type { ToldFault } from "../../../src/sim/faults/words.ts";
+import type { RecordedFault } from "../../../src/sim/faults/words.ts";
 import { FAULT_KINDS } from "../../sim/faults/built-in.ts";
 
-const told = (kind: string, groups: readonly (readonly string[])[], spec: object = {}): ToldFault => ({
+const told = (kind: string, groups: readonly (readonly string[])[], spec: object = {}): RecordedFault => ({
   id: "f",
   kind,
-  spec: spec as ToldFault["spec"],
+  spec: spec as RecordedFault["spec"],
   groups,
 });
 
 describe("words for faults", () => {
-  it.each<[ToldFault, string, string]>([
+  it.each<[RecordedFault, string, string]>([
     [told("partition", [["n1"]], { shape: "mute" }), "Nobody hears n1 any more.", "The network heals."],
     [
       told("partition", [["n1", "n2", "n3"]], { shape: "majorities-ring" }),

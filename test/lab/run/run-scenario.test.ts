@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { TraceListener } from "../../../src/trace/listeners.ts";
-import { digestOf } from "../../../src/trace/trace.ts";
+import { computeDigest } from "../../../src/trace/trace.ts";
 import { runScenario } from "../../../src/lab/run/run-scenario.ts";
 import { patchScenario } from "../../../src/lab/scenario/patch.ts";
 import { ScenarioError } from "../../../src/lab/scenario/problems.ts";
@@ -36,7 +36,7 @@ describe("a run", () => {
     // Only with records is there an order of them to tell of.
     const verdicts = keptFacts.verdicts.map(({ orders: _, ...verdict }) => verdict);
     expect(quickFacts).toEqual({ ...keptFacts, verdicts });
-    expect(kept.trace === undefined ? "" : digestOf(kept.trace)).toBe(kept.result.digest);
+    expect(kept.trace === undefined ? "" : computeDigest(kept.trace)).toBe(kept.result.digest);
     expect(kept.result).toMatchObject({ outcome: "holds", exitCode: 0, endTime: 12_000_000 });
   });
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { TraceWriter } from "../../../src/trace/trace-writer.ts";
 import { LeaderStory } from "../../../src/packs/ha/story/story.ts";
-import { Thread } from "../../../src/lab/pack/thread.ts";
+import { StoryLog } from "../../../src/lab/pack/story-log.ts";
 import { Story } from "../../../src/lab/run/story.ts";
 
 const SECOND = 1_000_000;
@@ -11,7 +11,7 @@ function tell(
   write: (at: (seconds: number) => TraceWriter) => void,
   options: { end?: number; lease?: number; limits?: ReadonlyMap<string, number> } = {},
 ): string[] {
-  const thread = new Thread(options);
+  const thread = new StoryLog(options);
   const story = new Story(thread, [new LeaderStory(thread, options.lease)]);
   const trace = new TraceWriter({ keep: false, listeners: story.listeners });
   write((seconds) => {

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { cutLinks, formatHearing, hearingMatrix, type Shape } from "../../../src/sim/faults/shapes.ts";
+import { cutLinks, formatConnectivity, connectivityMatrix, type Shape } from "../../../src/sim/faults/shapes.ts";
 
 const FIVE = ["n1", "n2", "n3", "n4", "n5"];
 
 /** Rows as text: `x` receives, `.` does not. */
 const rows = (shape: Shape, nodes = FIVE): string[] =>
-  hearingMatrix(shape, nodes).map((row) => row.map((hears) => (hears ? "x" : ".")).join(""));
+  connectivityMatrix(shape, nodes).map((row) => row.map((hears) => (hears ? "x" : ".")).join(""));
 
 describe("who hears whom", () => {
   it.each<[string, Shape, string[]]>([
@@ -119,7 +119,7 @@ describe("who hears whom", () => {
   it("is printed with names, listeners down and speakers across", () => {
     const nodes = ["n1", "n2", "db-10"];
     const shape: Shape = { shape: "one-way", groups: [["n1"], ["db-10"]] };
-    expect(formatHearing(hearingMatrix(shape, nodes), nodes)).toBe(
+    expect(formatConnectivity(connectivityMatrix(shape, nodes), nodes)).toBe(
       ["      n1 n2 db-10", "n1     x  x     x", "n2     x  x     x", "db-10  .  x     x"].join("\n"),
     );
   });

@@ -86,7 +86,7 @@ class Linearizable implements CheckerFold {
     let undecided: string | undefined;
     for (const [key, history] of this.#histories) {
       const result = checkLinearizable(history, register(), { withOrders: this.#context.isKept });
-      if (this.#context.isKept && result.verdict !== "unknown") this.#tell(key, history, result);
+      if (this.#context.isKept && result.verdict !== "unknown") this.#report(key, history, result);
       if (result.verdict === "unknown") undecided ??= `"${key}" is ${String(result.reason)}`;
       const wrong = wrongOf(key, history, result);
       if (wrong !== undefined && (first === undefined || wrong.record < first.record)) first = wrong;
@@ -96,7 +96,7 @@ class Linearizable implements CheckerFold {
   }
 
   /** Hands over in what order the operations on a key can have taken effect. */
-  #tell(key: string, history: readonly ClientOperation[], { orders, counterexample }: LinearizabilityResult): void {
+  #report(key: string, history: readonly ClientOperation[], { orders, counterexample }: LinearizabilityResult): void {
     const callOf = (place: number): RecordId => (history[place] as ClientOperation).call;
     const order = counterexample?.order ?? orders?.[0] ?? [];
     const misfit = counterexample === undefined ? -1 : callOf(counterexample.operation);

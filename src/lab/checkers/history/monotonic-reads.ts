@@ -1,6 +1,6 @@
 import { formatSeconds } from "../../../trace/units.ts";
 import { defineChecker } from "../checker.ts";
-import { needsSessions, SESSION_TRIGGERS, SessionBook, SESSION_CALLS } from "./session-book.ts";
+import { needsSessions, SESSION_TRIGGERS, SessionRegistry, SESSION_CALLS } from "./session-registry.ts";
 
 export const monotonicReads = defineChecker("monotonic-reads", {
   invariant: "I21",
@@ -11,7 +11,7 @@ export const monotonicReads = defineChecker("monotonic-reads", {
   triggers: SESSION_TRIGGERS,
   premises: needsSessions,
   create(context) {
-    const book = new SessionBook();
+    const book = new SessionRegistry();
     return {
       on(record) {
         const call = book.take(record);

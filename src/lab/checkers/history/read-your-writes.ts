@@ -1,6 +1,6 @@
 import { formatSeconds } from "../../../trace/units.ts";
 import { defineChecker } from "../checker.ts";
-import { needsSessions, SESSION_TRIGGERS, SessionBook, SESSION_CALLS } from "./session-book.ts";
+import { needsSessions, SESSION_TRIGGERS, SessionRegistry, SESSION_CALLS } from "./session-registry.ts";
 
 /**
  * A write with an unknown outcome (`info`) requires nothing. A session that was told about a loss (409) starts again.
@@ -14,7 +14,7 @@ export const readYourWrites = defineChecker("read-your-writes", {
   triggers: SESSION_TRIGGERS,
   premises: needsSessions,
   create(context) {
-    const book = new SessionBook();
+    const book = new SessionRegistry();
     return {
       on(record) {
         const call = book.take(record);

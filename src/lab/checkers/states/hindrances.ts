@@ -10,7 +10,7 @@ export interface Hindrance {
   readonly record: RecordId;
 }
 
-interface Span {
+interface Interval {
   readonly from: Micros;
   /** `Infinity` while it lasts. */
   to: Micros;
@@ -18,7 +18,7 @@ interface Span {
   readonly fault: string;
 }
 
-interface FaultSpan extends Span {
+interface FaultInterval extends Interval {
   readonly kind: string;
   readonly nodes: readonly string[];
 }
@@ -26,11 +26,11 @@ interface FaultSpan extends Span {
 /** Pauses, cut links and faults of a run, for explaining missing actions of a node. */
 export class Hindrances {
   static readonly triggers = ["fault", "state:process", "state:link>*"];
-  readonly #faults: FaultSpan[] = [];
+  readonly #faults: FaultInterval[] = [];
   /** The last pause of each node. */
-  readonly #pauses = new Map<string, Span>();
+  readonly #pauses = new Map<string, Interval>();
   /** The last cut of each link, by `from>to`. */
-  readonly #cuts = new Map<string, Span>();
+  readonly #cuts = new Map<string, Interval>();
 
   on(record: TraceRecord): void {
     if (record.kind === "fault") this.#onFault(record);
@@ -63,7 +63,7 @@ export class Hindrances {
     }
   }
 
-  #note(spans: Map<string, Span>, key: string, { time, id, cause, fields }: StateRecord, isOn: boolean): void {
+  #note(spans: Map<string, Interval>, key: string, { time, id, cause, fields }: StateRecord, isOn: boolean): void {
     const last = spans.get(key);
     const isOpen = last?.to === Infinity;
     if (isOpen && !isOn) last.to = time;
@@ -80,7 +80,7 @@ export class Hindrances {
 
   #cutOf(node: string, since: Micros): Hindrance | undefined {
     const peers = new Set<string>();
-    let first: Span | undefined;
+    let first: Interval | undefined;
     for (const [link, span] of this.#cuts) {
       const [from, to] = link.split(">") as [string, string];
       if ((from !== node && to !== node) || span.to < since) continue;
@@ -105,11 +105,11 @@ export class Hindrances {
   }
 }
 
-function been(span: Span, what: string): string {
+function been(span: Interval, what: string): string {
   const by = span.fault === "" ? "" : ` by the fault "${span.fault}"`;
   return `${span.to === Infinity ? "has been" : "was"} ${what} ${when(span)}${by}`;
 }
 
-function when({ from, to }: Span): string {
+function when({ from, to }: Interval): string {
   return to === Infinity ? `since ${formatSeconds(from)}` : `from ${formatSeconds(from)} to ${formatSeconds(to)}`;
 }

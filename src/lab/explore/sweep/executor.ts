@@ -1,15 +1,15 @@
-import type { Span } from "./plan.ts";
-import { runUnit, type RunEvent, type SweepSource } from "./run-unit.ts";
-import type { Part } from "./tally.ts";
+import type { RunRange } from "./plan.ts";
+import { runBatch, type RunEvent, type SweepSource } from "./run-batch.ts";
+import type { BatchResult } from "./statistics.ts";
 
 /** Runs units of a sweep: in this process, in others, or on a fleet. */
 export interface Executor {
   /** Units it runs at once. */
   readonly width: number;
   /** @returns what was done of the unit: all, unless {@link Executor.stop} was called. */
-  run(unit: Span, onRun: (run: RunEvent) => void): Promise<Part>;
+  run(unit: RunRange, onRun: (run: RunEvent) => void): Promise<BatchResult>;
   /** Called when a part is in the journal; other copies can be deleted. */
-  forget?(part: Span): void;
+  forget?(part: RunRange): void;
   /** Lets running units end before their next run. */
   stop(): void;
   close(): Promise<void>;
@@ -33,7 +33,7 @@ export function inProcess(source: SweepSource): Executor {
   const controller = new AbortController();
   return {
     width: 1,
-    run: (unit, onRun) => runUnit(source, unit, { signal: controller.signal, onRun }),
+    run: (unit, onRun) => runBatch(source, unit, { signal: controller.signal, onRun }),
     stop() {
       controller.abort(130);
     },

@@ -3,7 +3,7 @@ import { canonicalJson } from "../../../trace/plain.ts";
 import { toolVersion } from "../../run/run-scenario.ts";
 import { ScenarioError } from "../../scenario/problems.ts";
 import type { SweepPlan } from "./plan.ts";
-import type { Part } from "./tally.ts";
+import type { BatchResult } from "./statistics.ts";
 
 /** First line of a journal: the sweep that it belongs to. */
 interface Header {
@@ -37,7 +37,10 @@ export class Journal {
    * @returns it, with what was done; `undefined` when there is none.
    * @throws {ScenarioError} `RESUME` when it belongs to another sweep or version.
    */
-  static resume(path: string, plan: SweepPlan): { readonly journal: Journal; readonly parts: Part[] } | undefined {
+  static resume(
+    path: string,
+    plan: SweepPlan,
+  ): { readonly journal: Journal; readonly parts: BatchResult[] } | undefined {
     if (!existsSync(path)) return undefined;
     const whole = readFileSync(path, "utf8").split("\n");
     // Text after the last line end is an incomplete write.
@@ -51,13 +54,13 @@ export class Journal {
         message: `The journal ${difference}.`,
         expected: "the journal of the same sweep, or no --resume",
       });
-    const parts = lines.slice(1).flatMap((line) => (parsed(line) as Part | undefined) ?? []);
+    const parts = lines.slice(1).flatMap((line) => (parsed(line) as BatchResult | undefined) ?? []);
     if (whole.at(-1) !== "") writeFileSync(path, `${lines.join("\n")}\n`);
     return { journal: new Journal(path), parts };
   }
 
   /** Adds a part; it is on disk when this returns. */
-  add(part: Part): void {
+  add(part: BatchResult): void {
     const descriptor = openSync(this.#path, "a");
     try {
       appendFileSync(descriptor, `${JSON.stringify(part)}\n`);

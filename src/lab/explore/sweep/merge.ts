@@ -1,6 +1,6 @@
 import { ScenarioError, type Problem } from "../../scenario/problems.ts";
-import { gapsIn, Places, spanOf, type Span, type SweepPlan } from "./plan.ts";
-import { sweepResultOf, type SweepResult } from "./result.ts";
+import { findGaps, RunIndex, selectShard, type RunRange, type SweepPlan } from "./plan.ts";
+import { createSweepResult, type SweepResult } from "./result.ts";
 
 /** A part of a sweep and the file it was read from. */
 export interface MergePart {
@@ -23,7 +23,7 @@ export function mergeSweeps(parts: readonly MergePart[]): SweepResult {
   const spans = results.flatMap((result) => result.spans);
   const { plan, tool } = first.result;
   refuse(missingFrom(plan, parts, spans));
-  return { ...sweepResultOf(plan, results, { spans }), tool };
+  return { ...createSweepResult(plan, results, { spans }), tool };
 }
 
 function refuse(problems: readonly Problem[]): void {
@@ -59,7 +59,7 @@ function overlapsOf(part: MergePart, before: readonly MergePart[]): Problem[] {
 }
 
 /** First common part of two lists of spans. */
-function firstOverlap(a: readonly Span[], b: readonly Span[]): Span | undefined {
+function firstOverlap(a: readonly RunRange[], b: readonly RunRange[]): RunRange | undefined {
   for (const one of a)
     for (const other of b) {
       const [from, to] = [Math.max(one.from, other.from), Math.min(one.to, other.to)];
@@ -68,13 +68,13 @@ function firstOverlap(a: readonly Span[], b: readonly Span[]): Span | undefined 
   return undefined;
 }
 
-function missingFrom(plan: SweepPlan, parts: readonly MergePart[], spans: readonly Span[]): Problem[] {
-  const { total } = new Places(plan);
+function missingFrom(plan: SweepPlan, parts: readonly MergePart[], spans: readonly RunRange[]): Problem[] {
+  const { total } = new RunIndex(plan);
   const of = Number(parts.map(({ result }) => result.shard?.split("/")[1]).find((count) => count !== undefined) ?? 0);
-  return gapsIn({ from: 0, to: total }, spans).map((gap) => {
+  return findGaps({ from: 0, to: total }, spans).map((gap) => {
     // A shard that is missing as a whole has a name; one that was cut short has a file.
     const shards = Array.from({ length: of }, (_, i) => `${String(i + 1)}/${String(of)}`);
-    const concerned = shards.filter((shard) => firstOverlap([spanOf(total, shard)], [gap]) !== undefined);
+    const concerned = shards.filter((shard) => firstOverlap([selectShard(total, shard)], [gap]) !== undefined);
     const absent = concerned.filter((shard) => parts.every(({ result }) => result.shard !== shard));
     const cut = parts.filter(({ result }) => concerned.some((shard) => shard === result.shard));
     const notes = [
@@ -87,11 +87,11 @@ function missingFrom(plan: SweepPlan, parts: readonly MergePart[], spans: readon
 }
 
 /** Seeds of a span, by scenario where there are several. */
-export function runsText(plan: SweepPlan, { from, to }: Span): string {
-  const places = new Places(plan);
+export function runsText(plan: SweepPlan, { from, to }: RunRange): string {
+  const places = new RunIndex(plan);
   const texts: string[] = [];
   for (let at = from; at < to;) {
-    const scenario = places.scenarioOf(at);
+    const scenario = places.resolveScenario(at);
     const end = Math.min(to, ((scenario + 1) * places.total) / plan.scenarios.length);
     const [a, b] = [places.seedOf(at), places.seedOf(end - 1)];
     const name = plan.scenarios.length === 1 ? "" : ` of ${plan.scenarios[scenario]?.name ?? "?"}`;

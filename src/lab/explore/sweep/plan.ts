@@ -30,21 +30,21 @@ export interface SweepPlan {
   readonly plans: PlanMode;
 }
 
-export function planOf(
+export function createSweepPlan(
   scenarios: readonly LoadedScenario[],
   { seeds, plans }: Pick<SweepPlan, "seeds" | "plans">,
 ): SweepPlan {
   const swept = scenarios.map((loaded) => ({
     name: loaded.scenario.name,
     path: loaded.source?.path ?? "",
-    hash: hashOf(loaded),
+    hash: hashScenario(loaded),
     ...(loaded.source?.checks === undefined ? {} : { checks: loaded.source.checks }),
   }));
   return { scenarios: swept, seeds: parseSeeds(seeds).text, plans };
 }
 
 /** Comments and spelling of a data file do not count; every byte of a code file does, since it holds what runs. */
-export function hashOf({ input, source }: LoadedScenario): string {
+export function hashScenario({ input, source }: LoadedScenario): string {
   const isCode = source !== undefined && fileKind(source.path) === "code";
   return createHash("sha256")
     .update(canonicalJson(input) + (isCode ? source.sha256 : ""))
@@ -52,16 +52,16 @@ export function hashOf({ input, source }: LoadedScenario): string {
 }
 
 /** A run of a sweep by its number: every seed of the first scenario, then of the second. */
-export type Place = number;
+export type RunNumber = number;
 
 /** Runs of a sweep from one place to before another. */
-export interface Span {
-  readonly from: Place;
-  readonly to: Place;
+export interface RunRange {
+  readonly from: RunNumber;
+  readonly to: RunNumber;
 }
 
 /** Where the runs of a plan are. */
-export class Places {
+export class RunIndex {
   readonly total: number;
   readonly #seeds: SeedList;
 
@@ -70,28 +70,28 @@ export class Places {
     this.total = this.#seeds.count * plan.scenarios.length;
   }
 
-  scenarioOf(place: Place): number {
+  resolveScenario(place: RunNumber): number {
     return Math.floor(place / this.#seeds.count);
   }
 
-  seedOf(place: Place): string {
+  seedOf(place: RunNumber): string {
     return this.#seeds.at(place % this.#seeds.count);
   }
 }
 
 /** Runs of a unit at most: a unit that is lost costs no more, and a journal of a million runs has a thousand lines. */
-const UNIT_MAX = 1_000;
+const BATCH_MAX = 1_000;
 /** Units a small sweep is cut into, so that every worker and every shard gets some. */
-const UNITS_WANTED = 100;
+const BATCHES_WANTED = 100;
 
 /** Runs of every unit but the last, decided by the number of runs alone: each shard finds the same without being told. */
-export function unitLength(total: number): number {
-  return Math.max(1, Math.min(UNIT_MAX, Math.ceil(total / UNITS_WANTED)));
+export function computeBatchSize(total: number): number {
+  return Math.max(1, Math.min(BATCH_MAX, Math.ceil(total / BATCHES_WANTED)));
 }
 
 /** Cuts spans into units that end where every other sweep's units end. */
-export function* unitsOf(spans: readonly Span[], total: number): Generator<Span> {
-  const length = unitLength(total);
+export function* splitIntoBatches(spans: readonly RunRange[], total: number): Generator<RunRange> {
+  const length = computeBatchSize(total);
   for (const { from, to } of spans) {
     for (let at = from; at < to;) {
       const end = Math.min(to, (Math.floor(at / length) + 1) * length);
@@ -108,7 +108,7 @@ const SHARDS_MAX = 10_000;
  *
  * @throws {ScenarioError} `SHARD` for anything else.
  */
-export function spanOf(total: number, shard = "1/1"): Span {
+export function selectShard(total: number, shard = "1/1"): RunRange {
   const [, index, of] = (/^([1-9]\d{0,4})\/([1-9]\d{0,4})$/.exec(shard) ?? []).map(Number);
   if (index === undefined || of === undefined || index > of || of > SHARDS_MAX)
     throw new ScenarioError({
@@ -118,19 +118,19 @@ export function spanOf(total: number, shard = "1/1"): Span {
       expected: `INDEX/COUNT, such as 2/4, with at most ${String(SHARDS_MAX)} shards`,
       got: JSON.stringify(shard),
     });
-  const length = unitLength(total);
+  const length = computeBatchSize(total);
   const units = Math.ceil(total / length);
   const border = (i: number): number => Math.min(total, Math.floor((units * i) / of) * length);
   return { from: border(index - 1), to: border(index) };
 }
 
-export function countRuns(spans: readonly Span[]): number {
+export function countRuns(spans: readonly RunRange[]): number {
   return spans.reduce((sum, { from, to }) => sum + to - from, 0);
 }
 
 /** Spans in order, those that touch as one. */
-export function joinSpans(spans: readonly Span[]): Span[] {
-  const joined: Span[] = [];
+export function joinRanges(spans: readonly RunRange[]): RunRange[] {
+  const joined: RunRange[] = [];
   for (const { from, to } of spans.toSorted((a, b) => a.from - b.from)) {
     const last = joined.at(-1);
     if (last?.to === from) joined[joined.length - 1] = { from: last.from, to };
@@ -140,10 +140,10 @@ export function joinSpans(spans: readonly Span[]): Span[] {
 }
 
 /** Parts of `whole` that no span covers. `spans` must not overlap. */
-export function gapsIn(whole: Span, spans: readonly Span[]): Span[] {
-  const gaps: Span[] = [];
+export function findGaps(whole: RunRange, spans: readonly RunRange[]): RunRange[] {
+  const gaps: RunRange[] = [];
   let at = whole.from;
-  for (const span of joinSpans(spans)) {
+  for (const span of joinRanges(spans)) {
     if (span.to <= whole.from || span.from >= whole.to) continue;
     if (span.from > at) gaps.push({ from: at, to: span.from });
     at = Math.max(at, span.to);

@@ -3,8 +3,8 @@ import { worstExitCode } from "../../run/outcome.ts";
 import { toolVersion } from "../../run/run-scenario.ts";
 import { ScenarioError } from "../../scenario/problems.ts";
 import { groupFailures, type Failure, type FailureGroup } from "../failure.ts";
-import { countRuns, gapsIn, joinSpans, Places, spanOf, type Span, type SweepPlan } from "./plan.ts";
-import { EMPTY_TALLY, rowsOf, sumOf, type Outcomes, type Tally } from "./tally.ts";
+import { countRuns, findGaps, joinRanges, RunIndex, selectShard, type RunRange, type SweepPlan } from "./plan.ts";
+import { EMPTY_STATISTICS, sortRows, sumOutcomes, type Outcomes, type RunStatistics } from "./statistics.ts";
 
 /** Version of `sweep.json`. */
 const SWEEP_VERSION = 1;
@@ -21,30 +21,30 @@ export interface SweepResult {
   /** Runs of the whole plan. */
   readonly total: number;
   /** Runs that are in here, in order, none touching the next. */
-  readonly spans: readonly Span[];
+  readonly spans: readonly RunRange[];
   /** Which part this was meant to be, `2/4`; absent for the whole. */
   readonly shard?: string;
   /** One for each scenario of the plan. */
-  readonly tallies: readonly Tally[];
+  readonly tallies: readonly RunStatistics[];
   readonly failures: readonly Failure[];
   readonly groups: readonly FailureGroup[];
 }
 
-export function sweepResultOf(
+export function createSweepResult(
   plan: SweepPlan,
   outcomes: readonly Outcomes[],
-  options: { readonly spans: readonly Span[]; readonly shard?: string | undefined },
+  options: { readonly spans: readonly RunRange[]; readonly shard?: string | undefined },
 ): SweepResult {
-  const { tallies, failures } = sumOf(outcomes);
+  const { tallies, failures } = sumOutcomes(outcomes);
   return {
     schema: SWEEP_VERSION,
     kind: "sweep",
     tool: { name: "faultline", version: toolVersion() },
     plan,
-    total: new Places(plan).total,
-    spans: joinSpans(options.spans),
+    total: new RunIndex(plan).total,
+    spans: joinRanges(options.spans),
     ...(options.shard === undefined ? {} : { shard: options.shard }),
-    tallies: plan.scenarios.map((_, i) => tallies[i] ?? EMPTY_TALLY),
+    tallies: plan.scenarios.map((_, i) => tallies[i] ?? EMPTY_STATISTICS),
     failures,
     groups: groupFailures(failures),
   };
@@ -57,7 +57,7 @@ export function runsIn(result: SweepResult): number {
 
 /** True if no requested run is missing. */
 export function isWhole({ total, shard, spans }: SweepResult): boolean {
-  return gapsIn(spanOf(total, shard), spans).length === 0;
+  return findGaps(selectShard(total, shard), spans).length === 0;
 }
 
 /** The exit code of all runs together; 3 if something that is required never happened. */
@@ -72,7 +72,7 @@ export function scenarioAt({ plan, total }: SweepResult, { place }: Pick<Failure
 }
 
 /** The quickest run that failed in one way. */
-export function quickestOf({ failures }: SweepResult, { quickest, fingerprint }: FailureGroup): Failure {
+export function findQuickest({ failures }: SweepResult, { quickest, fingerprint }: FailureGroup): Failure {
   return failures.find((one) => one.seed === quickest && one.fingerprint === fingerprint) as Failure;
 }
 
@@ -90,10 +90,10 @@ interface Uncovered {
  */
 export function uncovered({ plan, tallies }: SweepResult): Uncovered[] {
   return plan.scenarios.flatMap(({ name: scenario }, i) => {
-    const { runs, sometimes, faults } = tallies[i] ?? EMPTY_TALLY;
+    const { runs, sometimes, faults } = tallies[i] ?? EMPTY_STATISTICS;
     if (runs === 0) return [];
-    const never = rowsOf(sometimes).filter(([, count]) => count === 0);
-    const inert = rowsOf(faults).filter(([, { touched = 0 }]) => touched === 0);
+    const never = sortRows(sometimes).filter(([, count]) => count === 0);
+    const inert = sortRows(faults).filter(([, { touched = 0 }]) => touched === 0);
     return [
       ...never.map(([name]) => ({ scenario, kind: "sometimes" as const, name })),
       ...inert.map(([name]) => ({ scenario, kind: "fault" as const, name })),

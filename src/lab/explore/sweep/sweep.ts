@@ -2,10 +2,18 @@ import { loadedOf } from "../../run/run-scenario.ts";
 import type { LoadedScenario, ScenarioInput } from "../../scenario/model.ts";
 import { inProcess, WorkerLostError, type Executor } from "./executor.ts";
 import { Journal } from "./journal.ts";
-import { gapsIn, Places, planOf, spanOf, unitsOf, type PlanMode, type Span } from "./plan.ts";
-import { sweepResultOf, type SweepResult } from "./result.ts";
-import type { RunEvent, SweepSource } from "./run-unit.ts";
-import type { Part } from "./tally.ts";
+import {
+  findGaps,
+  RunIndex,
+  createSweepPlan,
+  selectShard,
+  splitIntoBatches,
+  type PlanMode,
+  type RunRange,
+} from "./plan.ts";
+import { createSweepResult, type SweepResult } from "./result.ts";
+import type { RunEvent, SweepSource } from "./run-batch.ts";
+import type { BatchResult } from "./statistics.ts";
 
 export interface SweepScenarioOptions {
   /** `"1..200"`, `"7,nightly-3"`. */
@@ -21,7 +29,7 @@ export interface SweepScenarioOptions {
 /** Remaining work of a sweep, for its executor. */
 export interface SweepWork extends SweepSource {
   /** Runs that are still to be done. */
-  readonly open: readonly Span[];
+  readonly open: readonly RunRange[];
   /** True if the sweep continues an interrupted one. */
   readonly isResumed: boolean;
 }
@@ -65,17 +73,17 @@ export async function sweep(
 ): Promise<SweepResult> {
   const loaded = scenarios.map(loadedOf);
   const { seeds, plans = "written", shard, journal: path } = options;
-  const plan = planOf(loaded, { seeds, plans });
-  const { total } = new Places(plan);
+  const plan = createSweepPlan(loaded, { seeds, plans });
+  const { total } = new RunIndex(plan);
   const earlier = options.resume === true && path !== undefined ? Journal.resume(path, plan) : undefined;
   const parts = [...(earlier?.parts ?? [])];
-  const open = gapsIn(spanOf(total, shard), parts);
+  const open = findGaps(selectShard(total, shard), parts);
   const work: SweepWork = { plan, scenarios: loaded, open, isResumed: earlier !== undefined };
   const executor = await (options.executor ?? inProcess)(work);
   let lost: WorkerLostError | undefined;
   try {
     const journal = earlier?.journal ?? (path === undefined ? undefined : Journal.begin(path, plan));
-    for await (const part of runUnits(unitsOf(open, total), executor, options)) {
+    for await (const part of runBatches(splitIntoBatches(open, total), executor, options)) {
       journal?.add(part);
       executor.forget?.(part);
       parts.push(part);
@@ -86,7 +94,7 @@ export async function sweep(
   } finally {
     await executor.close();
   }
-  const result = sweepResultOf(plan, parts, { spans: parts, shard });
+  const result = createSweepResult(plan, parts, { spans: parts, shard });
   if (lost !== undefined) throw new SweepCutError(result, lost);
   return result;
 }
@@ -97,13 +105,16 @@ export async function sweep(
  *
  * @throws what the executor throws, after the units that were running have ended.
  */
-export async function* runUnits(
-  units: Iterable<Span>,
+export async function* runBatches(
+  units: Iterable<RunRange>,
   executor: Executor,
   { signal, onRun, bail }: Pick<SweepOptions, "signal" | "onRun" | "bail"> = {},
-): AsyncGenerator<Part, void> {
+): AsyncGenerator<BatchResult, void> {
   const waiting = units[Symbol.iterator]();
-  const running = new Map<Span, Promise<{ readonly unit: Span; readonly part?: Part; readonly error?: unknown }>>();
+  const running = new Map<
+    RunRange,
+    Promise<{ readonly unit: RunRange; readonly part?: BatchResult; readonly error?: unknown }>
+  >();
   let isOver = signal?.aborted === true;
   let lost: { readonly error: unknown } | undefined;
   let failures = 0;

@@ -1,21 +1,21 @@
 import { fork, type ChildProcess } from "node:child_process";
 import { WorkerLostError, type Executor } from "./executor.ts";
-import { Places, type Place, type Span, type SweepPlan } from "./plan.ts";
-import { runUnit, type RunEvent, type SweepSource } from "./run-unit.ts";
-import type { Part } from "./tally.ts";
+import { RunIndex, type RunNumber, type RunRange, type SweepPlan } from "./plan.ts";
+import { runBatch, type RunEvent, type SweepSource } from "./run-batch.ts";
+import type { BatchResult } from "./statistics.ts";
 
 /** Messages to a worker process. It ends when the channel closes. */
 type ToWorker =
   | { readonly type: "plan"; readonly plan: SweepPlan }
-  | { readonly type: "unit"; readonly unit: Span }
+  | { readonly type: "unit"; readonly unit: RunRange }
   /** End the unit before its next run. */
   | { readonly type: "stop" };
 
 /** Messages from a worker process. */
 type FromWorker =
-  | { readonly type: "start"; readonly place: Place }
+  | { readonly type: "start"; readonly place: RunNumber }
   | { readonly type: "run"; readonly run: RunEvent }
-  | { readonly type: "done"; readonly part: Part }
+  | { readonly type: "done"; readonly part: BatchResult }
   /** It cannot go on; it ends. */
   | { readonly type: "broken"; readonly message: string };
 
@@ -56,12 +56,12 @@ export class WorkerPool implements Executor {
     this.width = options.workers;
   }
 
-  async run(unit: Span, onRun: (run: RunEvent) => void): Promise<Part> {
+  async run(unit: RunRange, onRun: (run: RunEvent) => void): Promise<BatchResult> {
     // A second worker reports the same runs again; listeners receive each run once.
-    const told = new Set<Place>();
+    const reported = new Set<RunNumber>();
     const once = (run: RunEvent): void => {
-      if (!told.has(run.place)) onRun(run);
-      told.add(run.place);
+      if (!reported.has(run.place)) onRun(run);
+      reported.add(run.place);
     };
     for (let attempt = 1; ; attempt++) {
       const worker = this.#idle.pop() ?? this.#start();
@@ -85,7 +85,7 @@ export class WorkerPool implements Executor {
   stop(): void {
     if (this.#isStopped) return;
     this.#isStopped = true;
-    for (const worker of this.#all) worker.say({ type: "stop" });
+    for (const worker of this.#all) worker.send({ type: "stop" });
     this.#graceTimer = setTimeout(() => {
       for (const worker of this.#all) worker.kill();
     }, STOP_GRACE_MS);
@@ -101,33 +101,33 @@ export class WorkerPool implements Executor {
     if (this.#isClosed) throw new Error("The pool is closed.");
     const worker = new Worker(this.#options.script, this.#options.plan);
     this.#all.add(worker);
-    if (this.#isStopped) worker.say({ type: "stop" });
+    if (this.#isStopped) worker.send({ type: "stop" });
     return worker;
   }
 }
 
-function nameOf(plan: SweepPlan, place: Place): string {
-  const places = new Places(plan);
-  return `${plan.scenarios[places.scenarioOf(place)]?.name ?? "?"} seed ${places.seedOf(place)}`;
+function nameOf(plan: SweepPlan, place: RunNumber): string {
+  const places = new RunIndex(plan);
+  return `${plan.scenarios[places.resolveScenario(place)]?.name ?? "?"} seed ${places.seedOf(place)}`;
 }
 
 type WorkerOutcome =
-  | { readonly part: Part }
+  | { readonly part: BatchResult }
   /** It ended; final when it said why, so that another would end in the same way. */
-  | { readonly reason: string; readonly isFinal: boolean; readonly place: Place | undefined };
+  | { readonly reason: string; readonly isFinal: boolean; readonly place: RunNumber | undefined };
 
 class Worker {
   readonly #child: ChildProcess;
   #ended: WorkerOutcome | undefined;
   #onOutcome: ((outcome: WorkerOutcome) => void) | undefined;
   #onRun: ((run: RunEvent) => void) | undefined;
-  #place: Place | undefined;
+  #place: RunNumber | undefined;
 
   constructor(script: string, plan: SweepPlan) {
     const execArgv = [...WORKER_FLAGS, ...(script.endsWith(".ts") ? ["--import", "jiti/register"] : [])];
     this.#child = fork(script, [], { execArgv, stdio: ["ignore", "ignore", "inherit", "ipc"] });
     this.#child.on("message", (message: FromWorker) => {
-      this.#hear(message);
+      this.#receive(message);
     });
     this.#child.on("error", (error) => {
       this.#lose(error.message, false);
@@ -135,10 +135,10 @@ class Worker {
     this.#child.on("exit", (code, signal) => {
       this.#lose(signal ?? `exit ${String(code)}`, false);
     });
-    this.say({ type: "plan", plan });
+    this.send({ type: "plan", plan });
   }
 
-  run(unit: Span, onRun: (run: RunEvent) => void): Promise<WorkerOutcome> {
+  run(unit: RunRange, onRun: (run: RunEvent) => void): Promise<WorkerOutcome> {
     return new Promise((resolve) => {
       if (this.#ended !== undefined) {
         resolve(this.#ended);
@@ -147,11 +147,11 @@ class Worker {
       this.#onOutcome = resolve;
       this.#onRun = onRun;
       this.#place = undefined;
-      this.say({ type: "unit", unit });
+      this.send({ type: "unit", unit });
     });
   }
 
-  say(message: ToWorker): void {
+  send(message: ToWorker): void {
     // A child that is going away says so by itself.
     if (this.#child.connected) this.#child.send(message, () => undefined);
   }
@@ -171,22 +171,22 @@ class Worker {
     });
   }
 
-  #hear(message: FromWorker): void {
+  #receive(message: FromWorker): void {
     if (message.type === "start") this.#place = message.place;
     else if (message.type === "run") this.#onRun?.(message.run);
-    else if (message.type === "done") this.#tell({ part: message.part });
+    else if (message.type === "done") this.#send({ part: message.part });
     else this.#lose(message.message, true);
   }
 
   #lose(reason: string, isFinal: boolean): void {
     this.#ended ??= { reason, isFinal, place: this.#place };
-    this.#tell(this.#ended);
+    this.#send(this.#ended);
   }
 
-  #tell(outcome: WorkerOutcome): void {
-    const tell = this.#onOutcome;
+  #send(outcome: WorkerOutcome): void {
+    const send = this.#onOutcome;
     this.#onOutcome = undefined;
-    tell?.(outcome);
+    send?.(outcome);
   }
 }
 
@@ -195,22 +195,22 @@ class Worker {
  *
  * @param open  Loads what the plan names.
  */
-export function serveUnits(open: (plan: SweepPlan) => Promise<SweepSource>): void {
+export function serveBatches(open: (plan: SweepPlan) => Promise<SweepSource>): void {
   const controller = new AbortController();
   let source: Promise<SweepSource> | undefined;
-  const say = (message: FromWorker): void => {
+  const send = (message: FromWorker): void => {
     process.send?.(message);
   };
   const answer = async (message: ToWorker): Promise<void> => {
     if (message.type === "stop") controller.abort(130);
     else if (message.type === "plan") await (source = open(message.plan));
     else if (source !== undefined) {
-      const part = await runUnit(await source, message.unit, {
+      const part = await runBatch(await source, message.unit, {
         signal: controller.signal,
-        onStart: (place) => say({ type: "start", place }),
-        onRun: (run) => say({ type: "run", run }),
+        onStart: (place) => send({ type: "start", place }),
+        onRun: (run) => send({ type: "run", run }),
       });
-      say({ type: "done", part });
+      send({ type: "done", part });
     }
   };
   // A signal from the terminal reaches the whole group; the parent decides what ends.
@@ -218,7 +218,7 @@ export function serveUnits(open: (plan: SweepPlan) => Promise<SweepSource>): voi
   process.on("disconnect", () => process.exit(0));
   process.on("message", (message: ToWorker) => {
     void answer(message).catch((error: unknown) => {
-      say({ type: "broken", message: error instanceof Error ? error.message : String(error) });
+      send({ type: "broken", message: error instanceof Error ? error.message : String(error) });
       process.disconnect();
     });
   });

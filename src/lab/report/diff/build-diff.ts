@@ -5,7 +5,7 @@ import { kindName, linkedAt, nodeName, ownName } from "../../../trace/why/column
 import { buildModel } from "../model/build-model.ts";
 import { FOLLOWERS, matchRuns, type Difference, type DiffMark, type RunMatch } from "./diff-match.ts";
 import { MARKED_GROUPS } from "./diff-model.ts";
-import type { DiffFact, DiffGroup, DiffMarks, DiffModel, DiffRecord, DiffRow, PartingRecord } from "./diff-model.ts";
+import type { DiffFact, DiffGroup, DiffMarks, DiffModel, DiffRecord, DiffRow, DivergentRecord } from "./diff-model.ts";
 import { becauseOf, mergeStories } from "./diff-story.ts";
 import { recordWords } from "../model/fold-why.ts";
 import type { ReportModel } from "../model/model.ts";
@@ -44,7 +44,7 @@ export function buildDiff(
   ] as const;
   const runs = [withLonely(models[0], models[1], "A"), withLonely(models[1], models[0], "B")] as const;
   const match = matchRuns(first.trace, second.trace, record);
-  const parting = [partingOf(first.trace, record), partingOf(second.trace, record)] as const;
+  const parting = [findDivergence(first.trace, record), findDivergence(second.trace, record)] as const;
   const time = Math.min(...parting.map((one) => one?.time ?? Infinity));
   const span = Math.max(1, runs[0].window.to - runs[0].window.from);
   return {
@@ -73,7 +73,7 @@ function withLonely(model: ReportModel, other: ReportModel, name: "A" | "B"): Re
   return { ...model, nodes };
 }
 
-function partingOf(trace: Trace, id: RecordId): PartingRecord | undefined {
+function findDivergence(trace: Trace, id: RecordId): DivergentRecord | undefined {
   if (id >= trace.count) return undefined;
   const causes: DiffRecord[] = [];
   for (let cause = trace.record(id).cause; cause >= 0 && causes.length < CAUSES_MAX; cause = trace.record(cause).cause)

@@ -22,7 +22,7 @@ export interface DiffRecord {
   readonly text: string;
 }
 
-export interface PartingRecord extends DiffRecord {
+export interface DivergentRecord extends DiffRecord {
   /** Its causes, the nearest first. */
   readonly causes: readonly DiffRecord[];
   /** The whole record in letters. */
@@ -82,7 +82,7 @@ export interface DiffModel {
   readonly record: RecordId;
   readonly time: Micros;
   /** `undefined` for a run that had ended. */
-  readonly parting: readonly [PartingRecord | undefined, PartingRecord | undefined];
+  readonly parting: readonly [DivergentRecord | undefined, DivergentRecord | undefined];
   readonly facts: readonly DiffFact[];
   /** Why they part, as far as what they were given tells. */
   readonly because: string;

@@ -1,7 +1,7 @@
 import type { Micros } from "../../../trace/record.ts";
 import { formatSeconds } from "../../../trace/units.ts";
 import type { DiffMark } from "./diff-match.ts";
-import type { DiffFact, DiffModel, DiffRecord, DiffRow, DiffStep, PartingRecord } from "./diff-model.ts";
+import type { DiffFact, DiffModel, DiffRecord, DiffRow, DiffStep, DivergentRecord } from "./diff-model.ts";
 import { stepTime } from "./diff-story.ts";
 import { escapeHtml } from "../page/escape.ts";
 import { outcomeMark } from "../page/html-parts.ts";
@@ -20,7 +20,7 @@ const MARKS: Readonly<Record<DiffMark, string>> = {
 };
 
 /** The first record that differs, as each run has it, and what the runs were given differently. */
-export function partingHtml({ record, parting, facts }: DiffModel): string {
+export function divergenceHtml({ record, parting, facts }: DiffModel): string {
   const [a, b] = parting;
   // Of a message, say, whose contents alone are others.
   const isOneSentence = a !== undefined && b !== undefined && wordsOf(a) === wordsOf(b);
@@ -37,7 +37,7 @@ export function partingHtml({ record, parting, facts }: DiffModel): string {
 <div class="two">${parting.map((one, run) => sideHtml(one, letter(run), isOneSentence)).join("")}</div>${table}</article></section>`;
 }
 
-function sideHtml(one: PartingRecord | undefined, name: string, isWhole: boolean): string {
+function sideHtml(one: DivergentRecord | undefined, name: string, isWhole: boolean): string {
   if (one === undefined) return `<div><h3>${name}</h3><p>The run had ended.</p></div>`;
   const causes = one.causes.map(
     (cause) =>

@@ -9,7 +9,7 @@ import {
   countsHtml,
   factsHtml,
   leftWords,
-  partingHtml,
+  divergenceHtml,
   PRINTED_MAX,
   rowsHtml,
   runTitleHtml,
@@ -86,7 +86,7 @@ export function renderDiffHtml(diff: DiffModel): string {
 ${subjectHtml(["two runs"], `A ${labels[0]} / B ${labels[1]}`)}
 <h1 class="title">${escapeHtml(title)}</h1>
 <p class="lede">${escapeHtml(`${diff.because} ${beforeWords(diff)}`)}</p>
-${partingHtml(diff)}
+${divergenceHtml(diff)}
 ${becameHtml(diff)}
 <section class="sec" id="main"><header><h2 id="main-title">Both runs</h2><p>They move together; the marked line is where they part.</p><span class="r">wheel zooms &ensp;·&ensp; drag moves &ensp;·&ensp; click sets the cursor</span></header>
 ${barHtml(BUTTONS, '<span id="cursor"></span>')}

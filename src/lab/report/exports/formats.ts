@@ -3,7 +3,7 @@ import { buildModel } from "../model/build-model.ts";
 import { chromeTrace } from "./chrome-trace.ts";
 import type { ExportFormat, ExportSlice } from "./export-format.ts";
 import { shivizLog } from "./shiviz-log.ts";
-import { textTimelineOf } from "./text-picture.ts";
+import { renderTextTimeline } from "./text-picture.ts";
 
 /**
  * A picture of letters with verdict, story and replay line, as Markdown: for a comment on a pull request or a mail.
@@ -14,7 +14,7 @@ export const textTimeline: ExportFormat = {
   name: "text",
   extension: "md",
   about: "a timeline of letters, for a comment on a pull request",
-  pieces: (result, trace, slice) => [textTimelineOf(buildModel(result, trace), slice)],
+  pieces: (result, trace, slice) => [renderTextTimeline(buildModel(result, trace), slice)],
 };
 
 /** The records of a slice as JSON, one a line, as docs/records.md describes them. */

@@ -19,7 +19,7 @@ const TEXT_LENGTH = 400;
  *
  * @returns Markdown that ends with a line break.
  */
-export function textTimelineOf(model: ReportModel, slice: ExportSlice): string {
+export function renderTextTimeline(model: ReportModel, slice: ExportSlice): string {
   const from = Math.max(0, slice.from);
   const to = Math.max(from + 1, Math.min(model.endTime, slice.to));
   const scale = new Scale(from, to);
@@ -116,12 +116,12 @@ function laneCells(lane: NodeLane, scale: Scale, letters: Map<string, string>): 
 }
 
 /** Finds the span that fills at least half of a stretch, or the longest one. */
-function longest<Span extends { readonly from: Micros; readonly to: Micros }>(
-  spans: readonly Span[],
+function longest<TimeRange extends { readonly from: Micros; readonly to: Micros }>(
+  spans: readonly TimeRange[],
   from: Micros,
   to: Micros,
-): Span | undefined {
-  let best: Span | undefined;
+): TimeRange | undefined {
+  let best: TimeRange | undefined;
   let length = 0;
   for (const span of spans) {
     const shared = Math.min(to, span.to) - Math.max(from, span.from);

@@ -8,9 +8,9 @@ import { foldEffects, OperationFold } from "./fold-operations.ts";
 import { PointFold } from "./fold-points.ts";
 import { foldStamps } from "./fold-stamps.ts";
 import { arrangeRows, NodeStates } from "./fold-states.ts";
-import { headlineOf } from "./headline.ts";
+import { createHeadline } from "./headline.ts";
 import type { ClientLane, Histogram, NodeLane, ReportModel } from "./model.ts";
-import { originOf } from "./origin.ts";
+import { findOrigin } from "./origin.ts";
 import { byNumberedName, faultWindows, laneOrder, LinkFold } from "./partitions.ts";
 import { bandsOf } from "./state-at.ts";
 import { foldWriters } from "./write-row.ts";
@@ -80,7 +80,7 @@ export function buildModel(result: RunResult, trace: Trace, options: ModelOption
     seed: result.seed,
     outcome: result.outcome,
     ...described,
-    ...headlineOf(result, { names, writers, acknowledged, firstFault, trace }),
+    ...createHeadline(result, { names, writers, acknowledged, firstFault, trace }),
     endTime,
     window,
     cursor: firstCursor(window, { writers, firstFault, firstViolation }),
@@ -128,12 +128,12 @@ function foldRecords(
     const record = trace.record(id);
     if (record.kind === "state") {
       if (record.origin === "world" && record.key.startsWith("link>")) links.state(record);
-      else of(record.node).state(record, originOf(trace, id));
+      else of(record.node).state(record, findOrigin(trace, id));
     } else if (record.kind === "point") {
       if (commitPoints.includes(record.name)) of(record.node).commit(record);
-      points.point(record, originOf(trace, id));
+      points.point(record, findOrigin(trace, id));
     } else if (record.kind === "invoke") operations.invoke(record);
-    else if (record.kind === "complete") operations.complete(record, originOf(trace, id));
+    else if (record.kind === "complete") operations.complete(record, findOrigin(trace, id));
   }
   return { states, operations, links };
 }

@@ -1,6 +1,6 @@
 import { replayLine } from "../../../trace/replay-line.ts";
 import type { RunResult } from "../../../trace/result.ts";
-import { errorOf } from "../../../trace/findings.ts";
+import { findError } from "../../../trace/findings.ts";
 import { formatSeconds } from "../../../trace/units.ts";
 import type { Trace } from "../../../trace/trace.ts";
 import type { VerdictKind, Violation } from "../../../trace/verdict.ts";
@@ -65,7 +65,7 @@ function findingsOf(result: RunResult, names: readonly string[], trace: Trace): 
     if (violation === undefined) return [];
     const { time, message, expected, observed, record } = violation;
     const nodes = violation.nodes.map((node) => names.indexOf(node)).filter((index) => index >= 0);
-    const { stack } = errorOf(result, violation) ?? {};
+    const { stack } = findError(result, violation) ?? {};
     const finding = { checker, title, rule, time, nodes, message, expected, observed, record };
     return [{ ...finding, ...(stack === undefined ? {} : { stack }), ...whyOf(trace, violation) }];
   });

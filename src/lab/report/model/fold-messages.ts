@@ -3,7 +3,7 @@ import { decodeMessage, type DecodedMessage } from "../../../trace/decoder.ts";
 import type { Trace } from "../../../trace/trace.ts";
 import { TextList } from "../packed/columns.ts";
 import type { DropCause, LeftOut, Messages, MessageType } from "./model.ts";
-import { originOf } from "./origin.ts";
+import { findOrigin } from "./origin.ts";
 import { dropWords, messageTone, messageWords } from "../words.ts";
 import { knownDecoders, knownPacks } from "../../catalog/catalog.ts";
 
@@ -144,7 +144,7 @@ function columns(
     out.fate[index] = copies.fate[row] as number;
     out.flags[index] = (decisive.has(sent) ? 1 : 0) | (copies.again[row] === 1 ? 2 : 0);
     out.record[index] = sent;
-    out.cause[index] = originOf(trace, sent);
+    out.cause[index] = findOrigin(trace, sent);
   }
   const messageTypes = types.rows.map(({ name, decoded, isClient, count }): MessageType => {
     const words =
@@ -235,9 +235,9 @@ class TypeTable {
     this.#places.set(key, -1);
     let said = this.#said.get(key);
     if (said === undefined) this.#said.set(key, (said = new Map<string, number>()));
-    const isTold = (text: string, max: number): boolean => said.has(text) || said.size < max;
+    const isShown = (text: string, max: number): boolean => said.has(text) || said.size < max;
     const { text, kind } = decoded;
-    const own = isTold(text, DECODED_MAX) ? text : isTold(kind, 2 * DECODED_MAX) ? kind : name;
+    const own = isShown(text, DECODED_MAX) ? text : isShown(kind, 2 * DECODED_MAX) ? kind : name;
     const place = said.get(own) ?? this.rows.push({ name: own, decoded, isClient, count: 0 }) - 1;
     said.set(own, place);
     (this.rows[place] as TypeRow).count++;

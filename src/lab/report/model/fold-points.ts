@@ -6,7 +6,7 @@ import { fieldsText } from "./fold-why.ts";
 import { shorten } from "../words.ts";
 
 /** Of a point that comes more often than this, only the name is kept: what is rare tells most. */
-const TOLD_MAX = 2_000;
+const SHOWN_MAX = 2_000;
 const TEXT_MAX = 80;
 /** A page with more would outgrow its megabytes: the commonest names go first. */
 const POINTS_MAX = 200_000;
@@ -40,8 +40,8 @@ export class PointFold {
     const told = new TextList();
     const kept = this.#kept(most);
     const words = kept.map(({ record: { name, fields } }) => {
-      const isTold = (this.#counts.get(name) ?? 0) <= TOLD_MAX;
-      return told.placeOf(shorten(isTold ? `${name}${fieldsText(fields)}` : name, TEXT_MAX));
+      const isShown = (this.#counts.get(name) ?? 0) <= SHOWN_MAX;
+      return told.placeOf(shorten(isShown ? `${name}${fieldsText(fields)}` : name, TEXT_MAX));
     });
     return {
       at: kept.map(({ record }) => record.time),

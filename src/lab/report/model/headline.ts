@@ -6,7 +6,7 @@ import type { Headline, HeadlineFacts } from "../../pack/page.ts";
 import { knownPacks } from "../../catalog/catalog.ts";
 
 /** The verdict in a few words, and why, in one or two sentences. */
-export function headlineOf(
+export function createHeadline(
   result: RunResult,
   facts: HeadlineFacts,
 ): { readonly headline: string; readonly lede: string } {

@@ -9,7 +9,7 @@ const HOPS_MAX = 64;
  *
  * @returns −1 where there is none, and where a timer set it going: what armed the timer is another matter.
  */
-export function originOf(trace: Trace, id: RecordId): RecordId {
+export function findOrigin(trace: Trace, id: RecordId): RecordId {
   let cause = trace.cell(id, 4);
   for (let hops = 0; cause >= 0 && hops < HOPS_MAX; hops++) {
     const kind = trace.cell(cause, 2) & 255;

@@ -8,11 +8,11 @@ import {
   guessKey,
   nextSending,
   wholeMs,
-  type SqueezedClient,
-  type SqueezedMessages,
-  type SqueezedMoments,
-  type SqueezedRun,
-} from "./squeezed.ts";
+  type DeltaClient,
+  type DeltaMessages,
+  type DeltaMoments,
+  type DeltaRun,
+} from "./delta-coded.ts";
 import { firstAfter } from "../model/state-at.ts";
 import { toTables } from "./tables.ts";
 
@@ -27,7 +27,7 @@ export const DATA_VERSION = 3;
  * data is the JSON's length in bytes (4, low byte first), the JSON, and the columns.
  */
 export function encodeModel(model: ReportModel | DiffModel): string {
-  const squeezed = "runs" in model ? { ...model, runs: model.runs.map(squeezeRun) } : squeezeRun(model);
+  const squeezed = "runs" in model ? { ...model, runs: model.runs.map(encodeRun) } : encodeRun(model);
   const tables = toTables(squeezed);
   const { rest, columns, bytes } = packColumns(tables.rest);
   const head = Buffer.from(JSON.stringify({ version: DATA_VERSION, columns, values: tables.values, rest }), "utf8");
@@ -48,10 +48,10 @@ interface MomentColumns {
 }
 
 /** Leaves out of a run's largest columns what others of them tell; {@link restoreRun} puts it back, to the last bit. */
-function squeezeRun(model: ReportModel): SqueezedRun {
+function encodeRun(model: ReportModel): DeltaRun {
   const { messages, points } = model;
   const writer = new MomentWriter(messages);
-  const squeezed = squeezeMessages(messages, writer);
+  const squeezed = encodeMessages(messages, writer);
   const { at, node: place, record, cause, words, texts, left } = points;
   const moments = writer.begin();
   for (let row = 0; row < at.length; row++) writer.write(moments, { at, place, record, cause }, row);
@@ -59,19 +59,17 @@ function squeezeRun(model: ReportModel): SqueezedRun {
     ...model,
     messages: squeezed,
     points: { words, record, texts, left, moments },
-    stamps: squeezeStamps(model),
-    clients: model.clients.map((client, lane) =>
-      squeezeClient(client, model.nodes.length + lane, { messages, writer }),
-    ),
-    acknowledged: squeezeAcknowledged(model),
+    stamps: encodeStamps(model),
+    clients: model.clients.map((client, lane) => encodeClient(client, model.nodes.length + lane, { messages, writer })),
+    acknowledged: encodeAcknowledged(model),
   };
 }
 
-function squeezeClient(
+function encodeClient(
   client: ClientLane,
   lane: number,
   { messages, writer }: { readonly messages: Messages; readonly writer: MomentWriter },
-): SqueezedClient {
+): DeltaClient {
   const { call, end, outcome, words, record, cause } = client.operations;
   const ends = writer.begin();
   const columns = { at: end, place: Array.from(end, () => lane), record, cause };
@@ -80,24 +78,24 @@ function squeezeClient(
   return { ...client, operations: { outcome, words, record, call: calls, ends } };
 }
 
-function squeezeStamps({ stamps, points }: ReportModel): SqueezedRun["stamps"] {
+function encodeStamps({ stamps, points }: ReportModel): DeltaRun["stamps"] {
   const { at, node, ms, counter, record, odd, epochMs } = stamps;
   const places = Array.from(record, (id) => firstAfter(points.record, id) - 1);
-  const isTold = places.every(
+  const isDerivable = places.every(
     (place, row) =>
       points.record[place] === record[row] && points.at[place] === at[row] && points.node[place] === node[row],
   );
-  if (!isTold) return stamps;
+  if (!isDerivable) return stamps;
   return { points: places, ms: Array.from(ms, (one, row) => one - wholeMs(at[row] as number)), counter, odd, epochMs };
 }
 
-function squeezeAcknowledged({ clients, acknowledged }: ReportModel): SqueezedRun["acknowledged"] {
+function encodeAcknowledged({ clients, acknowledged }: ReportModel): DeltaRun["acknowledged"] {
   let next = 0;
   const isIn = acknowledgedEnds(clients).map((end) => (end === acknowledged[next] ? (next++, 1) : 0));
   return next === acknowledged.length ? { isIn } : { at: acknowledged };
 }
 
-function squeezeMessages(messages: Messages, writer: MomentWriter): SqueezedMessages {
+function encodeMessages(messages: Messages, writer: MomentWriter): DeltaMessages {
   const { sent, took, from, to, type, fate, flags, record, cause } = messages;
   const moments = writer.begin();
   const columns = { at: sent, place: from, record, cause };
@@ -131,7 +129,7 @@ function squeezeMessages(messages: Messages, writer: MomentWriter): SqueezedMess
   };
 }
 
-type Writing = { readonly [Name in keyof SqueezedMoments]: number[] };
+type Writing = { readonly [Name in keyof DeltaMoments]: number[] };
 
 /** Finds for each moment the arrival it came from, among those of messages sent before it. */
 class MomentWriter {

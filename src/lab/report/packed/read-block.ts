@@ -7,14 +7,14 @@ import {
   guessKey,
   nextSending,
   wholeMs,
-  type SqueezedMoments,
-  type SqueezedRun,
-  type SqueezedStamps,
-} from "./squeezed.ts";
+  type DeltaMoments,
+  type DeltaRun,
+  type DeltaStamps,
+} from "./delta-coded.ts";
 import { fromTables, type Tabled } from "./tables.ts";
 
 /** A model as a block has it. */
-type Block = SqueezedRun | (Omit<DiffModel, "runs"> & { readonly runs: readonly [SqueezedRun, SqueezedRun] });
+type Block = DeltaRun | (Omit<DiffModel, "runs"> & { readonly runs: readonly [DeltaRun, DeltaRun] });
 
 /** The model in the bytes of a data block, once they are inflated. */
 export function readBlock(bytes: Uint8Array): ReportModel | DiffModel {
@@ -30,7 +30,7 @@ export function readBlock(bytes: Uint8Array): ReportModel | DiffModel {
 }
 
 /** Puts back what {@link squeezeRun} left out. */
-export function restoreRun(run: SqueezedRun): ReportModel {
+export function restoreRun(run: DeltaRun): ReportModel {
   const { fate, flags, record, links } = run.messages;
   const count = record.length;
   const took = new Float64Array(count);
@@ -90,7 +90,7 @@ export function restoreRun(run: SqueezedRun): ReportModel {
 }
 
 function restoreStamps(
-  { points, ms, counter, odd, epochMs }: SqueezedStamps,
+  { points, ms, counter, odd, epochMs }: DeltaStamps,
   { at, node, record }: Pick<Points, "at" | "node" | "record">,
 ): Stamps {
   const of = (column: Column): Float64Array => Float64Array.from(points, (place) => column[place] as number);
@@ -112,14 +112,14 @@ class MomentReader {
   readonly at: Float64Array;
   readonly place: Int32Array;
   readonly cause: Int32Array;
-  readonly #moments: SqueezedMoments;
+  readonly #moments: DeltaMoments;
   readonly #source: Source;
   #last = 0;
   #late = 0;
   #wait = 0;
   #step = 0;
 
-  constructor(moments: SqueezedMoments, count: number, source: Source) {
+  constructor(moments: DeltaMoments, count: number, source: Source) {
     this.#moments = moments;
     this.#source = source;
     this.at = new Float64Array(count);

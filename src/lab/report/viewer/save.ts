@@ -1,6 +1,6 @@
 import { shellWord } from "../../../trace/replay-line.ts";
 import { formatSeconds } from "../../../trace/units.ts";
-import { textTimelineOf } from "../exports/text-picture.ts";
+import { renderTextTimeline } from "../exports/text-picture.ts";
 import type { ReportModel } from "../model/model.ts";
 import { copy, write } from "./elements.ts";
 import { pictureOf } from "./save-picture.ts";
@@ -70,7 +70,7 @@ export class Save {
         this.#give(new Blob([windowLines(model, slice)], { type: "application/x-ndjson" }), `${span}.ndjson`);
         break;
       case "letters":
-        this.#give(new Blob([textTimelineOf(model, slice)], { type: "text/markdown" }), `${span}.md`);
+        this.#give(new Blob([renderTextTimeline(model, slice)], { type: "text/markdown" }), `${span}.md`);
     }
   }
 

@@ -61,7 +61,7 @@ class DetectorTruth implements CheckerFold {
    * Claims known to each node (row): the last claim of every member from its pings, and the node's own; see {@link
    * claimOf}.
    */
-  readonly #told: Float64Array;
+  readonly #reported: Float64Array;
   readonly rowReaders = [rowReader(PING, (head, row) => this.#onPing(head, row))];
 
   constructor(context: ClusterContext) {
@@ -70,7 +70,7 @@ class DetectorTruth implements CheckerFold {
     this.#claims = views.of(CLAIMS);
     this.#leases = views.of(LEASES);
     this.#world = views.of(WORLD);
-    this.#told = new Float64Array(cluster.size * cluster.size).fill(UNTOLD);
+    this.#reported = new Float64Array(cluster.size * cluster.size).fill(UNTOLD);
     this.#nodes = cluster.ids.map((_, member) => ({
       pair: "",
       pairSince: 0,
@@ -107,7 +107,7 @@ class DetectorTruth implements CheckerFold {
         // After a stop or a pause, the full time limit applies again.
         node.staleDue.cancel();
         if (record.value === "down") {
-          this.#told.fill(UNTOLD, member * cluster.size, (member + 1) * cluster.size);
+          this.#reported.fill(UNTOLD, member * cluster.size, (member + 1) * cluster.size);
           this.#notePair(member, node, record.time);
         } else if (record.value === "up" && node.pair !== "") this.#armPair(member, node, record.time);
         return;
@@ -116,7 +116,10 @@ class DetectorTruth implements CheckerFold {
         this.#armQuorum(member, record.time);
         return;
       case "role":
-        this.#told[member * cluster.size + member] = claimOf(intOf(record.fields["term"]), record.value === "leader");
+        this.#reported[member * cluster.size + member] = claimOf(
+          intOf(record.fields["term"]),
+          record.value === "leader",
+        );
         this.#notePair(member, node, record.time);
         if (record.value !== "leader") node.staleDue.cancel();
         return;
@@ -205,25 +208,25 @@ class DetectorTruth implements CheckerFold {
     const { cluster } = this.#context;
     if (from < 0 || typeof leads !== "boolean") return;
     const cell = member * cluster.size + from;
-    const known = this.#told[cell] as number;
+    const known = this.#reported[cell] as number;
     const claim = claimOf(term, leads);
     if (claim === known || termOf(claim) < termOf(known)) return;
-    this.#told[cell] = claim;
+    this.#reported[cell] = claim;
     if (leadsIn(known) || leads) this.#notePair(member, this.#nodes[member] as Watched, time);
   }
 
   #notePair(member: number, node: Watched, time: Micros): void {
     const { size } = this.#context.cluster;
-    const told = this.#told.subarray(member * size, (member + 1) * size);
+    const reported = this.#reported.subarray(member * size, (member + 1) * size);
     let first = -1;
     let last = -1;
     for (let other = 0; other < size; other++) {
-      const claim = told[other] as number;
+      const claim = reported[other] as number;
       if (!leadsIn(claim)) continue;
-      if (first < 0 || claim < (told[first] as number)) first = other;
-      if (last < 0 || claim >= (told[last] as number)) last = other;
+      if (first < 0 || claim < (reported[first] as number)) first = other;
+      if (last < 0 || claim >= (reported[last] as number)) last = other;
     }
-    const pair = first === last ? "" : `${this.#name(first, told)} and ${this.#name(last, told)}`;
+    const pair = first === last ? "" : `${this.#name(first, reported)} and ${this.#name(last, reported)}`;
     if (pair === node.pair) return;
     node.pair = pair;
     node.pairSince = time;
@@ -235,8 +238,8 @@ class DetectorTruth implements CheckerFold {
     node.pairDue.arm(time + this.#world.longest(member, 2 * this.#context.cluster.of(member).pollMs) + SLACK);
   }
 
-  #name(member: number, told: Float64Array): string {
-    return `${this.#context.cluster.id(member)} (term ${String(termOf(told[member] as number))})`;
+  #name(member: number, reported: Float64Array): string {
+    return `${this.#context.cluster.id(member)} (term ${String(termOf(reported[member] as number))})`;
   }
 
   #pairUnreported(member: number, due: Micros): void {

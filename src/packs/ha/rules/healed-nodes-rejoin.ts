@@ -2,7 +2,7 @@ import type { Micros, TraceRecord } from "../../../trace/record.ts";
 import { rowReader, type RecordPlace } from "../../../trace/rows.ts";
 import { formatSeconds } from "../../../trace/units.ts";
 import type { CheckerFold } from "../../../lab/checkers/checker.ts";
-import { livenessPremise } from "./leader-exists.ts";
+import { livenessPrecondition } from "./leader-exists.ts";
 import { canElect } from "../views/electable.ts";
 import { COMMIT } from "../views/layouts.ts";
 import { CLAIMS, GROUP, LOGS, WORLD, CLUSTER_TICKS } from "../views/views.ts";
@@ -23,7 +23,7 @@ export const healedNodesRejoin = defineClusterRule("healed-nodes-rejoin", {
   rule: "Within 5 s after the heal, every node is follower or leader, has caught up, and has a healthy coordinator.",
   takesBound: true,
   triggers: ["state:role", "state:coordinator", "point:raft.commit", "point:raft.config", "point:disk.lost"],
-  premises: livenessPremise,
+  premises: livenessPrecondition,
   create: (context) => new HealedNodesRejoin(context),
 });
 

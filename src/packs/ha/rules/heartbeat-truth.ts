@@ -105,14 +105,14 @@ class HeartbeatTruth implements CheckerFold {
     const isRight = age === -1 ? sure < 0 : age >= 0 && any >= 0 && age >= youngest && age <= oldest;
     if (isRight) return;
     const id = this.#context.cluster.id(peer);
-    const told = age === -1 ? "it never heard" : `${String(age)} ms since it heard`;
+    const reported = age === -1 ? "it never heard" : `${String(age)} ms since it heard`;
     const truth =
       any < 0 ? "no acknowledgement ever arrived" : `the last one arrived at ${formatSeconds(sure < 0 ? any : sure)}`;
     this.#context.violated({
       record: record.id,
       time: record.time,
       nodes: [record.node, id],
-      message: `${record.node} reports ${told} ${id} at ${formatSeconds(record.time)}, but ${truth}`,
+      message: `${record.node} reports ${reported} ${id} at ${formatSeconds(record.time)}, but ${truth}`,
       expected:
         any < 0
           ? "−1"

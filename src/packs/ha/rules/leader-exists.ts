@@ -9,12 +9,12 @@ import { CLAIMS, GROUP, LOGS, WORLD, CLUSTER_TICKS } from "../views/views.ts";
 import { defineClusterRule, needsElection, needsHaNode, type ClusterContext } from "../rule.ts";
 
 /** Why bounds on time cannot be asked of this run; `undefined` when they can. */
-export function livenessPremise(run: RunFacts, cluster: Cluster): string | undefined {
-  return needsHaNode(run, cluster) ?? needsElection(run, cluster) ?? networkPremise(run, cluster);
+export function livenessPrecondition(run: RunFacts, cluster: Cluster): string | undefined {
+  return needsHaNode(run, cluster) ?? needsElection(run, cluster) ?? networkPrecondition(run, cluster);
 }
 
 /** Why no bound holds on this run's network, without any fault; `undefined` when they do. */
-export function networkPremise({ network }: RunFacts, cluster: Cluster): string | undefined {
+export function networkPrecondition({ network }: RunFacts, cluster: Cluster): string | undefined {
   if (network === undefined) return undefined;
   const shortest =
     1_000 * Math.min(...cluster.settings.map((one) => Math.min(one.electionTimeoutMs - one.leaseMs, one.heartbeatMs)));
@@ -36,7 +36,7 @@ export const leaderExists = defineClusterRule("leader-exists", {
   takesBound: true,
   triggers: ["state:role", "point:raft.config", "point:disk.lost"],
   premises: (run, cluster) =>
-    livenessPremise(run, cluster) ?? (cluster.isWeighted ? "the voters have weights" : undefined),
+    livenessPrecondition(run, cluster) ?? (cluster.isWeighted ? "the voters have weights" : undefined),
   create: (context) => new LeaderExists(context),
 });
 

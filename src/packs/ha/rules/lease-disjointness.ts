@@ -1,13 +1,13 @@
 import type { StateRecord, TraceRecord } from "../../../trace/record.ts";
 import { formatSeconds } from "../../../trace/units.ts";
 import type { CheckerFold } from "../../../lab/checkers/checker.ts";
-import { LEASE_EXCUSE_TRIGGERS, LeaseExcuses } from "./lease-excuses.ts";
+import { LEASE_EXEMPTION_TRIGGERS, LeaseExemptions } from "./lease-exemptions.ts";
 import { intOf } from "../../../lab/checkers/views/fields.ts";
 import { LEASES } from "../views/views.ts";
 import { defineClusterRule, type ClusterContext, RAFT, DATABASE } from "../rule.ts";
 
 /** Why leases promise nothing in this run; `undefined` when they do. */
-export function leasePremise(_run: unknown, cluster: { readonly usesLeases: boolean }): string | undefined {
+export function leasePrecondition(_run: unknown, cluster: { readonly usesLeases: boolean }): string | undefined {
   return cluster.usesLeases ? undefined : "leases are off";
 }
 
@@ -17,24 +17,24 @@ export const leaseDisjointness = defineClusterRule("lease-disjointness", {
   title: "Leases never overlap",
   rule: "In true time the valid leases of two nodes never overlap, as long as clock rates stay within rho.",
   needs: [...RAFT, ...DATABASE],
-  triggers: ["state:lease", ...LEASE_EXCUSE_TRIGGERS],
-  premises: leasePremise,
+  triggers: ["state:lease", ...LEASE_EXEMPTION_TRIGGERS],
+  premises: leasePrecondition,
   create: (context) => new LeaseDisjointness(context),
 });
 
 class LeaseDisjointness implements CheckerFold {
   readonly #context: ClusterContext;
   readonly #leases;
-  readonly #excuses: LeaseExcuses;
+  readonly #exemptions: LeaseExemptions;
 
   constructor(context: ClusterContext) {
     this.#context = context;
     this.#leases = context.views.of(LEASES);
-    this.#excuses = new LeaseExcuses(context);
+    this.#exemptions = new LeaseExemptions(context);
   }
 
   on(record: TraceRecord): void {
-    this.#excuses.on(record);
+    this.#exemptions.on(record);
     if (record.kind !== "state") return;
     const member = this.#context.cluster.number(record.node);
     if (member < 0 || record.key !== "lease" || record.value !== "valid") return;

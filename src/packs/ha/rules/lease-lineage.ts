@@ -9,7 +9,7 @@ import type { ClusterContext } from "../rule.ts";
 export const LEASE_LINEAGE_TRIGGERS: readonly string[] = ["delivered:redis.request", "sent:redis.reply", "state:role"];
 
 /** Facts that a holder stored with its lease: epoch, end of its shared chain, and its identity. */
-interface Told {
+interface Reported {
   readonly epoch: number;
   readonly node: string;
   readonly txid: string;
@@ -28,9 +28,9 @@ export class LeaseLineage implements CheckerFold {
   readonly #context: ClusterContext;
   readonly #replication;
   /** Requests on their way to the store, by sender, session and number. */
-  readonly #asked = new Map<string, Told>();
+  readonly #asked = new Map<string, Reported>();
   /** By epoch, the last that the store took. */
-  readonly #told = new Map<number, Told>();
+  readonly #reported = new Map<number, Reported>();
 
   constructor(context: ClusterContext) {
     this.#context = context;
@@ -61,16 +61,16 @@ export class LeaseLineage implements CheckerFold {
 
   #onAnswer(record: SentRecord): void {
     const name = nameOf(record.to, record.message);
-    const told = this.#asked.get(name);
+    const reported = this.#asked.get(name);
     this.#asked.delete(name);
-    if (told !== undefined && record.message["value"] === 1) this.#told.set(told.epoch, told);
+    if (reported !== undefined && record.message["value"] === 1) this.#reported.set(reported.epoch, reported);
   }
 
   #onLeader(record: StateRecord): void {
     const member = this.#context.cluster.number(record.node);
     const term = intOf(record.fields["term"]);
-    const earlier = [...this.#told.keys()].filter((epoch) => epoch < term);
-    const last = this.#told.get(earlier.reduce((a, b) => Math.max(a, b), -Infinity));
+    const earlier = [...this.#reported.keys()].filter((epoch) => epoch < term);
+    const last = this.#reported.get(earlier.reduce((a, b) => Math.max(a, b), -Infinity));
     if (member < 0 || last === undefined) return;
     this.#context.judged();
     const shared = this.#replication.at({ txid: last.txid, checksum: last.checksum });

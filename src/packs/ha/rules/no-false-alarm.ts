@@ -1,7 +1,7 @@
 import type { FaultRecord, Micros, RecordId, StateRecord, TraceRecord } from "../../../trace/record.ts";
 import { formatSeconds } from "../../../trace/units.ts";
 import type { CheckerFold } from "../../../lab/checkers/checker.ts";
-import { livenessPremise } from "./leader-exists.ts";
+import { livenessPrecondition } from "./leader-exists.ts";
 import { disturbedBy } from "../../../lab/checkers/views/disturbances.ts";
 import { intOf, textOf } from "../../../lab/checkers/views/fields.ts";
 import { ShortCuts } from "../views/short-cuts.ts";
@@ -30,7 +30,7 @@ export const noFalseAlarm = defineClusterRule("no-false-alarm", {
     "state:coordinator",
     "state:isolates>*",
   ],
-  premises: livenessPremise,
+  premises: livenessPrecondition,
   create: (context) => new NoFalseAlarm(context),
 });
 

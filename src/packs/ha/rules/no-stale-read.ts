@@ -8,7 +8,7 @@ import {
   valueOf,
   type ClientCall,
 } from "../../../lab/checkers/history/client-calls.ts";
-import { watchClockRate } from "./lease-excuses.ts";
+import { watchClockRate } from "./lease-exemptions.ts";
 import { describeValue } from "../../../history/model.ts";
 import type { Value } from "../../../history/operation.ts";
 import { STORE_COMMIT, type StoreCommit } from "../views/layouts.ts";

@@ -2,7 +2,7 @@ import type { Micros } from "../../../trace/record.ts";
 import { rowReader, type RecordPlace } from "../../../trace/rows.ts";
 import { formatSeconds } from "../../../trace/units.ts";
 import type { CheckerFold } from "../../../lab/checkers/checker.ts";
-import { livenessPremise } from "./leader-exists.ts";
+import { livenessPrecondition } from "./leader-exists.ts";
 import type { VoterSide } from "../views/config-view.ts";
 import { APPEND, COMMIT } from "../views/layouts.ts";
 import { COMMITS, CONFIGS, CONTACTS, WORLD, CLUSTER_TICKS } from "../views/views.ts";
@@ -23,7 +23,7 @@ export const quorumCommits = defineClusterRule("quorum-commits", {
   rule: "While a leader and a quorum are connected and stable, at least one waiting entry is committed within 20·ET.",
   takesBound: true,
   triggers: ["state:role", "point:raft.append", "point:raft.commit", "point:raft.config"],
-  premises: livenessPremise,
+  premises: livenessPrecondition,
   create: (context) => new QuorumCommits(context),
 });
 

@@ -1,7 +1,7 @@
 import type { Micros, PointRecord, TraceRecord } from "../../../trace/record.ts";
 import { formatSeconds } from "../../../trace/units.ts";
 import type { CheckerFold } from "../../../lab/checkers/checker.ts";
-import { LEASE_EXCUSE_TRIGGERS, LeaseExcuses } from "./lease-excuses.ts";
+import { LEASE_EXEMPTION_TRIGGERS, LeaseExemptions } from "./lease-exemptions.ts";
 import { intOf } from "../../../lab/checkers/views/fields.ts";
 import { CLAIMS, LEASES, WORLD, CLUSTER_TICKS } from "../views/views.ts";
 import { defineClusterRule, type ClusterContext, DATABASE } from "../rule.ts";
@@ -27,7 +27,7 @@ export const singlePrimary = defineClusterRule("single-primary", {
   rule: "At every instant at most one node may write; without leases, two may for D_max = 2·ET + poll + fence latency after a split.",
   takesBound: true,
   needs: ["state:writable", ...DATABASE],
-  triggers: ["state:writable", "point:store.accept", ...LEASE_EXCUSE_TRIGGERS],
+  triggers: ["state:writable", "point:store.accept", ...LEASE_EXEMPTION_TRIGGERS],
   create: (context) => (context.cluster.usesLeases ? new Strict(context) : new Compat(context)),
 });
 
@@ -35,18 +35,18 @@ class Strict implements CheckerFold {
   readonly #context: ClusterContext;
   readonly #claims;
   readonly #leases;
-  readonly #excuses: LeaseExcuses;
+  readonly #exemptions: LeaseExemptions;
   #newest: Accepted | undefined;
 
   constructor(context: ClusterContext) {
     this.#context = context;
-    this.#excuses = new LeaseExcuses(context);
+    this.#exemptions = new LeaseExemptions(context);
     this.#claims = context.views.of(CLAIMS);
     this.#leases = context.views.of(LEASES);
   }
 
   on(record: TraceRecord): void {
-    this.#excuses.on(record);
+    this.#exemptions.on(record);
     const member = this.#context.cluster.number(record.node);
     if (member < 0) return;
     if (record.kind === "point" && record.name === "store.accept") this.#onAccept(member, record);

@@ -1,7 +1,7 @@
 import type { Micros, StateRecord, TraceRecord } from "../../../trace/record.ts";
 import { formatSeconds } from "../../../trace/units.ts";
 import type { CheckerFold } from "../../../lab/checkers/checker.ts";
-import { livenessPremise } from "./leader-exists.ts";
+import { livenessPrecondition } from "./leader-exists.ts";
 import { intOf } from "../../../lab/checkers/views/fields.ts";
 import { COMMITS, CONFIGS, GROUP, WORLD } from "../views/views.ts";
 import { defineClusterRule, type ClusterContext } from "../rule.ts";
@@ -29,7 +29,7 @@ export const stableLeadership = defineClusterRule("stable-leadership", {
   title: "A connected leader stays",
   rule: "No term changes while a quorum including the leader is connected and healthy, even with partially connected or rejoining nodes.",
   triggers: ["state:role", "state:health", "sent:raft.timeout-now"],
-  premises: livenessPremise,
+  premises: livenessPrecondition,
   create: (context) => new StableLeadership(context),
 });
 

@@ -2,7 +2,7 @@ import type { Micros, PointRecord, StateRecord, TraceRecord } from "../../../tra
 import { formatSeconds } from "../../../trace/units.ts";
 import type { CheckerFold } from "../../../lab/checkers/checker.ts";
 import { HALF_OPEN_TRIGGERS, HalfOpenEnds } from "../../breakers/rules/half-open-ends.ts";
-import { networkPremise } from "./leader-exists.ts";
+import { networkPrecondition } from "./leader-exists.ts";
 import { TransferCatchUp } from "./transfer-catch-up.ts";
 import { TRANSIENTS, type Stay, type Transient } from "./transients.ts";
 import type { Deadline } from "../../../lab/checkers/views/deadlines.ts";
@@ -43,7 +43,7 @@ export const transientStatesEnd = defineClusterRule("transient-states-end", {
     const halfOpen = new HalfOpenEnds(context);
     // Bounds of a group need one whose network is no worse than they allow for; a breaker's are its own node's.
     const { run, cluster } = context;
-    const isJudged = needsHaNode(run, cluster) === undefined && networkPremise(run, cluster) === undefined;
+    const isJudged = needsHaNode(run, cluster) === undefined && networkPrecondition(run, cluster) === undefined;
     const members = isJudged ? new MemberStates(context) : undefined;
     return {
       on(record) {

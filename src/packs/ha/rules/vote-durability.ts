@@ -8,7 +8,7 @@ import { LEADER_MESSAGE, REPLY_SENT, SYNC, type TermMessage } from "../views/lay
 import { defineClusterRule, type ClusterContext, RAFT } from "../rule.ts";
 
 /** A message that left. */
-interface Told extends RecordPlace {
+interface Reported extends RecordPlace {
   readonly peer: string;
   readonly message: Message;
 }
@@ -78,7 +78,7 @@ class VoteDurability implements CheckerFold {
     const member = this.#context.cluster.number(record.node);
     const voter = this.#voters[member];
     if (voter === undefined) return;
-    if (record.kind === "sent") this.#onSent(voter, toldOf(record, record.to, record.message));
+    if (record.kind === "sent") this.#onSent(voter, readReported(record, record.to, record.message));
     else if (record.kind === "delivered") ask(voter, record.from, intOf(record.message["term"]), record.time);
     else if (record.kind === "point" && record.name === "disk.lost") {
       if (record.fields["what"] === "wipe") this.#voters[member] = newVoter();
@@ -90,10 +90,10 @@ class VoteDurability implements CheckerFold {
   /** Nearly every message is of the term that its sender has shown already. */
   #onTerm(head: RowHead, message: TermMessage): void {
     const voter = this.#voters[head.member] as Voter;
-    if (message.term !== voter.term) this.#onSent(voter, toldOf(head, head.peer, message));
+    if (message.term !== voter.term) this.#onSent(voter, readReported(head, head.peer, message));
   }
 
-  #onSent(voter: Voter, record: Told): void {
+  #onSent(voter: Voter, record: Reported): void {
     const { type } = record.message;
     const term = intOf(record.message["term"]);
     if (term < 0 || type === "raft.pre-vote" || type === "raft.pre-vote-reply") return;
@@ -115,7 +115,7 @@ class VoteDurability implements CheckerFold {
     }
   }
 
-  #vote(voter: Voter, record: Told, term: number, candidate: string): void {
+  #vote(voter: Voter, record: Reported, term: number, candidate: string): void {
     const first = voter.votes.get(term);
     if (first === undefined) {
       voter.votes.set(term, { candidate, record: record.id, time: record.time });
@@ -136,7 +136,7 @@ class VoteDurability implements CheckerFold {
     });
   }
 
-  #needsSync(voter: Voter, record: Told, term: number): void {
+  #needsSync(voter: Voter, record: Reported, term: number): void {
     const asked = voter.asked.get(askedKey(record.peer, term));
     if (voter.syncs === 0 || asked === undefined || asked.syncs < voter.syncs) return;
     this.#context.violated({
@@ -150,7 +150,7 @@ class VoteDurability implements CheckerFold {
     });
   }
 
-  #wentBack(voter: Voter, record: Told, term: number): void {
+  #wentBack(voter: Voter, record: Reported, term: number): void {
     this.#context.judged();
     this.#context.violated({
       record: record.id,
@@ -165,7 +165,7 @@ class VoteDurability implements CheckerFold {
   }
 }
 
-function toldOf({ id, time, node }: RecordPlace, peer: string, message: Told["message"]): Told {
+function readReported({ id, time, node }: RecordPlace, peer: string, message: Reported["message"]): Reported {
   return { id, time, node, peer, message };
 }
 

@@ -69,29 +69,29 @@ export class Returns {
 
   /** ` X follows Y after D and is healthy after D.` for a few nodes, a summary for many; `""` for none. */
   text(): string {
-    const told = [...this.#nodes].filter(([, { after }]) => Object.keys(after).length > 0);
-    return told.length > 2 ? sentence(told) : told.map((one) => sentence([one])).join("");
+    const reported = [...this.#nodes].filter(([, { after }]) => Object.keys(after).length > 0);
+    return reported.length > 2 ? sentence(reported) : reported.map((one) => sentence([one])).join("");
   }
 }
 
 /** Sentence about the return of one node, or of several together. */
-function sentence(told: readonly (readonly [string, Return])[]): string {
-  const isOne = told.length === 1;
-  const leaders = [...new Set(told.map(([, { leader }]) => leader).filter((leader) => leader !== ""))];
+function sentence(reported: readonly (readonly [string, Return])[]): string {
+  const isOne = reported.length === 1;
+  const leaders = [...new Set(reported.map(([, { leader }]) => leader).filter((leader) => leader !== ""))];
   const words: Readonly<Record<Step, string>> = {
     follows: `${isOne ? "follows" : "follow"} ${list(leaders)}`,
     streams: `${isOne ? "is" : "are"} on the primary's chain`,
     healthy: `${isOne ? "is" : "are"} healthy`,
   };
   const parts = STEPS.flatMap((step) => {
-    const times = told.flatMap(([, { after }]) => after[step] ?? []);
+    const times = reported.flatMap(([, { after }]) => after[step] ?? []);
     if (times.length === 0) return [];
     const last = Math.max(...times);
     // Nothing takes `0.000 s`.
     const isAtOnce = isOne && step === "follows" && last < 500;
     return `${words[step]} ${isAtOnce ? "at once" : `${isOne ? "after" : "within"} ${formatSeconds(last)}`}`;
   });
-  return ` ${list(told.map(([node]) => node))} ${list(parts)}.`;
+  return ` ${list(reported.map(([node]) => node))} ${list(parts)}.`;
 }
 
 /** Final lines about nodes that follow no leader. A node that is down and was not restarted cannot have tried. */

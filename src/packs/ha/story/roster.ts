@@ -8,7 +8,7 @@ export interface NodeFacts {
   fence: string;
   isDown: boolean;
   /** True if it ever recorded its leader. */
-  tellsLeader: boolean;
+  reportsLeader: boolean;
 }
 
 const NOTHING = { role: "", leader: "", coordinator: "", fence: "" };
@@ -20,7 +20,7 @@ export class Roster {
   of(node: string): NodeFacts {
     let facts = this.#nodes.get(node);
     if (facts === undefined) {
-      facts = { ...NOTHING, term: -1, isDown: false, tellsLeader: false };
+      facts = { ...NOTHING, term: -1, isDown: false, reportsLeader: false };
       this.#nodes.set(node, facts);
     }
     return facts;

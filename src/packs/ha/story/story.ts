@@ -8,9 +8,9 @@ import type {
 } from "../../../trace/record.ts";
 import { formatDuration, formatSeconds } from "../../../trace/units.ts";
 import { list } from "../../../sim/faults/words.ts";
-import type { Chapter, Storyteller } from "../../../lab/pack/pack.ts";
-import type { Incident, Line, Thread } from "../../../lab/pack/thread.ts";
-import { ASIDE_TRIGGERS, Asides } from "./asides.ts";
+import type { Chapter, Narrator } from "../../../lab/pack/pack.ts";
+import type { Incident, Line, StoryLog } from "../../../lab/pack/story-log.ts";
+import { SIDE_EVENT_TRIGGERS, SideEvents } from "./side-events.ts";
 import { FirstWrites } from "./first-writes.ts";
 import { notBack, Returns } from "./returns.ts";
 import { Roster, type NodeFacts } from "./roster.ts";
@@ -34,40 +34,40 @@ const ELECTIONS_MAX = 8;
  * Tells of leaders: the old one's last write, its fence, the election, the first acknowledged write, the waiting time of
  * clients, and the recovery. A missing step gets a line, too.
  */
-export class LeaderStory implements Storyteller {
+export class LeaderStory implements Narrator {
   readonly triggers = [
     "state:role",
     "state:fence",
     "state:coordinator",
     "state:replica",
     "point:stale-leadership",
-    ...ASIDE_TRIGGERS,
+    ...SIDE_EVENT_TRIGGERS,
     "invoke:write",
     "complete:ok",
     "delivered:kv.reply",
   ];
-  readonly #thread: Thread;
+  readonly #log: StoryLog;
   readonly #roster = new Roster();
   readonly #outcomes: Outcome[] = [];
-  readonly #asides: Asides;
+  readonly #sideEvents: SideEvents;
   readonly #firstWrites = new FirstWrites();
   #elections = 0;
 
   /** @param lease  Time limit for a leader without a majority. */
-  constructor(thread: Thread, lease?: Micros) {
-    this.#thread = thread;
-    this.#asides = new Asides(thread, lease);
+  constructor(log: StoryLog, lease?: Micros) {
+    this.#log = log;
+    this.#sideEvents = new SideEvents(log, lease);
   }
 
   on(record: TraceRecord): void {
     switch (record.kind) {
       case "state":
         this.#state(record);
-        this.#asides.on(record);
+        this.#sideEvents.on(record);
         return;
       case "point":
         if (record.name === "stale-leadership") this.#detected(record);
-        else this.#asides.on(record);
+        else this.#sideEvents.on(record);
         return;
       case "invoke":
         this.#firstWrites.begun(record.id);
@@ -110,7 +110,7 @@ export class LeaderStory implements Storyteller {
   #whoIsBehind({ returns }: Outcome, leader: string, time: Micros): void {
     for (const [node, facts] of this.#roster) {
       // A node that never recorded its leader cannot be behind.
-      if (!facts.tellsLeader || (facts.role === "" && !facts.isDown)) continue;
+      if (!facts.reportsLeader || (facts.role === "" && !facts.isDown)) continue;
       const isHealthy = facts.coordinator === "healthy" || facts.coordinator === "";
       const follows = leader !== "" && facts.role === "follower" && facts.leader === leader ? leader : "";
       const isBehind = follows === "" || (returns.has(node) && !isHealthy);
@@ -122,7 +122,7 @@ export class LeaderStory implements Storyteller {
 
   #leaderlessLine(outcome: Outcome, time: Micros, id: number): void {
     if (outcome.leaderLost < 0 || this.#roster.leader() !== "") return;
-    this.#thread.say({ time, id }, `No leader was elected in ${formatSeconds(time - outcome.leaderLost)}.`);
+    this.#log.add({ time, id }, `No leader was elected in ${formatSeconds(time - outcome.leaderLost)}.`);
     outcome.leaderLost = -1;
   }
 
@@ -159,7 +159,7 @@ export class LeaderStory implements Storyteller {
     facts.role = record.value;
     facts.term = Number(record.fields["term"] ?? facts.term);
     facts.leader = String(record.fields["leader"] ?? "");
-    facts.tellsLeader ||= record.fields["leader"] !== undefined;
+    facts.reportsLeader ||= record.fields["leader"] !== undefined;
     const outcome = this.#current;
     if (record.value === "leader" && before !== "leader") this.#elected(record, facts, outcome);
     else if (before === "leader" && record.value !== "leader") this.#steppedDown(record, outcome);
@@ -179,9 +179,9 @@ export class LeaderStory implements Storyteller {
       for (const [node, other] of this.#roster)
         if (node !== record.node && other.role === "leader" && !other.isDown) outcome.returns.lost(node);
     }
-    if (outcome === undefined) this.#thread.say(record, text, { weight: 1 });
+    if (outcome === undefined) this.#log.add(record, text, { weight: 1 });
     else if (this.#elections++ < ELECTIONS_MAX)
-      this.#thread.say(record, text, { limit: this.#thread.limitOf("role=leader"), weight: 1 });
+      this.#log.add(record, text, { limit: this.#log.limitOf("role=leader"), weight: 1 });
     this.#firstWrites.await(record.node);
   }
 
@@ -194,14 +194,14 @@ export class LeaderStory implements Storyteller {
       if (fall.to !== "") return;
       fall.to = record.value;
       fall.line.text = fallText(record.node, fall);
-    } else if (this.#thread.room(`${record.node} falls`)) {
+    } else if (this.#log.room(`${record.node} falls`)) {
       this.#fall(outcome, record, { isFenced: false, to: record.value });
     }
   }
 
   #fall(outcome: Outcome, record: StateRecord, fall: { isFenced: boolean; to: string }): void {
-    const limit = fall.isFenced ? this.#thread.limitOf("fence=fenced") : this.#thread.limitOf(`role=${fall.to}`);
-    const line = this.#thread.say(record, fallText(record.node, fall), { limit, weight: 2 });
+    const limit = fall.isFenced ? this.#log.limitOf("fence=fenced") : this.#log.limitOf(`role=${fall.to}`);
+    const line = this.#log.add(record, fallText(record.node, fall), { limit, weight: 2 });
     outcome.falls.set(record.node, { ...fall, line });
   }
 
@@ -211,23 +211,23 @@ export class LeaderStory implements Storyteller {
     if (this.#current === undefined || this.#roster.of(record.node).role !== "leader") return;
     if (reason === "dual-leader" && record.fields["node"] !== record.node) return;
     const text = `${record.node} notices that it ${DETECTIONS[String(reason)] ?? String(reason)}.`;
-    this.#thread.sayFew(`${record.node} detects`, record, text, { weight: 3 });
+    this.#log.addFew(`${record.node} detects`, record, text, { weight: 3 });
   }
 
   #fenced(record: StateRecord): void {
     const outcome = this.#current;
     if (outcome === undefined) return;
     if (record.value === "failed") {
-      this.#thread.sayFew(`${record.node} fails`, record, `${record.node} could not be fenced.`);
+      this.#log.addFew(`${record.node} fails`, record, `${record.node} could not be fenced.`);
       return;
     }
     outcome.returns.lost(record.node);
     const fall = outcome.falls.get(record.node);
     if (fall === undefined) {
-      if (this.#thread.room(`${record.node} falls`)) this.#fall(outcome, record, { isFenced: true, to: "" });
+      if (this.#log.room(`${record.node} falls`)) this.#fall(outcome, record, { isFenced: true, to: "" });
     } else if (!fall.isFenced && outcome.incident.stoppedAt < 0) {
       // It stepped down a moment before its fence was verified: one fact, told at the fence.
-      this.#thread.takeBack(fall.line);
+      this.#log.takeBack(fall.line);
       this.#fall(outcome, record, { isFenced: true, to: fall.to });
     }
   }
@@ -249,7 +249,7 @@ export class LeaderStory implements Storyteller {
     const first = this.#firstWrites.ended(record);
     if (first === undefined || this.#current === undefined || this.#elections > ELECTIONS_MAX) return;
     const text = `${first.leader} acknowledges its first write. Clients had waited ${formatSeconds(first.waited)} for one.`;
-    this.#thread.say(record, text, { weight: 3 });
+    this.#log.add(record, text, { weight: 3 });
   }
 
   finish(endTime: Micros): Chapter {
@@ -261,15 +261,15 @@ export class LeaderStory implements Storyteller {
       incident.endLine.text += returns.text();
       const missing = returns
         .missing()
-        .filter((node) => this.#roster.of(node).tellsLeader && this.#roster.of(node).role !== "leader");
+        .filter((node) => this.#roster.of(node).reportsLeader && this.#roster.of(node).role !== "leader");
       if (missing.length === 0 || this.#roster.leader() === "") continue;
       const isDown = (node: string): boolean => this.#roster.of(node).isDown;
       for (const text of notBack(missing, isDown, endTime - incident.stoppedAt))
-        this.#thread.say(end, text, { since: -1 });
+        this.#log.add(end, text, { since: -1 });
     }
     const untold = this.#elections - ELECTIONS_MAX;
     if (untold > 0)
-      this.#thread.say(end, `${String(untold)} more elections by ${formatDuration(endTime)}.`, { since: -1 });
+      this.#log.add(end, `${String(untold)} more elections by ${formatDuration(endTime)}.`, { since: -1 });
     return {};
   }
 }

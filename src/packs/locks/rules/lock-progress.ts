@@ -43,11 +43,11 @@ export const lockProgress = defineChecker("lock-progress", {
     "state:link>*",
     "fault",
   ],
-  premises: lossPremise,
+  premises: lossPrecondition,
   create: (context) => new LockProgress(context),
 });
 
-function lossPremise({ network }: RunFacts): string | undefined {
+function lossPrecondition({ network }: RunFacts): string | undefined {
   if (network === undefined || network.lossPpm <= 20_000) return undefined;
   return `the network loses ${String(network.lossPpm / 10_000)} % of all messages by itself; bounds are stated for up to 2 %`;
 }

@@ -1,12 +1,12 @@
 import type { FaultContext } from "../../../sim/faults/fault.ts";
 import { orderNodes } from "../../../sim/faults/services.ts";
-import type { Telling } from "../../../sim/faults/words.ts";
+import type { FaultNarration } from "../../../sim/faults/words.ts";
 
 export const ofdFault = {
   family: "services",
   touches: "A registration that arrived at the OFD in this mode.",
   on: { program: "ofd" },
-  ends: ({ does }: Telling) => `${does("works", "work")} as before.`,
+  ends: ({ does }: FaultNarration) => `${does("works", "work")} as before.`,
 } as const;
 
 /** Puts the OFDs of a fault into a mode, and back at its end. */

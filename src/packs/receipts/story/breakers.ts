@@ -1,6 +1,6 @@
 import type { PointRecord, StateRecord } from "../../../trace/record.ts";
 
-interface Told {
+interface Reported {
   readonly failureThreshold: number;
   readonly successThreshold: number;
   /** States it went through, as `closed → open (5 failures)`. */
@@ -13,7 +13,7 @@ const CHANGES_MAX = 12;
 
 /** Describes the changes of circuit breakers, in words and as paths. */
 export class BreakerTale {
-  readonly #breakers = new Map<string, Told>();
+  readonly #breakers = new Map<string, Reported>();
 
   made({ node, fields }: PointRecord): void {
     const failureThreshold = Number(fields["failureThreshold"]);
@@ -30,27 +30,27 @@ export class BreakerTale {
 
   /** @returns a sentence, or `""`. */
   changed({ node, value, fields }: StateRecord): string {
-    const told = this.#breakers.get(node);
+    const reported = this.#breakers.get(node);
     const reason = String(fields["reason"]);
-    if (told === undefined || reason === "created") return "";
-    told.changes++;
-    if (told.changes > CHANGES_MAX) return "";
-    const { failureThreshold, successThreshold } = told;
+    if (reported === undefined || reason === "created") return "";
+    reported.changes++;
+    if (reported.changes > CHANGES_MAX) return "";
+    const { failureThreshold, successThreshold } = reported;
     switch (reason) {
       case "failures":
-        told.path += ` → open (${String(failureThreshold)} failures)`;
+        reported.path += ` → open (${String(failureThreshold)} failures)`;
         return `${node}'s breaker opens after ${String(failureThreshold)} failed calls in a row.`;
       case "recovery-timeout":
-        told.path += " → half-open";
+        reported.path += " → half-open";
         return `${node}'s breaker is half-open: the next call is a probe.`;
       case "probe-failed":
-        told.path += " → open (probe failed)";
+        reported.path += " → open (probe failed)";
         return `${node}'s breaker opens again: the probe failed.`;
       case "recovered":
-        told.path += ` → closed (${String(successThreshold)} successes)`;
+        reported.path += ` → closed (${String(successThreshold)} successes)`;
         return `${node}'s breaker closes after ${String(successThreshold)} successes.`;
       default:
-        told.path += ` → ${value} (by hand)`;
+        reported.path += ` → ${value} (by hand)`;
         return `${node}'s breaker is set ${value} by hand.`;
     }
   }

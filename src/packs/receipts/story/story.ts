@@ -1,8 +1,8 @@
 import type { Micros, PointRecord, RecordId, StateRecord, TraceRecord } from "../../../trace/record.ts";
 import { formatDuration } from "../../../trace/units.ts";
 import { list } from "../../../sim/faults/words.ts";
-import type { Chapter, Storyteller } from "../../../lab/pack/pack.ts";
-import { Thread, type Line } from "../../../lab/pack/thread.ts";
+import type { Chapter, Narrator } from "../../../lab/pack/pack.ts";
+import { StoryLog, type Line } from "../../../lab/pack/story-log.ts";
 import { BreakerTale } from "./breakers.ts";
 import { ReceiptCounts, summarize } from "./summary.ts";
 
@@ -22,7 +22,7 @@ interface Together {
  * Tells what became of receipts, from the records of OFD, buffers and adapters: who asked for syncs, who sent under which token, who
  * lost the lock, what the OFD refused, when a breaker opened and closed. Nothing is told of a run without receipts.
  */
-export class ReceiptStory implements Storyteller {
+export class ReceiptStory implements Narrator {
   readonly #hasOneBuffer: boolean;
   readonly triggers = [
     "point:receipt.create",
@@ -41,7 +41,7 @@ export class ReceiptStory implements Storyteller {
     "state:breaker*",
   ];
   /** A chapter of its own; the summary counts what it leaves out. */
-  readonly #thread = new Thread({ linesMax: 40, alikeMax: 4 });
+  readonly #log = new StoryLog({ linesMax: 40, alikeMax: 4 });
   readonly #breakers = new BreakerTale();
   readonly #counts = new ReceiptCounts();
   /** Manual syncs last asked for, by adapter. */
@@ -66,14 +66,14 @@ export class ReceiptStory implements Storyteller {
 
   #state(record: StateRecord): void {
     const text = record.key.startsWith("lock>") ? this.#lock(record) : this.#breakers.changed(record);
-    if (text !== "") this.#thread.say(record, text, { weight: record.key.startsWith("lock>") ? 0 : 1 });
+    if (text !== "") this.#log.add(record, text, { weight: record.key.startsWith("lock>") ? 0 : 1 });
   }
 
   #lock({ node, value, fields }: StateRecord): string {
     if (value === "held") this.#unreachable.delete(node);
     const reason = fields["reason"];
     if (value !== "free" || (reason !== "expired" && reason !== "taken")) return "";
-    if (!this.#thread.room(`${node} loses`)) return "";
+    if (!this.#log.room(`${node} loses`)) return "";
     return `${node} loses the lock: ${reason === "expired" ? "it could not be extended in time" : "its server gave it to somebody else"}.`;
   }
 
@@ -98,7 +98,7 @@ export class ReceiptStory implements Storyteller {
         return;
       case "ofd.replay":
         counts.replays++;
-        this.#thread.sayFew(
+        this.#log.addFew(
           "replay",
           record,
           `The OFD has ${String(fields["key"])} already and gives ${String(fields["by"])} its first answer again.`,
@@ -117,16 +117,16 @@ export class ReceiptStory implements Storyteller {
       case "sync.dead":
         counts.dead.add(String(fields["id"]));
         this.#lastGivenUp = { time: record.time, id: record.id };
-        this.#thread.sayFew(
+        this.#log.addFew(
           "dead",
           record,
           `${node} gives ${String(fields["id"])} up after ${String(fields["retries"])} attempts.`,
         );
         return;
       case "lock.unavailable":
-        if (this.#unreachable.has(node) || !this.#thread.room(`${node} unreachable`)) return;
+        if (this.#unreachable.has(node) || !this.#log.room(`${node} unreachable`)) return;
         this.#unreachable.add(node);
-        this.#thread.say(record, `${node} cannot ask Redis for the lock, so it sends nothing.`, { weight: 2 });
+        this.#log.add(record, `${node} cannot ask Redis for the lock, so it sends nothing.`, { weight: 2 });
         return;
       case "breaker.config":
         this.#breakers.made(record);
@@ -144,10 +144,10 @@ export class ReceiptStory implements Storyteller {
     const isNewer = BigInt(String(fencing)) >= BigInt(this.#sender.split(" ")[1] ?? "0");
     if (!isNewer || sender === this.#sender) return;
     this.#sender = sender;
-    if (!isOther || !this.#thread.room(`${String(by)} sends`)) return;
+    if (!isOther || !this.#log.room(`${String(by)} sends`)) return;
     const left = this.#waitingFor(String(by), String(key));
     const waiting = left === 1 ? "the one receipt that waits" : `the ${String(left)} receipts that wait`;
-    this.#thread.say(
+    this.#log.add(
       record,
       `${String(by)} holds the lock and sends ${waiting}, from ${String(key)} on (token ${tokenText(fencing)}).`,
       { weight: 1 },
@@ -181,7 +181,7 @@ export class ReceiptStory implements Storyteller {
     const { key, by, reason, fencing, largest } = record.fields;
     if (reason !== "OFD_STALE_TOKEN") return;
     this.#counts.staleRefusals++;
-    this.#thread.sayFew(
+    this.#log.addFew(
       "stale",
       record,
       `The OFD refuses ${String(key)} from ${String(by)}: its token ${tokenText(fencing)} is smaller than ${tokenText(largest)}.`,
@@ -193,7 +193,7 @@ export class ReceiptStory implements Storyteller {
     this.#counts.manualSyncs++;
     let together = this.#together;
     if (together === undefined || time - together.line.time > TOGETHER) {
-      const line = this.#thread.say(record, "", { weight: 2 });
+      const line = this.#log.add(record, "", { weight: 2 });
       this.#together = together = { line, nodes: [], skipped: 0, result: "" };
     }
     together.nodes.push(node);
@@ -229,8 +229,8 @@ export class ReceiptStory implements Storyteller {
         ? `The OFD has ${hasText(accepted.size, lacking)}.`
         : `${String(missing.length)} of ${String(created.size)} receipts never reached the OFD in ${formatDuration(endTime)}: ${list(missing)}.`;
     const last = lacking.length === 0 ? this.#lastAccept : this.#lastGivenUp;
-    this.#thread.say(missing.length === 0 ? last : { time: endTime, id: -1 }, text);
-    return { story: this.#thread.lines(), summary: summarize(this.#counts, this.#breakers.paths()) };
+    this.#log.add(missing.length === 0 ? last : { time: endTime, id: -1 }, text);
+    return { story: this.#log.lines(), summary: summarize(this.#counts, this.#breakers.paths()) };
   }
 }
 

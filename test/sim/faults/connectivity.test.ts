@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { hearingOf, type Hearing } from "../../../src/sim/faults/hearing.ts";
+import { describeConnectivity, type Connectivity } from "../../../src/sim/faults/connectivity.ts";
 import { faultSchema } from "./built-in.ts";
 
 const NODES = ["n1", "n2", "n3", "n4", "n5"].map((id) => ({ id, program: "ha-node" }));
 
-function hearing(fault: object, nodes = NODES): Hearing | undefined {
-  return hearingOf(faultSchema.parse({ kind: "partition", at: "1s", ...fault }), nodes);
+function hearing(fault: object, nodes = NODES): Connectivity | undefined {
+  return describeConnectivity(faultSchema.parse({ kind: "partition", at: "1s", ...fault }), nodes);
 }
 
 /** Rows as text, without names. */

@@ -16,9 +16,9 @@ const SINGLE_SHAPES: Readonly<Record<string, string>> = {
  * Limits an effect to the node that a plan names, instead of a role. Faults of nodes act on it, faults of links on
  * all its links, and partitions separate it from the others. Effects without a node stay unchanged.
  */
-export function aimed(effect: Effect, target: string): Effect {
+export function retarget(effect: Effect, target: string): Effect {
   const { shape, links, both: _, ...rest } = effect;
-  if (typeof shape === "object" && shape !== null) return { ...effect, shape: aimed(shape as Effect, target) };
+  if (typeof shape === "object" && shape !== null) return { ...effect, shape: retarget(shape as Effect, target) };
   if (typeof shape === "string") return { shape: SINGLE_SHAPES[shape] ?? "isolate", node: target };
   if (links !== undefined) return { ...rest, node: target };
   if (effect["node"] !== undefined) return { ...effect, node: target };

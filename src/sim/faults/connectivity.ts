@@ -1,6 +1,6 @@
 import { Rng } from "../kernel/rng.ts";
-import { kindOf, type FaultSpec, faultSchemaOf, knownFaultKinds } from "./registry.ts";
-import { formatHearing, hearingMatrix } from "./shapes.ts";
+import { findKind, type FaultSpec, createFaultSchema, knownFaultKinds } from "./registry.ts";
+import { formatConnectivity, connectivityMatrix } from "./shapes.ts";
 import { resolveTargets, type NodeId, type TargetNode, type TargetWorld } from "./targets.ts";
 
 /** A node for an example: its name, and the program it runs. */
@@ -10,7 +10,7 @@ export interface ExampleNode {
 }
 
 /** Connections that work during a partition. */
-export interface Hearing {
+export interface Connectivity {
   /** One line a listener, `x` where it hears the speaker of the column. */
   readonly matrix: string;
   /** Nodes for each role, as an example. In a run, roles are resolved when the fault starts. */
@@ -23,20 +23,20 @@ export interface Hearing {
  *
  * @returns `undefined` for faults that are no partition, and for shapes that need more nodes.
  */
-export function hearingOf(fault: FaultSpec, nodes: readonly ExampleNode[]): Hearing | undefined {
-  const shape = kindOf(fault).cuts?.(fault);
+export function describeConnectivity(fault: FaultSpec, nodes: readonly ExampleNode[]): Connectivity | undefined {
+  const shape = findKind(fault).cuts?.(fault);
   if (shape === undefined) return undefined;
   const targets = resolveTargets(shape.groups, exampleWorld(nodes), new Rng("example").stream("faults"));
   if (targets === undefined) return undefined;
   const ids = nodes.map(({ id }) => id);
-  const matrix = hearingMatrix({ ...shape, groups: targets.groups }, ids);
-  return { matrix: formatHearing(matrix, ids), roles: targets.roles };
+  const matrix = connectivityMatrix({ ...shape, groups: targets.groups }, ids);
+  return { matrix: formatConnectivity(matrix, ids), roles: targets.roles };
 }
 
 /** The matrix of a fault as it is written, in a cluster of n1 … n5; for the reference. */
-export function exampleHearing(written: unknown): string | undefined {
+export function exampleConnectivity(written: unknown): string | undefined {
   const nodes = ["n1", "n2", "n3", "n4", "n5"].map((id) => ({ id, program: "" }));
-  return hearingOf(faultSchemaOf(knownFaultKinds()).parse(written), nodes)?.matrix;
+  return describeConnectivity(createFaultSchema(knownFaultKinds()).parse(written), nodes)?.matrix;
 }
 
 function exampleWorld(nodes: readonly ExampleNode[]): TargetWorld {

@@ -1,10 +1,10 @@
-import type { Part } from "../../lab/explore/sweep/tally.ts";
-import type { UnitJob } from "./sweep-order.ts";
+import type { BatchResult } from "../../lab/explore/sweep/statistics.ts";
+import type { BatchJob } from "./sweep-order.ts";
 
 /** State of a unit. If its worker vanishes, the unit returns to the queue after a while. */
-export type UnitState = "waiting" | "active" | "done" | "failed" | "absent";
+export type BatchState = "waiting" | "active" | "done" | "failed" | "absent";
 
-export type UnitOutcome = { readonly part: Part } | { readonly failure: string };
+export type BatchOutcome = { readonly part: BatchResult } | { readonly failure: string };
 
 /** Events of a queue. They may be lost. */
 export type QueueEvent =
@@ -15,12 +15,12 @@ export type QueueEvent =
   | { readonly type: "back" };
 
 /** The side of a queue on which a sweep stands. */
-export interface UnitQueue {
+export interface BatchQueue {
   /** Puts a unit on the queue; nothing happens when it is there already, in whatever state. */
-  add(id: string, job: UnitJob): Promise<void>;
-  stateOf(id: string): Promise<UnitState>;
+  add(id: string, job: BatchJob): Promise<void>;
+  stateOf(id: string): Promise<BatchState>;
   /** @returns `undefined` while it has not ended. */
-  outcomeOf(id: string): Promise<UnitOutcome | undefined>;
+  outcomeOf(id: string): Promise<BatchOutcome | undefined>;
   /** Removes a unit and its outcome from the queue, unless a worker runs it. */
   remove(id: string): Promise<void>;
   /** Removes all units of a sweep from the queue, except those in progress. */
@@ -29,15 +29,15 @@ export interface UnitQueue {
   close(): Promise<void>;
 }
 
-export type UnitAnswer =
-  | { readonly part: Part }
+export type BatchAnswer =
+  | { readonly part: BatchResult }
   /** It ends before the unit does: another shall have it. */
   | { readonly returned: true }
   /** It must not run it, for this reason: others may. */
   | { readonly refused: string };
 
 /** The side of a queue on which a worker stands. It takes units until it is closed. */
-export interface UnitServer {
+export interface BatchServer {
   /** Takes no further unit, waits for those that were taken to be answered, and leaves. @returns whether the queue heard of it. */
   close(): Promise<boolean>;
 }

@@ -1,29 +1,29 @@
 import type { Draft } from "../pack/incident.ts";
 import { knownPacks } from "../catalog/catalog.ts";
 import type { Scenario } from "../scenario/model.ts";
-import { drawnKind } from "./drawn-kinds.ts";
+import { findGeneratedKind } from "./generated-kinds.ts";
 import { resolveNodes } from "../scenario/nodes.ts";
 
 /** Nodes whose memory and clock a whole group relies on, and those that rely on them. */
-export interface Spared {
+export interface ExcludedNodes {
   readonly stores: readonly string[];
   readonly members: readonly string[];
 }
 
 /** Nodes that may not forget, as the packs know them. */
-export function storesOf(scenario: Scenario): readonly string[] {
+export function findStores(scenario: Scenario): readonly string[] {
   return knownPacks().flatMap(({ draws }) => draws?.stores?.(scenario) ?? []);
 }
 
-export function sparedOf(scenario: Scenario): Spared {
-  const stores = storesOf(scenario);
+export function findExcludedNodes(scenario: Scenario): ExcludedNodes {
+  const stores = findStores(scenario);
   return { stores, members: resolveNodes(scenario).memberIds.filter((id) => !stores.includes(id)) };
 }
 
 /** Removes spared nodes from those that the fault's roles may mean; `undefined` if no target remains. */
-export function sparing(draft: Draft, { stores, members }: Spared): Draft | undefined {
+export function sparing(draft: Draft, { stores, members }: ExcludedNodes): Draft | undefined {
   if (stores.length === 0) return draft;
-  if (drawnKind(draft.kind)?.breaksPromises !== true) return draft;
+  if (findGeneratedKind(draft.kind)?.breaksPromises !== true) return draft;
   const { node, nodes } = draft;
   const meant = (role: unknown): readonly string[] => {
     if (role === "all") return members;

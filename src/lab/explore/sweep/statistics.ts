@@ -3,13 +3,13 @@ import { byCodeUnit } from "../../../trace/plain.ts";
 import type { Outcome, RunResult } from "../../../trace/result.ts";
 import type { VerdictKind } from "../../../trace/verdict.ts";
 import { writtenExpect, type Failure } from "../failure.ts";
-import type { Place, Span } from "./plan.ts";
+import type { RunNumber, RunRange } from "./plan.ts";
 
 type Counts = Readonly<Record<string, number>>;
 type Rows = Readonly<Record<string, Counts>>;
 
 /** Sums over many runs of one scenario. The order of the runs does not matter. */
-export interface Tally {
+export interface RunStatistics {
   readonly runs: number;
   readonly outcomes: Counts;
   /** Sums of the runs' own counts. */
@@ -31,24 +31,24 @@ export interface Tally {
 /** Statistics and failures of any runs, as plain data. */
 export interface Outcomes {
   /** By the scenario's place in the plan. */
-  readonly tallies: Readonly<Record<number, Tally>>;
+  readonly tallies: Readonly<Record<number, RunStatistics>>;
   /** In order of places. */
   readonly failures: readonly Failure[];
 }
 
 /** A range of runs with its statistics: a unit, or its finished part. */
-export interface Part extends Span, Outcomes {}
+export interface BatchResult extends RunRange, Outcomes {}
 
 /** Adds up any number of outcomes, in any order. */
-export function sumOf(all: readonly Outcomes[]): Outcomes {
-  const tallies: Record<number, Tally> = {};
+export function sumOutcomes(all: readonly Outcomes[]): Outcomes {
+  const tallies: Record<number, RunStatistics> = {};
   for (const one of all)
     for (const [scenario, tally] of Object.entries(one.tallies))
-      tallies[Number(scenario)] = addTallies(tallies[Number(scenario)] ?? EMPTY_TALLY, tally);
+      tallies[Number(scenario)] = addStatistics(tallies[Number(scenario)] ?? EMPTY_STATISTICS, tally);
   return { tallies, failures: all.flatMap(({ failures }) => failures).sort((a, b) => a.place - b.place) };
 }
 
-export const EMPTY_TALLY: Tally = {
+export const EMPTY_STATISTICS: RunStatistics = {
   runs: 0,
   outcomes: {},
   counts: {},
@@ -62,7 +62,7 @@ export const EMPTY_TALLY: Tally = {
 
 /** Facts of one run to count. */
 interface CountedRun {
-  readonly place: Place;
+  readonly place: RunNumber;
   readonly result: RunResult;
   /** Probes, and whether each happened. */
   readonly probes: Readonly<Record<string, boolean>>;
@@ -72,7 +72,7 @@ interface CountedRun {
   readonly written?: ReadonlySet<string> | undefined;
 }
 
-export function tallyOf({ place, result, probes, sometimes = {}, written }: CountedRun): Tally {
+export function countRun({ place, result, probes, sometimes = {}, written }: CountedRun): RunStatistics {
   const [a, b] = hashText(`${String(place)} ${result.digest}`);
   let faults: Rows = {};
   for (const fault of result.faults) {
@@ -113,12 +113,12 @@ const NO_VERDICT: Readonly<Record<VerdictKind, number>> = {
 };
 
 /** Rows of a tally by name. */
-export function rowsOf<Row>(rows: Readonly<Record<string, Row>>): [string, Row][] {
+export function sortRows<Row>(rows: Readonly<Record<string, Row>>): [string, Row][] {
   return Object.entries(rows).sort(([a], [b]) => byCodeUnit(a, b));
 }
 
 /** Both together. Associative and commutative. */
-export function addTallies(a: Tally, b: Tally): Tally {
+export function addStatistics(a: RunStatistics, b: RunStatistics): RunStatistics {
   return {
     runs: a.runs + b.runs,
     outcomes: addCounts(a.outcomes, b.outcomes),

@@ -2,11 +2,11 @@ import type { RunResult } from "../../../trace/result.ts";
 import { runScenario } from "../../run/run-scenario.ts";
 import { asNonDeterministic } from "../../run/verify.ts";
 import type { LoadedScenario } from "../../scenario/model.ts";
-import { drawnAnew, undrawn } from "../../plan/drawn.ts";
-import { failureOf, fingerprintOf } from "../failure.ts";
-import { Places, type Place, type Span, type SweepPlan } from "./plan.ts";
+import { regeneratePlan, undrawn } from "../../plan/generate-plan.ts";
+import { createFailure, fingerprintOf } from "../failure.ts";
+import { RunIndex, type RunNumber, type RunRange, type SweepPlan } from "./plan.ts";
 import { lineProbes, ownProbes, ProbeSet } from "./probes.ts";
-import { sumOf, tallyOf, type Outcomes, type Part } from "./tally.ts";
+import { sumOutcomes, countRun, type Outcomes, type BatchResult } from "./statistics.ts";
 
 /** Plan and scenarios of a sweep, in the process that runs them. */
 export interface SweepSource {
@@ -15,16 +15,16 @@ export interface SweepSource {
   readonly scenarios: readonly LoadedScenario[];
 }
 
-interface UnitOptions {
+interface BatchOptions {
   /** Ends the unit before its next run; the run under way is given up. */
   readonly signal?: AbortSignal;
-  onStart?(place: Place): void;
+  onStart?(place: RunNumber): void;
   onRun?(run: RunEvent): void;
 }
 
 /** A run of a sweep has ended. */
 export interface RunEvent {
-  readonly place: Place;
+  readonly place: RunNumber;
   readonly exitCode: number;
   /** First failed item: a checker or an expectation; `""` for a passing run. */
   readonly what: string;
@@ -37,21 +37,21 @@ export interface RunEvent {
 const STRICT_EVERY = 50;
 
 /** Runs a unit. @returns what was done of it: all, unless the signal came. */
-export async function runUnit(source: SweepSource, unit: Span, options: UnitOptions = {}): Promise<Part> {
-  const places = new Places(source.plan);
+export async function runBatch(source: SweepSource, unit: RunRange, options: BatchOptions = {}): Promise<BatchResult> {
+  const places = new RunIndex(source.plan);
   const signal = options.signal ?? new AbortController().signal;
   const outcomes: Outcomes[] = [];
   let place = unit.from;
   for (; place < unit.to && !signal.aborted; place++) {
     options.onStart?.(place);
-    const scenario = places.scenarioOf(place);
+    const scenario = places.resolveScenario(place);
     const seed = places.seedOf(place);
-    const loaded = await scenarioOf(source, scenario, seed);
+    const loaded = await resolveScenario(source, scenario, seed);
     const run = await runSeed(loaded, { seed, strict: place % STRICT_EVERY === 0, signal });
     if (run === undefined) break;
     const { result, probes, fingerprint } = run;
-    const failures = fingerprint === undefined ? [] : [failureOf(place, result, fingerprint)];
-    const tally = tallyOf({
+    const failures = fingerprint === undefined ? [] : [createFailure(place, result, fingerprint)];
+    const tally = countRun({
       place,
       result,
       probes: probes.happened(),
@@ -61,14 +61,14 @@ export async function runUnit(source: SweepSource, unit: Span, options: UnitOpti
     outcomes.push({ tallies: { [scenario]: tally }, failures });
     options.onRun?.({ place, exitCode: result.exitCode, what: failures[0]?.what[0] ?? "" });
   }
-  return { from: unit.from, to: place, ...sumOf(outcomes) };
+  return { from: unit.from, to: place, ...sumOutcomes(outcomes) };
 }
 
 /** The scenario a seed of a sweep runs. */
-export async function scenarioOf(source: SweepSource, index: number, seed: string): Promise<LoadedScenario> {
+export async function resolveScenario(source: SweepSource, index: number, seed: string): Promise<LoadedScenario> {
   const loaded = source.scenarios[index];
   if (loaded === undefined) throw new RangeError(`The sweep has no scenario ${String(index)}.`);
-  return isDrawn(source, loaded) ? drawnAnew(loaded, seed) : undrawn(loaded);
+  return isDrawn(source, loaded) ? regeneratePlan(loaded, seed) : undrawn(loaded);
 }
 
 function isDrawn({ plan: { plans } }: SweepSource, { scenario }: LoadedScenario): boolean {

@@ -1,4 +1,4 @@
-import type { ToldFault } from "../../sim/faults/words.ts";
+import type { RecordedFault } from "../../sim/faults/words.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
 import type { StoryLine } from "../../trace/result.ts";
 import { formatSeconds } from "../../trace/units.ts";
@@ -16,7 +16,7 @@ export interface Line {
 
 /** A fault of the run. */
 export interface Incident {
-  readonly fault: ToldFault;
+  readonly fault: RecordedFault;
   readonly startedAt: Micros;
   /** −1 while it lasts. */
   stoppedAt: Micros;
@@ -31,10 +31,10 @@ interface Moment {
 }
 
 /** Lines of a story, and the faults that they follow from. */
-export class Thread {
+export class StoryLog {
   readonly incidents: Incident[] = [];
   readonly #lines: Line[] = [];
-  readonly #told = new Map<string, number>();
+  readonly #counts = new Map<string, number>();
   readonly #limits: ReadonlyMap<string, Micros>;
   readonly #linesMax: number;
   readonly #alikeMax: number;
@@ -60,7 +60,7 @@ export class Thread {
   }
 
   /** @param options.since  Default: the time since the start of the current fault, while it lasts. */
-  say(
+  add(
     { time, id }: Moment,
     text: string,
     options: { readonly limit?: string; readonly since?: Micros; readonly weight?: number } = {},
@@ -74,8 +74,8 @@ export class Thread {
   }
 
   /** Says only the first few lines about one thing. */
-  sayFew(what: string, record: Moment, text: string, options?: Parameters<Thread["say"]>[2]): Line | undefined {
-    return this.room(what) ? this.say(record, text, options) : undefined;
+  addFew(what: string, record: Moment, text: string, options?: Parameters<StoryLog["add"]>[2]): Line | undefined {
+    return this.room(what) ? this.add(record, text, options) : undefined;
   }
 
   takeBack(line: Line): void {
@@ -84,8 +84,8 @@ export class Thread {
 
   /** True for the first few lines about one thing. The rest are not told. */
   room(what: string): boolean {
-    const told = this.#told.get(what) ?? 0;
-    this.#told.set(what, told + 1);
+    const told = this.#counts.get(what) ?? 0;
+    this.#counts.set(what, told + 1);
     return told < this.#alikeMax;
   }
 

@@ -6,7 +6,7 @@ import { firstAfter } from "../model/state-at.ts";
  * Moments told by what they came from. Most of what happens at a node happens when a message arrives there: its time, its node and
  * its cause are then those of the arrival, and one small number says which.
  */
-export interface SqueezedMoments {
+export interface DeltaMoments {
   /** 0: nothing arrived. Else the place of an arrival in their order, minus that of the one told before, zigzag, plus 1. */
   readonly arrival: Column;
   /** 0: at once. 1: as long after that arrival as the last that came of it later. 2: as {@link wait} says. One a row with an arrival. */
@@ -20,8 +20,8 @@ export interface SqueezedMoments {
 }
 
 /** Messages without what their causes tell. */
-export interface SqueezedMessages extends Pick<Messages, "fate" | "flags" | "record"> {
-  readonly moments: SqueezedMoments;
+export interface DeltaMessages extends Pick<Messages, "fate" | "flags" | "record"> {
+  readonly moments: DeltaMoments;
   /** Link by link, in the order in which they are first used: one link's are like each other. */
   readonly took: Column;
   /** Number of messages on each of those links. */
@@ -32,23 +32,23 @@ export interface SqueezedMessages extends Pick<Messages, "fate" | "flags" | "rec
   readonly type: Column;
 }
 
-export interface SqueezedPoints extends Pick<Points, "words" | "record" | "texts" | "left"> {
-  readonly moments: SqueezedMoments;
+export interface DeltaPoints extends Pick<Points, "words" | "record" | "texts" | "left"> {
+  readonly moments: DeltaMoments;
 }
 
 /** Operations without what messages tell: when one began, and the message that ended it. */
-export interface SqueezedOperations extends Pick<Operations, "outcome" | "words" | "record"> {
+export interface DeltaOperations extends Pick<Operations, "outcome" | "words" | "record"> {
   /** Since the first message that was sent after it. */
   readonly call: Column;
-  readonly ends: SqueezedMoments;
+  readonly ends: DeltaMoments;
 }
 
-export interface SqueezedClient extends Omit<ClientLane, "operations"> {
-  readonly operations: SqueezedOperations;
+export interface DeltaClient extends Omit<ClientLane, "operations"> {
+  readonly operations: DeltaOperations;
 }
 
 /** Stamps of clocks by the points at which they were given out. */
-export interface SqueezedStamps extends Pick<Stamps, "counter" | "odd" | "epochMs"> {
+export interface DeltaStamps extends Pick<Stamps, "counter" | "odd" | "epochMs"> {
   /** Places among the points. */
   readonly points: Column;
   /** Minus the whole ms of their moments. */
@@ -56,12 +56,12 @@ export interface SqueezedStamps extends Pick<Stamps, "counter" | "odd" | "epochM
 }
 
 /** A run as a page stores it. */
-export type SqueezedRun = Omit<ReportModel, "messages" | "points" | "stamps" | "clients" | "acknowledged"> & {
-  readonly messages: SqueezedMessages;
-  readonly points: SqueezedPoints;
+export type DeltaRun = Omit<ReportModel, "messages" | "points" | "stamps" | "clients" | "acknowledged"> & {
+  readonly messages: DeltaMessages;
+  readonly points: DeltaPoints;
   /** As they were where a point of theirs is not in the page. */
-  readonly stamps: Stamps | SqueezedStamps;
-  readonly clients: readonly SqueezedClient[];
+  readonly stamps: Stamps | DeltaStamps;
+  readonly clients: readonly DeltaClient[];
   /** For each acknowledged operation, in order of its end, whether it is in the column; the column itself where they do not tell it. */
   readonly acknowledged: { readonly isIn?: Column; readonly at?: Column };
 };

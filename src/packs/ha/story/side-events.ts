@@ -2,10 +2,10 @@ import type { Fields } from "../../../trace/plain.ts";
 import type { Micros, PointRecord, StateRecord } from "../../../trace/record.ts";
 import { formatSeconds } from "../../../trace/units.ts";
 import { formatCount } from "../../../lab/report/words.ts";
-import type { Thread } from "../../../lab/pack/thread.ts";
+import type { StoryLog } from "../../../lab/pack/story-log.ts";
 
-/** The records {@link Asides} lives by. */
-export const ASIDE_TRIGGERS: readonly string[] = [
+/** The records {@link SideEvents} lives by. */
+export const SIDE_EVENT_TRIGGERS: readonly string[] = [
   "state:health",
   "state:writable",
   "state:process",
@@ -33,8 +33,8 @@ const SICK: Readonly<Record<string, string>> = {
 };
 
 /** Events beside the elections: bad health, handovers, delayed promotions, double writers, lost data. */
-export class Asides {
-  readonly #thread: Thread;
+export class SideEvents {
+  readonly #log: StoryLog;
   readonly #lease: Micros | undefined;
   /** Nodes that receive the leadership, by the leader that gives it away. */
   readonly #heirs = new Map<string, string>();
@@ -44,24 +44,24 @@ export class Asides {
   #lastIsolation = "";
 
   /** @param lease  Time limit for a leader without a majority. */
-  constructor(thread: Thread, lease: Micros | undefined) {
-    this.#thread = thread;
+  constructor(log: StoryLog, lease: Micros | undefined) {
+    this.#log = log;
     this.#lease = lease;
   }
 
   on(record: StateRecord | PointRecord): void {
     const { node, fields } = record;
     if (record.kind === "state") this.#state(record);
-    else if (record.name === "lost-found") this.#say(record, `${node} left behind`, leftBehind(node, fields));
-    else if (record.name === "promotion.wait") this.#say(record, `${node} promotion`, waiting(node, fields));
+    else if (record.name === "lost-found") this.#add(record, `${node} left behind`, leftBehind(node, fields));
+    else if (record.name === "promotion.wait") this.#add(record, `${node} promotion`, waiting(node, fields));
     else if (record.name === "isolation") this.#isolated(record);
     else if (record.name !== "raft.transfer") return;
     else if (fields["outcome"] === "started") this.#heirs.set(node, String(fields["target"]));
     else if (fields["outcome"] !== "sent") this.#heirs.delete(node);
   }
 
-  #say(record: StateRecord | PointRecord, what: string, text: string, weight = 3, limit = ""): void {
-    if (this.#thread.current !== undefined) this.#thread.sayFew(what, record, text, { weight, limit });
+  #add(record: StateRecord | PointRecord, what: string, text: string, weight = 3, limit = ""): void {
+    if (this.#log.current !== undefined) this.#log.addFew(what, record, text, { weight, limit });
   }
 
   /** A device may be asked twice for the same. */
@@ -75,14 +75,14 @@ export class Asides {
     const text = isConfirmed
       ? `The isolation device has cut ${target} off.`
       : `Nobody confirms that ${target} is cut off.`;
-    this.#say(record, `${target} isolation`, text);
+    this.#add(record, `${target} isolation`, text);
   }
 
   #state(record: StateRecord): void {
     const { node, key, value } = record;
     if (key === "health" && value === "unhealthy") {
       const reason = String(record.fields["reason"]);
-      this.#say(record, `${node} health`, `${node} is unhealthy: ${SICK[reason] ?? reason}.`);
+      this.#add(record, `${node} health`, `${node} is unhealthy: ${SICK[reason] ?? reason}.`);
     } else if (key === "process") {
       if (value === "paused") this.#paused.add(node);
       else this.#paused.delete(node);
@@ -100,7 +100,7 @@ export class Asides {
     const other = [...this.#writers].find((one) => one !== node && !this.#paused.has(one));
     this.#writers.add(node);
     if (other === undefined) return;
-    this.#say(record, `${node} two writers`, `${node} takes writes, and ${other} has not stopped.`, 1);
+    this.#add(record, `${node} two writers`, `${node} takes writes, and ${other} has not stopped.`, 1);
   }
 
   #stopped(record: StateRecord): void {
@@ -109,8 +109,8 @@ export class Asides {
     const heir = reason === "no-lease" ? this.#heirs.get(node) : undefined;
     const why = heir === undefined ? (NO_WRITES[reason] ?? reason) : `it hands leadership over to ${heir}`;
     const isLease = reason === "no-lease" && heir === undefined && this.#lease !== undefined;
-    const limit = isLease ? `limit ${formatSeconds(this.#lease)}` : this.#thread.limitOf("writable=no");
-    this.#say(record, `${node} writes`, `${node} stops taking writes${why === "" ? "" : `: ${why}`}.`, 2, limit);
+    const limit = isLease ? `limit ${formatSeconds(this.#lease)}` : this.#log.limitOf("writable=no");
+    this.#add(record, `${node} writes`, `${node} stops taking writes${why === "" ? "" : `: ${why}`}.`, 2, limit);
   }
 }
 

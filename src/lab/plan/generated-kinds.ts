@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { drawingWith } from "../../sim/faults/drawing.ts";
-import type { DrawnKind } from "../../sim/faults/fault.ts";
+import type { GeneratedKind } from "../../sim/faults/fault.ts";
 import { faultKind, builtInFaultKinds } from "../../sim/faults/registry.ts";
 
 /** Generators for the definitions of kinds. */
@@ -10,7 +10,7 @@ export const drawing = drawingWith(fc);
  * Kinds that a plan draws from when it names none: those of the package that a correct program survives, and that break one of these
  * programs if they break any. Kinds of a project's own are drawn where a plan names them, so that loading another file moves no seed.
  */
-export function drawnKinds(programs: ReadonlySet<string>): readonly DrawnKind[] {
+export function listGeneratedKinds(programs: ReadonlySet<string>): readonly GeneratedKind[] {
   return builtInFaultKinds().flatMap(({ draws, program }) =>
     typeof draws === "string" || draws.onlyNamed !== undefined || (program !== undefined && !programs.has(program))
       ? []
@@ -19,7 +19,7 @@ export function drawnKinds(programs: ReadonlySet<string>): readonly DrawnKind[] 
 }
 
 /** Definition for drawing a fault kind; `undefined` if it cannot be drawn. */
-export function drawnKind(name: string): DrawnKind | undefined {
+export function findGeneratedKind(name: string): GeneratedKind | undefined {
   const draws = faultKind(name)?.draws;
   return typeof draws === "string" ? undefined : draws;
 }

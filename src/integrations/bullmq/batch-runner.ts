@@ -1,12 +1,12 @@
 import { WorkerLostError } from "../../lab/explore/sweep/executor.ts";
-import type { Part } from "../../lab/explore/sweep/tally.ts";
-import type { Span } from "../../lab/explore/sweep/plan.ts";
+import type { BatchResult } from "../../lab/explore/sweep/statistics.ts";
+import type { RunRange } from "../../lab/explore/sweep/plan.ts";
 import { WorkerPool } from "../../lab/explore/sweep/worker-pool.ts";
 import { toolVersion } from "../../lab/run/run-scenario.ts";
-import { ORDER_VERSION, type SweepOrder, type UnitJob } from "./sweep-order.ts";
-import type { UnitAnswer } from "./unit-queue.ts";
+import { ORDER_VERSION, type SweepOrder, type BatchJob } from "./sweep-order.ts";
+import type { BatchAnswer } from "./batch-queue.ts";
 
-export interface UnitRunnerOptions {
+export interface BatchRunnerOptions {
   /** The script of a process that runs units, which calls `serveUnits`. */
   readonly script: string;
   /** Units at once. */
@@ -30,18 +30,18 @@ const REFUSE_MS = 60_000;
  * Runs the units of any sweep, in processes of their own, and refuses those that it would run otherwise than they are meant:
  * of another version, or with other scenarios.
  */
-export class UnitRunner {
-  readonly #options: UnitRunnerOptions;
+export class BatchRunner {
+  readonly #options: BatchRunnerOptions;
   readonly #crews = new Map<string, Crew>();
   readonly #refused = new Map<string, { readonly reason: string; readonly until: number }>();
   #isStopped = false;
 
-  constructor(options: UnitRunnerOptions) {
+  constructor(options: BatchRunnerOptions) {
     this.#options = options;
   }
 
   /** @throws {WorkerLostError} when a process ended in the unit, twice. */
-  async run({ order, unit }: UnitJob): Promise<UnitAnswer> {
+  async run({ order, unit }: BatchJob): Promise<BatchAnswer> {
     const reason = this.#reasonAgainst(order);
     if (reason !== undefined) return { refused: reason };
     if (this.#isStopped) return { returned: true };
@@ -109,6 +109,6 @@ export class UnitRunner {
   }
 }
 
-function isWhole(part: Part, unit: Span): boolean {
+function isWhole(part: BatchResult, unit: RunRange): boolean {
   return part.from === unit.from && part.to === unit.to;
 }

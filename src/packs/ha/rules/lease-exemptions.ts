@@ -5,8 +5,8 @@ import { ClockRates } from "../../../lab/checkers/views/clock-rates.ts";
 import type { ClusterContext } from "../rule.ts";
 import { memoryLoss } from "../../locks/lock-view.ts";
 
-/** Records that {@link LeaseExcuses} reads in addition to those of its rule. */
-export const LEASE_EXCUSE_TRIGGERS = ["state:clock", "state:process", "point:lock.forget"] as const;
+/** Records that {@link LeaseExemptions} reads in addition to those of its rule. */
+export const LEASE_EXEMPTION_TRIGGERS = ["state:clock", "state:process", "point:lock.forget"] as const;
 
 /** Excuses what is found from the moment on at which a member's clock runs outside of what leases are safe under. */
 export function watchClockRate(context: ClusterContext, record: TraceRecord): void {
@@ -24,7 +24,7 @@ export function watchClockRate(context: ClusterContext, record: TraceRecord): vo
  * ends a lease early, because its wall clock was set or its memory was lost. The second excuse ends with the leases
  * granted before.
  */
-export class LeaseExcuses {
+export class LeaseExemptions {
   readonly #context: ClusterContext;
   readonly #rates = new ClockRates();
 

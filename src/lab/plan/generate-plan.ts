@@ -1,12 +1,12 @@
 import type { LoadedScenario } from "../scenario/model.ts";
 
 /** The scenario that a seed runs: of one with a `plan`, its faults drawn; any other as it is. */
-export async function drawn(loaded: LoadedScenario, seed: string): Promise<LoadedScenario> {
-  return loaded.scenario.plan === undefined ? loaded : drawnAnew(loaded, seed);
+export async function generatePlan(loaded: LoadedScenario, seed: string): Promise<LoadedScenario> {
+  return loaded.scenario.plan === undefined ? loaded : regeneratePlan(loaded, seed);
 }
 
 /** The scenario with faults that its seed draws, whether it has a `plan` or not. */
-export async function drawnAnew(loaded: LoadedScenario, seed: string): Promise<LoadedScenario> {
+export async function regeneratePlan(loaded: LoadedScenario, seed: string): Promise<LoadedScenario> {
   // fast-check is loaded only for random faults.
   const { drawPlan } = await import("./random-plan.ts");
   return drawPlan(loaded, seed);

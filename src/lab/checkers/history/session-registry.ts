@@ -37,7 +37,7 @@ export interface Floor {
  * Minimum version that each session must see, by node and key. Each key has one writer, whose `put`s order its
  * values.
  */
-export class SessionBook {
+export class SessionRegistry {
   readonly #open = new Map<RecordId, InvokeRecord>();
   readonly #versions = new Map<string, Map<Plain, number>>();
   readonly #floors = new Map<string, Map<string, Floor>>();
