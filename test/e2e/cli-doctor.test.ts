@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { oneProgram } from "./programs.ts";
+import { faultlineInProcess } from "./in-process.ts";
 import { faultline, testFolder } from "./run-cli.ts";
 
 const folder = testFolder();
@@ -151,9 +152,9 @@ describe("faultline doctor", () => {
       ["doctor", "clean.ts", "--node", "clean.ts"],
       `Invalid --node "clean.ts"; expected the path of a Node.js binary.`,
     ],
-  ])("exits 2 for %s", (_, args, text) => {
+  ])("exits 2 for %s", async (_, args, text) => {
     folder.write("clean.ts", CLEAN);
-    const { code, stdout, stderr } = faultline(folder.path, args);
+    const { code, stdout, stderr } = await faultlineInProcess(folder.path, args);
     expect(stderr).toContain(text);
     expect(stdout).toBe("");
     expect(code).toBe(2);

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { faultlineInProcess } from "./in-process.ts";
 import { BULLY } from "./programs.ts";
 import { faultline, testFolder } from "./run-cli.ts";
 
@@ -16,11 +17,13 @@ duration: 3s
 `;
 
 describe("the command line", () => {
-  it("prints its commands with --help and its version with --version", () => {
-    const help = faultline(folder.path, ["--help"]);
+  it("prints its commands with --help and its version with --version", async () => {
+    const help = await faultlineInProcess(folder.path, ["--help"]);
     expect(help.code).toBe(0);
-    for (const args of [["-h"], ["help"]]) expect(faultline(folder.path, args)).toEqual(help);
-    expect(faultline(folder.path, ["help", "run"])).toEqual(faultline(folder.path, ["run", "--help"]));
+    for (const args of [["-h"], ["help"]]) expect(await faultlineInProcess(folder.path, args)).toEqual(help);
+    expect(await faultlineInProcess(folder.path, ["help", "run"])).toEqual(
+      await faultlineInProcess(folder.path, ["run", "--help"]),
+    );
     expect(Math.max(...help.stdout.split("\n").map((line) => line.length))).toBeLessThanOrEqual(100);
     for (const command of ["run", "list", "validate", "schema"]) expect(help.stdout).toContain(`faultline ${command}`);
     for (const code of ["0 all rules hold", "5 inert fault", "143 interrupted"])
@@ -37,8 +40,8 @@ describe("the command line", () => {
     ["a folder that is not there", ["run", "x.yaml", "--reports"], "Not enough arguments following: reports"],
     ["an unknown reporter", ["run", "x.yaml", "--reporter", "fancy"], "reporter"],
     ["a seed that is none", ["run", "x.yaml", "--seed", "a b"], "Invalid --seed "],
-  ])("exits 2 for %s", (_, args, text) => {
-    const { code, stderr, stdout } = faultline(folder.path, args);
+  ])("exits 2 for %s", async (_, args, text) => {
+    const { code, stderr, stdout } = await faultlineInProcess(folder.path, args);
     expect(code).toBe(2);
     expect(stderr).toContain(text);
     expect(stdout).toBe("");
@@ -67,11 +70,11 @@ describe("the command line", () => {
     ],
   ])(
     "exits 2 for %s, with its place, what was expected and the nearest name; nothing is written",
-    (_, text, expected) => {
+    async (_, text, expected) => {
       folder.write("bad.yaml", text.replace("name: good", "name: bad"));
       const before = readdirSync(folder.path);
       for (const verb of ["run", "validate"]) {
-        const { code, stderr, stdout } = faultline(folder.path, [verb, "bad.yaml"]);
+        const { code, stderr, stdout } = await faultlineInProcess(folder.path, [verb, "bad.yaml"]);
         expect(code).toBe(2);
         expect(stderr).toMatch(expected);
         expect(stdout).toBe("");
@@ -80,24 +83,35 @@ describe("the command line", () => {
     },
   );
 
-  it("exits 2 before it runs anything when the reports have no place", () => {
+  it("exits 2 before it runs anything when the reports have no place", async () => {
     folder.write("good.yaml", GOOD);
     folder.write("taken", "a file");
-    const { code, stderr, stdout } = faultline(folder.path, ["run", "good.yaml", "--reports", "taken"]);
+    const { code, stderr, stdout } = await faultlineInProcess(folder.path, ["run", "good.yaml", "--reports", "taken"]);
     expect(code).toBe(2);
     expect(stderr).toMatch(/^--reports REPORTS: .*\n {2}Expected an existing or new folder.*; got "taken"\.$/m);
     expect(stdout).toBe("");
   });
 
-  it("exits 2 for an empty file", () => {
+  it("ends its process with the code of a usage error", () => {
+    expect(faultline(folder.path, ["rnu"])).toEqual({
+      code: 2,
+      stdout: "",
+      stderr: "Did you mean run?\nTry: faultline --help\n",
+    });
+  });
+
+  it("exits 2 for an empty file", async () => {
     folder.write("empty.yaml", "");
-    const { code, stderr } = faultline(folder.path, ["validate", "empty.yaml"]);
+    const { code, stderr } = await faultlineInProcess(folder.path, ["validate", "empty.yaml"]);
     expect(code).toBe(2);
     expect(stderr).toContain("SCENARIO_SYNTAX: The file is empty.");
   });
 
-  it("exits 2 for a missing file, with the nearest one that is there", () => {
-    const { code, stderr, stdout } = faultline(process.cwd(), ["run", "scenarios/examples/split-3-2.yaml"]);
+  it("exits 2 for a missing file, with the nearest one that is there", async () => {
+    const { code, stderr, stdout } = await faultlineInProcess(process.cwd(), [
+      "run",
+      "scenarios/examples/split-3-2.yaml",
+    ]);
     expect(code).toBe(2);
     expect(stdout).toBe("");
     expect(existsSync("reports/split-3-2-1")).toBe(false);
@@ -106,10 +120,10 @@ describe("the command line", () => {
     );
   });
 
-  it("runs nothing when one of several files is not right", () => {
+  it("runs nothing when one of several files is not right", async () => {
     folder.write("good.yaml", GOOD);
     folder.write("bad.yaml", GOOD.replace("name: good", "name: bad").replace("3s", "3"));
-    const { code, stdout } = faultline(folder.path, ["run", "good.yaml", "bad.yaml"]);
+    const { code, stdout } = await faultlineInProcess(folder.path, ["run", "good.yaml", "bad.yaml"]);
     expect(code).toBe(2);
     expect(stdout).toBe("");
   });

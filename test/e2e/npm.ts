@@ -1,5 +1,7 @@
 import { spawnSync } from "node:child_process";
-import { mkdirSync, readdirSync } from "node:fs";
+import { createHash } from "node:crypto";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, statSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 /** What npm says when there is no way to the registry and its cache does not have everything. */
@@ -30,6 +32,31 @@ export function run(
 /** `npm install`, from npm's cache where it has what is asked for. */
 export function install(folder: string, ...args: string[]): Ended {
   return run(folder, ["npm", "install", ...args, "--no-audit", "--no-fund", "--prefer-offline"]);
+}
+
+/** Age at which a fixture is installed again, so that ranges of versions stay current. */
+const FIXTURE_MS = 24 * 60 * 60 * 1_000;
+
+/**
+ * Gives a project packages that its tests only read. Each list is installed once, and later runs link to it.
+ * Fixtures lie outside this repository, because a missing package must not be found in our `node_modules`.
+ */
+export function linkPackages(project: string, packages: readonly string[]): Ended {
+  const key = createHash("sha256")
+    .update([process.version, ...packages].join())
+    .digest("hex")
+    .slice(0, 12);
+  const fixture = join(tmpdir(), `faultline-fixture-${key}`);
+  if (existsSync(fixture) && Date.now() - statSync(fixture).mtimeMs > FIXTURE_MS) rmSync(fixture, { recursive: true });
+  if (!existsSync(fixture)) {
+    const draft = mkdtempSync(`${fixture}-`);
+    const installed = install(draft, "--prefix", draft, "--ignore-scripts", ...packages);
+    if (installed.code === 0 && !existsSync(fixture)) renameSync(draft, fixture);
+    rmSync(draft, { recursive: true, force: true });
+    if (installed.code !== 0) return installed;
+  }
+  symlinkSync(join(fixture, "node_modules"), join(project, "node_modules"), "junction");
+  return { code: 0, text: "" };
 }
 
 /** Whether npm failed for want of a way to the registry. */

@@ -5,7 +5,7 @@ import { hostedProgram } from "../../src/sim/node/loader/start-process.ts";
 import type { NodeEnv } from "../../src/system/ports/node.ts";
 import { redisServer } from "../../src/system/programs/redis/server.ts";
 import { hostedWorld } from "../sim/node/api/hosts.ts";
-import { emptyProject, install, isUnreachable, type Ended } from "./npm.ts";
+import { emptyProject, isUnreachable, linkPackages, type Ended } from "./npm.ts";
 import { testFolder } from "./run-cli.ts";
 
 const PACKAGES = ["ioredis5@npm:ioredis@5", "ioredis@6", "redis@5", "redlock@5.0.0-beta.2", "bullmq@5"];
@@ -17,7 +17,7 @@ let installed: Ended;
 
 beforeAll(() => {
   project = emptyProject(join(folder.path, "clients"));
-  installed = install(project, "--ignore-scripts", ...PACKAGES);
+  installed = linkPackages(project, PACKAGES);
   cpSync("test/e2e/redis-clients", project, { recursive: true });
 }, INSTALL_MS);
 

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { beforeAll, beforeEach, expect, it } from "vitest";
 import { hostedProgram } from "../../src/sim/node/loader/start-process.ts";
 import { hostedWorld } from "../sim/node/api/hosts.ts";
-import { emptyProject, install, isUnreachable, type Ended } from "./npm.ts";
+import { emptyProject, isUnreachable, linkPackages, type Ended } from "./npm.ts";
 import { testFolder } from "./run-cli.ts";
 
 const PACKAGES = [
@@ -18,7 +18,7 @@ let installed: Ended;
 
 beforeAll(() => {
   project = emptyProject(join(folder.path, "web"));
-  installed = install(project, "--ignore-scripts", ...PACKAGES);
+  installed = linkPackages(project, PACKAGES);
   cpSync("test/e2e/web-packages", project, { recursive: true });
 }, INSTALL_MS);
 
