@@ -1,0 +1,22 @@
+// `node .ci/tests.mjs REPORT FAILURES TIMES`: reads Vitest's JSON report and prints "PASSED FAILED". It appends each failure to
+// FAILURES, and the seconds of each file to TIMES.
+import { appendFileSync, readFileSync } from "node:fs";
+import { relative } from "node:path";
+
+const [reportFile, failuresFile, timesFile] = process.argv.slice(2);
+const { testResults, numPassedTests } = JSON.parse(readFileSync(reportFile, "utf8"));
+let failed = 0;
+for (const { name, status, message, assertionResults, startTime, endTime } of testResults) {
+  const file = relative(".", name);
+  const failures = assertionResults
+    .filter((test) => test.status === "failed")
+    .map(({ fullName, failureMessages }) => {
+      const text = (failureMessages ?? []).join("\n").slice(0, 1_500);
+      return `${file} > ${fullName}\n  ${text.replaceAll("\n", "\n  ")}\n`;
+    });
+  if (status === "failed" && failures.length === 0) failures.push(`${file}: ${message}\n`);
+  failed += failures.length;
+  appendFileSync(failuresFile, failures.join(""));
+  appendFileSync(timesFile, `${((endTime - startTime) / 1_000).toFixed(1)}\t${file}\n`);
+}
+console.log(numPassedTests, failed);

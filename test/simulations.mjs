@@ -1,0 +1,30 @@
+// `node test/simulations.mjs [PART …]`: the long simulations of CI, in one pool of workers. It prints the time of each part.
+import { main as explore } from "./mutants/explore.mjs";
+import { main as mutants } from "./mutants/run.mjs";
+import { main as why } from "./mutants/why.mjs";
+import { regress } from "./regress/run.mjs";
+import { main as soak } from "./soak/run.mjs";
+
+/** The build's own code runs first: planted bugs then share it in its optimised form. */
+const PARTS = {
+  regress: ["every scenario at fixed seeds, and the kept failures", async () => (await regress([])) === 0],
+  mutants: ["planted bugs, each at its recorded seed", () => mutants([])],
+  explore: ["planted bugs under random faults, and the failures shrunk from them", () => explore([])],
+  why: ["the causes that are shown for planted bugs", () => why([])],
+  soak: ["soak of all areas, CI tier", () => soak(["--ci"])],
+};
+
+const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(PARTS);
+const unknown = names.find((name) => !Object.hasOwn(PARTS, name));
+if (unknown !== undefined) throw new Error(`Unknown part "${unknown}"; expected ${Object.keys(PARTS).join(", ")}.`);
+
+const summary = [];
+for (const name of names) {
+  const [title, run] = PARTS[name];
+  console.log(`\n-- ${title}`);
+  const startedAt = performance.now();
+  const isGood = await run().catch((error) => console.log(error));
+  if (!isGood) process.exitCode = 1;
+  summary.push(`${isGood ? "✓" : "✗"} ${((performance.now() - startedAt) / 1_000).toFixed(0).padStart(4)} s  ${title}`);
+}
+console.log(`\n${summary.join("\n")}`);
