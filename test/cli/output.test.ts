@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { describe, expect, it } from "vitest";
 import { inert } from "../../src/cli/output.ts";
-import { escapeXml } from "../../src/cli/reporters/junit-suite.ts";
+import { escapeXml } from "../../src/cli/reporters/junit.ts";
 import { escapeHtml } from "../../src/lab/report/page/escape.ts";
 
 describe("text of users in the output", () => {

@@ -1,8 +1,10 @@
 import type { ExpectOutcome, FaultOutcome, RunResult } from "../../trace/result.ts";
 import { findError } from "../../trace/findings.ts";
+import { replayLine } from "../../trace/replay-line.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import type { Verdict } from "../../trace/verdict.ts";
 import { verdictsOf } from "../../lab/scenario/check-schema.ts";
+import type { ReportedRun } from "./reporter.ts";
 
 /** One thing a run was judged by. Every run of a scenario has the same ones, so that CI can follow each from build to build. */
 export interface Case {
@@ -22,7 +24,49 @@ export interface Case {
   readonly place?: string;
 }
 
-const PASSED = { state: "passed", kind: "", message: "", details: [] } as const;
+/** The cases of one run, or of all runs of one scenario in a sweep. JUnit and GitHub annotations are written from it alone. */
+export interface Suite {
+  readonly scenario: string;
+  /** Path of the scenario's file. */
+  readonly file: string | undefined;
+  /** Such as `seed 7` or `seeds 1..100`. */
+  readonly seeds: string;
+  /** Such as `2/4`. */
+  readonly shard?: string | undefined;
+  /** ISO 8601, UTC. */
+  readonly startedAt: string;
+  /** Wall time of the whole suite. */
+  readonly wallMs: number;
+  readonly properties: Readonly<Record<string, string>>;
+  readonly cases: readonly Case[];
+  /** Identifies a single run. The cases of a sweep have these facts in their details. */
+  readonly run?: { readonly seed: string; readonly digest: string; readonly replay: string };
+}
+
+export const PASSED = { state: "passed", kind: "", message: "", details: [] } as const;
+
+/** Names of the cases that are no rules. A run and a sweep use the same ones. */
+export const CASE_NAMES = {
+  end: "runs to its end",
+  expect: (text: string) => `expect ${text}`,
+  fault: (id: string) => `fault ${id} touches something`,
+} as const;
+
+export function createRunSuite({ result, reportPath }: ReportedRun): Suite {
+  const { seed, digest, scenarioName, source, outcome, tool, timing } = result;
+  const replay = replayLine(result);
+  const properties = { scenario: source?.path ?? scenarioName, seed, outcome, digest, version: tool.version, replay };
+  return {
+    scenario: scenarioName,
+    file: source?.path,
+    seeds: `seed ${seed}`,
+    startedAt: timing.startedAt,
+    wallMs: timing.wallMs,
+    properties: reportPath === undefined ? properties : { ...properties, report: reportPath },
+    cases: casesOf(result),
+    run: { seed, digest, replay },
+  };
+}
 
 /** Test cases of a run, in the order of the scenario: the run itself, checkers, expectations, faults. */
 export function casesOf(result: RunResult): Case[] {
@@ -40,7 +84,7 @@ export function didFail({ state }: Case): boolean {
 }
 
 function runCase(result: RunResult): Case {
-  const base = { name: "runs to its end", path: [] };
+  const base = { name: CASE_NAMES.end, path: [] };
   if (result.error !== undefined) {
     const { code, message, facts } = result.error;
     const stack = facts["stack"];
@@ -87,7 +131,7 @@ function verdictCase(verdict: Verdict, { checks, result }: { checks: unknown; re
 }
 
 function expectCase(expect: ExpectOutcome, i: number): Case {
-  const base = { name: `expect ${expect.text}`, path: ["expect", i] };
+  const base = { name: CASE_NAMES.expect(expect.text), path: ["expect", i] };
   if (expect.held) return { ...base, ...PASSED };
   const message = expect.reason ?? "It did not happen.";
   if (expect.undecided === true) return { ...base, state: "error", kind: "inconclusive", message, details: [] };
@@ -95,7 +139,7 @@ function expectCase(expect: ExpectOutcome, i: number): Case {
 }
 
 function faultCase(fault: FaultOutcome, path: readonly (string | number)[]): Case {
-  const base = { name: `fault ${fault.id} touches something`, path };
+  const base = { name: CASE_NAMES.fault(fault.id), path };
   if (fault.touched > 0) return { ...base, ...PASSED };
   const message = `Fault "${fault.id}" (${fault.kind}) touched nothing.`;
   if (fault.optional) return { ...base, state: "skipped", kind: "optional", message, details: [] };

@@ -1,22 +1,32 @@
 import { existsSync, readFileSync } from "node:fs";
+import { relative, resolve } from "node:path";
 import { fileKind } from "../../lab/scenario/load-kinds.ts";
 import { readYaml } from "../../lab/scenario/load-yaml.ts";
 import { shown } from "../output.ts";
+import { didFail, type Suite } from "./cases.ts";
 
-/** A remark on a file of the repository, as GitHub Actions reads it from a log. */
-interface Annotation {
-  readonly file: string | undefined;
-  readonly line: string | undefined;
-  readonly title: string;
-  readonly text: string;
+/** One annotation for each failed case: on the line of code that failed, or of the scenario. Each must begin a line of the log. */
+export function formatAnnotations({ scenario, file: scenarioFile, seeds, cases, run }: Suite, root: string): string {
+  const facts = run === undefined ? [] : [`digest ${run.digest}`, `replay ${run.replay}`];
+  const commands = cases.filter(didFail).map(({ name, message, details, path, place = "" }) => {
+    const [, codeFile, codeLine] = /^(.+):(\d+):\d+$/.exec(place) ?? [];
+    const file = codeFile ?? scenarioFile;
+    const about = {
+      file: file === undefined ? undefined : relative(root, resolve(file)).replaceAll("\\", "/"),
+      line: codeLine ?? (file === undefined ? undefined : lineOf(file, path)?.toString()),
+      title: `${scenario}: ${name} (${seeds})`,
+    };
+    const properties = Object.entries(about).flatMap(([key, value]) =>
+      value === undefined ? [] : [`${key}=${escapeProperty(value)}`],
+    );
+    return `::error ${properties.join(",")}::${escapeMessage([message, ...details, ...facts].join("\n"))}\n`;
+  });
+  return commands.join("");
 }
 
-/** The command that makes an annotation; it must begin a line. */
-export function annotation({ text, ...about }: Annotation): string {
-  const properties = Object.entries(about).flatMap(([name, value]) =>
-    value === undefined ? [] : [`${name}=${escapeProperty(value)}`],
-  );
-  return `::error ${properties.join(",")}::${escapeMessage(text)}\n`;
+/** A row of a Markdown table that ends with the command for a replay. */
+export function formatRow(cells: readonly string[], replay: string): string {
+  return `| ${cells.map(cell).join(" | ")} | <code>${cell(replay)}</code> |\n`;
 }
 
 /** Text that a table of Markdown shows as it is. */
@@ -40,7 +50,7 @@ function escapeProperty(text: string): string {
  *
  * @returns `undefined` where the file is code, or has gone.
  */
-export function lineOf(file: string, path: readonly (string | number)[]): number | undefined {
+function lineOf(file: string, path: readonly (string | number)[]): number | undefined {
   if (fileKind(file) !== "data" || !existsSync(file)) return undefined;
   const yaml = readYaml(readFileSync(file, "utf8"));
   const [first] = path;

@@ -1,8 +1,5 @@
-import { relative, resolve } from "node:path";
-import type { RunResult } from "../../trace/result.ts";
-import { casesOf, didFail, type Case } from "./cases.ts";
-import { annotation, cell, lineOf } from "./github-text.ts";
-import { replayLine } from "../../trace/replay-line.ts";
+import { createRunSuite, didFail } from "./cases.ts";
+import { formatAnnotations, formatRow } from "./github-text.ts";
 import type { ReportedRun, Reporter, RunsEnd } from "./reporter.ts";
 
 /** Rows of failures on a job's page, which holds 1 MiB at most. */
@@ -21,12 +18,16 @@ export class GithubReporter implements Reporter {
     this.#root = root;
   }
 
-  run({ result }: ReportedRun): string {
+  run(run: ReportedRun): string {
+    const suite = createRunSuite(run);
+    const { seed = "", replay = "" } = suite.run ?? {};
+    const failures = suite.cases.filter(didFail);
     this.#runs++;
-    const failures = casesOf(result).filter(didFail);
     if (failures.length > 0) this.#failed++;
-    this.#failures.push(...failures.map((failure) => row(failure, result)));
-    this.#annotations.push(...failures.map((failure) => this.#annotation(failure, result)));
+    this.#failures.push(
+      ...failures.map(({ name, message }) => formatRow([suite.scenario, seed, name, message], replay)),
+    );
+    this.#annotations.push(formatAnnotations(suite, this.#root));
     return "";
   }
 
@@ -46,22 +47,4 @@ export class GithubReporter implements Reporter {
     const rest = more > 0 ? `\n${String(more)} more failures are in the log.\n` : "";
     return `${head}${notRun}| scenario | seed | what | why | replay |\n| --- | --- | --- | --- | --- |\n${rows}${rest}\n`;
   }
-
-  #annotation(failure: Case, result: RunResult): string {
-    const [, code, codeLine] = /^(.+):(\d+):\d+$/.exec(failure.place ?? "") ?? [];
-    const file = code ?? result.source?.path;
-    const line = codeLine ?? (file === undefined ? undefined : lineOf(file, failure.path));
-    const text = [failure.message, ...failure.details, `digest ${result.digest}`, `replay ${replayLine(result)}`];
-    return annotation({
-      file: file === undefined ? undefined : relative(this.#root, resolve(file)).replaceAll("\\", "/"),
-      line: line === undefined ? undefined : String(line),
-      title: `${result.scenarioName}: ${failure.name} (seed ${result.seed})`,
-      text: text.join("\n"),
-    });
-  }
-}
-
-function row({ name, message }: Case, result: RunResult): string {
-  const cells = [result.scenarioName, result.seed, name, message].map(cell);
-  return `| ${cells.join(" | ")} | <code>${cell(replayLine(result))}</code> |\n`;
 }

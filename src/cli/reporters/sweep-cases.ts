@@ -2,9 +2,29 @@ import type { FailureGroup } from "../../lab/explore/failure.ts";
 import { findQuickest, scenarioAt } from "../../lab/explore/sweep/result.ts";
 import { EMPTY_STATISTICS, sortRows, type RunStatistics } from "../../lab/explore/sweep/statistics.ts";
 import { replayOf, type ToldSweep } from "../sweep-report.ts";
-import type { Case } from "./cases.ts";
+import { CASE_NAMES, PASSED, type Case, type Suite } from "./cases.ts";
 
-const PASSED = { state: "passed", kind: "", message: "", details: [] } as const;
+/** One suite for each scenario of a sweep. */
+export function createSweepSuites(told: ToldSweep): Suite[] {
+  const { plan, tallies, shard, tool } = told.result;
+  return plan.scenarios.map(({ name, path }, i) => ({
+    scenario: name,
+    file: path === "" ? undefined : path,
+    seeds: `seeds ${plan.seeds}`,
+    shard,
+    startedAt: told.startedAt,
+    // Scenarios share the processors, so the first has the time of all.
+    wallMs: i === 0 ? (told.timing?.wallMs ?? 0) : 0,
+    properties: {
+      scenario: path,
+      seeds: plan.seeds,
+      runs: String(tallies[i]?.runs ?? 0),
+      digest: tallies[i]?.digest ?? "",
+      version: tool.version,
+    },
+    cases: sweepCases(told, i),
+  }));
+}
 
 /**
  * Test cases of all runs of one scenario together: one for each rule, expectation, fault and `sometimes`, as
@@ -12,12 +32,12 @@ const PASSED = { state: "passed", kind: "", message: "", details: [] } as const;
  *
  * @param scenario  Its index in the plan.
  */
-export function sweepCases(told: ToldSweep, scenario: number): Case[] {
+function sweepCases(told: ToldSweep, scenario: number): Case[] {
   const tally = told.result.tallies[scenario] ?? EMPTY_STATISTICS;
   const ways = new Ways(told, scenario);
   const checkers = sortRows(tally.checkers).map(([name, row]) => checkerCase(name, row, ways));
   const expects = sortRows(tally.expects).map(([text, { failed = 0 }]): Case => {
-    const base = { name: `expect ${text}`, path: ["expect"] };
+    const base = { name: CASE_NAMES.expect(text), path: ["expect"] };
     if (failed === 0) return { ...base, ...PASSED };
     return { ...base, ...ways.failed("expectation", base.name, `It failed in ${plural(failed, "run")}.`) };
   });
@@ -33,7 +53,7 @@ export function sweepCases(told: ToldSweep, scenario: number): Case[] {
 }
 
 function endCase({ outcomes }: RunStatistics, ways: Ways): Case {
-  const base = { name: "runs to its end", path: [] };
+  const base = { name: CASE_NAMES.end, path: [] };
   const broken = (["internal-error", "non-deterministic"] as const).filter((kind) => (outcomes[kind] ?? 0) > 0);
   const [kind] = broken;
   const codes = ways.named((what) => /^[A-Z][A-Z_]+$/.test(what));
@@ -69,7 +89,7 @@ function faultCase(
   { touched = 0, planned = 0 }: Readonly<Record<string, number>>,
   { ways, required }: { readonly ways: Ways; readonly required: boolean },
 ): Case {
-  const base = { name: `fault ${name} touches something`, path: ["faults"] };
+  const base = { name: CASE_NAMES.fault(name), path: ["faults"] };
   const inert = `fault ${name}`;
   if (ways.named((what) => what === inert).length > 0)
     return { ...base, ...ways.failed("inert-fault", inert, `Fault "${name}" touched nothing.`) };

@@ -1,5 +1,5 @@
 import { appendFile } from "node:fs/promises";
-import { dirname, join, relative, resolve } from "node:path";
+import { dirname, join, relative } from "node:path";
 import type { Failure } from "../../lab/explore/failure.ts";
 import { findQuickest, runsIn, scenarioAt, uncovered } from "../../lab/explore/sweep/result.ts";
 import { runsPage } from "../../lab/report/page/runs-page.ts";
@@ -7,12 +7,11 @@ import { writeWhole } from "../../lab/report/write-whole.ts";
 import { writing } from "../reports-folder.ts";
 import { sweepPageModel } from "../sweep-page.ts";
 import { replayOf, sweepReport, type ToldSweep } from "../sweep-report.ts";
-import { didFail } from "./cases.ts";
-import { annotation, cell, lineOf } from "./github-text.ts";
-import { junitFile, junitSuite } from "./junit-suite.ts";
+import { cell, formatAnnotations, formatRow } from "./github-text.ts";
+import { formatJunit } from "./junit.ts";
 import { isForPrograms, type ReporterChoice, type ReporterName } from "./names.ts";
 import type { ReporterEnv, Streams } from "./reporters.ts";
-import { sweepCases } from "./sweep-cases.ts";
+import { createSweepSuites } from "./sweep-cases.ts";
 
 /** Tells a sweep in every format that was asked for. People always get something; on stderr where a program has stdout. */
 export async function tellSweep(
@@ -39,7 +38,9 @@ function textOf(
 ): string {
   switch (name) {
     case "github":
-      return sweepAnnotations(told, env.GITHUB_WORKSPACE ?? ".");
+      return createSweepSuites(told)
+        .map((suite) => formatAnnotations(suite, env.GITHUB_WORKSPACE ?? "."))
+        .join("");
     case "html":
       return sweepHtml(told, dirname(file));
     case "json":
@@ -91,48 +92,9 @@ export function sweepJsonl(told: ToldSweep): string {
   return lines.map((line) => `${JSON.stringify(line)}\n`).join("");
 }
 
-/** JUnit XML: a suite a scenario, a case for each thing its runs were judged by. */
+/** JUnit XML with one suite for each scenario. */
 export function sweepJunit(told: ToldSweep): string {
-  const { result, timing } = told;
-  const { plan, tallies } = result;
-  const suites = plan.scenarios.map(({ name, path }, i) =>
-    junitSuite({
-      id: i,
-      name: `${name} seeds ${plan.seeds}${result.shard === undefined ? "" : ` shard ${result.shard}`}`,
-      classname: name,
-      startedAt: told.startedAt,
-      // Scenarios share the processors: the time of all stands with the first.
-      wallMs: i === 0 ? (timing?.wallMs ?? 0) : 0,
-      properties: {
-        scenario: path,
-        seeds: plan.seeds,
-        runs: String(tallies[i]?.runs ?? 0),
-        digest: tallies[i]?.digest ?? "",
-        version: result.tool.version,
-      },
-      cases: sweepCases(told, i),
-      output: "",
-    }),
-  );
-  return junitFile(suites);
-}
-
-/** GitHub Actions: an annotation for each thing that failed, on the file of its scenario. */
-function sweepAnnotations(told: ToldSweep, root: string): string {
-  const { scenarios, seeds } = told.result.plan;
-  const remarks = scenarios.flatMap(({ name, path }, i) => {
-    const failed = sweepCases(told, i).filter(didFail);
-    return failed.map((one) => {
-      const line = path === "" ? undefined : lineOf(path, one.path);
-      return annotation({
-        file: path === "" ? undefined : relative(root, resolve(path)).replaceAll("\\", "/"),
-        line: line === undefined ? undefined : String(line),
-        title: `${name}: ${one.name} (seeds ${seeds})`,
-        text: [one.message, ...one.details].join("\n"),
-      });
-    });
-  });
-  return remarks.join("");
+  return formatJunit(createSweepSuites(told));
 }
 
 /** Markdown for the page of a CI job: how many passed, what failed, what never happened. */
@@ -142,10 +104,12 @@ function sweepSummary(told: ToldSweep): string {
   const head = `## Faultline: ${String(runs - result.failures.length)} of ${String(runs)} runs passed\n\n`;
   const open = result.total - runs;
   const notRun = open === 0 ? "" : `${String(open)} of ${String(result.total)} are not in here.\n\n`;
-  const rows = result.groups.map((group) => {
-    const cells = [group.what[0] ?? "", String(group.count), group.first, group.message].map(cell);
-    return `| ${cells.join(" | ")} | <code>${cell(replayOf(told, findQuickest(result, group)))}</code> |\n`;
-  });
+  const rows = result.groups.map((group) =>
+    formatRow(
+      [group.what[0] ?? "", String(group.count), group.first, group.message],
+      replayOf(told, findQuickest(result, group)),
+    ),
+  );
   const table =
     rows.length === 0
       ? ""
