@@ -17,7 +17,6 @@ const LOADS = [
     client: "redis-set.mjs",
     server: { program: "redis" },
     port: 6379,
-    aim: 1.5,
     live: (port) =>
       spawn("redis-server", ["--port", String(port), "--save", "", "--appendonly", "no"], { stdio: "pipe" }),
     isReady: /Ready to accept connections/,
@@ -28,7 +27,6 @@ const LOADS = [
     client: "http-get.mjs",
     server: { run: file("http-server.mjs"), env: { PORT: "8080" } },
     port: 8080,
-    aim: 1,
     live: (port) => spawn(process.execPath, [file("http-server.mjs")], { stdio: "pipe", env: { PORT: String(port) } }),
     isReady: /^port /,
   },
@@ -87,6 +85,6 @@ for (const load of LOADS) {
   const [virtual, loopback] = [median(rates.simulated), median(rates.real)];
   const ratio = virtual / loopback;
   console.log(
-    `${load.name.padEnd(32)} ${Math.round(virtual).toLocaleString("en").padStart(9)}/s on nodes, ${Math.round(loopback).toLocaleString("en").padStart(9)}/s on loopback: ${ratio.toFixed(2)} (aim ${String(load.aim)})`,
+    `${load.name.padEnd(32)} ${Math.round(virtual).toLocaleString("en").padStart(9)}/s on nodes, ${Math.round(loopback).toLocaleString("en").padStart(9)}/s on loopback: ${ratio.toFixed(2)}`,
   );
 }

@@ -1,11 +1,6 @@
-// Loaded before the loads of an older checkout, which read `performance.now()`: it counts the time that the process was given of a
-// processor.
-import { performance } from "node:perf_hooks";
-
-const cpuUsage = process.cpuUsage.bind(process);
-Object.defineProperty(performance, "now", {
-  value: () => {
-    const { user, system } = cpuUsage();
-    return (user + system) / 1_000;
-  },
-});
+// Preloaded into a command: writes the processor time of all its threads to file descriptor 3, in ms.
+if (process.getBuiltinModule("node:worker_threads").isMainThread)
+  process.on("exit", () => {
+    const { user, system } = process.cpuUsage();
+    process.getBuiltinModule("node:fs").writeSync(3, String((user + system) / 1_000));
+  });

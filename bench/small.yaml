@@ -1,0 +1,3 @@
+name: small
+nodes: [{ program: ha-node, count: 3 }]
+duration: 1s
