@@ -36,6 +36,11 @@ export async function run(flags: FlagsOf<typeof REPLAY>): Promise<number> {
   const people = forPeople(flags.json);
   people.write(consoleReport({ result: judged, reportPath: written?.html ?? written?.directory, trace }));
   people.write(`${comparisonText(comparison, reference)}\n`);
+  const writer = stored.result?.tool.version ?? result.tool.version;
+  if (!isSame && writer !== result.tool.version)
+    people.write(
+      `  Version ${writer} wrote the result; this is ${result.tool.version}. The changelog lists changed digests.\n`,
+    );
   const { found } = loaded.input;
   if (found !== undefined && trace !== undefined && isSame)
     people.write(`${foundText(found, fingerprintOf(result, trace))}\n`);

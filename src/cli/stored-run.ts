@@ -140,14 +140,9 @@ function readResult(file: string): RunResult | undefined {
 
 async function loadResult(file: string, result: RunResult): Promise<StoredRun> {
   const { schema, tool, source } = result;
-  if ((schema as number) !== RESULT_VERSION || tool.version !== toolVersion()) {
+  if ((schema as number) !== RESULT_VERSION || isLater(tool.version, toolVersion())) {
     const message = `The result was written by version ${tool.version} (format ${String(schema)}). This is version ${toolVersion()} (format ${String(RESULT_VERSION)}).`;
-    throw refusal(
-      "RESULT_VERSION",
-      file,
-      message,
-      "the version that wrote the result, because other versions may run differently",
-    );
+    throw refusal("RESULT_VERSION", file, message, "the version that wrote the result, or a later one");
   }
   const code = codeFileOf(source?.path);
   if (code.codeFile !== undefined) {
@@ -169,6 +164,11 @@ async function loadResult(file: string, result: RunResult): Promise<StoredRun> {
   const loaded = source === undefined ? checked.loaded : { ...checked.loaded, source };
   const trace = readTrace(file);
   return { loaded, seed: result.seed, result, ...(trace === undefined ? {} : { trace }), ...code };
+}
+
+/** A run of an earlier version can be repeated: the comparison shows whether it is still the same. */
+function isLater(version: string, other: string): boolean {
+  return version.localeCompare(other, "en", { numeric: true }) > 0;
 }
 
 /** Nothing for a file that is not there. */

@@ -9,13 +9,13 @@ import { textTrace } from "./text-trace.mjs";
  * @param {import("./render.d.mts").GoldenTools} tool
  * @param {{ path: string, seed: string, patch?: object }} golden
  * @returns {Promise<{ text: string, page: { bytes: number, sha256: string } }>} The trace as text; and what is in the report's data once
- *   unpacked, but for the facts that tell of this machine. Packed bytes are no golden: compressors differ.
+ *   unpacked, but for the facts that depend on this machine or on the version. Packed bytes are no golden: compressors differ.
  */
 export async function renderGolden(tool, golden) {
   const [loaded] = await tool.loadFile(golden.path);
   const input = golden.patch === undefined ? loaded.input : tool.patchScenario(loaded.input, golden.patch);
   const { result, trace } = await tool.runScenario(input, { seed: golden.seed, keepTrace: true });
-  const nobodys = { ...result, nodeVersion: "v0.0.0", timing: { startedAt: "", wallMs: 0 } };
+  const nobodys = { ...result, tool: { ...result.tool, version: "0.1.0" }, nodeVersion: "v0.0.0", timing: { startedAt: "", wallMs: 0 } };
   const data = gunzipSync(Buffer.from(tool.encodeModel(tool.buildModel(nobodys, trace)), "base64"));
   return {
     text: `# ${result.scenarioName} seed ${golden.seed}: ${String(result.counts.records)} records, digest ${result.digest}\n${textTrace(trace, tool.recordText)}`,

@@ -1,5 +1,5 @@
 // What an earlier release could read and run, this one reads and runs.
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
@@ -66,6 +66,15 @@ describe("a file of an earlier release", () => {
     const again = await runScenario(stored.loaded, { seed: stored.seed, keepTrace: true });
     expect(compareRuns({ result: stored.result!, trace: stored.trace! }, again)).toMatchObject({ isSame: true });
   });
+});
+
+it("refuses to repeat the run of a later version", async () => {
+  const result = JSON.parse(readFileSync(join(here, "e06ae3f/runs/two-leaders-1/result.json"), "utf8")) as object;
+  writeFileSync(
+    join(copy, "result.json"),
+    JSON.stringify({ ...result, tool: { name: "faultline", version: "0.100.0" } }),
+  );
+  await expect(loadStoredRun(copy, undefined)).rejects.toThrow("written by version 0.100.0");
 });
 
 it.each(RELEASES)("receipts and the clock that %s stored open whole, in order", async (release) => {
