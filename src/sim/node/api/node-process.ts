@@ -4,6 +4,7 @@ import type { NodeEnv } from "../../../system/ports/node.ts";
 import { AsyncContexts } from "./async-contexts.ts";
 import { ProcessTimers } from "./clock/process-timers.ts";
 import { Timeline } from "./clock/timeline.ts";
+import { EventLoop } from "./event-loop.ts";
 
 export type OutputName = "stdout" | "stderr";
 
@@ -12,7 +13,9 @@ export type Outside = <T>(work: () => T) => T;
 
 /** State of one process that all {@link ApiModule}s share. */
 export class NodeProcess {
+  /** Its timers keep the process alive while they are armed. */
   readonly env: NodeEnv;
+  readonly loop: EventLoop;
   readonly outside: Outside;
   /** `process.env`. The machine's own variables are not in it. */
   readonly variables: Record<string, string> = { TZ: "UTC", LANG: "en_US.UTF-8", NODE_ENV: "test" };
@@ -34,9 +37,10 @@ export class NodeProcess {
   readonly timers: ProcessTimers;
 
   constructor(env: NodeEnv, outside: Outside = (work) => work()) {
-    this.env = env;
+    this.loop = new EventLoop(env.timers);
+    this.env = { ...env, timers: this.loop };
     this.time = new ProcessTime(env.clock);
-    this.timers = new ProcessTimers(env.timers, this.contexts);
+    this.timers = new ProcessTimers(this.loop, this.contexts);
     this.outside = outside;
   }
 }

@@ -48,8 +48,9 @@ export class ProcessShims {
   }
 
   /** Clean-up after an event of the process has drained. */
-  get afterEvent(): (() => void) | undefined {
-    return this.process.contexts.afterEvent;
+  afterEvent(): void {
+    this.process.contexts.afterEvent?.();
+    this.process.loop.afterEvent();
   }
 
   /** @returns `undefined` if the call is not simulated. */

@@ -35,6 +35,8 @@ const SIGNALS: Readonly<Record<string, number>> = {
 };
 /** Offset that a shell adds to a signal number to form an exit code. */
 const BY_SIGNAL = 128;
+/** Exit code of a process whose top-level await can never settle. */
+const UNSETTLED_AWAIT = 13;
 
 /** `process` of one simulated process. Its other members are Node's, and ambient ones have shims. */
 export class OwnProcess {
@@ -95,6 +97,17 @@ export class OwnProcess {
   /** Emits SIGTERM, as a service manager would. @returns true if the program handles it. */
   terminate(): boolean {
     return this.object.emit("SIGTERM", "SIGTERM");
+  }
+
+  /**
+   * Handles an empty event loop: emits `beforeExit`, and exits unless that schedules new work.
+   *
+   * @param options.isStillIdle  True if `beforeExit` was emitted and scheduled nothing.
+   * @param options.isAwaiting  True if the main module's top-level await has not settled.
+   */
+  onIdle({ isStillIdle, isAwaiting }: { readonly isStillIdle: boolean; readonly isAwaiting: boolean }): void {
+    if (!isStillIdle && this.object.emit("beforeExit", toExitCode(this.#exitCode))) return;
+    this.#exit(this.#exitCode ?? (isAwaiting ? UNSETTLED_AWAIT : 0));
   }
 
   /** {@link RunningProgram.caught} */

@@ -59,10 +59,24 @@ export function startProcess(env: NodeEnv, options: ProcessOptions): RunningProg
   // For `import(…)` in generated code.
   const load = (specifier: unknown, options: unknown): Promise<object> => program.import(specifier, options, file);
   Object.defineProperty(scope.globals, IMPORT, { value: load, configurable: true });
+  let isAwaiting = false;
+  // With `start` the program also has the node's ports, whose timers and messages the event loop does not see.
+  if (start === undefined) node.loop.onIdle((isStillIdle) => own.onIdle({ isStillIdle, isAwaiting }));
   try {
     const exports = program.run(file);
-    if (exports instanceof Promise) void exports.then((given) => start?.(given as never, env));
-    else start?.(exports as never, env);
+    if (exports instanceof Promise) {
+      isAwaiting = true;
+      void exports.then(
+        (given) => {
+          isAwaiting = false;
+          return start?.(given as never, env);
+        },
+        (error: unknown) => {
+          isAwaiting = false;
+          throw error;
+        },
+      );
+    } else start?.(exports as never, env);
   } catch (error) {
     if (own.hasEnded || !own.caught(error, false)) throw error;
   }

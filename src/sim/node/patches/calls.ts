@@ -37,8 +37,8 @@ export type Shim = (args: readonly unknown[], original: AnyFunction, self: unkno
 export interface Shims {
   /** @param api  As in {@link NonDeterministicCall}. @returns `undefined` if the call is not simulated. */
   find(api: string): Shim | undefined;
-  /** Clean-up after an event; rarely needed. */
-  readonly afterEvent?: (() => void) | undefined;
+  /** Called after each event of the process has drained. */
+  afterEvent?(): void;
   /** Releases all resources, because the process or the run has ended. */
   end?(): void;
 }

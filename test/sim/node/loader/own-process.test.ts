@@ -54,6 +54,7 @@ describe("errors that leave the program", () => {
       process.on("uncaughtException", (error, origin) => console.log(origin, error.message));
       process.nextTick(() => { throw new Error("in a tick"); });
       Promise.reject(new Error("in a promise"));
+      setInterval(() => {}, 1000);
       throw new Error("at the top");
     `);
     expect(world.printed).toEqual([
@@ -76,7 +77,7 @@ describe("errors that leave the program", () => {
 
 describe("signals", () => {
   it("tell the program of an orderly stop", async () => {
-    const text = `process.on("SIGTERM", (signal) => console.log("got", signal));`;
+    const text = `process.on("SIGTERM", (signal) => console.log("got", signal)); setInterval(() => {}, 1000);`;
     const world = await run(text, (one) => one.at(50, () => one.cluster.stop(one.cluster.nodes[0]!.id)));
     expect(world.printed).toEqual(["50 n1 got SIGTERM"]);
     expect(endOf(world)).toEqual({ reason: "stop" });

@@ -1,5 +1,5 @@
-import type { Timer, Timers } from "../../../../system/ports/timers.ts";
 import type { AsyncContexts, Callback } from "../async-contexts.ts";
+import type { EventLoop, LoopTimer } from "../event-loop.ts";
 
 const DELAY_MS_MAX = 2_147_483_647;
 
@@ -20,18 +20,18 @@ interface TimeoutOptions {
 
 /** Common part of timeouts and immediates. */
 abstract class Waiting {
-  #hasRef = true;
+  protected abstract get timer(): LoopTimer;
 
   ref(): this {
-    this.#hasRef = true;
+    this.timer.hasRef = true;
     return this;
   }
   unref(): this {
-    this.#hasRef = false;
+    this.timer.hasRef = false;
     return this;
   }
   hasRef(): boolean {
-    return this.#hasRef;
+    return this.timer.hasRef;
   }
 }
 
@@ -43,13 +43,13 @@ export class Timeout extends Waiting {
   _idleTimeout: number;
   readonly _repeat: number | null;
   _destroyed = false;
-  readonly #timer: Timer;
+  readonly #timer: LoopTimer;
   readonly #numbers: ProcessTimers;
   readonly #args: readonly unknown[];
   #callback: Callback | null;
   #number = 0;
 
-  constructor(timers: Timers, numbers: ProcessTimers, options: TimeoutOptions) {
+  constructor(timers: EventLoop, numbers: ProcessTimers, options: TimeoutOptions) {
     super();
     const { callback, delay, args = [], isRepeated = false, name } = options;
     this._idleTimeout = parseDelay(delay);
@@ -61,6 +61,10 @@ export class Timeout extends Waiting {
       this.#fire();
     });
     this.#arm();
+  }
+
+  protected get timer(): LoopTimer {
+    return this.#timer;
   }
 
   get _onTimeout(): Callback | null {
@@ -122,14 +126,18 @@ export class Timeout extends Waiting {
 export class Immediate extends Waiting {
   /** Always true, so that a real `clearImmediate`, captured before the run, ignores this object. */
   readonly _destroyed = true;
-  readonly #timer: Timer;
+  readonly #timer: LoopTimer;
 
-  constructor(timers: Timers, callback: Callback, args: readonly unknown[]) {
+  constructor(timers: EventLoop, callback: Callback, args: readonly unknown[]) {
     super();
     this.#timer = timers.create("setImmediate", () => {
       Reflect.apply(callback, this, args);
     });
     this.#timer.arm(0);
+  }
+
+  protected get timer(): LoopTimer {
+    return this.#timer;
   }
 
   clear(): void {
@@ -143,13 +151,13 @@ export class Immediate extends Waiting {
 
 /** The timers of one process, with the API of Node.js. */
 export class ProcessTimers {
-  readonly #timers: Timers;
+  readonly #timers: EventLoop;
   readonly #contexts: AsyncContexts;
   /** Timers that the program converted to a numeric id. */
   readonly #numbered = new Map<number, Timeout>();
   #latest = 0;
 
-  constructor(timers: Timers, contexts: AsyncContexts) {
+  constructor(timers: EventLoop, contexts: AsyncContexts) {
     this.#timers = timers;
     this.#contexts = contexts;
   }

@@ -155,7 +155,7 @@ export function abortSignals({ timers }: NodeProcess): Shims {
       const callback = (): void => {
         controller.abort(new DOMException("The operation was aborted due to timeout", "TimeoutError"));
       };
-      timers.after({ callback, delay, name: "AbortSignal.timeout" });
+      timers.after({ callback, delay, name: "AbortSignal.timeout" }).unref();
       return controller.signal;
     },
   };

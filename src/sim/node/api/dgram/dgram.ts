@@ -53,11 +53,16 @@ class DatagramHandle extends Handle {
     this.#udp = machine.service(udp);
   }
 
+  get keepsLoopAlive(): boolean {
+    return this.hasRef() && this.#open?.onReady !== undefined;
+  }
+
   bind(address: string, port: number): number {
     if (this.#network.machineAt(address) !== this.#network.id) return toErrno("EADDRNOTAVAIL");
     const open = this.#udp.bind(port);
     if (typeof open === "string") return toErrno(open);
     this.#open = open;
+    this.#network.loop.add(this);
     this.#address = address;
     return 0;
   }
@@ -94,6 +99,7 @@ class DatagramHandle extends Handle {
   }
 
   close(): void {
+    this.#network.loop.remove(this);
     if (this.#open !== undefined) this.#udp.close(this.#open);
   }
 

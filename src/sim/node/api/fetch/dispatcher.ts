@@ -1,7 +1,6 @@
 import type { Agent, ClientRequest, IncomingMessage, OutgoingHttpHeaders } from "node:http";
 import type { Duplex } from "node:stream";
 import type { Clock } from "../../../../system/ports/clock.ts";
-import type { NodeEnv } from "../../../../system/ports/node.ts";
 import type { Timer, Timers } from "../../../../system/ports/timers.ts";
 import { http, https } from "../http/modules.ts";
 import { fetchAgent, translated, undiciError } from "./fetch-agent.ts";
@@ -9,6 +8,12 @@ import { adaptHandler, type RequestHandler } from "./request-handler.ts";
 
 /** Time limit for the head of an answer and for each piece of its body, as in Node.js, ms. */
 const ANSWER_MS = 300_000;
+
+interface DispatcherEnv {
+  readonly clock: Clock;
+  /** Must not keep the process alive: the socket of a pending request does that. */
+  readonly timers: Timers;
+}
 
 /** A request as `fetch` dispatches it. */
 interface Sent {
@@ -25,11 +30,11 @@ interface Sent {
  * would share, and its bytes and timing differ between versions.
  */
 export class Dispatcher {
-  readonly #env: NodeEnv;
+  readonly #env: DispatcherEnv;
   readonly #deadlines: Deadlines;
   readonly #agents = new Map<string, Agent>();
 
-  constructor(env: NodeEnv) {
+  constructor(env: DispatcherEnv) {
     this.#env = env;
     this.#deadlines = new Deadlines(env, "fetch timeouts");
   }
@@ -190,7 +195,7 @@ class Deadlines {
   readonly #open = new Set<Deadline>();
   #armedMs = Infinity;
 
-  constructor({ clock, timers }: { readonly clock: Clock; readonly timers: Timers }, name: string) {
+  constructor({ clock, timers }: DispatcherEnv, name: string) {
     this.#clock = clock;
     this.#timer = timers.create(name, () => {
       this.#check();

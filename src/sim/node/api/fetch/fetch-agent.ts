@@ -28,7 +28,7 @@ export function fetchAgent(protocol: string, timers: Timers): Agent {
     ): boolean {
       const hint = /timeout=(\d+)/.exec(String(socket._httpMessage?.res?.headers["keep-alive"]))?.[1];
       const restMs = hint === undefined ? IDLE_MS : Number(hint) * 1_000 - HINT_MARGIN_MS;
-      if (restMs > 0) socket.setTimeout(restMs);
+      if (restMs > 0) socket.setTimeout(restMs).unref();
       return restMs > 0;
     },
     reuseSocket(socket: Socket, request: ClientRequest): void {

@@ -14,7 +14,8 @@ export const fetchApi: ApiModule = (node) => {
   let dispatcher: Dispatcher | undefined;
   const withDispatcher = (options: unknown): object => ({
     dispatcher:
-      (Reflect.get(node.globals, GLOBAL_DISPATCHER) as object | undefined) ?? (dispatcher ??= new Dispatcher(node.env)),
+      (Reflect.get(node.globals, GLOBAL_DISPATCHER) as object | undefined) ??
+      (dispatcher ??= new Dispatcher({ clock: node.env.clock, timers: node.loop.backgroundTimers })),
     ...(options as object),
   });
   const withOptions: Shim = ([input, options], original) => original(input, withDispatcher(options));

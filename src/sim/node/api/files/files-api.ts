@@ -34,10 +34,13 @@ export function files(process: NodeProcess): Shims {
       later(env, name, resolve);
     });
   const run = async (name: string, ...args: readonly unknown[]): Promise<unknown> => {
+    const complete = process.loop.beginRequest();
     try {
       return await doLater(env.disk, operation(name)(...args), turn(`fs.${name}`));
     } catch (error) {
       throw asFileError(error, whereOf(name, args));
+    } finally {
+      complete();
     }
   };
 

@@ -98,12 +98,12 @@ class RequestDeadlines {
   readonly #begunMs = new Map<Parser, number>();
   readonly #startMs: number;
 
-  constructor({ env }: NodeProcess, server: HttpServer, parsers: OpenParsers) {
+  constructor({ env, loop }: NodeProcess, server: HttpServer, parsers: OpenParsers) {
     this.#server = server;
     this.#parsers = parsers;
     this.#clock = env.clock;
     this.#startMs = env.clock.monotonic();
-    this.#timer = env.timers.create("http slow requests", () => {
+    this.#timer = loop.backgroundTimers.create("http slow requests", () => {
       this.#check();
     });
   }

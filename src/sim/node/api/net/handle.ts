@@ -1,19 +1,23 @@
 import { getSystemErrorMap } from "node:util";
 import { FaultlineError } from "../../../../system/ports/errors.ts";
+import type { LoopSource } from "../event-loop.ts";
 
 /** Simulated libuv handle of a socket. Node.js calls its methods by these names. */
-export abstract class Handle {
+export abstract class Handle implements LoopSource {
   /** No file descriptor. */
   readonly fd = -1;
+  #hasRef = true;
+
+  abstract get keepsLoopAlive(): boolean;
 
   ref(): void {
-    // Reference counting has no effect, because a simulated process never exits when idle.
+    this.#hasRef = true;
   }
   unref(): void {
-    // See `ref`.
+    this.#hasRef = false;
   }
   hasRef(): boolean {
-    return true;
+    return this.#hasRef;
   }
 }
 

@@ -100,7 +100,7 @@ function setSocketTimeout(
     before._idleTimeout = delay;
     before._onTimeout = onTimeout;
     before.refresh();
-  } else setTimeoutOf(socket, timers.after({ callback: onTimeout, delay, name: "socket.setTimeout" }));
+  } else setTimeoutOf(socket, timers.after({ callback: onTimeout, delay, name: "socket.setTimeout" }).unref());
   if (callback !== undefined) socket.once("timeout", callback as () => void);
   return socket;
 }
@@ -122,6 +122,10 @@ class ListenHandle extends Handle {
     this.#port = port;
   }
 
+  get keepsLoopAlive(): boolean {
+    return this.hasRef();
+  }
+
   listen(backlog: number): number {
     const { id, tcp } = this.#network;
     const isAny = this.#address === "::" || this.#address === "0.0.0.0";
@@ -139,12 +143,14 @@ class ListenHandle extends Handle {
     });
     if (typeof listener === "string") return toErrno(listener);
     this.#listener = listener;
+    this.#network.loop.add(this);
     return 0;
   }
 
   close(onClosed?: () => void): void {
     this.#listener?.close();
     this.#listener = undefined;
+    this.#network.loop.remove(this);
     if (onClosed !== undefined) this.#network.soon(onClosed);
   }
 

@@ -1,5 +1,6 @@
 import { FaultlineError } from "../../../../system/ports/errors.ts";
 import type { NodeId } from "../../../../system/ports/node-id.ts";
+import type { EventLoop } from "../event-loop.ts";
 import type { NodeProcess } from "../node-process.ts";
 import { tcp, type TcpStack } from "../../../tcp/tcp-stack.ts";
 
@@ -8,6 +9,7 @@ export class Network {
   readonly id: NodeId;
   readonly tcp: TcpStack;
   readonly hosts: Hosts;
+  readonly loop: EventLoop;
 
   readonly #process: NodeProcess;
   static readonly #known = new WeakMap<NodeProcess, Network>();
@@ -18,6 +20,7 @@ export class Network {
       throw new FaultlineError("NO_MACHINE", `"${id}" has no machine that could open a connection.`, { node: id });
     this.#process = process;
     this.id = id;
+    this.loop = process.loop;
     this.tcp = machine.service(tcp);
     this.hosts = Hosts.of(machine.names);
   }
@@ -51,7 +54,12 @@ export class Network {
 
   /** Runs work in a separate event at the current time, like `setImmediate`. */
   soon(work: () => void): void {
-    this.tcp.env.wake(this.carry(work));
+    const complete = this.loop.beginRequest();
+    const bound = this.carry(work);
+    this.tcp.env.wake(() => {
+      complete();
+      bound();
+    });
   }
 
   /** Binds work to the current `AsyncLocalStorage` context, as Node.js does for the callbacks of a handle. */

@@ -53,6 +53,12 @@ export class SocketHandle extends Handle {
     return 0;
   }
 
+  /** A pending connect or write is a request, which counts even for an unreferenced handle. */
+  get keepsLoopAlive(): boolean {
+    if (this.#connecting !== undefined || this.#blocked !== undefined) return true;
+    return this.hasRef() && this.#connection?.wantsData === true;
+  }
+
   get writeQueueSize(): number {
     return this.#blocked === undefined ? 0 : 1;
   }
@@ -149,6 +155,7 @@ export class SocketHandle extends Handle {
 
   #take(connection: Connection): void {
     this.#connection = connection;
+    this.#network.loop.add(this);
     connection.onReady = this.#network.carry(() => {
       this.#onReady(connection);
     });
@@ -215,6 +222,7 @@ export class SocketHandle extends Handle {
   }
 
   #end(onClosed?: () => void): void {
+    this.#network.loop.remove(this);
     const blocked = this.#blocked;
     this.#blocked = undefined;
     if (onClosed === undefined && blocked === undefined) return;
