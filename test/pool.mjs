@@ -23,12 +23,17 @@ export function isMain(url) {
  * @param {(result: any, task: any) => void} onResult  Called in the order of the tasks.
  */
 export async function spread(module, work, tasks, onResult) {
+  for (const dead of workers.filter(({ connected }) => !connected)) {
+    workers.splice(workers.indexOf(dead), 1);
+    for (const [id, home] of homes) if (home === dead) homes.delete(id);
+  }
   while (workers.length < Math.min(availableParallelism(), tasks.length))
     workers.push(fork(SCRIPT, { serialization: "advanced" }));
   const open = new Set(tasks.keys());
   const results = new Map();
   let reported = 0;
-  await Promise.all(
+  // After an error the other workers finish their tasks, so that the next call does not receive their answers.
+  const ends = await Promise.allSettled(
     workers.map(async (worker) => {
       for (const index of open) {
         const task = tasks[index];
@@ -45,9 +50,11 @@ export async function spread(module, work, tasks, onResult) {
           results.delete(reported);
         }
       }
-      setBusy(worker, false);
     }),
   );
+  for (const worker of workers) setBusy(worker, false);
+  const failed = ends.find(({ status }) => status === "rejected");
+  if (failed !== undefined) throw failed.reason;
 }
 
 function call(worker, message) {

@@ -235,7 +235,8 @@ export const scenarioSchema = z
   });
 
 let current: { readonly kinds: readonly unknown[]; readonly schema: typeof scenarioSchema } = {
-  kinds: knownFaultKinds(),
+  // `scenarioSchema` lacks the kinds of packs, whether they were added before this module loaded or after.
+  kinds: [] as ReturnType<typeof knownFaultKinds>,
   schema: scenarioSchema,
 };
 
