@@ -4,13 +4,14 @@ import { formatDuration, parseDuration } from "../../trace/units.ts";
 type PlainObject = Readonly<Record<string, Plain>>;
 
 /** Fields of a fault that say which fault it is, or whether it counts: nothing to weaken. */
-const FIXED = ["id", "kind", "shape", "optional", "both", "target"];
+const FIXED = ["id", "kind", "shape", "optional", "both", "target", "run", "grace"];
 /** Times of rest between: shorter ones would make a fault come more often. */
 const RESTS = ["up", "every", "gap"];
 /** Minimum duration after shrinking: shorter faults have no effect, and repetitions would never end. */
 const TIME_MIN = 1_000;
 
 function isFixed(key: string, value: Plain): boolean {
+  if (key === "env") return true;
   return (FIXED.includes(key) || RESTS.includes(key)) && typeof value !== "object";
 }
 

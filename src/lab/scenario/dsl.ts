@@ -2,7 +2,7 @@ import { dirname, relative } from "node:path";
 import { callerFile } from "../../sim/node/loader/caller-file.ts";
 import type { FaultInput, ScenarioInput } from "./model.ts";
 import { freeName, registerCode, type NamedCode, bindCode } from "./registry.ts";
-import { asPlaced, withRunFrom } from "./run-files.ts";
+import { asPlaced, hasRun, withRunFrom } from "./run-files.ts";
 import type { StateProbe } from "./sometimes.ts";
 import { ScenarioError } from "./problems.ts";
 
@@ -82,7 +82,7 @@ function createBinder(): typeof bindCode {
 
 /** Files that nodes run are named as one sees them from the file that calls {@link defineScenario}. */
 function placed({ nodes }: ScenarioDefinition, input: ScenarioInput): ScenarioInput {
-  if (nodes.every(({ run }) => run === undefined)) return input;
+  if (nodes.every(({ run }) => run === undefined) && input.faults?.some(hasRun) !== true) return input;
   const caller = callerFile(defineScenario);
   return asPlaced(caller === undefined ? input : withRunFrom(relative(".", dirname(caller)), input));
 }

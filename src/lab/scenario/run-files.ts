@@ -1,6 +1,5 @@
-import { statSync } from "node:fs";
-import { createRequire } from "node:module";
 import { isAbsolute, join, relative, resolve } from "node:path";
+import { findEntryFile as runFile } from "../../sim/node/loader/entry-file.ts";
 import type { Path, Problem } from "./problems.ts";
 
 /** Data whose paths start at the working directory already. */
@@ -18,25 +17,30 @@ export function asPlaced<Data extends object>(data: Data): Data {
  */
 export function withRunFrom<Raw>(folder: string, raw: Raw): Raw {
   if (typeof raw === "object" && raw !== null && done.has(raw)) return raw;
-  return withPaths(raw, (path) => (isAbsolute(path) ? path : asWritten(join(folder, path))));
+  return withAllPaths(raw, (path) => (isAbsolute(path) ? path : asWritten(join(folder, path))));
 }
 
 /** The opposite: data that is to be written into a file of this folder. */
 export function withRunFor<Raw>(folder: string, raw: Raw): Raw {
-  return withPaths(raw, (path) => (isAbsolute(path) ? path : asWritten(relative(resolve(folder), resolve(path)))));
+  return withAllPaths(raw, (path) => (isAbsolute(path) ? path : asWritten(relative(resolve(folder), resolve(path)))));
 }
 
-/** Types of files that Node.js runs, and does not add to a name by itself. */
-const MORE_TYPES = [".ts", ".mts", ".cts", ".mjs", ".cjs"];
+export { runFile };
 
-/** The file that `run` of a scenario's data means, found as `node FILE` finds it; none when there is none. */
-export function runFile(run: string): string | undefined {
-  const path = resolve(run);
-  try {
-    return createRequire(path).resolve(path);
-  } catch {
-    return MORE_TYPES.map((type) => path + type).find((file) => statSync(file, { throwIfNoEntry: false })?.isFile());
-  }
+function withAllPaths<Raw>(raw: Raw, change: (path: string) => string): Raw {
+  const changed = withPaths(raw, change);
+  const { faults } = (raw ?? {}) as { readonly faults?: unknown };
+  if (!Array.isArray(faults) || !faults.some(hasRun)) return changed;
+  return {
+    ...changed,
+    faults: faults.map((fault: unknown) => (hasRun(fault) ? { ...fault, run: change(fault.run) } : fault)),
+  };
+}
+
+/** True for an upgrade to another file. In a user's own fault kind, `run` may mean anything. */
+export function hasRun(fault: unknown): fault is { readonly run: string } {
+  const { kind, run } = (fault ?? {}) as { readonly kind?: unknown; readonly run?: unknown };
+  return (kind === "restart" || kind === "rolling-restart") && typeof run === "string" && run !== "";
 }
 
 /** The problem with a path of a scenario's data that means no file. */

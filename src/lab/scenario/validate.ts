@@ -9,6 +9,7 @@ import { currentScenarioSchema, type LoadedScenario, type Scenario, type Scenari
 import { observedStates } from "./observe-schema.ts";
 import { valueAt, type Path, type Problem } from "./problems.ts";
 import { checkReferences } from "./references.ts";
+import { checkUpgrades } from "./upgrades.ts";
 import { missingFile } from "./run-files.ts";
 import { checkName } from "./unknown-name.ts";
 import { checkVariations } from "./variation.ts";
@@ -201,6 +202,7 @@ function checkNames(scenario: Scenario, input: ScenarioInput, known: KnownNames)
     ...scenario.sometimes.flatMap((entry, i) =>
       typeof entry === "string" ? checkName("probe", entry, codeOf(scenario, "probe").keys(), ["sometimes", i]) : [],
     ),
+    ...checkUpgrades(scenario, (name) => "file" in (codeOf(scenario, "program").get(name) ?? {})),
     ...checkEntries(input.checks, checks),
   ];
 }

@@ -1,6 +1,7 @@
 import type { Arbitrary } from "fast-check";
 import { z } from "zod";
 import type { Disturbance, Disturbed } from "../../trace/disturbance.ts";
+import type { Plain } from "../../trace/plain.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
 import type { Cluster } from "../cluster.ts";
 import type { RngStream } from "../kernel/rng.ts";
@@ -126,6 +127,8 @@ export interface FaultDefinition<Spec> {
   readonly outages?: Outage["how"] | ((spec: Spec) => Outage[]);
   /** True if programs may stop because of it and stay down after its end. */
   readonly mayLeaveDown?: boolean;
+  /** Converts the written fault for its start record, which must not depend on the working directory. */
+  toRecord?(written: Plain): Plain;
   /** True if it starts nodes that another fault left down. */
   startsNodes?(spec: Spec): boolean;
   /** The partition that it makes, its targets not resolved: `faultline show` prints who hears whom. */

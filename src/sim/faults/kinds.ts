@@ -37,6 +37,7 @@ export { skew } from "./skew.ts";
 export { slow } from "./slow.ts";
 export { smear } from "./smear.ts";
 export { step } from "./step.ts";
+export { stop } from "./stop.ts";
 export { strobe } from "./strobe.ts";
 export { wipe } from "./wipe.ts";
 export { wrongAtBoot } from "./wrong-at-boot.ts";

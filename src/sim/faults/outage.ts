@@ -1,3 +1,4 @@
+import type { z } from "zod";
 import type { Micros } from "../../trace/record.ts";
 import type { Cluster } from "../cluster.ts";
 import {
@@ -10,33 +11,78 @@ import {
   type Outage,
 } from "./fault.ts";
 import { isRole, type NodeId } from "./targets.ts";
+import { durationSchema } from "./units.ts";
 import type { FaultNarration } from "./words.ts";
 
 /** Ways to take a process down: with the machine's power, or alone. */
 export type Takedown = "crash" | "kill";
 
+/** Default time between SIGTERM and SIGKILL, as in Docker. */
+const GRACE: Micros = 10_000_000;
+
+export const graceSchema = durationSchema({ min: 1 })
+  .optional()
+  .describe("For a stop: time between SIGTERM and SIGKILL; default 10s.");
+
+/** Describes the values of `how` that take a node down. */
+export const HOW = "crash: power loss; kill: the process alone; stop: SIGTERM, and SIGKILL after `grace`";
+
+export interface TakedownOptions {
+  readonly how: Takedown | "stop";
+  readonly grace?: Micros | undefined;
+}
+
+/** For `superRefine`: `grace` needs `how: stop`. */
+export function checkGrace(
+  { how, grace }: { how: string; grace?: Micros | undefined },
+  context: z.RefinementCtx,
+): void {
+  if (grace !== undefined && how !== "stop")
+    context.addIssue({ code: "custom", message: "the key grace only with how: stop", path: ["grace"] });
+}
+
 /**
- * Takes a node down. @returns a function that starts it again, unless it was started meanwhile; `undefined` if the
+ * Takes a node down.
+ *
+ * @param onDown  Called when the node is down: at once, except while a stopped process shuts down.
+ * @returns a function that starts it again once it is down, unless another fault has taken over; `undefined` if the
  * node was down already.
  */
-export function takeDown(cluster: Cluster, id: NodeId, how: Takedown): (() => void) | undefined {
+export function takeDown(
+  cluster: Cluster,
+  id: NodeId,
+  { how, grace = GRACE }: TakedownOptions,
+  onDown?: () => void,
+): (() => void) | undefined {
   const node = cluster.node(id);
-  const isDown = (): boolean => node.state === "down";
-  const wasDown = isDown();
-  const did = how === "crash" ? cluster.crash(id) : cluster.kill(id);
-  if (!did) return undefined;
   const { incarnation } = node;
-  return () => {
-    // A process that was down before stays down: only the power returns.
-    if (!wasDown && isDown() && node.incarnation === incarnation) cluster.restart(id);
+  // A process that was down before stays down: only the power returns.
+  let mayStart = node.state !== "down";
+  let isStopping = how === "stop" && mayStart;
+  let isStartDue = false;
+  const startAgain = (): void => {
+    isStartDue = true;
+    if (!isStopping && mayStart && node.state === "down" && node.incarnation === incarnation) cluster.restart(id);
   };
+  if (isStopping) {
+    node.terminate(grace, (isKilled) => {
+      isStopping = false;
+      mayStart = !isKilled;
+      if (isStartDue) startAgain();
+      onDown?.();
+    });
+    return startAgain;
+  }
+  const hasChanged = how === "crash" ? cluster.crash(id) : cluster.kill(id);
+  onDown?.();
+  return hasChanged ? startAgain : undefined;
 }
 
 /** Takes the nodes of a fault down; each that ran is a touch. @returns Starts them again. */
 export function takeNodesDown<Spec>({ cluster, nodes, touch }: FaultContext<Spec>, how: Takedown): () => void {
   return endAll(
     nodes.flatMap((id) => {
-      const start = takeDown(cluster, id, how);
+      const start = takeDown(cluster, id, { how });
       if (start === undefined) return [];
       touch();
       return [start];

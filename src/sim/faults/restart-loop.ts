@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { defineFault } from "./define-fault.ts";
 import { startRange } from "./fault.ts";
-import { outagesOf, takeDown } from "./outage.ts";
+import { checkGrace, graceSchema, HOW, outagesOf, takeDown } from "./outage.ts";
 import { sampleDuration, refuseTurnedRound, durationRangeSchema } from "./units.ts";
 
 export const restartLoop = defineFault({
@@ -12,12 +12,17 @@ export const restartLoop = defineFault({
   touches: "A node that was taken down.",
   examples: ["{ kind: restart-loop, node: any-follower, up: { min: 200ms, max: 1s }, down: 500ms, at: 10s, for: 15s }"],
   fields: {
-    how: z.enum(["crash", "kill"]).default("kill").describe("crash: power loss; kill: the process alone."),
+    how: z.enum(["crash", "kill", "stop"]).default("kill").describe(`${HOW}.`),
+    grace: graceSchema,
     up: durationRangeSchema.describe("Lifetime of each process."),
-    down: durationRangeSchema.describe("Time until the next start."),
+    down: durationRangeSchema.describe("Time between the end of a process and the next start."),
   },
-  check: refuseTurnedRound("up", "down"),
+  check: (spec, context) => {
+    refuseTurnedRound("up", "down")(spec, context);
+    checkGrace(spec, context);
+  },
   outages: (spec) => {
+    if (spec.how === "stop") return [];
     const [earliest, latest] = startRange(spec);
     const down = typeof spec.down === "number" ? spec.down : spec.down.min;
     return outagesOf(spec, "down", { from: latest, to: earliest + down });
@@ -27,13 +32,14 @@ export const restartLoop = defineFault({
       const random = stream(id);
       let startAgain: (() => void) | undefined;
       const cycle = (): void => {
-        startAgain = takeDown(cluster, id, spec.how);
-        if (startAgain !== undefined) touch();
-        after(sampleDuration(spec.down, random), () => {
-          startAgain?.();
-          startAgain = undefined;
-          after(sampleDuration(spec.up, random), cycle);
+        startAgain = takeDown(cluster, id, spec, () => {
+          after(sampleDuration(spec.down, random), () => {
+            startAgain?.();
+            startAgain = undefined;
+            after(sampleDuration(spec.up, random), cycle);
+          });
         });
+        if (startAgain !== undefined) touch();
       };
       cycle();
       return () => startAgain?.();

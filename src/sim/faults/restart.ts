@@ -1,14 +1,16 @@
 import { z } from "zod";
 import { defineFault } from "./define-fault.ts";
 import { microsOf } from "./drawing.ts";
-import { startRange } from "./fault.ts";
-import { outagesOf, takeNodesDown } from "./outage.ts";
+import { endAll, startRange } from "./fault.ts";
+import { checkGrace, graceSchema, HOW, outagesOf, takeDown } from "./outage.ts";
 import { durationSchema } from "./units.ts";
+import { upgrade, upgradeFields, withoutFolder } from "./upgrade.ts";
 
 export const restart = defineFault({
   kind: "restart",
   family: "processes",
-  about: "Takes nodes down and starts them again after a time, or starts nodes that are down. It ends with the start.",
+  about:
+    "Takes nodes down and starts them again after a time, or starts nodes that are down. With `run` or `env` they return as another version. It ends with the start.",
   touches: "A node that was taken down, or with `how: start` one that was started.",
   examples: [
     "{ kind: restart, node: any-follower, how: kill, down: 500ms, at: 10s }",
@@ -17,12 +19,18 @@ export const restart = defineFault({
   ],
   fields: {
     how: z
-      .enum(["crash", "kill", "start"])
+      .enum(["crash", "kill", "stop", "start"])
       .default("crash")
-      .describe("crash: power loss; kill: the process alone; start: starts what an earlier crash or kill left down."),
-    down: durationSchema({ min: 1 }).optional().describe("Down time; for crash and kill."),
+      .describe(`${HOW}; start: starts what an earlier fault left down.`),
+    down: durationSchema({ min: 1 })
+      .optional()
+      .describe("Down time, from the end of the last process; not with start."),
+    grace: graceSchema,
+    ...upgradeFields,
   },
+  toRecord: withoutFolder,
   check: (spec, context) => {
+    checkGrace(spec, context);
     if ((spec.how === "start") === (spec.down === undefined)) return;
     const message = spec.how === "start" ? "no key down with how: start" : "the key down, such as 500ms";
     context.addIssue({ code: "custom", message, path: spec.how === "start" ? ["down"] : [] });
@@ -30,16 +38,30 @@ export const restart = defineFault({
   endsItself: true,
   outages: (spec) => {
     const [earliest, latest] = startRange(spec);
-    return spec.down === undefined ? [] : outagesOf(spec, "down", { from: latest, to: earliest + spec.down });
+    if (spec.down === undefined || spec.how === "stop") return [];
+    return outagesOf(spec, "down", { from: latest, to: earliest + spec.down });
   },
   startsNodes: ({ how }) => how === "start",
-  start: (fault) => {
-    const { cluster, nodes, spec, touch, after, finish } = fault;
-    let startAgain: (() => void) | undefined;
-    if (spec.how !== "start") startAgain = takeNodesDown(fault, spec.how);
-    else for (const id of nodes) if (cluster.restart(id)) touch();
-    after(spec.down ?? 0, finish);
-    return startAgain;
+  start: ({ cluster, nodes, spec, touch, after, finish }) => {
+    const { how, grace, down = 0 } = spec;
+    // One more than the nodes, so that the down time also starts without any.
+    let pending = nodes.length + 1;
+    const onDown = (): void => {
+      if (--pending === 0) after(down, finish);
+    };
+    const starts = nodes.flatMap((id) => {
+      upgrade(cluster, id, spec);
+      if (how === "start") {
+        if (cluster.restart(id)) touch();
+        onDown();
+        return [];
+      }
+      const startAgain = takeDown(cluster, id, { how, grace }, onDown);
+      if (startAgain !== undefined) touch();
+      return startAgain ?? [];
+    });
+    onDown();
+    return endAll(starts);
   },
   begins: ({ does }) => `${does("is", "are")} restarted.`,
   ends: () => "",

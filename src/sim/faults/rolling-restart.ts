@@ -2,23 +2,30 @@ import { z } from "zod";
 import { defineFault } from "./define-fault.ts";
 import { microsOf } from "./drawing.ts";
 import { nodesOf, startRange } from "./fault.ts";
-import { outagesOf, takeDown } from "./outage.ts";
+import { checkGrace, graceSchema, HOW, outagesOf, takeDown } from "./outage.ts";
 import { isRole } from "./targets.ts";
 import { durationSchema } from "./units.ts";
+import { upgrade, upgradeFields, withoutFolder } from "./upgrade.ts";
 
 export const rollingRestart = defineFault({
   kind: "rolling-restart",
   family: "processes",
-  about: "Takes nodes down and starts them again, one after the other. It ends when the last one is started.",
+  about:
+    "Takes nodes down and starts them again, one after the other. With `run` or `env` it is a rolling upgrade. It ends when the last one is started.",
   touches: "A node that was taken down.",
   examples: ["{ kind: rolling-restart, nodes: [all], down: 1s, gap: 3s, at: 10s }"],
   fields: {
-    how: z.enum(["crash", "kill"]).default("crash").describe("crash: power loss; kill: the process alone."),
-    down: durationSchema({ min: 1 }).describe("Down time of each node."),
+    how: z.enum(["crash", "kill", "stop"]).default("crash").describe(`${HOW}.`),
+    grace: graceSchema,
+    down: durationSchema({ min: 1 }).describe("Down time of each node, from the end of its process."),
     gap: durationSchema().describe("Time between a restart and the next stop."),
+    ...upgradeFields,
   },
+  check: checkGrace,
+  toRecord: withoutFolder,
   endsItself: true,
   outages: (spec) => {
+    if (spec.how === "stop") return [];
     const [earliest, latest] = startRange(spec);
     const targets = nodesOf(spec);
     // A role may mean several nodes, so the times of later ones are uncertain.
@@ -39,14 +46,16 @@ export const rollingRestart = defineFault({
         finish();
         return;
       }
-      startAgain = takeDown(cluster, id, spec.how);
-      if (startAgain !== undefined) touch();
-      after(spec.down, () => {
-        startAgain?.();
-        startAgain = undefined;
-        if (index + 1 >= nodes.length) finish();
-        else after(spec.gap, () => next(index + 1));
+      upgrade(cluster, id, spec);
+      startAgain = takeDown(cluster, id, spec, () => {
+        after(spec.down, () => {
+          startAgain?.();
+          startAgain = undefined;
+          if (index + 1 >= nodes.length) finish();
+          else after(spec.gap, () => next(index + 1));
+        });
       });
+      if (startAgain !== undefined) touch();
     };
     if (nodes.length === 0) after(0, finish);
     else next(0);

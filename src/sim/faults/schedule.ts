@@ -176,7 +176,7 @@ export class ActiveFault implements FaultContext<FaultSpec> {
     this.#startedAt = now;
     this.#startRecord = cluster.trace.fault("start", id, {
       kind: spec.kind,
-      spec: JSON.stringify(this.#written),
+      spec: JSON.stringify(this.#kind.toRecord?.(this.#written) ?? this.#written),
       groups: JSON.stringify(this.#targets.groups),
       roles: JSON.stringify(this.#targets.roles),
     });

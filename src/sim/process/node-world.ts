@@ -6,6 +6,18 @@ import type { Rng } from "../kernel/rng.ts";
 import type { ServiceRegistry } from "./sim-machine.ts";
 import type { NetworkInterface } from "./sim-transport.ts";
 
+/** Changes to a program that runs a file. */
+export interface Version {
+  /** Path from the working directory. */
+  readonly run?: string | undefined;
+  readonly env?: Readonly<Record<string, string | number | boolean>> | undefined;
+}
+
+/** A program that has other versions, because it runs a file. */
+export interface VersionedProgram extends Program {
+  withVersion(version: Version): VersionedProgram;
+}
+
 /** One machine of a cluster and what it runs. */
 export interface NodeSpec {
   readonly id: NodeId;

@@ -5,10 +5,10 @@
 // Omits: threads, child processes, memory limits and a supervisor. An ended process restarts only when the scenario
 // starts it.
 
-import { FailStopError, ProcessExit } from "../../system/ports/errors.ts";
-import type { NodeId, RunningProgram } from "../../system/ports/node.ts";
+import { FailStopError, FaultlineError, ProcessExit } from "../../system/ports/errors.ts";
+import type { NodeId, Program, RunningProgram } from "../../system/ports/node.ts";
 import type { Message } from "../../system/ports/transport.ts";
-import type { RecordId } from "../../trace/record.ts";
+import type { Micros, RecordId } from "../../trace/record.ts";
 import type { NameId } from "../../trace/trace.ts";
 import { recordClock } from "../clock/clock-record.ts";
 import type { NodeClock } from "../clock/node-clock.ts";
@@ -18,7 +18,7 @@ import type { ExecutionContext, Kernel } from "../kernel/kernel.ts";
 import type { Address, Host } from "../network/sim-network.ts";
 import { Backlog, type Slowdown } from "./backlog.ts";
 import { Incarnation } from "./incarnation.ts";
-import type { NodeSpec, NodeWorld } from "./node-world.ts";
+import type { NodeSpec, NodeWorld, Version, VersionedProgram } from "./node-world.ts";
 import { machinePort, SimMachine, type MachineHost } from "./sim-machine.ts";
 import type { Due, TimerHost } from "./sim-timers.ts";
 import type { SimTransport } from "./sim-transport.ts";
@@ -42,6 +42,7 @@ type EndReason = "crash" | "kill" | "stop" | "uncaught" | "fail-stop" | "exit" |
 interface EndFields {
   readonly error?: string;
   readonly code?: number;
+  readonly signal?: "SIGTERM" | "SIGKILL";
 }
 
 /**
@@ -71,6 +72,10 @@ export class SimNode implements ExecutionContext, Host, TimerHost, MachineHost {
   readonly #options: SimNodeOptions;
   readonly #kernel: Kernel;
   #number = 0;
+  /** The program of the next start. */
+  #program: Program;
+  /** Callers of {@link SimNode.terminate} that wait for the end of the process. */
+  readonly #terminators: ((isKilled: boolean) => void)[] = [];
   #current: Incarnation | undefined;
   /** True if an ended process or the machine sent a message. */
   #hasSent = false;
@@ -94,6 +99,7 @@ export class SimNode implements ExecutionContext, Host, TimerHost, MachineHost {
     this.clock = options.clock;
     this.disk = options.disk;
     this.#mounted = options.disk;
+    this.#program = spec.program;
     this.#options = options;
     this.#kernel = world.kernel;
     this.#backlog = new Backlog({ kernel: world.kernel, handler: world.backlogHandler, index: options.index });
@@ -241,6 +247,43 @@ export class SimNode implements ExecutionContext, Host, TimerHost, MachineHost {
   }
 
   /**
+   * Sends SIGTERM, and SIGKILL if the process still runs after `grace`. A paused process gets SIGTERM when it resumes.
+   *
+   * @param onEnded  Called in a separate event after the end; `isKilled` is true if a crash or kill came first.
+   */
+  terminate(grace: Micros, onEnded: (isKilled: boolean) => void): void {
+    const process = this.#current;
+    if (process === undefined) return;
+    this.#terminators.push(onEnded);
+    const end = (fields: EndFields): void => {
+      if (process.isOpen) this.#end("stop", fields);
+    };
+    const onSignal = (): void => {
+      const running = this.#running;
+      if (running?.terminate !== undefined) {
+        if (!running.terminate()) end({ signal: "SIGTERM" });
+        return;
+      }
+      running?.stop?.();
+      this.#defer(() => end({ code: 0 }));
+    };
+    this.#defer((cause) => {
+      if (process.isOpen) this.take({ run: () => this.#kernel.enter(this, cause, onSignal) });
+    });
+    this.#defer(() => end({ signal: "SIGKILL" }), grace);
+  }
+
+  /** Runs another version of the program from the next start on. @throws {FaultlineError} `UPGRADE_TARGET` */
+  upgrade(version: Version): void {
+    const { id, program } = this;
+    if (!("withVersion" in this.#program))
+      throw new FaultlineError("UPGRADE_TARGET", `Node "${id}" runs ${program}; expected a node that runs a file.`, {
+        id,
+      });
+    this.#program = (this.#program as VersionedProgram).withVersion(version);
+  }
+
+  /**
    * Sends an admin command to the program, in a separate event. A paused process receives it late.
    *
    * @param isStanding  Repeats it after each start, until a command of its type arrives without this flag.
@@ -355,9 +398,9 @@ export class SimNode implements ExecutionContext, Host, TimerHost, MachineHost {
     this.#current = incarnation;
     this.#transport = incarnation.transport;
     this.#fallbackShims = undefined;
-    this.shims = spec.program.ambient === "refuse" ? undefined : world.shims?.(incarnation.env);
+    this.shims = this.#program.ambient === "refuse" ? undefined : world.shims?.(incarnation.env);
     this.#kernel.enter(this, cause, () => {
-      this.#running = spec.program.start(incarnation.env, spec.config);
+      this.#running = this.#program.start(incarnation.env, spec.config);
       for (const command of this.#standingCommands.values()) this.#running.control?.(command);
     });
   }
@@ -378,17 +421,20 @@ export class SimNode implements ExecutionContext, Host, TimerHost, MachineHost {
   #end(reason: EndReason, fields: EndFields = {}): RecordId {
     this.#state = "down";
     this.#isFree = false;
+    const terminators = this.#terminators.splice(0);
     this.#hasSent = this.hasSent;
     this.#current?.close();
     this.close();
     this.#current = undefined;
     this.#transport = undefined;
     this.#running = undefined;
-    const record = this.#writeProcess("down", reason, fields);
+    const record = this.#writeProcess("down", reason === "exit" && terminators.length > 0 ? "stop" : reason, fields);
     const trace = this.#kernel.trace;
     const before = trace.cause;
     this.#backlog.clear();
     if (reason !== "crash") this.#endOnMachine(record);
+    trace.cause = record;
+    for (const onEnded of terminators) this.#defer(() => onEnded(reason === "crash" || reason === "kill"));
     trace.cause = before;
     return record;
   }
@@ -415,10 +461,10 @@ export class SimNode implements ExecutionContext, Host, TimerHost, MachineHost {
     this.#isFree = this.#state === "up" && this.#backlog.isClear;
   }
 
-  /** Schedules simulator work at the current time, with the current cause. */
-  #defer(work: (cause: RecordId) => void): void {
+  /** Schedules simulator work, with the current cause. */
+  #defer(work: (cause: RecordId) => void, delay: Micros = 0): void {
     const kernel = this.#kernel;
-    kernel.schedule(kernel.now, this.#options.world.workHandler, 0, kernel.trace.cause, work);
+    kernel.schedule(kernel.now + delay, this.#options.world.workHandler, 0, kernel.trace.cause, work);
   }
 
   #writeProcess(value: "up" | "down" | "paused", reason: string, fields: EndFields = {}): RecordId {

@@ -69,6 +69,12 @@ export interface RunningProgram {
   /** An orderly end; a crash never calls it. */
   stop?(): void;
   /**
+   * Receives SIGTERM in a simulation. Without this function the signal calls {@link stop} and ends the process.
+   *
+   * @returns true if the program handles the signal, and ends its process itself.
+   */
+  terminate?(): boolean;
+  /**
    * Receives an uncaught error or the reason of an unhandled rejection. @returns true if the program continues;
    * without this function its process ends.
    */

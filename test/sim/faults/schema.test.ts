@@ -38,6 +38,7 @@ const ALL: FaultText[] = [
   { kind: "leap-second", nodes: ["all"], at: "1s" },
   { kind: "crash", nodes: ["random(2)"], at: "1s", for: "1s" },
   { kind: "kill", node: "n1", at: "1s" },
+  { kind: "stop", node: "n1", grace: "5s", at: "1s" },
   { kind: "restart", node: "n1", down: "2s", at: "1s" },
   { kind: "restart", node: "n1", how: "start", at: "1s" },
   { kind: "rolling-restart", nodes: ["all"], how: "kill", down: "1s", gap: "0s", at: "1s" },

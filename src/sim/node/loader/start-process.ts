@@ -1,16 +1,18 @@
 import { Console } from "node:console";
 import { EventEmitter } from "node:events";
 import { existsSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { inspect } from "node:util";
 import { GLOBAL_DISPATCHERS } from "../api/fetch/fetch-api.ts";
 import type { NodeProcess, OutputName } from "../api/node-process.ts";
 import { ProcessShims } from "../api/shims.ts";
 import { FaultlineError } from "../../../system/ports/errors.ts";
-import type { NodeEnv, Program, RunningProgram } from "../../../system/ports/node.ts";
+import type { NodeEnv, RunningProgram } from "../../../system/ports/node.ts";
+import type { VersionedProgram } from "../../process/node-world.ts";
 import { mainGlobal } from "../patches/main-realm.ts";
 import { outsideNodes as outside, sandbox } from "../patches/sandbox.ts";
 import type { FileListener } from "./code-file.ts";
+import { findEntryFile } from "./entry-file.ts";
 import { IMPORT } from "./es-rewrite.ts";
 import { Modules } from "./modules.ts";
 import { ownGlobals } from "./own-globals.ts";
@@ -84,6 +86,7 @@ export function startProcess(env: NodeEnv, options: ProcessOptions): RunningProg
     stop: () => {
       own.terminate();
     },
+    terminate: () => own.terminate(),
     caught: (error, isRejection) => own.caught(error, isRejection),
   };
 }
@@ -126,8 +129,17 @@ export interface HostedProgramOptions extends ProcessOptions {
 }
 
 /** Creates a program that runs a Node.js file. Each start of a node loads it again. */
-export function hostedProgram(options: HostedProgramOptions): Program {
-  return { name: options.name, start: (env) => startProcess(env, options) };
+export function hostedProgram(options: HostedProgramOptions): VersionedProgram {
+  return {
+    name: options.name,
+    start: (env) => startProcess(env, options),
+    withVersion: ({ run, env = {} }) =>
+      hostedProgram({
+        ...options,
+        ...(run === undefined ? {} : { file: findEntryFile(run) ?? resolve(run) }),
+        env: { ...options.env, ...Object.fromEntries(Object.entries(env).map(([key, value]) => [key, String(value)])) },
+      }),
+  };
 }
 
 /**

@@ -1,0 +1,26 @@
+import { defineFault } from "./define-fault.ts";
+import { endAll } from "./fault.ts";
+import { graceSchema, takeDown } from "./outage.ts";
+
+export const stop = defineFault({
+  kind: "stop",
+  since: "0.3",
+  family: "processes",
+  about:
+    "Sends SIGTERM to processes, and SIGKILL to those that still run after `grace`. Its end, if it has one, starts each again once it has ended.",
+  touches: "A process that was running or paused.",
+  examples: ["{ kind: stop, node: n1, grace: 5s, at: 10s, for: 8s }"],
+  fields: { grace: graceSchema },
+  mayLeaveDown: true,
+  start: ({ cluster, nodes, spec, touch }) =>
+    endAll(
+      nodes.flatMap((id) => {
+        const startAgain = takeDown(cluster, id, { how: "stop", grace: spec.grace });
+        if (startAgain !== undefined) touch();
+        return startAgain ?? [];
+      }),
+    ),
+  begins: ({ does }) => `${does("gets", "get")} SIGTERM.`,
+  ends: ({ does }) => `${does("may", "may")} start again.`,
+  draws: { breaksPromises: true, onlyNamed: "the length of the outage depends on the program" },
+});

@@ -1,0 +1,16 @@
+import { statSync } from "node:fs";
+import { createRequire } from "node:module";
+import { resolve } from "node:path";
+
+/** Extensions that Node.js runs, but does not add to a name by itself. */
+const MORE_TYPES = [".ts", ".mts", ".cts", ".mjs", ".cjs"];
+
+/** Finds the file that `node FILE` would run for a path from the working directory, if there is one. */
+export function findEntryFile(run: string): string | undefined {
+  const path = resolve(run);
+  try {
+    return createRequire(path).resolve(path);
+  } catch {
+    return MORE_TYPES.map((type) => path + type).find((file) => statSync(file, { throwIfNoEntry: false })?.isFile());
+  }
+}
