@@ -59,6 +59,8 @@ export { definePack, registerChecker, registerProgram, registerWorkload } from "
 export type { PackDefinition } from "./lab/catalog/register.ts";
 export type { Caveat, Pack } from "./lab/pack/pack.ts";
 export type { ProgramDefinition as PackProgram } from "./lab/pack/program.ts";
+export type { Call, CallAnswer, CallPhase, CallReader, CallRequest } from "./trace/calls/call.ts";
+export { callsView } from "./lab/checkers/calls/calls-view.ts";
 export type { DecodedMessage, Decoder } from "./trace/decoder.ts";
 
 // Histories: what clients saw, judged by itself, wherever it comes from.

@@ -43,6 +43,9 @@ export class Cluster {
   readonly nodes: readonly SimNode[];
   /** The last value of every state of every node. */
   readonly board = new StateTable({ survives: "until-restart" });
+  readonly services = new ServiceRegistry(() => {
+    for (const node of this.nodes) node.equip();
+  });
   readonly #errors: ProgramError[] = [];
   readonly #worldHandler: number;
 
@@ -73,9 +76,7 @@ export class Cluster {
       }),
       errors: this.#errors,
       shims: options.shims,
-      services: new ServiceRegistry(() => {
-        for (const node of this.nodes) node.equip();
-      }),
+      services: this.services,
     };
     const diskHandler = kernel.register((_a, cause, operation) => {
       this.trace.cause = cause;

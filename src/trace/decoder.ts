@@ -1,3 +1,4 @@
+import type { CallReader } from "./calls/call.ts";
 import type { Plain } from "./plain.ts";
 import type { TraceRecord } from "./record.ts";
 import type { Trace } from "./trace.ts";
@@ -22,6 +23,13 @@ export interface Decoder {
    * @returns `undefined` unless a message of this protocol begins there.
    */
   describe(data: string): DecodedMessage | undefined;
+  /**
+   * Recognises a connection by the client's first bytes, and is asked again while they are few.
+   *
+   * @param port  The server's port.
+   * @returns a reader for this connection, which then receives all its bytes, including these.
+   */
+  readCalls?(opening: string, port: number): CallReader | undefined;
 }
 
 /**

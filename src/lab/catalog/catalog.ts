@@ -11,7 +11,6 @@ import { noUncaughtException } from "../checkers/no-uncaught-exception.ts";
 import type { Caveat, Device, Pack } from "../pack/pack.ts";
 import type { AnyProgram, ProgramDefinition } from "../pack/program.ts";
 import type { Workload } from "../pack/workload.ts";
-import { stateRulesOf } from "../scenario/check-schema.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { codeOf, registeredCode } from "../scenario/registry.ts";
 
@@ -83,7 +82,7 @@ function withCaveat(checker: Checker, { rules, triggers = [], isPromised, watch 
 export function listedRules({ checks }: Scenario): string[] {
   return [checks].flat().flatMap((entry) => {
     if (typeof entry === "string") return entry;
-    return Object.entries(entry).map(([name, given]) => stateRulesOf({ [name]: given })[0]?.name ?? name);
+    return Object.entries(entry).map(([name, given]) => ("name" in given ? given.name : name));
   });
 }
 

@@ -1,3 +1,5 @@
+import type { NodeNames } from "../../trace/calls/pattern.ts";
+import type { Decoder } from "../../trace/decoder.ts";
 import type { Disturbance } from "../../trace/disturbance.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { Plain } from "../../trace/plain.ts";
@@ -30,6 +32,10 @@ export interface RunFacts {
   readonly records?: readonly string[];
   /** Keys of the states that the programs declare. */
   readonly stateKeys?: readonly string[];
+  /** Protocols in which calls are read. */
+  readonly decoders?: readonly Decoder[];
+  /** Names of each node: its own, then its group's, then its aliases. */
+  readonly names?: NodeNames;
   /** When the scenario ends, in virtual time. */
   readonly endTime: Micros;
   /** Bounds that the scenario states, by name of the checker; they replace the checker's own. */

@@ -1,3 +1,4 @@
+import { isAtCall } from "../../sim/faults/trigger.ts";
 import type { Plain } from "../../trace/plain.ts";
 import { formatDuration, parseDuration } from "../../trace/units.ts";
 import { isStateRule } from "../scenario/check-schema.ts";
@@ -221,6 +222,7 @@ function withFaults(input: ScenarioInput, faults: readonly FaultInput[]): Scenar
 /** The scenario that ends earlier, without the faults that would start later. */
 function endingAt(input: ScenarioInput, end: number): ScenarioInput {
   const later = (fault: FaultInput): boolean => {
+    if (fault.at === undefined || isAtCall(fault.at)) return false;
     const [first, last] = typeof fault.at === "string" ? [fault.at, fault.at] : fault.at;
     return (parseDuration(last) ?? 0) >= end || (parseDuration(first) ?? 0) >= end;
   };

@@ -23,6 +23,7 @@ export function* weakerFaults(fault: PlainObject): Generator<PlainObject> {
   for (const [key, value] of Object.entries(fault)) {
     if (key === "at") yield* weakerMoments(value).map((at) => ({ ...fault, at }));
     else if (key === "until") yield* earlierEnds(fault).map((until) => ({ ...fault, until }));
+    else if (key === "when" && fault["at"] === undefined) continue;
     else if (!isFixed(key, value)) for (const weaker of weakerValues(value)) yield { ...fault, [key]: weaker };
   }
 }

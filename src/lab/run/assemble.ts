@@ -17,7 +17,8 @@ import { Expectations } from "./expectations.ts";
 import { ObserveWatch } from "./observed.ts";
 import { OutcomeCounter } from "./outcome.ts";
 import type { Device } from "../pack/pack.ts";
-import { packDevices, loadProgram, runsProjectCode } from "../catalog/catalog.ts";
+import { createNodeNames } from "../scenario/check-calls.ts";
+import { knownDecoders, packDevices, loadProgram, runsProjectCode } from "../catalog/catalog.ts";
 import type { AnyProgram } from "../pack/program.ts";
 import { withLoadListener, programOfFile, RunFiles } from "./files-of-run.ts";
 import { createStory, type Story } from "./story.ts";
@@ -101,7 +102,8 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
   });
   for (const effect of effects) effect.connect(cluster);
   cluster.startAll();
-  const faults = scheduleFaults({ cluster, faults: scenario.faults });
+  const calls = { decoders: knownDecoders(), names: createNodeNames(scenario) };
+  const faults = scheduleFaults({ cluster, faults: scenario.faults, calls });
   return { kernel, trace, cluster, faults, checkers, expects, story, outcomes, observed, nodes, files };
 }
 

@@ -7,8 +7,10 @@ import { noUncaughtException } from "../checkers/no-uncaught-exception.ts";
 import type { CheckerSet } from "../checkers/checker-set.ts";
 import type { FaultFacts } from "../checkers/facts.ts";
 import { stateChecker } from "../checkers/states/state-checker.ts";
-import { knownCheckers, findDefinition, listedRules, projectCheckers } from "../catalog/catalog.ts";
-import { stateRulesOf } from "../scenario/check-schema.ts";
+import { createOnceChecker } from "../checkers/calls/at-most-once.ts";
+import { createNodeNames } from "../scenario/check-calls.ts";
+import { knownCheckers, knownDecoders, findDefinition, listedRules, projectCheckers } from "../catalog/catalog.ts";
+import { onceRulesOf, stateRulesOf } from "../scenario/check-schema.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { FaultTargets } from "./expect-targets.ts";
 import { knownNames } from "../catalog/known-names.ts";
@@ -28,7 +30,7 @@ export function checkerRequest(scenario: Scenario, nodes: RunResult["nodes"]): R
   const known = knownCheckers().filter(({ name }) => !own.some((one) => one.name === name));
   return {
     checks: listedRules(scenario),
-    catalogue: [...known, ...own, ...stateCheckers(scenario)],
+    catalogue: [...known, ...own, ...stateCheckers(scenario), ...onceCheckers(scenario)],
     // Requirements on programs say nothing after a program died.
     always: [noUncaughtException],
     run: {
@@ -38,6 +40,8 @@ export function checkerRequest(scenario: Scenario, nodes: RunResult["nodes"]): R
       faults: scenario.faults.map(faultFacts),
       endTime: scenario.duration,
       bounds,
+      decoders: knownDecoders(),
+      names: createNodeNames(scenario),
       allowErrors: scenario.allowErrors,
       network: { latencyUsHigh: highLatency(scenario.network.latency), lossPpm: scenario.network.loss },
     },
@@ -59,6 +63,10 @@ function stateCheckers(scenario: Scenario): Checker[] {
     const nodes = [...new Set(who.targets.flatMap((target) => members.resolve(target)))];
     return stateChecker({ ...rule, who: { how: who.word === "all-of" ? "all" : "some", nodes } });
   });
+}
+
+function onceCheckers({ checks }: Scenario): Checker[] {
+  return checks === "all" ? [] : checks.flatMap(onceRulesOf).map(createOnceChecker);
 }
 
 /** Facts about a fault for checkers, from the definition of its kind. */

@@ -35,7 +35,7 @@ export class Story implements TraceListener {
     const incident: Incident = { fault, startedAt: record.time, stoppedAt: -1 };
     const more = this.#narrators.map((narrator) => narrator.begins?.(incident) ?? "");
     this.#log.incidents.push(incident);
-    this.#log.add(record, beginning(fault) + more.join(""), { since: -1 });
+    this.#log.add(record, withTrigger(beginning(fault), record.fields) + more.join(""), { since: -1 });
   }
 
   #end(record: FaultRecord): void {
@@ -93,6 +93,11 @@ function endOfProcess({ fields: { reason, error, code } }: StateRecord): string 
     default:
       return "";
   }
+}
+
+/** Adds the state or call at which a fault started to its sentence. */
+function withTrigger(sentence: string, { trigger }: Fields): string {
+  return typeof trigger === "string" ? `${sentence.replace(/\.$/, "")}, ${trigger}.` : sentence;
 }
 
 function readFault(id: string, fields: Fields): RecordedFault {

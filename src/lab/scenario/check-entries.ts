@@ -2,6 +2,7 @@ import { DURATION_TEXT } from "../../sim/faults/units.ts";
 import { formatDuration } from "../../trace/units.ts";
 import { show } from "./explain.ts";
 import type { ScenarioInput } from "./model.ts";
+import { AT_MOST_ONCE, ONCE_SUBJECT } from "./once-schema.ts";
 import { valueAt, type Path, type Problem } from "./problems.ts";
 import { isStateRuleKind, parseRuleText, STATE_RULES } from "./state-rule-schema.ts";
 import { checkName } from "./unknown-name.ts";
@@ -17,6 +18,7 @@ export function checkEntries(checks: ScenarioInput["checks"] = "all", known: Kno
       return Object.entries(check).flatMap(([name, options = {}]) =>
         checkEntry(name, options, ["checks", i, name], known),
       );
+    if (check === AT_MOST_ONCE) return checkEntry(check, {}, ["checks", i], known);
     return parseRuleText(check) === undefined
       ? checkName("check", check, ["all", ...namesOf(known)], ["checks", i])
       : [];
@@ -24,7 +26,11 @@ export function checkEntries(checks: ScenarioInput["checks"] = "all", known: Kno
 }
 
 function checkEntry(name: string, options: object, path: Path, known: KnownChecks): Problem[] {
-  if (isStateRuleKind(name)) return [];
+  if (isStateRuleKind(name) || (name === AT_MOST_ONCE && ("call" in options || "line" in options))) return [];
+  if (name === AT_MOST_ONCE && !known.has(name))
+    return [
+      { code: "SCENARIO_RULE", path, message: `"${name}" does not say what happens once.`, expected: ONCE_SUBJECT },
+    ];
   const bound = name === "all" ? "none" : known.get(name);
   return bound === undefined
     ? checkName("check", name, namesOf(known), path)
@@ -47,7 +53,7 @@ export function withUnknownChecks(problems: readonly Problem[], known: KnownChec
 }
 
 function namesOf(known: KnownChecks): string[] {
-  return [...known.keys(), ...Object.keys(STATE_RULES)];
+  return [...known.keys(), ...Object.keys(STATE_RULES), AT_MOST_ONCE];
 }
 
 /** Bound that `checks` accepts for a rule: a duration, a count, or either if the rule does not say. */

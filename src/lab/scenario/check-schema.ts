@@ -1,6 +1,8 @@
 import { z } from "zod";
 import { durationSchema } from "../../sim/faults/units.ts";
 import type { Micros } from "../../trace/record.ts";
+import type { OnceRule } from "../../trace/calls/once-rule.ts";
+import { AT_MOST_ONCE, ONCE_ABOUT, onceFields, readOnceRule, type OnceRuleInput } from "./once-schema.ts";
 import {
   isStateRuleKind,
   parseRuleText,
@@ -22,13 +24,24 @@ type Options = z.input<typeof optionsSchema>;
 
 /** Rules by their names, each with its options; those about states with their arguments. */
 type EntryInput = { readonly [Kind in StateRuleKind]?: StateRuleInput } & {
-  readonly [checker: string]: Options | StateRuleInput | undefined;
+  readonly [checker: string]: Options | OnceRuleInput | StateRuleInput | undefined;
 };
-type Entry = Readonly<Record<string, { readonly bound?: Micros | undefined } | WrittenStateRule>>;
+type Entry = Readonly<Record<string, { readonly bound?: Micros | undefined } | WrittenStateRule | OnceRule>>;
+
+/** Without its own keys, the name means a project's rule that is called so. */
+const onceSchema = optionsSchema
+  .extend(onceFields)
+  .transform(({ bound, ...own }, context) => {
+    if (Object.keys(own).length === 0) return bound === undefined ? {} : { bound };
+    if (bound !== undefined) context.addIssue({ code: "custom", message: "no such key", path: ["bound"] });
+    return readOnceRule(own, context);
+  })
+  .describe(ONCE_ABOUT);
 
 const kinds = Object.keys(STATE_RULES) as StateRuleKind[];
 const entrySchema = z
   .object(Object.fromEntries(kinds.map((kind) => [kind, stateRuleSchema(kind).optional()])))
+  .extend({ [AT_MOST_ONCE]: onceSchema.optional() })
   .catchall(optionsSchema);
 
 /** `at-most-one lock=held` is `{ at-most-one: { lock: held } }`; any other text is a checker's name. */
@@ -55,16 +68,20 @@ export function stateRulesOf(entry: string | Entry): WrittenStateRule[] {
   return typeof entry === "string" ? [] : Object.values(entry).filter((options) => "kind" in options);
 }
 
+export function onceRulesOf(entry: string | Entry): OnceRule[] {
+  return typeof entry === "string" ? [] : Object.values(entry).filter((options) => "by" in options);
+}
+
 /** Names of the verdicts that an entry of `checks` asks for, as it is written. */
 export function verdictsOf(entry: unknown): string[] {
   const parsed = checkSchema.safeParse(entry);
   if (!parsed.success) return [];
   if (typeof parsed.data === "string") return [parsed.data];
-  return Object.entries(parsed.data).map(([name, options]) => ("kind" in options ? options.name : name));
+  return Object.entries(parsed.data).map(([name, options]) => ("name" in options ? options.name : name));
 }
 
-/** True if an entry is a single rule about states. */
+/** True if an entry is a single rule that the scenario writes itself: about states, or `at-most-once`. */
 export function isStateRule(entry: string | EntryInput): boolean {
   if (typeof entry === "string") return parseRuleText(entry) !== undefined;
-  return Object.keys(entry).every(isStateRuleKind);
+  return Object.keys(entry).every((name) => isStateRuleKind(name) || name === AT_MOST_ONCE);
 }

@@ -1,3 +1,4 @@
+import { listWantedStates } from "../../sim/faults/trigger.ts";
 import { stateRulesOf } from "./check-schema.ts";
 import { valuesOf, WORLD_STATES, type KnownStates } from "./state-words.ts";
 import type { ExpectSpec, Scenario } from "./model.ts";
@@ -36,6 +37,9 @@ export function checkStates(scenario: Scenario, sources: readonly StateSource[])
         after === undefined || !("key" in after) ? [] : check({ [after.key]: after.value }, own, [...path, "after"]);
       return [...check(wanted, own, path, STATE_RULE_WORDS), ...begins];
     }),
+    ...scenario.faults.flatMap(({ at, when = {} }, i) =>
+      at === undefined ? check(listWantedStates(when), sources.map(withFamilies), ["faults", i, "when"]) : [],
+    ),
     ...expect.flatMap((spec, i) => check(spec.state ?? {}, sourcesOf(namedBy(spec), sources), ["expect", i, "state"])),
     ...sometimes.flatMap((entry, i) => {
       if (typeof entry === "string" || entry.state === undefined) return [];

@@ -98,9 +98,11 @@ function isProbe(entry: NonNullable<ScenarioDefinition["sometimes"]>[number]): e
 /** A fault of a kind that the project defines. */
 type OwnFault<Kind extends string> = { readonly kind: Kind extends FaultKindName ? never : Kind };
 
-/** A fault that starts at `time` (`"10s"`), or at a moment drawn between two. */
-export function at(time: string | [string, string], fault: UntimedFault): FaultInput;
-export function at<Kind extends string>(time: string | [string, string], fault: OwnFault<Kind>): FaultInput;
-export function at(time: string | [string, string], fault: object): FaultInput {
+type Start = NonNullable<FaultInput["at"]>;
+
+/** A fault that starts at `time` (`"10s"`), at a moment drawn between two, or at a call. */
+export function at(time: Start, fault: UntimedFault): FaultInput;
+export function at<Kind extends string>(time: Start, fault: OwnFault<Kind>): FaultInput;
+export function at(time: Start, fault: object): FaultInput {
   return { ...fault, at: time } as unknown as FaultInput;
 }

@@ -24,7 +24,9 @@ export function patchScenario(input: ScenarioInput, patch: ScenarioPatch): Scena
   const faults = (input.faults ?? []).map((fault) => {
     const at = fault.id === undefined ? undefined : patch.at?.[fault.id];
     const length = fault.id === undefined ? undefined : patch.for?.[fault.id];
-    return { ...fault, ...(at === undefined ? {} : { at }), ...(length === undefined ? {} : { for: length }) };
+    // A time replaces the state at which the fault started.
+    const start = at === undefined ? {} : { at, ...(fault.at === undefined ? { when: undefined } : {}) };
+    return { ...fault, ...start, ...(length === undefined ? {} : { for: length }) };
   });
   return {
     ...input,

@@ -1,6 +1,8 @@
 import { startRange } from "../../sim/faults/fault.ts";
 import { findContradictions } from "../../sim/faults/registry.ts";
 import { isRole } from "../../sim/faults/targets.ts";
+import { isTriggered } from "../../sim/faults/trigger.ts";
+import { checkCallPatterns } from "./check-calls.ts";
 import { checkExpect } from "./expect-references.ts";
 import type { Scenario, ScenarioInput } from "./model.ts";
 import { SINGLE_ROLES } from "./plan-schema.ts";
@@ -22,6 +24,7 @@ export function checkReferences(scenario: Scenario, input: ScenarioInput, device
     ...checkTargets(scenario, nodes),
     ...scenario.expect.flatMap((expect, i) => checkExpect(expect, ["expect", i], { scenario, faults, ids })),
     ...checkSometimes(scenario, ids),
+    ...checkCallPatterns(scenario, ids),
     ...checkStateRules(scenario, ids, faults),
   ];
 }
@@ -44,7 +47,7 @@ function checkFaults(scenario: Scenario, input: ScenarioInput, ids: readonly str
       const message = `Fault "${name}" refers to node "${target}", which is not in the cluster.`;
       problems.push(unknownName("SCENARIO_UNKNOWN_NODE", path, message, target, ids, ROLE_NAMES));
     }
-    if (startRange(fault)[1] >= scenario.duration) {
+    if (!isTriggered(fault) && startRange(fault)[1] >= scenario.duration) {
       problems.push({
         code: "SCENARIO_CONTRADICTION",
         path: [...base, "at"],

@@ -1,9 +1,15 @@
 import { truncate, type DecodedMessage, type Decoder } from "../../trace/decoder.ts";
+import { HttpCallReader } from "./call-reader.ts";
 
+const OPENING = /^([A-Z]{3,10} (\/|\* |https?:)|CONNECT )/;
 const REQUEST_LINE = /^([A-Z]{3,10}) (\S+) HTTP\/1\.[01]\r\n/;
 const STATUS_LINE = /^HTTP\/1\.[01] (\d{3})(?: ([^\r\n]*))?\r\n/;
 
-export const httpDecoder: Decoder = { protocol: "http", describe: describeHead };
+export const httpDecoder: Decoder = {
+  protocol: "http",
+  describe: describeHead,
+  readCalls: (opening) => (OPENING.test(opening) ? new HttpCallReader() : undefined),
+};
 
 function describeHead(data: string): DecodedMessage | undefined {
   const [, method, path = ""] = REQUEST_LINE.exec(data) ?? [];

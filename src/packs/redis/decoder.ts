@@ -1,4 +1,5 @@
 import { truncate, type DecodedMessage, type Decoder } from "../../trace/decoder.ts";
+import { RespCallReader } from "./call-reader.ts";
 
 /** Beginnings of answers of Redis: a text, an error, a number, a value, a list, and what RESP3 adds. */
 const REDIS_REPLY = /^([+\-:$*_#,(~%>])([^\r\n]*)\r\n/;
@@ -6,6 +7,11 @@ const REDIS_REPLY = /^([+\-:$*_#,(~%>])([^\r\n]*)\r\n/;
 export const respDecoder: Decoder = {
   protocol: "resp",
   describe: (data) => describeCommand(data) ?? describeReply(data),
+  // Only the port distinguishes an inline command from other protocols of lines.
+  readCalls: (opening, port) =>
+    /^\*\d+\r\n\$/.test(opening) || (port === 6379 && /^[a-z].*\r?\n/i.test(opening))
+      ? new RespCallReader()
+      : undefined,
 };
 
 /** A command as clients send it: a list of texts, each with its length. */

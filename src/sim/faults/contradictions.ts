@@ -8,6 +8,7 @@ import {
   type Outage,
 } from "./fault.ts";
 import { isRole } from "./targets.ts";
+import { isTriggered } from "./trigger.ts";
 
 /** Everything that cannot be meant in a list of faults, as far as it shows before the run: names and moments, no roles. */
 export function listContradictions(faults: readonly KnownFault[]): Contradiction[] {
@@ -41,7 +42,7 @@ function timeProblems(spec: CommonSpec, kind: FaultKind<never>): Contradiction[]
   if (spec.for !== undefined && spec.until !== undefined) {
     return problem("until", "The fault has two ends, for and until.", "either for or until");
   }
-  if (spec.until !== undefined && spec.until <= latest) {
+  if (spec.until !== undefined && spec.until <= latest && latest < Infinity) {
     return problem("until", "The fault ends before it starts.", `a time after ${formatDuration(latest)}`);
   }
   return [];
@@ -106,7 +107,10 @@ function outageClashes(faults: readonly KnownFault[]): Contradiction[] {
 
 /** When another fault starts the node of an outage; `undefined` when none does. */
 function startOf(faults: readonly KnownFault[], outage: Outage): number | undefined {
-  const starts = faults.filter(isStart).map((fault) => ({ at: startRange(fault.spec)[0], names: targetsOf(fault) }));
+  const starts = faults.filter(isStart).map((fault) => ({
+    at: isTriggered(fault.spec) ? outage.from + 1 : startRange(fault.spec)[0],
+    names: targetsOf(fault),
+  }));
   const times = starts
     .filter(({ at, names }) => at > outage.from && (names.includes(outage.node) || names.includes("all")))
     .map(({ at }) => at);
@@ -120,7 +124,7 @@ function startsOfNobody(faults: readonly KnownFault[]): Contradiction[] {
     if (!isStart(fault)) return [];
     const left = faults
       .filter((other) => leavesDown(other) && startRange(other.spec)[0] < startRange(spec)[1])
-      .flatMap(targetsOf);
+      .flatMap((other) => (targetsOf(other).length === 0 && isTriggered(other.spec) ? ["all"] : targetsOf(other)));
     // A role may mean any node.
     const nobody = left.some(isRole)
       ? undefined

@@ -17,6 +17,7 @@ import { linkFields, linkGroups, oneScope, type LinksSpec } from "./links.ts";
 import { allowsNodes, servicesOf } from "./services.ts";
 import { outagesOf } from "./outage.ts";
 import type { Target } from "./targets.ts";
+import { needsStart, type Trigger } from "./trigger.ts";
 import { startOfFault } from "./words.ts";
 
 /**
@@ -88,6 +89,7 @@ export function defineFault(definition: object): unknown {
     ends: family.ends,
     examples: [],
     groups: target.groups,
+    defaultTargets: (spec, trigger) => findDefaultTargets(on, spec as CommonSpec & LinksSpec, trigger),
     mayLeaveDown: false,
     problems: () => [],
     startsNodes: () => false,
@@ -98,6 +100,8 @@ export function defineFault(definition: object): unknown {
       z
         .strictObject({ kind: z.literal(kind), ...commonFields, ...target.fields, ...fields })
         .superRefine((spec, context) => {
+          // A project's kind may have a field `when` of its own.
+          needsStart("when" in fields ? { at: spec.at } : spec, context);
           target.check(spec, context);
           check?.(spec, context);
         }),
@@ -117,6 +121,11 @@ export function defineFault(definition: object): unknown {
           } satisfies GeneratedKind),
   };
   return Object.assign((written: object) => ({ ...written, kind }), complete);
+}
+
+function findDefaultTargets(on: ActsOn, spec: LinksSpec, { node, call }: Trigger): object | undefined {
+  if ((on !== "nodes" && on !== "links") || nodesOf(spec).length > 0 || spec.links !== undefined) return undefined;
+  return on === "links" && call !== undefined ? { links: [[node, call.server]], both: true } : { node };
 }
 
 interface AnyDefinition extends FaultDefinition<CommonSpec> {

@@ -9,6 +9,7 @@ import type { Drawing, DrawnFields, Effect } from "./drawing.ts";
 import type { FamilyName, Risk } from "./families.ts";
 import type { Shape } from "./shapes.ts";
 import { targetSchema, type NodeId, type Target } from "./targets.ts";
+import { atCallSchema, isAtCall, isTriggered, whenSchema, type AtCall, type Trigger } from "./trigger.ts";
 import { durationSchema } from "./units.ts";
 import type { FaultNarration } from "./words.ts";
 
@@ -19,10 +20,13 @@ export const commonFields = {
     .optional()
     .describe("Name of the fault, unique in its scenario; default its kind."),
   at: z
-    .union([durationSchema(), z.tuple([durationSchema(), durationSchema()])], {
-      error: 'a time, such as "10s", or a range for a random time, such as ["5s", "15s"]',
+    .union([durationSchema(), z.tuple([durationSchema(), durationSchema()]), atCallSchema], {
+      error:
+        'a time, such as "10s", a range for a random time, such as ["5s", "15s"], or a call, such as { after: "pay POST /charges" }',
     })
-    .describe("Start: a time, or a range for a random time."),
+    .optional()
+    .describe("Start: a time, a range for a random time, or a call."),
+  when: whenSchema.optional().describe("Instead of at: the state at whose first occurrence it starts."),
   for: durationSchema({ min: 1 }).optional().describe("Duration, from its actual start."),
   until: durationSchema({ min: 1 }).optional().describe("The moment at which it ends."),
   optional: z.boolean().default(false).describe("Permit a fault that touches nothing."),
@@ -32,7 +36,8 @@ export const commonFields = {
 export interface CommonSpec {
   readonly id?: string | undefined;
   readonly kind: string;
-  readonly at: Micros | readonly [Micros, Micros];
+  /** Absent for a fault that starts at a state. */
+  readonly at?: Micros | readonly [Micros, Micros] | AtCall | undefined;
   readonly for?: Micros | undefined;
   readonly until?: Micros | undefined;
   readonly optional: boolean;
@@ -58,6 +63,8 @@ export interface FaultContext<Spec> {
   /** Ends the fault at this moment, before the time its spec says. */
   readonly finish: () => void;
   readonly startRecord: RecordId;
+  /** The call at which it started, if it names no targets of its own. */
+  readonly call?: Trigger["call"];
 }
 
 /** From when until when a fault certainly keeps a node from running; `node` is `"all"` for all of them. */
@@ -152,6 +159,8 @@ export interface FaultKind<Spec> extends FaultDefinition<Spec> {
   readonly examples: readonly string[];
   readonly endsItself: boolean;
   readonly mayLeaveDown: boolean;
+  /** Returns the targets for a fault that names none and starts at a state or call; `undefined` if it needs none. */
+  defaultTargets(spec: Spec, trigger: Trigger): object | undefined;
   /** True if its nodes are down until it ends. */
   readonly takesDown: boolean;
   groups(spec: Spec): readonly (readonly Target[])[];
@@ -188,8 +197,9 @@ export function nodesOf(spec: NodesSpec): readonly Target[] {
   return spec.nodes ?? (spec.node === undefined ? [] : [spec.node]);
 }
 
-/** For `superRefine`: one of `node` and `nodes`, not both and not neither. */
+/** For `superRefine`: one of `node` and `nodes`, or neither for a fault that starts at a state or call. */
 export function needsNodes(spec: NodesSpec, context: z.RefinementCtx): void {
+  if (nodesOf(spec).length === 0 && isTriggered(spec)) return;
   if ((spec.node === undefined) !== (spec.nodes === undefined)) return;
   const message = "either node or nodes";
   context.addIssue({ code: "custom", message, path: spec.nodes === undefined ? [] : ["nodes"] });
@@ -197,7 +207,9 @@ export function needsNodes(spec: NodesSpec, context: z.RefinementCtx): void {
 
 /** The earliest and the latest moment at which a fault is due to start. */
 export function startRange(spec: CommonSpec): readonly [Micros, Micros] {
-  return typeof spec.at === "number" ? [spec.at, spec.at] : spec.at;
+  const { at } = spec;
+  if (at === undefined || isAtCall(at)) return [0, Infinity];
+  return typeof at === "number" ? [at, at] : at;
 }
 
 /** From when until when a fault is certainly active, if it starts when it is due; empty when `from` ≥ `to`. */

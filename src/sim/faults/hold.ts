@@ -20,11 +20,12 @@ function holdsOn(cluster: Cluster, from: NodeId, to: NodeId): Set<() => void> {
 export function holdLinks<Spec>(
   { id: fault, cluster, touch, finish }: FaultContext<Spec>,
   links: readonly (readonly [NodeId, NodeId])[],
+  holdLink = (from: NodeId, to: NodeId) => cluster.network.addEffect(from, to, { fault, touch, hold: true }),
 ): () => void {
   let left = links.length;
   return endAll(
     links.map(([from, to]) => {
-      const letGo = cluster.network.addEffect(from, to, { fault, touch, hold: true });
+      const letGo = holdLink(from, to);
       const holds = holdsOn(cluster, from, to);
       const release = (): void => {
         if (!holds.delete(release)) return;
@@ -53,7 +54,12 @@ export const hold = defineFault({
   touches: "A delayed message.",
   examples: ["{ kind: hold, node: n2, at: 5s, for: 10s }"],
   on: "links",
-  start: (fault) => holdLinks(fault, linksOf(fault)),
+  start: (fault) => {
+    const { call, touch } = fault;
+    if (call === undefined) return holdLinks(fault, linksOf(fault));
+    // Calls on other connections can overtake this one.
+    return holdLinks(fault, [[call.writer, call.connection.peer]], () => call.connection.hold(touch));
+  },
   begins: ({ ofWhom }) => `Messages ${ofWhom} are held back.`,
   ends: ({ ofWhom }) => `Messages ${ofWhom} that were held back arrive.`,
 });

@@ -3,6 +3,7 @@ import { z } from "zod";
 import type { Cluster } from "../cluster.ts";
 import { defineFault } from "./define-fault.ts";
 import type { Drawing, Effect } from "./drawing.ts";
+import { needsStart } from "./trigger.ts";
 import { commonFields, endAll, needsNodes, nodeFields, nodesOf, type Contradiction, type NodesSpec } from "./fault.ts";
 import { beginningOfShape, cutLinks, type Shape } from "./shapes.ts";
 import { isRole, membersOf, targetSchema, type NodeId, type Target } from "./targets.ts";
@@ -71,7 +72,7 @@ function shapesWith<Base extends z.ZodRawShape>(base: Base) {
   ]);
 }
 
-const schema = shapesWith({ kind: z.literal("partition"), ...commonFields });
+const schema = shapesWith({ kind: z.literal("partition"), ...commonFields }).superRefine(needsStart);
 /** A partition inside another fault, which has the times. */
 export const shapeSchema = shapesWith({ kind: z.literal("partition").default("partition") });
 

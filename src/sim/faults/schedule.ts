@@ -6,6 +6,8 @@ import type { RngStream } from "../kernel/rng.ts";
 import { startRange, type Contradiction, type Ends, type FaultContext, type FaultKind } from "./fault.ts";
 import { findContradictions, findKind, withFaultIds, writeFault, type FaultSpec } from "./registry.ts";
 import { isRole, resolveTargets, type NodeId, type ResolvedTargets } from "./targets.ts";
+import { isAtCall, type Trigger, type When } from "./trigger.ts";
+import { awaitState, CallTriggers, type CallOptions } from "./triggers.ts";
 
 /** Faults that cannot run on this cluster. The scenario loader finds all of this earlier, with its place in the file. */
 export class FaultError extends Error {
@@ -35,14 +37,21 @@ export interface FaultRun {
  *
  * @throws {FaultError} when they contradict each other or name a node that is not there.
  */
-export function scheduleFaults(options: { cluster: Cluster; faults: readonly FaultSpec[] }): FaultRun {
+export function scheduleFaults(options: {
+  cluster: Cluster;
+  faults: readonly FaultSpec[];
+  calls?: CallOptions;
+}): FaultRun {
   const { cluster, faults } = options;
   const contradictions = findContradictions(faults);
   if (contradictions.length > 0) throw new FaultError("FAULT_CONTRADICTION", contradictions);
   const strangers = findStrangers(cluster, faults);
   if (strangers.length > 0) throw new FaultError("FAULT_UNKNOWN_NODE", strangers);
   const active = withFaultIds(faults).map((spec) => new ActiveFault({ cluster, spec, kind: findKind(spec) }));
-  for (const fault of active) fault.schedule();
+  let triggers: CallTriggers | undefined;
+  const calls = (): CallTriggers =>
+    (triggers ??= new CallTriggers(cluster, options.calls ?? { decoders: [], names: (id) => [id] }));
+  for (const fault of active) fault.schedule(calls);
   return {
     outcomes: () => active.map((fault) => fault.outcome()),
     stopAll: () => {
@@ -76,7 +85,9 @@ export interface ActiveFaultOptions {
 /** One fault of one run, from its timetable to its outcome. Writes its records; everything it does has one of them as its cause. */
 export class ActiveFault implements FaultContext<FaultSpec> {
   readonly id: string;
-  readonly spec: FaultSpec;
+  /** From its start on, with the default targets of its trigger. */
+  spec: FaultSpec;
+  call: Trigger["call"];
   readonly cluster: Cluster;
   readonly random: RngStream;
   readonly #kind: FaultKind<FaultSpec>;
@@ -88,6 +99,7 @@ export class ActiveFault implements FaultContext<FaultSpec> {
   #stoppedAt: Micros = -1;
   #touched = 0;
   #ends: Ends;
+  #trigger: Trigger | undefined;
 
   constructor(options: ActiveFaultOptions) {
     this.id = options.spec.id;
@@ -108,11 +120,21 @@ export class ActiveFault implements FaultContext<FaultSpec> {
     return this.#startRecord;
   }
 
-  schedule(): void {
-    const [earliest, latest] = startRange(this.spec);
-    const at = earliest === latest ? earliest : this.random.integer(earliest, latest);
-    this.cluster.at(at, this.#tryToStart);
+  schedule(calls: () => CallTriggers): void {
+    const { cluster, spec } = this;
+    const [earliest, latest] = startRange(spec);
+    if (spec.at === undefined) awaitState(cluster, spec.when as When, this.#onTrigger);
+    else if (isAtCall(spec.at)) calls().await(spec.at, this.#onTrigger);
+    else cluster.at(earliest === latest ? earliest : this.random.integer(earliest, latest), this.#tryToStart);
   }
+
+  readonly #onTrigger = (trigger: Trigger): void => {
+    const targets = this.#kind.defaultTargets(this.spec, trigger);
+    this.#trigger = trigger;
+    this.spec = { ...this.spec, ...targets };
+    if (targets !== undefined) this.call = trigger.call;
+    this.#tryToStart();
+  };
 
   // Kinds hand these on as functions, so they are bound.
   readonly stream = (name: string): RngStream => this.cluster.rng.stream(`faults/${this.id}/${name}`);
@@ -179,6 +201,7 @@ export class ActiveFault implements FaultContext<FaultSpec> {
       spec: JSON.stringify(this.#kind.toRecord?.(this.#written) ?? this.#written),
       groups: JSON.stringify(this.#targets.groups),
       roles: JSON.stringify(this.#targets.roles),
+      ...(this.#trigger === undefined ? {} : { trigger: this.#trigger.text }),
     });
     // The end is put on the timetable first: what the effect schedules for the same moment comes too late.
     const length = spec.until === undefined ? spec.for : spec.until - now;

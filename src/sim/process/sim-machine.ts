@@ -15,6 +15,8 @@ import type { NetworkInterface } from "./sim-transport.ts";
 
 /** Operating system services of one cluster. All machines offer the same services. */
 export class ServiceRegistry {
+  /** Called with each service that starts on a machine. */
+  readonly onStart: ((service: MachineService) => void)[] = [];
   readonly #definitions = new Map<string, ServiceDefinition<MachineService>>();
   readonly #onFirst: () => void;
 
@@ -135,6 +137,11 @@ export class SimMachine implements HostSystem, TimerHost {
     return this.#open(definition.protocol).service;
   }
 
+  /** Returns a service without starting it. */
+  findRunning<Service extends MachineService>({ protocol }: ServiceDefinition<Service>): Service | undefined {
+    return this.#running.get(protocol)?.service as Service | undefined;
+  }
+
   onProcessEnd(): void {
     for (const { service } of [...this.#running.values()]) service.onProcessEnd();
   }
@@ -188,6 +195,7 @@ export class SimMachine implements HostSystem, TimerHost {
     };
     const made: Running = { service: definition.start(env), timers };
     this.#running.set(protocol, made);
+    for (const listener of this.#world.services.onStart) listener(made.service);
     return made;
   }
 }

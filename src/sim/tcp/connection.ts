@@ -25,6 +25,13 @@ export interface Endpoint {
 /** Callbacks from a connection to its TCP stack. */
 export interface ConnectionHost {
   readonly env: MachineEnv;
+  /** Present in runs with a fault that starts at a call. */
+  readonly barrier?:
+    | {
+        write(connection: Connection, data: string, append: (data: string) => void): void;
+        run(operation: () => void): void;
+      }
+    | undefined;
   /** A passive open completed its handshake. @returns false if the accept queue did not take it. */
   onEstablished(connection: Connection): boolean;
   /** The connection entered CLOSED or TIME_WAIT. */
@@ -49,6 +56,14 @@ export class Connection implements Endpoint {
   onReady: (() => void) | undefined;
   /** True if the process waits for space in the send buffer. */
   wantsWritable = false;
+  /** True for the end that opened the connection. */
+  readonly isClient: boolean;
+  bytesWritten = 0;
+  /** Idle time before keepalive probes, ms. No probes are sent; faults that depend on them read this. */
+  keepAliveMs = Infinity;
+  /** Set by a fault; takes this end's segments in place of the network. */
+  divert: ((segment: Segment) => void) | undefined;
+  #lastSentAt = 0;
   #wantsData = false;
   readonly #host: ConnectionHost;
   readonly #receiveBuffer = new ReceiveBuffer();
@@ -68,6 +83,7 @@ export class Connection implements Endpoint {
     this.port = port;
     this.peerPort = peerPort;
     this.state = state;
+    this.isClient = state === "SYN_SENT";
     this.#host = host;
     const { timers, clock } = host.env;
     this.#retransmitTimer = timers.create("tcp retransmission", () => {
@@ -137,20 +153,21 @@ export class Connection implements Endpoint {
 
   /** Appends to the send buffer. The data is sent at the end of the process's event. */
   write(data: string): void {
-    this.#sendBuffer.write(data);
-    this.#scheduleFlush();
+    const { barrier } = this.#host;
+    if (barrier === undefined) this.#append(data);
+    else barrier.write(this, data, (part) => this.#append(part));
+    this.bytesWritten += data.length;
   }
 
   /** Half-closes the connection: queues a FIN, and continues to receive. */
   shutdown(): void {
-    this.#sendBuffer.end();
-    this.#scheduleFlush();
+    this.#inTurn(() => this.#sendBuffer.end());
   }
 
   /** Closes the process's end. Written data is still sent. Unread data resets the connection, as on Linux. */
   close(): void {
-    this.orphan();
-    this.#scheduleFlush();
+    this.onReady = undefined;
+    this.#inTurn(() => this.orphan());
   }
 
   /** Aborts the connection with an RST. */
@@ -166,6 +183,37 @@ export class Connection implements Endpoint {
     if (this.state !== "ESTABLISHED") return;
     this.#sendBuffer.transmit();
     this.#closeIfDone();
+  }
+
+  // Called by faults.
+
+  /** Time since this end sent its last segment, ms. */
+  get idleMs(): number {
+    return this.#host.env.clock.monotonic() - this.#lastSentAt;
+  }
+
+  /** Ends the connection from outside: the process gets the error, and the peer an RST. */
+  abort(failure: Failure): void {
+    if (this.state === "CLOSED") return;
+    this.#sendControl("tcp.reset");
+    this.#fail(failure);
+  }
+
+  /** Withholds the segments of this end. @returns a function that sends them. */
+  hold(onSegment: () => void): () => void {
+    const before = this.divert;
+    const held: Segment[] = [];
+    let isHeld = true;
+    const pass = before ?? ((segment: Segment): void => this.#host.env.send(this.peer, segment));
+    this.divert = (segment) => {
+      if (!isHeld) return pass(segment);
+      held.push(segment);
+      onSegment();
+    };
+    return () => {
+      isHeld = false;
+      for (const segment of held.splice(0)) pass(segment);
+    };
   }
 
   // Called by the machine.
@@ -280,6 +328,21 @@ export class Connection implements Endpoint {
     this.#host.onClosed(this, isTimeWait);
   }
 
+  #append(data: string): void {
+    this.#sendBuffer.write(data);
+    this.#scheduleFlush();
+  }
+
+  /** Performs an operation of the process after its withheld writes. */
+  #inTurn(operation: () => void): void {
+    const run = (): void => {
+      operation();
+      this.#scheduleFlush();
+    };
+    if (this.#host.barrier === undefined) run();
+    else this.#host.barrier.run(run);
+  }
+
   /** Coalesces all writes of one event. */
   #scheduleFlush(): void {
     if (this.#isFlushScheduled || this.state !== "ESTABLISHED") return;
@@ -294,13 +357,20 @@ export class Connection implements Endpoint {
     this.#ackTimer.cancel();
     const { port: sport, peerPort: dport } = this;
     const win = this.#receiveBuffer.advertiseWindow();
-    this.#host.env.send(this.peer, { type, sport, dport, ack: this.#receiveBuffer.rcvNxt, win });
+    this.#send({ type, sport, dport, ack: this.#receiveBuffer.rcvNxt, win });
   }
 
   #sendData(type: "tcp.data" | "tcp.end", seq: number, data: string): void {
     this.#ackTimer.cancel();
     const { port: sport, peerPort: dport } = this;
     const win = this.#receiveBuffer.advertiseWindow();
-    this.#host.env.send(this.peer, { type, sport, dport, seq, ack: this.#receiveBuffer.rcvNxt, win, data });
+    this.#send({ type, sport, dport, seq, ack: this.#receiveBuffer.rcvNxt, win, data });
+  }
+
+  #send(segment: Segment): void {
+    const { env } = this.#host;
+    this.#lastSentAt = env.clock.monotonic();
+    if (this.divert === undefined) env.send(this.peer, segment);
+    else this.divert(segment);
   }
 }

@@ -14,6 +14,7 @@ import { Connection, type ConnectionHost, type Endpoint } from "./connection.ts"
 import { EphemeralPorts } from "./ephemeral-ports.ts";
 import { Listener } from "./listener.ts";
 import { nextSeq, hasData, type Segment } from "./segment.ts";
+import type { WriteBarrier } from "./write-barrier.ts";
 
 /** Duration of TIME_WAIT (`TCP_TIMEWAIT_LEN`, `tcp_fin_timeout`), ms. */
 const TIME_WAIT_MS = 60_000;
@@ -27,6 +28,8 @@ interface TimeWait {
 /** TCP of one machine: all its connections and open ports. */
 export class TcpStack implements MachineService, ConnectionHost {
   readonly env: MachineEnv;
+  /** {@link ConnectionHost} */
+  barrier: WriteBarrier | undefined;
   readonly #connections = new EndpointMap<Connection>();
   /** By endpoint, in order of expiry. */
   readonly #timeWait = new Map<string, TimeWait>();
@@ -36,6 +39,14 @@ export class TcpStack implements MachineService, ConnectionHost {
   constructor(env: MachineEnv) {
     this.env = env;
     this.#ports = new EphemeralPorts(env.random);
+  }
+
+  get connections(): Connection[] {
+    return this.#connections.values();
+  }
+
+  find(endpoint: Endpoint): Connection | undefined {
+    return this.#connections.get(endpoint);
   }
 
   /** Opens a listening socket. */
@@ -77,6 +88,7 @@ export class TcpStack implements MachineService, ConnectionHost {
 
   /** {@link MachineService}: the machine closes what its process had open. */
   onProcessEnd(): void {
+    this.barrier?.discard();
     for (const listener of [...this.#listeners.values()]) listener.close();
     for (const connection of this.#connections.values()) {
       connection.orphan();

@@ -78,6 +78,8 @@ const ALL: FaultText[] = [
   { kind: "restart-loop", nodes: ["n1"], how: "crash", up: { min: "1ms", max: "1s" }, down: "1s", at: "1s" },
   { kind: "blackhole", links: [["n1", "n2"]], at: "1s", for: "1s" },
   { kind: "hold", nodes: ["n1"], at: "1s", for: "1s" },
+  { kind: "reset", at: { after: "n1 -> n2 GET /", nth: 2 } },
+  { kind: "idle-drop", after: "5s", when: { role: "leader" } },
   { kind: "release", links: "all", at: "1s" },
   { kind: "order", node: "leader", order: { type: "raft.transfer", to: "n2" }, at: "1s" },
 ];
@@ -92,7 +94,7 @@ describe("the schema of faults", () => {
   it.each(ALL.map((fault) => [JSON.stringify(fault), fault] as const))("reads back what it wrote: %s", (_, fault) => {
     const spec = faultSchema.parse(fault);
     const written = writeFault(spec);
-    expect(written).toMatchObject({ kind: fault.kind, at: fault.at });
+    expect(written).toMatchObject({ kind: fault.kind, ...(fault.at ? { at: fault.at } : { when: fault.when }) });
     expect(faultSchema.parse(written)).toEqual(spec);
     expect(writeFault(faultSchema.parse(written))).toEqual(written);
   });

@@ -149,7 +149,9 @@ export class SocketHandle extends Handle {
   setNoDelay(): number {
     return 0;
   }
-  setKeepAlive(): number {
+  /** @param seconds  0 keeps the system's default of two hours. */
+  setKeepAlive(isOn: boolean, seconds = 0): number {
+    if (this.#connection !== undefined) this.#connection.keepAliveMs = isOn ? 1_000 * (seconds || 7_200) : Infinity;
     return 0;
   }
 

@@ -1,0 +1,12 @@
+import type { Call } from "../../../trace/calls/call.ts";
+import { CallTracker } from "../../../trace/calls/tracker.ts";
+import { truncate } from "../../../trace/decoder.ts";
+import { defineView } from "../views/views.ts";
+
+/** The calls of a run, for rules: `context.views.of(callsView).listen((call, phase) => …)`. */
+export const callsView = defineView(({ run }) => new CallTracker(run.decoders ?? []));
+
+/** `api1 → pay POST /charges` */
+export function formatCall({ from, to, request }: Call): string {
+  return `${from} → ${to} ${truncate(request.operation, 60)}`;
+}

@@ -1,0 +1,45 @@
+import { isAtCall } from "../../sim/faults/trigger.ts";
+import { createNodeMatcher, parseCallPattern, type NodeNames } from "../../trace/calls/pattern.ts";
+import { onceRulesOf } from "./check-schema.ts";
+import type { Scenario } from "./model.ts";
+import { resolveNodes } from "./nodes.ts";
+import { AT_MOST_ONCE } from "./once-schema.ts";
+import type { Path, Problem } from "./problems.ts";
+import { unknownName } from "./unknown-name.ts";
+
+/** Lists for each node its own name, that of its group, and its aliases. */
+export function createNodeNames(scenario: Scenario): NodeNames {
+  const { groups, workloads } = resolveNodes(scenario);
+  const names = new Map<string, readonly string[]>();
+  for (const { spec, ids } of [...groups, ...workloads]) {
+    const { name, prefix = "c", aliases = [] } = spec as { name?: string; prefix?: string; aliases?: string[] };
+    for (const id of ids) names.set(id, [id, name ?? prefix, ...aliases]);
+  }
+  return (node) => names.get(node) ?? [node];
+}
+
+/** Finds patterns of calls that name no node. */
+export function checkCallPatterns(scenario: Scenario, ids: readonly string[]): Problem[] {
+  const checkPattern = (text: string | undefined, path: Path): Problem[] => {
+    const pattern = text === undefined ? undefined : parseCallPattern(text);
+    if (pattern === undefined) return [];
+    const names = createNodeNames(scenario);
+    return [pattern.from, pattern.to]
+      .filter((name) => !ids.some(createNodeMatcher(name, names)))
+      .map((name) => {
+        const message = `The call "${text ?? ""}" refers to node "${name}", which is not in the cluster. A call is "[FROM ->] TO OPERATION".`;
+        return unknownName("SCENARIO_UNKNOWN_NODE", path, message, name, [...new Set(ids.flatMap(names))], []);
+      });
+  };
+  const checks = scenario.checks === "all" ? [] : scenario.checks;
+  return [
+    ...scenario.faults.flatMap(({ at }, i) =>
+      isAtCall(at)
+        ? (["before", "after"] as const).flatMap((key) => checkPattern(at[key], ["faults", i, "at", key]))
+        : [],
+    ),
+    ...checks.flatMap((entry, i) =>
+      onceRulesOf(entry).flatMap(({ call }) => checkPattern(call, ["checks", i, AT_MOST_ONCE, "call"])),
+    ),
+  ];
+}

@@ -1,0 +1,111 @@
+import { maskIds, type CallAnswer, type CallReader, type CallRequest } from "../../trace/calls/call.ts";
+import { classifyStatus } from "../../trace/calls/http-status.ts";
+import { getHeader, RequestParser, ResponseParser, type RequestHead } from "./parser.ts";
+
+class HttpRequest implements CallRequest {
+  readonly operation: string;
+  readonly offset: number;
+  isPartial = true;
+  body = "";
+  readonly #head: RequestHead;
+
+  constructor(head: RequestHead, offset: number) {
+    this.#head = head;
+    this.operation = `${head.method} ${head.target}`;
+    this.offset = offset;
+  }
+
+  get kind(): string {
+    return `${this.#head.method} ${maskIds(this.#path)}`;
+  }
+
+  get idempotencyKey(): string | undefined {
+    return getHeader(this.#head, "idempotency-key") ?? getHeader(this.#head, "x-idempotency-key");
+  }
+
+  /** `path`, `body`, `json.order.id`, `form.NAME`, `query.NAME` or `headers.NAME`. */
+  field(name: string): string | undefined {
+    const [part, ...keys] = name.split(".");
+    const key = keys.join(".");
+    const body = Buffer.from(this.body, "latin1").toString();
+    if (name === "") return `${this.operation} ${body}`.trimEnd();
+    if (name === "path") return this.#path;
+    if (name === "body") return body;
+    if (part === "json") return readJsonField(body, keys);
+    if (part === "headers") return getHeader(this.#head, key.toLowerCase());
+    if (part !== "form" && part !== "query") return undefined;
+    return (
+      new URLSearchParams(part === "form" ? body : this.#head.target.slice(this.#path.length)).get(key) ?? undefined
+    );
+  }
+
+  get #path(): string {
+    return this.#head.target.split("?", 1)[0] as string;
+  }
+}
+
+function readJsonField(text: string, keys: readonly string[]): string | undefined {
+  let value: unknown;
+  try {
+    // Integers above 2^53 become strings, so that two long ids stay different.
+    value = JSON.parse(text.replace(/"(?:[^"\\]+|\\.)*"|-?\d[\d.eE+-]*/g, quoteLongInteger));
+  } catch {
+    return undefined;
+  }
+  for (const key of keys) {
+    if (typeof value !== "object" || value === null || !Object.hasOwn(value, key)) return undefined;
+    value = (value as Readonly<Record<string, unknown>>)[key];
+  }
+  if (value === null) return undefined;
+  return typeof value === "string" ? value : JSON.stringify(value);
+}
+
+function quoteLongInteger(token: string): string {
+  return /^-?\d{16,}$/.test(token) ? `"${token}"` : token;
+}
+
+/** Calls of HTTP/1.1. The head of a final response is the answer. An upgrade or a tunnel ends the calls of its connection. */
+export class HttpCallReader implements CallReader {
+  readonly #requests = new RequestParser();
+  readonly #responses = new ResponseParser();
+  readonly #unanswered: HttpRequest[] = [];
+  #latest: HttpRequest | undefined;
+  #bytesRead = 0;
+  #isUpgraded = false;
+
+  readRequests(data: string): CallRequest[] {
+    if (this.#isUpgraded) return [];
+    const parser = this.#requests;
+    const found: HttpRequest[] = [];
+    parser.push(data);
+    for (let part = parser.next(); part !== undefined; part = parser.next()) {
+      if (part.type === "head") {
+        this.#latest = new HttpRequest(part.head, Math.max(0, parser.offset - part.head.raw.length - this.#bytesRead));
+        this.#responses.expect(part.head.method);
+        this.#unanswered.push(this.#latest);
+        found.push(this.#latest);
+      } else if (this.#latest === undefined) continue;
+      else if (part.type === "body") this.#latest.body += part.data;
+      else if (part.type === "end") this.#latest.isPartial = false;
+    }
+    this.#bytesRead += data.length;
+    return found;
+  }
+
+  readAnswers(data: string): CallAnswer[] {
+    if (this.#isUpgraded) return [];
+    const parser = this.#responses;
+    const found: CallAnswer[] = [];
+    parser.push(data);
+    for (let part = parser.next(); part !== undefined; part = parser.next()) {
+      if (part.type !== "head" || (part.head.status < 200 && part.head.status !== 101)) continue;
+      const { status, reason } = part.head;
+      const request = this.#unanswered.shift();
+      if (request === undefined) continue;
+      found.push({ request, text: `${status} ${reason}`.trimEnd(), outcome: classifyStatus(status) });
+      this.#isUpgraded = status === 101 || (status < 300 && request.operation.startsWith("CONNECT "));
+      if (this.#isUpgraded) break;
+    }
+    return found;
+  }
+}

@@ -1,0 +1,148 @@
+import { maskIds, type CallAnswer, type CallReader, type CallRequest } from "../../trace/calls/call.ts";
+import { truncate } from "../../trace/decoder.ts";
+import { RespParser, type RespValue } from "./resp-parser.ts";
+
+const BLOCKING = /^(B[LR]POP|BRPOPLPUSH|BLMOVE|B[LZ]MPOP|BZPOP(MIN|MAX)|WAIT(AOF)?)$/;
+const SCRIPT = /^(EVAL|EVALSHA|FCALL)(_RO)?$/;
+/** Commands that did nothing if they answer nil or 0. */
+const CONDITIONAL =
+  /^(SET|[HM]?SETNX|RENAMENX|S(ADD|REM|MOVE|POP)|[HZX]?DEL|UNLINK|[LZ]REM|XACK|GETDEL|P?EXPIRE(AT)?|B?[LR]POP|B?RPOPLPUSH|B?LMOVE|[LR]PUSHX|EXEC)$/;
+/** Errors of a working server, which clients expect. */
+const EXPECTED_ERROR = /^(NOSCRIPT|BUSYGROUP|BUSYKEY|MOVED|ASK|EXECABORT|NOPROTO|ERR unknown (sub)?command)\b/;
+const SUBSCRIPTION = /^[ps]?(un)?subscribe$/;
+const PUBLICATION = /^[ps]?message$/;
+/** Commands after which replies no longer follow requests one by one. */
+const UNPAIRED = /^(MONITOR|P?SYNC|CLIENT REPLY (OFF|SKIP))\b/i;
+/** Length of an argument in an operation's text. */
+const WORD_MAX = 200;
+
+class Command implements CallRequest {
+  readonly name: string;
+  readonly args: readonly string[];
+  readonly offset: number;
+
+  constructor([name = "", ...args]: readonly string[], offset: number) {
+    this.name = name.toUpperCase();
+    this.args = args;
+    this.offset = offset;
+  }
+
+  get operation(): string {
+    return [this.name, ...this.args.map((word) => truncate(decodeUtf8(word), WORD_MAX))].join(" ");
+  }
+
+  get kind(): string {
+    // The first argument of AUTH is a secret.
+    return this.name === "AUTH" ? this.name : `${this.name} ${maskIds(truncate(this.field("key") ?? ""))}`.trimEnd();
+  }
+
+  get mayWait(): boolean {
+    return BLOCKING.test(this.name) || (this.name.startsWith("XREAD") && this.hasOption("BLOCK"));
+  }
+
+  hasOption(option: string): boolean {
+    return this.args.some((word) => word.length === option.length && word.toUpperCase() === option);
+  }
+
+  /** `key`, or `args.N`, counted from 0 after the command's name. */
+  field(name: string): string | undefined {
+    if (name === "") return decodeUtf8([this.name, ...this.args].join(" "));
+    const index = name === "key" ? (SCRIPT.test(this.name) ? 2 : 0) : Number(/^args\.(\d+)$/.exec(name)?.[1]);
+    const word = this.args[index];
+    return word === undefined ? undefined : decodeUtf8(word);
+  }
+}
+
+/** Binary data stays as it is, so that different values stay different. */
+function decodeUtf8(bytes: string): string {
+  if (!/[\x80-\xff]/.test(bytes)) return bytes;
+  const text = Buffer.from(bytes, "latin1").toString();
+  return text.includes("\ufffd") ? bytes : text;
+}
+
+/** Calls of Redis. A command in a transaction is answered by its part of the reply to `EXEC`. Published messages are no answers. */
+export class RespCallReader implements CallReader {
+  readonly #commands = new RespParser();
+  readonly #replies = new RespParser();
+  #unanswered: Command[] = [];
+  /** Index of the oldest command in {@link #unanswered}. */
+  #next = 0;
+  #queued: Command[] = [];
+  #bytesRead = 0;
+  #commandStart = 0;
+  #isSubscribed = false;
+  /** Confirmations that are still due for the further channels of one command. */
+  #confirmations = 0;
+  #isUnpaired = false;
+
+  readRequests(data: string): CallRequest[] {
+    if (this.#isUnpaired) return [];
+    const parser = this.#commands;
+    const found: Command[] = [];
+    parser.push(data);
+    for (let value = parser.next(); value !== undefined; value = parser.next()) {
+      const words = value.items?.map(({ text = "" }) => text) ?? value.text?.match(/\S+/g) ?? [];
+      const command = new Command(words, Math.max(0, this.#commandStart - this.#bytesRead));
+      this.#commandStart = parser.offset;
+      this.#isUnpaired = UNPAIRED.test(command.name === "CLIENT" ? command.operation : command.name);
+      if (this.#isUnpaired) break;
+      if (words.length === 0) continue;
+      found.push(command);
+      this.#unanswered.push(command);
+    }
+    this.#bytesRead += data.length;
+    return found;
+  }
+
+  readAnswers(data: string): CallAnswer[] {
+    if (this.#isUnpaired && this.#unanswered.length === 0) return [];
+    const found: CallAnswer[] = [];
+    this.#replies.push(data);
+    for (let reply = this.#replies.next(); reply !== undefined; reply = this.#replies.next()) {
+      const command = this.#unanswered[this.#next];
+      if (this.#isPush(reply, command) || command === undefined) continue;
+      if (++this.#next === this.#unanswered.length) [this.#unanswered, this.#next] = [[], 0];
+      if (reply.type === "+" && reply.text === "QUEUED") {
+        this.#queued.push(command);
+        continue;
+      }
+      if (command.name === "RESET") this.#isSubscribed = false;
+      if (["EXEC", "DISCARD", "RESET"].includes(command.name)) {
+        for (const [i, request] of this.#queued.splice(0).entries()) {
+          const result = reply.items?.[i];
+          found.push(result ? createAnswer(request, result) : { request, text: "discarded", outcome: "rejected" });
+        }
+      }
+      found.push(createAnswer(command, reply));
+    }
+    return found;
+  }
+
+  /** True for a reply that answers no command. In RESP2, only the state of the connection distinguishes it from a list. */
+  #isPush({ type, items }: RespValue, command: Command | undefined): boolean {
+    const word = items?.[0]?.text ?? "";
+    const isAwaited = SUBSCRIPTION.test(word) && word.toUpperCase() === command?.name;
+    if (type !== ">" && !this.#isSubscribed && !isAwaited && this.#confirmations === 0) return false;
+    if (!SUBSCRIPTION.test(word)) return type === ">" || PUBLICATION.test(word);
+    this.#isSubscribed = type !== ">" && items?.[2]?.text !== "0";
+    if (this.#confirmations > 0) this.#confirmations--;
+    else if (isAwaited) {
+      this.#confirmations = Math.max(0, command.args.length - 1);
+      return false;
+    }
+    return true;
+  }
+}
+
+function createAnswer(request: Command, { type, text, items }: RespValue): CallAnswer {
+  const shown = items === undefined ? truncate(text ?? "nil") : `list of ${items.length}`;
+  if (type === "-" || type === "!")
+    return { request, text: shown, outcome: EXPECTED_ERROR.test(shown) ? "rejected" : "failed" };
+  const isEmpty = items === undefined && (text === undefined || (type === ":" && text === "0"));
+  // With GET, SET answers the former value: nil if NX let it write.
+  const returnsFormer = request.name === "SET" && request.hasOption("GET");
+  const didNothing = returnsFormer
+    ? request.hasOption(isEmpty ? "XX" : "NX")
+    : isEmpty && CONDITIONAL.test(request.name);
+  return { request, text: shown, outcome: didNothing ? "rejected" : "ok" };
+}

@@ -1,0 +1,81 @@
+import { z } from "zod";
+import type { Micros } from "../../trace/record.ts";
+import type { Connection } from "../tcp/connection.ts";
+import { findConnections, type End } from "./connections.ts";
+import { defineFault } from "./define-fault.ts";
+import type { FaultContext } from "./fault.ts";
+import { durationSchema } from "./units.ts";
+
+/** Node.js sends 10 keepalive probes, one each second, before it gives up. */
+const PROBES: Micros = 10_000_000;
+
+export const idleDrop = defineFault({
+  kind: "idle-drop",
+  since: "0.3",
+  family: "network",
+  about:
+    "Forgets TCP connections that were idle for some time, as a NAT or a load balancer does, without a word to either end. A shorter TCP keepalive prevents it. Forgotten connections stay dead after its end.",
+  touches: "A connection that was idle for that time, unless keepalive saved it.",
+  examples: ["{ kind: idle-drop, node: n1, after: 5s, at: 0s }"],
+  on: "links",
+  fields: {
+    after: durationSchema({ min: 1_000 }).describe("Idle time after which a connection is forgotten."),
+    how: z
+      .enum(["drop", "reset"])
+      .default("drop")
+      .describe("Fate of later segments: they vanish, or their sender gets ECONNRESET."),
+  },
+  start: (fault) => {
+    const { after: limit, how } = fault.spec;
+    const seen = new WeakSet<Connection>();
+    const check = (): void => {
+      let next = limit;
+      for (const ends of findConnections(fault)) {
+        if (seen.has(ends[0].connection)) continue;
+        const idle = Math.min(...ends.map(({ connection }) => connection.idleMs * 1_000));
+        if (idle < limit) {
+          next = Math.min(next, limit - idle);
+          continue;
+        }
+        seen.add(ends[0].connection);
+        // A connection that keepalive saves is a touch too: the fault tested it.
+        fault.touch();
+        if (ends.some(({ connection }) => connection.keepAliveMs * 1_000 < limit)) continue;
+        for (const end of ends) forget(fault, end, how, idle);
+      }
+      fault.after(next, check);
+    };
+    check();
+    return undefined;
+  },
+  begins: ({ ofWhom, field }) => `Connections ${ofWhom} are forgotten once they are idle for ${field("after")}.`,
+  ends: () => "Idle connections are no longer forgotten.",
+  draws: "The idle time that matters depends on the program's pools and keepalives.",
+});
+
+function forget(
+  { id, cluster }: Pick<FaultContext<unknown>, "id" | "cluster">,
+  { node, connection }: End,
+  how: "drop" | "reset",
+  idle: Micros,
+): void {
+  const { trace, kernel } = cluster;
+  const failAfter = (delay: Micros, failure: "ECONNRESET" | "ETIMEDOUT"): void => {
+    const { cause } = trace;
+    cluster.at(kernel.now + delay, () => {
+      trace.cause = cause;
+      connection.abort(failure);
+    });
+  };
+  connection.divert = (segment) => {
+    const { cause } = trace;
+    const sent = (trace.cause = trace.sent(node, connection.peer, segment));
+    trace.dropped(connection.peer, node, sent, segment, "blackhole", id);
+    if (how === "reset") failAfter(0, "ECONNRESET");
+    trace.cause = cause;
+  };
+  if (connection.keepAliveMs === Infinity) return;
+  const untilProbe = Math.max(0, connection.keepAliveMs * 1_000 - idle);
+  if (how === "reset") failAfter(untilProbe, "ECONNRESET");
+  else failAfter(untilProbe + PROBES, "ETIMEDOUT");
+}

@@ -1,0 +1,69 @@
+import { z } from "zod";
+import { CALL_PATTERN, parseCallPattern } from "../../trace/calls/pattern.ts";
+import type { Connection } from "../tcp/connection.ts";
+import type { NodeId } from "./targets.ts";
+
+export const callPatternSchema = z
+  .string({ error: CALL_PATTERN })
+  .refine((text) => parseCallPattern(text) !== undefined, { error: CALL_PATTERN });
+
+export const atCallSchema = z
+  .strictObject({
+    before: callPatternSchema.optional().describe("A call that has not yet had its effect."),
+    after: callPatternSchema.optional().describe("A call that has had its effect, of which the caller does not know."),
+    nth: z.int().min(1).optional().describe("Number of the call among those that match, from 1; default 1."),
+  })
+  .refine(({ before, after }) => (before === undefined) !== (after === undefined), { error: "either before or after" });
+
+export type AtCall = z.output<typeof atCallSchema>;
+
+const A_STATE = "a state, such as { job: busy }";
+const stateValue = z.union([z.string(), z.number(), z.boolean()]);
+
+export const whenSchema = z
+  .record(z.string(), z.union([stateValue, z.array(stateValue).min(1)], { error: "a value, or a list of values" }), {
+    error: A_STATE,
+  })
+  .refine((states) => Object.keys(states).length > 0, { error: A_STATE });
+
+export type When = z.output<typeof whenSchema>;
+
+/** Returns the states of `when` with their values as texts. */
+export function listWantedStates(when: When): Record<string, string[]> {
+  return Object.fromEntries(Object.entries(when).map(([key, values]) => [key, [values].flat().map(String)]));
+}
+
+/** The event that started a fault without a time. */
+export interface Trigger {
+  /** The caller, or the node that entered the state. */
+  readonly node: NodeId;
+  readonly call?: {
+    readonly server: NodeId;
+    /** The end that was about to write: the caller's before a call, and the server's after it. */
+    readonly connection: Connection;
+    readonly writer: NodeId;
+  };
+  /** For the story: `after api1 → pay POST /charges`. */
+  readonly text: string;
+}
+
+export function isAtCall(at: unknown): at is AtCall {
+  return typeof at === "object" && at !== null && !Array.isArray(at);
+}
+
+/** True if a fault starts at a state or at a call. */
+export function isTriggered(spec: object): boolean {
+  const { at, when } = spec as { readonly at?: unknown; readonly when?: unknown };
+  return at === undefined ? when !== undefined : isAtCall(at);
+}
+
+/** For `superRefine`: one of `at` and `when`. */
+export function needsStart(fault: unknown, context: z.RefinementCtx): void {
+  const spec = fault as { readonly at?: unknown; readonly when?: unknown };
+  if ((spec.at === undefined) !== (spec.when === undefined)) return;
+  if (spec.at !== undefined) context.addIssue({ code: "custom", message: "either at or when", path: ["when"] });
+  else {
+    const message = 'a time, such as "10s", or a call; or the key when, with a state';
+    context.addIssue({ code: "invalid_type", expected: "string", message, path: ["at"] });
+  }
+}

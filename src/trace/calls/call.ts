@@ -1,0 +1,74 @@
+// Calls: requests with their answers on TCP connections, as the decoders of packs read them.
+//
+// Models: pipelines, answers in any order, requests in several segments, retransmissions and the simulated TLS.
+// Omits: protocols without a decoder, datagrams, and the traffic after an upgrade.
+
+import type { Micros, RecordId } from "../record.ts";
+
+/** A request, from the moment at which its operation is known. */
+export interface CallRequest {
+  /** The text that patterns match: `POST /charges?dry=1`, `SET lock:7 a1 NX`. */
+  readonly operation: string;
+  /** The operation without ids and values, equal for all calls from one place in a program: `SET lock:*`. */
+  readonly kind: string;
+  /** Index of its first byte in the data that was just read. Default 0. */
+  readonly offset?: number;
+  /** True while a part of it, such as a body, has not been read. */
+  readonly isPartial?: boolean;
+  /** True if the server may wait for an event before it answers, as for `BLPOP`. */
+  readonly mayWait?: boolean;
+  /** A key by which a server may recognise a repetition. */
+  readonly idempotencyKey?: string | undefined;
+  /** Returns a part by the name that `by` has in a scenario, such as `json.order`. The name `""` means the whole request. */
+  field?(name: string): string | undefined;
+}
+
+export interface CallAnswer {
+  /** The object that {@link CallReader.readRequests} returned. */
+  readonly request: CallRequest;
+  /** A few words: `201 Created`, `nil`. */
+  readonly text: string;
+  /** `ok`: the server did it. `rejected`: a working server did nothing, as with 404. `failed`: the server could not, as with 503. */
+  readonly outcome: "ok" | "rejected" | "failed";
+}
+
+/** Reads one connection. Each method receives the next bytes of its direction, in pieces of any size, one character a byte. */
+export interface CallReader {
+  readRequests(data: string): readonly CallRequest[];
+  /** Returns an answer as soon as a client could know the outcome. A message that answers no request is left out. */
+  readAnswers(data: string): readonly CallAnswer[];
+}
+
+export interface CallEvent {
+  readonly time: Micros;
+  readonly record: RecordId;
+}
+
+/** A call as far as the records show it. Its optional parts appear as the run goes on. */
+export interface Call {
+  readonly protocol: string;
+  readonly from: string;
+  readonly to: string;
+  /** The caller's port, which identifies the connection. */
+  readonly port: number;
+  readonly request: CallRequest;
+  readonly sent: CallEvent;
+  /** The whole request reached the server's machine. */
+  readonly received?: CallEvent;
+  /** The server wrote the answer. */
+  readonly answered?: CallEvent & Omit<CallAnswer, "request">;
+  /** The answer reached the caller's machine. */
+  readonly returned?: CallEvent;
+  /** The connection ended at this side before the answer returned. */
+  readonly lost?: CallEvent & { readonly by: "caller" | "server" };
+  /** The server's own statement on whether the call had an effect. */
+  readonly effect?: CallEvent & { readonly hasHappened: boolean };
+}
+
+/** The part of a {@link Call} that has just appeared. */
+export type CallPhase = "sent" | "received" | "answered" | "returned" | "lost" | "effect";
+
+/** Replaces the ids in a path or key by `*`, for {@link CallRequest.kind}. An id is a part with a digit, except a version such as `v2`. */
+export function maskIds(text: string): string {
+  return text.replace(/[^/:\s]+/g, (part) => (/\d/.test(part) && !/^v\d+$/.test(part) ? "*" : part));
+}

@@ -1,0 +1,53 @@
+import type { Decoder } from "../decoder.ts";
+import type { CallAnswer, CallReader, CallRequest } from "./call.ts";
+
+/** Bytes after which a connection that no decoder recognised is left alone. */
+const OPENING_MAX = 256;
+/** Start of a handshake record of the simulated TLS, which ends with a line feed. Plain bytes follow it. */
+const TLS_HELLO = "\u0016\u0003\u0003tls ";
+const NOTHING: readonly never[] = [];
+
+/** The bytes of one connection as requests and answers. The client's first bytes select the decoder. */
+export class Conversation {
+  /** Empty until a decoder has recognised the connection. */
+  protocol = "";
+  readonly #decoders: readonly Decoder[];
+  readonly #port: number;
+  #reader: CallReader | undefined;
+  #opening = "";
+
+  /** @param port  The server's port. */
+  constructor(decoders: readonly Decoder[], port: number) {
+    this.#decoders = decoders;
+    this.#port = port;
+  }
+
+  readRequests(bytes: string): readonly CallRequest[] {
+    const data = skipHello(bytes);
+    if (data === "") return NOTHING;
+    if (this.#reader !== undefined) return this.#reader.readRequests(data);
+    if (this.#opening.length >= OPENING_MAX) return NOTHING;
+    const earlier = this.#opening;
+    this.#opening += data;
+    for (const decoder of this.#decoders) {
+      const reader = decoder.readCalls?.(this.#opening, this.#port);
+      if (reader === undefined) continue;
+      this.#reader = reader;
+      this.#opening = "";
+      this.protocol = decoder.protocol;
+      return earlier === ""
+        ? reader.readRequests(data)
+        : [...reader.readRequests(earlier), ...reader.readRequests(data)];
+    }
+    return NOTHING;
+  }
+
+  readAnswers(bytes: string): readonly CallAnswer[] {
+    const data = skipHello(bytes);
+    return data === "" ? NOTHING : (this.#reader?.readAnswers(data) ?? NOTHING);
+  }
+}
+
+function skipHello(data: string): string {
+  return data.startsWith(TLS_HELLO) ? data.slice(data.indexOf("\n") + 1) : data;
+}

@@ -1,0 +1,46 @@
+/** Selects calls: `[FROM ->] TO OPERATION`, with `*` as a wildcard. */
+export interface CallPattern {
+  /** `*` if the pattern names no caller. */
+  readonly from: string;
+  readonly to: string;
+  readonly operation: string;
+}
+
+export const CALL_PATTERN =
+  'a call as "[FROM ->] TO OPERATION", such as "api -> pay POST /charges" or "cache SET lock:*"';
+
+/** Returns the names by which patterns may refer to a node: its own, its group's and its aliases. */
+export type NodeNames = (node: string) => readonly string[];
+
+export type CallMatcher = (from: string, to: string, operation: string) => boolean;
+
+/** @returns `undefined` for a text of another form. */
+export function parseCallPattern(text: string): CallPattern | undefined {
+  const [, from = "*", to, operation = ""] =
+    /^(?:([\w.*-]+?)\s*->\s*)?([\w.*-]+)\s+(?!->)(\S.*)$/s.exec(text.trim()) ?? [];
+  return to === undefined ? undefined : { from, to, operation: operation.replace(/\s+/g, " ") };
+}
+
+/**
+ * The pattern's operation matches whole words at the start of a call's, so `SADD jobs` matches `SADD jobs 7`, and `GET /a`
+ * matches `GET /a?b`. The case of the first word is ignored. `/:name` matches one segment of a path.
+ */
+export function createCallMatcher({ from, to, operation }: CallPattern, names: NodeNames): CallMatcher {
+  const source = toSource(upperFirstWord(operation)).replace(/\/:[A-Za-z_]\w*/g, "/[^/ ?]+");
+  const start = new RegExp(`^${source}(?:$|[ ?])`, "s");
+  const [isCaller, isServer] = [createNodeMatcher(from, names), createNodeMatcher(to, names)];
+  return (caller, server, text) => isServer(server) && isCaller(caller) && start.test(upperFirstWord(text));
+}
+
+export function createNodeMatcher(name: string, names: NodeNames): (node: string) => boolean {
+  const whole = new RegExp(`^${toSource(name)}$`, "i");
+  return (node) => names(node).some((one) => whole.test(one));
+}
+
+function toSource(text: string): string {
+  return text.replace(/[\\^$.+?()[\]{}|]/g, "\\$&").replace(/\*+/g, ".*");
+}
+
+function upperFirstWord(text: string): string {
+  return text.replace(/^[a-z]+(?= |$)/i, (word) => word.toUpperCase());
+}

@@ -1,0 +1,219 @@
+import type { Decoder } from "../decoder.ts";
+import type { TraceListener } from "../listeners.ts";
+import type { DeliveredRecord, PointRecord, SentRecord, TraceRecord } from "../record.ts";
+import type { Call, CallEvent, CallPhase, CallRequest } from "./call.ts";
+import { Conversation } from "./conversation.ts";
+
+type OpenCall = { -readonly [Key in keyof Call]: Call[Key] };
+
+/** The fields of a TCP segment that locate its data. */
+interface Segment {
+  readonly sport: number;
+  readonly dport: number;
+  readonly seq: number;
+  readonly data: string;
+}
+
+/** One direction of a connection, with the calls that wait for a part of it to arrive. */
+class Stream {
+  /** True once the receiver takes no more data. */
+  isClosed = false;
+  #sent = 0;
+  #delivered = 0;
+  /** A withheld write that was recorded before the segments that precede it. */
+  #ahead: Segment | undefined;
+  /** Ends of the segments that arrived before their turn, by their starts. */
+  readonly #early = new Map<number, number>();
+  readonly #waiting: { readonly call: OpenCall; readonly end: number }[] = [];
+
+  /** @returns the bytes that follow those sent before. */
+  send(segment: Segment): string {
+    if (segment.seq > this.#sent) {
+      this.#ahead = segment;
+      return "";
+    }
+    const fresh = segment.data.slice(this.#sent - segment.seq);
+    const ahead = this.#ahead;
+    this.#sent += fresh.length;
+    this.#ahead = undefined;
+    return ahead === undefined ? fresh : fresh + this.send(ahead);
+  }
+
+  /** Lets a call wait for all bytes that were sent so far. */
+  await(call: OpenCall): void {
+    this.#waiting.push({ call, end: this.#sent });
+  }
+
+  /** @returns the calls whose bytes have now arrived. */
+  deliver({ seq, data }: Segment): OpenCall[] {
+    if (this.isClosed || data === "" || seq < this.#delivered) return [];
+    this.#early.set(seq, seq + data.length);
+    for (let end = this.#early.get(this.#delivered); end !== undefined; end = this.#early.get(end)) {
+      this.#early.delete(this.#delivered);
+      this.#delivered = end;
+    }
+    const count = this.#waiting.findIndex(({ end }) => end > this.#delivered);
+    return this.#waiting.splice(0, count < 0 ? Infinity : count).map(({ call }) => call);
+  }
+}
+
+interface Connection {
+  readonly from: string;
+  readonly to: string;
+  readonly port: number;
+  readonly serverPort: number;
+  readonly conversation: Conversation;
+  readonly requests: Stream;
+  readonly answers: Stream;
+  /** Calls whose answers have not returned, in the order of their requests. */
+  readonly open: Map<CallRequest, OpenCall>;
+  /** The call whose request is still being sent. */
+  partial: OpenCall | undefined;
+}
+
+/**
+ * Derives the calls of a run from its records, during the run or from a kept trace.
+ *
+ * A server may add points with the fields `peer` and `port` of the caller: `call.effect` when a request takes effect, and
+ * `call.replayed` before an answer without an effect of its own.
+ */
+export class CallTracker implements TraceListener {
+  readonly triggers = [
+    ...["sent:tcp.connect", "sent:tcp.data", "sent:tcp.end", "sent:tcp.reset"],
+    ...["delivered:tcp.data", "delivered:tcp.end", "delivered:tcp.reset"],
+    ...["point:call.*", "point:request.end"],
+  ];
+  readonly #decoders: readonly Decoder[];
+  readonly #connections = new Map<string, Connection>();
+  readonly #listeners: ((call: Call, phase: CallPhase) => void)[] = [];
+
+  constructor(decoders: readonly Decoder[]) {
+    this.#decoders = decoders;
+  }
+
+  /** The listener receives one object for each call, and each phase of it at most once. */
+  listen(listener: (call: Call, phase: CallPhase) => void): void {
+    this.#listeners.push(listener);
+  }
+
+  on(record: TraceRecord): void {
+    if (record.kind === "sent") this.#onSent(record);
+    else if (record.kind === "delivered") this.#onDelivered(record);
+    else if (record.kind === "point") this.#onPoint(record);
+  }
+
+  #onSent(record: SentRecord): void {
+    const { node, to, type } = record;
+    const segment = record.message as unknown as Segment;
+    if (type === "tcp.connect") {
+      this.#open(node, to, segment);
+      return;
+    }
+    const outgoing = this.#find(node, segment.sport, to, segment.dport);
+    const connection = outgoing ?? this.#find(to, segment.dport, node, segment.sport);
+    if (connection === undefined) return;
+    const event = { time: record.time, record: record.id };
+    if (type === "tcp.reset") (outgoing === undefined ? connection.requests : connection.answers).isClosed = true;
+    else if (outgoing === undefined) this.#readAnswers(connection, segment, event);
+    else this.#readRequests(connection, segment, event);
+    if (type === "tcp.data") return;
+    // An answer that precedes the server's FIN is still on its way.
+    for (const call of connection.open.values()) {
+      if (call.lost !== undefined || (outgoing === undefined && type === "tcp.end" && call.answered)) continue;
+      call.lost = { ...event, by: outgoing === undefined ? "server" : "caller" };
+      this.#emit(call, "lost");
+    }
+    if (connection.open.size === 0 && outgoing !== undefined)
+      this.#connections.delete(formatKey(node, segment.sport, to));
+  }
+
+  #onDelivered({ node, from, type, message, time, id }: DeliveredRecord): void {
+    const segment = message as unknown as Segment;
+    const incoming = this.#find(from, segment.sport, node, segment.dport);
+    const connection = incoming ?? this.#find(node, segment.dport, from, segment.sport);
+    if (connection === undefined) return;
+    const stream = incoming === undefined ? connection.answers : connection.requests;
+    if (type === "tcp.reset") stream.isClosed = true;
+    for (const call of stream.deliver(segment)) {
+      const phase = incoming === undefined ? "returned" : "received";
+      call[phase] = { time, record: id };
+      if (phase === "returned") connection.open.delete(call.request);
+      this.#emit(call, phase);
+    }
+  }
+
+  #onPoint({ node, name, fields, time, id }: PointRecord): void {
+    const connection = this.#connections.get(formatKey(String(fields["peer"]), Number(fields["port"]), node));
+    if (connection === undefined) return;
+    const event = { time, record: id };
+    const waiting = [...connection.open.values()].filter(({ answered }) => answered === undefined);
+    if (name === "call.withheld") this.#readAnswers(connection, fields as unknown as Segment, event);
+    else if (name === "request.end") {
+      // The handler answered a caller that had hung up.
+      const [call] = waiting;
+      if (call === undefined || fields["outcome"] === undefined) return;
+      const outcome = fields["outcome"] as NonNullable<Call["answered"]>["outcome"];
+      call.answered = { ...event, text: String(fields["status"]), outcome };
+      this.#emit(call, "answered");
+    } else if (name === "call.effect" || name === "call.replayed") {
+      const call = waiting.find(({ effect }) => effect === undefined);
+      if (call === undefined) return;
+      call.effect = { ...event, hasHappened: name === "call.effect" };
+      this.#emit(call, "effect");
+    }
+  }
+
+  #open(from: string, to: string, { sport: port, dport: serverPort }: Segment): void {
+    this.#connections.set(formatKey(from, port, to), {
+      from,
+      to,
+      port,
+      serverPort,
+      conversation: new Conversation(this.#decoders, serverPort),
+      requests: new Stream(),
+      answers: new Stream(),
+      open: new Map(),
+      partial: undefined,
+    });
+  }
+
+  #find(from: string, port: number, to: string, serverPort: number): Connection | undefined {
+    const connection = this.#connections.get(formatKey(from, port, to));
+    return connection?.serverPort === serverPort ? connection : undefined;
+  }
+
+  #readRequests(connection: Connection, segment: Segment, sent: CallEvent): void {
+    const { from, to, port, conversation, requests, partial } = connection;
+    const calls = conversation
+      .readRequests(requests.send(segment))
+      .map((request): OpenCall => ({ protocol: conversation.protocol, from, to, port, request, sent }));
+    connection.partial = undefined;
+    for (const call of partial === undefined ? calls : [partial, ...calls]) {
+      if (call.request.isPartial === true) connection.partial = call;
+      else requests.await(call);
+    }
+    for (const call of calls) {
+      connection.open.set(call.request, call);
+      this.#emit(call, "sent");
+    }
+  }
+
+  #readAnswers({ conversation, answers, open }: Connection, segment: Segment, event: CallEvent): void {
+    for (const { request, text, outcome } of conversation.readAnswers(answers.send(segment))) {
+      const call = open.get(request);
+      if (call === undefined) continue;
+      answers.await(call);
+      if (call.answered !== undefined) continue;
+      call.answered = { ...event, text, outcome };
+      this.#emit(call, "answered");
+    }
+  }
+
+  #emit(call: Call, phase: CallPhase): void {
+    for (const listener of this.#listeners) listener(call, phase);
+  }
+}
+
+function formatKey(from: string, port: number, to: string): string {
+  return `${from} ${port} ${to}`;
+}

@@ -1,0 +1,47 @@
+import { describe, expect, it } from "vitest";
+import { listProblems, runStack } from "./stack.ts";
+
+const BY_ORDER = "{ call: pay POST /charges, by: json.order }";
+const LOST_ANSWER = `{ kind: reset, at: { after: "pay POST /charges", nth: 2 } }`;
+
+const shop = (rule: string, fault = "", env = ""): string => `
+nodes: [{ run: pay.cjs, prefix: pay, env: { ${env} } }, { run: buyer.cjs, prefix: api, env: { ${env} } }]
+faults: [${fault}]
+checks: [{ at-most-once: ${rule} }]
+duration: 3s`;
+
+describe("at-most-once", () => {
+  it.each([
+    [BY_ORDER, "", "", /^holds/],
+    [
+      BY_ORDER,
+      LOST_ANSWER,
+      "",
+      /^violated: api1 → pay1 POST \/charges\?v=1 took effect twice for json.order "o2".*not received the first/,
+    ],
+    [BY_ORDER, LOST_ANSWER.replace("after", "before"), "", /^holds/],
+    [BY_ORDER, LOST_ANSWER, "TLS: on", /^violated/],
+    [BY_ORDER, "{ kind: duplicate, rate: 100%, at: 0s }", "", /^holds/],
+    [BY_ORDER, LOST_ANSWER, "KEYS: on", /^inconclusive: .*idempotency key/],
+    [BY_ORDER, "", "SILENT: on", /^inconclusive: .*never answered/],
+    ["{ call: pay POST /charges }", LOST_ANSWER, "", /^violated/],
+    ["{ call: pay POST /charges, by: [path, query.v] }", "", "", /^violated/],
+    ["{ call: pay POST /charges, by: json.id }", "", "", /^inconclusive: .*has no json.id/],
+    ["{ call: pay POST /refunds }", "", "", /^inconclusive: .*it received api1 -> pay1 POST \/charges/],
+    ["{ line: 'charged (?<id>.+)' }", "", "", /^holds/],
+    ["{ line: 'charged (?<id>.+)' }", LOST_ANSWER, "", /^violated: pay1 printed "charged o2"/],
+    ["{ line: refunded }", "", "", /^inconclusive: no printed line/],
+  ])("%s with [%s] and {%s}", async (rule, fault, env, verdict) => {
+    expect((await runStack(shop(rule, fault, env))).verdict("at-most-once")).toMatch(verdict);
+  });
+
+  it.each([
+    ["{}", /does not say what happens once/],
+    ["{ by: json.order }", /either call or line/],
+    ["{ line: 'a(' }", /a regular expression/],
+    ["{ line: a, by: b }", /groups are the key/],
+    ["{ call: bank POST /charges }", /refers to node "bank"/],
+  ])("rejects %s", async (rule, problem) => {
+    expect(await listProblems(shop(rule))).toMatch(problem);
+  });
+});

@@ -1,0 +1,107 @@
+import { describe, expect, it } from "vitest";
+import { listProblems, runStack } from "./stack.ts";
+
+const shop = (fault: string, env = "{}"): string => `
+nodes:
+  - { run: pay.cjs, prefix: pay, env: ${env}, observe: { last: "^charged (.*)" } }
+  - { run: buyer.cjs, prefix: api, env: ${env} }
+faults: [${fault}]
+checks: []
+duration: 3s`;
+
+const short = (lines: string[]): string => lines.map((line) => line.replace(/^\w+: /, "")).join(", ");
+
+describe("a fault at a call", () => {
+  it.each([
+    ["kind: kill", "before", "charged o1, paid 1"],
+    ["kind: kill", "after", "charged o1, paid 1, charged o2"],
+    ["kind: reset", "before", "charged o1, paid 1, error 2 ECONNRESET, charged o2, paid 2, charged o3, paid 3"],
+    [
+      "kind: reset",
+      "after",
+      "charged o1, paid 1, charged o2, error 2 ECONNRESET, charged o2, paid 2, charged o3, paid 3",
+    ],
+    [
+      "kind: crash, node: pay1",
+      "after",
+      expect.stringMatching(/^charged o1, paid 1, charged o2, error 2 TIMEOUT, error/),
+    ],
+    ["kind: kill, node: pay1", "after", expect.stringMatching(/^charged o1, paid 1, charged o2, error 2 ECONNRESET/)],
+    ["kind: pause", "before", "charged o1, paid 1"],
+    ["kind: partition, shape: isolate", "before", expect.stringMatching(/^charged o1, paid 1(, error 2 TIMEOUT)+$/)],
+    ["kind: blackhole", "after", expect.stringMatching(/^charged o1, paid 1, charged o2(, error 2 TIMEOUT)+$/)],
+    // The held request arrives after its caller gave up, and later connections overtake it.
+    [
+      "kind: hold, for: 1s",
+      "before",
+      "charged o1, paid 1, error 2 TIMEOUT, charged o2, paid 2, charged o3, paid 3, charged o2",
+    ],
+  ])("%s, %s", async (fault, phase, lines: unknown) => {
+    const run = await runStack(shop(`{ ${fault}, at: { ${phase}: "api -> pay POST /charges", nth: 2 } }`));
+    expect(short(run.lines)).toEqual(lines);
+    expect(run.result.outcome).toBe("holds");
+  });
+
+  it("reads calls through TLS, and is named in the story", async () => {
+    const { result } = await runStack(shop(`{ kind: reset, at: { after: "pay post /ch*" } }`, "{ TLS: on }"));
+    expect(result.story[0]?.text).toBe(
+      "The connection between api1 and pay1 is reset, after api1 → pay1 POST /charges?v=1.",
+    );
+  });
+
+  it("cuts a pipeline at its call", async () => {
+    const { lines } = await runStack(`
+nodes:
+  - { program: redis, prefix: cache }
+  - { run: pipeline.cjs, prefix: api }
+  - { run: pipeline.cjs, prefix: reader, env: { READ: on } }
+faults: [{ kind: kill, at: { before: "cache SET b" } }]
+checks: []
+duration: 2s`);
+    expect(lines).toEqual(["reader1: first"]);
+  });
+
+  it("is inert if the call is never made", async () => {
+    const { result } = await runStack(shop(`{ kind: kill, at: { before: "pay POST /charge" } }`));
+    expect(result.outcome).toBe("inert-fault");
+  });
+});
+
+it("starts a fault at a state, on the node that entered it", async () => {
+  const { result, lines } = await runStack(shop("{ kind: kill, when: { last: o2 }, for: 1s }"));
+  expect(result.story[0]?.text).toBe("The process of pay1 is killed, when pay1 has last=o2.");
+  expect(lines.filter((line) => line.includes("charged o2"))).toHaveLength(2);
+});
+
+it.each([
+  ["{ kind: kill, node: pay1 }", /no required key "at".*when/],
+  ["{ kind: partition, shape: isolate, node: pay1 }", /no required key "at".*when/],
+  ["{ kind: kill, at: 1s }", /either node or nodes/],
+  ["{ kind: kill, at: 1s, node: pay1, when: { last: o2 } }", /either at or when/],
+  ["{ kind: kill, when: { process: asleep } }", /never "asleep"/],
+  ["{ kind: kill, at: { before: pay } }", /faults.0.at.before: .*TO OPERATION/],
+  ["{ kind: kill, at: { before: POST /charges } }", /refers to node "POST"/],
+  ["{ kind: kill, at: { before: pay GET, after: pay GET } }", /either before or after/],
+  ["{ kind: kill, at: { before: pay GET, nth: 0 } }", /faults.0.at.nth/],
+])("rejects %s", async (fault, problem) => {
+  expect(await listProblems(shop(fault))).toMatch(problem);
+});
+
+describe("faults of connections", () => {
+  it.each([
+    ["{ kind: reset, links: [[cache1, n1]], at: 2s }", "", "+PONG, ECONNRESET"],
+    ["{ kind: idle-drop, after: 30s, at: 0s, optional: true }", "", "+PONG, +PONG"],
+    ["{ kind: idle-drop, after: 5s, at: 0s, for: 10s }", "", "+PONG"],
+    ["{ kind: idle-drop, after: 5s, at: 0s, how: reset }", "", "+PONG, ECONNRESET"],
+    ["{ kind: idle-drop, after: 5s, at: 0s }", "2000", "+PONG, +PONG"],
+    ["{ kind: idle-drop, after: 5s, at: 0s }", "8000", "+PONG, ETIMEDOUT"],
+  ])("%s with keepalive %j", async (fault, keepAlive, expected) => {
+    const { lines, result } = await runStack(`
+nodes: [{ program: redis, prefix: cache }, { run: idle.cjs, env: { KEEPALIVE: "${keepAlive}" } }]
+faults: [${fault}]
+checks: []
+duration: 25s`);
+    expect(short(lines)).toBe(expected);
+    expect(result.outcome).toBe("holds");
+  });
+});
