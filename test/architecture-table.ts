@@ -100,7 +100,8 @@ export const ROOMS: readonly Room[] = [
     ],
   },
   { room: "lab/plan", mayImport: ["lab/catalog", "lab/pack", "lab/scenario", "sim/faults", KERNEL, TRACE] },
-  { room: "lab/run", mayImport: [PORTS, TRACE, ...SIM, "sim/faults", ...LAB_BELOW_RUN, "lab/plan"] },
+  { room: "lab/stack", mayImport: [PORTS, TRACE, "sim", "sim/faults", LOADER, "lab/scenario", "lab/checkers"] },
+  { room: "lab/run", mayImport: [PORTS, TRACE, ...SIM, "sim/faults", ...LAB_BELOW_RUN, "lab/plan", "lab/stack"] },
   {
     room: "lab/explore",
     mayImport: ["lab/run", "lab/plan", "lab/catalog", "lab/pack", "lab/scenario", "sim/faults", KERNEL, PATCHES, TRACE],

@@ -24,7 +24,7 @@ function scenarioText({ scenario, input }: LoadedScenario): string {
   const { about, source, nodes, expect, sometimes } = scenario;
   const { workloads, memberIds } = resolveNodes(scenario);
   const lines = [
-    `${pc.bold(scenario.name)}  ${pc.dim(input.duration)}`,
+    `${pc.bold(scenario.name)}  ${pc.dim(input.duration ?? "until its workloads have ended")}`,
     ...[about, source === undefined ? "" : `source: ${source}`]
       .filter((line) => line !== "")
       .map((line) => `  ${line}`),

@@ -13,6 +13,8 @@ import type { NodeSpec, NodeWorld, ProgramError } from "./process/node-world.ts"
 import { SimNode } from "./process/sim-node.ts";
 import { registerTimers } from "./process/sim-timers.ts";
 import { StateTable } from "../trace/state-table.ts";
+import { HostNames } from "./network/host-names.ts";
+import { FaultActivity } from "../trace/fault-activity.ts";
 
 /** 2026-01-01T00:00:00Z: what a correct wall clock shows when a run begins. */
 export const EPOCH_MS = 1_767_225_600_000;
@@ -21,6 +23,10 @@ export interface ClusterOptions {
   readonly kernel: Kernel;
   readonly rng: Rng;
   readonly nodes: readonly NodeSpec[];
+  /** Names that faults accept for several nodes. */
+  readonly groups?: ReadonlyMap<string, readonly string[]>;
+  /** Names in DNS beside those of the nodes. */
+  readonly hostNames?: ReadonlyMap<string, readonly string[]>;
   readonly network: NetworkConfig;
   readonly disk: DiskConfig;
   /** Wall time at virtual time 0, integer ms. Default {@link EPOCH_MS}. */
@@ -46,6 +52,9 @@ export class Cluster {
   readonly services = new ServiceRegistry(() => {
     for (const node of this.nodes) node.equip();
   });
+  readonly groups: ReadonlyMap<string, readonly string[]>;
+  /** Called when a process listens on a port. It must write no record. */
+  onListen: ((id: NodeId) => void) | undefined;
   readonly #errors: ProgramError[] = [];
   readonly #worldHandler: number;
 
@@ -54,7 +63,10 @@ export class Cluster {
     this.kernel = kernel;
     this.trace = kernel.trace;
     this.rng = rng;
+    this.groups = options.groups ?? new Map();
+    const faults = new FaultActivity();
     this.trace.listen(this.board);
+    this.trace.listen(faults);
     this.#worldHandler = kernel.register((_a, _b, work) => {
       (work as () => void)();
     });
@@ -75,6 +87,9 @@ export class Cluster {
         (work as (cause: RecordId) => void)(cause);
       }),
       errors: this.#errors,
+      hostNames: new HostNames(ids, options.hostNames ?? new Map(), rng),
+      faults,
+      onListen: (id) => this.onListen?.(id),
       shims: options.shims,
       services: this.services,
     };

@@ -1,6 +1,7 @@
 import type { TraceListener } from "./listeners.ts";
 import type { Fields } from "./plain.ts";
 import type { Micros, Origin, RecordId, StateRecord, TraceRecord } from "./record.ts";
+import { isCleanExit, isProcessRecord, isStart } from "./process-ends.ts";
 
 /** The last value of one state of one node. */
 export interface StateEntry {
@@ -19,6 +20,8 @@ export interface NodeStates {
 }
 
 export interface StateTableOptions {
+  /** Keep the states of a script that exited with code 0: they are its results. A server's states end with it. */
+  readonly keepsResults?: boolean | undefined;
   /** Keys that programs are known to record, before any of them has. */
   readonly programKeys?: Iterable<string> | undefined;
   /** Lifetime of a program's states. Default: its process. `kill`: its machine's power. `crash`: the run. `until-restart`: the next process. */
@@ -37,9 +40,11 @@ export class StateTable implements TraceListener {
   readonly triggers = ["state"];
   readonly #nodes = new Map<string, Map<string, StateEntry>>();
   readonly #programKeys: Set<string>;
+  readonly #keepsResults: boolean;
   readonly #survives: StateTableOptions["survives"];
 
-  constructor({ programKeys = [], survives }: StateTableOptions = {}) {
+  constructor({ programKeys = [], survives, keepsResults = false }: StateTableOptions = {}) {
+    this.#keepsResults = keepsResults;
     this.#programKeys = new Set([...programKeys].map(familyOf));
     this.#survives = survives;
   }
@@ -69,11 +74,13 @@ export class StateTable implements TraceListener {
   }
 
   /** True if the states of the node's program end with this record. */
-  endsStates({ key, value, origin, fields }: StateRecord): boolean {
-    if (origin !== "world" || key !== "process") return false;
-    if (this.#survives === "until-restart") return value === "up" && fields["reason"] !== "resume";
-    if (value !== "down" || this.#survives === "crash") return false;
-    return this.#survives === undefined || fields["reason"] === "crash";
+  endsStates(record: StateRecord): boolean {
+    if (!isProcessRecord(record)) return false;
+    const { value, fields } = record;
+    if (this.#survives === "until-restart") return isStart(record);
+    if (this.#survives !== undefined) return this.#survives === "kill" && fields["reason"] === "crash";
+    if (!this.#keepsResults) return value === "down";
+    return isStart(record) || (value === "down" && !(isCleanExit(record) && fields["listened"] !== true));
   }
 
   on(record: TraceRecord): void {

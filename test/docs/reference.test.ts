@@ -50,7 +50,7 @@ describe("the reference", () => {
 
   it("has a JSON Schema for editors that is what the code says now (npm run schema writes it)", () => {
     expect(JSON.parse(readFileSync("schema/scenario.json", "utf8"))).toEqual(
-      scenarioJsonSchema(scenarioSchema, packNames()),
+      scenarioJsonSchema(FAULT_KINDS, packNames()),
     );
   });
 });

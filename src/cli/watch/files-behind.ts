@@ -12,7 +12,7 @@ const RELATIVE = /["'`](\.{1,2}\/[^"'`\n$]+)["'`]/g;
 const USED = /(?<=[\s"'`,[])(\.{1,2}\/[^\s"'`,\]}]+)/g;
 
 /** The file that a scenario's nodes run, in YAML, JSON or code. */
-const RUN = /\brun["']?\s*:\s*["'`]?([^\s"'`,}]+)/g;
+const RUN = /\b(?:run|envFile)["']?\s*:\s*["'`]?([^\s"'`,}]+)/g;
 
 /**
  * Files and what they are made of: every file that code names by a relative path or a scenario runs, and what that

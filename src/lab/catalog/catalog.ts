@@ -8,7 +8,7 @@ import { linearizable } from "../checkers/history/linearizable.ts";
 import { monotonicReads } from "../checkers/history/monotonic-reads.ts";
 import { readYourWrites } from "../checkers/history/read-your-writes.ts";
 import { noUncaughtException } from "../checkers/no-uncaught-exception.ts";
-import type { Caveat, Device, Pack } from "../pack/pack.ts";
+import type { Caveat, Device, Pack, FinalKind } from "../pack/pack.ts";
 import type { AnyProgram, ProgramDefinition } from "../pack/program.ts";
 import type { Workload } from "../pack/workload.ts";
 import type { Scenario } from "../scenario/model.ts";
@@ -35,6 +35,10 @@ export function packPrograms(): ProgramDefinition[] {
 
 export function packWorkloads(): Workload[] {
   return partsOf(({ workloads }) => workloads);
+}
+
+export function packFinals(): FinalKind[] {
+  return knownPacks().flatMap(({ finals = [] }) => finals);
 }
 
 export function packDevices(): Device[] {
@@ -122,6 +126,6 @@ export function namesProjectCode(scenario: Scenario): boolean {
 
 /** True if code from outside this package takes part in the runs of a scenario. */
 export function runsProjectCode(scenario: Scenario): boolean {
-  const runsFile = scenario.nodes.some(({ run }) => run !== undefined);
+  const runsFile = [...scenario.nodes, ...scenario.workload, ...scenario.finally].some(({ run }) => run !== undefined);
   return runsFile || namesProjectCode(scenario) || registeredCode("pack").size > 0;
 }

@@ -1,14 +1,14 @@
 import { z } from "zod";
-import { currentScenarioSchema } from "../scenario/model.ts";
+import { scenarioSchemaOf } from "../scenario/model.ts";
 import { knownNames } from "./known-names.ts";
+import { packKeys } from "../scenario/validate.ts";
+import { knownFaultKinds } from "../../sim/faults/registry.ts";
 
 /** JSON Schema (draft 2020-12) of scenario files; default with every fault, program, workload and rule that is known now. */
-export function scenarioJsonSchema(
-  schema = currentScenarioSchema(),
-  { programs, workloads, checks } = knownNames(),
-): Record<string, unknown> {
+export function scenarioJsonSchema(kinds = knownFaultKinds(), known = knownNames()): Record<string, unknown> {
+  const { programs, workloads, checks } = known;
   const names = { program: programs, workload: workloads, check: checks };
-  return z.toJSONSchema(schema, {
+  return z.toJSONSchema(scenarioSchemaOf(kinds, packKeys(known)), {
     io: "input",
     // Editors offer examples, and accept names that a file in `use` adds.
     override({ jsonSchema }) {

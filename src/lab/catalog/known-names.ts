@@ -1,6 +1,6 @@
 import { registeredCode } from "../scenario/registry.ts";
 import { boundKind, knownCode, withCode, type KnownNames } from "../scenario/validate.ts";
-import { knownCheckers, packDevices, packPrograms, packWorkloads } from "./catalog.ts";
+import { knownCheckers, packDevices, packPrograms, packWorkloads, packFinals } from "./catalog.ts";
 
 /** Every name that a scenario of this process may use now. */
 export function knownNames(): KnownNames {
@@ -14,6 +14,7 @@ export function packNames(): KnownNames {
     // Clients of packs record operations, and no states.
     workloads: new Map(packWorkloads().map((workload) => [workload.name, { ...knownCode(workload), states: {} }])),
     checks: new Map(knownCheckers().map((checker) => [checker.name, boundKind(checker) ?? "none"])),
+    finals: new Map(packFinals().map((kind) => [kind.key, kind])),
     devices: packDevices(),
   };
 }

@@ -42,7 +42,7 @@ export class CheckerSet {
 
   /**
    * @param checks  Names of checkers, each of which must judge something; `all` adds those whose needs are met.
-   * @param always  Checkers that always run, and have a verdict only for a violation.
+   * @param always  Checkers that always run. They have a verdict only for a violation, or with `isAsked` if they judged anything.
    * @param isKept  True if the run's records are kept. Verdicts then include details for readers. Default false.
    * @throws {UnknownCheckerError} for a name that is not in `catalogue`.
    */
@@ -71,14 +71,14 @@ export class CheckerSet {
   /** Ends the run at `endTime` and gives one verdict a checker, in the order of the catalogue or of `checks`. Call it once. */
   finish(endTime: Micros): Verdict[] {
     this.#views.end(endTime);
-    const unasked = this.#unasked.map((one) => one.finish(endTime));
+    const unasked = this.#unasked.flatMap((one) => {
+      const result = one.finish(endTime);
+      const isShown = one.checker.isAsked === true ? result.verdict !== "not-exercised" : result.verdict === "violated";
+      return isShown ? [result] : [];
+    });
     const applying = this.#runs.filter(({ checker }) => this.#needs.areMet(checker));
-    return [...applying.map((one) => one.finish(endTime)), ...unasked.filter(isViolated)];
+    return [...applying.map((one) => one.finish(endTime)), ...unasked];
   }
-}
-
-function isViolated({ verdict }: Verdict): boolean {
-  return verdict === "violated";
 }
 
 function find(name: string, catalogue: readonly Checker[]): Checker {

@@ -36,6 +36,15 @@ export interface RunFacts {
   readonly decoders?: readonly Decoder[];
   /** Names of each node: its own, then its group's, then its aliases. */
   readonly names?: NodeNames;
+  /** Nodes with a special part in the stack. */
+  readonly stack?: {
+    /** Nodes that a supervisor starts again. */
+    readonly supervised: readonly string[];
+    /** Clients that run a script of `workload`. */
+    readonly scripts: readonly string[];
+    /** Clients that run an entry of `finally`. */
+    readonly finals: readonly string[];
+  };
   /** When the scenario ends, in virtual time. */
   readonly endTime: Micros;
   /** Bounds that the scenario states, by name of the checker; they replace the checker's own. */

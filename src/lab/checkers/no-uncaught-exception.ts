@@ -13,10 +13,13 @@ export const noUncaughtException = defineChecker("no-uncaught-exception", {
   triggers: ["state:process", "point:listener-failed"],
   premises: ({ allowErrors }) => (allowErrors === true ? "the scenario allows every error" : undefined),
   create(context) {
-    const { allowErrors } = context.run;
+    const { allowErrors, stack } = context.run;
     const allowed = typeof allowErrors === "object" ? allowErrors : [];
+    // Other rules judge the ends of scripts.
+    const scripts = new Set([...(stack?.scripts ?? []), ...(stack?.finals ?? [])]);
     return {
       on(record: TraceRecord) {
+        if (scripts.has(record.node)) return;
         // A component outlives what its listeners throw. The listener is a program's own code all the same.
         if (record.kind === "point" && record.origin === "program") {
           const error = textOf(record.fields["error"]);

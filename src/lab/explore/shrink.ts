@@ -117,6 +117,8 @@ class Shrinker {
 
   /** Ends the run soon after the failure. */
   async #cutTail(): Promise<void> {
+    // The end of a run with `finally`, or without `duration`, follows from its workloads.
+    if (this.best.duration === undefined || (this.best.finally ?? []).length > 0) return;
     const duration = parseDuration(this.best.duration) ?? 0;
     for (const unit of [100_000, 1_000_000]) {
       const end = Math.ceil((this.#time + 1) / unit) * unit;
@@ -175,8 +177,10 @@ class Shrinker {
       if (one === undefined) continue;
       if (await this.#try({ ...this.best, workload: workload.filter((_, other) => other !== i) }, "fewer clients"))
         continue;
-      for (const clients of smallerCounts(one.clients ?? 1)) {
-        const changed = workload.map((other, place) => (place === i ? { ...other, clients } : other));
+      for (const clients of smallerCounts(one.clients ?? one.count ?? 1)) {
+        const changed = workload.map((other, place) =>
+          place === i ? { ...other, [one.count === undefined ? "clients" : "count"]: clients } : other,
+        );
         if (await this.#try({ ...this.best, workload: changed }, "fewer clients")) break;
       }
     }

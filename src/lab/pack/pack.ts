@@ -4,7 +4,7 @@ import type { TraceListener } from "../../trace/listeners.ts";
 import type { FaultRecord, Micros, TraceRecord } from "../../trace/record.ts";
 import type { RunResult, StoryLine, SummaryRow } from "../../trace/result.ts";
 import type { Checker, CheckerContext } from "../checkers/checker.ts";
-import type { ProgramDefinition } from "./program.ts";
+import type { ProgramDefinition, AnyProgram } from "./program.ts";
 import type { Scenario } from "../scenario/model.ts";
 import type { Workload } from "./workload.ts";
 import type { Drafted, IncidentDrawing } from "./incident.ts";
@@ -14,12 +14,14 @@ import type { FaultKind } from "../../sim/faults/fault.ts";
 import type { Decoder } from "../../trace/decoder.ts";
 import type { PackPage } from "./page.ts";
 import type { RunFacts } from "../checkers/facts.ts";
+import type { z } from "zod";
 
 /** Programs that belong together, and everything that only they need. The engine iterates over packs and names none. */
 export interface Pack {
   readonly name: string;
   readonly programs?: readonly ProgramDefinition[];
   readonly workloads?: readonly Workload[];
+  readonly finals?: readonly FinalKind[];
   /** Results of `defineFault`. */
   readonly faults?: readonly Pick<FaultKind<never>, "kind" | "family">[];
   readonly checkers?: readonly Checker[];
@@ -33,6 +35,16 @@ export interface Pack {
   readonly story?: (run: { readonly log: StoryLog; readonly nodes: RunResult["nodes"] }) => Promise<Narrator>;
   readonly draws?: PackDraws;
   readonly device?: Device;
+}
+
+/** A kind of entry of `finally`. */
+export interface FinalKind {
+  /** The key that selects it, such as `request`. */
+  readonly key: string;
+  /** Its keys, that one included. They parse to plain data. */
+  readonly fields: z.ZodObject;
+  /** Starts on a client with `fields`, and the `target` of the first workload that has a URL. It reports once by the point `finally.result` with `holds` and `message`. */
+  readonly program: AnyProgram;
 }
 
 /** A limit of what the pack's programs promise, for rules that belong to the engine or to another pack. */

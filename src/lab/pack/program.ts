@@ -10,6 +10,8 @@ export interface ProgramDefinition {
   readonly name: string;
   /** Its settings as it receives them, times in integer ms. Scenarios write `lease: 225ms` for `leaseMs: 225`. Default: any. */
   readonly config?: z.ZodType;
+  /** Its settings reach it as written: `takes: 80ms` does not become `takesMs: 80`. */
+  readonly isRaw?: boolean;
   /** The states that it records, for `expect` and `sometimes`. Default: any. */
   readonly states?: KnownStates;
   /** Records that it writes in every run, like the `needs` of the rules that apply to it. */

@@ -12,6 +12,8 @@ export interface Line {
   readonly record: RecordId;
   /** 0 for what breaks and heals, up to 3 for what can be left out first. */
   readonly weight: number;
+  /** True if it stays although it precedes the first fault. */
+  readonly isKept: boolean;
 }
 
 /** A fault of the run. */
@@ -63,12 +65,17 @@ export class StoryLog {
   add(
     { time, id }: Moment,
     text: string,
-    options: { readonly limit?: string; readonly since?: Micros; readonly weight?: number } = {},
+    options: {
+      readonly limit?: string;
+      readonly since?: Micros;
+      readonly weight?: number;
+      readonly isKept?: boolean;
+    } = {},
   ): Line {
     const { current } = this;
     const anchor = current === undefined || current.stoppedAt >= 0 ? -1 : time - current.startedAt;
-    const { limit = "", since = anchor, weight = 0 } = options;
-    const line = { time, since, text, limit, record: id, weight };
+    const { limit = "", since = anchor, weight = 0, isKept = false } = options;
+    const line = { time, since, text, limit, record: id, weight, isKept };
     this.#lines.push(line);
     return line;
   }
@@ -101,7 +108,7 @@ export class StoryLog {
    */
   lines(): StoryLine[] {
     const from = this.incidents[0]?.startedAt ?? 0;
-    let kept = this.#lines.filter((line) => line.time >= from);
+    let kept = this.#lines.filter((line) => line.isKept || line.time >= from);
     for (let weight = 3; weight > 0; weight--) {
       const excess = kept.length - this.#linesMax;
       if (excess <= 0) break;

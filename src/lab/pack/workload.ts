@@ -1,6 +1,7 @@
 import { z } from "zod";
 import type { ConfigSchema, NodeId, Program } from "../../system/ports/node.ts";
 import type { Random } from "../../system/ports/random.ts";
+import type { Plain } from "../../trace/plain.ts";
 
 /** Settings of every client of a workload, beside the workload's own. Times are integer ms from its start. */
 export interface ClientConfig {
@@ -18,6 +19,8 @@ export interface ClientConfig {
   readonly untilMs: number;
   /** See {@link Workload.history}. */
   readonly history?: "kv" | "sessions";
+  /** The parsed keys of {@link Workload.fields}. */
+  readonly fields?: Readonly<Record<string, Plain>>;
 }
 
 /** Clients that make operations: one program, started once for each client. */
@@ -33,6 +36,12 @@ export interface Workload {
   readonly history?: "kv" | "sessions";
   /** Checks the workload's own settings (`config` of a scenario) before anything runs; times in ms. Without it any will do. */
   readonly config?: ConfigSchema;
+  /** Its own keys in an entry of `workload`, beside the common ones. They parse to plain data. */
+  readonly fields?: z.ZodObject;
+  /** For a workload whose `target` is a URL: its host, or `undefined` for an invalid one. The clients start when that host is ready. */
+  readonly hostOf?: (target: string) => string | undefined;
+  /** True if each client records the state `workload=done` at its end, which may come after `untilMs`. */
+  readonly reportsEnd?: boolean;
   /** True if its clients begin nothing before their last operation is answered. */
   readonly waits?: boolean;
 }

@@ -18,6 +18,7 @@ import { incidentArbitrary } from "./incidents.ts";
 import { findExcludedNodes, sparing } from "./excluded-nodes.ts";
 import { varied } from "./variation.ts";
 import { resolveNodes } from "../scenario/nodes.ts";
+import { endsWithWorkloads, workloadsEnd } from "../scenario/timeline.ts";
 
 const KINDS_MAX = 5;
 const MS = 1_000;
@@ -32,10 +33,10 @@ const HEALING_MAX: Micros = 20_000_000;
  * @see Groce et al. 2012, "Swarm Testing". TigerBeetle's simulator, "liveness mode" (a core that must recover without the others).
  */
 function planArbitrary(scenario: Scenario, budget: Budget, taken: readonly string[]): fc.Arbitrary<FaultInput[]> {
-  const { plan, duration } = scenario;
+  const { plan } = scenario;
   const all = plan?.kinds?.map(namedKind) ?? listGeneratedKinds(new Set(scenario.nodes.map(({ program }) => program)));
   const kinds = fc.subarray([...all], { minLength: 1, maxLength: Math.min(KINDS_MAX, all.length) });
-  const window = plan?.window ?? windowOf(duration);
+  const window = plan?.window ?? windowOf(scenario);
   const several = <PlanPart>(part: fc.Arbitrary<PlanPart>, { min, max }: CountRange): fc.Arbitrary<PlanPart[]> =>
     fc.array(part, { minLength: min, maxLength: max });
   const faults = kinds.chain((on) =>
@@ -59,9 +60,12 @@ function planArbitrary(scenario: Scenario, budget: Budget, taken: readonly strin
   });
 }
 
-/** From when until when things break: until a third of the run is left, 20 s at most. */
-function windowOf(duration: Micros): readonly [Micros, Micros] {
-  const healFrom = duration - Math.min(HEALING_MAX, Math.floor(duration / 3));
+/** From when until when things break: until a third of the run is left, 20 s at most; or until the workloads end. */
+function windowOf(scenario: Scenario): readonly [Micros, Micros] {
+  const { duration } = scenario;
+  const healFrom = endsWithWorkloads(scenario)
+    ? workloadsEnd(scenario)
+    : duration - Math.min(HEALING_MAX, Math.floor(duration / 3));
   // A cluster that never came to be finds nothing.
   return [Math.min(2_000_000, Math.floor(healFrom / 4)), healFrom];
 }
@@ -118,7 +122,7 @@ function outsideArbitrary(scenario: Scenario, budget: Budget, healFrom: Micros):
   const { duration, plan: { targets } = {} } = scenario;
   const half = Math.floor(Math.min(HEALING_MAX, duration - healFrom) / 2 / MS) * MS;
   const minority = minorityBudget(resolveNodes(scenario).memberIds.length).downMax;
-  if (half < 2 * MS || minority === 0) return fc.constant(undefined);
+  if (half < 2 * MS || minority === 0 || endsWithWorkloads(scenario)) return fc.constant(undefined);
   const times = {
     // Faults that end when the recovery starts have ended by then.
     at: formatDuration(Math.ceil(healFrom / MS) * MS + MS),

@@ -1,7 +1,6 @@
 import { findKind } from "../../sim/faults/registry.ts";
 import type { Plain } from "../../trace/plain.ts";
 import type { Micros } from "../../trace/record.ts";
-import type { RunResult } from "../../trace/result.ts";
 import type { Checker } from "../checkers/checker.ts";
 import { noUncaughtException } from "../checkers/no-uncaught-exception.ts";
 import type { CheckerSet } from "../checkers/checker-set.ts";
@@ -17,11 +16,15 @@ import { knownNames } from "../catalog/known-names.ts";
 import { carriedCode } from "../scenario/registry.ts";
 import { stateSources, withCode } from "../scenario/validate.ts";
 import { resolveNodes } from "../scenario/nodes.ts";
+import { noFailedExit } from "../checkers/stack/no-failed-exit.ts";
+import { clientsSucceed } from "../checkers/stack/clients-succeed.ts";
+import { finallyHolds } from "../checkers/stack/finally-holds.ts";
+import type { Machines } from "./machines.ts";
 
 type Request = ConstructorParameters<typeof CheckerSet>[0];
 
 /** The rules that a scenario requests, and the facts that they start with. */
-export function checkerRequest(scenario: Scenario, nodes: RunResult["nodes"]): Request {
+export function checkerRequest(scenario: Scenario, { nodes, restarts, clients, finals }: Machines): Request {
   const bounds: Record<string, { bound: Micros }> = {};
   for (const entry of [scenario.checks].flat())
     for (const [name, given] of typeof entry === "string" ? [] : Object.entries(entry))
@@ -32,11 +35,16 @@ export function checkerRequest(scenario: Scenario, nodes: RunResult["nodes"]): R
     checks: listedRules(scenario),
     catalogue: [...known, ...own, ...stateCheckers(scenario), ...onceCheckers(scenario)],
     // Requirements on programs say nothing after a program died.
-    always: [noUncaughtException],
+    always: [noUncaughtException, noFailedExit, clientsSucceed, finallyHolds],
     run: {
       nodes,
       records: scenario.nodes.flatMap(({ program }) => findDefinition(scenario, program)?.records ?? []),
       stateKeys: declaredStateKeys(scenario),
+      stack: {
+        supervised: [...restarts.keys()],
+        scripts: clients.filter(({ isScript }) => isScript).map(({ id }) => id),
+        finals: finals.map(({ id }) => id),
+      },
       faults: scenario.faults.map(faultFacts),
       endTime: scenario.duration,
       bounds,
@@ -57,7 +65,7 @@ export function declaredStateKeys(scenario: Scenario): string[] {
 /** Checkers of the rules about states that a scenario holds, each under its own name. */
 function stateCheckers(scenario: Scenario): Checker[] {
   const entries = scenario.checks === "all" ? [] : scenario.checks;
-  const members = new FaultTargets(resolveNodes(scenario).memberIds);
+  const members = new FaultTargets(resolveNodes(scenario));
   return entries.flatMap(stateRulesOf).map(({ who, ...rule }) => {
     if (who === undefined) return stateChecker(rule);
     const nodes = [...new Set(who.targets.flatMap((target) => members.resolve(target)))];

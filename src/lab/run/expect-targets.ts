@@ -6,14 +6,21 @@ interface StartedFault {
   readonly roles: Readonly<Record<string, readonly string[]>>;
 }
 
+/** The nodes that `all` means, and names that stand for several. */
+export interface TargetNames {
+  readonly memberIds: readonly string[];
+  readonly groupNames?: ReadonlyMap<string, readonly string[]>;
+}
+
 /** Nodes that the faults of a run meant, from their start records. */
 export class FaultTargets {
+  readonly #groups: ReadonlyMap<string, readonly string[]>;
   readonly #nodes: readonly string[];
   readonly #started = new Map<string, StartedFault>();
 
-  /** @param nodes The cluster's nodes, whom `all` means. */
-  constructor(nodes: readonly string[]) {
-    this.#nodes = nodes;
+  constructor({ memberIds, groupNames = new Map() }: TargetNames) {
+    this.#nodes = memberIds;
+    this.#groups = groupNames;
   }
 
   remember(record: FaultRecord): void {
@@ -28,7 +35,7 @@ export class FaultTargets {
 
   /** The nodes a target means now; none while its fault has not started. */
   resolve(target: string): readonly string[] {
-    return this.#resolve(parseWho(target));
+    return this.#resolve(parseWho(target, [...this.#nodes, ...this.#groups.keys()]));
   }
 
   #resolve(who: Who): readonly string[] {
@@ -36,7 +43,7 @@ export class FaultTargets {
       case "all":
         return this.#nodes;
       case "node":
-        return [who.node];
+        return this.#groups.get(who.node) ?? [who.node];
       case "group":
         return this.#started.get(who.fault)?.groups[who.index] ?? [];
       case "role":

@@ -4,6 +4,7 @@ import { formatSeconds } from "../../trace/units.ts";
 import type { ExpectSpec } from "../scenario/model.ts";
 import { parseMoment } from "../scenario/targets.ts";
 import { ExpectJudge, windowText, type JudgedExpect } from "./expects.ts";
+import type { TargetNames } from "./expect-targets.ts";
 
 /** Every expectation of a scenario, each with the judge of its sort. */
 export class Expectations {
@@ -12,8 +13,7 @@ export class Expectations {
   /** In the order of the expectations; `undefined` for one about states. */
   readonly #ofSuccess: readonly (SuccessJudge | undefined)[];
 
-  /** @param nodes The cluster's nodes, whom `all` means. */
-  constructor(expects: readonly ExpectSpec[], nodes: readonly string[], programKeys?: readonly string[]) {
+  constructor(expects: readonly ExpectSpec[], nodes: TargetNames, programKeys?: readonly string[]) {
     this.#ofStates = new ExpectJudge(
       expects.filter((spec) => spec.state !== undefined),
       nodes,

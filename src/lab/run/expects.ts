@@ -5,7 +5,7 @@ import { formatDuration, formatSeconds } from "../../trace/units.ts";
 import { sameText } from "../scenario/check-states.ts";
 import type { ExpectSpec } from "../scenario/model.ts";
 import { parseMoment } from "../scenario/targets.ts";
-import { FaultTargets } from "./expect-targets.ts";
+import { FaultTargets, type TargetNames } from "./expect-targets.ts";
 import { StateTable } from "../../trace/state-table.ts";
 
 /** An {@link ExpectOutcome}, and whether the run was too short (or its fault never came) to decide it. */
@@ -41,9 +41,8 @@ export class ExpectJudge implements TraceListener {
   readonly #targets: FaultTargets;
   readonly #states: StateTable;
 
-  /** @param nodes The cluster's nodes, whom `all` means. */
-  constructor(expects: readonly ExpectSpec[], nodes: readonly string[], programKeys?: readonly string[]) {
-    this.#states = new StateTable({ programKeys });
+  constructor(expects: readonly ExpectSpec[], nodes: TargetNames, programKeys?: readonly string[]) {
+    this.#states = new StateTable({ programKeys, keepsResults: true });
     this.#targets = new FaultTargets(nodes);
     this.#open = expects.map((spec) => ({
       spec,

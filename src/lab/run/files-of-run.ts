@@ -6,6 +6,8 @@ import { lineReader } from "../../sim/node/loader/observe.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { runFile } from "../scenario/run-files.ts";
 import type { AnyProgram } from "../pack/program.ts";
+import type { ProcessSpec } from "../scenario/process-schema.ts";
+import { readEnvFile } from "../scenario/env-file.ts";
 
 /** Files that one run is made of, beside its scenario: the run is only the same again while they are. */
 export class RunFiles {
@@ -15,7 +17,7 @@ export class RunFiles {
     this.#hashes.set(path, sha256);
   };
 
-  /** A file that the scenario names in `use`. */
+  /** A file that the scenario names in `use` or `envFile`. */
   addUsed(path: string): void {
     const file = runFile(path) ?? resolve(path);
     this.add(file, createHash("sha256").update(readFileSync(file)).digest("hex"));
@@ -45,14 +47,24 @@ export function withLoadListener(program: AnyProgram, files: RunFiles): AnyProgr
   return "withLoadListener" in program ? (program as unknown as HostedProgram).withLoadListener(files.add) : program;
 }
 
+/** A file that nodes run, with its name and the ids of those nodes. */
+export interface FileProgramSpec extends ProcessSpec {
+  readonly program: string;
+  readonly group: readonly string[];
+  readonly observe?: Scenario["nodes"][number]["observe"];
+}
+
 /** The program of nodes that run a file. */
-export async function programOfFile(group: Scenario["nodes"][number], files: RunFiles): Promise<AnyProgram> {
-  const { program, run = "", env, args, cwd, observe } = group;
+export async function programOfFile(spec: FileProgramSpec, files: RunFiles): Promise<AnyProgram> {
+  const { program, group, run = "", env, envFile = [], args, cwd, observe } = spec;
+  for (const path of envFile) files.addUsed(path);
   const { hostedProgram } = await import("../../sim/node/loader/start-process.ts");
   const file = runFile(run) ?? resolve(run);
   return hostedProgram({
     file,
     name: program,
+    group,
+    baseEnv: Object.fromEntries(envFile.flatMap((path) => Object.entries(readEnvFile(path)))),
     env: env ?? {},
     args: args ?? [],
     ...(cwd === undefined ? {} : { cwd }),

@@ -114,8 +114,8 @@ export function unprovenOf({ scenario, input, source }: LoadedScenario, shown: S
     reasons.push(
       "None of the rules that `checks: all` asks for had anything to judge: name rules about these programs, such as `at-most-one role=leader`.",
     );
-  resolveNodes(scenario).workloads.forEach(({ spec: { kind }, ids }) => {
-    if (ids.some((id) => shown.activeClients.has(id))) return;
+  resolveNodes(scenario).workloads.forEach(({ spec: { kind, run }, ids }) => {
+    if (run !== undefined || ids.some((id) => shown.activeClients.has(id))) return;
     const who = ids.length === 1 ? (ids[0] as string) : `${ids[0] as string} … ${ids.at(-1) as string}`;
     reasons.push(`The workload "${kind}" (${who}) made no operation.`);
   });

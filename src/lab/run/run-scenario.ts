@@ -14,6 +14,7 @@ import { knownNames } from "../catalog/known-names.ts";
 import { decideOutcome, unprovenOf } from "./outcome.ts";
 import { errorOutcomes } from "./program-errors.ts";
 import { generatePlan } from "../plan/generate-plan.ts";
+import { noFailedExit } from "../checkers/stack/no-failed-exit.ts";
 
 export interface RunOptions extends Omit<AssembleOptions, "listeners"> {
   /** See records beside the run's own judges; as a function asked anew for each time the run begins. */
@@ -138,9 +139,14 @@ function finish(run: AssembledRun, loaded: LoadedScenario, ending: Ending): RunR
   const activeClients = new Set([...run.outcomes.clients, ...run.cluster.senders()]);
   const shown = { verdicts, expects: expects.map(({ outcome }) => outcome), activeClients };
   // Missing output of a program that died says nothing about patterns.
-  const hasDied = verdicts.some(({ checker, violation }) => checker === ALWAYS_JUDGED && violation !== undefined);
+  const hasDied = verdicts.some(
+    ({ checker, violation }) => [ALWAYS_JUDGED, noFailedExit.name].includes(checker) && violation !== undefined,
+  );
   const { unknownStates, unmatched } = hasDied ? { unknownStates: [], unmatched: [] } : run.observed;
-  const unproven = isWhole ? [...unprovenOf(loaded, shown), ...unknownStates] : [];
+  // A stack that never started explains everything else that is missing.
+  const unfinished = run.stack.describeUnfinished();
+  const missing = unfinished.length > 0 ? unfinished : [...unprovenOf(loaded, shown), ...unknownStates];
+  const unproven = isWhole ? missing : [];
   const { outcome, exitCode } = decideOutcome({
     error: ending.error?.code,
     signalExit: ending.signalExit,

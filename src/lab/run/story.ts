@@ -2,29 +2,37 @@ import { faultKind } from "../../sim/faults/registry.ts";
 import { endOfFault, startOfFault, createNarration, type RecordedFault } from "../../sim/faults/words.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { Fields } from "../../trace/plain.ts";
-import type { FaultRecord, Micros, StateRecord, TraceRecord } from "../../trace/record.ts";
+import type { FaultRecord, Micros, StateRecord, TraceRecord, RecordId } from "../../trace/record.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { Narrator } from "../pack/pack.ts";
 import { knownPacks } from "../catalog/catalog.ts";
 import { StoryLog, type Incident } from "../pack/story-log.ts";
 import type { Scenario } from "../scenario/model.ts";
+import { isCleanExit, isOwnEnd, isProcessRecord, isStart } from "../../trace/process-ends.ts";
 
 /** Tells the story of a run from its records alone: faults, processes that end, and what packs tell of their programs. */
 export class Story implements TraceListener {
-  readonly triggers = ["fault", "state:process"];
-  /** The story itself, and the storytellers of the packs. */
+  readonly triggers = ["fault", "state:process", "point:finally.verdict"];
+  /** The story itself, and the storynarrators of the packs. */
   readonly listeners: readonly TraceListener[];
   readonly #log: StoryLog;
   readonly #narrators: readonly Narrator[];
+  readonly #finals: readonly string[];
+  /** The last end of each node's process that it caused itself. */
+  readonly #ownEnds = new Map<string, RecordId>();
 
-  constructor(thread: StoryLog, narrators: readonly Narrator[]) {
-    this.#log = thread;
+  /** @param finals  Clients that run entries of `finally`; the story has their verdicts and not their attempts. */
+  constructor(log: StoryLog, narrators: readonly Narrator[], finals: readonly string[] = []) {
+    this.#finals = finals;
+    this.#log = log;
     this.#narrators = narrators;
     this.listeners = [this, ...narrators];
   }
 
   on(record: TraceRecord): void {
     if (record.kind === "state") this.#process(record);
+    else if (record.kind === "point" && record.fields["holds"] === true)
+      this.#log.add(record, `The final check ${String(record.fields["check"])} passes.`, { isKept: true });
     else if (record.kind !== "fault") return;
     else if (record.phase === "start") this.#begin(record);
     else if (record.phase === "stop") this.#end(record);
@@ -48,8 +56,12 @@ export class Story implements TraceListener {
   }
 
   #process(record: StateRecord): void {
-    const text = record.value === "down" ? endOfProcess(record) : "";
-    if (text !== "") this.#log.add(record, `${record.node} ${text}`);
+    if (!isProcessRecord(record) || this.#finals.includes(record.node)) return;
+    const isRestart = isStart(record) && this.#ownEnds.get(record.node) === record.cause;
+    if (isOwnEnd(record)) this.#ownEnds.set(record.node, record.id);
+    const text = isRestart ? "is started again by its supervisor." : endOfProcess(record);
+    if (text === "" || !this.#log.room(`${record.node} ${text}`)) return;
+    this.#log.add(record, `${record.node} ${text}`, { weight: isRestart || isCleanExit(record) ? 2 : 0, isKept: true });
   }
 
   /** Call it once, at the end of the run. */
@@ -63,10 +75,14 @@ export class Story implements TraceListener {
 }
 
 /** The story of a run with these nodes. */
-export async function createStory({ expect }: Pick<Scenario, "expect">, nodes: RunResult["nodes"]): Promise<Story> {
-  const thread = new StoryLog({ limits: limitsOf(expect) });
-  const narrators = knownPacks().flatMap(({ story }) => (story === undefined ? [] : [story({ log: thread, nodes })]));
-  return new Story(thread, await Promise.all(narrators));
+export async function createStory(
+  { expect }: Pick<Scenario, "expect">,
+  nodes: RunResult["nodes"],
+  finals: readonly string[] = [],
+): Promise<Story> {
+  const log = new StoryLog({ limits: limitsOf(expect) });
+  const narrators = knownPacks().flatMap(({ story }) => (story === undefined ? [] : [story({ log, nodes })]));
+  return new Story(log, await Promise.all(narrators), finals);
 }
 
 /** Time limits of states after the start of a fault, from the expectations of a scenario. */

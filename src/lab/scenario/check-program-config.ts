@@ -12,17 +12,19 @@ import { unknownName } from "./unknown-name.ts";
 export interface WrittenConfig {
   readonly config: Readonly<Record<string, PlainConfig>>;
   readonly schema: z.ZodType;
+  /** True if they reach the program as written. */
+  readonly isRaw?: boolean;
   /** Where they stand in the scenario. */
   readonly base: Path;
-  /** The nodes that a text may name: `peer` for those of the same program, `other` for the rest, `node` for any. */
+  /** The nodes that a text may name: `peer` for those of the same program, `other` for the rest, `node` for any, `host` also for groups. */
   readonly names: Readonly<Record<NameKind, readonly string[]>>;
 }
 
-export type NameKind = "node" | "peer" | "other";
+export type NameKind = "node" | "peer" | "other" | "host";
 
 /** Checks settings as the program will get them, and says what is wrong with them as they are written. */
-export function checkProgramConfig({ config, schema, base, names }: WrittenConfig): Problem[] {
-  const input = programConfig(config);
+export function checkProgramConfig({ config, schema, isRaw, base, names }: WrittenConfig): Problem[] {
+  const input = isRaw === true ? config : programConfig(config);
   const placeOf = (path: Path): Path => [...base, ...writtenPath(config, path)];
   const nameOf = (path: Path): string => `"${pathText(placeOf(path))}"`;
   const problems: Problem[] = [];
@@ -114,5 +116,5 @@ function withUnit(problem: Problem, config: PlainObject): Problem {
 /** Which nodes a text names, if it names one: `.meta({ names: "node" })`. */
 function namesOf(schema: z.ZodType): NameKind | undefined {
   const { names } = schema.meta() ?? {};
-  return names === "node" || names === "peer" || names === "other" ? names : undefined;
+  return names === "node" || names === "peer" || names === "other" || names === "host" ? names : undefined;
 }

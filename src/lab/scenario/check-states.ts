@@ -129,7 +129,7 @@ export function stateRulesIn({ checks }: Scenario): { readonly rule: WrittenStat
 /** Nodes and faults that rules about states name and that are not there. */
 export function checkStateRules(scenario: Scenario, ids: readonly string[], faults: readonly string[]): Problem[] {
   return stateRulesIn(scenario).flatMap(({ rule: { who, after }, path }) => [
-    ...(who?.targets ?? []).flatMap((target) => checkTarget(parseWho(target), [...path, who?.word ?? ""], ids)),
+    ...(who?.targets ?? []).flatMap((target) => checkTarget(parseWho(target, ids), [...path, who?.word ?? ""], ids)),
     ...(after === undefined || "key" in after || after.fault === "all" || faults.includes(after.fault)
       ? []
       : [

@@ -16,6 +16,7 @@ export type UntimedFault<K extends FaultKindName = FaultKindName> = FaultOf<K> &
 type Program = NamedCode & { start(env: never, config: never): object };
 type Workload = NamedCode & { readonly program: Program };
 type Checker = NamedCode & { create(context: never): object };
+type Timed = Record<"duration", string>;
 type Groups<T> = T extends readonly (infer G)[] ? G : never;
 
 /** A scenario whose programs, workloads, checkers and probes may be given as code. */
@@ -24,7 +25,7 @@ export interface ScenarioDefinition extends Omit<ScenarioInput, "nodes" | "workl
     readonly program?: string | Program;
   })[];
   readonly workload?: readonly (Omit<Groups<NonNullable<ScenarioInput["workload"]>>, "kind"> & {
-    readonly kind: string | Workload;
+    readonly kind?: string | Workload;
   })[];
   readonly checks?:
     "all" | readonly (Exclude<Groups<NonNullable<ScenarioInput["checks"]>>, string> | string | Checker)[];
@@ -38,6 +39,8 @@ export interface ScenarioDefinition extends Omit<ScenarioInput, "nodes" | "workl
  * @throws {ScenarioError} `SCENARIO_DUPLICATE_NAME` if two programs, workloads, rules or probes of this scenario share a name.
  * @remarks Code given inline is known to this process alone; each process loads a scenario file itself.
  */
+export function defineScenario(definition: ScenarioDefinition & Timed): ScenarioInput & Timed;
+export function defineScenario(definition: ScenarioDefinition): ScenarioInput;
 export function defineScenario(definition: ScenarioDefinition): ScenarioInput {
   const { nodes, workload, checks, sometimes, ...rest } = definition;
   const bind = createBinder();
@@ -55,7 +58,9 @@ export function defineScenario(definition: ScenarioDefinition): ScenarioInput {
     }),
     ...(workload && {
       workload: workload.map(({ kind, ...entry }) =>
-        typeof kind === "string" ? { kind, ...entry } : bind({ kind: kind.name, ...entry }, "workload", kind),
+        typeof kind !== "object"
+          ? { ...(kind && { kind }), ...entry }
+          : bind({ kind: kind.name, ...entry }, "workload", kind),
       ),
     }),
     ...(checks && { checks: checks === "all" ? checks : rules.map((one) => (isChecker(one) ? one.name : one)) }),
@@ -63,7 +68,7 @@ export function defineScenario(definition: ScenarioDefinition): ScenarioInput {
   };
   for (const rule of rules.filter(isChecker)) input = bind(input, "checker", rule);
   for (const probe of sometimes?.filter(isProbe) ?? []) input = bind(input, "probe", probe);
-  return placed(definition, input);
+  return placed(input);
 }
 
 /** {@link bindCode} for one scenario, in which a name has one meaning. */
@@ -81,8 +86,10 @@ function createBinder(): typeof bindCode {
 }
 
 /** Files that nodes run are named as one sees them from the file that calls {@link defineScenario}. */
-function placed({ nodes }: ScenarioDefinition, input: ScenarioInput): ScenarioInput {
-  if (nodes.every(({ run }) => run === undefined) && input.faults?.some(hasRun) !== true) return input;
+function placed(input: ScenarioInput): ScenarioInput {
+  const { nodes, workload = [], finally: finals = [] } = input;
+  if ([...nodes, ...workload, ...finals].every(({ run }) => run === undefined) && input.faults?.some(hasRun) !== true)
+    return input;
   const caller = callerFile(defineScenario);
   return asPlaced(caller === undefined ? input : withRunFrom(relative(".", dirname(caller)), input));
 }

@@ -65,13 +65,13 @@ function checkSubjects(expect: ExpectSpec, path: Path, names: ExpectNames): Prob
         .flat()
         .join(" ")
         .matchAll(/\{([^}]*)\}/g),
-    ].flatMap((match) => checkWho(parseWho(match[1] as string), [...path, "state", key], names)),
+    ].flatMap((match) => checkWho(parseWho(match[1] as string, names.ids), [...path, "state", key], names)),
   );
   const subjects = SUBJECTS.flatMap((key) => {
     const value = expect[key];
     if (value === undefined) return [];
-    if (typeof value === "string") return checkWho(parseWho(value), [...path, key], names);
-    return value.flatMap((name, i) => checkWho(parseWho(name), [...path, key, i], names));
+    if (typeof value === "string") return checkWho(parseWho(value, names.ids), [...path, key], names);
+    return value.flatMap((name, i) => checkWho(parseWho(name, names.ids), [...path, key, i], names));
   });
   return [...subjects, ...inKeys];
 }

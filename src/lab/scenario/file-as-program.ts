@@ -13,7 +13,12 @@ export function definesScenario(text: string): boolean {
 export function isScenarioLike(value: unknown): boolean {
   // An empty list counts, too: no program exports one, and the loader reports what is missing.
   if (Array.isArray(value)) return value.every((one) => isScenarioLike(one));
-  return typeof value === "object" && value !== null && "nodes" in value && "duration" in value;
+  return (
+    typeof value === "object" &&
+    value !== null &&
+    "nodes" in value &&
+    ["duration", "workload", "finally"].some((key) => key in value)
+  );
 }
 
 /** Scenario for a user's own file: one node runs it, without faults. */

@@ -1,4 +1,4 @@
-import { isMap, isNode, isPair, isScalar, LineCounter, parseDocument, type Document } from "yaml";
+import { isMap, isNode, isPair, isScalar, LineCounter, parseDocument, type Document, isAlias, visit } from "yaml";
 import type { Path, Problem } from "./problems.ts";
 
 /** A YAML (or JSON) text read as plain data, and the way back from a path to its line and column. */
@@ -23,6 +23,7 @@ export function readYaml(written: string): YamlSource {
   let value: unknown;
   if (problems.length === 0) {
     try {
+      keepTyped(document);
       value = document.toJS({ maxAliasCount: 100 });
     } catch (error) {
       problems.push({
@@ -52,6 +53,25 @@ function parse(text: string): { readonly document: Document; readonly lines: Lin
   // Merge keys (`<<: *first`) are of YAML 1.1, and what people know.
   const options = { lineCounter: lines, prettyErrors: false, uniqueKeys: true, merge: true };
   return { document: parseDocument(text, options), lines };
+}
+
+/** Values of `env` and `args` stay as they were typed: `007`, `1.10`, or an id that is too long for a number. */
+function keepTyped(document: Document): void {
+  const seen = new Set<unknown>();
+  const keep = (node: unknown): void => {
+    if (!isNode(node) || seen.has(node)) return;
+    seen.add(node);
+    if (isAlias(node)) keep(node.resolve(document));
+    else if (!isScalar(node)) for (const item of node.items) keep(isPair(item) ? item.value : item);
+    else if (typeof node.value !== "string") node.value = node.source ?? "";
+  };
+  visit(document, {
+    Pair(_, { key, value }, path) {
+      // Document, scenario, its pair, the list, and the entry.
+      const isOfEntry = path.length === 5;
+      if (isOfEntry && ["env", "args"].includes(String(key)) && !isScalar(value)) keep(value);
+    },
+  });
 }
 
 type Found = Problem & { readonly offset: number };

@@ -2,130 +2,18 @@ import { z } from "zod";
 import { faultSchema, createFaultSchema, knownFaultKinds } from "../../sim/faults/registry.ts";
 import { durationSchema, shareSchema } from "../../sim/faults/units.ts";
 import { checkSchema } from "./check-schema.ts";
-import { observeSchema } from "./observe-schema.ts";
 import { drawnKindsSchema, planSchema } from "./plan-schema.ts";
 import { sometimesSchema } from "./sometimes-schema.ts";
 import { stateValuesSchema, whoSchema } from "./state-words.ts";
-import { latencySchema, rateSchema } from "./units-schema.ts";
+import { latencySchema } from "./units-schema.ts";
+import { plainSchema, type PlainConfig } from "./config-schema.ts";
+import { nodeGroupSchema } from "./node-schema.ts";
+import { createFinalSchema, createWorkloadSchema } from "./client-schema.ts";
 
 /** Name of a scenario, which is its file's name too. */
 export const SCENARIO_NAME = /^[a-z0-9][a-z0-9-]{0,63}$/;
-const NODE_NAME = /^[a-z][a-z0-9-]{0,31}$/;
 
-const plainSchema: z.ZodType<PlainConfig> = z.lazy(() =>
-  z.union([z.string(), z.number(), z.boolean(), z.null(), z.array(plainSchema), z.record(z.string(), plainSchema)]),
-);
-
-/** Values in the settings of a program or workload. */
-export type PlainConfig =
-  string | number | boolean | null | readonly PlainConfig[] | { readonly [key: string]: PlainConfig };
-
-const programText: z.core.$ZodErrorMap = ({ input }) =>
-  typeof input === "object" && input !== null
-    ? "the name of a program; to pass a program itself, wrap the scenario in defineScenario({ … })"
-    : "the name of a program";
-
-const runFields = {
-  run: z
-    .string({ error: "a file, such as ./worker.js" })
-    .min(1)
-    .optional()
-    .describe(
-      "Instead of `program`: a Node.js file that these nodes run, like `node FILE`; relative to the scenario file.",
-    ),
-  env: z
-    .record(z.string(), z.union([z.string(), z.number(), z.boolean()]).transform(String))
-    .optional()
-    .describe(
-      "With `run`: environment variables; `{id}` is replaced by the node's name, `{peers}` by the other names, separated by commas.",
-    ),
-  args: z
-    .array(z.union([z.string(), z.number()]).transform(String))
-    .optional()
-    .describe("With `run`: arguments of the file; `{id}` and `{peers}` as in `env`."),
-  cwd: z
-    .string()
-    .min(1)
-    .optional()
-    .describe(
-      "With `run`: working directory, relative to the scenario file; default the folder of the file's package.",
-    ),
-  observe: observeSchema
-    .optional()
-    .describe("With `run`: states recognised in printed lines, such as `lock=held: ^holds the lock`."),
-};
-
-const groupSchema = z.strictObject({
-  program: z
-    .string({ error: programText })
-    .min(1)
-    .optional()
-    .meta({ description: "Name of the program these nodes run.", offers: "program" }),
-  ...runFields,
-  count: z.int().min(1).max(1_000).default(1).describe("Number of nodes."),
-  prefix: z
-    .string()
-    .regex(NODE_NAME, { error: "a prefix, such as n, node or db-" })
-    .default("n")
-    .describe("Nodes are called prefix1 … prefix<count>."),
-  config: z
-    .record(z.string(), plainSchema)
-    .default({})
-    .describe("Settings of the program; a duration `x: 300ms` reaches it as `xMs: 300`."),
-  clock: z
-    .strictObject({
-      offset: durationSchema({ min: -366 * 86_400_000_000 })
-        .optional()
-        .describe("Offset of the wall clock."),
-      ppm: z.int().min(-100_000).max(100_000).optional().describe("Gain of the clock, parts per million."),
-    })
-    .optional()
-    .describe("Clocks of these nodes from the start."),
-});
-
-/** `worker.js`; a file without an ending keeps its `./`, so that it is no program's name. */
-function fileName(run: string): string {
-  const short = run.replace(/^\.\//, "");
-  return /[./]/.test(short) ? short : run;
-}
-
-/** A group with the name of what it runs: a program's, or its file's. */
-const nodeGroupSchema = groupSchema
-  .superRefine(({ program, run, ...others }, context) => {
-    if ((program === undefined) === (run === undefined)) {
-      const message = 'either program or run: the name of a program, or a file such as "./worker.js"';
-      context.addIssue({ code: "custom", message, path: run === undefined ? [] : ["run"] });
-    }
-    for (const key of ["env", "args", "cwd", "observe"] as const)
-      if (run === undefined && others[key] !== undefined)
-        context.addIssue({
-          code: "custom",
-          message: "no such key without run",
-          path: [key],
-        });
-  })
-  .transform(({ program, ...group }) => ({ ...group, program: program ?? fileName(group.run as string) }));
-
-const workloadSchema = z.strictObject({
-  kind: z
-    .string({ error: "the name of a workload" })
-    .min(1)
-    .meta({ description: "Name of the workload.", offers: "workload" }),
-  clients: z.int().min(1).max(1_000).default(1).describe("Number of clients."),
-  prefix: z
-    .string()
-    .regex(NODE_NAME, { error: "a prefix, such as c or client-" })
-    .optional()
-    .describe("Clients are called prefix1 …; default c."),
-  rate: rateSchema.prefault("10/s").describe("Total rate of operations of all clients."),
-  target: z.string().default("any").describe("Target of their requests: any, leader, all, or a node."),
-  keys: z.int().min(1).max(1_000_000).optional().describe("Number of keys that the clients share; default 10."),
-  from: durationSchema().prefault("0s").describe("Start of the clients."),
-  until: durationSchema({ min: 1 })
-    .optional()
-    .describe("End of the clients; default two seconds before the end of the run."),
-  config: z.record(z.string(), plainSchema).default({}).describe("Settings of the workload, as those of a program."),
-});
+export type { PlainConfig };
 
 const networkSchema = z.strictObject({
   latency: latencySchema.prefault({ logNormal: { median: "2ms", p99: "12ms" } }).describe("Latency of messages."),
@@ -180,6 +68,17 @@ function faultsField(one: typeof faultSchema) {
   return z.array(one).default([]).describe("Faults with their times.");
 }
 
+function workloadField(packKeys: z.ZodRawShape) {
+  return z.array(createWorkloadSchema(packKeys)).default([]).describe("Operations of clients.");
+}
+
+function finallyField(packKeys: z.ZodRawShape) {
+  return z
+    .array(createFinalSchema(packKeys))
+    .default([])
+    .describe("Checks that run in order, after all workloads and faults.");
+}
+
 function planField(plan: typeof planSchema) {
   return plan.optional().describe("Random faults, drawn from the seed before the run; `plan: {}` uses all defaults.");
 }
@@ -202,7 +101,8 @@ export const scenarioSchema = z
         "Code files that define fault kinds, programs, workloads or checkers of the scenario; relative to this file.",
       ),
     nodes: z.array(nodeGroupSchema).min(1).describe("The cluster, in groups of equal nodes."),
-    workload: z.array(workloadSchema).default([]).describe("Operations of clients."),
+    workload: workloadField({}),
+    finally: finallyField({}),
     network: networkSchema.prefault({}).describe("Default behaviour of all links."),
     disk: diskSchema.prefault({}).describe("Default behaviour of all disks."),
     faults: faultsField(faultSchema),
@@ -215,14 +115,18 @@ export const scenarioSchema = z
       .union([z.boolean(), z.array(z.string().min(1)).min(1)], { error: "true, or a list of texts" })
       .default(false)
       .describe(
-        "Permitted uncaught errors of programs: true for all, or texts that their messages contain. Others fail the run.",
+        "Permitted uncaught errors and exit codes of programs: true for all, or texts that their messages contain. Others fail the run.",
       ),
     expect: z.array(expectSchema).default([]).describe("Expected events with their time limits."),
     sometimes: z
       .array(sometimesSchema)
       .default([])
       .describe("Events that must happen with at least one seed of a sweep, which reports missing ones."),
-    duration: durationSchema({ min: 1 }).describe("Virtual time after which the run ends."),
+    duration: durationSchema({ min: 1 })
+      .optional()
+      .describe(
+        "Virtual time after which the run ends. Optional with `finally`, or with workloads that end by themselves: the run then ends after them.",
+      ),
     found: foundSchema.optional().describe("Origin of a shrunk failure; without effect on runs."),
     drawn: z
       .record(z.string(), plainSchema)
@@ -234,25 +138,37 @@ export const scenarioSchema = z
     description: "A cluster, what its clients do, what breaks, and what must hold.",
   });
 
-let current: { readonly kinds: readonly unknown[]; readonly schema: typeof scenarioSchema } = {
-  // `scenarioSchema` lacks the kinds of packs, whether they were added before this module loaded or after.
-  kinds: [] as ReturnType<typeof knownFaultKinds>,
-  schema: scenarioSchema,
-};
+/** Keys that packs add to entries of `workload` and `finally`. */
+export interface PackKeys {
+  readonly workload: z.ZodRawShape;
+  readonly finally: z.ZodRawShape;
+}
 
-/** {@link scenarioSchema} with every kind of fault that this process knows now. */
-export function currentScenarioSchema(): typeof scenarioSchema {
+const NO_KEYS: PackKeys = { workload: {}, finally: {} };
+
+let current: { readonly parts: readonly unknown[]; readonly schema: typeof scenarioSchema } | undefined;
+
+/** {@link scenarioSchema} with every kind of fault that this process knows now. Keys of packs take any value. */
+export function currentScenarioSchema(keys = NO_KEYS): typeof scenarioSchema {
   const kinds = knownFaultKinds();
-  if (kinds.length === current.kinds.length && kinds.every((kind, i) => kind === current.kinds[i]))
-    return current.schema;
-  current = { kinds, schema: scenarioSchemaOf(kinds) };
+  const parts = [...kinds, Object.keys(keys.workload).join(), Object.keys(keys.finally).join()];
+  if (current?.parts.length !== parts.length || parts.some((part, i) => part !== current?.parts[i])) {
+    const open = (shape: z.ZodRawShape): z.ZodRawShape =>
+      Object.fromEntries(Object.keys(shape).map((key) => [key, z.unknown().optional()]));
+    current = {
+      parts,
+      schema: scenarioSchemaOf(kinds, { workload: open(keys.workload), finally: open(keys.finally) }),
+    };
+  }
   return current.schema;
 }
 
-/** {@link scenarioSchema} with these kinds of faults. */
-export function scenarioSchemaOf(kinds: ReturnType<typeof knownFaultKinds>): typeof scenarioSchema {
+/** {@link scenarioSchema} with these kinds of faults and these keys of packs. */
+export function scenarioSchemaOf(kinds: ReturnType<typeof knownFaultKinds>, keys = NO_KEYS): typeof scenarioSchema {
   return scenarioSchema
     .extend({
+      workload: workloadField(keys.workload),
+      finally: finallyField(keys.finally),
       faults: faultsField(createFaultSchema(kinds)),
       plan: planField(planSchema.extend({ kinds: drawnKindsSchema(kinds) })),
     })
@@ -262,7 +178,12 @@ export function scenarioSchemaOf(kinds: ReturnType<typeof knownFaultKinds>): typ
 /** A scenario as written: durations in text. Plain JSON. */
 export type ScenarioInput = z.input<typeof scenarioSchema>;
 /** A scenario with every default and every time in integer µs. */
-export type Scenario = z.output<typeof scenarioSchema>;
+export type Scenario = Omit<z.output<typeof scenarioSchema>, "duration"> & {
+  /** End of the run; for an open-ended one, its limit. */
+  duration: number;
+  /** True if the scenario has no `duration`, and ends after its workloads and `finally`. */
+  isOpenEnded: boolean;
+};
 export type ExpectSpec = Scenario["expect"][number];
 export type FaultInput = z.input<typeof faultSchema>;
 

@@ -9,6 +9,8 @@ export interface Resolved<Spec> {
   /** Its index in the scenario's list. */
   readonly index: number;
   readonly ids: readonly string[];
+  /** Its name for people, which `after` accepts. */
+  readonly label: string;
 }
 
 /** The machines of a scenario. */
@@ -19,6 +21,14 @@ export interface NodeList {
   readonly members: readonly { readonly id: string; readonly group: NodeGroup }[];
   readonly memberIds: readonly string[];
   readonly clientIds: readonly string[];
+  /** Clients that run the entries of `finally`. */
+  readonly finalIds: readonly string[];
+  /** Names that stand for several nodes. */
+  readonly groupNames: ReadonlyMap<string, readonly string[]>;
+  /** Names in DNS beside those of the nodes: groups and aliases. */
+  readonly hostNames: ReadonlyMap<string, readonly string[]>;
+  /** The nodes with this id, host name or prefix; none for an unknown name. */
+  findMembers(name: string): readonly string[];
 }
 
 const resolved = new WeakMap<Scenario, NodeList>();
@@ -29,12 +39,32 @@ export function resolveNodes(scenario: Scenario): NodeList {
   if (list !== undefined) return list;
   const groups = numbered(scenario.nodes, (group) => group);
   const workloads = numbered(scenario.workload, ({ prefix = "c", clients }) => ({ prefix, count: clients }));
+  const memberIds = groups.flatMap(({ ids }) => ids);
+  const groupNames = new Map(
+    groups.flatMap(({ spec: { name }, ids }) => (name !== undefined && ids.length > 1 ? [[name, ids]] : [])),
+  );
+  const hostNames = new Map(groupNames);
+  for (const { spec, ids } of groups)
+    for (const alias of spec.aliases ?? [])
+      hostNames.set(alias, [...new Set([...(hostNames.get(alias) ?? []), ...ids])]);
   list = {
     groups,
     workloads,
     members: groups.flatMap(({ spec, ids }) => ids.map((id) => ({ id, group: spec }))),
-    memberIds: groups.flatMap(({ ids }) => ids),
+    memberIds,
     clientIds: workloads.flatMap(({ ids }) => ids),
+    finalIds: scenario.finally.map((_, i) => intern(`finally${i + 1}`)),
+    groupNames,
+    hostNames,
+    findMembers(name) {
+      const isMeant = (other: string): boolean => other.toLowerCase() === name.toLowerCase();
+      const node = memberIds.find(isMeant);
+      if (node !== undefined) return [node];
+      return (
+        [...hostNames].find(([host]) => isMeant(host))?.[1] ??
+        groups.flatMap(({ label, ids }) => (label === name ? ids : []))
+      );
+    },
   };
   resolved.set(scenario, list);
   return list;
@@ -50,14 +80,16 @@ export function wantedDevices<Device extends { readonly id: string }>(
 
 function numbered<Spec>(
   specs: readonly Spec[],
-  naming: (spec: Spec) => { readonly prefix: string; readonly count: number },
+  naming: (spec: Spec) => { readonly name?: string | undefined; readonly prefix: string; readonly count: number },
 ): Resolved<Spec>[] {
   const used = new Map<string, number>();
   return specs.map((spec, index) => {
-    const { prefix, count } = naming(spec);
-    const first = used.get(prefix) ?? 0;
-    used.set(prefix, first + count);
-    return { spec, index, ids: Array.from({ length: count }, (_, i) => intern(`${prefix}${first + i + 1}`)) };
+    const { name, prefix, count } = naming(spec);
+    const label = name ?? prefix;
+    if (name !== undefined && count === 1) return { spec, index, label, ids: [intern(name)] };
+    const first = used.get(label) ?? 0;
+    used.set(label, first + count);
+    return { spec, index, label, ids: Array.from({ length: count }, (_, i) => intern(`${label}${first + i + 1}`)) };
   });
 }
 

@@ -61,7 +61,7 @@ export const planSchema = z.strictObject({
   kinds: drawnKindsSchema(builtInFaultKinds()),
   targets: z
     .array(
-      z.string({ error: "a node, or a role of one node" }).regex(/^(random\(1\)|[a-z][a-z0-9-]{0,31})$/, {
+      z.string({ error: "a node, or a role of one node" }).regex(/^(random\(1\)|\w[\w.-]{0,255})$/, {
         error: "a node, such as n1, or a role of one node, such as leader",
       }),
     )

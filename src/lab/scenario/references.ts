@@ -11,19 +11,20 @@ import { checkStateRules } from "./check-states.ts";
 import { ROLE_NAMES, targetsOf } from "./targets.ts";
 import { unknownName } from "./unknown-name.ts";
 import { resolveNodes } from "./nodes.ts";
+import { formatDuration } from "../../trace/units.ts";
 
 /** Everything a scenario names that must exist in it: nodes, roles, faults; and parts that contradict each other. */
 export function checkReferences(scenario: Scenario, input: ScenarioInput, devices: readonly string[]): Problem[] {
-  const nodes = resolveNodes(scenario).memberIds;
-  const ids = [...nodes, ...resolveNodes(scenario).clientIds, ...devices];
+  const { memberIds: nodes, clientIds, finalIds, groupNames } = resolveNodes(scenario);
+  const machines = [...nodes, ...clientIds, ...devices];
+  const ids = [...machines, ...groupNames.keys()];
   const faults = scenario.faults.map((fault) => fault.id ?? fault.kind);
   return [
-    ...checkIds(ids),
+    ...checkIds([...machines, ...finalIds]),
     ...checkFaults(scenario, input, ids),
-    ...checkPlan(scenario, input, nodes),
-    ...checkTargets(scenario, nodes),
+    ...checkPlan(scenario, input, [...nodes, ...groupNames.keys()]),
     ...scenario.expect.flatMap((expect, i) => checkExpect(expect, ["expect", i], { scenario, faults, ids })),
-    ...checkSometimes(scenario, ids),
+    ...checkSometimes(scenario, machines),
     ...checkCallPatterns(scenario, ids),
     ...checkStateRules(scenario, ids, faults),
   ];
@@ -33,7 +34,14 @@ function checkIds(ids: readonly string[]): Problem[] {
   const twice = ids.find((id, i) => ids.indexOf(id) !== i);
   if (twice === undefined) return [];
   const message = `Two nodes have the name "${twice}".`;
-  return [{ code: "SCENARIO_DUPLICATE_NODE", path: ["nodes"], message, expected: "prefixes that give unique names" }];
+  return [
+    {
+      code: "SCENARIO_DUPLICATE_NODE",
+      path: ["nodes"],
+      message,
+      expected: "names and prefixes that give unique names",
+    },
+  ];
 }
 
 function checkFaults(scenario: Scenario, input: ScenarioInput, ids: readonly string[]): Problem[] {
@@ -52,7 +60,7 @@ function checkFaults(scenario: Scenario, input: ScenarioInput, ids: readonly str
         code: "SCENARIO_CONTRADICTION",
         path: [...base, "at"],
         message: `Fault "${name}" starts after the end of the run.`,
-        expected: `a time before ${input.duration}`,
+        expected: `a time before ${input.duration ?? formatDuration(scenario.duration)}`,
         got: JSON.stringify(input.faults?.[i]?.at),
       });
     }
@@ -66,11 +74,29 @@ function checkFaults(scenario: Scenario, input: ScenarioInput, ids: readonly str
 
 const WORKLOAD_TARGETS = ["any", "leader", "all"];
 
-function checkTargets(scenario: Scenario, nodes: readonly string[]): Problem[] {
-  return scenario.workload.flatMap(({ target }, i) => {
-    if (WORKLOAD_TARGETS.includes(target) || nodes.includes(target)) return [];
-    const message = `The workload's target "${target}" is not in the cluster.`;
-    return [unknownName("SCENARIO_UNKNOWN_NODE", ["workload", i, "target"], message, target, nodes, WORKLOAD_TARGETS)];
+/** Finds targets of workloads that are no node, group or host of the scenario. */
+export function checkWorkloadTargets(
+  scenario: Scenario,
+  workloads: ReadonlyMap<string, { readonly hostOf?: (target: string) => string | undefined }>,
+): Problem[] {
+  const { memberIds, groupNames, hostNames } = resolveNodes(scenario);
+  return scenario.workload.flatMap(({ kind, target }, i): Problem[] => {
+    const path = ["workload", i, "target"];
+    const hostOf = workloads.get(kind)?.hostOf;
+    if (hostOf === undefined) {
+      const names = [...memberIds, ...groupNames.keys()];
+      if (WORKLOAD_TARGETS.includes(target) || names.includes(target)) return [];
+      const message = `The workload's target "${target}" is not in the cluster.`;
+      return [unknownName("SCENARIO_UNKNOWN_NODE", path, message, target, names, WORKLOAD_TARGETS)];
+    }
+    const hosts = [...hostNames.keys(), ...memberIds];
+    const host = hostOf(target);
+    if (host === undefined) {
+      const expected = `a URL, such as ${kind}://${hosts[0] ?? ""}:3000`;
+      return [{ code: "SCENARIO_VALUE", path, message: "The workload has no valid target.", expected }];
+    }
+    if (hosts.some((one) => one.toLowerCase() === host.toLowerCase())) return [];
+    return [unknownName("SCENARIO_UNKNOWN_NODE", path, `No node has the host name "${host}".`, host, hosts, [])];
   });
 }
 
@@ -112,7 +138,13 @@ function checkWindow({ plan, duration }: Scenario, input: ScenarioInput): Proble
   if (to < duration) return [];
   const message = "The plan's window leaves no time for recovery.";
   return [
-    { code: "SCENARIO_CONTRADICTION", path: [...path, 1], message, expected: `a time before ${input.duration}`, got },
+    {
+      code: "SCENARIO_CONTRADICTION",
+      path: [...path, 1],
+      message,
+      expected: `a time before ${input.duration ?? formatDuration(duration)}`,
+      got,
+    },
   ];
 }
 

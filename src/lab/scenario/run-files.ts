@@ -1,6 +1,6 @@
 import { isAbsolute, join, relative, resolve } from "node:path";
 import { findEntryFile as runFile } from "../../sim/node/loader/entry-file.ts";
-import type { Path, Problem } from "./problems.ts";
+import { type Path, type Problem, valueAt } from "./problems.ts";
 
 /** Data whose paths start at the working directory already. */
 const done = new WeakSet<object>();
@@ -12,7 +12,7 @@ export function asPlaced<Data extends object>(data: Data): Data {
 }
 
 /**
- * `use` of a scenario, and `run` and `cwd` of its nodes, are paths. In a scenario file they start at that file's folder; in data (`LoadedScenario.input`, results,
+ * `use` of a scenario, and `run`, `cwd` and `envFile` of its entries, are paths. In a scenario file they start at that file's folder; in data (`LoadedScenario.input`, results,
  * plans of a sweep) they start at the working directory, as `source.path` does, so that data can be moved from file to file.
  */
 export function withRunFrom<Raw>(folder: string, raw: Raw): Raw {
@@ -57,16 +57,19 @@ function asWritten(path: string): string {
 }
 
 function withPaths<Raw>(raw: Raw, change: (path: string) => string): Raw {
-  const { nodes, use } = (raw ?? {}) as { readonly nodes?: unknown; readonly use?: unknown };
-  const used = Array.isArray(use)
-    ? { use: use.map((path: unknown) => (typeof path === "string" && path !== "" ? change(path) : path)) }
-    : {};
-  if (!Array.isArray(nodes)) return "use" in used ? { ...raw, ...used } : raw;
-  const changed = nodes.map((group: unknown) => {
-    const { run, cwd } = (group ?? {}) as { readonly run?: unknown; readonly cwd?: unknown };
-    if (typeof run !== "string" || run === "") return group;
-    const place = typeof cwd === "string" && cwd !== "" ? { cwd: change(cwd) } : {};
-    return { ...(group as object), run: change(run), ...place };
-  });
-  return { ...raw, ...used, nodes: changed };
+  const changed = (value: unknown): unknown => {
+    if (Array.isArray(value)) return value.map(changed);
+    return typeof value === "string" && value !== "" ? change(value) : value;
+  };
+  const inEntry = (entry: unknown): unknown =>
+    valueAt(entry, ["run"]) === undefined ? entry : withValues(entry, ["run", "cwd", "envFile"], changed);
+  const inList = (list: unknown): unknown => (Array.isArray(list) ? list.map(inEntry) : list);
+  return withValues(withValues(raw, ["use"], changed), ["nodes", "workload", "finally"], inList);
+}
+
+/** A copy with other values for those of these keys that it has. */
+function withValues<Data>(data: Data, keys: readonly string[], change: (value: unknown) => unknown): Data {
+  const present = keys.filter((key) => valueAt(data, [key]) !== undefined);
+  if (present.length === 0) return data;
+  return { ...data, ...Object.fromEntries(present.map((key) => [key, change(valueAt(data, [key]))])) };
 }

@@ -11,12 +11,12 @@ export type Who =
   | { readonly kind: "role"; readonly fault: string; readonly role: string }
   | { readonly kind: "not"; readonly who: Who };
 
-/** Reads `n1`, `all`, `cut.group[1]`, `cut.leader`, `not cut.leader`. */
-export function parseWho(text: string): Who {
-  if (text.startsWith("not ")) return { kind: "not", who: parseWho(text.slice(4).trim()) };
+/** Reads `n1`, `all`, `cut.group[1]`, `cut.leader`, `not cut.leader`. One of `names` is a node, also with a dot. */
+export function parseWho(text: string, names: readonly string[] = []): Who {
+  if (text.startsWith("not ")) return { kind: "not", who: parseWho(text.slice(4).trim(), names) };
   if (text === "all") return { kind: "all" };
   const dot = text.lastIndexOf(".");
-  if (dot < 0) return { kind: "node", node: text };
+  if (dot < 0 || names.includes(text)) return { kind: "node", node: text };
   const fault = text.slice(0, dot);
   const rest = text.slice(dot + 1);
   const group = /^group\[(\d+)\]$/.exec(rest);

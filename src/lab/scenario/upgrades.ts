@@ -21,7 +21,9 @@ export function checkUpgrades(scenario: Scenario, runsFile: (program: string) =>
     const targets = targetsOf(fault).flat();
     const hit = others.find(({ id, group }) =>
       targets.some((target) =>
-        target.startsWith("program(") ? target === `program(${group.program})` : target === id || isRole(target),
+        target.startsWith("program(")
+          ? target === `program(${group.program})`
+          : target === id || target === group.name || isRole(target),
       ),
     );
     if (hit === undefined) return missing;

@@ -5,16 +5,25 @@ import { checkEntries, withBoundsInText, withUnknownChecks, type BoundKind } fro
 import { checkProgramConfig } from "./check-program-config.ts";
 import { checkStates, isDoubt, type KnownStates, type StateSource } from "./check-states.ts";
 import { explainIssues } from "./explain.ts";
-import { currentScenarioSchema, type LoadedScenario, type Scenario, type ScenarioInput } from "./model.ts";
+import {
+  currentScenarioSchema,
+  type LoadedScenario,
+  type Scenario,
+  type ScenarioInput,
+  type PackKeys,
+} from "./model.ts";
 import { observedStates } from "./observe-schema.ts";
 import { valueAt, type Path, type Problem } from "./problems.ts";
-import { checkReferences } from "./references.ts";
+import { checkReferences, checkWorkloadTargets } from "./references.ts";
 import { checkUpgrades } from "./upgrades.ts";
 import { missingFile } from "./run-files.ts";
 import { checkName } from "./unknown-name.ts";
 import { checkVariations } from "./variation.ts";
 import { carriedCode, codeOf, withCarried, type NamedCode } from "./registry.ts";
 import { resolveNodes, wantedDevices } from "./nodes.ts";
+import { checkFields, checkStack, type KnownFields } from "./check-stack.ts";
+import { timeLimit } from "./timeline.ts";
+import { DURATION_TEXT } from "../../sim/faults/units.ts";
 
 /**
  * Maximum nodes and clients of one run. The state for all pairs of 2,000 nodes takes about 4 GB, the default
@@ -22,14 +31,25 @@ import { resolveNodes, wantedDevices } from "./nodes.ts";
  */
 const MACHINES_MAX = 2_000;
 
+const NO_END: Problem = {
+  code: "SCENARIO_MISSING_KEY",
+  path: [],
+  message: 'the scenario has no required key "duration".',
+  expected: `${DURATION_TEXT}; it is optional only with finally, or if each workload is a script, sends requests to a URL, or has until`,
+};
+
 /** Code that scenarios name: what their check needs to know of it. */
-export interface KnownCode {
+export interface KnownCode extends KnownFields {
   /** Schema of the settings it is given, times in ms; without it any will do. */
   readonly config?: z.ZodType;
   /** States that it records; without them any may be. */
   readonly states?: KnownStates;
   /** It may record others beside them. */
   readonly isOpen?: boolean;
+  /** Of a program: its settings reach it as written. */
+  readonly isRaw?: boolean;
+  /** Of a workload: the host in its `target`. */
+  readonly hostOf?: (target: string) => string | undefined;
   /** Of a workload: its clients begin nothing before their last operation is answered. */
   readonly waits?: boolean;
 }
@@ -44,7 +64,10 @@ export function knownCode(code: object): KnownCode {
     readonly config?: Partial<z.ZodType> | null;
     readonly observe?: Observe;
   };
+  const { fields, hostOf } = code as KnownCode;
   return {
+    ...(typeof fields?.shape === "object" ? { fields } : {}),
+    ...(typeof hostOf === "function" ? { hostOf } : {}),
     ...(typeof config?.safeParse === "function" ? { config: config as z.ZodType } : {}),
     ...(observe === undefined ? {} : { states: observedStates(observe), isOpen: true }),
     ...(waits === true ? { waits } : {}),
@@ -57,6 +80,8 @@ export interface KnownNames {
   readonly workloads: ReadonlyMap<string, KnownCode>;
   /** Checkers, each with the bound that `checks` may set. */
   readonly checks: ReadonlyMap<string, BoundKind>;
+  /** Kinds of entries of `finally`, by their key. */
+  readonly finals?: ReadonlyMap<string, KnownFields>;
   /** Machines that a node can ask for by a setting. */
   readonly devices?: readonly { readonly id: string; readonly program: KnownCode & { readonly name: string } }[];
 }
@@ -80,6 +105,17 @@ export function withCode(
   };
 }
 
+/** The keys that the known workloads and kinds of `finally` define, each optional. */
+export function packKeys({ workloads, finals = new Map() }: KnownNames): PackKeys {
+  const merge = (all: ReadonlyMap<string, KnownFields>): z.ZodRawShape =>
+    Object.fromEntries(
+      [...all.values()].flatMap(({ fields }) =>
+        Object.entries<z.ZodType>(fields?.shape ?? {}).map(([key, schema]) => [key, schema.optional()] as const),
+      ),
+    );
+  return { workload: merge(workloads), finally: merge(finals) };
+}
+
 /** The bound that a rule declares. */
 export function boundKind({ takesBound }: { readonly takesBound?: boolean | "count" }): BoundKind | undefined {
   if (takesBound === undefined) return undefined;
@@ -100,19 +136,27 @@ export function checkScenario(raw: unknown, names: KnownNames, from: "file" | "c
   const known = withCode(names, (kind) => carriedCode(raw, kind));
   const named = withFaultIds(raw);
   const input = from === "file" ? named : withBoundsInText(named, (name) => known.checks.get(name));
-  const schema = currentScenarioSchema();
+  const schema = currentScenarioSchema(packKeys(known));
   const parsed = schema.safeParse(input);
   if (!parsed.success) {
     const found = explainIssues(parsed.error.issues, { input: raw, schema });
     return { loaded: undefined, problems: withUnknownChecks(found, known.checks) };
   }
-  const scenario = withCarried(parsed.data, raw);
+  const { duration, workload, finally: finals } = parsed.data;
+  const endsItself = ({ run, until, kind }: (typeof workload)[number]): boolean =>
+    (run ?? until) !== undefined || known.workloads.get(kind)?.hostOf !== undefined || !known.workloads.has(kind);
+  const hasEnd = duration !== undefined || finals.length > 0 || (workload.length > 0 && workload.every(endsItself));
+  if (!hasEnd) return { loaded: undefined, problems: [NO_END] };
+  const timed = { ...parsed.data, duration: duration ?? timeLimit(parsed.data), isOpenEnded: duration === undefined };
+  const scenario = withCarried(timed, raw);
   const tooLarge = checkSize(scenario);
   if (tooLarge !== undefined) return { loaded: undefined, problems: [tooLarge] };
   const states = checkStates(scenario, stateSources(scenario, known));
   const devices = wantedDevices(scenario, known.devices ?? []).map(({ id }) => id);
   const problems = [
     ...checkNames(scenario, input as ScenarioInput, known),
+    ...checkStack(scenario, known.finals ?? new Map()),
+    ...checkWorkloadTargets(scenario, known.workloads),
     ...checkReferences(scenario, input as ScenarioInput, devices),
     ...states.filter((problem) => !isDoubt(problem)),
   ];
@@ -165,7 +209,11 @@ export function stateSources(scenario: Scenario, { programs, workloads, devices 
       const { states, isOpen = false } = programs.get(program) ?? {};
       return { program, ids, states, isOpen };
     }),
-    ...list.workloads.map(({ spec: { kind }, ids }) => ({ program: kind, ids, states: workloads.get(kind)?.states })),
+    ...list.workloads.map(({ spec: { kind, run }, ids }) => ({
+      program: kind,
+      ids,
+      states: run === undefined ? workloads.get(kind)?.states : {},
+    })),
     ...wantedDevices(scenario, devices).map(({ id, program }) => ({
       program: program.name,
       ids: [id],
@@ -176,27 +224,29 @@ export function stateSources(scenario: Scenario, { programs, workloads, devices 
 
 function checkNames(scenario: Scenario, input: ScenarioInput, known: KnownNames): Problem[] {
   const { programs, workloads, checks } = known;
-  const { members, memberIds: ids } = resolveNodes(scenario);
+  const { members, memberIds: ids, hostNames } = resolveNodes(scenario);
   const configOf = (code: KnownCode | undefined, config: Written, base: Path, program?: string): Problem[] => {
     if (code?.config === undefined) return [];
     const peer = members.filter(({ group }) => group.program === program).map(({ id }) => id);
     return checkProgramConfig({
       config,
       schema: code.config,
+      isRaw: code.isRaw === true,
       base,
-      names: { node: ids, peer, other: ids.filter((id) => !peer.includes(id)) },
+      names: { node: ids, peer, other: ids.filter((id) => !peer.includes(id)), host: [...ids, ...hostNames.keys()] },
     });
   };
   return [
     ...(scenario.use ?? []).flatMap((file, i) => missingFile(file, ["use", i])),
     ...scenario.nodes.flatMap(({ program, run, config }, i) => [
-      ...(run === undefined
-        ? checkName("program", program, programs.keys(), ["nodes", i, "program"])
-        : missingFile(run, ["nodes", i, "run"])),
+      ...(run === undefined ? checkName("program", program, programs.keys(), ["nodes", i, "program"]) : []),
       ...configOf(programs.get(program), config, ["nodes", i, "config"], program),
     ]),
-    ...scenario.workload.flatMap(({ kind, config }, i) => [
-      ...checkName("workload", kind, workloads.keys(), ["workload", i, "kind"]),
+    ...scenario.workload.flatMap(({ kind, run, config, fields }, i) => [
+      ...(run === undefined ? checkName("workload", kind, workloads.keys(), ["workload", i, "kind"]) : []),
+      ...(run !== undefined || workloads.has(kind)
+        ? checkFields(fields, workloads.get(kind) ?? {}, ["workload", i])
+        : []),
       ...configOf(workloads.get(kind), config, ["workload", i, "config"]),
     ]),
     ...scenario.sometimes.flatMap((entry, i) =>
@@ -220,7 +270,8 @@ const STEP = 1_000;
  */
 export function unreachableRates(scenario: Scenario, waits: (kind: string) => boolean): string[] {
   const roundTrip = 2 * usual(scenario.network.latency);
-  return scenario.workload.flatMap(({ kind, clients, rate }) => {
+  return scenario.workload.flatMap(({ kind, run, clients, rate }) => {
+    if (run !== undefined) return [];
     const isWaiting = waits(kind) && roundTrip > STEP;
     const between = isWaiting ? roundTrip : STEP;
     if (rate.count * between <= clients * rate.per) return [];

@@ -61,7 +61,7 @@ export function scheduleFaults(options: {
 }
 
 function findStrangers(cluster: Cluster, faults: readonly FaultSpec[]): Contradiction[] {
-  const known = cluster.nodes.map((node) => node.id as string);
+  const known = [...cluster.nodes.map((node) => node.id), ...cluster.groups.keys()];
   return faults.flatMap((spec, i) =>
     [...new Set(findKind(spec).groups(spec).flat())]
       .filter((target) => !isRole(target) && !known.includes(target))

@@ -14,11 +14,11 @@ const PROGRAM = /^program\(([a-z][a-z0-9-]*)\)$/;
 
 export const targetSchema = z
   .string({ error: "a node, or a role" })
-  .regex(/^(random\([1-9]\d*\)|program\([a-z][a-z0-9-]*\)|[a-z][a-z0-9-]{0,31})$/, {
+  .regex(/^(random\([1-9]\d*\)|program\([a-z][a-z0-9-]*\)|\w[\w.-]{0,255})$/, {
     error: "a node, such as n1, or a role, such as leader, random(2) or program(NAME)",
   })
   .describe(
-    `A node, or one of ${ROLES.join(", ")}, random(k), program(NAME) (all nodes with this program). Roles are resolved at the start of the fault.`,
+    `A node, a group, or one of ${ROLES.join(", ")}, random(k), program(NAME) (all nodes with this program). Roles are resolved at the start of the fault.`,
   );
 
 /** True if a target is known only when its fault starts. */
@@ -30,6 +30,8 @@ export function isRole(target: Target): boolean {
 export interface TargetWorld {
   readonly nodes: readonly TargetNode[];
   node(id: string): TargetNode;
+  /** Names that stand for several nodes. */
+  readonly groups?: ReadonlyMap<string, readonly string[]>;
   readonly board: { get(node: NodeId, key: string): Pick<StateEntry, "value" | "fields"> | undefined };
 }
 export type TargetNode = Pick<SimNode, "id" | "role" | "state" | "program">;
@@ -68,7 +70,7 @@ export function resolveTargets(
 ): ResolvedTargets | undefined {
   const resolution = new Resolution(cluster, random, groups.flat());
   const meanings = groups.map((group) =>
-    group.map((target) => (isRole(target) ? undefined : [cluster.node(target).id])),
+    group.map((target) => (isRole(target) ? undefined : nodesNamed(cluster, target))),
   );
   for (const roles of ORDER) {
     for (const [g, group] of groups.entries()) {
@@ -117,7 +119,7 @@ class Resolution {
     this.#cluster = cluster;
     this.#random = random;
     this.#members = membersOf(cluster).map((node) => node.id);
-    this.#named = new Set(targets.filter((target) => !isRole(target)));
+    this.#named = new Set(targets.filter((target) => !isRole(target)).flatMap((name) => nodesNamed(cluster, name)));
   }
 
   resolve(role: Target): readonly NodeId[] | undefined {
@@ -185,6 +187,10 @@ class Resolution {
     }
     return ids.filter((id) => drawn.has(id));
   }
+}
+
+function nodesNamed(cluster: TargetWorld, name: string): readonly NodeId[] {
+  return (cluster.groups?.get(name) ?? [name]).map((id) => cluster.node(id).id);
 }
 
 function listOf<T>(value: T | undefined): readonly T[] | undefined {

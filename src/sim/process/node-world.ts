@@ -5,6 +5,8 @@ import type { Kernel } from "../kernel/kernel.ts";
 import type { Rng } from "../kernel/rng.ts";
 import type { ServiceRegistry } from "./sim-machine.ts";
 import type { NetworkInterface } from "./sim-transport.ts";
+import type { HostNames } from "../network/host-names.ts";
+import type { FaultActivity } from "../../trace/fault-activity.ts";
 
 /** Changes to a program that runs a file. */
 export interface Version {
@@ -51,6 +53,10 @@ export interface NodeWorld {
   readonly backlogHandler: number;
   readonly workHandler: number;
   readonly errors: ProgramError[];
+  readonly hostNames: HostNames;
+  readonly faults: FaultActivity;
+  /** Called when a process listens on a port. */
+  readonly onListen: (id: NodeId) => void;
   /** Services that every machine has. */
   readonly services: ServiceRegistry;
   /** Creates the shims of a process. */

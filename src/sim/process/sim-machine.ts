@@ -12,6 +12,8 @@ import type { Address, HostSystem } from "../network/sim-network.ts";
 import { tcp } from "../tcp/tcp-stack.ts";
 import { SimTimers, type Due, type TimerHost } from "./sim-timers.ts";
 import type { NetworkInterface } from "./sim-transport.ts";
+import type { HostNames } from "../network/host-names.ts";
+import type { FaultActivity } from "../../trace/fault-activity.ts";
 
 /** Operating system services of one cluster. All machines offer the same services. */
 export class ServiceRegistry {
@@ -52,9 +54,13 @@ export interface MachineHost {
   wake(work: () => void, cause: RecordId): void;
   /** A service sent something. */
   onSent(): void;
+  /** The process listens on a port. */
+  onListen(): void;
 }
 
 export interface MachineWorld {
+  readonly hostNames: HostNames;
+  readonly faults: FaultActivity;
   readonly kernel: Kernel;
   readonly rng: Rng;
   readonly network: NetworkInterface;
@@ -189,6 +195,7 @@ export class SimMachine implements HostSystem, TimerHost {
         host.onSent();
         network.send(host.index, network.indexOf(to), to, message);
       },
+      onListen: () => host.onListen(),
       wake: (work) => {
         host.wake(work, kernel.trace.cause);
       },
@@ -201,7 +208,8 @@ export class SimMachine implements HostSystem, TimerHost {
 }
 
 /** The port through which a process reaches its machine. */
-export function machinePort(index: number, machineOf: () => SimMachine, { services, network }: MachineWorld): Machine {
+export function machinePort(index: number, machineOf: () => SimMachine, world: MachineWorld): Machine {
+  const { services, network, hostNames, faults, kernel } = world;
   const service = <Service extends MachineService>(definition: ServiceDefinition<Service>): Service => {
     services.add(definition);
     return machineOf().service(definition) as Service;
@@ -210,6 +218,9 @@ export function machinePort(index: number, machineOf: () => SimMachine, { servic
     service,
     listen: (options) => service(tcp).listen(options),
     resolve: (name) => network.resolve(index, name),
+    resolveAll: (name) =>
+      hostNames.lookUp(network.ids[index] as NodeId, name).flatMap((id) => network.resolve(index, id) ?? []),
+    isDisturbed: (sinceMsAgo) => faults.lastActive >= kernel.now - sinceMsAgo * 1_000,
     names: network.ids,
   };
 }

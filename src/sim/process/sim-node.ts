@@ -43,6 +43,8 @@ interface EndFields {
   readonly error?: string;
   readonly code?: number;
   readonly signal?: "SIGTERM" | "SIGKILL";
+  /** True for the exit of a server. */
+  readonly listened?: boolean;
 }
 
 /**
@@ -76,6 +78,8 @@ export class SimNode implements ExecutionContext, Host, TimerHost, MachineHost {
   #program: Program;
   /** Callers of {@link SimNode.terminate} that wait for the end of the process. */
   readonly #terminators: ((isKilled: boolean) => void)[] = [];
+  /** The last incarnation that listened on a port. */
+  #listenedIn = 0;
   #current: Incarnation | undefined;
   /** True if an ended process or the machine sent a message. */
   #hasSent = false;
@@ -146,6 +150,12 @@ export class SimNode implements ExecutionContext, Host, TimerHost, MachineHost {
   /** {@link MachineHost}: a service sent something. */
   onSent(): void {
     this.#hasSent = true;
+  }
+
+  /** {@link MachineHost} */
+  onListen(): void {
+    this.#listenedIn = this.#number;
+    this.#options.world.onListen(this.id);
   }
 
   /** {@link MachineHost}: runs a service's work as the process's own. */
@@ -351,7 +361,7 @@ export class SimNode implements ExecutionContext, Host, TimerHost, MachineHost {
       return;
     }
     if (error instanceof ProcessExit) {
-      this.#end("exit", { code: error.exitCode });
+      this.#end("exit", { code: error.exitCode, ...(this.#listenedIn === this.#number && { listened: true }) });
       return;
     }
     if (this.#running?.caught?.(error, isRejection) === true || this.#hasEnded()) return;

@@ -57,6 +57,7 @@ export class TcpStack implements MachineService, ConnectionHost {
       if (this.#listeners.get(port) === listener) this.#listeners.delete(port);
     });
     this.#listeners.set(port, listener);
+    this.env.onListen?.();
     return listener;
   }
 

@@ -15,6 +15,8 @@ export interface MachineEnv {
   send(to: NodeId, message: Message): void;
   /** Runs work in an event of the process: late when it is paused, never when it has ended. Calls keep order. */
   wake(work: () => void): void;
+  /** Reports that the process has begun to accept connections. */
+  onListen?(): void;
 }
 
 /** A protocol that the operating system speaks for its processes, such as TCP. */
@@ -39,6 +41,10 @@ export interface Machine {
   listen?(options: TcpListenOptions): TcpListener | "EADDRINUSE";
   /** The machine to which a name leads now, as this one looks it up; none for a name that cannot be resolved. */
   resolve(name: string): NodeId | undefined;
+  /** The machines behind a node's name, a group's or an alias, in an order of the seed. */
+  resolveAll(name: string): readonly NodeId[];
+  /** True if a fault acted at any time in the last so many ms. Only the clients of a workload have a use for it. */
+  isDisturbed(sinceMsAgo: number): boolean;
   /** Names of all machines, always the same list. */
   readonly names: readonly NodeId[];
 }

@@ -11,7 +11,7 @@ function judge(
   operations: readonly (readonly [number, "ok" | "fail" | "info"])[],
   end = 60,
 ) {
-  const expectations = new Expectations([{ never: false, ...spec }], ["n1"]);
+  const expectations = new Expectations([{ never: false, ...spec }], { memberIds: ["n1"] });
   const trace = new TraceWriter({ keep: false, listeners: expectations.listeners });
   const at = (seconds: number): TraceWriter => {
     trace.time = seconds * SECOND;

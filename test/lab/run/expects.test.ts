@@ -8,7 +8,7 @@ const NODES = ["n1", "n2", "n3"];
 
 /** Writes records at seconds and judges one expectation on them. */
 function judge(spec: Partial<ExpectSpec>, write: (at: (seconds: number) => TraceWriter) => void, end = 60) {
-  const judged = new ExpectJudge([{ never: false, state: { role: "leader" }, ...spec }], NODES);
+  const judged = new ExpectJudge([{ never: false, state: { role: "leader" }, ...spec }], { memberIds: NODES });
   const trace = new TraceWriter({ keep: false, listeners: [judged] });
   write((seconds) => {
     trace.time = seconds * SECOND;

@@ -39,11 +39,14 @@ export class Condition {
   /** Every value that was recorded of each key. */
   readonly #values = new Map<string, Set<string>>();
 
-  constructor({ wanted, who, survives }: Pick<StateRule, "wanted" | "who" | "survives">, { stateKeys }: RunFacts) {
+  constructor(
+    { kind, wanted, who, survives }: Partial<StateRule> & Pick<StateRule, "wanted">,
+    { stateKeys }: RunFacts,
+  ) {
     this.#wanted = wanted;
     this.#keys = Object.keys(wanted);
     this.#nodes = who?.nodes;
-    this.#table = new StateTable({ survives, programKeys: stateKeys });
+    this.#table = new StateTable({ survives, programKeys: stateKeys, keepsResults: kind === "eventually" });
   }
 
   /** Records it wants to see. */

@@ -94,9 +94,10 @@ export function dns(process: NodeProcess): Shims {
         const options = args.length > 2 ? args[1] : undefined;
         check(original, args[0], options, callback);
         network().soon(() => {
-          const address = addressFor(network(), args[0], options);
-          if (address instanceof Error) callback(address);
-          else original(address, options ?? {}, callback);
+          const found = addressesFor(network(), args[0], options);
+          if (found instanceof Error) callback(found);
+          else if (wantsSeveral(found, options)) callback(null, withFamilies(found));
+          else original(found[0], options ?? {}, callback);
         });
         return {};
       },
@@ -114,9 +115,9 @@ export function dns(process: NodeProcess): Shims {
       lookup: ([name, options], original) => {
         check(original, name, options);
         return promised(() => {
-          const address = addressFor(network(), name, options);
-          if (address instanceof Error) throw address;
-          return original(address, options ?? {});
+          const found = addressesFor(network(), name, options);
+          if (found instanceof Error) throw found;
+          return wantsSeveral(found, options) ? withFamilies(found) : original(found[0], options ?? {});
         });
       },
       lookupService: (args) => promised(() => serviceOf(args)),
@@ -146,17 +147,25 @@ function check(original: Original, name: unknown, options: unknown, callback?: u
 /**
  * @returns an argument for which Node.js needs no lookup: the resolved address, a literal address, or an empty name.
  */
-function addressFor(network: Network, name: unknown, options: unknown): unknown {
-  if (typeof name !== "string" || name === "" || isIP(name) !== 0) return name;
+function addressesFor(network: Network, name: unknown, options: unknown): readonly unknown[] | Error {
+  if (typeof name !== "string" || name === "" || isIP(name) !== 0) return [name];
   const { family, hints = 0 } = (typeof options === "object" ? options : { family: options }) as {
     family?: unknown;
     hints?: number;
   };
-  const address = network.lookUp(name);
+  const addresses = network.lookUp(name);
   const wantsIpv6 = family === 6 || family === "IPv6";
-  if (address !== undefined && !wantsIpv6) return address;
-  if (address !== undefined && (hints & V4MAPPED) !== 0) return `::ffff:${address}`;
+  if (addresses.length > 0 && !wantsIpv6) return addresses;
+  if (addresses.length > 0 && (hints & V4MAPPED) !== 0) return addresses.map((address) => `::ffff:${address}`);
   return dnsError("getaddrinfo", "ENOTFOUND", name, toErrno("EAI_NONAME"));
+}
+
+function wantsSeveral(addresses: readonly unknown[], options: unknown): boolean {
+  return addresses.length > 1 && (options as { all?: unknown } | undefined)?.all === true;
+}
+
+function withFamilies(addresses: readonly unknown[]): { address: string; family: number }[] {
+  return addresses.map(String).map((address) => ({ address, family: isIP(address) }));
 }
 
 /** Answers of the cluster's name servers: names of machines have an address and no other records. */
@@ -194,11 +203,11 @@ function answer(network: Network, query: Query, name: string, options: unknown):
     if (machine !== undefined) return [machine];
     throw dnsError("getHostByAddr", "ENOTFOUND", name);
   }
-  const address = network.lookUp(name);
-  if (address === undefined) throw dnsError(QUERIES[query], "ENOTFOUND", name);
+  const addresses = network.lookUp(name);
+  if (addresses.length === 0) throw dnsError(QUERIES[query], "ENOTFOUND", name);
   const isTimed = (options as { ttl?: unknown } | undefined)?.ttl === true;
-  if (query === "resolve4") return isTimed ? [{ address, ttl: 0 }] : [address];
-  if (query === "resolveAny") return [{ address, ttl: 0, type: "A" }];
+  if (query === "resolve4") return isTimed ? addresses.map((address) => ({ address, ttl: 0 })) : addresses;
+  if (query === "resolveAny") return addresses.map((address) => ({ address, ttl: 0, type: "A" }));
   throw dnsError(QUERIES[query], "ENODATA", name);
 }
 

@@ -18,7 +18,7 @@ export class NodeProcess {
   readonly loop: EventLoop;
   readonly outside: Outside;
   /** `process.env`. The machine's own variables are not in it. */
-  readonly variables: Record<string, string> = { TZ: "UTC", LANG: "en_US.UTF-8", NODE_ENV: "test" };
+  readonly variables: Record<string, string> = {};
   cwd = "/";
   /** Global object of a process that has one of its own. */
   globals: object = {};

@@ -55,6 +55,11 @@ export function lineReader(observe: Observe): LineListener {
   };
 }
 
+/** True if a printed line matches a pattern, as for `observe`: without colours, and in the message of a JSON line. */
+export function matchesLine(pattern: string, text: string): boolean {
+  return new Line(text).match(new RegExp(pattern)) !== undefined;
+}
+
 type Reader = (line: Line) => Reading | undefined;
 
 function createReader({ key, value }: ObservedState, pattern: LinePattern): Reader {

@@ -17,6 +17,7 @@ import { IMPORT } from "./es-rewrite.ts";
 import { Modules } from "./modules.ts";
 import { ownGlobals } from "./own-globals.ts";
 import { Lines, OwnProcess } from "./own-process.ts";
+import { fillPlaceholders, type EnvValue } from "./environment.ts";
 
 /** Receives each complete line that a process prints; runs as node code. */
 export type LineListener = (stream: OutputName, line: string, env: NodeEnv) => void;
@@ -24,9 +25,13 @@ export type LineListener = (stream: OutputName, line: string, env: NodeEnv) => v
 export interface ProcessOptions {
   /** Absolute path of the file that a node runs, as `node FILE` would. */
   readonly file: string;
-  /** Variables of `process.env`; `{id}` stands for the node's name and `{peers}` for the others', with commas. */
-  readonly env?: Readonly<Record<string, string>>;
-  /** Arguments after the file in `process.argv`; `{id}` and `{peers}` as in `env`. */
+  /** Variables of `process.env`, with the placeholders of {@link fillPlaceholders}. */
+  readonly env?: Readonly<Record<string, EnvValue>>;
+  /** Variables without placeholders, which `env` overrides. */
+  readonly baseEnv?: Readonly<Record<string, string>>;
+  /** The nodes of its group, in order. */
+  readonly group?: readonly string[];
+  /** Arguments after the file in `process.argv`; with the placeholders of `env`. */
   readonly args?: readonly string[];
   /** Absolute path of the working directory. Default: the folder of the file's package. */
   readonly cwd?: string;
@@ -45,7 +50,8 @@ export function startProcess(env: NodeEnv, options: ProcessOptions): RunningProg
   const { file, args = [], start, onFile = () => undefined } = options;
   sandbox.applyOnce(saveGlobalSettings);
   const node = nodeProcess(file);
-  const fill = (text: string): string => text.replaceAll("{id}", env.id).replaceAll("{peers}", env.peers.join(","));
+  const fill = (value: EnvValue): string => fillPlaceholders(value, env, options.group);
+  Object.assign(node.variables, options.baseEnv);
   for (const [key, value] of Object.entries(options.env ?? {})) node.variables[key] = fill(value);
   node.cwd = options.cwd ?? outside(() => packageFolder(dirname(file)));
   const flush = printLines(node, options);

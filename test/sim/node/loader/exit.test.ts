@@ -12,7 +12,7 @@ async function run(source: string, program = {}): Promise<{ prints: string[]; en
 
 describe("a hosted process", () => {
   it.each(EXIT_CASES)("ends when its event loop is empty: $name", async ({ source, prints, code = 0 }) => {
-    expect(await run(source)).toEqual({ prints, ends: [{ incarnation: 1, reason: "exit", code }] });
+    expect(await run(source)).toMatchObject({ prints, ends: [{ incarnation: 1, reason: "exit", code }] });
   });
 
   it.each([

@@ -1,3 +1,4 @@
+import dns from "node:dns";
 import * as runtimeNet from "node:net";
 import { Timeout } from "../clock/process-timers.ts";
 import type { NodeProcess } from "../node-process.ts";
@@ -7,6 +8,9 @@ import { type AddressInfo, addressInto, toErrno, Handle, notSimulated } from "./
 import { isLoopback, Network } from "./network.ts";
 import { initialize, type NativeServer, type NativeSocket, setTimeoutOf, findTimeout } from "./native-socket.ts";
 import { SocketHandle } from "./socket-handle.ts";
+
+/** Default of `autoSelectFamilyAttemptTimeout`. */
+const ATTEMPT_MS = 250;
 
 /** Normalized arguments of `connect`: options, and the callback or `null`. */
 type Normalized = [options: Record<string, unknown>, callback: unknown];
@@ -55,9 +59,23 @@ function prepared(socket: NativeSocket, args: readonly unknown[], network: Netwo
   if (socket._handle === null || socket.destroyed) initialize(socket, new SocketHandle(network));
   else if (!(socket._handle instanceof SocketHandle))
     throw notSimulated("node:net.Socket.connect", "a handle of the runtime's own", "Let the socket make its own.");
-  // A machine has one address. With several, Node.js would use real handles and timers.
-  if (typeof (options["autoSelectFamily"] ?? true) === "boolean")
-    normalized[0] = { ...options, autoSelectFamily: false };
+  // Node.js would try several addresses with real handles and timers, so the handle tries them.
+  const { autoSelectFamily = true, autoSelectFamilyAttemptTimeout = ATTEMPT_MS, lookup = dns.lookup } = options;
+  if (typeof autoSelectFamily !== "boolean") return [normalized];
+  const handle = socket._handle as SocketHandle;
+  const lookUpAll: runtimeNet.LookupFunction = (host, given, done) => {
+    (lookup as runtimeNet.LookupFunction)(host, { ...given, all: true }, (error, found, family) => {
+      const [first, ...others] = Array.isArray(found) ? found : [{ address: found, family }];
+      handle.fallBackTo(
+        others.map(({ address }) => address),
+        Number(autoSelectFamilyAttemptTimeout),
+      );
+      done(error, first?.address ?? "", first?.family);
+    });
+  };
+  const triesAll =
+    autoSelectFamily && typeof lookup === "function" && options["family"] !== 4 && options["family"] !== 6;
+  normalized[0] = { ...options, autoSelectFamily: false, ...(triesAll && { lookup: lookUpAll }) };
   return [normalized];
 }
 

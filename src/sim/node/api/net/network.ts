@@ -3,6 +3,7 @@ import type { NodeId } from "../../../../system/ports/node-id.ts";
 import type { EventLoop } from "../event-loop.ts";
 import type { NodeProcess } from "../node-process.ts";
 import { tcp, type TcpStack } from "../../../tcp/tcp-stack.ts";
+import type { Timers } from "../../../../system/ports/timers.ts";
 
 /** Objects shared by the sockets of one process. */
 export class Network {
@@ -32,17 +33,20 @@ export class Network {
     return network;
   }
 
+  /** Timers of the process. */
+  get timers(): Timers {
+    return this.#process.env.timers;
+  }
+
   get address(): string {
     return this.hosts.addressOf(this.id) as string;
   }
 
-  /** Resolves a name to its current address. */
-  lookUp(name: string): string | undefined {
-    const address = this.hosts.addressOf(name);
-    const machine = address === undefined ? undefined : this.hosts.machineAt(address);
-    if (machine === undefined) return address;
-    const found = this.#process.env.machine?.resolve(machine);
-    return found === undefined ? undefined : this.hosts.addressOf(found);
+  /** Resolves a name to its current addresses; none for an unknown name. */
+  lookUp(name: string): string[] {
+    const local = LOCAL.get(name.toLowerCase());
+    if (local !== undefined) return [local];
+    return (this.#process.env.machine?.resolveAll(name) ?? []).flatMap((id) => this.hosts.addressOf(id) ?? []);
   }
 
   /** Machine with this address. An unknown address gives a machine that never answers. */

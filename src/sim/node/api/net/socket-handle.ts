@@ -2,6 +2,7 @@ import type { Connection, Failure } from "../../../tcp/connection.ts";
 import type { Network } from "./network.ts";
 import { deliverInto, findOwner, type NativeSocket, type WriteDone, WRITES } from "./native-socket.ts";
 import { type AddressInfo, addressInto, Handle, toErrno, systemError } from "./handle.ts";
+import type { Timer } from "../../../../system/ports/timers.ts";
 
 /** Maximum bytes that Node.js reads from a socket at once. */
 const READ_MAX = 65_536;
@@ -31,6 +32,9 @@ export class SocketHandle extends Handle {
   readonly #isMapped: boolean;
   /** Both ends are 127.0.0.1. */
   #isLocal = false;
+  /** Further addresses of the name, each tried when the one before refuses or is silent for `attemptMs`. */
+  #fallbacks: { readonly addresses: string[]; readonly attemptMs: number } | undefined;
+  #attempt: Timer | undefined;
 
   constructor(network: Network, accepted?: { readonly connection: Connection; readonly isMapped: boolean }) {
     super();
@@ -63,6 +67,11 @@ export class SocketHandle extends Handle {
     return this.#blocked === undefined ? 0 : 1;
   }
 
+  /** Sets the addresses to try after the first, as `autoSelectFamily` does. */
+  fallBackTo(addresses: string[], attemptMs: number): void {
+    this.#fallbacks = { addresses, attemptMs };
+  }
+
   connect(request: Request, address: string, port: number): number {
     if (this.#connecting !== undefined) return toErrno("EALREADY");
     if (this.#connection !== undefined) return toErrno("EISCONN");
@@ -72,6 +81,13 @@ export class SocketHandle extends Handle {
     this.#isLocal = address.startsWith("127.") || address === "::1";
     this.#connecting = request;
     this.#take(connection);
+    if (this.#fallbacks?.addresses[0] !== undefined) {
+      this.#attempt = this.#network.timers.create(
+        "connect",
+        this.#network.carry(() => void this.#tryNext(connection)),
+      );
+      this.#attempt.arm(this.#fallbacks.attemptMs);
+    }
     return 0;
   }
   connect6(request: Request, address: string, port: number): number {
@@ -155,6 +171,19 @@ export class SocketHandle extends Handle {
     return 0;
   }
 
+  /** Gives up a pending connection for the next address. @returns false if there is none. */
+  #tryNext(failed: Connection): boolean {
+    const request = this.#connecting;
+    const address = this.#fallbacks?.addresses.shift();
+    if (request === undefined || address === undefined || this.#connection !== failed) return false;
+    failed.onReady = undefined;
+    failed.close();
+    this.#connection = this.#connecting = undefined;
+    const status = this.connect(request, address, failed.peerPort);
+    if (status !== 0) request.oncomplete(status, this, request, true, true);
+    return true;
+  }
+
   #take(connection: Connection): void {
     this.#connection = connection;
     this.#network.loop.add(this);
@@ -169,6 +198,8 @@ export class SocketHandle extends Handle {
   #onReady(connection: Connection): void {
     const connecting = this.#connecting;
     if (connecting !== undefined) {
+      this.#attempt?.cancel();
+      if (connection.failure !== undefined && this.#tryNext(connection)) return;
       this.#connecting = undefined;
       const status = connection.failure === undefined ? 0 : toErrno(connection.failure);
       connecting.oncomplete(status, this, connecting, true, true);
@@ -224,6 +255,7 @@ export class SocketHandle extends Handle {
   }
 
   #end(onClosed?: () => void): void {
+    this.#attempt?.cancel();
     this.#network.loop.remove(this);
     const blocked = this.#blocked;
     this.#blocked = undefined;

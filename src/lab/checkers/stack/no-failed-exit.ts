@@ -1,0 +1,77 @@
+import { describeEnd, isCleanExit, isOwnEnd, isProcessRecord, isStart } from "../../../trace/process-ends.ts";
+import type { Micros, StateRecord, TraceRecord } from "../../../trace/record.ts";
+import { formatSeconds } from "../../../trace/units.ts";
+import { defineChecker, type CheckerContext, type CheckerFold } from "../checker.ts";
+import { AFTERMATH, FAULTS, isAllowed, OUTPUT } from "./views.ts";
+
+/** A process that ran so long has recovered, as for Docker's supervisor. */
+export const STABLE: Micros = 10_000_000;
+/** Failed starts in a row that make a crash loop. */
+const LOOP_MIN = 3;
+
+export const noFailedExit = defineChecker("no-failed-exit", {
+  title: "No process exits with an error code",
+  rule: "A process exits with code 0, unless the scenario permits the error, or a fault acted and a supervisor starts it again.",
+  triggers: ["state:process"],
+  create: (context) => new NoFailedExit(context),
+});
+
+interface Life {
+  /** Start of its current process; `undefined` while it is down. */
+  startedAt: Micros | undefined;
+  /** True if no fault acted at that start. */
+  isCalmStart: boolean;
+  /** Failures in a row of processes that started without a fault, and the last one with its output. */
+  failures: number;
+  last?: { readonly record: StateRecord; readonly output: string };
+}
+
+class NoFailedExit implements CheckerFold {
+  readonly #context: CheckerContext;
+  readonly #faults;
+  readonly #output;
+  readonly #lives = new Map<string, Life>();
+
+  constructor(context: CheckerContext) {
+    this.#context = context;
+    this.#faults = context.views.of(FAULTS);
+    this.#output = context.views.of(OUTPUT);
+    for (const { id, role } of context.run.nodes)
+      if (role === "node") this.#lives.set(id, { startedAt: undefined, isCalmStart: true, failures: 0 });
+  }
+
+  on(record: TraceRecord): void {
+    const life = this.#lives.get(record.node);
+    if (life === undefined || !isProcessRecord(record)) return;
+    if (isStart(record))
+      Object.assign(life, { startedAt: record.time, isCalmStart: this.#faults.lastActive <= record.time });
+    if (record.value !== "down") return;
+    const isFailure = isOwnEnd(record) && !isCleanExit(record);
+    const wasStable = record.time - (life.startedAt ?? 0) >= STABLE;
+    life.failures = isFailure && life.isCalmStart && !wasStable ? life.failures + 1 : 0;
+    life.startedAt = undefined;
+    if (!isFailure) return;
+    const output = this.#output.quote(record.node);
+    life.last = { record, output };
+    if (record.fields["reason"] !== "exit") return;
+    const isSupervised = this.#context.run.stack?.supervised.includes(record.node) === true;
+    if (isSupervised && this.#faults.lastActive + AFTERMATH >= record.time) return;
+    const message = `${record.node} ${describeEnd(record)} at ${formatSeconds(record.time)}. ${output}`;
+    if (!isAllowed(this.#context.run, message)) this.#violated(record, message, "exit code 0");
+  }
+
+  end(endTime: Micros): void {
+    for (const [node, { startedAt = endTime, failures, last }] of this.#lives) {
+      if (last === undefined || failures < LOOP_MIN || endTime - startedAt >= STABLE) continue;
+      if (this.#context.run.stack?.supervised.includes(node) !== true || this.#faults.lastActive > endTime) continue;
+      const { record, output } = last;
+      const message = `${node} is in a crash loop: it failed ${failures} times in a row without a fault, and last ${describeEnd(record)} at ${formatSeconds(record.time)}. ${output}`;
+      this.#violated(record, message, "a process that keeps running after the faults");
+    }
+  }
+
+  #violated(record: StateRecord, message: string, expected: string): void {
+    const { id, time, node } = record;
+    this.#context.violated({ record: id, time, nodes: [node], message, expected, observed: describeEnd(record) });
+  }
+}

@@ -1,0 +1,178 @@
+// The machines of a run: the program and settings of each, and the operator's instructions for it.
+import { basename } from "node:path";
+import type { NodeSpec } from "../../sim/process/node-world.ts";
+import type { NodeId } from "../../system/ports/node.ts";
+import type { Plain } from "../../trace/plain.ts";
+import type { RunResult } from "../../trace/result.ts";
+import { findDefinition, findWorkload, loadProgram, packDevices, packFinals } from "../catalog/catalog.ts";
+import type { Device } from "../pack/pack.ts";
+import type { AnyProgram } from "../pack/program.ts";
+import type { ClientConfig, Workload } from "../pack/workload.ts";
+import type { PlainConfig, Scenario } from "../scenario/model.ts";
+import { resolveNodes, wantedDevices, type NodeGroup, type Resolved, type WorkloadSpec } from "../scenario/nodes.ts";
+
+import { programConfig } from "../scenario/program-config.ts";
+import { workloadUntil } from "../scenario/timeline.ts";
+import type { FinalCheck } from "../stack/finale.ts";
+import type { StackPlan } from "../stack/stack.ts";
+import type { StartRule } from "../stack/start-order.ts";
+import type { RestartPolicy } from "../stack/supervisor.ts";
+import type { ClientEnd } from "../stack/workload-ends.ts";
+import { programOfFile, withLoadListener, type RunFiles } from "./files-of-run.ts";
+
+type Config = Readonly<Record<string, PlainConfig>>;
+
+export interface Machines extends StackPlan {
+  readonly specs: readonly NodeSpec[];
+  /** The same machines as a result lists them. */
+  readonly nodes: RunResult["nodes"];
+  readonly devices: readonly Device[];
+}
+
+/** Loads the programs of a scenario: nodes first, then devices, clients and the entries of `finally`. */
+export async function loadMachines(scenario: Scenario, files: RunFiles): Promise<Machines> {
+  const machines = new MachineList(scenario, files);
+  const { groups, workloads } = resolveNodes(scenario);
+  for (const group of groups) await machines.addGroup(group);
+  await machines.addDevices();
+  for (const workload of workloads)
+    await (workload.spec.run === undefined ? machines.addWorkload(workload) : machines.addScript(workload));
+  await machines.addFinals();
+  return machines;
+}
+
+class MachineList implements Machines {
+  readonly specs: NodeSpec[] = [];
+  readonly nodes: RunResult["nodes"][number][] = [];
+  readonly devices: readonly Device[];
+  readonly starts: StartRule[] = [];
+  readonly restarts = new Map<string, RestartPolicy>();
+  readonly clients: ClientEnd[] = [];
+  readonly finals: FinalCheck[] = [];
+  readonly #scenario: Scenario;
+  readonly #files: RunFiles;
+  readonly #list;
+
+  constructor(scenario: Scenario, files: RunFiles) {
+    this.#scenario = scenario;
+    this.#files = files;
+    this.#list = resolveNodes(scenario);
+    this.devices = wantedDevices(scenario, packDevices());
+  }
+
+  async addGroup({ spec, ids }: Resolved<NodeGroup>): Promise<void> {
+    const program =
+      spec.run === undefined
+        ? withLoadListener(await loadProgram(this.#scenario, spec.program), this.#files)
+        : await programOfFile({ ...spec, group: ids }, this.#files);
+    const isRaw = findDefinition(this.#scenario, spec.program)?.isRaw === true;
+    const config = packDevices().reduce(withDevice, isRaw ? spec.config : programConfig(spec.config));
+    const stored = withDefaults(program, config);
+    const clock = spec.clock && { clock: { offsetUs: spec.clock.offset ?? 0, ppm: spec.clock.ppm ?? 0 } };
+    const alike = this.#list.members
+      .filter(({ group }) => group.program === spec.program)
+      .map(({ id }) => id as NodeId);
+    // A program on ports may use no TCP; it serves from its start.
+    const ready = spec.ready ?? (spec.run !== undefined || "file" in program ? "listens" : { after: 0 });
+    for (const id of ids as readonly NodeId[]) {
+      this.specs.push({ id, role: "node", program, config, peers: alike.filter((other) => other !== id), ...clock });
+      this.nodes.push({ id, program: spec.program, role: "node", config: stored });
+      this.starts.push({ id, after: this.#members(spec.after), delay: 0, ready });
+      if (spec.restart !== undefined && spec.restart !== "no") this.restarts.set(id, spec.restart);
+    }
+  }
+
+  /** Devices are no members: no partition of the members reaches them. */
+  async addDevices(): Promise<void> {
+    for (const { id, program } of this.devices) {
+      this.#addClient(id as NodeId, await program.load(), {});
+      this.starts.push({ id: id as NodeId, after: [], delay: 0, ready: "listens" });
+    }
+  }
+
+  addWorkload({ spec, ids }: Resolved<WorkloadSpec>): Promise<void> {
+    const workload = findWorkload(this.#scenario, spec.kind);
+    const host = workload.hostOf?.(spec.target);
+    const after = this.#members([...(spec.after ?? []), ...(host === undefined ? [] : [host])]);
+    const until = workloadUntil(this.#scenario, spec);
+    (ids as readonly NodeId[]).forEach((id, client) => {
+      const own: ClientConfig = {
+        client,
+        clients: spec.clients,
+        ...this.#targetOf(spec.target, workload),
+        intervalMs: Math.max(1, Math.floor((spec.rate.per * spec.clients) / spec.rate.count / 1_000)),
+        keys: spec.keys ?? 10,
+        fromMs: Math.floor(spec.from / 1_000),
+        untilMs: Math.floor(until / 1_000),
+        ...(workload.history === undefined ? {} : { history: workload.history }),
+        ...(workload.fields === undefined ? {} : { fields: workload.fields.parse(spec.fields) as Config }),
+      };
+      this.#addClient(id, workload.program, { ...programConfig(spec.config), ...own });
+      this.starts.push({ id, after, delay: 0, ready: "listens" });
+      this.clients.push({ id, isScript: false, reportsEnd: workload.reportsEnd === true, until });
+    });
+    return Promise.resolve();
+  }
+
+  async addScript({ spec, ids }: Resolved<WorkloadSpec>): Promise<void> {
+    const program = await programOfFile({ ...spec, program: spec.kind, group: ids }, this.#files);
+    const until = spec.until === undefined ? undefined : Math.max(0, spec.until - spec.from);
+    for (const id of ids as readonly NodeId[]) {
+      this.#addClient(id, program, {});
+      this.starts.push({ id, after: this.#members(spec.after), delay: spec.from, ready: "listens" });
+      this.clients.push({ id, isScript: true, until });
+    }
+  }
+
+  async addFinals(): Promise<void> {
+    const { target } =
+      this.#scenario.workload.find(({ kind, run }) => run === undefined && findWorkload(this.#scenario, kind).hostOf) ??
+      {};
+    for (const [i, spec] of this.#scenario.finally.entries()) {
+      const id = this.#list.finalIds[i] as NodeId;
+      const kind = packFinals().find(({ key }) => key in spec.fields);
+      const label = kind === undefined ? basename(spec.run ?? "") : String(spec.fields[kind.key]);
+      if (kind === undefined)
+        this.#addClient(id, await programOfFile({ ...spec, program: label, group: [id] }, this.#files), {});
+      else
+        this.#addClient(id, kind.program, {
+          fields: kind.fields.parse(spec.fields) as Config,
+          ...(target && { target }),
+        });
+      this.finals.push({ id, label, wait: spec.wait, within: spec.within ?? 0 });
+    }
+  }
+
+  #addClient(id: NodeId, program: AnyProgram, config: Config): void {
+    this.specs.push({ id, role: "client", program, config, peers: this.#list.memberIds as readonly NodeId[] });
+    this.nodes.push({ id, program: program.name, role: "client", config });
+  }
+
+  #members(names: readonly string[] = []): string[] {
+    return names.flatMap((name) => this.#list.findMembers(name));
+  }
+
+  /** The nodes of the group that is the target; else those of the program that the workload serves, or all. */
+  #targetOf(target: string, { serves }: Workload): Pick<ClientConfig, "nodes" | "target"> {
+    const { members, memberIds, groupNames } = this.#list;
+    const group = groupNames.get(target);
+    if (group !== undefined) return { nodes: group, target: "any" };
+    const serving = members.filter((member) => member.group.program === serves).map(({ id }) => id);
+    return { nodes: serving.length > 0 ? serving : memberIds, target };
+  }
+}
+
+/** The settings as the program takes them: the device's name instead of `true`. */
+function withDevice(config: Config, { id }: Device): Config {
+  const { [id]: wish, ...rest } = config;
+  return wish === true ? { ...rest, [id]: id } : rest;
+}
+
+/** The settings with the program's defaults; as written where it has none, or refuses them when it starts. */
+function withDefaults(program: AnyProgram, config: Config): Plain {
+  try {
+    return JSON.parse(JSON.stringify(program.resolve?.(config as never) ?? config)) as Plain;
+  } catch {
+    return config;
+  }
+}

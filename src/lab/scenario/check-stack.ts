@@ -1,0 +1,139 @@
+// Finds what contradicts itself in the host names, the start order, the files and the end of a stack.
+import type { z } from "zod";
+import { formatDuration } from "../../trace/units.ts";
+import { readEnvFile } from "./env-file.ts";
+import { explainIssues } from "./explain.ts";
+import type { Scenario } from "./model.ts";
+import { resolveNodes, type NodeList } from "./nodes.ts";
+import { pathText, ScenarioError, type Path, type Problem } from "./problems.ts";
+import type { ProcessSpec } from "./process-schema.ts";
+import { missingFile } from "./run-files.ts";
+import { finallyStart } from "./timeline.ts";
+import { unknownName } from "./unknown-name.ts";
+
+/** Keys of an entry that a pack defines. */
+export interface KnownFields {
+  readonly fields?: z.ZodObject | undefined;
+}
+
+export function checkStack(scenario: Scenario, finals: ReadonlyMap<string, KnownFields>): Problem[] {
+  const list = resolveNodes(scenario);
+  const processes = (["nodes", "workload", "finally"] as const).flatMap((key) =>
+    scenario[key].flatMap((spec: ProcessSpec, i) => checkFiles(spec, [key, i])),
+  );
+  return [...checkHostNames(list), ...checkAfter(list), ...processes, ...checkFinally(scenario, finals)];
+}
+
+/** Checks the keys of an entry that are not common to all. */
+export function checkFields(input: object, { fields: schema }: KnownFields, base: Path): Problem[] {
+  if (schema === undefined)
+    return Object.keys(input).map((key) => ({
+      code: "SCENARIO_UNKNOWN_KEY",
+      path: [...base, key],
+      message: `"${pathText(base)}" has no key "${key}".`,
+      expected: "only the keys of its own kind",
+    }));
+  const strict = schema.strict();
+  const issues = strict.safeParse(input).error?.issues ?? [];
+  const nameOf = (path: Path): string => `"${pathText([...base, ...path])}"`;
+  return explainIssues(issues, { input, schema: strict, nameOf }).map((one) => ({
+    ...one,
+    path: [...base, ...one.path],
+  }));
+}
+
+function checkFiles({ run, envFile = [] }: ProcessSpec, path: Path): Problem[] {
+  const inFiles = envFile.flatMap((file) => {
+    try {
+      readEnvFile(file);
+      return [];
+    } catch (error) {
+      if (!(error instanceof ScenarioError)) throw error;
+      return error.problems.map(({ file: own, line, col: _, ...problem }) => ({
+        ...problem,
+        path: [...path, "envFile"],
+        message: own === undefined ? problem.message : `${own}:${line ?? 1}: ${problem.message}`,
+      }));
+    }
+  });
+  return [...(run === undefined ? [] : missingFile(run, [...path, "run"])), ...inFiles];
+}
+
+/** DNS ignores the case of letters. Several groups may share an alias, as in Compose. */
+function checkHostNames({ groups, memberIds, clientIds }: NodeList): Problem[] {
+  const ids = [...memberIds, ...clientIds].map((id) => id.toLowerCase());
+  const names = groups.map(({ spec }) => spec.name?.toLowerCase());
+  return groups.flatMap(({ spec: { name, aliases = [] }, index, ids: own }) => {
+    const others = [...names.toSpliced(index, 1), ...ids.filter((id) => !own.some((one) => one.toLowerCase() === id))];
+    return [...(name === undefined ? [] : [name]), ...aliases]
+      .filter((one) => others.includes(one.toLowerCase()))
+      .map((one) => ({
+        code: "SCENARIO_DUPLICATE_NODE",
+        path: ["nodes", index, one === name ? "name" : "aliases"],
+        message: `The host name "${one}" belongs to another node, too.`,
+        expected: "unique names",
+      }));
+  });
+}
+
+function checkAfter(list: NodeList): Problem[] {
+  const entries = [
+    ...list.groups.map(({ spec, index }) => ({ after: spec.after, path: ["nodes", index, "after"] })),
+    ...list.workloads.map(({ spec, index }) => ({ after: spec.after, path: ["workload", index, "after"] })),
+  ];
+  const known = list.groups.map(({ label }) => label);
+  const unknown = entries.flatMap(({ after = [], path }) =>
+    after
+      .filter((name) => list.findMembers(name).length === 0)
+      .map((name) => unknownName("SCENARIO_UNKNOWN_NODE", path, `Unknown node or group "${name}".`, name, known, [])),
+  );
+  return unknown.length > 0 ? unknown : checkCycle(list);
+}
+
+function checkCycle(list: NodeList): Problem[] {
+  type Group = NodeList["groups"][number];
+  const needs = ({ spec }: Group): Group[] => {
+    const ids = (spec.after ?? []).flatMap((name) => list.findMembers(name));
+    return list.groups.filter((other) => other.ids.some((id) => ids.includes(id)));
+  };
+  const done = new Set<Group>();
+  const search = (group: Group, way: readonly Group[]): readonly Group[] => {
+    if (way.includes(group)) return [...way.slice(way.indexOf(group)), group];
+    if (done.has(group)) return [];
+    for (const next of needs(group)) {
+      const cycle = search(next, [...way, group]);
+      if (cycle.length > 0) return cycle;
+    }
+    done.add(group);
+    return [];
+  };
+  for (const group of list.groups) {
+    const cycle = search(group, []);
+    if (cycle[0] === undefined) continue;
+    const message = `The start order has a cycle: ${cycle.map(({ label }) => label).join(" after ")}.`;
+    const path = ["nodes", cycle[0].index, "after"];
+    return [{ code: "SCENARIO_CONTRADICTION", path, message, expected: "a group that waits for none of the others" }];
+  }
+  return [];
+}
+
+function checkFinally(scenario: Scenario, finals: ReadonlyMap<string, KnownFields>): Problem[] {
+  const entries = scenario.finally.flatMap(({ run, fields }, i): Problem[] => {
+    const path = ["finally", i];
+    const keys = [...(run === undefined ? [] : ["run"]), ...[...finals.keys()].filter((key) => key in fields)];
+    if (keys.length === 1) return checkFields(fields, finals.get(keys[0] as string) ?? {}, path);
+    const expected = `exactly one of ${["run", ...finals.keys()].join(", ")}`;
+    const got = keys.join(" and ") || "none";
+    return [{ code: "SCENARIO_VALUE", path, message: `"${pathText(path)}" is invalid.`, expected, got }];
+  });
+  const start = finallyStart(scenario);
+  if (scenario.finally.length === 0 || start < scenario.duration) return entries;
+  const tooShort = {
+    code: "SCENARIO_CONTRADICTION",
+    path: ["duration"],
+    message: `The run ends before finally, which begins at ${formatDuration(start)} at the earliest.`,
+    expected: "no duration, a longer one, or a shorter wait",
+    got: formatDuration(scenario.duration),
+  };
+  return [...entries, tooShort];
+}

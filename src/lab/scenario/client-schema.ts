@@ -1,0 +1,93 @@
+// Entries of `workload` and `finally`. Packs add keys of their own to both.
+import { z } from "zod";
+import { durationSchema } from "../../sim/faults/units.ts";
+import { plainSchema } from "./config-schema.ts";
+import { PREFIX } from "./node-schema.ts";
+import { afterSchema, checkNeedsRun, formatFileName, processFields, runSchema } from "./process-schema.ts";
+import { rateSchema } from "./units-schema.ts";
+
+/** Keys that packs add to the type of a workload, by declaration merging. */
+// eslint-disable-next-line @typescript-eslint/no-empty-object-type -- Its members are declared elsewhere.
+export interface PackWorkloadKeys {}
+/** Keys that packs add to the type of an entry of `finally`, by declaration merging. */
+// eslint-disable-next-line @typescript-eslint/no-empty-object-type -- Its members are declared elsewhere.
+export interface PackFinalKeys {}
+
+/** Keys of an entry that belong to a pack, as written. The validation checks them against the pack's schema. */
+type PackFields = Readonly<Record<string, unknown>>;
+
+const workloadFields = z.strictObject({
+  kind: z
+    .string({ error: "the name of a workload" })
+    .min(1)
+    .optional()
+    .meta({ description: "Name of the workload.", offers: "workload" }),
+  run: runSchema.optional().describe("Instead of `kind`: a script. Its exit code and its assertions are a verdict."),
+  ...processFields,
+  clients: z.int().min(1).max(1_000).optional().describe("Number of clients; default 1."),
+  count: z.int().min(1).max(1_000).optional().describe("Another name for `clients`."),
+  prefix: z
+    .string()
+    .regex(PREFIX, { error: "a prefix, such as c or client-" })
+    .optional()
+    .describe("The clients are prefix1 …; default c."),
+  after: afterSchema.optional().describe("Groups that must be ready before the clients start."),
+  rate: rateSchema.prefault("10/s").describe("Total rate of operations of all clients."),
+  target: z.string().default("any").describe("Target of their requests: any, leader, all, a node, a group, or a URL."),
+  keys: z.int().min(1).max(1_000_000).optional().describe("Number of keys that the clients share; default 10."),
+  from: durationSchema().prefault("0s").describe("Start of the clients, counted from the time when `after` is met."),
+  until: durationSchema({ min: 1 })
+    .optional()
+    .describe(
+      "End of the clients, counted like `from`. Default: two seconds before `duration`; 20s without one, or with `finally`. A script ends by itself.",
+    ),
+  config: z.record(z.string(), plainSchema).default({}).describe("Settings of the workload, as those of a program."),
+});
+
+const finalFields = z.strictObject({
+  run: runSchema.optional().describe("A script. Its exit code and last lines are the verdict."),
+  ...processFields,
+  wait: durationSchema()
+    .prefault("30s")
+    .describe("Time between the end of all workloads and faults and this entry, at least."),
+  within: durationSchema({ min: 1 }).optional().describe("Repeats the entry until it passes or this time is over."),
+});
+
+/** Adds keys of packs to an object's schema. The static type stays that of the common keys. */
+function extend<Schema extends z.ZodObject, Keys>(schema: Schema, packKeys: z.ZodRawShape) {
+  return schema.extend(packKeys) as unknown as z.ZodType<
+    z.output<Schema>,
+    z.input<Schema> & { [Key in keyof Keys]: Keys[Key] }
+  >;
+}
+
+function splitFields<Entry extends object>(entry: Entry, packKeys: z.ZodRawShape): Entry & { fields: PackFields } {
+  const all = Object.entries(entry);
+  const isOfPack = ([key]: [string, unknown]): boolean => Object.hasOwn(packKeys, key);
+  const common = Object.fromEntries(all.filter((one) => !isOfPack(one))) as Entry;
+  return { ...common, fields: Object.fromEntries(all.filter(isOfPack)) };
+}
+
+export function createWorkloadSchema(packKeys: z.ZodRawShape) {
+  return extend<typeof workloadFields, PackWorkloadKeys>(workloadFields, packKeys)
+    .superRefine((entry, context) => {
+      if ((entry.kind === undefined) === (entry.run === undefined)) {
+        const message = 'either kind or run: the name of a workload, or a script such as "./client.js"';
+        context.addIssue({ code: "custom", message, path: entry.run === undefined ? [] : ["run"] });
+      }
+      if (entry.clients !== undefined && entry.count !== undefined)
+        context.addIssue({ code: "custom", message: "either clients or count", path: ["count"] });
+      checkNeedsRun(entry, context);
+    })
+    .transform(({ kind, clients, count, ...entry }) => ({
+      ...splitFields(entry, packKeys),
+      kind: kind ?? formatFileName(entry.run as string),
+      clients: clients ?? count ?? 1,
+    }));
+}
+
+export function createFinalSchema(packKeys: z.ZodRawShape) {
+  return extend<typeof finalFields, PackFinalKeys>(finalFields, packKeys)
+    .superRefine((entry, context) => checkNeedsRun(entry, context))
+    .transform((entry) => splitFields(entry, packKeys));
+}

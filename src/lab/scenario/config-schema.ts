@@ -1,0 +1,14 @@
+import { z } from "zod";
+
+/** Values in the settings of a program or workload. */
+export type PlainConfig =
+  string | number | boolean | null | readonly PlainConfig[] | { readonly [key: string]: PlainConfig };
+
+export const plainSchema: z.ZodType<PlainConfig> = z.lazy(() =>
+  z.union([z.string(), z.number(), z.boolean(), z.null(), z.array(plainSchema), z.record(z.string(), plainSchema)]),
+);
+
+/** A text, or a list of them; parsed to a list. */
+export function oneOrMore(one: z.ZodType<string, string>, error: string) {
+  return z.union([one, z.array(one)], { error }).transform((given) => [given].flat());
+}

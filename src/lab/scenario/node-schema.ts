@@ -1,0 +1,103 @@
+import { z } from "zod";
+import { durationSchema } from "../../sim/faults/units.ts";
+import { parseDuration } from "../../trace/units.ts";
+import { oneOrMore, plainSchema } from "./config-schema.ts";
+import { observeSchema } from "./observe-schema.ts";
+import { afterSchema, checkNeedsRun, formatFileName, processFields, runSchema } from "./process-schema.ts";
+
+export const PREFIX = /^[a-z][a-z0-9-]{0,31}$/;
+
+const hostName = z
+  .string({ error: "a host name, such as api" })
+  .regex(/^\w[\w.-]{0,252}$/, { error: "a host name of letters, digits, dots, dashes and underscores" })
+  .refine((name) => !/^(localhost|[\d.]+)$/i.test(name), {
+    error: "a name other than localhost or an address; each node is a machine of its own, so pass its name in env",
+  });
+
+const programText: z.core.$ZodErrorMap = ({ input }) =>
+  typeof input === "object" && input !== null
+    ? "the name of a program; to pass a program itself, wrap the scenario in defineScenario({ … })"
+    : "the name of a program";
+
+const readySchema = z
+  .string({ error: "a pattern for a printed line, or a duration" })
+  .min(1)
+  .transform((text, context) => {
+    const after = parseDuration(text);
+    if (after !== undefined) return { after };
+    try {
+      return { line: new RegExp(text).source };
+    } catch (error) {
+      const message = `a regular expression: ${(error as Error).message.replace(/^.*\/: /s, "")}`;
+      context.addIssue({ code: "custom", message });
+      return z.NEVER;
+    }
+  });
+
+const groupSchema = z.strictObject({
+  name: hostName
+    .optional()
+    .describe("Host name. One node has exactly this name. Several are name1, name2 …, and the name means all of them."),
+  program: z
+    .string({ error: programText })
+    .min(1)
+    .optional()
+    .meta({ description: "Name of the program these nodes run.", offers: "program" }),
+  run: runSchema
+    .optional()
+    .describe(
+      "Instead of `program`: a Node.js file that these nodes run, like `node FILE`; relative to the scenario file.",
+    ),
+  ...processFields,
+  observe: observeSchema
+    .optional()
+    .describe("With `run`: states recognised in printed lines, such as `lock=held: ^holds the lock`."),
+  count: z.int().min(1).max(1_000).default(1).describe("Number of nodes."),
+  prefix: z
+    .string()
+    .regex(PREFIX, { error: "a prefix, such as n, node or db-" })
+    .optional()
+    .describe("Instead of `name`: the nodes are prefix1 … prefix<count>; default n."),
+  aliases: oneOrMore(hostName, "a list of host names").optional().describe("Further host names of the group."),
+  after: afterSchema.optional().describe("Groups that must be ready before these nodes first start."),
+  ready: readySchema
+    .optional()
+    .describe(
+      "A pattern for a printed line, or a duration. Default: when the node listens on a port or has ended with code 0.",
+    ),
+  restart: z
+    .enum(["no", "on-failure", "always"])
+    .optional()
+    .describe("Supervisor for a process that ends by itself; default no."),
+  config: z
+    .record(z.string(), plainSchema)
+    .default({})
+    .describe("Settings of the program; a duration `x: 300ms` reaches it as `xMs: 300`."),
+  clock: z
+    .strictObject({
+      offset: durationSchema({ min: -366 * 86_400_000_000 })
+        .optional()
+        .describe("Offset of the wall clock."),
+      ppm: z.int().min(-100_000).max(100_000).optional().describe("Gain of the clock, parts per million."),
+    })
+    .optional()
+    .describe("Clocks of these nodes from the start."),
+});
+
+/** A group with the name of what it runs: a program's, or its file's. */
+export const nodeGroupSchema = groupSchema
+  .superRefine((group, context) => {
+    const { program, run, name, prefix } = group;
+    if ((program === undefined) === (run === undefined)) {
+      const message = 'either program or run: the name of a program, or a file such as "./worker.js"';
+      context.addIssue({ code: "custom", message, path: run === undefined ? [] : ["run"] });
+    }
+    if (name !== undefined && prefix !== undefined)
+      context.addIssue({ code: "custom", message: "either name or prefix", path: ["prefix"] });
+    checkNeedsRun(group, context, ["observe"]);
+  })
+  .transform(({ program, prefix = "n", ...group }) => ({
+    ...group,
+    prefix,
+    program: program ?? formatFileName(group.run as string),
+  }));

@@ -1,0 +1,56 @@
+// Keys of everything that runs a Node.js file: nodes, scripts among the workloads, and entries of `finally`.
+import { z } from "zod";
+import type { EnvValue } from "../../sim/node/loader/environment.ts";
+import { oneOrMore } from "./config-schema.ts";
+
+const scalar = z.union([z.string(), z.number(), z.boolean()]).transform(String);
+const envValue = z.union([scalar, z.strictObject({ eachPeer: z.string() })], {
+  error: 'a text, or { eachPeer: "http://{id}:3000" }',
+});
+const assignments = z
+  .array(z.string().regex(/^[^=\s]+=/, { error: "KEY=VALUE" }))
+  .transform((lines) => Object.fromEntries(lines.map((line) => line.split(/=(.*)/s, 2) as [string, string])));
+
+export const envSchema = z
+  .union([z.record(z.string(), envValue), assignments], { error: "a map of variables, or a list of KEY=VALUE" })
+  .transform((variables): Record<string, EnvValue> => variables);
+
+export const processFields = {
+  env: envSchema
+    .optional()
+    .describe(
+      "With `run`: environment variables, as a map or a list of KEY=VALUE. `{id}` is replaced by the node's name, `{index}` by its number in its group, `{peers}` by the other names with commas. `{ eachPeer: TEXT }` repeats a text for the other nodes of the group.",
+    ),
+  envFile: oneOrMore(z.string().min(1), "a file, such as .env.test, or a list of files")
+    .optional()
+    .describe("With `run`: files in the format of `node --env-file`. Later files win, and `env` wins over all."),
+  args: z.array(scalar).optional().describe("With `run`: arguments of the file, with the placeholders of `env`."),
+  cwd: z
+    .string()
+    .min(1)
+    .optional()
+    .describe(
+      "With `run`: working directory, relative to the scenario file; default the folder of the file's package.",
+    ),
+};
+
+export const runSchema = z.string({ error: "a file, such as ./worker.js" }).min(1);
+
+export const afterSchema = oneOrMore(z.string().min(1), "the name of a node or group, or a list of them");
+
+/** A file with the settings of its process. */
+export type ProcessSpec = z.output<z.ZodObject<typeof processFields>> & { readonly run?: string | undefined };
+
+/** For `superRefine`: refuses keys that mean nothing without a file. */
+export function checkNeedsRun(spec: ProcessSpec, context: z.RefinementCtx, more: readonly string[] = []): void {
+  if (spec.run !== undefined) return;
+  for (const key of [...Object.keys(processFields), ...more])
+    if (Reflect.get(spec, key) !== undefined)
+      context.addIssue({ code: "custom", message: "no such key without run", path: [key] });
+}
+
+/** `worker.js`; a file without an ending keeps its `./`, so that it is no program's name. */
+export function formatFileName(run: string): string {
+  const short = run.replace(/^\.\//, "");
+  return /[./]/.test(short) ? short : run;
+}

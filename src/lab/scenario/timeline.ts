@@ -1,0 +1,50 @@
+// The times of a scenario that follow from its workloads, where it has no `duration` or has a `finally`.
+import { startRange } from "../../sim/faults/fault.ts";
+import type { Micros } from "../../trace/record.ts";
+import type { Scenario } from "./model.ts";
+import type { WorkloadSpec } from "./nodes.ts";
+
+const SECOND = 1_000_000;
+/** Default `until` of a workload whose end does not follow from `duration`. */
+const UNTIL: Micros = 20 * SECOND;
+/** Virtual time that a run without `duration` may take beyond all times that its scenario states. */
+export const OVERTIME: Micros = 600 * SECOND;
+
+type Timed = Pick<Scenario, "workload" | "faults" | "finally" | "plan">;
+
+/** True if faults without an end, and the window of a plan, end with the workloads. */
+export function endsWithWorkloads({ isOpenEnded, finally: finals }: Scenario): boolean {
+  return isOpenEnded || finals.length > 0;
+}
+
+/** End of a workload's clients, counted from their start. */
+export function workloadUntil(scenario: Scenario, { until }: WorkloadSpec): Micros {
+  if (until !== undefined) return until;
+  if (endsWithWorkloads(scenario)) return UNTIL;
+  // Clients rest at the end, so that their writes can reach every node before the run is judged.
+  return scenario.duration >= 10 * SECOND ? scenario.duration - 2 * SECOND : scenario.duration;
+}
+
+/** The end of the workloads as far as the scenario states it. A script counts with the default. */
+export function workloadsEnd({ workload }: Pick<Scenario, "workload">): Micros {
+  return workload.length === 0 ? UNTIL : Math.max(...workload.map(({ until }) => until ?? UNTIL));
+}
+
+/** The latest time at which a written fault is due to start or to end. */
+export function faultsEnd({ faults, plan }: Timed): Micros {
+  const ends = faults.map((fault) => fault.until ?? startRange(fault)[1] + (fault.for ?? 0));
+  return Math.max(0, plan?.window?.[1] ?? 0, ...ends.filter(Number.isFinite));
+}
+
+/** The earliest time at which the last entry of `finally` can begin. */
+export function finallyStart(scenario: Timed): Micros {
+  const stated = scenario.workload.filter(({ run }) => run === undefined);
+  const clients = stated.length === 0 && scenario.workload.length > 0 ? 0 : workloadsEnd({ workload: stated });
+  return Math.max(clients, faultsEnd(scenario)) + Math.max(0, ...scenario.finally.map(({ wait }) => wait));
+}
+
+/** Limit of virtual time for a run without `duration`. */
+export function timeLimit(scenario: Timed): Micros {
+  const repeating = scenario.finally.reduce((sum, { within = 0 }) => sum + within, 0);
+  return Math.max(workloadsEnd(scenario), finallyStart(scenario)) + repeating + OVERTIME;
+}

@@ -1,0 +1,136 @@
+// The operator of a stack: starts nodes in order, restarts them, waits for the end of workloads and faults, and runs `finally`.
+import type { Cluster } from "../../sim/cluster.ts";
+import { startRange } from "../../sim/faults/fault.ts";
+import { findKind } from "../../sim/faults/registry.ts";
+import type { FaultRun } from "../../sim/faults/schedule.ts";
+import { LastLines } from "../../trace/process-ends.ts";
+import type { Micros } from "../../trace/record.ts";
+import { formatDuration } from "../../trace/units.ts";
+import { stateRulesIn } from "../scenario/check-states.ts";
+import type { Scenario } from "../scenario/model.ts";
+import { endsWithWorkloads, workloadsEnd } from "../scenario/timeline.ts";
+import { Finale, type FinalCheck } from "./finale.ts";
+import { StartOrder, type StartRule } from "./start-order.ts";
+import { Supervisor, type RestartPolicy } from "./supervisor.ts";
+import { WorkloadEnds, type ClientEnd } from "./workload-ends.ts";
+
+/** Interval at which the operator looks at workloads and faults. */
+const POLL: Micros = 100_000;
+/** Least time between the end of all faults and the end of a run without `duration`. */
+const RECOVERY: Micros = 30_000_000;
+/** Reasons of an end after which the operator starts a node again before `finally`. */
+const ENDS_BY_FAULTS: readonly unknown[] = ["crash", "kill", "stop", "fail-stop"];
+
+/** The operator's instructions for every machine of a run. */
+export interface StackPlan {
+  readonly starts: readonly StartRule[];
+  readonly restarts: ReadonlyMap<string, RestartPolicy>;
+  readonly clients: readonly ClientEnd[];
+  readonly finals: readonly FinalCheck[];
+}
+
+export class Stack {
+  readonly #scenario: Scenario;
+  readonly #cluster: Cluster;
+  readonly #faults: FaultRun;
+  readonly #output = new LastLines();
+  readonly #order: StartOrder;
+  readonly #supervisor: Supervisor;
+  readonly #workloads: WorkloadEnds;
+  readonly #finale: Finale;
+  /** Time at which workloads and faults had ended. */
+  #settledAt: Micros | undefined;
+
+  /**
+   * Starts the first nodes.
+   *
+   * @param scheduleFaults  Called after that, so that a fault at 0 s finds its nodes running.
+   */
+  constructor(options: { scenario: Scenario; plan: StackPlan; cluster: Cluster; scheduleFaults: () => FaultRun }) {
+    const { scenario, plan, cluster } = options;
+    this.#scenario = scenario;
+    this.#cluster = cluster;
+    this.#order = new StartOrder(cluster, plan.starts, this.#output);
+    this.#supervisor = new Supervisor(cluster, plan.restarts, () => this.#faults);
+    this.#workloads = new WorkloadEnds(cluster, plan.clients);
+    this.#finale = new Finale(cluster, plan.finals, this.#output);
+    const hasEnd = endsWithWorkloads(scenario);
+    const followsClients = hasEnd || plan.clients.some(({ isScript }) => isScript);
+    for (const listener of [this.#output, this.#order, this.#supervisor, this.#finale]) cluster.trace.listen(listener);
+    if (followsClients) cluster.trace.listen(this.#workloads);
+    this.#order.startDue();
+    this.#faults = options.scheduleFaults();
+    if (hasEnd) cluster.at(POLL, this.#poll);
+  }
+
+  get faults(): FaultRun {
+    return this.#faults;
+  }
+
+  /** Reasons why the run did not get as far as its scenario, a sentence each. Call it at the end. */
+  describeUnfinished(): string[] {
+    const waits = this.#order.describeWaits();
+    const { isOpenEnded, duration } = this.#scenario;
+    if (waits.length > 0 || !endsWithWorkloads(this.#scenario)) return waits;
+    const limit = `${isOpenEnded ? "the limit of a run without duration" : "duration"}, ${formatDuration(duration)}`;
+    const { running } = this.#finale;
+    if (running !== undefined)
+      return [`The final check ${running.label} had not ended at ${limit}. ${this.#output.quote(running.id)}`];
+    const [client] = this.#settledAt === undefined ? this.#workloads.unfinished(duration) : [];
+    return client === undefined
+      ? []
+      : [`The client ${client} had not ended at ${limit}. ${this.#output.quote(client)}`];
+  }
+
+  readonly #poll = (): void => {
+    const { kernel } = this.#cluster;
+    if (this.#settledAt === undefined && this.#isQuiet(kernel.now)) this.#settle(kernel.now);
+    const isOver = this.#finale.isDone && kernel.now > (this.#settledAt ?? Infinity) + this.#recovery;
+    if (!isOver && !this.#isStuck()) this.#cluster.at(kernel.now + POLL, this.#poll);
+    else if (this.#scenario.isOpenEnded) kernel.stop();
+  };
+
+  /** True if the workloads have ended, and every fault that has an end of its own. */
+  #isQuiet(now: Micros): boolean {
+    const { workload, faults } = this.#scenario;
+    if (workload.length === 0 ? now < workloadsEnd(this.#scenario) : this.#workloads.unfinished(now).length > 0)
+      return false;
+    return this.#faults.outcomes().every(({ startedAt, stoppedAt }, i) => {
+      const spec = faults[i] as (typeof faults)[number];
+      if (startedAt < 0) return now > startRange(spec)[1];
+      return stoppedAt >= 0 || !(findKind(spec).endsItself || (spec.for ?? spec.until) !== undefined);
+    });
+  }
+
+  #settle(now: Micros): void {
+    const cluster = this.#cluster;
+    this.#settledAt = now;
+    this.#faults.stopAll();
+    for (const { id, role } of cluster.nodes) {
+      const process = cluster.board.get(id, "process");
+      if (role === "node" && process?.value === "down" && ENDS_BY_FAULTS.includes(process.fields["reason"]))
+        cluster.restart(id);
+    }
+    this.#finale.begin();
+  }
+
+  /** True if a node that others wait for has ended, and nothing will start it again. */
+  #isStuck(): boolean {
+    const isGone = (id: string): boolean =>
+      !this.#supervisor.supervises(id) &&
+      !ENDS_BY_FAULTS.includes(this.#cluster.board.get(id, "process")?.fields["reason"]);
+    return this.#order.ended.some(isGone);
+  }
+
+  /** Time after the faults in which every deadline of the scenario's rules passes. */
+  get #recovery(): Micros {
+    const { expect, checks } = this.#scenario;
+    const bounds = [checks].flat().flatMap((entry) => (typeof entry === "string" ? [] : Object.values(entry)));
+    return Math.max(
+      RECOVERY,
+      ...bounds.map((options) => ("bound" in options ? (options.bound ?? 0) : 0)),
+      ...stateRulesIn(this.#scenario).map(({ rule }) => rule.within ?? 0),
+      ...expect.map(({ within, by = 0, lasting = 0 }) => (within ?? by - (this.#settledAt ?? 0)) + lasting),
+    );
+  }
+}

@@ -1,0 +1,108 @@
+import type { Cluster } from "../../sim/cluster.ts";
+import type { NodeId } from "../../system/ports/node.ts";
+import type { TraceListener } from "../../trace/listeners.ts";
+import { describeEnd, isCleanExit, isProcessRecord, isStart, type LastLines } from "../../trace/process-ends.ts";
+import type { Micros, StateRecord, TraceRecord } from "../../trace/record.ts";
+import { matchesLine } from "../../sim/node/loader/observe.ts";
+
+/** Start and readiness of one node. */
+export interface StartRule {
+  readonly id: NodeId;
+  /** Nodes that must be ready before it first starts. */
+  readonly after: readonly string[];
+  /** Time between that moment and its start. */
+  readonly delay: Micros;
+  /** `listens` also includes an exit with code 0. */
+  readonly ready: "listens" | { readonly line: string } | { readonly after: Micros };
+}
+
+/** Starts each node for the first time when those before it are ready. A node that was ready once stays so. */
+export class StartOrder implements TraceListener {
+  readonly triggers: readonly string[];
+  readonly #cluster: Cluster;
+  readonly #output: LastLines;
+  /** Nodes that have not started. */
+  readonly #waiting: Set<StartRule>;
+  /** Nodes that others wait for, until they are ready. */
+  readonly #unready: Map<string, StartRule>;
+  readonly #ends = new Map<string, StateRecord>();
+
+  constructor(cluster: Cluster, rules: readonly StartRule[], output: LastLines) {
+    this.#cluster = cluster;
+    this.#output = output;
+    this.#waiting = new Set(rules);
+    const awaited = new Set(rules.flatMap(({ after }) => after));
+    this.#unready = new Map(rules.filter(({ id }) => awaited.has(id)).map((rule) => [rule.id, rule]));
+    this.triggers = awaited.size === 0 ? [] : ["state:process", "point:stdout", "point:stderr"];
+    cluster.onListen = (id) => {
+      if (this.#unready.get(id)?.ready === "listens") this.#becomeReady(id);
+    };
+  }
+
+  /** Starts the nodes that wait for no other. */
+  startDue(): void {
+    for (const rule of this.#waiting) {
+      if (rule.after.some((id) => this.#unready.has(id))) continue;
+      this.#waiting.delete(rule);
+      if (rule.delay === 0) this.#cluster.start(rule.id);
+      else this.#cluster.at(this.#cluster.kernel.now + rule.delay, () => this.#cluster.start(rule.id));
+    }
+  }
+
+  on(record: TraceRecord): void {
+    const { node, time } = record;
+    const ready = this.#unready.get(node)?.ready;
+    if (ready === undefined) return;
+    if (record.kind === "point") {
+      if (typeof ready === "object" && "line" in ready && matchesLine(ready.line, String(record.fields["text"])))
+        this.#becomeReady(node);
+    } else if (isProcessRecord(record)) {
+      if (record.value === "down") this.#ends.set(node, record);
+      if (ready === "listens" && isCleanExit(record)) this.#becomeReady(node);
+      if (!isStart(record)) return;
+      this.#ends.delete(node);
+      if (typeof ready === "object" && "after" in ready) this.#becomeReadyAt(node, time + ready.after);
+    }
+  }
+
+  /** Nodes that others wait for, and whose process has ended. */
+  get ended(): string[] {
+    return [...this.#unready.keys()].filter((id) => this.#ends.has(id));
+  }
+
+  /** One sentence for each started node that others still wait for. */
+  describeWaits(): string[] {
+    const blocking = [...this.#unready.values()].filter((rule) => !this.#waiting.has(rule));
+    // The nodes of a group wait for the same reason.
+    const seen = new Set<string>();
+    return blocking.flatMap((rule) => {
+      const waiting = [...this.#waiting].filter(({ after }) => after.includes(rule.id)).map(({ id }) => id);
+      const reason = `${this.#describeReason(rule)} ${this.#output.quote(rule.id)}`;
+      if (seen.has(reason)) return [];
+      seen.add(reason);
+      return `${waiting.slice(0, 5).join(", ")} never started, because ${rule.id} was never ready: ${reason}`;
+    });
+  }
+
+  #describeReason({ id, ready }: StartRule): string {
+    const end = this.#ends.get(id);
+    if (typeof ready === "object" && "line" in ready)
+      return `no line matched "${ready.line}"${end === undefined ? "" : `, and it ${describeEnd(end)}`}.`;
+    if (end !== undefined) return `it ${describeEnd(end)}.`;
+    if (ready !== "listens") return "the run ended first.";
+    return "it neither listened on a port nor exited. Set ready to a line that it prints, or to a duration.";
+  }
+
+  #becomeReadyAt(id: string, time: Micros): void {
+    const node = this.#cluster.node(id);
+    const { incarnation } = node;
+    this.#cluster.at(time, () => {
+      const end = this.#ends.get(id);
+      if (node.incarnation === incarnation && (end === undefined || isCleanExit(end))) this.#becomeReady(id);
+    });
+  }
+
+  #becomeReady(id: string): void {
+    if (this.#unready.delete(id)) this.startDue();
+  }
+}

@@ -1,0 +1,59 @@
+import type { Cluster } from "../../sim/cluster.ts";
+import type { FaultRun } from "../../sim/faults/schedule.ts";
+import { faultKind } from "../../sim/faults/registry.ts";
+import type { TraceListener } from "../../trace/listeners.ts";
+import { isCleanExit, isOwnEnd, isProcessRecord, isStart } from "../../trace/process-ends.ts";
+import type { Micros, TraceRecord } from "../../trace/record.ts";
+import { STABLE } from "../checkers/stack/no-failed-exit.ts";
+
+const DELAY_FIRST: Micros = 100_000;
+const DELAY_MAX: Micros = 60_000_000;
+
+export type RestartPolicy = "on-failure" | "always";
+
+/** Starts a process again that ended by itself. The delay is Docker's: 100 ms, doubled up to 1 min, reset after 10 s of running. */
+export class Supervisor implements TraceListener {
+  readonly triggers: readonly string[];
+  readonly #cluster: Cluster;
+  readonly #faults: () => FaultRun;
+  readonly #nodes: Map<string, { readonly policy: RestartPolicy; delay: Micros; startedAt: Micros }>;
+
+  constructor(cluster: Cluster, policies: ReadonlyMap<string, RestartPolicy>, faults: () => FaultRun) {
+    this.#cluster = cluster;
+    this.#faults = faults;
+    this.#nodes = new Map([...policies].map(([id, policy]) => [id, { policy, delay: 0, startedAt: 0 }]));
+    this.triggers = policies.size === 0 ? [] : ["state:process"];
+  }
+
+  supervises(id: string): boolean {
+    return this.#nodes.has(id);
+  }
+
+  on(record: TraceRecord): void {
+    const own = this.#nodes.get(record.node);
+    if (own === undefined || !isProcessRecord(record)) return;
+    if (isStart(record)) own.startedAt = record.time;
+    if (!isOwnEnd(record) || (own.policy === "on-failure" && isCleanExit(record))) return;
+    own.delay =
+      record.time - own.startedAt >= STABLE ? DELAY_FIRST : Math.min(DELAY_MAX, Math.max(DELAY_FIRST, 2 * own.delay));
+    const node = this.#cluster.node(record.node);
+    const { incarnation } = node;
+    const attempt = (): void => {
+      if (node.incarnation !== incarnation) return;
+      this.#cluster.trace.cause = record.id;
+      if (this.#isHeldDown(node.id)) this.#cluster.at(this.#cluster.kernel.now + DELAY_FIRST, attempt);
+      else this.#cluster.restart(node.id);
+    };
+    this.#cluster.at(record.time + own.delay, attempt);
+  }
+
+  /** True while a fault keeps the node down, such as a power loss that began during the delay. */
+  #isHeldDown(id: string): boolean {
+    return this.#faults()
+      .outcomes()
+      .some(
+        ({ kind, groups: [nodes = []], stoppedAt }) =>
+          stoppedAt < 0 && nodes.includes(id) && faultKind(kind)?.takesDown,
+      );
+  }
+}

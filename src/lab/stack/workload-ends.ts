@@ -1,0 +1,66 @@
+import type { Cluster } from "../../sim/cluster.ts";
+import type { NodeId } from "../../system/ports/node.ts";
+import type { TraceListener } from "../../trace/listeners.ts";
+import { isProcessRecord, isStart } from "../../trace/process-ends.ts";
+import type { Micros, TraceRecord } from "../../trace/record.ts";
+
+/** Time after `until` for which a client's open operations are awaited. */
+const ANSWER_WAIT: Micros = 120_000_000;
+
+/** End of one client. */
+export interface ClientEnd {
+  readonly id: NodeId;
+  readonly isScript: boolean;
+  /** True if it records the state `workload=done`. */
+  readonly reportsEnd?: boolean;
+  /** Counted from its start; `undefined` for a script that ends by itself. */
+  readonly until: Micros | undefined;
+}
+
+interface Progress extends ClientEnd {
+  startedAt: Micros | undefined;
+  isDown: boolean;
+  hasReported: boolean;
+  open: number;
+}
+
+/** Follows the clients to their ends, and stops a script at its `until`. */
+export class WorkloadEnds implements TraceListener {
+  readonly triggers = ["state:process", "state:workload", "invoke", "complete"];
+  readonly #cluster: Cluster;
+  readonly #clients: ReadonlyMap<string, Progress>;
+
+  constructor(cluster: Cluster, clients: readonly ClientEnd[]) {
+    this.#cluster = cluster;
+    this.#clients = new Map(
+      clients.map((one) => [one.id, { ...one, startedAt: undefined, isDown: false, hasReported: false, open: 0 }]),
+    );
+  }
+
+  /** Clients that have not started, or are still at work. */
+  unfinished(now: Micros): string[] {
+    const isDone = (client: Progress): boolean => {
+      const { startedAt = Infinity, until = Infinity, isDown, open } = client;
+      if (client.isScript) return isDown;
+      const isBusy = !isDown && (client.reportsEnd === true ? !client.hasReported : open > 0);
+      return now >= startedAt + until + (isBusy ? ANSWER_WAIT : 0);
+    };
+    return [...this.#clients.values()].filter((client) => !isDone(client)).map(({ id }) => id);
+  }
+
+  on(record: TraceRecord): void {
+    const client = this.#clients.get(record.node);
+    if (client === undefined) return;
+    if (record.kind === "invoke") client.open++;
+    else if (record.kind === "complete") client.open--;
+    else if (record.kind === "state" && record.key === "workload") client.hasReported = record.value === "done";
+    else if (isProcessRecord(record)) {
+      client.isDown = record.value === "down";
+      if (!isStart(record)) return;
+      client.startedAt = record.time;
+      client.open = 0;
+      if (client.isScript && client.until !== undefined)
+        this.#cluster.at(record.time + client.until, () => this.#cluster.stop(client.id));
+    }
+  }
+}

@@ -1,0 +1,65 @@
+// Ends of processes and their last output, as rules, the story and the supervisor read them.
+import type { TraceListener } from "./listeners.ts";
+import type { StateRecord, TraceRecord } from "./record.ts";
+
+/** Reasons of an end that the process caused itself. */
+const OWN_ENDS: readonly unknown[] = ["exit", "uncaught", "fail-stop", "watchdog"];
+const LINES_MAX = 5;
+const LINE_LENGTH_MAX = 200;
+
+/** True for the simulator's record of a process. */
+export function isProcessRecord(record: TraceRecord): record is StateRecord & { readonly origin: "world" } {
+  return record.kind === "state" && record.origin === "world" && record.key === "process";
+}
+
+/** True if a process starts with this record; the end of a pause is no start. */
+export function isStart({ value, fields }: StateRecord): boolean {
+  return value === "up" && fields["reason"] !== "resume";
+}
+
+/** True if a process ended without an order from outside. */
+export function isOwnEnd({ value, fields }: StateRecord): boolean {
+  return value === "down" && OWN_ENDS.includes(fields["reason"]);
+}
+
+/** True if a process ended by itself with code 0. */
+export function isCleanExit({ value, fields }: StateRecord): boolean {
+  return value === "down" && fields["reason"] === "exit" && fields["code"] === 0;
+}
+
+/** `exited with code 1`, `died of an uncaught error (TypeError: …)`. */
+export function describeEnd({ fields: { reason, code, error } }: StateRecord): string {
+  if (reason === "exit") return `exited with code ${String(code)}`;
+  if (reason === "uncaught")
+    return `died of an uncaught error (${String(error)
+      .trim()
+      .replace(/\s*\n\s*/g, " ")})`;
+  return `ended (${String(reason)})`;
+}
+
+/** The last printed lines of each node's latest process. */
+export class LastLines implements TraceListener {
+  readonly triggers = ["point:stdout", "point:stderr", "state:process"];
+  readonly #lines = new Map<string, string[]>();
+
+  on(record: TraceRecord): void {
+    if (isProcessRecord(record) && isStart(record)) this.#lines.delete(record.node);
+    if (record.kind !== "point") return;
+    const text = String(record.fields["text"]).trim();
+    // A printed stack would displace the message above it.
+    if (text === "" || /^at .*(:\d+\)?|\))( \{)?$/.test(text)) return;
+    let lines = this.#lines.get(record.node);
+    if (lines === undefined) this.#lines.set(record.node, (lines = []));
+    if (lines.push(text) > LINES_MAX) lines.shift();
+  }
+
+  /** A sentence that quotes them, or says that there are none. */
+  quote(node: string): string {
+    const lines = this.#lines.get(node) ?? [];
+    if (lines.length === 0) return "It printed nothing.";
+    const quoted = lines.map(
+      (line) => `"${line.length > LINE_LENGTH_MAX ? `${line.slice(0, LINE_LENGTH_MAX)}…` : line}"`,
+    );
+    return `Its last ${lines.length === 1 ? "line" : "lines"}: ${quoted.join(", ")}`;
+  }
+}
