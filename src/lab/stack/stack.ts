@@ -3,6 +3,7 @@ import type { Cluster } from "../../sim/cluster.ts";
 import { startRange } from "../../sim/faults/fault.ts";
 import { findKind } from "../../sim/faults/registry.ts";
 import type { FaultRun } from "../../sim/faults/schedule.ts";
+import { isTriggered } from "../../sim/faults/trigger.ts";
 import { LastLines } from "../../trace/process-ends.ts";
 import type { Micros } from "../../trace/record.ts";
 import { formatDuration } from "../../trace/units.ts";
@@ -97,7 +98,7 @@ export class Stack {
       return false;
     return this.#faults.outcomes().every(({ startedAt, stoppedAt }, i) => {
       const spec = faults[i] as (typeof faults)[number];
-      if (startedAt < 0) return now > startRange(spec)[1];
+      if (startedAt < 0) return isTriggered(spec) || now > startRange(spec)[1];
       return stoppedAt >= 0 || !(findKind(spec).endsItself || (spec.for ?? spec.until) !== undefined);
     });
   }
