@@ -370,7 +370,7 @@ function programsPage({ programs, workloads }) {
 /** A section each. What is built on another one names it, and has only the rest in its tables. */
 function settingsOf(what, all) {
   const sections = [];
-  for (const [name, { config, states = {} }] of all) {
+  for (const [name, { fields: keys, config, states = {} }] of all) {
     const fields = settingRows(config);
     const values = Object.entries(states).map(([key, those]) => [
       `\`${key.replace(/>$/, ">NAME")}\``,
@@ -386,7 +386,8 @@ function settingsOf(what, all) {
     ].filter(({ rows }) => rows.length > 0);
     const text = [
       `## ${what} \`${name}\``,
-      ...(fields.length === 0 ? ["No settings."] : []),
+      ...(keys === undefined ? [] : [`Its entry has the keys \`${Object.keys(keys.shape).join("`, `")}\`.`]),
+      ...(fields.length === 0 && keys === undefined ? ["No settings."] : []),
       ...(base === undefined ? [] : [`It has the settings and states of \`${base.name}\`${without}, and these:`]),
       ...tables.map(({ head, rows }) => table(head, rows)),
     ];
@@ -468,7 +469,7 @@ function written(value) {
 /** Describes the values of a field. */
 function takes(schema) {
   if (schema.name === "Latency") return "latency";
-  if (schema.names !== undefined) return "node";
+  if (schema.names !== undefined) return schema.names === "host" ? "host" : "node";
   if (schema.name !== undefined || (schema.$ref !== undefined && schema.type === undefined)) return "any value";
   if (schema.const !== undefined) return `\`${String(schema.const)}\``;
   // The names of a whole catalogue have a page of their own.
@@ -501,6 +502,7 @@ function takes(schema) {
 function textKind(pattern) {
   if (pattern.includes("us|µs")) return "duration";
   if (pattern.includes("ppm")) return "share";
+  if (pattern.startsWith("^\\/")) return "path";
   if (pattern.includes("\\/")) return "rate";
   if (pattern.includes("\\.\\.")) return "range";
   if (pattern.includes("random")) return "target";

@@ -26,6 +26,10 @@ export {
   redisDown,
   redisFailover,
   redisSlow,
+  stubErrors,
+  stubNoAnswer,
+  stubRateLimit,
+  stubSlow,
 } from "./packs/compat.ts";
 // Kinds of faults of your own.
 export { defineFault } from "./lab/scenario/define-fault.ts";

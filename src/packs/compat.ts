@@ -12,12 +12,14 @@ import { ofdDuplicateDelivery } from "./receipts/faults/ofd-duplicate-delivery.t
 import { ofdFails } from "./receipts/faults/ofd-fails.ts";
 import { ofdSlow } from "./receipts/faults/ofd-slow.ts";
 import { ofdTimeoutAfterAccept } from "./receipts/faults/ofd-timeout-after-accept.ts";
+import { stubErrors, stubNoAnswer, stubRateLimit, stubSlow } from "./http/stub/faults.ts";
 import { redisDown } from "./redis/faults/redis-down.ts";
 import { redisFailover } from "./redis/faults/redis-failover.ts";
 import { redisSlow } from "./redis/faults/redis-slow.ts";
 import { RECEIPT_RECORDS, RECEIPTS } from "./receipts/views/receipt-view.ts";
 
 export { ofdDuplicateDelivery, ofdFails, ofdSlow, ofdTimeoutAfterAccept, redisDown, redisFailover, redisSlow };
+export { stubErrors, stubNoAnswer, stubRateLimit, stubSlow };
 
 declare module "../sim/faults/registry.ts" {
   interface PackFaults {
@@ -28,6 +30,10 @@ declare module "../sim/faults/registry.ts" {
     redisDown: typeof redisDown;
     redisFailover: typeof redisFailover;
     redisSlow: typeof redisSlow;
+    stubErrors: typeof stubErrors;
+    stubNoAnswer: typeof stubNoAnswer;
+    stubRateLimit: typeof stubRateLimit;
+    stubSlow: typeof stubSlow;
   }
 }
 

@@ -11,8 +11,9 @@ export function knownNames(): KnownNames {
 export function packNames(): KnownNames {
   return {
     programs: new Map(packPrograms().map((program) => [program.name, program])),
-    // Clients of packs record operations, and no states.
-    workloads: new Map(packWorkloads().map((workload) => [workload.name, { ...knownCode(workload), states: {} }])),
+    workloads: new Map(
+      packWorkloads().map((workload) => [workload.name, { ...knownCode(workload), states: workload.states ?? {} }]),
+    ),
     checks: new Map(knownCheckers().map((checker) => [checker.name, boundKind(checker) ?? "none"])),
     finals: new Map(packFinals().map((kind) => [kind.key, kind])),
     devices: packDevices(),

@@ -80,6 +80,8 @@ export interface CheckerOptions {
   readonly isAsked?: boolean;
   /** Why this run has no subject for the rule (its configuration is of another kind); `undefined` when it has one. */
   premises?(run: RunFacts): string | undefined;
+  /** Replaces these options in a run whose clients record the history `register`, which any service can answer. */
+  readonly forRegisters?: Partial<CheckerOptions>;
   create(context: CheckerContext): CheckerFold;
 }
 

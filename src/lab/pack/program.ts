@@ -12,6 +12,8 @@ export interface ProgramDefinition {
   readonly config?: z.ZodType;
   /** Its settings reach it as written: `takes: 80ms` does not become `takesMs: 80`. */
   readonly isRaw?: boolean;
+  /** It is ready when it listens on a port. Default: at its start. */
+  readonly isReadyOnListen?: boolean;
   /** The states that it records, for `expect` and `sometimes`. Default: any. */
   readonly states?: KnownStates;
   /** Records that it writes in every run, like the `needs` of the rules that apply to it. */

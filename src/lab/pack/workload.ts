@@ -1,6 +1,8 @@
 import { z } from "zod";
 import type { ConfigSchema, NodeId, Program } from "../../system/ports/node.ts";
 import type { Random } from "../../system/ports/random.ts";
+import type { HistoryKind } from "../checkers/history/client-calls.ts";
+import type { KnownStates } from "../scenario/check-states.ts";
 import type { Plain } from "../../trace/plain.ts";
 
 /** Settings of every client of a workload, beside the workload's own. Times are integer ms from its start. */
@@ -18,7 +20,7 @@ export interface ClientConfig {
   readonly fromMs: number;
   readonly untilMs: number;
   /** See {@link Workload.history}. */
-  readonly history?: "kv" | "sessions";
+  readonly history?: HistoryKind;
   /** The parsed keys of {@link Workload.fields}. */
   readonly fields?: Readonly<Record<string, Plain>>;
 }
@@ -31,15 +33,17 @@ export interface Workload {
   readonly serves?: string;
   /**
    * Its clients record what those of this workload record, so that the same rules judge them: `kv` for `read` and `write`, `sessions` for
-   * `get` and `put`. Without it only rules of your own do.
+   * `get` and `put`, `register` as {@link HistoryKind} describes. Without it only rules of your own do.
    */
-  readonly history?: "kv" | "sessions";
+  readonly history?: HistoryKind;
   /** Checks the workload's own settings (`config` of a scenario) before anything runs; times in ms. Without it any will do. */
   readonly config?: ConfigSchema;
   /** Its own keys in an entry of `workload`, beside the common ones. They parse to plain data. */
   readonly fields?: z.ZodObject;
   /** For a workload whose `target` is a URL: its host, or `undefined` for an invalid one. The clients start when that host is ready. */
   readonly hostOf?: (target: string) => string | undefined;
+  /** The states that its clients record, for rules and `expect`. Default for a pack: none. */
+  readonly states?: KnownStates;
   /** True if each client records the state `workload=done` at its end, which may come after `untilMs`. */
   readonly reportsEnd?: boolean;
   /** True if its clients begin nothing before their last operation is answered. */

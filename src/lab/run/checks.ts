@@ -5,6 +5,7 @@ import type { Checker } from "../checkers/checker.ts";
 import { noUncaughtException } from "../checkers/no-uncaught-exception.ts";
 import type { CheckerSet } from "../checkers/checker-set.ts";
 import type { FaultFacts } from "../checkers/facts.ts";
+import { recordsAs } from "../checkers/history/client-calls.ts";
 import { stateChecker } from "../checkers/states/state-checker.ts";
 import { createOnceChecker } from "../checkers/calls/at-most-once.ts";
 import { createNodeNames } from "../scenario/check-calls.ts";
@@ -30,7 +31,10 @@ export function checkerRequest(scenario: Scenario, { nodes, restarts, clients, f
     for (const [name, given] of typeof entry === "string" ? [] : Object.entries(entry))
       if ("bound" in given && given.bound !== undefined) bounds[name] = { bound: given.bound };
   const own = projectCheckers(scenario);
-  const known = knownCheckers().filter(({ name }) => !own.some((one) => one.name === name));
+  const hasRegisters = nodes.some((node) => recordsAs(node, "register"));
+  const known = knownCheckers()
+    .filter(({ name }) => !own.some((one) => one.name === name))
+    .map((rule) => (hasRegisters ? { ...rule, ...rule.forRegisters } : rule));
   return {
     checks: listedRules(scenario),
     catalogue: [...known, ...own, ...stateCheckers(scenario), ...onceCheckers(scenario)],

@@ -65,7 +65,7 @@ class MachineList implements Machines {
       spec.run === undefined
         ? withLoadListener(await loadProgram(this.#scenario, spec.program), this.#files)
         : await programOfFile({ ...spec, group: ids }, this.#files);
-    const isRaw = findDefinition(this.#scenario, spec.program)?.isRaw === true;
+    const { isRaw = false, isReadyOnListen = false } = findDefinition(this.#scenario, spec.program) ?? {};
     const config = packDevices().reduce(withDevice, isRaw ? spec.config : programConfig(spec.config));
     const stored = withDefaults(program, config);
     const clock = spec.clock && { clock: { offsetUs: spec.clock.offset ?? 0, ppm: spec.clock.ppm ?? 0 } };
@@ -73,7 +73,8 @@ class MachineList implements Machines {
       .filter(({ group }) => group.program === spec.program)
       .map(({ id }) => id as NodeId);
     // A program on ports may use no TCP; it serves from its start.
-    const ready = spec.ready ?? (spec.run !== undefined || "file" in program ? "listens" : { after: 0 });
+    const ready =
+      spec.ready ?? (spec.run !== undefined || "file" in program || isReadyOnListen ? "listens" : { after: 0 });
     for (const id of ids as readonly NodeId[]) {
       this.specs.push({ id, role: "node", program, config, peers: alike.filter((other) => other !== id), ...clock });
       this.nodes.push({ id, program: spec.program, role: "node", config: stored });

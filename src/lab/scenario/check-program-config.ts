@@ -36,7 +36,7 @@ export function checkProgramConfig({ config, schema, isRaw, base, names }: Writt
   // Keys whose complaint is made, or needs none.
   const told = new Set<string>();
   visit(schema, input, (visited) => {
-    const { path, value, isKey } = visited;
+    const { path, value: text, isKey } = visited;
     const fields = (): string[] => fieldsAt(schema, path, input);
     for (const key of strangersOf(visited)) {
       const written = String(placeOf([...path, key]).at(-1));
@@ -47,6 +47,8 @@ export function checkProgramConfig({ config, schema, isRaw, base, names }: Writt
       add([...path, key], strangerProblem({ written, given, owner: nameOf(path), fields: fields() }));
     }
     const kind = namesOf(visited.schema);
+    // A host may have a scheme and a port.
+    const value = kind === "host" && typeof text === "string" ? text.replace(/^\w+:\/\/|(:\d+)?\/?$/g, "") : text;
     if (kind === undefined || typeof value !== "string" || names[kind].includes(value)) return;
     const whose = kind === "peer" ? "runs another program" : "runs the same program";
     const what = names.node.includes(value) ? whose : "is not in the cluster";

@@ -1,5 +1,21 @@
 import type { Pack } from "../../lab/pack/pack.ts";
 import { httpDecoder } from "./decoder.ts";
+import { httpStub, loadBalancer } from "./programs.ts";
+import { stubErrors, stubNoAnswer, stubRateLimit, stubSlow } from "./stub/faults.ts";
+import { finalRequest, httpWorkload } from "./workload/definition.ts";
 
-/** HTTP/1.1 between services. */
-export const http: Pack = { name: "http", decoders: [httpDecoder] };
+const NARRATED = ["http-client", httpStub.name, loadBalancer.name];
+
+/** HTTP/1.1 between services: clients, a stub for outside APIs, and a load balancer. */
+export const http: Pack = {
+  name: "http",
+  programs: [httpStub, loadBalancer],
+  workloads: [httpWorkload],
+  finals: [finalRequest],
+  faults: [stubErrors, stubRateLimit, stubSlow, stubNoAnswer],
+  decoders: [httpDecoder],
+  story: async ({ log, nodes }) =>
+    nodes.some(({ program }) => NARRATED.includes(program))
+      ? new (await import("./story.ts")).HttpStory(log, nodes)
+      : { triggers: [], on: () => undefined },
+};

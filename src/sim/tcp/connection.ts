@@ -120,6 +120,10 @@ export class Connection implements Endpoint {
   get isWritable(): boolean {
     return this.#sendBuffer.isWritable;
   }
+  /** Number of written bytes that the peer has acknowledged. */
+  get bytesAcknowledged(): number {
+    return this.#sendBuffer.sndUna;
+  }
   /** RCV.NXT. */
   get rcvNxt(): number {
     return this.#receiveBuffer.rcvNxt;

@@ -65,6 +65,10 @@ export class SendBuffer {
   get isDone(): boolean {
     return this.#isFinSent && this.#inFlight.length === 0;
   }
+  /** SND.UNA. */
+  get sndUna(): number {
+    return this.#sndUna;
+  }
   get isFinQueued(): boolean {
     return this.#isFinQueued;
   }

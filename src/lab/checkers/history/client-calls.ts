@@ -5,8 +5,18 @@ import type { Value } from "../../../history/operation.ts";
 import type { NodeFacts, RunFacts } from "../facts.ts";
 import { configEntry } from "../views/fields.ts";
 
+/**
+ * `kv`: `read` and `write` of keys that begin empty. `register`: the same for keys that may begin with any value, and a read
+ * completes with `{ value }`. `sessions`: `get` and `put`, with one writer for each key.
+ */
+export type HistoryKind = "kv" | "register" | "sessions";
+
 /** Records of operations of the key-value store's clients. */
 export const CLIENT_CALL_TRIGGERS = ["invoke:read", "invoke:write", "complete"] as const;
+
+/** Reason why a history of registers proves nothing. */
+export const NO_READ_AFTER_WRITE =
+  "no client read a key after an acknowledged write to it; steps record both with `as`";
 
 /** A client's operation that has begun. */
 export interface ClientCall<Note> {
@@ -24,19 +34,35 @@ export interface ClientCall<Note> {
 /** Pairs the records of the clients of a key-value store to operations. */
 export class ClientCalls<Note> {
   readonly #clients: ReadonlySet<string>;
+  readonly #registerClients: ReadonlySet<string>;
   readonly #pending = new OpenCalls<ClientCall<Note>>();
 
   constructor(run: RunFacts) {
-    this.#clients = new Set(run.nodes.filter((node) => recordsAs(node, "kv")).map(({ id }) => id));
+    const idsOf = (history: HistoryKind): string[] =>
+      run.nodes.filter((node) => recordsAs(node, history)).map(({ id }) => id);
+    this.#registerClients = new Set(idsOf("register"));
+    this.#clients = new Set([...idsOf("kv"), ...this.#registerClients]);
+  }
+
+  /** True if keys may have a value before their first write. */
+  get hasInitialValues(): boolean {
+    return this.#registerClients.size > 0;
+  }
+
+  /** The value that a read returned. */
+  readValue({ node, value }: CompleteRecord): Value {
+    return this.#registerClients.has(node) ? innerValue(value) : valueOf(value);
   }
 
   /** An operation begins, if it is one of these. */
-  begin(record: InvokeRecord, note: (key: string) => Note): void {
+  begin(record: InvokeRecord, note: (key: string) => Note): ClientCall<Note> | undefined {
     const { node: client, key, id, time } = record;
-    if (!this.#clients.has(client) || (record.name !== "read" && record.name !== "write")) return;
+    if (!this.#clients.has(client) || (record.name !== "read" && record.name !== "write")) return undefined;
     const isWrite = record.name === "write";
-    const value = isWrite ? valueOf((record.value as { readonly value?: Plain } | null)?.value ?? null) : null;
-    this.#pending.add(id, { client, isWrite, key, value, record: id, time, note: note(key) });
+    const value = isWrite ? innerValue(record.value) : null;
+    const call = { client, isWrite, key, value, record: id, time, note: note(key) };
+    this.#pending.add(id, call);
+    return call;
   }
 
   /** The operation that ends; `undefined` when it is none of these. */
@@ -55,12 +81,18 @@ export function valueOf(value: Plain): Value {
   return typeof value === "object" && value !== null ? JSON.stringify(value) : value;
 }
 
+function innerValue(wrapped: Plain): Value {
+  return valueOf((wrapped as { readonly value?: Plain } | null)?.value ?? null);
+}
+
 /** True if a node is a client that records this kind of history. */
-export function recordsAs({ role, program, config }: NodeFacts, history: "kv" | "sessions"): boolean {
+export function recordsAs({ role, program, config }: NodeFacts, history: HistoryKind): boolean {
   return role === "client" && (program === `${history}-client` || configEntry(config, "history") === history);
 }
 
 /** Premise of rules about reads and writes of a key-value store. */
 export function needsKeys({ nodes }: RunFacts): string | undefined {
-  return nodes.some((node) => recordsAs(node, "kv")) ? undefined : "no client reads and writes keys";
+  return nodes.some((node) => recordsAs(node, "kv") || recordsAs(node, "register"))
+    ? undefined
+    : "no client reads and writes keys";
 }

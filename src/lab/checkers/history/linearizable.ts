@@ -1,7 +1,7 @@
 import type { Micros, RecordId, TraceRecord } from "../../../trace/record.ts";
 import { formatSeconds } from "../../../trace/units.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "../checker.ts";
-import { CLIENT_CALL_TRIGGERS, ClientCalls, needsKeys, valueOf } from "./client-calls.ts";
+import { CLIENT_CALL_TRIGGERS, ClientCalls, needsKeys, NO_READ_AFTER_WRITE } from "./client-calls.ts";
 import { checkLinearizable } from "../../../history/check.ts";
 import { describeValue } from "../../../history/model.ts";
 import type { Operation, Value } from "../../../history/operation.ts";
@@ -36,6 +36,7 @@ export const linearizable = defineChecker("linearizable", {
   needs: ["invoke:read", "invoke:write"],
   triggers: CLIENT_CALL_TRIGGERS,
   premises: needsKeys,
+  forRegisters: { unexercised: NO_READ_AFTER_WRITE },
   create: (context) => new Linearizable(context),
 });
 
@@ -64,9 +65,11 @@ class Linearizable implements CheckerFold {
       if (isWrite) this.#keep(key, { client, op: { f: "write", value: call.value }, call: begun, from, until });
       return;
     }
-    const op: RegisterOp = isWrite ? { f: "write", value: call.value } : { f: "read", value: valueOf(record.value) };
+    const op: RegisterOp = isWrite
+      ? { f: "write", value: call.value }
+      : { f: "read", value: this.#calls.readValue(record) };
     this.#keep(key, { client, op, call: begun, from, until, return: record.id });
-    this.#context.judged();
+    if (!this.#calls.hasInitialValues) this.#context.judged();
   }
 
   #keep(key: string, operation: ClientOperation): void {
@@ -84,8 +87,8 @@ class Linearizable implements CheckerFold {
       if (isWrite) this.#keep(key, { client, op: { f: "write", value }, call: record, from: time, until: endTime });
     let first: Wrong | undefined;
     let undecided: string | undefined;
-    for (const [key, history] of this.#histories) {
-      const result = checkLinearizable(history, register(), { withOrders: this.#context.isKept });
+    for (const [key, recorded] of this.#histories) {
+      const { history, result } = this.#check(recorded);
       if (this.#context.isKept && result.verdict !== "unknown") this.#report(key, history, result);
       if (result.verdict === "unknown") undecided ??= `"${key}" is ${String(result.reason)}`;
       const wrong = wrongOf(key, history, result);
@@ -93,6 +96,29 @@ class Linearizable implements CheckerFold {
     }
     if (first !== undefined) this.#violated(first);
     else if (undecided !== undefined) this.#context.inconclusive(undecided);
+  }
+
+  #check(recorded: readonly ClientOperation[]): { history: readonly ClientOperation[]; result: LinearizabilityResult } {
+    const options = { withOrders: this.#context.isKept };
+    if (!this.#calls.hasInitialValues)
+      return { history: recorded, result: checkLinearizable(recorded, register(), options) };
+    const reads = recorded.flatMap(({ op, call }) => (op.f === "read" ? [{ value: op.value ?? null, call }] : []));
+    const seen = new Set(reads.map(({ value }) => value));
+    // A write that may not have happened, and that no read saw, only widens the search.
+    const history = recorded.filter(
+      ({ op, return: end }) => end !== undefined || (op.f === "write" && seen.has(op.value)),
+    );
+    const writtenAt = history.find(({ op, return: end }) => op.f === "write" && end !== undefined)?.return ?? Infinity;
+    this.#context.judged(reads.filter(({ call }) => call > writtenAt).length);
+    // Only a read that began before the first acknowledgement can have returned the initial value.
+    const [first = null, ...others] = new Set(reads.filter(({ call }) => call < writtenAt).map(({ value }) => value));
+    let result = checkLinearizable(history, register(first), options);
+    for (const initial of others) {
+      if (result.verdict === "ok") break;
+      const next = checkLinearizable(history, register(initial), options);
+      if (rankResult(history, next) > rankResult(history, result)) result = next;
+    }
+    return { history, result };
   }
 
   /** Hands over in what order the operations on a key can have taken effect. */
@@ -122,6 +148,11 @@ class Linearizable implements CheckerFold {
       facts: { key, operations: shrunk.length },
     });
   }
+}
+
+/** Ranks a result by the record up to which it explains the history. An unknown result beats every violation. */
+function rankResult(history: readonly ClientOperation[], result: LinearizabilityResult): number {
+  return result.verdict === "ok" ? Infinity : (wrongOf("", history, result)?.record ?? Number.MAX_SAFE_INTEGER);
 }
 
 interface Wrong {

@@ -1,5 +1,6 @@
 import { formatSeconds } from "../../../trace/units.ts";
 import { defineChecker } from "../checker.ts";
+import { SEES_OWN_WRITES } from "./overwritten-reads.ts";
 import { needsSessions, SESSION_TRIGGERS, SessionRegistry, SESSION_CALLS } from "./session-registry.ts";
 
 /**
@@ -13,6 +14,7 @@ export const readYourWrites = defineChecker("read-your-writes", {
   needs: SESSION_CALLS,
   triggers: SESSION_TRIGGERS,
   premises: needsSessions,
+  forRegisters: SEES_OWN_WRITES,
   create(context) {
     const book = new SessionRegistry();
     return {

@@ -20,6 +20,8 @@ class ClientsSucceed implements CheckerFold {
   readonly #scripts: ReadonlySet<string>;
   /** Reasons why the run proves less than it should, by their subject. A later violation still counts. */
   readonly #doubts = new Map<string, string>();
+  /** The last value of each state `undecided>NAME`, by client. */
+  readonly #reported = new Map<string, Map<string, string>>();
 
   constructor(context: CheckerContext) {
     this.#context = context;
@@ -32,9 +34,9 @@ class ClientsSucceed implements CheckerFold {
     if (isProcessRecord(record)) {
       if (this.#scripts.has(record.node)) this.#onScript(record);
     } else if (record.kind === "state") {
-      // The success of one client settles a doubt for all.
-      if (record.key.startsWith("undecided>") && this.#doubts.get(record.key) !== "")
-        this.#doubts.set(record.key, record.value);
+      const { key, node, value } = record;
+      if (key.startsWith("undecided>"))
+        this.#reported.set(key, (this.#reported.get(key) ?? new Map<string, string>()).set(node, value));
     } else if (record.kind === "point") {
       this.#context.judged();
       if (record.name === "client.expected") return;
@@ -44,7 +46,10 @@ class ClientsSucceed implements CheckerFold {
   }
 
   end(): void {
-    const reason = [...this.#doubts.values()].find((one) => one !== "");
+    // One client without a doubt settles it for all.
+    const reported = [...this.#reported.values()].map((byClient) => [...byClient.values()]);
+    const shared = reported.flatMap((reasons) => (reasons.includes("") ? [] : reasons));
+    const reason = [...this.#doubts.values(), ...shared].find((one) => one !== "");
     if (reason !== undefined) this.#context.inconclusive(reason);
   }
 

@@ -8,6 +8,7 @@ import {
   valueOf,
   type ClientCall,
 } from "../../../lab/checkers/history/client-calls.ts";
+import { SEES_ALL_WRITES } from "../../../lab/checkers/history/overwritten-reads.ts";
 import { watchClockRate } from "./lease-exemptions.ts";
 import { describeValue } from "../../../history/model.ts";
 import type { Value } from "../../../history/operation.ts";
@@ -44,6 +45,7 @@ export const noStaleRead = defineClusterRule("no-stale-read", {
   rule: "A read gives the value of the latest write to its key that was acknowledged before the read began, or of a later one.",
   triggers: [...CLIENT_CALL_TRIGGERS, "point:store.commit", "state:clock"],
   premises: (run, cluster) => needsHaNode(run, cluster) ?? needsQuorum(run, cluster),
+  forRegisters: SEES_ALL_WRITES,
   create: (context) => new NoStaleRead(context),
 });
 

@@ -2,6 +2,7 @@ import { FaultlineError } from "../../../../system/ports/errors.ts";
 import type { NodeId } from "../../../../system/ports/node-id.ts";
 import type { EventLoop } from "../event-loop.ts";
 import type { NodeProcess } from "../node-process.ts";
+import { Hosts, LOCAL } from "../../../tcp/hosts.ts";
 import { tcp, type TcpStack } from "../../../tcp/tcp-stack.ts";
 import type { Timers } from "../../../../system/ports/timers.ts";
 
@@ -72,65 +73,7 @@ export class Network {
   }
 }
 
-/** Content of `/etc/hosts` on every machine, beside the machines' own names. */
-const LOCAL = new Map([["localhost", "127.0.0.1"]]);
-
-/** Names and addresses of a cluster's machines: `/etc/hosts`, which is the same on each. */
-class Hosts {
-  readonly #addresses = new Map<string, string>(LOCAL);
-  readonly #names = new Map<string, NodeId>();
-
-  private constructor(names: readonly NodeId[]) {
-    for (const name of names) {
-      let place = deriveAddress(name);
-      while (this.#names.has(dotted(place))) place = (place + 1) & 0xff_ffff;
-      this.#addresses.set(name, dotted(place));
-      this.#names.set(dotted(place), name);
-    }
-  }
-
-  static readonly #known = new WeakMap<readonly NodeId[], Hosts>();
-
-  /** @param names  Of all machines; the same list always gives the same object. */
-  static of(names: readonly NodeId[]): Hosts {
-    let hosts = Hosts.#known.get(names);
-    if (hosts === undefined) Hosts.#known.set(names, (hosts = new Hosts(names)));
-    return hosts;
-  }
-
-  /** Address of a machine, or of `localhost`. */
-  addressOf(name: string): string | undefined {
-    return this.#addresses.get(name) ?? this.#addresses.get(name.toLowerCase());
-  }
-
-  /** The machine with this address; `undefined` for loopback addresses. */
-  machineAt(address: string): NodeId | undefined {
-    return this.#names.get(address);
-  }
-}
-
 /** True if an address means the machine itself: 127.0.0.0/8, `::1`, and the unspecified ones. */
 export function isLoopback(address: string): boolean {
   return address.startsWith("127.") || ["::1", "0.0.0.0", "::", "::ffff:127.0.0.1"].includes(address);
-}
-
-/**
- * Derives an address within 10.0.0.0/8 from a name. For `n12` it ends in 12, and the prefix of the name decides the
- * rest.
- */
-function deriveAddress(name: string): number {
-  const [, prefix = name, digits = ""] = /^(.*?)(\d*)$/.exec(name) ?? [];
-  const number = Number(digits);
-  return number > 0 && number < 65_535 ? ((hash(prefix) & 255) << 16) | number : hash(name) & 0xff_ffff;
-}
-
-/** FNV-1a. */
-function hash(text: string): number {
-  let hash = 2_166_136_261;
-  for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 16_777_619);
-  return hash >>> 0;
-}
-
-function dotted(place: number): string {
-  return `10.${String(place >>> 16)}.${String((place >>> 8) & 255)}.${String(place & 255)}`;
 }

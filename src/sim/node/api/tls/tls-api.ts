@@ -1,5 +1,6 @@
 import net, { type NetConnectOpts, type Server, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
+import { encodeHello, readHello, type Hello } from "../../../tcp/tls-hello.ts";
 import type { NodeProcess } from "../node-process.ts";
 import type { Shims } from "../shim.ts";
 import { SecureSocket } from "./secure-socket.ts";
@@ -127,31 +128,6 @@ function endedEarly({ host, port }: ConnectOptions): Error {
   return Object.assign(new Error(message), { code: "ECONNRESET", path: null, host, port });
 }
 
-/** First byte of every record of a TLS handshake. */
-const RECORD = "\u0016";
-const END = "\n";
-
-/** ClientHello or ServerHello. */
-interface Hello {
-  readonly from: "client" | "server";
-  /** SNI host name. */
-  readonly servername?: string;
-  /** The client's ALPN protocols, or the one that the server selected. */
-  readonly alpn?: readonly string[];
-}
-
-/** Encodes a hello as one record that is readable in the timeline, without ciphers or certificates. */
-function encodeHello(hello: Hello): string {
-  const { from, servername = "", alpn = [] } = hello;
-  return `${RECORD}\u0003\u0003tls ${from} hello servername=${servername} alpn=${alpn.join(",")}${END}`;
-}
-
-function parse(text: string): Hello | undefined {
-  const [, from, servername = "", alpn = ""] = /tls (client|server) hello servername=(\S*) alpn=(\S*)/.exec(text) ?? [];
-  if (from === undefined) return undefined;
-  return { from: from as Hello["from"], servername, alpn: alpn === "" ? [] : alpn.split(",") };
-}
-
 /**
  * Waits for the peer's hello.
  *
@@ -161,17 +137,12 @@ function awaitHello(stream: Duplex, onHello: (hello: Hello | undefined) => void)
   let text = "";
   const take = (chunk: Buffer): void => {
     text += chunk.toString("latin1");
-    const end = text.indexOf(END);
-    if (end < 0 && text.startsWith(RECORD)) return;
+    const read = readHello(text);
+    if (read === undefined) return;
     stream.removeListener("data", take);
     stream.pause();
-    if (!text.startsWith(RECORD)) {
-      onHello(undefined);
-      return;
-    }
-    const rest = text.slice(end + 1);
-    if (rest !== "") stream.unshift(Buffer.from(rest, "latin1"));
-    onHello(parse(text.slice(0, end)));
+    if (read.hello !== undefined && read.rest !== "") stream.unshift(Buffer.from(read.rest, "latin1"));
+    onHello(read.hello);
   };
   stream.on("data", take);
 }

@@ -1,0 +1,34 @@
+import { z } from "zod";
+import { count, ms } from "../../../lab/pack/program.ts";
+import { portSchema } from "../stub/routes.ts";
+
+const UPSTREAM = /^(?:http:\/\/)?([\w.-]+)(?::(\d{1,5}))?\/?$/;
+
+/** Host and port of `to`. */
+export function parseUpstream(to: string): { readonly host: string; readonly port: number | undefined } | undefined {
+  const [, host, port] = UPSTREAM.exec(to) ?? [];
+  if (host === undefined || (port !== undefined && !portSchema.safeParse(Number(port)).success)) return undefined;
+  return { host, port: port === undefined ? undefined : Number(port) };
+}
+
+export const balancerConfig = z.strictObject({
+  to: z
+    .string({ error: "a group and its port, such as api:3000" })
+    .refine((to) => parseUpstream(to) !== undefined, { error: "a group and its port, such as api:3000" })
+    .meta({
+      names: "host",
+      description: "Group of the servers, and their port: api:3000. Without a port, `port` or 80.",
+    }),
+  port: portSchema.optional().describe("Its own port. Default 80, 443 and the port of the servers."),
+  health: z
+    .string()
+    .regex(/^\/[!-~]*$/, { error: "a path, such as /health" })
+    .optional()
+    .describe("Path that must answer GET with a status below 400. Default: the port must accept a connection."),
+  intervalMs: ms().optional().describe("Time between two health checks of a server. Default 1s."),
+  delayMs: ms(0).optional().describe("Time from a check with a new result until the routing changes. Default 1s."),
+  timeoutMs: ms().optional().describe("Time until the head of a response, after which it answers 504. Default 60s."),
+  retries: count(0).optional().describe("Further servers to try for a request that no server received. Default 0."),
+});
+
+export type BalancerConfig = z.infer<typeof balancerConfig>;

@@ -1,0 +1,19 @@
+import type { ProgramDefinition } from "../../lab/pack/program.ts";
+import { balancerConfig } from "./balancer/config.ts";
+import { stubConfig } from "./stub/routes.ts";
+
+export const httpStub: ProgramDefinition = {
+  name: "http-stub",
+  config: stubConfig,
+  isRaw: true,
+  states: {},
+  load: async () => (await import("./stub/server.ts")).stubServer,
+};
+
+export const loadBalancer: ProgramDefinition = {
+  name: "load-balancer",
+  config: balancerConfig,
+  isReadyOnListen: true,
+  states: { "backend>": ["up", "down"] },
+  load: async () => (await import("./balancer/server.ts")).balancerServer,
+};

@@ -1,0 +1,138 @@
+// The server's side of HTTP/1.1 on simulated TCP, with or without simulated TLS.
+import type { Connection } from "../../sim/tcp/connection.ts";
+import { encodeHello, readHello } from "../../sim/tcp/tls-hello.ts";
+import type { NodeEnv } from "../../system/ports/node.ts";
+import { getHeader, RequestParser, type RequestHead } from "./parser.ts";
+import { formatHead, formatStatusLine, hasNoBody, openTcp, type HeaderList } from "./wire.ts";
+
+export interface Request {
+  readonly head: RequestHead;
+  readonly body: string;
+}
+
+export interface Response {
+  readonly status: number;
+  readonly headers: HeaderList;
+  readonly body: string;
+}
+
+/** Receives one request of a connection at a time. The next one follows `respond` or `finish`. */
+export type Handler = (request: Request, connection: ServerConnection) => void;
+
+const BACKLOG = 4_096;
+
+export function serveHttp(env: NodeEnv, ports: readonly number[], handler: Handler): void {
+  for (const port of new Set(ports)) {
+    const onReady = (): void => {
+      const socket = typeof listener === "string" ? undefined : listener.accept();
+      if (socket !== undefined) new ServerConnection(socket, handler).start();
+    };
+    const listener = openTcp(env).listen({ port, backlog: BACKLOG, onReady });
+  }
+}
+
+export class ServerConnection {
+  readonly socket: Connection;
+  isSecure = false;
+  isOpen = true;
+  /** Called if the client hangs up before the current request is finished. */
+  onAbort: (() => void) | undefined;
+  readonly #handler: Handler;
+  readonly #parser = new RequestParser();
+  /** First bytes, until they show whether the client speaks TLS. */
+  #opening: string | undefined = "";
+  #arriving: { head: RequestHead; body: string } | undefined;
+  #current: RequestHead | undefined;
+  #isDispatching = false;
+
+  constructor(socket: Connection, handler: Handler) {
+    this.socket = socket;
+    this.#handler = handler;
+  }
+
+  start(): void {
+    this.socket.onReady = () => this.#read();
+    this.socket.wantsData = true;
+  }
+
+  respond({ status, headers, body }: Response): void {
+    if (!this.isOpen || this.#current === undefined) return;
+    const { method, keepAlive } = this.#current;
+    const all = [...headers];
+    if (!hasNoBody("GET", status)) all.push(["content-length", `${body.length}`]);
+    const isKept = keepAlive && getHeader({ headers }, "connection") !== "close";
+    if (getHeader({ headers }, "connection") === undefined) all.push(["connection", isKept ? "keep-alive" : "close"]);
+    this.socket.write(formatHead(formatStatusLine(status), all) + (hasNoBody(method, status) ? "" : body));
+    this.finish(isKept);
+  }
+
+  /** Ends a response that the handler wrote to the socket. */
+  finish(isKept: boolean): void {
+    this.#current = this.onAbort = undefined;
+    if (isKept) this.#dispatch();
+    else this.#close();
+  }
+
+  reset(): void {
+    if (!this.isOpen) return;
+    this.isOpen = false;
+    this.socket.onReady = undefined;
+    this.socket.flush();
+    this.socket.reset();
+  }
+
+  /** Leaves the socket to the caller after an upgrade. @returns the bytes that followed the request. */
+  detach(): string {
+    this.isOpen = false;
+    return this.#parser.takeRest();
+  }
+
+  #read(): void {
+    const { socket } = this;
+    this.#parser.push(this.#skipHello(socket.read(Infinity)));
+    this.#dispatch();
+    if (!this.isOpen || (!socket.isAtEnd && socket.failure === undefined)) return;
+    this.#close();
+    this.onAbort?.();
+  }
+
+  #skipHello(data: string): string {
+    if (this.#opening === undefined) return data;
+    const read = readHello((this.#opening += data));
+    if (read === undefined) return "";
+    this.#opening = undefined;
+    this.isSecure = read.hello !== undefined;
+    const alpn = read.hello?.alpn?.filter((protocol) => protocol === "http/1.1") ?? [];
+    if (this.isSecure) this.socket.write(encodeHello({ from: "server", alpn }));
+    return read.rest;
+  }
+
+  #dispatch(): void {
+    // A handler that responds at once returns here through `finish`.
+    if (this.#isDispatching) return;
+    this.#isDispatching = true;
+    while (this.isOpen && this.#current === undefined) {
+      const part = this.#parser.next();
+      if (part === undefined) break;
+      if (part.type === "error") {
+        this.socket.write(formatHead(formatStatusLine(400), [["connection", "close"]]));
+        this.#close();
+      } else if (part.type === "head") {
+        this.#arriving = { head: part.head, body: "" };
+        if (getHeader(part.head, "expect")?.toLowerCase() === "100-continue")
+          this.socket.write(formatHead(formatStatusLine(100), []));
+      } else if (this.#arriving === undefined) continue;
+      else if (part.type === "body") this.#arriving.body += part.data;
+      else {
+        this.#current = this.#arriving.head;
+        this.#handler(this.#arriving, this);
+      }
+    }
+    this.#isDispatching = false;
+  }
+
+  #close(): void {
+    this.isOpen = false;
+    this.socket.close();
+  }
+}

@@ -1,0 +1,116 @@
+// Story lines and figures of the clients, stubs and balancers of a run.
+import type { Chapter, Narrator } from "../../lab/pack/pack.ts";
+import type { StoryLog } from "../../lab/pack/story-log.ts";
+import type { PointRecord, StateRecord, TraceRecord } from "../../trace/record.ts";
+import type { RunResult, SummaryRow } from "../../trace/result.ts";
+
+/** The value with which a client completes an operation. */
+interface Attempt {
+  readonly request: string;
+  readonly latencyMs: number;
+  readonly status?: number;
+  readonly error?: string;
+}
+
+interface StepFigures {
+  readonly answers: Map<string, number>;
+  readonly latencies: Map<number, number>;
+  total: number;
+  isGood: boolean;
+}
+
+const UNKNOWN_ROUTES_MAX = 5;
+
+export class HttpStory implements Narrator {
+  readonly triggers = [
+    "complete",
+    "state:request",
+    "state:backend>*",
+    "point:call.effect",
+    "point:stub.unknown-route",
+    "point:balancer.error",
+  ];
+  readonly #log: StoryLog;
+  readonly #programs: ReadonlyMap<string, string>;
+  readonly #steps = new Map<string, StepFigures>();
+  readonly #effects = new Map<string, number>();
+  readonly #unknownRoutes = new Map<string, PointRecord>();
+  readonly #everUp = new Set<string>();
+
+  constructor(log: StoryLog, nodes: RunResult["nodes"]) {
+    this.#log = log;
+    this.#programs = new Map(nodes.map(({ id, program }) => [id, program]));
+  }
+
+  on(record: TraceRecord): void {
+    if (record.kind !== "complete" && record.kind !== "state" && record.kind !== "point") return;
+    const program = this.#programs.get(record.node);
+    if (record.kind === "complete") {
+      if (program === "http-client") this.#count(record.value as unknown as Attempt, record.outcome === "ok");
+    } else if (record.kind === "point") {
+      if (program === "http-stub" || program === "load-balancer") this.#onPoint(record);
+    } else if (program === "load-balancer") this.#onBackend(record);
+    else if (program === "http-client" && record.value === "failed") {
+      const { step, reason } = record.fields;
+      const text = `${record.node} fails at ${String(step)}: ${String(reason).replace(/^the last request/, "it")}`;
+      this.#log.addFew(`failed ${String(step)}`, record, text, { weight: 2 });
+    }
+  }
+
+  finish(): Chapter {
+    const story = [...this.#unknownRoutes.values()].map(({ time, id, node, fields }) => {
+      const text = `${node} has no route ${String(fields["route"])}, and answers ${String(fields["peer"])} with 404. Add it to "routes".`;
+      return { time, since: -1, text, limit: "", record: id };
+    });
+    const effects = [...this.#effects].map(([name, n]) => ({ name, value: `${n} took effect`, isGood: true }));
+    return { story, summary: [...[...this.#steps].map(([name, figures]) => formatStep(name, figures)), ...effects] };
+  }
+
+  #count({ request, latencyMs, status, error = "" }: Attempt, isOk: boolean): void {
+    let figures = this.#steps.get(request);
+    if (figures === undefined)
+      this.#steps.set(request, (figures = { answers: new Map(), latencies: new Map(), total: 0, isGood: true }));
+    increment(figures.answers, status === undefined ? error : `${status}`);
+    increment(figures.latencies, latencyMs);
+    figures.total++;
+    figures.isGood &&= isOk;
+  }
+
+  #onPoint(record: PointRecord): void {
+    const { node, name, fields } = record;
+    const route = `${node} ${String(fields["route"])}`;
+    if (name === "call.effect") increment(this.#effects, route);
+    else if (name === "balancer.error") {
+      const text = `${node} answers ${String(fields["status"])} (${String(fields["reason"])}).`;
+      this.#log.addFew(`error ${node}`, record, text, { weight: 2 });
+    } else if (this.#unknownRoutes.size < UNKNOWN_ROUTES_MAX && !this.#unknownRoutes.has(route))
+      this.#unknownRoutes.set(route, record);
+  }
+
+  #onBackend(record: StateRecord): void {
+    const { node, key, value, fields } = record;
+    const server = key.slice("backend>".length);
+    const isKnown = this.#everUp.has(`${node} ${server}`);
+    if (value === "up") this.#everUp.add(`${node} ${server}`);
+    if (!isKnown) return;
+    const text =
+      value === "up"
+        ? `${node} sends requests to ${server} again.`
+        : `${node} stops sending requests to ${server} (${String(fields["problem"])}).`;
+    this.#log.add(record, text, { weight: 1 });
+  }
+}
+
+function increment<Key>(counts: Map<Key, number>, key: Key): void {
+  counts.set(key, (counts.get(key) ?? 0) + 1);
+}
+
+function formatStep(name: string, { answers, latencies, total, isGood }: StepFigures): SummaryRow {
+  const sorted = [...latencies].sort(([a], [b]) => a - b);
+  const percentile = (share: number): number => {
+    let seen = 0;
+    return sorted.find(([, n]) => (seen += n) >= total * share)?.[0] ?? 0;
+  };
+  const counts = [...answers].sort(([, a], [, b]) => b - a).map(([answer, n]) => `${n} × ${answer}`);
+  return { name, value: `${counts.join(", ")}; median ${percentile(0.5)} ms, p99 ${percentile(0.99)} ms`, isGood };
+}

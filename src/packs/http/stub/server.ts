@@ -1,0 +1,140 @@
+// The program `http-stub`: an outside API with fixed routes. A request takes effect when it arrives.
+import { FaultlineError } from "../../../system/ports/errors.ts";
+import type { NodeEnv, Program } from "../../../system/ports/node.ts";
+import type { Message } from "../../../system/ports/transport.ts";
+import type { Plain } from "../../../trace/plain.ts";
+import { Content } from "../content.ts";
+import { getHeader } from "../parser.ts";
+import { serveHttp, type Request, type Response, type ServerConnection } from "../server-connection.ts";
+import { createUuid, fillHeaders, fillText, fillValue, type Scope } from "../values.ts";
+import { encodeUtf8, requireMachine, type HeaderList } from "../wire.ts";
+import { parseMilliseconds } from "../workload/request.ts";
+import { TROUBLE_POINT, type Trouble, type TroubleCommand } from "./commands.ts";
+import { Router, type Match, type StubConfig } from "./routes.ts";
+
+export const stubServer: Program<StubConfig> = {
+  name: "http-stub",
+  ambient: "refuse",
+  start(env, config) {
+    const stub = new Stub(env, config);
+    serveHttp(env, [config.port ?? [80, 443]].flat(), (request, connection) => stub.handle(request, connection));
+    return { control: (command) => stub.control(command) };
+  },
+};
+
+/** The API's database: counters by route, and first answers by idempotency key. */
+interface Ledger {
+  readonly counts: Map<string, number>;
+  readonly answers: Map<string, Response>;
+}
+
+/** Ledgers by cluster and group. An API that forgot its keys at a restart would cause double effects by itself. */
+const LEDGERS = new WeakMap<object, WeakMap<StubConfig, Ledger>>();
+
+function openLedger(env: NodeEnv, config: StubConfig): Ledger {
+  const cluster = requireMachine(env).names;
+  const groups = LEDGERS.get(cluster) ?? new WeakMap<StubConfig, Ledger>();
+  const ledger = groups.get(config) ?? { counts: new Map(), answers: new Map() };
+  LEDGERS.set(cluster, groups.set(config, ledger));
+  return ledger;
+}
+
+class Stub {
+  readonly #env: NodeEnv;
+  readonly #router: Router;
+  readonly #ledger: Ledger;
+  readonly #troubles = new Map<string, TroubleCommand>();
+
+  constructor(env: NodeEnv, config: StubConfig) {
+    this.#env = env;
+    this.#router = new Router(config.routes ?? {});
+    this.#ledger = openLedger(env, config);
+  }
+
+  control(message: Message): void {
+    const { type } = message;
+    if (!type.startsWith("stub.") || typeof message["sharePpm"] !== "number")
+      throw new FaultlineError("HTTP_STUB_ORDER", `http-stub has no order "${type}"; use its faults.`, { order: type });
+    if (message["sharePpm"] === 0) this.#troubles.delete(type);
+    else this.#troubles.set(type, message as unknown as TroubleCommand);
+  }
+
+  handle(request: Request, connection: ServerConnection): void {
+    const { observer, timers } = this.#env;
+    const { method, target } = request.head;
+    const [path = ""] = target.split("?");
+    const call = { peer: connection.socket.peer, port: connection.socket.peerPort };
+    const match = this.#router.find(method, path);
+    if (match === undefined) {
+      const route = `${method} ${path}`;
+      observer.point("stub.unknown-route", { route, peer: call.peer });
+      observer.point("call.replayed", call);
+      connection.respond(createError(404, `${this.#env.id} has no route ${route}`));
+      return;
+    }
+    const { name: route, spec } = match;
+    const refusal = this.#refuse(route);
+    const header = spec.idempotencyKey?.toLowerCase();
+    const given = header === undefined ? "" : (getHeader(request.head, header) ?? "");
+    const key = given === "" ? undefined : `${method} ${path} ${given}`;
+    const earlier = refusal ?? (key === undefined ? undefined : this.#ledger.answers.get(key));
+    const response = earlier ?? this.#createResponse(match, request);
+    const hasEffect = earlier === undefined && response.status < 400;
+    if (hasEffect && key !== undefined) this.#ledger.answers.set(key, response);
+    observer.point(hasEffect ? "call.effect" : "call.replayed", { ...call, route });
+    const loss = refusal === undefined ? this.#draw("no-answer", route) : undefined;
+    const takesMs = refusal === undefined ? parseMilliseconds(spec.takes, 0) : 0;
+    const delayMs = takesMs + (this.#draw("slow", route)?.byMs ?? 0);
+    const answer = (): void => {
+      if (loss === undefined) connection.respond(response);
+      else if (loss.hangs !== true) connection.reset();
+    };
+    if (delayMs === 0) answer();
+    else timers.create("answer", answer).arm(delayMs);
+  }
+
+  #refuse(route: string): Response | undefined {
+    const limit = this.#draw("rate-limit", route);
+    if (limit !== undefined)
+      return createError(429, "too many requests", [["retry-after", `${limit.retryAfterSeconds ?? 1}`]]);
+    const errors = this.#draw("errors", route);
+    return errors === undefined ? undefined : createError(errors.status ?? 500, "injected error");
+  }
+
+  /** Returns the command of this trouble that hits a request, if one does. */
+  #draw(trouble: Trouble, route: string): TroubleCommand | undefined {
+    for (const command of this.#troubles.values()) {
+      if (command.trouble !== trouble || (command.route !== "" && command.route !== route)) continue;
+      if (this.#env.random.integer(0, 999_999) >= command.sharePpm) continue;
+      this.#env.observer.point(TROUBLE_POINT, { type: command.type });
+      return command;
+    }
+    return undefined;
+  }
+
+  #createResponse({ name, spec, parameters }: Match, { head, body: bytes }: Request): Response {
+    const { random } = this.#env;
+    const n = (this.#ledger.counts.get(name) ?? 0) + 1;
+    this.#ledger.counts.set(name, n);
+    const content = new Content(head, bytes);
+    let uuid: string | undefined;
+    const lookUp = (key: string): Plain | undefined => {
+      if (parameters.has(key)) return parameters.get(key);
+      if (key === "n") return n;
+      if (key === "uuid") return (uuid ??= createUuid(random));
+      if (!key.startsWith("query.")) return content.select(key);
+      return new URLSearchParams(/\?(.*)/.exec(head.target)?.[1]).get(key.slice("query.".length));
+    };
+    const scope: Scope = { random, lookUp };
+    const { json, body = "", status = 200 } = spec;
+    const text = json === undefined ? fillText(body, scope) : JSON.stringify(fillValue(json, scope));
+    const headers = new Map<string, string>();
+    if (text !== "") headers.set("content-type", json === undefined ? "text/plain; charset=utf-8" : "application/json");
+    for (const [key, value] of fillHeaders(spec.headers, scope)) headers.set(key, encodeUtf8(value));
+    return { status, headers: [...headers], body: encodeUtf8(text) };
+  }
+}
+
+function createError(status: number, error: string, headers: HeaderList = []): Response {
+  return { status, headers: [["content-type", "application/json"], ...headers], body: JSON.stringify({ error }) };
+}

@@ -1,0 +1,42 @@
+// Bytes on a simulated connection are latin1 text, one character a byte.
+import { STATUS_CODES } from "node:http";
+import { tcp, type TcpStack } from "../../sim/tcp/tcp-stack.ts";
+import { FaultlineError } from "../../system/ports/errors.ts";
+import type { Machine } from "../../system/ports/machine.ts";
+import type { NodeEnv } from "../../system/ports/node.ts";
+
+export type HeaderList = readonly (readonly [name: string, value: string])[];
+
+const NOT_ASCII = /[\u0080-\uffff]/;
+
+export function encodeUtf8(text: string): string {
+  return NOT_ASCII.test(text) ? Buffer.from(text, "utf8").toString("latin1") : text;
+}
+
+export function decodeUtf8(bytes: string): string {
+  return NOT_ASCII.test(bytes) ? Buffer.from(bytes, "latin1").toString("utf8") : bytes;
+}
+
+export function formatHead(startLine: string, headers: HeaderList): string {
+  let head = `${startLine}\r\n`;
+  for (const [name, value] of headers) head += `${name}: ${value}\r\n`;
+  return `${head}\r\n`;
+}
+
+export function formatStatusLine(status: number, reason = STATUS_CODES[status] ?? ""): string {
+  return `HTTP/1.1 ${status} ${reason}`;
+}
+
+/** True if the response to this request carries no body, whatever its headers say. */
+export function hasNoBody(method: string, status: number): boolean {
+  return method === "HEAD" || status === 204 || status === 304;
+}
+
+export function requireMachine({ id, machine }: NodeEnv): Machine {
+  if (machine !== undefined) return machine;
+  throw new FaultlineError("NO_MACHINE", `"${id}" has no machine that could open a connection.`, { node: id });
+}
+
+export function openTcp(env: NodeEnv): TcpStack {
+  return requireMachine(env).service(tcp);
+}

@@ -1,0 +1,91 @@
+// Attempts as operations of the run. With `as`, they are reads and writes of a history.
+import type { OperationCall, Outcome } from "../../../system/ports/observer.ts";
+import type { Plain } from "../../../trace/plain.ts";
+import { isJsonPath, selectJson, type Content } from "../content.ts";
+import { fillValue, isObject, toCanonicalText, toText, type Scope } from "../values.ts";
+import { isExpected, type FilledRequest } from "./request.ts";
+import type { Step } from "./steps.ts";
+import type { Result } from "./user-agent.ts";
+
+export interface OperationEnd {
+  readonly outcome: Outcome;
+  /** Value that a read returned. */
+  readonly value?: Plain;
+}
+
+export function createCall({ as, request: name }: Step, { json }: FilledRequest, scope: Scope): OperationCall {
+  if (as === undefined) return { name };
+  const sent = (value: Plain): Plain =>
+    isJsonPath(value) ? (selectJson(json, value) ?? null) : fillValue(value, scope);
+  if (as.write === undefined) return { name: "read", key: toText(sent(as.read ?? null)) };
+  return { name: "write", key: toText(sent(as.write)), value: { value: normalize(sent(as.value)) } };
+}
+
+/** True if the status lets the round continue. */
+export function isSuccess(step: Step, status: number): boolean {
+  if (step.expect !== undefined) return isExpected(step, status);
+  return status < 400 || (step.as?.read !== undefined && isAbsent(status));
+}
+
+/** Decides how the attempts of one step end. */
+export class OperationJudge {
+  /** Description of the last response without the path of `as.value`, while no response has had it. */
+  missedValue: string | undefined;
+  readonly #step: Step;
+  /** True once a response had the path of `as.value`. Until then, a missing path may be a mistake in the scenario. */
+  #hasSeenPath = false;
+
+  constructor(step: Step) {
+    this.#step = step;
+  }
+
+  judge(result: Result): OperationEnd {
+    const { as } = this.#step;
+    const { answer } = result;
+    if (as === undefined) {
+      if (answer === undefined) return { outcome: result.mayHaveArrived ? "info" : "fail" };
+      return { outcome: isSuccess(this.#step, answer.status) ? "ok" : answer.status >= 500 ? "info" : "fail" };
+    }
+    if (answer === undefined || answer.status >= 500 || answer.status === 408) return { outcome: "info" };
+    if (as.write === undefined) return this.#judgeRead(answer, toText(as.value));
+    // A 202 promises a later effect, and the error after a redirect may follow a write that happened.
+    if (answer.status < 300) return { outcome: answer.status === 202 ? "info" : "ok" };
+    return { outcome: answer.status < 400 || result.isRedirected ? "info" : "fail" };
+  }
+
+  #judgeRead(answer: Content, path: string): OperationEnd {
+    if (isAbsent(answer.status) || answer.status === 204) return { outcome: "ok", value: null };
+    if (answer.status >= 300 || answer.status === 202) return { outcome: "fail" };
+    const value = answer.select(path);
+    if (value !== undefined) {
+      this.#hasSeenPath = true;
+      this.missedValue = undefined;
+      return { outcome: "ok", value: normalize(value) };
+    }
+    const { text, json } = answer;
+    const isEmpty = text === "" || json === null || (isObject(json) && Object.keys(json).length === 0);
+    if (isEmpty || this.#hasSeenPath) return { outcome: "ok", value: null };
+    this.missedValue = describeMissingPath(answer, path);
+    return { outcome: "info" };
+  }
+}
+
+export function describeMissingPath(answer: Content, path: string): string {
+  return `its response has no ${path}: ${answer.status} ${answer.quote()}`.trimEnd();
+}
+
+function isAbsent(status: number): boolean {
+  return status === 404 || status === 410;
+}
+
+/** Stores return `"5"` for `5`, and keys in another order. Both count as the value that was written. */
+function normalize(value: Plain): Plain {
+  const convert = (part: Plain): Plain => {
+    if (typeof part === "string")
+      return /^-?\d{1,15}(\.\d+)?$/.test(part) && !/^-?0\d/.test(part) ? Number(part) : part;
+    if (typeof part !== "object" || part === null) return part;
+    if (!isObject(part)) return part.map(convert);
+    return Object.fromEntries(Object.entries(part).map(([key, inner]) => [key, convert(inner)]));
+  };
+  return JSON.parse(toCanonicalText(convert(value))) as Plain;
+}
