@@ -7,6 +7,7 @@ import { computeDigest } from "../../src/trace/trace.ts";
 import { BULLY, oneProgram } from "./programs.ts";
 import { faultline, faultlineUntil, testFolder } from "./run-cli.ts";
 
+const SHORT_LIMIT = { rest: `limits: { cpuPerEvent: "500ms" },` };
 const folder = testFolder();
 folder.write("bully.ts", BULLY);
 
@@ -127,18 +128,21 @@ describe("faultline run", () => {
   });
 
   it("ends a loop of promises with its place, although the loader of the file has watched them", () => {
-    folder.write("loops.ts", oneProgram("loops", "void (async () => { for (;;) await null; })();"));
+    folder.write("loops.ts", oneProgram("loops", "void (async () => { for (;;) await null; })();", SHORT_LIMIT));
     const { code, stdout, stderr } = faultline(folder.path, ["run", "loops.ts", "--no-report"]);
     expect(stderr).not.toContain("async hook stack");
     expect(stdout).toMatch(/DRAIN_WITHOUT_END: Code of node "n1" did not return.* It was at loops\.ts:/);
-    expect(code).toBe(1);
+    expect(code).toBe(3);
   });
 
   it("ends a program that has several endless ticks waiting", () => {
-    folder.write("ticks.ts", oneProgram("ticks", "for (const _ of [1, 2, 3]) process.nextTick(() => { for (;;); });"));
+    folder.write(
+      "ticks.ts",
+      oneProgram("ticks", "for (const _ of [1, 2, 3]) process.nextTick(() => { for (;;); });", SHORT_LIMIT),
+    );
     const { code, stdout } = faultline(folder.path, ["run", "ticks.ts", "--no-report"]);
     expect(stdout).toMatch(/Code of node "n1" did not return.* It was at ticks\.ts:/);
-    expect(code).toBe(1);
+    expect(code).toBe(3);
   });
 
   it.each([

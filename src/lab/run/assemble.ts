@@ -7,6 +7,7 @@ import { scheduleFaults, type FaultRun } from "../../sim/faults/schedule.ts";
 import { Kernel, type KernelOptions } from "../../sim/kernel/kernel.ts";
 import { Rng } from "../../sim/kernel/rng.ts";
 import type { NodeSpec } from "../../sim/process/node-world.ts";
+import { toKernelLimits } from "../scenario/limits-schema.ts";
 import { CheckerSet } from "../checkers/checker-set.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { checkerRequest, declaredStateKeys } from "./checks.ts";
@@ -75,7 +76,7 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
   checkers.onDone = () => {
     trace.reroute();
   };
-  const kernel = new Kernel({ ...options, trace });
+  const kernel = new Kernel({ ...toKernelLimits(scenario.limits), ...options, trace });
   const { network, disk } = scenario;
   const cluster = new Cluster({
     kernel,

@@ -1,6 +1,6 @@
 import { chooseDrain, inTurn, type DrainMode } from "../../sim/node/patches/drain.ts";
 import { watchResources } from "../../sim/node/patches/resource-watch.ts";
-import { sandbox } from "../../sim/node/patches/sandbox.ts";
+import { readFullStack, sandbox } from "../../sim/node/patches/sandbox.ts";
 import { RECORD_KINDS, type RecordId, type TraceRecord } from "../../trace/record.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { Trace } from "../../trace/trace.ts";
@@ -92,7 +92,7 @@ export async function checkUp(loaded: LoadedScenario, options: { readonly seed: 
     });
     for (const { node, time, error, record } of rejections) {
       const what = `${error.name}: ${error.message}`;
-      found.add({ kind: "rejection", what, node, timeUs: time, record, stack: error.stack ?? "" });
+      found.add({ kind: "rejection", what, node, timeUs: time, record, stack: readFullStack(error) });
     }
     return { leaks: found.leaks(run.trace), run };
   } finally {
@@ -106,8 +106,9 @@ function outsideListener(found: Findings): TraceListener {
   return {
     triggers: ["sent", "state", "point", "invoke", "complete"],
     on(record) {
-      if (sandbox.node !== undefined || isOfTheWorld(record)) return;
-      const { stack = "" } = new Error("Where it was written.");
+      // A record with a cause was written within an event, such as a FIN for a killed process.
+      if (sandbox.node !== undefined || record.cause >= 0 || isOfTheWorld(record)) return;
+      const stack = readFullStack(new Error("Where it was written."));
       const { node, time: timeUs } = record;
       found.add({ kind: "outside", what: recordText(record), node, timeUs, record: -1, stack });
     },
@@ -167,7 +168,7 @@ export class WriterOf implements TraceListener {
     if (record.id !== this.#record) return;
     const before = Error.stackTraceLimit;
     Error.stackTraceLimit = STACK_FRAMES;
-    this.#stack = new Error("Where it was written.").stack ?? "";
+    this.#stack = readFullStack(new Error("Where it was written."));
     Error.stackTraceLimit = before;
   }
 }

@@ -51,28 +51,22 @@ export function decideOutcome(evidence: Evidence): { readonly outcome: Outcome; 
     const isBroken = evidence.verdicts.some((verdict) => verdict.verdict === "violated");
     return { outcome: isBroken ? "violated" : "interrupted", exitCode: evidence.signalExit };
   }
+  // After a limit, expectations and faults never had their time.
+  if (LIMITS.includes(evidence.error ?? "")) {
+    const outcome = evidence.verdicts.some(({ verdict }) => verdict === "violated") ? "violated" : "inconclusive";
+    return { outcome, exitCode: exitCodeOf(outcome) };
+  }
   if (evidence.faults.some((fault) => fault.touched === 0 && !fault.optional)) found.add("inert-fault");
   const outcome = PRECEDENCE.find((candidate) => found.has(candidate)) ?? "holds";
   return { outcome, exitCode: exitCodeOf(outcome) };
 }
 
-/**
- * A bound that was hit, and a machine that stood still, decide nothing; code that never rests is a fault of the program; an escape
- * makes runs differ.
- */
+/** Errors for a limit that was reached. The work might have ended a moment later, so they decide nothing. */
+const LIMITS = ["EVENT_LIMIT", "STARVED", "DRAIN_WITHOUT_END", "TIME_STANDS_STILL"];
+
 function outcomeOfError(code: string): Outcome {
-  switch (code) {
-    case "ESCAPE":
-      return "non-deterministic";
-    case "EVENT_LIMIT":
-    case "STARVED":
-      return "inconclusive";
-    case "DRAIN_WITHOUT_END":
-    case "TIME_STANDS_STILL":
-      return "violated";
-    default:
-      return "internal-error";
-  }
+  if (code === "ESCAPE") return "non-deterministic";
+  return LIMITS.includes(code) ? "inconclusive" : "internal-error";
 }
 
 export function exitCodeOf(outcome: Outcome): number {

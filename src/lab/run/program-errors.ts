@@ -1,4 +1,5 @@
 import { inspect } from "node:util";
+import { readFullStack } from "../../sim/node/patches/sandbox.ts";
 import type { ProgramError } from "../../sim/process/node-world.ts";
 import type { ErrorOutcome } from "../../trace/result.ts";
 import { placeOf, programFrames } from "./stack-frames.ts";
@@ -43,7 +44,7 @@ function stackLines(error: Error): string[] {
   let cause: unknown = error;
   for (let depth = 0; depth <= CAUSES_MAX && cause instanceof Error; depth++) {
     if (depth > 0) lines.push(`caused by ${titleOf(cause)}`);
-    lines.push(...programFrames(cause.stack ?? ""));
+    lines.push(...programFrames(readFullStack(cause)));
     cause = cause.cause;
   }
   if (cause !== undefined && !(cause instanceof Error)) lines.push(`caused by ${inspect(cause)}`);

@@ -23,6 +23,14 @@ export interface RunOptions extends Omit<AssembleOptions, "listeners"> {
   readonly signal?: AbortSignal;
   /** Hears at the end of everything that programs threw, or rejected without a handler. */
   readonly onErrors?: (errors: readonly ProgramError[]) => void;
+  /** The earlier name of `timeoutFactor`. */
+  readonly patience?: number;
+  /** The earlier name of `batchEvents`. */
+  readonly sliceEvents?: number;
+  /** The earlier name of `betweenBatches`. */
+  readonly betweenSlices?: () => Promise<void>;
+  /** The earlier name of `onNonDeterministicCall`. */
+  readonly onEscape?: NonNullable<AssembleOptions["onNonDeterministicCall"]>;
 }
 
 export interface FinishedRun {
@@ -31,10 +39,10 @@ export interface FinishedRun {
   readonly trace?: Trace;
 }
 
-/** Maximum starts of a run on a machine that stood still. */
-const BEGINNINGS = 3;
-/** Multiple of the usual time limit for such a run. */
-const PATIENCE = 4;
+/** Limit on the attempts of a run that the machine starves. */
+const ATTEMPTS = 3;
+/** Growth of the real time limit with each attempt. */
+const TIMEOUT_GROWTH = 4;
 
 /**
  * Runs a scenario once. If it has a `plan`, its faults are generated from the seed first, and the result contains them.
@@ -42,26 +50,45 @@ const PATIENCE = 4;
  * If the machine gave the process too little time, the run says nothing about the scenario and is
  * repeated, unless a listener already received records and cannot be reset.
  *
- * @throws {ScenarioError} for an invalid scenario that was not loaded before; nothing ran. Errors during the run are
- * in the result.
+ * @throws {ScenarioError} for an invalid scenario that was not loaded before; or a pattern that never ends on a printed
+ * line. Other errors during the run are in the result.
  */
 export async function runScenario(scenario: LoadedScenario | ScenarioInput, options: RunOptions): Promise<FinishedRun> {
   const loaded = await generatePlan(loadedOf(scenario), options.seed);
-  const { listeners, ...others } = options;
-  const isHeard =
+  const { listeners, patience, sliceEvents, betweenSlices, onEscape, ...current } = options;
+  const others = {
+    ...(sliceEvents === undefined ? {} : { batchEvents: sliceEvents }),
+    ...(betweenSlices === undefined ? {} : { betweenBatches: betweenSlices }),
+    ...(onEscape === undefined ? {} : { onNonDeterministicCall: onEscape }),
+    ...current,
+  };
+  let timeoutFactor = options.timeoutFactor ?? patience ?? 1;
+  const isObserved =
     (Array.isArray(listeners) && listeners.length > 0) ||
     others.onNonDeterministicCall !== undefined ||
     others.betweenBatches !== undefined;
-  for (let beginnings = 1; ; beginnings++) {
+  for (let attempt = 1; ; attempt++) {
     const { finished, errors } = await runOnce(loaded, {
       ...others,
-      ...(beginnings === 1 ? {} : { timeoutFactor: PATIENCE }),
+      timeoutFactor,
       ...(listeners === undefined ? {} : { listeners: typeof listeners === "function" ? listeners() : listeners }),
     });
-    if (finished.result.error?.code === "STARVED" && beginnings < BEGINNINGS && !isHeard) continue;
+    const { error } = finished.result;
+    if (error?.code === "SCENARIO_PATTERN") throw patternError(loaded, error.message);
+    if (error?.code === "STARVED" && attempt < ATTEMPTS && !isObserved) {
+      timeoutFactor *= TIMEOUT_GROWTH;
+      continue;
+    }
     options.onErrors?.(errors);
     return finished;
   }
+}
+
+function patternError({ source }: LoadedScenario, message: string): ScenarioError {
+  const expected = "a pattern without nested or overlapping repetition, such as .* in place of (\\w+\\s?)*";
+  return new ScenarioError([
+    { code: "SCENARIO_PATTERN", path: [], message, expected, ...(source && { file: source.path }) },
+  ]);
 }
 
 async function runOnce(

@@ -18,7 +18,13 @@ type RunError = NonNullable<RunResult["error"]>;
  */
 export async function withPlace(error: RunError, scenario: Scenario, options: AssembleOptions): Promise<RunError> {
   for (const hangMs of LOOKS_MS) {
-    const { stop, stack } = await look(scenario, { ...options, keepTrace: false, listeners: [], hangMs });
+    const { stop, stack } = await look(scenario, {
+      ...options,
+      keepTrace: false,
+      listeners: [],
+      hangMs,
+      timeoutFactor: 1,
+    });
     if (stop === undefined) break;
     const isThere = stop.facts["timeUs"] === error.facts["timeUs"];
     const place = isThere ? placeOf(stack) : undefined;

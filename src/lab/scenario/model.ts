@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { limitsSchema } from "./limits-schema.ts";
 import { faultSchema, createFaultSchema, knownFaultKinds } from "../../sim/faults/registry.ts";
 import { durationSchema, shareSchema } from "../../sim/faults/units.ts";
 import { checkSchema } from "./check-schema.ts";
@@ -127,6 +128,7 @@ export const scenarioSchema = z
       .describe(
         "Virtual time after which the run ends. Optional with `finally`, or with workloads that end by themselves: the run then ends after them.",
       ),
+    limits: limitsSchema.optional(),
     found: foundSchema.optional().describe("Origin of a shrunk failure; without effect on runs."),
     drawn: z
       .record(z.string(), plainSchema)

@@ -10,7 +10,9 @@ export const bandwidth = defineFault({
   examples: ["{ kind: bandwidth, node: leader, rate: 64kB/s, at: 5s, for: 10s }"],
   on: "links",
   fields: {
-    rate: byteRateSchema().describe("Bandwidth of each link. The size of a message is that of its JSON, and 8 bytes."),
+    rate: byteRateSchema().describe(
+      "Bandwidth of each link. A TCP or UDP packet counts its payload and 40 bytes; any other message its JSON and 8 bytes.",
+    ),
   },
   start: (fault) => affectLinks(fault, { bytesPerSecond: fault.spec.rate }),
   begins: ({ ofWhom, field }) => `Links ${ofWhom} become narrow (${field("rate")}).`,

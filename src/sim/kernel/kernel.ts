@@ -13,6 +13,7 @@ import type { EventQueue } from "./event-queue.ts";
 import { KernelError } from "./kernel-error.ts";
 import { CalendarQueue } from "./calendar-queue.ts";
 import { createPlaceholder } from "../node/patches/placeholders.ts";
+import { realTimeMs } from "../node/patches/thread-time.ts";
 import { limitedTurn, type TimedResult } from "../node/patches/time-limit.ts";
 
 export { KernelError } from "./kernel-error.ts";
@@ -37,9 +38,9 @@ export interface KernelOptions {
   readonly maxEvents?: number;
   /** Limit on the events at one virtual time. Default 300,000. */
   readonly eventsAtOnceMax?: number;
-  /** Real time limit of an event batch, ms. Default 5,000. */
+  /** CPU time limit of one event, ms. Default 30,000. */
   readonly hangMs?: number;
-  /** Multiplies the time limit. Default 1. */
+  /** Real time that an event may take for each ms of {@link hangMs}, on a busy machine. Default 1. */
   readonly timeoutFactor?: number;
   /** Forces a drain mode, for the test that both give equal digests. By default a self-test selects it. */
   readonly drain?: DrainMode;
@@ -65,22 +66,16 @@ export interface LocatedCall extends NonDeterministicCall {
 
 /** Limit on the events of a batch. Between batches the real event loop handles signals and progress. */
 const BATCH_EVENTS = 65_536;
-/** Size of the first batch. In a large cluster each event may take a millisecond. */
-const FIRST_BATCH_EVENTS = 256;
-/** Target range of a batch's CPU time. The batch size doubles below it and halves above it. */
-const BATCH_MS = { short: 50, long: 200 } as const;
-/** Far above the duration of any batch that terminates. */
-const HANG_MS = 5_000;
-/**
- * A timeout counts as a hang if the batch used this share of {@link HANG_MS} as CPU time. With less, the process was
- * starved.
- */
-const HANG_CPU_SHARE = 0.4;
+/** Real time after which a batch starts no further event, ms. A timeout therefore concerns only the last event. */
+const BATCH_MS = 100;
+/** Events between two readings of the real clock, for programs without shims, whose events take microseconds. */
+const EVENTS_A_READING = 32;
+const HANG_MS = 30_000;
+/** The timeout is real time, of which even a quiet machine gives the thread only a share. */
+const TIMEOUT_MARGIN = 1.25;
 const EVENTS_AT_ONCE_MAX = 300_000;
 /** Number of immediates that are queued at once in the drain mode `turn`. */
 const TURNS = 1_024;
-/** Events handled by one call of `#steps`. */
-const STEPS_PER_CALL = 128;
 
 /**
  * The discrete-event loop. It advances virtual time, dispatches events, and drains the microtasks of each event before
@@ -98,8 +93,9 @@ export class Kernel {
   readonly #hangMs: number;
   readonly #timeoutFactor: number;
   readonly #eventsAtOnceMax: number;
-  readonly #batchEventsMax: number;
-  #batchEvents: number;
+  readonly #batchEvents: number;
+  /** Real time at which the current batch ends, ms. */
+  #batchEndMs = 0;
   /** Events handled at {@link now} so far. */
   #eventsAtOnce = 0;
   readonly #betweenBatches: (() => Promise<void>) | undefined;
@@ -140,8 +136,7 @@ export class Kernel {
     this.#mode = options.drain;
     this.#reportCall = options.onNonDeterministicCall;
     this.#eventsAtOnceMax = options.eventsAtOnceMax ?? EVENTS_AT_ONCE_MAX;
-    this.#batchEventsMax = options.batchEvents ?? BATCH_EVENTS;
-    this.#batchEvents = Math.min(FIRST_BATCH_EVENTS, this.#batchEventsMax);
+    this.#batchEvents = options.batchEvents ?? BATCH_EVENTS;
     this.#betweenBatches = options.betweenBatches;
     this.#onTime = options.onTime;
   }
@@ -220,6 +215,9 @@ export class Kernel {
       sandbox.shims = undefined;
     }
     this.trace.cause = -1;
+    if (sandbox.failure === undefined) return;
+    this.fail(sandbox.failure);
+    sandbox.failure = undefined;
   }
 
   #nestedEntryError(context: ExecutionContext): KernelError {
@@ -244,7 +242,7 @@ export class Kernel {
         else
           this.#checkBatch(
             // The time limit turns an endless loop, even one of microtasks, into an error.
-            await limitedTurn(this.#hangMs * this.#timeoutFactor, () => {
+            await limitedTurn(this.#timeoutMs, () => {
               this.#runBatch(until);
             }),
           );
@@ -276,10 +274,14 @@ export class Kernel {
     }
     if (++this.events > this.#maxEvents) {
       this.fail(
-        new KernelError("EVENT_LIMIT", `The run has more than ${String(this.#maxEvents)} events.`, {
-          events: this.#maxEvents,
-          timeUs: this.now,
-        }),
+        new KernelError(
+          "EVENT_LIMIT",
+          `The run has more than ${String(this.#maxEvents)} events. Raise limits.events in the scenario.`,
+          {
+            events: this.#maxEvents,
+            timeUs: this.now,
+          },
+        ),
       );
       return false;
     }
@@ -297,43 +299,43 @@ export class Kernel {
 
   readonly #runBatch = (until: Micros): void => {
     this.#attach();
-    for (let left = this.#batchEvents; left > 0; left -= STEPS_PER_CALL)
-      if (!this.#steps(until, Math.min(left, STEPS_PER_CALL))) return;
+    this.#batchEndMs = realTimeMs() + BATCH_MS;
+    for (let left = this.#batchEvents; left > 0; left -= EVENTS_A_READING)
+      if (!this.#steps(until, Math.min(left, EVENTS_A_READING)) || realTimeMs() > this.#batchEndMs) return;
   };
+
+  get #timeoutMs(): number {
+    return Math.ceil((this.#hangMs * TIMEOUT_MARGIN + BATCH_MS) * this.#timeoutFactor);
+  }
 
   /** Handles the next events. V8 optimises a function that is called often better than one long loop. */
   #steps(until: Micros, count: number): boolean {
-    for (let i = 0; i < count; i++) if (!this.#step(until)) return false;
+    for (let i = 0; i < count; i++) {
+      if (!this.#step(until)) return false;
+      if (this.#latest?.shims !== undefined && realTimeMs() > this.#batchEndMs) return false;
+    }
     return true;
   }
 
   #livelockError(): KernelError {
     const node = this.#latest?.name ?? "";
     const facts = { node, timeUs: this.now, events: this.#eventsAtOnceMax };
-    const message = `Virtual time stands still at ${String(this.now)} µs: more than ${String(this.#eventsAtOnceMax)} events happened at this time, the last at node "${node}". A program probably repeats work without a delay.`;
+    const message = `Virtual time stands still at ${String(this.now)} µs: more than ${String(this.#eventsAtOnceMax)} events happened at this time, the last at node "${node}". A program probably repeats work without a delay. If that ends, raise limits.eventsAtOnce in the scenario.`;
     return new KernelError("TIME_STANDS_STILL", message, facts);
   }
 
   /** @throws {KernelError} if the batch timed out. */
   #checkBatch({ isTimedOut, cpuMs }: TimedResult): void {
-    if (!isTimedOut) {
-      this.#resizeBatch(cpuMs);
-      return;
-    }
+    if (!isTimedOut) return;
     const node = sandbox.node ?? "";
-    const isStarved = cpuMs < this.#hangMs * HANG_CPU_SHARE;
-    const starved = ` The process had only ${String(Math.round(cpuMs))} ms of CPU time. Repeat the run on a less busy machine.`;
-    throw new KernelError(
-      isStarved ? "STARVED" : "DRAIN_WITHOUT_END",
-      `Code of node "${node}" did not return within ${String(this.#hangMs * this.#timeoutFactor)} ms of real time at ${String(this.now)} µs.${isStarved ? starved : ""}`,
-      { node, timeUs: this.now },
-    );
-  }
-
-  /** Keeps the duration of batches independent of the cluster's size, so that a timeout indicates a hang. */
-  #resizeBatch(tookMs: number): void {
-    if (tookMs < BATCH_MS.short) this.#batchEvents = Math.min(2 * this.#batchEvents, this.#batchEventsMax);
-    else if (tookMs > BATCH_MS.long) this.#batchEvents = Math.max(1, Math.floor(this.#batchEvents / 2));
+    const facts = { node, timeUs: this.now };
+    const start = `Code of node "${node}" did not return within`;
+    if (cpuMs >= this.#hangMs) {
+      const message = `${start} ${this.#hangMs} ms of CPU time at ${this.now} µs. If it is no endless loop, raise limits.cpuPerEvent in the scenario.`;
+      throw new KernelError("DRAIN_WITHOUT_END", message, facts);
+    }
+    const message = `${start} ${this.#timeoutMs} ms of real time at ${this.now} µs. The process had only ${Math.round(cpuMs)} ms of CPU time. Repeat the run on a less busy machine, or raise limits.cpuPerEvent in the scenario.`;
+    throw new KernelError("STARVED", message, facts);
   }
 
   /** Routes the sandbox's callbacks to this kernel. Another run may take them over between batches. */

@@ -3,6 +3,8 @@ import type { Micros } from "../../trace/record.ts";
 
 /** Length and checksum of a frame. */
 const HEAD_BYTES = 8;
+/** IPv4 and TCP headers, without options; UDP is charged the same. */
+const PACKET_HEAD_BYTES = 40;
 const SECOND = 1_000_000;
 
 /** Bandwidth limit of a link: messages are transmitted one after the other. */
@@ -24,7 +26,10 @@ export class LinkBandwidth {
   }
 }
 
-/** Size of a message on the wire: one byte for each UTF-16 unit of its JSON, plus the frame header. */
+/** Size of a message on the wire: one byte for each UTF-16 unit of its JSON, plus the frame header. A packet has its payload and headers. */
 export function measureWireBytes(message: Message): number {
+  const { type, sport, data } = message;
+  if (typeof sport === "number" && /^(?:tcp|udp)\b/.test(type))
+    return (typeof data === "string" ? data.length : 0) + PACKET_HEAD_BYTES;
   return JSON.stringify(message).length + HEAD_BYTES;
 }

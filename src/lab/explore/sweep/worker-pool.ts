@@ -1,4 +1,5 @@
 import { fork, type ChildProcess } from "node:child_process";
+import { ScenarioError, type Problem } from "../../scenario/problems.ts";
 import { WorkerLostError, type Executor } from "./executor.ts";
 import { RunIndex, type RunNumber, type RunRange, type SweepPlan } from "./plan.ts";
 import { runBatch, type RunEvent, type SweepSource } from "./run-batch.ts";
@@ -17,7 +18,7 @@ type FromWorker =
   | { readonly type: "run"; readonly run: RunEvent }
   | { readonly type: "done"; readonly part: BatchResult }
   /** It cannot go on; it ends. */
-  | { readonly type: "broken"; readonly message: string };
+  | { readonly type: "broken"; readonly message: string; readonly problems?: readonly Problem[] };
 
 interface PoolOptions {
   readonly plan: SweepPlan;
@@ -76,6 +77,7 @@ export class WorkerPool implements Executor {
       const place =
         outcome.place === undefined ? "while it started" : `in ${nameOf(this.#options.plan, outcome.place)}`;
       const text = `A worker process exited ${place} (${outcome.reason})`;
+      if (outcome.problems !== undefined && outcome.place !== undefined) throw new ScenarioError(outcome.problems);
       if (outcome.isFinal) throw new WorkerLostError(outcome.reason, { isRefusal: outcome.place === undefined });
       if (attempt >= TRIES) throw new WorkerLostError(`${text}, twice.`);
       this.#options.onLost?.(`${text}. Another one repeats its runs.`);
@@ -114,7 +116,12 @@ function nameOf(plan: SweepPlan, place: RunNumber): string {
 type WorkerOutcome =
   | { readonly part: BatchResult }
   /** It ended; final when it said why, so that another would end in the same way. */
-  | { readonly reason: string; readonly isFinal: boolean; readonly place: RunNumber | undefined };
+  | {
+      readonly reason: string;
+      readonly isFinal: boolean;
+      readonly problems?: readonly Problem[] | undefined;
+      readonly place: RunNumber | undefined;
+    };
 
 class Worker {
   readonly #child: ChildProcess;
@@ -175,11 +182,11 @@ class Worker {
     if (message.type === "start") this.#place = message.place;
     else if (message.type === "run") this.#onRun?.(message.run);
     else if (message.type === "done") this.#send({ part: message.part });
-    else this.#lose(message.message, true);
+    else this.#lose(message.message, true, message.problems);
   }
 
-  #lose(reason: string, isFinal: boolean): void {
-    this.#ended ??= { reason, isFinal, place: this.#place };
+  #lose(reason: string, isFinal: boolean, problems?: readonly Problem[]): void {
+    this.#ended ??= { reason, isFinal, problems, place: this.#place };
     this.#send(this.#ended);
   }
 
@@ -218,7 +225,8 @@ export function serveBatches(open: (plan: SweepPlan) => Promise<SweepSource>): v
   process.on("disconnect", () => process.exit(0));
   process.on("message", (message: ToWorker) => {
     void answer(message).catch((error: unknown) => {
-      send({ type: "broken", message: error instanceof Error ? error.message : String(error) });
+      const problems = error instanceof ScenarioError ? { problems: error.problems } : {};
+      send({ type: "broken", message: error instanceof Error ? error.message : String(error), ...problems });
       process.disconnect();
     });
   });

@@ -14,9 +14,9 @@ export function callerFile(callee: (...args: never[]) => unknown): string | unde
   try {
     Error.prepareStackTrace = (_error, frames) => frames;
     Error.stackTraceLimit = 10;
-    const index: { stack?: unknown } = {};
-    Error.captureStackTrace(index, callee);
-    for (const frame of index.stack as Frames) {
+    const holder: { stack?: unknown } = {};
+    Error.captureStackTrace(holder, callee);
+    for (const frame of holder.stack as Frames) {
       const file = frame.getFileName() ?? frame.getScriptNameOrSourceURL();
       if (typeof file !== "string" || file === "" || file.startsWith("node:")) continue;
       return toPath(file);

@@ -1,5 +1,6 @@
 import { stripVTControlCharacters } from "node:util";
 import type { Fields } from "../../../system/ports/transport.ts";
+import { matchSafely } from "./safe-match.ts";
 import type { LineListener } from "./start-process.ts";
 
 /** Way to read a state from a line: a pattern, one of several, or a value in a line of JSON (`json: user.role`). */
@@ -105,7 +106,9 @@ class Line {
 
   match(pattern: RegExp): RegExpExecArray | undefined {
     const message = this.field("msg") ?? this.field("message");
-    return (message === undefined ? null : pattern.exec(message)) ?? pattern.exec(this.#text) ?? undefined;
+    return (
+      (message === undefined ? null : matchSafely(pattern, message)) ?? matchSafely(pattern, this.#text) ?? undefined
+    );
   }
 
   /** A field of a JSON line by its path, such as `user.role`; `undefined` unless it is a string, number or boolean. */

@@ -9,7 +9,6 @@ import { ProcessShims } from "../api/shims.ts";
 import { FaultlineError } from "../../../system/ports/errors.ts";
 import type { NodeEnv, RunningProgram } from "../../../system/ports/node.ts";
 import type { VersionedProgram } from "../../process/node-world.ts";
-import { mainGlobal } from "../patches/main-realm.ts";
 import { outsideNodes as outside, sandbox } from "../patches/sandbox.ts";
 import type { FileListener } from "./code-file.ts";
 import { findEntryFile } from "./entry-file.ts";
@@ -18,6 +17,7 @@ import { Modules } from "./modules.ts";
 import { ownGlobals } from "./own-globals.ts";
 import { Lines, OwnProcess } from "./own-process.ts";
 import { fillPlaceholders, type EnvValue } from "./environment.ts";
+import { StackFiles, useOwnStacks } from "./own-stacks.ts";
 
 /** Receives each complete line that a process prints; runs as node code. */
 export type LineListener = (stream: OutputName, line: string, env: NodeEnv) => void;
@@ -63,7 +63,15 @@ export function startProcess(env: NodeEnv, options: ProcessOptions): RunningProg
   // Hides the real global dispatcher, which exists once any process has used `fetch`.
   for (const key of GLOBAL_DISPATCHERS)
     Object.defineProperty(scope.globals, key, { value: undefined, writable: true, configurable: true });
-  const program = new Modules({ scope, onFile });
+  const files = new StackFiles(file);
+  useOwnStacks(files);
+  const program = new Modules({
+    scope,
+    onFile: (path, sha256) => {
+      files.add(path);
+      onFile(path, sha256);
+    },
+  });
   // For `import(…)` in generated code.
   const load = (specifier: unknown, options: unknown): Promise<object> => program.import(specifier, options, file);
   Object.defineProperty(scope.globals, IMPORT, { value: load, configurable: true });
@@ -149,21 +157,13 @@ export function hostedProgram(options: HostedProgramOptions): VersionedProgram {
 }
 
 /**
- * Saves the process-wide settings that programs may change: stack traces, `inspect` and the listener limit. @returns a
+ * Saves the process-wide settings that programs may change: `inspect` and the listener limit. @returns a
  * function that restores them.
  */
 function saveGlobalSettings(): () => void {
-  const { Error } = mainGlobal;
-  const stacks = ["stackTraceLimit", "prepareStackTrace"].map(
-    (key) => [key, Object.getOwnPropertyDescriptor(Error, key)] as const,
-  );
   const { defaultMaxListeners } = EventEmitter;
   const options = { ...inspect.defaultOptions };
   return () => {
-    for (const [key, descriptor] of stacks) {
-      if (descriptor === undefined) Reflect.deleteProperty(Error, key);
-      else Object.defineProperty(Error, key, descriptor);
-    }
     EventEmitter.defaultMaxListeners = defaultMaxListeners;
     inspect.defaultOptions = options;
   };

@@ -41,6 +41,10 @@ class Sandbox implements Interceptor {
   onNonDeterministicCall: ((call: NonDeterministicCall) => boolean | Shim) | undefined;
   onError: ErrorHandler | undefined;
   limitedWork: { isAbandoned: boolean } | undefined;
+  /** An error that ends the run after the current event, and that node code cannot catch. */
+  failure: Error | undefined;
+  /** Formatters of the full stacks of errors whose `stack` was shortened for a hosted program. */
+  readonly fullStacks = new WeakMap<object, () => string>();
   readonly #table = new PatchTable(this);
   #users = 0;
   /** Undo functions of all changes since the installation, oldest first. */
@@ -172,4 +176,13 @@ export function outsideNodes<T>(work: () => T): T {
   } finally {
     sandbox.node = node;
   }
+}
+
+/** The stack of an error with all frames and absolute paths, even if a hosted program has seen a shorter one. */
+export function readFullStack(error: { readonly stack?: string | undefined }): string {
+  return outsideNodes(() => {
+    // V8 may format a stack only at its first read.
+    const { stack = "" } = error;
+    return sandbox.fullStacks.get(error)?.() ?? stack;
+  });
 }

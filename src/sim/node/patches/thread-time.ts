@@ -3,6 +3,7 @@ import { sandbox } from "./sandbox.ts";
 
 /** Captured before the patches are installed. */
 const [open, read] = [openSync, readSync];
+export const realTimeMs = performance.now.bind(performance);
 const processUsage = process.cpuUsage.bind(process);
 const threadUsage = (process as { threadCpuUsage?: () => NodeJS.CpuUsage }).threadCpuUsage?.bind(process);
 

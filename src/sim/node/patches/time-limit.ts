@@ -26,7 +26,7 @@ export interface TimedResult {
  *
  * @param limitMs  Real time.
  */
-function runWithTimeout(limitMs: number, work: () => void): TimedResult {
+export function runWithTimeout(limitMs: number, work: () => unknown): TimedResult {
   // Where `runInThisContext` looks for it.
   const holder = mainGlobal as unknown as Record<symbol, unknown>;
   const beforeMs = threadTimeMs();

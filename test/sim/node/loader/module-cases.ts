@@ -249,11 +249,12 @@ export const MODULE_CASES: readonly ModuleCase[] = [
     name: "names the places of errors",
     files: {
       "main.mjs": `import { fails } from "./fails.mjs"; import common from "./common.cjs";
-import "./x.mjs"; try { fails(); } catch (error) { console.log(error.stack.split("\\n")[1].trim()); }
-try { common(); } catch (error) { console.log(error.stack.split("\\n")[1].trim()); }
+import "./x.mjs"; try { fails(); } catch (error) { console.log(where(error)); }
+try { common(); } catch (error) { console.log(where(error)); }
 await import("./syntax.mjs").catch((error) => console.log(error.name));
 export default 1;
-console.log(new Error("here").stack.split("\\n")[1].trim());`,
+console.log(where(new Error("here")));
+function where({ stack }) { return /[\\w.]+:\\d+:\\d+/.exec(stack)[0]; }`,
       "fails.mjs": `export
         const x = 1;
 export function fails() { throw new Error("x"); }`,
@@ -261,11 +262,6 @@ export function fails() { throw new Error("x"); }`,
       "x.mjs": "",
       "syntax.mjs": "export const = 1;",
     },
-    prints: [
-      "at fails (file://./fails.mjs:3:33)",
-      "at common (./common.cjs:1:44)",
-      "SyntaxError",
-      "at file://./main.mjs:6:13",
-    ],
+    prints: ["fails.mjs:3:33", "common.cjs:1:44", "SyntaxError", "main.mjs:6:19"],
   },
 ];

@@ -12,7 +12,7 @@ export class Box<T extends object> {
 }
 `;
 /** Where an error was made, without what is before the file's name. */
-const PLACE = `(error: unknown) => (error as Error).stack!.split("\\n")[1]!.replace(/^.*\\//, "").replace(")", "")`;
+const PLACE = String.raw`(error: any) => /[\w.]+:\d+:\d+/.exec(error.stack)[0]`;
 
 describe("TypeScript of a hosted program", () => {
   it("is an ES module in a package of modules, and errors name its own places", async () => {
