@@ -19,7 +19,7 @@ export function referencePages({ faultKinds, scenarioSchema, checkers, describeC
   };
 }
 
-const COMMON = ["id", "at", "for", "until", "optional"];
+const COMMON = ["id", "at", "when", "for", "until", "optional"];
 const TARGETS = ["node", "nodes", "links", "both"];
 
 function faultsPage(kinds, describeConnectivity) {
@@ -272,6 +272,7 @@ function checksPage(checkers, schema) {
     ),
     ...stateRules(schema),
     "## Rules of the package",
+    "[Calls](calls.md) describes `at-most-once`, `requests-end` and `recovers`.",
     table(
       ["name", "short name", "rule"],
       checkers.map(({ name, invariant, rule }) => [`\`${name}\``, invariant, rule]),

@@ -4,6 +4,8 @@ import {
   definePack,
   defineProgram,
   orderNodes,
+  type CallReader,
+  type CallRequest,
   type Message,
   type NodeEnv,
 } from "faultline";
@@ -68,6 +70,28 @@ const uniqueTickets = defineChecker("unique-tickets", {
   },
 });
 
+// Each line is a request or an answer. Data arrives in pieces of any size.
+function readTickets(): CallReader {
+  const waiting: CallRequest[] = [];
+  const rest = { requests: "", answers: "" };
+  const takeLines = (stream: keyof typeof rest, data: string): string[] => {
+    const lines = (rest[stream] + data).split("\n");
+    rest[stream] = lines.pop() ?? "";
+    return lines;
+  };
+  return {
+    readRequests(data) {
+      const requests = takeLines("requests", data).map((line) => ({ operation: line, kind: line }));
+      waiting.push(...requests);
+      return requests;
+    },
+    readAnswers: (data) =>
+      takeLines("answers", data).flatMap((text) =>
+        waiting.splice(0, 1).map((request) => ({ request, text, outcome: "ok" })),
+      ),
+  };
+}
+
 export default definePack({
   name: "tickets",
   programs: [server],
@@ -76,6 +100,7 @@ export default definePack({
   decoders: [
     {
       protocol: "tickets",
+      readCalls: (_opening, port) => (port === 7000 ? readTickets() : undefined),
       describe(data) {
         if (data === "NEXT\n") return { kind: "next", text: "next ticket", isReply: false };
         const number = /^TICKET (\d+)\n/.exec(data)?.[1];

@@ -50,6 +50,8 @@ export interface Verdict {
   readonly judged: number;
   /** Why it is `inconclusive` or `not-exercised`, or up to when it `holds` where it could not judge the whole run. */
   readonly reason?: string;
+  /** An obligation that was open at the end of the run, of a rule that the scenario does not name. */
+  readonly note?: string;
   readonly violation?: Violation;
   /** One for each key, if the rule checks client calls and the run keeps its records. */
   readonly orders?: readonly EffectOrder[];

@@ -70,6 +70,20 @@ describe("a pack outside the package", () => {
     );
   });
 
+  it("has its calls read by rules and faults", async () => {
+    const [loaded] = await loadFile("examples/pack/tickets.yaml");
+    const { result } = await runScenario(
+      {
+        ...loaded!.input,
+        faults: [{ kind: "pause", at: { before: "desk NEXT", nth: 2 }, for: "1s" }],
+        checks: [{ "at-most-once": { call: "desk NEXT" } }],
+      },
+      { seed: "1" },
+    );
+    expect(result.story[0]?.text).toContain("before customer1 → desk1 NEXT");
+    expect(result.verdicts[0]?.violation?.message).toMatch(/took effect twice .* at 1\.4/);
+  });
+
   it("is refused with a misspelt key", () => {
     expect(() => definePack({ name: "typo", checker: [] } as never)).toThrow(/"checker".*Did you mean "checkers"/s);
   });

@@ -3,6 +3,8 @@ import { adaptChecker, type Checker as ProjectChecker } from "../../packs/compat
 import { PACKS } from "../../packs/list.ts";
 import { setPackFaults } from "../../sim/faults/registry.ts";
 import type { Decoder } from "../../trace/decoder.ts";
+import { recovers } from "../checkers/calls/recovers.ts";
+import { requestsEnd } from "../checkers/calls/requests-end.ts";
 import type { Checker } from "../checkers/checker.ts";
 import { linearizable } from "../checkers/history/linearizable.ts";
 import { monotonicReads } from "../checkers/history/monotonic-reads.ts";
@@ -16,7 +18,7 @@ import { codeOf, registeredCode } from "../scenario/registry.ts";
 
 setPackFaults(PACKS.flatMap(({ faults = [] }) => faults));
 
-const HISTORY_RULES = [linearizable, monotonicReads, readYourWrites];
+const ENGINE_RULES = [linearizable, monotonicReads, readYourWrites, requestsEnd, recovers];
 
 /** Every pack that is known now: the built-in ones first. */
 export function knownPacks(): readonly Pack[] {
@@ -56,7 +58,7 @@ export function knownDecoders(): Decoder[] {
 export function knownCheckers(): readonly Checker[] {
   const number = ({ invariant }: Checker): string => (invariant === "" ? "~" : invariant);
   const ofPacks = partsOf(({ checkers }) => checkers);
-  const rules = [...HISTORY_RULES.filter((one) => !ofPacks.some(({ name }) => name === one.name)), ...ofPacks];
+  const rules = [...ENGINE_RULES.filter((one) => !ofPacks.some(({ name }) => name === one.name)), ...ofPacks];
   rules.sort((a, b) => (number(a) < number(b) ? -1 : number(a) > number(b) ? 1 : 0));
   const caveats = knownPacks().flatMap((pack) => pack.caveats ?? []);
   return [...rules.map((rule) => caveats.reduce(withCaveat, rule)), noUncaughtException];

@@ -16,6 +16,8 @@ export interface CheckerRunOptions {
   readonly views: Views;
   /** The scenario names the checker, so that having judged nothing is no pass. */
   readonly isNamed: boolean;
+  /** The scenario names it, also beside `all`. Its open obligations are then no pass. */
+  readonly isListed: boolean;
   readonly isKept: boolean;
   readonly onDone: () => void;
 }
@@ -33,6 +35,7 @@ export class CheckerRun implements TraceListener {
   #judged = 0;
   /** Verdict and reason of a checker that ended before the run. */
   #ending: Pick<Verdict, "verdict" | "reason" | "violation"> | undefined;
+  #note: Pick<Verdict, "note"> = {};
 
   constructor(checker: Checker, options: CheckerRunOptions) {
     this.checker = checker;
@@ -54,17 +57,19 @@ export class CheckerRun implements TraceListener {
     const ending = this.#ending ?? (this.#judged === 0 ? this.#vacuous(this.#silence()) : { verdict: "holds" });
     const hasOrders = this.#orders.length > 0 && (ending.verdict === "holds" || ending.verdict === "violated");
     const base = { checker: name, invariant, rule, title, judged: this.#judged };
-    return { ...base, ...ending, ...(hasOrders ? { orders: this.#orders } : {}) };
+    return { ...base, ...ending, ...this.#note, ...(hasOrders ? { orders: this.#orders } : {}) };
   }
 
   /** A plain object, so that a pack can extend it by a copy. */
   #createContext(): CheckerContext {
-    const { views, isKept } = this.#options;
+    const { views, isKept, isListed } = this.#options;
     const inconclusive = (reason: string): void => this.#end({ verdict: "inconclusive", reason });
     return {
       run: views.run,
       views,
       isKept,
+      isListed,
+      leftOpen: (reason) => (isListed ? inconclusive(reason) : void (this.#note = { note: reason })),
       bound: (own) => views.run.bounds[this.checker.name]?.bound ?? own,
       judged: (count = 1) => {
         if (!this.isDone) this.#judged += count;
@@ -113,6 +118,7 @@ export class CheckerRun implements TraceListener {
   /** A checker that was requested by name also explains its missing events. */
   #silence(): string {
     const reason = this.checker.unexercised ?? "nothing to judge";
-    return this.#options.isNamed ? `${reason}; it judges ${this.checker.triggers.join(", ")}` : reason;
+    const { triggers } = this.checker;
+    return this.#options.isNamed && triggers.length > 0 ? `${reason}; it judges ${triggers.join(", ")}` : reason;
   }
 }

@@ -60,7 +60,13 @@ export class CheckerSet {
     const isAll = names.includes("all");
     const chosen = isAll ? catalogue : named;
     const begin = (checker: Checker, isNamed: boolean): CheckerRun =>
-      new CheckerRun(checker, { views: this.#views, isNamed, isKept, onDone: () => this.onDone?.() });
+      new CheckerRun(checker, {
+        views: this.#views,
+        isNamed,
+        isListed: named.includes(checker),
+        isKept,
+        onDone: () => this.onDone?.(),
+      });
     this.#runs = chosen.map((checker) => begin(checker, !isAll || checker.isAsked === true));
     this.#unasked = always.filter((checker) => !chosen.includes(checker)).map((checker) => begin(checker, false));
     const optional = chosen.filter((checker) => !named.includes(checker));

@@ -22,12 +22,16 @@ export interface CheckerContext {
   readonly views: Views;
   /** True if the run's details will be read. Only then are expensive details computed. */
   readonly isKept: boolean;
+  /** True if the scenario names the rule, and does not only get it through `all`. */
+  readonly isListed: boolean;
   /** The bound the scenario states for this checker, or the checker's own. */
   bound(own: Micros): Micros;
   /** `count` more records or moments were judged and found right (or are about to be found wrong). */
   judged(count?: number): void;
   /** An order of what clients did, for the reader: of each key one. */
   ordered(order: EffectOrder): void;
+  /** Reports an obligation that is open at the end: a note under `all`, and `inconclusive` if the scenario names the rule. */
+  leftOpen(reason: string): void;
   /** Only the first violation is kept. */
   violated(violation: Violation): void;
   /** The run cannot be decided, whatever follows; a violation found earlier stands. */

@@ -11,10 +11,8 @@ import { unknownName } from "./unknown-name.ts";
 export function createNodeNames(scenario: Scenario): NodeNames {
   const { groups, workloads } = resolveNodes(scenario);
   const names = new Map<string, readonly string[]>();
-  for (const { spec, ids } of [...groups, ...workloads]) {
-    const { name, prefix = "c", aliases = [] } = spec as { name?: string; prefix?: string; aliases?: string[] };
-    for (const id of ids) names.set(id, [id, name ?? prefix, ...aliases]);
-  }
+  for (const { label, ids } of workloads) for (const id of ids) names.set(id, [id, label]);
+  for (const { spec, label, ids } of groups) for (const id of ids) names.set(id, [id, label, ...(spec.aliases ?? [])]);
   return (node) => names.get(node) ?? [node];
 }
 

@@ -24,9 +24,10 @@ export const commonFields = {
       error:
         'a time, such as "10s", a range for a random time, such as ["5s", "15s"], or a call, such as { after: "pay POST /charges" }',
     })
+    .meta({ id: "FaultStart" })
     .optional()
     .describe("Start: a time, a range for a random time, or a call."),
-  when: whenSchema.optional().describe("Instead of at: the state at whose first occurrence it starts."),
+  when: whenSchema.meta({ id: "FaultState" }).optional().describe("Instead of at: the state at which it starts."),
   for: durationSchema({ min: 1 }).optional().describe("Duration, from its actual start."),
   until: durationSchema({ min: 1 }).optional().describe("The moment at which it ends."),
   optional: z.boolean().default(false).describe("Permit a fault that touches nothing."),

@@ -13,6 +13,7 @@ export { diskReadOnly } from "./disk-read-only.ts";
 export { diskSlow } from "./disk-slow.ts";
 export { diskStuck } from "./disk-stuck.ts";
 export { diskTornWrite } from "./disk-torn-write.ts";
+export { dnsFails, dnsSlow } from "./dns.ts";
 export { dnsStale } from "./dns-stale.ts";
 export { drift } from "./drift.ts";
 export { duplicate } from "./duplicate.ts";

@@ -24,5 +24,5 @@ export const reset = defineFault({
       ? `The connection between ${who} is reset.`
       : `Connections ${groups.length > 1 ? `between ${who}` : ofWhom} are reset.`,
   ends: () => "",
-  draws: { onlyNamed: "It touches nothing in a cluster without TCP connections." },
+  draws: { onlyNamed: "only programs with TCP connections are affected" },
 });

@@ -29,6 +29,7 @@ import { measureWireBytes } from "./link-bandwidth.ts";
 import type { LinkEffect, NetworkConfig, StaleName } from "./link-effect.ts";
 import { LinkEffects } from "./link-effects.ts";
 import { PlainCheck } from "./plain-check.ts";
+import { ResolverFaults } from "./resolver-faults.ts";
 
 /** A machine's name and its interned id. */
 export interface Address {
@@ -87,6 +88,7 @@ export class SimNetwork {
   readonly #latency: LatencySampler;
   readonly #check: PlainCheck | undefined;
   readonly ids: readonly NodeId[];
+  readonly resolvers = new ResolverFaults();
   readonly #indexes = new Interner();
   #hosts: readonly Host[] = [];
   /** Copies of the hosts' addresses, so that reading a name does not load a whole host into the CPU cache. */

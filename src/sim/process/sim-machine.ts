@@ -221,6 +221,7 @@ export function machinePort(index: number, machineOf: () => SimMachine, world: M
     resolveAll: (name) =>
       hostNames.lookUp(network.ids[index] as NodeId, name).flatMap((id) => network.resolve(index, id) ?? []),
     isDisturbed: (sinceMsAgo) => faults.lastActive >= kernel.now - sinceMsAgo * 1_000,
+    beginLookUp: (name) => network.resolvers.apply(network.ids[index] as NodeId, name),
     names: network.ids,
   };
 }

@@ -1,5 +1,6 @@
 import type { NodeId } from "../../system/ports/node.ts";
 import type { Message, MessageHandler, Transport } from "../../system/ports/transport.ts";
+import type { ResolverFaults } from "../network/resolver-faults.ts";
 
 /** The network, as a {@link SimTransport} sees it. */
 export interface NetworkInterface {
@@ -8,6 +9,7 @@ export interface NetworkInterface {
   indexOf(name: string): number;
   /** Resolves a name for the node with the index `from`. */
   resolve(from: number, name: string): NodeId | undefined;
+  readonly resolvers: ResolverFaults;
   /** Names of all nodes, by their index. */
   readonly ids: readonly NodeId[];
 }

@@ -34,6 +34,12 @@ export interface ServiceDefinition<Service extends MachineService> {
   start(env: MachineEnv): Service;
 }
 
+/** Effect of faults on one look-up of a name. */
+export interface LookUpTrouble {
+  readonly delayMs: number;
+  readonly fails: boolean;
+}
+
 export interface Machine {
   /** This machine's service; it lives until the machine loses its power. From the first call in a cluster on, every machine has one. */
   service<Service extends MachineService>(definition: ServiceDefinition<Service>): Service;
@@ -45,6 +51,8 @@ export interface Machine {
   resolveAll(name: string): readonly NodeId[];
   /** True if a fault acted at any time in the last so many ms. Only the clients of a workload have a use for it. */
   isDisturbed(sinceMsAgo: number): boolean;
+  /** Begins a query to the name servers. @returns `undefined` unless a fault affects it. */
+  beginLookUp?(name: string): LookUpTrouble | undefined;
   /** Names of all machines, always the same list. */
   readonly names: readonly NodeId[];
 }

@@ -3,6 +3,7 @@ import type { TraceListener } from "../listeners.ts";
 import type { DeliveredRecord, PointRecord, SentRecord, TraceRecord } from "../record.ts";
 import type { Call, CallEvent, CallPhase, CallRequest } from "./call.ts";
 import { Conversation } from "./conversation.ts";
+import { classifyStatus } from "./http-status.ts";
 
 type OpenCall = { -readonly [Key in keyof Call]: Call[Key] };
 
@@ -143,6 +144,7 @@ export class CallTracker implements TraceListener {
   }
 
   #onPoint({ node, name, fields, time, id }: PointRecord): void {
+    if (fields["peer"] === undefined) return;
     const connection = this.#connections.get(formatKey(String(fields["peer"]), Number(fields["port"]), node));
     if (connection === undefined) return;
     const event = { time, record: id };
@@ -151,9 +153,9 @@ export class CallTracker implements TraceListener {
     else if (name === "request.end") {
       // The handler answered a caller that had hung up.
       const [call] = waiting;
-      if (call === undefined || fields["outcome"] === undefined) return;
-      const outcome = fields["outcome"] as NonNullable<Call["answered"]>["outcome"];
-      call.answered = { ...event, text: String(fields["status"]), outcome };
+      if (call === undefined) return;
+      const status = Number(fields["status"]);
+      call.answered = { ...event, text: `${status}`, outcome: classifyStatus(status) };
       this.#emit(call, "answered");
     } else if (name === "call.effect" || name === "call.replayed") {
       const call = waiting.find(({ effect }) => effect === undefined);

@@ -24,6 +24,7 @@ describe("at-most-once", () => {
     [BY_ORDER, "{ kind: duplicate, rate: 100%, at: 0s }", "", /^holds/],
     [BY_ORDER, LOST_ANSWER, "KEYS: on", /^inconclusive: .*idempotency key/],
     [BY_ORDER, "", "SILENT: on", /^inconclusive: .*never answered/],
+    [BY_ORDER, "", "TAKES: 800", /^violated/],
     ["{ call: pay POST /charges }", LOST_ANSWER, "", /^violated/],
     ["{ call: pay POST /charges, by: [path, query.v] }", "", "", /^violated/],
     ["{ call: pay POST /charges, by: json.id }", "", "", /^inconclusive: .*has no json.id/],
@@ -33,6 +34,17 @@ describe("at-most-once", () => {
     ["{ line: refunded }", "", "", /^inconclusive: no printed line/],
   ])("%s with [%s] and {%s}", async (rule, fault, env, verdict) => {
     expect((await runStack(shop(rule, fault, env))).verdict("at-most-once")).toMatch(verdict);
+  });
+
+  it.each([
+    ["", "{ kind: stub-no-answer, at: 0s, for: 150ms }", /^violated/],
+    ["takes: 800ms", "", /^violated/],
+    ["idempotencyKey: Idempotency-Key", LOST_ANSWER, /^holds/],
+    ["idempotencyKey: Idempotency-Key", "{ kind: stub-no-answer, at: 0s, for: 150ms }", /^holds/],
+  ])("believes a stub with { %s } under [%s]", async (route, fault, verdict) => {
+    const stub = `program: http-stub, config: { routes: { POST /charges: { ${route} } } }, prefix: pay`;
+    const yaml = shop(BY_ORDER, fault, "KEYS: on").replace(/run: pay.cjs.*?\}/, stub);
+    expect((await runStack(yaml)).verdict("at-most-once")).toMatch(verdict);
   });
 
   it.each([

@@ -87,6 +87,20 @@ it.each([
   expect(await listProblems(shop(fault))).toMatch(problem);
 });
 
+it.each([
+  ["dns-slow, by: 300ms", "lookup 300 ms, resolve4 300 ms, localhost 0 ms"],
+  ["dns-slow, by: 300ms, name: other, optional: true", "lookup 0 ms, resolve4 0 ms, localhost 0 ms"],
+  ["dns-fails, name: N1", "lookup EAI_AGAIN 0 ms, resolve4 ESERVFAIL 0 ms, localhost 0 ms"],
+])("%s affects look-ups until it ends", async (fault, during) => {
+  const { lines, result } = await runStack(`
+nodes: [{ run: names.cjs }]
+faults: [{ kind: ${fault}, node: n1, at: 500ms, for: 2s }]
+checks: []
+duration: 4s`);
+  expect(short(lines)).toBe(`${during}, lookup 0 ms, resolve4 0 ms, localhost 0 ms`);
+  expect(result.outcome).toBe("holds");
+});
+
 describe("faults of connections", () => {
   it.each([
     ["{ kind: reset, links: [[cache1, n1]], at: 2s }", "", "+PONG, ECONNRESET"],

@@ -79,7 +79,8 @@ faults: [${faults}]`;
   const handler = `if (q.url === "/echo") s.end([body.length, q.headers["x-forwarded-proto"], require("net").isIP(q.headers["x-forwarded-for"])].join());
     else if (q.url === "/stream") s.write("first");
     else if (q.url === "/cut") s.write("a", () => setTimeout(() => s.destroy(), 20));
-    else if (q.url !== "/hang") s.end(process.env.ID);`;
+    else if (q.url === "/hang") setTimeout(() => s.end(), 5000);
+    else s.end(process.env.ID);`;
   const upgrade = `server.on("upgrade", (q, socket) => {
     socket.write("HTTP/1.1 101 Switching Protocols\\r\\nconnection: upgrade\\r\\nupgrade: echo\\r\\n\\r\\n");
     socket.pipe(socket);

@@ -22,7 +22,7 @@ describe("steps of the workload http", () => {
 
   it("repeat the same request after a 5xx or no answer, and judge the last attempt", async () => {
     const { lines, operations, outcome } = await runSteps(
-      `console.log(q.headers.key, body); if (n === 1) q.socket.destroy(); else if (n > 2) s.writeHead(n === 3 ? 503 : 200).end();`,
+      `console.log(q.headers.key, body); if (n === 1) q.socket.destroy(); else setTimeout(() => s.writeHead(n === 3 ? 503 : 200).end(), n === 2 ? 2000 : 0);`,
       `{ request: POST /pay, headers: { key: "{uuid}" }, json: { between: [1, 99999] }, retries: 3, timeout: 1s, expect: 2xx }`,
       ONE_ROUND,
     );

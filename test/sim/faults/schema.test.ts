@@ -84,6 +84,8 @@ const ALL: FaultText[] = [
   { kind: "hold", nodes: ["n1"], at: "1s", for: "1s" },
   { kind: "reset", at: { after: "n1 -> n2 GET /", nth: 2 } },
   { kind: "idle-drop", after: "5s", when: { role: "leader" } },
+  { kind: "dns-slow", node: "n1", by: "5s", at: "1s" },
+  { kind: "dns-fails", node: "n1", name: "api.example.com", at: "1s" },
   { kind: "release", links: "all", at: "1s" },
   { kind: "order", node: "leader", order: { type: "raft.transfer", to: "n2" }, at: "1s" },
 ];

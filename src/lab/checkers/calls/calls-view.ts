@@ -1,10 +1,16 @@
 import type { Call } from "../../../trace/calls/call.ts";
 import { CallTracker } from "../../../trace/calls/tracker.ts";
 import { truncate } from "../../../trace/decoder.ts";
+import type { RunFacts } from "../facts.ts";
 import { defineView } from "../views/views.ts";
 
 /** The calls of a run, for rules: `context.views.of(callsView).listen((call, phase) => …)`. */
 export const callsView = defineView(({ run }) => new CallTracker(run.decoders ?? []));
+
+/** Returns the name of a node's group. */
+export function findGroup({ names }: RunFacts, node: string): string {
+  return names?.(node)[1] ?? node;
+}
 
 /** `api1 → pay POST /charges` */
 export function formatCall({ from, to, request }: Call): string {

@@ -21,11 +21,11 @@ export function dns(process: NodeProcess): Shims {
   let order: unknown = "verbatim";
 
   /** Calls back in a separate event, like real I/O. */
-  const later = (callback: Callback, work: () => readonly unknown[]): void => {
-    network().soon(() => {
+  const later = (name: unknown, callback: Callback, work: (hasFailed: boolean) => readonly unknown[]): void => {
+    network().afterQuery(name, (hasFailed) => {
       let values: readonly unknown[];
       try {
-        values = work();
+        values = work(hasFailed);
       } catch (error) {
         callback(error as Error);
         return;
@@ -33,14 +33,15 @@ export function dns(process: NodeProcess): Shims {
       callback(null, ...values);
     });
   };
-  const promised = (work: () => unknown): Promise<unknown> =>
+  const promised = (name: unknown, work: (hasFailed: boolean) => unknown): Promise<unknown> =>
     new Promise((resolve, reject) => {
       later(
+        name,
         (error, value) => {
           if (error === null) resolve(value);
           else reject(error);
         },
-        () => [work()],
+        (hasFailed) => [work(hasFailed)],
       );
     });
 
@@ -57,18 +58,23 @@ export function dns(process: NodeProcess): Shims {
     cancel: () => undefined,
   };
 
-  const ask = (query: Query, name: unknown, options: unknown): unknown =>
-    answer(network(), query, String(name), options);
+  const ask = (query: Query, name: unknown, options: unknown, hasFailed: boolean): unknown => {
+    if (hasFailed) throw dnsError(QUERIES[query], "ESERVFAIL", String(name));
+    return answer(network(), query, String(name), options);
+  };
   const callbacks = Object.fromEntries(
     QUERY_NAMES.map((query): [string, Shim] => [
       query,
       (args) => {
-        later(args.at(-1) as Callback, () => [ask(query, args[0], args[1])]);
+        later(args[0], args.at(-1) as Callback, (hasFailed) => [ask(query, args[0], args[1], hasFailed)]);
       },
     ]),
   );
   const promises = Object.fromEntries(
-    QUERY_NAMES.map((query): [string, Shim] => [query, ([name, options]) => promised(() => ask(query, name, options))]),
+    QUERY_NAMES.map((query): [string, Shim] => [
+      query,
+      ([name, options]) => promised(name, (hasFailed) => ask(query, name, options, hasFailed)),
+    ]),
   );
   // Node.js itself rejects an unknown type before it sends a query.
   const resolve =
@@ -93,8 +99,8 @@ export function dns(process: NodeProcess): Shims {
         const callback = args.at(-1) as Callback;
         const options = args.length > 2 ? args[1] : undefined;
         check(original, args[0], options, callback);
-        network().soon(() => {
-          const found = addressesFor(network(), args[0], options);
+        network().afterQuery(args[0], (hasFailed) => {
+          const found = hasFailed ? createTemporaryFailure(args[0]) : addressesFor(network(), args[0], options);
           if (found instanceof Error) callback(found);
           else if (wantsSeveral(found, options)) callback(null, withFamilies(found));
           else original(found[0], options ?? {}, callback);
@@ -102,7 +108,7 @@ export function dns(process: NodeProcess): Shims {
         return {};
       },
       lookupService: (args) => {
-        later(args.at(-1) as Callback, () => {
+        later(args[0], args.at(-1) as Callback, () => {
           const { hostname, service } = serviceOf(args);
           return [hostname, service];
         });
@@ -114,13 +120,13 @@ export function dns(process: NodeProcess): Shims {
       resolve: resolve(promises),
       lookup: ([name, options], original) => {
         check(original, name, options);
-        return promised(() => {
-          const found = addressesFor(network(), name, options);
+        return promised(name, (hasFailed) => {
+          const found = hasFailed ? createTemporaryFailure(name) : addressesFor(network(), name, options);
           if (found instanceof Error) throw found;
           return wantsSeveral(found, options) ? withFamilies(found) : original(found[0], options ?? {});
         });
       },
-      lookupService: (args) => promised(() => serviceOf(args)),
+      lookupService: (args) => promised(args[0], () => serviceOf(args)),
     }),
   };
 }
@@ -158,6 +164,10 @@ function addressesFor(network: Network, name: unknown, options: unknown): readon
   if (addresses.length > 0 && !wantsIpv6) return addresses;
   if (addresses.length > 0 && (hints & V4MAPPED) !== 0) return addresses.map((address) => `::ffff:${address}`);
   return dnsError("getaddrinfo", "ENOTFOUND", name, toErrno("EAI_NONAME"));
+}
+
+function createTemporaryFailure(name: unknown): Error {
+  return dnsError("getaddrinfo", "EAI_AGAIN", String(name), toErrno("EAI_AGAIN"));
 }
 
 function wantsSeveral(addresses: readonly unknown[], options: unknown): boolean {

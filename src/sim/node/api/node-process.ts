@@ -27,6 +27,8 @@ export class NodeProcess {
 
   /** Called with each server of Node.js before it listens: `net.Server` and what extends it. */
   readonly beforeListen: ((server: Server) => void)[] = [];
+  /** Callbacks that run when an event of the process has drained. */
+  readonly afterEvent: (() => void)[] = [];
   /** Callbacks that release real resources when the process or the run ends. */
   readonly onEnd: (() => void)[] = [];
 

@@ -49,6 +49,7 @@ export class ProcessShims {
 
   /** Clean-up after an event of the process has drained. */
   afterEvent(): void {
+    for (const work of this.process.afterEvent) work();
     this.process.contexts.afterEvent?.();
     this.process.loop.afterEvent();
   }

@@ -4,6 +4,7 @@ import type { NodeProcess } from "../node-process.ts";
 import { passThrough, type ApiModule, type Original, type Shim } from "../shim.ts";
 import { http, https } from "./modules.ts";
 import { OpenParsers, watchRequests } from "./request-deadlines.ts";
+import { RequestWatch } from "./request-watch.ts";
 
 /** Options of Node's own global agents. */
 const GLOBAL_AGENT: AgentOptions = { keepAlive: true, scheduling: "lifo", timeout: 5_000 };
@@ -22,7 +23,9 @@ export const httpApi: ApiModule = (process) => {
   };
   const request = watched(createRequestShim(process));
   const dates = new DateHeader(process.env.clock);
+  let handlers: RequestWatch | undefined;
   process.beforeListen.push((server) => {
+    (handlers ??= new RequestWatch(process)).watch(server);
     watchRequests(process, server, parsers);
   });
   return {
@@ -36,7 +39,11 @@ export const httpApi: ApiModule = (process) => {
     "node:https.request": watched(passThrough),
     "node:https.get": watched(passThrough),
     "node:https.createServer": passThrough,
-    "node:http.OutgoingMessage._storeHeader": (args, original, self) => dates.store(args, original, self),
+    "node:http.OutgoingMessage._storeHeader": (args, original, self) => {
+      const stored = dates.store(args, original, self);
+      handlers?.onHead(self as object);
+      return stored;
+    },
     ...ownAgent("node:http.globalAgent", () => new http.Agent(GLOBAL_AGENT)),
     ...ownAgent("node:https.globalAgent", () => new https.Agent(GLOBAL_AGENT)),
   };

@@ -1,3 +1,4 @@
+import { isIP } from "node:net";
 import { FaultlineError } from "../../../../system/ports/errors.ts";
 import type { NodeId } from "../../../../system/ports/node-id.ts";
 import type { EventLoop } from "../event-loop.ts";
@@ -48,6 +49,15 @@ export class Network {
     const local = LOCAL.get(name.toLowerCase());
     if (local !== undefined) return [local];
     return (this.#process.env.machine?.resolveAll(name) ?? []).flatMap((id) => this.hosts.addressOf(id) ?? []);
+  }
+
+  /** Runs work in a separate event, when the name servers have answered a query for this name, or have failed. */
+  afterQuery(name: unknown, work: (hasFailed: boolean) => void): void {
+    const isQuery = typeof name === "string" && name !== "" && isIP(name) === 0 && !LOCAL.has(name.toLowerCase());
+    const { delayMs = 0, fails = false } = (isQuery ? this.#process.env.machine?.beginLookUp?.(name) : undefined) ?? {};
+    const answer = (): void => work(fails);
+    if (delayMs === 0) this.soon(answer);
+    else this.timers.create("dns query", this.carry(answer)).arm(delayMs);
   }
 
   /** Machine with this address. An unknown address gives a machine that never answers. */

@@ -1,0 +1,132 @@
+import type { Call, CallEvent, CallPhase } from "../../../trace/calls/call.ts";
+import type { Micros } from "../../../trace/record.ts";
+import { formatDuration, formatSeconds } from "../../../trace/units.ts";
+import { defineChecker, type CheckerContext, type CheckerFold } from "../checker.ts";
+import { callsView, findGroup } from "./calls-view.ts";
+import { faultPeriods, type FaultPeriods } from "./fault-periods.ts";
+import { handlersView, PROMPT, type Handlers } from "./handlers-view.ts";
+
+/** Failures in a row that `all` takes as evidence. A correct program may need a failed call to notice a dead connection. */
+const FAILURES_MIN = 3;
+
+export const recovers = defineChecker("recovers", {
+  title: "Calls succeed again after the faults",
+  rule: "After the faults have ended, a kind of call that always succeeded before the first fault succeeds again within the bound (30s), if it is made again.",
+  needs: ["sent:tcp.data"],
+  triggers: [],
+  unexercised: "no kind of call was made both before the first fault and after the faults",
+  takesBound: true,
+  premises: ({ faults }) => (faults.length === 0 ? "the run has no fault" : undefined),
+  create: (context) => new Recovers(context),
+});
+
+/** Calls of one kind from one group to another. */
+interface Kind {
+  /** Before the first fault: a call had its effect, one failed, one was slow. */
+  hasSucceeded: boolean;
+  hasFailed: boolean;
+  wasSlow: boolean;
+  /** End of the faults to which the fields below refer. */
+  healedAt: Micros;
+  hasRecovered: boolean;
+  failures: number;
+  first?: Call | undefined;
+  last?: Call | undefined;
+}
+
+/** A failure is an error of the server, or a caller that gives up. An answer such as 404 shows a working server. */
+class Recovers implements CheckerFold {
+  readonly #context: CheckerContext;
+  readonly #bound: Micros;
+  readonly #faults: FaultPeriods;
+  readonly #handlers: Handlers;
+  /** Workloads and final checks count as one caller. */
+  readonly #clients: ReadonlySet<string>;
+  readonly #kinds = new Map<string, Kind>();
+
+  constructor(context: CheckerContext) {
+    this.#context = context;
+    this.#bound = context.bound(30_000_000);
+    this.#clients = new Set(context.run.nodes.flatMap(({ id, role }) => (role === "client" ? id : [])));
+    this.#faults = context.views.of(faultPeriods);
+    this.#handlers = context.views.of(handlersView);
+    context.views.of(callsView).listen((call, phase) => this.#onCall(call, phase));
+  }
+
+  on(): void {
+    // The view delivers the calls.
+  }
+
+  end(): void {
+    for (const [name, { healedAt, hasRecovered, failures, last }] of this.#kinds) {
+      if (healedAt !== this.#faults.healedAt || hasRecovered || last === undefined) continue;
+      this.#context.leftOpen(
+        `${name} failed ${formatTimes(failures)} after the faults, last at ${formatSeconds(last.sent.time)} with ${formatFailure(last)}, and never succeeded again. ` +
+          `A verdict needs such calls until ${formatSeconds(healedAt + this.#bound)} and beyond`,
+      );
+      return;
+    }
+  }
+
+  #onCall(call: Call, phase: CallPhase): void {
+    const { answered, lost, received, sent } = call;
+    const isAbandoned = phase === "lost" && lost?.by === "caller" && received !== undefined && answered === undefined;
+    const event = isAbandoned ? lost : phase === "answered" && lost === undefined ? answered : undefined;
+    const { healedAt } = this.#faults;
+    if (event === undefined || healedAt === Infinity) return;
+    const { run } = this.#context;
+    const caller = this.#clients.has(call.from) ? "clients" : findGroup(run, call.from);
+    const name = `${caller} → ${findGroup(run, call.to)} ${call.request.kind}`;
+    const isFailure = isAbandoned || answered?.outcome === "failed";
+    let kind = this.#kinds.get(name);
+    if (healedAt < 0) {
+      kind ??= { hasSucceeded: false, hasFailed: false, wasSlow: false, healedAt, hasRecovered: false, failures: 0 };
+      kind.hasSucceeded ||= answered?.outcome === "ok";
+      kind.hasFailed ||= isFailure;
+      kind.wasSlow ||= event.time - sent.time > PROMPT;
+      this.#kinds.set(name, kind);
+      return;
+    }
+    if (kind === undefined || !kind.hasSucceeded || kind.hasFailed) return;
+    if (kind.healedAt !== healedAt)
+      Object.assign(kind, { healedAt, hasRecovered: false, failures: 0, first: undefined, last: undefined });
+    if (kind.hasRecovered) return;
+    if (!isFailure) {
+      kind.hasRecovered = true;
+      this.#context.judged();
+    } else if (sent.time >= healedAt && !(isAbandoned && this.#mayWait(call, kind)))
+      this.#onFailure(name, kind, call, event);
+  }
+
+  #mayWait({ request }: Call, { wasSlow }: Kind): boolean {
+    if (wasSlow || request.mayWait === true) return true;
+    // The server may pass the request on, as a load balancer does.
+    return this.#context.run.nodes.some(({ id }) => this.#handlers.isWaiting(id, request.operation));
+  }
+
+  #onFailure(name: string, kind: Kind, call: Call, { time, record }: CallEvent): void {
+    const first = (kind.first ??= call);
+    kind.last = call;
+    kind.failures++;
+    if (call.sent.time < kind.healedAt + this.#bound) return;
+    if (kind.failures < FAILURES_MIN && !this.#context.isListed) return;
+    this.#context.judged();
+    this.#context.violated({
+      record,
+      time,
+      nodes: [call.from, call.to],
+      message: `${name} always succeeded before the faults, and never since they ended at ${formatSeconds(kind.healedAt)}: it failed ${formatTimes(kind.failures)}, last at ${formatSeconds(time)} with ${formatFailure(call)}`,
+      expected: `a success within ${formatDuration(this.#bound)}`,
+      observed: formatFailure(call),
+      related: [first.sent.record],
+    });
+  }
+}
+
+function formatFailure({ answered, lost }: Call): string {
+  return lost === undefined && answered !== undefined ? answered.text : "no answer in time";
+}
+
+function formatTimes(count: number): string {
+  return count === 1 ? "once" : `${count} times`;
+}

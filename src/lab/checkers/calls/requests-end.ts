@@ -1,0 +1,161 @@
+import type { Call, CallPhase } from "../../../trace/calls/call.ts";
+import { truncate } from "../../../trace/decoder.ts";
+import type { Micros } from "../../../trace/record.ts";
+import { formatDuration, formatSeconds } from "../../../trace/units.ts";
+import { defineChecker, type CheckerContext, type CheckerFold } from "../checker.ts";
+import { callsView } from "./calls-view.ts";
+import { faultPeriods, type FaultPeriods } from "./fault-periods.ts";
+import { handlersView, PROMPT, type Handled, type Handlers } from "./handlers-view.ts";
+
+export const requestsEnd = defineChecker("requests-end", {
+  title: "Every HTTP request is answered",
+  rule: "An HTTP handler of a living process ends its response within the bound (30s) after the faults, unless it streams.",
+  needs: ["point:request.begin"],
+  triggers: [],
+  unexercised: "no HTTP handler of a Node.js process ended a request",
+  takesBound: true,
+  create: (context) => new RequestsEnd(context),
+});
+
+interface Overdue {
+  readonly request: Handled;
+  readonly deadline: Micros;
+  /** Absent if the handler never ended it. */
+  readonly endedAt?: Micros | undefined;
+}
+
+/** Decides at the end of the run, when it knows most about each route. */
+class RequestsEnd implements CheckerFold {
+  readonly #context: CheckerContext;
+  readonly #bound: Micros;
+  readonly #faults: FaultPeriods;
+  readonly #handlers: Handlers;
+  readonly #overdue: Overdue[] = [];
+  /** Calls that are open, or were so for long. */
+  readonly #longCalls = new Set<Call>();
+  /** Callers and kinds of blocking calls that were made outside any request, as a queue's worker does. */
+  readonly #background = new Set<string>();
+  /** Nodes and times at which they gave up a call of their own. */
+  readonly #cancellations = new Set<string>();
+
+  constructor(context: CheckerContext) {
+    this.#context = context;
+    this.#bound = context.bound(30_000_000);
+    this.#faults = context.views.of(faultPeriods);
+    this.#handlers = context.views.of(handlersView);
+    this.#handlers.onEnd.push((request, time, hasDied) => {
+      const isOverdue = this.#addIfOverdue(request, time, hasDied ? undefined : time);
+      if (!isOverdue && !hasDied) context.judged();
+    });
+    context.views.of(callsView).listen((call, phase) => this.#onCall(call, phase));
+  }
+
+  on(): void {
+    // The views deliver requests and calls.
+  }
+
+  end(endTime: Micros): void {
+    const open = this.#handlers.listOpen().filter((request) => !this.#addIfOverdue(request, endTime));
+    const overdue = this.#overdue.filter(({ request }) => !this.#wasCancelled(request));
+    const broken = overdue.sort((a, b) => a.deadline - b.deadline).find((one) => this.#isViolation(one));
+    if (broken !== undefined) {
+      this.#report(broken);
+      return;
+    }
+    const doubt = this.#describeDoubt(overdue, open);
+    if (doubt !== undefined) this.#context.leftOpen(doubt);
+  }
+
+  #describeDoubt(overdue: readonly Overdue[], open: readonly Handled[]): string | undefined {
+    const bound = formatDuration(this.#bound);
+    const isWaiting = ({ node, operation }: Handled): boolean => this.#handlers.isWaiting(node, operation);
+    const unsure = overdue.find(({ request }) => !isWaiting(request))?.request;
+    if (unsure !== undefined)
+      return `${formatRequest(unsure)} had no answer after ${bound}. If it is no long poll, name requests-end in checks`;
+    // Without a second route, a logger's listener cannot be told from that of a long poll.
+    const lone = this.#overdue.find(
+      ({ request }) =>
+        this.#wasHit(request) && this.#handlers.listOtherRoutes(request.node, request.route).length === 0,
+    )?.request;
+    if (lone !== undefined && !lone.route.wasSlow)
+      return `${formatRequest(lone)} had no answer after ${bound}, and may have been cancelled by a listener for its client's hang-up. Request a second route to decide that`;
+    const [pending] = open.filter((one) => !this.#wasCancelled(one) && (this.#context.isListed || !isWaiting(one)));
+    return (
+      pending &&
+      `${formatRequest(pending)} had no answer when the run ended, before ${bound} without a fault had passed`
+    );
+  }
+
+  /** True if a fault acted at a time when the route's answers used to come. */
+  #wasHit({ route, begin }: Handled): boolean {
+    return route.wasPrompt && this.#faults.overlaps(begin.time, begin.time + PROMPT);
+  }
+
+  #onCall(call: Call, phase: CallPhase): void {
+    const { from, request, sent, returned, lost } = call;
+    if (phase === "sent") this.#longCalls.add(call);
+    if (phase === "sent" && request.mayWait === true && this.#handlers.listOpen(from).length === 0)
+      this.#background.add(`${from} ${request.kind}`);
+    if (phase === "lost" && lost?.by === "caller") this.#cancellations.add(`${from} ${lost.time}`);
+    if (((returned ?? lost)?.time ?? Infinity) - sent.time < PROMPT) this.#longCalls.delete(call);
+  }
+
+  #addIfOverdue(request: Handled, now: Micros, endedAt?: Micros): boolean {
+    const deadline =
+      now - request.begin.time <= this.#bound ? now : this.#faults.findDeadline(request.begin.time, this.#bound);
+    if (deadline < now) this.#overdue.push({ request, deadline, endedAt });
+    return deadline < now;
+  }
+
+  /** True if the handler saw its client hang up: it listens for that, or it gave up its own call at that moment. */
+  #wasCancelled({ node, operation, hangUp }: Handled): boolean {
+    if (hangUp === undefined) return false;
+    return this.#cancellations.has(`${node} ${hangUp.time}`) || this.#handlers.watchesClient(node, operation);
+  }
+
+  /** Under `all`, a request that may be a long poll is no violation. */
+  #isViolation(overdue: Overdue): boolean {
+    const { node, operation, route, hangUp } = overdue.request;
+    if (this.#context.isListed) return true;
+    if (this.#handlers.isWaiting(node, operation) || this.#waitsForOthers(overdue)) return false;
+    if (this.#wasHit(overdue.request)) return true;
+    return (
+      hangUp !== undefined && overdue.endedAt === undefined && (!route.wasAnswered || !operation.startsWith("GET "))
+    );
+  }
+
+  /** True if the process waited in a blocking call, or for another handler, which is judged itself. */
+  #waitsForOthers({ request: { node, begin }, deadline }: Overdue): boolean {
+    const elsewhere = [...this.#overdue.map(({ request }) => request), ...this.#handlers.listOpen()].filter(
+      (other) => other.node !== node && (other.hangUp?.time ?? Infinity) >= deadline,
+    );
+    return [...this.#longCalls].some(({ from, request, sent, returned, lost }) => {
+      if (from !== node || sent.time < begin.time || ((returned ?? lost)?.time ?? Infinity) < deadline - PROMPT)
+        return false;
+      if (request.mayWait === true) return !this.#background.has(`${from} ${request.kind}`);
+      return elsewhere.some(({ operation }) => request.operation.startsWith(operation));
+    });
+  }
+
+  #report({ request, deadline, endedAt }: Overdue): void {
+    const { node, begin, hangUp } = request;
+    const since = deadline - this.#bound > begin.time ? "the faults ended" : "it began";
+    const bound = formatDuration(this.#bound);
+    const observed = endedAt === undefined ? "no answer" : `an answer at ${formatSeconds(endedAt)}`;
+    const client = hangUp === undefined ? "" : `; its client gave up at ${formatSeconds(hangUp.time)}`;
+    this.#context.judged();
+    this.#context.violated({
+      record: begin.record,
+      time: deadline,
+      nodes: [node],
+      message: `${formatRequest(request)} still had no answer at ${formatSeconds(deadline)}, ${bound} after ${since}${client}`,
+      expected: `an answer within ${bound}`,
+      observed,
+      related: hangUp === undefined ? [] : [hangUp.record],
+    });
+  }
+}
+
+function formatRequest({ node, operation, begin }: Handled): string {
+  return `${truncate(operation, 60)}, which ${node} received at ${formatSeconds(begin.time)},`;
+}
