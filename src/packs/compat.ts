@@ -1,4 +1,5 @@
 // Public names that belong to a pack: the cluster and the named views in the context of a user's rule, and kinds of faults.
+import type { z } from "zod";
 import { defineChecker as defineEngineChecker, type Checker as EngineChecker } from "../lab/checkers/checker.ts";
 import type { Deadlines } from "../lab/checkers/views/deadlines.ts";
 import { NODES } from "../lab/checkers/views/node-world.ts";
@@ -13,6 +14,7 @@ import { ofdFails } from "./receipts/faults/ofd-fails.ts";
 import { ofdSlow } from "./receipts/faults/ofd-slow.ts";
 import { ofdTimeoutAfterAccept } from "./receipts/faults/ofd-timeout-after-accept.ts";
 import { stubErrors, stubNoAnswer, stubRateLimit, stubSlow } from "./http/stub/faults.ts";
+import type { finalFields, workloadFields } from "./http/workload/steps.ts";
 import { redisDown } from "./redis/faults/redis-down.ts";
 import { redisFailover } from "./redis/faults/redis-failover.ts";
 import { redisSlow } from "./redis/faults/redis-slow.ts";
@@ -20,6 +22,13 @@ import { RECEIPT_RECORDS, RECEIPTS } from "./receipts/views/receipt-view.ts";
 
 export { ofdDuplicateDelivery, ofdFails, ofdSlow, ofdTimeoutAfterAccept, redisDown, redisFailover, redisSlow };
 export { stubErrors, stubNoAnswer, stubRateLimit, stubSlow };
+
+/* eslint-disable @typescript-eslint/no-empty-object-type -- Declaration merging needs interfaces. */
+declare module "../lab/scenario/client-schema.ts" {
+  interface PackWorkloadKeys extends Partial<z.input<typeof workloadFields>> {}
+  interface PackFinalKeys extends Partial<z.input<typeof finalFields>> {}
+}
+/* eslint-enable @typescript-eslint/no-empty-object-type */
 
 declare module "../sim/faults/registry.ts" {
   interface PackFaults {

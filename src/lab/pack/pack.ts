@@ -43,6 +43,7 @@ export interface FinalKind {
   readonly key: string;
   /** Its keys, that one included. They parse to plain data. */
   readonly fields: z.ZodObject;
+  readonly hostsIn?: Workload["hostsIn"];
   /** Starts on a client with `fields`, and the `target` of the first workload that has a URL. It reports once by the point `finally.result` with `holds` and `message`. */
   readonly program: AnyProgram;
 }

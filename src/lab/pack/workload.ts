@@ -2,6 +2,7 @@ import { z } from "zod";
 import type { ConfigSchema, NodeId, Program } from "../../system/ports/node.ts";
 import type { Random } from "../../system/ports/random.ts";
 import type { HistoryKind } from "../checkers/history/client-calls.ts";
+import type { KnownFields } from "../scenario/check-stack.ts";
 import type { KnownStates } from "../scenario/check-states.ts";
 import type { Plain } from "../../trace/plain.ts";
 
@@ -40,6 +41,8 @@ export interface Workload {
   readonly config?: ConfigSchema;
   /** Its own keys in an entry of `workload`, beside the common ones. They parse to plain data. */
   readonly fields?: z.ZodObject;
+  /** The hosts that its valid `fields` name, for the validation. */
+  readonly hostsIn?: KnownFields["hostsIn"];
   /** For a workload whose `target` is a URL: its host, or `undefined` for an invalid one. The clients start when that host is ready. */
   readonly hostOf?: (target: string) => string | undefined;
   /** The states that its clients record, for rules and `expect`. Default for a pack: none. */

@@ -14,6 +14,13 @@ import { unknownName } from "./unknown-name.ts";
 /** Keys of an entry that a pack defines. */
 export interface KnownFields {
   readonly fields?: z.ZodObject | undefined;
+  readonly hostsIn?: ((fields: Readonly<Record<string, unknown>>) => readonly NamedHost[]) | undefined;
+}
+
+/** A place among the keys of an entry that needs a host. Without `host`, it needs the URL in the `target` of a workload. */
+export interface NamedHost {
+  readonly path: Path;
+  readonly host: string | undefined;
 }
 
 export function checkStack(scenario: Scenario, finals: ReadonlyMap<string, KnownFields>): Problem[] {
@@ -24,8 +31,30 @@ export function checkStack(scenario: Scenario, finals: ReadonlyMap<string, Known
   return [...checkHostNames(list), ...checkAfter(list), ...processes, ...checkFinally(scenario, finals)];
 }
 
-/** Checks the keys of an entry that are not common to all. */
-export function checkFields(input: object, { fields: schema }: KnownFields, base: Path): Problem[] {
+/** Checks the keys of an entry that are not common to all, and the hosts that they name. */
+export function checkFields(
+  scenario: Scenario,
+  input: Readonly<Record<string, unknown>>,
+  known: KnownFields,
+  base: Path,
+): Problem[] {
+  const problems = checkKeys(input, known, base);
+  if (problems.length > 0 || known.hostsIn === undefined) return problems;
+  const { memberIds, hostNames } = resolveNodes(scenario);
+  const hosts = [...hostNames.keys(), ...memberIds];
+  const hasTarget = base[0] === "workload" || scenario.workload.some(({ target }) => target.includes("://"));
+  return known.hostsIn(input).flatMap(({ path: own, host }): Problem[] => {
+    const path = [...base, ...own];
+    if (host === undefined) {
+      const message = `"${pathText(path)}" names no host, and no workload has a URL as its target.`;
+      return hasTarget ? [] : [{ code: "SCENARIO_VALUE", path, message, expected: "a whole URL" }];
+    }
+    if (hosts.some((one) => one.toLowerCase() === host.toLowerCase())) return [];
+    return [unknownName("SCENARIO_UNKNOWN_NODE", path, `No node has the host name "${host}".`, host, hosts, [])];
+  });
+}
+
+function checkKeys(input: object, { fields: schema }: KnownFields, base: Path): Problem[] {
   if (schema === undefined)
     return Object.keys(input).map((key) => ({
       code: "SCENARIO_UNKNOWN_KEY",
@@ -121,7 +150,7 @@ function checkFinally(scenario: Scenario, finals: ReadonlyMap<string, KnownField
   const entries = scenario.finally.flatMap(({ run, fields }, i): Problem[] => {
     const path = ["finally", i];
     const keys = [...(run === undefined ? [] : ["run"]), ...[...finals.keys()].filter((key) => key in fields)];
-    if (keys.length === 1) return checkFields(fields, finals.get(keys[0] as string) ?? {}, path);
+    if (keys.length === 1) return checkFields(scenario, fields, finals.get(keys[0] as string) ?? {}, path);
     const expected = `exactly one of ${["run", ...finals.keys()].join(", ")}`;
     const got = keys.join(" and ") || "none";
     return [{ code: "SCENARIO_VALUE", path, message: `"${pathText(path)}" is invalid.`, expected, got }];

@@ -64,9 +64,10 @@ export function knownCode(code: object): KnownCode {
     readonly config?: Partial<z.ZodType> | null;
     readonly observe?: Observe;
   };
-  const { fields, hostOf } = code as KnownCode;
+  const { fields, hostOf, hostsIn } = code as KnownCode;
   return {
     ...(typeof fields?.shape === "object" ? { fields } : {}),
+    ...(typeof hostsIn === "function" ? { hostsIn } : {}),
     ...(typeof hostOf === "function" ? { hostOf } : {}),
     ...(typeof config?.safeParse === "function" ? { config: config as z.ZodType } : {}),
     ...(observe === undefined ? {} : { states: observedStates(observe), isOpen: true }),
@@ -245,7 +246,7 @@ function checkNames(scenario: Scenario, input: ScenarioInput, known: KnownNames)
     ...scenario.workload.flatMap(({ kind, run, config, fields }, i) => [
       ...(run === undefined ? checkName("workload", kind, workloads.keys(), ["workload", i, "kind"]) : []),
       ...(run !== undefined || workloads.has(kind)
-        ? checkFields(fields, workloads.get(kind) ?? {}, ["workload", i])
+        ? checkFields(scenario, fields, workloads.get(kind) ?? {}, ["workload", i])
         : []),
       ...configOf(workloads.get(kind), config, ["workload", i, "config"]),
     ]),

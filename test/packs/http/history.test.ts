@@ -31,6 +31,11 @@ describe("histories of steps with as", () => {
     expect(new Set(ran.operations.map(({ outcome }) => outcome))).toEqual(new Set(["ok", "info", "fail"]));
   });
 
+  it("hold for a store that acknowledges a repeated write without applying it again", async () => {
+    const write = `if (all.some((one) => one.body === body)) s.end(); else { all.push({ body }); s.writeHead(n % 3 ? 200 : 500).end(); }`;
+    expect(verdicts(await runStore({ write }))).toEqual(["holds", "holds", "holds"]);
+  });
+
   it.each([
     ["the value before the last", { read: "all.at(-2) ?? all[0]" }, ["violated", "violated", "violated"]],
     ["the initial value", { read: "all[0]" }, ["violated", "violated", "violated"]],

@@ -40,7 +40,7 @@ describe("steps of the workload http", () => {
       `console.log(q.method, q.url, q.headers.cookie);
        const zlib = require("node:zlib");
        const pack = { gzip: zlib.gzipSync, br: zlib.brotliCompressSync, deflate: zlib.deflateSync }[q.url.slice(1)];
-       if (q.url === "/login") s.writeHead(302, { location: "/gzip", "set-cookie": ["a=1", "b=2; Path=/br", "c=3; Secure"] }).end();
+       if (q.url === "/login") s.writeHead(302, { location: "/gzip", "set-cookie": ["a=1", "b=2; Path=/br", "c=3; Secure", "d=4; Expires=Thu, 01 Jan 1970 00:00:00 GMT"] }).end();
        else if (q.url === "/out") s.writeHead(302, { location: "/never", "set-cookie": "a=; Max-Age=0" }).end();
        else if (pack === undefined) s.writeHead(302, { location: "https://login.example/" }).end();
        else {
@@ -138,7 +138,8 @@ describe("verdicts of the workload http", () => {
     ["{ request: GET /typo }", '"GET /typo" never succeeded: the last request got 404'],
     ["{ request: GET /a, keep: { id: json.di } }", 'has no json.di: 200 {"id":1}'],
     ["{ request: GET /a, as: { read: k, value: json.di } }", "never read a value"],
-    [`{ request: "GET http://apu/" }`, "ENOTFOUND apu"],
+    [`{ request: "GET http://api{client}x/" }`, "ENOTFOUND api1x"],
+    [`{ request: "GET http://api:3001/", expect: 200 }`, "api:3001 refuses connections"],
   ])("leave a run with %s undecided", async (steps, reason) => {
     const ran = await runSteps(`s.writeHead(q.url === "/a" ? 200 : 404).end('{"id":1}');`, steps);
     expect([ran.outcome, ran.findings]).toEqual(["inconclusive", expect.stringContaining(reason)]);
@@ -172,11 +173,17 @@ describe("a request in finally", () => {
 });
 
 describe("mistakes in steps", () => {
+  it("refuse a final request without any host", async () => {
+    const run = runStack("nodes: [{ name: api, program: http-stub }]\nfinally: [{ request: GET / }]");
+    await expect(run).rejects.toThrow(/case\.yaml:3:.*names no host/);
+  });
+
   it.each([
     ["{ reqest: GET / }", 'Did you mean "request"'],
     ["{ request: /orders }", "a method and a path"],
     ["{ request: PSOT /orders }", "did you mean POST"],
     ["{ request: GET orders }", 'begins with "/"'],
+    ['{ request: "GET http://apu/" }', 'Did you mean "api"'],
     ["{ request: GET /orders/:id }", "names in braces"],
     ['{ request: "GET /{order}", keep: { order: json.id } }', "in place of {order}"],
     ['{ request: POST /, json: { id: "{uid}" } }', "did you mean {uuid}"],

@@ -7,7 +7,7 @@ import { configEntry } from "../views/fields.ts";
 
 /**
  * `kv`: `read` and `write` of keys that begin empty. `register`: the same for keys that may begin with any value, and a read
- * completes with `{ value }`. `sessions`: `get` and `put`, with one writer for each key.
+ * completes with `{ value }`; a repeated write has `isRetry` beside its value. `sessions`: `get` and `put`, with one writer for each key.
  */
 export type HistoryKind = "kv" | "register" | "sessions";
 
@@ -27,6 +27,8 @@ export interface ClientCall<Note> {
   readonly value: Value;
   readonly record: RecordId;
   readonly time: Micros;
+  /** Start of the first attempt, for a repeated write. A service that drops duplicates acknowledges the effect of an earlier attempt. */
+  readonly since: { readonly id: RecordId; readonly time: Micros };
   /** Data of the checker about this call. */
   readonly note: Note;
 }
@@ -35,6 +37,7 @@ export interface ClientCall<Note> {
 export class ClientCalls<Note> {
   readonly #clients: ReadonlySet<string>;
   readonly #registerClients: ReadonlySet<string>;
+  readonly #firstAttempts = new Map<string, ClientCall<Note>["since"]>();
   readonly #pending = new OpenCalls<ClientCall<Note>>();
 
   constructor(run: RunFacts) {
@@ -60,9 +63,17 @@ export class ClientCalls<Note> {
     if (!this.#clients.has(client) || (record.name !== "read" && record.name !== "write")) return undefined;
     const isWrite = record.name === "write";
     const value = isWrite ? innerValue(record.value) : null;
-    const call = { client, isWrite, key, value, record: id, time, note: note(key) };
+    const since = isWrite && this.#registerClients.has(client) ? this.#findFirstAttempt(record) : { id, time };
+    const call = { client, isWrite, key, value, record: id, time, since, note: note(key) };
     this.#pending.add(id, call);
     return call;
+  }
+
+  #findFirstAttempt({ node, id, time, value }: InvokeRecord): ClientCall<Note>["since"] {
+    const isRetry = (value as { readonly isRetry?: Plain } | null)?.isRetry === true;
+    const first = (isRetry ? this.#firstAttempts.get(node) : undefined) ?? { id, time };
+    this.#firstAttempts.set(node, first);
+    return first;
   }
 
   /** The operation that ends; `undefined` when it is none of these. */

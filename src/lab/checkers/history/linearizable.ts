@@ -16,6 +16,8 @@ const SHOWN_MAX = 10;
 /** Times are ids of records, which are a stricter order than virtual time: what happened at one moment has an order here too. */
 interface ClientOperation extends Operation<RegisterOp> {
   readonly call: RecordId;
+  /** Its own record, if `call` is that of an earlier attempt. */
+  readonly attempt?: RecordId;
   readonly return?: RecordId;
   readonly from: Micros;
   readonly until: Micros;
@@ -68,7 +70,15 @@ class Linearizable implements CheckerFold {
     const op: RegisterOp = isWrite
       ? { f: "write", value: call.value }
       : { f: "read", value: this.#calls.readValue(record) };
-    this.#keep(key, { client, op, call: begun, from, until, return: record.id });
+    this.#keep(key, {
+      client,
+      op,
+      call: call.since.id,
+      attempt: begun,
+      from: call.since.time,
+      until,
+      return: record.id,
+    });
     if (!this.#calls.hasInitialValues) this.#context.judged();
   }
 
@@ -123,7 +133,7 @@ class Linearizable implements CheckerFold {
 
   /** Hands over in what order the operations on a key can have taken effect. */
   #report(key: string, history: readonly ClientOperation[], { orders, counterexample }: LinearizabilityResult): void {
-    const callOf = (place: number): RecordId => (history[place] as ClientOperation).call;
+    const callOf = (place: number): RecordId => history[place]?.attempt ?? (history[place] as ClientOperation).call;
     const order = counterexample?.order ?? orders?.[0] ?? [];
     const misfit = counterexample === undefined ? -1 : callOf(counterexample.operation);
     this.#context.ordered({ key, calls: order.map(callOf), misfit });

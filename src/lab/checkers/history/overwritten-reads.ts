@@ -90,14 +90,14 @@ class OverwrittenReads implements CheckerFold {
     source.acknowledged = id;
     const floors = this.#keys.get(call.key)?.floors;
     const scope = this.#scopeOf(call.client);
-    if (call.record > (floors?.get(scope)?.call.record ?? -1)) floors?.set(scope, { call, record: id, time });
+    if (call.since.id > (floors?.get(scope)?.call.since.id ?? -1)) floors?.set(scope, { call, record: id, time });
   }
 
   #judge(call: ClientCall<unknown>, floor: AcknowledgedWrite, read: CompleteRecord): void {
     this.#context.judged();
     const value = this.#calls.readValue(read);
     const { pending = 0, acknowledged = -1 } = this.#keys.get(call.key)?.sources.get(value) ?? {};
-    if (pending > 0 || acknowledged > floor.call.record) return;
+    if (pending > 0 || acknowledged > floor.call.since.id) return;
     const [got, wanted] = [describeValue(value), describeValue(floor.call.value)];
     const age = acknowledged < 0 ? "no successful write has that value" : "that value is older";
     this.#context.violated({

@@ -11,6 +11,7 @@ import { formatHead, formatStatusLine, hasNoBody, requireMachine } from "../wire
 import { Backend } from "./backend.ts";
 import { parseUpstream, type BalancerConfig } from "./config.ts";
 
+const LOOK_UP_INTERVAL_MS = 1_000;
 const HOP_BY_HOP = ["connection", "keep-alive", "proxy-connection", "te", "transfer-encoding", "upgrade", "expect"];
 
 export const balancerServer: Program<BalancerConfig> = {
@@ -18,6 +19,7 @@ export const balancerServer: Program<BalancerConfig> = {
   ambient: "refuse",
   start(env, config) {
     const { host = "", port = config.port ?? 80 } = parseUpstream(config.to) ?? {};
+    let backends: readonly Backend[] = [];
     let turn = 0;
     const choose = (tried: readonly Backend[]): Backend | undefined => {
       const usable = backends.filter((backend) => backend.isUp && !tried.includes(backend));
@@ -32,8 +34,13 @@ export const balancerServer: Program<BalancerConfig> = {
         new Relay(env, config, { request, client, choose }).start(),
       );
     };
-    const ids = requireMachine(env).resolveAll(host).toSorted(byCodeUnit);
-    const backends = ids.map((id) => new Backend(env, config, { id, port }, listen));
+    const lookUp = env.timers.create("look-up", () => {
+      const ids = requireMachine(env).resolveAll(host).toSorted(byCodeUnit);
+      backends = ids.map((id) => new Backend(env, config, { id, port }, listen));
+      // A fault of DNS may hide the group.
+      if (ids.length === 0) lookUp.arm(LOOK_UP_INTERVAL_MS);
+    });
+    lookUp.arm(0);
     return {};
   },
 };

@@ -8,7 +8,7 @@ import { formatDuration } from "../../../trace/units.ts";
 import { isPath, type Content } from "../content.ts";
 import { createUuid, fillValue, sortedEntries, toCanonicalText, type Scope } from "../values.ts";
 import { requireMachine } from "../wire.ts";
-import { createCall, describeMissingPath, isSuccess, OperationJudge } from "./operations.ts";
+import { createCall, describeMissingPath, isSuccess, markAsRetry, OperationJudge } from "./operations.ts";
 import {
   describeExpected,
   describeRequest,
@@ -58,6 +58,7 @@ export class HttpClient {
   readonly #doubtKey: string;
   #dueAtMs: number;
   #rounds = 0;
+  #hasConnected = false;
   #names = new Map<string, Plain>();
 
   constructor(env: NodeEnv, config: HttpClientConfig) {
@@ -125,8 +126,8 @@ export class HttpClient {
     let operation = 0;
     let idleMs = 0;
     this.#requester.send(step, request, {
-      onStart: () => {
-        operation = observer.invoke(call);
+      onStart: (attempt) => {
+        operation = observer.invoke(attempt === 1 ? call : markAsRetry(call));
       },
       onResult: (result, attempts, isLast) => {
         const { outcome, value } = state.judge.judge(result);
@@ -134,12 +135,15 @@ export class HttpClient {
         const facts = { request: step.request, latencyMs: result.latencyMs, ...answer };
         observer.complete(operation, outcome, value === undefined ? facts : { ...facts, value });
         idleMs = Math.max(idleMs, result.idleMs);
+        this.#hasConnected ||= result.answer !== undefined || result.error !== "ECONNREFUSED";
         if (!isLast) return;
         if (result.answer !== undefined && isSuccess(step, result.answer.status)) {
           this.#succeed(index, state, result.answer);
           return;
         }
         const exposedMs = clock.monotonic() - startedAtMs + idleMs;
+        if (!this.#hasConnected && !requireMachine(this.#env).isDisturbed(exposedMs))
+          return this.#awaitServer(state, request.url);
         this.#judgeFailure(state, { request: describeRequest(request), result, attempts, exposedMs });
         this.#fail(state, `the last request got ${describeResult(result)}`);
       },
@@ -192,6 +196,13 @@ export class HttpClient {
       expected: describeExpected(step),
       observed: describeResult(result),
     });
+  }
+
+  /** A node is ready with its first port, which may be another one. Refusals before the first connection are therefore no failure. */
+  #awaitServer(state: StepState, { host }: URL): void {
+    state.doubt = `the step "${state.step.request}" never succeeded: ${host} refuses connections. Check the port, and that the server listens on 0.0.0.0`;
+    this.#reportDoubt();
+    this.#scheduleRound();
   }
 
   /** Ends the round. */

@@ -19,7 +19,7 @@ export function sendFinalRequest(env: NodeEnv, { fields: spec, target }: FinalRe
   const uuid = createUuid(env.random);
   const request = fillRequest(spec, parseHttpUrl(target), { random: env.random, lookUp: () => uuid });
   if (typeof request === "string") {
-    const message = `"${spec.request}" names no host; expected a URL, such as http://api:3000${request}`;
+    const message = `${JSON.stringify(request)} is no HTTP URL`;
     env.observer.point("finally.result", { holds: false, message });
     return;
   }

@@ -21,6 +21,10 @@ export function createCall({ as, request: name }: Step, { json }: FilledRequest,
   return { name: "write", key: toText(sent(as.write)), value: { value: normalize(sent(as.value)) } };
 }
 
+export function markAsRetry(call: OperationCall): OperationCall {
+  return isObject(call.value) ? { ...call, value: { ...call.value, isRetry: true } } : call;
+}
+
 /** True if the status lets the round continue. */
 export function isSuccess(step: Step, status: number): boolean {
   if (step.expect !== undefined) return isExpected(step, status);

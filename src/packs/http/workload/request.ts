@@ -12,7 +12,7 @@ export interface FilledRequest extends OutgoingRequest {
 }
 
 export interface AttemptListener {
-  onStart(): void;
+  onStart(attempt: number): void;
   /** @param attempt  From 1. */
   onResult(result: Result, attempt: number, isLast: boolean): void;
 }
@@ -80,7 +80,7 @@ export class Requester {
 
   send(spec: RequestSpec, request: OutgoingRequest, listener: AttemptListener, attempt = 1): void {
     const timeoutMs = parseMilliseconds(spec.timeout, TIMEOUT_MS);
-    listener.onStart();
+    listener.onStart(attempt);
     this.#agent.fetch(request, { timeoutMs, isFinal: (status) => isExpected(spec, status) }, (result) => {
       const isLast = attempt > (spec.retries ?? 0) || !isUnavailable(spec, result);
       if (!isLast) {

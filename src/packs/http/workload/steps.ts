@@ -1,5 +1,6 @@
 // Steps as scenarios write them, and their validation.
 import { z } from "zod";
+import type { NamedHost } from "../../../lab/scenario/check-stack.ts";
 import { durationSchema } from "../../../sim/faults/units.ts";
 import { nearest } from "../../../trace/nearest.ts";
 import type { Plain } from "../../../trace/plain.ts";
@@ -13,6 +14,7 @@ import {
   validateValue,
   valueSchema,
   type Names,
+  type Path,
   type Report,
 } from "../values.ts";
 import { parseHttpUrl } from "./user-agent.ts";
@@ -108,6 +110,14 @@ export function isPartPath(key: string): boolean {
 export function splitRequest(request: string): { readonly method: string; readonly url: string } {
   const [, method = "", url = ""] = /^\s*(\S*)\s*(.*?)\s*$/s.exec(request) ?? [];
   return { method, url };
+}
+
+/** The host of a request, if it is known before the run. */
+export function findHosts(request: unknown, path: Path): NamedHost[] {
+  const { url } = splitRequest(String(request));
+  if (url.startsWith("/")) return [{ path, host: undefined }];
+  const host = parseHttpUrl(url)?.hostname;
+  return host === undefined || host.includes("{") ? [] : [{ path, host }];
 }
 
 function validateSteps(steps: readonly Step[], reportAll: Report): void {
