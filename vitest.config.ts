@@ -64,6 +64,7 @@ const REAL = [
   // Workers that are killed, disks that are full.
   "test/e2e/cli-sweep.test.ts",
   "test/e2e/cli-hardship.test.ts",
+  "test/e2e/cli-memory.test.ts",
   "test/e2e/cli-watch.test.ts",
   "test/e2e/init-install.test.ts",
   "test/e2e/compose-schema.test.ts",

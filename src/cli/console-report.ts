@@ -10,6 +10,7 @@ import type { RunResult } from "../trace/result.ts";
 import type { Trace } from "../trace/trace.ts";
 import { formatSeconds } from "../trace/units.ts";
 import type { Verdict } from "../trace/verdict.ts";
+import { formatPrinted } from "./failure-lines.ts";
 import { pc } from "./output.ts";
 import { whyLines } from "./why-lines.ts";
 
@@ -115,7 +116,7 @@ function problems(report: ConsoleReport): string[] {
     if (typeof stack === "string" && stack !== "") lines.push(...stackLines(framesOf(result.error.code, stack)));
   }
   for (const reason of result.unproven ?? []) lines.push(`${pc.yellow("?")} ${reason}`);
-  for (const pattern of result.unmatched ?? []) lines.push(`${pc.yellow("!")} ${pattern}`);
+  for (const note of [...(result.notes ?? []), ...(result.unmatched ?? [])]) lines.push(`${pc.yellow("!")} ${note}`);
   for (const verdict of result.verdicts) {
     const { violation } = verdict;
     if (violation === undefined) continue;
@@ -127,6 +128,7 @@ function problems(report: ConsoleReport): string[] {
     // An error says itself what was expected and observed.
     if (error === undefined) lines.push(`  expected ${violation.expected}`, `  observed ${violation.observed}`);
     else lines.push(...stackLines(error.stack));
+    lines.push(...formatPrinted(violation).map((line) => `  ${line}`));
     if (trace !== undefined) lines.push(...whyLines(trace, violation));
     lines.push(...seeLines(report, violation));
   }

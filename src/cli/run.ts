@@ -123,7 +123,15 @@ async function runOne({ loaded, seed }: PlannedRun, { reporters, folder, ...args
             }),
           ]
         : [];
-    ({ result, trace } = await runScenario(loaded, { seed, keepTrace, keptMax, signal, onTime, listeners }));
+    ({ result, trace } = await runScenario(loaded, {
+      seed,
+      keepTrace,
+      keptMax,
+      signal,
+      onTime,
+      listeners,
+      guardsMemory: true,
+    }));
     if (args.verify && trace !== undefined && !signal.aborted) {
       const { asNonDeterministic, verifyRun } = await import("../lab/run/verify.ts");
       verification = await verifyRun(result, trace, TASK_PROCESS);

@@ -16,18 +16,36 @@ const TEXT_MAX = 72;
 /** Why a rule was broken, in a few lines: the faults, the last messages that were missing, and what decided. */
 export function whyLines(trace: Trace, violation: Violation): string[] {
   const slice = whySlice(trace, violation);
-  const records = withoutPast(trace, slice);
+  const records = withoutPast(trace, slice).filter(({ index }) => !isEndOfEventLoop(trace.record(index)));
   const told = (Object.keys(TOLD) as WhyRole[])
     .flatMap((role) => lastOf(records, role, violation.record))
     .sort((a, b) => a.index - b.index);
-  const lines = told.map(({ index, because }, i) => {
-    const text = textOf(trace, index);
-    return `  ${i === 0 ? "because" : "       "}  ${formatSeconds(trace.time(index))}  ${text}  ${pc.dim(because)}`;
-  });
+  const unlinked = new Set(slice.faults.filter(({ isOnTheWay }) => !isOnTheWay).map(({ id }) => id));
+  const isContext = ({ index }: WhyRecord): boolean => {
+    const record = trace.record(index);
+    return record.kind === "fault" && unlinked.has(record.fault);
+  };
+  const format = (label: string, list: readonly WhyRecord[]): string[] =>
+    list.map(
+      ({ index, because }, i) =>
+        `  ${(i === 0 ? label : "").padEnd(7)}  ${formatSeconds(trace.time(index))}  ${textOf(trace, index)}  ${pc.dim(because)}`,
+    );
+  const lines = [
+    ...format("context", told.filter(isContext)),
+    ...format(
+      "because",
+      told.filter((one) => !isContext(one)),
+    ),
+  ];
   const rest = slice.records.length - told.length;
   return rest === 0 || lines.length === 0
     ? lines
     : [...lines, pc.dim(`           ${String(rest)} more records belong to it`)];
+}
+
+/** This timer precedes every natural exit, so it explains none. */
+function isEndOfEventLoop(record: TraceRecord): boolean {
+  return record.kind === "timer" && record.name === "event loop is empty";
 }
 
 /** Where a fault was in force when the rule was broken, those that had ended are left to the report. */

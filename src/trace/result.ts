@@ -114,6 +114,8 @@ export interface RunResult {
   readonly unproven?: readonly string[];
   /** Patterns of `observe` that no line matched while others of their state did, a sentence each; absent where there is none. */
   readonly unmatched?: readonly string[];
+  /** Events that break no rule but can explain a failure, such as an unknown host name; absent if there are none. */
+  readonly notes?: readonly string[];
   readonly story: readonly StoryLine[];
   /** Figures of the run's own subject; empty where there are none. */
   readonly summary: readonly SummaryRow[];

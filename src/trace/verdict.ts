@@ -21,6 +21,17 @@ export interface Violation {
   /** Other records the reader needs (the other leader's election, the write it contradicts). */
   readonly related?: readonly RecordId[];
   readonly facts?: Fields;
+  /** The last output of its nodes, in the order of the run. The run adds it; absent if they printed nothing. */
+  readonly lines?: readonly PrintedLine[];
+}
+
+/** A line of a program's stdout or stderr. */
+export interface PrintedLine {
+  readonly node: string;
+  readonly time: Micros;
+  readonly text: string;
+  /** Set if the violation names this line, or a state that was read from it. */
+  readonly isCause?: true;
 }
 
 /**

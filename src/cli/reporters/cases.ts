@@ -4,6 +4,7 @@ import { replayLine } from "../../trace/replay-line.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import type { Verdict } from "../../trace/verdict.ts";
 import { verdictsOf } from "../../lab/scenario/check-schema.ts";
+import { formatPrinted, formatStory } from "../failure-lines.ts";
 import type { ReportedRun } from "./reporter.ts";
 
 /** One thing a run was judged by. Every run of a scenario has the same ones, so that CI can follow each from build to build. */
@@ -40,7 +41,12 @@ export interface Suite {
   readonly properties: Readonly<Record<string, string>>;
   readonly cases: readonly Case[];
   /** Identifies a single run. The cases of a sweep have these facts in their details. */
-  readonly run?: { readonly seed: string; readonly digest: string; readonly replay: string };
+  readonly run?: {
+    readonly seed: string;
+    readonly digest: string;
+    readonly replay: string;
+    readonly story: readonly string[];
+  };
 }
 
 export const PASSED = { state: "passed", kind: "", message: "", details: [] } as const;
@@ -53,7 +59,7 @@ export const CASE_NAMES = {
 } as const;
 
 export function createRunSuite({ result, reportPath }: ReportedRun): Suite {
-  const { seed, digest, scenarioName, source, outcome, tool, timing } = result;
+  const { seed, digest, scenarioName, source, outcome, tool, timing, notes = [] } = result;
   const replay = replayLine(result);
   const properties = { scenario: source?.path ?? scenarioName, seed, outcome, digest, version: tool.version, replay };
   return {
@@ -63,8 +69,8 @@ export function createRunSuite({ result, reportPath }: ReportedRun): Suite {
     startedAt: timing.startedAt,
     wallMs: timing.wallMs,
     properties: reportPath === undefined ? properties : { ...properties, report: reportPath },
-    cases: casesOf(result),
-    run: { seed, digest, replay },
+    cases: casesOf(result).map((one) => (didFail(one) ? { ...one, details: [...one.details, ...notes] } : one)),
+    run: { seed, digest, replay, story: result.exitCode === 0 ? [] : formatStory(result) },
   };
 }
 
@@ -114,7 +120,12 @@ function verdictCase(verdict: Verdict, { checks, result }: { checks: unknown; re
       const seen =
         violation === undefined
           ? []
-          : [`at ${formatSeconds(violation.time)}`, `expected ${violation.expected}`, `observed ${violation.observed}`];
+          : [
+              `at ${formatSeconds(violation.time)}`,
+              `expected ${violation.expected}`,
+              `observed ${violation.observed}`,
+              ...formatPrinted(violation),
+            ];
       const message = violation?.message ?? rule;
       const { stack = [], place } = (violation === undefined ? undefined : findError(result, violation)) ?? {};
       const details = [...stack, ...seen, `rule ${rule}`];

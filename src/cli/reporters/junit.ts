@@ -45,7 +45,7 @@ function formatSuite(suite: Suite, id: number): string {
   const elements = cases.map((one, i) =>
     formatCase({ ...one, details: [...one.details, ...facts] }, suite.scenario, i === 0 ? time : "0.000"),
   );
-  const output = run !== undefined && cases.some(didFail) ? `replay ${run.replay}` : "";
+  const output = run !== undefined && cases.some(didFail) ? [...run.story, `replay ${run.replay}`].join("\n") : "";
   return `  <testsuite${head}>\n    <properties>\n${properties.join("")}    </properties>\n${elements.join("")}    <system-out>${escapeXml(output)}</system-out>\n    <system-err></system-err>\n  </testsuite>\n`;
 }
 

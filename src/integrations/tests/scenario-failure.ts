@@ -1,4 +1,5 @@
 import { stripVTControlCharacters } from "node:util";
+import { formatPrinted, formatStory } from "../../cli/failure-lines.ts";
 import { whyLines } from "../../cli/why-lines.ts";
 import { findReason } from "../../lab/explore/failure.ts";
 import type { FinishedRun } from "../../lab/run/run-scenario.ts";
@@ -39,14 +40,11 @@ function messageOf(run: FinishedRun, { title, place, foot = [] }: FailureNotes):
     .join("\n\n");
 }
 
-/** Lines of the story that are told: the last ones before the failure was seen, and a few after it. */
-const BEFORE = 12;
-const AFTER = 3;
 const VIOLATIONS_MAX = 3;
 
 /** Formats a failed run: the broken rule, its causes, and the story up to it. No colours: it also goes to files. */
 export function failureText(run: FinishedRun): string {
-  const parts = [reasonLines(run), storyLines(run.result)];
+  const parts = [reasonLines(run), formatStory(run.result)];
   return parts
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.map(stripVTControlCharacters).join("\n"))
@@ -88,6 +86,7 @@ function reasonLines({ result, trace }: FinishedRun): string[] {
       `  expected ${violation.expected}`,
       `  observed ${violation.observed}`,
       ...(findError(result, violation)?.stack ?? []).map((frame) => `    ${frame}`),
+      ...formatPrinted(violation).map((line) => `  ${line}`),
       // The rules broken after the first one mostly follow from it.
       ...(trace === undefined || i > 0 ? [] : whyLines(trace, violation)),
     ]);
@@ -95,18 +94,7 @@ function reasonLines({ result, trace }: FinishedRun): string[] {
   for (const { text, held, reason } of result.expects)
     if (!held) lines.push(`  expected ${text}: ${reason ?? "it did not happen"}`);
   if (lines.length === 0 && result.exitCode !== 0) lines.push(`  ${findReason(result).message}`);
+  for (const note of result.notes ?? []) lines.push(`  ! ${note}`);
   if (result.outcome === "inert-fault") lines.push("  For a fault that may touch nothing, set `optional: true`.");
   return lines;
-}
-
-function storyLines(result: RunResult): string[] {
-  const { time } = findReason(result);
-  const until = result.story.filter((line) => line.time <= time);
-  const after = result.story.slice(until.length, until.length + AFTER);
-  const told = [...until.slice(-BEFORE), ...after].map(({ time: at, since, text }) => {
-    const later = since < 0 ? "" : `+${formatSeconds(since)}`;
-    return `${formatSeconds(at).padStart(11)} ${later.padStart(11)}  ${text}`;
-  });
-  const hidden = until.length - Math.min(until.length, BEFORE);
-  return hidden === 0 ? told : [`  … ${String(hidden)} earlier lines are in the report`, ...told];
 }

@@ -61,7 +61,7 @@ function validate(input: unknown): void {
   const list = z.array(z.unknown()).optional();
   const schema = z.strictObject({
     ...{ name: z.string().min(1), programs: named, workloads: named, checkers: named, probes: named },
-    ...{ finals: list, faults: list, caveats: list, page: any, story: any, draws: any, device: any },
+    ...{ finals: list, faults: list, caveats: list, page: any, notes: any, story: any, draws: any, device: any },
     decoders: z.array(z.looseObject({ protocol: z.string().min(1) })).optional(),
   });
   const { error } = schema.safeParse(input);

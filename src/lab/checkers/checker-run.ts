@@ -10,6 +10,7 @@ import {
   type CheckerFold,
   type Excuse,
 } from "./checker.ts";
+import { describeOpenObligation, type Deadline } from "./views/deadlines.ts";
 import type { Views } from "./views/views.ts";
 
 export interface CheckerRunOptions {
@@ -22,6 +23,12 @@ export interface CheckerRunOptions {
   readonly onDone: () => void;
 }
 
+interface Obligation {
+  readonly deadline: Deadline;
+  readonly awaited: string;
+  readonly isMet: (() => boolean) | undefined;
+}
+
 /** One checker in one run, from its first record to its verdict. */
 export class CheckerRun implements TraceListener {
   readonly checker: Checker;
@@ -32,6 +39,7 @@ export class CheckerRun implements TraceListener {
   readonly #options: CheckerRunOptions;
   readonly #orders: EffectOrder[] = [];
   readonly #exemptions: Excuse[] = [];
+  readonly #obligations: Obligation[] = [];
   #judged = 0;
   /** Verdict and reason of a checker that ended before the run. */
   #ending: Pick<Verdict, "verdict" | "reason" | "violation"> | undefined;
@@ -53,6 +61,9 @@ export class CheckerRun implements TraceListener {
 
   finish(endTime: Micros): Verdict {
     if (!this.isDone) this.target.end?.(endTime);
+    const open = this.#obligations.find(({ deadline, isMet }) => deadline.due < Infinity && isMet?.() !== true);
+    if (open !== undefined)
+      this.#end({ verdict: "inconclusive", reason: describeOpenObligation(open.awaited, endTime, open.deadline.due) });
     const { name, invariant, rule, title } = this.checker;
     const ending = this.#ending ?? (this.#judged === 0 ? this.#vacuous(this.#silence()) : { verdict: "holds" });
     const hasOrders = this.#orders.length > 0 && (ending.verdict === "holds" || ending.verdict === "violated");
@@ -79,6 +90,10 @@ export class CheckerRun implements TraceListener {
       },
       violated: (violation) => this.#violated(violation),
       excuse: (excuse) => void this.#exemptions.push(excuse),
+      awaits: (deadline, awaited, isMet) => {
+        if (this.#options.isListed) this.#obligations.push({ deadline, awaited, isMet });
+        return deadline;
+      },
       inconclusive,
       premiseBroken: inconclusive,
       notApplicable: (reason) => this.#end(this.#vacuous(reason)),

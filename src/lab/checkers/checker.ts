@@ -2,6 +2,7 @@ import type { Micros, TraceRecord } from "../../trace/record.ts";
 import type { TraceTarget } from "../../trace/route.ts";
 import type { EffectOrder, Violation } from "../../trace/verdict.ts";
 import type { RunFacts } from "./facts.ts";
+import type { Deadline } from "./views/deadlines.ts";
 import type { Views } from "./views/views.ts";
 
 /**
@@ -50,6 +51,14 @@ export interface CheckerContext {
   notApplicable(reason: string): void;
   /** The rule cannot judge what follows. Its verdict covers the run up to this time, and says so. */
   stopAt(time: Micros, reason: string): void;
+  /**
+   * Declares a deadline as an obligation. If it is still armed at the end of the run, a rule that the scenario names is
+   * not decided.
+   *
+   * @param awaited  Such as `a leader`.
+   * @param isMet  For a deadline that stays armed after the obligation is met.
+   */
+  awaits(deadline: Deadline, awaited: string, isMet?: () => boolean): Deadline;
 }
 
 /** One run of a checker. */

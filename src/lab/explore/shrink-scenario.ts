@@ -1,3 +1,6 @@
+import { findError } from "../../trace/findings.ts";
+import type { RunResult } from "../../trace/result.ts";
+import type { Trace } from "../../trace/trace.ts";
 import { knownNames } from "../catalog/known-names.ts";
 import { runScenario, toolVersion, type FinishedRun } from "../run/run-scenario.ts";
 import type { LoadedScenario, ScenarioInput } from "../scenario/model.ts";
@@ -60,7 +63,7 @@ export async function shrinkRun(
   const { input, runs, isMinimal } = await shrink({
     // With the faults that its plan drew, if it has one.
     input: result.scenario as unknown as ScenarioInput,
-    target: { fingerprint, time },
+    target: { fingerprint: identifyFailure(result, trace), time },
     attempt: (candidate) => attempt(candidate, seed, signal),
     ...(runsMax === undefined ? {} : { runsMax }),
     ...(onStep === undefined ? {} : { onStep }),
@@ -69,6 +72,18 @@ export async function shrinkRun(
   const found = { seed, fingerprint, version: toolVersion() };
   const scenario = asFound(input, name ?? shrunkName(scenarioName, seed, what[0] ?? ""), found);
   return { scenario, fingerprint, runs, isMinimal };
+}
+
+/**
+ * A fingerprint with the program's own words: the uncaught error or the printed line that broke the first rule. All
+ * uncaught errors have the same fingerprint. Words with digits are left out, because they change with times and counts.
+ */
+function identifyFailure(result: RunResult, trace: Trace): string {
+  const violations = result.verdicts.flatMap(({ violation }) => violation ?? []);
+  const [first] = violations.toSorted((a, b) => a.time - b.time || a.record - b.record);
+  const error = first === undefined ? undefined : findError(result, first);
+  const words = error?.message.split("\n")[0] ?? first?.lines?.findLast(({ isCause }) => isCause)?.text ?? "";
+  return [fingerprintOf(result, trace), error?.place ?? "", words.replace(/[\w.:-]*\d[\w.:-]*/g, "#")].join("\n");
 }
 
 /** Runs a candidate as it is written, and says how it fails. */
@@ -82,5 +97,5 @@ async function attempt(
   const options = { seed, keepTrace: true, ...(signal === undefined ? {} : { signal }) };
   const { result, trace } = await runScenario(loaded, options);
   if (result.exitCode === 0 || trace === undefined || signal?.aborted === true) return "passes";
-  return { fingerprint: fingerprintOf(result, trace), time: findReason(result).time };
+  return { fingerprint: identifyFailure(result, trace), time: findReason(result).time };
 }

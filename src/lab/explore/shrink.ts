@@ -1,6 +1,7 @@
 import { isAtCall } from "../../sim/faults/trigger.ts";
 import type { Plain } from "../../trace/plain.ts";
 import { formatDuration, parseDuration } from "../../trace/units.ts";
+import { isLateStart } from "../../trace/why/world-log.ts";
 import { isStateRule } from "../scenario/check-schema.ts";
 import type { FaultInput, ScenarioInput } from "../scenario/model.ts";
 import { ddmin } from "./ddmin.ts";
@@ -8,6 +9,7 @@ import { shorterDurations, weakerFaults } from "./weaken.ts";
 
 /** Result of a candidate's run. */
 export interface Attempt {
+  /** Equal for runs that fail in the same way. */
   readonly fingerprint: string;
   /** When the failure was seen, µs; the end of the run where it is only seen then. */
   readonly time: number;
@@ -87,32 +89,40 @@ class Shrinker {
   }
 
   /** Runs a candidate and keeps it if it fails in the same way. */
-  async #try(candidate: ScenarioInput, what: string): Promise<boolean> {
-    const { target, runsMax = RUNS_MAX, signal } = this.#options;
-    const text = JSON.stringify(candidate);
-    if (this.#refused.has(text)) return false;
-    if (this.runs >= runsMax || signal?.aborted === true) throw new NoMoreRuns();
-    const outcome = await this.#options.attempt(candidate);
-    if (outcome !== "invalid") this.runs++;
-    if (outcome === "invalid" || outcome === "passes" || outcome.fingerprint !== target.fingerprint) {
-      this.#refused.add(text);
-      return false;
-    }
+  async #try(candidate: ScenarioInput, what: string, isCheckedWithoutFaults = false): Promise<boolean> {
+    const outcome = await this.#run(candidate);
+    if (outcome === undefined) return false;
+    // A failure that needed faults, and now occurs without them, is another one: a part that the programs need is missing.
+    const calm = withoutFaults(candidate);
+    const hasFaults = calm.faults?.length !== candidate.faults?.length;
+    if (isCheckedWithoutFaults && hasFaults && (await this.#run(calm)) !== undefined) return false;
     this.best = candidate;
     this.#time = outcome.time;
     this.#options.onStep?.({ runs: this.runs, faults: candidate.faults?.length ?? 0, what });
     return true;
   }
 
+  /** @returns `undefined` unless the candidate fails in the same way. */
+  async #run(candidate: ScenarioInput): Promise<Attempt | undefined> {
+    const { target, runsMax = RUNS_MAX, signal } = this.#options;
+    const text = JSON.stringify(candidate);
+    if (this.#refused.has(text)) return undefined;
+    if (this.runs >= runsMax || signal?.aborted === true) throw new NoMoreRuns();
+    const outcome = await this.#options.attempt(candidate);
+    if (outcome !== "invalid") this.runs++;
+    if (typeof outcome === "object" && outcome.fingerprint === target.fingerprint) return outcome;
+    this.#refused.add(text);
+    return undefined;
+  }
+
   async #dropFaults(): Promise<void> {
-    const faults = this.best.faults ?? [];
-    if (faults.length === 0) return;
-    if (await this.#try(withFaults(this.best, []), "no fault")) return;
-    await ddmin(faults, (kept) =>
-      kept.length === 0
-        ? Promise.resolve(false)
-        : this.#try(withFaults(this.best, kept), `faults ${kept.map(({ id }) => id ?? "?").join(", ")}`),
-    );
+    const faults = (this.best.faults ?? []).filter((fault) => !isStartOrder(fault));
+    if (faults.length === 0 || (await this.#try(withoutFaults(this.best), "no fault"))) return;
+    await ddmin(faults, (kept) => {
+      if (kept.length === 0) return Promise.resolve(false);
+      const all = (this.best.faults ?? []).filter((fault) => isStartOrder(fault) || kept.includes(fault));
+      return this.#try(withFaults(this.best, all), `faults ${all.map(({ id }) => id ?? "?").join(", ")}`);
+    });
   }
 
   /** Ends the run soon after the failure. */
@@ -149,7 +159,7 @@ class Shrinker {
 
   async #weakenFaults(): Promise<void> {
     for (let i = 0; i < (this.best.faults?.length ?? 0); i++) {
-      let isWeaker = true;
+      let isWeaker = !isStartOrder(this.best.faults?.[i] as FaultInput);
       while (isWeaker) {
         isWeaker = false;
         const faults = this.best.faults ?? [];
@@ -175,13 +185,13 @@ class Shrinker {
       const workload = this.best.workload ?? [];
       const one = workload[i];
       if (one === undefined) continue;
-      if (await this.#try({ ...this.best, workload: workload.filter((_, other) => other !== i) }, "fewer clients"))
-        continue;
+      const others = workload.filter((_, other) => other !== i);
+      if (others.length > 0 && (await this.#try({ ...this.best, workload: others }, "fewer clients", true))) continue;
       for (const clients of smallerCounts(one.clients ?? one.count ?? 1)) {
         const changed = workload.map((other, place) =>
           place === i ? { ...other, [one.count === undefined ? "clients" : "count"]: clients } : other,
         );
-        if (await this.#try({ ...this.best, workload: changed }, "fewer clients")) break;
+        if (await this.#try({ ...this.best, workload: changed }, "fewer clients", true)) break;
       }
     }
   }
@@ -193,15 +203,24 @@ class Shrinker {
       if (group === undefined) continue;
       if (
         nodes.length > 1 &&
-        (await this.#try({ ...this.best, nodes: nodes.filter((_, o) => o !== i) }, "fewer nodes"))
+        (await this.#try({ ...this.best, nodes: nodes.filter((_, o) => o !== i) }, "fewer nodes", true))
       )
         continue;
       for (const count of smallerCounts(group.count ?? 1)) {
         const changed = nodes.map((other, place) => (place === i ? { ...other, count } : other));
-        if (await this.#try({ ...this.best, nodes: changed }, "fewer nodes")) break;
+        if (await this.#try({ ...this.best, nodes: changed }, "fewer nodes", true)) break;
       }
     }
   }
+}
+
+/** True for a fault that only makes nodes start later. Without it they would do something else. */
+function isStartOrder({ kind, at, until, for: length }: FaultInput): boolean {
+  return (until ?? length) !== undefined && isLateStart(kind, typeof at === "string" ? parseDuration(at) : undefined);
+}
+
+function withoutFaults(input: ScenarioInput): ScenarioInput {
+  return withFaults(input, (input.faults ?? []).filter(isStartOrder));
 }
 
 /** 1, 2, … below a count, at most six of them. */

@@ -1,7 +1,7 @@
 import type { Arbitrary } from "fast-check";
 import type { Cluster } from "../../sim/cluster.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import type { FaultRecord, Micros, TraceRecord } from "../../trace/record.ts";
+import type { FaultRecord, Micros, PointRecord, TraceRecord } from "../../trace/record.ts";
 import type { RunResult, StoryLine, SummaryRow } from "../../trace/result.ts";
 import type { Checker, CheckerContext } from "../checkers/checker.ts";
 import type { ProgramDefinition, AnyProgram } from "./program.ts";
@@ -29,6 +29,8 @@ export interface Pack {
   /** Protocols that its programs use on TCP connections. */
   readonly decoders?: readonly Decoder[];
   readonly page?: PackPage;
+  /** Points that the user should see although they break no rule, by name. */
+  readonly notes?: Readonly<Record<string, NoteWriter>>;
   /** Events that the coverage table of a sweep counts. */
   readonly probes?: readonly Probe[];
   /** Loads the words for the records of its programs when a run begins. */
@@ -47,6 +49,9 @@ export interface FinalKind {
   /** Starts on a client with `fields`, and the `target` of the first workload that has a URL. It reports once by the point `finally.result` with `holds` and `message`. */
   readonly program: AnyProgram;
 }
+
+/** Returns the sentence for a point, or `undefined` to skip it. Equal sentences appear once. */
+export type NoteWriter = (record: PointRecord) => string | undefined;
 
 /** A limit of what the pack's programs promise, for rules that belong to the engine or to another pack. */
 export interface Caveat {

@@ -12,6 +12,8 @@ import { CheckerSet } from "../checkers/checker-set.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { checkerRequest, declaredStateKeys } from "./checks.ts";
 import { Expectations } from "./expectations.ts";
+import { Notes } from "./notes.ts";
+import { PrintedLines } from "./printed-lines.ts";
 import { ObserveWatch } from "./observed.ts";
 import { OutcomeCounter } from "./outcome.ts";
 import { runsProjectCode, knownDecoders } from "../catalog/catalog.ts";
@@ -46,6 +48,8 @@ export interface AssembledRun {
   readonly story: Story;
   readonly outcomes: OutcomeCounter;
   readonly observed: ObserveWatch;
+  readonly printed: PrintedLines;
+  readonly notes: Notes;
   readonly nodes: RunResult["nodes"];
   readonly files: RunFiles;
 }
@@ -63,8 +67,10 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
   const story = await createStory(scenario, nodes, list.finalIds);
   const outcomes = new OutcomeCounter();
   const observed = new ObserveWatch(scenario);
+  const printed = new PrintedLines(observed.triggers);
+  const notes = new Notes([...resolveNodes(scenario).hostNames.keys(), ...resolveNodes(scenario).memberIds]);
   const effects = devices.map((device) => device.effect());
-  const judges = [...checkers.listeners, ...expects.listeners, ...story.listeners, outcomes, observed];
+  const judges = [...checkers.listeners, ...expects.listeners, ...story.listeners, outcomes, observed, printed, notes];
   // A user's program may change an object after recording it, and a user's rule may read live objects.
   const isBatched = !runsProjectCode(scenario);
   const trace = new TraceWriter({
@@ -105,7 +111,7 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
   const schedule = (): FaultRun => scheduleFaults({ cluster, faults: scenario.faults, calls });
   const stack = new Stack({ scenario, plan: machines, cluster, scheduleFaults: schedule });
   const { faults } = stack;
-  return { kernel, trace, cluster, stack, faults, checkers, expects, story, outcomes, observed, nodes, files };
+  return { kernel, trace, cluster, stack, faults, checkers, expects, story, outcomes, observed, printed, notes, nodes, files };
 }
 
 /** Node's API for programs that call it. The package's own programs use only their ports, so a run of them loads none of it. */

@@ -12,6 +12,7 @@ import { createNodeNames } from "../scenario/check-calls.ts";
 import { knownCheckers, knownDecoders, findDefinition, listedRules, projectCheckers } from "../catalog/catalog.ts";
 import { onceRulesOf, stateRulesOf } from "../scenario/check-schema.ts";
 import type { Scenario } from "../scenario/model.ts";
+import { createStateReader } from "./observed.ts";
 import { FaultTargets } from "./expect-targets.ts";
 import { knownNames } from "../catalog/known-names.ts";
 import { carriedCode } from "../scenario/registry.ts";
@@ -70,7 +71,8 @@ export function declaredStateKeys(scenario: Scenario): string[] {
 function stateCheckers(scenario: Scenario): Checker[] {
   const entries = scenario.checks === "all" ? [] : scenario.checks;
   const members = new FaultTargets(resolveNodes(scenario));
-  return entries.flatMap(stateRulesOf).map(({ who, ...rule }) => {
+  return entries.flatMap(stateRulesOf).map(({ who, fresh, ...written }) => {
+    const rule = fresh === undefined ? written : { ...written, fresh: createStateReader(scenario) };
     if (who === undefined) return stateChecker(rule);
     const nodes = [...new Set(who.targets.flatMap((target) => members.resolve(target)))];
     return stateChecker({ ...rule, who: { how: who.word === "all-of" ? "all" : "some", nodes } });

@@ -1,6 +1,8 @@
-import { observedState, type LinePattern, type Observe } from "../../sim/node/loader/observe.ts";
+import { createStateParser, observedState, type LinePattern, type Observe } from "../../sim/node/loader/observe.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { StateRecord, TraceRecord } from "../../trace/record.ts";
+import type { LineStates } from "../checkers/states/state-rule.ts";
+import { stateRulesOf } from "../scenario/check-schema.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { codeOf } from "../scenario/registry.ts";
 import { resolveNodes } from "../scenario/nodes.ts";
@@ -48,8 +50,10 @@ export class ObserveWatch implements TraceListener {
   readonly triggers: readonly string[];
   readonly #patterns: readonly ObservedPattern[];
   readonly #unmatched: Set<ObservedPattern>;
+  readonly #scenario: Scenario;
 
   constructor(scenario: Scenario) {
+    this.#scenario = scenario;
     this.#patterns = observedPatterns(scenario);
     this.#unmatched = new Set(this.#patterns);
     this.triggers = [...new Set(this.#patterns.map(({ trigger }) => trigger))];
@@ -70,11 +74,11 @@ export class ObserveWatch implements TraceListener {
       });
   }
 
-  /** Patterns that no line matched while others of their state did: a sentence each. */
+  /** Patterns that no line matched while others of their state did, except those for bad lines: a sentence each. */
   get unmatched(): string[] {
     return this.#families()
       .filter((family) => family.some((one) => !this.#unmatched.has(one)))
-      .flatMap((family) => family.filter((one) => this.#unmatched.has(one)))
+      .flatMap((family) => family.filter((one) => this.#unmatched.has(one) && !isUnwanted(one, this.#scenario)))
       .map((one) => `${missed([one])}.`);
   }
 
@@ -89,6 +93,28 @@ export class ObserveWatch implements TraceListener {
     }
     return [...families.values()];
   }
+}
+
+/** True for the pattern of a line that a healthy run never prints: a rule or an expectation excludes its value. */
+function isUnwanted({ name }: ObservedPattern, { checks, expect }: Scenario): boolean {
+  const { key, value } = observedState(name);
+  if (value === undefined) return false;
+  const [family = key] = key.split(">");
+  const rules = checks === "all" ? [] : checks.flatMap(stateRulesOf);
+  const isExcluded = rules.some(({ kind, wanted }) => {
+    const values = wanted[key] ?? wanted[family];
+    return values !== undefined && kind !== "at-most-one" && values.includes(value) === (kind === "never");
+  });
+  return isExcluded || expect.some(({ never, state }) => never && [state?.[key]].flat().includes(value));
+}
+
+/** Returns a function that lists the states which `observe` reads from a line of a node. */
+export function createStateReader(scenario: Scenario): LineStates {
+  const readers = observedPatterns(scenario).map(({ name, pattern, nodes }) => ({
+    nodes,
+    read: createStateParser({ [name]: pattern }),
+  }));
+  return (node, text) => readers.flatMap(({ nodes, read }) => (nodes.includes(node) ? read(text) : []));
 }
 
 /** `No line of n1 … n3 matched "lock=held: ^holds the lock"` */

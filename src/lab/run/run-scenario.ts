@@ -11,6 +11,8 @@ import { ScenarioError } from "../scenario/problems.ts";
 import { checkScenario } from "../scenario/validate.ts";
 import { assemble, type AssembledRun, type AssembleOptions } from "./assemble.ts";
 import { knownNames } from "../catalog/known-names.ts";
+import { runsProjectCode } from "../catalog/catalog.ts";
+import type { MemoryGuard } from "./memory-guard.ts";
 import { decideOutcome, unprovenOf } from "./outcome.ts";
 import { errorOutcomes } from "./program-errors.ts";
 import { generatePlan } from "../plan/generate-plan.ts";
@@ -21,6 +23,8 @@ export interface RunOptions extends Omit<AssembleOptions, "listeners"> {
   readonly listeners?: readonly TraceListener[] | (() => readonly TraceListener[]);
   /** Ends the run early, with a partial result. Its reason is the exit code, 130 or 143. */
   readonly signal?: AbortSignal;
+  /** Ends the run as not decided shortly before the heap is full. */
+  readonly guardsMemory?: boolean;
   /** Hears at the end of everything that programs threw, or rejected without a handler. */
   readonly onErrors?: (errors: readonly ProgramError[]) => void;
   /** The earlier name of `timeoutFactor`. */
@@ -96,15 +100,19 @@ async function runOnce(
   options: Omit<RunOptions, "listeners"> & AssembleOptions,
 ): Promise<{ readonly finished: FinishedRun; readonly errors: readonly ProgramError[] }> {
   const startedAt = new Date();
-  const assembled = await assemble(loaded.scenario, options);
+  const guard = await createMemoryGuard(loaded, options);
+  const listeners = [...(options.listeners ?? []), ...(guard === undefined ? [] : [guard])];
+  const assembled = await assemble(loaded.scenario, { ...options, listeners });
   const { kernel } = assembled;
   const stop = (): void => {
     kernel.stop();
   };
+  if (guard !== undefined) guard.onFull = stop;
   options.signal?.addEventListener("abort", stop);
   let error: RunResult["error"];
   try {
     if (options.signal?.aborted !== true) await kernel.run(loaded.scenario.duration);
+    error = guard?.error;
   } catch (thrown) {
     error = describeError(thrown);
     if (isSpinning(error)) {
@@ -130,6 +138,15 @@ async function runOnce(
   });
   const { trace } = assembled.trace;
   return { finished: { result, ...(trace === undefined ? {} : { trace }) }, errors: assembled.cluster.errors };
+}
+
+/** Only the code of a project can leak. */
+async function createMemoryGuard(
+  { scenario }: LoadedScenario,
+  { seed, guardsMemory }: Pick<RunOptions, "seed" | "guardsMemory">,
+): Promise<MemoryGuard | undefined> {
+  if (guardsMemory !== true || !runsProjectCode(scenario)) return undefined;
+  return new (await import("./memory-guard.ts")).MemoryGuard(scenario.name, seed);
 }
 
 /** True if code of a node never ended, in real or in virtual time. */
@@ -158,7 +175,7 @@ interface Ending {
 
 function finish(run: AssembledRun, loaded: LoadedScenario, ending: Ending): RunResult {
   const endTime = run.kernel.now;
-  const verdicts = run.checkers.finish(endTime);
+  const verdicts = run.checkers.finish(endTime).map((verdict) => run.printed.quote(verdict));
   const expects = run.expects.finish(endTime);
   const faults = run.faults.outcomes();
   const errors = errorOutcomes(run.cluster.errors);
@@ -198,6 +215,7 @@ function finish(run: AssembledRun, loaded: LoadedScenario, ending: Ending): RunR
     ...(errors.length === 0 ? {} : { errors }),
     ...(unproven.length === 0 ? {} : { unproven }),
     ...(unmatched.length === 0 ? {} : { unmatched }),
+    ...(run.notes.all.length === 0 ? {} : { notes: run.notes.all }),
     ...run.story.finish(endTime),
     digest: run.trace.digest(),
     endTime,

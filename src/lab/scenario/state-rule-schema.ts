@@ -13,6 +13,7 @@ export interface StateRuleInput {
   readonly "all-of"?: string | readonly string[];
   readonly within?: string;
   readonly after?: string;
+  readonly fresh?: StateValues;
   readonly lasting?: string;
   readonly survives?: "kill" | "crash";
   readonly state?: Readonly<Record<string, StateValues>>;
@@ -33,6 +34,7 @@ export interface WrittenStateRule {
   readonly who?: { readonly word: "of" | "node" | "some-of" | "all-of"; readonly targets: readonly string[] };
   readonly within?: Micros;
   readonly after?: WrittenBeginning;
+  readonly fresh?: true;
   readonly lasting?: Micros;
   readonly survives?: "kill" | "crash";
 }
@@ -59,6 +61,9 @@ const WORDS = {
   "all-of": whoSchema.describe("All of these nodes, at one moment."),
   within: durationSchema({ min: 1 }).describe("Time limit."),
   after: beginning.describe(`Event that starts the time, whenever it happens: ${BEGINNING}.`),
+  fresh: stateValuesSchema.describe(
+    "With `true` and `after`, a state from before that event does not count: it must be printed or recorded again.",
+  ),
   lasting: durationSchema({ min: 1 }).describe("Minimum duration of a violation."),
   survives: z
     .enum(["kill", "crash"])
@@ -83,7 +88,7 @@ export const STATE_RULES = {
   eventually: {
     about:
       "Whenever no node is in this state, one is before the time is over; with `after`, each time that this happens.",
-    words: ["within", "after", "node", "some-of", "all-of", "survives", "state"],
+    words: ["within", "after", "fresh", "node", "some-of", "all-of", "survives", "state"],
   },
   never: {
     about: "No node, or none of those that are named, is ever in this state.",
@@ -113,7 +118,9 @@ const INSTEAD: Readonly<Partial<Record<Word, string>>> = {
 export function stateRuleSchema(kind: StateRuleKind): z.ZodType<WrittenStateRule, StateRuleInput> {
   const taken: readonly string[] = STATE_RULES[kind].words;
   const fields = Object.entries(WORDS).map(([word, schema]: [string, z.ZodType]) => {
-    if (!taken.includes(word)) return [word, z.never({ error: INSTEAD[word as Word] ?? "nothing here" }).optional()];
+    // Programs may have a state of this name.
+    if (!taken.includes(word) && word !== "fresh")
+      return [word, z.never({ error: INSTEAD[word as Word] ?? "nothing here" }).optional()];
     return [word, word === "within" ? schema : schema.optional()];
   });
   const schema = z
@@ -128,8 +135,14 @@ export function stateRuleSchema(kind: StateRuleKind): z.ZodType<WrittenStateRule
 type Written = { readonly [Key in Word]?: z.output<(typeof WORDS)[Key]> };
 
 function readRule(kind: StateRuleKind, written: Written, context: z.RefinementCtx): WrittenStateRule {
-  const { of, node, "some-of": some, "all-of": all, within, after, lasting, survives, state = {}, ...others } = written;
-  const values = { ...(others as typeof state), ...state };
+  const { of, node, "some-of": some, "all-of": all, within, after, lasting, survives, state = {}, ...rest } = written;
+  const { fresh, ...others } = rest;
+  const isWord =
+    kind === "eventually" &&
+    (fresh === "true" || fresh === "false") &&
+    Object.keys({ ...others, ...state }).length > 0 &&
+    after !== undefined;
+  const values = { ...((isWord ? others : rest) as typeof state), ...state };
   const wanted = Object.fromEntries(Object.entries(values).map(([key, value]) => [key, [value].flat()]));
   const given = WHO.filter((word) => written[word] !== undefined);
   const [word] = given;
@@ -143,13 +156,23 @@ function readRule(kind: StateRuleKind, written: Written, context: z.RefinementCt
     ...who,
     ...(within === undefined ? {} : { within }),
     ...(after === undefined ? {} : { after }),
+    ...(isWord && fresh === "true" ? { fresh: true as const } : {}),
     ...(lasting === undefined ? {} : { lasting }),
     ...(survives === undefined ? {} : { survives }),
   };
   return { ...rule, name: nameOf(rule) };
 }
 
-function nameOf({ kind, wanted, who, within, after, lasting, survives }: Omit<WrittenStateRule, "name">): string {
+function nameOf({
+  kind,
+  wanted,
+  who,
+  within,
+  after,
+  fresh,
+  lasting,
+  survives,
+}: Omit<WrittenStateRule, "name">): string {
   const begins = after === undefined || !("key" in after) ? after : `${after.key}=${after.value}`;
   return [
     kind,
@@ -157,6 +180,7 @@ function nameOf({ kind, wanted, who, within, after, lasting, survives }: Omit<Wr
     who === undefined ? "" : `${who.word}=${who.targets.join("|")}`,
     within === undefined ? "" : `within=${formatDuration(within)}`,
     begins === undefined ? "" : `after=${typeof begins === "string" ? begins : `${begins.fault}.${begins.phase}`}`,
+    fresh === undefined ? "" : "fresh=true",
     lasting === undefined ? "" : `lasting=${formatDuration(lasting)}`,
     survives === undefined ? "" : `survives=${survives}`,
   ]

@@ -8,12 +8,23 @@ import { redisSlow } from "./faults/redis-slow.ts";
 import { redisFailover } from "./faults/redis-failover.ts";
 import { redis as server } from "./program.ts";
 
+/** Commands that clients try when they connect, and whose error they ignore. */
+const OPTIONAL = ["CLIENT SETINFO", "CLIENT MAINT_NOTIFICATIONS"];
+
 /** A Redis server, its protocol and its failures. */
 export const redis: Pack = {
   name: "redis",
   programs: [server],
   faults: [redisDown, redisSlow, redisFailover],
   decoders: [respDecoder],
+  notes: {
+    "redis.unknown": ({ node, fields }) => {
+      const command = String(fields["command"]).toUpperCase();
+      return OPTIONAL.includes(command)
+        ? undefined
+        : `${node} received the command ${command.slice(0, 64)}, which the simulated Redis does not have.`;
+    },
+  },
   draws: { incidents: lockIncidents },
 };
 

@@ -150,6 +150,7 @@ class Slicer {
     let included = -1;
     for (const { index, explains, hops } of steps) {
       const isFault = kindAt(trace, index) === FAULT;
+      if (isFault && this.#isPastLateStart(ownName(trace, index))) continue;
       if (isFault) this.#behind.add(ownName(trace, index));
       if (hops > limit) {
         if (isFault) this.#found.add(index, { role: "fault", because: FAR_BACK, explains: included, rank: RANK.fault });
@@ -161,11 +162,17 @@ class Slicer {
       else if (explains >= 0)
         this.#found.add(index, { role: "cause", because, explains, rank: this.#rankOf(index, rank + hops) });
       const fault = isWorldState(trace, index) ? this.#log.faultBehind(index) : "";
-      if (fault !== "") this.#behind.add(fault);
+      if (fault !== "" && !this.#isPastLateStart(fault)) this.#behind.add(fault);
       if (kindAt(trace, index) !== TIMER) continue;
       limit = Math.min(limit, hops + HOPS_BEFORE_TIMER);
       this.#onTimer(index, hops);
     }
+  }
+
+  /** Every record of a process follows from its start, so that chain is no evidence against the fault that delayed it. */
+  #isPastLateStart(fault: string): boolean {
+    const interval = this.#log.faults.get(fault);
+    return interval?.isLateStart === true && interval.stop >= 0;
   }
 
   /** Ranks a timer on the violation's own causal chain above its distance. */
@@ -247,7 +254,8 @@ class Slicer {
           explains: this.#violation.record,
           rank,
         });
-        if (fault !== "") this.#behind.add(fault);
+        // An earlier outage of a node is context. Only one that lasts explains its state.
+        if (named.has(node) && this.#log.faults.get(fault)?.stop === -1) this.#behind.add(fault);
       }
     }
   }
@@ -267,6 +275,7 @@ class Slicer {
     const included: WhyFault[] = [];
     for (const interval of this.#log.faults.values()) {
       const isOnTheWay = this.#behind.has(interval.id);
+      if (!isOnTheWay && this.#isPastLateStart(interval.id)) continue;
       if (!isOnTheWay && !(interval.touch >= 0 && reaches(interval, nodes))) continue;
       const isPast = interval.stop >= 0 && this.#violation.record >= 0 && interval.stop < this.#violation.record;
       included.push({ id: interval.id, kind: interval.kind, isOnTheWay, isPast });

@@ -68,7 +68,7 @@ export function eventText(trace: Trace, id: RecordId, fault: string): string {
 
 /** Describes the relation between a fault and the failure. */
 export function faultText(trace: Trace, interval: FaultInterval, isOnTheWay: boolean): string {
-  const what = isOnTheWay ? "what it did leads to the violation" : "it had touched nodes of the slice";
+  const what = isOnTheWay ? "what it did leads to the violation" : "no record links it to the violation";
   return interval.stop < 0
     ? `${what}; in force then`
     : `${what}; in force until ${formatSeconds(trace.time(interval.stop))}`;

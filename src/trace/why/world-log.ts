@@ -23,6 +23,8 @@ export interface FaultInterval {
   touch: RecordId;
   /** −1 if it was active until the end. */
   stop: RecordId;
+  /** True if it only delayed the first start of processes, which lose nothing by that. */
+  readonly isLateStart: boolean;
   /** Target nodes; empty if it named none. */
   readonly nodes: ReadonlySet<string>;
 }
@@ -36,6 +38,11 @@ export interface WorldEvent {
 
 /** Limit on the causal distance between a fault and its effect on a machine, in records. */
 const FAULT_HOPS_MAX = 4;
+
+/** True for a fault that keeps processes down from the beginning: a scenario's way to order their starts. */
+export function isLateStart(kind: string, at: Micros | undefined): boolean {
+  return at === 0 && (kind === "kill" || kind === "crash");
+}
 
 /** Index of a run's records about faults, outages of each node, and the last changes of each node's states. */
 export class WorldLog {
@@ -85,7 +92,16 @@ export class WorldLog {
       const record = trace.record(id);
       const fields = record.kind === "fault" ? record.fields : {};
       const nodes = new Set(nodesIn(String(fields["groups"] ?? "[]")));
-      this.faults.set(name, { id: name, kind: String(fields["kind"] ?? ""), start: id, touch: -1, stop: -1, nodes });
+      const kind = String(fields["kind"] ?? "");
+      this.faults.set(name, {
+        id: name,
+        kind,
+        start: id,
+        touch: -1,
+        stop: -1,
+        nodes,
+        isLateStart: isLateStart(kind, record.time),
+      });
     } else if (interval !== undefined) {
       if (phase === "touch") interval.touch = id;
       else interval.stop = id;

@@ -59,8 +59,8 @@ describe("at-most-one", () => {
   });
 
   it.each([
-    ["of the holder", ["n1"], 'because of the fault "lag" (slow) at n1 since 2.000 s'],
-    ["of somebody else", ["n3"], 'perhaps because of the fault "lag" (slow) at n3 since 2.000 s'],
+    ["of the holder", ["n1"], 'during the fault "lag" (slow) at n1 since 2.000 s'],
+    ["of somebody else", ["n3"], 'during the fault "lag" (slow) at n3 since 2.000 s'],
   ])("names another fault %s", (_, nodes, why) => {
     const s = scene({ kind: "at-most-one", ...held });
     s.at(1_000).claim("n1", "lock", "held");

@@ -42,7 +42,7 @@ describe("shrinking", () => {
       name: "many",
       about: "Much happens.",
       nodes: [{ program: "ha-node", count: 3 }],
-      workload: [],
+      workload: [{ kind: "kv", clients: 1, rate: "10/s", until: "9100ms" }],
       faults: [
         { ...crash("b", "2s"), for: "450ms" },
         { ...crash("e", "5s"), for: "450ms" },

@@ -139,7 +139,7 @@ describe("whySlice", () => {
     scene.faultStop(12, "slow", slow);
     const slice = scene.why(scene.state(20, "n1", "role", "leader", start));
     expect(slice.faults).toEqual([{ id: "slow", kind: "delay", isOnTheWay: false, isPast: true }]);
-    expect(told(slice, slow).because).toBe("it had touched nodes of the slice; in force until 0.012 s");
+    expect(told(slice, slow).because).toBe("no record links it to the violation; in force until 0.012 s");
     expect(rolesOf(slice)[inert]).toBeUndefined();
     expect(rolesOf(slice)[elsewhere]).toBeUndefined();
   });

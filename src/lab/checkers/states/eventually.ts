@@ -1,8 +1,8 @@
-import type { FaultRecord, Micros, RecordId, StateRecord, TraceRecord } from "../../../trace/record.ts";
+import type { FaultRecord, Micros, RecordId, PointRecord, StateRecord, TraceRecord } from "../../../trace/record.ts";
 import { formatDuration, formatSeconds } from "../../../trace/units.ts";
 import type { Violation } from "../../../trace/verdict.ts";
 import type { CheckerContext, CheckerFold } from "../checker.ts";
-import type { Deadline } from "../views/deadlines.ts";
+import { describeOpenObligation, type Deadline } from "../views/deadlines.ts";
 import { Condition } from "./condition.ts";
 import { beginningText, sentenceOf, wantedText } from "./rule-text.ts";
 import type { StateRule } from "./state-rule.ts";
@@ -17,8 +17,8 @@ interface Wait {
 const ANYBODY = "";
 
 /**
- * Judges the time limit of a state: always, or after each start event (`after`). Periods cut short by the end of the
- * run are not judged.
+ * Judges the time limit of a state: always, or after each start event (`after`). A wait that the end of the
+ * run cuts short leaves the rule not decided.
  */
 export class Eventually implements CheckerFold {
   static readonly triggers = ["fault"];
@@ -32,6 +32,8 @@ export class Eventually implements CheckerFold {
   /** By node, the earliest first: all may take equally long. */
   readonly #waits = new Map<string, Wait>();
   readonly #faults = new Set<string>();
+  /** With `fresh`: the last record in which each node confirmed a wanted value. */
+  readonly #confirmed = new Map<string, RecordId>();
   #hasBegun = false;
   #hasJudged = false;
   #missed: Violation | undefined;
@@ -56,6 +58,27 @@ export class Eventually implements CheckerFold {
   on(record: TraceRecord): void {
     if (record.kind === "fault") this.#onFault(record);
     else if (record.kind === "state") this.#onState(record);
+    else if (record.kind === "point") this.#onLine(record);
+  }
+
+  /** A line that repeats a state writes no state record. */
+  #onLine({ node, id, fields }: PointRecord): void {
+    if (this.#waits.size === 0) return;
+    const states = this.#rule.fresh?.(node, String(fields["text"] ?? "")) ?? [];
+    if (states.some(({ key, value }) => this.#isWanted(key, value))) this.#confirm(node, id);
+  }
+
+  #isWanted(key: string, value: string): boolean {
+    const { wanted } = this.#rule;
+    return (wanted[key] ?? wanted[key.split(">")[0] ?? ""])?.includes(value) === true;
+  }
+
+  #confirm(node: string, record: RecordId): void {
+    this.#confirmed.set(node, record);
+    for (const key of [node, ANYBODY]) {
+      const wait = this.#waits.get(key);
+      if (wait !== undefined && this.#isMet(key, wait) && this.#forget(key)) this.#judge();
+    }
   }
 
   #onFault({ fault, phase, time, id }: FaultRecord): void {
@@ -72,11 +95,11 @@ export class Eventually implements CheckerFold {
 
   #onState(record: StateRecord): void {
     const wait = { since: record.time, record: record.id };
-    for (const { node, answer } of this.#condition.on(record)) {
-      if (answer !== "so") continue;
-      for (const key of [node, ANYBODY]) if (this.#isMet(key) && this.#forget(key)) this.#judge();
-    }
-    if (this.#rule.after === undefined && !this.#isMet(ANYBODY)) this.#begin(ANYBODY, wait);
+    const changes = this.#condition.on(record);
+    for (const { node, answer } of changes) if (answer === "so") this.#confirm(node, record.id);
+    if (this.#rule.fresh !== undefined && this.#isWanted(record.key, record.value))
+      this.#confirm(record.node, record.id);
+    if (this.#rule.after === undefined && !this.#isMet(ANYBODY, wait)) this.#begin(ANYBODY, wait);
     for (const { node, answer, isEnd } of this.#beginning?.on(record) ?? []) {
       // A dead node has no obligations.
       if (isEnd) this.#forget(node);
@@ -86,7 +109,7 @@ export class Eventually implements CheckerFold {
 
   #begin(key: string, wait: Wait): void {
     this.#hasBegun = true;
-    if (this.#isMet(key)) this.#judge();
+    if (this.#isMet(key, wait)) this.#judge();
     else if (!this.#waits.has(key)) this.#waits.set(key, wait);
     this.#arm();
   }
@@ -108,8 +131,10 @@ export class Eventually implements CheckerFold {
     else this.#deadline.arm(first.since + this.#within);
   }
 
-  #isMet(key: string): boolean {
-    const is = (node: string): boolean => this.#condition.isIn(node);
+  #isMet(key: string, { record }: Wait): boolean {
+    const isFresh = (node: string): boolean =>
+      this.#rule.fresh === undefined || (this.#confirmed.get(node) ?? -1) > record;
+    const is = (node: string): boolean => this.#condition.isIn(node) && isFresh(node);
     const { who } = this.#rule;
     if (key !== ANYBODY) return is(key);
     if (who === undefined) return this.#condition.nodes.some(is);
@@ -132,7 +157,7 @@ export class Eventually implements CheckerFold {
       record,
       time: due,
       nodes,
-      message: `${subject(node, who)} ${wantedText(wanted)} from ${formatSeconds(since)} to ${formatSeconds(due)}`,
+      message: `${subject(node, who)} ${wantedText(wanted)}${this.#rule.fresh === undefined ? "" : " again"} from ${formatSeconds(since)} to ${formatSeconds(due)}`,
       expected: sentenceOf(this.#rule),
       observed: this.#condition.describe(nodes),
     };
@@ -140,7 +165,8 @@ export class Eventually implements CheckerFold {
 
   end(endTime: Micros): void {
     const { silence } = this.#condition;
-    const { after } = this.#rule;
+    const { after, wanted } = this.#rule;
+    const [open] = this.#waits.values();
     if (silence !== undefined) this.#context.notApplicable(silence);
     else if (this.#missed !== undefined) this.#context.violated(this.#missed);
     else if (!this.#hasBegun && after !== undefined) this.#context.notApplicable(`${beginningText(after)} never came`);
@@ -148,6 +174,8 @@ export class Eventually implements CheckerFold {
       this.#context.notApplicable(
         `the run ended at ${formatSeconds(endTime)}, before ${formatDuration(this.#within)} were over`,
       );
+    else if (open !== undefined)
+      this.#context.inconclusive(describeOpenObligation(wantedText(wanted), endTime, open.since + this.#within));
   }
 }
 

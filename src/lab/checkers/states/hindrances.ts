@@ -97,11 +97,9 @@ export class Hindrances {
     if (span === undefined) return undefined;
     const { fault, kind, nodes, record } = span;
     const name = fault === kind ? `the fault "${fault}"` : `the fault "${fault}" (${kind})`;
-    if (node !== undefined) return { text: `because of ${name} at ${node} ${when(span)}`, record };
-    return {
-      text: `perhaps because of ${name}${nodes.length === 0 ? "" : ` at ${nodes.join(", ")}`} ${when(span)}`,
-      record,
-    };
+    // Nothing links such a fault to the finding, so it is reported and not blamed.
+    const targets = node === undefined ? nodes : [node];
+    return { text: `during ${name}${targets.length === 0 ? "" : ` at ${targets.join(", ")}`} ${when(span)}`, record };
   }
 }
 

@@ -32,7 +32,7 @@ export function sentenceOf(rule: StateRule): string {
       return who.how === "some" ? `None of ${nodes} is ever ${state}.` : `${nodes} are never all ${state} at once.`;
     case "eventually": {
       const begins = after === undefined ? "" : ` after ${beginningText(after)}`;
-      const limit = `${state} within ${formatDuration(within)}${begins}`;
+      const limit = `${state}${rule.fresh === undefined ? "" : " again"} within ${formatDuration(within)}${begins}`;
       if (who === undefined) return `Some node is ${limit}.`;
       if (isOne) return `${nodes} is ${limit}.`;
       return who.how === "some" ? `One of ${nodes} is ${limit}.` : `${nodes} are all ${limit}.`;

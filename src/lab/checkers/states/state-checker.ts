@@ -26,6 +26,7 @@ export function stateChecker(rule: StateRule): Checker {
   const triggers = [
     ...Condition.triggersOf(rule.wanted),
     ...(rule.after !== undefined && "key" in rule.after ? [`state:${rule.after.key}`] : []),
+    ...(rule.fresh === undefined ? [] : ["point:stdout", "point:stderr"]),
     ...(judge.triggers ?? []),
   ];
   return defineChecker(rule.name, {

@@ -13,6 +13,9 @@ export type Wanted = Readonly<Record<string, readonly string[]>>;
 export type Beginning =
   { readonly fault: string; readonly phase: "start" | "stop" } | { readonly key: string; readonly value: string };
 
+/** Lists the states that a printed line of a node gives. */
+export type LineStates = (node: string, text: string) => readonly { readonly key: string; readonly value: string }[];
+
 /** A rule about states as a scenario writes it, with its times in µs. */
 export interface StateRule {
   readonly kind: StateRuleKind;
@@ -28,6 +31,8 @@ export interface StateRule {
   /** Time limit. */
   readonly within?: Micros;
   readonly after?: Beginning;
+  /** Set if the state counts only once it is recorded or printed after the beginning. It reads the printed lines. */
+  readonly fresh?: LineStates;
   /**
    * Lifetime of the states beyond the process: `kill` survives its end, `crash` also a power loss. Default: neither.
    */

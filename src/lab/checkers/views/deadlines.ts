@@ -1,11 +1,19 @@
 import type { Micros } from "../../../trace/record.ts";
 import { rowReader, type RecordPlace, type RowLayout, type RowReader } from "../../../trace/rows.ts";
+import { formatSeconds } from "../../../trace/units.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
 
 /** A moment at which something must have come true. Arming an armed one moves it. */
 export interface Deadline {
+  /** `Infinity` while it is not armed. */
+  readonly due: Micros;
   arm(time: Micros): void;
   cancel(): void;
+}
+
+/** The reason for a verdict whose deadline lies after the end of the run. */
+export function describeOpenObligation(awaited: string, endTime: Micros, due: Micros): string {
+  return `the run ended at ${formatSeconds(endTime)} while waiting for ${awaited}; a duration above ${formatSeconds(due)} decides it`;
 }
 
 /** Records before which due deadlines pass. */

@@ -19,7 +19,7 @@ export function describeRun(
   result: RunResult,
   names: readonly string[],
   trace: Trace,
-): Pick<ReportModel, "about" | "facts" | "figures" | "replay" | "story" | "findings" | "rules"> {
+): Pick<ReportModel, "about" | "facts" | "figures" | "replay" | "story" | "findings" | "rules" | "notes"> {
   const findings = findingsOf(result, names, trace);
   return {
     about: aboutOf(result),
@@ -29,6 +29,7 @@ export function describeRun(
     findings,
     story: storyOf(result, findings),
     rules: rulesOf(result),
+    ...(result.notes === undefined ? {} : { notes: result.notes }),
   };
 }
 
@@ -63,11 +64,18 @@ function findingsOf(result: RunResult, names: readonly string[], trace: Trace): 
   const violations = result.verdicts.flatMap((verdict): Finding[] => {
     const { violation, checker, title, rule } = verdict;
     if (violation === undefined) return [];
-    const { time, message, expected, observed, record } = violation;
+    const { time, message, expected, observed, record, lines } = violation;
     const nodes = violation.nodes.map((node) => names.indexOf(node)).filter((index) => index >= 0);
     const { stack } = findError(result, violation) ?? {};
     const finding = { checker, title, rule, time, nodes, message, expected, observed, record };
-    return [{ ...finding, ...(stack === undefined ? {} : { stack }), ...whyOf(trace, violation) }];
+    return [
+      {
+        ...finding,
+        ...(stack === undefined ? {} : { stack }),
+        ...(lines === undefined ? {} : { lines }),
+        ...whyOf(trace, violation),
+      },
+    ];
   });
   const unmet = result.expects.flatMap((expect): Finding[] => {
     if (expect.held) return [];

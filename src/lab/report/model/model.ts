@@ -232,6 +232,8 @@ export interface ReportModel {
   readonly story: readonly StoryItem[];
   readonly findings: readonly Finding[];
   readonly rules: readonly Rule[];
+  /** The notes of the result; absent if it has none. */
+  readonly notes?: readonly string[];
   readonly endTime: Micros;
   /** Initial window of the main timeline, and position of its cursor. */
   readonly window: { readonly from: Micros; readonly to: Micros };

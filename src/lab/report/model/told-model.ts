@@ -1,5 +1,5 @@
 import type { Micros, RecordId, RecordKind } from "../../../trace/record.ts";
-import type { VerdictKind } from "../../../trace/verdict.ts";
+import type { PrintedLine, VerdictKind } from "../../../trace/verdict.ts";
 
 // The texts of a report: facts, the story, findings with their reasons, and rules.
 
@@ -52,6 +52,8 @@ export interface Finding {
   readonly record: RecordId;
   /** Frames of the program's own code, where an error broke the rule. */
   readonly stack?: readonly string[];
+  /** The last output of its nodes. */
+  readonly lines?: readonly PrintedLine[];
   /** `undefined` for a step of the story that did not happen. */
   readonly why?: Why;
 }

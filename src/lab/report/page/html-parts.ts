@@ -82,7 +82,7 @@ function storyLine(item: StoryItem, groups: readonly string[]): string {
 export function findingsHtml(model: ReportModel): string {
   const cards = model.findings.map((finding) => findingHtml(finding, model.names)).join("");
   const keys = model.findings.length > 0 ? '<span class="r"><kbd>N</kbd> next &ensp;<kbd>P</kbd> previous</span>' : "";
-  return `<section class="sec" id="findings"><header><h2>Findings</h2><p>${escapeHtml(findingsWords(model))}</p>${keys}</header>${cards}${rulesHtml(model.rules)}</section>`;
+  return `<section class="sec" id="findings"><header><h2>Findings</h2><p>${escapeHtml(findingsWords(model))}</p>${keys}</header>${cards}${notesHtml(model)}${rulesHtml(model.rules)}</section>`;
 }
 
 function findingsWords(model: ReportModel): string {
@@ -99,7 +99,20 @@ function findingHtml(finding: Finding, names: readonly string[]): string {
   const row = (name: string, text: string): string =>
     text === "" ? "" : `<dt>${name}</dt><dd>${escapeHtml(text)}</dd>`;
   const place = finding.record < 0 ? "" : `&amp;sel=e${String(finding.record)}`;
-  return `<article class="card"><h3><a href="#t=${String(finding.time)}${place}" data-time="${String(finding.time)}" data-record="${String(finding.record)}">${escapeHtml(finding.message)}</a></h3><dl>${row("rule", finding.rule)}${row("expected", finding.expected)}${row("observed", finding.observed)}${stackRow(finding)}</dl>${finding.why === undefined ? "" : whyHtml(finding.why, names)}</article>`;
+  return `<article class="card"><h3><a href="#t=${String(finding.time)}${place}" data-time="${String(finding.time)}" data-record="${String(finding.record)}">${escapeHtml(finding.message)}</a></h3><dl>${row("rule", finding.rule)}${row("expected", finding.expected)}${row("observed", finding.observed)}${stackRow(finding)}${printedRow(finding)}</dl>${finding.why === undefined ? "" : whyHtml(finding.why, names)}</article>`;
+}
+
+function printedRow({ lines = [] }: Finding): string {
+  const rows = lines.map(({ node, time, text, isCause }) => {
+    const row = escapeHtml(`${formatSeconds(time)}  ${node}  ${text}`);
+    return isCause === true ? `<b>${row}</b>` : row;
+  });
+  return rows.length === 0 ? "" : `<dt>printed</dt><dd><pre class="stack">${rows.join("\n")}</pre></dd>`;
+}
+
+function notesHtml({ notes = [] }: ReportModel): string {
+  const rows = notes.map((note) => `<dt>note</dt><dd>${escapeHtml(note)}</dd>`);
+  return rows.length === 0 ? "" : `<article class="card"><dl>${rows.join("")}</dl></article>`;
 }
 
 function stackRow({ stack = [] }: Finding): string {

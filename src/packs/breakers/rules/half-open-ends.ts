@@ -123,6 +123,7 @@ export class HalfOpenEnds implements CheckerFold {
       const deadline = this.#deadlines.create((due) => {
         this.#onDue(made, due);
       });
+      this.#context.awaits(deadline, "a half-open breaker to close or open");
       const made: Breaker = {
         node,
         name,

@@ -42,7 +42,10 @@ class CutOffLeaderStops implements CheckerFold {
     this.#world = views.of(WORLD);
     this.#claims = views.of(CLAIMS);
     this.#deadlines = cluster.ids.map((_, member) =>
-      views.timetable(CLUSTER_TICKS).create((due) => this.#stillWritable(member, due)),
+      context.awaits(
+        views.timetable(CLUSTER_TICKS).create((due) => this.#stillWritable(member, due)),
+        "a leader without a quorum to stop writing",
+      ),
     );
     this.#judgedAt = new Float64Array(cluster.size).fill(-1);
     this.#world.watch({ after: (time, members) => members.forEach((member) => this.#arm(member, time)) });

@@ -55,6 +55,11 @@ class HealedNodesRejoin implements CheckerFold {
     this.#group = views.of(GROUP);
     this.#limit = context.bound(Math.max(T_REINTEGRATE, 16 * cluster.electionTimeout));
     this.#deadline = views.timetable(CLUSTER_TICKS).create((due) => this.#judge(due));
+    context.awaits(this.#deadline, "the healed nodes to rejoin", () =>
+      cluster.ids.every(
+        (_, member) => !this.#isAsked(member) || this.#hasRejoined[member] === 1 || this.#missing(member) === undefined,
+      ),
+    );
     this.#hasRejoined = new Uint8Array(cluster.size);
     this.#world.watch({ after: (time) => this.#begin(time) });
   }

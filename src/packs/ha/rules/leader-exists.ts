@@ -65,6 +65,7 @@ class LeaderExists implements CheckerFold {
     this.#logs = views.of(LOGS);
     this.#limit = context.bound(10 * cluster.electionTimeout);
     this.#deadline = views.timetable(CLUSTER_TICKS).create((due) => this.#leaderless(due));
+    context.awaits(this.#deadline, "a leader", () => !canElect(this.#quorum, this.#group, this.#logs));
     this.#world.watch({ after: (time) => this.#update(time) });
   }
 

@@ -65,6 +65,7 @@ class ProxiedRequestsEnd implements CheckerFold {
     this.#limits = new Map(limits);
     const deadlines = context.views.timetable(CLUSTER_TICKS);
     this.#deadlines = new Map(limits.map(([id]) => [id, deadlines.create((due) => this.#late(id, due))]));
+    for (const [id, deadline] of this.#deadlines) context.awaits(deadline, `a request to ${id} to end`);
   }
 
   on(record: TraceRecord): void {

@@ -52,6 +52,7 @@ class QuorumCommits implements CheckerFold {
     this.#contacts = views.of(CONTACTS);
     this.#limit = context.bound(TIMEOUTS * cluster.electionTimeout);
     this.#deadline = views.timetable(CLUSTER_TICKS).create((due) => this.#onDue(due));
+    context.awaits(this.#deadline, "a commit", () => this.#countsFrom() === Infinity);
     this.#world.watch({
       after: (time) => {
         if (this.#isParked) this.#arm(time);

@@ -108,6 +108,7 @@ class Compat implements CheckerFold {
     this.#world = views.of(WORLD);
     this.#limit = context.bound(2 * cluster.electionTimeout + cluster.poll + FENCE_LATENCY);
     this.#deadline = views.timetable(CLUSTER_TICKS).create((due) => this.#tooLong(due));
+    context.awaits(this.#deadline, "one of two primaries to stop");
   }
 
   on(record: TraceRecord): void {

@@ -84,6 +84,7 @@ class MemberStates implements CheckerFold {
     this.#watches = cluster.ids.map((_, member) =>
       TRANSIENTS.map((transient): Watch => {
         const deadline = views.timetable(CLUSTER_TICKS).create((due) => this.#onDue(watch, due));
+        context.awaits(deadline, `the end of a transient state of ${cluster.ids[member] ?? ""}`);
         const watch: Watch = { transient, member, deadline, stay: undefined, from: Infinity };
         return watch;
       }),

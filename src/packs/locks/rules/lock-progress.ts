@@ -117,6 +117,7 @@ class LockProgress implements CheckerFold {
     let service = this.#services.get(key);
     if (service === undefined) {
       const deadline = this.#deadlines.create((due) => this.#unserved(key, due));
+      this.#context.awaits(deadline, `the free lock "${key}" to be granted`);
       this.#services.set(key, (service = { deadline, isDue: false }));
     }
     const servers = this.#serversOf(key);

@@ -106,7 +106,10 @@ class BreakerRecovers implements CheckerFold {
     this.#watches.get(node)?.deadline.cancel();
     const watch: Watch = {
       node,
-      deadline: this.#deadlines.create((due) => this.#onDue(watch, due)),
+      deadline: this.#context.awaits(
+        this.#deadlines.create((due) => this.#onDue(watch, due)),
+        `the breaker of ${node} to close`,
+      ),
       recoveryTimeoutMs: intOf(fields["recoveryTimeoutMs"]),
       callTimeoutMs: intOf(fields["callTimeoutMs"]),
       callsMax: intOf(fields["halfOpenCallsMax"]),

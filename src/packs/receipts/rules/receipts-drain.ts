@@ -86,6 +86,7 @@ class ReceiptsDrain implements CheckerFold {
     this.#deadline = context.views
       .timetable({ triggers: [...RECEIPT_RECORDS, ...BREAKER_RECORDS] })
       .create((due) => this.#onDue(due));
+    context.awaits(this.#deadline, "the buffered receipts to be sent");
   }
 
   on(record: TraceRecord): void {

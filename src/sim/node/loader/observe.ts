@@ -35,12 +35,27 @@ export function observedState(name: string): ObservedState {
 
 /** Creates a listener that records states from printed lines. @throws {SyntaxError} for an invalid pattern. */
 export function lineReader(observe: Observe): LineListener {
+  const parse = createStateParser(observe);
+  return (_stream, text, { observer }) => {
+    for (const { key, value, fields } of parse(text)) observer.state(key, value, fields);
+  };
+}
+
+interface ParsedState {
+  readonly key: string;
+  readonly value: string;
+  readonly fields: Fields | undefined;
+}
+
+/** Creates a function that returns the states of a printed line. @throws {SyntaxError} for an invalid pattern. */
+export function createStateParser(observe: Observe): (text: string) => ParsedState[] {
   const readers = Object.entries(observe).map(([name, pattern]) => {
     const state = observedState(name);
     return { key: state.key, read: createReader(state, pattern) };
   });
-  return (_stream, text, { observer }) => {
+  return (text) => {
     const line = new Line(text);
+    const states: ParsedState[] = [];
     for (const { key, read } of readers) {
       const reading = read(line);
       if (reading === undefined) continue;
@@ -51,8 +66,9 @@ export function lineReader(observe: Observe): LineListener {
       if (!isKnown) continue;
       const fields: Fields = Object.fromEntries(Object.entries(names).filter(([name]) => !key.includes(`{${name}}`)));
       const filled = key.replace(PLACEHOLDERS, (_, name: string) => names[name] ?? line.field(name) ?? "");
-      observer.state(filled, value, Object.keys(fields).length === 0 ? undefined : fields);
+      states.push({ key: filled, value, fields: Object.keys(fields).length === 0 ? undefined : fields });
     }
+    return states;
   };
 }
 

@@ -48,7 +48,10 @@ export class Network {
   lookUp(name: string): string[] {
     const local = LOCAL.get(name.toLowerCase());
     if (local !== undefined) return [local];
-    return (this.#process.env.machine?.resolveAll(name) ?? []).flatMap((id) => this.hosts.addressOf(id) ?? []);
+    const { machine, observer } = this.#process.env;
+    const ids = machine?.resolveAll(name) ?? [];
+    if (ids.length === 0) observer.point("dns.unknown", { name });
+    return ids.flatMap((id) => this.hosts.addressOf(id) ?? []);
   }
 
   /** Runs work in a separate event, when the name servers have answered a query for this name, or have failed. */

@@ -1,0 +1,44 @@
+import type { TraceListener } from "../../trace/listeners.ts";
+import { nearest } from "../../trace/nearest.ts";
+import type { PointRecord, TraceRecord } from "../../trace/record.ts";
+import { knownPacks } from "../catalog/catalog.ts";
+import type { NoteWriter } from "../pack/pack.ts";
+
+const NOTES_MAX = 10;
+const HOSTS_LISTED = 8;
+
+/** Collects events that break no rule, but often explain a failure: an unknown host name, and the notes of packs. */
+export class Notes implements TraceListener {
+  readonly triggers: readonly string[];
+  readonly #writers: ReadonlyMap<string, NoteWriter>;
+  readonly #notes = new Set<string>();
+
+  /** @param hosts  Every name that the run's programs can resolve. */
+  constructor(hosts: readonly string[]) {
+    this.#writers = new Map([
+      ["dns.unknown", (record: PointRecord) => describeUnknownHost(record, hosts)],
+      ...knownPacks().flatMap(({ notes = {} }) => Object.entries(notes)),
+    ]);
+    this.triggers = [...this.#writers.keys()].map((name) => `point:${name}`);
+  }
+
+  on(record: TraceRecord): void {
+    if (record.kind !== "point" || this.#notes.size === NOTES_MAX) return;
+    const note = this.#writers.get(record.name)?.(record);
+    if (note !== undefined) this.#notes.add(note);
+  }
+
+  /** The first notes, each once. */
+  get all(): string[] {
+    return [...this.#notes];
+  }
+}
+
+function describeUnknownHost({ fields }: PointRecord, hosts: readonly string[]): string {
+  const name = String(fields["name"]);
+  const near = nearest(name, hosts);
+  const listed = `${hosts.slice(0, HOSTS_LISTED).join(", ")}${hosts.length > HOSTS_LISTED ? ", …" : ""}`;
+  const hint =
+    near === undefined ? `The hosts are ${listed}; "name" and "aliases" add others.` : `Did you mean "${near}"?`;
+  return `A program looked up the host "${name}", which no node has. ${hint}`;
+}
