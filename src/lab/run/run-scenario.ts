@@ -191,6 +191,10 @@ function finish(run: AssembledRun, loaded: LoadedScenario, ending: Ending): RunR
   const unfinished = run.stack.describeUnfinished();
   const missing = unfinished.length > 0 ? unfinished : [...unprovenOf(loaded, shown), ...unknownStates];
   const unproven = isWhole ? missing : [];
+  const shared = run.kernel.sharedBuiltins.map(
+    (name) => `A program assigned ${name} after its start, so all nodes saw the change. Assign it while a file loads.`,
+  );
+  const notes = [...run.notes.all, ...shared];
   const { outcome, exitCode } = decideOutcome({
     error: ending.error?.code,
     signalExit: ending.signalExit,
@@ -215,7 +219,7 @@ function finish(run: AssembledRun, loaded: LoadedScenario, ending: Ending): RunR
     ...(errors.length === 0 ? {} : { errors }),
     ...(unproven.length === 0 ? {} : { unproven }),
     ...(unmatched.length === 0 ? {} : { unmatched }),
-    ...(run.notes.all.length === 0 ? {} : { notes: run.notes.all }),
+    ...(notes.length === 0 ? {} : { notes }),
     ...run.story.finish(endTime),
     digest: run.trace.digest(),
     endTime,

@@ -6,7 +6,7 @@ const DURATION = "10s";
 
 /** True if a code file uses the functions that define scenarios. For any other file only its exports can tell. */
 export function definesScenario(text: string): boolean {
-  return /\bdefineScenario\b|["']faultline["']/.test(text);
+  return /\bdefineScenario\s*[(<]|\b(?:from|import|require)\s*\(?\s*["']faultline["']/.test(text);
 }
 
 /** True if a value can be meant as a scenario or a list of scenarios. */

@@ -87,6 +87,8 @@ export class Kernel {
   now: Micros = 0;
   /** Events handled so far. */
   events = 0;
+  /** After the run: members of built-in objects whose changes could not be kept to one process. */
+  sharedBuiltins: readonly string[] = [];
   readonly #queue: EventQueue = new CalendarQueue();
   readonly #handlers: EventHandler[] = [];
   readonly #maxEvents: number;
@@ -196,6 +198,7 @@ export class Kernel {
     this.#latest = context;
     sandbox.node = context.name;
     sandbox.shims = context.shims;
+    if (context.shims !== undefined) sandbox.builtins?.enter(context.shims);
     this.trace.cause = cause;
   }
 
@@ -211,6 +214,7 @@ export class Kernel {
     sandbox.node = undefined;
     const { shims } = sandbox;
     if (shims !== undefined) {
+      sandbox.builtins?.leave();
       shims.afterEvent?.();
       sandbox.shims = undefined;
     }
@@ -256,6 +260,7 @@ export class Kernel {
       this.trace.time = until;
     } finally {
       this.#leave();
+      this.sharedBuiltins = sandbox.builtins?.listShared() ?? [];
       sandbox.dispose();
     }
   }

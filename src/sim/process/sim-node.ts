@@ -364,7 +364,14 @@ export class SimNode implements ExecutionContext, Host, TimerHost, MachineHost {
       this.#end("exit", { code: error.exitCode, ...(this.#listenedIn === this.#number && { listened: true }) });
       return;
     }
-    if (this.#running?.caught?.(error, isRejection) === true || this.#hasEnded()) return;
+    try {
+      if (this.#running?.caught?.(error, isRejection) === true || this.#hasEnded()) return;
+    } catch (thrown) {
+      // The program's own handler threw or exited. It gets no second call.
+      this.#running = undefined;
+      this.onError(thrown);
+      return;
+    }
     const known = error instanceof Error ? error : new Error(String(error));
     const { now: time, trace } = this.#kernel;
     const record = trace.cause;

@@ -9,6 +9,7 @@ const { load, run } = project({
   "env.mjs": `console.log(JSON.stringify([process.env, process.argv.slice(2)]));`,
   "worker.mjs": `console.log("booting"); setTimeout(() => console.log('{"msg":"connected"}'), 700); setInterval(() => {}, 1e3);`,
   "job.mjs": `setTimeout(() => { console.log("migrating"); process.exitCode = Number(process.argv[2]); }, 300);`,
+  "late.mjs": `setTimeout(() => { Number.prototype.mark = 1; }, 10);`,
   "plain.env": ENV,
   "windows.env": Buffer.from(`\ufeff${ENV.replaceAll("\n", "\r\n")}`, "utf16le"),
   "later.env": "A=later",
@@ -85,6 +86,13 @@ describe("the environment", () => {
       duration: 1s`);
     expect(seen(lines[0])).toEqual([{ A: "later", B: "two words", KEY: "first\nsecond", RAW: "{id}", C: "wins" }, []]);
     expect(Object.keys(result.files ?? {}).join()).toContain(file);
+  });
+});
+
+describe("a change to a built-in object that all nodes saw", () => {
+  it("is a note of the run", async () => {
+    const { result } = await run("nodes: [{ run: ./late.mjs }]\nduration: 1s");
+    expect(result.notes).toEqual([expect.stringContaining("assigned Number.prototype.mark")]);
   });
 });
 

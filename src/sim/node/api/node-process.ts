@@ -20,6 +20,8 @@ export class NodeProcess {
   /** `process.env`. The machine's own variables are not in it. */
   readonly variables: Record<string, string> = {};
   cwd = "/";
+  /** Folder of the file that it runs, if it runs one. */
+  programFolder: string | undefined;
   /** Global object of a process that has one of its own. */
   globals: object = {};
   /** Receives each chunk that is written to standard output or error. */

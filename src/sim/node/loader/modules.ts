@@ -1,5 +1,5 @@
 import { dirname, join } from "node:path";
-import { outsideNodes as outside } from "../patches/sandbox.ts";
+import { outsideNodes as outside, sandbox } from "../patches/sandbox.ts";
 import { makeModuleClass, type ModuleClass } from "./common-modules.ts";
 import { EsModules } from "./es-modules.ts";
 import type { Scope } from "./own-globals.ts";
@@ -17,7 +17,10 @@ export class Modules {
     const { process, console } = scope;
     const builtins = new Map<string, unknown>(Object.entries({ process, console }));
     const builtin = (name: string): unknown => {
-      if (!builtins.has(name)) builtins.set(name, copyBuiltin(name));
+      if (!builtins.has(name)) {
+        sandbox.builtins?.expectChanges();
+        builtins.set(name, copyBuiltin(name));
+      }
       return builtins.get(name);
     };
     this.#es = new EsModules({ scope, onFile, builtin, require: (path) => this.#common._load(path, undefined) });
@@ -47,6 +50,8 @@ export class Modules {
 function withPackages(report: FileListener): FileListener {
   const reported = new Set<string>();
   return (path, sha256) => {
+    // Nearly all changes to built-in objects happen while files load.
+    sandbox.builtins?.expectChanges();
     report(path, sha256);
     const folder = outside(() => findPackage(dirname(path)))?.folder;
     if (folder === undefined || reported.has(folder)) return;

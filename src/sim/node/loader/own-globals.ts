@@ -94,6 +94,8 @@ function patchGlobalLookup(): () => void {
     },
   });
   Object.setPrototypeOf(mainGlobal, names);
+  // Code made from text sees the real global object: `Function("return this")().process`.
+  allowShadowing("process");
   return () => {
     Object.setPrototypeOf(mainGlobal, end);
   };

@@ -5,8 +5,8 @@ import { format } from "node:util";
 import type { NodeProcess, OutputName } from "../api/node-process.ts";
 import { ProcessExit } from "../../../system/ports/errors.ts";
 import type { NodeEnv } from "../../../system/ports/node.ts";
-import { mainGlobal } from "../patches/main-realm.ts";
 import { sandbox } from "../patches/sandbox.ts";
+import { mainProcess } from "../patches/main-realm.ts";
 
 export interface OwnProcessOptions {
   readonly process: NodeProcess;
@@ -52,7 +52,7 @@ export class OwnProcess {
     const { env } = process;
     this.#env = env;
     this.#onExit = onExit;
-    const runtime = mainGlobal.process;
+    const runtime = mainProcess;
     this.object = Object.create(runtime) as NodeJS.Process;
     // Methods of its own, since a test runner may have replaced some of Node's process.
     this.#define({ ...methodsOf(EventEmitter.prototype), constructor: runtime.constructor }, false);
@@ -123,7 +123,12 @@ export class OwnProcess {
     emitter.emit("uncaughtExceptionMonitor", error, origin);
     if (emitter.emit("uncaughtException", error, origin)) return true;
     this.#exitCode = 1;
-    this.#emitExit(1);
+    try {
+      this.#emitExit(1);
+    } catch (thrown) {
+      // Node.js reports the first error, whatever a listener of `exit` throws.
+      if (thrown instanceof ProcessExit) throw thrown;
+    }
     return false;
   }
 

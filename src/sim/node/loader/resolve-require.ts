@@ -1,8 +1,8 @@
 import type Module from "node:module";
 import { resolve } from "node:path";
-import { mainGlobal } from "../patches/main-realm.ts";
 import { outsideNodes as outside, sandbox } from "../patches/sandbox.ts";
 import { typeScriptFile } from "./typescript.ts";
+import { mainProcess } from "../patches/main-realm.ts";
 
 /** Properties of the importing module that Node's resolver reads. */
 export interface Requirer {
@@ -59,14 +59,20 @@ export function copyBuiltin(name: string): unknown {
   const calls = NEVER_LOADED[name];
   if (calls !== undefined) return Object.fromEntries(calls.map((call) => [call, refusal(`node:${name}.${call}`)]));
   const module = outside(() => {
-    const loaded = loadBuiltin(name);
+    // The first load of a module may change classes of others, as `domain` does.
+    const known = sandbox.cached(createLoadedNames);
+    const loaded = known.has(name) ? loadBuiltin(name) : sandbox.share(() => loadBuiltin(name));
+    known.add(name);
     // A late module is patched only after its first load.
     sandbox.patchNewModules();
+    sandbox.builtins?.watchModule(name, loaded);
     return loaded;
   });
   if (typeof module !== "object" || module === null) return module;
   return Object.create(Object.getPrototypeOf(module) as object, Object.getOwnPropertyDescriptors(module)) as object;
 }
+
+const createLoadedNames = (): Set<string> => new Set();
 
 function refusal(api: string): unknown {
   return function call(...args: readonly unknown[]): unknown {
@@ -76,7 +82,7 @@ function refusal(api: string): unknown {
 
 /** Node's own module of a name without `node:`; an import may give what a test runner has put in its place. */
 function loadBuiltin(name: string): unknown {
-  return mainGlobal.process.getBuiltinModule(`node:${name}`);
+  return mainProcess.getBuiltinModule(`node:${name}`);
 }
 
 /** `Module` with those of its parts that its types leave out. */

@@ -53,6 +53,7 @@ export function startProcess(env: NodeEnv, options: ProcessOptions): RunningProg
   const fill = (value: EnvValue): string => fillPlaceholders(value, env, options.group);
   Object.assign(node.variables, options.baseEnv);
   for (const [key, value] of Object.entries(options.env ?? {})) node.variables[key] = fill(value);
+  node.programFolder = dirname(file);
   node.cwd = options.cwd ?? outside(() => packageFolder(dirname(file)));
   const flush = printLines(node, options);
   const own = new OwnProcess({ process: node, file, args: args.map(fill), onExit: flush });
@@ -75,6 +76,7 @@ export function startProcess(env: NodeEnv, options: ProcessOptions): RunningProg
   // For `import(…)` in generated code.
   const load = (specifier: unknown, options: unknown): Promise<object> => program.import(specifier, options, file);
   Object.defineProperty(scope.globals, IMPORT, { value: load, configurable: true });
+  sandbox.isolateBuiltins();
   let isAwaiting = false;
   // With `start` the program also has the node's ports, whose timers and messages the event loop does not see.
   if (start === undefined) node.loop.onIdle((isStillIdle) => own.onIdle({ isStillIdle, isAwaiting }));

@@ -1,5 +1,5 @@
-import { mainGlobal } from "./main-realm.ts";
 import { sandbox } from "./sandbox.ts";
+import { mainProcess } from "./main-realm.ts";
 
 /** Method for draining node code: `tick` in the same macrotask, `turn` by a real turn of the event loop. */
 export type DrainMode = "tick" | "turn";
@@ -12,7 +12,7 @@ interface ProcessWithTick {
 const realImmediate = setImmediate;
 const realMicrotask = queueMicrotask;
 /** Read once: on the process it is a getter. */
-const tick = (mainGlobal.process as ProcessWithTick)._tickCallback;
+const tick = (mainProcess as ProcessWithTick)._tickCallback;
 
 /**
  * Runs every pending nextTick and microtask. Works only below a macrotask: inside a microtask it does nothing.
@@ -35,7 +35,7 @@ export function drainTicks(onError: (error: unknown) => void): void {
  * later. Only the uncaught exception handler of Node.js closes it, so the error is routed through that handler.
  */
 function drainAfter(first: unknown, onError: (error: unknown) => void): void {
-  const { process } = mainGlobal;
+  const process = mainProcess;
   const listeners = process.listeners("uncaughtException");
   const caught = (error: unknown): void => {
     onError(error);

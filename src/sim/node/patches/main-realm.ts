@@ -5,3 +5,6 @@ import { runInThisContext } from "node:vm";
  * `process` among them; Node.js itself calls only the original.
  */
 export const mainGlobal = runInThisContext("globalThis") as typeof globalThis;
+
+/** The real `process`. While a simulated process runs, the global of that name is its own. */
+export const mainProcess = mainGlobal.process;

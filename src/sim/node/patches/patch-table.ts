@@ -1,13 +1,13 @@
 import type { Interceptor } from "./calls.ts";
 import { globalRows } from "./global-rows.ts";
-import { mainGlobal } from "./main-realm.ts";
+import { mainGlobal, mainProcess } from "./main-realm.ts";
 import { moduleRows } from "./module-rows.ts";
 import type { PatchRow } from "./patch-row.ts";
 import { createPatches, type Patch } from "./patch.ts";
 import { LATE_MODULES, rareGlobalRows, rareRows } from "./rare-rows.ts";
 import { createCallbackGuard, createDatePatches, createEnvPatch, createHrtimePatch } from "./special-patches.ts";
 
-const load = (name: string): object => mainGlobal.process.getBuiltinModule(name) ?? {};
+const load = (name: string): object => mainProcess.getBuiltinModule(name) ?? {};
 
 /** The patches of a sandbox. They are created on demand, and reused by each installation. */
 export class PatchTable {
@@ -24,7 +24,7 @@ export class PatchTable {
   /** Creates the patches that are missing. @returns the new ones. */
   createMissing(): readonly Patch[] {
     const added = this.patches.length === 0 ? this.#createInitial() : [];
-    const { moduleLoadList } = mainGlobal.process as unknown as { moduleLoadList: readonly string[] };
+    const { moduleLoadList } = mainProcess as unknown as { moduleLoadList: readonly string[] };
     if (moduleLoadList.length !== this.#loadedModules) {
       this.#loadedModules = moduleLoadList.length;
       for (const [name, members] of this.#lateModules) {

@@ -16,9 +16,10 @@ import {
   type Shim,
   type Shims,
 } from "./calls.ts";
-import { mainGlobal } from "./main-realm.ts";
 import { PatchTable } from "./patch-table.ts";
 import type { Patch } from "./patch.ts";
+import { OwnBuiltins } from "./own-builtins.ts";
+import { mainProcess } from "./main-realm.ts";
 
 /** Matches a stack whose first frame belongs to Node.js. */
 const FROM_NODE = /^ {4}at (?:[^\n]*\()?node:/;
@@ -45,6 +46,8 @@ class Sandbox implements Interceptor {
   failure: Error | undefined;
   /** Formatters of the full stacks of errors whose `stack` was shortened for a hosted program. */
   readonly fullStacks = new WeakMap<object, () => string>();
+  /** Present from the first start of a Node.js file until the last {@link dispose}. */
+  builtins: OwnBuiltins | undefined;
   readonly #table = new PatchTable(this);
   #users = 0;
   /** Undo functions of all changes since the installation, oldest first. */
@@ -67,6 +70,8 @@ class Sandbox implements Interceptor {
   dispose(): void {
     if (this.#users === 0) throw new Error("The sandbox is not installed.");
     if (--this.#users > 0) return;
+    this.builtins?.dispose();
+    this.builtins = undefined;
     for (const undo of this.#undos.splice(0).reverse()) undo();
     this.#applied.clear();
     syncBuiltinESMExports();
@@ -75,7 +80,18 @@ class Sandbox implements Interceptor {
   /** Patches the rarely used modules that Node.js has loaded since the installation. */
   patchNewModules(): void {
     const added = this.#table.createMissing();
-    if (added.length > 0 && this.#users > 0) this.#apply(added);
+    if (added.length > 0 && this.#users > 0) this.share(() => this.#apply(added));
+  }
+
+  /** From now on, changes that the running process makes to built-in objects are its own. */
+  isolateBuiltins(): void {
+    if (this.builtins !== undefined) this.builtins.expectChanges();
+    else if (this.shims !== undefined) this.builtins = new OwnBuiltins(this.shims, () => this.node !== undefined);
+  }
+
+  /** Runs work whose changes to built-in objects are for all processes. */
+  share<T>(work: () => T): T {
+    return this.builtins === undefined ? work() : this.builtins.share(work);
   }
 
   /** All patches, installed or not. */
@@ -93,7 +109,7 @@ class Sandbox implements Interceptor {
   applyOnce(change: () => () => void): void {
     if (this.#applied.has(change)) return;
     this.#applied.add(change);
-    this.#undos.push(change());
+    this.#undos.push(this.share(change));
   }
 
   /**
@@ -150,7 +166,7 @@ class Sandbox implements Interceptor {
 
   /** Routes unhandled rejections of node code to the node instead of the test runner. @returns the undo function. */
   #captureRejections(): () => void {
-    const { process } = mainGlobal;
+    const process = mainProcess;
     const listeners = process.listeners("unhandledRejection");
     const onRejection = (reason: unknown, promise: Promise<unknown>): void => {
       if (this.node !== undefined) this.onError?.(reason, true);

@@ -7,15 +7,17 @@ import type { AnyFunction, Interceptor } from "./calls.ts";
 export function createDatePatches(sandbox: Interceptor, realm: typeof globalThis): Patch[] {
   const made = new WeakMap<object, object>();
   const wrapDate = (Real: DateConstructor): object => {
+    // Captured, because a polyfill may assign the patches themselves: `Date.now = Date.now || …`.
+    const { now: realNow, parse: realParse } = Real;
     const patchedNow = (): number => {
       const own = sandbox.findShim("Date.now");
-      if (own !== undefined) return own([], Real.now, Real) as number;
+      if (own !== undefined) return own([], realNow, Real) as number;
       sandbox.report({ api: "Date.now", kind: "read", patch: patchedNow });
-      return Real.now();
+      return realNow();
     };
-    const now = new Proxy(() => Real.now(), { apply: patchedNow });
+    const now = new Proxy(() => realNow(), { apply: patchedNow });
     // A string without a zone is parsed in the machine's zone.
-    const parse = new Proxy(Real.parse.bind(Real), {
+    const parse = new Proxy(realParse.bind(Real), {
       apply: (target, self, args: [string]) => {
         const own = sandbox.findShim("Date.parse");
         return own === undefined ? target(...args) : own(args, target as AnyFunction, self);
@@ -40,8 +42,9 @@ export function createDatePatches(sandbox: Interceptor, realm: typeof globalThis
         return Reflect.construct(target, args, newTarget) as object;
       },
       get: (target: DateConstructor, key: string | symbol): unknown => {
-        if (key === "now") return now;
-        return key === "parse" ? parse : (Reflect.get(target, key) as unknown);
+        const value: unknown = Reflect.get(target, key);
+        if (value === realNow) return now;
+        return value === realParse ? parse : value;
       },
     };
     const proxy = new Proxy(Real, handler);

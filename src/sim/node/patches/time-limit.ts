@@ -1,12 +1,12 @@
 import { runInThisContext } from "node:vm";
 import { drainTicks } from "./drain.ts";
-import { mainGlobal } from "./main-realm.ts";
+import { mainGlobal, mainProcess } from "./main-realm.ts";
 import { sandbox } from "./sandbox.ts";
 import { threadTimeMs } from "./thread-time.ts";
 
 /** Captured before the patches are installed. */
 const realImmediate = setImmediate;
-const captureUncaught = mainGlobal.process.setUncaughtExceptionCaptureCallback.bind(mainGlobal.process);
+const captureUncaught = mainProcess.setUncaughtExceptionCaptureCallback.bind(mainProcess);
 const WORK = Symbol.for("faultline.work");
 const SCRIPT = `globalThis[Symbol.for("faultline.work")]()`;
 
@@ -78,7 +78,7 @@ export function limitedTurn(limitMs: number, work: () => void): Promise<TimedRes
         return;
       }
       resolve(spent);
-      const { process } = mainGlobal;
+      const process = mainProcess;
       // Another handler of the process's errors would receive this one, too.
       if (!spent.isTimedOut || process.hasUncaughtExceptionCaptureCallback()) return;
       captureUncaught(() => {

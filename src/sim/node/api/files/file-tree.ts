@@ -12,9 +12,6 @@ const fs = createRequire(import.meta.url)("node:fs") as typeof import("node:fs")
 const REMOVED = ".wh.";
 const DIRECTORY = ".wh..dir";
 
-/** Volatile directories of the real machine. In them a program sees only its node's files. */
-const CHANGING = /^\/(?:tmp|proc|sys|dev|run|var)(?:\/|$)/;
-
 /** Directories that every machine has. */
 const GIVEN: ReadonlySet<string> = new Set(["/", "/tmp", "/home", "/home/node"]);
 
@@ -29,7 +26,7 @@ export interface Entry {
 }
 
 /**
- * Files that a process sees: those of its node's disk, and below them the program's own files of this machine. All
+ * Files that a process sees: those of its node's disk, and below them the real files of its project and packages. All
  * writes go to the disk, and files of this machine never change.
  *
  * Paths on the disk are relative to the program's folder (`data/orders.json`), so runs do not depend on its location.
@@ -42,12 +39,16 @@ export class FileTree {
   readonly #root: string;
   /** Folder from which the simulation was started. */
   readonly #project: string;
+  /** Folders whose real files the process can read. */
+  readonly #visible: readonly string[];
 
-  constructor({ env, outside, cwd }: NodeProcess, disk: DiskNow = env.disk.now as DiskNow) {
+  constructor({ env, outside, cwd, programFolder = cwd }: NodeProcess, disk: DiskNow = env.disk.now as DiskNow) {
     this.disk = disk;
     this.#outside = outside;
     this.#root = cwd;
     this.#project = outside(() => process.cwd());
+    const own = [cwd, programFolder].filter((folder) => folder !== "/");
+    this.#visible = [this.#project, ...outside(() => own.map(findRepository))];
   }
 
   /** Maps an absolute path to its path on the disk. */
@@ -68,7 +69,9 @@ export class FileTree {
       return { isDirectory: true, size: 4_096, isReal: false };
     const real = this.#isHidden(path) ? undefined : this.#real(path);
     if (real !== undefined) return { isDirectory: real.isDirectory(), size: real.size, isReal: true };
-    return GIVEN.has(path) || path === this.#root ? { isDirectory: true, size: 4_096, isReal: false } : undefined;
+    // Folders above the project exist, and are empty, so that a run does not depend on its neighbours.
+    const isGiven = GIVEN.has(path) || [this.#root, ...this.#visible].some((folder) => isBelow(path, folder));
+    return isGiven ? { isDirectory: true, size: 4_096, isReal: false } : undefined;
   }
 
   /** Reads a file from the layer that its entry names. */
@@ -143,13 +146,23 @@ export class FileTree {
   }
 
   #isVisible(path: string): boolean {
-    const isOwn = (this.#root !== "/" && isBelow(this.#root, path)) || isBelow(this.#project, path);
-    return isOwn || path.includes("/node_modules/") || !CHANGING.test(path);
+    const isOwn = this.#visible.some((folder) => isBelow(folder, path));
+    return isOwn || /\/node_modules(?:\/|$)/.test(path);
   }
 
   #real(path: string): Stats | undefined {
     return this.#isVisible(path) ? this.#outside(() => fs.statSync(path, { throwIfNoEntry: false })) : undefined;
   }
+}
+
+/** The nearest folder with a Git repository, else the outermost with a `package.json`, else the folder itself. */
+function findRepository(folder: string): string {
+  let outermost = folder;
+  for (let here = folder; here !== dirname(here); here = dirname(here)) {
+    if (fs.existsSync(join(here, ".git"))) return here;
+    if (fs.existsSync(join(here, "package.json"))) outermost = here;
+  }
+  return outermost;
 }
 
 function isBelow(folder: string, path: string): boolean {

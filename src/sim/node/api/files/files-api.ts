@@ -88,9 +88,8 @@ export function files(process: NodeProcess): Shims {
     };
 
   const shims: Record<string, Shim> = {
-    // They call the functions of the module, which have shims.
-    "node:fs.createReadStream": (args, original) => original(...args),
-    "node:fs.createWriteStream": (args, original) => original(...args),
+    "node:fs.createReadStream": createStream,
+    "node:fs.createWriteStream": createStream,
   };
   for (const name of NAMES) {
     shims[`node:fs.${name}Sync`] = sync(name);
@@ -99,6 +98,16 @@ export function files(process: NodeProcess): Shims {
   }
   return shims;
 }
+
+/** A stream calls the functions of the process's own copy of the module, so that it uses those that the program replaced. */
+const createStream: Shim = ([path, given], original, module) => {
+  const options = typeof given === "string" ? { encoding: given } : (given ?? {});
+  const isPlain = typeof options === "object" && !("fs" in options) && typeof Reflect.get(options, "fd") !== "object";
+  return original(
+    path,
+    isPlain && Object(module) === module && "write" in (module as object) ? { ...options, fs: module } : given,
+  );
+};
 
 /** True if Node.js accepts these arguments. Otherwise Node.js rejects them before it starts anything. */
 function isTaken(name: string, [first, second]: readonly unknown[]): boolean {
