@@ -134,7 +134,7 @@ function findMistake(key: string, part: Plain, names: Names): string | undefined
   if (key === "oneOf") return isList(part) && part.length > 0 ? undefined : "a list, such as { oneOf: [tea, rice] }";
   if (key === "between") {
     const [min, max] = isList(part) && part.length === 2 && part.every(Number.isSafeInteger) ? part.map(Number) : [];
-    const isRange = min !== undefined && max !== undefined && min <= max && max - min < 2 ** 32;
+    const isRange = min !== undefined && max !== undefined && min <= max && max - min < 0x1_0000_0000;
     return isRange ? undefined : "two whole numbers in order, less than 2^32 apart, such as { between: [1, 3] }";
   }
   if (part === null && names.list.includes(key)) return `"{${key}}" in quotes; without them, YAML reads a map`;

@@ -1,5 +1,4 @@
 // Bytes on a simulated connection are latin1 text, one character a byte.
-import { STATUS_CODES } from "node:http";
 import { tcp, type TcpStack } from "../../sim/tcp/tcp-stack.ts";
 import { FaultlineError } from "../../system/ports/errors.ts";
 import type { Machine } from "../../system/ports/machine.ts";
@@ -7,6 +6,14 @@ import type { NodeEnv } from "../../system/ports/node.ts";
 
 export type HeaderList = readonly (readonly [name: string, value: string])[];
 
+/** Reason phrases of common statuses. HTTP permits an empty one. */
+const REASONS: Readonly<Record<number, string>> = {
+  ...{ 100: "Continue", 200: "OK", 201: "Created", 202: "Accepted", 204: "No Content" },
+  ...{ 301: "Moved Permanently", 302: "Found", 304: "Not Modified" },
+  ...{ 400: "Bad Request", 401: "Unauthorized", 402: "Payment Required", 403: "Forbidden", 404: "Not Found" },
+  ...{ 409: "Conflict", 422: "Unprocessable Entity", 429: "Too Many Requests" },
+  ...{ 500: "Internal Server Error", 502: "Bad Gateway", 503: "Service Unavailable", 504: "Gateway Timeout" },
+};
 const NOT_ASCII = /[\u0080-\uffff]/;
 
 export function encodeUtf8(text: string): string {
@@ -23,7 +30,7 @@ export function formatHead(startLine: string, headers: HeaderList): string {
   return `${head}\r\n`;
 }
 
-export function formatStatusLine(status: number, reason = STATUS_CODES[status] ?? ""): string {
+export function formatStatusLine(status: number, reason = REASONS[status] ?? ""): string {
   return `HTTP/1.1 ${status} ${reason}`;
 }
 

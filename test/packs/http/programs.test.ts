@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { defineScenario, runScenario, stubErrors } from "../../../src/index.ts";
 import { runFile, runStack, server, type Ran } from "./stack.ts";
 
 /** A script whose `call` prints status, Retry-After and body, or the code of the error. */
@@ -149,5 +150,20 @@ describe("the examples", () => {
   ])("%s: %s", async (name, outcome, finding) => {
     const ran = await runFile(`examples/${name}.yaml`);
     expect([ran.outcome, ran.findings]).toEqual([outcome, expect.stringContaining(finding)]);
+  });
+});
+
+describe("a scenario in TypeScript", () => {
+  it("takes steps, final requests and faults of the stub", async () => {
+    const scenario = defineScenario({
+      name: "typed",
+      nodes: [{ name: "pay", program: "http-stub", config: { routes: { "GET /": { json: 1 } } } }],
+      workload: [{ kind: "http", target: "https://pay", until: "2s", steps: [{ request: "GET /", expect: [200] }] }],
+      faults: [{ ...stubErrors({ share: "50%" }), at: "0s", for: "1s" }],
+      finally: [{ request: "GET /", equals: 1 }],
+    });
+    const { result } = await runScenario(scenario, { seed: "1" });
+    expect(result.outcome).toBe("holds");
+    expect(result.summary[0]?.value).toMatch(/^\d+ × 200, \d × 500;/);
   });
 });

@@ -198,7 +198,7 @@ describe("mistakes in steps", () => {
     ["{ request: PUT /, as: { write: k, value: { between: [1, 9] } } }", "a second draw"],
   ])("refuse %s with file and line", async (step, hint) => {
     const yaml = `nodes: [{ name: api, program: http-stub }]\nworkload:\n  - kind: http\n    target: http://api\n    steps:\n      - ${step}`;
-    const message = await runStack(yaml).then(String, (error: Error) => error.message);
+    const message = await runStack(yaml).then(() => "", String);
     expect(message).toContain(hint);
     expect(message).toContain("case.yaml:7:");
   });

@@ -48,13 +48,19 @@ export class CookieJar {
     const path = own.startsWith("/") ? own : pathname.slice(0, pathname.lastIndexOf("/")) || "/";
     const maxAge = attributes.get("max-age") ?? "";
     const now = this.#clock.wall();
-    const end = /^-?\d+$/.test(maxAge) ? now + Number(maxAge) * 1_000 : Date.parse(attributes.get("expires") ?? "");
+    const end = /^-?\d+$/.test(maxAge) ? now + Number(maxAge) * 1_000 : parseExpires(attributes.get("expires") ?? "");
     const key = `${domain} ${path} ${name}`;
     const cookie = { pair: `${name}=${value}`, domain, isHostOnly: given === "", path };
     const expiresAt = Number.isNaN(end) ? Infinity : end;
     if (expiresAt <= now) this.#cookies.delete(key);
     else this.#cookies.set(key, { ...cookie, isSecure: attributes.has("secure"), expiresAt });
   }
+}
+
+/** @returns ms since the epoch; `NaN` for a date without a zone, which would depend on the machine. */
+function parseExpires(text: string): number {
+  // eslint-disable-next-line no-restricted-globals -- Parsing reads no clock.
+  return /(GMT|UTC)$/.test(text) ? Date.parse(text) : NaN;
 }
 
 function splitPair(text: string): [string, string] {

@@ -85,7 +85,7 @@ export class Requester {
       const isLast = attempt > (spec.retries ?? 0) || !isUnavailable(spec, result);
       if (!isLast) {
         this.#retry = () => this.send(spec, request, listener, attempt + 1);
-        this.#backoff.arm(Math.min(BACKOFF_MS.max, BACKOFF_MS.first * 2 ** (attempt - 1)));
+        this.#backoff.arm(Math.min(BACKOFF_MS.max, BACKOFF_MS.first << Math.min(attempt - 1, 16)));
       }
       listener.onResult(result, attempt, isLast);
     });
