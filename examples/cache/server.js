@@ -15,8 +15,8 @@ app.put("/values/:key", async ({ params: { key }, body }, response) => {
 
 app.get("/values/:key", async ({ params: { key } }, response) => {
   let entry = cache.get(key);
-  if (entry === undefined || entry.until <= Date.now())
-    cache.set(key, (entry = { value: await redis.get(key), until: Date.now() + cacheMs }));
+  if (entry === undefined || entry.until <= performance.now())
+    cache.set(key, (entry = { value: await redis.get(key), until: performance.now() + cacheMs }));
   if (entry.value === null) response.sendStatus(404);
   else response.json({ value: entry.value });
 });

@@ -14,6 +14,10 @@ export const http: Pack = {
   finals: [finalRequest],
   faults: [stubErrors, stubRateLimit, stubSlow, stubNoAnswer],
   decoders: [httpDecoder],
+  notes: {
+    "stub.unknown-route": ({ node, fields }) =>
+      `${node} has no route ${String(fields["route"])}, and answered with 404. Add it to its "routes".`,
+  },
   story: async ({ log, nodes }) =>
     nodes.some(({ program }) => NARRATED.includes(program))
       ? new (await import("./story.ts")).HttpStory(log, nodes)

@@ -19,22 +19,12 @@ interface StepFigures {
   isGood: boolean;
 }
 
-const UNKNOWN_ROUTES_MAX = 5;
-
 export class HttpStory implements Narrator {
-  readonly triggers = [
-    "complete",
-    "state:request",
-    "state:backend>*",
-    "point:call.effect",
-    "point:stub.unknown-route",
-    "point:balancer.error",
-  ];
+  readonly triggers = ["complete", "state:request", "state:backend>*", "point:call.effect", "point:balancer.error"];
   readonly #log: StoryLog;
   readonly #programs: ReadonlyMap<string, string>;
   readonly #steps = new Map<string, StepFigures>();
   readonly #effects = new Map<string, number>();
-  readonly #unknownRoutes = new Map<string, PointRecord>();
   readonly #everUp = new Set<string>();
 
   constructor(log: StoryLog, nodes: RunResult["nodes"]) {
@@ -58,12 +48,8 @@ export class HttpStory implements Narrator {
   }
 
   finish(): Chapter {
-    const story = [...this.#unknownRoutes.values()].map(({ time, id, node, fields }) => {
-      const text = `${node} has no route ${String(fields["route"])}, and answers ${String(fields["peer"])} with 404. Add it to "routes".`;
-      return { time, since: -1, text, limit: "", record: id };
-    });
     const effects = [...this.#effects].map(([name, n]) => ({ name, value: `${n} took effect`, isGood: true }));
-    return { story, summary: [...[...this.#steps].map(([name, figures]) => formatStep(name, figures)), ...effects] };
+    return { summary: [...[...this.#steps].map(([name, figures]) => formatStep(name, figures)), ...effects] };
   }
 
   #count({ request, latencyMs, status, error = "" }: Attempt, isOk: boolean): void {
@@ -78,13 +64,11 @@ export class HttpStory implements Narrator {
 
   #onPoint(record: PointRecord): void {
     const { node, name, fields } = record;
-    const route = `${node} ${String(fields["route"])}`;
-    if (name === "call.effect") increment(this.#effects, route);
+    if (name === "call.effect") increment(this.#effects, `${node} ${String(fields["route"])}`);
     else if (name === "balancer.error") {
       const text = `${node} answers ${String(fields["status"])} (${String(fields["reason"])}).`;
       this.#log.addFew(`error ${node}`, record, text, { weight: 2 });
-    } else if (this.#unknownRoutes.size < UNKNOWN_ROUTES_MAX && !this.#unknownRoutes.has(route))
-      this.#unknownRoutes.set(route, record);
+    }
   }
 
   #onBackend(record: StateRecord): void {

@@ -43,7 +43,7 @@ describe("http-stub", () => {
     );
     expect(lines.slice(0, 3)).toEqual(['200 {"id":"a b","page":"2","ttl":"5s"}', "402", "200 any"]);
     expect(lines[3]).toMatch(/^404/);
-    expect(result.story.map(({ text }) => text).join()).toContain("pay has no route GET /refunds");
+    expect(JSON.stringify(result.notes)).toContain("pay has no route GET /refunds");
   });
 
   it("gives a repeated key the first answer, during the first request and after a crash", async () => {
