@@ -201,7 +201,7 @@ export default defineConfig(
     rules: { "no-empty": ["error", { allowEmptyCatch: true }] },
   },
   {
-    files: ["**/*.js", "**/*.mjs"],
+    files: ["**/*.js", "**/*.mjs", "test/lab/calls/fixtures/*.cjs"],
     languageOptions: {
       globals: {
         process: "readonly",

@@ -194,7 +194,8 @@ function finish(run: AssembledRun, loaded: LoadedScenario, ending: Ending): RunR
   const shared = run.kernel.sharedBuiltins.map(
     (name) => `A program assigned ${name} after its start, so all nodes saw the change. Assign it while a file loads.`,
   );
-  const notes = [...run.notes.all, ...shared];
+  const open = verdicts.flatMap(({ checker, note }) => (note === undefined ? [] : `${checker}: ${note}.`));
+  const notes = [...run.notes.all, ...shared, ...open];
   const { outcome, exitCode } = decideOutcome({
     error: ending.error?.code,
     signalExit: ending.signalExit,

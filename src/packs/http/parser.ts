@@ -142,7 +142,7 @@ abstract class Parser<H extends Head> {
     for (const line of lines) {
       const colon = line.indexOf(":");
       if (colon < 1) return this.#fail(`invalid header line ${quote(line)}`);
-      headers.push([line.slice(0, colon).toLowerCase(), line.slice(colon + 1).replace(/^[ \t]+|[ \t]+$/g, "")]);
+      headers.push([line.slice(0, colon).toLowerCase(), trimSpaces(line, colon + 1)]);
     }
     const [head, framing] = this.parseStart(start, { raw, headers }) ?? [];
     if (head === undefined || framing === undefined) return this.#fail(`invalid start line ${quote(start)}`);
@@ -211,6 +211,14 @@ function parseFraming(headers: Head["headers"]): Framing | undefined {
 function isKeptAlive(headers: Head["headers"], minorVersion: string | undefined): boolean {
   const options = getHeader({ headers }, "connection") ?? "";
   return minorVersion === "1" ? !/\bclose\b/i.test(options) : /\bkeep-alive\b/i.test(options);
+}
+
+/** Unlike `trim`, it keeps the byte 0xA0, which is part of many UTF-8 characters. */
+function trimSpaces(line: string, from: number): string {
+  let [start, end] = [from, line.length];
+  while (line[start] === " " || line[start] === "\t") start++;
+  while (end > start && (line[end - 1] === " " || line[end - 1] === "\t")) end--;
+  return line.slice(start, end);
 }
 
 function quote(text: string): string {

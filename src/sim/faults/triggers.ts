@@ -10,7 +10,7 @@ import { WriteBarrier, type WriteTap } from "../tcp/write-barrier.ts";
 import type { NodeId } from "./targets.ts";
 import { listWantedStates, type AtCall, type Trigger, type When } from "./trigger.ts";
 
-/** What faults need to recognise calls. */
+/** Protocols and names by which faults recognise calls. */
 export interface CallOptions {
   readonly decoders: readonly Decoder[];
   readonly names: NodeNames;

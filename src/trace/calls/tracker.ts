@@ -48,7 +48,8 @@ class Stream {
   /** @returns the calls whose bytes have now arrived. */
   deliver({ seq, data }: Segment): OpenCall[] {
     if (this.isClosed || data === "" || seq < this.#delivered) return [];
-    this.#early.set(seq, seq + data.length);
+    if (seq === this.#delivered) this.#delivered += data.length;
+    else this.#early.set(seq, seq + data.length);
     for (let end = this.#early.get(this.#delivered); end !== undefined; end = this.#early.get(end)) {
       this.#early.delete(this.#delivered);
       this.#delivered = end;
@@ -85,7 +86,8 @@ export class CallTracker implements TraceListener {
     ...["point:call.*", "point:request.end"],
   ];
   readonly #decoders: readonly Decoder[];
-  readonly #connections = new Map<string, Connection>();
+  /** By the caller's port, which few connections share. */
+  readonly #connections = new Map<number, Connection[]>();
   readonly #listeners: ((call: Call, phase: CallPhase) => void)[] = [];
 
   constructor(decoders: readonly Decoder[]) {
@@ -124,8 +126,7 @@ export class CallTracker implements TraceListener {
       call.lost = { ...event, by: outgoing === undefined ? "server" : "caller" };
       this.#emit(call, "lost");
     }
-    if (connection.open.size === 0 && outgoing !== undefined)
-      this.#connections.delete(formatKey(node, segment.sport, to));
+    if (connection.open.size === 0 && outgoing !== undefined) this.#forget(node, segment.sport, to);
   }
 
   #onDelivered({ node, from, type, message, time, id }: DeliveredRecord): void {
@@ -145,7 +146,7 @@ export class CallTracker implements TraceListener {
 
   #onPoint({ node, name, fields, time, id }: PointRecord): void {
     if (fields["peer"] === undefined) return;
-    const connection = this.#connections.get(formatKey(String(fields["peer"]), Number(fields["port"]), node));
+    const connection = this.#find(String(fields["peer"]), Number(fields["port"]), node);
     if (connection === undefined) return;
     const event = { time, record: id };
     const waiting = [...connection.open.values()].filter(({ answered }) => answered === undefined);
@@ -166,7 +167,8 @@ export class CallTracker implements TraceListener {
   }
 
   #open(from: string, to: string, { sport: port, dport: serverPort }: Segment): void {
-    this.#connections.set(formatKey(from, port, to), {
+    this.#forget(from, port, to);
+    const connection: Connection = {
       from,
       to,
       port,
@@ -176,12 +178,20 @@ export class CallTracker implements TraceListener {
       answers: new Stream(),
       open: new Map(),
       partial: undefined,
-    });
+    };
+    this.#connections.set(port, [...(this.#connections.get(port) ?? []), connection]);
   }
 
-  #find(from: string, port: number, to: string, serverPort: number): Connection | undefined {
-    const connection = this.#connections.get(formatKey(from, port, to));
-    return connection?.serverPort === serverPort ? connection : undefined;
+  #forget(from: string, port: number, to: string): void {
+    const others = this.#connections.get(port)?.filter((one) => one.from !== from || one.to !== to) ?? [];
+    if (others.length === 0) this.#connections.delete(port);
+    else this.#connections.set(port, others);
+  }
+
+  #find(from: string, port: number, to: string, serverPort?: number): Connection | undefined {
+    return this.#connections
+      .get(port)
+      ?.find((one) => one.from === from && one.to === to && (serverPort ?? one.serverPort) === one.serverPort);
   }
 
   #readRequests(connection: Connection, segment: Segment, sent: CallEvent): void {
@@ -214,8 +224,4 @@ export class CallTracker implements TraceListener {
   #emit(call: Call, phase: CallPhase): void {
     for (const listener of this.#listeners) listener(call, phase);
   }
-}
-
-function formatKey(from: string, port: number, to: string): string {
-  return `${from} ${port} ${to}`;
 }

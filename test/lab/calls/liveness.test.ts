@@ -62,7 +62,7 @@ describe("requests-end", () => {
     ["/forgets", {}, "If it is no long poll, name requests-end"],
   ])("leaves a note for %s with %j", async (route, setting, note) => {
     const { result } = await run(route, setting);
-    expect(result.verdicts.find(({ checker }) => checker === "requests-end")?.note).toContain(note);
+    expect(result.notes?.find((one) => one.startsWith("requests-end: "))).toContain(note);
     expect(result.outcome).toBe("holds");
   });
 });

@@ -14,6 +14,7 @@ describe("kinds of faults that plans draw", () => {
     expect(others.map(({ kind, draws }) => [kind, draws])).toEqual([
       ["release", "It only ends a hold, as the end of the hold does."],
       ["order", "What an operator can order is a matter of the program."],
+      ["idle-drop", "The idle time that matters depends on the program's pools and keepalives."],
     ]);
   });
 

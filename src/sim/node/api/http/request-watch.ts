@@ -55,7 +55,8 @@ export class RequestWatch {
     if (!("requestTimeout" in server) || Object.hasOwn(server, "emit")) return;
     const value = (...args: unknown[]): boolean => {
       if (args[0] === "request") this.#onRequest(args[1] as IncomingMessage, args[2] as ServerResponse);
-      return Reflect.apply((Object.getPrototypeOf(server) as Server).emit, server, args) as boolean;
+      const { emit } = Object.getPrototypeOf(server) as { readonly emit: (...args: unknown[]) => boolean };
+      return emit.apply(server, args);
     };
     Object.defineProperty(server, "emit", { value, configurable: true, writable: true });
   }
