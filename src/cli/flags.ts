@@ -259,6 +259,7 @@ export const DOCTOR = table({
 
 export const INIT = table({
   folder: { type: "string", default: ".", describe: "target folder; existing files are kept" },
+  from: { type: "string", requiresArg: true, describe: "Compose file whose services become the scenario" },
   "dry-run": { type: "boolean", default: false, describe: "list the files without writing them" },
 });
 

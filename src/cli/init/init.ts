@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { mkdir, writeFile } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { toolVersion } from "../../lab/run/run-scenario.ts";
 import { writeWhole } from "../../lab/report/write-whole.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
@@ -8,8 +8,12 @@ import { shellWord } from "../../trace/replay-line.ts";
 import type { FlagsOf, INIT } from "../flags.ts";
 import { pc, stdout } from "../output.ts";
 import { writing } from "../reports-folder.ts";
+import { COMPOSE_NAMES } from "./compose/compose-file.ts";
+import { draftFromCompose } from "./compose/from-compose.ts";
 import { completePackage, newPackage } from "./package-file.ts";
-import { TEMPLATES } from "./templates.ts";
+import { draftFromPackage } from "./project.ts";
+import { formatScenarios, type StackDraft } from "./stack-draft.ts";
+import { createTemplates, TEMPLATES, type Template } from "./templates.ts";
 
 /** One thing to do with one file, decided before anything is written. */
 interface Step {
@@ -24,27 +28,55 @@ interface Step {
 }
 
 /** Writes what a project needs for its first scenario, and nothing over what is there. */
-export async function run({ folder, "dry-run": dryRun }: FlagsOf<typeof INIT>): Promise<number> {
+export async function run({ folder, from, "dry-run": dryRun }: FlagsOf<typeof INIT>): Promise<number> {
   if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() === false) {
     const message = "The path is a file.";
     throw new ScenarioError({ code: "INIT", file: folder, message, expected: "an existing or new folder" });
   }
-  const packageFile = packageStep(folder);
-  const steps = [packageFile, ...TEMPLATES.map((template) => templateStep(folder, template))];
+  const stack = findStack(folder, from);
+  const scenarios = stack === undefined ? undefined : formatScenarios(stack, resolve(folder, "scenarios"));
+  const templates = scenarios === undefined ? TEMPLATES : createTemplates(scenarios);
+  const packageFile = packageStep(folder, stack !== undefined);
+  const steps = [packageFile, ...templates.map((template) => templateStep(folder, template))];
   for (const step of steps) {
     const isWritten = step.text === undefined || dryRun || (await write(join(folder, step.path), step));
     stdout.write(`${line(isWritten ? step : { path: step.path, isThere: true, note: LEFT_ALONE }, dryRun)}\n`);
   }
-  stdout.write(dryRun ? "\nNothing was written.\n" : next(folder, packageFile.hasOwnTest === true));
+  const compose = from === undefined ? COMPOSE_NAMES.find((name) => existsSync(join(folder, name))) : undefined;
+  if (compose !== undefined)
+    stdout.write(
+      `${pc.yellow("!")} ${compose} is not read. For its services, use init --from ${compose} in place of these scenarios.\n`,
+    );
+  for (const gap of stack?.gaps ?? []) stdout.write(`${pc.yellow("!")} ${gap}\n`);
+  stdout.write(
+    dryRun ? "\nNothing was written.\n" : next(folder, packageFile.hasOwnTest === true, stack !== undefined),
+  );
   return 0;
+}
+
+/** The services of the given Compose file, else the one that package.json starts. */
+function findStack(folder: string, from: string | undefined): StackDraft | undefined {
+  if (from === undefined) return draftFromPackage(resolve(folder));
+  const stack = draftFromCompose(from, resolve(folder));
+  if (stack.nodes.some(({ run: file }) => file !== undefined)) return stack;
+  // Many Compose files hold only the databases, and the service runs beside them.
+  const own = draftFromPackage(resolve(folder));
+  if (own !== undefined) return { ...own, gaps: [...stack.gaps, ...own.gaps] };
+  const message = ["No service runs a Node.js file.", ...stack.gaps].join("\n  ");
+  throw new ScenarioError({
+    code: "COMPOSE",
+    file: from,
+    message,
+    expected: "a service that is built from Node.js code, or a start script in package.json",
+  });
 }
 
 const LEFT_ALONE = "exists and is unchanged";
 
-function packageStep(folder: string): Step {
+function packageStep(folder: string, hasService: boolean): Step {
   const path = "package.json";
   const file = join(folder, path);
-  if (!existsSync(file)) return { path, text: newPackage(folder, toolVersion()), isThere: false, note: "" };
+  if (!existsSync(file)) return { path, text: newPackage(folder, toolVersion(), hasService), isThere: false, note: "" };
   const { text, added, kept } = completePackage(readFileSync(file, "utf8"), file, toolVersion());
   const stays = kept.length === 0 ? "" : `; ${kept.join(" and ")} ${kept.length === 1 ? "stays" : "stay"} as it was`;
   const hasOwnTest = kept.includes('script "test"');
@@ -52,7 +84,7 @@ function packageStep(folder: string): Step {
   return { path, text, isThere: true, note: `gets ${added.join(", ")}${stays}`, hasOwnTest };
 }
 
-function templateStep(folder: string, { path, text, or = [] }: (typeof TEMPLATES)[number]): Step {
+function templateStep(folder: string, { path, text, or = [] }: Template): Step {
   const there = [path, ...or].find((one) => existsSync(join(folder, one)));
   if (there === undefined) return { path, text, isThere: false, note: "" };
   const isMissingLine = path === ".gitignore" && !/^\/?reports\/?$/m.test(readFileSync(join(folder, path), "utf8"));
@@ -83,12 +115,11 @@ function line({ path, text, isThere, note }: Step, dryRun: boolean): string {
   return `${pc.green(dryRun ? "+" : "✓")} ${pc.bold(path)}  ${pc.dim(isThere && dryRun ? verb.replace(/^gets/, "would get") : verb)}`;
 }
 
-function next(folder: string, hasOwnTest: boolean): string {
+function next(folder: string, hasOwnTest: boolean, hasService: boolean): string {
   const enter = folder === "." ? [] : [`cd ${shellWord(folder)}`];
   const commands = [...enter, "npm install", hasOwnTest ? "npx vitest run" : "npm test", "npx faultline run --open"];
-  return [
-    `\nNext:\n${commands.map((command) => `  ${command}\n`).join("")}`,
-    "\nTo run your own service on simulated nodes, unchanged: npx faultline run ./server.js\n",
-    "Next steps: node_modules/faultline/docs/your-service.md\n",
-  ].join("");
+  const more = hasService
+    ? "Put your own requests into the scenarios' steps: node_modules/faultline/docs/http.md"
+    : "To run your own service on simulated nodes, unchanged: npx faultline run ./server.js\nNext steps: node_modules/faultline/docs/your-service.md";
+  return `\nNext:\n${commands.map((command) => `  ${command}\n`).join("")}\n${more}\n`;
 }

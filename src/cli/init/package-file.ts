@@ -22,8 +22,12 @@ interface PackageChange {
   readonly kept: readonly string[];
 }
 
-/** A `package.json` for a folder that has none. */
-export function newPackage(folder: string, version: string): string {
+/**
+ * A `package.json` for a folder that has none.
+ *
+ * @param hasCode  True if the folder has a service, whose files must not turn into ES modules.
+ */
+export function newPackage(folder: string, version: string, hasCode = false): string {
   const name = basename(resolve(folder))
     .toLowerCase()
     .replace(/[^a-z0-9._~-]+/g, "-")
@@ -32,7 +36,7 @@ export function newPackage(folder: string, version: string): string {
     name: name === "" ? "scenarios" : name,
     version: "0.0.0",
     private: true,
-    type: "module",
+    ...(hasCode ? {} : { type: "module" }),
     scripts: SCRIPTS,
     devDependencies: { faultline: `^${version}`, vitest: VITEST },
   });

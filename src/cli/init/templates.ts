@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 
 /** Files of a new project, by their path in it. */
-interface Template {
+export interface Template {
   readonly path: string;
   readonly text: string;
   /** One of these is the same thing under another name: then the file is not needed. */
@@ -91,12 +91,15 @@ const IGNORED = `node_modules/
 reports/
 `;
 
-/** Files that `faultline init` writes beside `package.json`. */
-export const TEMPLATES: readonly Template[] = [
+/** The example for a project without a service of its own. */
+const EXAMPLES: readonly Template[] = [
   { path: "scenarios/tickets.ts", text: SERVICE },
   { path: "test/tickets.test.ts", text: SERVICE_TEST },
   { path: "scenarios/leader-crash.yaml", text: SCENARIO },
   { path: "test/leader-crash.test.ts", text: TEST },
+];
+
+const SETUP: readonly Template[] = [
   {
     path: "faultline.config.ts",
     text: CONFIG,
@@ -105,3 +108,20 @@ export const TEMPLATES: readonly Template[] = [
   { path: ".github/workflows/faultline.yml", text: WORKFLOW, or: [".github/workflows/faultline.yaml"] },
   { path: ".gitignore", text: IGNORED },
 ];
+
+/** Files that `faultline init` writes beside `package.json`, if it finds no service. */
+export const TEMPLATES: readonly Template[] = [...EXAMPLES, ...SETUP];
+
+/** The files for a project's own scenarios, which are given by name. */
+export function createTemplates(scenarios: ReadonlyMap<string, string>): Template[] {
+  const [first = ""] = scenarios.keys();
+  const tests = [...scenarios.keys()].map(
+    (name) => `\nsimTest("${name}", { scenario: "scenarios/${name}.yaml", seeds: "1..5" });\n`,
+  );
+  return [
+    ...[...scenarios].map(([name, text]) => ({ path: `scenarios/${name}.yaml`, text })),
+    // With this extension the test runs in a CommonJS project too.
+    { path: `test/${first}.sim.test.mts`, text: `import { simTest } from "faultline/vitest";\n${tests.join("")}` },
+    ...SETUP,
+  ];
+}

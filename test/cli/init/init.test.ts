@@ -30,7 +30,7 @@ async function init(dryRun = false, folder = root): Promise<string> {
     told += String(text);
     return true;
   });
-  expect(await run({ folder, "dry-run": dryRun })).toBe(0);
+  expect(await run({ folder, from: undefined, "dry-run": dryRun })).toBe(0);
   vi.restoreAllMocks();
   return stripVTControlCharacters(told);
 }

@@ -1,0 +1,62 @@
+/** Replaces each secret. Nothing in a simulation reaches a real service, so any value will do. */
+export const PLACEHOLDER = "not-a-secret";
+
+const SECRET_NAME = /PASS|PWD|SECRET|TOKEN|(^|_|API)KEY(S?$|_)|CREDENTIAL|PRIVATE|SALT|DSN|WEBHOOK/i;
+/** Settings of a secret, such as `TOKEN_TTL=15m` or `KEY_PREFIX=app`. */
+const SETTING_NAME =
+  /_(TTL|PREFIX|FILE|PATH|NAME|HEADER|ROUNDS|LENGTH|ENABLED|REQUIRED|EXPIR\w*|ALGORITHM|MS|SECONDS)$/i;
+/** A long word of letters and digits, as keys are. */
+const RANDOM = /(?=[\w+=-]*\d)(?=[\w+=-]*[A-Za-z])[A-Za-z\d+=_]{24,}/;
+const URL_PASSWORD = /\b([a-z][a-z\d+.-]*):\/\/([^\s:/@]*):(\S*)@/gi;
+
+/** Returns a value without its secret. A URL of Redis loses its credentials, because the simulated server has no password. */
+export function redact(name: string, value: string): string {
+  if (/^(|true|false|yes|no)$/i.test(value)) return value;
+  if (/(REDIS|VALKEY)\w*(PASS|PWD)/i.test(name)) return "";
+  if (SECRET_NAME.test(name) && !SETTING_NAME.test(name) && !/_UR[LI]$/i.test(name)) return PLACEHOLDER;
+  const safe = value
+    .replace(URL_PASSWORD, (_, scheme: string, user: string) =>
+      /^(rediss?|valkey)$/i.test(scheme) ? `${scheme}://` : `${scheme}://${user}:${PLACEHOLDER}@`,
+    )
+    .replace(/((?:password|passwd|pwd|secret|token|api[-_]?key)=)[^\s&;]+/gi, `$1${PLACEHOLDER}`);
+  return RANDOM.test(safe) ? safe.replace(new RegExp(RANDOM, "g"), PLACEHOLDER) : safe;
+}
+
+const REFERENCE = /^\$(?:(\$)|([A-Za-z_]\w*)|\{([A-Za-z_]\w*)(?:\}|(:?)([-?+])))/;
+
+/**
+ * Replaces `$NAME` and `${NAME}` as Compose does, with `:-`, `-`, `:+`, `+`, `:?`, `?` and `$$`.
+ *
+ * @param onUnset  Receives each variable that has neither a value nor a default.
+ * @throws {SyntaxError} for an expression that Compose refuses.
+ */
+export function interpolate(
+  text: string,
+  lookUp: (name: string) => string | undefined,
+  onUnset: (name: string) => void,
+): string {
+  const at = text.indexOf("$");
+  if (at < 0) return text;
+  const expand = (part: string): string => interpolate(part, lookUp, onUnset);
+  const match = REFERENCE.exec(text.slice(at));
+  if (match === null && text[at + 1] === "{") throw new SyntaxError("Invalid variable.");
+  const [whole = "$", , plain, braced, colon, operator] = match ?? [];
+  const name = plain ?? braced;
+  const from = at + whole.length;
+  if (name === undefined) return `${text.slice(0, at)}$${expand(text.slice(from))}`;
+  const end = operator === undefined ? from : findClosingBrace(text, from) + 1;
+  const argument = text.slice(from, end - 1);
+  const value = lookUp(name);
+  const isSet = value !== undefined && (colon !== ":" || value !== "");
+  if (!isSet && operator !== "-" && operator !== "+") onUnset(name);
+  const usesArgument = operator === (isSet ? "+" : "-");
+  return `${text.slice(0, at)}${usesArgument ? expand(argument) : (value ?? "")}${expand(text.slice(end))}`;
+}
+
+function findClosingBrace(text: string, from: number): number {
+  for (let at = from, depth = 1; at < text.length; at++) {
+    if (text[at] === "{") depth++;
+    else if (text[at] === "}" && --depth === 0) return at;
+  }
+  throw new SyntaxError("Invalid variable.");
+}

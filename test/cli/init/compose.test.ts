@@ -1,0 +1,187 @@
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { parse } from "yaml";
+import { interpolate } from "../../../src/cli/init/compose/variables.ts";
+import { loadFile } from "../../../src/cli/scenario-files.ts";
+import { runScenario } from "../../../src/lab/run/run-scenario.ts";
+import { faultlineInProcess } from "../../e2e/in-process.ts";
+import { testFolder } from "../../e2e/run-cli.ts";
+import { PROJECTS } from "./compose-projects.ts";
+
+const root = testFolder().path;
+let count = 0;
+
+async function init(files: Readonly<Record<string, string | Buffer>>, args = ["--from", "compose.yaml"]) {
+  const folder = join(root, `${count++}`, "shop");
+  for (const [path, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, path)), { recursive: true });
+    writeFileSync(join(folder, path), text);
+  }
+  const { code, stdout, stderr } = await faultlineInProcess(folder, ["init", ...args]);
+  const names = code === 0 ? readdirSync(join(folder, "scenarios")).sort((a, b) => a.length - b.length) : [];
+  const paths = names.map((name) => join(folder, "scenarios", name));
+  const text = paths.length === 0 ? "" : readFileSync(paths[0]!, "utf8");
+  const { nodes = [], workload } = (parse(text) ?? {}) as { nodes?: { name: string }[]; workload?: object[] };
+  const gaps = stdout.split("\n").flatMap((line) => /^! (.*)/.exec(line)?.[1] ?? []);
+  return {
+    code,
+    stderr,
+    folder,
+    paths,
+    text,
+    gaps,
+    workload,
+    nodes: Object.fromEntries(nodes.map((node) => [node.name, node])),
+  };
+}
+
+async function outcomeOf(path: string): Promise<string> {
+  const [loaded] = await loadFile(path);
+  const { result } = await runScenario(loaded!, { seed: "1" });
+  expect(result.counts.ok).toBeGreaterThan(0);
+  return result.outcome;
+}
+
+describe("init --from", () => {
+  it.each(["visits", "linked", "variables", "mounted", "queue", "proxied", "extended", "mixed"] as const)(
+    "makes a scenario of %s that holds, and a deployment that is valid",
+    async (name) => {
+      const { paths, gaps, text } = await init(PROJECTS[name]);
+      expect(await outcomeOf(paths[0]!)).toBe("holds");
+      await expect(loadFile(paths[1]!)).resolves.toHaveLength(1);
+      for (const gap of gaps) expect(text).toContain(`# ${gap}\n`);
+    },
+  );
+
+  it("takes over names, links, replicas, the start order and the supervisor", async () => {
+    expect((await init(PROJECTS.linked)).nodes).toEqual({
+      store: { name: "store", program: "redis", aliases: ["redis-cache", "sessions"] },
+      web_app: {
+        name: "web_app",
+        run: "../server.js",
+        after: ["store"],
+        env: { REDIS_URL: "redis://sessions", PORT: "4000" },
+      },
+    });
+    const { nodes, workload, gaps } = await init(PROJECTS.queue);
+    expect(nodes).toMatchObject({
+      worker: { run: "../worker.js", args: ["--concurrency", "2"], count: 2, ready: "1s", restart: "always" },
+      api: { after: ["migrate", "worker", "queue"], envFile: ["../app.env"] },
+    });
+    expect(nodes["migrate"]).toEqual({ name: "migrate", run: "../migrate.js", envFile: ["../app.env"] });
+    expect(workload).toMatchObject([{ target: "http://api:3000", steps: [{ request: "GET /healthz" }] }]);
+    expect(gaps).toEqual([]);
+  });
+
+  it("follows stages, entry points, scripts and extends to the start file", async () => {
+    expect((await init(PROJECTS.proxied)).nodes).toMatchObject({
+      web: {
+        run: "../web/server.js",
+        count: 3,
+        restart: "on-failure",
+        aliases: ["web.internal"],
+        env: { PORT: "5000", NODE_ENV: "production" },
+      },
+      nginx: { program: "load-balancer", config: { to: "web:5000" } },
+    });
+    expect((await init(PROJECTS.mounted)).nodes["node"]).toMatchObject({
+      run: "../src/index.js",
+      args: ["--quiet"],
+      env: { NODE_ENV: "development" },
+    });
+    expect((await init(PROJECTS.extended)).nodes["webapp"]).toMatchObject({ env: { PORT: "3000", MODE: "own" } });
+  });
+
+  it("keeps values as typed, and refers to secrets without copying them", async () => {
+    const { nodes, text, gaps } = await init(PROJECTS.variables);
+    expect(nodes["api"]).toMatchObject({ envFile: ["../.env"], restart: "always" });
+    expect((nodes["api"] as { env?: object }).env).toEqual({
+      ...{ VERSION: "1.10", ZIP: "007", DEBUG: "false", PRICE: "$5", LEVEL: "info", REGION: "" },
+      ...{ JWT_SECRET: "not-a-secret", PAYMENTS: "not-a-secret", REDIS_URL: "redis://valkey:6379", REDIS_PASSWORD: "" },
+    });
+    expect(`${text}${gaps.join()}${(await init(PROJECTS.prisma)).text}`).not.toMatch(
+      /hunter2|swordfish|sk_live|horse|s3cret/,
+    );
+    expect(gaps).toEqual([
+      ".env does not set REGION, so it is empty.",
+      expect.stringMatching(/^api: the secret in JWT_SECRET, PAYMENTS, REDIS_URL is not copied/),
+      expect.stringMatching(/^valkey: --save, --requirepass not taken over/),
+    ]);
+  });
+
+  it.each([
+    [
+      "prisma",
+      [/^server: npx prisma migrate deploy does not run/, /^server: the secret in DATABASE_URL/, /^db: .*PostgreSQL/],
+    ],
+    [
+      "unbuilt",
+      [
+        /^nest: dist.main does not exist; build/,
+        /^nest: the env_file \.env does not/,
+        /^nest: "extra_hosts"/,
+        /^mongo: .*"mongo:7"/,
+      ],
+    ],
+    ["mixed", [/^vote: .*python/, /^site: .*leads to no Node\.js file/]],
+  ] as const)("names in one line each thing that %s lacks", async (name, lines) => {
+    expect((await init(PROJECTS[name])).gaps).toEqual(lines.map((line): unknown => expect.stringMatching(line)));
+  });
+
+  it("reads files that Windows saved", async () => {
+    const files = Object.entries(PROJECTS.proxied).map(
+      ([path, text]) =>
+        [
+          path,
+          Buffer.from(`\uFEFF${text.replaceAll("\n", "\r\n")}`, path.endsWith(".yaml") ? "utf16le" : "utf8"),
+        ] as const,
+    );
+    expect((await init(Object.fromEntries(files))).text).toBe((await init(PROJECTS.proxied)).text);
+  });
+
+  it.each([
+    ["services:\n  a: [", /^compose\.yaml:2:\d+ COMPOSE/],
+    ["web:\n  build: .\n", /Invalid "services"/],
+    ["services:\n  a:\n    restart: sometimes\n", /^compose\.yaml:3:14 COMPOSE: Invalid "services\.a\.restart"/],
+    ["services:\n  a:\n    image: ${IMAGE\n", /^compose\.yaml:3:12 COMPOSE: Invalid variable/],
+    ["services:\n  a: { extends: b }\n  b: { extends: a }\n", /Cannot extend/],
+    ["services:\n  a: { image: mysql }\n", /No service runs a Node\.js file\.\n {2}a: left out/],
+  ])("refuses %j, and writes nothing", async (text, message) => {
+    const { code, stderr, folder } = await init({ "compose.yaml": text });
+    expect([code, readdirSync(folder)]).toEqual([2, ["compose.yaml"]]);
+    expect(stderr).toMatch(message);
+  });
+
+  it("writes a deployment that fails until the service shuts down gracefully", async () => {
+    const slow =
+      "const server = require('node:http').createServer((_, r) => setTimeout(() => r.end(), 400)).listen(3000);\n";
+    const graceful = `${slow}process.on("SIGTERM", () => setTimeout(() => server.close(), 3000));`;
+    for (const [code, outcome] of [
+      [slow, "violated"],
+      [graceful, "holds"],
+    ] as const)
+      expect(await outcomeOf((await init({ ...PROJECTS.visits, "server.js": code })).paths[1]!)).toBe(outcome);
+  });
+});
+
+it("init finds the start file of a project without a Compose file", async () => {
+  const project = {
+    "src/app.js": PROJECTS.visits["server.js"],
+    "package.json": '{ "scripts": { "start": "node src/app" }, "dependencies": { "ioredis": "5" } }',
+  };
+  const { nodes, paths, folder } = await init(project, []);
+  expect(nodes["app"]).toMatchObject({ run: "../src/app.js", after: ["redis"] });
+  expect(await outcomeOf(paths[0]!)).toBe("holds");
+  expect(readFileSync(join(folder, "test/shop.sim.test.mts"), "utf8")).toContain('"scenarios/shop-deploy.yaml"');
+});
+
+it.each([
+  ["$A ${A}b", "1 1b"],
+  ["${EMPTY:-x} ${EMPTY-x} ${NONE-x}", "x  x"],
+  ["${A:+x} ${EMPTY:+x} ${EMPTY+x} ${NONE+x}", "x  x "],
+  ["${A:?needed} ${NONE:-{a}} $$A $1 5$", "1 {a} $A $1 5$"],
+])("interpolates %s as Compose does", (text, expected) => {
+  const values: Record<string, string> = { A: "1", EMPTY: "" };
+  expect(interpolate(text, (name) => values[name], expect.unreachable)).toBe(expected);
+});
