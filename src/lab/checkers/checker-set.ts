@@ -68,7 +68,9 @@ export class CheckerSet {
         onDone: () => this.onDone?.(),
       });
     this.#runs = chosen.map((checker) => begin(checker, !isAll || checker.isAsked === true));
-    this.#unasked = always.filter((checker) => !chosen.includes(checker)).map((checker) => begin(checker, false));
+    this.#unasked = always
+      .filter(({ name }) => !chosen.some((one) => one.name === name))
+      .map((checker) => begin(checker, false));
     const optional = chosen.filter((checker) => !named.includes(checker));
     this.#needs = new Needs(optional, run.records ?? [], () => this.onDone?.());
     this.listeners = [...this.#needs.listeners, ...this.#views.listeners(), ...this.#runs, ...this.#unasked];
