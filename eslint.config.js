@@ -7,9 +7,8 @@ import { fieldWords, plainEnglish } from "./scripts/plain-english.mjs";
 const OLD_VOCABULARY = [
   "src/system/{components,live,node,ports}/**",
   "src/system/programs/{*.ts,!(redis)/**}",
-  "src/{lab,packs,history,cli,integrations,sim/faults}/**",
-  "src/{index,sim/cluster,sim/state-board}.ts",
-  "{test,scripts,bench}/**",
+  "src/lab/{scenario,run,stack}/**",
+  "test/releases/*/**",
 ];
 
 /** Rooms whose code may run in a simulation: one seed must decide everything that happens in them. */

@@ -1,11 +1,11 @@
-// `node bench/hosted.mjs`: programs of everyday Node.js on virtual nodes, and the same programs on this machine's loopback, taking turns.
+// `node bench/hosted.mjs`: programs of plain Node.js on virtual nodes, and the same programs on this machine's loopback, taking turns.
 // Needs a build, and redis-server.
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { runScenario } from "../dist/lab/run/run-scenario.js";
 
-/** Taken before a run traps it: listeners are called while a node runs, whose clock is another one. */
+/** Taken before a run patches it: listeners are called while a node runs, whose clock is another one. */
 const now = performance.now.bind(performance);
 const ROUNDS = Number(process.env.BENCH_RUNS ?? 3);
 const file = (name) => fileURLToPath(new URL(`hosted/${name}`, import.meta.url));

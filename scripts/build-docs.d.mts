@@ -5,6 +5,6 @@ export function referencePages(parts: {
   readonly checkers: unknown;
   /** Programs and workloads by name, each with the schema of its settings. */
   readonly known: unknown;
-  /** Who hears whom while a fault as it is written lasts, in a cluster of n1 … n5; `undefined` where it is no partition. */
+  /** Connectivity matrix of a written fault in a cluster of n1 … n5; `undefined` if it is no partition. */
   readonly describeConnectivity: (written: unknown) => string | undefined;
 }): Readonly<Record<string, string>>;

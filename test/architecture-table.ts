@@ -64,7 +64,7 @@ export const ROOMS: readonly Room[] = [
   { room: LUA, mayImport: [], packages: ["node:fs", "node:crypto"] },
   { room: "system/programs", mayImport: [PORTS, ...COMPONENTS, LUA, "system/programs/protocols"], packages: [] },
   { room: "system/live", mayImport: [PORTS, ...COMPONENTS] },
-  // A program on this machine, from settings; the package's door to this machine opens to both.
+  // A program on this machine, from settings; the entry point `faultline/live` exports both.
   { room: "system/node", mayImport: [PORTS, ...COMPONENTS, "system/programs", "system/live"] },
   { room: "system/live/index.ts", mayImport: ["system/live", "system/node"] },
 
@@ -74,7 +74,7 @@ export const ROOMS: readonly Room[] = [
   { room: TCP, mayImport: [PORTS], packages: [] },
   { room: "sim", mayImport: [KERNEL, PATCHES, TCP, TRACE, PORTS] },
   { room: "sim/faults", mayImport: [...SIM, TRACE] },
-  // Programs that are files of everyday Node.js.
+  // Programs that are files of plain Node.js.
   { room: NODE_API, mayImport: [PORTS, TCP, PATCHES] },
   { room: LOADER, mayImport: [PORTS, NODE_API, PATCHES, KERNEL, "sim"] },
 
@@ -115,7 +115,7 @@ export const ROOMS: readonly Room[] = [
   { room: "packs/list.ts", mayImport: ["lab/pack", ...PACK_ROOMS] },
   { room: "packs/compat.ts", mayImport: ["lab/checkers", "sim/faults", ...PACK_ROOMS] },
 
-  // The doors.
+  // The entry points.
   { room: "integrations", mayImport: ["*"] },
   { room: "cli", mayImport: ["*"] },
   { room: "index.ts", mayImport: ["*"] },

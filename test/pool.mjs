@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 
 const SCRIPT = fileURLToPath(import.meta.url);
 const workers = [];
-/** The worker that has loaded the code of a planted bug, by the bug's id. */
+/** The worker that has loaded the code of a mutant, by the bug's id. */
 const homes = new Map();
 
 /** True if Node.js was started with this script. @param {string} url  The script's `import.meta.url`. */

@@ -5,7 +5,7 @@ import { main as why } from "./mutants/why.mjs";
 import { regress } from "./regress/run.mjs";
 import { main as soak } from "./soak/run.mjs";
 
-/** The build's own code runs first: planted bugs then share it in its optimised form. */
+/** The build's own code runs first: mutants then share it in its optimised form. */
 const PARTS = {
   regress: ["every scenario at fixed seeds, and the kept failures", async () => (await regress([])) === 0],
   mutants: ["planted bugs, each at its recorded seed", () => mutants([])],

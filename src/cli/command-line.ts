@@ -64,7 +64,7 @@ function withHelp(args: readonly string[]): readonly string[] {
   return first === "help" ? [...rest, "--help"] : args;
 }
 
-/** Options of the verb that was read; the types of yargs do not tell of this method. */
+/** Options of the verb that was read; the types of yargs omit this method. */
 function flagsOf(usage: { getDescriptions?(): object }): readonly string[] {
   return Object.keys(usage.getDescriptions?.() ?? {});
 }

@@ -18,7 +18,7 @@ interface ConsoleReport {
   readonly result: RunResult;
   readonly verification?: Verification | undefined;
   readonly reportPath?: string | undefined;
-  /** The records, where they were kept: what tells why a rule was broken. */
+  /** The records, if they were kept; they explain why a rule was broken. */
   readonly trace?: Trace | undefined;
 }
 

@@ -15,7 +15,7 @@ import { pc, stdout } from "./output.ts";
 import { writing } from "./reports-folder.ts";
 import { loadScenarios } from "./scenario-files.ts";
 
-/** Runs every kept failure at its seed. */
+/** Runs every regression case at its seed. */
 export async function run(flags: FlagsOf<typeof CORPUS>): Promise<number> {
   const paths = flags.paths === undefined || flags.paths.length === 0 ? [CORPUS_FOLDER] : flags.paths.map(String);
   const kept = (await loadScenarios(paths)).filter(({ input }) => input.found !== undefined);

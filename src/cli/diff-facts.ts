@@ -3,7 +3,7 @@ import { ABSENT, type DiffFact } from "../lab/report/diff/diff-model.ts";
 import type { Plain } from "../trace/plain.ts";
 import type { RunResult } from "../trace/result.ts";
 
-/** Places of two scenarios that are told one by one. */
+/** Limit on the differences of two scenarios that are listed. */
 const PLACES_MAX = 12;
 
 /**

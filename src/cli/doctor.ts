@@ -20,7 +20,7 @@ import { loadScenarios } from "./scenario-files.ts";
 export async function run(flags: FlagsOf<typeof DOCTOR>): Promise<number> {
   const runtimes = findRuntimes({ named: flags.node.map(String), environment: process.env });
   const environment = await environmentHere();
-  // Before the files are loaded: what they take from the globals for later is trapped, too.
+  // Installed before the files load, so that globals which they capture are patched, too.
   const release = installSandbox();
   const examinations: Examination[] = [];
   const people = forPeople(flags.json);

@@ -98,7 +98,7 @@ export const RUN = table({
   },
 });
 
-/** Flags of verbs that tell many runs as a whole. */
+/** Flags of verbs that report many runs as a whole. */
 const TOLD_AS_WHOLE = {
   "require-coverage": {
     type: "boolean",

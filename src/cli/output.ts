@@ -2,8 +2,8 @@ import picocolors from "picocolors";
 import { visibleText } from "../trace/visible-text.ts";
 
 /**
- * Begins the codes of our own colours until they are written. Text of users may hold codes too, which a terminal must not obey:
- * at the output each kind is told by how it begins.
+ * Marks our own colour codes until they are written. Text of users may contain codes too, which a terminal must not
+ * obey.
  */
 const OWN = "\u009b";
 const ESCAPE = "\u001b";

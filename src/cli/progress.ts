@@ -6,7 +6,7 @@ import { inert } from "./output.ts";
 const TERMINAL_MS = 100;
 const LOG_MS = 5_000;
 
-/** One line on stderr that tells how far a command is: updated in place on a terminal, written anew every few seconds elsewhere. */
+/** A progress line on stderr. It is updated in place on a terminal, and repeated every few seconds elsewhere. */
 export class StatusLine {
   readonly #stream: NodeJS.WriteStream;
   readonly isTerminal: boolean;

@@ -18,7 +18,7 @@ import { readStored } from "./stored-run.ts";
 const PAGE = "html";
 const FORMATS: readonly string[] = [PAGE, ...EXPORT_FORMATS.map(({ name }) => name)];
 
-/** Writes the pages and exports of a stored run anew. Exits with 0, whatever the run's own code was. */
+/** Writes the pages and exports of a stored run again. Exits with 0, whatever the run's own code was. */
 export async function run(flags: FlagsOf<typeof REPORT_OF_RUN>): Promise<number> {
   const formats = flags.format.split(",").map(formatNamed);
   const slice = { from: moment(flags.from, "--from", 0), to: moment(flags.to, "--to", Infinity) };

@@ -13,7 +13,7 @@ import { packageModules } from "./package-files.ts";
 import { filesBehind } from "./watch/files-behind.ts";
 
 /**
- * Loads every scenario of files and folders; all problems of all files are told at once.
+ * Loads every scenario of files and folders; all problems of all files are reported at once.
  *
  * @param checks  Rules to judge in place of those of the scenarios, as `--checks` writes them.
  */

@@ -8,7 +8,7 @@ import { forPeople, pc, stdout } from "./output.ts";
 import { loadScenarios } from "./scenario-files.ts";
 import { resolveNodes } from "../lab/scenario/nodes.ts";
 
-/** Prints what scenarios are: the cluster, its faults, and who hears whom meanwhile. */
+/** Prints each scenario: the cluster, its faults, and the connectivity during partitions. */
 export async function run(flags: FlagsOf<typeof SHOW>): Promise<number> {
   const settings = await settingsFor(flags);
   const shown: LoadedScenario[] = [];

@@ -13,7 +13,7 @@ import { sweepHtml } from "./reporters/sweep-reporters.ts";
 import { folderNames, writing } from "./reports-folder.ts";
 import type { ToldSweep } from "./sweep-report.ts";
 
-/** Ways to fail of which one run is written with its timeline. */
+/** Limit on the failure signatures for which a run is written with its timeline. */
 const WRITTEN_RUNS = 5;
 
 /** Holds what was done of a sweep, until the sweep is whole. */
@@ -31,7 +31,7 @@ interface SweepFiles {
   readonly isCut: boolean;
 }
 
-/** Writes what a sweep leaves behind. @returns what there is to tell of it, with where it was written. */
+/** Writes the files of a sweep. @returns its report data, with the paths of those files. */
 export async function writeSweep(told: ToldSweep, files: SweepFiles): Promise<ToldSweep> {
   const { result } = told;
   const { directory, reports, scenarios, isCut } = files;
@@ -44,7 +44,7 @@ export async function writeSweep(told: ToldSweep, files: SweepFiles): Promise<To
       await rm(journalIn(directory), { force: true });
       await rm(fleetFile(directory), { force: true });
     }
-    // The quickest run of each way to fail, as `run` writes it.
+    // The quickest run of each failure signature, as `run` writes it.
     for (const { seed, place } of shown) {
       const scenario = scenarioAt(result, { place });
       const loaded = await resolveScenario({ plan: result.plan, scenarios }, scenario, seed);

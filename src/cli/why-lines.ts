@@ -9,7 +9,7 @@ import { whySlice } from "../trace/why/slice.ts";
 import type { WhyRecord, WhyRole, WhySlice } from "../trace/why/why-slice.ts";
 import { knownDecoders } from "../lab/catalog/catalog.ts";
 
-/** Records told of each role: enough to see what happened, and the report has the rest. */
+/** Number of records that the console shows for each role; the report has the rest. */
 const TOLD: Readonly<Record<WhyRole, number>> = { fault: 2, missing: 2, decisive: 3, cause: 0 };
 const TEXT_MAX = 72;
 
@@ -58,7 +58,7 @@ function withoutPast(trace: Trace, { records, faults }: WhySlice): readonly WhyR
   });
 }
 
-/** The last of a role; of a fault only its start says what it is, and the violation itself is told above. */
+/** The last record of a role. For a fault it is the start record. The violation itself is printed above. */
 function lastOf(records: readonly WhyRecord[], role: WhyRole, violating: number): readonly WhyRecord[] {
   const count = TOLD[role];
   const all = records.filter((one) => one.role === role && one.index !== violating);

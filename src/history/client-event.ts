@@ -3,7 +3,7 @@ import { HistoryFormatError } from "./history-format-error.ts";
 import type { Value } from "./operation.ts";
 import type { RegisterOp } from "./register-model.ts";
 
-/** Something a client of a Jepsen test did, or was told. */
+/** An invocation or completion of a Jepsen client. */
 export interface ClientEvent {
   /** From 1. */
   readonly line: number;
@@ -36,7 +36,7 @@ export function splitKeys(events: readonly ClientEvent[]): readonly ClientEvent[
   if (keyed === undefined || bare === undefined) return events;
   throw new HistoryFormatError(
     bare.line,
-    `${bare.f} ${printEdn(bare.value)} has no key, but ${keyed.f} ${printEdn(keyed.value)} on line ${String(keyed.line)} has one; expected [key value] in all calls or in none`,
+    `${bare.f} ${printEdn(bare.value)} has no key, but ${keyed.f} ${printEdn(keyed.value)} on line ${keyed.line} has one; expected [key value] in all calls or in none`,
   );
 }
 

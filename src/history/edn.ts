@@ -124,7 +124,7 @@ class EdnReader {
   #items(opening: string): Edn[] {
     const closing = CLOSING[opening];
     const items: Edn[] = [];
-    if (++this.#depth > DEPTH_MAX) throw this.#error(`more than ${String(DEPTH_MAX)} nested values`);
+    if (++this.#depth > DEPTH_MAX) throw this.#error(`more than ${DEPTH_MAX} nested values`);
     this.#at++;
     for (;;) {
       this.#skip();

@@ -5,7 +5,7 @@ export class HistoryFormatError extends Error {
   /** From 1; 0 where the fault has no place of its own. */
   readonly line: number;
   constructor(line: number, problem: string) {
-    super(`HISTORY_FORMAT: ${line > 0 ? `line ${String(line)}: ` : ""}${problem}.`);
+    super(`HISTORY_FORMAT: ${line > 0 ? `line ${line}: ` : ""}${problem}.`);
     this.line = line;
   }
 }

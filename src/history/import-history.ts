@@ -22,7 +22,7 @@ export type HistoryFormat = "jepsen-etcd" | "porcupine-kv" | "knossos";
  * Operations of a test with `jepsen.independent` are judged key by key: `op.independent` has the key, and the operation without it.
  *
  * @param text  The history, or the bytes of its file: UTF-8, or UTF-16 with its byte-order mark.
- * @param type  For `knossos`: what the history is one of, checked; told by its first operation when absent.
+ * @param type  For `knossos`: what the history is one of, checked; inferred from its first operation when absent.
  * @returns Operations in the order of their calls, without those that did not happen and those that left no trace. Times are numbers
  *   of events.
  * @throws {HistoryFormatError} when the text is not of the format, or holds no operation of a client: nothing judged is not `ok`.

@@ -55,13 +55,12 @@ export function ownedLock(options: { readonly reentrant?: boolean } = {}): Model
     name: reentrant ? "reentrant-lock" : "owned-lock",
     initial: FREE,
     step,
-    stateKey: ({ owner, count }) => `${String(count)} ${owner}`,
+    stateKey: ({ owner, count }) => `${count} ${owner}`,
     isObserver: (op) => op.f === "try" && op.isOk === false,
     opKey: (op) => `${op.f} ${op.f === "try" ? String(op.isOk) : ""} ${op.owner}`,
     describeOp: (op) =>
       `${op.f} by ${op.owner}${op.f === "try" ? ` → ${op.isOk === undefined ? "?" : op.isOk ? "held" : "refused"}` : ""}`,
-    describeState: ({ owner, count }) =>
-      count === 0 ? "free" : `held by ${owner}${count > 1 ? ` ×${String(count)}` : ""}`,
+    describeState: ({ owner, count }) => (count === 0 ? "free" : `held by ${owner}${count > 1 ? ` ×${count}` : ""}`),
   };
 }
 
@@ -81,7 +80,7 @@ export interface FencedHolding {
   readonly largest: bigint;
 }
 
-/** A lock with fencing numbers: `acquire` is legal while it is free, with a number larger than all before. Grants may expire. */
+/** A lock with fencing tokens: `acquire` is legal while it is free, with a number larger than all before. Grants may expire. */
 export function fencedLock(): Model<FencedLockOp, FencedHolding> {
   return {
     name: "fenced-lock",
@@ -157,7 +156,7 @@ export function leaderRegister(): Model<LeaderOp, string> {
     isObserver: () => false,
     opKey: (op) => op.leader,
     partitionOf: (op) => String(op.term),
-    describeOp: (op) => `term ${String(op.term)} is led by ${op.leader}`,
+    describeOp: (op) => `term ${op.term} is led by ${op.leader}`,
     describeState: (state) => (state === "" ? "no leader" : state),
   };
 }

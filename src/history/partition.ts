@@ -103,7 +103,7 @@ export class Partition<Op, State> {
     if (named.length < known.states.length) named.push("another");
     const where = named.length === 0 ? "" : `, where the state is ${named.join(" or ")}`;
     const rule = known.rule === "" ? "" : `: ${known.rule}`;
-    return `${this.#model.describeOp(op)} by ${client} fits at no moment between its call and its return, after any order of the ${String(known.before)} operations before it${where}${rule}`;
+    return `${this.#model.describeOp(op)} by ${client} fits at no moment between its call and its return, after any order of the ${known.before} operations before it${where}${rule}`;
   }
 
   #shrink(
@@ -151,7 +151,7 @@ export function partitionHistory<Op, State>(history: History<Op>, model: Model<O
     const { call, return: end = OPEN, op } = operation;
     if (!Number.isFinite(call) || !Number.isFinite(end) || (operation.return !== undefined && end < call))
       throw new RangeError(
-        `Invalid operation ${String(place)} of the history: its return at ${String(operation.return)} is before its call at ${String(call)}.`,
+        `Invalid operation ${place} of the history: its return at ${String(operation.return)} is before its call at ${call}.`,
       );
     const name = model.partitionOf?.(op) ?? "";
     if (operation.return === undefined && model.isObserver(op)) continue;

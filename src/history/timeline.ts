@@ -6,7 +6,7 @@ export const OPEN = 0x7fffffff;
 /**
  * The operations of one partition with their events in one total order.
  *
- * Operations are numbered anew: those with a return from 0 in the order of their calls, then the open ones in the order of theirs.
+ * Operations are numbered again: those with a return from 0 in the order of their calls, then the open ones in the order of theirs.
  */
 export interface Timeline<Op> {
   readonly operations: readonly Operation<Op>[];
@@ -25,7 +25,7 @@ export interface Timeline<Op> {
  * concurrent, as porcupine has it), then the place in the history decides.
  */
 export function buildTimeline<Op>(history: History<Op>, places: readonly number[]): Timeline<Op> {
-  // In loops: what a run makes anew, as a function for each list, the runtime compiles anew as well.
+  // Plain loops, because V8 would compile a closure for each list again in every run.
   const calls = inOrderOfCalls(history, places);
   const done: number[] = [];
   const open: number[] = [];

@@ -33,13 +33,13 @@ export interface ClusterOptions {
   readonly epochMs?: number;
   /** Check messages and freeze them deeply when they are sent. Default false. */
   readonly strict?: boolean;
-  /** Makes what a process gets in place of ambient calls; without it those leave the simulation. */
+  /** Creates the shims of a process. Without it, every non-deterministic call fails the run. */
   readonly shims?: NodeWorld["shims"];
 }
 
 /**
- * Virtual machines on one network. Everything in it happens in events of the kernel; its orders (`crash`, `pause`, …) belong
- * into {@link Cluster.at}, and return whether they changed anything: to crash what is down is no error.
+ * Simulated machines on one network. Call its control methods (`crash`, `pause`, …) inside {@link Cluster.at}. They
+ * return true if they changed anything; crashing a node that is down is no error.
  */
 export class Cluster {
   readonly kernel: Kernel;
@@ -101,7 +101,7 @@ export class Cluster {
     this.network.attach(this.nodes);
   }
 
-  /** Errors that left a program's code and took its node down. A {@link FailStopError} is a decision and not listed. */
+  /** Uncaught errors that ended a process. A {@link FailStopError} is deliberate, and not listed. */
   get errors(): readonly ProgramError[] {
     return this.#errors;
   }
@@ -119,7 +119,7 @@ export class Cluster {
     return node;
   }
 
-  /** To be called when the simulation is over: the runtime keeps nothing for its processes. */
+  /** Releases the real resources of all processes; call it after the run. */
   close(): void {
     for (const node of this.nodes) node.close();
   }
@@ -148,7 +148,7 @@ export class Cluster {
     return this.node(id).start("restart");
   }
 
-  /** @param isWhole  The machine stands still, not its process alone. */
+  /** @param isWhole  Freezes the whole machine, not only its process. */
   pause(id: NodeId, isWhole = false): boolean {
     return this.node(id).pause(isWhole);
   }

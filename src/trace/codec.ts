@@ -79,7 +79,7 @@ export function decodeTrace(bytes: Uint8Array): Trace {
   const header = readHeader(data);
   const start = 4 + data.readUInt32LE(0);
   if (data.length !== start + header.count * RECORD_WIDTH * 4) {
-    throw new TraceFormatError(`The trace says it holds ${String(header.count)} records, but its length is another.`);
+    throw new TraceFormatError(`The trace says it holds ${header.count} records, but its length is another.`);
   }
   const trace = new Trace();
   // No spread: a call takes only about 120,000 arguments.
@@ -101,9 +101,7 @@ function readHeader(data: Buffer): Header {
     const header = JSON.parse(data.toString("utf8", 4, 4 + data.readUInt32LE(0))) as Header;
     if (header.magic !== MAGIC) throw new TraceFormatError("The file is not a Faultline trace.");
     if (header.version !== TRACE_VERSION) {
-      throw new TraceFormatError(
-        `The trace has format ${String(header.version)}; this version reads ${String(TRACE_VERSION)}.`,
-      );
+      throw new TraceFormatError(`The trace has format ${header.version}; this version reads ${TRACE_VERSION}.`);
     }
     return header;
   } catch (error) {

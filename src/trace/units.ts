@@ -36,7 +36,7 @@ export function parseDuration(text: string): Micros | undefined {
 export function formatSeconds(micros: Micros): string {
   const negative = micros < 0;
   const millis = Math.floor(Math.abs(micros) / 1_000);
-  const text = `${String(Math.floor(millis / 1_000))}.${String(millis % 1_000).padStart(3, "0")} s`;
+  const text = `${Math.floor(millis / 1_000)}.${String(millis % 1_000).padStart(3, "0")} s`;
   return negative ? `−${text}` : text;
 }
 
@@ -46,7 +46,7 @@ export function formatDuration(micros: Micros): string {
   const value = Math.abs(micros);
   for (const unit of ["h", "m", "s", "ms"] as const) {
     const scale = UNITS[unit] as number;
-    if (value >= scale && value % scale === 0) return `${sign}${String(value / scale)}${unit}`;
+    if (value >= scale && value % scale === 0) return `${sign}${value / scale}${unit}`;
   }
-  return `${sign}${String(value)}us`;
+  return `${sign}${value}us`;
 }

@@ -55,7 +55,10 @@ function mountsOf({ volumes: mounted }: Service): (path: string) => string {
   return (path) => places.reduce((text, [at, here]) => text.replace(new RegExp(`^${at}(?=/|$)`), here), path);
 }
 
-/** A container's process. Its network is this machine's: each of its ports is a free one here, and its hostname is told. */
+/**
+ * A container's process. Its network is this machine's: each of its ports is a free one here, and its hostname is set
+ * explicitly.
+ */
 async function processesOf(): Promise<OrderNode[]> {
   const names = Object.keys(services);
   const addresses = await freeAddresses(3 * names.length);

@@ -9,7 +9,7 @@ afterEach(async () => {
   for (const end of ends.splice(0).reverse()) await end();
 });
 
-/** Three processes of an example, told of each other as people do. */
+/** Three processes of an example, configured with each other's addresses. */
 async function startThree(example: string): Promise<OrderCluster> {
   const folder = copyExample(example);
   ends.push(() => rmSync(folder, { recursive: true }));

@@ -5,7 +5,7 @@ import { connect, createServer, type AddressInfo, type Server, type Socket } fro
  * What becomes of a connection.
  *
  * - `reset`: it breaks at once; the next one works.
- * - `half open`: the server is gone from it and the client is not told until the end; the next one works.
+ * - `half open`: the server is gone from it and the client does not notice until the end; the next one works.
  * - `black hole`: nothing gets through, on new ones neither; TCP delivers everything at the end.
  * - `slow`: everything arrives a second late.
  * - `cut`: what is sent is lost, soon afterwards the connection breaks, and there is no other until the end.
@@ -21,7 +21,7 @@ interface Pair {
   readonly server: Socket;
 }
 
-/** A way to a server on loopback that breaks when it is told to: at the next request, or at the answer to it. */
+/** A proxy to a server on loopback that breaks on command: at the next request, or at its answer. */
 export class FaultyLink {
   readonly #server: Server;
   readonly #target: number;

@@ -24,7 +24,7 @@ afterEach(async () => {
   for (const name of [...running.keys()]) await stop(name);
 });
 
-/** Starts a node that is told of the first `count` of them. */
+/** Starts a node that knows the first `count` of them. */
 async function start(id: string, count: number): Promise<ClusterNode> {
   const settings = {
     LEADER_ELECTION: "raft",

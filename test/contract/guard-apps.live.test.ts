@@ -259,7 +259,7 @@ describe.each(appKinds)("a replica in $name", (kind) => {
     });
     expect((await get(node.host, "/users?write=1")).status).toBe(503);
     expect((await get(node.host, "/users?read=1")).status).toBe(200);
-    // The guard was told that this is a read; the database knows better.
+    // The guard assumes that this is a read; the database knows better.
     expect(await (await post(node.host, "eve")).json()).toMatchObject({ error: "ENOTPRIMARY" });
   });
 });

@@ -51,7 +51,7 @@ export function describeLeaser(name: string, withLeasers: WithLeasers): void {
         await ready();
         const lease = await primary.acquire();
         if (cutOff === undefined) {
-          // A designated primary is primary whoever hears it.
+          // A designated primary stays primary, whether or not it is reachable.
           expect(primary.type).toBe("static");
           return;
         }

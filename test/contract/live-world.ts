@@ -53,7 +53,7 @@ async function startNode(
  * This machine: every node in this process, with sockets, timers and files of its own.
  *
  * @param options.directory  Where the files are. Default the system's temporary directory.
- * @param options.remount    Mounts the directory's file system anew with an option: `ro` or `rw`.
+ * @param options.remount    Mounts the directory's file system again with an option: `ro` or `rw`.
  */
 export function liveWorld(
   options: { readonly directory?: string; readonly remount?: (option: "ro" | "rw") => void } = {},
@@ -90,7 +90,7 @@ export function liveWorld(
         }),
         restart: (id) => void setImmediate(() => void restart(id).catch(fail)),
         failSyncs: async (path) => {
-          // fsync of a character device fails, as that of a broken disk does; only another file in its place mends it.
+          // fsync of a character device fails, as that of a broken disk does; only another file in its place fixes it.
           await symlink("/dev/null", join(root, "n1", path));
           return () => undefined;
         },

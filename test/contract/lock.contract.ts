@@ -34,7 +34,7 @@ export function describeLock(
   options: { mayTie?: boolean; mayTransfer?: boolean } = {},
 ): void {
   describe(`Lock contract: ${name}`, () => {
-    it("grants to one at a time and to the next after the release, with growing fencing numbers", async () => {
+    it("grants to one at a time and to the next after the release, with growing fencing tokens", async () => {
       const seen = await withLocks(async ({ lock, second }) => {
         const first = granted(await lock.acquire("job"));
         const busy = await second.acquire("job");

@@ -9,7 +9,7 @@ import { describeLock, type WithLocks } from "./lock.contract.ts";
 import { simWorld } from "./sim-world.ts";
 import { sleep, type Body } from "./world.ts";
 
-/** A transport that delivers nothing to its node while somebody has told it so. */
+/** A transport that can be switched to deliver nothing to its node. */
 function deafened(env: NodeEnv): NodeEnv {
   const { transport } = env;
   let isDeaf = false;
@@ -26,7 +26,7 @@ function deafened(env: NodeEnv): NodeEnv {
   return { ...env, transport: filtered };
 }
 
-/** Tells nodes to be deaf, or to hear again. */
+/** Makes nodes deaf, or ends that. */
 async function silence(env: NodeEnv, names: readonly string[]): Promise<() => void> {
   const tell = (isSilent: boolean): void => {
     for (const name of names) env.transport.send(nodeId(name), { type: "test.silence", isSilent });

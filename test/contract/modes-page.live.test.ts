@@ -23,7 +23,7 @@ beforeAll(async () => {
     expect(await admin.call("ACL", command, ...rest)).toBe("OK");
     admin.disconnect();
   }
-  // A container engine that notes what it is told.
+  // A fake container engine that logs its commands.
   const docker = join(folder, "bin", "docker");
   mkdirSync(join(folder, "bin"));
   writeFileSync(docker, '#!/bin/sh\necho "$@" >> "$0.told"\n');
@@ -95,7 +95,7 @@ describe.skipIf(!hasRedis)("the page about real machines", () => {
     await node(first).destroy();
     const next = await primary(IDS.filter((id) => id !== first));
     const isConfirmed = ({ name, fields }: Line): boolean => name === "isolation" && fields?.["confirmed"] === true;
-    // Not when it did not hear the third node just then: on a machine that stands still, which is another try.
+    // On a paused machine it may miss the third node's messages; the test then tries again.
     await node(next).line("the isolation", isConfirmed, { limitMs: 15_000 });
     expect(readFileSync(join(folder, "bin", "docker.told"), "utf8")).toContain(`stop --time 0 ${first}\n`);
     expect(node(next).errors).toBe("");

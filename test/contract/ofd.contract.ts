@@ -157,7 +157,7 @@ export function describeOfd(name: string, withOfd: WithOfd): void {
       expect(error).toMatchObject({ code: "OFD_STALE_TOKEN", facts: { largest: "5" } });
     });
 
-    it("knows of no fencing numbers when it is told not to, and accepts once all the same", async () => {
+    it("knows of no fencing tokens when it is told not to, and accepts once all the same", async () => {
       const { late, again, accepted } = await withOfd(
         async ({ env, ofd, accepted }) => {
           const register = registering(env, ofd);

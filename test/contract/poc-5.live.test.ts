@@ -45,7 +45,7 @@ interface Process {
   readonly command: string;
 }
 
-/** Processes that work in the folder, or were told of it. */
+/** Processes that work in the folder, or have it as an argument. */
 function processesOfFolder(): Process[] {
   return readdirSync("/proc").flatMap((name) => {
     if (!/^\d+$/.test(name)) return [];

@@ -16,7 +16,7 @@ export interface ProbeConfig {
     | "catch";
 }
 
-/** Shows what it was started with, and fails in the way it is told to. */
+/** Shows what it was started with, and fails as configured. */
 export const probe: Program<ProbeConfig> = {
   name: "probe",
   start(env, { act }) {

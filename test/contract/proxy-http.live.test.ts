@@ -192,7 +192,7 @@ describe("messages as HTTP has them", () => {
 
 describe("a client that asks before it sends its body", () => {
   const HEAD = "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 4\r\nExpect: 100-continue\r\n\r\n";
-  /** Sends the body once it is told to go on, and gives all that came. */
+  /** Sends the body after `100 Continue`, and returns everything that it received. */
   async function ask(url: string): Promise<string> {
     const socket = connect(Number(new URL(url).port), "127.0.0.1");
     socket.write(HEAD);

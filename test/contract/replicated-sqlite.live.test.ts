@@ -87,7 +87,7 @@ describe("a replicated SQLite database in three processes", () => {
   );
 
   it("keeps a write for people to find that died with its primary, and tells the one who made it (async)", async () => {
-    // Long, so that a primary whom nobody hears may still write for a while.
+    // Long, so that an unreachable primary may still write for a while.
     const three = await start({ durability: "async", electionTimeoutMs: 4_000, heartbeatMs: 100 });
     await three.order("n1", "kept");
     const { id: old } = await three.primary();

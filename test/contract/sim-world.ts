@@ -11,7 +11,7 @@ const LIMIT_US = 600_000_000;
 
 const between = (min: number, max: number): LatencySpec => ({ uniform: { min, max } });
 
-/** Runs a body as a program; what it does is told to `settle`. */
+/** Runs a body as a program, and passes its outcome to `settle`. */
 function programOf<T>(
   control: Control,
   body: Body<T>,

@@ -35,7 +35,7 @@ describe("SystemTimers", () => {
     const timers = timersOf();
     const seen: number[] = [];
     await new Promise<void>((resolve) => {
-      // Two durations, so that the runtime on its own would empty one list before the other.
+      // Two durations, so that Node.js on its own would empty one list before the other.
       timers.create("a", () => seen.push(10)).arm(10);
       timers.create("b", () => seen.push(12)).arm(12);
       block(5);

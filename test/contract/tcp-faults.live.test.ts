@@ -57,7 +57,7 @@ function relayTo(address: string, flow: (forward: Socket) => (bytes: Buffer) => 
 }
 
 const frame = (value: unknown): Buffer => encodeFrame(JSON.stringify(value));
-/** The greeting of Faultline 0.1.0. */
+/** The handshake of Faultline 0.1.0. */
 const oldHello = (from: string, to: string): Buffer => frame({ faultline: 1, from, to });
 const settled = (check: () => void): Promise<void> => vi.waitFor(check, { timeout: 60_000, interval: 5 });
 
@@ -76,7 +76,7 @@ describe("a TCP connection", () => {
     const transport = await open({ peers: { n2: address }, limits: { answerMs: 300 } });
     transport.send(N2, { type: "test.beat", n: 1 });
     await settled(() => expect(seen).toContain(1));
-    // Neither way, and nobody is told.
+    // Neither direction works, and neither end notices.
     for (const far of made) dead.add(far.pause());
     await settled(() => {
       transport.send(N2, { type: "test.beat", n: 2 });
@@ -108,7 +108,7 @@ describe("a TCP connection", () => {
   });
 
   it("is kept when this process stood still for longer than the other side may take", async () => {
-    // In a thread of its own, so that it answers while this one stands still.
+    // In a thread of its own, so that it answers while this one is blocked.
     const worker = new Worker(
       `const { parentPort, workerData: { hello, read } } = require("node:worker_threads");
        const server = require("node:net").createServer((socket) => {

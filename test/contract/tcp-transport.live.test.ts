@@ -152,7 +152,7 @@ describe("TcpTransport", () => {
       for (let i = 0; i < 100; i++) transport.send(N2, { type: "test.flood", text });
       expect(transport.counters.droppedQueueFull).toBeGreaterThan(1_000);
     });
-    // The connection is given up and made anew, which is seen by bytes that can be sent again.
+    // The connection is given up and made again, which is seen by bytes that can be sent again.
     const { sent } = transport.counters;
     await settled(() => {
       transport.send(N2, { type: "test.flood", text });

@@ -36,7 +36,7 @@ export function describeTimers(name: string, make: MakeWorld): void {
         return seen;
       });
       expect(deadlines).toHaveLength(6);
-      // The clock tells whole milliseconds.
+      // The clock returns whole milliseconds.
       const early = deadlines.filter((deadline, i) => i > 0 && deadline < (deadlines[i - 1] as number) - 1);
       expect(early).toEqual([]);
     });

@@ -12,7 +12,7 @@ export interface Played {
 
 const SIM_PORT = 4_000;
 const SIM_CLOSED_PORT = 4_001;
-/** Time in which the server hears the end of what the client began, ms. */
+/** Time for the server to receive the end of the client's work, ms. */
 const REST_MS = 30;
 /** Virtual: longer than any dialogue takes. */
 const SIM_MS = 60_000;

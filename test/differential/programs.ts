@@ -4,7 +4,7 @@ import { connect, type NetConnectOpts, type ServerOpts, Socket } from "node:net"
 import type { Server } from "node:net";
 import type { Endpoint } from "./endpoint.ts";
 
-/** Two endpoints that are written for the runtime alone. */
+/** Two endpoints that are written for Node.js alone. */
 export interface Dialogue {
   readonly options?: ServerOpts;
   /** Takes each connection; without it everything is read. */

@@ -56,7 +56,7 @@ function shim(name: string, code = 0): void {
   chmodSync(join(bin, name), 0o755);
 }
 
-/** Runs a script with the stand-ins in the place of real commands. @returns what they were called with. */
+/** Runs a script with the fakes in the place of real commands. @returns what they were called with. */
 function called(
   script: string,
   env: Readonly<Record<string, string>>,

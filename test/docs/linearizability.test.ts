@@ -17,7 +17,7 @@ it("prints what its last lines say", async () => {
   const log = vi.spyOn(console, "log").mockImplementation((...values: unknown[]) => {
     lines.push(formatWithOptions({ colors: false }, ...values));
   });
-  // The sources of now stand for the package: those lines of its door that lead to this room.
+  // The current sources stand for the package: those exports of its index that come from this folder.
   const door = join(folder, "faultline.ts");
   const exports = readFileSync("src/index.ts", "utf8").match(/^export [^;]*"\.\/history\/[^;]*;$/gm) ?? [];
   writeFileSync(door, exports.join("\n").replaceAll('"./', `"${resolve("src")}/`));

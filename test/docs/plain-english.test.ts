@@ -11,6 +11,10 @@ test.each(PAGES)("%s is in plain English", (page) => {
   expect(paragraphsOfPage(readFileSync(page, "utf8")).flatMap(offencesIn)).toEqual([]);
 });
 
+test.each(PAGES.filter((page) => page !== "CHANGELOG.md"))("%s uses the field's words", (page) => {
+  expect(paragraphsOfPage(readFileSync(page, "utf8")).flatMap(privateWordsIn)).toEqual([]);
+});
+
 test("a page is read by paragraph, heading, item and cell, without its code", () => {
   const page = "# What it is\n\nOne\nline.\n\n```\nnobody\n```\n\n- first\n- `a`, `b` and `c`\n\n| cell | somebody |\n";
   expect(paragraphsOfPage(page)).toEqual(["What it is", "One line.", "first", "`a`, `b` and `c`", "cell", "somebody"]);

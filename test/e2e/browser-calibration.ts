@@ -1,7 +1,7 @@
 /**
- * A page whose work never changes: what it takes here tells how fast this machine, this browser and what runs beside them are just
- * now. Like a timeline it unpacks data, fills a table and draws on a canvas, at once and for each key; nothing of it is ours to make
- * faster.
+ * A page whose work never changes: its duration shows how fast this machine, this browser and what runs beside them are
+ * just now. Like a timeline it unpacks data, fills a table and draws on a canvas, at once and for each key; nothing of
+ * it is ours to make faster.
  */
 export const CALIBRATION_PAGE = `<!doctype html>
 <html lang="en">

@@ -60,7 +60,7 @@ describe.skipIf(!hasChromium)("the page of two runs in a browser", () => {
   }
   const title = (page: Page): Promise<string> => page.innerText("#main-title");
   const cursor = (page: Page): Promise<string> => page.innerText("#cursor");
-  /** A picture of one run's canvas, to tell whether it was drawn anew with something else. */
+  /** A picture of one run's canvas, to check whether it was drawn again with something else. */
   const picture = (page: Page, run: "a" | "b"): Promise<string> =>
     page.evaluate(`document.getElementById("canvas-${run}").toDataURL()`);
 

@@ -50,7 +50,7 @@ describe.skipIf(!hasChromium)("time and order in a browser", () => {
   interface Area {
     /** px from the top of the canvas. */
     readonly rows: readonly [from: number, to: number];
-    /** Parts of its width; all of the plot unless told. */
+    /** Parts of its width; all of the plot by default. */
     readonly columns?: readonly [from: number, to: number];
   }
 
@@ -97,7 +97,8 @@ describe.skipIf(!hasChromium)("time and order in a browser", () => {
         `${await page.innerText("#axis")}: ${/\d+ of \d+ stamps/.exec(await page.innerText("#drawn"))?.[0] ?? ""}`,
       );
     }
-    // One till is five seconds behind, and half of what it stamps before it hears of the other is smaller.
+    // One till is five seconds behind, and half of what it stamps before it receives a message from the other is
+    // smaller.
     expect(seen).toEqual([
       "order of events: ",
       expect.stringMatching(/^order of stamps: [1-9]\d* of \d+ stamps$/),

@@ -120,7 +120,10 @@ describe("a folder for reports that cannot be written", () => {
   });
 });
 
-/** Each of its workers kills itself when it judges the third run of all, or a later one: nobody outside could tell when to. */
+/**
+ * Each of its workers kills itself when it judges the third run of all, or a later one: the test could not time that
+ * from outside.
+ */
 const DEADLY = `
 import { appendFileSync, readFileSync } from "node:fs";
 import { defineChecker, defineScenario, type Program } from "faultline";

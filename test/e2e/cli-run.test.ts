@@ -79,7 +79,7 @@ describe("faultline run", () => {
   });
 
   it("exits 4 and names the first record that differs when two runs are not the same", () => {
-    // Read while the file is loaded, where nothing is trapped yet.
+    // Read while the file is loaded, where nothing is patched yet.
     const head = "const own = process.pid;";
     folder.write("differs.ts", oneProgram("differs", `env.observer.state("pid", String(own));`, { head }));
     const { code, stdout } = faultline(folder.path, ["run", "differs.ts", "--verify", "--no-report"]);

@@ -97,7 +97,7 @@ describe("what a sweep asks for and tells", () => {
   });
 });
 
-/** Its first worker sends a signal by itself when it judges its nth run: nobody outside could tell when to. */
+/** Its first worker sends a signal by itself when it judges its nth run: the test could not time that from outside. */
 const signalling = (name: string, nth: number, signal: string): string => `
 import { appendFileSync, readFileSync } from "node:fs";
 import { defineChecker, defineScenario, type Program } from "faultline";

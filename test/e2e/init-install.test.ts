@@ -48,7 +48,7 @@ describe("a new project", () => {
       expect(again.text).toContain("was sold twice");
       expect(again.code).toBe(1);
 
-      // The installed command finds the project's config file, and tells CI in a format that its schema takes.
+      // The installed command finds the project's config file, and reports to CI in a format that its schema takes.
       const told = run(project, ["npm", "run", "test:faults", "--", "--no-report", "--output-file.junit=junit.xml"]);
       expect(told.code).toBe(1);
       const junit = readFileSync(join(project, "junit.xml"), "utf8");

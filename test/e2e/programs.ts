@@ -1,4 +1,6 @@
-/** A scenario file in which every node takes itself for the leader when it has not heard a smaller name for 300 ms. */
+/**
+ * A scenario file in which every node takes itself for the leader when it has not received a smaller name for 300 ms.
+ */
 export const BULLY = `import { at, defineChecker, defineScenario, partition, type Program } from "faultline";
 
 const bully: Program = {

@@ -47,7 +47,7 @@ describe("the regression suite", () => {
     expect(xml).toContain("found.fixedBy");
     expect(xml).toContain("replay faultline run bully.ts --seed 2");
     const hrefs = [...read("index.html").matchAll(/href="([^"]*)"/g)].map(([, href]) => href ?? "");
-    // Ways to fail, then a cell a run.
+    // Failure signatures, then a cell a run.
     const runs = ["bully-1", "open-1", "bully-1", "bully-2", "bully-3", "open-1"];
     expect(hrefs).toEqual(runs.map((run) => `${run}/timeline.html`));
     for (const href of hrefs) expect(existsSync(join(folder.path, "out", href))).toBe(true);

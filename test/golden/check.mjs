@@ -1,4 +1,5 @@
-// Compares the golden traces, and the data of their reports, with what the built package tells on this version of Node. Run it from the project's folder.
+// Compares the golden traces, and the data of their reports, with what the built package produces on this version of
+// Node. Run it from the project's folder.
 import { existsSync, readFileSync } from "node:fs";
 import { renderGolden } from "./render.mjs";
 

@@ -8,7 +8,7 @@ import { at, defineProgram, defineScenario, pause, skew } from "faultline";
 const { now } = Date;
 const context = new AsyncLocalStorage<string>();
 
-/** What everyday code takes from the runtime, in messages and records: all of it must be the seed's, on every version of Node. */
+/** What everyday code takes from Node.js, in messages and records: all of it must be the seed's, on every version of Node. */
 const worker = defineProgram("everyday-worker", ({ peers, transport, observer }) => {
   const { privateKey } = generateKeyPairSync("ed25519");
   const started = performance.now();

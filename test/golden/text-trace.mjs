@@ -1,4 +1,4 @@
-/** Records whose outline is told of the whole run: faults, and states that get another value. */
+/** Records that outline the whole run: faults, and states that change their value. */
 function outlineOf(trace, limit) {
   const outline = new Set();
   const last = new Map();
@@ -18,9 +18,10 @@ function outlineOf(trace, limit) {
 /**
  * A trace for people and for comparison, one event a line.
  *
- * Faults and changes of state are told for the whole run; what repeats (messages, timers, operations, points, a state written
- * anew with the same value) is told from the beginning for as long as the lines suffice, then counted. So a golden file shows
- * the first seconds exactly and the run in outline, and the count of what it leaves out changes with it.
+ * Faults and changes of state are shown for the whole run; what repeats (messages, timers, operations, points, a state
+ * written again with the same value) is shown from the beginning for as long as the lines suffice, then counted. So a
+ * golden file shows the first seconds exactly and the run in outline, and the count of what it leaves out changes with
+ * it.
  */
 export function textTrace(trace, recordText, maxLines = 900) {
   // A line of the outline may need another one before it, which counts what was left out.

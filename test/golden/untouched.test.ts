@@ -30,7 +30,7 @@ const INERT = (
   ] as const
 ).map((fault) => ({ ...fault, id: `inert-${fault.kind}`, at: ["1s", "4s"], for: "8s", optional: true }) as FaultInput);
 
-/** A run without the records of its inert faults: what is left is numbered anew, and so is everything that points at it. */
+/** A run without the records of its inert faults: what is left is numbered again, and so is everything that points at it. */
 function withoutInert(trace: Trace): Trace {
   const isOut = (id: number): boolean =>
     (trace.cell(id, 2) & 255) === 8 && (trace.strings[trace.cell(id, 6)] as string).startsWith("inert-");

@@ -1,4 +1,4 @@
-// The planted bugs. Each replaces text in sources, so production code carries no switches.
+// The mutants. Each replaces text in sources, so production code carries no switches.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";

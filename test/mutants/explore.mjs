@@ -1,7 +1,7 @@
-// Proof that the explorer finds, shrinks and explains planted bugs under faults that it draws itself.
+// Proof that the explorer finds, shrinks and explains mutants under faults that it draws itself.
 // `node test/mutants/explore.mjs [B15 …]`: at its recorded seed each is found as recorded; the failure that was shrunk from it, kept
 // in scenarios/corpus, fails so with the bug and passes without it.
-// `… --full`: everything anew: sweeps until 20 failures, groups, replays, tampers, shrinks into scenarios/corpus, and records the
+// `… --full`: everything again: sweeps until 20 failures, groups, replays, tampers, shrinks into scenarios/corpus, and records the
 // figures in explore.json. Goes on where it was ended (.soak/explore); needs minutes a bug.
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
@@ -63,7 +63,7 @@ export async function main(args) {
   return failed === 0;
 }
 
-/** What is wrong with a planted bug, and its row, with what was measured. */
+/** What is wrong with a mutant, and its row, with what was measured. */
 export async function judged({ id, isFull }) {
   const row = table.find((one) => one.id === id);
   const mutant = catalogue.find((one) => one.id === id);
@@ -100,7 +100,7 @@ async function loadPackage(from) {
   };
 }
 
-/** The recorded seed, and the kept failure. */
+/** The recorded seed, and the regression case. */
 async function check({ id, template, seed, corpus, fingerprint }) {
   const planted = await loadPackage(withBug(id));
   const problems = [];

@@ -1,4 +1,4 @@
-// Module hooks for `dist/PATH.js?mutant=ID`. A module that depends on the planted bug is compiled from its source. Every other
+// Module hooks for `dist/PATH.js?mutant=ID`. A module that depends on the mutant is compiled from its source. Every other
 // import leads to the build, whose code is shared by all bugs and already optimised.
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";

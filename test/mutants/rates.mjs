@@ -1,4 +1,4 @@
-// `node test/mutants/rates.mjs BASE [B01 …]`: planted bugs are caught nearly as often as in BASE, the folder of another built
+// `node test/mutants/rates.mjs BASE [B01 …]`: mutants are caught nearly as often as in BASE, the folder of another built
 // checkout. For a change that makes every seed another run. SEEDS sets the number of seeds. Takes about half an hour.
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";

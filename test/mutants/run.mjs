@@ -1,4 +1,4 @@
-// `node test/mutants/run.mjs`: each planted bug is caught at its recorded seed, the unmutated build is clean there.
+// `node test/mutants/run.mjs`: each mutant is caught at its recorded seed, the unmutated build is clean there.
 // `… --search [B01 …]`: looks for the first catching seed and records it, running the unmutated build on every seed up to it.
 import { writeFileSync } from "node:fs";
 import { isMain, spread } from "../pool.mjs";
@@ -45,7 +45,7 @@ async function isClean(scenario, seed) {
   return cleanSeeds.get(key);
 }
 
-/** What is told of a mutant; `found` is what a search records of it. */
+/** The report of a mutant; `found` is what a search records of it. */
 function report(isGood, text, found) {
   return { isGood, text, found };
 }

@@ -1,4 +1,4 @@
-// `node test/mutants/why.mjs [B13 …]`: the why-slice of planted bugs at their recorded seeds holds the faults, the decisive message or
+// `node test/mutants/why.mjs [B13 …]`: the why-slice of mutants at their recorded seeds holds the faults, the decisive message or
 // timer, and the messages that were missing, as why-expectations.json says by hand, in at most 40 records. An expectation with a
 // scenario of its own is about a failure that the explorer found and shrank, at the seed it was kept with.
 import { readFileSync } from "node:fs";

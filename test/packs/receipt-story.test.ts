@@ -11,7 +11,7 @@ interface Told {
   readonly figures: string[];
 }
 
-/** What is told of a run: the methods write its records at a moment, in seconds. */
+/** The story of a run. The methods write its records at a moment, in seconds. */
 class Run {
   readonly #story: ReceiptStory;
   readonly #trace: TraceWriter;

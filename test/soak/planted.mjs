@@ -1,4 +1,4 @@
-// Planted bugs against the templates of scenarios/random: each of every second bug of the catalogue is looked for in runs whose faults and
+// Mutants against the templates of scenarios/random: each of every second bug of the catalogue is looked for in runs whose faults and
 // settings seeds draw, one seed of every template after the other, until a run fails that passes without the bug.
 import { appendFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

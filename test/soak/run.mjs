@@ -108,7 +108,7 @@ function keyOf({ name, seed }) {
   return `${name} ${seed}`;
 }
 
-/** Results belong to one build: a changed package or scenario starts anew. */
+/** Results belong to one build: a changed package or scenario starts again. */
 function buildHash() {
   const hash = createHash("sha256");
   const add = (folder, wanted) => {

@@ -1,5 +1,5 @@
 // Two copies of a replicated SQLite database are given the same random statements, with other clocks, time zones and engines, and one of
-// them is made anew from a snapshot on the way: each statement is refused, or both are equal, byte for byte.
+// them is made again from a snapshot on the way: each statement is refused, or both are equal, byte for byte.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -102,7 +102,7 @@ function play({ SqliteStateMachine, makeTransaction, sqlChanges, START }, engine
   elsewhere(1, follow);
 }
 
-/** Runs `work` in the time zone of a copy, and by a clock that is an hour off for the second; SQLite's own in WebAssembly is the runtime's. */
+/** Runs `work` in the time zone of a copy, and by a clock that is an hour off for the second; SQLite's own in WebAssembly is Node's. */
 function elsewhere(copy, work) {
   const { now } = Date;
   process.env.TZ = ZONES[copy];

@@ -29,7 +29,7 @@ export const configSchema = z.strictObject({
     .optional(),
   /** Seeds of `sweep`. */
   seeds: z.string().refine(areSeeds, 'seeds in quotes, such as "1..2000" or "7,nightly-3"').optional(),
-  /** Faults of `sweep`: as each scenario says, as written, or drawn anew for each seed. */
+  /** Faults of `sweep`: as each scenario says, as written, or drawn again for each seed. */
   plans: z.enum(["scenario", "written", "random"]).optional(),
   /** Rules that are judged instead of those of the scenarios. */
   checks: z.union([z.literal("all"), z.array(z.string().min(1)).min(1)]).optional(),

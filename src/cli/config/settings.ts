@@ -54,7 +54,7 @@ export interface SettingsSource {
   readonly flags: Given<Settings>;
   /** `--config`. */
   readonly config?: string | undefined;
-  /** Hears of variables that are nearly called as a setting is. */
+  /** Receives warnings about variables whose names resemble a setting. */
   readonly warn: (line: string) => void;
 }
 

@@ -11,7 +11,7 @@ export const REPORTER_NAMES = [...FOR_PEOPLE, ...FOR_PROGRAMS] as const;
 
 export type ReporterName = (typeof REPORTER_NAMES)[number];
 
-/** Formats for a sweep and a merge, which are told as a whole. */
+/** Formats for a sweep and a merge, which are reported as a whole. */
 export const SWEEP_REPORTERS = ["default", "github", "html", "json", "jsonl", "junit"] as const;
 
 /** Selected reporters in their order of output, and the files of those that have one. */

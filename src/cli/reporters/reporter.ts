@@ -2,7 +2,7 @@ import type { RunResult } from "../../trace/result.ts";
 import type { Trace } from "../../trace/trace.ts";
 import type { Verification } from "../../lab/run/verify.ts";
 
-/** One run, as it is told. */
+/** One run, as reporters receive it. */
 export interface ReportedRun {
   readonly result: RunResult;
   readonly verification?: Verification | undefined;
@@ -19,7 +19,7 @@ export interface RunsEnd {
   readonly planned: number;
 }
 
-/** Tells runs in one format. It gives text; where the text goes is not its business. */
+/** Formats runs. It returns text, and the caller decides where to write it. */
 export interface Reporter {
   /** @returns what is written once a run has ended, `""` for nothing. */
   run(run: ReportedRun): string;

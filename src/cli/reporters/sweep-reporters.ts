@@ -13,7 +13,7 @@ import { isForPrograms, type ReporterChoice, type ReporterName } from "./names.t
 import type { ReporterEnv, Streams } from "./reporters.ts";
 import { createSweepSuites } from "./sweep-cases.ts";
 
-/** Tells a sweep in every format that was asked for. People always get something; on stderr where a program has stdout. */
+/** Reports a sweep in every requested format. A summary for people goes to stderr if another format uses stdout. */
 export async function tellSweep(
   told: ToldSweep,
   { choice, streams, env }: { readonly choice: ReporterChoice; readonly streams: Streams; readonly env: ReporterEnv },
@@ -64,7 +64,7 @@ export function sweepText(told: ToldSweep): string {
   return `${sweepReport(told)}${lines.length === 0 ? "" : `Not covered, but required by --require-coverage:\n${lines.join("")}  ${more}\n`}`;
 }
 
-/** A page with every run as a cell, ways to fail, and what was put to the test. @param from  The folder it will be in. */
+/** A page with every run as a cell, failure signatures, and coverage. @param from  The folder it will be in. */
 export function sweepHtml(told: ToldSweep, from: string): string {
   const hrefOf = (failure: Failure): string | undefined => {
     const folder = told.folderOf?.(failure);
@@ -73,7 +73,7 @@ export function sweepHtml(told: ToldSweep, from: string): string {
   return runsPage(sweepPageModel(told.result, { replayOf: (failure) => replayOf(told, failure), hrefOf }));
 }
 
-/** A short line of JSON for each scenario, each run that failed and each way to fail, and one at the end. */
+/** A short line of JSON for each scenario, each failed run and each failure signature, and one at the end. */
 export function sweepJsonl(told: ToldSweep): string {
   const { result, exitCode } = told;
   const { plan, tallies, failures, groups, total } = result;

@@ -31,8 +31,7 @@ const MACHINE: WatchPorts = {
 };
 
 /**
- * Tells when the bytes of files have changed. It watches folders, not files: editors put a new file in the place of the old one.
- * The operating system tells of events; nothing is polled.
+ * Reports changes of file contents, without polling. It watches folders, because editors replace a file with a new one.
  */
 export class FileWatch {
   readonly #list: () => readonly string[];

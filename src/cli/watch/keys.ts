@@ -18,7 +18,7 @@ export interface Keys {
   interrupt(): void;
 }
 
-/** Hears single keys of a terminal; elsewhere nothing. @returns what gives the terminal back as it was. */
+/** Listens for single keys on a terminal; no effect elsewhere. @returns a function that restores the terminal. */
 export function onKeys(input: KeyInput, keys: Keys): () => void {
   if (input.isTTY !== true) return () => undefined;
   const listener = (bytes: Buffer): void => {

@@ -38,6 +38,6 @@ export type BatchAnswer =
 
 /** The side of a queue on which a worker stands. It takes units until it is closed. */
 export interface BatchServer {
-  /** Takes no further unit, waits for those that were taken to be answered, and leaves. @returns whether the queue heard of it. */
+  /** Stops taking batches, finishes the current ones, and leaves. @returns true if the queue acknowledged that. */
   close(): Promise<boolean>;
 }

@@ -8,7 +8,7 @@ import type { QueueEvent, BatchOutcome, BatchQueue, BatchState } from "./batch-q
 /** Where every unit of every sweep stands: keys of Redis begin with `faultline:units:`. */
 export const QUEUE_NAME = "units";
 export const KEY_PREFIX = "faultline";
-/** Bound on what a queue keeps of what it has told: each outcome is in there once more. */
+/** Limit on the queue's event stream, which holds a second copy of each outcome. */
 const EVENTS_MAX = 200;
 /** Lifetime of stored outcomes for a resumed sweep, s. */
 const KEPT_S = 7 * 24 * 3_600;
@@ -68,12 +68,12 @@ export class BullmqQueue implements BatchQueue {
       if (worker !== undefined && refused !== undefined)
         this.#report({ type: "refused", id: jobId, worker, reason: refused });
     });
-    // Connections tell of themselves; what a command says goes to who gave it.
+    // Connections report their own errors, and a command's error goes to its caller.
     this.#queue.on("error", () => undefined);
     this.#events.on("error", () => undefined);
   }
 
-  /** Resolves when events are heard; what happened before is not told. */
+  /** Resolves when the subscription is active. Earlier events are not delivered. */
   async ready(): Promise<void> {
     await Promise.all([this.#queue.waitUntilReady(), this.#events.waitUntilReady()]);
   }

@@ -28,7 +28,7 @@ const LEAVE_MS = 5_000;
 
 /** Name of this worker: `ci-7/4312`. */
 export function workerName(): string {
-  return `${hostname()}/${String(process.pid)}`;
+  return `${hostname()}/${process.pid}`;
 }
 
 /**

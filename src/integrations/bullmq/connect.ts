@@ -66,7 +66,7 @@ function optionsOf({ text: _text, ...server }: RedisAddress): RedisServerAddress
   return server;
 }
 
-/** A client that tells when its Redis goes away and comes back. */
+/** A client that reports when its Redis disconnects and reconnects. */
 export function openClient(
   address: RedisAddress,
   { ioredis }: FleetPackages,
@@ -200,7 +200,7 @@ export function parseAddress(text: string): RedisAddress {
     throw new ScenarioError([{ code: "FLEET_URL", path: [], file: "--queue", message, expected: EXPECTED, got }]);
   }
   const scheme = address.tls === undefined ? "redis" : "rediss";
-  const database = address.db === 0 ? "" : `/${String(address.db)}`;
+  const database = address.db === 0 ? "" : `/${address.db}`;
   return { ...address, text: `${scheme}://${addressText([address])}${database}` };
 }
 

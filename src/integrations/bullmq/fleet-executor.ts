@@ -9,7 +9,7 @@ import type { QueueEvent, BatchQueue } from "./batch-queue.ts";
 export interface FleetOptions {
   readonly queue: BatchQueue;
   readonly order: SweepOrder;
-  /** Tells people what they may want to act on. */
+  /** Receives messages that a user may want to act on. */
   readonly say: (text: string) => void;
   /** Command that starts a worker; printed if there is none. */
   readonly workerLine: string;
@@ -207,5 +207,5 @@ function nothingOf(unit: RunRange): BatchResult {
 }
 
 function units(count: number): string {
-  return `${String(count)} ${count === 1 ? "unit" : "units"}`;
+  return `${count} ${count === 1 ? "unit" : "units"}`;
 }

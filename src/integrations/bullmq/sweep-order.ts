@@ -49,14 +49,13 @@ export function isCode(path: string): boolean {
 
 /** The same unit of the same sweep has the same name, however often it is put on the queue. */
 export function unitIdOf(sweep: string, { from, to }: RunRange): string {
-  return `${sweep}-${String(from)}-${String(to)}`;
+  return `${sweep}-${from}-${to}`;
 }
 
 /** `split-2-3-5e884898-1b9d6bcd`: what it is of, for people; its plan; and that it is this very sweep. */
 function newName(plan: SweepPlan): string {
   const [only] = plan.scenarios;
-  const what =
-    plan.scenarios.length === 1 && only !== undefined ? only.name : `${String(plan.scenarios.length)}-scenarios`;
+  const what = plan.scenarios.length === 1 && only !== undefined ? only.name : `${plan.scenarios.length}-scenarios`;
   const [hash] = hashText(canonicalJson(plan));
   return `${what}-${(hash >>> 0).toString(16).padStart(8, "0")}-${randomUUID().slice(0, 8)}`;
 }

@@ -55,6 +55,6 @@ function notApplying(): Verdict[] {
 
 export function verdictText({ verdict, judged, reason, violation }: Verdict): string {
   if (violation !== undefined) return `was violated: ${violation.message}`;
-  if (verdict === "holds") return `held, ${String(judged)} judged`;
+  if (verdict === "holds") return `held, ${judged} judged`;
   return `was not ${verdict === "inconclusive" ? "decided" : "exercised"}: ${reason ?? "it had nothing to judge"}`;
 }

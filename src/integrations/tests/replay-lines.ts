@@ -35,7 +35,7 @@ function patternOf(name: string): string {
  * Writes something of a failure to the reports folder.
  *
  * @param write  Writes it, and gives its place.
- * @returns the line that names the place, or says why there is none: the failure itself is told all the same.
+ * @returns the line that names the place, or says why there is none: the failure itself is reported anyway.
  */
 export async function reportLine(label: string, folder: string, write: () => Promise<string>): Promise<string> {
   try {

@@ -137,7 +137,7 @@ async function notesOf(
   const seed = seeds.at(place);
   const replay = replayLines({ test: running, variable: `FAULTLINE_SEED=${seed}`, loaded, seed });
   return {
-    ...(seeds.count === 1 ? {} : { place: `${String(place + 1)} of ${String(seeds.count)}` }),
+    ...(seeds.count === 1 ? {} : { place: `${place + 1} of ${seeds.count}` }),
     foot: [...report, ...replay],
   };
 }

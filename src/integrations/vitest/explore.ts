@@ -121,11 +121,11 @@ async function fail({ found, runs, template, options, beginning, test: running }
     const isForAll = codeFile !== undefined || !namesProjectCode(template.scenario);
     if (isForAll && written.endsWith(file)) foot.push(`replay    npx faultline replay ${shellWord(file)}`);
   }
-  const variable = `FAULTLINE_EXPLORE=${String(beginning.seed)}:${path}`;
+  const variable = `FAULTLINE_EXPLORE=${beginning.seed}:${path}`;
   foot.push(...replayLines({ test: running, variable }).map((line) => line.replace(/^replay {2}/, "again     ")));
   const notes = [
-    `plan ${String(runs)} of ${String(options.runs ?? RUNS)} fails; fast-check made it smaller ${times(found.shrinks)}  ` +
-      `{ seed: ${String(beginning.seed)}, path: ${JSON.stringify(path)} }`,
+    `plan ${runs} of ${options.runs ?? RUNS} fails; fast-check made it smaller ${times(found.shrinks)}  ` +
+      `{ seed: ${beginning.seed}, path: ${JSON.stringify(path)} }`,
     "",
     ...yaml.trimEnd().split("\n"),
     "",
@@ -141,7 +141,7 @@ async function fail({ found, runs, template, options, beginning, test: running }
 }
 
 function times(count: number): string {
-  return count === 1 ? "once" : `${String(count)} times`;
+  return count === 1 ? "once" : `${count} times`;
 }
 
 function codeFileOf({ source }: LoadedScenario): string | undefined {

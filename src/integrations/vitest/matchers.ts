@@ -21,7 +21,7 @@ export const matchers = {
         pass,
         message: () =>
           pass
-            ? `Expected ${nameOf(result)} not to hold, and it does: no rule of ${String(judgedIn(result))} was broken.`
+            ? `Expected ${nameOf(result)} not to hold, and it does: no rule of ${judgedIn(result)} was broken.`
             : `Expected ${nameOf(result)} to hold: ${failureTitle(result)}\n\n${failureText(run)}`,
       };
     }
@@ -39,7 +39,7 @@ export const matchers = {
       message: () =>
         pass
           ? `Expected ${nameOf(result)} to violate no rule: ${failureTitle(result)}\n\n${failureText(run)}`
-          : `Expected ${nameOf(result)} to violate a rule, and ${String(judgedIn(result))} held.`,
+          : `Expected ${nameOf(result)} to violate a rule, and ${judgedIn(result)} held.`,
     };
   },
 
@@ -65,7 +65,7 @@ export const matchers = {
               ...(divergence === undefined
                 ? ["  To see the first different record, keep the records of the first run (keepTrace: true)."]
                 : [
-                    `  The runs differ from record ${String(divergence.record)} on:`,
+                    `  The runs differ from record ${divergence.record} on:`,
                     `  first  ${divergence.first}`,
                     `  then   ${divergence.second}`,
                   ]),

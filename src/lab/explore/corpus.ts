@@ -5,19 +5,19 @@ import type { LoadedScenario } from "../scenario/model.ts";
 import { fingerprintOf, isSameSignature } from "./failure.ts";
 import type { Found } from "./shrunk-file.ts";
 
-/** Where failures are kept that `shrink --keep` writes. */
+/** Folder of the regression cases that `shrink --keep` writes. */
 export const CORPUS_FOLDER = "scenarios/corpus";
 
-/** Result of a kept failure's run with its seed. */
+/** Result of a regression case's run at its seed. */
 interface RegressionRun {
   readonly result: RunResult;
   /** Fingerprint of its failure; `undefined` if it passed. */
   readonly fingerprint: string | undefined;
 }
 
-/** Comparison of a kept failure with its file. */
+/** Comparison of a regression case's run with its file. */
 export interface RegressionVerdict {
-  /** `open`: it fails to this day. `fixed`: something made it pass. */
+  /** `open`: it still fails. `fixed`: it passes now. */
   readonly state: "open" | "fixed";
   readonly isAsKept: boolean;
   readonly expected: string;
@@ -26,7 +26,7 @@ export interface RegressionVerdict {
   readonly next: string;
 }
 
-/** Runs a kept failure at its seed; only what fails needs its records, to say how. */
+/** Runs a regression case at its seed. Only a failing run is repeated with records, for its fingerprint. */
 export async function runRegressionCase(loaded: LoadedScenario, seed: string): Promise<RegressionRun> {
   const { result } = await runScenario(loaded, { seed });
   if (result.exitCode === 0) return { result, fingerprint: undefined };
@@ -35,7 +35,7 @@ export async function runRegressionCase(loaded: LoadedScenario, seed: string): P
   return { result: again.result, fingerprint: fingerprintOf(again.result, again.trace) };
 }
 
-/** An open failure must fail as it was found to; a fixed one must pass, and does not come back unseen. */
+/** An open case must fail with its recorded fingerprint; a fixed one must pass. */
 export function checkRegressionCase(found: Found, { result, fingerprint }: RegressionRun): RegressionVerdict {
   const observed = fingerprint === undefined ? "it passes" : `it fails as ${fingerprint}`;
   if (found.fixedBy !== undefined) {
@@ -53,7 +53,7 @@ export function checkRegressionCase(found: Found, { result, fingerprint }: Regre
   return { state: "open", isAsKept: false, expected, observed, next };
 }
 
-/** The run as a report of kept failures tells it: judged by whether it is what its file says, and by nothing else. */
+/** The result for a report of regression cases: it passes exactly if the run matches its file. */
 export function asRegressionResult({ result }: RegressionRun, verdict: RegressionVerdict): RunResult {
   const { isAsKept, state, expected, observed, next } = verdict;
   // Errors and interruptions of the run itself are reported unchanged.

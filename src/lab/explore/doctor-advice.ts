@@ -1,7 +1,7 @@
 import { findAdvice } from "../../sim/node/patches/advice.ts";
 import type { Leak } from "../run/checkup.ts";
 
-/** Replacements for programs that use only their ports, by the beginning of the call's name. */
+/** Advice for programs that use only their ports, by the prefix of the call's name. */
 const INSTEAD: readonly (readonly [RegExp, string])[] = [
   [/^(new Date|Date|Temporal)/, "use env.clock: wall() for dates, monotonic() for durations and deadlines"],
   [/^Intl|[lL]ocale|^navigator/, "pass the locale and the time zone, or compare by code unit"],

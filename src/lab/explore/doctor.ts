@@ -10,20 +10,20 @@ import { generatePlan } from "../plan/generate-plan.ts";
 
 interface DoctorOptions {
   readonly seed: string;
-  /** The script of a process that runs a scenario once more. */
+  /** Script of the process that repeats a run. */
   readonly script: string;
-  /** Other Nodes to compare with. */
+  /** Other Node.js versions to compare with. */
   readonly runtimes: readonly Runtime[];
-  /** Hears of each check when it is done. */
+  /** Called for each finished check. */
   readonly onCheck?: (check: Check) => void;
 }
 
 /** One comparison of a run with another that should be the same. */
 export interface Check {
   readonly name: "traps" | "same process" | "other process" | "other surroundings" | "other Node";
-  /** `failed`: the other run did not come about. `skipped`: a run that leaks differs anyway. */
+  /** `failed`: the other run could not be made. `skipped`: a run with leaks differs anyway. */
   readonly outcome: "ok" | "differs" | "failed" | "skipped";
-  /** For people: the digest, the runtime, what is unlike, or what went wrong. */
+  /** Note for people: the digest, the Node.js version, the difference, or the error. */
   readonly note: string;
 }
 
@@ -39,7 +39,7 @@ export interface DivergenceReport {
   readonly event: string;
   readonly place?: string;
   readonly stack: readonly string[];
-  /** Of what surrounds a process, that which alone makes the run another one. */
+  /** Properties of the environment that each change the run on their own. */
   readonly suspects: readonly string[];
 }
 
@@ -61,8 +61,8 @@ export function isClean({ leaks, checks }: Pick<Examination, "leaks" | "checks">
 }
 
 /**
- * Looks for whatever makes a run of a scenario depend on more than its seed: first where a program leaves the simulation; when it
- * does nowhere, by comparing the run with others, of which each is made somewhere else.
+ * Finds dependencies of a run on anything but its seed. It first looks for non-deterministic calls. Without any, it
+ * compares the run with runs in other environments.
  */
 export async function examine(loaded: LoadedScenario, options: DoctorOptions): Promise<Examination> {
   if (loaded.source === undefined) throw new Error("Only scenarios from files can run in another process.");
@@ -183,7 +183,7 @@ class Doctor {
     return { check, ...parting, node, timeUs, event, stack, suspects: [], ...(place === undefined ? {} : { place }) };
   }
 
-  /** Changes one thing after the other around the process, to say which of them it was. */
+  /** Varies one property of the environment at a time, to find the responsible one. */
   async #findSuspects(first: Other): Promise<void> {
     const at = this.#partings.findIndex(({ check }) => check === "other surroundings");
     const failed = this.#checks.findIndex(({ name, outcome }) => name === "other surroundings" && outcome === "failed");

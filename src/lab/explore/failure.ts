@@ -44,7 +44,7 @@ interface Reason {
   readonly time: Micros;
 }
 
-/** Why a run did not pass, the weightiest reason first. */
+/** The most important reason why a run did not pass. */
 export function findReason(result: RunResult): Reason {
   const { error } = result;
   if (error !== undefined) return { what: [error.code], message: error.message, time: result.endTime };
@@ -79,13 +79,15 @@ export function findReason(result: RunResult): Reason {
   };
 }
 
-/** The text of an expectation without whom its roles meant in one run: `cut.leader (n1) fence=fenced` → `cut.leader fence=fenced`. */
+/**
+ * Removes the resolved nodes from an expectation's text: `cut.leader (n1) fence=fenced` → `cut.leader fence=fenced`.
+ */
 export function writtenExpect(text: string): string {
   return text.replace(/ \([^()]*\)/g, "");
 }
 
 /**
- * Short name for the way in which a run failed. One bug that shows in one way has the same name for every seed.
+ * Computes the failure signature of a run. One symptom of one bug has the same name for every seed.
  *
  * `I05:sent:delivered` means that a message sent in reaction to a message broke the rule first; `I41:overdue` means
  * that an event did not happen in time. The name includes the rule and the kinds of records. It excludes everything
@@ -180,7 +182,7 @@ export interface FailureGroup {
   readonly count: number;
   readonly what: readonly string[];
   readonly message: string;
-  /** The seed whose place comes first. */
+  /** The first failing seed in the order of the sweep. */
   readonly first: string;
   /** The seed whose run has the fewest records: the quickest to look at. */
   readonly quickest: string;

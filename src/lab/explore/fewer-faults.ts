@@ -3,12 +3,12 @@ import { knownNames } from "../catalog/known-names.ts";
 import type { LoadedScenario } from "../scenario/model.ts";
 import { checkScenario } from "../scenario/validate.ts";
 
-/** Where a value came from: as drawn, with what the other arbitrary knows of it; or with faults left out. */
+/** Origin of a value: generated, with the inner arbitrary's context; or shrunk by removing faults. */
 type Context = { readonly drawn: unknown } | "fewer";
 
 /**
- * Scenarios of another arbitrary, which shrink as that one shrinks them and then by whole faults, one at a time: an arbitrary of plans
- * keeps the faults that each of its plans has, needed or not.
+ * Wraps an arbitrary of scenarios. After its own shrinking, whole faults are removed one at a time, because a plan
+ * arbitrary keeps its mandatory faults.
  */
 export class FewerFaults extends fc.Arbitrary<LoadedScenario> {
   readonly #plans: fc.Arbitrary<LoadedScenario>;

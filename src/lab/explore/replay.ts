@@ -4,7 +4,7 @@ import { runScenario, type FinishedRun } from "../run/run-scenario.ts";
 import { firstDivergence, type Divergence } from "../run/verify.ts";
 import type { ScenarioInput } from "../scenario/model.ts";
 
-/** A run: what came of it and, where they were kept, its records. */
+/** The result of a run, and its records if they were kept. */
 export interface RecordedRun {
   readonly result: Pick<RunResult, "digest">;
   readonly trace?: Trace | undefined;
@@ -38,8 +38,8 @@ export interface Replayed extends Comparison {
 }
 
 /**
- * Makes a run again from its result, as it was stored or as it is, and compares the two; where the first one's records are given,
- * record by record.
+ * Replays a run from its result, and compares the two: by digest, and record by record if the first one's records are
+ * given.
  *
  * @throws {ScenarioError} when the result names code that this process does not know.
  */

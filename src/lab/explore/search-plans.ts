@@ -8,23 +8,23 @@ import { runAlone } from "./run-alone.ts";
 export interface SearchOptions {
   /** Seed of fast-check: the same gives the same plans. Any integer of 32 bits. */
   readonly seed: number;
-  /** Where fast-check begins, as it says of a counterexample: `3:0:1`. */
+  /** The `path` of a fast-check counterexample to start from: `3:0:1`. */
   readonly path?: string | undefined;
   /** Plans at most; default 100. */
   readonly runs?: number | undefined;
-  /** Runs at most for making a failure smaller; default 200. */
+  /** Limit on the runs for shrinking; default 200. */
   readonly shrinkRuns?: number | undefined;
   /** Instead of the budget of the scenario's own plan. */
   readonly budget?: Budget | undefined;
-  /** Ends the search where it is. */
+  /** Aborts the search. */
   readonly signal?: AbortSignal | undefined;
   /** Judges a run that passed; what it throws is a failure too. */
   readonly judge?: (run: Required<FinishedRun> & { readonly seed: string }) => void | Promise<void>;
 }
 
-/** A plan at which a scenario fails, as small as fast-check has made it. */
+/** A failing fault schedule, after shrinking by fast-check. */
 export interface FoundPlan {
-  /** The scenario with the drawn faults: it fails on its own. */
+  /** The scenario with the generated faults; it fails without its plan. */
   readonly input: ScenarioInput;
   readonly seed: string;
   readonly run: Required<FinishedRun>;
@@ -35,7 +35,7 @@ export interface FoundPlan {
 }
 
 export interface Search {
-  /** Plans that ran, without those that were tried to make one smaller. */
+  /** Number of plans that ran, without shrinking attempts. */
   readonly runs: number;
   /** Absent when every plan held. */
   readonly found?: FoundPlan & {
@@ -50,10 +50,10 @@ const RUNS = 100;
 const SHRINK_RUNS = 200;
 
 /**
- * Draws plans of faults for a scenario until one makes it fail, and lets fast-check make that one smaller: a property over scenarios,
- * of which each example is one plan and one seed.
+ * Generates fault schedules for a scenario until one fails, and shrinks that one with fast-check. Each example of the
+ * property is one schedule and one seed.
  *
- * @throws {ScenarioError} when the scenario is not right, or its plan asks for what cannot be drawn.
+ * @throws {ScenarioError} for an invalid scenario, or a plan that cannot be generated.
  */
 export async function searchPlans(scenario: LoadedScenario | ScenarioInput, options: SearchOptions): Promise<Search> {
   const [fc, { scenarioArbitrary }, { FewerFaults }] = await Promise.all([
@@ -66,7 +66,7 @@ export async function searchPlans(scenario: LoadedScenario | ScenarioInput, opti
   let found: FoundPlan | undefined;
   let ran = 0;
   let tried = 0;
-  // The seed of a run has no smaller one.
+  // Seeds are not shrunk.
   const seeds = fc.noShrink(fc.noBias(fc.nat({ max: 0x7fff_ffff }))).map(String);
   const property = fc.asyncProperty(
     new FewerFaults(scenarioArbitrary(template, options.budget)),
@@ -88,7 +88,7 @@ export async function searchPlans(scenario: LoadedScenario | ScenarioInput, opti
     ...(options.path === undefined ? {} : { path: options.path }),
   });
   if (found === undefined) {
-    // A plan that could not be drawn, or a run that could not begin.
+    // A plan could not be generated, or a run could not start.
     if (details.errorInstance instanceof Error) throw details.errorInstance;
     return { runs: ran };
   }

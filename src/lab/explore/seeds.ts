@@ -1,9 +1,9 @@
 import { SEED_PATTERN } from "../../sim/kernel/rng.ts";
 import { ScenarioError } from "../scenario/problems.ts";
 
-/** Seeds in order, none of them kept in memory but those that were named one by one. */
+/** An ordered list of seeds; ranges are not expanded in memory. */
 export interface SeedList {
-  /** As it is written shortest: `1..2000`, `7,12,30..40`. Equal lists have equal texts. */
+  /** Canonical text: `1..2000`, `7,12,30..40`. Equal lists have equal texts. */
   readonly text: string;
   readonly count: number;
   /** @param place  0 … count − 1. */
@@ -20,7 +20,7 @@ interface SeedRange {
 const RANGE = /^(0|[1-9]\d*)\.\.(0|[1-9]\d*)$/;
 const NUMBER = /^(0|[1-9]\d*)$/;
 
-/** Seeds of one sweep at most: as many as a place of several scenarios still counts exactly. */
+/** Limit on the seeds of a sweep, which keeps run numbers exact. */
 const COUNT_MAX = 1_000_000_000;
 
 /**

@@ -15,15 +15,15 @@ export interface ShrinkScenarioOptions {
   readonly seed: string;
   /** Runs at most; default 500. */
   readonly runs?: number;
-  /** Ends the search where it is. */
+  /** Aborts the search. */
   readonly signal?: AbortSignal;
-  /** Told of each candidate that fails as the whole did. */
+  /** Called for each candidate that fails as the original did. */
   readonly onStep?: (step: ShrinkStep) => void;
 }
 
 /** A scenario that fails on its own. */
 export interface ShrunkScenario {
-  /** It says in `found` at which seed, and how. */
+  /** Its `found` has the seed and the fingerprint. */
   readonly scenario: ScenarioInput;
   /** Fingerprint of the failure, equal to that of the original. */
   readonly fingerprint: string;
@@ -33,7 +33,7 @@ export interface ShrunkScenario {
 }
 
 /**
- * Makes a failing scenario smaller for as long as it fails in the same way: fewer faults, then less of everything else.
+ * Shrinks a failing scenario while its failure signature stays the same: fewer faults, then less of everything else.
  *
  * @throws {ScenarioError} `SHRINK` when it passes at this seed.
  */
@@ -51,7 +51,7 @@ export async function shrinkScenario(
   });
 }
 
-/** Does the same for a run that failed. @param name  Of the small scenario; without it, it says what failed. */
+/** Shrinks a failed run. @param name  Name of the result; by default derived from the failure. */
 export async function shrinkRun(
   { result, trace }: Required<FinishedRun>,
   { runs: runsMax, signal, onStep }: Omit<ShrinkScenarioOptions, "seed">,

@@ -44,7 +44,9 @@ export interface Shrunk {
 
 const RUNS_MAX = 500;
 
-/** Makes a failing scenario smaller for as long as it fails in the same way: fewer faults, then less of everything else. */
+/**
+ * Shrinks a failing scenario while its failure signature stays the same: fewer faults, then less of everything else.
+ */
 export async function shrink(options: ShrinkOptions): Promise<Shrunk> {
   const shrinker = new Shrinker(options);
   let isMinimal = true;
@@ -57,7 +59,7 @@ export async function shrink(options: ShrinkOptions): Promise<Shrunk> {
   return { input: shrinker.best, runs: shrinker.runs, isMinimal };
 }
 
-/** Ends the search where it is. */
+/** Thrown to end the search. */
 class NoMoreRuns extends Error {}
 
 class Shrinker {
@@ -65,7 +67,7 @@ class Shrinker {
   runs = 0;
   #time: number;
   readonly #options: ShrinkOptions;
-  /** Candidates that do not fail in this way: each pass over what is left would ask for most of them again. */
+  /** Candidates that were rejected; later passes would try most of them again. */
   readonly #refused = new Set<string>();
 
   constructor(options: ShrinkOptions) {
@@ -251,7 +253,8 @@ function endingAt(input: ScenarioInput, end: number): ScenarioInput {
   };
   const kept = (input.faults ?? []).filter((fault) => !later(fault));
   const until = formatDuration(end);
-  // Clients that say nothing rest for the last seconds of a run: so that what goes before the new end stays what it was, they say it.
+  // Clients without `until` stop a few seconds before the end. An explicit `until` keeps their behaviour when the run
+  // gets shorter.
   const workload = input.workload?.map((clients) =>
     clients.until !== undefined && (parseDuration(clients.until) ?? 0) < end ? clients : { ...clients, until },
   );

@@ -3,7 +3,7 @@ import { byCodeUnit } from "../../trace/plain.ts";
 import type { ScenarioInput } from "../scenario/model.ts";
 import { withRunFor } from "../scenario/run-files.ts";
 
-/** Where a shrunk scenario was found, and how it fails: kept with it, so that it needs nothing else. */
+/** Origin and fingerprint of a shrunk scenario, stored in its file. */
 export interface Found {
   readonly seed: string;
   readonly fingerprint: string;

@@ -69,7 +69,7 @@ export interface Caveat {
   readonly watch: (context: CheckerContext) => ((record: TraceRecord) => void) | undefined;
 }
 
-/** Tells a run's story from its records. Lines go to the thread of the faults, or into a chapter of their own. */
+/** Derives story lines from a run's records. They go to the story log, or into a separate chapter. */
 export interface Narrator extends TraceListener {
   /** A fault starts. @returns more sentences for its line, each after a space. */
   begins?(incident: Incident): string;

@@ -3,7 +3,7 @@ import type { Micros, RecordId } from "../../trace/record.ts";
 import type { StoryLine } from "../../trace/result.ts";
 import { formatSeconds } from "../../trace/units.ts";
 
-/** A line whose text may still grow (`X fences itself and steps down`) until the story is told. */
+/** A line whose text may still grow (`X fences itself and steps down`) until the run ends. */
 export interface Line {
   readonly time: Micros;
   readonly since: Micros;
@@ -89,7 +89,7 @@ export class StoryLog {
     this.#lines.splice(this.#lines.indexOf(line), 1);
   }
 
-  /** True for the first few lines about one thing. The rest are not told. */
+  /** True for the first few lines about one subject; later ones are omitted. */
   room(what: string): boolean {
     const told = this.#counts.get(what) ?? 0;
     this.#counts.set(what, told + 1);
@@ -103,8 +103,8 @@ export class StoryLog {
   }
 
   /**
-   * The lines in order of time, from the first fault on. Of too many the least telling are left out first, and of
-   * those the last.
+   * The lines in order of time, from the first fault on. If there are too many, the least important are dropped, latest
+   * first.
    */
   lines(): StoryLine[] {
     const from = this.incidents[0]?.startedAt ?? 0;

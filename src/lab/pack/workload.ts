@@ -56,7 +56,7 @@ export interface Workload {
 export const ms = (): z.ZodInt => z.int().min(1);
 export const percent = z.int().min(0).max(100);
 
-/** The node for a client's next request: drawn anew (`any`), the client's own in turn (`all`), or the one that is named. */
+/** The node for a client's next request: a random one (`any`), the client's own (`all`), or the named one. */
 export function nodeFor({ target, nodes, client }: ClientConfig, random: Random): NodeId {
   if (target === "any" || target === "leader") return nodes[random.integer(0, nodes.length - 1)] as NodeId;
   return (target === "all" ? nodes[client % nodes.length] : target) as NodeId;

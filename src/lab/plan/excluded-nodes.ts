@@ -20,7 +20,7 @@ export function findExcludedNodes(scenario: Scenario): ExcludedNodes {
   return { stores, members: resolveNodes(scenario).memberIds.filter((id) => !stores.includes(id)) };
 }
 
-/** Removes spared nodes from those that the fault's roles may mean; `undefined` if no target remains. */
+/** Removes excluded nodes from those that the fault's roles may mean; `undefined` if no target remains. */
 export function sparing(draft: Draft, { stores, members }: ExcludedNodes): Draft | undefined {
   if (stores.length === 0) return draft;
   if (findGeneratedKind(draft.kind)?.breaksPromises !== true) return draft;

@@ -169,8 +169,8 @@ function named(drafts: readonly Draft[], taken: readonly string[]): FaultInput[]
   const used = new Set(taken);
   return drafts.map((draft) => {
     let number = 1;
-    while (used.has(`${draft.kind}-${String(number)}`)) number++;
-    const id = `${draft.kind}-${String(number)}`;
+    while (used.has(`${draft.kind}-${number}`)) number++;
+    const id = `${draft.kind}-${number}`;
     used.add(id);
     return { id, ...draft } as unknown as FaultInput;
   });

@@ -15,11 +15,11 @@ function bodyText(record: TraceRecord): string {
     case "sent":
       return `${record.node} -> ${record.to} ${record.type}${fieldsText(record.message)}`;
     case "delivered":
-      return `${record.node} <- ${record.from} ${record.type} #${String(record.sent)}`;
+      return `${record.node} <- ${record.from} ${record.type} #${record.sent}`;
     case "dropped":
-      return `${record.node} x- ${record.from} ${record.type} #${String(record.sent)} ${record.reason}${record.fault === "" ? "" : ` by ${record.fault}`}`;
+      return `${record.node} x- ${record.from} ${record.type} #${record.sent} ${record.reason}${record.fault === "" ? "" : ` by ${record.fault}`}`;
     case "duplicated":
-      return `${record.node} <= ${record.from} ${record.type} #${String(record.sent)} once more${record.fault === "" ? "" : ` by ${record.fault}`}`;
+      return `${record.node} <= ${record.from} ${record.type} #${record.sent} once more${record.fault === "" ? "" : ` by ${record.fault}`}`;
     case "state":
       return `${record.node} ${record.key}=${record.value}${fieldsText(record.fields)}`;
     case "point":
@@ -27,7 +27,7 @@ function bodyText(record: TraceRecord): string {
     case "invoke":
       return `${record.node} calls ${record.name} ${record.key}${record.value === null ? "" : ` ${JSON.stringify(record.value)}`}`;
     case "complete":
-      return `${record.node} gets ${record.outcome} #${String(record.invoke)}${record.value === null ? "" : ` ${JSON.stringify(record.value)}`}`;
+      return `${record.node} gets ${record.outcome} #${record.invoke}${record.value === null ? "" : ` ${JSON.stringify(record.value)}`}`;
     case "fault":
       return `fault ${record.fault} ${record.phase}${fieldsText(record.fields)}`;
     case "timer":
@@ -43,5 +43,5 @@ function fieldsText(fields: Fields | Readonly<Record<string, Plain>>): string {
 }
 
 function timeText(time: Micros): string {
-  return `${String(Math.floor(time / 1_000_000))}.${String(time % 1_000_000).padStart(6, "0")}`;
+  return `${Math.floor(time / 1_000_000)}.${String(time % 1_000_000).padStart(6, "0")}`;
 }

@@ -157,7 +157,7 @@ export function whoWords(record: { readonly kind: string; readonly node: string;
 /** Milliseconds with an explicit sign, `0` for none. */
 export function signedMillis(micros: number): string {
   const millis = Math.round(micros / 1_000);
-  return millis === 0 ? "0" : `${millis < 0 ? "−" : "+"}${String(Math.abs(millis))}`;
+  return millis === 0 ? "0" : `${millis < 0 ? "−" : "+"}${Math.abs(millis)}`;
 }
 
 /** Letter of a group by its number from 0: A, B … Z, then AA, AB … */

@@ -35,7 +35,7 @@ function survivesLostDisk(scenario: Scenario): boolean {
 }
 
 /**
- * True if the possible leaders are a majority without the heaviest of them. A witness alone cannot tell what was
+ * True if the possible leaders are a majority without the heaviest of them. A witness alone cannot know what was
  * written.
  */
 function hasVotesToSpare(members: readonly string[], config: Readonly<Record<string, Plain>>): boolean {

@@ -23,7 +23,7 @@ export class IsolationSwitch implements TraceListener {
   on(record: TraceRecord): void {
     const cluster = this.#cluster;
     if (cluster === undefined || record.kind !== "state" || record.node !== ISOLATION_DEVICE) return;
-    // The switch moves after the event in which it was told to: a listener must not write records.
+    // The switch moves after the event of the command, because a listener must not write records.
     cluster.at(record.time, () => {
       this.#turn(cluster, record);
     });

@@ -28,7 +28,7 @@ interface Arrival {
 }
 
 interface HlcNode {
-  /** Its clock is ready; what arrives before tells it nothing. */
+  /** Its clock is ready; it ignores earlier messages. */
   isOpen: boolean;
   past: Past;
   before: Past;
@@ -69,15 +69,16 @@ export function compareGiven(a: GivenStamp, b: GivenStamp): number {
 }
 
 export function nameStamp(stamp: { readonly ms: number; readonly counter: number }): string {
-  return `(${String(stamp.ms)}, ${String(stamp.counter)})`;
+  return `(${stamp.ms}, ${stamp.counter})`;
 }
 
 /**
  * Happens-before as the network made it: what each node's next stamp must lie above.
  *
- * A vector clock would name every event of the past; for "every earlier stamp is smaller" the largest of them is enough, because
- * stamps are totally ordered. So a past is that stamp, carried along by each message that has a field `hlc`: a message without
- * one tells its receiver's clock nothing. The past is what the *sender* had stamped at the sending, whatever the message says.
+ * A vector clock would name every event of the past; for "every earlier stamp is smaller" the largest of them is
+ * enough, because stamps are totally ordered. So a past is that stamp, carried along by each message that has a field
+ * `hlc`: a message without one does not advance its receiver's clock. The past is what the *sender* had stamped at the
+ * sending, whatever the message says.
  */
 export class HlcView implements TraceListener {
   readonly triggers = ["sent", "delivered", "point:hlc", "point:hlc.*", "state:process"];

@@ -87,7 +87,7 @@ export class LockView implements TraceListener {
   grantBy(server: string, key: string, token: string): LockGrant | undefined {
     return this.#byToken.get(`${key} ${token}`)?.get(server);
   }
-  /** When the server ends a grant, if nothing sets its clock anew; `Infinity` while that stands still. */
+  /** When the server ends a grant, unless its clock is stepped; `Infinity` while that is frozen. */
   overAt({ server, endWall, end }: LockGrant, now: Micros): Micros {
     return server === GROUP ? end : this.rates.whenWall(server, endWall, now);
   }

@@ -78,7 +78,7 @@ class ReceiptsClient {
   constructor(env: NodeEnv, config: ReceiptsClientConfig) {
     this.#env = env;
     this.#config = config;
-    this.#session = env.incarnation === 1 ? env.id : `${env.id}#${String(env.incarnation)}`;
+    this.#session = env.incarnation === 1 ? env.id : `${env.id}#${env.incarnation}`;
     this.#asked = (env.incarnation - 1) * QUESTIONS_MAX;
     const { client, clients, receipts = config.createAtMs === undefined ? Infinity : 0 } = config;
     // Receipts that do not divide evenly are the first clients'.
@@ -102,7 +102,7 @@ class ReceiptsClient {
   }
 
   #create(): void {
-    const name = `${this.#session}:${String(++this.#made)}`;
+    const name = `${this.#session}:${++this.#made}`;
     const operation = this.#env.observer.invoke({ name: "create", key: name });
     const payload = `receipt ${name}`;
     this.#ask(nodeFor(this.#config, this.#env.random), operation, { type: "pos.create", receipt: name, payload });

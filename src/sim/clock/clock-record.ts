@@ -16,5 +16,5 @@ export function recordClock({ now, trace }: Kernel, node: string, clock: NodeClo
 /** `+250 ms`, `−1.5 ms`, `0 ms`: a clock's offset as it is read in the timeline. */
 function formatOffset(offsetUs: number): string {
   const sign = offsetUs > 0 ? "+" : offsetUs < 0 ? "−" : "";
-  return `${sign}${String(Math.abs(offsetUs) / 1_000)} ms`;
+  return `${sign}${Math.abs(offsetUs) / 1_000} ms`;
 }

@@ -16,5 +16,5 @@ export const bandwidth = defineFault({
   },
   start: (fault) => affectLinks(fault, { bytesPerSecond: fault.spec.rate }),
   begins: ({ ofWhom, field }) => `Links ${ofWhom} become narrow (${field("rate")}).`,
-  draws: { fields: ({ fc }) => ({ rate: fc.integer({ min: 5, max: 500 }).map((rate) => `${String(rate)}kB/s`) }) },
+  draws: { fields: ({ fc }) => ({ rate: fc.integer({ min: 5, max: 500 }).map((rate) => `${rate}kB/s`) }) },
 });

@@ -11,7 +11,7 @@ export interface ExampleNode {
 
 /** Connections that work during a partition. */
 export interface Connectivity {
-  /** One line a listener, `x` where it hears the speaker of the column. */
+  /** One line for each receiver; `x` where it receives from the sender of the column. */
   readonly matrix: string;
   /** Nodes for each role, as an example. In a run, roles are resolved when the fault starts. */
   readonly roles: Readonly<Record<string, readonly string[]>>;
@@ -41,7 +41,7 @@ export function exampleConnectivity(written: unknown): string | undefined {
 
 function exampleWorld(nodes: readonly ExampleNode[]): TargetWorld {
   const all = nodes.map(({ id, program }): TargetNode => ({ id: id as NodeId, role: "node", state: "up", program }));
-  // A client that is named hears whatever it hears: partitions cut members alone.
+  // A named client keeps all its links, because partitions cut only members.
   const other = (id: string): TargetNode => ({ id: id as NodeId, role: "client", state: "up", program: "" });
   return {
     nodes: all,

@@ -10,7 +10,7 @@ import {
 import { isRole } from "./targets.ts";
 import { isTriggered } from "./trigger.ts";
 
-/** Everything that cannot be meant in a list of faults, as far as it shows before the run: names and moments, no roles. */
+/** Finds contradictions in a list of faults before the run, from names and times; roles are not resolved. */
 export function listContradictions(faults: readonly KnownFault[]): Contradiction[] {
   return [
     ...faults.flatMap(({ spec, kind }, i) =>

@@ -3,7 +3,7 @@ import type { Plain } from "../../trace/plain.ts";
 import { formatDuration, parseDuration } from "../../trace/units.ts";
 import type { Micros } from "../../trace/record.ts";
 
-/** Targets and strength of a drawn fault: all fields except its kind, name and times. */
+/** Targets and strength of a generated fault: all fields except its kind, name and times. */
 export type Effect = Readonly<Record<string, Plain>>;
 type Drawn = FastCheck.Arbitrary<Effect>;
 export type DrawnFields = Readonly<Record<string, FastCheck.Arbitrary<Plain>>>;
@@ -38,7 +38,7 @@ export function drawingWith(fc: typeof FastCheck): Drawing {
   return {
     fc,
     ms: (min, max) => fc.integer({ min, max }).map((value) => formatDuration(value * 1_000)),
-    percent: (min, max) => fc.integer({ min, max }).map((value) => `${String(value)}%`),
+    percent: (min, max) => fc.integer({ min, max }).map((value) => `${value}%`),
     oneNode,
     twoNodes: fc.constantFrom<readonly [string, string]>(
       ["leader", "any-follower"],
@@ -50,7 +50,7 @@ export function drawingWith(fc: typeof FastCheck): Drawing {
   };
 }
 
-/** A drawn duration in µs; 0 for none. */
+/** A generated duration in µs; 0 for none. */
 export function microsOf(duration: Plain | undefined): Micros {
   return (typeof duration === "string" ? parseDuration(duration) : undefined) ?? 0;
 }

@@ -1,3 +1,9 @@
+// Faults: scheduled changes to links, clocks, processes, disks and services.
+//
+// Models: a start by time, state or call, targets that are resolved at the start, an optional end, and a count of
+// effects. Each fault has its own random streams, so a fault without effect changes no other event.
+// Omits: Byzantine behaviour of programs, memory corruption, and exhaustion of memory or file descriptors.
+
 import type { Arbitrary } from "fast-check";
 import { z } from "zod";
 import type { Disturbance, Disturbed } from "../../trace/disturbance.ts";
@@ -53,11 +59,11 @@ export interface FaultContext<Spec> {
   readonly random: RngStream;
   /** Resolved targets, one entry for each group of {@link FaultDefinition.groups}. */
   readonly groups: readonly (readonly NodeId[])[];
-  /** The nodes of the first group: whom it acts on. */
+  /** The nodes of the first group, which are its targets. */
   readonly nodes: readonly NodeId[];
   /** The stream `faults/<id>/<name>`. */
   readonly stream: (name: string) => RngStream;
-  /** Counts things the fault changed; the first one is recorded. */
+  /** Counts effects of the fault; the first one is recorded. */
   readonly touch: (count?: number) => void;
   /** Schedules work of the fault so many µs from now; it is dropped when the fault has ended by then. */
   readonly after: (delay: Micros, work: () => void) => void;
@@ -68,7 +74,7 @@ export interface FaultContext<Spec> {
   readonly call?: Trigger["call"];
 }
 
-/** From when until when a fault certainly keeps a node from running; `node` is `"all"` for all of them. */
+/** Interval in which a fault certainly keeps a node from running; `node` is `"all"` for all of them. */
 export interface Outage {
   readonly node: string;
   readonly from: Micros;
@@ -121,7 +127,7 @@ export interface FaultDefinition<Spec> {
   readonly family: FamilyName;
   /** One or two sentences for people: what it does, and what its end does. */
   readonly about: string;
-  /** Description of the things that it counts as touched. */
+  /** Description of what counts as an effect. */
   readonly touches: string;
   /** Faults as a scenario in YAML lists them, for the reference. Together they make sense in one scenario, or each alone. */
   readonly examples?: readonly string[];
@@ -139,7 +145,7 @@ export interface FaultDefinition<Spec> {
   toRecord?(written: Plain): Plain;
   /** True if it starts nodes that another fault left down. */
   startsNodes?(spec: Spec): boolean;
-  /** The partition that it makes, its targets not resolved: `faultline show` prints who hears whom. */
+  /** The partition that it makes, with unresolved targets; `faultline show` prints its connectivity. */
   cuts?(spec: Spec): Shape;
   /** Nodes whose time bounds do not hold while it lasts; default that of its family. */
   readonly disturbs?: Disturbed | ((spec: Spec) => Disturbance);
@@ -152,7 +158,7 @@ export interface FaultDefinition<Spec> {
   start(context: FaultContext<Spec>): Ends;
 }
 
-/** A kind of fault with everything that its definition left out. */
+/** A fault definition with all defaults filled in. */
 export interface FaultKind<Spec> extends FaultDefinition<Spec> {
   readonly schema: z.ZodType<Spec>;
   /** The program of the services that it breaks. */
@@ -213,7 +219,7 @@ export function startRange(spec: CommonSpec): readonly [Micros, Micros] {
   return typeof at === "number" ? [at, at] : at;
 }
 
-/** From when until when a fault is certainly active, if it starts when it is due; empty when `from` ≥ `to`. */
+/** Interval in which a fault is certainly active, if it starts on time; empty when `from` ≥ `to`. */
 export function certainInterval(spec: CommonSpec): { readonly from: Micros; readonly to: Micros } {
   const [earliest, latest] = startRange(spec);
   return { from: latest, to: spec.until ?? (spec.for === undefined ? Infinity : earliest + spec.for) };

@@ -4,7 +4,7 @@ import { endAll, type FaultContext } from "./fault.ts";
 import { linksOf } from "./links.ts";
 import type { NodeId } from "./targets.ts";
 
-/** Ways to end the holds that stand, by link. */
+/** Release functions of the active holds, by link. */
 const standing = new WeakMap<Cluster, Map<string, Set<() => void>>>();
 
 function holdsOn(cluster: Cluster, from: NodeId, to: NodeId): Set<() => void> {

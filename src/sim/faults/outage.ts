@@ -78,7 +78,9 @@ export function takeDown(
   return hasChanged ? startAgain : undefined;
 }
 
-/** Takes the nodes of a fault down; each that ran is a touch. @returns Starts them again. */
+/**
+ * Takes the nodes of a fault down; each running one counts as an effect. @returns a function that starts them again.
+ */
 export function takeNodesDown<Spec>({ cluster, nodes, touch }: FaultContext<Spec>, how: Takedown): () => void {
   return endAll(
     nodes.flatMap((id) => {

@@ -17,19 +17,19 @@ const deafFields = { shape: z.literal("deaf"), ...nodeFields };
 const muteFields = { shape: z.literal("mute"), ...nodeFields };
 const oneWayFields = {
   shape: z.literal("one-way"),
-  a: z.union([targetSchema, group]).describe("Hears b."),
-  b: z.union([targetSchema, group]).describe("Does not hear a."),
+  a: z.union([targetSchema, group]).describe("Receives from b."),
+  b: z.union([targetSchema, group]).describe("Does not receive from a."),
 };
 const bridgeFields = {
   shape: z.literal("bridge"),
   groups: sides,
-  bridge: z.union([targetSchema, group]).describe("Hears all sides and is heard by them."),
+  bridge: z.union([targetSchema, group]).describe("Reaches all sides, in both directions."),
 };
 const ringFields = {
   shape: z.literal("majorities-ring"),
   nodes: group
     .default(["all"])
-    .describe("The nodes in a ring; each hears the majority around it, and no two hear the same one."),
+    .describe("The nodes in a ring; each reaches the majority around it, and no two reach the same one."),
 };
 const hubLossFields = {
   shape: z.literal("hub-loss"),
@@ -38,12 +38,12 @@ const hubLossFields = {
     .describe("The nodes through which all others reached each other. They receive no messages now."),
   groups: sides
     .optional()
-    .describe("The sites, each of which still hears itself; default every other node for itself."),
+    .describe("The sites, each of which stays connected inside; default every other node for itself."),
 };
 const halvesFields = { shape: z.literal("random-halves") };
 const chainFields = {
   shape: z.literal("chain"),
-  nodes: group.default(["all"]).describe("The nodes in order; each hears only its neighbours."),
+  nodes: group.default(["all"]).describe("The nodes in order; each reaches only its neighbours."),
 };
 const linksFields = {
   shape: z.literal("links"),

@@ -95,7 +95,7 @@ export function withFaultIds(faults: readonly FaultSpec[]): readonly (FaultSpec 
   return faults.map((fault) => {
     if (fault.id !== undefined) return { ...fault, id: fault.id };
     let id: string = fault.kind;
-    for (let n = 2; used.has(id); n++) id = `${fault.kind}-${String(n)}`;
+    for (let n = 2; used.has(id); n++) id = `${fault.kind}-${n}`;
     used.add(id);
     return { ...fault, id };
   });

@@ -33,7 +33,7 @@ export interface FaultRun {
 }
 
 /**
- * Puts faults on a cluster's timetable.
+ * Schedules faults on a cluster.
  *
  * @throws {FaultError} when they contradict each other or name a node that is not there.
  */
@@ -203,7 +203,7 @@ export class ActiveFault implements FaultContext<FaultSpec> {
       roles: JSON.stringify(this.#targets.roles),
       ...(this.#trigger === undefined ? {} : { trigger: this.#trigger.text }),
     });
-    // The end is put on the timetable first: what the effect schedules for the same moment comes too late.
+    // The end is scheduled first, so it precedes work that the fault schedules for the same moment.
     const length = spec.until === undefined ? spec.for : spec.until - now;
     if (length !== undefined) this.after(length, this.finish);
     this.#under(this.#startRecord, () => {

@@ -18,12 +18,12 @@ export function servicesOf(spec: NodesSpec, program: string): readonly Target[] 
   return named.length > 0 ? named : [`program(${program})`];
 }
 
-/** Orders in force at a node, by type, oldest first. */
+/** Admin commands in force at a node, by type, oldest first. */
 const standing = new WeakMap<SimNode, Map<string, Message[]>>();
 
 /**
- * Tells a node an order that stands, also over restarts, until the returned function is called. Of several of one type the youngest is in
- * force; when it ends, the one before it is told again, after the last one `normal`.
+ * Sends a node an admin command that lasts, also over restarts, until the returned function is called. The newest
+ * command of a type is in force. When it ends, the previous one is sent again, or `normal` after the last.
  */
 export function sendStandingCommand(
   node: SimNode,
@@ -77,11 +77,12 @@ export function watchPoints(cluster: Cluster, name: string, onPoint: (record: Po
 }
 
 /**
- * Gives every node of the fault an order for as long as it lasts.
+ * Gives every node of the fault an admin command for as long as the fault lasts.
  *
- * @param options.normal    What is told when nothing stands any more.
- * @param options.point     A point that counts as a touch when a node of the fault writes it while the order is in force there…
- * @param options.isTouch   …and this says so; default always.
+ * @param options.normal  The command that is sent when no other is in force.
+ * @param options.point  An event that counts as an effect, if a node of the fault records it while the command is in
+ * force.
+ * @param options.isTouch  Filter for those events; default all.
  */
 export function orderNodes<Spec>(
   context: FaultContext<Spec>,

@@ -15,8 +15,9 @@ export interface Shape {
     | "random-halves"
     | "links";
   /**
-   * `split`, `random-halves`: the sides. `isolate`, `deaf`, `mute`: the nodes. `one-way`: who hears, who does not. `bridge`: the sides and, last, the
-   * bridge. `hub-loss`: the sites and, last, the hub. `majorities-ring`, `chain`: the nodes in order. `links`: sender, receiver, sender, receiver …
+   * `split`, `random-halves`: the sides. `isolate`, `deaf`, `mute`: the nodes. `one-way`: the node that receives, the
+   * node that does not. `bridge`: the sides and, last, the bridge. `hub-loss`: the sites and, last, the hub.
+   * `majorities-ring`, `chain`: the nodes in order. `links`: sender, receiver, sender, receiver …
    */
   readonly groups: readonly (readonly string[])[];
   /** `links`: whether each pair is cut in both directions. */
@@ -90,13 +91,13 @@ function pairs(senders: readonly string[], receivers: readonly string[]): Link[]
   return senders.flatMap((from) => receivers.map((to): Link => [from, to]));
 }
 
-/** Working connections: row = receiver, column = sender, in the order of `nodes`. Every node hears itself. */
+/** Working connections: row = receiver, column = sender, in the order of `nodes`. Every node reaches itself. */
 export function connectivityMatrix(shape: Shape, nodes: readonly string[]): boolean[][] {
   const cut = new Set(cutLinks(shape, nodes).map(([from, to]) => `${from}>${to}`));
   return nodes.map((listener) => nodes.map((speaker) => !cut.has(`${speaker}>${listener}`)));
 }
 
-/** A matrix as text: one line a listener, `x` where it hears, `.` where it does not. */
+/** Formats a matrix: one line for each receiver, `x` for a working link and `.` for a cut one. */
 export function formatConnectivity(matrix: readonly (readonly boolean[])[], nodes: readonly string[]): string {
   const width = Math.max(...nodes.map((node) => node.length));
   const line = (name: string, cells: readonly string[]): string =>
@@ -112,7 +113,7 @@ export function formatConnectivity(matrix: readonly (readonly boolean[])[], node
 
 /** `n1 n2`, as sides of a split are written. */
 function side(names: readonly string[]): string {
-  return names.length > 8 ? `${names.slice(0, 6).join(" ")} and ${String(names.length - 6)} more` : names.join(" ");
+  return names.length > 8 ? `${names.slice(0, 6).join(" ")} and ${names.length - 6} more` : names.join(" ");
 }
 
 /** One sentence: what a partition does. @param written  Its shape with its fields. */
@@ -122,7 +123,7 @@ export function beginningOfShape({ groups, nodes }: FaultNarration, written: unk
   const sides = groups.map(side).join(" | ");
   switch (shape) {
     case "split":
-      if (groups.length > 2) return `The network splits into ${String(groups.length)} sides: ${sides}.`;
+      if (groups.length > 2) return `The network splits into ${groups.length} sides: ${sides}.`;
       return `The network splits: ${side(a)} on one side, ${side(b)} on the other.`;
     case "isolate":
       return `${list(a)} ${a.length === 1 ? "is" : "are"} cut off from everybody.`;

@@ -88,7 +88,7 @@ export function resolveTargets(
   };
 }
 
-/** The node that leads: up, says so, and of the highest term. */
+/** The running node that claims to lead, with the highest term. */
 export function findLeader(cluster: TargetWorld): NodeId | undefined {
   let leader: NodeId | undefined;
   let highest = -1;
@@ -176,7 +176,7 @@ class Resolution {
     );
   }
 
-  /** `count` of the ids, in their order; first of those nothing names. */
+  /** Picks `count` of the ids, in their order, and prefers those that the fault does not name otherwise. */
   #draw(count: number, ids: readonly NodeId[]): readonly NodeId[] {
     const free = ids.filter((id) => !this.#named.has(id));
     const pool = free.length >= count ? free : [...ids];

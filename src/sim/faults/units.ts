@@ -69,7 +69,7 @@ export function shareSchema(): z.ZodCodec<z.ZodString, z.ZodNumber> {
       context.issues.push({ code: "custom", input: text, message, params: { code: "SCENARIO_SHARE" } });
       return z.NEVER;
     },
-    encode: (ppm) => (ppm % 10_000 === 0 ? `${String(ppm / 10_000)}%` : `${String(ppm)}ppm`),
+    encode: (ppm) => (ppm % 10_000 === 0 ? `${ppm / 10_000}%` : `${ppm}ppm`),
   });
 }
 
@@ -87,7 +87,7 @@ export function byteRateSchema(): z.ZodCodec<z.ZodString, z.ZodNumber> {
     },
     encode: (rate) => {
       const unit = rate % UNIT_BYTES.MB === 0 ? "MB" : rate % UNIT_BYTES.kB === 0 ? "kB" : "B";
-      return `${String(rate / UNIT_BYTES[unit])}${unit}/s`;
+      return `${rate / UNIT_BYTES[unit]}${unit}/s`;
     },
   });
 }

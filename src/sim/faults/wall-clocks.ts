@@ -1,7 +1,7 @@
 import type { NodeClock } from "../clock/node-clock.ts";
 import { endAll, type FaultContext } from "./fault.ts";
 
-/** Touch of all kinds that change wall clocks. */
+/** The effect that all wall clock faults count. */
 export const WALL_READ = "A reading of a wall clock that the fault moved.";
 
 /** Moves the wall clocks of the fault's nodes by µs. @returns Moves them back. */

@@ -49,7 +49,7 @@ export function endOfFault({ id }: FaultNarration): string {
 
 /** `n1, n2 and n3`; long lists are counted. */
 export function list(names: readonly string[]): string {
-  if (names.length > 6) return `${names.slice(0, 4).join(", ")} and ${String(names.length - 4)} more`;
+  if (names.length > 6) return `${names.slice(0, 4).join(", ")} and ${names.length - 4} more`;
   return names.length < 2 ? (names[0] ?? "nobody") : `${names.slice(0, -1).join(", ")} and ${names.at(-1) as string}`;
 }
 

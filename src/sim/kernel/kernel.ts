@@ -123,7 +123,7 @@ export class Kernel {
       if (call.kind === "read" || fallback === undefined) return call.kind === "read";
       return createPlaceholder(call.api, fallback) ?? false;
     }
-    const message = `Node "${call.node}" called ${call.api} at ${String(this.now)} µs.`;
+    const message = `Node "${call.node}" called ${call.api} at ${this.now} µs.`;
     const { isRefused: _isRefused, ...facts } = located;
     this.fail(new KernelError("ESCAPE", message, facts));
     return false;
@@ -155,7 +155,7 @@ export class Kernel {
   /** Schedules an event at `time` ≥ now; equal times run in the order in which they were scheduled. */
   schedule(time: Micros, handler: number, a: number, b: number, payload?: unknown): void {
     if (!(time >= this.now))
-      throw new KernelError("TIME_ORDER", `An event was scheduled at ${String(time)} µs, before now.`, {
+      throw new KernelError("TIME_ORDER", `An event was scheduled at ${time} µs, before now.`, {
         time,
         now: this.now,
       });
@@ -281,7 +281,7 @@ export class Kernel {
       this.fail(
         new KernelError(
           "EVENT_LIMIT",
-          `The run has more than ${String(this.#maxEvents)} events. Raise limits.events in the scenario.`,
+          `The run has more than ${this.#maxEvents} events. Raise limits.events in the scenario.`,
           {
             events: this.#maxEvents,
             timeUs: this.now,
@@ -325,7 +325,7 @@ export class Kernel {
   #livelockError(): KernelError {
     const node = this.#latest?.name ?? "";
     const facts = { node, timeUs: this.now, events: this.#eventsAtOnceMax };
-    const message = `Virtual time stands still at ${String(this.now)} µs: more than ${String(this.#eventsAtOnceMax)} events happened at this time, the last at node "${node}". A program probably repeats work without a delay. If that ends, raise limits.eventsAtOnce in the scenario.`;
+    const message = `Virtual time stands still at ${this.now} µs: more than ${this.#eventsAtOnceMax} events happened at this time, the last at node "${node}". A program probably repeats work without a delay. If that ends, raise limits.eventsAtOnce in the scenario.`;
     return new KernelError("TIME_STANDS_STILL", message, facts);
   }
 

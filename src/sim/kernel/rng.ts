@@ -77,7 +77,7 @@ export class Rng {
         `Invalid seed ${JSON.stringify(seed)}; expected 1 to 64 characters of [0-9A-Za-z._-], starting with a letter or digit.`,
       );
     // ARC4 repeats its key, so "1", "11" and "111" would be one seed. With its length and a colon in front no seed is a repetition.
-    const source = seedrandom(`${String(seed.length)}:${seed}`);
+    const source = seedrandom(`${seed.length}:${seed}`);
     this.#key = [source.int32(), source.int32(), source.int32(), source.int32()];
   }
 

@@ -95,7 +95,7 @@ let upperQuantiles: readonly number[] | undefined;
 
 function logNormalTable(median: Micros, p99: Micros): Float64Array {
   if (median === 0) return new Float64Array(CELLS + 1);
-  const key = `${String(median)}/${String(p99)}`;
+  const key = `${median}/${p99}`;
   const known = tables.get(key);
   if (known !== undefined) return known;
   // The quantile function is symmetric in z, so the upper half of the table and one for the 99th percentile are enough.

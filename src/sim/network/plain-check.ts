@@ -67,12 +67,12 @@ function firstFlaw(value: unknown, path: string, depth: number): FaultlineError 
   if (typeof value === "string" || typeof value === "boolean" || value === null) return undefined;
   if (typeof value === "number") return Number.isFinite(value) ? undefined : notPlain(path, String(value));
   if (typeof value !== "object") return notPlain(path, typeof value);
-  if (depth > DEPTH_MAX) return notPlain(path, `more than ${String(DEPTH_MAX)} levels, or an object that holds itself`);
+  if (depth > DEPTH_MAX) return notPlain(path, `more than ${DEPTH_MAX} levels, or an object that holds itself`);
   if (!Array.isArray(value) && !hasPlainPrototype(value)) return notPlain(path, `an instance of ${nameOf(value)}`);
   // `entries` includes the holes of a sparse array.
   const parts: Iterable<[string | number, unknown]> = Array.isArray(value) ? value.entries() : Object.entries(value);
   for (const [key, inner] of parts) {
-    const flaw = firstFlaw(inner, typeof key === "number" ? `${path}[${String(key)}]` : `${path}.${key}`, depth + 1);
+    const flaw = firstFlaw(inner, typeof key === "number" ? `${path}[${key}]` : `${path}.${key}`, depth + 1);
     if (flaw !== undefined) return flaw;
   }
   return undefined;

@@ -54,7 +54,7 @@ export class Incarnation {
       peers: options.peers,
       clock: new SimClock({ time: kernel, clock: host.clock }),
       timers: this.timers,
-      random: rng.stream(`node/${id}/${String(options.number)}`),
+      random: rng.stream(`node/${id}/${options.number}`),
       transport: this.transport,
       disk,
       observer: this.#observer,

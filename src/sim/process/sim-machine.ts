@@ -189,7 +189,7 @@ export class SimMachine implements HostSystem, TimerHost {
       id: host.id,
       clock: new SimClock({ time: kernel, clock: host.clock }),
       timers,
-      random: rng.stream(`machine/${host.id}/${protocol}/${String(++this.#boots)}`),
+      random: rng.stream(`machine/${host.id}/${protocol}/${++this.#boots}`),
       send: (to, message) => {
         if (!timers.isOpen) return;
         host.onSent();

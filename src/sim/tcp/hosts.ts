@@ -55,5 +55,5 @@ function hash(text: string): number {
 }
 
 function dotted(place: number): string {
-  return `10.${String(place >>> 16)}.${String((place >>> 8) & 255)}.${String(place & 255)}`;
+  return `10.${place >>> 16}.${(place >>> 8) & 255}.${place & 255}`;
 }

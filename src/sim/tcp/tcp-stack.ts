@@ -158,7 +158,7 @@ export class TcpStack implements MachineService, ConnectionHost {
 }
 
 function formatEndpoint({ peer, port, peerPort }: Endpoint): string {
-  return `${String(port)} ${String(peerPort)} ${peer}`;
+  return `${port} ${peerPort} ${peer}`;
 }
 
 /** The protocol, for {@link Machine.service}. */

@@ -90,7 +90,7 @@ export class LuaMachine {
   #instantiate(): LuaExports {
     return instantiate((state, number) => {
       const run = this.#functions[number]?.[1];
-      if (run === undefined || this.#stack === undefined) throw new RangeError(`Lua calls function ${String(number)}.`);
+      if (run === undefined || this.#stack === undefined) throw new RangeError(`Lua calls function ${number}.`);
       return run(this.#stack.ofState(state));
     });
   }

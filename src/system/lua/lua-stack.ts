@@ -117,7 +117,7 @@ export class LuaStack {
       return use(this.#scratch);
     }
     const address = this.lua.malloc(text.length);
-    if (address === 0) throw new RangeError(`Lua has no room for a text of ${String(text.length)} bytes.`);
+    if (address === 0) throw new RangeError(`Lua has no room for a text of ${text.length} bytes.`);
     this.memory.write(text, address, "latin1");
     const result = use(address);
     this.lua.free(address);

@@ -214,7 +214,7 @@ class Slicer {
     const included: LossBurst[] = [];
     const counts = new Map<string, number>();
     for (const burst of findLossBursts(this.#trace, this.#moments)) {
-      const place = `${String(burst.moment.explains)} ${String(burst.moment.at)} ${burst.moment.node} ${String(burst.isToNode)}`;
+      const place = `${burst.moment.explains} ${burst.moment.at} ${burst.moment.node} ${String(burst.isToNode)}`;
       const count = counts.get(place) ?? 0;
       if (count >= BURSTS_A_MOMENT) continue;
       counts.set(place, count + 1);

@@ -58,7 +58,7 @@ export function describeLoss(trace: Trace, { drop, count }: LossBurst): string {
   const by = fault === "" ? dropReason(trace, drop) : `${dropReason(trace, drop)}, by ${fault}`;
   return count === 1
     ? `it did not arrive (${by})`
-    : `the last of ${String(count)} messages in a row from ${link} that did not arrive (${by})`;
+    : `the last of ${count} messages in a row from ${link} that did not arrive (${by})`;
 }
 
 /** Describes an outage or clock change of a node. */

@@ -23,7 +23,7 @@ afterEach(() => {
 const at = (path: string): string => join(root, path);
 const read = (path: string): string => readFileSync(at(path), "utf8");
 
-/** What it tells, without colours: on a terminal and in CI there are some. */
+/** Its output, without the colours that a terminal or CI would get. */
 async function init(dryRun = false, folder = root): Promise<string> {
   let told = "";
   vi.spyOn(process.stdout, "write").mockImplementation((text) => {

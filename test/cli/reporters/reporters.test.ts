@@ -13,7 +13,7 @@ afterAll(() => {
   rmSync(folder, { recursive: true });
 });
 
-/** Tells a broken and a good run; three were planned. */
+/** Reports a broken and a good run; three were planned. */
 async function told(
   given: string | string[],
   outputFile?: unknown,

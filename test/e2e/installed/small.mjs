@@ -22,7 +22,7 @@ export const broken = defineScenario({ name: "broken", nodes: [{ program: hasty,
 const service = hosted({ run: "./service.mjs" });
 const serving = defineScenario({ name: "serving", nodes: [{ program: service, count: 2 }], duration: "1s" });
 
-/** What nodes of everyday Node.js print, after a moment of this process's own time. */
+/** What nodes of plain Node.js print, after a moment of this process's own time. */
 export async function printed() {
   const { trace } = await runScenario(serving, { seed: "1", keepTrace: true });
   await new Promise((resolve) => setTimeout(resolve, 1));

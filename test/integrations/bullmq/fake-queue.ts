@@ -7,7 +7,7 @@ interface Entry {
   outcome?: BatchOutcome;
 }
 
-/** A queue in memory, whose workers are the test; it can be told to forget, and to say nothing. */
+/** A queue in memory, whose workers are the test; it can lose jobs and suppress events. */
 export class FakeQueue implements BatchQueue {
   readonly entries = new Map<string, Entry>();
   isClosed = false;

@@ -114,7 +114,7 @@ describe("a queue on a real Redis", () => {
     await queue.add(id, { order, unit });
     const returned = new Promise<boolean>((resolve) => {
       const leaving = serve(() => {
-        // A worker that is told to end returns what it has.
+        // A worker that is closed returns its partial result.
         void leaving.close().then(resolve);
         return Promise.resolve({ returned: true });
       });

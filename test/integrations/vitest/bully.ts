@@ -4,7 +4,7 @@ import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
 import { partition } from "../../../src/sim/faults/kinds.ts";
 import { defineProgram, every } from "../../../src/system/programs/define-program.ts";
 
-/** Leads when it has heard no smaller name for 300 ms. Nobody asks whether a majority hears it. */
+/** Leads when it has received no smaller name for 300 ms. It never checks for a majority. */
 const bully = defineProgram("test-bully", ({ id, peers, clock, timers, transport, observer }) => {
   let heardAt = 0;
   transport.subscribe(() => (heardAt = clock.monotonic()));

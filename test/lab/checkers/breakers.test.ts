@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { RecordId } from "../../../src/trace/record.ts";
 import { Scene } from "./scene.ts";
 
-/** A breaker of `n1` as its records tell of it. */
+/** A breaker of `n1` as its records describe it. */
 class BreakerScene {
   readonly scene: Scene;
   #generation = -1;

@@ -78,7 +78,7 @@ describe("hlc-strict (I30)", () => {
 });
 
 describe("hlc-causal (I31)", () => {
-  /** n1 stamps at 100 (its clock is ahead) and tells n2, which is at 50. */
+  /** n1 stamps at 100 (its clock is ahead) and sends to n2, which is at 50. */
   function told(hlc: HlcScene): string {
     const text = textOf(100, 7, "n1");
     hlc.at(50).stamp("n1", 100, 7);

@@ -13,7 +13,7 @@ function perPair(nodes: number, happens: (scene: Scene) => void): number {
 }
 
 describe("rules of a large cluster", () => {
-  // A state of all pairs that is worked out anew at each start makes it 16 or 4 times as much.
+  // A state of all pairs that is worked out again at each start makes it 16 or 4 times as much.
   it("costs no more a pair to start 100 members than 25", () => {
     const started = () => undefined;
     perPair(25, started);

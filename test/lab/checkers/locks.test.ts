@@ -66,7 +66,7 @@ describe("lock-mutex (I23)", () => {
       nodes: ["n2", "n3"],
       related: [first],
       message:
-        'n3 holds the lock "job" (fencing number 2) at 0.511 s while the hold of n2 (number 1), begun at 0.101 s, lasts until 1.080 s',
+        'n3 holds the lock "job" (fencing token 2) at 0.511 s while the hold of n2 (number 1), begun at 0.101 s, lasts until 1.080 s',
     });
   });
 
@@ -291,7 +291,7 @@ describe("a server that lost its last writes", () => {
     s.at(220).release("b", "n2", "");
     s.at(221).grant("c", 3, "n2");
     s.at(222).held("n2", "c", 3);
-    expect(s.violation().message).toContain('n2 holds the lock "job" (fencing number 3)');
+    expect(s.violation().message).toContain('n2 holds the lock "job" (fencing token 3)');
   });
 
   it("excuses the hold whose extension it forgot until it is extended again", () => {

@@ -14,7 +14,7 @@ import type { Trace } from "../../../src/trace/trace.ts";
 import type { Verdict } from "../../../src/trace/verdict.ts";
 import { storedConfig } from "./run-facts.ts";
 
-/** What a plan may do to the cluster; each order is an event of its own. */
+/** What a plan may do to the cluster; each order is a separate event. */
 export interface Chaos {
   readonly cluster: Cluster;
   readonly ids: readonly NodeId[];

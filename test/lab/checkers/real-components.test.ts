@@ -29,7 +29,7 @@ function wrong(verdicts: readonly Verdict[]): string[] {
     .map(({ checker, reason, violation }) => `${checker}: ${reason ?? violation?.message ?? ""}`);
 }
 
-/** Sends a stamped message somewhere every 7…40 ms, and stamps what it hears. */
+/** Sends a stamped message somewhere every 7…40 ms, and stamps what it receives. */
 function gossip(env: NodeEnv): void {
   void HlcClock.open({ nodeId: env.id, ...env }).then((hlc) => {
     env.transport.subscribe((_from, message) => {

@@ -15,7 +15,7 @@ export function storedConfig(program: string, config: Plain): Plain {
   return JSON.parse(JSON.stringify(known?.resolve?.(config as never) ?? config)) as Plain;
 }
 
-/** What a run tells checkers of a fault, which hand-written runs may give without its fields. */
+/** The facts about a fault that checkers get; hand-written runs may omit its fields. */
 export function factsOf(id: string, kind: string, written: object = {}): FaultFacts {
   const known = faultKind(kind);
   const parsed = known?.schema.safeParse({ kind, id, at: "1s", ...written });

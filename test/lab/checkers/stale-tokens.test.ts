@@ -43,7 +43,7 @@ describe("no-stale-epoch at an OFD (I09)", () => {
     expect(scene.violation()).toMatchObject({
       record: second,
       nodes: ["n1", "n2"],
-      message: `n1 took receipt "b" from n2 under fencing number ${SMALL} at 2.000 s, but it knows ${BIG} since 1.000 s`,
+      message: `n1 took receipt "b" from n2 under fencing token ${SMALL} at 2.000 s, but it knows ${BIG} since 1.000 s`,
       related: [first],
     });
   });

@@ -64,7 +64,7 @@ describe("a random plan", () => {
     expect(meant(["crash", "kill", "rolling-restart", "step"])).toEqual(
       new Set(["leader", "any-follower", "n1", "n2", "n3"]),
     );
-    // It may be slow, stand still or be out of reach.
+    // It may be slow, paused or out of reach.
     expect(meant(["pause", "slow"])).toContain("random(1)");
     expect(faults.some(({ kind }) => kind === "redis-slow")).toBe(true);
     expect(faults.some(({ kind }) => kind === "redis-down" || kind === "redis-failover")).toBe(false);

@@ -73,7 +73,7 @@ class Script {
     if (time <= this.#end) this.#queue.push({ time, order: this.#order++, action });
   }
 
-  /** Runs what is planned in order of time; the queue is sorted anew, last first, when an action planned more. */
+  /** Runs what is planned in order of time; the queue is sorted again, last first, when an action planned more. */
   #drain(): void {
     const queue = this.#queue;
     let sorted = -1;

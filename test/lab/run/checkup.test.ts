@@ -12,7 +12,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 /** Line of a file of {@link leaksOf} on which the leak stands. */
 const LEAK_LINE = 7;
 
-/** Runs three nodes, of which n2 does what is given when it hears n1, and gives what was found. */
+/** Runs three nodes, of which n2 does what is given when it receives a message of n1, and gives what was found. */
 async function leaksOf(name: string, leak: string, head = ""): Promise<readonly Leak[]> {
   const path = join(folder, `${name}.ts`);
   const lines = [

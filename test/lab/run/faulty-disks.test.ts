@@ -49,7 +49,7 @@ describe("ha-node on a disk that fails", () => {
       .filter((one) => one.node === leader && isDuring(one));
     expect(points.filter(({ name }) => name === "disk.sync" || name === "raft.append")).toEqual([]);
     expect(points.filter(({ name }) => name === "disk.error").length).toBeGreaterThan(100);
-    // Nobody was told that it has an entry which it does not have on its disk.
+    // No node acknowledged an entry that is not on its disk.
     const told = records
       .filter((record) => record.kind === "sent")
       .filter((one) => one.node === leader && isDuring(one) && one.type === "raft.append-reply");

@@ -16,7 +16,7 @@ it("serves the first program that calls Node's API, also when another run is und
       require("net").connect(80, "127.0.0.1").on("data", (text) => console.log(String(text)));
     });`,
   );
-  // Node's API for programs is loaded by the run below, and must not keep a trapped function for its own.
+  // Node's API for programs is loaded by the run below, and must not keep a patched function for its own.
   sandbox.install();
   try {
     const scenario = { name: "overlap", nodes: [{ run: file, count: 1 }], duration: "1s" };

@@ -91,7 +91,8 @@ describe.each(SEEDS)("POC-5, seed %s", (seed) => {
       const sent = points(records, "ofd.accept").filter(({ fields }) => fields["pos"] === till);
       expect(sent.map(({ fields }) => fields["receiptHlc"])).toEqual(own);
     }
-    // The first six are told to the other till before it makes its next: their stamps are in the order in which they were made.
+    // The first six are sent to the other till before it makes its next: their stamps are in the order in which they
+    // were made.
     const told = created.slice(0, 6).map(({ hlc }) => hlc);
     expect(told).toEqual(told.toSorted());
   });

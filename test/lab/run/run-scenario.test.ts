@@ -33,7 +33,7 @@ describe("a run", () => {
     expect(quick.trace).toBeUndefined();
     const { timing: _, ...keptFacts } = kept.result;
     const { timing: __, ...quickFacts } = quick.result;
-    // Only with records is there an order of them to tell of.
+    // Only a run with records has an order of calls.
     const verdicts = keptFacts.verdicts.map(({ orders: _, ...verdict }) => verdict);
     expect(quickFacts).toEqual({ ...keptFacts, verdicts });
     expect(kept.trace === undefined ? "" : computeDigest(kept.trace)).toBe(kept.result.digest);
@@ -131,7 +131,7 @@ describe("a run", () => {
     };
     const { result: again } = await runScenario(scenario, { seed: "a", hangMs: 500, listeners });
     expect([again.outcome, again.digest, starts]).toEqual([calm.outcome, calm.digest, 3]);
-    // Who looks on begins anew with each beginning.
+    // Listeners are created again for each attempt.
     expect(heard).toEqual([0, 0, 1]);
     stalls = Infinity;
     const { result: never } = await runScenario(scenario, { seed: "a", hangMs: 100 });

@@ -6,7 +6,7 @@ import { Story } from "../../../src/lab/run/story.ts";
 
 const SECOND = 1_000_000;
 
-/** Tells what was written at seconds, as `time +since text (limit)`. */
+/** Formats the story of records, with times in seconds, as `time +since text (limit)`. */
 function tell(
   write: (at: (seconds: number) => TraceWriter) => void,
   options: { end?: number; lease?: number; limits?: ReadonlyMap<string, number> } = {},

@@ -11,7 +11,9 @@ const refuse =
   (leader: string): Server =>
   () => ({ outcome: "fail", error: "not-leader", leader });
 
-/** One client `c1` and nodes that answer as they are told. Messages take no time at all, unless `latencyUs` says otherwise. */
+/**
+ * One client `c1` and nodes that answer as scripted. Messages take no time at all, unless `latencyUs` says otherwise.
+ */
 class World extends TestWorld {
   /** `ms node attempt` of every request that arrived. */
   readonly requests: string[] = [];
@@ -95,7 +97,7 @@ describe("a client of the key-value store", () => {
 
   it("that starts again writes other values, and takes no answer to its former self", async () => {
     const config = { intervalMs: 1_000, readPercent: 0, attemptTimeoutMs: 900 };
-    // The first request is answered late: when the client has begun anew, and asked again.
+    // The first request is answered late: when the client has begun again, and asked again.
     const world = new LateWorld({ config, lateMs: 450 });
     world.at(100, () => world.cluster.kill(nodeId("c1")));
     world.at(200, () => world.cluster.restart(nodeId("c1")));

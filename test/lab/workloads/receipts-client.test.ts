@@ -16,9 +16,9 @@ const store: Till = (question) =>
     ? created(question, "ok", "stamp")
     : { type: "pos.synced", id: Number(question["id"]), result: "drained", synced: 3 };
 
-/** Clients `c1`, `c2`, … and tills that answer as they are told; messages take 1 ms. */
+/** Clients `c1`, `c2`, … and tills that answer as scripted; messages take 1 ms. */
 class World extends TestWorld {
-  /** `ms till type receipt number` of every question that a till heard. */
+  /** `ms till type receipt number` of every question that a till received. */
   readonly questions: string[] = [];
 
   constructor(config: Partial<ReceiptsClientConfig>, { till = store, tills = ["pos1"], clients = 1 } = {}) {

@@ -5,7 +5,7 @@ const name = "Scenario 1";
 
 const SHARES = { "pos-1": 4, "pos-2": 3, "pos-3": 3 };
 
-/** Three tills sync at once, each in its process; then one till is told to three times at once. */
+/** Three tills sync at once, each in its process; then one till is asked to sync three times at once. */
 export async function run({ world, report }) {
   const tills = await world.startTills(Object.keys(SHARES), { lockWaitMs: 20_000, syncIntervalMs: 0 });
 

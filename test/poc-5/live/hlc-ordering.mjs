@@ -11,7 +11,7 @@ const TILLS = [
   { id: "pos-3", wallOffsetMs: -2_500 },
 ];
 
-/** Tills with wrong clocks tell each other what they did: the stamps keep the order in which it happened. */
+/** Tills with wrong clocks send each other their receipts: the stamps keep the order in which it happened. */
 export async function run({ world, report }) {
   const tills = await world.startTills(TILLS, { lockWaitMs: 20_000, syncIntervalMs: 0 });
 

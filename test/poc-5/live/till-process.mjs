@@ -30,7 +30,7 @@ export class TillProcess {
     return this.#child.pid;
   }
 
-  /** @param {readonly string[]} receipts @param {string} [after] A stamp that the till hears of before. */
+  /** @param {readonly string[]} receipts @param {string} [after] A stamp that the till receives first. */
   create(receipts, after) {
     return this.#ask("create", { receipts, ...(after === undefined ? {} : { after }) });
   }

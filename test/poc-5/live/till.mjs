@@ -72,7 +72,7 @@ const ofd = new HttpOfdClient({ url: settings.ofdUrl, onStamp: (stamp) => void h
 const adapter = new Adapter({ id, clock, timers, random, observer, hlc, buffer, lock, ofd }, settings.config);
 
 const orders = {
-  /** Makes receipts, after the moment `after` that somebody told of. */
+  /** Makes receipts, after the moment `after` that another till sent. */
   create: async ({ receipts, after }) => {
     if (after !== undefined) await hear(after);
     const made = [];

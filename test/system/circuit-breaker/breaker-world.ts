@@ -59,7 +59,7 @@ export interface PendingCall {
   readonly seen: string;
 }
 
-/** A breaker over a dependency that does as it is told. */
+/** A breaker over a dependency that the test controls. */
 export class BreakerWorld {
   readonly time = new ManualTime();
   readonly breaker: CircuitBreaker;

@@ -17,7 +17,7 @@ let folder = "";
 beforeAll(() => (folder = mkdtempSync(join(tmpdir(), "faultline-stack-"))));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** Compiles the source, and tells where the runtime says that line 5 of it failed. */
+/** Compiles the source, and returns the location that Node.js reports for its line 5. */
 function compiled(name: string, options: ts.CompilerOptions): string {
   const compilerOptions = {
     module: ts.ModuleKind.ESNext,

@@ -7,7 +7,7 @@ import { SystemTimers } from "../../../src/system/live/system-timers.ts";
 import { silentObserver } from "../../../src/system/ports/observer.ts";
 import type { RedisPort } from "../../../src/system/ports/redis.ts";
 
-/** A machine that sleeps: what its process measures stands still, as `CLOCK_MONOTONIC` does. */
+/** A machine that sleeps: what its process measures stops, as `CLOCK_MONOTONIC` does. */
 class Machine {
   wallMs = 1_797_000_000_000;
   ranMs = 40.5;
@@ -15,7 +15,7 @@ class Machine {
   readonly clock = new SystemClock({
     wall: () => this.wallMs,
     ran: () => this.ranMs,
-    // In hundredths of a second, as Linux tells it.
+    // In hundredths of a second, as Linux reports it.
     booted: () => Math.floor(this.bootedMs / 10) * 10,
   });
 

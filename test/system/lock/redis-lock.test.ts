@@ -86,7 +86,7 @@ describe("acquiring (§2.4)", () => {
         got = await lock.acquire("job", { ttlMs: 500 });
       },
     });
-    // The answer arrives while the node is paused, and is heard at 700.
+    // The answer arrives while the node is paused, and is handled at 700.
     world.pause("a", { from: 3, to: 700 });
     await world.run(2_000);
     expect(got).toMatchObject({ outcome: "unavailable", error: { code: "LOCK_LATE" } });
@@ -345,7 +345,7 @@ describe("fencing", () => {
   it("restarts with a server that forgot, and the checker says so", async () => {
     const world = await twice().run(5_000);
     expect(world.complaints()).toEqual([
-      expect.stringMatching(/^fencing-grows: redis granted the lock "job" with fencing number 1 /),
+      expect.stringMatching(/^fencing-grows: redis granted the lock "job" with fencing token 1 /),
     ]);
   });
 

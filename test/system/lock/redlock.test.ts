@@ -95,7 +95,7 @@ describe("a holder paused between its look at the lock and its write (Kleppmann 
     expect(resource.taken).toEqual(["b", "a"]);
   });
 
-  it("is refused by its fencing number under the fenced lock", async () => {
+  it("is refused by its fencing token under the fenced lock", async () => {
     const resource = new Resource();
     const book = new EpochBook();
     const fenced: LockOf = (env) =>

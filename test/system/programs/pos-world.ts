@@ -6,7 +6,10 @@ import { redisServer } from "../../../src/system/programs/redis/server.ts";
 import type { TraceRecord } from "../../../src/trace/record.ts";
 import { TestWorld } from "../../sim/world.ts";
 
-/** Adapters, a Redis `redis1`, an OFD `ofd1`, and cashiers `c1` and `c2` that send what the test tells them. Messages take 1 ms. */
+/**
+ * Adapters, a Redis `redis1`, an OFD `ofd1`, and cashiers `c1` and `c2` that send what the test gives them. Messages
+ * take 1 ms.
+ */
 export class PosWorld extends TestWorld {
   /** `ms cashier type outcome …` of every answer. */
   readonly answers: string[] = [];

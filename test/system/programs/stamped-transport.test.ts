@@ -15,9 +15,9 @@ const BEYOND_BOUND_MS = 5_000;
 /** A stamp of `n2` so many ms after the beginning of the run. */
 const stamp = (ms: number): string => encodeStamp({ ms: EPOCH_MS + ms, counter: 0, nodeId: n2 });
 
-/** `n1` listens through a stamped transport whose clock opens at once; `n2` sends it whatever it is told to. */
+/** `n1` listens through a stamped transport whose clock opens at once; `n2` sends it the test's messages. */
 class World extends TestWorld {
-  /** `ms what` of each message when it was heard, and whether the clock was past its stamp. */
+  /** `ms what` of each message when it was received, and whether the clock was past its stamp. */
   readonly heard: string[] = [];
   transport: StampedTransport | undefined;
   hlc: HlcClock | undefined;

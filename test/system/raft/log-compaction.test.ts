@@ -1,4 +1,4 @@
-// The file of a log is written anew while the machine under it may lose its power at any moment.
+// The file of a log is written again while the machine under it may lose its power at any moment.
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { DiskEffect } from "../../../src/sim/disk/disk-effect.ts";

@@ -134,7 +134,7 @@ describe("changes of the group", () => {
     expect(leader.isLeader).toBe(false);
     expect(world.leader().id).not.toBe(leader.id);
     expect(await world.write("k", "v", 1)).toBe("committed");
-    // It never was committed, and is taken back when the old leader hears the others again.
+    // It never was committed, and is taken back when the old leader reaches the others again.
     expect(world.points("raft.commit", leader.id).at(-1)?.fields["index"]).toBeLessThan(world.leader().commitIndex);
   });
 

@@ -126,7 +126,7 @@ class Chaos {
     for (const name of [...this.#cuts.keys()]) this.#heal(name);
   }
 
-  /** Everybody runs, and hears everybody. */
+  /** All nodes run, and all links work. */
   async calm(ms: number): Promise<void> {
     this.mend();
     for (const id of IDS) {

@@ -77,7 +77,7 @@ describe("leadership transfer", () => {
     const world = await elected();
     const leader = world.leader();
     const target = world.followers()[0]?.id as string;
-    // The target answers heartbeats, but never learns what it was told.
+    // The target answers heartbeats, but never receives the log.
     await world.on(leader.id, (raft) => {
       raft.transferTo(target as never);
     });
@@ -110,7 +110,7 @@ describe("leadership transfer", () => {
     world.cluster.pause(world.cluster.node(target).id);
     await world.advance(400);
     expect(leader.hasLease).toBe(true);
-    // The target resumes, and hears the old order before anything newer.
+    // The target resumes, and receives the old command before anything newer.
     world.cluster.resume(world.cluster.node(target).id);
     await world.advance(1_000);
     expect(world.sent("raft.timeout-now")).toHaveLength(1);

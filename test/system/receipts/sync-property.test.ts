@@ -3,13 +3,13 @@ import { describe, expect, it } from "vitest";
 import { BufferUnavailableError } from "../../../src/system/components/receipts/receipt-buffer.ts";
 import { SyncWorld, type OfdTurn } from "./sync-world.ts";
 
-/** What may happen to two adapters that share a buffer, a lock and an OFD that knows no fencing numbers. */
+/** What may happen to two adapters that share a buffer, a lock and an OFD that knows no fencing tokens. */
 type Act =
   | { readonly is: "create"; readonly till: string }
   | { readonly is: "sync"; readonly worker: number }
   | { readonly is: "ofd"; readonly turns: readonly OfdTurn[] }
   | { readonly is: "pass"; readonly ms: number }
-  /** The lock ends: its holder is told, finds out at its next look, or never does while somebody else gets it. */
+  /** The lock ends: its holder is notified, finds out at its next look, or never does while somebody else gets it. */
   | { readonly is: "lock"; readonly how: "lost" | "expired" | "forgotten" | "away" | "back" }
   | { readonly is: "buffer"; readonly answers: readonly ("ok" | "away" | "late")[] };
 

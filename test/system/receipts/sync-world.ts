@@ -110,7 +110,7 @@ export class HandLock implements LockPort {
 /** How the next registration goes; `lost` accepts and gives no answer, `hang` neither. */
 export type OfdTurn = "accept" | "lost" | "hang" | OfdErrorCode | OfdError | (() => OfdTurn);
 
-/** An {@link OfdPort} that accepts each key once and otherwise does as it is told, one turn a registration. */
+/** An {@link OfdPort} that accepts each key once and otherwise follows the test's script, one turn a registration. */
 export class HandOfd implements OfdPort {
   readonly turns: OfdTurn[] = [];
   /** What happens when there is no turn left. */
@@ -153,7 +153,7 @@ export type BufferTrouble = (call: "claim" | "settle") => Error | "late" | undef
 
 export const TILL = nodeId("pos-1");
 
-/** Sync workers over one buffer, one lock and one OFD, on a clock that stands still until it is told. */
+/** Sync workers over one buffer, one lock and one OFD, on a clock that only the test advances. */
 export class SyncWorld {
   readonly time = new ManualTime();
   readonly lock = new HandLock();
@@ -244,7 +244,7 @@ export class SyncWorld {
     complete: () => undefined,
   };
 
-  /** The store, with the trouble that is told. */
+  /** The store, with the scripted failures. */
   get buffer(): ReceiptBuffer {
     const meet = async <T>(call: "claim" | "settle", work: () => Promise<T>): Promise<T> => {
       const trouble = this.trouble(call);

@@ -134,7 +134,7 @@ describe("a replicated database", () => {
     const own = await filled(3);
     const other = await filled(1);
     const { bench, database, machine } = own;
-    // A write on its way to the disk keeps the job waiting; meanwhile a newer primary is heard of.
+    // A write on its way to the disk keeps the job waiting; meanwhile a newer primary announces itself.
     void database.commit(1, kv("k", "on its way"));
     const refused = job(own, other).catch((error: unknown) => error);
     void database.adoptEpoch(2);

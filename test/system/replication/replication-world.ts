@@ -7,7 +7,7 @@ import { nodeId, type NodeEnv } from "../../../src/system/ports/node.ts";
 import type { Plain } from "../../../src/system/ports/transport.ts";
 import { TestWorld, type WorldOptions } from "../../sim/world.ts";
 
-/** One node of a replicated database in the simulator: told by the test whom to follow. */
+/** One node of a replicated database in the simulator: the test sets its primary. */
 export interface Replicated {
   readonly env: NodeEnv;
   readonly machine: KvStateMachine;

@@ -4,7 +4,10 @@ import { formatPosition } from "../../../src/system/components/replication/posit
 import { SplitBrainDetectedError } from "../../../src/system/ports/errors.ts";
 import { ReplicationWorld, type ReplicationWorldOptions } from "./replication-world.ts";
 
-/** n1 leads epoch 1, n2 follows up to transaction 6; then n2 leads epoch 2 and n1 writes four more that nobody hears of. */
+/**
+ * n1 leads epoch 1, n2 follows up to transaction 6; then n2 leads epoch 2 and n1 writes four more that reach no other
+ * node.
+ */
 async function parted(options: ReplicationWorldOptions): Promise<ReplicationWorld> {
   const world = new ReplicationWorld(["n1", "n2"], { resync: "rollback", ...options });
   await world.run(100);

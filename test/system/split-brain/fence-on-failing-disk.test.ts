@@ -8,7 +8,7 @@ import { nodeId } from "../../../src/system/ports/node.ts";
 import { silentObserver } from "../../../src/system/ports/observer.ts";
 import { settled } from "../circuit-breaker/breaker-world.ts";
 
-/** Files in memory. Each operation takes the next mood. */
+/** Files in memory. Each operation takes the next behaviour. */
 class MoodyDisk implements Disk {
   readonly files = new Map<string, Uint8Array>();
   moods: ("well" | "fails" | "late")[] = [];

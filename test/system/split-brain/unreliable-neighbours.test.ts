@@ -153,7 +153,7 @@ describe("neighbours that misbehave at any moment", () => {
           await app.pass(100);
         }
         expect(app.coordinator.state).toBe("healthy");
-        // Elected anew, and given access: nothing that is still under way from before takes it back.
+        // Elected again, and given access: nothing that is still under way from before takes it back.
         app.raft.leads = true;
         app.isOpen = true;
         await app.answerLost();

@@ -72,7 +72,7 @@ class RequestsEnd implements CheckerFold {
     const unsure = overdue.find(({ request }) => !isWaiting(request))?.request;
     if (unsure !== undefined)
       return `${formatRequest(unsure)} had no answer after ${bound}. If it is no long poll, name requests-end in checks`;
-    // Without a second route, a logger's listener cannot be told from that of a long poll.
+    // Without a second route, a logger's listener cannot be distinguished from that of a long poll.
     const lone = this.#overdue.find(
       ({ request }) =>
         this.#wasHit(request) && this.#handlers.listOtherRoutes(request.node, request.route).length === 0,

@@ -4,7 +4,8 @@ import { SEES_OWN_WRITES } from "./overwritten-reads.ts";
 import { needsSessions, SESSION_TRIGGERS, SessionRegistry, SESSION_CALLS } from "./session-registry.ts";
 
 /**
- * A write with an unknown outcome (`info`) requires nothing. A session that was told about a loss (409) starts again.
+ * A write with an unknown outcome (`info`) requires nothing. A session that received a reply about a loss (409) starts
+ * again.
  */
 export const readYourWrites = defineChecker("read-your-writes", {
   invariant: "I20",

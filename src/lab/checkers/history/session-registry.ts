@@ -54,7 +54,7 @@ export class SessionRegistry {
     return undefined;
   }
 
-  /** Last version of a key that this session was told or shown; `undefined` if it has no claim. */
+  /** Last version of a key that this session wrote or read; `undefined` if it has no claim. */
   floor(node: string, key: string, now: Micros): Floor | undefined {
     const floor = this.#floors.get(node)?.get(key);
     return floor !== undefined && now - floor.time <= COOKIE_TIME ? floor : undefined;
@@ -91,7 +91,7 @@ export class SessionRegistry {
     this.#open.delete(record.invoke);
     if (invoke === undefined) return undefined;
     if (record.outcome !== "ok") {
-      // Told that what it wrote or saw is lost, a session begins anew.
+      // A session that learns of the loss of its data starts again.
       const status = (record.value as { readonly status?: unknown } | null)?.status;
       if (status === 409) this.#floors.delete(record.node);
       return undefined;

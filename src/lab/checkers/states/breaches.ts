@@ -8,8 +8,8 @@ export interface Breach<What> {
 }
 
 /**
- * Stretches of time in which a rule was broken, each under its own key. Only those count that lasted long enough; the one that began
- * first is the rule's violation. It is known when it is over, so that people are told how long it lasted.
+ * Intervals in which a rule was broken, by key. Only long enough ones count, and the earliest is the rule's violation.
+ * It is reported at its end, so that the message has its length.
  */
 export class Breaches<What> {
   readonly #lasting: Micros;

@@ -22,7 +22,7 @@ export interface Standing {
   readonly isEnd: boolean;
 }
 
-/** States of one node that a text tells. */
+/** Limit on the states of one node in a message. */
 const SAID_MAX = 4;
 
 /**

@@ -41,7 +41,7 @@ export class ClockRates {
   wall(node: string, time: Micros): Micros {
     return time + offsetAt(this.#of(node), time);
   }
-  /** When the node's wall clock will show `wall`, if nothing sets it anew; `Infinity` while it is frozen. */
+  /** When the node's wall clock will show `wall`, unless it is stepped; `Infinity` while it is frozen. */
   whenWall(node: string, wall: Micros, now: Micros): Micros {
     const { isFrozen, ppm, smearPpm } = this.#of(node);
     const left = wall - this.wall(node, now);

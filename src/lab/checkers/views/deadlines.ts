@@ -41,8 +41,8 @@ class Entry implements Deadline {
 }
 
 /**
- * Calls back when the run has passed a moment: at the first record later than it, before any other view or checker sees that
- * record. So what the callback finds is the world exactly as it was at the deadline, as far as records tell.
+ * Calls back when the run has passed a moment: at the first record later than it, before any other view or checker sees
+ * that record. So what the callback finds is the world exactly as it was at the deadline, as far as records show.
  */
 export class Deadlines implements TraceListener {
   readonly triggers = ["state", "fault"];

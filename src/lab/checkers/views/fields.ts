@@ -1,6 +1,6 @@
 import type { Plain } from "../../../trace/plain.ts";
 
-// The caller reads the field itself: where one function read them all, the runtime would have to look each up by its name.
+// The caller reads the field itself, because a shared function would need a slow lookup by name.
 
 /** A field's integer; −1 when it is missing or something else. */
 export function intOf(value: Plain | undefined): number {

@@ -2,24 +2,24 @@ import type { RunRange } from "./plan.ts";
 import { runBatch, type RunEvent, type SweepSource } from "./run-batch.ts";
 import type { BatchResult } from "./statistics.ts";
 
-/** Runs units of a sweep: in this process, in others, or on a fleet. */
+/** Runs the batches of a sweep: in this process, in workers, or on a fleet. */
 export interface Executor {
-  /** Units it runs at once. */
+  /** Number of concurrent batches. */
   readonly width: number;
-  /** @returns what was done of the unit: all, unless {@link Executor.stop} was called. */
+  /** @returns the result of the batch; partial only after {@link Executor.stop}. */
   run(unit: RunRange, onRun: (run: RunEvent) => void): Promise<BatchResult>;
-  /** Called when a part is in the journal; other copies can be deleted. */
+  /** Called when a batch result is in the journal; other copies can be deleted. */
   forget?(part: RunRange): void;
-  /** Lets running units end before their next run. */
+  /** Ends running batches before their next run. */
   stop(): void;
   close(): Promise<void>;
 }
 
-/** A worker ended twice in the same unit, or could not begin. */
+/** A worker exited twice in the same batch, or could not start. */
 export class WorkerLostError extends Error {
   override name = "WorkerLostError";
   readonly code: string = "WORKER_LOST";
-  /** It said why before its first run: the scenarios are not here, or are others. */
+  /** True if it failed before its first run, because its scenarios are missing or differ. */
   readonly isRefusal: boolean;
 
   constructor(message: string, options: { readonly isRefusal?: boolean } = {}) {
@@ -28,7 +28,7 @@ export class WorkerLostError extends Error {
   }
 }
 
-/** Runs units one after another in this very process. */
+/** Runs batches one after another in this process. */
 export function inProcess(source: SweepSource): Executor {
   const controller = new AbortController();
   return {

@@ -14,8 +14,8 @@ interface Header {
 }
 
 /**
- * The parts of a sweep as they were done, one a line, so that a sweep that was cut short goes on where it was. A line that a crash
- * tore is not counted, and its runs are run again.
+ * Append-only log of batch results, one a line, from which an interrupted sweep resumes. A torn last line is ignored,
+ * and its runs are repeated.
  */
 export class Journal {
   readonly #path: string;
@@ -32,7 +32,7 @@ export class Journal {
   }
 
   /**
-   * Goes on with a journal.
+   * Resumes a journal.
    *
    * @returns it, with what was done; `undefined` when there is none.
    * @throws {ScenarioError} `RESUME` when it belongs to another sweep or version.

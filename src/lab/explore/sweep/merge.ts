@@ -9,10 +9,10 @@ export interface MergePart {
 }
 
 /**
- * Makes the result of a whole sweep out of its parts, in any order; byte for byte what one sweep of all would have given.
+ * Merges shard results, in any order, into the exact bytes of an unsharded sweep.
  *
- * @throws {ScenarioError} naming every reason against it: `MERGE_VERSION`, `MERGE_SCENARIO`, `MERGE_SEEDS`, `MERGE_PLANS`,
- * `MERGE_OVERLAP`, `MERGE_MISSING`.
+ * @throws {ScenarioError} naming every reason against it: `MERGE_VERSION`, `MERGE_SCENARIO`, `MERGE_SEEDS`,
+ * `MERGE_PLANS`, `MERGE_OVERLAP`, `MERGE_MISSING`.
  */
 export function mergeSweeps(parts: readonly MergePart[]): SweepResult {
   const [first, ...others] = parts;
@@ -58,7 +58,7 @@ function overlapsOf(part: MergePart, before: readonly MergePart[]): Problem[] {
   });
 }
 
-/** First common part of two lists of spans. */
+/** First overlap of two lists of ranges. */
 function firstOverlap(a: readonly RunRange[], b: readonly RunRange[]): RunRange | undefined {
   for (const one of a)
     for (const other of b) {
@@ -73,7 +73,7 @@ function missingFrom(plan: SweepPlan, parts: readonly MergePart[], spans: readon
   const of = Number(parts.map(({ result }) => result.shard?.split("/")[1]).find((count) => count !== undefined) ?? 0);
   return findGaps({ from: 0, to: total }, spans).map((gap) => {
     // A shard that is missing as a whole has a name; one that was cut short has a file.
-    const shards = Array.from({ length: of }, (_, i) => `${String(i + 1)}/${String(of)}`);
+    const shards = Array.from({ length: of }, (_, i) => `${i + 1}/${of}`);
     const concerned = shards.filter((shard) => firstOverlap([selectShard(total, shard)], [gap]) !== undefined);
     const absent = concerned.filter((shard) => parts.every(({ result }) => result.shard !== shard));
     const cut = parts.filter(({ result }) => concerned.some((shard) => shard === result.shard));
@@ -86,7 +86,7 @@ function missingFrom(plan: SweepPlan, parts: readonly MergePart[], spans: readon
   });
 }
 
-/** Seeds of a span, by scenario where there are several. */
+/** Seeds of a range, by scenario if there are several. */
 export function runsText(plan: SweepPlan, { from, to }: RunRange): string {
   const places = new RunIndex(plan);
   const texts: string[] = [];

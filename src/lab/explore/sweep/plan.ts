@@ -14,7 +14,7 @@ export type PlanMode = "scenario" | "written" | "random";
 /** One scenario of a sweep. */
 export interface SweptScenario {
   readonly name: string;
-  /** Where it is, relative to the working directory; no equality looks at it. */
+  /** Path from the working directory; ignored when plans are compared. */
   readonly path: string;
   /** Hash of everything that decides its runs, as far as this package can see it. */
   readonly hash: string;
@@ -51,16 +51,16 @@ export function hashScenario({ input, source }: LoadedScenario): string {
     .digest("hex");
 }
 
-/** A run of a sweep by its number: every seed of the first scenario, then of the second. */
+/** Number of a run in a sweep: all seeds of the first scenario, then those of the second. */
 export type RunNumber = number;
 
-/** Runs of a sweep from one place to before another. */
+/** A half-open range of run numbers. */
 export interface RunRange {
   readonly from: RunNumber;
   readonly to: RunNumber;
 }
 
-/** Where the runs of a plan are. */
+/** Maps run numbers to scenarios and seeds. */
 export class RunIndex {
   readonly total: number;
   readonly #seeds: SeedList;
@@ -79,17 +79,17 @@ export class RunIndex {
   }
 }
 
-/** Runs of a unit at most: a unit that is lost costs no more, and a journal of a million runs has a thousand lines. */
+/** Limit on the runs of a batch. It bounds the cost of a lost batch, and keeps the journal short. */
 const BATCH_MAX = 1_000;
-/** Units a small sweep is cut into, so that every worker and every shard gets some. */
+/** Number of batches of a small sweep, so that every worker and shard gets some. */
 const BATCHES_WANTED = 100;
 
-/** Runs of every unit but the last, decided by the number of runs alone: each shard finds the same without being told. */
+/** Size of every batch but the last. It depends only on the number of runs, so all shards agree on it. */
 export function computeBatchSize(total: number): number {
   return Math.max(1, Math.min(BATCH_MAX, Math.ceil(total / BATCHES_WANTED)));
 }
 
-/** Cuts spans into units that end where every other sweep's units end. */
+/** Splits ranges into batches, at boundaries that all shards share. */
 export function* splitIntoBatches(spans: readonly RunRange[], total: number): Generator<RunRange> {
   const length = computeBatchSize(total);
   for (const { from, to } of spans) {
@@ -104,7 +104,7 @@ export function* splitIntoBatches(spans: readonly RunRange[], total: number): Ge
 const SHARDS_MAX = 10_000;
 
 /**
- * Runs of one shard, such as `2/4`: whole units, next to one another, or none. Without a shard, all runs.
+ * Runs of one shard, such as `2/4`: consecutive whole batches, or none. Without a shard, all runs.
  *
  * @throws {ScenarioError} `SHARD` for anything else.
  */
@@ -115,7 +115,7 @@ export function selectShard(total: number, shard = "1/1"): RunRange {
       code: "SHARD",
       file: "--shard",
       message: "Invalid shard.",
-      expected: `INDEX/COUNT, such as 2/4, with at most ${String(SHARDS_MAX)} shards`,
+      expected: `INDEX/COUNT, such as 2/4, with at most ${SHARDS_MAX} shards`,
       got: JSON.stringify(shard),
     });
   const length = computeBatchSize(total);
@@ -128,7 +128,7 @@ export function countRuns(spans: readonly RunRange[]): number {
   return spans.reduce((sum, { from, to }) => sum + to - from, 0);
 }
 
-/** Spans in order, those that touch as one. */
+/** Sorts ranges, and joins adjacent ones. */
 export function joinRanges(spans: readonly RunRange[]): RunRange[] {
   const joined: RunRange[] = [];
   for (const { from, to } of spans.toSorted((a, b) => a.from - b.from)) {
@@ -139,7 +139,7 @@ export function joinRanges(spans: readonly RunRange[]): RunRange[] {
   return joined;
 }
 
-/** Parts of `whole` that no span covers. `spans` must not overlap. */
+/** Parts of `whole` that no range covers. The ranges must not overlap. */
 export function findGaps(whole: RunRange, spans: readonly RunRange[]): RunRange[] {
   const gaps: RunRange[] = [];
   let at = whole.from;

@@ -20,7 +20,7 @@ export interface SweepResult {
   readonly plan: SweepPlan;
   /** Runs of the whole plan. */
   readonly total: number;
-  /** Runs that are in here, in order, none touching the next. */
+  /** The runs in this result, as sorted, non-adjacent ranges. */
   readonly spans: readonly RunRange[];
   /** Which part this was meant to be, `2/4`; absent for the whole. */
   readonly shard?: string;
@@ -71,7 +71,7 @@ export function scenarioAt({ plan, total }: SweepResult, { place }: Pick<Failure
   return Math.floor((place * plan.scenarios.length) / total);
 }
 
-/** The quickest run that failed in one way. */
+/** The quickest run of a failure signature. */
 export function findQuickest({ failures }: SweepResult, { quickest, fingerprint }: FailureGroup): Failure {
   return failures.find((one) => one.seed === quickest && one.fingerprint === fingerprint) as Failure;
 }
@@ -122,10 +122,7 @@ export function parseSweep(text: string, file: string): SweepResult {
   const { kind, schema } = (value ?? {}) as { kind?: unknown; schema?: unknown };
   if (kind !== "sweep") throw notASweep(file, "The file is not the result of a sweep.");
   if (schema !== SWEEP_VERSION)
-    throw notASweep(
-      file,
-      `The result has format ${JSON.stringify(schema)}; this version supports ${String(SWEEP_VERSION)}.`,
-    );
+    throw notASweep(file, `The result has format ${JSON.stringify(schema)}; this version supports ${SWEEP_VERSION}.`);
   return value as unknown as SweepResult;
 }
 

@@ -16,7 +16,7 @@ export interface SweepSource {
 }
 
 interface BatchOptions {
-  /** Ends the unit before its next run; the run under way is given up. */
+  /** Aborts the current run and ends the batch. */
   readonly signal?: AbortSignal;
   onStart?(place: RunNumber): void;
   onRun?(run: RunEvent): void;
@@ -36,7 +36,7 @@ export interface RunEvent {
  */
 const STRICT_EVERY = 50;
 
-/** Runs a unit. @returns what was done of it: all, unless the signal came. */
+/** Runs a batch. @returns its result; partial only after an abort. */
 export async function runBatch(source: SweepSource, unit: RunRange, options: BatchOptions = {}): Promise<BatchResult> {
   const places = new RunIndex(source.plan);
   const signal = options.signal ?? new AbortController().signal;
@@ -67,7 +67,7 @@ export async function runBatch(source: SweepSource, unit: RunRange, options: Bat
 /** The scenario a seed of a sweep runs. */
 export async function resolveScenario(source: SweepSource, index: number, seed: string): Promise<LoadedScenario> {
   const loaded = source.scenarios[index];
-  if (loaded === undefined) throw new RangeError(`The sweep has no scenario ${String(index)}.`);
+  if (loaded === undefined) throw new RangeError(`The sweep has no scenario ${index}.`);
   return isDrawn(source, loaded) ? regeneratePlan(loaded, seed) : undrawn(loaded);
 }
 
@@ -90,9 +90,9 @@ interface JudgedRun {
 }
 
 /**
- * Runs fast, without records; what failed runs again with them, which tells also whether it is deterministic.
+ * Runs without records. A failed run is repeated with them, which also checks its determinism.
  *
- * @returns `undefined` if the signal came.
+ * @returns `undefined` if it was aborted.
  */
 async function runSeed(
   loaded: LoadedScenario,
@@ -122,7 +122,7 @@ async function runSeed(
  */
 export function ofTwo(first: RunResult, second: RunResult, fingerprint: () => string): JudgedRun {
   if (second.digest === first.digest) return { result: first, fingerprint: fingerprint() };
-  // A run that the machine has starved is a part of itself, and says nothing.
+  // A starved run is incomplete, and proves nothing.
   if (first.error?.code === "STARVED" && second.exitCode === 0) return { result: second };
   // A message that was changed after it was sent is an error where messages are frozen.
   if (second.error !== undefined || first.error?.code === "STARVED")

@@ -14,9 +14,12 @@ export interface RunStatistics {
   readonly outcomes: Counts;
   /** Sums of the runs' own counts. */
   readonly counts: Counts;
-  /** Of each checker: what it judged, and how many runs gave which verdict. */
+  /** For each checker: the number of checks, and the runs with each verdict. */
   readonly checkers: Rows;
-  /** Of each fault (of each kind, where it was drawn): in how many runs it was planned, started, touched something; what it touched. */
+  /**
+   * For each written fault or generated kind: runs in which it was planned, started and had an effect, and its total
+   * effects.
+   */
   readonly faults: Rows;
   /** Of each expectation: in how many runs it held and failed. */
   readonly expects: Rows;
@@ -24,19 +27,19 @@ export interface RunStatistics {
   readonly probes: Counts;
   /** The same of what the scenario says should happen sometimes. */
   readonly sometimes: Counts;
-  /** Combines every run's digest with its place; 16 hex digits. */
+  /** Combines every run's digest with its run number; 16 hex digits. */
   readonly digest: string;
 }
 
 /** Statistics and failures of any runs, as plain data. */
 export interface Outcomes {
-  /** By the scenario's place in the plan. */
+  /** By the scenario's index in the plan. */
   readonly tallies: Readonly<Record<number, RunStatistics>>;
-  /** In order of places. */
+  /** In order of run numbers. */
   readonly failures: readonly Failure[];
 }
 
-/** A range of runs with its statistics: a unit, or its finished part. */
+/** Statistics of a batch, or of its finished part. */
 export interface BatchResult extends RunRange, Outcomes {}
 
 /** Adds up any number of outcomes, in any order. */
@@ -73,7 +76,7 @@ interface CountedRun {
 }
 
 export function countRun({ place, result, probes, sometimes = {}, written }: CountedRun): RunStatistics {
-  const [a, b] = hashText(`${String(place)} ${result.digest}`);
+  const [a, b] = hashText(`${place} ${result.digest}`);
   let faults: Rows = {};
   for (const fault of result.faults) {
     const row = {
@@ -112,7 +115,7 @@ const NO_VERDICT: Readonly<Record<VerdictKind, number>> = {
   "not-exercised": 0,
 };
 
-/** Rows of a tally by name. */
+/** Sorts the rows of statistics by name. */
 export function sortRows<Row>(rows: Readonly<Record<string, Row>>): [string, Row][] {
   return Object.entries(rows).sort(([a], [b]) => byCodeUnit(a, b));
 }

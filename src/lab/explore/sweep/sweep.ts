@@ -18,11 +18,11 @@ import type { BatchResult } from "./statistics.ts";
 export interface SweepScenarioOptions {
   /** `"1..200"`, `"7,nightly-3"`. */
   readonly seeds: string;
-  /** `random` draws the faults of every seed anew; default `written`. */
+  /** `random` generates the faults of every seed; default `written`. */
   readonly plans?: PlanMode;
   /** Ends the sweep; what was done until then is in the result. */
   readonly signal?: AbortSignal;
-  /** Told of each run that has ended. */
+  /** Called for each finished run. */
   readonly onRun?: (run: RunEvent) => void;
 }
 
@@ -37,11 +37,11 @@ export interface SweepWork extends SweepSource {
 export interface SweepOptions extends SweepScenarioOptions {
   /** Runs one part of several, as `2/4`; `faultline merge` makes the whole of all of them. */
   readonly shard?: string | undefined;
-  /** A file that keeps what was done, so that a sweep that is cut short can go on. It stays when the sweep has ended. */
+  /** File that logs finished batches, so that an interrupted sweep can resume. It remains after the sweep. */
   readonly journal?: string | undefined;
-  /** Goes on with what the journal holds. */
+  /** Resumes from the journal. */
   readonly resume?: boolean;
-  /** Failing runs after which no new unit begins; 0 for none. */
+  /** Number of failed runs after which no new batch starts; 0 for no limit. */
   readonly bail?: number;
   /** Creates the executor; default: this process, one run after another. */
   readonly executor?: (work: SweepWork) => Executor | Promise<Executor>;
@@ -61,8 +61,8 @@ export class SweepCutError extends Error {
 }
 
 /**
- * Runs scenarios with many seeds, and groups failures by the way in which they fail. The result does not depend on
- * the machine: any executor and any number of shards give the same bytes.
+ * Runs scenarios with many seeds, and groups failures by their signature. The result does not depend on the machine:
+ * any executor and any number of shards give the same bytes.
  *
  * @throws {ScenarioError} for an invalid scenario, and for invalid seeds.
  * @throws {SweepCutError} with the results so far, if the executor fails.
@@ -100,10 +100,10 @@ export async function sweep(
 }
 
 /**
- * Runs units, as many at once as the executor takes, and yields their parts in the order in which they end. After the
- * signal, or enough failures, no unit begins; parts of those that were running still follow.
+ * Runs batches concurrently, and yields their results in order of completion. After an abort or enough failures no
+ * batch starts, but running ones still yield.
  *
- * @throws what the executor throws, after the units that were running have ended.
+ * @throws the executor's error, after the running batches have ended.
  */
 export async function* runBatches(
   units: Iterable<RunRange>,
@@ -157,10 +157,10 @@ export async function* runBatches(
 }
 
 /**
- * Runs a scenario at many seeds, one after another in this process, and groups what fails by the way in which it failed.
+ * Runs a scenario at many seeds, one after another in this process, and groups failures by their signature.
  *
  * @remarks `faultline sweep` gives the same result, byte for byte, from all processors of a machine.
- * @throws {ScenarioError} for a scenario that is not right, and for seeds that are none.
+ * @throws {ScenarioError} for an invalid scenario or invalid seeds.
  */
 export function sweepScenario(
   scenario: LoadedScenario | ScenarioInput,

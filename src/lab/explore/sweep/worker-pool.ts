@@ -9,7 +9,7 @@ import type { BatchResult } from "./statistics.ts";
 type ToWorker =
   | { readonly type: "plan"; readonly plan: SweepPlan }
   | { readonly type: "unit"; readonly unit: RunRange }
-  /** End the unit before its next run. */
+  /** Ends the batch before its next run. */
   | { readonly type: "stop" };
 
 /** Messages from a worker process. */
@@ -17,7 +17,7 @@ type FromWorker =
   | { readonly type: "start"; readonly place: RunNumber }
   | { readonly type: "run"; readonly run: RunEvent }
   | { readonly type: "done"; readonly part: BatchResult }
-  /** It cannot go on; it ends. */
+  /** It failed, and exits. */
   | { readonly type: "broken"; readonly message: string; readonly problems?: readonly Problem[] };
 
 interface PoolOptions {
@@ -36,12 +36,12 @@ interface PoolOptions {
 const WORKER_FLAGS = ["--max-semi-space-size=32", "--single-threaded-gc", "--heap-growing-percent=50"];
 /** Time limit for a run to react to a stop, real ms. */
 const STOP_GRACE_MS = 3_000;
-/** Times a unit is given to a worker. */
+/** Attempts for each batch. */
 const TRIES = 2;
 
 /**
- * Runs units in separate processes. Threads would not do: a run traps the globals of its process and drains its
- * ticks, and a run without memory ends its whole process.
+ * Runs batches in separate processes. Threads would not do: a run patches the globals of its process, and running out
+ * of memory ends the whole process.
  */
 export class WorkerPool implements Executor {
   readonly width: number;
@@ -115,7 +115,7 @@ function nameOf(plan: SweepPlan, place: RunNumber): string {
 
 type WorkerOutcome =
   | { readonly part: BatchResult }
-  /** It ended; final when it said why, so that another would end in the same way. */
+  /** The worker ended. It is final if the worker reported an error that a retry would repeat. */
   | {
       readonly reason: string;
       readonly isFinal: boolean;
@@ -198,9 +198,9 @@ class Worker {
 }
 
 /**
- * The life of a worker process: takes a plan, then units, one at a time, until its parent lets go of it.
+ * Main loop of a worker process: receives a plan, and then runs one batch at a time until its parent disconnects.
  *
- * @param open  Loads what the plan names.
+ * @param open  Loads the plan's scenarios.
  */
 export function serveBatches(open: (plan: SweepPlan) => Promise<SweepSource>): void {
   const controller = new AbortController();

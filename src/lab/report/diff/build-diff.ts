@@ -17,7 +17,7 @@ const LISTED_MAX = 60;
 /** Marks a timeline has; beyond them, those nearest to the first divergence are kept. */
 const MARKS_MAX = 50_000;
 const CAUSES_MAX = 3;
-/** Characters of a record told whole. */
+/** Length limit of a record that is shown in full. */
 const WHOLE_MAX = 1_000;
 
 export interface DiffRun {

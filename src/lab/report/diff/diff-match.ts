@@ -122,7 +122,7 @@ function otherKey(trace: Trace, id: RecordId, openers: ReadonlyMap<RecordId, num
   const opener = linkedAt(trace, id);
   const number = openers.get(opener);
   // Before the runs parted records have the same numbers.
-  const origin = number === undefined ? `#${String(opener)}` : `+${String(number)}`;
+  const origin = number === undefined ? `#${opener}` : `+${number}`;
   return `${kind} ${kind === "complete" ? ownName(trace, id) : ""} ${origin}`;
 }
 

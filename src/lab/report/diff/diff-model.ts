@@ -84,7 +84,7 @@ export interface DiffModel {
   /** `undefined` for a run that had ended. */
   readonly parting: readonly [DivergentRecord | undefined, DivergentRecord | undefined];
   readonly facts: readonly DiffFact[];
-  /** Why they part, as far as what they were given tells. */
+  /** Reason why the runs diverge, as far as their inputs show it. */
   readonly because: string;
   /** Steps of both stories after the first difference, including equal ones. */
   readonly story: readonly DiffStep[];

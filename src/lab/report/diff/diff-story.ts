@@ -9,7 +9,7 @@ const VALUE_MAX = 60;
 /** Parts of a scenario that judge or describe it. They never change a run. */
 const JUDGING = /^scenario\.(?:expect|checks|about|source)\b/;
 
-/** Why two runs part, as far as what they were given tells. */
+/** Explains why two runs diverge, as far as their inputs show it. */
 export function becauseOf(facts: readonly DiffFact[]): string {
   const given = facts.filter(({ name, isGiven }) => isGiven === true && !JUDGING.test(name));
   const named = given.slice(0, NAMED_MAX).map(differenceWords);

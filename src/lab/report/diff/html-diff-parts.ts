@@ -33,7 +33,7 @@ export function divergenceHtml({ record, parting, facts }: DiffModel): string {
   const given = facts.filter(({ isGiven }) => isGiven === true);
   const table = given.length === 0 ? "" : factsTable("given", "what they were given", given);
   return `<section class="sec" id="parting"><header><h2>Where they part</h2><p>The first record that is not the same in both.</p></header>
-<article class="card"><h3><a href="#t=${String(at)}" data-time="${String(at)}">${escapeHtml(shorten(`${when}. ${words.join(". ")}.`, 300))}</a></h3>
+<article class="card"><h3><a href="#t=${at}" data-time="${at}">${escapeHtml(shorten(`${when}. ${words.join(". ")}.`, 300))}</a></h3>
 <div class="two">${parting.map((one, run) => sideHtml(one, letter(run), isOneSentence)).join("")}</div>${table}</article></section>`;
 }
 
@@ -76,7 +76,7 @@ function stepsHtml(story: readonly DiffStep[]): string {
 function stepsTable(steps: readonly DiffStep[]): string {
   const rows = steps.map(({ times, text, other, isBad }) => {
     const cells = times.map((time) => {
-      const link = `<a href="#t=${String(time)}" data-time="${String(time)}">${stepTime(time)}</a>`;
+      const link = `<a href="#t=${time}" data-time="${time}">${stepTime(time)}</a>`;
       return `<td class="num">${time < 0 ? "–" : link}</td>`;
     });
     const also = other === "" ? "" : `<small>B: ${escapeHtml(other)}</small>`;
@@ -150,13 +150,13 @@ export function rowsHtml({ rows, total }: DiffModel): string {
       : `${formatCount(rows.length)} of ${plural(total, "difference")}: the first of each mark and kind. faultline report --format ndjson writes every record of a run.`;
   return `<section class="sec" id="differences"><header><h2>Differences</h2><p>${listed}</p></header>
 <p class="bar" id="choose"><label>mark <select id="mark"><option value="">all</option>${options.join("")}</select></label><label>kind <select id="group"><option value="">all</option><option value="events"${first}>states, calls, faults</option><option value="messages">messages</option><option value="points">points, links</option><option value="timers">timers</option></select></label><span id="shown" role="status"></span></p>
-<div class="scroll" tabindex="0" role="region" aria-label="Differences"><table id="rows"><thead><tr><th>mark</th><th class="num">time, s</th><th>who</th><th>what</th></tr></thead><tbody>${rows.map(rowHtml).join("")}</tbody></table></div>${rows.length > PRINTED_MAX ? `<p class="note paper">On paper the first ${String(PRINTED_MAX)}.</p>` : ""}</section>`;
+<div class="scroll" tabindex="0" role="region" aria-label="Differences"><table id="rows"><thead><tr><th>mark</th><th class="num">time, s</th><th>who</th><th>what</th></tr></thead><tbody>${rows.map(rowHtml).join("")}</tbody></table></div>${rows.length > PRINTED_MAX ? `<p class="note paper">On paper the first ${PRINTED_MAX}.</p>` : ""}</section>`;
 }
 
 function rowHtml({ mark, group, record, by, other }: DiffRow): string {
   const moved = mark === "moved" ? `, ${signed(by)} in B` : "";
   const also = other === "" ? "" : `<small>B: ${escapeHtml(other)}</small>`;
-  return `<tr data-mark="${mark}" data-group="${group}"><td>${MARKS[mark]}${moved}</td><td class="t"><a href="#t=${String(record.time)}" data-time="${String(record.time)}">${formatSeconds(record.time).replace(" s", "")}</a></td><td>${escapeHtml(record.who)}</td><td>${escapeHtml(record.text)}${also}</td></tr>`;
+  return `<tr data-mark="${mark}" data-group="${group}"><td>${MARKS[mark]}${moved}</td><td class="t"><a href="#t=${record.time}" data-time="${record.time}">${formatSeconds(record.time).replace(" s", "")}</a></td><td>${escapeHtml(record.who)}</td><td>${escapeHtml(record.text)}${also}</td></tr>`;
 }
 
 function signed(by: Micros): string {

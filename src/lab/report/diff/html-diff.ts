@@ -51,7 +51,7 @@ const STYLE = `
 .legend{margin:6px 0 0;font-size:12px;color:var(--ink2)}
 @media (max-width:800px){.two{grid-template-columns:1fr;gap:18px}}
 .paper{display:none}
-@media print{.scroll{max-height:none;overflow:visible}.paper{display:block}#rows tbody tr:nth-child(n+${String(PRINTED_MAX + 1)}){display:none}}`;
+@media print{.scroll{max-height:none;overflow:visible}.paper{display:block}#rows tbody tr:nth-child(n+${PRINTED_MAX + 1}){display:none}}`;
 
 const KEYS = [
   ["←", "→", "previous, next difference of a state, call or fault"],

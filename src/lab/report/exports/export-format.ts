@@ -2,7 +2,7 @@ import type { Micros } from "../../../trace/record.ts";
 import type { RunResult } from "../../../trace/result.ts";
 import type { Trace } from "../../../trace/trace.ts";
 
-/** The part of a run an export tells, both ends included; µs of virtual time. */
+/** The time range of an export, both ends included; µs of virtual time. */
 export interface ExportSlice {
   readonly from: Micros;
   readonly to: Micros;

@@ -11,7 +11,7 @@ export const SHIVIZ_EXPRESSION = String.raw`(?<event>.*)\n(?<host>\S*) (?<clock>
  *
  * Two lines an event: what happened, then the host and its clock. A clock is counted within the slice: what a message sent before
  * it caused is an event of its receiver alone. A message that was lost has no receipt; its sending says how it ended. Timers, and
- * states written anew with the same value, are left out.
+ * states written again with the same value, are left out.
  *
  * Source: the log format of https://bestchai.bitbucket.io/shiviz/ ("input format").
  */
@@ -113,5 +113,5 @@ function oneLine(text: string): string {
 }
 
 function seconds(micros: number): string {
-  return `${String(Math.floor(micros / 1_000_000))}.${String(micros % 1_000_000).padStart(6, "0")}`;
+  return `${Math.floor(micros / 1_000_000)}.${String(micros % 1_000_000).padStart(6, "0")}`;
 }

@@ -159,7 +159,7 @@ function storyLines(story: readonly StoryItem[]): string[] {
 }
 
 function more(count: number, what: string): string[] {
-  return count <= 0 ? [] : [`- … ${String(count)} more ${what}${count === 1 ? "" : "s"}`];
+  return count <= 0 ? [] : [`- … ${count} more ${what}${count === 1 ? "" : "s"}`];
 }
 
 /** A text of a user's program in Markdown: nothing in it is markup, and it stays on its line. */

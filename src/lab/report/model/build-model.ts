@@ -20,7 +20,7 @@ import { knownPacks } from "../../catalog/catalog.ts";
 const MOMENTS_MAX = 20;
 
 export interface ModelOptions {
-  /** More messages than this are cut to those around the findings; 5 million unless told. */
+  /** More messages than this are cut to those around the findings; default 5 million. */
   readonly messagesMax?: number;
   /** Two runs shown together, this one among them: the lanes of both are then in one order. */
   readonly together?: readonly [RunResult, RunResult];

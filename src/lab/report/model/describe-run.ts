@@ -103,7 +103,7 @@ function whyOf(trace: Trace, violation: Violation): Pick<Finding, "why"> {
   return why.steps.length === 0 ? {} : { why };
 }
 
-/** The story's lines and, among them, the first violations it does not tell itself. */
+/** The story's lines, merged with the first violations that they do not mention. */
 function storyOf(result: RunResult, findings: readonly Finding[]): StoryItem[] {
   const isOf = (record: number, finding: Finding): boolean => finding.record >= 0 && finding.record === record;
   const told = result.story.map((line) => ({ ...line, isBad: findings.some((finding) => isOf(line.record, finding)) }));

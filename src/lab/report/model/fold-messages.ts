@@ -199,7 +199,7 @@ interface TypeRow {
   count: number;
 }
 
-/** Texts of connections that a page tells apart; what comes later is told by its kind, and then by its type. */
+/** Limit on the distinct decoded texts of a page. Later messages are labelled by their kind, and then by their type. */
 const DECODED_MAX = 256;
 
 /** Types of messages, counted separately for nodes and clients. Requests inside connections also count as types. */
@@ -245,7 +245,7 @@ class TypeTable {
   }
 }
 
-/** A burst of messages is told by their kind. */
+/** A burst of messages is labelled by their kind. */
 function decodedWords({ kind, isReply }: DecodedMessage): Pick<MessageType, "one" | "many" | "isReply"> {
   if (kind === "connect") return { one: "connection attempt", many: "connection attempts", isReply };
   return { one: kind, many: isReply ? `answers ${kind}` : `${kind}s`, isReply };

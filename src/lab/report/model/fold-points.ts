@@ -5,7 +5,7 @@ import type { Points } from "./model.ts";
 import { fieldsText } from "./fold-why.ts";
 import { shorten } from "../words.ts";
 
-/** Of a point that comes more often than this, only the name is kept: what is rare tells most. */
+/** Only the name is kept of an event that occurs more often than this, because rare events explain most. */
 const SHOWN_MAX = 2_000;
 const TEXT_MAX = 80;
 /** A page with more would outgrow its megabytes: the commonest names go first. */

@@ -109,7 +109,7 @@ export class NodeStates {
         continue;
       }
       const next = look(change.value, change.fields);
-      // Extending a lease writes the state anew; what reads the same is one band.
+      // Extending a lease writes the state again; what reads the same is one band.
       if (open !== undefined && open.change.value === change.value && open.look.words === next.words) continue;
       close(change.time);
       open = { change, look: next };

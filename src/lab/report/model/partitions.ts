@@ -121,7 +121,7 @@ export function faultWindows(
 /** Names of a group; of a large one the first, the last and how many. */
 function groupWords(group: readonly string[]): string {
   if (group.length <= GROUP_NAMES_MAX) return group.join(" ");
-  return `${group[0] ?? ""} … ${group[group.length - 1] ?? ""} (${String(group.length)} nodes)`;
+  return `${group[0] ?? ""} … ${group[group.length - 1] ?? ""} (${group.length} nodes)`;
 }
 
 function faultWords(fault: FaultOutcome, nodes: readonly string[]): string {

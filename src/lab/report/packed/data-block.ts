@@ -47,7 +47,7 @@ interface MomentColumns {
   readonly cause: Column;
 }
 
-/** Leaves out of a run's largest columns what others of them tell; {@link restoreRun} puts it back, to the last bit. */
+/** Delta-codes a run's largest columns against the others; {@link restoreRun} restores them exactly. */
 function encodeRun(model: ReportModel): DeltaRun {
   const { messages, points } = model;
   const writer = new MomentWriter(messages);

@@ -3,11 +3,11 @@ import type { ClientLane, Messages, Operations, Points, ReportModel, Stamps } fr
 import { firstAfter } from "../model/state-at.ts";
 
 /**
- * Moments told by what they came from. Most of what happens at a node happens when a message arrives there: its time, its node and
- * its cause are then those of the arrival, and one small number says which.
+ * Times that are coded by their cause. Most events of a node happen when a message arrives, and share its time, node
+ * and cause. One small number identifies that arrival.
  */
 export interface DeltaMoments {
-  /** 0: nothing arrived. Else the place of an arrival in their order, minus that of the one told before, zigzag, plus 1. */
+  /** 0 for no arrival. Otherwise the arrival's index minus that of the previous one, zigzag-coded, plus 1. */
   readonly arrival: Column;
   /** 0: at once. 1: as long after that arrival as the last that came of it later. 2: as {@link wait} says. One a row with an arrival. */
   readonly late: Column;
@@ -19,7 +19,7 @@ export interface DeltaMoments {
   readonly back: Column;
 }
 
-/** Messages without what their causes tell. */
+/** Messages without the columns that their causes imply. */
 export interface DeltaMessages extends Pick<Messages, "fate" | "flags" | "record"> {
   readonly moments: DeltaMoments;
   /** Link by link, in the order in which they are first used: one link's are like each other. */
@@ -36,7 +36,7 @@ export interface DeltaPoints extends Pick<Points, "words" | "record" | "texts" |
   readonly moments: DeltaMoments;
 }
 
-/** Operations without what messages tell: when one began, and the message that ended it. */
+/** Operations without the columns that messages imply: the start time, and the completing message. */
 export interface DeltaOperations extends Pick<Operations, "outcome" | "words" | "record"> {
   /** Since the first message that was sent after it. */
   readonly call: Column;
@@ -62,7 +62,9 @@ export type DeltaRun = Omit<ReportModel, "messages" | "points" | "stamps" | "cli
   /** As they were where a point of theirs is not in the page. */
   readonly stamps: Stamps | DeltaStamps;
   readonly clients: readonly DeltaClient[];
-  /** For each acknowledged operation, in order of its end, whether it is in the column; the column itself where they do not tell it. */
+  /**
+   * A flag for each acknowledged operation, in order of its end; or the column itself, if flags cannot reproduce it.
+   */
   readonly acknowledged: { readonly isIn?: Column; readonly at?: Column };
 };
 

@@ -22,5 +22,5 @@ export function tickLabel(at: number, step: number): string {
   let decimals = 0;
   for (let unit = SECOND; decimals < 6 && step % unit !== 0; unit /= 10) decimals++;
   const text = (at / SECOND).toFixed(decimals);
-  return at % SECOND === 0 ? `${String(at / SECOND)} s` : text;
+  return at % SECOND === 0 ? `${at / SECOND} s` : text;
 }

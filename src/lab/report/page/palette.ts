@@ -45,7 +45,7 @@ const inks = Object.keys(PALETTE) as Ink[];
 
 function variables(theme: 0 | 1): string {
   const colours = inks.map((ink) => `--${ink}:${PALETTE[ink][theme]}`);
-  const tints = (["tinta", "tintb"] as const).map((ink) => `--${ink}-op:${String(TINT_OPACITY[ink][theme])}`);
+  const tints = (["tinta", "tintb"] as const).map((ink) => `--${ink}-op:${TINT_OPACITY[ink][theme]}`);
   return [...colours, ...tints].join(";");
 }
 
@@ -81,10 +81,7 @@ export function paletteClasses(prefix: string): string {
       .map((ink) => `.${prefix}f-${ink}{fill:${PALETTE[ink][theme]}}.${prefix}s-${ink}{stroke:${PALETTE[ink][theme]}}`)
       .join("") +
     (["tinta", "tintb"] as const)
-      .map(
-        (ink) =>
-          `.${prefix}t-${ink}{fill:${PALETTE[ink][theme]};fill-opacity:${String(TINT_OPACITY[ink][theme] * 1.7)}}`,
-      )
+      .map((ink) => `.${prefix}t-${ink}{fill:${PALETTE[ink][theme]};fill-opacity:${TINT_OPACITY[ink][theme] * 1.7}}`)
       .join("");
   return `${of(0)}@media screen and (prefers-color-scheme:dark){${of(1)}}`;
 }

@@ -37,7 +37,7 @@ export interface Coverage {
   readonly rows: readonly CoverageRow[];
 }
 
-/** A way to fail, with the quickest run that shows it. */
+/** A failure signature, with the quickest run that shows it. */
 export interface FailureWay {
   readonly what: readonly string[];
   readonly message: string;
@@ -76,7 +76,7 @@ const CELLS_PER_LINE = 50;
 export const CELLS_MAX = 400;
 
 const STYLE = `
-.grid{display:grid;grid-template-columns:minmax(140px,max-content) minmax(0,${String(CELLS_PER_LINE * (CELL + GAP))}px) max-content;gap:10px 20px;align-items:start;font-size:13px}
+.grid{display:grid;grid-template-columns:minmax(140px,max-content) minmax(0,${CELLS_PER_LINE * (CELL + GAP)}px) max-content;gap:10px 20px;align-items:start;font-size:13px}
 .grid svg{width:100%;height:auto}
 .grid .count{color:var(--ink2);white-space:nowrap;text-align:right}
 .grid .count.bad{color:var(--badtext);font-weight:600}
@@ -130,14 +130,14 @@ function ledeOf({ coverage, runs, planned, ways }: RunsPageModel): string {
   return parts.filter((part) => part !== "").join(" ") || "Every rule that had something to judge held in every run.";
 }
 
-/** Ways to fail by letter: the cells below carry it. */
+/** Failure signatures, each with the letter that the cells below use. */
 function waysHtml({ ways }: RunsPageModel): string {
   if (ways.length === 0) return "";
   const cards = ways.map((way, index) => {
     const { what, message, count, scenario, first, quickest, replay, href, fingerprint } = way;
     const link =
       href === undefined ? "" : ` <a href="${escapeHtml(href)}">timeline of seed ${escapeHtml(quickest)}</a>`;
-    return `<div class="card" id="way-${String(index)}"><h3><span class="tag plain">${groupLetter(index)}</span>${escapeHtml(message)}</h3>
+    return `<div class="card" id="way-${index}"><h3><span class="tag plain">${groupLetter(index)}</span>${escapeHtml(message)}</h3>
 <dl><dt>rule</dt><dd>${escapeHtml(what.join(", "))}</dd><dt>seen in</dt><dd>${plural(count, "run")} of ${escapeHtml(scenario)}, first seed ${escapeHtml(first)}, quickest ${escapeHtml(quickest)}${link}</dd>${fingerprint === "" ? "" : `<dt>fingerprint</dt><dd>${escapeHtml(fingerprint)}</dd>`}</dl>
 <code>${escapeHtml(replay)}</code></div>`;
   });
@@ -155,7 +155,7 @@ function rowHtml({ scenario, runs, failed, cells }: RunsRow): string {
   const step = CELL + GAP;
   const width = Math.min(CELLS_PER_LINE, Math.max(1, cells.length)) * step;
   const label = `${scenario}: ${formatCount(failed)} of ${plural(runs, "run")} failed`;
-  const size = `viewBox="0 0 ${String(width)} ${String(lines * step)}" style="max-width:${String(width)}px"`;
+  const size = `viewBox="0 0 ${width} ${lines * step}" style="max-width:${width}px"`;
   return `<div>${escapeHtml(scenario)}</div><svg ${size} role="img" aria-label="${escapeHtml(label)}">${cells.map(cellHtml).join("")}</svg><div class="count${failed > 0 ? " bad" : ""}">${failed > 0 ? `${formatCount(failed)} of ` : ""}${formatCount(runs)}</div>`;
 }
 
@@ -171,13 +171,10 @@ function cellHtml(cell: RunsCell, index: number): string {
   const style = cell.way === -2 ? " none" : cell.way >= 0 ? " way" : "";
   const inset = cell.way === -2 ? 0.5 : 0;
   const side = String(CELL - 2 * inset);
-  const box = `<rect class="cell${style}" x="${String(x + inset)}" y="${String(y + inset)}" width="${side}" height="${side}" rx="2"/>`;
-  const letter =
-    cell.way < 0
-      ? ""
-      : `<text x="${String(x + CELL / 2)}" y="${String(y + CELL - 4.5)}">${groupLetter(cell.way)}</text>`;
+  const box = `<rect class="cell${style}" x="${x + inset}" y="${y + inset}" width="${side}" height="${side}" rx="2"/>`;
+  const letter = cell.way < 0 ? "" : `<text x="${x + CELL / 2}" y="${y + CELL - 4.5}">${groupLetter(cell.way)}</text>`;
   const title = `<title>${escapeHtml(`seed ${cell.seeds}: ${words}`)}</title>`;
-  const target = cell.href ?? (cell.way >= 0 ? `#way-${String(cell.way)}` : undefined);
+  const target = cell.href ?? (cell.way >= 0 ? `#way-${cell.way}` : undefined);
   return target === undefined
     ? `<g>${title}${box}${letter}</g>`
     : `<a href="${escapeHtml(target)}">${title}${box}${letter}</a>`;

@@ -140,7 +140,7 @@ export function momentWords(runs: Runs, at: number): string {
   const { rows } = stateTable(runs, at);
   const both = rows.filter(({ run }) => run === "A" || run === "A and B").length;
   const count = rows.filter(({ run }) => run === "A").length;
-  const some = count === both ? "Every node differs." : `${String(count)} of ${String(both)} nodes differ.`;
+  const some = count === both ? "Every node differs." : `${count} of ${both} nodes differ.`;
   const ends = runs.map((run, index) => {
     const name = index === 0 ? "A" : "B";
     if (at > run.endTime) return `${name} had ended at ${formatSeconds(run.endTime)}.`;
@@ -159,11 +159,11 @@ export function stateTableHtml(runs: Runs, at: number): string {
   return `<table><thead><tr><th>node</th>${run}${heads.join("")}</tr></thead><tbody id="state-rows">${stateRowsHtml(runs, at)}</tbody></table>`;
 }
 
-/** Its rows, which the viewer writes anew when the cursor moves. */
+/** Its rows, which the viewer writes again when the cursor moves. */
 export function stateRowsHtml(runs: Runs, at: number): string {
   const { columns, rows } = stateTable(runs, at);
   const lines = rows.map(({ run, node, span, cells }) => {
-    const name = span === 0 ? "" : `<td rowspan="${String(span)}"><b>${escapeHtml(node)}</b></td>`;
+    const name = span === 0 ? "" : `<td rowspan="${span}"><b>${escapeHtml(node)}</b></td>`;
     const whose = runs.length === 1 ? "" : `<td class="run-name">${run}</td>`;
     const tds = cells.map(({ text, tag, isBad, isDifferent }, place) => {
       const kinds = [isBad === true && "bad", columns[place]?.isNumber === true && "num", isDifferent && "differs"];

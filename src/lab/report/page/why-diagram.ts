@@ -35,13 +35,11 @@ export function whyDiagram({ steps }: Why, names: readonly string[]): string {
   const height = first + Math.max(0, lanes.length - 1) * LANE + 34;
   const parts = [
     ...lanes.map((node) => laneLine(node, laneY(node), width)),
-    ...(hasFaults
-      ? [`<text x="${String(LEFT - 12)}" y="${String(TOP - 2)}" class="ws" text-anchor="end">faults</text>`]
-      : []),
+    ...(hasFaults ? [`<text x="${LEFT - 12}" y="${TOP - 2}" class="ws" text-anchor="end">faults</text>`] : []),
     ...places.map((place) => edge(place, places, steps, laneY)),
     ...places.map(disc),
   ];
-  return `<svg class="why" viewBox="0 0 ${String(width)} ${String(height)}" style="max-width:${String(width)}px" role="group" aria-label="The ${String(shown.length)} records of the list as they follow from each other">${parts.join("")}</svg>`;
+  return `<svg class="why" viewBox="0 0 ${width} ${height}" style="max-width:${width}px" role="group" aria-label="The ${shown.length} records of the list as they follow from each other">${parts.join("")}</svg>`;
 }
 
 /** Nodes of the steps, in the order of the timeline; of many those of the last steps. */
@@ -54,7 +52,7 @@ function lanesOf(shown: readonly WhyStep[], names: readonly string[]): readonly 
 }
 
 function laneLine(node: string, y: number, width: number): string {
-  return `<path d="M${String(LEFT)} ${String(y)}H${String(width - 8)}" class="wl"/><text x="${String(LEFT - 12)}" y="${String(y + 4.5)}" class="wn" text-anchor="end">${escapeHtml(shorten(node, 9))}</text>`;
+  return `<path d="M${LEFT} ${y}H${width - 8}" class="wl"/><text x="${LEFT - 12}" y="${y + 4.5}" class="wn" text-anchor="end">${escapeHtml(shorten(node, 9))}</text>`;
 }
 
 /** From a step to the one it led to; a lost message to its × and from there, dotted, to what missed it. */
@@ -98,7 +96,7 @@ function head(x1: number, y1: number, x2: number, y2: number): string {
 
 function disc({ step, number, x, y }: Place): string {
   const kind = step.isLast ? "wd bad" : "wd";
-  return `<a href="#t=${String(step.time)}&amp;sel=e${String(step.record)}" data-time="${String(step.time)}" data-record="${String(step.record)}"><title>${escapeHtml(`${step.node} ${step.text}`)}</title><circle cx="${num(x)}" cy="${num(y)}" r="${num(RADIUS)}" class="${kind}"/><text x="${num(x)}" y="${num(y + 3.8)}" class="wt${step.isLast ? " bad" : ""}" text-anchor="middle">${String(number)}</text></a>`;
+  return `<a href="#t=${step.time}&amp;sel=e${step.record}" data-time="${step.time}" data-record="${step.record}"><title>${escapeHtml(`${step.node} ${step.text}`)}</title><circle cx="${num(x)}" cy="${num(y)}" r="${num(RADIUS)}" class="${kind}"/><text x="${num(x)}" y="${num(y + 3.8)}" class="wt${step.isLast ? " bad" : ""}" text-anchor="middle">${number}</text></a>`;
 }
 
 function num(value: number): string {

@@ -209,7 +209,7 @@ class Overview {
       bands.forEach((band, place) => this.#band(band, y, bands[place + 1]));
       const edges = bands
         .filter((band) => band.left > OVERVIEW.gutter + 1)
-        .map((band) => `M${num(band.left)} ${num(y)}v${String(BAND)}`);
+        .map((band) => `M${num(band.left)} ${num(y)}v${BAND}`);
       if (edges.length > 0) this.#pen.path(edges.join(""), "bg", 1.5);
     });
   }

@@ -51,7 +51,7 @@ export async function loadSvgRenderer(
   return {
     create(width, height) {
       const d3n = new D3Node();
-      const root = d3n.createSVG(width, height, { viewBox: `0 0 ${String(width)} ${String(height)}` });
+      const root = d3n.createSVG(width, height, { viewBox: `0 0 ${width} ${height}` });
       // svgString() leaves "<" raw in attributes; only the serializer gives XML that parsers accept.
       return { root, serialize: () => new d3n.window.XMLSerializer().serializeToString(root.node()) };
     },

@@ -9,7 +9,7 @@ import type { Surface } from "./surface.ts";
 const FADED = 0.72;
 const LIT_MAX = 5_000;
 
-/** Lets all messages recede but those that are lit, and draws these anew; before the bands are drawn. */
+/** Lets all messages recede but those that are lit, and draws these again; before the bands are drawn. */
 export function drawLitMessages(surface: Surface, scene: Scene): void {
   const { lit, layout, view, model } = scene;
   const first = layout.lanes[0];

@@ -59,7 +59,7 @@ const TOP = 17;
 /** Marks closer than this are one. */
 const APART = 4;
 
-/** The order of stamps as an axis, with what of it is marked and told. */
+/** An axis in the order of timestamps, with its marks and labels. */
 export interface StampedAxis {
   readonly order: Axis;
   readonly draw: (surface: Surface, scene: Scene) => void;

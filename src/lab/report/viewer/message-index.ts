@@ -144,7 +144,7 @@ export class MessageIndex {
   /**
    * Messages of a layer sent in each of `columns` parts of a window, for each gap between lanes: gap by gap.
    *
-   * @param edgeOf  Time at which a part begins; equal parts unless told.
+   * @param edgeOf  Time at which a part begins; default equal parts.
    */
   density(
     layer: Layer,

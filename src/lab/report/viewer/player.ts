@@ -11,7 +11,7 @@ export class Player {
 
   /**
    * @param move  Moves the cursor on by µs of virtual time; false at the end of the run.
-   * @param said  Hears how fast it goes whenever that changes.
+   * @param said  Receives each new speed.
    */
   constructor(move: (by: number) => boolean, said: (words: string, isPlaying: boolean) => void) {
     this.#move = move;

@@ -184,7 +184,7 @@ function noteOf(model: ReportModel, filters: readonly Filter[]): string {
   return notes.join(" ");
 }
 
-/** Tells if any record except messages has this value. If not, it also returns the first existing values. */
+/** Checks if any record except messages has this value. If not, it also returns the first existing values. */
 function saidIn(model: ReportModel, { field, isIn, value }: SaidWord): { isThere: boolean; values: readonly string[] } {
   const pattern = new RegExp(`\\b${field.replace(/[.-]/g, "\\$&")}[ =]([^\\s,;]+)`);
   const values = new Set<string>();

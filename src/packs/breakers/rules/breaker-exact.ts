@@ -120,7 +120,7 @@ class BreakerExact implements CheckerFold {
       breaker.state === "closed"
         ? "refused a call while closed"
         : `refused a call ${formatSeconds(openFor)} after it opened`;
-    const expected = breaker.state === "closed" ? "a call" : `a probe after ${String(recoveryTimeoutMs)} ms`;
+    const expected = breaker.state === "closed" ? "a call" : `a probe after ${recoveryTimeoutMs} ms`;
     this.#violated(record, breaker, { what, expected, observed: "a refusal", related: [breaker.record] });
   }
 
@@ -194,14 +194,14 @@ function owe(count: Count, state: "open" | "closed", record: PointRecord): void 
 }
 
 function reasonOf({ due, failures, successes }: Count): string {
-  if (due === "closed") return `${String(successes)} probes in a row had succeeded`;
-  return failures > 0 ? `${String(failures)} calls in a row had failed` : "a probe had failed";
+  if (due === "closed") return `${successes} probes in a row had succeeded`;
+  return failures > 0 ? `${failures} calls in a row had failed` : "a probe had failed";
 }
 
 function counted({ state }: BreakerState, { failures, successes }: Count): string {
   return state === "closed"
-    ? `${String(failures)} calls in a row had failed`
-    : `${String(successes)} probes in a row had succeeded, none had failed`;
+    ? `${failures} calls in a row had failed`
+    : `${successes} probes in a row had succeeded, none had failed`;
 }
 
 function intOrZero(record: StateRecord, key: string): number {

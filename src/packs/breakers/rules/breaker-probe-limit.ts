@@ -30,8 +30,8 @@ export const breakerProbeLimit = defineChecker("breaker-probe-limit", {
           record: record.id,
           time: record.time,
           nodes: [record.node],
-          message: `${describeBreaker(breaker)} had ${String(probes)} probes under way at ${formatSeconds(record.time)}, half-open since ${formatSeconds(breaker.since)}`,
-          expected: `at most ${String(limit)}`,
+          message: `${describeBreaker(breaker)} had ${probes} probes under way at ${formatSeconds(record.time)}, half-open since ${formatSeconds(breaker.since)}`,
+          expected: `at most ${limit}`,
           observed: String(probes),
           related: [breaker.record],
         });

@@ -36,7 +36,7 @@ interface Breaker {
 export class HalfOpenEnds implements CheckerFold {
   readonly #context: CheckerContext;
   readonly #nodes;
-  /** Asked for at once, so that it hears of every record. */
+  /** Requested at once, so that it receives every record. */
   readonly #deadlines;
   readonly #rates = new ClockRates();
   readonly #breakers = new Map<string, Breaker>();
@@ -110,8 +110,8 @@ export class HalfOpenEnds implements CheckerFold {
       record,
       time: due,
       nodes: [node],
-      message: `${node}'s breaker${name === "" ? "" : ` for ${name}`} is still half-open at ${formatSeconds(due)}, though ${String(probes)} probes have had their time`,
-      expected: `closed or open after ${String(breaker.probesNeeded)}`,
+      message: `${node}'s breaker${name === "" ? "" : ` for ${name}`} is still half-open at ${formatSeconds(due)}, though ${probes} probes have had their time`,
+      expected: `closed or open after ${breaker.probesNeeded}`,
       observed: "half-open",
     });
   }

@@ -36,18 +36,18 @@ export const ackImpliesCommit = defineClusterRule("ack-implies-commit", {
         const side = sideWithoutQuorum(config, holds);
         if (side === undefined) return;
         const holders = weightOf(side, holds);
-        const name = `${write.client}#${String(write.seq)}`;
+        const name = `${write.client}#${write.seq}`;
         const where =
           index === 0
             ? "it has taken effect nowhere"
-            : `entry ${String(index)}, which holds it, is durable on ${String(holders)} of ${String(side.total)} voters`;
+            : `entry ${index}, which holds it, is durable on ${holders} of ${side.total} voters`;
         context.violated({
           record: record.id,
           time: record.time,
           nodes: [record.node, record.to],
           message: `${record.node} acknowledged write ${name} of "${write.key}" to ${record.to} at ${formatSeconds(record.time)} while ${where}`,
-          expected: `durable on at least ${String(Math.floor(side.total / 2) + 1)} of ${String(side.total)} voters`,
-          observed: index === 0 ? "not committed" : `durable on ${String(holders)}`,
+          expected: `durable on at least ${Math.floor(side.total / 2) + 1} of ${side.total} voters`,
+          observed: index === 0 ? "not committed" : `durable on ${holders}`,
           facts: { client: write.client, seq: write.seq, index, holders },
         });
       },

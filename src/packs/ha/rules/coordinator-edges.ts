@@ -210,9 +210,9 @@ class CoordinatorEdges implements CheckerFold {
     const own = String(this.#logs.term(member, top));
     this.#violated(
       { id: this.#claims.record(member, "coordinator"), time: due, node: id },
-      `${id} went back to healthy at ${formatSeconds(this.#claims.since(member, "coordinator"))}, but at ${formatSeconds(due)} its entry ${String(top)} is of term ${own} and the committed one of term ${String(committed)}`,
+      `${id} went back to healthy at ${formatSeconds(this.#claims.since(member, "coordinator"))}, but at ${formatSeconds(due)} its entry ${top} is of term ${own} and the committed one of term ${committed}`,
       "a log on the leader's chain",
-      `another entry ${String(top)}`,
+      `another entry ${top}`,
     );
   }
 
@@ -242,9 +242,9 @@ class CoordinatorEdges implements CheckerFold {
     if (node.state === "resolved" && term <= node.ledTerm) {
       this.#violated(
         record,
-        `${record.node} sent ${type} as leader of term ${String(term)} at ${formatSeconds(record.time)}, but it has called its split brain resolved since ${formatSeconds(node.since)}`,
+        `${record.node} sent ${type} as leader of term ${term} at ${formatSeconds(record.time)}, but it has called its split brain resolved since ${formatSeconds(node.since)}`,
         "no message as leader of a term it led before",
-        `${type} of term ${String(term)}`,
+        `${type} of term ${term}`,
         [node.record],
       );
       return;

@@ -11,7 +11,7 @@ import { defineClusterRule, needsElection, type ClusterContext } from "../rule.t
 
 /** Rounding of milliseconds and the order of things at one instant. */
 const SLACK: Micros = 20_000;
-/** In place of a claim of which a node was not told. */
+/** Marks a claim that a node has not received. */
 const UNTOLD = -Infinity;
 
 interface Watched {
@@ -28,9 +28,9 @@ interface Watched {
 }
 
 /**
- * Three truths. A quorum: who has not reached one, both ways, for longer than the detector's window must not claim one. A stale
- * leader: who leads on past the end of its lease must have detected itself. Two leaders: who was told of two standing claims must
- * report them; a claim stands until its claimant makes another, so a peer that fell silent as leader still counts.
+ * Checks three claims. A node that has not reached a quorum, both ways, for longer than the detector's window must not
+ * claim one. A leader beyond the end of its lease must have detected that. A node that received two standing leader
+ * claims must report them. A claim stands until its claimant makes another, so a leader that fell silent still counts.
  */
 export const detectorTruth = defineClusterRule("detector-truth", {
   invariant: "I17",
@@ -239,7 +239,7 @@ class DetectorTruth implements CheckerFold {
   }
 
   #name(member: number, reported: Float64Array): string {
-    return `${this.#context.cluster.id(member)} (term ${String(termOf(reported[member] as number))})`;
+    return `${this.#context.cluster.id(member)} (term ${termOf(reported[member] as number)})`;
   }
 
   #pairUnreported(member: number, due: Micros): void {

@@ -69,7 +69,7 @@ class FenceEffective implements CheckerFold {
     else if (record.name === "fence.verified") this.#onFenced(member, record);
     else if (record.name === "store.accept") {
       if (this.#fences[member] !== undefined)
-        this.#leak(member, record, `accepted a write of epoch ${String(intOf(record.fields["epoch"]))}`);
+        this.#leak(member, record, `accepted a write of epoch ${intOf(record.fields["epoch"])}`);
     } else {
       const fence = this.#fences[member];
       if (fence !== undefined && intOf(record.fields["epoch"]) > fence.epoch) this.#fences[member] = undefined;
@@ -87,7 +87,7 @@ class FenceEffective implements CheckerFold {
       record: record.id,
       time: record.time,
       nodes: [record.node],
-      message: `${record.node} claims ${claim} for epoch ${String(epoch)} at ${formatSeconds(record.time)}, but its disk says otherwise: ${missing}`,
+      message: `${record.node} claims ${claim} for epoch ${epoch} at ${formatSeconds(record.time)}, but its disk says otherwise: ${missing}`,
       expected: "its .primary renamed to .primary.blocked and the directory synced before the claim",
       observed: missing,
       facts: { epoch },
@@ -96,7 +96,7 @@ class FenceEffective implements CheckerFold {
 
   #onCommit({ fields, node }: PointRecord): void {
     if (textOf(fields["halt"]) === "") return;
-    const write = `${textOf(fields["client"])}#${String(intOf(fields["seq"]))}`;
+    const write = `${textOf(fields["client"])}#${intOf(fields["seq"])}`;
     this.#posted.set(write, { epoch: intOf(fields["epoch"]), node });
   }
 
@@ -105,13 +105,9 @@ class FenceEffective implements CheckerFold {
     if (fence === undefined) return;
     const write = this.#requests.acknowledged(record.to, record.message);
     if (write === undefined) return;
-    const posted = this.#posted.get(`${write.client}#${String(write.seq)}`);
+    const posted = this.#posted.get(`${write.client}#${write.seq}`);
     if (posted === undefined || posted.node === record.node || posted.epoch <= fence.epoch)
-      this.#leak(
-        member,
-        record,
-        `acknowledged write ${write.client}#${String(write.seq)} of "${write.key}" to ${record.to}`,
-      );
+      this.#leak(member, record, `acknowledged write ${write.client}#${write.seq} of "${write.key}" to ${record.to}`);
   }
 
   #leak(member: number, record: TraceRecord, what: string): void {
@@ -120,8 +116,8 @@ class FenceEffective implements CheckerFold {
       record: record.id,
       time: record.time,
       nodes: [record.node],
-      message: `${record.node} ${what} at ${formatSeconds(record.time)}, but it is fenced for epoch ${String(fence.epoch)} since ${formatSeconds(fence.time)}`,
-      expected: `nothing before a restore with an epoch above ${String(fence.epoch)}`,
+      message: `${record.node} ${what} at ${formatSeconds(record.time)}, but it is fenced for epoch ${fence.epoch} since ${formatSeconds(fence.time)}`,
+      expected: `nothing before a restore with an epoch above ${fence.epoch}`,
       observed: what,
       related: [fence.record],
       facts: { fenceEpoch: fence.epoch },

@@ -103,9 +103,9 @@ class FenceIdempotent implements CheckerFold {
     if (epoch < held) {
       this.#violated(
         record,
-        `${record.node} was fenced again at ${formatSeconds(record.time)} for epoch ${String(epoch)}, but it has been fenced for epoch ${String(held)} since ${formatSeconds(this.#since[member] as Micros)}`,
-        `epoch ${String(held)} or higher`,
-        `epoch ${String(epoch)}`,
+        `${record.node} was fenced again at ${formatSeconds(record.time)} for epoch ${epoch}, but it has been fenced for epoch ${held} since ${formatSeconds(this.#since[member] as Micros)}`,
+        `epoch ${held} or higher`,
+        `epoch ${epoch}`,
         record.time,
       );
     }

@@ -156,9 +156,9 @@ class HaltExclusive implements CheckerFold {
     const epoch = intOf(fields["epoch"]);
     if (this.#areEpochsApart && newest !== undefined && newest.node !== node && epoch < newest.epoch)
       this.#violated(record, lock, {
-        what: `${what} in epoch ${String(epoch)}`,
-        expected: `none of an epoch below ${String(newest.epoch)}, in which ${newest.node} takes writes since ${formatSeconds(newest.time)}`,
-        observed: `epoch ${String(epoch)}`,
+        what: `${what} in epoch ${epoch}`,
+        expected: `none of an epoch below ${newest.epoch}, in which ${newest.node} takes writes since ${formatSeconds(newest.time)}`,
+        observed: `epoch ${epoch}`,
         related: newest.record,
       });
     this.#noteEpoch(record);

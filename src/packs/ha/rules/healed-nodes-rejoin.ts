@@ -111,7 +111,7 @@ class HealedNodesRejoin implements CheckerFold {
     const coordinator = this.#claims.value(member, "coordinator");
     if (coordinator !== "healthy" && coordinator !== "") return `coordinator=${coordinator}`;
     const commit = this.#logs.commit(member);
-    return commit < this.#target ? `commit index ${String(commit)} of ${String(this.#target)}` : undefined;
+    return commit < this.#target ? `commit index ${commit} of ${this.#target}` : undefined;
   }
 
   #judge(due: Micros): void {
@@ -129,7 +129,7 @@ class HealedNodesRejoin implements CheckerFold {
         time: due,
         nodes: [id],
         message: `${id} has not rejoined by ${formatSeconds(due)} although everything was healed at ${formatSeconds(this.#since)}: ${missing}`,
-        expected: `follower or leader, coordinator=healthy, commit index ${String(this.#target)} within ${formatSeconds(this.#limit)}`,
+        expected: `follower or leader, coordinator=healthy, commit index ${this.#target} within ${formatSeconds(this.#limit)}`,
         observed: missing,
       });
       return;

@@ -21,7 +21,7 @@ const SURE_SEQ = 2;
 export const heartbeatTruth = defineClusterRule("heartbeat-truth", {
   invariant: "I18",
   title: "Heartbeat ages are true",
-  rule: "The reported age of a peer's last acknowledged round trip is true within one heartbeat, never negative, and infinite only while none was ever heard.",
+  rule: "The reported age of a peer's last acknowledged round trip is true within one heartbeat, never negative, and infinite only while none was ever received.",
   triggers: ["sent:detector.ping", "delivered:detector.ack", "point:detector.report", "state:process"],
   create: (context) => new HeartbeatTruth(context),
 });
@@ -105,7 +105,7 @@ class HeartbeatTruth implements CheckerFold {
     const isRight = age === -1 ? sure < 0 : age >= 0 && any >= 0 && age >= youngest && age <= oldest;
     if (isRight) return;
     const id = this.#context.cluster.id(peer);
-    const reported = age === -1 ? "it never heard" : `${String(age)} ms since it heard`;
+    const reported = age === -1 ? "it never heard" : `${age} ms since it heard`;
     const truth =
       any < 0 ? "no acknowledgement ever arrived" : `the last one arrived at ${formatSeconds(sure < 0 ? any : sure)}`;
     this.#context.violated({
@@ -114,10 +114,8 @@ class HeartbeatTruth implements CheckerFold {
       nodes: [record.node, id],
       message: `${record.node} reports ${reported} ${id} at ${formatSeconds(record.time)}, but ${truth}`,
       expected:
-        any < 0
-          ? "−1"
-          : `${String(Math.floor((record.time - (sure < 0 ? any : sure)) / 1_000))} ms ± ${String(heartbeatMs)} ms`,
-      observed: `${String(age)} ms`,
+        any < 0 ? "−1" : `${Math.floor((record.time - (sure < 0 ? any : sure)) / 1_000)} ms ± ${heartbeatMs} ms`,
+      observed: `${age} ms`,
     });
   }
 

@@ -56,7 +56,7 @@ class LeaderCompleteness implements CheckerFold {
     if (first !== 0 && first !== entryTerm) {
       this.#violated(
         record,
-        `${record.node} takes entry ${String(index)} of term ${String(entryTerm)} as committed at ${formatSeconds(record.time)}, but that of term ${String(first)} was committed before`,
+        `${record.node} takes entry ${index} of term ${entryTerm} as committed at ${formatSeconds(record.time)}, but that of term ${first} was committed before`,
         index,
         first,
         entryTerm,
@@ -67,7 +67,7 @@ class LeaderCompleteness implements CheckerFold {
       // §5.4.2: only entries of the leader's own term are committed by counting replicas.
       this.#violated(
         record,
-        `${record.node}, leader of term ${String(term)}, committed entry ${String(index)} of term ${String(entryTerm)} by itself at ${formatSeconds(record.time)}`,
+        `${record.node}, leader of term ${term}, committed entry ${index} of term ${entryTerm} by itself at ${formatSeconds(record.time)}`,
         index,
         term,
         entryTerm,
@@ -92,7 +92,7 @@ class LeaderCompleteness implements CheckerFold {
     const term = String(this.#claims.term[member]);
     this.#violated(
       record,
-      `${id}, leader of term ${term}, does not hold entry ${String(index)} of term ${String(committed)}, which was committed before: its own is of term ${String(own)} (seen at ${formatSeconds(record.time)})`,
+      `${id}, leader of term ${term}, does not hold entry ${index} of term ${committed}, which was committed before: its own is of term ${own} (seen at ${formatSeconds(record.time)})`,
       index,
       committed,
       own,
@@ -114,8 +114,8 @@ class LeaderCompleteness implements CheckerFold {
       time: record.time,
       nodes: [node],
       message,
-      expected: `entry ${String(index)} of term ${String(expected)}`,
-      observed: `entry ${String(index)} of term ${String(observed)}`,
+      expected: `entry ${index} of term ${expected}`,
+      observed: `entry ${index} of term ${observed}`,
       related: by >= 0 && by !== record.id ? [by] : [],
       facts: { index, expectedTerm: expected, observedTerm: observed },
     });

@@ -21,12 +21,12 @@ export function networkPrecondition({ network }: RunFacts, cluster: Cluster): st
   if (network.latencyUsHigh > shortest)
     return `the network's latency reaches ${formatSeconds(network.latencyUsHigh)}, more than the time bounds allow for`;
   if (network.lossPpm > 20_000)
-    return `the network loses ${String(network.lossPpm / 10_000)} % of all messages by itself; bounds are stated for up to 2 %`;
+    return `the network loses ${network.lossPpm / 10_000} % of all messages by itself; bounds are stated for up to 2 %`;
   return undefined;
 }
 
 /**
- * A window is a set of voters, a quorum, all running and each linked to each other both ways, that lasts; it starts anew when one
+ * A window is a set of voters, a quorum, all running and each linked to each other both ways, that lasts; it starts again when one
  * of its members is disturbed, and with every change of the group, while which nothing is asked. A leader is a member that claims to lead and reaches a quorum.
  */
 export const leaderExists = defineClusterRule("leader-exists", {

@@ -56,7 +56,7 @@ class LeaseDisjointness implements CheckerFold {
       record: record.id,
       time: record.time,
       nodes: [id, record.node],
-      message: `${record.node} got a lease of term ${String(term)} at ${formatSeconds(record.time)}, but the lease of ${id} of term ${String(this.#leases.term(other))}, held since ${formatSeconds(this.#leases.since(other))}, ${end}`,
+      message: `${record.node} got a lease of term ${term} at ${formatSeconds(record.time)}, but the lease of ${id} of term ${this.#leases.term(other)}, held since ${formatSeconds(this.#leases.since(other))}, ${end}`,
       expected: `no lease before that of ${id} has ended`,
       observed: `two leases at ${formatSeconds(record.time)}`,
       facts: { term, otherTerm: this.#leases.term(other) },

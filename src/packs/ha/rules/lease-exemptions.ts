@@ -15,7 +15,7 @@ export function watchClockRate(context: ClusterContext, record: TraceRecord): vo
   const ppm = Number(fields["ppm"] ?? 0);
   const isCounted = context.cluster.number(node) >= 0 || context.cluster.leaseStores.has(node);
   if (!isCounted || Math.abs(ppm) <= RHO_PPM) return;
-  const reason = `the clock of ${node} ran at ${String(ppm)} ppm from ${formatSeconds(time)}; leases are safe up to ${String(RHO_PPM)} ppm`;
+  const reason = `the clock of ${node} ran at ${ppm} ppm from ${formatSeconds(time)}; leases are safe up to ${RHO_PPM} ppm`;
   context.excuse({ reason, from: time });
 }
 

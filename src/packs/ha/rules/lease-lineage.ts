@@ -76,12 +76,12 @@ export class LeaseLineage implements CheckerFold {
     const shared = this.#replication.at({ txid: last.txid, checksum: last.checksum });
     const tip = this.#replication.tip(member);
     if (shared <= 0 || tip < 0 || this.#replication.isOnChain(shared, tip)) return;
-    const has = `transaction ${String(this.#replication.txid(tip))} of a chain without it`;
+    const has = `transaction ${this.#replication.txid(tip)} of a chain without it`;
     this.#context.violated({
       record: record.id,
       time: record.time,
       nodes: [last.node, record.node],
-      message: `${record.node} leads epoch ${String(term)} since ${formatSeconds(record.time)} from ${has}, but ${last.node}, which led epoch ${String(last.epoch)}, had told the lease's store at ${formatSeconds(last.time)} that transaction ${last.txid} is shared`,
+      message: `${record.node} leads epoch ${term} since ${formatSeconds(record.time)} from ${has}, but ${last.node}, which led epoch ${last.epoch}, had told the lease's store at ${formatSeconds(last.time)} that transaction ${last.txid} is shared`,
       expected: `a chain with transaction ${last.txid} of ${last.node}`,
       observed: has,
       related: [last.record],
@@ -91,5 +91,5 @@ export class LeaseLineage implements CheckerFold {
 }
 
 function nameOf(client: string, message: SentRecord["message"]): string {
-  return `${client} ${textOf(message["session"])} ${String(intOf(message["id"]))}`;
+  return `${client} ${textOf(message["session"])} ${intOf(message["id"])}`;
 }

@@ -65,21 +65,18 @@ class LogMatching implements CheckerFold {
     if (fit === "gap" || fit === "overwrite") {
       const length = String(this.#logs.lastLength);
       this.#violated(head, row, {
-        message: `${node} appended entry ${String(index)} at ${formatSeconds(time)} to a log that ended at ${length}`,
-        expected: `entry ${String(this.#logs.lastLength + 1)} next`,
-        observed:
-          fit === "gap"
-            ? `a gap before entry ${String(index)}`
-            : `entry ${String(index)} replaced without a truncation`,
+        message: `${node} appended entry ${index} at ${formatSeconds(time)} to a log that ended at ${length}`,
+        expected: `entry ${this.#logs.lastLength + 1} next`,
+        observed: fit === "gap" ? `a gap before entry ${index}` : `entry ${index} replaced without a truncation`,
       });
       return;
     }
     if (index > 1 && this.#logs.term(member, index - 1) !== prevTerm) {
       const own = String(this.#logs.term(member, index - 1));
       this.#violated(head, row, {
-        message: `${node} appended entry ${String(index)} at ${formatSeconds(time)} after an entry of term ${own}, but it follows one of term ${String(prevTerm)}`,
+        message: `${node} appended entry ${index} at ${formatSeconds(time)} after an entry of term ${own}, but it follows one of term ${prevTerm}`,
         expected: `prevTerm ${own}`,
-        observed: `prevTerm ${String(prevTerm)}`,
+        observed: `prevTerm ${prevTerm}`,
       });
       return;
     }
@@ -92,7 +89,7 @@ class LogMatching implements CheckerFold {
   }
 
   #differ(record: RecordPlace, first: Entry, second: Append): void {
-    const place = `(${String(second.index)}, term ${String(second.term)})`;
+    const place = `(${second.index}, term ${second.term})`;
     this.#violated(record, second, {
       message: `${record.node} holds another entry at ${place} since ${formatSeconds(record.time)} than ${first.node} since ${formatSeconds(first.time)}`,
       expected: describe(first),
@@ -109,9 +106,9 @@ class LogMatching implements CheckerFold {
     const last = this.#logs.truncatedLength;
     if (from > last || this.#logs.term(member, last) !== term) return;
     this.#violated(record, NO_ENTRY, {
-      message: `${record.node} removed entries ${String(from)}…${String(last)} of its own log at ${formatSeconds(record.time)} while it leads term ${String(term)} since ${formatSeconds(this.#claims.since(member, "role"))}`,
+      message: `${record.node} removed entries ${from}…${last} of its own log at ${formatSeconds(record.time)} while it leads term ${term} since ${formatSeconds(this.#claims.since(member, "role"))}`,
       expected: "a leader only appends",
-      observed: `entries of term ${String(term)} removed`,
+      observed: `entries of term ${term} removed`,
     });
   }
 
@@ -132,5 +129,5 @@ class LogMatching implements CheckerFold {
 }
 
 function describe(entry: Entry | Append): string {
-  return `${entry.type} with hash ${String(entry.hash)} after term ${String(entry.prevTerm)}`;
+  return `${entry.type} with hash ${entry.hash} after term ${entry.prevTerm}`;
 }

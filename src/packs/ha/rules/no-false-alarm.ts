@@ -78,7 +78,7 @@ class NoFalseAlarm implements CheckerFold {
     if (record.phase === "start") {
       const { cluster } = this.#context;
       const family = cluster.faults.find(({ id }) => id === record.fault)?.family;
-      // A mild fault of the network is allowed for; of cuts, the links tell how long they lasted.
+      // A mild fault of the network is allowed for; of cuts, the link states give the duration.
       if (family !== "network" || disturbedBy(record, cluster).whom !== "nobody")
         this.#others.set(record.fault, textOf(record.fields["kind"]));
     } else if (record.phase === "touch" && this.#others.has(record.fault))
@@ -150,8 +150,8 @@ class NoFalseAlarm implements CheckerFold {
       time,
       nodes: [node],
       message: `${what} at ${formatSeconds(time)}, though every process ran, no link was cut for longer than ${formatSeconds(this.#cuts.limit)} and no more was late or lost than the rule allows for`,
-      expected: `at most ${String(this.#budget)} alarms an hour`,
-      observed: `alarm ${String(this.#alarms)}`,
+      expected: `at most ${this.#budget} alarms an hour`,
+      observed: `alarm ${this.#alarms}`,
       related: [this.#leaderRecord].filter((related) => related >= 0 && related !== id),
     });
   }

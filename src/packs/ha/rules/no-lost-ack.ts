@@ -81,7 +81,7 @@ class NoLostAck implements CheckerFold {
         const observed =
           index === 0
             ? "it never took effect"
-            : `${id}, leader of term ${String(this.#claims.term[leader])}, has committed up to ${String(this.#logs.commit(leader))} only, and the write was entry ${String(index)}`;
+            : `${id}, leader of term ${String(this.#claims.term[leader])}, has committed up to ${this.#logs.commit(leader)} only, and the write was entry ${index}`;
         this.#lost(acked, endTime, [id], observed);
         return;
       }
@@ -93,7 +93,7 @@ class NoLostAck implements CheckerFold {
         )
           continue;
         const node = this.#context.cluster.id(member);
-        this.#lost(acked, endTime, [node], `${node} has applied another command as entry ${String(index)}`);
+        this.#lost(acked, endTime, [node], `${node} has applied another command as entry ${index}`);
         return;
       }
     }
@@ -107,7 +107,7 @@ class NoLostAck implements CheckerFold {
     this.#context.judged(this.#acked.length - unsafe.length);
     if (unsafe.length === 0) return;
     this.#context.inconclusive(
-      `${String(unsafe.length)} writes were acknowledged that no quorum has on its disks, but at the end no leader of the newest term had committed an entry of its own`,
+      `${unsafe.length} writes were acknowledged that no quorum has on its disks, but at the end no leader of the newest term had committed an entry of its own`,
     );
   }
 
@@ -124,7 +124,7 @@ class NoLostAck implements CheckerFold {
   }
 
   #lost(acked: Acked, endTime: Micros, nodes: readonly string[], observed: string): void {
-    const name = `${acked.write.client}#${String(acked.write.seq)}`;
+    const name = `${acked.write.client}#${acked.write.seq}`;
     this.#context.violated({
       record: acked.record,
       time: endTime,

@@ -143,15 +143,14 @@ class NoPrematureUnfence implements CheckerFold {
     state.isFenced = false;
     state.opened = undefined;
     const wrong = this.#missing(member, state, record, epoch);
-    if (epoch <= fenceEpoch)
-      wrong.unshift(`epoch ${String(epoch)} is not above the fence's epoch ${String(fenceEpoch)}`);
+    if (epoch <= fenceEpoch) wrong.unshift(`epoch ${epoch} is not above the fence's epoch ${fenceEpoch}`);
     if (wrong.length === 0) return;
     const fenced = state.since > 0 ? ` (fenced at ${formatSeconds(state.since)})` : "";
     this.#violated(
       record,
       record.time,
       record.node,
-      `${record.node} restored write access with epoch ${String(epoch)} at ${formatSeconds(record.time)}${fenced}: ${wrong.join("; ")}`,
+      `${record.node} restored write access with epoch ${epoch} at ${formatSeconds(record.time)}${fenced}: ${wrong.join("; ")}`,
       "leader, quorum, lease, own entry applied, higher epoch",
       wrong.join("; "),
     );
@@ -163,7 +162,7 @@ class NoPrematureUnfence implements CheckerFold {
     const role = this.#claims.value(member, "role");
     const term = this.#claims.term[member] as number;
     if (role !== "leader") wrong.push(`it is ${role === "" ? "nothing" : role}`);
-    else if (term !== epoch) wrong.push(`it leads term ${String(term)}`);
+    else if (term !== epoch) wrong.push(`it leads term ${term}`);
     if (cluster.usesLeases && !this.#leases.mayBeHeld(member, record.time)) wrong.push("it holds no lease");
     // The holder of a store's lease needs no votes and no agreement.
     if (cluster.isLeased) return wrong;
@@ -178,10 +177,8 @@ class NoPrematureUnfence implements CheckerFold {
     const { voters, old } = this.#configs.of(member);
     const side = [old, voters].find((one) => one !== undefined && weightOf(one, has) * 2 <= one.total);
     if (side !== undefined)
-      wrong.push(
-        `only ${String(weightOf(side, has))} of ${String(side.total)} voters answered it since ${formatSeconds(since)}`,
-      );
-    if (state.appliedTerm !== epoch) wrong.push(`it has applied no entry of term ${String(epoch)}`);
+      wrong.push(`only ${weightOf(side, has)} of ${side.total} voters answered it since ${formatSeconds(since)}`);
+    if (state.appliedTerm !== epoch) wrong.push(`it has applied no entry of term ${epoch}`);
     return wrong;
   }
 
@@ -195,7 +192,7 @@ class NoPrematureUnfence implements CheckerFold {
       { id: opened.record },
       opened.time,
       node,
-      `${node} says fence=open at ${formatSeconds(opened.time)} without a restore, but it has been fenced for epoch ${String(state.epoch)} since ${formatSeconds(state.since)}`,
+      `${node} says fence=open at ${formatSeconds(opened.time)} without a restore, but it has been fenced for epoch ${state.epoch} since ${formatSeconds(state.since)}`,
       "fence.restore first",
       "no restore",
     );

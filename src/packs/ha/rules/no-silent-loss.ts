@@ -45,7 +45,7 @@ export class NoSilentLoss implements CheckerFold {
     const write = this.#requests.acknowledged(record.node, record.message);
     if (write === undefined) return;
     const { client, seq, key } = write;
-    const name = `${client}#${String(seq)}`;
+    const name = `${client}#${seq}`;
     if (this.#acked.has(name)) return;
     this.#acked.set(name, { client, seq, key, by: record.node, record: record.id, time: record.time });
   }
@@ -81,7 +81,7 @@ export class NoSilentLoss implements CheckerFold {
     this.#context.judged(this.#acked.size - missing.length);
     if (missing.length === 0) return;
     this.#context.inconclusive(
-      `${String(missing.length)} writes were acknowledged that no node has any more, but at the end no primary was there to say so`,
+      `${missing.length} writes were acknowledged that no node has any more, but at the end no primary was there to say so`,
     );
   }
 

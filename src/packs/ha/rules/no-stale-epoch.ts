@@ -98,9 +98,9 @@ class StoreEpochs implements CheckerFold {
       record: record.id,
       time: record.time,
       nodes: [record.node],
-      message: `the store of ${record.node} ${what} a write of epoch ${String(epoch)} at ${formatSeconds(record.time)}, but it knows epoch ${String(store.epochMax)} since ${formatSeconds(store.epochMaxTime)}`,
-      expected: `an epoch of at least ${String(floor)}`,
-      observed: `epoch ${String(epoch)}`,
+      message: `the store of ${record.node} ${what} a write of epoch ${epoch} at ${formatSeconds(record.time)}, but it knows epoch ${store.epochMax} since ${formatSeconds(store.epochMaxTime)}`,
+      expected: `an epoch of at least ${floor}`,
+      observed: `epoch ${epoch}`,
       related: [store.epochMaxRecord],
       facts: { epoch, floor },
     });

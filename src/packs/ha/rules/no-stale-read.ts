@@ -97,8 +97,8 @@ class NoStaleRead implements CheckerFold {
     const value = valueOf(read.value);
     const index = value === null ? 0 : (this.#keys.get(call.key)?.indexOf.get(value) ?? 0);
     if (index >= acked.index) return;
-    const got = `${describeValue(value)}${index > 0 ? `, entry ${String(index)}` : ""}`;
-    const wanted = `${describeValue(acked.value)}, entry ${String(acked.index)}`;
+    const got = `${describeValue(value)}${index > 0 ? `, entry ${index}` : ""}`;
+    const wanted = `${describeValue(acked.value)}, entry ${acked.index}`;
     this.#context.violated({
       record: read.id,
       time: read.time,

@@ -106,7 +106,7 @@ class ProxiedRequestsEnd implements CheckerFold {
     const name = nameOf(record.node, record.message);
     const pending = this.#pending.get(name);
     if (pending === undefined) return;
-    // No record told before that the time was over.
+    // No earlier record showed that the deadline had passed.
     if (record.time > pending.due) this.#late(record.node, pending.due);
     if (record.type === "http.request") {
       if (pending.phase === "upstream") return;
@@ -171,5 +171,5 @@ class ProxiedRequestsEnd implements CheckerFold {
 
 /** A request keeps its name on all its ways. */
 function nameOf(node: string, message: SentRecord["message"]): string {
-  return `${node}/${textOf(message["session"])}/${String(intOf(message["id"]))}`;
+  return `${node}/${textOf(message["session"])}/${intOf(message["id"])}`;
 }

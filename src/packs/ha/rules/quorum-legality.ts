@@ -83,7 +83,7 @@ class QuorumLegality implements CheckerFold {
       term,
       message: () => {
         const names = this.#namesOf(member, has);
-        return `${record.node} became leader of term ${String(term)} at ${formatSeconds(record.time)} with the votes of ${names.join(", ") || "nobody"}`;
+        return `${record.node} became leader of term ${term} at ${formatSeconds(record.time)} with the votes of ${names.join(", ") || "nobody"}`;
       },
     });
   }
@@ -97,7 +97,7 @@ class QuorumLegality implements CheckerFold {
       what: "durable copies",
       term,
       message: (count, voters) =>
-        `${record.node} committed entry ${String(index)} of term ${String(term)} at ${formatSeconds(record.time)} while ${String(count)} of ${String(voters)} voters held it durably`,
+        `${record.node} committed entry ${index} of term ${term} at ${formatSeconds(record.time)} while ${count} of ${voters} voters held it durably`,
     });
   }
 
@@ -115,7 +115,7 @@ class QuorumLegality implements CheckerFold {
       what: "answers",
       term,
       message: (count, voters) =>
-        `${record.node} took a lease of term ${String(term)} at ${formatSeconds(record.time)} with ${String(leftMs)} ms left of ${String(leaseMs)}, while ${String(count)} of ${String(voters)} voters had answered since ${formatSeconds(began)}`,
+        `${record.node} took a lease of term ${term} at ${formatSeconds(record.time)} with ${leftMs} ms left of ${leaseMs}, while ${count} of ${voters} voters had answered since ${formatSeconds(began)}`,
     });
   }
 
@@ -129,7 +129,7 @@ class QuorumLegality implements CheckerFold {
       record: record.id,
       time,
       nodes: [node],
-      message: `${node} put the configuration of entry ${String(intOf(fields["index"]))} of term ${String(intOf(fields["term"]))} in force at ${formatSeconds(time)} (${describe}): ${fault}`,
+      message: `${node} put the configuration of entry ${intOf(fields["index"])} of term ${intOf(fields["term"])} in force at ${formatSeconds(time)} (${describe}): ${fault}`,
       expected: "the same entry everywhere, and voters that change only by way of a joint configuration",
       observed: fault,
       facts: { index: intOf(fields["index"]), term: intOf(fields["term"]) },
@@ -154,8 +154,8 @@ class QuorumLegality implements CheckerFold {
       time: record.time,
       nodes: [record.node],
       message: `${certificate.message(count, side.total)}${this.#sideName(side, config.old)}`,
-      expected: `${what} of at least ${String(quorum)} of ${String(side.total)} voters`,
-      observed: `${what} of ${String(count)}`,
+      expected: `${what} of at least ${quorum} of ${side.total} voters`,
+      observed: `${what} of ${count}`,
       facts: { term, count, quorum },
     });
   }

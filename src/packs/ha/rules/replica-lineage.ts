@@ -42,7 +42,7 @@ class ReplicaLineage implements CheckerFold {
       );
     } else if (record.kind === "state" && record.value === "streaming") {
       const tip = this.#replication.tip(member);
-      const where = `transaction ${String(this.#replication.txid(tip))}`;
+      const where = `transaction ${this.#replication.txid(tip)}`;
       this.#judge(record, tip, intOf(record.fields["epoch"]), `says that it is on the primary's chain with ${where}`);
     }
   }
@@ -57,8 +57,8 @@ class ReplicaLineage implements CheckerFold {
       record: record.id,
       time: record.time,
       nodes: [record.node],
-      message: `${record.node} ${what} at ${formatSeconds(record.time)}, but ${transaction < 0 ? "no primary made it" : `it is not on the chain of the primary of epoch ${String(epoch)}`}`,
-      expected: `a transaction of the chain that ends with ${String(this.#replication.txid(end))} in epoch ${String(epoch)}`,
+      message: `${record.node} ${what} at ${formatSeconds(record.time)}, but ${transaction < 0 ? "no primary made it" : `it is not on the chain of the primary of epoch ${epoch}`}`,
+      expected: `a transaction of the chain that ends with ${this.#replication.txid(end)} in epoch ${epoch}`,
       observed: transaction < 0 ? "a transaction of nobody" : "a transaction of another chain",
       facts: { epoch },
     });

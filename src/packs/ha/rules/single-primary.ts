@@ -185,12 +185,12 @@ function staleAccept(context: ClusterContext, record: PointRecord, newest: Accep
     record: record.id,
     time: record.time,
     nodes: [other, record.node],
-    message: `${record.node} accepted a write of epoch ${String(epoch)} at ${formatSeconds(record.time)}, but ${other} has accepted writes of epoch ${String(newest.epoch)} since ${formatSeconds(newest.time)}`,
+    message: `${record.node} accepted a write of epoch ${epoch} at ${formatSeconds(record.time)}, but ${other} has accepted writes of epoch ${newest.epoch} since ${formatSeconds(newest.time)}`,
     expected:
       limit === 0
-        ? `no write of an epoch below ${String(newest.epoch)}`
-        : `none of an epoch below ${String(newest.epoch)} later than ${formatSeconds(newest.time + limit)}`,
-    observed: `epoch ${String(epoch)}`,
+        ? `no write of an epoch below ${newest.epoch}`
+        : `none of an epoch below ${newest.epoch} later than ${formatSeconds(newest.time + limit)}`,
+    observed: `epoch ${epoch}`,
     related: [newest.record],
     facts: { epoch, otherEpoch: newest.epoch },
   });

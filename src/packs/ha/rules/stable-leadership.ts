@@ -77,9 +77,9 @@ class StableLeadership implements CheckerFold {
     this.#note(record.time);
     if (reign !== undefined && this.#isSettled(reign, record.time)) {
       if (member === reign.member && (record.value !== "leader" || term !== reign.term))
-        this.#broken(reign, record, `${record.node} gave it up (role=${record.value} in term ${String(term)})`);
+        this.#broken(reign, record, `${record.node} gave it up (role=${record.value} in term ${term})`);
       else if (term > reign.term && member !== reign.member)
-        this.#broken(reign, record, `${record.node} is ${record.value} in term ${String(term)}`);
+        this.#broken(reign, record, `${record.node} is ${record.value} in term ${term}`);
     }
     const isOver = reign?.member === member && record.value !== "leader";
     if (isOver) this.#reign = undefined;
@@ -98,7 +98,7 @@ class StableLeadership implements CheckerFold {
     const config = this.#configs.of(reign.member);
     // A leader that is taken out of the group goes once that is committed (Raft, §6).
     if (!config.voters.members.includes(reign.member)) return false;
-    // Voters that have heard the leader without a gap, and are not disturbed themselves.
+    // Voters that have received the leader's messages without a gap, and are not disturbed themselves.
     const isSteady = (peer: number): boolean =>
       peer === reign.member ||
       (this.#world.calmSince(peer) <= since && this.#world.reachableSince(reign.member, peer) <= since);
@@ -119,8 +119,8 @@ class StableLeadership implements CheckerFold {
       record: record.id,
       time: record.time,
       nodes: record.node === leader ? [leader] : [leader, record.node],
-      message: `${leader} led term ${String(reign.term)} since ${formatSeconds(reign.since)} and has reached a quorum all along, but at ${formatSeconds(record.time)} ${what}`,
-      expected: `${leader} stays leader of term ${String(reign.term)}`,
+      message: `${leader} led term ${reign.term} since ${formatSeconds(reign.since)} and has reached a quorum all along, but at ${formatSeconds(record.time)} ${what}`,
+      expected: `${leader} stays leader of term ${reign.term}`,
       observed: what,
       related: [reign.record],
       facts: { term: reign.term },

@@ -29,7 +29,7 @@ export class StaleIsolations implements CheckerFold {
 
   on(record: TraceRecord): void {
     if (record.kind !== "state") return;
-    // A device keeps what it was told in memory.
+    // A device keeps its commands in memory only.
     if (record.origin === "world" && record.value === "down") this.#last.delete(record.node);
     if (!record.key.startsWith("isolates>") || record.value !== "yes") return;
     const { node, time, id } = record;
@@ -42,9 +42,9 @@ export class StaleIsolations implements CheckerFold {
         record: id,
         time,
         nodes: [node, host],
-        message: `${node} cut ${host} off for a leader of epoch ${String(epoch)} at ${formatSeconds(time)}, but it had cut ${last.host} off for one of epoch ${String(last.epoch)} at ${formatSeconds(last.time)}`,
-        expected: `a refusal below epoch ${String(last.epoch)}`,
-        observed: `epoch ${String(epoch)}`,
+        message: `${node} cut ${host} off for a leader of epoch ${epoch} at ${formatSeconds(time)}, but it had cut ${last.host} off for one of epoch ${last.epoch} at ${formatSeconds(last.time)}`,
+        expected: `a refusal below epoch ${last.epoch}`,
+        observed: `epoch ${epoch}`,
         related: [last.record],
         facts: { epoch, floor: last.epoch },
       });

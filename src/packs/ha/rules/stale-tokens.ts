@@ -4,7 +4,7 @@ import type { CheckerFold } from "../../../lab/checkers/checker.ts";
 import { textOf, configEntry } from "../../../lab/checkers/views/fields.ts";
 import type { ClusterContext } from "../rule.ts";
 
-/** The largest fencing number that an OFD took, and the record that brought it. */
+/** The largest fencing token that an OFD took, and the record that brought it. */
 interface Largest {
   readonly fencing: bigint;
   readonly record: RecordId;
@@ -29,13 +29,13 @@ export const STALE_TOKEN_TRIGGERS: readonly string[] = [
 ];
 
 /**
- * Fencing numbers at OFDs, over all their lives: one that was answered, even by the first answer again, counts as seen. A registration
+ * Fencing tokens at OFDs, over all their lives: one that was answered, even by the first answer again, counts as seen. A registration
  * is held against what its OFD had seen when it arrived: those under way at once may end in any order.
  */
 export class StaleTokens implements CheckerFold {
   readonly #context: ClusterContext;
   readonly #ofds = new Map<string, Ofd>();
-  /** A real OFD knows no fencing numbers. */
+  /** A real OFD knows no fencing tokens. */
   readonly #unchecked: ReadonlySet<string>;
 
   constructor(context: ClusterContext) {
@@ -81,7 +81,7 @@ export class StaleTokens implements CheckerFold {
       record: record.id,
       time,
       nodes: [node, by],
-      message: `${node} took receipt "${textOf(fields["key"])}" from ${by} under fencing number ${String(fencing)} at ${formatSeconds(time)}, but it knows ${String(known.fencing)} since ${formatSeconds(known.time)}`,
+      message: `${node} took receipt "${textOf(fields["key"])}" from ${by} under fencing token ${String(fencing)} at ${formatSeconds(time)}, but it knows ${String(known.fencing)} since ${formatSeconds(known.time)}`,
       expected: `a refusal below ${String(known.fencing)}`,
       observed: record.name === "ofd.replay" ? "the first answer again" : "an acceptance",
       related: [known.record],

@@ -64,9 +64,9 @@ export class StaleTransactions implements CheckerFold {
       record: id,
       time,
       nodes: [node],
-      message: `the database of ${node} ${describe(record)} under epoch ${String(epoch)} at ${formatSeconds(time)}, but it knows epoch ${String(known.epoch)} since ${formatSeconds(known.time)}`,
-      expected: `an epoch of at least ${String(known.epoch)}`,
-      observed: `epoch ${String(epoch)}`,
+      message: `the database of ${node} ${describe(record)} under epoch ${epoch} at ${formatSeconds(time)}, but it knows epoch ${known.epoch} since ${formatSeconds(known.time)}`,
+      expected: `an epoch of at least ${known.epoch}`,
+      observed: `epoch ${epoch}`,
       related: [known.record],
       facts: { epoch, floor: known.epoch },
     });

@@ -68,9 +68,9 @@ class StateMachineSafety implements CheckerFold {
     if (last >= 0 && index !== last + 1) {
       this.#violated(
         { ...record, index },
-        `${record.node} applied entry ${String(index)} at ${formatSeconds(record.time)} right after entry ${String(last)}`,
-        `entry ${String(last + 1)}`,
-        `entry ${String(index)}`,
+        `${record.node} applied entry ${index} at ${formatSeconds(record.time)} right after entry ${last}`,
+        `entry ${last + 1}`,
+        `entry ${index}`,
       );
       return;
     }
@@ -80,11 +80,11 @@ class StateMachineSafety implements CheckerFold {
       this.#hash.set(index, hash);
       this.#record.set(index, record.id);
     } else if (this.#term.get(index) !== term || this.#hash.get(index) !== hash) {
-      const first = `term ${String(this.#term.get(index))}, hash ${String(this.#hash.get(index))}`;
-      const second = `term ${String(term)}, hash ${String(hash)}`;
+      const first = `term ${this.#term.get(index)}, hash ${this.#hash.get(index)}`;
+      const second = `term ${term}, hash ${hash}`;
       this.#violated(
         { ...record, index },
-        `${record.node} applied another command at index ${String(index)} at ${formatSeconds(record.time)} than was applied there before: ${second} instead of ${first}`,
+        `${record.node} applied another command at index ${index} at ${formatSeconds(record.time)} than was applied there before: ${second} instead of ${first}`,
         first,
         second,
         this.#record.get(index),
@@ -101,12 +101,12 @@ class StateMachineSafety implements CheckerFold {
     const does = name === "raft.restore" ? "goes on from" : "took";
     if (name === "raft.restore") this.#last[member] = index;
     if (committed !== term) {
-      const known = committed === 0 ? "nothing" : `an entry of term ${String(committed)}`;
+      const known = committed === 0 ? "nothing" : `an entry of term ${committed}`;
       this.#violated(
         { ...record, index },
-        `${node} ${does} a snapshot of index ${String(index)}, term ${String(term)}, at ${formatSeconds(time)}, where ${known} was committed`,
+        `${node} ${does} a snapshot of index ${index}, term ${term}, at ${formatSeconds(time)}, where ${known} was committed`,
         "a snapshot of what is committed",
-        `term ${String(term)} at index ${String(index)}`,
+        `term ${term} at index ${index}`,
       );
       return;
     }
@@ -117,9 +117,9 @@ class StateMachineSafety implements CheckerFold {
     else if (first.hash !== hash)
       this.#violated(
         { ...record, index },
-        `${node} ${does} another snapshot of index ${String(index)} at ${formatSeconds(time)} than ${first.node} had: one of the two applied something else`,
-        `hash ${String(first.hash)}`,
-        `hash ${String(hash)}`,
+        `${node} ${does} another snapshot of index ${index} at ${formatSeconds(time)} than ${first.node} had: one of the two applied something else`,
+        `hash ${first.hash}`,
+        `hash ${hash}`,
         first.record,
       );
   }
@@ -129,12 +129,12 @@ class StateMachineSafety implements CheckerFold {
     const command = this.#store.number(client, seq);
     const first = this.#store.index(command);
     if (first === 0 || first === index) return;
-    const name = `${client}#${String(seq)}`;
+    const name = `${client}#${seq}`;
     this.#violated(
       { ...record, index },
-      `command ${name} took effect at index ${String(index)} on ${record.node} at ${formatSeconds(record.time)}, but also at index ${String(first)}`,
-      `${name} takes effect once, at index ${String(first)}`,
-      `an effect at index ${String(index)} too`,
+      `command ${name} took effect at index ${index} on ${record.node} at ${formatSeconds(record.time)}, but also at index ${first}`,
+      `${name} takes effect once, at index ${first}`,
+      `an effect at index ${index} too`,
       // Entries that no node has applied have no record.
       this.#term.get(first) === 0 ? undefined : this.#record.get(first),
     );

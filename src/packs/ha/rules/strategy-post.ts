@@ -89,8 +89,8 @@ class StrategyPost implements CheckerFold {
     if (end >= 0 && !this.#replication.isOnChain(to, end)) {
       this.#violated(
         record,
-        `${where}, which is not on the chain of the primary of epoch ${String(epoch)}`,
-        `a transaction of the chain that ends with ${String(this.#replication.txid(end))} in epoch ${String(epoch)}`,
+        `${where}, which is not on the chain of the primary of epoch ${epoch}`,
+        `a transaction of the chain that ends with ${this.#replication.txid(end)} in epoch ${epoch}`,
         "a transaction of another chain",
       );
       return;
@@ -104,9 +104,7 @@ class StrategyPost implements CheckerFold {
       record,
       `${where} and dropped what came after, which ${divergence === undefined ? "it had listed nowhere" : "it had listed, and kept nowhere"}`,
       "every dropped transaction in a durable file of lost+found",
-      divergence === undefined
-        ? "no record of what was dropped"
-        : `${String(missing.length)} transactions kept nowhere`,
+      divergence === undefined ? "no record of what was dropped" : `${missing.length} transactions kept nowhere`,
       left === undefined ? [] : [left],
     );
   }

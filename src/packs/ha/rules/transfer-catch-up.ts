@@ -14,11 +14,12 @@ interface Running {
 }
 
 /**
- * The first half of a transfer: the target is brought to where the leader's log ends, and then told. Nothing is proposed meanwhile, so
- * with a target that has kept up all along it takes a few messages, and never the whole time a transfer may take. A leader that takes a
- * write meanwhile moves the end that the target is to reach.
+ * The first half of a transfer: the target is brought to where the leader's log ends, and then asked to campaign.
+ * Nothing is proposed meanwhile, so with a target that has kept up all along it takes a few messages, and never the
+ * whole time a transfer may take. A leader that takes a write meanwhile moves the end that the target is to reach.
  *
- * The time is judged when a transfer is given up: the target had run, linked with the leader both ways and undisturbed, since long before.
+ * The time is judged when a transfer is given up: the target had run, linked with the leader both ways and undisturbed,
+ * since long before.
  */
 export class TransferCatchUp {
   readonly #context: ClusterContext;

@@ -56,16 +56,16 @@ export const TRANSIENTS: readonly Transient[] = [
     // A snapshot of the log, in pieces; a follower does not wait for a leader that stopped sending.
     ...{ key: "snapshot", value: "installing", waits: "leader" },
     limitMs: () => T_REINTEGRATE_MS,
-    stayOf: (record) => `${textOf(record.fields["from"])} ${String(intOf(record.fields["index"]))}`,
+    stayOf: (record) => `${textOf(record.fields["from"])} ${intOf(record.fields["index"])}`,
   },
   { ...{ key: "replica", value: "restoring", waits: "disk" }, limitMs: () => T_REINTEGRATE_MS },
   {
     ...{ key: "replica", value: "asking", waits: "primary" },
     limitMs: () => T_REINTEGRATE_MS,
-    stayOf: (record) => `${textOf(record.fields["primary"])} ${String(intOf(record.fields["epoch"]))}`,
+    stayOf: (record) => `${textOf(record.fields["primary"])} ${intOf(record.fields["epoch"])}`,
   },
   { ...{ key: "shutdown", value: "under-way", waits: "alone" }, limitMs: () => SHUTDOWN_STEPS_MS },
-  // Kept by the checker itself: a transfer is told in points.
+  // Kept by the checker itself: a transfer is recorded as events.
   { ...{ key: "transfer", value: "running", waits: "alone" }, limitMs: ({ electionTimeoutMs }) => electionTimeoutMs },
 ];
 

@@ -40,9 +40,10 @@ interface Voter {
 }
 
 /**
- * Judged on messages: a granted `raft.vote-reply` is a vote for its receiver, a `raft.vote` is a vote for its sender. A vote
- * must be durable before it is told, so between the request and the reply the voter's disk must have synced something. A node
- * whose disk was wiped can keep no promise it made before; from there on it is judged anew, and `election-safety` and `no-lost-ack` judge what comes of it.
+ * Judged on messages: a granted `raft.vote-reply` is a vote for its receiver, a `raft.vote` is a vote for its sender. A
+ * vote must be durable before it is sent, so between the request and the reply the voter's disk must have synced
+ * something. A node whose disk was wiped can keep no promise it made before; from there on it is judged again, and
+ * `election-safety` and `no-lost-ack` judge what comes of it.
  */
 export const voteDurability = defineClusterRule("vote-durability", {
   invariant: "I05",
@@ -143,7 +144,7 @@ class VoteDurability implements CheckerFold {
       record: record.id,
       time: record.time,
       nodes: [record.node],
-      message: `${record.node} told ${record.peer} its vote in term ${String(term)} at ${formatSeconds(record.time)}, but nothing became durable on its disk since it was asked at ${formatSeconds(asked.time)}`,
+      message: `${record.node} told ${record.peer} its vote in term ${term} at ${formatSeconds(record.time)}, but nothing became durable on its disk since it was asked at ${formatSeconds(asked.time)}`,
       expected: "a sync between the request and the vote",
       observed: "no sync",
       facts: { term },
@@ -156,9 +157,9 @@ class VoteDurability implements CheckerFold {
       record: record.id,
       time: record.time,
       nodes: [record.node],
-      message: `${record.node} sent ${record.message.type} of term ${String(term)} at ${formatSeconds(record.time)}, but it had been in term ${String(voter.term)} at ${formatSeconds(voter.termTime)}`,
-      expected: `no term below ${String(voter.term)}`,
-      observed: `term ${String(term)}`,
+      message: `${record.node} sent ${record.message.type} of term ${term} at ${formatSeconds(record.time)}, but it had been in term ${voter.term} at ${formatSeconds(voter.termTime)}`,
+      expected: `no term below ${voter.term}`,
+      observed: `term ${term}`,
       related: [voter.termRecord],
       facts: { term, earlierTerm: voter.term },
     });
@@ -196,5 +197,5 @@ function ask(voter: Voter, candidate: string, term: number, time: Micros): void 
 }
 
 function askedKey(candidate: string, term: number): string {
-  return `${candidate}/${String(term)}`;
+  return `${candidate}/${term}`;
 }

@@ -105,5 +105,5 @@ class WriteGateFold implements CheckerFold {
 
 /** A write as its client numbers it. */
 function nameOf({ fields }: PointRecord): string {
-  return `${textOf(fields["client"])} #${String(intOf(fields["seq"]))}`;
+  return `${textOf(fields["client"])} #${intOf(fields["seq"])}`;
 }

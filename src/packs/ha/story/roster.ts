@@ -50,7 +50,7 @@ export class Roster {
   /** ` term 3`, or nothing for a program that has no terms. */
   ofTerm(node: string, word: string): string {
     const { term } = this.of(node);
-    return term < 0 ? "" : `${word} ${String(term)}`;
+    return term < 0 ? "" : `${word} ${term}`;
   }
 
   /** The node's process ended. */

@@ -27,12 +27,12 @@ interface Outcome {
   leaderLost: Micros;
 }
 
-/** Elections that are told; the rest are counted. */
+/** Elections that get a story line; the rest are counted. */
 const ELECTIONS_MAX = 8;
 
 /**
- * Tells of leaders: the old one's last write, its fence, the election, the first acknowledged write, the waiting time of
- * clients, and the recovery. A missing step gets a line, too.
+ * Narrates leader changes: the old one's last write, its fence, the election, the first acknowledged write, the waiting
+ * time of clients, and the recovery. A missing step gets a line, too.
  */
 export class LeaderStory implements Narrator {
   readonly triggers = [
@@ -226,7 +226,7 @@ export class LeaderStory implements Narrator {
     if (fall === undefined) {
       if (this.#log.room(`${record.node} falls`)) this.#fall(outcome, record, { isFenced: true, to: "" });
     } else if (!fall.isFenced && outcome.incident.stoppedAt < 0) {
-      // It stepped down a moment before its fence was verified: one fact, told at the fence.
+      // It stepped down a moment before its fence was verified: one fact, reported at the fence.
       this.#log.takeBack(fall.line);
       this.#fall(outcome, record, { isFenced: true, to: fall.to });
     }
@@ -268,8 +268,7 @@ export class LeaderStory implements Narrator {
         this.#log.add(end, text, { since: -1 });
     }
     const untold = this.#elections - ELECTIONS_MAX;
-    if (untold > 0)
-      this.#log.add(end, `${String(untold)} more elections by ${formatDuration(endTime)}.`, { since: -1 });
+    if (untold > 0) this.#log.add(end, `${untold} more elections by ${formatDuration(endTime)}.`, { since: -1 });
     return {};
   }
 }

@@ -19,7 +19,7 @@ export interface ConfigInForce {
   readonly term: number;
   readonly voters: VoterSide;
   readonly old: VoterSide | undefined;
-  /** Names of those who are told and do not count. */
+  /** Names of the members that receive the log but do not vote. */
   readonly learners: string;
 }
 
@@ -78,7 +78,7 @@ export class ConfigView implements TraceListener {
     this.hasChanged = true;
     this.#inForce[member] = config;
     this.lastFault = undefined;
-    const key = `${String(config.index)}/${String(config.term)}`;
+    const key = `${config.index}/${config.term}`;
     const known = config.index === 0 ? this.#founding : this.#known.get(key);
     if (known === undefined) {
       this.#known.set(key, config);
@@ -130,7 +130,7 @@ export function sideWithoutQuorum(
 }
 
 function sideOf(members: readonly number[], disks: readonly string[], weights: readonly number[]): VoterSide {
-  const parts = members.map((member, i) => `${String(member)}/${disks[i] ?? ""}=${String(weights[i])}`);
+  const parts = members.map((member, i) => `${member}/${disks[i] ?? ""}=${String(weights[i])}`);
   const text = parts.sort().join(" ");
   return { members, disks, weights, total: weights.reduce((sum, weight) => sum + weight, 0), text };
 }

@@ -57,7 +57,7 @@ export class GroupView implements TraceListener {
   /** True if the nodes selected by `has` form a quorum, on both sides while the group changes. */
   isQuorum(has: (member: number) => boolean, { voters, old }: ConfigInForce = this.#newest): boolean {
     const counts = (member: number, disk: string): boolean =>
-      has(member) && (this.#gone.size === 0 || !this.#gone.has(`${String(member)}/${disk}`));
+      has(member) && (this.#gone.size === 0 || !this.#gone.has(`${member}/${disk}`));
     return [old, voters].every((side) => side === undefined || weightOf(side, counts) * 2 > side.total);
   }
 
@@ -82,7 +82,7 @@ export class GroupView implements TraceListener {
   #onWipe(member: number): void {
     for (const side of [this.#newest.old, this.#newest.voters]) {
       const at = side?.members.indexOf(member) ?? -1;
-      if (at >= 0) this.#gone.add(`${String(member)}/${side?.disks[at] ?? ""}`);
+      if (at >= 0) this.#gone.add(`${member}/${side?.disks[at] ?? ""}`);
     }
     this.#update();
   }
@@ -98,7 +98,7 @@ export class GroupView implements TraceListener {
       }
     for (const side of [old, voters])
       side?.members.forEach((member, i) => {
-        if (member >= 0) this.#part[member] = this.#gone.has(`${String(member)}/${side.disks[i] ?? ""}`) ? 2 : 1;
+        if (member >= 0) this.#part[member] = this.#gone.has(`${member}/${side.disks[i] ?? ""}`) ? 2 : 1;
       });
   }
 }

@@ -130,8 +130,8 @@ export class LogView implements TraceListener {
   }
 
   /**
-   * The log ends with this entry, whatever was told before; what comes before it is copied from a log that holds it too. Terms never
-   * decrease in a log, so that what lies between two entries of one term is of that term as well.
+   * The log ends with this entry, whatever was recorded before; what comes before it is copied from a log that holds it
+   * too. Terms never decrease in a log, so that what lies between two entries of one term is of that term as well.
    */
   #recover(log: NodeLog, index: number, term: number): void {
     const between = log.length > 0 && log.terms.get(log.length) === term ? term : 0;

@@ -48,12 +48,12 @@ export class ReplicationView implements TraceListener {
   readonly #numbers = new Map<string, number>([["0/0000000000000000", 0]]);
   readonly #parent = new IntList();
   readonly #txid = new IntList();
-  /** The record that told of each first. */
+  /** The first record of each. */
   readonly #record = new IntList();
   readonly #commits = new Map<string, number[]>();
   /** Where each member stands; −1 for a place that no primary was ever at. */
   readonly #tip: Int32Array;
-  /** Epoch → where its primary's chain ends, as far as it has told. */
+  /** Epoch → where its primary's chain ends, as far as it has recorded. */
   readonly #ends = new Map<number, number>();
   readonly #synced: Map<string, number>[];
   #count = 0;
@@ -76,13 +76,13 @@ export class ReplicationView implements TraceListener {
   txid(transaction: number): number {
     return transaction === 0 ? 0 : this.#txid.get(transaction);
   }
-  /** The record that first told of a transaction; `undefined` where there is none. */
+  /** The first record of a transaction, if any. */
   recordOf(transaction: number): RecordId | undefined {
     return transaction <= 0 ? undefined : this.#record.get(transaction);
   }
   /** The transactions that a client's write became: more than one when it was tried again. */
   transactionsOf(client: string, seq: number): readonly number[] {
-    return this.#commits.get(`${client}#${String(seq)}`) ?? [];
+    return this.#commits.get(`${client}#${seq}`) ?? [];
   }
   /** True if the history that ends at `end` contains `transaction`. */
   isOnChain(transaction: number, end: number): boolean {
@@ -105,7 +105,7 @@ export class ReplicationView implements TraceListener {
   /** Transaction at a position given as text, with a hexadecimal number; −1 for an unknown one. */
   atPosition(position: string): number {
     const [txid = "0", checksum = ""] = position.split("/");
-    return this.#numbers.get(`${String(Number(`0x${txid}`))}/${checksum}`) ?? -1;
+    return this.#numbers.get(`${Number(`0x${txid}`)}/${checksum}`) ?? -1;
   }
 
   on(record: TraceRecord): void {
@@ -185,11 +185,11 @@ export class ReplicationView implements TraceListener {
   #onCommit(member: number, record: PointRecord): void {
     const { fields } = record;
     const txid = Number(textOf(fields["txid"]));
-    const parent = this.#numbers.get(`${String(txid - 1)}/${textOf(fields["pre"])}`) ?? -1;
+    const parent = this.#numbers.get(`${txid - 1}/${textOf(fields["pre"])}`) ?? -1;
     let number = this.at(fields);
     if (number < 0) {
       number = this.#add(record, parent);
-      const write = `${textOf(fields["client"])}#${String(intOf(fields["seq"]))}`;
+      const write = `${textOf(fields["client"])}#${intOf(fields["seq"])}`;
       const earlier = this.#commits.get(write);
       if (earlier === undefined) this.#commits.set(write, [number]);
       else earlier.push(number);

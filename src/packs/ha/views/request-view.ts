@@ -23,7 +23,7 @@ export class RequestView implements TraceListener {
   of(client: string, reply: Message): Request | undefined {
     return this.#open.get(client)?.find(reply["id"] ?? null);
   }
-  /** The write that `reply` tells `client` has happened; `undefined` when it tells no such thing. */
+  /** The write that `reply` acknowledges to `client`, if any. */
   acknowledged(client: string, reply: Message): Request | undefined {
     if (reply["outcome"] !== "ok") return undefined;
     const request = this.of(client, reply);

@@ -107,7 +107,7 @@ export class StoreView implements TraceListener {
   #onSnapshot(member: number, index: number, { name, fields }: PointRecord): void {
     // A witness's, which has no state.
     if (fields["isBare"] === true) return;
-    const key = `${String(index)}/${String(intOf(fields["hash"]))}`;
+    const key = `${index}/${intOf(fields["hash"])}`;
     const source = this.#takenBy.get(key);
     if (name === "raft.snapshot") {
       if (source === undefined) this.#takenBy.set(key, member);

@@ -81,7 +81,7 @@ class KvClient {
 
   constructor(env: NodeEnv, config: KvClientConfig) {
     this.#env = env;
-    this.#session = env.incarnation === 1 ? env.id : `${env.id}#${String(env.incarnation)}`;
+    this.#session = env.incarnation === 1 ? env.id : `${env.id}#${env.incarnation}`;
     this.#config = config;
     this.#attempts = this.#attemptsBefore = (env.incarnation - 1) * ATTEMPTS_MAX;
     this.#target = config.nodes[config.client % config.nodes.length] as NodeId;
@@ -115,7 +115,7 @@ class KvClient {
     const operation = random.integer(0, 99) < readPercent ? "read" : "write";
     const key = this.#keyOf(random.integer(0, keys - 1));
     // Written values are distinct in the whole run, which makes histories cheap to judge.
-    const value = operation === "write" ? `${this.#session}-${String(seq)}` : null;
+    const value = operation === "write" ? `${this.#session}-${seq}` : null;
     const id = observer.invoke(
       operation === "write" ? { name: operation, key, value: { value } } : { name: operation, key },
     );
@@ -137,7 +137,7 @@ class KvClient {
 
   /** The same text for each use of a key: maps of stores and rules then need not hash it again. */
   #keyOf(number: number): string {
-    return (this.#keys[number] ??= `k${String(number)}`);
+    return (this.#keys[number] ??= `k${number}`);
   }
 
   #try(): void {

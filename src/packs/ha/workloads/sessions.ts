@@ -66,7 +66,7 @@ class SessionsClient {
   constructor(env: NodeEnv, config: SessionsClientConfig) {
     this.#env = env;
     this.#config = config;
-    this.#session = `${env.id}#${String(env.incarnation)}`;
+    this.#session = `${env.id}#${env.incarnation}`;
     this.#next = env.timers.create("next request", () => this.#begin());
     this.#resend = env.timers.create("http answer", () => this.#onSilence());
   }
@@ -89,7 +89,7 @@ class SessionsClient {
     const isRead = (id - 1) % (reads + 1) !== 0;
     const key = this.#key(isRead);
     // Written values are distinct in the whole run.
-    const value = isRead ? "" : `${this.#session}:${String(id)}`;
+    const value = isRead ? "" : `${this.#session}:${id}`;
     const call = isRead ? { name: "get", key } : { name: "put", key, value: { value } };
     const to = nodeFor(this.#config, random);
     const headers: HttpHeader[] = isRead ? [] : [["idempotency-key", value]];
@@ -118,7 +118,7 @@ class SessionsClient {
     const [, prefix = "", number = "1"] = /^(.*?)(\d+)$/.exec(id) ?? [];
     const isOwn = !isRead || clients === 1 || random.integer(0, 99) < ownPercent;
     const other = isOwn ? client : (client + random.integer(1, clients - 1)) % clients;
-    return `${prefix}${String(Number(number) - client + other)}.k${String(random.integer(0, keys - 1))}`;
+    return `${prefix}${Number(number) - client + other}.k${random.integer(0, keys - 1)}`;
   }
 
   #onSilence(): void {

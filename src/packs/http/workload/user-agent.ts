@@ -47,7 +47,7 @@ export class UserAgent {
   readonly #cookies: CookieJar;
   readonly #kept = new Map<string, ClientConnection>();
   readonly #deadline: Timer;
-  /** Delivers a failure that needs no network in an event of its own. */
+  /** Delivers a failure that needs no network in a separate event. */
   readonly #failure: Timer;
   #error = "";
   #fetch: Fetch | undefined;

@@ -83,20 +83,20 @@ class HlcDrift implements CheckerFold {
     const aheadMs = remoteMs(record) - intOf(record.fields["referenceMs"]);
     if (given.ms > pastMs + SLACK_MS) {
       this.#violated(record, {
-        what: `gave the stamp ${nameStamp(given)}, ${String(given.ms - pastMs)} ms past the largest wall reading in its causal past`,
-        expected: `at most ${String(pastMs + SLACK_MS)}`,
+        what: `gave the stamp ${nameStamp(given)}, ${given.ms - pastMs} ms past the largest wall reading in its causal past`,
+        expected: `at most ${pastMs + SLACK_MS}`,
         observed: String(given.ms),
       });
     } else if (Math.abs(trueMs - wallMs) > ROUNDING_MS) {
       this.#violated(record, {
-        what: `stamped by a wall reading of ${String(wallMs)} while its wall clock showed ${String(trueMs)}`,
+        what: `stamped by a wall reading of ${wallMs} while its wall clock showed ${trueMs}`,
         expected: String(trueMs),
         observed: String(wallMs),
       });
     } else if (node.maxOffsetMs >= 0 && aheadMs > node.maxOffsetMs) {
       this.#violated(record, {
-        what: `took the stamp ${textOf(record.fields["remote"])}, which is ${String(aheadMs)} ms ahead`,
-        expected: `a rejection beyond ${String(node.maxOffsetMs)} ms`,
+        what: `took the stamp ${textOf(record.fields["remote"])}, which is ${aheadMs} ms ahead`,
+        expected: `a rejection beyond ${node.maxOffsetMs} ms`,
         observed: nameStamp(given),
       });
     } else this.#judgeSource(record, node, given);
@@ -112,8 +112,8 @@ class HlcDrift implements CheckerFold {
     const isCarry = given.ms === sources + 1 && given.counter === 0 && this.#isFull(record, last, sources);
     if (given.ms <= sources || isCarry) return;
     this.#violated(record, {
-      what: `gave the stamp ${nameStamp(given)}, which follows from nothing: last ${nameStamp(last)}, wall ${String(intOf(record.fields["wallMs"]))}`,
-      expected: `at most ${String(sources)}`,
+      what: `gave the stamp ${nameStamp(given)}, which follows from nothing: last ${nameStamp(last)}, wall ${intOf(record.fields["wallMs"])}`,
+      expected: `at most ${sources}`,
       observed: String(given.ms),
     });
   }
@@ -130,10 +130,10 @@ class HlcDrift implements CheckerFold {
     this.#context.judged();
     const aheadMs = remoteMs(record) - this.#wallOf(wall, record.time, last.ms);
     if (aheadMs <= maxOffsetMs - ROUNDING_MS) {
-      const where = aheadMs < 0 ? `${String(-aheadMs)} ms behind` : `${String(aheadMs)} ms ahead of`;
+      const where = aheadMs < 0 ? `${-aheadMs} ms behind` : `${aheadMs} ms ahead of`;
       this.#violated(record, {
         what: `rejected the stamp ${textOf(fields["remote"])}, which is ${where} its wall clock`,
-        expected: `a rejection only beyond ${String(maxOffsetMs)} ms ahead`,
+        expected: `a rejection only beyond ${maxOffsetMs} ms ahead`,
         observed: "a valid stamp refused",
       });
       return;

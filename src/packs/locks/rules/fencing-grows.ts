@@ -20,8 +20,8 @@ interface Last {
 export const fencingGrows = defineChecker("fencing-grows", {
   invariant: "I25",
   unexercised: "no lock used",
-  title: "Fencing numbers grow",
-  rule: "Every grant of a lock has a larger fencing number than all earlier ones, also after crashes and failovers of its server.",
+  title: "Fencing tokens grow",
+  rule: "Every grant of a lock has a larger fencing token than all earlier ones, also after crashes and failovers of its server.",
   needs: LOCK_RECORDS,
   triggers: ["point:lock.grant", "point:lock.apply", "point:lock.forget", "state:process"],
   create(context) {
@@ -52,7 +52,7 @@ export const fencingGrows = defineChecker("fencing-grows", {
           record: record.id,
           time: record.time,
           nodes: [...new Set([record.node, textOf(record.fields["by"]) || record.node])],
-          message: `${record.node} granted the lock "${key}" with fencing number ${fencing.toString()} at ${formatSeconds(record.time)}, but ${last.node} had granted it with ${last.fencing.toString()} at ${formatSeconds(last.time)}`,
+          message: `${record.node} granted the lock "${key}" with fencing token ${fencing.toString()} at ${formatSeconds(record.time)}, but ${last.node} had granted it with ${last.fencing.toString()} at ${formatSeconds(last.time)}`,
           expected: `a number larger than ${last.fencing.toString()}`,
           observed: fencing.toString(),
           related: [last.record],

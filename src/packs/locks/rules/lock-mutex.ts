@@ -6,7 +6,7 @@ import { type LockClaim, type LockGrant, type LockView, LOCKS, LOCK_RECORDS } fr
 /**
  * Compares each new claim with the active claims of other nodes and with the server's grant. Some double claims are
  * excused: the server lost the grant (a crash without persistence), its clock was stepped, or clocks differ by more
- * than the 1 % that a lock allows for. Only the fencing number protects the resource then. A lock on several
+ * than the 1 % that a lock allows for. Only the fencing token protects the resource then. A lock on several
  * independent servers must survive the loss of a minority, so that loss is no excuse.
  */
 export const lockMutex = defineChecker("lock-mutex", {
@@ -63,7 +63,7 @@ class LockMutex implements CheckerFold {
       record: record.id,
       time: record.time,
       nodes: [node],
-      message: `${node} holds the lock "${key}" with fencing number ${fencing} since ${formatSeconds(claim.since)}, but no server granted that`,
+      message: `${node} holds the lock "${key}" with fencing token ${fencing} since ${formatSeconds(claim.since)}, but no server granted that`,
       expected: "a grant of this token and number before it is held",
       observed: "no such grant",
       facts: { key, token, fencing },
@@ -80,7 +80,7 @@ class LockMutex implements CheckerFold {
       record: record.id,
       time: record.time,
       nodes: [other.node, claim.node],
-      message: `${claim.node} holds the lock "${claim.key}" (fencing number ${claim.fencing}) at ${formatSeconds(record.time)} while the hold of ${other.node} (number ${other.fencing}), begun at ${formatSeconds(other.since)}, ${end}`,
+      message: `${claim.node} holds the lock "${claim.key}" (fencing token ${claim.fencing}) at ${formatSeconds(record.time)} while the hold of ${other.node} (number ${other.fencing}), begun at ${formatSeconds(other.since)}, ${end}`,
       expected: `no holder before ${other.node} has let go`,
       observed: `two holders at ${formatSeconds(record.time)}`,
       related: [other.record],

@@ -24,7 +24,7 @@ class LockOwnership implements CheckerFold {
   readonly #context: CheckerContext;
   readonly #locks: LockView;
   readonly #nodes;
-  /** Asked for at once, so that it hears of every record. */
+  /** Requested at once, so that it receives every record. */
   readonly #clock;
   readonly #deadlines = new Map<string, Deadline>();
 
@@ -93,7 +93,7 @@ class LockOwnership implements CheckerFold {
       record: claim.record,
       time: due,
       nodes: [node],
-      message: `${node} still holds the lock "${key}" (fencing number ${claim.fencing}) at ${formatSeconds(due)}, although its own deadline was at ${formatSeconds(claim.end)}`,
+      message: `${node} still holds the lock "${key}" (fencing token ${claim.fencing}) at ${formatSeconds(due)}, although its own deadline was at ${formatSeconds(claim.end)}`,
       expected: `let go by ${formatSeconds(claim.end)}`,
       observed: `held at ${formatSeconds(due)}`,
       facts: { key, token: claim.token },

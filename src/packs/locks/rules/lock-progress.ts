@@ -17,12 +17,12 @@ interface Service {
 }
 
 /**
- * Time counts while the server runs at its clock's normal rate. For a waiter, it must also run, be linked to the
- * server both ways, and suffer no fault on bounds of time. Any new holder satisfies all waiters. If several
- * independent servers keep a lock, a waiter must receive it once none of them holds it and all are reachable.
+ * Time counts while the server runs at its clock's normal rate. For a waiter, it must also run, be linked to the server
+ * both ways, and suffer no fault on bounds of time. Any new holder satisfies all waiters. If several independent
+ * servers keep a lock, a waiter must receive it once none of them holds it and all are reachable.
  *
- * A server ends a grant by its wall clock. A clock that was set back or stands still rightly keeps it longer. A grant
- * that lasts until the end of the run proves nothing.
+ * A server ends a grant by its wall clock. A clock that was set back or is frozen rightly keeps it longer. A grant that
+ * lasts until the end of the run proves nothing.
  */
 export const lockProgress = defineChecker("lock-progress", {
   invariant: "I48",
@@ -49,14 +49,14 @@ export const lockProgress = defineChecker("lock-progress", {
 
 function lossPrecondition({ network }: RunFacts): string | undefined {
   if (network === undefined || network.lossPpm <= 20_000) return undefined;
-  return `the network loses ${String(network.lossPpm / 10_000)} % of all messages by itself; bounds are stated for up to 2 %`;
+  return `the network loses ${network.lossPpm / 10_000} % of all messages by itself; bounds are stated for up to 2 %`;
 }
 
 class LockProgress implements CheckerFold {
   readonly #context: CheckerContext;
   readonly #locks: LockView;
   readonly #nodes;
-  /** Asked for at once, so that it hears of every record. */
+  /** Requested at once, so that it receives every record. */
   readonly #deadlines;
   readonly #limit: Micros;
   /** By server and key: a grant ends. */

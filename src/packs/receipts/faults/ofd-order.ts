@@ -18,7 +18,7 @@ export function orderOfd<Spec>(
     order: { type: "ofd.mode", ...mode },
     normal: { type: "ofd.mode", mode: "success" },
     point: "ofd.attempt",
-    // The order may have been given but not heard yet: the process is paused.
+    // The command may have been sent but not received yet, because the process is paused.
     isTouch: (record) => record.fields["mode"] === mode.mode,
   });
 }

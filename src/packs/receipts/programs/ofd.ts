@@ -4,7 +4,7 @@ import type { ProgramDefinition } from "../../../lab/pack/program.ts";
 export const ofd: ProgramDefinition = {
   name: "ofd",
   config: z.strictObject({
-    checksTokens: z.boolean().optional().describe("Refuse fencing numbers below the largest one seen. Default true."),
+    checksTokens: z.boolean().optional().describe("Refuse fencing tokens below the largest one seen. Default true."),
   }),
   states: { ofd: "any" },
   load: async () => (await import("../../../system/programs/ofd/server.ts")).ofdServer,

@@ -33,8 +33,8 @@ interface Watch {
 
 /**
  * The OFD is well for a node while it answers, no link between them is cut, and no fault disturbs bounds on time.
- * Traffic is steady while two attempts, including refused ones, are at most half a call's time limit apart. A pause,
- * or a call that says nothing about the OFD, restarts the wait. An open breaker tells refused callers when to return.
+ * Traffic is steady while two attempts, including refused ones, are at most half a call's time limit apart. A pause, or
+ * a call that says nothing about the OFD, restarts the wait. An open breaker gives refused callers a time to retry.
  * That time is at most its recovery timeout after it opened.
  */
 export const breakerRecovers = defineChecker("breaker-recovers", {
@@ -52,7 +52,7 @@ export const breakerRecovers = defineChecker("breaker-recovers", {
 class BreakerRecovers implements CheckerFold {
   readonly #context: CheckerContext;
   readonly #health: OfdHealth;
-  /** Asked for at once, so that it hears of every record. */
+  /** Requested at once, so that it receives every record. */
   readonly #deadlines;
   readonly #rates = new ClockRates();
   readonly #watches = new Map<string, Watch>();
@@ -173,9 +173,9 @@ class BreakerRecovers implements CheckerFold {
       record: record.id,
       time: record.time,
       nodes: [watch.node],
-      message: `${watch.node}'s breaker for ${NAME}, open since ${formatSeconds(watch.since)}, refused a call at ${formatSeconds(record.time)} for ${String(retryAfterMs)} ms more, though its recovery timeout ends at ${formatSeconds(end)}`,
+      message: `${watch.node}'s breaker for ${NAME}, open since ${formatSeconds(watch.since)}, refused a call at ${formatSeconds(record.time)} for ${retryAfterMs} ms more, though its recovery timeout ends at ${formatSeconds(end)}`,
       expected: `a probe from ${formatSeconds(end)} on`,
-      observed: `a refusal for ${String(retryAfterMs)} ms`,
+      observed: `a refusal for ${retryAfterMs} ms`,
       related: [watch.record],
     });
   }

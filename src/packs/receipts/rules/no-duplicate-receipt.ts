@@ -57,7 +57,7 @@ class NoDuplicateReceipt implements CheckerFold {
       this.#violated(record, { message, expected: "the first answer again", observed: "a second acceptance", first });
       return;
     }
-    const place = `${node} ${String(intOf(fields["number"]))}`;
+    const place = `${node} ${intOf(fields["number"])}`;
     const other = this.#places.get(place);
     this.#places.set(place, key);
     if (other !== undefined) {

@@ -52,9 +52,9 @@ class NoEarlyDeadLetter implements CheckerFold {
       record,
       time,
       nodes: [node],
-      message: `${node} gave up receipt "${id}" at ${formatSeconds(time)} after ${String(attempts)} attempts to send it`,
-      expected: `${String(this.#retriesMax)} attempts, or a refusal by the OFD`,
-      observed: `${String(attempts)} attempts`,
+      message: `${node} gave up receipt "${id}" at ${formatSeconds(time)} after ${attempts} attempts to send it`,
+      expected: `${this.#retriesMax} attempts, or a refusal by the OFD`,
+      observed: `${attempts} attempts`,
       facts: { receipt: id },
     });
   }

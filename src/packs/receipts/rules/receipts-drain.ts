@@ -53,7 +53,7 @@ export const receiptsDrain = defineChecker("receipts-drain", {
 function premises({ nodes, network }: RunFacts): string | undefined {
   if (!nodes.some(({ program }) => program === "pos-adapter")) return "no node runs pos-adapter";
   if (network === undefined || network.lossPpm <= 20_000) return undefined;
-  return `the network loses ${String(network.lossPpm / 10_000)} % of all messages by itself; bounds are stated for up to 2 %`;
+  return `the network loses ${network.lossPpm / 10_000} % of all messages by itself; bounds are stated for up to 2 %`;
 }
 
 class ReceiptsDrain implements CheckerFold {
@@ -65,10 +65,12 @@ class ReceiptsDrain implements CheckerFold {
   readonly #deadline;
   readonly #waiting = new Map<string, Waiting>();
   readonly #final = new Set<string>();
-  /** Last value of the states that tell what may hold up the first sync, by node and key. */
+  /** Last value of the states that may explain a delay of the first sync, by node and key. */
   readonly #states = new Map<string, string>();
   readonly #offsets = new Map<string, number>();
-  /** By how much a Redis server's clock was ever set back: so much longer it may keep a lock, and one that stands still for ever. */
+  /**
+   * Total backward steps of a Redis server's clock. It may keep a lock that much longer, and for ever if it is frozen.
+   */
   #setBack: Micros = 0;
   readonly #frozen = new Set<string>();
   /** Receipts of the present round, and how many there were. */
@@ -122,7 +124,7 @@ class ReceiptsDrain implements CheckerFold {
     if (this.#waitingForTimers().length === 0 || held === 0) return;
     if (this.#roundSince + this.#limit(this.#roundSize, 0) >= endTime) return;
     this.#context.premiseBroken(
-      `not everything was sent by the end of the run (${String(this.#waiting.size)} still waiting), for the clock of a Redis server ${held === Infinity ? "stands still" : `was set back by ${formatSeconds(held)}`}, and so much longer it may keep a lock`,
+      `not everything was sent by the end of the run (${this.#waiting.size} still waiting), for the clock of a Redis server ${held === Infinity ? "stands still" : `was set back by ${formatSeconds(held)}`}, and so much longer it may keep a lock`,
     );
   }
 
@@ -240,7 +242,7 @@ class ReceiptsDrain implements CheckerFold {
       nodes: [...one.nodes],
       message: `Receipt "${id}" is still ${one.status}${claim} at ${formatSeconds(due)}, ${one.status} since ${formatSeconds(one.since)}, though OFD, Redis and links have been well since ${formatSeconds(this.#roundSince)}`,
       expected: `synced or failed within ${formatSeconds(due - this.#roundSince)}`,
-      observed: `${String(late.length)} of ${String(this.#roundSize)} still wait`,
+      observed: `${late.length} of ${this.#roundSize} still wait`,
     });
   }
 }

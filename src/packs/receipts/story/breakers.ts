@@ -8,7 +8,7 @@ interface Reported {
   changes: number;
 }
 
-/** Changes of one breaker that are told; the rest are counted. */
+/** Changes of one breaker that get a story line; the rest are counted. */
 const CHANGES_MAX = 12;
 
 /** Describes the changes of circuit breakers, in words and as paths. */
@@ -38,8 +38,8 @@ export class BreakerTale {
     const { failureThreshold, successThreshold } = reported;
     switch (reason) {
       case "failures":
-        reported.path += ` → open (${String(failureThreshold)} failures)`;
-        return `${node}'s breaker opens after ${String(failureThreshold)} failed calls in a row.`;
+        reported.path += ` → open (${failureThreshold} failures)`;
+        return `${node}'s breaker opens after ${failureThreshold} failed calls in a row.`;
       case "recovery-timeout":
         reported.path += " → half-open";
         return `${node}'s breaker is half-open: the next call is a probe.`;
@@ -47,8 +47,8 @@ export class BreakerTale {
         reported.path += " → open (probe failed)";
         return `${node}'s breaker opens again: the probe failed.`;
       case "recovered":
-        reported.path += ` → closed (${String(successThreshold)} successes)`;
-        return `${node}'s breaker closes after ${String(successThreshold)} successes.`;
+        reported.path += ` → closed (${successThreshold} successes)`;
+        return `${node}'s breaker closes after ${successThreshold} successes.`;
       default:
         reported.path += ` → ${value} (by hand)`;
         return `${node}'s breaker is set ${value} by hand.`;
@@ -61,7 +61,7 @@ export class BreakerTale {
       .filter(([, { path }]) => path !== "closed")
       .map(([node, { path, changes }]) => ({
         node,
-        path: changes > CHANGES_MAX ? `${path} … ${String(changes - CHANGES_MAX)} more` : path,
+        path: changes > CHANGES_MAX ? `${path} … ${changes - CHANGES_MAX} more` : path,
       }));
   }
 }

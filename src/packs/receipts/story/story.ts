@@ -6,7 +6,7 @@ import { StoryLog, type Line } from "../../../lab/pack/story-log.ts";
 import { BreakerTale } from "./breakers.ts";
 import { ReceiptCounts, summarize } from "./summary.ts";
 
-/** Manual syncs asked for within this are told as one. */
+/** Manual syncs that are requested within this time share one line. */
 const TOGETHER: Micros = 100_000;
 
 /** Manual syncs asked for together. */
@@ -19,8 +19,8 @@ interface Together {
 }
 
 /**
- * Tells what became of receipts, from the records of OFD, buffers and adapters: who asked for syncs, who sent under which token, who
- * lost the lock, what the OFD refused, when a breaker opened and closed. Nothing is told of a run without receipts.
+ * Narrates receipts from the records of OFD, buffers and adapters: sync requests, senders and their tokens, lost locks,
+ * rejections, and breaker changes. A run without receipts gets no lines.
  */
 export class ReceiptStory implements Narrator {
   readonly #hasOneBuffer: boolean;
@@ -146,7 +146,7 @@ export class ReceiptStory implements Narrator {
     this.#sender = sender;
     if (!isOther || !this.#log.room(`${String(by)} sends`)) return;
     const left = this.#waitingFor(String(by), String(key));
-    const waiting = left === 1 ? "the one receipt that waits" : `the ${String(left)} receipts that wait`;
+    const waiting = left === 1 ? "the one receipt that waits" : `the ${left} receipts that wait`;
     this.#log.add(
       record,
       `${String(by)} holds the lock and sends ${waiting}, from ${String(key)} on (token ${tokenText(fencing)}).`,
@@ -227,7 +227,7 @@ export class ReceiptStory implements Narrator {
     const text =
       missing.length === 0
         ? `The OFD has ${hasText(accepted.size, lacking)}.`
-        : `${String(missing.length)} of ${String(created.size)} receipts never reached the OFD in ${formatDuration(endTime)}: ${list(missing)}.`;
+        : `${missing.length} of ${created.size} receipts never reached the OFD in ${formatDuration(endTime)}: ${list(missing)}.`;
     const last = lacking.length === 0 ? this.#lastAccept : this.#lastGivenUp;
     this.#log.add(missing.length === 0 ? last : { time: endTime, id: -1 }, text);
     return { story: this.#log.lines(), summary: summarize(this.#counts, this.#breakers.paths()) };
@@ -235,24 +235,24 @@ export class ReceiptStory implements Narrator {
 }
 
 function hasText(accepted: number, givenUp: readonly string[]): string {
-  if (givenUp.length === 0) return accepted === 1 ? "the one receipt" : `all ${String(accepted)} receipts`;
-  return `${String(accepted)} ${accepted === 1 ? "receipt" : "receipts"}; ${list(givenUp)} ${givenUp.length === 1 ? "was" : "were"} given up`;
+  if (givenUp.length === 0) return accepted === 1 ? "the one receipt" : `all ${accepted} receipts`;
+  return `${accepted} ${accepted === 1 ? "receipt" : "receipts"}; ${list(givenUp)} ${givenUp.length === 1 ? "was" : "were"} given up`;
 }
 
 function togetherText({ nodes, skipped, result }: Together): string {
   const where = list([...new Set(nodes)]);
   if (nodes.length === 1) return `A manual sync at ${where}${skipped === 1 ? " finds the lock taken" : result}.`;
   const others =
-    skipped === 0 ? "" : `; ${String(skipped)} ${skipped === 1 ? "finds" : "find"} the lock taken and send nothing`;
-  return `${String(nodes.length)} manual syncs at once at ${where}${others}.`;
+    skipped === 0 ? "" : `; ${skipped} ${skipped === 1 ? "finds" : "find"} the lock taken and send nothing`;
+  return `${nodes.length} manual syncs at once at ${where}${others}.`;
 }
 
 function outcomeOf(result: string, synced: number): string {
   switch (result) {
     case "drained":
-      return synced === 0 ? " finds nothing to send" : ` sends ${String(synced)}`;
+      return synced === 0 ? " finds nothing to send" : ` sends ${synced}`;
     case "failed":
-      return synced === 0 ? ": the OFD fails" : ` sends ${String(synced)}, then the OFD fails`;
+      return synced === 0 ? ": the OFD fails" : ` sends ${synced}, then the OFD fails`;
     case "breaker-open":
       return ": the breaker lets nothing through";
     case "unavailable":
@@ -262,7 +262,7 @@ function outcomeOf(result: string, synced: number): string {
   }
 }
 
-/** A fencing number as people read it: the epoch of its server, and the number within it. */
+/** A fencing token as people read it: the epoch of its server, and the number within it. */
 function tokenText(fencing: unknown): string {
   const token = BigInt(String(fencing));
   const epoch = token >> 32n;

@@ -33,32 +33,27 @@ export function summarize(
   const open = [...created].filter((id) => !accepted.has(id) && !dead.has(id)).length;
   const row = (name: string, value: string, isGood = true): SummaryRow => ({ name, value, isGood });
   const more = [
-    `${String(counts.attempts)} attempts`,
-    ...(counts.replays === 0 ? [] : [`${String(counts.replays)} answered again`]),
-    ...(counts.staleRefusals === 0 ? [] : [`${String(counts.staleRefusals)} refused by token`]),
+    `${counts.attempts} attempts`,
+    ...(counts.replays === 0 ? [] : [`${counts.replays} answered again`]),
+    ...(counts.staleRefusals === 0 ? [] : [`${counts.staleRefusals} refused by token`]),
   ];
   const rows = [
     row("receipts created", String(created.size)),
-    row("receipts synced", `${String(synced)}${open === 0 ? "" : `, ${String(open)} still pending`}`, open === 0),
-    row("OFD received", `${String(received)} in ${more.join(", ")}`),
+    row("receipts synced", `${synced}${open === 0 ? "" : `, ${open} still pending`}`, open === 0),
+    row("OFD received", `${received} in ${more.join(", ")}`),
     row("duplicates", String(duplicates), duplicates === 0),
   ];
   if (dead.size > 0) {
     const had = dead.size - lost;
-    rows.push(row("given up", `${String(dead.size)}${had === 0 ? "" : `, ${String(had)} of them accepted`}`, false));
+    rows.push(row("given up", `${dead.size}${had === 0 ? "" : `, ${had} of them accepted`}`, false));
   }
   if (counts.manualSyncs > 0) {
     const ran = counts.manualSyncs - counts.skippedManually;
-    rows.push(
-      row(
-        "manual syncs",
-        `${String(counts.manualSyncs)}: ${String(ran)} ran, ${String(counts.skippedManually)} found the lock taken`,
-      ),
-    );
+    rows.push(row("manual syncs", `${counts.manualSyncs}: ${ran} ran, ${counts.skippedManually} found the lock taken`));
   }
   for (const { node, path } of breakers) rows.push(row(`breaker of ${node}`, path));
   const { size } = counts.stampedBy;
-  const nodes = `${String(counts.stamps)} stamps on ${String(size)} ${size === 1 ? "node" : "nodes"}`;
+  const nodes = `${counts.stamps} stamps on ${size} ${size === 1 ? "node" : "nodes"}`;
   rows.push(row("HLC monotonic", `${counts.isMonotonic ? "yes" : "no"}, ${nodes}`, counts.isMonotonic));
   rows.push(
     row(

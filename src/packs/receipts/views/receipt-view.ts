@@ -18,7 +18,7 @@ export interface ReceiptCopy {
   readonly id: string;
   readonly pos: string;
   readonly status: string;
-  /** Fencing number, decimal text; `""` for none. */
+  /** Fencing token, decimal text; `""` for none. */
   readonly claim: string;
   readonly record: RecordId;
   /** Since when it has this status and this claim. */

@@ -5,7 +5,7 @@ export const redisDown = defineFault({
   kind: "redis-down",
   family: "services",
   about:
-    "Ends a Redis server without persistence, so all locks and fencing numbers are lost. Its end starts an empty server. For a server that keeps its data, use `redis-failover` with `lose: 0s`.",
+    "Ends a Redis server without persistence, so all locks and fencing tokens are lost. Its end starts an empty server. For a server that keeps its data, use `redis-failover` with `lose: 0s`.",
   touches: "A process that was running or paused.",
   examples: ["{ kind: redis-down, at: 10s, for: 5s }"],
   on: { program: "redis" },

@@ -25,7 +25,7 @@ export const redisFailover = defineFault({
       const server = cluster.node(id);
       if (!server.control({ type: "redis.failover", loseMs: Math.ceil(spec.lose / 1_000) })) return [];
       touch();
-      // One that was started since serves already, and is told nothing new.
+      // A server that was restarted meanwhile already serves, so the command changes nothing.
       return [() => server.control({ type: "redis.serve" })];
     }),
   begins: ({ does }) => `${does("goes", "go")} away with the last writes.`,

@@ -121,7 +121,7 @@ class ModuleRewriter {
     const findIndexes = (names: readonly string[]): number[] =>
       names.flatMap((name) => this.#variables.get(name)?.index ?? []);
     for (const { start, end, names, body } of writes()) {
-      const calls = findIndexes(names).map((index) => `${LINK}.sync(${String(index)}`);
+      const calls = findIndexes(names).map((index) => `${LINK}.sync(${index}`);
       if (calls.length === 0) continue;
       if (body === undefined) {
         this.#edits.insert(start, calls.map((call) => `${call}, `).join(""));
@@ -133,7 +133,7 @@ class ModuleRewriter {
     }
     for (const node of declarations) {
       if (node === undefined || node.type === "FunctionDeclaration") continue;
-      const calls = findIndexes(declaredBy(node)).map((index) => `;${LINK}.sync(${String(index)});`);
+      const calls = findIndexes(declaredBy(node)).map((index) => `;${LINK}.sync(${index});`);
       if (calls.length > 0) this.#edits.insert(node.end, calls.join(""));
     }
     replaceImports(this.#edits, this.#scan);
@@ -153,8 +153,8 @@ class ModuleRewriter {
 
   #before(isAsync: boolean): string {
     const imports = [...this.#imports.keys()];
-    const setters = imports.map((name, index) => `case ${String(index)}: ${name} = $fvalue; break;`);
-    const readers = [...this.#variables.keys()].map((name, index) => `case ${String(index)}: return ${name};`);
+    const setters = imports.map((name, index) => `case ${index}: ${name} = $fvalue; break;`);
+    const readers = [...this.#variables.keys()].map((name, index) => `case ${index}: return ${name};`);
     return [
       "(function (process, console, globalThis, global) {",
       `return ${isAsync ? "async " : ""}function* (${LINK}, ${META}, ${IMPORT}) { "use strict";`,
@@ -250,7 +250,7 @@ class ModuleRewriter {
       return undefined;
     }
     this.#edits.over(start, after, `let ${UNNAMED}=`);
-    this.#edits.insert(end, `;${LINK}.sync(${String(index)});`);
+    this.#edits.insert(end, `;${LINK}.sync(${index});`);
     return undefined;
   }
 

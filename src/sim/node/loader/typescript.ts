@@ -55,7 +55,7 @@ export function withoutTypes(path: string, source: string, isModule: boolean): s
   const failure = /^exports\.__JITI_ERROR__ = (.*)$/s.exec(text)?.[1];
   if (failure === undefined) return text;
   const { line, column, message } = JSON.parse(failure) as { line: number; column: number; message: string };
-  throw new SyntaxError(`${path}:${String(line)}:${String(column + 1)}: ${message}`);
+  throw new SyntaxError(`${path}:${line}:${column + 1}: ${message}`);
 }
 
 /** Babel plugin that redirects `import(…)` and `import.meta` to this loader, before other plugins see them. */

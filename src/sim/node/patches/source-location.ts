@@ -44,7 +44,7 @@ class Frame {
 
 /** `url:line:1` in the original source, if this process maps stacks to sources, as test runners do. */
 export function mapToSource(url: string, line: number): string {
-  const asRun = `${url}:${String(line)}:1`;
+  const asRun = `${url}:${line}:1`;
   const { prepareStackTrace: write } = Error as unknown as {
     prepareStackTrace?: (error: Error, frames: Frame[]) => unknown;
   };

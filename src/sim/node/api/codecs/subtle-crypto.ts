@@ -150,7 +150,7 @@ function verify(algorithm: Algorithm, key: KeyObject, signature: Buffer, data: B
 
 function cipherOf({ name, iv, counter }: Algorithm, key: KeyObject): readonly [string, KeyObject, Buffer] {
   const mode = name.replace("AES-", "").toLowerCase();
-  return [`aes-${String((key.symmetricKeySize ?? 0) * 8)}-${mode}`, key, toBytes(iv ?? counter ?? new Uint8Array(16))];
+  return [`aes-${(key.symmetricKeySize ?? 0) * 8}-${mode}`, key, toBytes(iv ?? counter ?? new Uint8Array(16))];
 }
 function encrypt(algorithm: Algorithm, key: KeyObject, data: Buffer): Buffer {
   if (algorithm.name === "RSA-OAEP") return crypto.publicEncrypt({ key, oaepHash: hashOf(algorithm) }, data);

@@ -40,7 +40,7 @@ export function fetchAgent(protocol: string, timers: Timers): Agent {
 
 function limit(socket: Duplex, event: string, { host, port }: { host: string; port: number }, timers: Timers): void {
   const timer = timers.create("fetch connect timeout", () => {
-    const facts = `attempted address: ${host}:${String(port)}, timeout: ${String(CONNECT_MS)}ms`;
+    const facts = `attempted address: ${host}:${port}, timeout: ${CONNECT_MS}ms`;
     socket.destroy(undiciError("ConnectTimeoutError", "CONNECT_TIMEOUT", `Connect Timeout Error (${facts})`));
   });
   timer.arm(CONNECT_MS);

@@ -68,11 +68,11 @@ const SECTIONS: Readonly<Record<string, (host: Host) => readonly string[]>> = {
   Server: ({ runId, clock, startedMs }) => [
     ...[`redis_version:${REDIS_VERSION}`, "redis_mode:standalone", "os:Faultline", "arch_bits:64", "process_id:1"],
     ...[`run_id:${runId}`, "tcp_port:6379"],
-    `uptime_in_seconds:${String(Math.floor((clock.monotonic() - startedMs) / 1_000))}`,
+    `uptime_in_seconds:${Math.floor((clock.monotonic() - startedMs) / 1_000)}`,
   ],
   Clients: ({ clients }) => [
-    `connected_clients:${String(clients.size)}`,
-    `blocked_clients:${String([...clients.values()].filter((client) => client.isWaiting).length)}`,
+    `connected_clients:${clients.size}`,
+    `blocked_clients:${[...clients.values()].filter((client) => client.isWaiting).length}`,
   ],
   Memory: () => ["maxmemory:0", "maxmemory_policy:noeviction"],
   Persistence: () => ["loading:0", "rdb_bgsave_in_progress:0", "aof_enabled:0"],
@@ -82,7 +82,7 @@ const SECTIONS: Readonly<Record<string, (host: Host) => readonly string[]>> = {
     [...databases].flatMap(([index, db]) => {
       if (db.size === 0) return [];
       const expires = [...db.keys()].filter(([, { until }]) => until !== Infinity).length;
-      return [`db${String(index)}:keys=${String(db.size)},expires=${String(expires)},avg_ttl=0`];
+      return [`db${index}:keys=${db.size},expires=${expires},avg_ttl=0`];
     }),
 };
 

@@ -14,7 +14,7 @@ export function compareIds(a: StreamId, b: StreamId): number {
   return a.ms - b.ms || a.seq - b.seq;
 }
 export function idText({ ms, seq }: StreamId): string {
-  return `${String(ms)}-${String(seq)}`;
+  return `${ms}-${seq}`;
 }
 
 /** An entry that was delivered to a consumer and not acknowledged. */

@@ -140,5 +140,5 @@ export class Engine implements Host {
 }
 
 function keyIn(database: number, key: string): string {
-  return `${String(database)}/${key}`;
+  return `${database}/${key}`;
 }

@@ -170,7 +170,7 @@ interface Call {
 }
 
 function nameOf(from: string, { session, id }: Call): string {
-  return `${from}/${session}/${String(id)}`;
+  return `${from}/${session}/${id}`;
 }
 
 function trim(map: Map<unknown, unknown>, size: number): void {

@@ -98,7 +98,7 @@ export type RespVersion = 2 | 3;
 
 /** An answer as bytes, one to a character. @see redis.io, Redis serialization protocol specification. */
 export function encodeReply(reply: Reply, version: RespVersion): string {
-  if (typeof reply === "string") return `$${String(reply.length)}\r\n${reply}\r\n`;
+  if (typeof reply === "string") return `$${reply.length}\r\n${reply}\r\n`;
   if (typeof reply === "number" || typeof reply === "bigint") return `:${reply.toString()}\r\n`;
   if (reply === null) return version === 3 ? "_\r\n" : "$-1\r\n";
   if (isList(reply)) return encodeAll("*", reply, version);
@@ -113,11 +113,11 @@ type Only3 = Double | MapReply | SetReply | Verbatim | Push;
 
 function encode3(reply: Only3): string {
   if (reply instanceof Double) return `,${formatDouble(reply.value)}\r\n`;
-  if (reply instanceof Verbatim) return `=${String(reply.text.length + 4)}\r\ntxt:${reply.text}\r\n`;
+  if (reply instanceof Verbatim) return `=${reply.text.length + 4}\r\ntxt:${reply.text}\r\n`;
   if (reply instanceof SetReply) return encodeAll("~", reply.members, 3);
   if (reply instanceof Push) return encodeAll(">", reply.elements, 3);
   if (reply instanceof Pairs) return encodeAll("*", reply.entries, 3);
-  return `%${String(reply.entries.length)}\r\n${reply.entries.map((entry) => entry.map((one) => encodeReply(one, 3)).join("")).join("")}`;
+  return `%${reply.entries.length}\r\n${reply.entries.map((entry) => entry.map((one) => encodeReply(one, 3)).join("")).join("")}`;
 }
 
 /** RESP2 replacement for a RESP3 reply. */
@@ -130,7 +130,7 @@ export function as2(reply: Only3): Reply {
 }
 
 function encodeAll(sign: string, elements: readonly Reply[], version: RespVersion): string {
-  let text = `${sign}${String(elements.length)}\r\n`;
+  let text = `${sign}${elements.length}\r\n`;
   for (const element of elements) text += encodeReply(element, version);
   return text;
 }
