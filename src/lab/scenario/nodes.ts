@@ -70,6 +70,11 @@ export function resolveNodes(scenario: Scenario): NodeList {
   return list;
 }
 
+/** True for the name of a client that runs an entry of `finally`. */
+export function isFinalId(id: string): boolean {
+  return /^finally\d+$/.test(id);
+}
+
 /** The devices that nodes ask for, each by a setting with its name. */
 export function wantedDevices<Device extends { readonly id: string }>(
   { nodes }: Scenario,

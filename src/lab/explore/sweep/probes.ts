@@ -8,7 +8,8 @@ import type { WrittenProbe } from "../../scenario/sometimes-schema.ts";
 import type { StateProbe } from "../../scenario/sometimes.ts";
 import { isLink, StateTable, type StateEntry } from "../../../trace/state-table.ts";
 import { codeOf } from "../../scenario/registry.ts";
-import { resolveNodes } from "../../scenario/nodes.ts";
+import { resolveNodes, isFinalId } from "../../scenario/nodes.ts";
+import { isCleanExit, isProcessRecord } from "../../../trace/process-ends.ts";
 
 /**
  * Events that every sweep looks for, beside those of the packs. Only those count that the programs can record, see {@link ProbeSet.happened}.
@@ -16,8 +17,13 @@ import { resolveNodes } from "../../scenario/nodes.ts";
 const PROBES: readonly Probe[] = [
   onRecord("an operation's outcome stayed unknown", ["complete:info"], () => true),
   onRecord("an operation was refused", ["complete:fail"], () => true),
-  onRecord("a node went down", ["state:process"], (record) => record.kind === "state" && record.value === "down"),
+  onRecord("a node went down", ["state:process"], isOutage),
 ];
+
+/** The end of a script or of a final check is no outage. */
+function isOutage(record: TraceRecord): boolean {
+  return isProcessRecord(record) && record.value === "down" && !isCleanExit(record) && !isFinalId(record.node);
+}
 
 /** Events that the scenario itself requests under `sometimes`, in its order. */
 export function ownProbes(scenario: Scenario): Probe[] {
