@@ -7,7 +7,6 @@ import { fieldWords, plainEnglish } from "./scripts/plain-english.mjs";
 const OLD_VOCABULARY = [
   "src/system/{components,live,node,ports}/**",
   "src/system/programs/{*.ts,!(redis)/**}",
-  "src/lab/{scenario,run,stack}/**",
   "test/releases/*/**",
 ];
 

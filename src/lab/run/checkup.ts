@@ -13,8 +13,8 @@ import { placeOf, programFrames } from "./stack-frames.ts";
 /** One place at which a program lets something in that no seed decides. */
 export interface Leak {
   /**
-   * `escape`: a trapped call. `resource`: something real that was begun without one. `outside`: code of a node that ran when no
-   * event did. `rejection`: a promise that was rejected unhandled.
+   * `escape`: an intercepted call. `resource`: a real resource that was opened without one. `outside`: code of a node
+   * that ran outside any event. `rejection`: an unhandled rejection.
    */
   readonly kind: "escape" | "resource" | "outside" | "rejection";
   /** The call, as people write it, or what was rejected. */
@@ -51,7 +51,10 @@ export function ownDrain(): Promise<DrainMode> {
   return inTurn(chooseDrain);
 }
 
-/** Sets the traps for code that is loaded, too: what it takes from the globals for later is trapped then. @returns ends it. */
+/**
+ * Installs the patches before code loads, so that globals which it captures are patched too. @returns the undo
+ * function.
+ */
 export function installSandbox(): () => void {
   sandbox.install();
   return () => sandbox.dispose();

@@ -19,13 +19,13 @@ import { generatePlan } from "../plan/generate-plan.ts";
 import { noFailedExit } from "../checkers/stack/no-failed-exit.ts";
 
 export interface RunOptions extends Omit<AssembleOptions, "listeners"> {
-  /** See records beside the run's own judges; as a function asked anew for each time the run begins. */
+  /** Receive records beside the run's own rules. A function is called again for each start of the run. */
   readonly listeners?: readonly TraceListener[] | (() => readonly TraceListener[]);
   /** Ends the run early, with a partial result. Its reason is the exit code, 130 or 143. */
   readonly signal?: AbortSignal;
   /** Ends the run as not decided shortly before the heap is full. */
   readonly guardsMemory?: boolean;
-  /** Hears at the end of everything that programs threw, or rejected without a handler. */
+  /** Called at the end with everything that programs threw, or rejected without a handler. */
   readonly onErrors?: (errors: readonly ProgramError[]) => void;
   /** The earlier name of `timeoutFactor`. */
   readonly patience?: number;

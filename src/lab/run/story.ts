@@ -10,7 +10,7 @@ import { StoryLog, type Incident } from "../pack/story-log.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { isCleanExit, isOwnEnd, isProcessRecord, isStart } from "../../trace/process-ends.ts";
 
-/** Tells the story of a run from its records alone: faults, processes that end, and what packs tell of their programs. */
+/** Writes the story of a run from its records alone: faults, processes that end, and the lines of the packs. */
 export class Story implements TraceListener {
   readonly triggers = ["fault", "state:process", "point:finally.verdict"];
   /** The story itself, and the storynarrators of the packs. */

@@ -4,9 +4,9 @@ export interface Surroundings {
   readonly name: string;
   /** Variables to set. */
   readonly environment?: Readonly<Record<string, string>>;
-  /** Takes every variable away that the runtime itself does not need. */
+  /** Removes every variable that Node.js itself does not need. */
   readonly isBare?: boolean;
-  /** Flags of the runtime. */
+  /** Flags of Node.js. */
   readonly flags?: readonly string[];
   /** Done inside the process before the scenario is loaded. */
   readonly inside?: Inside;
@@ -35,7 +35,7 @@ export const SURROUNDINGS: readonly Surroundings[] = [
 /** All of it at once. */
 export const ALL_SURROUNDINGS = SURROUNDINGS;
 
-/** Variables that the runtime and the operating system need to start a process and find its files. */
+/** Variables that Node.js and the operating system need to start a process and find its files. */
 const NEEDED =
   /^(PATH|HOME|USERPROFILE|TMPDIR|TEMP|TMP|SYSTEMROOT|WINDIR|COMSPEC|PATHEXT|LD_LIBRARY_PATH|NODE_PATH|TZ|LANG|LC_ALL)$/i;
 

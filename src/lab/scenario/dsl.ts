@@ -10,7 +10,7 @@ type FaultKindName = FaultInput["kind"];
 type WithoutTime<F> = F extends FaultInput ? Omit<F, "kind" | "at"> : never;
 /** Fields of a fault kind without `kind` and `at`. */
 export type FaultOf<K extends FaultKindName> = WithoutTime<Extract<FaultInput, { kind: K }>>;
-/** A fault that does not know yet when it starts; {@link at} tells it. */
+/** A fault without a start time; {@link at} adds one. */
 export type UntimedFault<K extends FaultKindName = FaultKindName> = FaultOf<K> & { readonly kind: K };
 
 type Program = NamedCode & { start(env: never, config: never): object };

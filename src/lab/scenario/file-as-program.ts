@@ -4,7 +4,7 @@ import type { ScenarioInput } from "./model.ts";
 /** Virtual time that a file without a scenario runs for. */
 const DURATION = "10s";
 
-/** True if a code file uses the functions that define scenarios. For any other file only its exports can tell. */
+/** True if a code file uses the functions that define scenarios. For any other file, its exports decide. */
 export function definesScenario(text: string): boolean {
   return /\bdefineScenario\s*[(<]|\b(?:from|import|require)\s*\(?\s*["']faultline["']/.test(text);
 }

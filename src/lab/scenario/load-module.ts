@@ -98,7 +98,7 @@ async function guarded<T>(
   });
   if (!isTimedOut) return work;
   watch.endLooking();
-  // Anew, with everything it imports: what was stopped is half done.
+  // Loads it again with all its imports, because the stopped load is incomplete.
   const again = await importerOf(file, { ...options, isKept: false });
   const stack = await stackOfLoop(patienceMs * LOOK_SHARE, () => {
     void again().catch(() => undefined);

@@ -45,7 +45,7 @@ type RejectionListener = (reason: unknown, promise: Promise<unknown>) => void;
 const loading = new AsyncLocalStorage<LoadWatch>();
 /** Active watches. While there is one, each promise of the process costs more. */
 const watches = new Set<LoadWatch>();
-// Taken before a doctor's traps stand in their place.
+// Captured before `doctor` installs the patches.
 const { setTimeout: later, clearInterval: endInterval, setInterval: repeatedly } = globalThis;
 
 /**
@@ -116,7 +116,7 @@ export class LoadWatch {
 
   /** Waits until nothing that the file began keeps the process alive. @throws {LoadViolation} when something does for good. */
   async settled(): Promise<void> {
-    // Rejections are told between two turns.
+    // Node.js reports rejections between two turns.
     await Promise.race([this.trouble, new Promise((resolve) => setImmediate(resolve))]);
     for (let waited = 0; this.#open() !== undefined; waited += LOOK_MS) {
       const open = this.#open();

@@ -16,7 +16,7 @@ export interface PackageModules {
 /** Hash of each code file this process has run, by its path. */
 const ran = new Map<string, string>();
 
-/** Runs a file of code, anew only when it has changed. @returns what it exports. */
+/** Runs a file of code, and again only when it has changed. @returns its exports. */
 export async function runCode(path: string, options: PackageModules): Promise<{ readonly default?: unknown }> {
   const file = realpathSync(path);
   const sha256 = createHash("sha256").update(readFileSync(file)).digest("hex");

@@ -4,7 +4,7 @@ import type { NodeStates } from "../../trace/state-table.ts";
 /** A node and the states it is in now, as a predicate sees it: `{ id: "n1", role: "leader" }`. */
 export type StatesOfNode = NodeStates;
 
-/** Something that should happen in at least one seed of a sweep, told by code. */
+/** An event that should happen in at least one seed of a sweep, defined in code. */
 export interface StateProbe extends NamedCode {
   readonly kind: "probe";
   readonly happens: (nodes: readonly StatesOfNode[]) => boolean;
