@@ -109,6 +109,18 @@ describe("the client of an OFD over HTTP", () => {
     ["OFD_REFUSED", true, true, [400, 410, 413, 422]],
     ["OFD_IN_FLIGHT", true, true, [409]],
     ["OFD_STALE_TOKEN", true, true, [412]],
+  ] as const)("reads %s only of a body that names it (definite %s, business %s): %j", async (...expected) => {
+    const gateways = ["<html>Bad Request</html>", '{"message":"Bad Request"}', '{"code":400,"reason":"Bad Request"}'];
+    for (const status of expected[3]) {
+      const answer = (body: string) =>
+        withSocket(raw(`HTTP/1.1 ${status} No\nContent-Length: ${body.length}\n\n${body}`), codeAt);
+      expect(await answer(`{"code":"${expected[0]}"}`)).toEqual(expected.slice(0, 3));
+      for (const body of gateways) expect([body, await answer(body)]).toEqual([body, ["OFD_FAILED", false, false]]);
+    }
+  });
+
+  it.each([
+    ["OFD_FAILED", false, false, [400, 409, 410, 412, 413, 422]],
     ["OFD_FAILED", false, false, [300, 301, 302, 304, 307, 401, 403, 404, 405, 406, 408, 411, 415, 421, 425, 429, 451]],
     ["OFD_FAILED", false, false, [500, 501, 502, 503, 504, 511, 599]],
   ] as const)("reads %s of a server that says no more (definite %s, business %s): %j", async (...expected) => {

@@ -1,6 +1,8 @@
 import { spawnSync } from "node:child_process";
+import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
-import { connect } from "node:net";
+import { createServer } from "node:http";
+import { type AddressInfo, connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
@@ -64,6 +66,45 @@ describe("a till behind HTTP", () => {
     expect((await create(till, "pos-1:000001", sale)).body).toMatchObject({ status: "synced", hlc: first.body["hlc"] });
   });
 
+  it("takes a key in quotes for the same key", async () => {
+    const till = await start();
+    const quoted = await create(till, '"pos-1:1"', "{}");
+    expect(quoted).toMatchObject({ status: 201, body: { id: "pos-1:1" } });
+    expect((await create(till, "pos-1:1", "{}")).body).toEqual(quoted.body);
+  });
+
+  it("gives no receipt up for a gateway's 400", async () => {
+    const gateway = createServer((request, response) => {
+      request.resume();
+      response.writeHead(400, { "Content-Type": "text/html" }).end("<html>400 Bad Request</html>");
+    });
+    await once(gateway.listen(0, "127.0.0.1"), "listening");
+    const till = await start({ ofd: `http://127.0.0.1:${(gateway.address() as AddressInfo).port}` });
+    for (const key of ["a", "b"]) await create(till, key, "{}");
+    expect((await ask(till, "/sync", { method: "POST" })).body).toMatchObject({ result: "failed", failures: 1 });
+    expect((await ask(till, "/status")).body["receipts"]).toMatchObject({ pending: 2, failed: 0 });
+    gateway.close().closeAllConnections();
+  });
+
+  it("lists abandoned receipts, and sends those again that an operator names, or all", async () => {
+    const till = await start({ config: { retriesMax: 1 } });
+    const retry = (body: string, type = "application/json"): Promise<Answer> =>
+      ask(till, "/failed/retry", { method: "POST", headers: { "Content-Type": type }, body });
+    for (const key of ["a", "b", "c"]) await create(till, key, "{}");
+    ofd.setMode({ mode: "failing" });
+    await ask(till, "/sync", { method: "POST" });
+    expect((await ask(till, "/failed")).body["receipts"]).toMatchObject([{ id: "a" }, { id: "b" }, { id: "c" }]);
+    ofd.setMode({ mode: "success" });
+    expect(await retry('{"ids":["b","x"]}')).toMatchObject({ status: 404, body: { code: "RECEIPT_UNKNOWN" } });
+    expect(await retry('{"id":"b"}')).toMatchObject({ status: 400, body: { code: "NO_IDS" } });
+    expect((await retry("{}", "text/plain")).status).toBe(415);
+    expect((await retry('{"ids":["b"]}')).body).toEqual({ retried: ["b"] });
+    await ask(till, "/sync", { method: "POST" });
+    expect((await retry("{}")).body).toEqual({ retried: ["a", "c"] });
+    await ask(till, "/sync", { method: "POST" });
+    expect(ofd.register.accepted.map(({ key }) => key)).toEqual(["b", "a", "c"]);
+  });
+
   it("stores one of many that come at once under a key", async () => {
     const till = await start();
     const answers = await Promise.all(Array.from({ length: 20 }, () => create(till, "pos-1:1", "{}")));
@@ -92,7 +133,9 @@ describe("a till behind HTTP", () => {
     ]);
     expect(answers[1]?.headers.get("allow")).toBe("POST");
     expect(answers.at(-1)?.headers.get("retry-after")).toBe("5");
-    expect(answers[0]?.body["reason"]).toBe("There is no /; try POST /receipts, POST /sync or GET /status.");
+    expect(answers[0]?.body["reason"]).toBe(
+      "There is no /; try POST /receipts, POST /sync, GET /status, GET /failed, POST /failed/retry.",
+    );
   });
 
   it("goes on after a restart, above the numbers of its life before", async () => {

@@ -28,9 +28,9 @@ const RETRY_AFTER_MS_MAX = 3_600_000;
  * repeats it only if a kept connection turns out to be closed. The caller decides about further attempts and, by the
  * signal, about the time limit.
  *
- * @remarks Status → error: 400, 410, 413 and 422 `OFD_REFUSED`, 409 `OFD_IN_FLIGHT`, 412 `OFD_STALE_TOKEN`, every
- * other one that is not 2xx `OFD_FAILED`, because a gateway's 404 says nothing about a receipt. A missing connection
- * is `OFD_UNAVAILABLE`. A broken one, or an answer that is not the OFD's, is `OFD_LOST`.
+ * @remarks Status → error: 400, 410, 413 and 422 `OFD_REFUSED`, 409 `OFD_IN_FLIGHT`, 412 `OFD_STALE_TOKEN`, each only
+ * if the JSON body has that `code`. Every other answer that is not 2xx is `OFD_FAILED`, because it may be a gateway's.
+ * A missing connection is `OFD_UNAVAILABLE`. A broken one, or a 2xx that is not the OFD's, is `OFD_LOST`.
  * @example
  * const ofd = new HttpOfdClient({ url: "http://127.0.0.1:8080", onStamp: (hlc) => clock.receive(decodeStamp(hlc)) });
  */
@@ -172,14 +172,15 @@ async function readBody(response: IncomingMessage): Promise<string> {
 
 /** Converts an answer into an acceptance. @throws {OfdError} */
 function acceptanceOf(key: string, { status, body, location, retryAfterMs }: Answer): OfdAcceptance {
-  const { isReplay, hlc, reason, largest } = parsed(body);
+  const { isReplay, hlc, code, reason, largest } = parsed(body);
   if (status >= 200 && status < 300) {
     if (typeof isReplay === "boolean" && typeof hlc === "string") return { isReplay, hlc };
     throw new OfdError("OFD_LOST", key, `the answer, with status ${String(status)}, is not an OFD's`);
   }
   const leads = location === "" ? "" : `, which leads to ${location}`;
   const why = typeof reason === "string" ? reason : `status ${String(status)}${leads}`;
-  throw new OfdError(codeOf(status), key, why, {
+  // A gateway has the same statuses, and says nothing about the receipt with them.
+  throw new OfdError(code === codeOf(status) ? codeOf(status) : "OFD_FAILED", key, why, {
     ...(typeof largest === "string" && largest !== "" ? { largest } : {}),
     ...(retryAfterMs > 0 ? { retryAfterMs } : {}),
   });
@@ -193,7 +194,7 @@ function parsed(body: string): Readonly<Record<string, unknown>> {
   }
 }
 
-/** Status codes that can only be about this receipt. Others may come from a gateway or a wrong address. */
+/** Statuses with which the OFD refuses a receipt for good. */
 const REFUSALS: readonly number[] = [400, 410, 413, 422];
 
 function codeOf(status: number): OfdErrorCode {

@@ -11,7 +11,7 @@ import { nodeId } from "../ports/node-id.ts";
 import { silentObserver, type Observer } from "../ports/observer.ts";
 import { SystemClock } from "./system-clock.ts";
 import { SystemTimers } from "./system-timers.ts";
-import { addressOf, listen, HttpRefusal, readText } from "./http-server.ts";
+import { addressOf, listen, HttpRefusal, readIdempotencyKey, readText } from "./http-server.ts";
 
 export interface HttpOfdOptions {
   /** Default 0: any free one. */
@@ -132,7 +132,7 @@ export class HttpOfd {
   async #onReceipt(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { posId, payload, receiptHlc } = (await readJson(request)) as Readonly<Record<string, unknown>>;
     const arrival: OfdArrival = {
-      key: header(request, "idempotency-key"),
+      key: readIdempotencyKey(request),
       posId: text(posId, "posId"),
       payload: text(payload, "payload"),
       receiptHlc: text(receiptHlc, "receiptHlc"),

@@ -50,3 +50,11 @@ export async function readText(request: IncomingMessage, bytesMax: number): Prom
     throw new HttpRefusal(400, "NO_UTF8", "The body is no text in UTF-8.");
   }
 }
+
+/** The header `Idempotency-Key`, bare or in the quotes of the IETF's draft (an RFC 8941 string); `""` without one. */
+export function readIdempotencyKey({ headers }: IncomingMessage): string {
+  const value = headers["idempotency-key"];
+  if (typeof value !== "string") return "";
+  const quoted = /^"((?:[^"\\]|\\["\\])*)"$/.exec(value)?.[1];
+  return quoted?.replaceAll(/\\(.)/g, "$1") ?? value;
+}

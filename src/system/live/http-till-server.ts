@@ -4,7 +4,7 @@ import type { BreakerStats } from "../components/circuit-breaker/circuit-breaker
 import type { Adapter } from "../components/receipts/adapter.ts";
 import type { Receipt, ReceiptCounts } from "../components/receipts/receipt.ts";
 import { FailStopError, FaultlineError } from "../ports/errors.ts";
-import { HttpRefusal, readText, addressOf, listen } from "./http-server.ts";
+import { HttpRefusal, readIdempotencyKey, readText, addressOf, listen } from "./http-server.ts";
 import { Till, type TillOptions } from "./till.ts";
 
 export interface TillServerOptions extends TillOptions {
@@ -24,19 +24,27 @@ export interface TillStatus {
   readonly breaker: BreakerStats["state"];
 }
 
-const ROUTES: Readonly<Record<string, string>> = { "/receipts": "POST", "/sync": "POST", "/status": "GET" };
+const ROUTES: Readonly<Record<string, string>> = {
+  "/receipts": "POST",
+  "/sync": "POST",
+  "/status": "GET",
+  "/failed": "GET",
+  "/failed/retry": "POST",
+};
 /** Time limit for slow clients at an orderly end. */
 const CLOSE_MS = 5_000;
 /** By the code of what was thrown; everything else is 500. */
 const STATUS: Readonly<Record<string, number>> = {
   RECEIPT_INVALID: 400,
   RECEIPT_CONFLICT: 409,
+  RECEIPT_UNKNOWN: 404,
   BUFFER_FULL: 503,
   BUFFER_UNAVAILABLE: 503,
 };
 
 /**
  * A till behind HTTP: `POST /receipts` stores one, `POST /sync` brings what waits to the OFD now, `GET /status` says how many wait.
+ * `GET /failed` lists the abandoned ones, and `POST /failed/retry` sends them again.
  *
  * A receipt is stored once for its `Idempotency-Key`: who got no answer asks again, and gets the same one. docs/receipts.md has the
  * requests and their answers.
@@ -124,20 +132,26 @@ export class TillServer {
     const path = url.replace(/[?#].*$/s, "");
     const allowed = ROUTES[path];
     if (allowed === undefined)
-      throw new HttpRefusal(404, "NOT_FOUND", `There is no ${path}; try POST /receipts, POST /sync or GET /status.`);
+      throw new HttpRefusal(
+        404,
+        "NOT_FOUND",
+        `There is no ${path}; try ${Object.entries(ROUTES)
+          .map(([one, verb]) => `${verb} ${one}`)
+          .join(", ")}.`,
+      );
     if (method !== allowed)
       throw new HttpRefusal(405, "METHOD_NOT_ALLOWED", `${path} takes ${allowed}, not ${method}.`, { Allow: allowed });
     if (path === "/receipts") return [201, await this.#create(request)];
     if (path === "/sync") return [200, await this.adapter.triggerSync()];
+    if (path === "/failed") return [200, { receipts: await this.#till.buffer.listFailed() }];
+    if (path === "/failed/retry") return [200, { retried: await this.#retry(request) }];
     return [200, await this.#status()];
   }
 
   async #create(request: IncomingMessage): Promise<Omit<Receipt, "payload" | "claim">> {
-    const key = request.headers["idempotency-key"];
-    // A page in a browser on this machine could send any other type here without being asked.
-    if (!/^application\/json\s*(;|$)/i.test(request.headers["content-type"] ?? ""))
-      throw new HttpRefusal(415, "CONTENT_TYPE", "A receipt comes as Content-Type: application/json.");
-    if (typeof key !== "string" || key === "")
+    const key = readIdempotencyKey(request);
+    requireJson(request, "A receipt");
+    if (key === "")
       throw new HttpRefusal(400, "NO_KEY", 'A receipt is named by the header Idempotency-Key, such as "pos-1:000017".');
     const payload = await readText(request, this.#bodyBytesMax);
     try {
@@ -149,9 +163,41 @@ export class TillServer {
     return { id, posId, hlc, status, retryCount, serverHlc };
   }
 
+  async #retry(request: IncomingMessage): Promise<readonly string[]> {
+    requireJson(request, "The list of receipts");
+    const ids = parseIds(await readText(request, this.#bodyBytesMax));
+    return this.#till.buffer.retryFailed(ids);
+  }
+
   async #status(): Promise<TillStatus> {
     return { till: this.#till.id, receipts: await this.#till.counts(), breaker: this.adapter.breakerStats.state };
   }
+}
+
+/** A page in a browser on this machine could send any other type here without being asked. */
+function requireJson({ headers }: IncomingMessage, subject: string): void {
+  if (!/^application\/json\s*(;|$)/i.test(headers["content-type"] ?? ""))
+    throw new HttpRefusal(415, "CONTENT_TYPE", `${subject} comes as Content-Type: application/json.`);
+}
+
+/** @returns `undefined` for all receipts. */
+function parseIds(body: string): readonly string[] | undefined {
+  let value: unknown;
+  try {
+    value = JSON.parse(body === "" ? "{}" : body);
+  } catch {
+    // Refused below.
+  }
+  if (typeof value === "object" && value !== null && !Array.isArray(value)) {
+    const { ids, ...others } = value as { readonly ids?: unknown };
+    const isList = Array.isArray(ids) && ids.every((id) => typeof id === "string");
+    if (Object.keys(others).length === 0 && (ids === undefined || isList)) return ids;
+  }
+  throw new HttpRefusal(
+    400,
+    "NO_IDS",
+    'Invalid body; expected {} for all failed receipts, or {"ids": ["pos-1:000017"]}.',
+  );
 }
 
 function refusalOf(error: unknown): Pick<HttpRefusal, "status" | "headers" | "code"> & { readonly reason: string } {

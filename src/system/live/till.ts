@@ -52,7 +52,7 @@ const MAX_OFFSET_MS = 10_000;
 export class Till {
   readonly id: string;
   readonly adapter: Adapter;
-  readonly #buffer: SqliteReceiptBuffer;
+  readonly buffer: SqliteReceiptBuffer;
   /** Ends what was opened, the last one first. */
   readonly #closing: (() => unknown)[];
 
@@ -64,7 +64,7 @@ export class Till {
   }) {
     this.id = parts.id;
     this.adapter = parts.adapter;
-    this.#buffer = parts.buffer;
+    this.buffer = parts.buffer;
     this.#closing = parts.closing;
   }
 
@@ -113,7 +113,7 @@ export class Till {
   }
 
   counts(): Promise<ReceiptCounts> {
-    return this.#buffer.counts();
+    return this.buffer.counts();
   }
 
   /** Ends it in order: the receipt under way is settled, the rest waits in the folder. */

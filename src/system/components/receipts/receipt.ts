@@ -1,4 +1,4 @@
-/** Legal changes: pending → syncing → synced, failed or pending again. `synced` and `failed` are final. */
+/** Legal changes: pending → syncing → synced, failed or pending again. `synced` is final, and `failed` is until an operator retries it. */
 export type ReceiptStatus = "pending" | "syncing" | "synced" | "failed";
 
 /** A receipt as a till makes it. */

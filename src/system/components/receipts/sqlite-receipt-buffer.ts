@@ -3,7 +3,7 @@ import { SqlError, type SqlEngine } from "../../ports/sql-engine.ts";
 import { CommandBuffer } from "./command-buffer.ts";
 import { BufferUnavailableError, type ReceiptBufferSettings } from "./receipt-buffer.ts";
 import type { ReceiptAnswer, ReceiptCommand } from "./receipt-command.ts";
-import { createSchema, SqliteReceipts } from "./sqlite-receipts.ts";
+import { createSchema, SqliteReceipts, type SqlStep } from "./sqlite-receipts.ts";
 import { observeChange, observeRecovery } from "./receipt-table.ts";
 import type { Receipt, ReceiptCounts } from "./receipt.ts";
 
@@ -49,16 +49,37 @@ export class SqliteReceiptBuffer extends CommandBuffer {
     return this.#ask(() => this.#receipts.list());
   }
 
+  /** The receipts that were given up, in stamp order. */
+  async listFailed(): Promise<readonly Receipt[]> {
+    return this.#ask(() => this.#receipts.listFailed());
+  }
+
+  /**
+   * Makes failed receipts `pending` again, with their stamps and a new count of retries, also beyond the capacity.
+   *
+   * @param ids  Default: all. Those that have not failed are left alone.
+   * @returns the ids of those that wait again.
+   * @throws {FaultlineError} `RECEIPT_UNKNOWN`; nothing is changed then.
+   */
+  async retryFailed(ids?: readonly string[]): Promise<readonly string[]> {
+    const { changes } = this.#change(() => ({ changes: this.#receipts.retryFailed(ids) }));
+    return changes.map(({ receipt }) => receipt.id);
+  }
+
   protected async submit(command: ReceiptCommand): Promise<ReceiptAnswer> {
-    const { answer, changes } = this.#ask((stepped) =>
+    return this.#change(() => this.#receipts.step(command)).answer;
+  }
+
+  #change<Step extends Pick<SqlStep, "changes">>(work: () => Step): Step {
+    const step = this.#ask((stepped) =>
       this.#engine.transaction(() => {
-        const step = this.#receipts.step(command);
+        const made = work();
         stepped();
-        return step;
+        return made;
       }),
     );
-    for (const change of changes) observeChange(this.#observer, change);
-    return answer;
+    for (const change of step.changes) observeChange(this.#observer, change);
+    return step;
   }
 
   /** A statement that failed was rolled back; what a commit that failed left is not known. */

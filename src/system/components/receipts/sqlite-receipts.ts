@@ -115,6 +115,24 @@ export class SqliteReceipts {
     return this.#engine.all(`SELECT ${COLUMNS} FROM receipts ORDER BY hlc, id`).map(receiptOf);
   }
 
+  listFailed(): Receipt[] {
+    return this.#engine.all(`SELECT ${COLUMNS} FROM receipts WHERE status = 'failed' ORDER BY hlc, id`).map(receiptOf);
+  }
+
+  /** @throws {FaultlineError} `RECEIPT_UNKNOWN` */
+  retryFailed(ids: readonly string[] | undefined): ReceiptChange[] {
+    const unknown = ids?.find((id) => this.#one("SELECT 1 AS x FROM receipts WHERE id = ?", [id]) === null);
+    if (unknown !== undefined)
+      throw new FaultlineError("RECEIPT_UNKNOWN", `There is no receipt "${unknown}". Nothing was changed.`, {
+        id: unknown,
+      });
+    const wanted = ids && new Set(ids);
+    const failed = this.listFailed().filter(({ id }) => wanted?.has(id) !== false);
+    for (const { id } of failed)
+      this.#engine.run("UPDATE receipts SET status = 'pending', retry_count = 0 WHERE id = ?", [id]);
+    return failed.map((receipt) => ({ from: "failed", receipt: { ...receipt, status: "pending", retryCount: 0 } }));
+  }
+
   #insert(receipt: NewReceipt, capacity: number): SqlStep {
     const { id, posId, hlc, payload } = receipt;
     const [row] = this.#engine.all(`SELECT ${COLUMNS} FROM receipts WHERE id = ?`, [id]);
