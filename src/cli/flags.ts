@@ -267,3 +267,38 @@ export const SCHEMA = table({
   files: { type: "string", array: true, default: [], describe: "code files with fault kinds to include in the schema" },
   out: { type: "string", requiresArg: true, describe: "output file [stdout]" },
 });
+
+const NODE_SETTINGS = {
+  type: "string",
+  requiresArg: true,
+  conflicts: "data",
+  describe: "settings file of the node [the LITEFS_ variables alone]",
+} as const;
+
+export const BACKUP = table({
+  file: { type: "string", demandOption: true, describe: "the file to write" },
+  settings: NODE_SETTINGS,
+  data: {
+    type: "string",
+    requiresArg: true,
+    describe: "data folder of a node on this machine, instead of its settings",
+  },
+  from: {
+    type: "string",
+    requiresArg: true,
+    conflicts: ["settings", "data"],
+    describe: "a node on any machine, as NAME=HOST:PORT",
+  },
+});
+
+export const RESTORE = table({
+  file: { type: "string", demandOption: true, describe: "a backup, or any SQLite database" },
+  settings: NODE_SETTINGS,
+  data: {
+    type: "string",
+    requiresArg: true,
+    implies: "database",
+    describe: "data folder of the node, instead of its settings",
+  },
+  database: { type: "string", requiresArg: true, implies: "data", describe: "database file of the node, with --data" },
+});

@@ -51,6 +51,18 @@ const VERBS: readonly Verb[] = [
     flags.INIT,
     () => import("./init/init.ts"),
   ],
+  [
+    "backup <file>",
+    "write the replicated database of a running node to a file",
+    flags.BACKUP,
+    () => import("./backup.ts"),
+  ],
+  [
+    "restore <file>",
+    "set a replicated database to a file, on a stopped node",
+    flags.RESTORE,
+    () => import("./restore.ts"),
+  ],
   ["schema [files..]", "write the JSON Schema of scenario files", flags.SCHEMA, () => import("./schema.ts")],
 ];
 

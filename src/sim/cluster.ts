@@ -1,3 +1,4 @@
+import { Caches } from "../system/ports/caches.ts";
 import { FaultlineError } from "../system/ports/errors.ts";
 import type { NodeId } from "../system/ports/node.ts";
 import type { Micros, RecordId } from "../trace/record.ts";
@@ -75,6 +76,7 @@ export class Cluster {
       throw new FaultlineError("DUPLICATE_NODE", `Duplicate node id in ${ids.join(", ")}.`, { ids });
     this.network = new SimNetwork({ kernel, rng, config: options.network, ids, strict: options.strict ?? false });
     const world: NodeWorld = {
+      caches: new Caches(),
       kernel,
       rng,
       network: this.network,

@@ -77,6 +77,8 @@ describe("what only a real file system has under a marker's name", () => {
 
 describe("a directory that ought to be a mount", () => {
   it("is refused by its name while it is missing, or an empty folder", async () => {
+    await expect(fenceIn({ mountPath: "/litefs" })).rejects.toThrow('Invalid mountPath "/litefs"');
+    await expect(fenceIn({ directory: "/litefs" })).rejects.toThrow('Invalid directory "/litefs"');
     const missing = await fenceIn({ mountPath: "missing" });
     await expect(missing.fenceWriteAccess()).rejects.toThrow(`Nothing is mounted at "${join(root, "missing")}"`);
     expect([missing.isFenced, missing.isVerified, readdirSync(root).includes("missing")]).toEqual([true, false, false]);

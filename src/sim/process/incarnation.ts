@@ -1,3 +1,4 @@
+import type { Caches } from "../../system/ports/caches.ts";
 import type { Disk } from "../../system/ports/disk.ts";
 import type { Machine } from "../../system/ports/machine.ts";
 import type { NodeEnv, NodeId } from "../../system/ports/node.ts";
@@ -18,6 +19,7 @@ export interface IncarnationOptions {
   readonly peers: readonly NodeId[];
   readonly kernel: Kernel;
   readonly rng: Rng;
+  readonly caches: Caches;
   readonly network: NetworkInterface;
   readonly host: TimerHost;
   readonly timerHandler: number;
@@ -60,6 +62,7 @@ export class Incarnation {
       observer: this.#observer,
       watchdog: this.#watchdog,
       machine: options.machine,
+      caches: options.caches,
     };
   }
 

@@ -1,3 +1,4 @@
+import type { Caches } from "../../system/ports/caches.ts";
 import type { NodeEnv, NodeId, Program } from "../../system/ports/node.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
 import type { Shims } from "../node/patches/calls.ts";
@@ -45,6 +46,7 @@ export interface ProgramError {
 
 /** Objects shared by all nodes of a cluster. */
 export interface NodeWorld {
+  readonly caches: Caches;
   readonly kernel: Kernel;
   readonly rng: Rng;
   readonly network: NetworkInterface;

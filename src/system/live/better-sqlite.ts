@@ -10,6 +10,7 @@ export interface BetterSqliteLike {
     readonly reader: boolean;
     run(...parameters: BetterValue[]): { readonly changes: number };
     all(...parameters: BetterValue[]): unknown[];
+    iterate?(): Iterable<unknown>;
     /** Gives integers as `bigint`. */
     safeIntegers?(): unknown;
   };
@@ -52,6 +53,7 @@ function betterDriver(database: BetterSqliteLike): SqliteDriver {
           statement.run(...bound);
           return [];
         },
+        iterate: () => statement.iterate?.() as Iterable<Readonly<Record<string, StoredValue>>> | undefined,
         close: () => undefined,
       };
     },
@@ -63,7 +65,7 @@ function betterDriver(database: BetterSqliteLike): SqliteDriver {
     allowShadowWrites: (isAllowed) => {
       database.unsafeMode?.(isAllowed);
     },
-    inMemory: () => betterDriver(new (database.constructor as new (path: string) => BetterSqliteLike)(":memory:")),
+    open: (path) => betterDriver(new (database.constructor as new (path: string) => BetterSqliteLike)(path)),
     close: () => {
       database.close();
     },

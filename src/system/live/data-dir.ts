@@ -5,6 +5,8 @@ import { takeOwnership } from "./ownership.ts";
 import type { Disk } from "../ports/disk.ts";
 import { FsDisk } from "./fs-disk.ts";
 
+/** Has the address at which the running node listens. */
+export const ADDRESS_FILE = "address";
 const INCARNATION_FILE = "incarnation";
 /** Directories that this process has taken. */
 const taken = new Set<string>();
@@ -58,7 +60,8 @@ function enterNode(directory: string, id: string): void {
   renameSync(`${file}.next`, file);
 }
 
-function nodeOf(directory: string): string | undefined {
+/** The node to which a data directory belongs. */
+export function nodeOf(directory: string): string | undefined {
   try {
     return readFileSync(join(directory, "node"), "utf8").trim();
   } catch (error) {

@@ -7,6 +7,8 @@ interface NodeDatabase {
   exec(sql: string): void;
   prepare(sql: string): {
     all(...values: StoredValue[]): unknown[];
+    /** Since Node 22.13. */
+    iterate?(): Iterable<Readonly<Record<string, StoredValue>>>;
     setReadBigInts(isOn: boolean): void;
   };
   function(
@@ -45,6 +47,7 @@ function nodeDriver(database: NodeDatabase, DatabaseSync: NodeSqlite["DatabaseSy
       statement.setReadBigInts(true);
       return {
         all: (values) => statement.all(...values) as Readonly<Record<string, StoredValue>>[],
+        iterate: () => statement.iterate?.(),
         close: () => undefined,
       };
     },
@@ -55,7 +58,7 @@ function nodeDriver(database: NodeDatabase, DatabaseSync: NodeSqlite["DatabaseSy
     allowShadowWrites: (isAllowed) => {
       database.enableDefensive?.(!isAllowed);
     },
-    inMemory: () => nodeDriver(new DatabaseSync(":memory:"), DatabaseSync),
+    open: (path) => nodeDriver(new DatabaseSync(path), DatabaseSync),
     close: () => {
       database.close();
     },

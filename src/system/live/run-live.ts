@@ -1,9 +1,11 @@
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { FaultlineError } from "../ports/errors.ts";
 import type { Log } from "../ports/log.ts";
 import { nodeId, type NodeEnv, type NodeId, type Program, type RunningProgram } from "../ports/node.ts";
 import { silentObserver, type Observer } from "../ports/observer.ts";
-import { nextIncarnation, takeDataDir } from "./data-dir.ts";
+import { ADDRESS_FILE, nextIncarnation, takeDataDir } from "./data-dir.ts";
+import { fsDataFolder } from "./fs-data-folder.ts";
 import { FsDisk } from "./fs-disk.ts";
 import { LiveServices, nodesAmong, type LiveServiceMap } from "./live-services.ts";
 import { endText, EXIT_UNCAUGHT, exitCodeOf } from "./process-end.ts";
@@ -115,13 +117,15 @@ async function start<Config>(options: RunLiveOptions<Config>, place: Place): Pro
     ...(options.cluster === undefined ? {} : { cluster: options.cluster }),
     ...(options.limits && { limits: options.limits }),
   });
+  const dataFolder = fsDataFolder(options.dataDir);
+  writeFileSync(join(options.dataDir, ADDRESS_FILE), `${transport.address}\n`);
   const clock = new SystemClock();
   const timers = new SystemTimers();
   const observer = options.observer?.({ id, incarnation, clock }) ?? silentObserver;
   const watchdog = options.watchdog === true ? await ProcessWatchdog.start() : new WatchdogOnDemand();
   const services = new LiveServices({ services: named, log });
   const env: NodeEnv = {
-    ...{ id, incarnation, peers, clock, timers, transport, disk, observer, services },
+    ...{ id, incarnation, peers, clock, timers, transport, disk, observer, services, log, dataFolder },
     random: new SystemRandom(),
     ...(options.watchdog === false ? {} : { watchdog }),
   };
@@ -134,6 +138,7 @@ async function start<Config>(options: RunLiveOptions<Config>, place: Place): Pro
     await transport.close();
     await disk.close();
     await watchdog.close();
+    dataFolder.remove(ADDRESS_FILE);
     giveBack();
     process.off("uncaughtException", onUncaught);
   };

@@ -25,7 +25,7 @@ export class SqliteClock {
   #isForbidden = false;
 
   constructor(database: SqliteDriver) {
-    this.#own = database.inMemory();
+    this.#own = database.open(":memory:");
     for (const name of FUNCTIONS) database.define(name, (values) => this.#call(name, values));
   }
 

@@ -1,27 +1,41 @@
+import { copyDatabase } from "../components/replication/sqlite-state-machine.ts";
 import { type SqlEngine, SqlError, type SqlParameter, type SqlRow } from "../ports/sql-engine.ts";
 import { isWord, type SqlToken, sqlTokens, sqlVerb, statementEnd } from "../ports/sql-text.ts";
 import { SqliteClock } from "./sqlite-clock.ts";
+import { SqliteFile } from "./sqlite-file.ts";
 import { plainRow, type SqliteDriver, type SqliteStatement, storedValue, type StoredValue } from "./sqlite-values.ts";
 
 /** Statements whose texts are remembered. */
 const TEXTS_MAX = 500;
 
+export interface SqliteEngineOptions {
+  /** Prevent all other readers of the file, in this process and others. */
+  readonly isExclusive: boolean;
+  /** Opens the same file again. Absent if the connection is the application's. */
+  readonly connect?: () => SqliteDriver;
+  /** Runs after the engine has closed. */
+  readonly onClosed?: () => void;
+}
+
 /**
  * {@link SqlEngine} on one of the packages, with WAL and a sync for each commit.
  *
- * @param isExclusive  Prevent all other readers of the file, in this process and others.
  * @throws {SqlError} if the database does not support WAL mode (one in memory does not). It is closed then.
  */
-export function sqliteEngine(driver: SqliteDriver, options: { readonly isExclusive: boolean }): SqlEngine {
+export function sqliteEngine(driver: SqliteDriver, options: SqliteEngineOptions): SqlEngine {
+  return new DriverSqlEngine(makeDurable(driver, options), options);
+}
+
+function makeDurable(driver: SqliteDriver, { isExclusive }: SqliteEngineOptions): SqliteDriver {
   const mode = (sql: string): unknown => guarded(sql, () => allOnce(driver, sql, []))[0]?.["journal_mode"];
   try {
     // The order matters: a shared WAL needs shared memory, which not every engine has.
-    if (options.isExclusive) mode("PRAGMA locking_mode = EXCLUSIVE");
+    if (isExclusive) mode("PRAGMA locking_mode = EXCLUSIVE");
     const sql = "PRAGMA journal_mode = WAL";
     const journal = mode(sql);
     if (journal !== "wal") throw new SqlError(sql, `the journal mode is "${String(journal)}", not WAL`);
     mode("PRAGMA synchronous = FULL");
-    return new DriverSqlEngine(driver);
+    return driver;
   } catch (error) {
     driver.close();
     throw error;
@@ -29,14 +43,27 @@ export function sqliteEngine(driver: SqliteDriver, options: { readonly isExclusi
 }
 
 class DriverSqlEngine implements SqlEngine {
-  readonly #driver: SqliteDriver;
+  readonly #options: SqliteEngineOptions;
   readonly #texts = new Map<string, StatementText>();
+  #driver: SqliteDriver;
   #clock: SqliteClock | undefined;
+  #file: SqliteFile | undefined;
   #isInTransaction = false;
   #isClosed = false;
 
-  constructor(driver: SqliteDriver) {
+  constructor(driver: SqliteDriver, options: SqliteEngineOptions) {
     this.#driver = driver;
+    this.#options = options;
+  }
+
+  get file(): SqliteFile {
+    const { connect } = this.#options;
+    this.#file ??= new SqliteFile(String(this.all("PRAGMA database_list")[0]?.["file"]), {
+      driver: () => this.#do("use the file", () => this.#driver),
+      reconnect: connect && ((work) => this.#reconnect(connect, work)),
+      copyRowsFrom: (other) => copyDatabase({ from: new DriverSqlEngine(other, this.#options), to: this }),
+    });
+    return this.#file;
   }
 
   exec(sql: string): void {
@@ -94,10 +121,29 @@ class DriverSqlEngine implements SqlEngine {
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
+    try {
+      this.#disconnect();
+    } finally {
+      this.#file?.close();
+      this.#options.onClosed?.();
+    }
+  }
+
+  #disconnect(): void {
     guarded("close", () => {
       this.#driver.close();
       this.#clock?.close();
+      this.#clock = undefined;
     });
+  }
+
+  #reconnect(connect: () => SqliteDriver, work: () => void): void {
+    this.#do("replace the file", () => this.#disconnect());
+    try {
+      work();
+    } finally {
+      this.#driver = makeDurable(guarded("open", connect), this.#options);
+    }
   }
 
   #do<T>(sql: string, work: () => T): T {

@@ -47,15 +47,7 @@ export function takeSqliteFile(path: string): () => void {
 export function openOwnFile(path: string, open: () => SqliteDriver): SqlEngine {
   const release = takeSqliteFile(path);
   try {
-    const driver = open();
-    const close = (): void => {
-      try {
-        driver.close();
-      } finally {
-        release();
-      }
-    };
-    return sqliteEngine({ ...driver, close }, { isExclusive: true });
+    return sqliteEngine(open(), { isExclusive: true, connect: open, onClosed: release });
   } catch (error) {
     release();
     throw error instanceof SqlError ? error : new SqlError(`open "${path}"`, String(error), { cause: error });

@@ -47,6 +47,8 @@ function plainValue(sql: string, column: string, value: StoredValue): SqlValue {
 export interface SqliteStatement {
   /** Runs it to its end. */
   all(values: readonly StoredValue[]): readonly Readonly<Record<string, StoredValue>>[];
+  /** Runs it without parameters, a row at a time. Absent in older packages. */
+  readonly iterate?: (() => Iterable<Readonly<Record<string, StoredValue>>> | undefined) | undefined;
   close(): void;
 }
 
@@ -59,7 +61,7 @@ export interface SqliteDriver {
   define(name: string, work: (values: readonly StoredValue[]) => StoredValue): void;
   /** Lets statements write to the shadow tables of virtual ones, or not. Absent where they always may. */
   allowShadowWrites?(isAllowed: boolean): void;
-  /** A new database in memory, with functions of its own. */
-  inMemory(): SqliteDriver;
+  /** Another connection of the same package, with functions of its own; `:memory:` for a new database in memory. */
+  open(path: string): SqliteDriver;
   close(): void;
 }

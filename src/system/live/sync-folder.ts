@@ -1,3 +1,4 @@
+import { closeSync, fsyncSync, openSync } from "node:fs";
 import { open } from "node:fs/promises";
 
 /** Errors of file systems that cannot sync a folder, as on a network. Their servers store names themselves. */
@@ -12,5 +13,17 @@ export async function syncFolder(path: string): Promise<void> {
     if (!UNSUPPORTED.includes((error as NodeJS.ErrnoException).code ?? "")) throw error;
   } finally {
     await folder.close();
+  }
+}
+
+/** {@link syncFolder} for callers that cannot wait. */
+export function syncFolderNow(path: string): void {
+  const folder = openSync(path, "r");
+  try {
+    fsyncSync(folder);
+  } catch (error) {
+    if (!UNSUPPORTED.includes((error as NodeJS.ErrnoException).code ?? "")) throw error;
+  } finally {
+    closeSync(folder);
   }
 }

@@ -42,6 +42,10 @@ export class TcpLink {
     this.#address = options.address;
   }
 
+  get frameBytesMax(): number {
+    return this.#socket?.frameBytesMax ?? this.#options.limits.frameBytesMax;
+  }
+
   /** The peer listens somewhere else from now on. */
   moveTo(address: Address): void {
     if (address.host === this.#address.host && address.port === this.#address.port) return;

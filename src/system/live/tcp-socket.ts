@@ -116,6 +116,11 @@ export class TcpSocket {
     this.#deadline.set(options.limits.handshakeMs);
   }
 
+  /** Longest frame that both sides take. */
+  get frameBytesMax(): number {
+    return this.#frameBytesMax;
+  }
+
   greet({ from, to, cluster }: { from: string; to: string; cluster: string | undefined }): void {
     const hello: Hello = {
       faultline: 1,

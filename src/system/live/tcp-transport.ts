@@ -23,7 +23,7 @@ export interface TcpTransportOptions {
   readonly limits?: Partial<TcpLimits>;
   /** Finds addresses for each new connection; `dns.lookup` by default. The last ones are used while it fails. */
   readonly lookup?: LookupFunction;
-  /** Receives a warning for each peer at whose address another node answers. */
+  /** Receives a warning for each peer at whose address another node answers, and an error for a message that is too long. */
   readonly log?: Log;
 }
 
@@ -55,6 +55,8 @@ export class TcpTransport implements Transport {
   /** Connections that others made to us. The last one of each id carries answers to an id that has no address. */
   readonly #accepted = new Set<TcpSocket>();
   readonly #callers = new Map<string, TcpSocket>();
+  /** Receivers and types of the messages that were logged as too long. */
+  readonly #tooLong = new Set<string>();
   #handlers: readonly { readonly handler: MessageHandler }[] = [];
   #address = "";
   #isClosed = false;
@@ -102,6 +104,10 @@ export class TcpTransport implements Transport {
     return this.#address;
   }
 
+  get messageBytesMax(): number {
+    return this.#limits.frameBytesMax;
+  }
+
   get counters(): Readonly<TcpCounters> {
     return this.#counters;
   }
@@ -143,9 +149,19 @@ export class TcpTransport implements Transport {
       return;
     }
     const frame = encodeFrame(json);
-    if (frame.length > this.#limits.frameBytesMax) this.#counters.droppedTooLong++;
+    const bytesMax = way.frameBytesMax;
+    if (frame.length > bytesMax) this.#dropTooLong({ to, type: message.type, bytes: frame.length, bytesMax });
     else if (way instanceof TcpLink) way.send(frame);
     else way.write(frame);
+  }
+
+  #dropTooLong(facts: { to: string; type: string; bytes: number; bytesMax: number }): void {
+    const { to, type, bytes, bytesMax } = facts;
+    this.#counters.droppedTooLong++;
+    if (this.#tooLong.has(`${to} ${type}`)) return;
+    this.#tooLong.add(`${to} ${type}`);
+    const problem = `A message ${type} of ${bytes} bytes is too large for ${to}, and was dropped; the limit is ${bytesMax}.`;
+    this.#log("error", `${problem} Raise limits.frameBytesMax on all nodes, or empty the folders of ${to}.`, facts);
   }
 
   subscribe(handler: MessageHandler): () => void {

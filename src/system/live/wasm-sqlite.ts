@@ -37,6 +37,7 @@ function wasmDriver(database: WasmSqlite.Database, Database: typeof WasmSqlite.D
       const statement = database.prepare(sql);
       return {
         all: (values) => statement.all([...values]) as Readonly<Record<string, StoredValue>>[],
+        iterate: () => statement.iterate() as Iterable<Readonly<Record<string, StoredValue>>>,
         close: () => {
           statement.finalize();
         },
@@ -48,7 +49,7 @@ function wasmDriver(database: WasmSqlite.Database, Database: typeof WasmSqlite.D
       Object.defineProperty(own, "length", { value: -1 });
       database.function(name, own, { deterministic: true });
     },
-    inMemory: () => wasmDriver(new Database(":memory:"), Database),
+    open: (path) => wasmDriver(new Database(path), Database),
     close: () => {
       database.close();
     },

@@ -4,7 +4,7 @@ import type { SessionMark } from "../components/proxy/session-mark.ts";
 import type { SqlStatement } from "../components/replication/sqlite-state-machine.ts";
 import type { GuardedNode, GuardHttpOptions } from "../live/guard-http.ts";
 import type { SqlRow, SqlValue } from "../ports/sql-engine.ts";
-import type { SqlNode, SqlWritten } from "../programs/sql-node/sql-node.ts";
+import type { Backup, SqlNode, SqlWritten } from "../programs/sql-node/sql-node.ts";
 
 export interface ClusterNodeParts {
   readonly node: SqlNode;
@@ -81,6 +81,17 @@ export class ClusterNode implements ProxyNode, GuardedNode {
   write(statements: readonly SqlStatement[]): Promise<SqlWritten>;
   write(sql: string | readonly SqlStatement[], parameters: readonly SqlValue[] = []): Promise<SqlWritten> {
     return this.#parts.node.write(typeof sql === "string" ? [{ sql, parameters }] : sql);
+  }
+
+  /**
+   * Writes the database, as this node has it now, to a single file. Reads and writes continue meanwhile.
+   *
+   * @throws {FaultlineError} `DATABASE_BACKUP` if the path is that of an open database, or cannot be written.
+   * @example
+   * await node.backup("/backups/orders.db");
+   */
+  backup(path: string): Promise<Backup> {
+    return this.#parts.node.backup(path);
   }
 
   /** Ends it in order. Call it when the application takes no more requests. */

@@ -1,12 +1,14 @@
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { hostname as machineName } from "node:os";
 import { join } from "node:path";
 import { isSameHost, mayBeSameHost } from "../components/settings/host-name.ts";
-import type { LiteFSSettings } from "../components/settings/litefs-settings.ts";
+import { getLiteFSSettings, type LiteFSSettings } from "../components/settings/litefs-settings.ts";
 import { memberNamed, memberNames } from "../components/settings/raft-settings.ts";
 import { FailStopError, LiteFSConfigError } from "../ports/errors.ts";
 import type { NodeEnv, NodeId } from "../ports/node.ts";
 import type { Message } from "../ports/transport.ts";
 import type { HaNodeConfig } from "../programs/ha-node/config.ts";
+import { readSettings, type SettingsSource } from "./read-settings.ts";
 
 /** Result of the settings: the node, its peers, and the kind of election. */
 export interface NodePlan {
@@ -23,6 +25,19 @@ const TIMES = { electionTimeoutMs: 1_000, heartbeatMs: 100 };
 
 /** Listening address of a node without peers. */
 const ALONE = "127.0.0.1:0";
+
+/** Reads and checks the settings of this machine's node. @throws {LiteFSConfigError} */
+export async function readPlan(
+  sources: SettingsSource | readonly SettingsSource[],
+): Promise<{ readonly known: LiteFSSettings; readonly plan: NodePlan }> {
+  const given = await readSettings(sources);
+  // A machine's name says which of the peers it is, unless something else does.
+  const named = [given["NODE_ID"], given["RAFT_SELF_ADDR"]].some((value) => (value ?? "") !== "");
+  const machine = machineName();
+  const isMember = !named && (given["RAFT_PEERS"] ?? "") !== "";
+  const known = getLiteFSSettings(isMember ? { ...given, NODE_ID: machine } : given);
+  return { known, plan: planNode(known, given, machine) };
+}
 
 /**
  * Works out what to start.
@@ -117,6 +132,11 @@ export function foundersOf(dataPath: string, members: readonly string[]): readon
   writeFileSync(`${path}.next`, `${members.join("\n")}\n`, { flush: true });
   renameSync(`${path}.next`, path);
   return members;
+}
+
+/** Lets the next {@link foundersOf} store the present members, for a new history. */
+export function forgetFounders(dataPath: string): void {
+  rmSync(join(dataPath, NAME), { force: true });
 }
 
 function readNames(path: string): readonly string[] | undefined {

@@ -12,7 +12,7 @@ export class SchemaKeeper {
   readonly #statements: readonly string[];
   readonly #log: Log;
   /** Of the last leadership that has run them. */
-  #epoch = 0;
+  #leadership = "";
   #isRunning = false;
   #error: unknown;
 
@@ -23,8 +23,7 @@ export class SchemaKeeper {
     if (this.#statements.length === 0) return;
     const timer = options.timers.create("schema", () => {
       timer.arm(PERIOD_MS);
-      const { isPrimary, epoch } = this.#node;
-      if (isPrimary && epoch !== this.#epoch && !this.#isRunning) void this.#run(epoch);
+      if (this.#node.isPrimary && this.#present !== this.#leadership && !this.#isRunning) void this.#run(this.#present);
     });
     timer.arm(0);
   }
@@ -36,18 +35,24 @@ export class SchemaKeeper {
   get isReady(): boolean {
     if (this.#error !== undefined) throw this.#error as Error;
     if (this.#statements.length === 0) return true;
-    return this.#node.isPrimary ? this.#epoch === this.#node.epoch : (this.#node.position()?.txid ?? 0n) > 0n;
+    const node = this.#node;
+    return node.isPrimary ? this.#leadership === this.#present : (node.position()?.txid ?? 0n) > node.origin.txid;
   }
 
-  async #run(epoch: number): Promise<void> {
+  /** Epochs begin again after a restore. */
+  get #present(): string {
+    return `${this.#node.origin.id} ${this.#node.epoch}`;
+  }
+
+  async #run(leadership: string): Promise<void> {
     this.#isRunning = true;
     try {
       await this.#node.write(this.#statements.map((sql) => ({ sql })));
-      this.#epoch = epoch;
+      this.#leadership = leadership;
     } catch (error) {
       // A node that is not the primary tries again if it becomes one.
       if (error instanceof DatabaseError || (error as FaultlineError).code === "WRITE_UNCONFIRMED") return;
-      this.#epoch = epoch;
+      this.#leadership = leadership;
       this.#error = error;
       this.#log("error", "A statement of the schema failed.", { error });
     } finally {

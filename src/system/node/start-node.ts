@@ -1,27 +1,26 @@
 import { mkdirSync } from "node:fs";
-import { createRequire, isBuiltin } from "node:module";
-import { hostname } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { ProxyConfig } from "../components/proxy/proxy-config.ts";
-import { getLiteFSSettings, type LiteFSSettings } from "../components/settings/litefs-settings.ts";
+import type { LiteFSSettings } from "../components/settings/litefs-settings.ts";
 import { type HttpProxy, startHttpProxy } from "../live/http-proxy.ts";
-import { openNodeSqlite } from "../live/node-sqlite.ts";
+import { openSqlite } from "../live/open-sqlite.ts";
 import { runLive, type RunLiveOptions } from "../live/run-live.ts";
-import { openWasmSqlite } from "../live/wasm-sqlite.ts";
-import { LiteFSConfigError } from "../ports/errors.ts";
+import { type FailStopError, LiteFSConfigError } from "../ports/errors.ts";
 import type { Log } from "../ports/log.ts";
 import type { NodeId, RunningProgram } from "../ports/node.ts";
 import { silentObserver } from "../ports/observer.ts";
 import type { SqlEngine } from "../ports/sql-engine.ts";
 import type { Timers } from "../ports/timers.ts";
-import { sqlNode, type SqlNode, type SqlNodeConfig } from "../programs/sql-node/sql-node.ts";
+import { hostedSqlNode, type SqlNode, type SqlNodeConfig } from "../programs/sql-node/sql-node.ts";
 import { ClusterNode } from "./cluster-node.ts";
 import { logLines, withStrangerLog } from "./log-lines.ts";
-import { foundersOf, FrontAddresses, planNode, toldAddress } from "./node-plan.ts";
+import { forgetFounders, foundersOf, FrontAddresses, type NodePlan, readPlan, toldAddress } from "./node-plan.ts";
 import { onChange, PrimaryFile } from "./primary-file.ts";
-import { readSettings, type SettingsSource } from "./read-settings.ts";
+import type { SettingsSource } from "./read-settings.ts";
 import { SchemaKeeper } from "./schema-keeper.ts";
+
+const WAIT_MS = 10_000;
 
 export interface StartNodeOptions {
   /** Statements such as `CREATE TABLE IF NOT EXISTS …`, which each new primary runs first. */
@@ -34,7 +33,7 @@ export interface StartNodeOptions {
   readonly log?: Log;
   /** Hears everything that the node's parts observe: for metrics, and for logs that tell more. */
   readonly observer?: RunLiveOptions<unknown>["observer"];
-  /** Time limit for a primary and its data at the start; then the node starts without. Default 10,000. */
+  /** Time limit for a primary and its data at the start; then the node starts without. Default: 10,000, not counting the time in which a whole database is read or received. */
   readonly waitMsMax?: number;
 }
 
@@ -47,6 +46,7 @@ export interface StartNodeOptions {
  * @param settings  `process.env` (`LITEFS_RAFT_PEERS` and so on), the path of a YAML or JSON file, a dictionary, or a list of them, in which
  *   the last one counts.
  * @throws {LiteFSConfigError} for settings that are wrong, missing, or would have no effect, by name.
+ * @throws {CopyRefusedError} for a database file that was edited, or differs from that of the other nodes.
  * @example
  * const node = await startNode(process.env, { schema: "CREATE TABLE IF NOT EXISTS orders (item TEXT)" });
  * app.use(expressGuard(node));
@@ -55,13 +55,7 @@ export async function startNode(
   settings: SettingsSource | readonly SettingsSource[],
   options: StartNodeOptions = {},
 ): Promise<ClusterNode> {
-  const given = await readSettings(settings);
-  // A machine's name says which of the peers it is, unless something else does.
-  const named = [given["NODE_ID"], given["RAFT_SELF_ADDR"]].some((value) => (value ?? "") !== "");
-  const machine = hostname();
-  const isMember = !named && (given["RAFT_PEERS"] ?? "") !== "";
-  const known = getLiteFSSettings(isMember ? { ...given, NODE_ID: machine } : given);
-  const plan = planNode(known, given, machine);
+  const { known, plan } = await readPlan(settings);
   const ends: (() => unknown)[] = [];
   const close = async (): Promise<void> => {
     for (const end of ends.splice(0).reverse()) await end();
@@ -76,7 +70,7 @@ export async function startNode(
 
 interface Start {
   readonly settings: LiteFSSettings;
-  readonly plan: ReturnType<typeof planNode>;
+  readonly plan: NodePlan;
   readonly options: StartNodeOptions;
   /** Clean-up functions, to be called from last to first. */
   readonly ends: (() => unknown)[];
@@ -91,17 +85,28 @@ async function start({ settings, plan, options, ends, close }: Start): Promise<C
   const engine = await (options.openDatabase ?? openSqlite)(join(mountPath, settings.databaseName));
   ends.push(() => engine.close());
   const isElected = plan.config.election === "raft";
-  const voters = isElected ? { voters: foundersOf(settings.dataPath, Object.keys(peers).sort()) } : {};
+  const voters = (): readonly string[] => foundersOf(settings.dataPath, Object.keys(peers).sort());
+  // A damaged list rejects this call.
+  if (isElected) voters();
+  let isStarted = false;
+  let refusal: FailStopError | undefined;
   let node!: SqlNode;
   let running!: RunningProgram;
-  const program = sqlNode(engine, (one) => (node = one));
+  const program = hostedSqlNode(engine, {
+    ...(isElected && { voters }),
+    onStart: (one) => (node = one),
+    onNewHistory: () => forgetFounders(settings.dataPath),
+    onRefused: (error) => {
+      if (isStarted) throw error;
+      refusal = error;
+    },
+  });
   const live = await runLive({
     ...{ id, peers, listen, dataDir: settings.dataPath, log },
     program: { ...program, start: (env, config: SqlNodeConfig) => (running = program.start(env, config)) },
     observer: (one) => withStrangerLog(options.observer?.(one) ?? silentObserver, log),
     config: {
       ...plan.config,
-      ...voters,
       guard: { isEnabled: detectSplitBrain, interval: splitBrainCheckInterval, log },
     },
   });
@@ -117,7 +122,8 @@ async function start({ settings, plan, options, ends, close }: Start): Promise<C
   ends.push(() => file.remove());
   const statements = typeof options.schema === "string" ? [options.schema] : (options.schema ?? []);
   const schema = new SchemaKeeper({ node, statements, timers, log });
-  await untilInStep({ node, schema, log, waitMsMax: options.waitMsMax ?? 10_000 });
+  await untilInStep({ node, schema, log, waitMsMax: options.waitMsMax, refusal: () => refusal });
+  isStarted = true;
   if (proxied !== undefined) {
     const proxy = await startProxy(cluster, proxied, options.proxy);
     ends.push(() => proxy.close());
@@ -153,12 +159,16 @@ async function untilInStep(options: {
   readonly node: SqlNode;
   readonly schema: SchemaKeeper;
   readonly log: Log;
-  readonly waitMsMax: number;
+  readonly waitMsMax: number | undefined;
+  refusal(): FailStopError | undefined;
 }): Promise<void> {
   const { node, schema, log, waitMsMax } = options;
-  const end = performance.now() + waitMsMax;
+  let end = performance.now() + (waitMsMax ?? WAIT_MS);
   const isInStep = (): boolean => node.isPrimary || (isReplica(node) && node.lagMs === 0);
   while (!schema.isReady || !isInStep()) {
+    const refusal = options.refusal();
+    if (refusal !== undefined) throw refusal;
+    if (waitMsMax === undefined && node.isLoading) end = performance.now() + WAIT_MS;
     if (performance.now() >= end) {
       log("warning", "No primary was found in time; the node starts with what it has.");
       return;
@@ -183,24 +193,6 @@ function startProxy(
 function partsOf(address: string): { readonly host: string; readonly port: number } {
   const [, host = "", port = ""] = /^(.*):(\d+)$/.exec(address) ?? [];
   return { host: host.replace(/^\[|\]$/g, ""), port: Number(port) };
-}
-
-/**
- * Opens a file with node-sqlite3-wasm where it is installed, else with Node's own SQLite.
- *
- * @throws {SqlError} when there is neither, or the file cannot be opened.
- */
-async function openSqlite(path: string): Promise<SqlEngine> {
-  return isInstalled("node-sqlite3-wasm") || !isBuiltin("node:sqlite") ? openWasmSqlite(path) : openNodeSqlite(path);
-}
-
-function isInstalled(name: string): boolean {
-  try {
-    createRequire(import.meta.url).resolve(name);
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 const PERIOD_MS = 500;

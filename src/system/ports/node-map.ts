@@ -1,12 +1,12 @@
+import type { Caches } from "./caches.ts";
 import type { NodeId } from "./node-id.ts";
 
-/** Names after which new maps begin another numbering, so that a process with ever new names keeps its lists short. */
-export const NAMES_MAX = 4_096;
-
-let numbering = new Map<NodeId, number>();
+class NodeNumbers {
+  readonly numbers = new Map<NodeId, number>();
+}
 
 /**
- * A map with an entry for each peer. All maps of a process share one hash table of names, and each keeps only a list of
+ * A map with an entry for each peer. Maps with the same {@link Caches} share one hash table of names, and each keeps only a list of
  * values. With a table of its own in each of 1,000 simulated members, every look-up misses the processor's cache.
  */
 export class NodeMap<Value> {
@@ -15,9 +15,8 @@ export class NodeMap<Value> {
   readonly #values: (Value | undefined)[] = [];
   readonly #nodes: NodeId[] = [];
 
-  constructor() {
-    if (numbering.size > NAMES_MAX) numbering = new Map();
-    this.#numbers = numbering;
+  constructor(caches?: Caches) {
+    this.#numbers = (caches?.of(NodeNumbers) ?? new NodeNumbers()).numbers;
   }
 
   /** In the order of their first `set`. */

@@ -1,6 +1,9 @@
 import type { NodeId } from "./node-id.ts";
+import type { Caches } from "./caches.ts";
 import type { Clock } from "./clock.ts";
+import type { DataFolder } from "./data-folder.ts";
 import type { Disk } from "./disk.ts";
+import type { Log } from "./log.ts";
 import type { Machine } from "./machine.ts";
 import type { Observer } from "./observer.ts";
 import type { Random } from "./random.ts";
@@ -30,6 +33,12 @@ export interface NodeEnv {
   readonly machine?: Machine;
   /** Services that settings name and that are no nodes. A simulated world has nodes instead. */
   readonly services?: Services;
+  /** Only simulated nodes have them. */
+  readonly caches?: Caches | undefined;
+  /** Messages for the operator. Only real machines have it. */
+  readonly log?: Log;
+  /** Only real machines have it. */
+  readonly dataFolder?: DataFolder;
 }
 
 /** Validates settings before they are used; every zod schema has this type. */

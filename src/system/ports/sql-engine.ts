@@ -1,4 +1,5 @@
 import { FaultlineError } from "./errors.ts";
+import type { SqlFile } from "./sql-file.ts";
 
 /** Value of a column. Read a BLOB as `hex(photo)`, and an integer beyond 2^53 as `CAST(n AS TEXT)`. */
 export type SqlValue = string | number | null;
@@ -48,6 +49,8 @@ export interface SqlEngine {
   withoutClock?<T>(work: () => T): T;
   /** Runs `work`, which may write to the tables in which a virtual table (FTS5) keeps its data. */
   withShadowTables?<T>(work: () => T): T;
+  /** Its file. A replicated database needs it to take over existing rows, to detect edits and for backups. */
+  readonly file?: SqlFile | undefined;
   /** Closes it; any number of calls is one. */
   close(): void;
 }

@@ -24,4 +24,6 @@ export interface Transport {
   send(to: NodeId, message: Message): void;
   /** Adds a handler for every message that arrives; handlers run in the order in which they subscribed. Returns the way to end it. */
   subscribe(handler: MessageHandler): () => void;
+  /** Longest message that it delivers, in bytes of JSON. Absent without a limit. */
+  readonly messageBytesMax?: number | undefined;
 }

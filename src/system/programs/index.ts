@@ -21,4 +21,5 @@ export { posAdapter } from "./pos-adapter/pos-adapter.ts";
 export { type RywProxyConfig, rywProxy } from "./ryw-proxy/ryw-proxy.ts";
 export { SimRedisClient, redisOf, type SimRedisClientOptions } from "./redis/client.ts";
 export { redisServer } from "./redis/server.ts";
-export { sqlNode, SqlNode, type SqlNodeConfig, type SqlWritten } from "./sql-node/sql-node.ts";
+export { CopyRefusedError } from "./sql-node/refusals.ts";
+export { type Backup, sqlNode, SqlNode, type SqlNodeConfig, type SqlWritten } from "./sql-node/sql-node.ts";

@@ -1,3 +1,4 @@
+import type { Caches } from "../../ports/caches.ts";
 import type { Clock } from "../../ports/clock.ts";
 import { NodeMap } from "../../ports/node-map.ts";
 import type { NodeId } from "../../ports/node.ts";
@@ -19,6 +20,7 @@ export interface PingFailureDetectorOptions {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly observer: Observer;
+  readonly caches?: Caches | undefined;
   readonly kind: DetectorKind;
   readonly heartbeatMs: number;
   readonly electionTimeoutMs: number;
@@ -58,7 +60,8 @@ const OUTSTANDING = 32;
 export class PingFailureDetector implements FailureDetectorPort {
   readonly #options: PingFailureDetectorOptions;
   readonly #peers: readonly Peer[];
-  readonly #peerOf = new NodeMap<Peer>();
+  readonly #peerOf: NodeMap<Peer>;
+  readonly #acks: Acks;
   readonly #tick: Timer;
   readonly #windowMs: number;
   readonly #restMs: number;
@@ -74,6 +77,8 @@ export class PingFailureDetector implements FailureDetectorPort {
 
   constructor(options: PingFailureDetectorOptions) {
     this.#options = options;
+    this.#peerOf = new NodeMap(options.caches);
+    this.#acks = options.caches?.of(Acks) ?? new Acks();
     this.#windowMs = Math.ceil(1.5 * options.electionTimeoutMs);
     this.#restMs = options.kind === "fixed" ? (options.restMs ?? 0) : 0;
     for (const peer of options.peers) this.#peerOf.set(peer, new Peer(peer, makeEstimator(options)));
@@ -95,7 +100,7 @@ export class PingFailureDetector implements FailureDetectorPort {
     const seq = message["seq"] as number;
     if (message.type === "detector.ping") {
       const { clock, tellsWall } = this.#options;
-      const ack = ackOf(seq, this.#restMs);
+      const ack = this.#acks.get(seq, this.#restMs);
       this.#options.send(from, tellsWall === true ? { ...ack, wall: clock.wall() } : ack);
       this.#options.onClaim?.(from, message);
       return;
@@ -230,13 +235,15 @@ class Peer {
   }
 }
 
-let lastAck: Message & { readonly seq: number; readonly restMs?: number } = { type: "detector.ack", seq: 0 };
+/** Members of one simulation answer the same ping many times in a row, with one object that is checked and hashed once. */
+class Acks {
+  #last: Message & { readonly seq: number; readonly restMs?: number } = { type: "detector.ack", seq: 0 };
 
-/** Members in one process answer the same ping many times in a row, with one object that is checked and hashed once. */
-function ackOf(seq: number, restMs: number): Message {
-  if (lastAck.seq !== seq || (lastAck.restMs ?? 0) !== restMs)
-    lastAck = restMs === 0 ? { type: "detector.ack", seq } : { type: "detector.ack", seq, restMs };
-  return lastAck;
+  get(seq: number, restMs: number): Message {
+    if (this.#last.seq !== seq || (this.#last.restMs ?? 0) !== restMs)
+      this.#last = restMs === 0 ? { type: "detector.ack", seq } : { type: "detector.ack", seq, restMs };
+    return this.#last;
+  }
 }
 
 function isSameClaim(one: Claim, other: Claim): boolean {

@@ -31,23 +31,16 @@ export function keyBeside(name: string, key: string, prefix?: string): string {
   return slotOf(prefix + numbered) === slot ? numbered : besidePrefix(name, key, prefix);
 }
 
-/** Names found by {@link besidePrefix}, each of which takes some 10 ms. */
-const besides = new Map<string, string>();
-const BESIDES_MAX = 1_000;
+const FENCE_KEYS_MAX = 1_000;
 /** No slot is missed by so many numbers. */
 const TRIED_MAX = 1_000_000;
 
 /** The same behind a prefix with a `{` of its own, such as `app{`: it decides the slot, so numbers are tried until one fits. */
 function besidePrefix(name: string, key: string, prefix: string): string {
-  const id = JSON.stringify([name, key, prefix]);
-  const known = besides.get(id);
-  if (known !== undefined) return known;
   const slot = slotOf(prefix + key);
   const named = (number: number): string => `${name}:${String(number)}}:${key}`;
   let number = 0;
   while (slotOf(prefix + named(number)) !== slot && number < TRIED_MAX) number++;
-  if (besides.size >= BESIDES_MAX) besides.clear();
-  besides.set(id, named(number));
   return named(number);
 }
 
@@ -74,20 +67,15 @@ function step(crc: number, byte: number): number {
 
 /** The numbers below this one lead to all slots. */
 const NUMBERS = 110_000;
-let numbers: Int32Array | undefined;
 
 /** The smallest number whose digits are in a slot. */
 function numberIn(slot: number): number {
-  if (numbers === undefined) {
-    numbers = new Int32Array(SLOTS).fill(-1);
-    const crcs = new Uint16Array(NUMBERS);
-    for (let number = 0; number < NUMBERS; number++) {
-      const before = number < 10 ? 0 : (crcs[Math.floor(number / 10)] as number);
-      const crc = (crcs[number] = step(before, 48 + (number % 10)));
-      if (numbers[crc % SLOTS] === -1) numbers[crc % SLOTS] = number;
-    }
+  const crcs = new Uint16Array(NUMBERS);
+  for (let number = 0; number < NUMBERS; number++) {
+    const before = number < 10 ? 0 : (crcs[Math.floor(number / 10)] as number);
+    if ((crcs[number] = step(before, 48 + (number % 10))) % SLOTS === slot) return number;
   }
-  return numbers[slot] as number;
+  return -1;
 }
 
 /** Default time limit of a client for an answer, ms. */
@@ -118,6 +106,8 @@ export class LockServer {
   readonly #clock: Clock;
   readonly #timers: Timers;
   readonly #redis: RedisPort;
+  /** On a cluster, the search for one can take some 10 ms. */
+  readonly #fenceKeys = new Map<string, string>();
   /** The server's clock less ours, ms: at most so much. */
   #aheadMs: number | undefined;
   #isCluster = false;
@@ -184,7 +174,11 @@ export class LockServer {
   }
 
   #fenceKey(key: string): string {
-    return fenceKey(key, this.#isCluster ? (this.#redis.keyPrefix ?? "") : undefined);
+    if (!this.#isCluster) return fenceKey(key);
+    const fence = this.#fenceKeys.get(key) ?? fenceKey(key, this.#redis.keyPrefix ?? "");
+    if (this.#fenceKeys.size >= FENCE_KEYS_MAX) this.#fenceKeys.clear();
+    this.#fenceKeys.set(key, fence);
+    return fence;
   }
 }
 

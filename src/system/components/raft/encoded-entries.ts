@@ -12,8 +12,8 @@ export const REMEMBERED = 1_024;
 const FRAME_BYTES_MAX = 1_024;
 
 /**
- * The frames of the entries encoded last. An entry never changes and members that share a process share the object, as groups in
- * tests and in simulations do: then one of them encodes it, and the others copy the bytes.
+ * The frames of the entries encoded last. An entry never changes and the members of a simulation share the object, so
+ * one of them encodes it, and the others copy the bytes.
  */
 export class EncodedEntries {
   readonly #entries = new Array<LogEntry | undefined>(REMEMBERED).fill(undefined);

@@ -207,6 +207,10 @@ export class Leadership {
     this.#replication.sendAppend(from, progress);
   }
 
+  recheck(member: NodeId): void {
+    this.#replication.recheck(member);
+  }
+
   /** Gives up the lease at once; the host steps down right after. */
   close(): void {
     this.#isClosed = true;

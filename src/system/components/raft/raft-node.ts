@@ -1,3 +1,4 @@
+import type { Caches } from "../../ports/caches.ts";
 import type { Clock } from "../../ports/clock.ts";
 import type { Disk } from "../../ports/disk.ts";
 import type { NodeId } from "../../ports/node.ts";
@@ -40,6 +41,7 @@ export interface RaftOptions extends StateMachinePort {
   readonly random: Random;
   readonly disk: Disk;
   readonly observer: Observer;
+  readonly caches?: Caches | undefined;
   readonly config?: Partial<RaftConfig>;
   /** The group as it is founded, the same at every founder. Default: this node and its peers, voters of equal weight. */
   readonly group?: FoundingGroup;
@@ -49,6 +51,8 @@ export interface RaftOptions extends StateMachinePort {
    * and a disk with data but without a log is a founder's, not a new one. Called by {@link RaftNode.open}.
    */
   dataEpoch?(): number;
+  /** True if this node may have been a member on a disk that is gone. Default: inferred from its incarnation. */
+  readonly hasLostDisk?: boolean | undefined;
   /** True if this node may campaign now; false while it is unhealthy or in hold-down. Default: always. */
   mayCampaign?(): boolean;
   /**
@@ -97,6 +101,7 @@ export class RaftNode {
       clock: options.clock,
       timers: options.timers,
       observer: options.observer,
+      caches: options.caches,
       founding,
       onConfig: (config) => {
         this.#policy = policyOf(config);
@@ -124,7 +129,7 @@ export class RaftNode {
     // A restarted member without stored data has lost its promises. It therefore counts as another member of the same
     // name.
     const epoch = this.#options.dataEpoch?.() ?? 0;
-    const isLost = this.#options.incarnation > 1 && epoch === 0;
+    const isLost = this.#options.hasLostDisk ?? (this.#options.incarnation > 1 && epoch === 0);
     const stored = await this.#log.load(() => (isLost ? this.#drawDisk() : ""));
     this.#disk = stored.disk;
     if (stored.term < epoch) this.#state.restore(epoch, "");
@@ -214,6 +219,13 @@ export class RaftNode {
     else this.#leadership.propose(command, done);
   }
 
+  /** Renews {@link diskWriteMs} by writing term and vote again, unless a write is under way. */
+  measureDisk(): void {
+    if (!this.#log.isDurable) return;
+    this.#log.saveVote(this.#state.term, this.#state.votedFor);
+    this.#log.whenDurable(() => undefined);
+  }
+
   /** Resolves when everything saved so far is durable. */
   flush(): Promise<void> {
     return new Promise((resolve) => {
@@ -265,6 +277,14 @@ export class RaftNode {
     this.holdDown(2 * this.config.electionTimeoutMs);
     this.#becomeFollower(this.#state.term, "");
     this.#options.observer.point("raft.step-down", { term: this.#state.term, reason });
+  }
+
+  /**
+   * Compares logs again with a member that has restarted, if this node leads. Without new entries that member would
+   * never learn that it has caught up, and one with an older copy of its disk would never receive the rest.
+   */
+  recheck(member: NodeId): void {
+    this.#leadership?.recheck(member);
   }
 
   /** Does not campaign for the next `durationMs`; never shortens a longer hold-down. */
@@ -447,6 +467,7 @@ function stateMachineOf(options: StateMachinePort): StateMachinePort {
     apply: (entry) => apply(entry),
     ...(options.snapshot === undefined ? {} : { snapshot: () => options.snapshot?.() ?? null }),
     ...(options.fullSnapshot === undefined ? {} : { fullSnapshot: () => options.fullSnapshot?.() ?? null }),
+    ...(options.isLogHeld === undefined ? {} : { isLogHeld: () => options.isLogHeld?.() === true }),
     ...(options.restore === undefined ? {} : { restore: (state) => options.restore?.(state) }),
   };
 }

@@ -1,3 +1,4 @@
+import type { Caches } from "../../ports/caches.ts";
 import type { Disk } from "../../ports/disk.ts";
 import { FailStopError } from "../../ports/errors.ts";
 import type { Clock } from "../../ports/clock.ts";
@@ -30,9 +31,6 @@ const DIRECTORY = "raft";
 const FILE = "raft/log";
 const FILE_NEW = "raft/log.new";
 
-/** Of all members in this process. */
-const encoded = new EncodedEntries();
-
 /**
  * Term, vote, snapshot and log in one append-only file. One sync makes them durable in the order of their writes.
  *
@@ -53,6 +51,7 @@ export class RaftStorage {
   readonly #clock: Clock;
   readonly #room: DiskRoom;
   readonly #buffer = new FrameBuffer();
+  readonly #encoded: EncodedEntries | undefined;
   #isOwned = false;
   #waiting: (() => void)[] = [];
   #rewrite: Rewrite | undefined;
@@ -78,7 +77,8 @@ export class RaftStorage {
   };
   readonly #onNotSynced = (error: unknown): Promise<never> => this.#giveUp(error);
 
-  constructor(options: { id: NodeId; disk: Disk; clock: Clock; timers: Timers }) {
+  constructor(options: { id: NodeId; disk: Disk; clock: Clock; timers: Timers; caches?: Caches | undefined }) {
+    this.#encoded = options.caches?.of(EncodedEntries);
     this.#id = options.id;
     this.#disk = options.disk;
     this.#clock = options.clock;
@@ -130,9 +130,9 @@ export class RaftStorage {
   }
   /** @returns the CRC-32 of the entry as stored, as a signed integer: its identity in the records. */
   saveEntry(entry: LogEntry): number {
-    const known = encoded.find(entry);
+    const known = this.#encoded?.find(entry);
     const checksum = known === undefined ? this.#save(["entry", entry]) : this.#saveEncoded(known);
-    if (known === undefined) encoded.keep(entry, this.#buffer.last, checksum);
+    if (known === undefined) this.#encoded?.keep(entry, this.#buffer.last, checksum);
     return entry.mark ?? checksum;
   }
   /** Bytes that the entry saved last has in the file. */

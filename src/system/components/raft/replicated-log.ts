@@ -1,3 +1,4 @@
+import type { Caches } from "../../ports/caches.ts";
 import type { Clock } from "../../ports/clock.ts";
 import type { Disk } from "../../ports/disk.ts";
 import { assert } from "../../ports/errors.ts";
@@ -21,6 +22,7 @@ export interface ReplicatedLogOptions extends StateMachinePort {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly observer: Observer;
+  readonly caches?: Caches | undefined;
   /** The group before any configuration entry. */
   readonly founding: GroupConfig;
   /** Applied entries after which a snapshot is taken, of a state machine that gives one. */
@@ -86,7 +88,8 @@ export class ReplicatedLog {
     const options = this.#options;
     if (options.fullSnapshot === undefined || this.#snapshot === undefined || this.#hasMarks) return this.#snapshot;
     // The state machine has only the newest data, so the snapshot is of what is applied now.
-    return { ...this.#snapshotNow(), state: options.fullSnapshot() };
+    const state = options.fullSnapshot();
+    return state === null ? this.#snapshot : { ...this.#snapshotNow(), state };
   }
   /** Position before the first entry, which only a snapshot can describe. */
   get base(): LogBase {
@@ -204,7 +207,7 @@ export class ReplicatedLog {
   #takeSnapshot(): void {
     const options = this.#options;
     const count = this.#appliedIndex - (this.#snapshot?.index ?? 0);
-    if (options.snapshot === undefined || count < options.snapshotEntries) return;
+    if (options.snapshot === undefined || count < options.snapshotEntries || options.isLogHeld?.() === true) return;
     const taken = this.#snapshotNow();
     this.#snapshot = taken;
     this.#observeSnapshot("raft.snapshot", taken, {});

@@ -105,6 +105,15 @@ export class Replication {
     return true;
   }
 
+  /** Forgets how much of the log a member has, and finds it out again. */
+  recheck(id: NodeId): void {
+    const progress = this.#progress.get(id);
+    if (progress === undefined) return;
+    progress.matchIndex = 0;
+    progress.probe(this.#host.log.lastIndex);
+    this.sendAppend(id, progress);
+  }
+
   /** Sends a heartbeat to all members, with waiting entries. */
   beat(now: number): void {
     for (const progress of this.#progress.values()) this.#sendHeartbeat(progress.id, progress, now);

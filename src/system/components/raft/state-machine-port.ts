@@ -18,9 +18,11 @@ export interface StateMachinePort {
   snapshot?(): Plain;
   /**
    * A {@link StateMachinePort.snapshot} with the data, for a member that lacks them. For state machines that store their data
-   * themselves, and whose `snapshot` only says which they are. Default: `snapshot`.
+   * themselves, and whose `snapshot` only says which they are. Default, and for `null`: the last `snapshot`.
    */
   fullSnapshot?(): Plain;
+  /** True while the log must keep its entries, for a member that is fetching the data. */
+  isLogHeld?(): boolean;
   /** Goes on from a snapshot in place of what it has. */
   restore?(state: Plain): void;
 }

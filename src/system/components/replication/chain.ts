@@ -1,6 +1,8 @@
 import { assert } from "../../ports/errors.ts";
 import { isSamePosition, type Position, START } from "./position.ts";
-import { positionBefore, type Transaction } from "./transaction.ts";
+import { type EpochMark, positionBefore, type Transaction } from "./transaction.ts";
+
+export type { EpochMark };
 
 /** The history of a database in memory: its last transactions, whose positions it can tell, and where its epochs end. */
 export class Chain {
@@ -89,10 +91,9 @@ export class Chain {
   }
 }
 
-/** Where an epoch ends on a chain: its last transaction's position. */
-export interface EpochMark {
-  readonly epoch: number;
-  readonly position: Position;
+/** Marks of a chain without transactions. Content before the first one counts as epoch 0. */
+export function marksOfBase(base: Position): readonly EpochMark[] {
+  return base.txid === 0n ? [] : [{ epoch: 0, position: base }];
 }
 
 /**

@@ -19,7 +19,12 @@ export {
   type ReplicatedDatabaseOptions,
   type Retention,
 } from "./replicated-database.ts";
-export { ChangesRefusedError, NoCheckpointError, PositionMismatchError } from "./replication-errors.ts";
+export {
+  ChangesRefusedError,
+  NoCheckpointError,
+  PositionMismatchError,
+  WriteTooLargeError,
+} from "./replication-errors.ts";
 export { ReplicationReplica, type ReplicaState, type ReplicationReplicaOptions } from "./replication-replica.ts";
 export { ReplicationSource, type ReplicationSourceOptions } from "./replication-source.ts";
 export { sqlChanges, SqliteStateMachine, type SqlStatement } from "./sqlite-state-machine.ts";

@@ -25,7 +25,7 @@ const TXID_MAX = 0xffff_ffff_ffff_ffffn;
  */
 const bits = new DataView(new ArrayBuffer(8));
 const DIGITS = Array.from("0123456789abcdef", (digit) => digit.charCodeAt(0));
-/** UTF-16 units of the last results, used again for the next. */
+/** Scratch space, like `bits`: no call reads what an earlier one left. */
 const numberUnits = new Array<number>(16).fill(0);
 const positionUnits = new Array<number>(33).fill("/".charCodeAt(0));
 

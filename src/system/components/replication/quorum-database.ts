@@ -2,7 +2,7 @@ import { FailStopError } from "../../ports/errors.ts";
 import type { Plain } from "../../ports/transport.ts";
 import type { LogEntry } from "../raft/raft-log.ts";
 import type { Applied, StateMachinePort } from "../raft/state-machine-port.ts";
-import { EpochMarks, type EpochMark } from "./chain.ts";
+import { EpochMarks, marksOfBase, type EpochMark } from "./chain.ts";
 import { formatPosition, isSamePosition, parsePosition, START, type Position } from "./position.ts";
 import { makeTransaction, type StateMachine, type Transaction } from "./transaction.ts";
 
@@ -41,11 +41,13 @@ interface DatabaseSnapshot {
 export class QuorumDatabase implements StateMachinePort {
   readonly #machine: StateMachine;
   readonly #onApplied: (transaction: Transaction) => void;
-  #position = START;
-  #marks = new EpochMarks();
+  #position: Position;
+  #marks: EpochMarks;
 
   constructor(options: { readonly machine: StateMachine; onApplied?(transaction: Transaction): void }) {
     this.#machine = options.machine;
+    this.#position = options.machine.base ?? START;
+    this.#marks = new EpochMarks(marksOfBase(this.#position));
     this.#onApplied = (transaction) => options.onApplied?.(transaction);
   }
 
@@ -94,8 +96,10 @@ export class QuorumDatabase implements StateMachinePort {
   snapshot(): Plain {
     return this.#machine.isDurable ? this.#describe() : this.fullSnapshot();
   }
+  /** @returns `null` if the receiver fetches an image of the data. */
   fullSnapshot(): Plain {
-    return { ...this.#describe(), data: this.#machine.snapshot() };
+    const data = this.#machine.snapshot();
+    return data === null && this.#machine.images !== undefined ? null : { ...this.#describe(), data };
   }
 
   /** @throws {FailStopError} when the data are older than the log beside them, or of another history. */
@@ -105,6 +109,10 @@ export class QuorumDatabase implements StateMachinePort {
     this.#position = position;
     this.#marks = new EpochMarks(epochs.map(([epoch, last]) => ({ epoch, position: parsePosition(last) })));
     if (this.#has(position)) return;
+    if (data === undefined && this.#machine.images !== undefined) {
+      this.#machine.images.onBehind(position.txid);
+      return;
+    }
     if (data === undefined)
       throw new FailStopError(
         "The database is older than the beginning of the log beside it. Delete both, and this node gets the data from the others.",

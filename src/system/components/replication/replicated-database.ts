@@ -8,7 +8,7 @@ import { Chain, type EpochMark } from "./chain.ts";
 import { writeTail } from "./lost-and-found.ts";
 import { formatPosition, isSamePosition, type Position } from "./position.ts";
 import { ChangesRefusedError, NoCheckpointError, PositionMismatchError } from "./replication-errors.ts";
-import { makeTransaction, positionBefore, type StateMachine, type Transaction } from "./transaction.ts";
+import { isImage, makeTransaction, positionBefore, type StateMachine, type Transaction } from "./transaction.ts";
 import { firstCheckpoint, TransactionLog, type Checkpoint, type LogContent } from "./transaction-log.ts";
 
 /** Origin of a transaction: made here, posted by a replica, sent by the primary, or read back at a start. */
@@ -91,6 +91,10 @@ export class ReplicatedDatabase {
     const own = this.#chain.at(machine.position.txid);
     if (!machine.isDurable || own === undefined || !isSamePosition(own, machine.position)) {
       // A state machine in memory begins at the checkpoint; a durable one that is elsewhere died while a snapshot was put in place.
+      if (checkpoint.state === null && machine.images !== undefined) {
+        machine.images.onBehind(this.#chain.floor.txid);
+        return;
+      }
       if (checkpoint.state === null)
         throw new FailStopError("The state is of another history than the log beside it.", {
           state: formatPosition(machine.position),
@@ -290,7 +294,8 @@ export class ReplicatedDatabase {
   async restore(snapshot: DatabaseSnapshot, epoch: number, onPlaced?: () => void): Promise<void> {
     this.#admit(epoch);
     await this.#rewind(epoch, () => {
-      this.#setChain(snapshot, []);
+      // An image is no state that a log could hold: a process that dies before it is in place fetches another one.
+      this.#setChain(isImage(snapshot.state) ? { ...snapshot, state: null } : snapshot, []);
       this.#log.replace(this.#content());
       // The log has the state too until it is in place: what dies in between begins again from there.
       return () => {

@@ -23,6 +23,17 @@ export class NoCheckpointError extends FaultlineError {
   }
 }
 
+/** A write that no message could carry to the other nodes. Nothing was changed. */
+export class WriteTooLargeError extends FaultlineError {
+  constructor(bytes: number, bytesMax: number) {
+    super(
+      "WRITE_TOO_LARGE",
+      `The write has ${bytes} bytes, and the limit is ${bytesMax}. Nothing was changed. Split it into several writes.`,
+      { bytes, bytesMax },
+    );
+  }
+}
+
 /** Changes that the state machine can never apply, refused before they become a transaction. */
 export class ChangesRefusedError extends FaultlineError {
   constructor(reason: string) {

@@ -5,7 +5,7 @@ import type { Timer } from "../../ports/timers.ts";
 import type { Message } from "../../ports/transport.ts";
 import { describeFork, lostRange, type Fork } from "./fork.ts";
 import { formatPosition, hex16, isSamePosition, parsePosition, type Position } from "./position.ts";
-import type { ReplicatedDatabase } from "./replicated-database.ts";
+import type { DatabaseSnapshot, ReplicatedDatabase } from "./replicated-database.ts";
 import { NoCheckpointError } from "./replication-errors.ts";
 import {
   snapshotOf,
@@ -16,7 +16,7 @@ import {
 } from "./replication-messages.ts";
 import { STREAM_TICK_MS } from "./replication-source.ts";
 import { SnapshotReader } from "./snapshot-parts.ts";
-import { decodeTransaction, positionBefore, type Transaction } from "./transaction.ts";
+import { decodeTransaction, positionBefore, type MachineImages, type Transaction } from "./transaction.ts";
 
 /**
  * `asking`: nothing is confirmed; `streaming`: on the primary's chain; `restoring`: a snapshot is being put in place, or it is going
@@ -29,6 +29,8 @@ export interface ReplicationReplicaOptions extends Pick<NodeEnv, "clock" | "time
   readonly database: ReplicatedDatabase;
   /** Way to leave its own chain. `snapshot` (default): restore the primary's; `rollback`: go back to the fork. */
   readonly resync?: "snapshot" | "rollback";
+  /** Fetches the state of a snapshot that has none. */
+  readonly images?: Pick<MachineImages, "fetch"> | undefined;
   send(to: NodeId, message: Message): void;
   onState?(state: ReplicaState): void;
   /** It cannot go back, and is stuck. */
@@ -198,12 +200,22 @@ export class ReplicationReplica {
   }
 
   async #onSnapshot(message: Snapshot): Promise<void> {
-    const { database, observer } = this.#options;
+    const { database } = this.#options;
     if (this.#epoch < database.maxEpoch) return;
     const epoch = this.#epoch;
     this.#setState("restoring");
     this.#join(message.clusterId);
-    const snapshot = snapshotOf(message);
+    const { images } = this.#options;
+    const isImage = message.state === null && images !== undefined;
+    const snapshot = isImage ? await images.fetch(this.#primary as NodeId) : snapshotOf(message);
+    if (snapshot !== undefined && !(await this.#place(snapshot, message, epoch))) return;
+    this.#setState("idle");
+    this.#ask();
+  }
+
+  /** @returns false if the replica is stuck. */
+  async #place(snapshot: DatabaseSnapshot, message: Snapshot, epoch: number): Promise<boolean> {
+    const { database, observer } = this.#options;
     try {
       const fork = describeFork(database, snapshot.marks, message.isDiverged);
       const isParted = fork.txid < database.position.txid;
@@ -219,13 +231,12 @@ export class ReplicationReplica {
       if (error instanceof SplitBrainDetectedError) {
         this.#setState("stuck");
         this.#options.onStuck?.(error);
-        return;
+        return false;
       }
       // A newer primary was heard of meanwhile: what it has is to be taken instead.
       if (!(error instanceof StaleEpochError)) throw error;
     }
-    this.#setState("idle");
-    this.#ask();
+    return true;
   }
 
   /** @throws {SplitBrainDetectedError} when no position in common is known, or nothing is kept from which it could be reached. */

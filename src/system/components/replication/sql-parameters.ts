@@ -31,16 +31,14 @@ export function parameterRefusal(value: unknown): string | undefined {
     BigInt.asIntN(64, BigInt(integer)) === BigInt(integer)
   )
     return undefined;
-  if (typeof blob === "string" && /^(?:[\da-f]{2})*$/.test(blob)) return undefined;
+  if (typeof blob === "string" && blob.length % 2 === 0 && !/[^\da-f]/.test(blob)) return undefined;
   return `a parameter is text, a number, a bigint, a boolean, bytes or null; got ${typeof value}`;
 }
 
 function hexOf(bytes: Uint8Array): string {
-  let text = "";
-  for (const byte of bytes) text += byte.toString(16).padStart(2, "0");
-  return text;
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("hex");
 }
 
 function bytesOf(hex: string): Uint8Array {
-  return Uint8Array.from({ length: hex.length / 2 }, (_, i) => Number.parseInt(hex.slice(2 * i, 2 * i + 2), 16));
+  return new Uint8Array(Buffer.from(hex, "hex"));
 }

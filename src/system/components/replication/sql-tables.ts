@@ -27,6 +27,8 @@ export function tablesOf(engine: SqlEngine): SqlTable[] {
 }
 
 function tableOf(engine: SqlEngine, { name, type, wr }: SqlRow): SqlTable {
+  // A database that was taken over can have virtual tables whose module this engine lacks.
+  if (type === "virtual") return { name: String(name), type, columns: [], isRowidColumn: false, isRowidHidden: false };
   const all = engine.all("SELECT name, type, pk, hidden FROM pragma_table_xinfo(?)", [name ?? null]);
   const table = {
     name: String(name),

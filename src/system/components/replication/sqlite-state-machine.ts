@@ -64,6 +64,7 @@ export class SqliteStateMachine implements StateMachine {
   readonly #engine: SqlEngine;
   readonly #rules: SqlRules;
   #position: Position;
+  #origin: string;
 
   constructor(engine: SqlEngine) {
     this.#engine = engine;
@@ -73,14 +74,25 @@ export class SqliteStateMachine implements StateMachine {
     engine.exec(
       `CREATE TABLE IF NOT EXISTS ${POSITION_TABLE} (id INTEGER PRIMARY KEY CHECK (id = 1), position TEXT NOT NULL)`,
     );
-    const [row] = engine.all(`SELECT position FROM ${POSITION_TABLE}`);
-    this.#position = row === undefined ? START : parsePosition(String(row["position"]));
+    const { position = START, origin = "" } = readStoredPosition(engine) ?? {};
+    this.#position = position;
+    this.#origin = origin;
     // The first use of an engine in WebAssembly compiles it, which takes longer than a heartbeat may.
     this.refusal(sqlChanges(FIRST_USE));
   }
 
   get position(): Position {
     return this.#position;
+  }
+
+  /** Declares the present content to be that of `position`, in the history that began at `origin`. */
+  begin(position: Position, origin: string): void {
+    const engine = this.#engine;
+    const columns = engine.all(`SELECT 1 FROM pragma_table_info('${POSITION_TABLE}') WHERE name = 'origin'`);
+    if (origin !== "" && columns.length === 0) engine.exec(`ALTER TABLE ${POSITION_TABLE} ADD COLUMN origin TEXT`);
+    this.#origin = origin;
+    this.#savePosition(position);
+    this.#position = position;
   }
 
   refusal(changes: Plain): string | undefined {
@@ -219,8 +231,26 @@ export class SqliteStateMachine implements StateMachine {
   }
 
   #savePosition(position: Position): void {
-    this.#engine.exec(`REPLACE INTO ${POSITION_TABLE} (id, position) VALUES (1, '${formatPosition(position)}')`);
+    const [column, value] = this.#origin === "" ? ["", ""] : [", origin", `, '${this.#origin.replaceAll("'", "''")}'`];
+    this.#engine.exec(
+      `REPLACE INTO ${POSITION_TABLE} (id, position${column}) VALUES (1, '${formatPosition(position)}'${value})`,
+    );
   }
+}
+
+/** Reads a database's position, and the origin of its history (`""` for none), without changing the file. */
+export function readStoredPosition(engine: SqlEngine): { position: Position; origin: string } | undefined {
+  if (engine.all("SELECT 1 FROM sqlite_master WHERE name = ?", [POSITION_TABLE]).length === 0) return undefined;
+  const [row] = engine.all(`SELECT * FROM ${POSITION_TABLE}`);
+  return row && { position: parsePosition(String(row["position"])), origin: String(row["origin"] ?? "") };
+}
+
+/** Replaces the tables and the position of one database by those of another, in memory. */
+export function copyDatabase({ from, to }: { readonly from: SqlEngine; readonly to: SqlEngine }): void {
+  new SqliteStateMachine(to).restore(
+    takeSnapshot(from) as unknown as Plain,
+    readStoredPosition(from)?.position ?? START,
+  );
 }
 
 /** Why this machine, and not the statement, failed; `undefined` when it was the statement. */

@@ -1,4 +1,5 @@
 import { FaultlineError } from "../../ports/errors.ts";
+import type { NodeId } from "../../ports/node-id.ts";
 import type { Plain } from "../../ports/transport.ts";
 import { formatPosition, hex16, nextPosition, parsePosition, readHex16, type Position } from "./position.ts";
 
@@ -12,6 +13,12 @@ export interface Transaction {
   readonly epoch: number;
   /** Changes in the format of the state machine. */
   readonly changes: Plain;
+}
+
+/** Where an epoch ends on a chain: its last transaction's position. */
+export interface EpochMark {
+  readonly epoch: number;
+  readonly position: Position;
 }
 
 /** A transaction on the wire and on the disk. */
@@ -73,4 +80,25 @@ export interface StateMachine {
   /** The whole state, for {@link restore} of another copy. */
   snapshot(): Plain;
   restore(snapshot: Plain, position: Position): void;
+  /** Position of the content that it had before the first transaction. Default: {@link START}, with none. */
+  readonly base?: Position;
+  /** Present if whole copies travel as files, outside of the messages of Raft and of the replication. */
+  readonly images?: MachineImages | undefined;
+}
+
+/** State of a snapshot that {@link MachineImages.fetch} has stored as a file. */
+export const IMAGE = "image";
+
+export function isImage(state: Plain): boolean {
+  return state === IMAGE;
+}
+
+/** Transfer of a durable state machine's file. Its `snapshot` may then be `null`, for "fetch an image". */
+export interface MachineImages {
+  /** True while another node is catching up from an image, and needs the log after it. */
+  readonly isLogHeld: boolean;
+  /** Fetches the image of a peer, as a state for `restore`. @returns `undefined` if that failed. */
+  fetch(from: NodeId): Promise<{ position: Position; state: Plain; marks: readonly EpochMark[] } | undefined>;
+  /** The log cannot continue the state, which must reach `txid` by an image. The owner stops and replaces its user. */
+  onBehind(txid: bigint): void;
 }

@@ -1,3 +1,4 @@
+import type { Caches } from "../../ports/caches.ts";
 import { NodeMap } from "../../ports/node-map.ts";
 import type { NodeId } from "../../ports/node.ts";
 
@@ -27,9 +28,13 @@ const isLeading = (packed: number): boolean => packed % 2 === 1;
  */
 export class ClaimBook {
   /** Each claim as one number: twice its term, and one more if it leads. */
-  readonly #claims = new NodeMap<number>();
+  readonly #claims: NodeMap<number>;
   /** Standing claims to lead. */
   #leaders = 0;
+
+  constructor(caches?: Caches) {
+    this.#claims = new NodeMap(caches);
+  }
 
   /** Takes a claim. One of an older term than the last is late, and ignored. */
   heard(node: NodeId, claim: Claim): void {

@@ -1,3 +1,4 @@
+import type { Caches } from "../../ports/caches.ts";
 import type { Clock } from "../../ports/clock.ts";
 import { NodeMap } from "../../ports/node-map.ts";
 import type { NodeId } from "../../ports/node.ts";
@@ -11,12 +12,18 @@ import type { HealthLevel } from "../../ports/split-brain.ts";
 export class PeerHealth {
   readonly #clock: Clock;
   readonly #maxAgeMs: number;
-  readonly #heardAtMs = new NodeMap<number>();
+  readonly #heardAtMs: NodeMap<number>;
   /** Absent while every peer has only been healthy. */
   #levels: NodeMap<HealthLevel> | undefined;
 
   /** @param options.maxAgeMs  An older report counts for nothing. Default: three heartbeats. */
-  constructor(options: { readonly clock: Clock; readonly heartbeatMs: number; readonly maxAgeMs?: number }) {
+  constructor(options: {
+    readonly clock: Clock;
+    readonly heartbeatMs: number;
+    readonly maxAgeMs?: number;
+    readonly caches?: Caches | undefined;
+  }) {
+    this.#heardAtMs = new NodeMap(options.caches);
     this.#clock = options.clock;
     this.#maxAgeMs = options.maxAgeMs ?? 3 * options.heartbeatMs;
   }

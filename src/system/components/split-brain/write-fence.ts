@@ -1,5 +1,5 @@
 import type { Disk } from "../../ports/disk.ts";
-import { FenceFailedError, SplitBrainDetectedError } from "../../ports/errors.ts";
+import { FenceFailedError, LiteFSConfigError, SplitBrainDetectedError } from "../../ports/errors.ts";
 import type { NodeId } from "../../ports/node.ts";
 import type { Observer } from "../../ports/observer.ts";
 import type { ConflictResolutionPort, ConflictResolutionStrategy } from "../../ports/split-brain.ts";
@@ -60,6 +60,13 @@ export class WriteFence implements ConflictResolutionPort {
     this.#options = options;
     this.#listeners = new Listeners(options.observer);
     const directory = options.mountPath ?? options.directory ?? "litefs";
+    // A disk has only relative paths, and the markers' reader would take its refusal for a fence.
+    if (directory.startsWith("/"))
+      throw new LiteFSConfigError(
+        "FENCE_CONFIG",
+        `Invalid ${options.mountPath === undefined ? "directory" : "mountPath"} "${directory}"; expected a path within the disk, not an absolute one. For this folder, use FsDisk.open("/") with "${directory.slice(1)}".`,
+        { directory },
+      );
     this.#markers = new MarkerFolder({ disk: options.disk, directory, node: options.id });
   }
 

@@ -41,6 +41,10 @@ export interface AsyncStoreOptions {
 /** Storage of the data. If it has keys, clients can read and write them. */
 export interface DatabaseMachine extends StateMachine {
   get?(key: string): Plain;
+  /** True if this node may have voted or acknowledged entries on a disk that is gone. */
+  readonly hasLostDisk?: boolean | undefined;
+  /** False while the state is ahead of an empty log, so that this node cannot lead. */
+  readonly mayLead?: boolean;
 }
 
 /** Time limit for finding the new primary of a rollback. */
@@ -104,6 +108,7 @@ export class AsyncStore implements StoreBackend {
       observer,
       send,
       resync,
+      images: this.#machine.images,
       onState: (state) => {
         if (state === "streaming" || state === "stuck") this.#onSettled?.(state);
       },
@@ -131,6 +136,18 @@ export class AsyncStore implements StoreBackend {
   get isReconciled(): boolean {
     return this.#replica.state === "streaming";
   }
+  get waitsFor(): string | undefined {
+    switch (this.#replica.state) {
+      case "refused":
+        return "its data belong to another cluster. Empty its folders to join this one";
+      case "stuck":
+        return "it has no checkpoint to roll back to. Empty its folders";
+      case "restoring":
+        return "it is receiving the whole database";
+      default:
+        return undefined;
+    }
+  }
   get isDiskFull(): boolean {
     return this.#database.isDiskFull;
   }
@@ -140,7 +157,8 @@ export class AsyncStore implements StoreBackend {
   }
 
   get replication(): ReplicationFacts {
-    return { database: this.#database, lagMs: this.#source.epoch === 0 ? this.#replica.lagMs : 0 };
+    const database = this.#database;
+    return { database, clusterId: database.clusterId, lagMs: this.#source.epoch === 0 ? this.#replica.lagMs : 0 };
   }
 
   async open(): Promise<void> {

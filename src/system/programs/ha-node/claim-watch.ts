@@ -1,3 +1,4 @@
+import type { Caches } from "../../ports/caches.ts";
 import type { NodeId } from "../../ports/node.ts";
 import type { Observer } from "../../ports/observer.ts";
 import { ClaimBook, type Claim, type DualLeader } from "../../components/split-brain/claim-book.ts";
@@ -8,10 +9,16 @@ export class ClaimWatch {
   readonly #id: NodeId;
   readonly #election: Election;
   readonly #observer: Observer;
-  readonly #book = new ClaimBook();
+  readonly #book: ClaimBook;
   #reported: DualLeader | undefined;
 
-  constructor(options: { readonly id: NodeId; readonly election: Election; readonly observer: Observer }) {
+  constructor(options: {
+    readonly id: NodeId;
+    readonly election: Election;
+    readonly observer: Observer;
+    readonly caches?: Caches | undefined;
+  }) {
+    this.#book = new ClaimBook(options.caches);
     this.#id = options.id;
     this.#election = options.election;
     this.#observer = options.observer;

@@ -46,7 +46,7 @@ export function electionParts(
     case "lease":
       return leaseParts(env, config, { node, hooks: hooksOf(node) }, asyncStore);
     case "raft":
-      return electedPrimary(env, config, node, asyncStore);
+      return electedPrimary(env, config, { node, machine }, asyncStore);
   }
 }
 
@@ -76,6 +76,8 @@ function quorumDatabase(
     apply: (entry) => database.apply(entry),
     snapshot: () => database.snapshot(),
     fullSnapshot: () => database.fullSnapshot(),
+    isLogHeld: () => machine.images?.isLogHeld === true,
+    hasLostDisk: machine.hasLostDisk,
     restore: (state) => {
       database.restore(state);
     },
@@ -101,13 +103,14 @@ function staticPrimary(env: NodeEnv, primary: NodeId, storeOf: (leaser: Leaser) 
 function electedPrimary(
   env: NodeEnv,
   config: ResolvedHaNodeConfig,
-  node: Link<ElectionHost>,
+  { node, machine }: { readonly node: Link<ElectionHost>; readonly machine: DatabaseMachine | undefined },
   storeOf: (leaser: Leaser) => StoreBackend,
 ): ElectionParts {
   const notes = new Link<RaftLeaser>();
   const data = new Link<StoreBackend>();
   const raft = new RaftNode({
     dataEpoch: () => data.part.maxEpoch,
+    hasLostDisk: machine?.hasLostDisk,
     apply: (entry) => notes.part.apply(entry),
     snapshot: () => notes.part.snapshot(),
     restore: (state) => {
@@ -137,6 +140,7 @@ function raftOptions(
     random,
     disk,
     observer,
+    caches: env.caches,
     config,
     group: config.group,
     send: (to, message) => {

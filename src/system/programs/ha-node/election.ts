@@ -20,7 +20,10 @@ export type Election = Pick<
   | "transferTo"
   | "reconfigure"
 > &
-  Partial<Pick<RaftNode, "receive" | "flush" | "demote" | "holdDown">>;
+  Partial<Pick<RaftNode, "receive" | "flush" | "demote" | "holdDown" | "recheck" | "measureDisk">> & {
+    /** Reason why the last request for a lease failed. */
+    readonly refusal?: string | undefined;
+  };
 
 /** Functions of a node that its election and its store call. */
 export interface ElectionHost extends ElectionHooks {

@@ -18,6 +18,7 @@ import { ReleaseRequest } from "./release-request.ts";
 import { SafeEnd } from "./safe-end.ts";
 import type { Committed, ReplicationFacts, StoreBackend } from "./store-backend.ts";
 import { Transactions } from "./transactions.ts";
+import { describeWait, WaitLog } from "./wait-log.ts";
 import type { WriteAccess } from "./write-access.ts";
 import { writeAccessOf } from "./write-access-of.ts";
 
@@ -46,6 +47,8 @@ export interface HaNodeFacts {
   readonly coordinator: SplitBrainCoordinator | undefined;
   /** Makes a transaction on this node, as {@link Transactions.commit} does. */
   commit(changes: Plain): Promise<Committed>;
+  /** Reports that a peer has restarted. */
+  recheck?(peer: NodeId): void;
 }
 
 /**
@@ -84,6 +87,9 @@ class HaNode implements HaNodeFacts {
   readonly #isolation: Isolation | undefined;
   readonly #release: ReleaseRequest | undefined;
   readonly #promotion: Promotion;
+  readonly #machine: DatabaseMachine | undefined;
+  /** Only on a real machine. */
+  readonly #waitLog: WaitLog | undefined;
   #coordinator: SplitBrainCoordinator | undefined;
   #front: GuardedFront | undefined;
   #isGone = false;
@@ -119,6 +125,11 @@ class HaNode implements HaNodeFacts {
       this.#release = new ReleaseRequest({ env, isolation, election, peers, access, afterMs });
     }
     this.#promotion = new Promotion({ env, config, election, access, isolation, claims: peers.claims });
+    this.#machine = machine;
+    if (env.log !== undefined) {
+      const parts = { env, config, election, store, peers, access, promotion: this.#promotion };
+      this.#waitLog = new WaitLog(env, () => describeWait(parts));
+    }
     node.connect(this.#host());
   }
 
@@ -126,7 +137,7 @@ class HaNode implements HaNodeFacts {
   #host(): ElectionHost {
     const { strategies } = this.#safeEnd;
     return {
-      mayCampaign: () => this.#peers.health.isHealthy && !strategies.isEnding,
+      mayCampaign: () => this.#peers.health.isHealthy && !strategies.isEnding && this.#machine?.mayLead !== false,
       isTransferTarget: (peer) => this.#peers.health.isTransferTarget(peer),
       isReachable: (peer) => this.#peers.isReachable(peer),
       isHolding: () => this.#peers.isHolding,
@@ -233,6 +244,9 @@ class HaNode implements HaNodeFacts {
   commit(changes: Plain): Promise<Committed> {
     return this.#transactions.commit(changes);
   }
+  recheck(peer: NodeId): void {
+    this.#election.recheck?.(peer);
+  }
 
   stop(): void {
     this.#front?.stop();
@@ -303,6 +317,11 @@ class HaNode implements HaNodeFacts {
     this.#store.tick?.();
     this.#access.observe();
     this.#peers.report();
+    if (this.#waitLog === undefined) return;
+    this.#waitLog.tick();
+    // A real disk has slow moments. Without a leader nothing is written, and one slow write would count for ever.
+    const { isHealthy, reason } = this.#peers.health.status;
+    if (!isHealthy && reason === "disk_slow") this.#election.measureDisk?.();
   }
 
   /** An unhealthy leader hands over to a complete member. Without one, there is no leader for a while. */

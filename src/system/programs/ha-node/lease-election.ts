@@ -1,4 +1,5 @@
 import type { Clock } from "../../ports/clock.ts";
+import type { FaultlineError } from "../../ports/errors.ts";
 import type { RaftLeaderElectionPort } from "../../ports/leader-election.ts";
 import type { NodeId } from "../../ports/node.ts";
 import type { Observer } from "../../ports/observer.ts";
@@ -65,6 +66,7 @@ export class LeaseElection implements Election, RaftLeaderElectionPort {
   /** A question for the lease is under way. */
   #isAsking = false;
   #isTransferring = false;
+  #refusal: string | undefined;
 
   constructor(options: LeaseElectionOptions) {
     this.#options = options;
@@ -111,6 +113,9 @@ export class LeaseElection implements Election, RaftLeaderElectionPort {
   }
   get isTransferring(): boolean {
     return this.#isTransferring;
+  }
+  get refusal(): string | undefined {
+    return this.#refusal;
   }
   /** The lease that this node leads by. */
   get lease(): LockLease | undefined {
@@ -235,7 +240,8 @@ export class LeaseElection implements Election, RaftLeaderElectionPort {
         else if (mayLead()) this.lead(lease);
         else lease.close();
       },
-      () => {
+      (error: unknown) => {
+        this.#refusal = String((error as Partial<FaultlineError>).facts?.["reason"] ?? error);
         // Another node has it, this node is not the newest, or the store does not answer: try again later.
         this.#isAsking = false;
         this.#learn();

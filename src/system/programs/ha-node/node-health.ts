@@ -40,7 +40,12 @@ export class NodeHealth {
       this.#offset = new ClockOffset({ clock, membersCount: env.peers.length + 1, maxAgeMs: 3 * electionTimeoutMs });
     const offset = this.#offset;
     this.#lag = new TimerLag({ clock, periodMs: pollMs, electionTimeoutMs });
-    this.#peers = new PeerHealth({ clock, heartbeatMs: config.heartbeatMs, maxAgeMs: claimAgeMsMax });
+    this.#peers = new PeerHealth({
+      clock,
+      heartbeatMs: config.heartbeatMs,
+      maxAgeMs: claimAgeMsMax,
+      caches: env.caches,
+    });
     this.#own = new HealthMonitor({
       clock,
       observer,
@@ -65,6 +70,10 @@ export class NodeHealth {
   /** As last sampled. */
   get isHealthy(): boolean {
     return this.#own.getHealthStatus().isHealthy;
+  }
+
+  get status(): ReturnType<HealthMonitor["getHealthStatus"]> {
+    return this.#own.getHealthStatus();
   }
 
   /** True if the disk has space for a write. */

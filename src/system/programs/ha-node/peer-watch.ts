@@ -28,8 +28,8 @@ export class PeerWatch {
     readonly store: StoreBackend;
   }) {
     const { env, config, election, port, store } = options;
-    const { id, peers, clock, timers, observer, transport } = env;
-    const claims = new ClaimWatch({ id, election, observer });
+    const { id, peers, clock, timers, observer, transport, caches } = env;
+    const claims = new ClaimWatch({ id, election, observer, caches });
     const { turns, restMs, claimAgeMsMax } = pingPaceOf(config, peers.length);
     const health = new NodeHealth(env, config, { election, store, claimAgeMsMax });
     const failureDetector = new PingFailureDetector({
@@ -38,6 +38,7 @@ export class PeerWatch {
       clock,
       timers,
       observer,
+      caches,
       restMs,
       send: (to, message) => {
         transport.send(to, message);

@@ -25,6 +25,7 @@ export class Promotion {
   /** Only where writes are acknowledged before other nodes have them. */
   readonly #guard: PromotionGuard | undefined;
   #isRunning = false;
+  #failure: string | undefined;
   /** The last other node that was known to lead; `""` for none. */
   #lastRival: NodeId | "" = "";
 
@@ -44,6 +45,11 @@ export class Promotion {
       });
   }
 
+  /** Error of the last attempt, if it failed. */
+  get failure(): string | undefined {
+    return this.#failure;
+  }
+
   /** Notes who leads beside this node; called at every poll. */
   noteRival(): void {
     const { election, env } = this.#options;
@@ -61,12 +67,14 @@ export class Promotion {
     access.grant(term).then(
       () => {
         this.#isRunning = false;
+        this.#failure = undefined;
         access.announce();
         this.#isolateRival(term);
       },
       (error: unknown) => {
         // Leadership or lease ended meanwhile, or the disk failed: the next poll tries again if there is still reason to.
         this.#isRunning = false;
+        this.#failure = error instanceof Error ? error.message : String(error);
         env.observer.point("promotion.failed", { epoch: term, error: String(error) });
       },
     );

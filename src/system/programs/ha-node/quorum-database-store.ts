@@ -1,5 +1,5 @@
 import { NotPrimaryError } from "../../ports/database-errors.ts";
-import { FaultlineError } from "../../ports/errors.ts";
+import { FailStopError, FaultlineError } from "../../ports/errors.ts";
 import type { NodeEnv } from "../../ports/node.ts";
 import type { RaftNode } from "../../components/raft/raft-node.ts";
 import { formatPosition, parsePosition } from "../../components/replication/position.ts";
@@ -68,6 +68,10 @@ export class QuorumDatabaseStore implements StoreBackend {
     return new Promise((resolve, reject) => {
       this.#raft.propose({ command, client: "", seq: 0 }, (outcome) => {
         if (outcome.status === "committed") {
+          if (outcome.result === null)
+            throw new FailStopError(
+              "The database is newer than the cluster's log. To start a new cluster from it, run `faultline restore` with a copy of it.",
+            );
           const { position, result } = outcome.result as TransactionResult;
           resolve({ position: parsePosition(position), result });
         } else if (outcome.status === "refused") {

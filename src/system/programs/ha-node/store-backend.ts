@@ -41,6 +41,8 @@ export interface Committed {
 /** A database that follows, or is followed. */
 export interface ReplicationFacts {
   readonly database: Chain;
+  /** Of a chain with `durability: async`. */
+  readonly clusterId?: string;
   /** For how long it may have lacked something that its primary had, ms; 0 at the primary, `Infinity` when it never had all of it. */
   readonly lagMs: number;
 }
@@ -55,6 +57,8 @@ export interface StoreBackend {
   readonly isReconciled: boolean;
   /** For how long this copy may have lacked something that a client was told is written, ms; 0 where that cannot be. */
   readonly lagMs: number;
+  /** Reason why it does not follow its primary, for the operator. */
+  readonly waitsFor?: string | undefined;
   /** True if its own data waits for space on the disk. */
   readonly isDiskFull?: boolean;
   /** Where the data are a chain of transactions; a key-value store that a quorum commits is none. */

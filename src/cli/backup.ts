@@ -1,0 +1,23 @@
+import { backUpNode, type BackupSource } from "../system/node/backup.ts";
+import { reportOutcome, settingsOf } from "./database-verb.ts";
+import type { BACKUP, FlagsOf } from "./flags.ts";
+import { UsageError } from "./usage.ts";
+
+/** Writes the database of a running node to a single file. */
+export function run({ file, from, data, settings }: FlagsOf<typeof BACKUP>): Promise<number> {
+  const source = from === undefined ? undefined : parseNode(from);
+  return reportOutcome(async () => {
+    const { bytes, position } = await backUpNode(
+      file,
+      source ?? (data === undefined ? settingsOf(settings) : { dataDir: data }),
+    );
+    return `Wrote ${file}: ${bytes} bytes, up to transaction ${BigInt(`0x${position.slice(0, 16)}`)}.`;
+  });
+}
+
+function parseNode(text: string): BackupSource {
+  const [, id, address] = /^([a-z][a-z\d-]*)=(.+:\d+)$/.exec(text) ?? [];
+  if (id === undefined || address === undefined)
+    throw new UsageError(`Invalid --from "${text}"; expected NAME=HOST:PORT, such as node-1=10.0.0.2:4321.`);
+  return { id, address };
+}

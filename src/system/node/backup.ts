@@ -1,0 +1,57 @@
+import { resolve } from "node:path";
+import { ADDRESS_FILE, nodeOf } from "../live/data-dir.ts";
+import { fsDataFolder } from "../live/fs-data-folder.ts";
+import { SqliteImage } from "../live/sqlite-image.ts";
+import { SystemClock } from "../live/system-clock.ts";
+import { SystemRandom } from "../live/system-random.ts";
+import { SystemTimers } from "../live/system-timers.ts";
+import { TcpTransport } from "../live/tcp-transport.ts";
+import { FaultlineError } from "../ports/errors.ts";
+import { nodeId } from "../ports/node-id.ts";
+import { fetchImage } from "../programs/sql-node/image-transfer.ts";
+import type { Backup } from "../programs/sql-node/sql-node.ts";
+import { readPlan } from "./node-plan.ts";
+import type { SettingsSource } from "./read-settings.ts";
+
+/** A running node: by the settings of `startNode` or its data folder on this machine, or by name and `host:port`. */
+export type BackupSource =
+  | { readonly settings: SettingsSource | readonly SettingsSource[] }
+  | { readonly dataDir: string }
+  | { readonly id: string; readonly address: string };
+
+/**
+ * Writes the database of a node in another process to a single file, which only its owner may read.
+ *
+ * @throws {FaultlineError} `DATABASE_BACKUP` if the node does not run, or the file cannot be written; `DATABASE_IMAGE`
+ * if the node does not answer. An existing file is unchanged then.
+ * @example
+ * await backUpNode("orders.db", { id: "node-1", address: "10.0.0.2:4321" });
+ */
+export async function backUpNode(path: string, source: BackupSource): Promise<Backup> {
+  const { id, address } = await locate(source);
+  const [clock, timers, random] = [new SystemClock(), new SystemTimers(), new SystemRandom()];
+  const own = nodeId(`backup-${random.uint32().toString(16)}`);
+  const transport = await TcpTransport.listen({ id: own, listen: "127.0.0.1:0", peers: { [id]: address } });
+  try {
+    const image = await SqliteImage.createFor(resolve(path), 0o600);
+    const { position } = await fetchImage({ transport, clock, timers, random }, nodeId(id), image);
+    await image.publish();
+    return { path, bytes: image.size, position };
+  } finally {
+    timers.close();
+    await transport.close();
+  }
+}
+
+async function locate(source: BackupSource): Promise<{ readonly id: string; readonly address: string }> {
+  if ("address" in source) return source;
+  const dataDir = "dataDir" in source ? source.dataDir : (await readPlan(source.settings)).known.dataPath;
+  const [id, address] = [nodeOf(dataDir), fsDataFolder(dataDir).read(ADDRESS_FILE)?.trim()];
+  if (id === undefined || address === undefined)
+    throw new FaultlineError(
+      "DATABASE_BACKUP",
+      `No node runs with the data folder "${dataDir}". Start it, or name a node on another machine.`,
+      { dataDir },
+    );
+  return { id, address: address.replace(/^0\.0\.0\.0:/, "127.0.0.1:").replace(/^\[::\]:/, "[::1]:") };
+}

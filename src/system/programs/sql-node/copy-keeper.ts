@@ -1,0 +1,408 @@
+import { EpochMarks } from "../../components/replication/chain.ts";
+import { formatPosition } from "../../components/replication/position.ts";
+import { FailStopError } from "../../ports/errors.ts";
+import type { NodeEnv, NodeId } from "../../ports/node.ts";
+import type { Timer } from "../../ports/timers.ts";
+import { type HaNodeConfig, resolveHaNodeConfig, type ResolvedHaNodeConfig } from "../ha-node/config.ts";
+import { WaitLog } from "../ha-node/wait-log.ts";
+import { Comparison } from "./comparison.ts";
+import { CopyChanges } from "./copy-changes.ts";
+import { chooseSource, decideStep } from "./founding.ts";
+import { ImageServer, type TakeImage } from "./image-transfer.ts";
+import type { LocalCopy } from "./local-copy.ts";
+import {
+  admitsEarlierRelease,
+  baseOf,
+  CONTENT,
+  EARLIER_RELEASE,
+  isRestoredOver,
+  type Origin,
+  yieldsTo,
+} from "./origin.ts";
+import { type Offer, PeerReports, type Report } from "./peer-reports.ts";
+import { CopyRefusedError, describeVerdict, RESTORE } from "./refusals.ts";
+import { scopeDisk, Session } from "./session.ts";
+import { SessionMachine } from "./session-machine.ts";
+
+const TICK_MS = 50;
+/** Ticks between two reports of a running member, and between two looks for a pause in the writes. */
+const SLOW_TICKS = 6;
+/** Time for which a member waits at its start for news of a restore. */
+const START_MS = 1_000;
+/** Time for which a refusing node still reports, so that the others refuse as well. */
+const LINGER_MS = 1_000;
+const RETRY_MS = 1_000;
+
+export interface CopyKeeperOptions {
+  readonly env: NodeEnv;
+  readonly copy: LocalCopy;
+  /** Settings of the next session. */
+  config(): HaNodeConfig;
+  onNewHistory(): void;
+  /** The node cannot go on without an operator. */
+  onRefused(error: FailStopError): void;
+}
+
+/**
+ * Runs a {@link Session} whenever the node's file is a valid copy of its cluster's database, and obtains such a file
+ * otherwise.
+ *
+ * ```text
+ * no history ──found, or join──▶ member ──▶ session ──log cannot continue the file──▶ rebuild ──▶ session
+ *      ▲                                       │
+ *      └───────── a restore, or a takeover ────┘
+ * ```
+ */
+export class CopyKeeper {
+  readonly #options: CopyKeeperOptions;
+  readonly #env: NodeEnv;
+  readonly #copy: LocalCopy;
+  readonly #config: ResolvedHaNodeConfig;
+  readonly #reports: PeerReports;
+  readonly #changes: CopyChanges;
+  readonly #server: ImageServer;
+  readonly #comparison: Comparison;
+  readonly #waitLog: WaitLog;
+  readonly #timer: Timer;
+  readonly #logged = new Set<string>();
+  #running: { readonly session: Session; readonly machine: SessionMachine } | undefined;
+  /** `undefined` until the digest of an existing database is ready. */
+  #offer: Offer | null | undefined = null;
+  /** Number of the transaction that a member's file must reach by an image. */
+  #neededTxid: bigint | undefined;
+  #waitsFor: string | undefined;
+  #isWorking = false;
+  #isOver = false;
+  #isRefused = false;
+  /** Counted in ticks: a process that was paused has not read the reports yet. */
+  #waitedMs = 0;
+  #notBeforeMs = 0;
+  #ticks = 0;
+
+  constructor(options: CopyKeeperOptions) {
+    const { env, copy } = options;
+    this.#options = options;
+    this.#env = env;
+    this.#copy = copy;
+    this.#config = resolveHaNodeConfig(options.config());
+    this.#reports = new PeerReports(
+      env,
+      () => this.#report(),
+      (peer) => this.session?.facts.recheck?.(peer),
+    );
+    // A stopped node has given its data folder back.
+    const disk = scopeDisk(env.disk, () => this.#isOver);
+    this.#changes = new CopyChanges({ ...options, env: { ...env, disk }, durability: this.#config.durability });
+    this.#server = new ImageServer(env, () => this.takeImage());
+    this.#comparison = new Comparison({
+      ...{ env, copy, reports: this.#reports },
+      onWrong: (peer) => {
+        copy.breakSeal();
+        this.#refuse(`The database "${copy.file.path}" differs from the copy of ${peer}. ${describeVerdict("edited")}`);
+      },
+    });
+    this.#waitLog = new WaitLog(env, () => this.#waitsFor);
+    this.#timer = env.timers.create("copy", () => this.#tick());
+    this.#timer.arm(0);
+    this.#open();
+  }
+
+  get session(): Session | undefined {
+    return this.#running?.session;
+  }
+  get origin(): Origin | undefined {
+    return this.#copy.record.origin;
+  }
+  /** True while this node or a peer reads or transfers a whole database for this node. */
+  get isWorking(): boolean {
+    if (this.#running !== undefined) return false;
+    return this.#isWorking || [...this.#reports.fresh.values()].some(({ stage }) => stage === "reading");
+  }
+  /** True if the file is a valid copy, or has no rows that the cluster could lack. */
+  get isReadable(): boolean {
+    const { record, found, isSealed } = this.#copy;
+    if (this.#isRefused || record.isJoining === true) return false;
+    if (record.origin !== undefined) return isSealed && this.#copy.position.txid >= baseOf(record.origin).txid;
+    return this.#env.peers.length === 0 || (found.content !== CONTENT.rows && !this.isWorking);
+  }
+
+  /** Starts a copy of the present state; see {@link TakeImage}. */
+  takeImage(path?: string): ReturnType<TakeImage> {
+    const { position, record } = this.#copy;
+    if (this.#isOver) return undefined;
+    if (record.origin === undefined || !this.isReadable) return this.isWorking ? "busy" : undefined;
+    const chain = this.session?.facts.coordinator && this.session.facts.replication;
+    // Only the chain of `async` needs the marks of an image. Raft's log has its own.
+    if (this.#config.durability === "async" && chain?.database.hasOnChain(position) !== true) return "busy";
+    const all = chain?.database.marks ?? [];
+    const epoch = all.find((mark) => mark.position.txid >= position.txid)?.epoch ?? 0;
+    const marks = new EpochMarks(all).upTo(position, epoch).list();
+    const image = this.#copy.takeImage(path);
+    if (image === undefined) return "busy";
+    const facts = {
+      origin: record.origin.id,
+      position: formatPosition(position),
+      marks: marks.map((mark) => [mark.epoch, formatPosition(mark.position)] as const),
+      clusterId: chain?.clusterId ?? "",
+      isWritten: record.isWritten === true,
+      isUnverified: record.isUnverified === true,
+    };
+    return { image, facts };
+  }
+
+  stop(): void {
+    this.#isOver = true;
+    this.#timer.cancel();
+    this.#endSession();
+    this.#server.stop();
+    this.#copy.close();
+  }
+
+  #open(): void {
+    const copy = this.#copy;
+    const { record, verdict, found, file } = copy;
+    const { durability } = this.#config;
+    if (record.origin === undefined || verdict === undefined) {
+      if (found.content !== CONTENT.nothing && record.isJoining !== true) this.#readOffer();
+    } else if (verdict === "edited" || verdict === "foreign")
+      this.#refuse(`The database "${file.path}" is not as this node left it. ${describeVerdict(verdict)}`);
+    else if ((record.durability ?? durability) !== durability)
+      this.#refuse(`The logs were written with another durability than "${durability}". To change it, ${RESTORE}`);
+    else if (verdict === "outdated" || verdict === "suspect") {
+      if (found.content !== CONTENT.nothing)
+        this.#env.log?.(
+          "warning",
+          `The database "${file.path}" is not as this node left it. ${describeVerdict(verdict)}`,
+        );
+    } else this.#acceptFile(record.origin, verdict === "unsealed");
+  }
+
+  #acceptFile(origin: Origin, isInDoubt: boolean): void {
+    const copy = this.#copy;
+    if (isInDoubt) copy.update({ origin, isUnverified: true, isWritten: true });
+    copy.accept(copy.position, origin.id);
+  }
+
+  #readOffer(): void {
+    const { file, found } = this.#copy;
+    this.#offer = undefined;
+    this.#isWorking = true;
+    file.digest().then(
+      (digest) => {
+        this.#offer = { digest, content: found.content, formerOrigin: found.stored?.origin ?? null };
+        this.#isWorking = false;
+      },
+      (error: unknown) => this.#refuse(`The database "${file.path}" cannot be taken over. ${String(error)}`),
+    );
+  }
+
+  #tick(): void {
+    this.#timer.arm(TICK_MS);
+    this.#waitedMs += TICK_MS;
+    const isSlow = this.#ticks++ % SLOW_TICKS === 0;
+    if (!this.#isOver && !this.#isWorking && this.#env.clock.monotonic() >= this.#notBeforeMs) {
+      const { origin } = this;
+      if (origin === undefined) this.#seekHistory();
+      else this.#keepMember(origin);
+    }
+    if (isSlow || (this.#running === undefined && !this.#isWorking)) this.#reports.send();
+    if (!isSlow || this.#isOver) return;
+    this.#server.tick();
+    this.#waitLog.tick();
+    if (this.#running === undefined) return;
+    this.#copy.tick();
+    this.#comparison.tick(this.#running.session.facts.isPrimary);
+  }
+
+  #seekHistory(): void {
+    const { id } = this.#env;
+    const { fresh: peers, silent, earlier } = this.#reports;
+    const { awaited = [] } = this.#copy.record;
+    const [isGraceOver, hasVotes] = [this.#isGraceOver, this.#config.election === "raft"];
+    const step = decideStep({ id, own: this.#report(), peers, silent, earlier, awaited, isGraceOver, hasVotes });
+    if (step.action === "wait") this.#waitsFor = step.reason;
+    else if (step.action === "join") this.#work(step.source, () => this.#changes.join(step));
+    else if (step.action === "refuse") {
+      if (step.awaited.length > 0) this.#copy.update({ awaited: step.awaited });
+      this.#refuse(step.reason, LINGER_MS);
+    } else if (step.action === "found") this.#work(undefined, () => this.#changes.found(this.#offer ?? null));
+    else this.#acceptFile(EARLIER_RELEASE, true);
+  }
+
+  #keepMember(origin: Origin): void {
+    const copy = this.#copy;
+    const peers = [...this.#reports.fresh];
+    if (this.#leaveForRival(origin, peers)) return;
+    if (!admitsEarlierRelease(origin))
+      for (const peer of this.#reports.earlier)
+        this.#logOnce(`${peer} runs an earlier release, which cannot follow a takeover or a restore. Upgrade it.`);
+    if (this.#running !== undefined) {
+      const { facts } = this.#running.session;
+      const isInStep = facts.isPrimary || (facts.leader !== "" && facts.replication?.lagMs === 0);
+      // From now on Raft has a log, and infers the loss of that one.
+      if (facts.coordinator !== undefined && copy.record.hasLostDisk !== undefined)
+        copy.update({ hasLostDisk: undefined });
+      if (isInStep && copy.record.isCatchingUp === true) copy.update({ isCatchingUp: false });
+      return;
+    }
+    const restored = peers.find(([, { restoredAtMs }]) => isRestoredOver(origin, restoredAtMs));
+    const isEarly = this.#reports.silent.length > 0 && this.#waitedMs < START_MS;
+    // No replica gets ahead of a designated primary, unless both folders of that one were put back.
+    const newest = chooseSource(peers.filter(([, report]) => report.origin?.id === origin.id))?.txid ?? 0n;
+    const { election, primary } = this.#config;
+    if (election === "static" && primary === this.#env.id && newest > copy.position.txid) this.#neededTxid = newest;
+    if (restored !== undefined) this.#waitsFor = `This node waits for the restore on ${restored[0]}.`;
+    else if (!this.isReadable || this.#neededTxid !== undefined) this.#seekFile(origin, peers);
+    else if (!isEarly) this.#startSession(origin);
+  }
+
+  /** Leaves this history for a peer's that outranks it, and logs those that conflict with it. */
+  #leaveForRival(origin: Origin, peers: readonly (readonly [NodeId, Report])[]): boolean {
+    const copy = this.#copy;
+    for (const [peer, { origin: other, isWritten: isOtherWritten }] of peers) {
+      if (other === null || other.id === origin.id) continue;
+      const isWritten =
+        copy.record.isWritten === true ||
+        copy.content > Math.max(origin.content, CONTENT.tables) ||
+        peers.some(([, report]) => report.origin?.id === origin.id && report.isWritten);
+      const [own, rival] = [
+        { origin, isWritten },
+        { origin: other, isWritten: isOtherWritten },
+      ];
+      if (yieldsTo(own, rival)) {
+        this.#endSession();
+        this.#neededTxid = undefined;
+        this.#offer = null;
+        copy.save({ isJoining: true });
+        const why = isRestoredOver(origin, other.restoredAtMs) ? "was restored" : "has the cluster's database";
+        this.#env.log?.("info", `${peer} ${why}, and this node follows it.`);
+        return true;
+      }
+      if (!yieldsTo(rival, own))
+        this.#logOnce(
+          `The data of this node and of ${peer} belong to different clusters. Nothing was changed. To join the cluster of ${peer}, empty this node's database folder and data folder. To choose a copy for all nodes, ${RESTORE}`,
+        );
+    }
+    return false;
+  }
+
+  /** Finds a valid file for a member: that of a peer, or an empty one if the logs reach back to it. */
+  #seekFile(origin: Origin, peers: readonly (readonly [NodeId, Report])[]): void {
+    const copy = this.#copy;
+    const { silent, earlier } = this.#reports;
+    const needed = this.#neededTxid ?? baseOf(origin).txid;
+    const isSuspect = copy.verdict === "suspect" && !copy.isSealed;
+    const members = peers.filter(([, one]) => one.origin?.id === origin.id && !(isSuspect && one.isUnverified));
+    const source = chooseSource(members.filter(([, { txid }]) => BigInt(txid ?? -1) >= needed));
+    // An earlier release may have begun with rows, which no log has.
+    const canReplay = needed === 0n && (origin.id !== "" || copy.content === CONTENT.nothing || earlier.length > 0);
+    this.#waitsFor = `The log of this node cannot continue its database, and it waits for the copy of another node.`;
+    if (source !== undefined) this.#work(source.id, () => this.#changes.rebuild(origin, source.id));
+    else if (silent.length > 0 && !this.#isGraceOver) return;
+    else if (isSuspect) this.#acceptFile(origin, true);
+    else if (canReplay) this.#work(undefined, () => this.#changes.rebuild(origin, undefined));
+    else if (silent.length === 0 && this.#isGraceOver)
+      this.#refuse(
+        `The database "${copy.file.path}" does not fit the log of this node, and no other node has a newer copy. Put the right file back, or ${RESTORE}`,
+        LINGER_MS,
+      );
+  }
+
+  /** Runs a step of {@link CopyChanges}, and repeats the decision if it fails. */
+  #work(source: NodeId | undefined, step: () => Promise<void>): void {
+    this.#isWorking = true;
+    this.#waitsFor = source && `This node is receiving the database of ${source}.`;
+    step().then(
+      () => {
+        this.#isWorking = false;
+        this.#neededTxid = undefined;
+        this.#offer = null;
+        this.#comparison.reset();
+        const { origin } = this;
+        if (origin !== undefined && !this.#isOver) this.#startSession(origin);
+      },
+      (error: unknown) => {
+        this.#isWorking = false;
+        this.#notBeforeMs = this.#env.clock.monotonic() + RETRY_MS;
+        if (this.#isOver) return;
+        if (error instanceof FailStopError) this.#options.onRefused(error);
+        else this.#logFailure(error);
+      },
+    );
+  }
+
+  #startSession(origin: Origin): void {
+    const machine = new SessionMachine({
+      ...{ copy: this.#copy, changes: this.#changes, origin },
+      hasEarlierPeer: () => this.#reports.earlier.length > 0,
+      isServingPeer: () => this.#server.isServingPeer,
+      onApplied: () => this.#comparison.onPosition(),
+      onReplaced: () => this.#comparison.reset(),
+      onFetchFailed: (error) => this.#logFailure(error),
+      onBehind: (txid) => {
+        this.#neededTxid = txid;
+        this.#endSession();
+      },
+    });
+    const config = this.#options.config();
+    // The store's notes describe the former history, and would keep every node of this one from the lease.
+    const isApart = config.election === "lease" && !admitsEarlierRelease(origin);
+    const lease = isApart ? { leaseKey: `${origin.id}:{${this.#config.leaseKey}}` } : {};
+    const checksOrigin = (peer: NodeId): boolean => this.#reports.runOf(peer) !== undefined;
+    const session = new Session({ env: this.#env, config: { ...config, ...lease }, origin, machine, checksOrigin });
+    this.#running = { session, machine };
+    this.#waitsFor = undefined;
+    this.#reports.send();
+  }
+
+  #endSession(): void {
+    this.#running?.machine.end();
+    this.#running?.session.end();
+    this.#running = undefined;
+    this.#waitedMs = 0;
+  }
+
+  #refuse(reason: string, afterMs = 0): void {
+    if (this.#isOver) return;
+    this.#isOver = this.#isRefused = true;
+    this.#endSession();
+    const error = new CopyRefusedError(reason, this.#copy.file.path);
+    if (afterMs === 0) this.#options.onRefused(error);
+    else this.#env.timers.create("refusal", () => this.#options.onRefused(error)).arm(afterMs);
+  }
+
+  #logFailure(error: unknown): void {
+    // The names of temporary files differ at each attempt.
+    const reason = (error instanceof Error ? error.message : String(error)).replaceAll(/image-\d+/g, "image");
+    this.#logOnce(`This node could not put its database in place, and tries again. ${reason}`);
+  }
+
+  #logOnce(message: string): void {
+    if (!this.#logged.has(message)) this.#env.log?.("error", message);
+    this.#logged.add(message);
+  }
+
+  get #isGraceOver(): boolean {
+    const graceMs = Math.max(2_000, 3 * this.#config.electionTimeoutMs);
+    return this.#env.peers.length === 0 || this.#waitedMs >= graceMs;
+  }
+
+  #report(): Report {
+    const { record, position } = this.#copy;
+    const isMember = record.origin !== undefined;
+    const newStage = this.#offer === undefined ? "reading" : "new";
+    return {
+      stage: isMember ? "member" : record.isJoining === true ? "joining" : newStage,
+      offer: isMember ? null : (this.#offer ?? null),
+      restoredAtMs: record.restore?.atMs ?? 0,
+      origin: record.origin ?? null,
+      isWritten: record.isWritten === true,
+      isUnverified: record.isUnverified === true,
+      isCatchingUp: record.isCatchingUp === true,
+      isLeader: this.session?.facts.leader === this.#env.id,
+      session: this.session?.id ?? null,
+      txid: isMember && this.isReadable ? String(position.txid) : null,
+      compared: this.#comparison.result,
+    };
+  }
+}

@@ -1,0 +1,150 @@
+// Decides how a node without a history gets one: it founds a cluster, joins one, waits, or refuses to start.
+import type { NodeId } from "../../ports/node-id.ts";
+import { baseOf, CONTENT, type History, isRestoredOver, type Origin, yieldsTo } from "./origin.ts";
+import type { Offer, Report } from "./peer-reports.ts";
+
+export interface Situation {
+  readonly id: NodeId;
+  readonly own: Report;
+  readonly peers: ReadonlyMap<NodeId, Report>;
+  readonly silent: readonly NodeId[];
+  /** Peers that run an earlier release. */
+  readonly earlier: readonly NodeId[];
+  readonly awaited: readonly string[];
+  /** True once silent peers count as absent, and a leader without a majority has stepped down. */
+  readonly isGraceOver: boolean;
+  readonly hasVotes: boolean;
+}
+
+export interface Join {
+  readonly action: "join";
+  readonly origin: Origin;
+  /** Node whose image is needed; absent if this node's file is the first state. */
+  readonly source?: NodeId;
+  readonly hasLostDisk: boolean;
+  readonly isCatchingUp: boolean;
+}
+
+export type Step =
+  | { readonly action: "found" | "join-earlier" }
+  | Join
+  | { readonly action: "wait"; readonly reason: string }
+  | { readonly action: "refuse"; readonly reason: string; readonly awaited: readonly NodeId[] };
+
+interface Cluster extends History {
+  readonly members: readonly (readonly [NodeId, Report])[];
+}
+
+const CHOOSE =
+  "Nothing was changed. Choose one: stop all nodes, run `faultline restore FILE` with that copy on one node, and start them. The other nodes then keep their files under another name.";
+
+export function decideStep(situation: Situation): Step {
+  const { id, own, peers, earlier } = situation;
+  const all = [[id, own] as const, ...peers].sort(([a], [b]) => (a < b ? -1 : 1));
+  const clusters = clustersOf(peers).filter((one) => !all.some(([, report]) => replaces(report, one)));
+  const led = clusters.filter(({ members }) => members.some(([, { isLeader }]) => isLeader));
+  const [cluster, rival] = led.length === 1 ? led : clusters;
+  if (cluster !== undefined && rival !== undefined)
+    return wait(`a choice between the different databases of ${namesOf(cluster)} and of ${namesOf(rival)}`);
+  if (cluster !== undefined) return decideJoin(situation, cluster);
+  if (earlier.length === 0) return decideFounding(situation, all);
+  if (own.restoredAtMs > 0 || own.stage === "joining") return wait(`the upgrade of ${earlier.join(", ")}`);
+  if (own.offer?.content !== CONTENT.rows || own.offer.formerOrigin === "") return { action: "join-earlier" };
+  return refuse(
+    `The database of ${id} has rows, and ${earlier.join(", ")} run an earlier release. Upgrade them first.`,
+  );
+}
+
+/** The clusters among the peers, without those that are about to yield. */
+function clustersOf(peers: ReadonlyMap<NodeId, Report>): Cluster[] {
+  const origins = new Map([...peers.values()].flatMap(({ origin }) => (origin === null ? [] : [[origin.id, origin]])));
+  const clusters = [...origins.values()].map((origin): Cluster => {
+    const members = [...peers].filter(([, report]) => report.origin?.id === origin.id);
+    return { origin, members, isWritten: members.some(([, { isWritten }]) => isWritten) };
+  });
+  return clusters.filter((one) => !clusters.some((other) => yieldsTo(one, other)));
+}
+
+/** True if a node will found a cluster to which this one yields. */
+function replaces({ restoredAtMs, offer }: Report, { origin, isWritten }: Cluster): boolean {
+  if (isRestoredOver(origin, restoredAtMs)) return true;
+  return !isWritten && origin.restoredAtMs === 0 && offer !== null && offer.content > origin.content;
+}
+
+function decideJoin(situation: Situation, cluster: Cluster): Step {
+  const { id, own, silent, awaited, isGraceOver, hasVotes, peers, earlier } = situation;
+  const { origin, members, isWritten } = cluster;
+  const isFirstState = (own.offer?.digest ?? "") === origin.digest && origin.id !== "" && own.stage !== "joining";
+  const isChosen = origin.restoredAtMs > 0 && own.restoredAtMs === 0 && (!isWritten || awaited.length > 0);
+  const isFormerCopy = own.offer?.formerOrigin === origin.id && own.restoredAtMs === 0;
+  const isDifferent = own.offer?.content === CONTENT.rows && !isFirstState && !isChosen && !isFormerCopy;
+  const hasLeader = members.some(([, { isLeader }]) => isLeader);
+  if (silent.length > 0 && !isGraceOver && (isDifferent || !hasLeader)) return wait(silent.join(", "));
+  if (isDifferent)
+    return refuse(
+      `The database of ${id} differs from that of ${namesOf(cluster)}. To take theirs, move this node's file away. ${CHOOSE}`,
+    );
+  const voters = members.filter(([, { isCatchingUp }]) => !isCatchingUp).length + earlier.length;
+  const hasMajority = 2 * voters > 1 + peers.size + silent.length + earlier.length;
+  // This node may have lost acknowledged entries that only a silent node still has.
+  if (isWritten && !hasLeader && silent.length > 0 && hasVotes && !hasMajority)
+    return wait(`${silent.join(", ")}, which may have newer data than ${namesOf(cluster)}`);
+  if (hasVotes && hasLeader && !hasMajority && !isGraceOver) return wait("the end of an election");
+  const source = chooseSource(members);
+  if (source === undefined) return wait(`a valid copy on ${namesOf(cluster)}`);
+  const isCatchingUp = source.txid > baseOf(origin).txid;
+  // Without a majority of the others, nobody could admit it as a new voter.
+  const hasLostDisk = hasLeader || (isWritten && hasMajority);
+  const needsImage = !isFirstState || (own.offer === null && isCatchingUp);
+  return { action: "join", origin, hasLostDisk, isCatchingUp, ...(needsImage ? { source: source.id } : {}) };
+}
+
+/** The leader, or else the member with the most transactions. */
+export function chooseSource(
+  members: readonly (readonly [NodeId, Report])[],
+): { readonly id: NodeId; readonly txid: bigint } | undefined {
+  return members
+    .flatMap(([id, { txid, isLeader }]) => (txid === null ? [] : [{ id, isLeader, txid: BigInt(txid) }]))
+    .sort((a, b) => Number(b.isLeader) - Number(a.isLeader) || Number(b.txid - a.txid))[0];
+}
+
+function decideFounding(situation: Situation, all: readonly (readonly [NodeId, Report])[]): Step {
+  const { id, own, silent, awaited, isGraceOver } = situation;
+  if (own.stage === "joining") return wait("a node of the cluster that it began to join");
+  const reading = all.filter(([, { stage }]) => stage === "reading").map(([name]) => name);
+  if (reading.length > 0) return wait(`${reading.join(", ")} to read an existing database`);
+  const candidates = all.filter(([, { stage }]) => stage === "new");
+  const best = Math.max(...candidates.map(([, report]) => weightOf(report)));
+  const founders = candidates.filter(([, report]) => weightOf(report) === best);
+  const missing = isGraceOver ? silent.filter((peer) => awaited.includes(peer) && best <= CONTENT.rows) : silent;
+  if (missing.length > 0) return wait(`${missing.join(", ")}, which may have a database`);
+  const digests = [...new Set(founders.map(([, { offer }]) => offer?.digest))];
+  if (best >= CONTENT.rows && digests.length > 1) {
+    const holders = (digest: Offer["digest"] | undefined): string =>
+      founders.flatMap(([name, { offer }]) => (offer?.digest === digest ? [name] : [])).join(" and ");
+    const copies = digests.map((digest) => `one on ${holders(digest)}`).join(", ");
+    const names = founders.map(([name]) => name);
+    return refuse(`The nodes have different databases: ${copies}. ${CHOOSE}`, names);
+  }
+  const founder = founders[0]?.[0];
+  return founder === id ? { action: "found" } : wait(`${founder ?? ""} to found the cluster`);
+}
+
+function weightOf({ restoredAtMs, offer }: Report): number {
+  return restoredAtMs > 0 ? CONTENT.rows + 1 : (offer?.content ?? CONTENT.nothing);
+}
+
+function namesOf({ members }: Cluster): string {
+  return members
+    .map(([id]) => id)
+    .sort()
+    .join(", ");
+}
+
+function wait(what: string): Step {
+  return { action: "wait", reason: `This node has no data yet, and waits for ${what}.` };
+}
+
+function refuse(reason: string, awaited: readonly NodeId[] = []): Step {
+  return { action: "refuse", reason, awaited };
+}

@@ -1,0 +1,101 @@
+import type { NodeEnv, NodeId } from "../../ports/node.ts";
+import type { Message } from "../../ports/transport.ts";
+import type { Content, Origin } from "./origin.ts";
+
+/** A database that a node without a history brings along. */
+export interface Offer {
+  readonly digest: string;
+  readonly content: Content;
+  /** Origin of the history that the file was part of; `null` for none. */
+  readonly formerOrigin: string | null;
+}
+
+/** The state of a node's copy, which it sends to its peers at intervals. */
+export interface Report {
+  /** `reading`: the digest of its offer is not ready. `joining`: it waits for the data of a cluster. */
+  readonly stage: "reading" | "new" | "joining" | "member";
+  readonly offer: Offer | null;
+  /** Wall time of an order to restore that the node has not carried out yet; 0 for none. */
+  readonly restoredAtMs: number;
+  /** Of a member. */
+  readonly origin: Origin | null;
+  readonly isWritten: boolean;
+  readonly isUnverified: boolean;
+  readonly isCatchingUp: boolean;
+  readonly isLeader: boolean;
+  /** Names the running session; `null` without one. */
+  readonly session: number | null;
+  /** Number of the last transaction in the file; `null` while the node has no valid file. */
+  readonly txid: string | null;
+  /** Result of the last comparison. */
+  readonly compared: { readonly round: number; readonly digest: string } | null;
+}
+
+const REPORT = "copy.report";
+/** A report counts for so long. */
+const FRESH_MS = 3_000;
+
+/** Exchanges {@link Report}s with the peers, and notes those that run an earlier release. */
+export class PeerReports {
+  readonly #env: NodeEnv;
+  readonly #own: () => Report;
+  readonly #onSession: (peer: NodeId) => void;
+  readonly #reports = new Map<NodeId, { readonly report: Report; readonly atMs: number; readonly run: number }>();
+  readonly #earlier = new Set<NodeId>();
+  /** Names this process. */
+  readonly #run: number;
+
+  /** @param onSession  A peer has started a session. */
+  constructor(env: NodeEnv, own: () => Report, onSession: (peer: NodeId) => void) {
+    this.#onSession = onSession;
+    this.#env = env;
+    this.#own = own;
+    this.#run = env.random.uint32();
+    env.transport.subscribe((from, message) => {
+      if (!env.peers.includes(from)) return;
+      if (message.type === REPORT) this.#receive(from, message);
+      else if (isOfHistory(message) && message["origin"] === undefined) {
+        this.#earlier.add(from);
+        this.#reports.delete(from);
+      }
+    });
+  }
+
+  get fresh(): ReadonlyMap<NodeId, Report> {
+    const oldest = this.#env.clock.monotonic() - FRESH_MS;
+    return new Map([...this.#reports].flatMap(([id, { report, atMs }]) => (atMs < oldest ? [] : [[id, report]])));
+  }
+  /** Peers whose last message was that of a release without reports. */
+  get earlier(): readonly NodeId[] {
+    return [...this.#earlier];
+  }
+  /** Peers of which nothing is known. */
+  get silent(): readonly NodeId[] {
+    const { fresh } = this;
+    return this.#env.peers.filter((peer) => !fresh.has(peer) && !this.#earlier.has(peer));
+  }
+  /** Changes when the peer restarts. */
+  runOf(peer: NodeId): number | undefined {
+    return this.#reports.get(peer)?.run;
+  }
+
+  send(to: readonly NodeId[] = this.#env.peers): void {
+    const message = { type: REPORT, run: this.#run, report: this.#own() } as unknown as Message;
+    for (const peer of to) this.#env.transport.send(peer, message);
+  }
+
+  #receive(from: NodeId, message: Message): void {
+    const { run, report } = message as unknown as { readonly run: number; readonly report: Report };
+    const isNew = this.runOf(from) !== run;
+    const isNewSession = report.session !== null && report.session !== this.#reports.get(from)?.report.session;
+    this.#earlier.delete(from);
+    this.#reports.set(from, { report, run, atMs: this.#env.clock.monotonic() });
+    if (isNew) this.send([from]);
+    if (isNewSession) this.#onSession(from);
+  }
+}
+
+/** True for the messages of an `ha-node` that make sense only within one history. */
+export function isOfHistory({ type }: Message): boolean {
+  return /^(?:raft|repl|detector|lease)\./.test(type);
+}

@@ -1,0 +1,28 @@
+import { FailStopError } from "../../ports/errors.ts";
+import type { Verdict } from "./seal.ts";
+
+/** A node does not use its database file, and needs an operator. The file is unchanged. */
+export class CopyRefusedError extends FailStopError {
+  constructor(reason: string, path: string) {
+    super(reason, { path });
+  }
+}
+
+/** The end of a sentence. */
+export const RESTORE = "stop all nodes, run `faultline restore FILE` on one of them, and start them.";
+
+const WAYS_OUT = `To take the cluster's data, move the file away and start the node. To give all nodes this file, ${RESTORE}`;
+
+/** Explains a file that differs from its seal, with the next step. */
+export function describeVerdict(verdict: Exclude<Verdict, "intact" | "unsealed">): string {
+  switch (verdict) {
+    case "edited":
+      return `Another program has changed it. ${WAYS_OUT}`;
+    case "foreign":
+      return `It is not of this cluster's history. ${WAYS_OUT}`;
+    case "outdated":
+      return `It is an older copy, and is brought up to date. To set the cluster back to it instead, ${RESTORE}`;
+    case "suspect":
+      return "Another program has opened it after a crash, so it is replaced by another node's copy or compared with it.";
+  }
+}

@@ -1,0 +1,24 @@
+import { readFileSync } from "node:fs";
+import { globSync } from "tinyglobby";
+import { expect, it } from "vitest";
+
+/** Variables, and collections that start empty. */
+const STATE =
+  /^(?:export )?(?:let (\w+)|const (\w+)(?::[^=]+)? = (?:new (?!Text|RegExp)[\w.]+(?:<.*>)?\(\);|\[\];|\{\};))/gm;
+
+it("production code keeps no process-wide cache", () => {
+  const found = globSync("src/system/**/*.ts", { ignore: "src/system/{lua,programs/redis}/**" }).flatMap((file) =>
+    [...readFileSync(file, "utf8").matchAll(STATE)].map(([, variable, constant]) => `${file} ${variable ?? constant}`),
+  );
+  expect(found.sort()).toEqual([
+    // The folders and files that this process owns.
+    "src/system/live/data-dir.ts taken",
+    // The source text of another process.
+    "src/system/live/process-watchdog.ts rest",
+    "src/system/live/process-watchdog.ts timer",
+    "src/system/live/process-watchdog.ts until",
+    "src/system/live/sqlite-owner.ts open",
+    // Belongs to each transport, and ends with it.
+    "src/system/programs/rpc/rpc.ts NAMES",
+  ]);
+});
