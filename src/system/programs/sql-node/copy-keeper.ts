@@ -115,8 +115,16 @@ export class CopyKeeper {
   }
   /** True while this node or a peer reads or transfers a whole database for this node. */
   get isWorking(): boolean {
-    if (this.#running !== undefined) return false;
+    if (this.#running !== undefined) return this.isAwaitingTakeover;
     return this.#isWorking || [...this.#reports.fresh.values()].some(({ stage }) => stage === "reading");
+  }
+  /** True while a cluster without rows waits for a peer's database, which a write would lock out. */
+  get isAwaitingTakeover(): boolean {
+    const { isWritten, origin } = this.#copy.record;
+    if (isWritten === true || origin?.content === CONTENT.rows) return false;
+    return [...this.#reports.fresh.values()].some(
+      ({ stage, offer }) => stage === "reading" || offer?.content === CONTENT.rows,
+    );
   }
   /** True if the file is a valid copy, or has no rows that the cluster could lack. */
   get isReadable(): boolean {
@@ -179,6 +187,7 @@ export class CopyKeeper {
 
   #acceptFile(origin: Origin, isInDoubt: boolean): void {
     const copy = this.#copy;
+    copy.scan();
     if (isInDoubt) copy.update({ origin, isUnverified: true, isWritten: true });
     copy.accept(copy.position, origin.id);
   }
@@ -312,6 +321,7 @@ export class CopyKeeper {
   #work(source: NodeId | undefined, step: () => Promise<void>): void {
     this.#isWorking = true;
     this.#waitsFor = source && `This node is receiving the database of ${source}.`;
+    this.#copy.scan();
     step().then(
       () => {
         this.#isWorking = false;

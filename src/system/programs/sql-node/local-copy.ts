@@ -29,18 +29,22 @@ export class LocalCopy {
   /** Absent until the file is accepted, because its constructor writes. */
   #machine: SqliteStateMachine | undefined;
   #sealed = "";
+  #isScanned: boolean;
   #isChanged = false;
   #isClosed = false;
 
-  /** Reads the whole file, and changes no content. */
+  /** Reads the whole file of a member, and changes no content. */
   constructor(options: { readonly engine: SqlEngine; readonly file: SqlFile; readonly folder: DataFolder }) {
     const { engine, file, folder } = options;
     this.#engine = engine;
     this.file = file;
     this.#folder = folder;
     this.#record = readRecord(folder);
-    this.found = { checksums: file.scan(), content: readContent(engine), stored: readStoredPosition(engine) };
     const { origin } = this.#record;
+    // A node without a history first reports that it has a database.
+    const checksums = origin === undefined ? [] : file.scan();
+    this.#isScanned = origin !== undefined;
+    this.found = { checksums, content: readContent(engine), stored: readStoredPosition(engine) };
     const seal = readSeal(folder);
     this.verdict = origin && checkSeal(this.found, seal, origin.id);
     // The transaction that ended with the process may have been the first with rows.
@@ -63,6 +67,12 @@ export class LocalCopy {
   }
   get machine(): SqliteStateMachine {
     return (this.#machine ??= new SqliteStateMachine(this.#engine));
+  }
+
+  /** Call it before the first change or copy of the file. */
+  scan(): void {
+    if (!this.#isScanned) this.file.scan();
+    this.#isScanned = true;
   }
 
   /** Replaces the record, durably. */

@@ -34,6 +34,8 @@ export interface Report {
 const REPORT = "copy.report";
 /** A report counts for so long. */
 const FRESH_MS = 3_000;
+/** The same for a node that brings a database: it is silent while it computes the checksum. */
+const OFFER_MS = 30_000;
 
 /** Exchanges {@link Report}s with the peers, and notes those that run an earlier release. */
 export class PeerReports {
@@ -62,8 +64,12 @@ export class PeerReports {
   }
 
   get fresh(): ReadonlyMap<NodeId, Report> {
-    const oldest = this.#env.clock.monotonic() - FRESH_MS;
-    return new Map([...this.#reports].flatMap(([id, { report, atMs }]) => (atMs < oldest ? [] : [[id, report]])));
+    const now = this.#env.clock.monotonic();
+    const fresh = [...this.#reports].filter(([, { report, atMs }]) => {
+      const hasDatabase = report.stage === "reading" || report.offer !== null;
+      return now - atMs <= (hasDatabase ? OFFER_MS : FRESH_MS);
+    });
+    return new Map(fresh.map(([id, { report }]) => [id, report]));
   }
   /** Peers whose last message was that of a release without reports. */
   get earlier(): readonly NodeId[] {

@@ -25,7 +25,7 @@ import { Session } from "./session.ts";
 const ENVELOPE_BYTES = 65_536;
 const BACKUP_RETRY_MS = 50;
 
-type CopyHost = Pick<CopyKeeper, "origin" | "isReadable" | "isWorking" | "takeImage"> & {
+type CopyHost = Pick<CopyKeeper, "origin" | "isReadable" | "isWorking" | "isAwaitingTakeover" | "takeImage"> & {
   readonly session: Pick<Session, "facts" | "commit"> | undefined;
 };
 
@@ -147,7 +147,8 @@ export class SqlNode implements ProxyNode {
    */
   async write(statements: readonly SqlStatement[]): Promise<SqlWritten> {
     const { session } = this.#copy;
-    if (session === undefined) throw new NotPrimaryError(undefined, { nodeId: this.id });
+    if (session === undefined || this.#copy.isAwaitingTakeover)
+      throw new NotPrimaryError(undefined, { nodeId: this.id });
     const changes = sqlChanges(statements);
     const bytes = Buffer.byteLength(JSON.stringify(changes));
     if (bytes > this.#writeBytesMax) throw new WriteTooLargeError(bytes, this.#writeBytesMax);
@@ -217,7 +218,14 @@ export class SqlNode implements ProxyNode {
 /** A file that is used as it is, on an engine that gives no access to it. */
 function fixedCopy(facts: HaNodeFacts): CopyHost {
   const session = { facts, commit: (changes: Plain) => facts.commit(changes) };
-  return { session, origin: undefined, isReadable: true, isWorking: false, takeImage: () => undefined };
+  return {
+    session,
+    origin: undefined,
+    isReadable: true,
+    isWorking: false,
+    isAwaitingTakeover: false,
+    takeImage: () => undefined,
+  };
 }
 
 /** Functions of the program around a `sql-node`. */
