@@ -5,8 +5,6 @@ import { fieldWords, plainEnglish } from "./scripts/plain-english.mjs";
 
 /** Folders whose comments still use the words that `field-words` rejects. */
 const OLD_VOCABULARY = [
-  "src/system/{components,live,node,ports}/**",
-  "src/system/programs/{*.ts,!(redis)/**}",
   "test/releases/*/**",
 ];
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { assert, FaultlineError } from "../ports/errors.ts";
 import { syncFolder } from "./sync-folder.ts";
 
-/** Fencing numbers are signed 64-bit integers, and an epoch takes 2^32 of them. */
+/** Fencing tokens are signed 64-bit integers, and an epoch takes 2^32 of them. */
 const EPOCH_MAX = 2_147_483_646;
 const SERVER = /^\S{1,256}\n$/;
 

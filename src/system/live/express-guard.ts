@@ -52,7 +52,7 @@ export function expressGuardErrors(
   source: GuardHttpOptions | GuardedNode = {},
 ): (error: unknown, request: Request, response: ServerResponse, next: Next) => void {
   const options = errorOptions(source);
-  // Express tells handlers of errors by their four parameters.
+  // Express recognises error handlers by their four parameters.
   return (error, request, response, next) => {
     if (!isRefusal(error) || response.headersSent) next(error);
     else refuse(error, request, response, options).catch(next);

@@ -45,7 +45,7 @@ export function fastifyGuard(
     const { method } = request;
     const path = pathOf(request);
     const refusal = await guard.request(isWriteTo({ method, path }, options) ? "write" : "read");
-    // The reply, returned, tells Fastify that the request has ended here.
+    // The returned reply ends the request in Fastify.
     return refusal === undefined ? undefined : refuse(refusal, { request, reply, options });
   };
 }

@@ -53,7 +53,7 @@ interface ForwardedRequest {
   readonly body: ReadableStream | null;
 }
 
-/** Headers that belong to one connection (RFC 9110 §7.6.1), or that the next one writes anew. */
+/** Headers that belong to one connection (RFC 9110 §7.6.1), or that the next one writes again. */
 const PER_HOP = [
   ...["connection", "keep-alive", "proxy-authenticate", "proxy-authorization", "proxy-connection", "te", "trailer"],
   ...["transfer-encoding", "upgrade", "host", "expect"],

@@ -18,7 +18,7 @@ export interface HttpOfdOptions {
   readonly port?: number;
   /** Default `127.0.0.1`. */
   readonly host?: string;
-  /** Refuse fencing numbers below the largest one seen. Default true. */
+  /** Refuse fencing tokens below the largest one seen. Default true. */
   readonly checksTokens?: boolean;
   /** Keeps what was accepted. Default: it is forgotten with the server. */
   readonly disk?: Disk;

@@ -36,7 +36,8 @@ export async function readText(request: IncomingMessage, bytesMax: number): Prom
   let size = 0;
   for await (const chunk of request as AsyncIterable<Buffer>) {
     size += chunk.length;
-    // Read to its end all the same, so that the answer is heard; of a body that never ends, no more than this.
+    // Read to its end all the same, so that the client receives the answer; of a body that never ends, no more than
+    // this.
     if (size > 64 * bytesMax) break;
     if (size <= bytesMax) chunks.push(chunk);
   }

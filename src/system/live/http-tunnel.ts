@@ -9,7 +9,7 @@ import { hasBody, type HttpResponse } from "./http-upstream.ts";
 /** The protocol that a request asks for and a proxy can let through: WebSocket and its like; `undefined` for what stays HTTP. */
 export function tunnelOf(incoming: IncomingMessage): string | undefined {
   const { upgrade = "" } = incoming.headers;
-  // HTTP/2 would be spoken to this proxy, and a body would have to be told from what comes after it.
+  // HTTP/2 would be spoken to this proxy, and a body would have to be separated from what comes after it.
   const isHttp = /(^|,)\s*(h2c|http|tls)\b/i.test(upgrade);
   return incoming.method === "GET" && !isHttp && !hasBody(incoming) ? upgrade : undefined;
 }

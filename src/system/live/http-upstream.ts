@@ -156,7 +156,7 @@ function answerOf(
       if (socket.connecting) socket.once("connect", onConnection);
       else onConnection();
     });
-    // Stays for good: a connection that breaks after the answer has begun breaks the answer, which is told there.
+    // Stays for good: a connection that breaks after the answer has begun breaks the answer, which is reported there.
     request.on("error", (error) => {
       settle();
       reject(error);

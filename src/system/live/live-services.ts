@@ -8,7 +8,7 @@ import { IoRedisClient, type IoRedisLike } from "./ioredis-client.ts";
 import { connectRedis, type RedisConnection } from "./redis-connection.ts";
 import { RedisIsolation, type HostSwitch } from "./redis-isolation.ts";
 
-/** Hosts that are cut off by a switch of yours; the Redis keeps the order of those who tell it to. */
+/** Hosts that are cut off by a switch of yours; the Redis keeps the order of the requests. */
 export interface SwitchedIsolation extends HostSwitch {
   /** Name of another service. */
   readonly redis: string;

@@ -13,7 +13,7 @@ let timer;
 let until = Infinity;
 const look = () => {
   const leftMs = until - performance.now();
-  // A timeout of the runtime holds at most 2^31 - 1 ms, and fires at once beyond.
+  // A timeout of Node.js holds at most 2^31 - 1 ms, and fires at once beyond.
   if (leftMs > 0) {
     timer = setTimeout(look, Math.min(leftMs, 2_147_483_647));
     return;

@@ -25,16 +25,16 @@ export interface RedisConnection {
 /**
  * Connects to a Redis, or waits for one that is not there yet.
  *
- * @param tell  Is told once each time that it cannot be reached, and once of each kind of refusal.
+ * @param warn  Is called once each time that it cannot be reached, and once for each kind of refusal.
  * @throws {FaultlineError} `REDIS_ADDRESS` for an address that is none, `LIVE_PACKAGE` when ioredis is not installed.
  */
-export function connectRedis(address: string | readonly string[], tell: (what: string) => void): RedisConnection {
+export function connectRedis(address: string | readonly string[], warn: (what: string) => void): RedisConnection {
   const servers = redisAddresses(address);
   const where = addressText(servers);
   const client = newClient(servers);
   let isAway = false;
   client.on("error", (error) => {
-    if (!isAway) tell(`at ${where} ${reasonOf(error)}; this node waits for it.`);
+    if (!isAway) warn(`at ${where} ${reasonOf(error)}; this node waits for it.`);
     isAway = true;
   });
   client.on("ready", () => (isAway = false));
@@ -43,7 +43,7 @@ export function connectRedis(address: string | readonly string[], tell: (what: s
     const [kind = ""] = error.message.split(" ");
     if (error.name !== "ReplyError" || kind === "NOSCRIPT" || refusals.has(kind)) return;
     refusals.add(kind);
-    tell(`at ${where} refuses ${command}: ${error.message}`);
+    warn(`at ${where} refuses ${command}: ${error.message}`);
   };
   return { client: watched(client, onRefusal), close: () => close(client) };
 }

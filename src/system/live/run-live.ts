@@ -46,9 +46,11 @@ export interface RunLiveOptions<Config> {
    * starts; false: there is none.
    */
   readonly watchdog?: boolean;
-  /** Is told why the process ends, and of a service that is away; the standard error output by default. */
+  /**
+   * Receives the reason for the end of the process, and warnings about services; the standard error output by default.
+   */
   readonly log?: Log;
-  /** Hears why the process ends, before `exit`. */
+  /** Receives the reason for the end of the process, before `exit`. */
   readonly onExit?: (end: { code: number; error: unknown }) => void;
   /** Ends the process; `process.exit` by default. */
   readonly exit?: (code: number) => void;
@@ -153,7 +155,7 @@ async function start<Config>(options: RunLiveOptions<Config>, place: Place): Pro
     options.onExit?.({ code, error });
     (options.exit ?? process.exit)(code);
   };
-  // The runtime also reports unhandled rejections as uncaught exceptions.
+  // Node.js also reports unhandled rejections as uncaught exceptions.
   process.on("uncaughtException", onUncaught);
   try {
     running = program.start(env, options.config);

@@ -12,12 +12,12 @@ class ReadsClockError extends Error {
 }
 
 /**
- * Replacements for SQLite's date and time functions in one database. They can be told to use neither clock nor time
+ * Replacements for SQLite's date and time functions in one database. They can be set to use neither clock nor time
  * zone.
  *
- * Their arguments decide if they read the clock, and may come from anywhere: a parameter, a column, a trigger.
- * SQLite's own functions compute the results, in a database in memory. Seconds without a fraction are an INTEGER,
- * also with `'subsec'`.
+ * Their arguments decide if they read the clock, and may come from anywhere: a parameter, a column, a trigger. SQLite's
+ * own functions compute the results, in a database in memory. Seconds without a fraction are an INTEGER, also with
+ * `'subsec'`.
  */
 export class SqliteClock {
   readonly #own: SqliteDriver;

@@ -14,7 +14,10 @@ const MACHINE: ClockReadings = {
   booted: () => uptime() * 1_000,
 };
 
-/** The wall clock may run away from the other one by so much before it is asked why, ms: twice as exact as Linux tells its uptime. */
+/**
+ * The wall clock may run away from the other one by so much before it is asked why, ms: twice as exact as Linux reports
+ * its uptime.
+ */
 const NOTICED_MS = 20;
 
 /**

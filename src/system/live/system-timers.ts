@@ -12,7 +12,7 @@ interface Pending {
 /**
  * {@link Timers} on the process's monotonic clock.
  *
- * All timers share one runtime timeout, set for the earliest deadline. The runtime keeps one list for each duration and, after
+ * All timers share one runtime timeout, set for the earliest deadline. Node.js keeps one list for each duration and, after
  * a pause, empties list by list; one list of our own keeps the order of deadlines that the port promises. It also fires up
  * to a millisecond early at times: then the deadline is looked at again and waited for.
  */
@@ -59,7 +59,7 @@ export class SystemTimers implements Timers {
     const place = this.#placeOf(pending);
     if (this.#pending[place] !== pending) return;
     this.#pending.splice(place, 1);
-    // A wake-up that is now too early is left alone: it looks, finds nothing due and sets itself anew.
+    // A wake-up that is now too early is left alone: it looks, finds nothing due and sets itself again.
     if (this.#pending.length === 0) this.#schedule();
   }
 

@@ -11,7 +11,7 @@ export interface TcpLimits {
   readonly queueMax: number;
   /** Age at which a message in that queue is dropped. */
   readonly queueMsMax: number;
-  /** From the start of a connection to the other side's greeting. */
+  /** From the start of a connection to the other side's hello. */
   readonly handshakeMs: number;
   /** Time limit for the other side to read sent data. After that the connection is replaced. */
   readonly answerMs: number;

@@ -2,7 +2,7 @@ import { lookup } from "node:dns";
 import type { LookupFunction } from "node:net";
 
 /**
- * Lookups under way at once. Where no name server answers, each holds one of the runtime's four threads for many seconds, and files are
+ * Lookups under way at once. Where no name server answers, each holds one of Node.js's four threads for many seconds, and files are
  * written and synced on the same threads.
  */
 const LOOKUPS_MAX = 2;

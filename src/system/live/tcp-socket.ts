@@ -37,7 +37,7 @@ export function isHello(value: unknown): value is Hello {
   );
 }
 
-/** True if a greeting comes from this cluster. A greeting without a name is accepted. */
+/** True if a hello comes from this cluster. A hello without a name is accepted. */
 export function isOfCluster(hello: Hello, cluster: string | undefined): boolean {
   return cluster === undefined || hello.cluster === undefined || hello.cluster === cluster;
 }
@@ -52,7 +52,7 @@ function isMessage(value: unknown): value is Message {
 }
 
 /**
- * One TCP connection with frames: a greeting, then messages.
+ * One TCP connection with frames: a hello, then messages.
  *
  * Invalid data ends the connection and is counted, and never reaches the program.
  *
@@ -78,9 +78,9 @@ export class TcpSocket {
   #acknowledging: NodeJS.Timeout | undefined;
 
   /**
-   * @param onHello    Judges the other side's greeting; `false` ends the connection.
+   * @param onHello  Judges the other side's hello; `false` ends the connection.
    * @param onMessage  Gets each message, once, in the order in which they were sent.
-   * @param onClose    Runs once, when the connection has ended for whatever reason.
+   * @param onClose  Runs once, when the connection has ended for whatever reason.
    */
   constructor(options: {
     socket: Socket;

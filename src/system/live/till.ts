@@ -41,7 +41,7 @@ export interface TillOptions {
   /** Its `retriesMax` is 1,000,000 unless it is given: an outage of the OFD, however long, gives no receipt up. */
   readonly config?: AdapterConfig;
   readonly observer?: Observer;
-  /** Hears when the Redis is away. Default: the standard error output. */
+  /** Receives a warning when the Redis is away. Default: the standard error output. */
   readonly log?: Log;
 }
 
@@ -140,7 +140,7 @@ function check({ id, ofd }: TillOptions): void {
 /**
  * A lock within this process, for work that no other process could do meanwhile.
  *
- * @param epoch  Epoch of this process, larger than all earlier ones, so that its fencing numbers are larger, too.
+ * @param epoch  Epoch of this process, larger than all earlier ones, so that its fencing tokens are larger, too.
  */
 function ownLock(ports: LockClientPorts, epoch: number): LockPort {
   return new LockClient(ports, new OwnGranter(ports.clock, fencingEpoch(epoch)));

@@ -9,7 +9,10 @@ export function logLines(id: string, write: (line: string) => void): Log {
   };
 }
 
-/** Passes everything on, and tells people when another cluster's primary refuses this node's data: nothing here can mend that. */
+/**
+ * Passes everything on, and logs an error when another cluster's primary refuses this node's data: nothing here can fix
+ * that.
+ */
 export function withStrangerLog(observer: Observer, log: Log): Observer {
   let isTold = false;
   return {

@@ -151,7 +151,7 @@ function readNames(path: string): readonly string[] | undefined {
   throw new FailStopError(`"${path}" is damaged; expected names of nodes.`, { path });
 }
 
-/** A node tells the others where its application is reached: `host:port`, or `:port` at the host they know it by. */
+/** A node announces where its application is reached: `host:port`, or `:port` at the host they know it by. */
 interface FrontMessage extends Message {
   readonly type: "front.address";
   readonly address: string;

@@ -31,7 +31,7 @@ export interface StartNodeOptions {
   readonly openDatabase?: (path: string) => SqlEngine | Promise<SqlEngine>;
   /** Receives messages about the leader and about problems. Default: one line on standard error for each. */
   readonly log?: Log;
-  /** Hears everything that the node's parts observe: for metrics, and for logs that tell more. */
+  /** Receives everything that the node's parts observe: for metrics, and for detailed logs. */
   readonly observer?: RunLiveOptions<unknown>["observer"];
   /** Time limit for a primary and its data at the start; then the node starts without. Default: 10,000, not counting the time in which a whole database is read or received. */
   readonly waitMsMax?: number;

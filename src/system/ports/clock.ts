@@ -8,6 +8,6 @@ export interface Clock {
   wall(): number;
   /** Milliseconds since the machine booted, integer ≥ 0, rounded down. Never goes back; may drift. Runs on while the process is paused. */
   monotonic(): number;
-  /** As `monotonic`, but integer µs: what programs measure with the runtime's own API. Not every clock has it. */
+  /** As `monotonic`, but integer µs: what programs measure with Node.js's own API. Not every clock has it. */
   monotonicMicros?(): number;
 }

@@ -66,8 +66,8 @@ export interface Program<Config = unknown> {
   /** The settings with every default. Results store these, so that rules and reports repeat no default of the program. */
   resolve?(config: Config): object;
   /**
-   * Handling of ambient calls, such as `Date.now()`, `setTimeout` or `fetch`, on a simulated node. By default they
-   * use the node's own clock, timers and network. With `refuse`, each of them ends the run; for programs that must
+   * Handling of non-deterministic calls, such as `Date.now()`, `setTimeout` or `fetch`, on a simulated node. By default
+   * they use the node's own clock, timers and network. With `refuse`, each of them ends the run; for programs that must
    * use only their {@link NodeEnv}.
    */
   readonly ambient?: "refuse";

@@ -8,7 +8,7 @@ export interface OfdRegistration {
   readonly payload: string;
   /** The receipt's own stamp, as text: not part of the causality of messages. */
   readonly receiptHlc: string;
-  /** Fencing number of the lock under which it is sent, decimal text. */
+  /** Fencing token of the lock under which it is sent, decimal text. */
   readonly fencing: string;
 }
 
@@ -21,7 +21,7 @@ export interface OfdAcceptance {
 
 /**
  * Why a registration failed. `OFD_REFUSED`: it will never be accepted (another content under this key, a malformed request).
- * `OFD_STALE_TOKEN`: a larger fencing number was seen; `facts.largest`. `OFD_IN_FLIGHT`: the same key is being registered; ask again.
+ * `OFD_STALE_TOKEN`: a larger fencing token was seen; `facts.largest`. `OFD_IN_FLIGHT`: the same key is being registered; ask again.
  * `OFD_FAILED`: the server failed, or something before it. `OFD_UNAVAILABLE`: nothing was sent. `OFD_LOST`, `OFD_TIMEOUT`: sent, and no
  * answer came.
  */

@@ -22,7 +22,7 @@ export interface Services {
    */
   redis(name: string, options?: { readonly timeoutMs?: number }): RedisPort | undefined;
   /**
-   * @param options.onStamp  Hears the stamp of each answer's sending, as text, before its call settles.
+   * @param options.onStamp  Receives the stamp of each answer's sending, as text, before its call settles.
    * @throws {FaultlineError} for a name that stands for nothing.
    */
   ofd(name: string, options?: { readonly onStamp?: (hlc: string) => void }): OfdPort | undefined;

@@ -4,11 +4,11 @@ import type { NodeId } from "../ports/node.ts";
 import type { Message, MessageHandler, Transport } from "../ports/transport.ts";
 
 /**
- * A transport on which a message is heard only when the node's hybrid clock has received its stamp (the field `hlc`): whatever the
- * message leads to is stamped after it. Messages wait for one another, so that they are heard in the order in which they came; one whose
- * stamp the clock refuses (too far ahead, or no stamp at all) is not heard.
+ * A transport on which a message is delivered only when the node's hybrid clock has received its stamp (the field
+ * `hlc`): whatever the message leads to is stamped after it. Messages wait for one another, so that they are delivered
+ * in the order in which they came; one whose stamp the clock refuses (too far ahead, or no stamp at all) is dropped.
  *
- * Until {@link StampedTransport.connect} everything is heard at once.
+ * Until {@link StampedTransport.connect} everything is delivered at once.
  */
 export class StampedTransport implements Transport {
   readonly #inner: Transport;
@@ -42,7 +42,8 @@ export class StampedTransport implements Transport {
   #receive(from: NodeId, message: Message): void {
     const stamp = message["hlc"];
     const hlc = typeof stamp === "string" ? this.#hlc : undefined;
-    // Received when it arrives, also behind others that are not heard yet: their order is the handlers', not the clock's.
+    // Received when it arrives, also behind others that are not delivered yet: their order is the handlers', not the
+    // clock's.
     const heard = hlc === undefined ? "received" : tryReceive(hlc, stamp as string);
     if (heard === "refused") return;
     if (heard === "received" && this.#last === undefined) {

@@ -68,7 +68,7 @@ export class FailoverCoordinator implements FailoverPort {
   #move(state: NodeState, type: FailoverEventType): void {
     if (state === this.#state) return;
     this.#state = state;
-    // A demotion is told with the epoch that it ends.
+    // A demotion is reported with the epoch that it ends.
     if (state === "primary") this.#epoch = this.#options.epoch?.() ?? 0;
     this.#options.observer.state("failover", state, { epoch: this.#epoch });
     this.#options.observer.point("failover", { type, epoch: this.#epoch });

@@ -3,9 +3,9 @@ import type { NodeEnv } from "../../ports/node.ts";
 /**
  * Start of a new primary whose predecessor acknowledged writes before their replication.
  *
- * `wait-out`: after every earlier lease must have ended. `isolate`: after the predecessor is confirmed to be
- * isolated, otherwise as `wait-out`. `immediate`: at once, while the old primary continues until it hears of a newer
- * one. Two nodes can then write at the same time (GitHub, October 2018).
+ * `wait-out`: after every earlier lease must have ended. `isolate`: after the predecessor is confirmed to be isolated,
+ * otherwise as `wait-out`. `immediate`: at once, while the old primary continues until it learns of a newer one. Two
+ * nodes can then write at the same time (GitHub, October 2018).
  */
 export type PromotionPolicy = "wait-out" | "isolate" | "immediate";
 

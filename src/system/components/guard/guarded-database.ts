@@ -125,7 +125,7 @@ export class GuardedDatabase implements SqlEngine {
     if (this.#isWriting) return work(this.#engine);
     const refusal = this.#authority.refusal();
     if (refusal === undefined) return this.transaction(() => work(this.#engine));
-    // Only the engine can tell if it is a read. All changes of the text are rolled back.
+    // Only the engine can determine if it is a read. All changes of the text are rolled back.
     this.#engine.exec("BEGIN");
     try {
       return work(this.#engine);

@@ -168,7 +168,7 @@ export class SplitBrainGuard {
     this.#checkedAtMs = this.#now();
     const checked = this.#watch.check();
     this.#observe();
-    // Checks at writes are as many as the writes, and their refusals tell more.
+    // Checks at writes are as many as the writes, and their refusals have more detail.
     if (by !== "write")
       this.#options.observer?.point("guard.check", { by, request: this.#requests, state: this.#state });
     return checked;
@@ -204,7 +204,7 @@ export class SplitBrainGuard {
     });
   }
 
-  /** Compares the state with the last one seen, and tells of a change. */
+  /** Compares the state with the last one seen, and reports a change. */
   #observe(event?: SplitBrainEvent): void {
     const { state } = this;
     const from = this.#state;

@@ -66,7 +66,7 @@ export interface HlcStats {
  * `now` and `receive` throw {@link HlcBoundError} and change nothing; `nowWhenDurable` and `receiveWhenDurable` wait instead.
  *
  * @remarks A message that carries a stamp carries it in its field `hlc`, made by `now` at the sending; the receiver calls
- * `receive` before it stamps anything. Events that were never told of each other are concurrent: their order is their nodes'.
+ * `receive` before it stamps anything. Events that have no causal link are concurrent: their order is their nodes'.
  * @see Kulkarni et al. 2014 (logical physical clocks, Fig. 5); CockroachDB pkg/util/hlc (offset limits, persisted bound).
  * Checked by `lab/checkers/hlc-*.ts`.
  * @example

@@ -23,7 +23,7 @@ export class PhysicalTime {
   /** Largest `wall − monotonic` seen: where the wall would be without steps back. */
   #best: number;
   #last: number;
-  /** By how much the wall was behind when the standing step was last told; 0 without one. */
+  /** By how much the wall was behind when the standing step was last reported; 0 without one. */
   #toldMs = 0;
   #backSteps = 0;
   #forwardJumps = 0;

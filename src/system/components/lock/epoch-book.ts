@@ -4,7 +4,7 @@ import { assert, FailStopError, FaultlineError } from "../../ports/errors.ts";
 
 /** Servers remembered. One that was forgotten counts as new, which is safe: its epoch grows. */
 const SERVERS_MAX = 256;
-/** Fencing numbers are signed 64-bit integers, and an epoch takes 2^32 of them. */
+/** Fencing tokens are signed 64-bit integers, and an epoch takes 2^32 of them. */
 const EPOCH_MAX = 2_147_483_646;
 const LINE = /^([1-9][0-9]{0,9}) (\S{1,256})$/;
 

@@ -29,7 +29,7 @@ export interface AcquireOptions {
   readonly waitMs?: number;
   /** Extend it every TTL/3 until it is released or lost. Default true. */
   readonly autoExtend?: boolean;
-  /** The fencing number is to be larger than this one too, where the granter can choose it: what the caller has seen. Default 0. */
+  /** The fencing token is to be larger than this one too, where the granter can choose it: what the caller has seen. Default 0. */
   readonly above?: bigint;
 }
 
@@ -40,7 +40,7 @@ export type ReleaseOutcome = "released" | "lost" | "unknown";
  * A lock that was granted.
  *
  * @remarks A holder may believe that it holds the lock when it does not (a process paused between `isHeld()` and its write): only the
- * fencing number, checked where the write goes, protects that.
+ * fencing token, checked where the write goes, protects that.
  */
 export interface HeldLock {
   readonly key: string;
@@ -54,7 +54,7 @@ export interface HeldLock {
   isHeld(): boolean;
   /** Milliseconds until the local deadline; 0 when it is not held. */
   leftMs(): number;
-  /** Starts its time anew. @returns whether it is still held. A failure does not end it: its deadline stands. */
+  /** Starts its time again. @returns whether it is still held. A failure does not end it: its deadline stands. */
   extend(): Promise<boolean>;
   /** Gives it back; `isHeld()` is false at once. Any number of calls is one. Never rejects. */
   release(): Promise<ReleaseOutcome>;
@@ -80,8 +80,8 @@ export interface LockPort {
 /** A lock whose grants can be passed on without a moment in which another client could take it. */
 export interface TransferableLock extends LockPort {
   /**
-   * Takes the grant of `token`, which its holder has let go by {@link HeldLock.offer}; the new one has a larger fencing number.
-   * `busy`: that token has it no more. It does not wait, and asks once more when an answer is lost.
+   * Takes the grant of `token`, which its holder has let go by {@link HeldLock.offer}; the new one has a larger fencing
+   * token. `busy`: that token has it no more. It does not wait, and asks once more when an answer is lost.
    */
   takeOver(key: string, token: string, options?: Omit<AcquireOptions, "waitMs" | "above">): Promise<Acquisition>;
 }

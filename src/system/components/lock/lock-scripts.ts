@@ -19,7 +19,7 @@ local is_late = now > tonumber(ARGV[#ARGV])
  * Grants the lock. If `ARGV[1]` already has it, because its first answer was lost, the grant is confirmed and its
  * time restarts.
  *
- * `ARGV`: token, TTL in ms, minimum for the fencing number (a decimal text without leading zeros), the id of the
+ * `ARGV`: token, TTL in ms, minimum for the fencing token (a decimal text without leading zeros), the id of the
  * server's history, and the latest moment. The minimum belongs to that history; {@link ANY_SERVER} stands for any.
  * Results are `{now, "granted", NUMBER}`, `{now, "busy"}`, `{now, "server", ID}` if another server answers, and
  * `{now, "late"}`. Only the first one grants the lock. The fence is written first: if that fails, nothing is granted.
@@ -64,7 +64,7 @@ export const ANY_SERVER = "";
 export const NO_SERVER = "none";
 
 /**
- * Starts the time of a grant anew; never makes one. `ARGV`: token, TTL in ms, latest moment. Gives `{now, "extended"}`, `{now, "late"}`, or
+ * Starts the time of a grant again; never makes one. `ARGV`: token, TTL in ms, latest moment. Gives `{now, "extended"}`, `{now, "late"}`, or
  * `{now, "lost"}` when the lock is not this token's.
  */
 export const EXTEND = `${IN_TIME}

@@ -132,7 +132,7 @@ export class LockServer {
     }
   }
 
-  /** Starts a grant's time anew. @returns false when the lock is not this token's. Rejects as {@link grant}, or with `LOCK_LATE`. */
+  /** Starts a grant's time again. @returns false when the lock is not this token's. Rejects as {@link grant}, or with `LOCK_LATE`. */
   async extend(key: string, token: string, ttlMs: number): Promise<boolean> {
     const { word } = await this.#ask(EXTEND, [key], [token, String(ttlMs)]);
     if (word === "late") throw lateError(key);

@@ -12,7 +12,7 @@ export interface RedisLockOptions extends LockClientPorts {
   /**
    * Epoch of a server's life by its replication id, 1…2^31 − 2. All clients of the lock must agree on it: each id has
    * one epoch, and a new id has a larger one than all before ({@link EpochBook}). Called at the first answer of a
-   * server. It must settle, and a rejection prevents the grant. Without it, fencing numbers grow only as long as the
+   * server. It must settle, and a rejection prevents the grant. Without it, fencing tokens grow only as long as the
    * server remembers them.
    */
   readonly epochOf?: (serverId: string) => Promise<number>;
@@ -21,13 +21,13 @@ export interface RedisLockOptions extends LockClientPorts {
 /** Servers that one attempt follows, each of which may be gone before it is asked again. */
 const SERVERS_MAX = 3;
 
-/** The fencing numbers of an epoch are larger than this, and not larger than that of the next: `epoch · 2^32`. @param epoch 0…2^31 − 2. */
+/** The fencing tokens of an epoch are larger than this, and not larger than that of the next: `epoch · 2^32`. @param epoch 0…2^31 − 2. */
 export function fencingEpoch(epoch: number): bigint {
   assert(Number.isSafeInteger(epoch) && epoch >= 0 && epoch < 2_147_483_647, "an epoch is 0…2^31 − 2", { epoch });
   return BigInt(epoch) << 32n;
 }
 
-/** A server's life, and the floor of its fencing numbers. */
+/** A server's life, and the floor of its fencing tokens. */
 interface ServerLife {
   readonly id: string;
   readonly floor: bigint;
@@ -45,12 +45,12 @@ interface OtherServer {
  * believing in it before the server lets it go, whether or not the network lets them talk. When Redis cannot be asked, nothing is
  * granted: fail closed, there is no other way to be configured.
  *
- * With {@link RedisLockOptions.epochOf} a grant is bound to one life of the server: its fencing number starts at that life's epoch, and
+ * With {@link RedisLockOptions.epochOf} a grant is bound to one life of the server: its fencing token starts at that life's epoch, and
  * the script grants nothing when another server answers than the one the epoch is for. So a server that comes back without its memory,
  * and a replica that never got the last writes, number above everything that was granted before.
  *
  * @remarks One Redis that forgets (no persistence, a failover that loses the last writes) can still let two hold a lock at once: then the
- * fencing number alone protects what the lock is for. An old primary that goes on beside its successor numbers below it, and is
+ * fencing token alone protects what the lock is for. An old primary that goes on beside its successor numbers below it, and is
  * refused where the number is compared. The server must not evict keys (`noeviction`), and its user needs the permissions in docs/lock.md.
  * @see redis.io, Distributed Locks with Redis; Kleppmann 2016 (fencing); node-redlock #296 (time spent acquiring), etcd #11456.
  *   Checked by `packs/locks/rules/lock-mutex.ts`, `lock-ownership.ts`, `fencing-grows.ts` and `lock-progress.ts`.

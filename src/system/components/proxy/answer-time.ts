@@ -8,7 +8,7 @@ import type { Timer, Timers } from "../../ports/timers.ts";
 export interface AnswerTime {
   /** Stops it: something else than the server is waited for, a connection or more of the body. */
   hold(): void;
-  /** Begins it anew, in full length. @param moreMs How much longer than usual the server may take, ms. */
+  /** Begins it again, in full length. @param moreMs How much longer than usual the server may take, ms. */
   start(moreMs?: number): void;
 }
 

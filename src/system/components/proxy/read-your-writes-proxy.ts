@@ -48,14 +48,17 @@ export interface ReadYourWritesProxyOptions extends Pick<NodeEnv, "clock" | "tim
 const HEALTH_PATH = "/litefs/health";
 
 /**
- * Stands before an application on each node of a replicated database, and has every session see its own writes, at whichever node it asks.
+ * Stands before an application on each node of a replicated database, and has every session see its own writes, at
+ * whichever node it asks.
  *
- * A write is served where the primary is, and answered with a cookie that says how far the database was then. A read that carries it
- * waits until the node has come as far, and is never answered from a state before. The cookie names the history too: when a failover
- * lost what the session has written, it is told so (409) and never shown another transaction of that number.
+ * A write is served where the primary is, and answered with a cookie that says how far the database was then. A read
+ * that carries it waits until the node has come as far, and is never answered from a state before. The cookie names the
+ * history too: when a failover lost what the session has written, it receives 409 and is never shown another
+ * transaction of that number.
  *
  * @remarks The cookie is taken when the answer begins: an application must have committed by then.
- * @see superfly/litefs `http/proxy_server.go`, and its issue 112 for numbers that repeat. Checked by `lab/checkers/history/read-your-writes.ts`.
+ * @see superfly/litefs `http/proxy_server.go`, and its issue 112 for numbers that repeat. Checked by
+ * `lab/checkers/history/read-your-writes.ts`.
  */
 export class ReadYourWritesProxy {
   readonly #node: ProxyNode;

@@ -2,7 +2,7 @@
 export interface SessionMark {
   /** Number of a transaction. Unsigned, 64 bits. */
   readonly txid: bigint;
-  /** Epoch of that transaction; −1 when it is not told (a cookie of LiteFS): numbers alone are compared then. */
+  /** Epoch of that transaction; −1 when it is missing (a cookie of LiteFS): numbers alone are compared then. */
   readonly epoch: number;
 }
 
@@ -38,5 +38,5 @@ export function setCookieOf(mark: SessionMark): string {
   return `${COOKIE}=${formatMark(mark)}; Path=/; HttpOnly; Max-Age=${String(LIFETIME_S)}`;
 }
 
-/** A `Set-Cookie` header that takes a session's mark away: it was told that its writes are lost, and begins anew. */
+/** A `Set-Cookie` header that takes a session's mark away: its writes are lost, and it starts again. */
 export const CLEARED_COOKIE = `${COOKIE}=; Path=/; HttpOnly; Max-Age=0`;

@@ -2,7 +2,7 @@
  * Detects a leader that commits nothing although entries wait.
  *
  * Check-quorum does not detect this: small heartbeats are answered even if entries are lost or cannot be stored. The
- * followers still hear their leader and elect no other.
+ * followers still receive heartbeats and elect no other.
  *
  * @see hashicorp/raft#683, where such a leader's heartbeats are held back until it steps down.
  */

@@ -63,7 +63,7 @@ export class Election {
     this.arm(graceMs);
   }
 
-  /** Waits for a leader anew. */
+  /** Restarts the election timer. */
   arm(extraMs = 0): void {
     const { electionTimeoutMs } = this.#host.config;
     const delayMs = extraMs + this.#host.random.integer(electionTimeoutMs, 2 * electionTimeoutMs - 1);
@@ -99,7 +99,8 @@ export class Election {
     if (this.#state.isLeader) return;
     const lateMs = this.#now() - this.#dueMs;
     this.arm();
-    // A timer this late means that this process was paused: it has to hear the others first (restate #5156).
+    // A timer this late means that this process was paused: it has to receive the others' messages first (restate
+    // #5156).
     if (lateMs > 2 * this.#host.config.heartbeatMs) return;
     if (!this.#mayCampaign()) {
       if (this.#state.role !== "follower") this.#setRole("follower");

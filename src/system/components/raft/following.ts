@@ -121,7 +121,7 @@ export class Following {
     this.reply(to, { type: "raft.append-reply", term, success, matchIndex, hintIndex, hintTerm, sentAtMs });
   }
 
-  /** Follows `from` if its term allows. @returns false when the sender is of an old term, after telling it so. */
+  /** Follows `from` if its term allows. @returns false when the sender is of an old term, which the reply shows it. */
   #follow(from: NodeId, term: number, revoked = 0): boolean {
     const state = this.#state;
     if (term < state.term) return false;

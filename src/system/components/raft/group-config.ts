@@ -4,8 +4,9 @@ import type { Fields, Plain } from "../../ports/transport.ts";
 import { quorumPolicy, type Identity, type QuorumPolicy, type Voter } from "./quorum-policy.ts";
 
 /**
- * `voter`: keeps the log, counts and may lead. `witness`: counts and votes, keeps (term, index) without payload, never leads.
- * `learner`: keeps the log and is not counted; it answers votes, since it may have become a voter without having heard of it.
+ * `voter`: keeps the log, counts and may lead. `witness`: counts and votes, keeps (term, index) without payload, never
+ * leads. `learner`: keeps the log and is not counted; it answers votes, since it may have become a voter without
+ * knowing it.
  */
 export type MemberKind = "voter" | "witness" | "learner";
 

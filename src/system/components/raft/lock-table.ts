@@ -30,7 +30,7 @@ export interface LockAnswer {
 /** A grant as all members have it. */
 interface StoredGrant {
   readonly token: string;
-  /** Index of the entry that granted it: its fencing number. */
+  /** Index of the entry that granted it: its fencing token. */
   readonly index: number;
   /** Index of the entry from which its time counts. */
   readonly since: number;
@@ -50,7 +50,7 @@ const DONE: LockAnswer = { outcome: "done", fencing: "" };
 const LOST: LockAnswer = { outcome: "lost", fencing: "" };
 
 /**
- * Locks as a replicated state machine. The log alone decides each owner, and the fencing number of a grant is the
+ * Locks as a replicated state machine. The log alone decides each owner, and the fencing token of a grant is the
  * index of its entry.
  *
  * No clock decides the effect of an entry. A leader that measured the end of a grant includes this in the next

@@ -10,7 +10,7 @@ export class MemberState {
   role: RaftRole = "follower";
   /** The leader this member follows (itself, when it leads); `""` when it knows none. */
   leader = "";
-  /** When the present leader was last heard; −1 for never. */
+  /** Time of the last message from the present leader; −1 for never. */
   leaderHeardMs = -1;
   readonly #log: ReplicatedLog;
   readonly #clock: Clock;
@@ -42,7 +42,9 @@ export class MemberState {
   get isLeader(): boolean {
     return this.role === "leader";
   }
-  /** True if a leader was heard within the minimum election timeout (this member itself counts when it leads). */
+  /**
+   * True if a leader's message arrived within the minimum election timeout (this member itself counts when it leads).
+   */
   get hearsLeader(): boolean {
     if (this.isLeader) return true;
     return this.leader !== "" && this.#clock.monotonic() - this.leaderHeardMs < this.#electionTimeoutMs;

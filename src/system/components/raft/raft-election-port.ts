@@ -24,7 +24,7 @@ export class RaftLeaderElection implements RaftLeaderElectionPort {
   isLeaderElected(): boolean {
     return this.#raft.isLeader;
   }
-  /** Asks for an election; idempotent, never forced: it is refused while the others hear a leader. */
+  /** Asks for an election; idempotent, never forced: it is refused while the others have a live leader. */
   electAsLeader(): void {
     this.#raft.requestElection();
   }
@@ -46,8 +46,8 @@ export class RaftLeaderElection implements RaftLeaderElectionPort {
     return this.#raft.config.heartbeatMs / 1_000;
   }
   /**
-   * For a leader: a quorum acknowledged it within its lease. For any other node: a leader was heard within ET, and a
-   * quorum answers round trips, including this node if it is a voter.
+   * For a leader: a quorum acknowledged it within its lease. For any other node: a leader's message arrived within ET,
+   * and a quorum answers round trips, including this node if it is a voter.
    */
   isQuorumReached(): boolean {
     if (this.#raft.isLeader) return this.#raft.isQuorumAcked;

@@ -60,12 +60,12 @@ export interface RaftLockOptions extends LockClientPorts {
 }
 
 /**
- * A lock kept by a Raft group: no majority forgets it, so that it needs no epochs, and its fencing number is an index of the log.
+ * A lock kept by a Raft group: no majority forgets it, so that it needs no epochs, and its fencing token is an index of the log.
  *
  * Dearer than a Redis: every grant, extension and release is an entry on the disks of a majority, and there is no lock without one.
  *
  * @remarks A holder may still believe that it holds the lock when it does not, as with any lock in a process that can be paused: the
- * fencing number, compared where the write goes, protects that.
+ * fencing token, compared where the write goes, protects that.
  * @see Ongaro & Ousterhout 2014; Burrows 2006 (Chubby: sequencers). Checked by `packs/locks/rules/lock-mutex.ts` and `fencing-grows.ts`.
  * @example
  * const table = new LockTable({ clock, observer });

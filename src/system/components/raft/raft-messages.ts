@@ -110,7 +110,7 @@ export interface InstallReply extends Message {
   readonly sentAtMs: number;
   readonly disk?: string;
 }
-/** Thesis §3.10: campaign now, the others are not to mind that they hear a leader. */
+/** Thesis §3.10: an order to campaign now. Voters grant it although they have a live leader. */
 export interface TimeoutNow extends Message {
   readonly type: "raft.timeout-now";
   readonly term: number;

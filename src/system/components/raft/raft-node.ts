@@ -208,7 +208,7 @@ export class RaftNode {
   get isCaughtUp(): boolean {
     return this.isLeader ? this.isReady : this.#following.isCaughtUp;
   }
-  /** True if a leader was heard within the minimum election timeout (this node itself counts when it leads). */
+  /** True if a leader's message arrived within the minimum election timeout (this node itself counts when it leads). */
   get hearsLeader(): boolean {
     return this.#state.hearsLeader;
   }
@@ -246,10 +246,11 @@ export class RaftNode {
   }
 
   /**
-   * Hands leadership to another voter: drops the lease, refuses proposals, waits until that voter has everything, and tells it to
-   * campaign. Given up after ET; the lease is then earned anew.
+   * Hands leadership to another voter: drops the lease, refuses proposals, waits until that voter has everything, and
+   * orders it to campaign. Given up after ET; the lease is then earned again.
    *
-   * @param target  Default: the voter whose log is furthest. Refused when it is no voter that may lead, or does not answer.
+   * @param target  Default: the voter whose log is furthest. Refused when it is no voter that may lead, or does not
+   * answer.
    */
   transferTo(target?: NodeId, done: (outcome: TransferOutcome) => void = () => undefined): void {
     if (this.#leadership === undefined) done("refused");
@@ -292,7 +293,10 @@ export class RaftNode {
     this.#election.holdDown(durationMs);
   }
 
-  /** Starts a campaign unless there is a leader, a hold-down or a running one. Never forced: the others refuse while they hear a leader. */
+  /**
+   * Starts a campaign unless there is a leader, a hold-down or a running one. Never forced: the others refuse while
+   * they have a live leader.
+   */
   requestElection(): void {
     if (this.#isOpen) this.#election.request();
   }
@@ -389,7 +393,8 @@ export class RaftNode {
 
   #electionHost(): ElectionHost {
     const { id, clock, timers, random, observer } = this.#options;
-    // No spread here and below: the runtime knows what is in an object by its literal, and this is looked into for every message.
+    // No spread here and below: V8 knows what is in an object by its literal, and this is looked into for every
+    // message.
     return {
       id,
       clock,

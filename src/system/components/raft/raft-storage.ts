@@ -20,7 +20,7 @@ export interface LogImage {
   readonly entries: readonly LogEntry[];
 }
 
-/** A wish to write the file anew. */
+/** A request to rewrite the file. */
 interface Rewrite {
   /** Asked when it is written: it has to hold whatever was saved until then. */
   readonly image: () => LogImage;
@@ -56,7 +56,7 @@ export class RaftStorage {
   #waiting: (() => void)[] = [];
   #rewrite: Rewrite | undefined;
   #isWriting = false;
-  /** As last saved, and the name of this disk: a file that is written anew has them too. */
+  /** As last saved, and the name of this disk: a rewritten file has them too. */
   #vote = { term: 0, votedFor: "" };
   #name = "";
   #syncSince: number | undefined;
@@ -148,9 +148,10 @@ export class RaftStorage {
   }
 
   /**
-   * Has the file written anew, before anything that is saved after this becomes durable.
+   * Rewrites the file, before anything that is saved after this becomes durable.
    *
-   * @param done  Called once the new file is in place, or with false when there is no room for it: then all is as before.
+   * @param done  Called once the new file is in place, or with false when there is no room for it: then all is as
+   * before.
    */
   rewrite(image: () => LogImage, done: (isDone: boolean) => void): void {
     this.#rewrite = { image, done };

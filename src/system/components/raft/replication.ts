@@ -22,7 +22,7 @@ export class Replication {
   readonly #host: LeadershipHost;
   readonly #options: ReplicationOptions;
   readonly #progress = new Map<NodeId, Progress>();
-  /** Members from which something was heard in this leadership. */
+  /** Members that have answered in this leadership. */
   readonly #met = new Set<NodeId>();
   #diskChanges = 0;
 
@@ -186,7 +186,7 @@ export class Replication {
     return revoked === 0 ? message : { ...message, revoked };
   }
 
-  /** A witness is told what entries there are, and not what they say. */
+  /** A witness receives the entries without their payload. */
   #entriesFor(peer: NodeId, from: number): Append["entries"] {
     const { log, config } = this.#host;
     const entries = log.slice(from, config.batchMax) as Append["entries"];

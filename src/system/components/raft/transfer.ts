@@ -12,7 +12,7 @@ export interface TransferHost {
   readonly electionTimeoutMs: number;
   readonly timers: Timers;
   readonly observer: Observer;
-  /** Tells the target to campaign at once; `transfer` is the number by which voters know the order. */
+  /** Orders the target to campaign at once; `transfer` is the number by which voters know the order. */
   sendTimeoutNow(target: NodeId, transfer: number): void;
   /** The transfer begins: no lease and no proposals from now on. */
   suspend(): void;
@@ -67,7 +67,7 @@ export class Transfers {
     this.#timer.arm(this.#host.electionTimeoutMs);
   }
 
-  /** The target's log is known to end where the leader's does: it is told, once. */
+  /** The target's log is known to end where the leader's does: it receives the order, once. */
   onMatch(): void {
     const running = this.#running;
     if (running === undefined || running.isSent) return;

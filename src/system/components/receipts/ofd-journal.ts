@@ -12,7 +12,7 @@ export interface AcceptedReceipt extends OfdRegistration {
   readonly acceptedHlc: string;
 }
 
-/** Durable facts of an OFD: accepted receipts, and fencing numbers of requests without a new one. */
+/** Durable facts of an OFD: accepted receipts, and fencing tokens of requests without a new one. */
 export type OfdEntry = readonly ["accept", AcceptedReceipt] | readonly ["token", string];
 
 /** Makes entries durable, in the order in which they are appended. */

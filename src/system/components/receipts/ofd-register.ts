@@ -15,7 +15,7 @@ export interface OfdRegisterOptions {
   /** Default none: what was accepted is forgotten with the process. */
   readonly journal?: OfdJournal;
   readonly entries?: readonly OfdEntry[];
-  /** Refuse fencing numbers below the largest one seen. Default true; a real OFD does not compare them. */
+  /** Refuse fencing tokens below the largest one seen. Default true; a real OFD does not compare them. */
   readonly checksTokens?: boolean;
 }
 
@@ -47,11 +47,11 @@ const encoder = new TextEncoder();
  * The decision of a mock OFD, the operator of fiscal data. Each key is accepted once, and a repetition receives the
  * first answer.
  *
- * A key is taken before any await, so two registrations of one key never both find it free. Until the first is
- * durable, the second is told to try again. Fencing numbers are compared across all keys and tills, because they
- * count one lock. A sender without the lock is refused even if its registration would change nothing.
+ * A key is taken before any await, so two registrations of one key never both find it free. Until the first is durable,
+ * the second receives `OFD_IN_FLIGHT`. Fencing tokens are compared across all keys and tills, because they count one
+ * lock. A sender without the lock is refused even if its registration would change nothing.
  *
- * @remarks Acceptance depends on keys and fencing numbers, never on clocks. A stamp too far in the future does not
+ * @remarks Acceptance depends on keys and fencing tokens, never on clocks. A stamp too far in the future does not
  * change the clock, and its registration is judged like any other.
  * @see Idempotency-Key (IETF httpapi draft), §2.6: 409 while the first request is processed, 422 for another content.
  * Checked by `packs/receipts/rules/no-duplicate-receipt.ts`.
@@ -96,7 +96,7 @@ export class OfdRegister {
     this.#mode = mode;
     this.#observer.state("ofd", mode.mode, mode.mode === "slow" ? { byMs: mode.byMs } : {});
   }
-  /** The seed's `set_permanent_failure(True)`: every registration fails until the mode is set anew. */
+  /** The seed's `set_permanent_failure(True)`: every registration fails until the mode is set again. */
   setPermanentFailure(): void {
     this.setMode({ mode: "failing" });
   }
@@ -183,7 +183,7 @@ export class OfdRegister {
     return { outcome: "accepted", isReplay: false, acceptedHlc };
   }
 
-  /** Answers a repetition. Its fencing number counts as seen, so it also becomes durable before the answer. */
+  /** Answers a repetition. Its fencing token counts as seen, so it also becomes durable before the answer. */
   async #replay(arrival: OfdArrival, known: AcceptedEntry, fencing: bigint): Promise<OfdVerdict> {
     if (fencing > this.#largest) {
       this.#largest = fencing;

@@ -151,7 +151,9 @@ export class ProposalDesk {
     });
   }
 
-  /** `done` is called at most once: not when the call is under way already, whose first proposer is told. */
+  /**
+   * `done` is called at most once: not when the call is under way already, whose first proposer receives the result.
+   */
   propose({ session, id, command }: Proposal, done: (result: ProposalResult) => void): void {
     const answer = this.#options.answerTo(session, id);
     if (answer !== undefined) {

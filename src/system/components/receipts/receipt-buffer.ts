@@ -24,7 +24,7 @@ export class ReceiptConflictError extends FaultlineError {
 }
 
 /**
- * The buffer has a later receipt of the same till: stored now, this one would be sent out of order. Nothing was stored. Stamp it anew.
+ * The buffer has a later receipt of the same till: stored now, this one would be sent out of order. Nothing was stored. Stamp it again.
  *
  * @remarks Happens when an insertion whose outcome was unknown takes effect after the next one.
  */
@@ -41,7 +41,7 @@ export class LateReceiptError extends FaultlineError {
   }
 }
 
-/** A claim under a fencing number below the largest one the buffer has seen: its lock is over. Nothing was changed. */
+/** A claim under a fencing token below the largest one the buffer has seen: its lock is over. Nothing was changed. */
 export class StaleClaimError extends FaultlineError {
   constructor(claim: bigint, largest: bigint) {
     super(
@@ -72,7 +72,7 @@ export type Settlement =
   | { readonly status: "failed" };
 
 export interface ClaimRequest {
-  /** Fencing number of the sync lock: larger claims supersede smaller ones. */
+  /** Fencing token of the sync lock: larger claims supersede smaller ones. */
   readonly claim: bigint;
   /** 1…50. */
   readonly limit: number;
@@ -82,7 +82,7 @@ export interface ClaimRequest {
  * Stores receipts until the OFD has them. The effect of a call is durable when it resolves, and each call is one
  * transaction.
  *
- * A claim belongs to a fencing number, not to a time span. The current lock holder has the largest number and takes
+ * A claim belongs to a fencing token, not to a time span. The current lock holder has the largest number and takes
  * over the `syncing` receipts of earlier ones. So no clock decides who may send, and no receipt waits longer than the
  * next grant of the lock.
  *

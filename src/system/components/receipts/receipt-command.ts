@@ -57,7 +57,7 @@ export function settleCommand(id: string, claim: bigint, how: Settlement): Recei
   return { op: "settle", id, claim: claim.toString(), how };
 }
 
-/** @throws {FaultlineError} `RECEIPT_INVALID`: no machine of a group may be told what its epoch book cannot hold. */
+/** @throws {FaultlineError} `RECEIPT_INVALID`: no machine of a group may receive what its epoch book cannot hold. */
 export function epochCommand(serverId: string): ReceiptCommand {
   if (!/^\S{1,256}$/.test(serverId))
     throw invalid(`a server id is 1…256 units without white space; got "${serverId}"`, { serverId });

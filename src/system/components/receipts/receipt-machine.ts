@@ -86,7 +86,7 @@ interface Waiter {
   look(): void;
 }
 
-/** Lets a node read its own writes: what it was told is done, by a leader ahead of this copy, is in the copy before it is looked at. */
+/** Lets a node read its own writes: a write that the leader confirmed is in this copy before a read. */
 export class OwnWrites {
   readonly #timers: Timers;
   readonly #timeoutMs: number;
@@ -99,7 +99,7 @@ export class OwnWrites {
     this.#timeoutMs = options.timeoutMs;
   }
 
-  /** A call took effect, as this node was told. */
+  /** The leader confirmed a call to this node. */
   answered(session: string, id: number): void {
     this.#ahead.set(session, id);
   }

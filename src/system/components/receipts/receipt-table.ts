@@ -130,7 +130,7 @@ export class ReceiptTable {
     };
   }
 
-  /** Takes over a snapshot. Only for a new table; nothing is told to `onChange`. */
+  /** Takes over a snapshot. Only for a new table; `onChange` is not called. */
   load({ receipts, largestClaim, epochs }: TableSnapshot): void {
     assert(this.#version === 0 && this.#slots.size === 0, "only a new table loads a snapshot");
     for (const receipt of receipts) this.#put({ receipt: Object.freeze(receipt) });

@@ -18,7 +18,7 @@ export interface Receipt extends NewReceipt {
   readonly status: ReceiptStatus;
   /** Attempts that the OFD, or the way to it, failed. */
   readonly retryCount: number;
-  /** Fencing number of the lock under which it is, or was last, claimed; decimal text, `""` for never. */
+  /** Fencing token of the lock under which it is, or was last, claimed; decimal text, `""` for never. */
   readonly claim: string;
   /** The OFD's stamp of its acceptance; `""` until it is synced. Never part of an order. */
   readonly serverHlc: string;

@@ -49,18 +49,18 @@ export function isNotOfdFault(error: unknown): boolean {
 /** The longest pause between two attempts, as a power of two of seconds: 2^6 s is cut to 60 s. */
 const BACKOFF_POWER_MAX = 6;
 const BACKOFF_MS_MAX = 60_000;
-/** A fencing number as text, with room for larger ones. */
+/** A fencing token as text, with room for larger ones. */
 const FENCING = /^\d{1,18}$/;
 
 /**
  * Phase 2 of a receipt: sends the content of the buffer to the OFD, in order, with at most one sender at a time.
  *
- * A sync takes the lock, claims a batch under the lock's fencing number, and sends its receipts through the breaker.
+ * A sync takes the lock, claims a batch under the lock's fencing token, and sends its receipts through the breaker.
  * The first failure ends it, so that no later receipt overtakes the failed one. Untried receipts return to `pending`
  * without counting as an attempt.
  *
  * @remarks The lock only makes two simultaneous senders unlikely. Two things make them harmless: OFD and buffer
- * compare the fencing number, and the OFD accepts each receipt's id once.
+ * compare the fencing token, and the OFD accepts each receipt's id once.
  * @see `packs/receipts/rules/no-duplicate-receipt.ts`, `no-lost-receipt.ts`, `receipt-order.ts` and `receipts-drain.ts`,
  * which check it.
  * @example
@@ -76,10 +76,10 @@ export class SyncWorker {
   #isStarted = false;
   #isEnded = false;
   #locking = 0;
-  /** Fencing number of the sync that runs here; `undefined` when none does. */
+  /** Fencing token of the sync that runs here; `undefined` when none does. */
   #running: bigint | undefined;
   #isBackingOff = false;
-  /** The largest fencing number that the OFD said it had seen: a lock whose server forgot may grant smaller ones. */
+  /** The largest fencing token that the OFD said it had seen: a lock whose server forgot may grant smaller ones. */
   #largestSeen = 0n;
   #failedSyncs = 0;
 

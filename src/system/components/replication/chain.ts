@@ -4,7 +4,7 @@ import { type EpochMark, positionBefore, type Transaction } from "./transaction.
 
 export type { EpochMark };
 
-/** The history of a database in memory: its last transactions, whose positions it can tell, and where its epochs end. */
+/** The history of a database in memory: its last transactions, whose positions it knows, and where its epochs end. */
 export class Chain {
   /** Position before the first transaction that is kept. */
   #floor: Position;
@@ -50,7 +50,7 @@ export class Chain {
     return txid < this.#floor.txid ? undefined : this.#transactions[Number(txid - this.#floor.txid) - 1]?.position;
   }
 
-  /** True if the chain contains a position; `undefined` if it is too old to tell. */
+  /** True if the chain contains a position; `undefined` if it is too old to check. */
   has(position: Position): boolean | undefined {
     if (position.txid < this.#floor.txid) return position.txid === 0n ? true : undefined;
     const own = this.at(position.txid);

@@ -117,7 +117,7 @@ export class HaltLock {
     this.#tell(lock, ask);
   }
 
-  /** Tells a holder that it is one; again, when that got lost. */
+  /** Sends a holder its grant, and again if that was lost. */
   #tell({ id, holder, expiresAtMs }: Lock, { sentAtMs }: HaltAsk): void {
     if (expiresAtMs === undefined) return;
     this.#options.send(holder, {

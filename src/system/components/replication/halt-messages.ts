@@ -7,7 +7,7 @@ export interface HaltAsk extends Message {
   readonly epoch: number;
   /** Names the lock, if it is granted: no two askings of one replica have the same. */
   readonly id: string;
-  /** Asker's own monotonic clock; a grant gives it back, so that the asker can tell from when to count. */
+  /** Asker's own monotonic clock; a grant gives it back, so that the asker knows from when to count. */
   readonly sentAtMs: number;
 }
 

@@ -15,7 +15,7 @@ export interface LeaseRecord {
 
 /** Extent of a node's own data. */
 export interface DataStanding {
-  /** Largest epoch that it has heard of. */
+  /** Largest epoch that it knows. */
   readonly maxEpoch: number;
   /** Epoch of its last transaction; 0 for none. */
   readonly epoch: number;
@@ -60,7 +60,7 @@ export interface LockLeaseOptions {
   readonly lockDelayMs: number;
   /** Extends the lock; rejects without an answer in time. */
   extend(): Promise<unknown>;
-  /** Tells the store how far this node's data go. */
+  /** Writes the extent of this node's data to the store. */
   publish(): Promise<boolean>;
 }
 

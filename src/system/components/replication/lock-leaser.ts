@@ -15,7 +15,7 @@ import type { Leaser, PrimaryInfo } from "./leaser.ts";
 
 export interface LockLeaserOptions extends Pick<NodeEnv, "clock" | "timers"> {
   readonly id: NodeId;
-  /** Its fencing numbers are the epochs. */
+  /** Its fencing tokens are the epochs. */
   readonly lock: TransferableLock;
   readonly notes: LeaseNotes;
   /** Of the lock. Default `lease`. */
@@ -31,7 +31,7 @@ export interface LockLeaserOptions extends Pick<NodeEnv, "clock" | "timers"> {
 
 /**
  * {@link Leaser} on an external lock, like LiteFS's lease in Consul. The lease is the lock's grant, and its epoch is
- * the fencing number. It needs no quorum of these nodes.
+ * the fencing token. It needs no quorum of these nodes.
  *
  * A candidate must have the newest data according to the store's record ({@link mayBeNewest}), before and after the
  * grant. A lease counts from the start of its request, and the lock lasts longer by the lock delay.

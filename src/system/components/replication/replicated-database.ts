@@ -33,7 +33,10 @@ export interface ReplicatedDatabaseOptions extends Pick<NodeEnv, "disk" | "clock
   readonly retention?: Partial<Retention>;
   /** A transaction is durable and applied. `epoch` is that of the primary that made it or, by `apply`, that sent it. */
   onApplied?(transaction: Transaction, by: AppliedBy, epoch: number): void;
-  /** An epoch newer than any before is durably known; told in the order in which transactions are, and nothing of an older one follows. */
+  /**
+   * An epoch newer than any before is durably known; reported in the order in which transactions are, and nothing of an
+   * older one follows.
+   */
   onEpoch?(epoch: number): void;
 }
 
@@ -122,7 +125,7 @@ export class ReplicatedDatabase {
   get epoch(): number {
     return this.#chain.epoch;
   }
-  /** Largest epoch that this database has heard of, transaction or not. */
+  /** Largest epoch that this database knows, transaction or not. */
   get maxEpoch(): number {
     return this.#maxEpoch;
   }
@@ -213,7 +216,7 @@ export class ReplicatedDatabase {
     return this.#append(transaction, "apply", epoch);
   }
 
-  /** True if the history contains a position; `undefined` if it is too old to tell. */
+  /** True if the history contains a position; `undefined` if it is too old to check. */
   hasOnChain(position: Position): boolean | undefined {
     return this.#chain.has(position);
   }

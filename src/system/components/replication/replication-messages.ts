@@ -38,7 +38,10 @@ export interface Snapshot extends Message {
   readonly position: string;
   readonly state: Plain;
   readonly marks: readonly StoredMark[];
-  /** The replica's position is certainly not on the primary's chain. False: it may be, further back than the primary can tell. */
+  /**
+   * The replica's position is certainly not on the primary's chain. False: it may be, further back than the primary can
+   * check.
+   */
   readonly isDiverged: boolean;
 }
 

@@ -37,7 +37,7 @@ export interface ReplicationReplicaOptions extends Pick<NodeEnv, "clock" | "time
   onStuck?(error: SplitBrainDetectedError): void;
 }
 
-/** A stream that is silent for so long is asked for anew. */
+/** A stream that is silent for so long is asked for again. */
 const SILENCE_MS = 3 * STREAM_TICK_MS;
 
 /**
@@ -57,9 +57,9 @@ export class ReplicationReplica {
   #session = 0;
   #answered = 0;
   #heardAtMs = 0;
-  /** Position of the primary, as last heard. */
+  /** Position of the primary, as last reported. */
   #primaryTxid = 0n;
-  /** Since when, without a gap, this replica has had everything that it was told the primary has. */
+  /** Since when, without a gap, this replica has had everything that the primary reported. */
   #currentAtMs = -1;
 
   constructor(options: ReplicationReplicaOptions) {
@@ -80,7 +80,7 @@ export class ReplicationReplica {
   get epoch(): number {
     return this.#epoch;
   }
-  /** On the primary's chain, and as far as the primary was when it was last heard, lately. */
+  /** On the primary's chain, and as far as the primary was in its last message, which is recent. */
   get isCurrent(): boolean {
     const { database } = this.#options;
     return this.#isHeard() && this.#state === "streaming" && database.appliedPosition.txid >= this.#primaryTxid;
@@ -233,7 +233,7 @@ export class ReplicationReplica {
         this.#options.onStuck?.(error);
         return false;
       }
-      // A newer primary was heard of meanwhile: what it has is to be taken instead.
+      // A newer primary became known meanwhile: what it has is to be taken instead.
       if (!(error instanceof StaleEpochError)) throw error;
     }
     return true;

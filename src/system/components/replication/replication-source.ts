@@ -125,7 +125,7 @@ export class ReplicationSource {
       // One that cannot be made, or is too long for a text, is no reason for the primary to end.
       observer.point("repl.no-snapshot", { epoch: this.#epoch, to, reason: String(error) });
     }
-    // Nothing more in this session, which a message that overtakes the snapshot would confirm: the replica asks anew from there.
+    // Nothing more in this session, which a message that overtakes the snapshot would confirm: the replica asks again from there.
     this.#streams.delete(to);
   }
 

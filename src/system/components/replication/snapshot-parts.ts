@@ -6,7 +6,7 @@ import type { More, Part, Snapshot } from "./replication-messages.ts";
 export const PART_MAX = 128 * 1024;
 /** A replica that asks so often and takes no part is of a release without parts. */
 const ASKED_MAX = 100;
-/** After this a replica that stopped in the middle begins anew. */
+/** After this a replica that stopped in the middle begins again. */
 const IDLE_MS = 30_000;
 
 interface Sending {

@@ -138,7 +138,7 @@ export class SqliteStateMachine implements StateMachine {
       else engine.withShadowTables(work);
     } finally {
       engine.exec("PRAGMA foreign_keys = ON; PRAGMA ignore_check_constraints = OFF");
-      // Virtual tables read their shadow tables anew.
+      // Virtual tables read their shadow tables again.
       engine.exec("PRAGMA writable_schema = RESET");
       this.#rules.forget();
     }

@@ -23,7 +23,7 @@ export interface LogContent {
   readonly checkpoint: Checkpoint | undefined;
   /** In order, without a gap; those up to the checkpoint's position are kept for replicas that lag. */
   readonly transactions: readonly Transaction[];
-  /** Largest epoch that was ever heard of. */
+  /** Largest epoch that was ever seen. */
   readonly maxEpoch: number;
   /** `""` while none is known. */
   readonly clusterId: string;

@@ -44,7 +44,7 @@ export function encodeTransaction({ position, preChecksum, epoch, changes }: Tra
   return { position: formatPosition(position), pre: hex16(preChecksum), epoch, changes };
 }
 
-/** Reads a transaction, and makes its checksum anew. @throws {FaultlineError} `REPLICATION_DAMAGED` when it comes out different. */
+/** Reads a transaction, and makes its checksum again. @throws {FaultlineError} `REPLICATION_DAMAGED` when it comes out different. */
 export function decodeTransaction(stored: Plain): Transaction {
   const { position, pre, epoch, changes } = stored as StoredTransaction;
   const after = parsePosition(position);

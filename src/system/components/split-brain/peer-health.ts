@@ -28,7 +28,7 @@ export class PeerHealth {
     this.#maxAgeMs = options.maxAgeMs ?? 3 * options.heartbeatMs;
   }
 
-  /** A peer has told its health just now. */
+  /** A peer has reported its health just now. */
   heard(peer: NodeId, level: HealthLevel): void {
     this.#heardAtMs.set(peer, this.#clock.monotonic());
     if (level !== "healthy") this.#levels ??= new NodeMap();

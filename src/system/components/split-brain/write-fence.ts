@@ -18,7 +18,10 @@ export interface WriteFenceOptions {
   readonly observer: Observer;
   /** Plain folder of the markers on this disk, made when it is needed. Default `litefs`. */
   readonly directory?: string;
-  /** A mounted directory for the markers instead: the fence fails while nothing is mounted there, where the disk can tell. */
+  /**
+   * A mounted directory for the markers instead: the fence fails while nothing is mounted there, where the disk can
+   * detect that.
+   */
   readonly mountPath?: string;
   /**
    * True if this node may be given write access for `epoch` now: it leads, has a quorum and a lease, and has applied

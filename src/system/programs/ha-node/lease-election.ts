@@ -174,7 +174,10 @@ export class LeaseElection implements Election, RaftLeaderElectionPort {
     hooks.onReady(lease.epoch);
   }
 
-  /** A peer says that it leads `term`. A leader that hears of a newer one has lost its lease, whatever its own clock says. */
+  /**
+   * A peer says that it leads `term`. A leader that learns of a newer one has lost its lease, whatever its own clock
+   * says.
+   */
   hear(node: NodeId, term: number): void {
     if (term <= this.#term) return;
     this.#options.leaser.hear({ node, epoch: term });

@@ -96,7 +96,7 @@ export class NodeHealth {
   heard(peer: NodeId, claim: Readonly<Record<string, unknown>>): void {
     this.#peers.heard(peer, claimedHealth(claim));
   }
-  /** A peer has told what its wall clock reads. */
+  /** A peer has reported its wall clock. */
   heardWall(peer: NodeId, wallMs: number, roundTripMs: number): void {
     this.#offset?.heard(peer, wallMs, roundTripMs);
   }

@@ -20,7 +20,7 @@ export interface ReconfigureOrder extends Message {
   readonly weights?: Readonly<Record<string, number>>;
 }
 
-/** Carries out what an operator tells a node. A node that may not do it, because it does not lead, does nothing. */
+/** Carries out an operator's command. A node that may not do it, because it does not lead, does nothing. */
 export function takeOrder(order: Message, election: Election): void {
   switch (order.type) {
     case "raft.transfer":

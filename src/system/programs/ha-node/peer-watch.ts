@@ -11,7 +11,7 @@ import { NodeHealth } from "./node-health.ts";
 import { pingPaceOf } from "./ping-pace.ts";
 import type { StoreBackend } from "./store-backend.ts";
 
-/** Everything that a node and its peers tell each other by pings: contact, health, and claims to lead. */
+/** Everything that a node and its peers exchange by pings: contact, health, and claims to lead. */
 export class PeerWatch {
   readonly claims: ClaimWatch;
   readonly health: NodeHealth;
@@ -66,7 +66,7 @@ export class PeerWatch {
     this.#contacts = new ContactReport(env, this.detector);
   }
 
-  /** True while the failure detector cannot tell absent peers from a pause of this node. */
+  /** True while the failure detector cannot distinguish absent peers from a pause of this node. */
   get isHolding(): boolean {
     return this.#failureDetector.isHolding;
   }

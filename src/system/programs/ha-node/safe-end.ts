@@ -54,7 +54,9 @@ export class SafeEnd {
     });
   }
 
-  /** An operator lets the node start again. Heard before the node has looked, or of no use until its next start. */
+  /**
+   * An operator lets the node start again. It must arrive before the node's check, or else counts at the next start.
+   */
   clear(): void {
     this.#isCleared = true;
   }

@@ -55,7 +55,7 @@ export interface StoreBackend {
   readonly canRead: boolean;
   /** True if the data is known to be the basis of the current leader's. */
   readonly isReconciled: boolean;
-  /** For how long this copy may have lacked something that a client was told is written, ms; 0 where that cannot be. */
+  /** For how long this copy may have lacked something that was acknowledged to a client, ms; 0 where that cannot be. */
   readonly lagMs: number;
   /** Reason why it does not follow its primary, for the operator. */
   readonly waitsFor?: string | undefined;

@@ -24,7 +24,7 @@ export interface OfdReply extends Message {
   readonly id: number;
   readonly error: string;
   readonly reason: string;
-  /** Of a stale token: the largest fencing number seen; else `""`. */
+  /** Of a stale token: the largest fencing token seen; else `""`. */
   readonly largest: string;
   readonly isReplay: boolean;
   /** The stamp of the acceptance; `""` with an error. */

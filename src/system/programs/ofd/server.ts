@@ -7,7 +7,7 @@ import type { NodeEnv, NodeId, Program, RunningProgram } from "../../ports/node.
 import type { OfdReply, OfdRequest } from "./protocol.ts";
 
 export interface OfdConfig {
-  /** Refuse fencing numbers below the largest one seen. Default true. */
+  /** Refuse fencing tokens below the largest one seen. Default true. */
   readonly checksTokens?: boolean;
 }
 

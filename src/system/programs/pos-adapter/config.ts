@@ -4,7 +4,7 @@ import type { AdapterConfig } from "../../components/receipts/adapter.ts";
 import { syncConfig } from "../../components/receipts/sync-config.ts";
 import type { SettingKinds } from "../settings-taken.ts";
 
-/** Nodes of a scenario that an adapter uses unless it is told others. */
+/** Nodes of a scenario that an adapter uses unless its settings name others. */
 export const POS_SERVICES = { redis: "redis1", ofd: "ofd1" };
 
 /** Settings of a `pos-adapter`. Times are integer ms. Everything has a default. */

@@ -109,7 +109,9 @@ class RpcNode {
   readonly #served = new ServedCalls();
   readonly #handlers = new Map<string, Handler>();
   readonly #unsubscribe: () => void;
-  /** Tells its calls from those of its former lives, also where a disk was wiped and incarnations begin anew. */
+  /**
+   * Distinguishes its calls from those of its former lives, also where a disk was wiped and incarnations begin again.
+   */
   readonly #life: number;
   #count = 0;
   #isClosed = false;

@@ -103,7 +103,7 @@ export class HttpSender {
     });
   }
 
-  /** A node hears itself: nothing is sent there twice. */
+  /** Messages to this node are never lost: nothing is sent there twice. */
   #resend(to: NodeId, request: HttpRequest): Timer | undefined {
     if (to === this.#self) return undefined;
     let pauseMs = RESEND_MS;

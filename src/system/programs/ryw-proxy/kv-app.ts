@@ -36,7 +36,7 @@ export class KvApp {
     if (method !== "PUT" || client === undefined) return answer(400, "a write is a PUT with an Idempotency-Key");
     const reply = await this.#ask({ operation: "write", key, value: body, client, seq: Number(seq) });
     if (reply.outcome === "ok") return answer(204, "");
-    // The status tells the client if the request had an effect.
+    // The status shows the client if the request had an effect.
     return answer(reply.outcome === "fail" ? 503 : 500, reply.error);
   }
 

@@ -93,7 +93,7 @@ function decideJoin(situation: Situation, cluster: Cluster): Step {
   const source = chooseSource(members);
   if (source === undefined) return wait(`a valid copy on ${namesOf(cluster)}`);
   const isCatchingUp = source.txid > baseOf(origin).txid;
-  // Without a majority of the others, nobody could admit it as a new voter.
+  // Without a majority of the others, no leader could admit it as a new voter.
   const hasLostDisk = hasLeader || (isWritten && hasMajority);
   const needsImage = !isFirstState || (own.offer === null && isCatchingUp);
   return { action: "join", origin, hasLostDisk, isCatchingUp, ...(needsImage ? { source: source.id } : {}) };

@@ -74,7 +74,7 @@ export class ImageServer {
     return this.#env.clock.monotonic() - this.#servedPeerAtMs < EXPIRY_MS;
   }
 
-  /** Deletes the images that nobody reads. */
+  /** Deletes the images that no receiver reads. */
   tick(): void {
     const oldest = this.#env.clock.monotonic() - EXPIRY_MS;
     for (const [key, { usedAtMs }] of this.#sending) if (usedAtMs < oldest) this.#drop(key);
