@@ -11,6 +11,7 @@ import type { NodeEnv } from "../../src/system/ports/node.ts";
 import type { SqlEngine } from "../../src/system/ports/sql-engine.ts";
 import { hostedSqlNode, type SqlNode, type SqlNodeConfig } from "../../src/system/programs/sql-node/sql-node.ts";
 import { freeAddresses } from "./live-process.ts";
+import type { VirtualHost } from "./virtual-host.ts";
 
 // Each node listens for uncaught errors.
 process.setMaxListeners(0);
@@ -29,6 +30,8 @@ export const SCHEMA = "CREATE TABLE IF NOT EXISTS orders (id INTEGER PRIMARY KEY
 const WAIT = { timeout: 150_000, interval: 150 };
 
 type Options = Pick<RunLiveOptions<unknown>, "services" | "limits"> & {
+  /** Default: real time and TCP. */
+  readonly host?: VirtualHost;
   /** Changes the ports of each node. */
   readonly adapt?: (env: NodeEnv) => NodeEnv;
   readonly open?: (path: string) => Promise<SqlEngine>;
@@ -82,7 +85,7 @@ export class DatabaseCluster {
   async start(...ids: readonly Id[]): Promise<void> {
     for (const id of ids.length === 0 ? IDS : ids) {
       if (this.#running.has(id)) continue;
-      const { open = openWasmSqlite, adapt = (env) => env, ...options } = this.#options;
+      const { host, open = openWasmSqlite, adapt = (env) => env, ...options } = this.#options;
       const engine = await open(this.file(id));
       let node!: SqlNode;
       this.refusals.delete(id);
@@ -90,10 +93,10 @@ export class DatabaseCluster {
         onStart: (one) => (node = one),
         onRefused: ({ message }) => this.refusals.set(id, message),
       });
-      const live = await runLive<SqlNodeConfig>({
+      const live = await (host === undefined ? runLive : host.run.bind(host))<SqlNodeConfig>({
         ...options,
         program: { ...program, start: (env, config) => program.start(adapt(env), config) },
-        config: { electionTimeoutMs: 800, heartbeatMs: 200, ...this.config },
+        config: { electionTimeoutMs: 600, heartbeatMs: 150, ...this.config },
         ...{ id, peers: this.peers, dataDir: this.dataDir(id), watchdog: false },
         log: (level, message) => this.logs.push(`${id} ${level} ${message}`),
         exit: () => undefined,
@@ -218,13 +221,19 @@ export class DatabaseCluster {
   }
 
   async until(isDone: () => boolean | Promise<boolean>): Promise<void> {
-    await vi.waitUntil(isDone, WAIT).catch((error: unknown) => {
+    const { host } = this.#options;
+    const waitVirtually = async (clock: VirtualHost): Promise<void> => {
+      for (const endMs = clock.nowMs + WAIT.timeout; !(await isDone()); await clock.sleep(WAIT.interval))
+        if (clock.nowMs > endMs) throw new Error("Timed out");
+    };
+    await (host === undefined ? vi.waitUntil(isDone, WAIT) : waitVirtually(host)).catch((error: unknown) => {
       throw new Error([String(error), ...this.logs, ...this.refusals.values()].join("\n"), { cause: error });
     });
   }
 
   async close(): Promise<void> {
     await this.stop();
+    this.#options.host?.close();
     rmSync(this.folder, { recursive: true, force: true, maxRetries: 3 });
   }
 }

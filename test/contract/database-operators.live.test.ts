@@ -4,6 +4,7 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { DatabaseCluster, type Id, IDS, itemsOfFile, MODES } from "./database-cluster.ts";
+import { VirtualHost } from "./virtual-host.ts";
 
 const [FIRST = 1, LAST = 30] = process.env["SEQUENCES"]?.split("..").map(Number) ?? [];
 const BY_HAND = "by hand";
@@ -165,12 +166,15 @@ class Operator {
 
 describe("after an operator's actions the copies are equal, and have every write that no restore removed", () => {
   const seeds = Array.from({ length: LAST - FIRST + 1 }, (_, i) => FIRST + i);
-  it.concurrent.each(seeds)("seed %d", async (seed) => {
+  it.each(seeds)("seed %d", async (seed) => {
     const sequence = fc.sample(sequences, { seed, numRuns: 1, unbiased: true })[0]!;
-    const cluster = await DatabaseCluster.create({
-      ...MODES[sequence.mode],
-      snapshotEntries: sequence.snapshotEntries,
-    });
+    const cluster = await DatabaseCluster.create(
+      {
+        ...MODES[sequence.mode],
+        snapshotEntries: sequence.snapshotEntries,
+      },
+      { host: new VirtualHost() },
+    );
     const operator = new Operator(cluster, sequence);
     let done = 0;
     try {

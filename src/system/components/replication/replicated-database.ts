@@ -294,15 +294,16 @@ export class ReplicatedDatabase {
    * @returns when that is durable.
    * @throws {StaleEpochError} when a newer epoch is known by then.
    */
-  async restore(snapshot: DatabaseSnapshot, epoch: number, onPlaced?: () => void): Promise<void> {
+  async restore(given: DatabaseSnapshot, epoch: number, onPlaced?: () => void): Promise<void> {
+    // No log can hold an image: a process that dies before it is in place fetches another one.
+    const snapshot = isImage(given.state) ? { ...given, state: null } : given;
     this.#admit(epoch);
     await this.#rewind(epoch, () => {
-      // An image is no state that a log could hold: a process that dies before it is in place fetches another one.
-      this.#setChain(isImage(snapshot.state) ? { ...snapshot, state: null } : snapshot, []);
+      this.#setChain(snapshot, []);
       this.#log.replace(this.#content());
       // The log has the state too until it is in place: what dies in between begins again from there.
       return () => {
-        this.#machine.restore(snapshot.state, snapshot.position);
+        this.#machine.restore(given.state, given.position);
         onPlaced?.();
       };
     });
