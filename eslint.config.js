@@ -4,9 +4,7 @@ import tseslint from "typescript-eslint";
 import { fieldWords, plainEnglish } from "./scripts/plain-english.mjs";
 
 /** Folders whose comments still use the words that `field-words` rejects. */
-const OLD_VOCABULARY = [
-  "test/releases/*/**",
-];
+const OLD_VOCABULARY = ["test/releases/*/**"];
 
 /** Rooms whose code may run in a simulation: one seed must decide everything that happens in them. */
 const SIMULATED_ROOMS = ["system/components", "system/programs", "sim", "history", "lab/checkers", "packs"].map(

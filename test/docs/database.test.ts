@@ -85,8 +85,8 @@ it("backs up, starts a new cluster and sets one back with the commands of the pa
       for (const node of nodes) expect(node.read("SELECT item FROM orders").map(({ item }) => item)).toEqual(items);
     }, WAIT);
   const write = async (nodes: readonly ClusterNode[], item: string): Promise<void> => {
-    const primary = await vi.waitUntil(() => nodes.find(({ isPrimary }) => isPrimary), WAIT);
-    await primary.write("INSERT INTO orders VALUES (?)", [item]);
+    const sql = "INSERT INTO orders SELECT ?1 WHERE ?1 NOT IN orders";
+    await vi.waitFor(() => nodes.find(({ isPrimary }) => isPrimary)!.write(sql, [item]), WAIT);
   };
   const [old, fresh] = [await createEnvironments("old"), await createEnvironments("new")];
   const nodes = await Promise.all(old.map(start));

@@ -88,7 +88,7 @@ export class SqlNode implements ProxyNode {
   }
 
   get isPrimary(): boolean {
-    return this.#facts?.isPrimary === true;
+    return this.#facts?.isPrimary === true && !this.#copy.isAwaitingTakeover;
   }
   get epoch(): number {
     return this.#facts?.epoch ?? 0;
