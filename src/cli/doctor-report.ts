@@ -52,7 +52,7 @@ export function checkLine({ name, outcome, note }: Check): string {
 
 /** Every leak and every parting, each with its place and what to do next. */
 export function findingLines({ leaks, partings }: Examination): string {
-  const blocks = [...leaks.map(leakLines), ...partings.map(partingLines)];
+  const blocks = [...leaks.map(leakLines), ...partings.map(divergenceLines)];
   return blocks.map((lines) => `\n${lines.join("\n")}\n`).join("");
 }
 
@@ -72,7 +72,7 @@ function leakLines(leak: Leak): string[] {
   ];
 }
 
-function partingLines({
+function divergenceLines({
   check,
   record,
   first,

@@ -99,7 +99,7 @@ export const RUN = table({
 });
 
 /** Flags of verbs that report many runs as a whole. */
-const TOLD_AS_WHOLE = {
+const SUMMARY_FLAGS = {
   "require-coverage": {
     type: "boolean",
     default: false,
@@ -142,7 +142,7 @@ export const SWEEP = table({
     default: false,
     describe: "repeat the failed scenarios and seeds of the last sweep",
   },
-  ...TOLD_AS_WHOLE,
+  ...SUMMARY_FLAGS,
   report: REPORT,
   reports: REPORTS,
 });
@@ -161,7 +161,7 @@ export const SHOW = table({
 export const MERGE = table({
   paths: { type: "string", array: true, demandOption: true, describe: "results of shards, or their folders" },
   out: { type: "string", requiresArg: true, describe: "output file of the merged result" },
-  ...TOLD_AS_WHOLE,
+  ...SUMMARY_FLAGS,
 });
 
 /** Arguments of verbs that repeat a run. */

@@ -8,7 +8,7 @@ import { ScenarioError } from "../lab/scenario/problems.ts";
 import type { FlagsOf, MERGE } from "./flags.ts";
 import { OUTPUT } from "./output.ts";
 import { prepareFiles, reporterChoice, SWEEP_REPORTERS, withJson } from "./reporters/names.ts";
-import { tellSweep } from "./reporters/sweep-reporters.ts";
+import { reportSweep } from "./reporters/sweep-reporters.ts";
 import { writing } from "./reports-folder.ts";
 
 /** Makes one result of the shards of a sweep. */
@@ -32,7 +32,7 @@ export async function run({
   const exitCode = exitCodeOfSweep(result, isCoverageRequired);
   const startedAt = new Date().toISOString();
   const told = { result, writtenTo: out, exitCode, isCoverageRequired, startedAt };
-  await tellSweep(told, { choice, streams: OUTPUT, env: process.env });
+  await reportSweep(told, { choice, streams: OUTPUT, env: process.env });
   return exitCode;
 }
 

@@ -11,7 +11,7 @@ import { fleetFile } from "./fleet.ts";
 import { writeLastSweep } from "./last-failed.ts";
 import { sweepHtml } from "./reporters/sweep-reporters.ts";
 import { folderNames, writing } from "./reports-folder.ts";
-import type { ToldSweep } from "./sweep-report.ts";
+import type { ReportedSweep } from "./sweep-report.ts";
 
 /** Limit on the failure signatures for which a run is written with its timeline. */
 const WRITTEN_RUNS = 5;
@@ -32,7 +32,7 @@ interface SweepFiles {
 }
 
 /** Writes the files of a sweep. @returns its report data, with the paths of those files. */
-export async function writeSweep(told: ToldSweep, files: SweepFiles): Promise<ToldSweep> {
+export async function writeSweep(told: ReportedSweep, files: SweepFiles): Promise<ReportedSweep> {
   const { result } = told;
   const { directory, reports, scenarios, isCut } = files;
   const writtenTo = join(directory, "sweep.json");

@@ -8,7 +8,7 @@ import { silentRules } from "./console-report.ts";
 import { pc } from "./output.ts";
 
 /** Everything about a sweep that has ended, or shards that were merged. */
-export interface ToldSweep {
+export interface ReportedSweep {
   readonly result: SweepResult;
   readonly exitCode: number;
   /** `--require-coverage`. */
@@ -25,7 +25,7 @@ export interface ToldSweep {
 }
 
 /** Command that repeats a failed run. */
-export function replayOf({ result, folderOf }: Pick<ToldSweep, "result" | "folderOf">, failure: Failure): string {
+export function replayOf({ result, folderOf }: Pick<ReportedSweep, "result" | "folderOf">, failure: Failure): string {
   const { scenarios, plans } = result.plan;
   const { path = "", checks } = scenarios[scenarioAt(result, failure)] ?? {};
   const { seed } = failure;
@@ -41,7 +41,7 @@ export function replayOf({ result, folderOf }: Pick<ToldSweep, "result" | "folde
 const GROUPS_SHOWN = 10;
 
 /** Formats a sweep for the console: failures, the commands that repeat them, and missing coverage. */
-export function sweepReport(report: ToldSweep): string {
+export function sweepReport(report: ReportedSweep): string {
   const { result } = report;
   const sections = [
     ...result.plan.scenarios.flatMap(({ name }, i) => {
@@ -109,7 +109,7 @@ function probes(tally: RunStatistics): string[] {
   return [...lines, ...(never.length === 0 ? [] : [`  ${pc.yellow("!")} never ${never.join("; ")}`])];
 }
 
-function failures(told: ToldSweep): string[] {
+function failures(told: ReportedSweep): string[] {
   const { result } = told;
   const lines: string[] = [];
   for (const group of result.groups.slice(0, GROUPS_SHOWN)) {
@@ -123,7 +123,7 @@ function failures(told: ToldSweep): string[] {
   return more > 0 ? [...lines, pc.dim(`  … ${plural(more, "more way")} to fail`)] : lines;
 }
 
-function foot({ result, timing, writtenTo, page }: ToldSweep): string[] {
+function foot({ result, timing, writtenTo, page }: ReportedSweep): string[] {
   const runs = runsIn(result);
   const failed = result.failures.length;
   const mark = failed > 0 ? pc.red("✗") : pc.green("✓");

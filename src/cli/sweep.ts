@@ -17,7 +17,7 @@ import { OUTPUT, stderr } from "./output.ts";
 import { TASK_PROCESS } from "./package-files.ts";
 import { Progress } from "./progress.ts";
 import { prepareFiles, reporterChoice, SWEEP_REPORTERS, withJson } from "./reporters/names.ts";
-import { tellSweep } from "./reporters/sweep-reporters.ts";
+import { reportSweep } from "./reporters/sweep-reporters.ts";
 import { makeFolder, writing } from "./reports-folder.ts";
 import { loadScenarios } from "./scenario-files.ts";
 import { journalIn, writeSweep } from "./sweep-files.ts";
@@ -53,7 +53,7 @@ export async function run(flags: FlagsOf<typeof SWEEP>): Promise<number> {
   const exitCode = worstExitCode([exitCodeOfSweep(result, isCoverageRequired), cutBy]);
   const told = { result, timing, exitCode, isCoverageRequired, startedAt };
   const files = { directory, reports, scenarios, isCut: cutBy !== 0 };
-  await tellSweep(report ? await writeSweep(told, files) : told, { choice, streams: OUTPUT, env: process.env });
+  await reportSweep(report ? await writeSweep(told, files) : told, { choice, streams: OUTPUT, env: process.env });
   return exitCode;
 }
 

@@ -10,14 +10,14 @@ import type { WhyRecord, WhyRole, WhySlice } from "../trace/why/why-slice.ts";
 import { knownDecoders } from "../lab/catalog/catalog.ts";
 
 /** Number of records that the console shows for each role; the report has the rest. */
-const TOLD: Readonly<Record<WhyRole, number>> = { fault: 2, missing: 2, decisive: 3, cause: 0 };
+const SHOWN: Readonly<Record<WhyRole, number>> = { fault: 2, missing: 2, decisive: 3, cause: 0 };
 const TEXT_MAX = 72;
 
 /** Why a rule was broken, in a few lines: the faults, the last messages that were missing, and what decided. */
 export function whyLines(trace: Trace, violation: Violation): string[] {
   const slice = whySlice(trace, violation);
   const records = withoutPast(trace, slice).filter(({ index }) => !isEndOfEventLoop(trace.record(index)));
-  const told = (Object.keys(TOLD) as WhyRole[])
+  const told = (Object.keys(SHOWN) as WhyRole[])
     .flatMap((role) => lastOf(records, role, violation.record))
     .sort((a, b) => a.index - b.index);
   const unlinked = new Set(slice.faults.filter(({ isOnTheWay }) => !isOnTheWay).map(({ id }) => id));
@@ -60,7 +60,7 @@ function withoutPast(trace: Trace, { records, faults }: WhySlice): readonly WhyR
 
 /** The last record of a role. For a fault it is the start record. The violation itself is printed above. */
 function lastOf(records: readonly WhyRecord[], role: WhyRole, violating: number): readonly WhyRecord[] {
-  const count = TOLD[role];
+  const count = SHOWN[role];
   const all = records.filter((one) => one.role === role && one.index !== violating);
   return count === 0 ? [] : all.slice(-count);
 }

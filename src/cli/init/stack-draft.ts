@@ -29,7 +29,7 @@ export interface Front {
   readonly grace?: string | undefined;
 }
 
-/** What `init` learned about a project's services. */
+/** The services that `init` found in a project. */
 export interface StackDraft {
   readonly name: string;
   /** The file that it was read from. */

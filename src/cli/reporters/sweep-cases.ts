@@ -1,11 +1,11 @@
 import type { FailureGroup } from "../../lab/explore/failure.ts";
 import { findQuickest, scenarioAt } from "../../lab/explore/sweep/result.ts";
 import { EMPTY_STATISTICS, sortRows, type RunStatistics } from "../../lab/explore/sweep/statistics.ts";
-import { replayOf, type ToldSweep } from "../sweep-report.ts";
+import { replayOf, type ReportedSweep } from "../sweep-report.ts";
 import { CASE_NAMES, PASSED, type Case, type Suite } from "./cases.ts";
 
 /** One suite for each scenario of a sweep. */
-export function createSweepSuites(told: ToldSweep): Suite[] {
+export function createSweepSuites(told: ReportedSweep): Suite[] {
   const { plan, tallies, shard, tool } = told.result;
   return plan.scenarios.map(({ name, path }, i) => ({
     scenario: name,
@@ -32,7 +32,7 @@ export function createSweepSuites(told: ToldSweep): Suite[] {
  *
  * @param scenario  Its index in the plan.
  */
-function sweepCases(told: ToldSweep, scenario: number): Case[] {
+function sweepCases(told: ReportedSweep, scenario: number): Case[] {
   const tally = told.result.tallies[scenario] ?? EMPTY_STATISTICS;
   const ways = new Ways(told, scenario);
   const checkers = sortRows(tally.checkers).map(([name, row]) => checkerCase(name, row, ways));
@@ -108,9 +108,9 @@ function sometimesCase(name: string, runs: number, required: boolean): Case {
 /** The ways in which runs of one scenario failed. */
 class Ways {
   readonly #groups: readonly FailureGroup[];
-  readonly #told: ToldSweep;
+  readonly #told: ReportedSweep;
 
-  constructor(told: ToldSweep, scenario: number) {
+  constructor(told: ReportedSweep, scenario: number) {
     const { groups, failures } = told.result;
     const own = failures.filter((failure) => scenarioAt(told.result, failure) === scenario);
     const fingerprints = new Set(own.map(({ fingerprint }) => fingerprint));

@@ -6,7 +6,7 @@ import { runsPage } from "../../lab/report/page/runs-page.ts";
 import { writeWhole } from "../../lab/report/write-whole.ts";
 import { writing } from "../reports-folder.ts";
 import { sweepPageModel } from "../sweep-page.ts";
-import { replayOf, sweepReport, type ToldSweep } from "../sweep-report.ts";
+import { replayOf, sweepReport, type ReportedSweep } from "../sweep-report.ts";
 import { cell, formatAnnotations, formatRow } from "./github-text.ts";
 import { formatJunit } from "./junit.ts";
 import { isForPrograms, type ReporterChoice, type ReporterName } from "./names.ts";
@@ -14,8 +14,8 @@ import type { ReporterEnv, Streams } from "./reporters.ts";
 import { createSweepSuites } from "./sweep-cases.ts";
 
 /** Reports a sweep in every requested format. A summary for people goes to stderr if another format uses stdout. */
-export async function tellSweep(
-  told: ToldSweep,
+export async function reportSweep(
+  told: ReportedSweep,
   { choice, streams, env }: { readonly choice: ReporterChoice; readonly streams: Streams; readonly env: ReporterEnv },
 ): Promise<void> {
   const isTaken = choice.names.some((name) => isForPrograms(name) && choice.files[name] === undefined);
@@ -33,7 +33,7 @@ export async function tellSweep(
 
 function textOf(
   name: ReporterName,
-  told: ToldSweep,
+  told: ReportedSweep,
   { env, file = "index.html" }: { readonly env: ReporterEnv; readonly file: string | undefined },
 ): string {
   switch (name) {
@@ -55,7 +55,7 @@ function textOf(
 }
 
 /** Console text of a sweep. */
-export function sweepText(told: ToldSweep): string {
+export function sweepText(told: ReportedSweep): string {
   const missing = told.isCoverageRequired ? uncovered(told.result) : [];
   const lines = missing.map(({ scenario, kind, name }) =>
     kind === "fault" ? `  ${scenario}: fault ${name} touched nothing in any run\n` : `  ${scenario}: never ${name}\n`,
@@ -65,7 +65,7 @@ export function sweepText(told: ToldSweep): string {
 }
 
 /** A page with every run as a cell, failure signatures, and coverage. @param from  The folder it will be in. */
-export function sweepHtml(told: ToldSweep, from: string): string {
+export function sweepHtml(told: ReportedSweep, from: string): string {
   const hrefOf = (failure: Failure): string | undefined => {
     const folder = told.folderOf?.(failure);
     return folder === undefined ? undefined : relative(from, join(folder, "timeline.html")).replaceAll("\\", "/");
@@ -74,7 +74,7 @@ export function sweepHtml(told: ToldSweep, from: string): string {
 }
 
 /** A short line of JSON for each scenario, each failed run and each failure signature, and one at the end. */
-export function sweepJsonl(told: ToldSweep): string {
+export function sweepJsonl(told: ReportedSweep): string {
   const { result, exitCode } = told;
   const { plan, tallies, failures, groups, total } = result;
   const lines: object[] = plan.scenarios.map(({ name, path }, i) => {
@@ -93,12 +93,12 @@ export function sweepJsonl(told: ToldSweep): string {
 }
 
 /** JUnit XML with one suite for each scenario. */
-export function sweepJunit(told: ToldSweep): string {
+export function sweepJunit(told: ReportedSweep): string {
   return formatJunit(createSweepSuites(told));
 }
 
 /** Markdown for the page of a CI job: how many passed, what failed, what never happened. */
-function sweepSummary(told: ToldSweep): string {
+function sweepSummary(told: ReportedSweep): string {
   const { result } = told;
   const runs = runsIn(result);
   const head = `## Faultline: ${String(runs - result.failures.length)} of ${String(runs)} runs passed\n\n`;

@@ -21,7 +21,7 @@ export function findExcludedNodes(scenario: Scenario): ExcludedNodes {
 }
 
 /** Removes excluded nodes from those that the fault's roles may mean; `undefined` if no target remains. */
-export function sparing(draft: Draft, { stores, members }: ExcludedNodes): Draft | undefined {
+export function withoutExcluded(draft: Draft, { stores, members }: ExcludedNodes): Draft | undefined {
   if (stores.length === 0) return draft;
   if (findGeneratedKind(draft.kind)?.breaksPromises !== true) return draft;
   const { node, nodes } = draft;

@@ -15,7 +15,7 @@ import { retarget } from "./retarget.ts";
 import { resolveBudget, fitsBudget, minorityBudget, type Budget } from "./budget.ts";
 import { drawing, findGeneratedKind, listGeneratedKinds } from "./generated-kinds.ts";
 import { incidentArbitrary } from "./incidents.ts";
-import { findExcludedNodes, sparing } from "./excluded-nodes.ts";
+import { findExcludedNodes, withoutExcluded } from "./excluded-nodes.ts";
 import { varied } from "./variation.ts";
 import { resolveNodes } from "../scenario/nodes.ts";
 import { endsWithWorkloads, workloadsEnd } from "../scenario/timeline.ts";
@@ -54,7 +54,7 @@ function planArbitrary(scenario: Scenario, budget: Budget, taken: readonly strin
     const excluded = findExcludedNodes(scenario);
     const all = outside === undefined ? kept : [...kept, outside];
     return named(
-      all.flatMap((draft) => sparing(draft, excluded) ?? []),
+      all.flatMap((draft) => withoutExcluded(draft, excluded) ?? []),
       taken,
     );
   });

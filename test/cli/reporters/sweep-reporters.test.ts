@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { reporterChoice, SWEEP_REPORTERS } from "../../../src/cli/reporters/names.ts";
-import { sweepJunit, sweepJsonl, sweepText, tellSweep } from "../../../src/cli/reporters/sweep-reporters.ts";
-import { replayOf, type ToldSweep } from "../../../src/cli/sweep-report.ts";
+import { sweepJunit, sweepJsonl, sweepText, reportSweep } from "../../../src/cli/reporters/sweep-reporters.ts";
+import { replayOf, type ReportedSweep } from "../../../src/cli/sweep-report.ts";
 import { exitCodeOfSweep, uncovered } from "../../../src/lab/explore/sweep/result.ts";
 import type { Failure } from "../../../src/lab/explore/failure.ts";
 import { mergeSweeps } from "../../../src/lab/explore/sweep/merge.ts";
@@ -45,7 +45,7 @@ function result(): SweepResult {
   return createSweepResult(plan, [{ tallies: [alpha, beta], failures: [failure] }], { spans: [{ from: 0, to: 20 }] });
 }
 
-function told(change: Partial<ToldSweep> = {}): ToldSweep {
+function told(change: Partial<ReportedSweep> = {}): ReportedSweep {
   return {
     result: result(),
     exitCode: 1,
@@ -146,7 +146,7 @@ describe("a sweep in other formats", () => {
 
   it("annotates each thing that failed on GitHub, and fills the page of the job", async () => {
     const out = { stdout: "", stderr: "" };
-    await tellSweep(told(), {
+    await reportSweep(told(), {
       choice: reporterChoice("github", undefined, SWEEP_REPORTERS),
       streams: {
         stdout: { write: (text: string) => (out.stdout += text) },
@@ -165,7 +165,7 @@ describe("a sweep in other formats", () => {
     const out = { stdout: "", stderr: "" };
     const stream = (name: keyof typeof out) => ({ write: (text: string) => (out[name] += text) });
     const folderOf = ({ seed }: Failure): string => `reports/alpha-${seed}`;
-    await tellSweep(
+    await reportSweep(
       { ...told(), folderOf },
       {
         choice: reporterChoice("html", undefined, SWEEP_REPORTERS),
@@ -184,7 +184,7 @@ describe("a sweep in other formats", () => {
     ["junit", "<testsuites>", "20 runs, 1 failed in 1 way"],
   ])("leaves stdout to %s, and tells people on stderr", async (name, onStdout, onStderr) => {
     const out = { stdout: "", stderr: "" };
-    await tellSweep(told(), {
+    await reportSweep(told(), {
       choice: reporterChoice(name, undefined, SWEEP_REPORTERS),
       streams: {
         stdout: { write: (text: string) => (out.stdout += text) },

@@ -23,7 +23,7 @@ export interface Standing {
 }
 
 /** Limit on the states of one node in a message. */
-const SAID_MAX = 4;
+const SHOWN_STATES_MAX = 4;
 
 /**
  * Evaluates wanted states from state records alone. States of a process end with it, unless the rule says that they
@@ -69,8 +69,8 @@ export class Condition {
     const isWanted = (key: string): boolean =>
       this.#keys.some((one) => (part === undefined ? partOf(key, one) !== undefined : key === one + part));
     const own = [...this.#table.of(node)].filter(([key]) => isWanted(key));
-    const shown = own.slice(0, SAID_MAX).map(([key, { value }]) => `${key}=${value}`);
-    return own.length === 0 ? "silent" : `${shown.join(" ")}${own.length > SAID_MAX ? " …" : ""}`;
+    const shown = own.slice(0, SHOWN_STATES_MAX).map(([key, { value }]) => `${key}=${value}`);
+    return own.length === 0 ? "silent" : `${shown.join(" ")}${own.length > SHOWN_STATES_MAX ? " …" : ""}`;
   }
 
   /** `n1 is role=follower, n2 is silent` */

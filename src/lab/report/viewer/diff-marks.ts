@@ -10,7 +10,7 @@ const LABEL = "they part";
 const CROWD = 150;
 
 /** The line at which two runs part, with its name at the top. */
-export function drawParting(surface: Surface, { layout, view }: { layout: Layout; view: View }, time: number): void {
+export function drawDivergence(surface: Surface, { layout, view }: { layout: Layout; view: View }, time: number): void {
   if (time < view.from || time > view.to) return;
   const x = xAt(view, time);
   surface.vertical(x, 16, layout.height - 24, "badtext", { width: 1.5, dash: [6, 4] });

@@ -1,7 +1,7 @@
 import { formatSeconds } from "../../../trace/units.ts";
 import { MARKED_GROUPS, type DiffModel } from "../diff/diff-model.ts";
 import { formatCount, listWords, plural } from "../words.ts";
-import { drawParting, MarkLists } from "./diff-marks.ts";
+import { drawDivergence, MarkLists } from "./diff-marks.ts";
 import { DiffWords } from "./diff-words.ts";
 import type { Scene } from "./draw-frame.ts";
 import { write } from "./elements.ts";
@@ -26,7 +26,7 @@ export function diffPage(diff: DiffModel): ViewedPage {
     drawOver(surface, scene, run) {
       drawEnd(surface, scene, run);
       hidden[run] = marks[run]?.draw(surface, scene) ?? [];
-      drawParting(surface, scene, diff.time);
+      drawDivergence(surface, scene, diff.time);
     },
     told(at) {
       const here = diff.rows.filter(({ record }) => record.time === at).slice(0, 2);

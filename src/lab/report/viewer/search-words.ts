@@ -6,7 +6,7 @@ import { wrong, type QueryPart, type QueryProblem, type QueryWord } from "./sear
 
 const IN_FLIGHT = "in flight";
 /** Names in a message about one that is not known. */
-const NAMES_TOLD = 8;
+const NAMES_SHOWN = 8;
 
 /** A part of a query as tests: for messages by their columns, and for all the rest by what they say. */
 export interface Filter {
@@ -15,11 +15,11 @@ export interface Filter {
   readonly message: (row: number) => boolean;
   readonly event: (event: Found) => boolean;
   /** Words for what records say (`term:2`): what they were looked for in, when nothing says it. */
-  readonly said: readonly SaidWord[];
+  readonly said: readonly FieldTerm[];
 }
 
 /** A word like `term:2` or `token:7`. */
-export interface SaidWord {
+export interface FieldTerm {
   readonly field: string;
   readonly value: string;
   readonly isIn: (text: string) => boolean;
@@ -28,7 +28,7 @@ export interface SaidWord {
 export interface Term {
   readonly message: (row: number) => boolean;
   readonly event: (event: Found) => boolean;
-  readonly said?: SaidWord;
+  readonly said?: FieldTerm;
 }
 
 /** The test of a word that only some pages know; `undefined` for any other word. */
@@ -132,7 +132,7 @@ function fieldTerm(model: ReportModel, word: QueryWord, field: string, value: st
       return { message: isAt(from, to, lane), event: ({ who }) => who.toLowerCase().split(" ").includes(value) };
     }
     default:
-      return value === "" ? wordTerm(model, word.text) : saidTerm(model, field, value);
+      return value === "" ? wordTerm(model, word.text) : formatTerm(model, field, value);
   }
 }
 
@@ -144,7 +144,7 @@ function isAt(from: Column, to: Column, lane: number): (row: number) => boolean 
  * Searches values in records (`term=2`, `leader, term 2`) and the word itself as text, because a type may contain a
  * colon.
  */
-function saidTerm(model: ReportModel, field: string, value: string): Term {
+function formatTerm(model: ReportModel, field: string, value: string): Term {
   const [name, wanted] = [field, value].map((text) => text.replace(/[.*+?^${}()|[\]\\]/g, "\\$&")) as [string, string];
   const pattern = new RegExp(`\\b${name}[ =]${wanted}(?![\\w-]|\\.\\w)`);
   const plain = wordTerm(model, `${field}:${value}`);
@@ -166,7 +166,7 @@ function laneOf(model: ReportModel, name: string): number {
 }
 
 function unknownName(model: ReportModel, name: string): string {
-  const told = model.names.slice(0, NAMES_TOLD);
+  const told = model.names.slice(0, NAMES_SHOWN);
   const rest = model.names.length > told.length ? " and others" : "";
   return `${name === "" ? "a name was" : `"${name}" is the name of no node and no client; one of them was`} expected: ${told.join(", ")}${rest}`;
 }

@@ -4,12 +4,12 @@ import { firstAfter } from "../model/state-at.ts";
 import { listWords } from "../words.ts";
 import { EVENT_KINDS, messageFound, otherEvents, type EventKind, type Found } from "./search-events.ts";
 import { parseQuery, type Relation } from "./search-query.ts";
-import { filterOf, type Filter, type OwnWords, type SaidWord } from "./search-words.ts";
+import { filterOf, type Filter, type OwnWords, type FieldTerm } from "./search-words.ts";
 
 /** Of each kind of record no more than this are listed; all are counted. */
 const LISTED_MAX = 400;
 const LIT_MAX = 20_000;
-const VALUES_TOLD = 8;
+const VALUES_SHOWN = 8;
 
 export interface SearchResult {
   readonly count: number;
@@ -174,7 +174,7 @@ function nothing(problem: string): SearchResult {
 function noteOf(model: ReportModel, filters: readonly Filter[]): string {
   const notes: string[] = [];
   for (const word of filters.flatMap(({ said }) => said)) {
-    const { isThere, values } = saidIn(model, word);
+    const { isThere, values } = findValue(model, word);
     if (isThere) continue;
     const instead = values.length === 0 ? `None says ${word.field}.` : `What they say of it: ${listWords(values)}.`;
     notes.push(
@@ -185,7 +185,10 @@ function noteOf(model: ReportModel, filters: readonly Filter[]): string {
 }
 
 /** Checks if any record except messages has this value. If not, it also returns the first existing values. */
-function saidIn(model: ReportModel, { field, isIn, value }: SaidWord): { isThere: boolean; values: readonly string[] } {
+function findValue(
+  model: ReportModel,
+  { field, isIn, value }: FieldTerm,
+): { isThere: boolean; values: readonly string[] } {
   const pattern = new RegExp(`\\b${field.replace(/[.-]/g, "\\$&")}[ =]([^\\s,;]+)`);
   const values = new Set<string>();
   for (const { kind, what } of otherEvents(model)) {
@@ -194,11 +197,11 @@ function saidIn(model: ReportModel, { field, isIn, value }: SaidWord): { isThere
     if (field === "key" && kind === "call") {
       const keys = text.split(" ").map((part) => part.split("=")[0] ?? "");
       if (keys.includes(value)) return { isThere: true, values: [] };
-      if (values.size < VALUES_TOLD) values.add(keys[keys.length - 1] ?? "");
+      if (values.size < VALUES_SHOWN) values.add(keys[keys.length - 1] ?? "");
       continue;
     }
     const other = pattern.exec(text)?.[1];
-    if (other !== undefined && values.size < VALUES_TOLD) values.add(other);
+    if (other !== undefined && values.size < VALUES_SHOWN) values.add(other);
   }
   return { isThere: false, values: [...values] };
 }

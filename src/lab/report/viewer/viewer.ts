@@ -12,7 +12,7 @@ import { SearchPanel } from "./search-panel.ts";
 import { TimeWindow } from "./time-window.ts";
 import type { Acts, PageView, ViewedPage } from "./viewed-page.ts";
 
-const SPOKEN_AFTER_MS = 250;
+const ANNOUNCE_AFTER_MS = 250;
 const WRITTEN_AFTER_MS = 200;
 const AXES: Readonly<Record<AxisName, string>> = {
   time: "virtual time",
@@ -208,7 +208,7 @@ export class Viewer implements PageView {
     this.#spoken = setTimeout(() => {
       const told = this.#page.told?.(this.#cursor) ?? [];
       write("live", [formatSeconds(this.#cursor), ...told, momentWords(this.#page.runs, this.#cursor)].join(". "));
-    }, SPOKEN_AFTER_MS) as unknown as number;
+    }, ANNOUNCE_AFTER_MS) as unknown as number;
   }
 
   #writeAddress(): void {

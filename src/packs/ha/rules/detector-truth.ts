@@ -12,7 +12,7 @@ import { defineClusterRule, needsElection, type ClusterContext } from "../rule.t
 /** Rounding of milliseconds and the order of things at one instant. */
 const SLACK: Micros = 20_000;
 /** Marks a claim that a node has not received. */
-const UNTOLD = -Infinity;
+const NOT_RECEIVED = -Infinity;
 
 interface Watched {
   /** The pair of standing claims it knows, and since when; `""` for none. */
@@ -70,7 +70,7 @@ class DetectorTruth implements CheckerFold {
     this.#claims = views.of(CLAIMS);
     this.#leases = views.of(LEASES);
     this.#world = views.of(WORLD);
-    this.#reported = new Float64Array(cluster.size * cluster.size).fill(UNTOLD);
+    this.#reported = new Float64Array(cluster.size * cluster.size).fill(NOT_RECEIVED);
     this.#nodes = cluster.ids.map((_, member) => ({
       pair: "",
       pairSince: 0,
@@ -107,7 +107,7 @@ class DetectorTruth implements CheckerFold {
         // After a stop or a pause, the full time limit applies again.
         node.staleDue.cancel();
         if (record.value === "down") {
-          this.#reported.fill(UNTOLD, member * cluster.size, (member + 1) * cluster.size);
+          this.#reported.fill(NOT_RECEIVED, member * cluster.size, (member + 1) * cluster.size);
           this.#notePair(member, node, record.time);
         } else if (record.value === "up" && node.pair !== "") this.#armPair(member, node, record.time);
         return;
@@ -276,5 +276,5 @@ function termOf(claim: number): number {
   return Math.floor(claim / 2);
 }
 function leadsIn(claim: number): boolean {
-  return claim !== UNTOLD && claim !== 2 * termOf(claim);
+  return claim !== NOT_RECEIVED && claim !== 2 * termOf(claim);
 }

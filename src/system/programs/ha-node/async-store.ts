@@ -54,7 +54,7 @@ const ROLLBACK_MS_MAX = 1_000;
  * Number of recovered transactions to report after a restart. It exceeds one sync, so it includes those that became
  * durable at the end.
  */
-const RECOVERED_TOLD = 64n;
+const RECOVERED_SHOWN = 64n;
 
 /**
  * {@link StoreBackend} like LiteFS: a write is done when it is on the primary's own disk, and replicas receive it
@@ -165,8 +165,8 @@ export class AsyncStore implements StoreBackend {
     await this.#database.open();
     const { appliedPosition, floor } = this.#database;
     const { txid } = appliedPosition;
-    const from = txid - RECOVERED_TOLD < floor.txid ? floor.txid : txid - RECOVERED_TOLD;
-    const last = this.#database.transactionsAfter(from, Number(RECOVERED_TOLD));
+    const from = txid - RECOVERED_SHOWN < floor.txid ? floor.txid : txid - RECOVERED_SHOWN;
+    const last = this.#database.transactionsAfter(from, Number(RECOVERED_SHOWN));
     for (const { position, epoch } of last) this.#observeRecovered(position, epoch);
     if (last.length === 0 && txid > 0n) this.#observeRecovered(appliedPosition, this.#database.epoch);
   }
