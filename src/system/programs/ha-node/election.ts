@@ -20,7 +20,7 @@ export type Election = Pick<
   | "transferTo"
   | "reconfigure"
 > &
-  Partial<Pick<RaftNode, "receive" | "flush" | "demote" | "holdDown" | "recheck" | "measureDisk">> & {
+  Partial<Pick<RaftNode, "receive" | "flush" | "demote" | "holdDown" | "recheck" | "measureDisk" | "voters">> & {
     /** Reason why the last request for a lease failed. */
     readonly refusal?: string | undefined;
   };

@@ -47,6 +47,8 @@ export interface HaNodeFacts {
   readonly coordinator: SplitBrainCoordinator | undefined;
   /** Makes a transaction on this node, as {@link Transactions.commit} does. */
   commit(changes: Plain): Promise<Committed>;
+  /** Of an election by votes. */
+  readonly voters?: readonly NodeId[] | undefined;
   /** Reports that a peer has restarted. */
   recheck?(peer: NodeId): void;
 }
@@ -233,6 +235,9 @@ class HaNode implements HaNodeFacts {
   }
   get leader(): string {
     return this.#election.leader;
+  }
+  get voters(): readonly NodeId[] | undefined {
+    return this.#election.voters;
   }
   get replication(): ReplicationFacts | undefined {
     return this.#store.replication;

@@ -400,6 +400,7 @@ export class CopyKeeper {
   #report(): Report {
     const { record, position } = this.#copy;
     const isMember = record.origin !== undefined;
+    const isLeader = this.session?.facts.leader === this.#env.id;
     const newStage = this.#offer === undefined ? "reading" : "new";
     return {
       stage: isMember ? "member" : record.isJoining === true ? "joining" : newStage,
@@ -409,7 +410,8 @@ export class CopyKeeper {
       isWritten: record.isWritten === true,
       isUnverified: record.isUnverified === true,
       isCatchingUp: record.isCatchingUp === true,
-      isLeader: this.session?.facts.leader === this.#env.id,
+      isLeader,
+      voters: (isLeader ? this.session?.facts.voters : undefined) ?? null,
       session: this.session?.id ?? null,
       txid: isMember && this.isReadable ? String(position.txid) : null,
       compared: this.#comparison.result,

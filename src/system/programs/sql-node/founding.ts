@@ -89,12 +89,14 @@ function decideJoin(situation: Situation, cluster: Cluster): Step {
   // This node may have lost acknowledged entries that only a silent node still has.
   if (isWritten && !hasLeader && silent.length > 0 && hasVotes && !hasMajority)
     return wait(`${silent.join(", ")}, which may have newer data than ${namesOf(cluster)}`);
-  if (hasVotes && hasLeader && !hasMajority && !isGraceOver) return wait("the end of an election");
+  // A node that the group has yet to add has made no promises.
+  const isAdded = members.some(([, report]) => report.voters?.includes(id) === false);
+  if (hasVotes && hasLeader && !isAdded && !hasMajority && !isGraceOver) return wait("the end of an election");
   const source = chooseSource(members);
   if (source === undefined) return wait(`a valid copy on ${namesOf(cluster)}`);
   const isCatchingUp = source.txid > baseOf(origin).txid;
   // Without a majority of the others, no leader could admit it as a new voter.
-  const hasLostDisk = hasLeader || (isWritten && hasMajority);
+  const hasLostDisk = !isAdded && (hasLeader || (isWritten && hasMajority));
   const needsImage = !isFirstState || (own.offer === null && isCatchingUp);
   return { action: "join", origin, hasLostDisk, isCatchingUp, ...(needsImage ? { source: source.id } : {}) };
 }

@@ -45,6 +45,8 @@ export class LocalCopy {
     const checksums = origin === undefined ? [] : file.scan();
     this.#isScanned = origin !== undefined;
     this.found = { checksums, content: readContent(engine), stored: readStoredPosition(engine) };
+    // Its first use compiles an engine in WebAssembly, which should not delay the founding.
+    if (origin === undefined && this.found.content === CONTENT.nothing) this.#machine = new SqliteStateMachine(engine);
     const seal = readSeal(folder);
     this.verdict = origin && checkSeal(this.found, seal, origin.id);
     // The transaction that ended with the process may have been the first with rows.

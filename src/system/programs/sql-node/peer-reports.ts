@@ -23,6 +23,8 @@ export interface Report {
   readonly isUnverified: boolean;
   readonly isCatchingUp: boolean;
   readonly isLeader: boolean;
+  /** According to a leader; `null` on other nodes. */
+  readonly voters: readonly string[] | null;
   /** Names the running session; `null` without one. */
   readonly session: number | null;
   /** Number of the last transaction in the file; `null` while the node has no valid file. */
