@@ -40,16 +40,28 @@ export function draftFromPackage(folder: string): StackDraft | undefined {
     name: toScenarioName(basename(folder)),
     origin: existsSync(join(folder, "package.json")) ? "package.json" : "server.js",
     nodes: [...(hasRedis ? [{ name: "redis", program: "redis" }] : []), app],
-    front: env.PORT === undefined ? undefined : { name: "app", port: Number(env.PORT) },
+    front: env.PORT === undefined ? undefined : { name: "app", port: Number(env.PORT), route: findRouteInCode(run) },
     gaps,
   };
 }
 
 /** The port of a file that listens, by its text: a number beside `listen` or `PORT`, else 3000. */
 export function findPortInCode(file: string): number | undefined {
-  const path = findEntryFile(file);
-  const code = path === undefined ? "" : readFileSync(path, "utf8");
+  const code = readCode(file);
   if (!/\.listen\(|\bserve\(/.test(code)) return undefined;
   const [, port] = /\.listen\(\s*(\d+)/.exec(code) ?? /\bport\b[^\n\d]{0,40}(\d{2,5})\b/i.exec(code) ?? [];
   return port === undefined ? DEFAULT_PORT : Number(port);
+}
+
+/** A path without parameters that a file serves by `app.get`: the root, a health check, or the first. */
+export function findRouteInCode(file: string): string | undefined {
+  const routes = [...readCode(file).matchAll(/\b(?:app|server|fastify)\.get\(\s*["'`](\/[\w./-]*)["'`]/g)].map(
+    ([, path = ""]) => path,
+  );
+  return routes.find((path) => path === "/") ?? routes.find((path) => /health|ping|status/.test(path)) ?? routes[0];
+}
+
+function readCode(file: string): string {
+  const path = findEntryFile(file);
+  return path === undefined ? "" : readFileSync(path, "utf8");
 }

@@ -25,6 +25,8 @@ export interface Front {
   readonly port: number;
   /** Path of its health check, if the project names one. */
   readonly health?: string | undefined;
+  /** A path that its code seems to serve. */
+  readonly route?: string | undefined;
   /** Time between SIGTERM and SIGKILL. */
   readonly grace?: string | undefined;
 }
@@ -69,7 +71,7 @@ export function formatScenarios(stack: StackDraft, folder: string): Map<string, 
         clients: 2,
         rate: "5/s",
         until: "20s",
-        steps: [{ request: `GET ${front.health ?? "/"}` }],
+        steps: [createStep(front)],
       },
     ],
   });
@@ -104,6 +106,13 @@ export function formatScenarios(stack: StackDraft, folder: string): Map<string, 
       },
     ),
   ]);
+}
+
+/** Without a health check the path is a guess, so every answer of the service itself counts. */
+function createStep({ health, route = "/" }: Front): object {
+  return health === undefined
+    ? { request: `GET ${route}`, expect: [200, 204, 301, 302, 401, 403, 404] }
+    : { request: `GET ${health}` };
 }
 
 export function createBalancer(name: string, { name: group, port, health }: Front): NodeDraft {
@@ -145,6 +154,7 @@ function formatYaml(scenario: object, { origin, gaps }: StackDraft): string {
   const document = new Document(scenario, { aliasDuplicateObjects: false });
   visit(document, {
     Pair(_, { key, value }, path) {
+      if (String(key) === "expect" && isCollection(value)) value.flow = true;
       // Document, scenario, its pair, the list, and the entry.
       if (path.length === 5 && isCollection(value) && String(key) !== "env" && String(key) !== "steps")
         value.flow = true;

@@ -153,6 +153,15 @@ describe("init --from", () => {
     expect(stderr).toMatch(message);
   });
 
+  it("asks for a route that the code has, and accepts a service that does not know it", async () => {
+    const code =
+      "// app.get('/orders', list)\nrequire('node:http').createServer((_, r) => r.writeHead(404).end()).listen(3000);";
+    const { workload, paths } = await init({ ...PROJECTS.visits, "server.js": code });
+    expect(workload).toMatchObject([{ steps: [{ request: "GET /orders" }] }]);
+    const [loaded] = await loadFile(paths[0]!);
+    expect((await runScenario(loaded!, { seed: "1" })).result.outcome).toBe("holds");
+  });
+
   it("writes a deployment that fails until the service shuts down gracefully", async () => {
     const slow =
       "const server = require('node:http').createServer((_, r) => setTimeout(() => r.end(), 400)).listen(3000);\n";

@@ -1,4 +1,5 @@
 import { basename, dirname, relative, resolve } from "node:path";
+import { findRouteInCode } from "../project.ts";
 import { createBalancer, toScenarioName, type Front, type NodeDraft, type StackDraft } from "../stack-draft.ts";
 import { readCompose, type Service } from "./compose-file.ts";
 import { readImage, readNodeService, type NodeService } from "./node-service.ts";
@@ -139,5 +140,6 @@ function findFront(
   const test = [service.healthcheck?.test ?? []].flat().join(" ");
   const health = /(?:localhost|127\.0\.0\.1|0\.0\.0\.0)(?::[^\s/]*)?(\/[\w./-]*)/.exec(test)?.[1];
   const grace = /^\d+(ms|s|m)$/.exec(service.stop_grace_period ?? "")?.[0];
-  return { name, port: converted.get(name)?.port as number, health, grace };
+  const { port, process } = converted.get(name) as Converted;
+  return { name, port: port as number, health, route: findRouteInCode(process?.run ?? ""), grace };
 }
