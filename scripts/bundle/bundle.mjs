@@ -13,8 +13,10 @@ import { formatLicences } from "./licences.mjs";
 const BUNDLED = /^(picocolors|seedrandom|yaml|yargs|zod)(\/|$)/;
 /** Code of programs and components. It has chunks of its own, so that `stack-frames.ts` can recognise a frame by its file. */
 const PROGRAM = /^system\/(?!programs\/define-program\.)/;
-/** The entry point whose start matters most. */
-const COMMON_ENTRY = "cli/run.js";
+/** Entry points that every run loads. */
+const COMMON = /^cli\/run\.js$|^(cli\/reporters|packs\/.+)\/story\.js$/;
+/** Modules that the import of any component may load. The check of Node's version must load alone. */
+const SHAREABLE = /^system\/(components|ports)\/(?!node-version|.*index\.js)/;
 /** Stands for the path from a chunk to dist until the chunk is known. */
 const DIST = "__DIST__";
 
@@ -99,19 +101,29 @@ function planChunks(context, pathInDist, exported) {
   const ids = new Set(infos.map(({ id }) => id));
   const bundled = (list) => list.filter((id) => ids.has(id));
   const modules = new Map(
-    infos.map(({ id, importedIds, dynamicallyImportedIds }) => {
+    infos.map(({ id, code, importedIds, dynamicallyImportedIds }) => {
       const path = pathInDist(id);
       const side = path.startsWith("packages/") ? "package" : PROGRAM.test(path) ? "program" : "engine";
-      return [id, { path, side, imports: bundled(importedIds), lazyImports: bundled(dynamicallyImportedIds) }];
+      return [
+        id,
+        {
+          path,
+          side,
+          size: code.length,
+          isShareable: SHAREABLE.test(path),
+          imports: bundled(importedIds),
+          lazyImports: bundled(dynamicallyImportedIds),
+        },
+      ];
     }),
   );
   const scripts = infos.filter(({ importers, exports }) => importers.length === 0 && exports.length === 0);
   const roots = infos.filter((info) => exported.has(pathInDist(info.id)) || scripts.includes(info));
-  const common = infos.find(({ id }) => pathInDist(id) === COMMON_ENTRY);
+  const common = infos.map(({ id }) => id).filter((id) => COMMON.test(pathInDist(id)));
   const chunks = assignChunks(
     modules,
     roots.map(({ id }) => id),
-    common.id,
+    common,
   );
   // A script stays in its own file, below its "#!" line.
   for (const { id } of scripts) chunks.delete(id);

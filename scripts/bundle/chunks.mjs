@@ -2,10 +2,15 @@
 import { createHash } from "node:crypto";
 import { posix } from "node:path";
 
+/** Compiling this many characters costs less than loading a file. */
+const SMALL = 6_000;
+
 /**
  * @typedef {object} Module
  * @property {string} path  Path in dist if it were a file of its own.
  * @property {string} side  Modules of different sides never share a chunk.
+ * @property {number} size  Characters of its code.
+ * @property {boolean} isShareable  True if any entry point of its side may load it without need.
  * @property {readonly string[]} imports  Ids of the modules that it imports statically.
  * @property {readonly string[]} lazyImports  Ids of those that it imports dynamically.
  */
@@ -13,11 +18,12 @@ import { posix } from "node:path";
 /**
  * @param {Map<string, Module>} modules  By id.
  * @param {readonly string[]} roots  Ids of the modules at which a process can begin to load the package.
- * @param {string} common  Id of the entry point whose start matters most. Its modules are the core.
+ * @param {readonly string[]} common  Ids of the entry points that every run loads. Their modules are the core.
  * @returns {Map<string, string>} The path of each module's chunk, without extension, by id.
  */
 export function assignChunks(modules, roots, common) {
-  const loadedBy = findLoaders(modules, roots, reachFrom(common, modules));
+  const loadedBy = findLoaders(modules, roots, new Set(common.flatMap((id) => [...reachFrom(id, modules)])));
+  for (const id of findFragments(modules, loadedBy)) loadedBy.set(id, new Set(["fragments"]));
   const chunks = new Map();
   for (const ids of groupBy(modules.keys(), (id) => [...loadedBy.get(id)].sort().join()).values()) {
     const levels = assignLevels(ids, modules);
@@ -45,6 +51,12 @@ function findLoaders(modules, roots, core) {
   };
   for (const root of roots) visit(root, false);
   return loadedBy;
+}
+
+/** Small modules that many entry points share. Each would be a file of its own, so they share one. */
+function findFragments(modules, loadedBy) {
+  const isSmall = (id) => modules.get(id).isShareable && modules.get(id).size < SMALL && loadedBy.get(id).size > 4;
+  return [...modules.keys()].filter((id) => isSmall(id) && [...reachFrom(id, modules)].every(isSmall));
 }
 
 function reachFrom(entry, modules) {

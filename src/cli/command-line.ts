@@ -32,7 +32,7 @@ async function parseAndRun(args: readonly string[]): Promise<number> {
     // `usageWords` parses the English messages, and the bundle has no others.
     .locale("en")
     .usage("$0 <command>");
-  const parser = addVerbs(bare, end)
+  const parser = addVerbs(bare, args[0], end)
     .demandCommand(1, "Missing command; expected one of those listed by faultline --help, such as run.")
     .check((argv, known) => {
       checkFlags(argv, known as unknown as KnownOptions, args);

@@ -72,9 +72,15 @@ async function loadRun({ report, watch }: Values): Promise<typeof import("./run.
   return import("./run.ts");
 }
 
-/** Adds all verbs to a parser. @param end  Receives the exit code. */
-export function addVerbs(parser: Argv, end: (code: number) => void): Argv {
-  for (const [usage, about, options, load] of VERBS)
+/**
+ * Adds the verbs to a parser.
+ *
+ * @param first  First argument. If it is a verb, the others are left out, which saves time.
+ * @param end  Receives the exit code.
+ */
+export function addVerbs(parser: Argv, first: string | undefined, end: (code: number) => void): Argv {
+  const named = VERBS.filter(([usage]) => usage.split(" ")[0] === first);
+  for (const [usage, about, options, load] of named.length > 0 ? named : VERBS)
     parser.command(
       usage,
       about,

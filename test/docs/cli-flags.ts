@@ -14,7 +14,7 @@ export async function strangersIn(args: readonly string[]): Promise<string[]> {
 /** Options of a verb; `undefined` when there is no such verb. */
 export async function flagsOf(verb: string): Promise<ReadonlySet<string> | undefined> {
   const bare = yargs([]).scriptName("faultline").exitProcess(false).wrap(null);
-  const parser = addVerbs(bare, () => undefined);
+  const parser = addVerbs(bare, undefined, () => undefined);
   const help = await new Promise<string>((resolve) => {
     void parser.parse([verb, "--help"], {}, (_error: unknown, _argv: unknown, output: string) => {
       resolve(output);

@@ -138,7 +138,8 @@ export function checkScenario(raw: unknown, names: KnownNames, from: "file" | "c
   const named = withFaultIds(raw);
   const input = from === "file" ? named : withBoundsInText(named, (name) => known.checks.get(name));
   const schema = currentScenarioSchema(packKeys(known));
-  const parsed = schema.safeParse(input);
+  // Compiling a parser for each object costs more than one parse saves.
+  const parsed = schema.safeParse(input, { jitless: true });
   if (!parsed.success) {
     const found = explainIssues(parsed.error.issues, { input: raw, schema });
     return { loaded: undefined, problems: withUnknownChecks(found, known.checks) };
