@@ -1,4 +1,4 @@
-import type { Argv, Options, PositionalOptions } from "yargs";
+import type { Options } from "yargs";
 import * as flags from "./flags.ts";
 
 type Values = Readonly<Record<string, unknown>>;
@@ -10,8 +10,14 @@ type Verb = readonly [
   load: (values: Values) => Promise<{ readonly run: (flags: never) => Promise<number> }>,
 ];
 
+/** A parsed command line. */
+export interface Command {
+  readonly verb: Verb;
+  readonly values: Values;
+}
+
 /** Each verb with its arguments, description and flags, and the file whose `run` does it. */
-const VERBS: readonly Verb[] = [
+export const VERBS: readonly Verb[] = [
   ["run [paths..]", "run scenarios and check their rules", flags.RUN, loadRun],
   ["sweep [paths..]", "run scenarios with many seeds, on all processors", flags.SWEEP, () => import("./sweep.ts")],
   ["list [paths..]", "list scenarios", flags.LIST, () => import("./list.ts")],
@@ -70,30 +76,4 @@ const VERBS: readonly Verb[] = [
 async function loadRun({ report, watch }: Values): Promise<typeof import("./run.ts")> {
   if (report !== false && watch !== true) (await import("../lab/report/picture/overview-thread.ts")).prepareOverviews();
   return import("./run.ts");
-}
-
-/**
- * Adds the verbs to a parser.
- *
- * @param first  First argument. If it is a verb, the others are left out, which saves time.
- * @param end  Receives the exit code.
- */
-export function addVerbs(parser: Argv, first: string | undefined, end: (code: number) => void): Argv {
-  const named = VERBS.filter(([usage]) => usage.split(" ")[0] === first);
-  for (const [usage, about, options, load] of named.length > 0 ? named : VERBS)
-    parser.command(
-      usage,
-      about,
-      (command) => {
-        for (const [name, option] of Object.entries(options))
-          if (new RegExp(`[<[]${name}\\b`).test(usage)) command.positional(name, option as PositionalOptions);
-          else command.option(name, option);
-        return command;
-      },
-      async (values) => {
-        const { run } = await load(values);
-        end(await run(values as never));
-      },
-    );
-  return parser.completion("completion", "print a shell script that completes commands and options");
 }

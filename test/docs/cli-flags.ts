@@ -1,5 +1,5 @@
 import yargs from "yargs";
-import { addVerbs } from "../../src/cli/verbs.ts";
+import { addVerbs } from "../../src/cli/parser.ts";
 
 /** What the command line has no verb or no option for in a line that calls it; nothing for a good one. */
 export async function strangersIn(args: readonly string[]): Promise<string[]> {
@@ -14,7 +14,7 @@ export async function strangersIn(args: readonly string[]): Promise<string[]> {
 /** Options of a verb; `undefined` when there is no such verb. */
 export async function flagsOf(verb: string): Promise<ReadonlySet<string> | undefined> {
   const bare = yargs([]).scriptName("faultline").exitProcess(false).wrap(null);
-  const parser = addVerbs(bare, undefined, () => undefined);
+  const parser = addVerbs(bare, () => undefined);
   const help = await new Promise<string>((resolve) => {
     void parser.parse([verb, "--help"], {}, (_error: unknown, _argv: unknown, output: string) => {
       resolve(output);

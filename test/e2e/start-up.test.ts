@@ -24,7 +24,13 @@ const UNUSED = [
     "lab/run/spinning.ts",
   ],
   ...["integrations/", "cli/reporters/html.ts", "cli/reporters/junit.ts", "cli/sweep"],
-  ...["node_modules/jiti/", "node_modules/fast-check/", "node_modules/acorn/", "node_modules/tinyglobby/"],
+  ...[
+    "node_modules/jiti/",
+    "node_modules/fast-check/",
+    "node_modules/acorn/",
+    "node_modules/yargs/",
+    "node_modules/tinyglobby/",
+  ],
 ];
 
 const folder = testFolder();
