@@ -85,7 +85,7 @@ export class DatabaseCluster {
   async start(...ids: readonly Id[]): Promise<void> {
     for (const id of ids.length === 0 ? IDS : ids) {
       if (this.#running.has(id)) continue;
-      const { host, open = openWasmSqlite, adapt = (env) => env, ...options } = this.#options;
+      const { host, open = openWasmSqlite, adapt = (env: NodeEnv): NodeEnv => env, ...options } = this.#options;
       const engine = await open(this.file(id));
       let node!: SqlNode;
       this.refusals.delete(id);
@@ -223,10 +223,13 @@ export class DatabaseCluster {
   async until(isDone: () => boolean | Promise<boolean>): Promise<void> {
     const { host } = this.#options;
     const waitVirtually = async (clock: VirtualHost): Promise<void> => {
-      for (const endMs = clock.nowMs + WAIT.timeout; !(await isDone()); await clock.sleep(WAIT.interval))
+      for (const endMs = clock.nowMs + WAIT.timeout; !(await isDone());) {
         if (clock.nowMs > endMs) throw new Error("Timed out");
+        await clock.sleep(WAIT.interval);
+      }
     };
-    await (host === undefined ? vi.waitUntil(isDone, WAIT) : waitVirtually(host)).catch((error: unknown) => {
+    const waiting: Promise<unknown> = host === undefined ? vi.waitUntil(isDone, WAIT) : waitVirtually(host);
+    await waiting.catch((error: unknown) => {
       throw new Error([String(error), ...this.logs, ...this.refusals.values()].join("\n"), { cause: error });
     });
   }

@@ -8,6 +8,7 @@ import type { SqlNodeConfig } from "../../src/system/programs/sql-node/sql-node.
 import { DatabaseCluster, IDS, itemsOfFile, MODES, SCHEMA } from "./database-cluster.ts";
 import { RedisServer } from "./redis-server.ts";
 import { engineKinds } from "./sqlite-engines.ts";
+import { VirtualHost } from "./virtual-host.ts";
 
 const LEASE: SqlNodeConfig = { durability: "async", election: "lease", leaseStore: "redis1", leaseTtlMs: 2_000 };
 const EVERY_MODE = Object.entries({ ...MODES, lease: LEASE });
@@ -190,14 +191,20 @@ describe.concurrent("a file that changed while its node was down", () => {
   });
 });
 
-describe.concurrent("a replica that the log cannot reach", () => {
+describe("a replica that the log cannot reach", () => {
   it.for([
     { ...MODES.quorum, snapshotEntries: 4, writes: 12 },
     { ...MODES.static, retentionMs: 1, writes: 1_010 },
   ])("receives the file: $durability", async ({ writes, ...config }, t) => {
-    const cluster = await running(t, config);
+    const host = new VirtualHost();
+    const cluster = await create(t, config, { host });
+    await cluster.start();
+    await cluster.write("a");
+    // A node that has just sent its file keeps its log.
+    await host.sleep(31_000);
     await cluster.stop("n3");
     await cluster.write("b");
+    await host.sleep(10);
     await Promise.all(Array.from({ length: writes }, () => cluster.tryWrite("b")));
     cluster.engine(cluster.primary!).exec("PRAGMA user_version = 7");
     await cluster.start("n3");

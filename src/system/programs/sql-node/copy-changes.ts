@@ -75,7 +75,10 @@ export class CopyChanges {
     if (!copy.isSealed || copy.record.isUnverified === true || durability === "async")
       await this.keepFile(fetched, source === undefined ? "the transactions of its log" : `the database of ${source}`);
     copy.replace(fetched?.image);
-    if (fetched === undefined) return copy.accept(START, origin.id);
+    if (fetched === undefined) {
+      copy.accept(START, origin.id);
+      return;
+    }
     if (durability === "async") await continueChainAt(env, fetched);
     this.adopt(fetched);
   }

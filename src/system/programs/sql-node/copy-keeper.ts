@@ -411,7 +411,7 @@ export class CopyKeeper {
       isUnverified: record.isUnverified === true,
       isCatchingUp: record.isCatchingUp === true,
       isLeader,
-      voters: (isLeader ? this.session?.facts.voters : undefined) ?? null,
+      voters: (isLeader ? this.session.facts.voters : undefined) ?? null,
       session: this.session?.id ?? null,
       txid: isMember && this.isReadable ? String(position.txid) : null,
       compared: this.#comparison.result,
