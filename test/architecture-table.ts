@@ -113,7 +113,7 @@ export const ROOMS: readonly Room[] = [
     mayImport: [...PACK_NEEDS, "lab/report", ...others.map((other) => `packs/${other}`)],
   })),
   { room: "packs/list.ts", mayImport: ["lab/pack", ...PACK_ROOMS] },
-  { room: "packs/compat.ts", mayImport: ["lab/checkers", "sim/faults", ...PACK_ROOMS] },
+  { room: "packs/compat.ts", mayImport: ["lab/checkers", "lab/scenario", "sim/faults", ...PACK_ROOMS] },
 
   // The entry points.
   { room: "integrations", mayImport: ["*"] },

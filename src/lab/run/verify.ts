@@ -1,5 +1,5 @@
 import type { RunResult } from "../../trace/result.ts";
-import { RECORD_WIDTH } from "../../trace/column.ts";
+import { RECORD_WIDTH, Column } from "../../trace/column.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { recordText } from "../report/text-trace.ts";
 import { runElsewhere } from "./elsewhere.ts";
@@ -23,12 +23,17 @@ export function firstDivergence(a: Trace, b: Trace): Divergence | undefined {
   return { record: shared, first: lineOf(a, shared), second: lineOf(b, shared) };
 }
 
-const TEXT_COLUMNS: ReadonlySet<number> = new Set([3, 5, 6, 8, 9]);
-const BODY_COLUMN = 10;
+const TEXT_COLUMNS: ReadonlySet<number> = new Set([
+  Column.node,
+  Column.subject,
+  Column.name,
+  Column.reason,
+  Column.fault,
+]);
 
 function isSameRecord(a: Trace, b: Trace, id: number): boolean {
   for (let column = 0; column < RECORD_WIDTH; column++) {
-    if (column === BODY_COLUMN) continue;
+    if (column === Column.body) continue;
     const [x, y] = [a.cell(id, column), b.cell(id, column)];
     if (TEXT_COLUMNS.has(column) ? a.strings[x] !== b.strings[y] : x !== y) return false;
   }

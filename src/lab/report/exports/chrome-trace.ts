@@ -4,6 +4,7 @@ import type { Trace } from "../../../trace/trace.ts";
 import { buildModel } from "../model/build-model.ts";
 import type { NodeLane, ReportModel } from "../model/model.ts";
 import type { ExportFormat, ExportSlice } from "./export-format.ts";
+import { Column, Kind, KIND_MASK } from "../../../trace/column.ts";
 
 /**
  * Trace events for Chrome and Perfetto. Each node and client is a process, each state a thread. States, calls, faults
@@ -131,7 +132,7 @@ function* messageEvents(model: ReportModel): Iterable<Shown> {
 function* pointEvents(model: ReportModel, trace: Trace): Iterable<Shown> {
   const places = new Map(model.names.map((name, index) => [name, FIRST_PID + index]));
   for (let id = 0; id < trace.count; id++) {
-    if ((trace.cell(id, 2) & 255) !== 5) continue;
+    if ((trace.cell(id, Column.head) & KIND_MASK) !== Kind.point) continue;
     const record = trace.record(id);
     if (record.kind !== "point") continue;
     const { name, node, fields, time: ts } = record;

@@ -2,6 +2,7 @@ import type { Fields } from "../../../trace/plain.ts";
 import type { RecordId, TraceRecord } from "../../../trace/record.ts";
 import type { Trace } from "../../../trace/trace.ts";
 import type { ExportFormat, ExportSlice } from "./export-format.ts";
+import { Column, Kind, KIND_MASK } from "../../../trace/column.ts";
 
 /** The expression ShiViz splits such a log with; it stands at the head of the file, as ShiViz takes it. */
 export const SHIVIZ_EXPRESSION = String.raw`(?<event>.*)\n(?<host>\S*) (?<clock>{.*})`;
@@ -52,8 +53,8 @@ function fatesOf(trace: Trace): ReadonlyMap<RecordId, string> {
   const arrived = new Set<RecordId>();
   const lost = new Map<RecordId, string>();
   for (let id = 0; id < trace.count; id++) {
-    const kind = trace.cell(id, 2) & 255;
-    if (kind !== 1 && kind !== 2) continue;
+    const kind = trace.cell(id, Column.head) & KIND_MASK;
+    if (kind !== Kind.delivered && kind !== Kind.dropped) continue;
     const record = trace.record(id);
     if (record.kind === "delivered") arrived.add(record.sent);
     else if (record.kind === "dropped")

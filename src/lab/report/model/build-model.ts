@@ -15,6 +15,7 @@ import { byNumberedName, faultWindows, laneOrder, LinkFold } from "./partitions.
 import { bandsOf } from "./state-at.ts";
 import { foldWriters } from "./write-row.ts";
 import { knownPacks } from "../../catalog/catalog.ts";
+import { Column, Kind, KIND_MASK } from "../../../trace/column.ts";
 
 /** Findings around which messages are kept when there is no room for all. */
 const MOMENTS_MAX = 20;
@@ -122,9 +123,9 @@ function foldRecords(
   const links = new LinkFold();
   const commitPoints = knownPacks().map(({ page }) => page?.commitPoint);
   for (let id = 0; id < trace.count; id++) {
-    const kind = trace.cell(id, 2) & 255;
-    // Messages (0…3) and timers (9) are most of a trace and are read by column elsewhere.
-    if (kind < 4 || kind === 9) continue;
+    const kind = trace.cell(id, Column.head) & KIND_MASK;
+    // Messages and timers are most of a trace and are read by column elsewhere.
+    if (kind < Kind.state || kind === Kind.timer) continue;
     const record = trace.record(id);
     if (record.kind === "state") {
       if (record.origin === "world" && record.key.startsWith("link>")) links.state(record);

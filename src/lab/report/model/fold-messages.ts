@@ -6,6 +6,7 @@ import type { DropCause, LeftOut, Messages, MessageType } from "./model.ts";
 import { findOrigin } from "./origin.ts";
 import { dropWords, messageTone, messageWords } from "../words.ts";
 import { knownDecoders, knownPacks } from "../../catalog/catalog.ts";
+import { Column, Kind, KIND_MASK } from "../../../trace/column.ts";
 
 /** Fate of a message that was still on its way when the run ended. */
 const IN_FLIGHT = -2;
@@ -61,9 +62,9 @@ function copiesOf(trace: Trace, endTime: Micros, causes: TextList, droppedAt: Mi
   const place = new Int32Array(trace.count + 1);
   for (let id = 0; id < trace.count; id++) {
     const kind = kindOf(trace, id);
-    if (kind > 3) continue;
-    const sent = kind === 0 ? id : trace.cell(id, 7);
-    if (kind === 0 || kind === 3) add(pending, sent, 1);
+    if (kind > Kind.duplicated) continue;
+    const sent = kind === Kind.sent ? id : trace.cell(id, Column.link);
+    if (kind === Kind.sent || kind === Kind.duplicated) add(pending, sent, 1);
     else {
       add(pending, sent, -1);
       add(place, sent + 1, 1);
@@ -90,11 +91,14 @@ function copiesOf(trace: Trace, endTime: Micros, causes: TextList, droppedAt: Mi
   };
   for (let id = 0; id < trace.count; id++) {
     const kind = kindOf(trace, id);
-    if (kind !== 1 && kind !== 2) continue;
+    if (kind !== Kind.delivered && kind !== Kind.dropped) continue;
     const at = trace.time(id);
-    if (kind === 2) droppedAt.push(at);
-    const fate = kind === 1 ? DELIVERED : causes.placeOf(`${text(trace, id, 8)} ${text(trace, id, 9)}`);
-    write(trace.cell(id, 7), at, fate);
+    if (kind === Kind.dropped) droppedAt.push(at);
+    const fate =
+      kind === Kind.delivered
+        ? DELIVERED
+        : causes.placeOf(`${text(trace, id, Column.reason)} ${text(trace, id, Column.fault)}`);
+    write(trace.cell(id, Column.link), at, fate);
   }
   for (let sent = 0; sent < trace.count; sent++)
     for (let open = pending[sent] as number; open > 0; open--) write(sent, endTime, IN_FLIGHT);
@@ -106,7 +110,7 @@ function add(counts: Int32Array, index: number, by: number): void {
 }
 
 function kindOf(trace: Trace, id: RecordId): number {
-  return trace.cell(id, 2) & 255;
+  return trace.cell(id, Column.head) & KIND_MASK;
 }
 
 function columns(
@@ -134,8 +138,8 @@ function columns(
   for (let index = 0; index < size; index++) {
     const row = rows[index] as number;
     const sent = copies.sent[row] as number;
-    const from = lanes[trace.cell(sent, 3)] as number;
-    const to = lanes[trace.cell(sent, 5)] as number;
+    const from = lanes[trace.cell(sent, Column.node)] as number;
+    const to = lanes[trace.cell(sent, Column.subject)] as number;
     out.sent[index] = trace.time(sent);
     out.took[index] = (copies.at[row] as number) - trace.time(sent);
     out.from[index] = from;
@@ -167,7 +171,9 @@ function lanesShown(trace: Trace, { count, sent }: Copies, lanes: Int32Array): n
 }
 
 function hasLanes(trace: Trace, sent: RecordId, lanes: Int32Array): boolean {
-  return (lanes[trace.cell(sent, 3)] as number) >= 0 && (lanes[trace.cell(sent, 5)] as number) >= 0;
+  return (
+    (lanes[trace.cell(sent, Column.node)] as number) >= 0 && (lanes[trace.cell(sent, Column.subject)] as number) >= 0
+  );
 }
 
 /** Rows with a lane at both ends: all, or those a state depends on and those in the widest time around the moments that has room. */
@@ -215,7 +221,7 @@ class TypeTable {
   }
 
   index(sent: RecordId, isClient: boolean): number {
-    const type = this.#trace.cell(sent, 6);
+    const type = this.#trace.cell(sent, Column.name);
     const key = type * 2 + (isClient ? 1 : 0);
     const place = this.#places.get(key);
     if (place === undefined || this.#said.has(key)) return this.#first(sent, key, isClient);
@@ -255,16 +261,16 @@ function decodedWords({ kind, isReply }: DecodedMessage): Pick<MessageType, "one
 function decisiveSends(trace: Trace, records: readonly RecordId[]): ReadonlySet<RecordId> {
   const sends = new Set<RecordId>();
   for (const record of records) {
-    let id = trace.cell(record, 4);
+    let id = trace.cell(record, Column.cause);
     for (let depth = 0; depth < DEPTH_MAX && id >= 0; depth++) {
-      const kind = trace.cell(id, 2) & 255;
-      if (kind === 9) break;
-      if (kind === 1) {
-        id = trace.cell(id, 7);
+      const kind = trace.cell(id, Column.head) & KIND_MASK;
+      if (kind === Kind.timer) break;
+      if (kind === Kind.delivered) {
+        id = trace.cell(id, Column.link);
         if (sends.has(id)) break;
         sends.add(id);
       }
-      id = trace.cell(id, 4);
+      id = trace.cell(id, Column.cause);
     }
   }
   return sends;

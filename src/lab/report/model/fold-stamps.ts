@@ -2,6 +2,7 @@ import type { Micros } from "../../../trace/record.ts";
 import type { Trace } from "../../../trace/trace.ts";
 import type { NodeLane, Stamps } from "./model.ts";
 import { stepAt } from "./state-at.ts";
+import { Column, Kind, KIND_MASK } from "../../../trace/column.ts";
 
 /** A page with more would outgrow its megabytes. */
 const STAMPS_MAX = 200_000;
@@ -49,13 +50,13 @@ export function foldStamps(trace: Trace, lanes: readonly NodeLane[], max = STAMP
   const epochs: number[] = [];
   let largest: Stamp | undefined;
   for (let id = 0; id < trace.count; id++) {
-    const kind = trace.cell(id, 2) & 255;
-    if (kind === 1) {
-      const { hlc } = (trace.body(trace.cell(id, 7)) ?? {}) as { readonly hlc?: unknown };
-      if (typeof hlc === "string") of(trace.strings[trace.cell(id, 3)] as string).arrived.push(hlc);
+    const kind = trace.cell(id, Column.head) & KIND_MASK;
+    if (kind === Kind.delivered) {
+      const { hlc } = (trace.body(trace.cell(id, Column.link)) ?? {}) as { readonly hlc?: unknown };
+      if (typeof hlc === "string") of(trace.strings[trace.cell(id, Column.node)] as string).arrived.push(hlc);
       continue;
     }
-    if (kind !== 5 || !(trace.strings[trace.cell(id, 6)] as string).startsWith("hlc")) continue;
+    if (kind !== Kind.point || !(trace.strings[trace.cell(id, Column.name)] as string).startsWith("hlc")) continue;
     const point = trace.record(id);
     if (point.kind !== "point") continue;
     const { name, node, fields, time } = point;

@@ -1,5 +1,6 @@
 import type { RecordId } from "../../../trace/record.ts";
 import type { Trace } from "../../../trace/trace.ts";
+import { Column, Kind, KIND_MASK } from "../../../trace/column.ts";
 
 const HOPS_MAX = 64;
 
@@ -10,23 +11,23 @@ const HOPS_MAX = 64;
  * @returns −1 where there is none, and where a timer set it going: what armed the timer is another matter.
  */
 export function findOrigin(trace: Trace, id: RecordId): RecordId {
-  let cause = trace.cell(id, 4);
+  let cause = trace.cell(id, Column.cause);
   for (let hops = 0; cause >= 0 && hops < HOPS_MAX; hops++) {
-    const kind = trace.cell(cause, 2) & 255;
+    const kind = trace.cell(cause, Column.head) & KIND_MASK;
     switch (kind) {
-      case 0: // sent
-      case 6: // invoke
-      case 8: // fault
+      case Kind.sent:
+      case Kind.invoke:
+      case Kind.fault:
         return cause;
-      case 1: // delivered
-      case 2: // dropped
-      case 3: // duplicated
-      case 7: // complete
-        return trace.cell(cause, 7);
-      case 9: // timer
+      case Kind.delivered:
+      case Kind.dropped:
+      case Kind.duplicated:
+      case Kind.complete:
+        return trace.cell(cause, Column.link);
+      case Kind.timer:
         return -1;
       default:
-        cause = trace.cell(cause, 4);
+        cause = trace.cell(cause, Column.cause);
     }
   }
   return -1;

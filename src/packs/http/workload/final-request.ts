@@ -19,7 +19,7 @@ export function sendFinalRequest(env: NodeEnv, { fields: spec, target }: FinalRe
   const uuid = createUuid(env.random);
   const request = fillRequest(spec, parseHttpUrl(target), { random: env.random, lookUp: () => uuid });
   if (typeof request === "string") {
-    const message = `${JSON.stringify(request)} is no HTTP URL`;
+    const message = `Invalid URL ${JSON.stringify(request)}; expected an HTTP URL`;
     env.observer.point("finally.result", { holds: false, message });
     return;
   }
