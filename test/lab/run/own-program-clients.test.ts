@@ -9,7 +9,7 @@ import { registerProgram, registerWorkload } from "../../../src/lab/catalog/regi
 
 /** A store whose every node answers for itself: one copy of the data only where it is one node. */
 registerProgram(
-  defineProgram("own-store", ({ transport }: NodeEnv) => {
+  defineProgram("store-per-node", ({ transport }: NodeEnv) => {
     const data = new Map<Plain, Plain>();
     transport.subscribe((from, message) => {
       const reply = answer(message, data);
@@ -95,8 +95,8 @@ describe("a program of one's own that answers the clients", () => {
     ["sessions", "read-your-writes"],
     ["sessions", "monotonic-reads"],
   ])("of %s is judged by %s", async (kind, check) => {
-    expect(await judge("own-store", 1, kind, check)).toBe("holds");
-    expect(await judge("own-store", 2, kind, check)).toBe("violated");
+    expect(await judge("store-per-node", 1, kind, check)).toBe("holds");
+    expect(await judge("store-per-node", 2, kind, check)).toBe("violated");
   });
 });
 
