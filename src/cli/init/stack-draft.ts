@@ -97,7 +97,7 @@ export function formatScenarios(stack: StackDraft, folder: string): Map<string, 
     }),
     format(
       `${name}-deploy`,
-      `No request fails while ${front.name} is deployed, one instance after another.`,
+      `No request fails while ${front.name} is deployed. After SIGTERM it must serve on until the balancer notices.`,
       existing === undefined ? [...doubled, balancer] : doubled,
       {
         ...load(`http://${balancer.name}`),
