@@ -72,6 +72,7 @@ class NoFailedExit implements CheckerFold {
 
   #violated(record: StateRecord, message: string, expected: string): void {
     const { id, time, node } = record;
+    this.#context.judged();
     this.#context.violated({ record: id, time, nodes: [node], message, expected, observed: describeEnd(record) });
   }
 }
