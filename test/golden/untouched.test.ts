@@ -50,7 +50,9 @@ function withoutInert(trace: Trace): Trace {
 async function shortened(path: string): Promise<ScenarioInput> {
   const [loaded] = (await loadFile(path)) as [LoadedScenario];
   const { input } = loaded;
-  const faults = (input.faults ?? []).filter(({ at }) => (parseDuration(String(at)) ?? 0) < DURATION_US);
+  const faults = (input.faults ?? []).filter(
+    ({ at }) => typeof at !== "string" || (parseDuration(at) ?? 0) < DURATION_US,
+  );
   return { ...input, faults, duration: formatDuration(DURATION_US), expect: [], checks: [] };
 }
 

@@ -49,6 +49,7 @@ export function defineClusterRule(name: string, options: ClusterRuleOptions): Ch
 
 /** Adapts a rule that takes the cluster to one that the engine runs. */
 export function toChecker(name: string, options: ClusterRuleOptions): Checker {
+  // eslint-disable-next-line @typescript-eslint/unbound-method -- Only left out of `common`.
   const { premises: _, countsVoters = false, ...common } = options;
   return defineChecker(name, {
     ...common,

@@ -209,6 +209,7 @@ function wrapDefineProperty(isWatched: (object: object) => boolean): () => void 
     isWatched(object) && getOwnPropertyDescriptor(object, key)?.configurable !== false
       ? { ...member, configurable: true }
       : member;
+  // eslint-disable-next-line @typescript-eslint/unbound-method -- Neither uses `this`.
   const { defineProperty: defineOne, defineProperties: defineMany } = mainGlobal.Object;
   const wrappers = {
     defineProperty: (object: object, key: PropertyKey, member: PropertyDescriptor) =>

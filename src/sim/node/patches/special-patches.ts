@@ -8,6 +8,7 @@ export function createDatePatches(sandbox: Interceptor, realm: typeof globalThis
   const made = new WeakMap<object, object>();
   const wrapDate = (Real: DateConstructor): object => {
     // Captured, because a polyfill may assign the patches themselves: `Date.now = Date.now || …`.
+    // eslint-disable-next-line @typescript-eslint/unbound-method -- Neither uses `this`.
     const { now: realNow, parse: realParse } = Real;
     const patchedNow = (): number => {
       const own = sandbox.findShim("Date.now");

@@ -65,7 +65,8 @@ function prepared(socket: NativeSocket, args: readonly unknown[], network: Netwo
   const handle = socket._handle as SocketHandle;
   const lookUpAll: runtimeNet.LookupFunction = (host, given, done) => {
     (lookup as runtimeNet.LookupFunction)(host, { ...given, all: true }, (error, found, family) => {
-      const [first, ...others] = Array.isArray(found) ? found : [{ address: found, family }];
+      const addresses = Array.isArray(found) ? found : [{ address: found, family }];
+      const [first, others] = [addresses.at(0), addresses.slice(1)];
       handle.fallBackTo(
         others.map(({ address }) => address),
         Number(autoSelectFamilyAttemptTimeout),
