@@ -48,7 +48,7 @@ interface Register {
 }
 
 registerProgram(
-  defineProgram("own-register", (env: NodeEnv) => {
+  defineProgram("register-per-node", (env: NodeEnv) => {
     const data = new Map<string, Plain>();
     rpc<Register>(env).serve({
       get: (key) => data.get(key) ?? null,
@@ -102,11 +102,11 @@ describe("a program of one's own that answers the clients", () => {
 
 describe("clients of one's own", () => {
   it("are judged as those of kv where their workload says so", async () => {
-    expect(await judge("own-register", 1, "own-clients", "linearizable")).toBe("holds");
-    expect(await judge("own-register", 2, "own-clients", "linearizable")).toBe("violated");
+    expect(await judge("register-per-node", 1, "own-clients", "linearizable")).toBe("holds");
+    expect(await judge("register-per-node", 2, "own-clients", "linearizable")).toBe("violated");
   });
 
   it("are not where it does not: their reads and writes may mean anything", async () => {
-    expect(await judge("own-register", 2, "strangers", "linearizable")).toBe("inconclusive");
+    expect(await judge("register-per-node", 2, "strangers", "linearizable")).toBe("inconclusive");
   });
 });
