@@ -77,7 +77,7 @@ const start = (env: NodeEnv, { nodes, client }: ClientConfig): Record<string, ne
   });
   return {};
 };
-registerWorkload({ name: "own-clients", program: { name: "own-clients", start }, history: "kv" });
+registerWorkload({ name: "rpc-clients", program: { name: "rpc-clients", start }, history: "kv" });
 registerWorkload({ name: "strangers", program: { name: "strangers", start } });
 
 async function judge(program: string, count: number, kind: string, check: string): Promise<string | undefined> {
@@ -102,8 +102,8 @@ describe("a program of one's own that answers the clients", () => {
 
 describe("clients of one's own", () => {
   it("are judged as those of kv where their workload says so", async () => {
-    expect(await judge("register-per-node", 1, "own-clients", "linearizable")).toBe("holds");
-    expect(await judge("register-per-node", 2, "own-clients", "linearizable")).toBe("violated");
+    expect(await judge("register-per-node", 1, "rpc-clients", "linearizable")).toBe("holds");
+    expect(await judge("register-per-node", 2, "rpc-clients", "linearizable")).toBe("violated");
   });
 
   it("are not where it does not: their reads and writes may mean anything", async () => {
