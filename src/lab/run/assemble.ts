@@ -111,7 +111,22 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
   const schedule = (): FaultRun => scheduleFaults({ cluster, faults: scenario.faults, calls });
   const stack = new Stack({ scenario, plan: machines, cluster, scheduleFaults: schedule });
   const { faults } = stack;
-  return { kernel, trace, cluster, stack, faults, checkers, expects, story, outcomes, observed, printed, notes, nodes, files };
+  return {
+    kernel,
+    trace,
+    cluster,
+    stack,
+    faults,
+    checkers,
+    expects,
+    story,
+    outcomes,
+    observed,
+    printed,
+    notes,
+    nodes,
+    files,
+  };
 }
 
 /** Node's API for programs that call it. The package's own programs use only their ports, so a run of them loads none of it. */
