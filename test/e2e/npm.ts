@@ -19,7 +19,7 @@ export function run(
   env: Readonly<Record<string, string>> = {},
 ): Ended {
   const own = Object.entries(process.env).filter(
-    ([name]) => !/^(npm_(?!config_(cache|registry))|NODE_|VITEST|FORCE_COLOR)/i.test(name),
+    ([name]) => !/^(npm_(?!config_(cache|registry))|NODE_(?!EXTRA_CA_CERTS)|VITEST|FORCE_COLOR)/i.test(name),
   );
   const child = spawnSync(command, args, {
     cwd: folder,
