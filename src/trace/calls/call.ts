@@ -3,6 +3,7 @@
 // Models: pipelines, answers in any order, requests in several segments, retransmissions and the simulated TLS.
 // Omits: protocols without a decoder, datagrams, and the traffic after an upgrade.
 
+import type { Fields } from "../plain.ts";
 import type { Micros, RecordId } from "../record.ts";
 
 /** A request, from the moment at which its operation is known. */
@@ -17,6 +18,14 @@ export interface CallRequest {
   readonly isPartial?: boolean;
   /** True if the server may wait for an event before it answers, as for `BLPOP`. */
   readonly mayWait?: boolean;
+  /** True if it only prepares the connection or a later call, as a log-in does. A driver makes it, not the program. */
+  readonly isHandshake?: boolean;
+  /** True inside a transaction: its effect lasts only if {@link Call.commit} succeeds. */
+  readonly isTentative?: boolean;
+  /** The tentative requests of its connection whose effects it makes permanent. */
+  readonly commits?: readonly CallRequest[];
+  /** Its parts in the terms of its protocol, for people. SQL has `text` and `parameters`. */
+  readonly details?: Fields;
   /** A key by which a server may recognise a repetition. */
   readonly idempotencyKey?: string | undefined;
   /** Returns a part by the name that `by` has in a scenario, such as `json.order`. The name `""` means the whole request. */
@@ -30,6 +39,11 @@ export interface CallAnswer {
   readonly text: string;
   /** `ok`: the server did it. `rejected`: a working server did nothing, as with 404. `failed`: the server could not, as with 503. */
   readonly outcome: "ok" | "rejected" | "failed";
+  /**
+   * Its parts in the terms of its protocol, for people. SQL has `tag`, `rowCount`, `columns`, the first `rows`, `sqlstate`,
+   * `message`, and `transaction`: `idle`, `open` or `failed`.
+   */
+  readonly details?: Fields;
 }
 
 /** Reads one connection. Each method receives the next bytes of its direction, in pieces of any size, one character a byte. */
@@ -55,18 +69,24 @@ export interface Call {
   readonly sent: CallEvent;
   /** The whole request reached the server's machine. */
   readonly received?: CallEvent;
+  /** The server let it wait for a lock. `holder` is the latest call on the connection that held the lock then. */
+  readonly waited?: CallEvent & { readonly lock: string; readonly holder: Call | undefined };
   /** The server wrote the answer. */
   readonly answered?: CallEvent & Omit<CallAnswer, "request">;
   /** The answer reached the caller's machine. */
   readonly returned?: CallEvent;
   /** The connection ended at this side before the answer returned. */
   readonly lost?: CallEvent & { readonly by: "caller" | "server" };
+  /** Of a tentative call: the call that asked to commit its transaction. */
+  readonly commit?: Call;
+  /** Of such a call: the tentative calls of its transaction. */
+  readonly commits?: readonly Call[];
   /** The server's own statement on whether the call had an effect. */
   readonly effect?: CallEvent & { readonly hasHappened: boolean };
 }
 
 /** The part of a {@link Call} that has just appeared. */
-export type CallPhase = "sent" | "received" | "answered" | "returned" | "lost" | "effect";
+export type CallPhase = "sent" | "received" | "waited" | "answered" | "returned" | "lost" | "effect";
 
 /** Replaces the ids in a path or key by `*`, for {@link CallRequest.kind}. An id is a part with a digit, except a version such as `v2`. */
 export function maskIds(text: string): string {

@@ -71,13 +71,15 @@ interface Connection {
   readonly open: Map<CallRequest, OpenCall>;
   /** The call whose request is still being sent. */
   partial: OpenCall | undefined;
+  latest: Call | undefined;
 }
 
 /**
  * Derives the calls of a run from its records, during the run or from a kept trace.
  *
  * A server may add points with the fields `peer` and `port` of the caller: `call.effect` when a request takes effect, and
- * `call.replayed` before an answer without an effect of its own.
+ * `call.replayed` before an answer without an effect of its own. `call.waits` reports a wait for a `lock`, which the connection
+ * of `holder` and `holderPort` has.
  */
 export class CallTracker implements TraceListener {
   readonly triggers = [
@@ -88,6 +90,7 @@ export class CallTracker implements TraceListener {
   readonly #decoders: readonly Decoder[];
   /** By the caller's port, which few connections share. */
   readonly #connections = new Map<number, Connection[]>();
+  readonly #tentative = new WeakMap<CallRequest, OpenCall>();
   readonly #listeners: ((call: Call, phase: CallPhase) => void)[] = [];
 
   constructor(decoders: readonly Decoder[]) {
@@ -158,6 +161,12 @@ export class CallTracker implements TraceListener {
       const status = Number(fields["status"]);
       call.answered = { ...event, text: `${status}`, outcome: classifyStatus(status) };
       this.#emit(call, "answered");
+    } else if (name === "call.waits") {
+      const [call] = waiting;
+      if (call === undefined || call.waited !== undefined) return;
+      const holder = this.#find(String(fields["holder"]), Number(fields["holderPort"]), node)?.latest;
+      call.waited = { ...event, lock: String(fields["lock"]), holder };
+      this.#emit(call, "waited");
     } else if (name === "call.effect" || name === "call.replayed") {
       const call = waiting.find(({ effect }) => effect === undefined);
       if (call === undefined) return;
@@ -178,6 +187,7 @@ export class CallTracker implements TraceListener {
       answers: new Stream(),
       open: new Map(),
       partial: undefined,
+      latest: undefined,
     };
     this.#connections.set(port, [...(this.#connections.get(port) ?? []), connection]);
   }
@@ -206,17 +216,28 @@ export class CallTracker implements TraceListener {
     }
     for (const call of calls) {
       connection.open.set(call.request, call);
+      connection.latest = call;
+      this.#linkTransaction(call);
       this.#emit(call, "sent");
     }
   }
 
+  #linkTransaction(call: OpenCall): void {
+    const { request } = call;
+    if (request.isTentative === true) this.#tentative.set(request, call);
+    const committed = request.commits?.flatMap((one) => this.#tentative.get(one) ?? []);
+    if (committed === undefined) return;
+    call.commits = committed;
+    for (const one of committed) one.commit = call;
+  }
+
   #readAnswers({ conversation, answers, open }: Connection, segment: Segment, event: CallEvent): void {
-    for (const { request, text, outcome } of conversation.readAnswers(answers.send(segment))) {
+    for (const { request, ...answer } of conversation.readAnswers(answers.send(segment))) {
       const call = open.get(request);
       if (call === undefined) continue;
       answers.await(call);
       if (call.answered !== undefined) continue;
-      call.answered = { ...event, text, outcome };
+      call.answered = { ...event, ...answer };
       this.#emit(call, "answered");
     }
   }

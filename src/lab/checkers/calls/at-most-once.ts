@@ -96,7 +96,7 @@ class OnceCalls implements CheckerFold {
     const reachesServer = createCallMatcher({ ...pattern, from: "*", operation: "*" }, names);
     context.views.of(callsView).listen((call, phase) => {
       if (phase === "effect") this.#reporting.add(call.to);
-      if (phase === "effect" || phase === "answered") this.#judge(call);
+      if (phase === "effect" || phase === "answered") for (const one of [call, ...(call.commits ?? [])]) this.#judge(one);
       if (phase !== "received") return;
       const { from, to, request } = call;
       if (matches(from, to, request.operation)) this.#add(call);
@@ -160,7 +160,10 @@ class OnceCalls implements CheckerFold {
 
   #findDoubt(): string | undefined {
     for (const [key, calls] of this.#received) {
-      const isUnknown = ({ to, answered }: Call): boolean => answered === undefined && !this.#reporting.has(to);
+      const isUnknown = ({ to, request, answered, commit }: Call): boolean =>
+        request.isTentative === true
+          ? answered?.outcome === "ok" && commit?.received !== undefined && isUnknown(commit)
+          : answered === undefined && !this.#reporting.has(to);
       const [first, second] = calls.filter((call) => findEffect(call) !== undefined || isUnknown(call));
       if (first === undefined || second === undefined) continue;
       const silent = calls.find(isUnknown);
@@ -178,7 +181,8 @@ class OnceCalls implements CheckerFold {
   }
 }
 
-function findEffect({ effect, answered }: Call): CallEvent | undefined {
+function findEffect({ request, effect, answered, commit }: Call): CallEvent | undefined {
+  if (request.isTentative === true) return answered?.outcome === "ok" ? commit && findEffect(commit) : undefined;
   const event = effect === undefined ? answered?.outcome === "ok" && answered : effect.hasHappened && effect;
   return event === false ? undefined : { time: event.time, record: event.record };
 }
