@@ -102,6 +102,8 @@ export interface RunResult {
     readonly program: string;
     readonly role: "node" | "client";
     readonly config: Plain;
+    /** Installed software that the node ran, such as `PostgreSQL 15.18`. The digest depends on it. */
+    readonly software?: string;
   }[];
   /** SHA-256 of the files that nodes ran, by path from the working directory; absent where nodes ran none. */
   readonly files?: Readonly<Record<string, string>>;

@@ -11,12 +11,14 @@ import { monotonicReads } from "../checkers/history/monotonic-reads.ts";
 import { readYourWrites } from "../checkers/history/read-your-writes.ts";
 import { noUncaughtException } from "../checkers/no-uncaught-exception.ts";
 import type { Caveat, Device, Pack, FinalKind } from "../pack/pack.ts";
-import type { AnyProgram, ProgramDefinition } from "../pack/program.ts";
+import type { AnyProgram, LoadContext, ProgramDefinition } from "../pack/program.ts";
 import type { Workload } from "../pack/workload.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { codeOf, registeredCode } from "../scenario/registry.ts";
+import { setPathSettings } from "../scenario/run-files.ts";
 
 setPackFaults(PACKS.flatMap(({ faults = [] }) => faults));
+setPathSettings((program) => packPrograms().find(({ name }) => name === program)?.paths);
 
 const ENGINE_RULES = [linearizable, monotonicReads, readYourWrites, requestsEnd, recovers];
 
@@ -105,8 +107,8 @@ export function findDefinition(scenario: Scenario, name: string): ProgramDefinit
 }
 
 /** Loads the program that a scenario names. */
-export async function loadProgram(scenario: Scenario, name: string): Promise<AnyProgram> {
-  const program = (await findDefinition(scenario, name)?.load()) ?? codeOf(scenario, "program").get(name);
+export async function loadProgram(scenario: Scenario, name: string, context: LoadContext): Promise<AnyProgram> {
+  const program = (await findDefinition(scenario, name)?.load(context)) ?? codeOf(scenario, "program").get(name);
   if (program === undefined) throw new RangeError(`Unknown program "${name}".`);
   return program as AnyProgram;
 }

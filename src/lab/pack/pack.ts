@@ -46,6 +46,8 @@ export interface FinalKind {
   /** Its keys, that one included. They parse to plain data. */
   readonly fields: z.ZodObject;
   readonly hostsIn?: Workload["hostsIn"];
+  /** The program of the node that its key `node` names. Its client receives `server`, with that node's `id` and `config`. */
+  readonly serves?: string;
   /** Starts on a client with `fields`, and the `target` of the first workload that has a URL. It reports once by the point `finally.result` with `holds` and `message`. */
   readonly program: AnyProgram;
 }

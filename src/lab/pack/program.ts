@@ -1,6 +1,8 @@
 import { z } from "zod";
 import type { Program } from "../../system/ports/node.ts";
+import type { RefusedFaults } from "../scenario/check-refusals.ts";
 import type { KnownStates } from "../scenario/check-states.ts";
+import type { PathSetting } from "../scenario/run-files.ts";
 
 /** Any program. It checks its configuration itself, or the schema registered with it does. */
 export type AnyProgram = Program<never>;
@@ -18,8 +20,25 @@ export interface ProgramDefinition {
   readonly states?: KnownStates;
   /** Records that it writes in every run, like the `needs` of the rules that apply to it. */
   readonly records?: readonly string[];
-  /** Loads the code of the program when a scenario names it. */
-  readonly load: () => Promise<AnyProgram>;
+  /** Kinds of faults that cannot act on it. A scenario that aims one at it is invalid, and plans leave such a fault out. */
+  readonly refuses?: RefusedFaults;
+  /** A setting that names files, relative to the scenario file. */
+  readonly paths?: PathSetting;
+  /**
+   * Loads the code of the program, for each group and run.
+   *
+   * @throws {ScenarioError} if it cannot run on this machine, or with these settings.
+   */
+  readonly load: (context: LoadContext) => Promise<AnyProgram>;
+}
+
+export interface LoadContext {
+  /** The group's settings, as `start` receives them. */
+  readonly config: unknown;
+  /** CPU time limit of one event, ms. */
+  readonly cpuLimitMs: number;
+  /** Reports a file that the run depends on. */
+  readonly onFile: (path: string, sha256: string) => void;
 }
 
 const DAY_MS = 86_400_000;

@@ -1,13 +1,16 @@
 // The machines of a run: the program and settings of each, and the operator's instructions for it.
 import { basename } from "node:path";
+import { HANG_MS } from "../../sim/kernel/kernel.ts";
 import type { NodeSpec } from "../../sim/process/node-world.ts";
 import type { NodeId } from "../../system/ports/node.ts";
 import type { Plain } from "../../trace/plain.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { findDefinition, findWorkload, loadProgram, packDevices, packFinals } from "../catalog/catalog.ts";
 import type { Device } from "../pack/pack.ts";
-import type { AnyProgram } from "../pack/program.ts";
+import type { AnyProgram, LoadContext } from "../pack/program.ts";
 import type { ClientConfig, Workload } from "../pack/workload.ts";
+import { findServers } from "../scenario/check-stack.ts";
+import { toKernelLimits } from "../scenario/limits-schema.ts";
 import type { PlainConfig, Scenario } from "../scenario/model.ts";
 import { resolveNodes, wantedDevices, type NodeGroup, type Resolved, type WorkloadSpec } from "../scenario/nodes.ts";
 
@@ -61,12 +64,13 @@ class MachineList implements Machines {
   }
 
   async addGroup({ spec, ids }: Resolved<NodeGroup>): Promise<void> {
-    const program =
-      spec.run === undefined
-        ? withLoadListener(await loadProgram(this.#scenario, spec.program), this.#files)
-        : await programOfFile({ ...spec, group: ids }, this.#files);
     const { isRaw = false, isReadyOnListen = false } = findDefinition(this.#scenario, spec.program) ?? {};
     const config = packDevices().reduce(withDevice, isRaw ? spec.config : programConfig(spec.config));
+    const program =
+      spec.run === undefined
+        ? withLoadListener(await loadProgram(this.#scenario, spec.program, this.#loadContext(config)), this.#files)
+        : await programOfFile({ ...spec, group: ids }, this.#files);
+    const software = program.software === undefined ? {} : { software: program.software };
     const stored = withDefaults(program, config);
     const clock = spec.clock && { clock: { offsetUs: spec.clock.offset ?? 0, ppm: spec.clock.ppm ?? 0 } };
     const alike = this.#list.members
@@ -77,7 +81,7 @@ class MachineList implements Machines {
       spec.ready ?? (spec.run !== undefined || "file" in program || isReadyOnListen ? "listens" : { after: 0 });
     for (const id of ids as readonly NodeId[]) {
       this.specs.push({ id, role: "node", program, config, peers: alike.filter((other) => other !== id), ...clock });
-      this.nodes.push({ id, program: spec.program, role: "node", config: stored });
+      this.nodes.push({ id, program: spec.program, role: "node", config: stored, ...software });
       this.starts.push({ id, after: this.#members(spec.after), delay: 0, ready });
       if (spec.restart !== undefined && spec.restart !== "no") this.restarts.set(id, spec.restart);
     }
@@ -86,7 +90,7 @@ class MachineList implements Machines {
   /** Devices are no members: no partition of the members reaches them. */
   async addDevices(): Promise<void> {
     for (const { id, program } of this.devices) {
-      this.#addClient(id as NodeId, await program.load(), {});
+      this.#addClient(id as NodeId, await program.load(this.#loadContext({})), {});
       this.starts.push({ id: id as NodeId, after: [], delay: 0, ready: "listens" });
     }
   }
@@ -135,13 +139,20 @@ class MachineList implements Machines {
       const label = kind === undefined ? basename(spec.run ?? "") : String(spec.fields[kind.key]);
       if (kind === undefined)
         this.#addClient(id, await programOfFile({ ...spec, program: label, group: [id] }, this.#files), {});
-      else
+      else {
+        const [server] = kind.serves === undefined ? [] : findServers(this.#scenario, spec.fields["node"], kind.serves);
         this.#addClient(id, kind.program, {
           fields: kind.fields.parse(spec.fields) as Config,
-          ...(target && { target }),
+          ...(server ? { server: { id: server.id, config: server.group.config } } : target && { target }),
         });
+      }
       this.finals.push({ id, label, wait: spec.wait, within: spec.within ?? 0 });
     }
+  }
+
+  #loadContext(config: Config): LoadContext {
+    const { hangMs = HANG_MS } = toKernelLimits(this.#scenario.limits);
+    return { config, cpuLimitMs: hangMs, onFile: this.#files.add };
   }
 
   #addClient(id: NodeId, program: AnyProgram, config: Config): void {

@@ -62,7 +62,14 @@ export function decideOutcome(evidence: Evidence): { readonly outcome: Outcome; 
 }
 
 /** Errors for a limit that was reached. The work might have ended a moment later, so they decide nothing. */
-const LIMITS = ["EVENT_LIMIT", "OUT_OF_MEMORY", "STARVED", "DRAIN_WITHOUT_END", "TIME_STANDS_STILL"];
+const LIMITS = [
+  "EVENT_LIMIT",
+  "OUT_OF_MEMORY",
+  "STARVED",
+  "DRAIN_WITHOUT_END",
+  "CHILD_WITHOUT_END",
+  "TIME_STANDS_STILL",
+];
 
 function outcomeOfError(code: string): Outcome {
   if (code === "ESCAPE") return "non-deterministic";

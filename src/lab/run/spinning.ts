@@ -42,11 +42,13 @@ async function look(
   scenario: Scenario,
   options: AssembleOptions,
 ): Promise<{ stop: KernelError | undefined; stack: string[] }> {
-  const { kernel } = await assemble(scenario, options);
+  const { kernel, cluster } = await assemble(scenario, options);
   const sampler = new StackSampler();
   sampler.start();
   const thrown = await kernel.run(scenario.duration).catch((error: unknown) => error);
-  return { stop: thrown instanceof KernelError ? thrown : undefined, stack: busiest(sampler.stop(LAST_MS)) };
+  const stack = busiest(sampler.stop(LAST_MS));
+  cluster.close();
+  return { stop: thrown instanceof KernelError ? thrown : undefined, stack };
 }
 
 /** The program's frames that were seen most often, whatever they called; none where no code of a program was seen. */

@@ -15,6 +15,8 @@ import { unknownName } from "./unknown-name.ts";
 export interface KnownFields {
   readonly fields?: z.ZodObject | undefined;
   readonly hostsIn?: ((fields: Readonly<Record<string, unknown>>) => readonly NamedHost[]) | undefined;
+  /** The program of the node that the key `node` names. */
+  readonly serves?: string | undefined;
 }
 
 /** A place among the keys of an entry that needs a host. Without `host`, it needs the URL in the `target` of a workload. */
@@ -146,11 +148,33 @@ function checkCycle(list: NodeList): Problem[] {
   return [];
 }
 
+/** The nodes that an entry of `finally` may mean: those of a program with this name, or without a name all of them. */
+export function findServers(scenario: Scenario, name: unknown, program: string): NodeList["members"] {
+  const list = resolveNodes(scenario);
+  const all = list.members.filter(({ group }) => group.run === undefined && group.program === program);
+  return typeof name === "string" ? all.filter(({ id }) => list.findMembers(name).includes(id)) : all;
+}
+
+function checkServer(scenario: Scenario, name: unknown, program: string, base: Path): Problem[] {
+  if (findServers(scenario, name, program).length === 1) return [];
+  const ids = findServers(scenario, undefined, program).map(({ id }) => id);
+  const message = `"${pathText(base)}" needs exactly one node with the program ${program}.`;
+  const expected = ids.length === 0 ? `{ name: db, program: ${program} } among the nodes` : `node: ${ids.join(" or ")}`;
+  const named = typeof name === "string" ? { path: [...base, "node"], got: `"${name}"` } : { path: base };
+  return [{ code: "SCENARIO_UNKNOWN_NODE", message, expected, ...named }];
+}
+
 function checkFinally(scenario: Scenario, finals: ReadonlyMap<string, KnownFields>): Problem[] {
   const entries = scenario.finally.flatMap(({ run, fields }, i): Problem[] => {
     const path = ["finally", i];
     const keys = [...(run === undefined ? [] : ["run"]), ...[...finals.keys()].filter((key) => key in fields)];
-    if (keys.length === 1) return checkFields(scenario, fields, finals.get(keys[0] as string) ?? {}, path);
+    if (keys.length === 1) {
+      const kind = finals.get(keys[0] as string) ?? {};
+      const problems = checkFields(scenario, fields, kind, path);
+      return problems.length > 0 || kind.serves === undefined
+        ? problems
+        : checkServer(scenario, fields["node"], kind.serves, path);
+    }
     const expected = `exactly one of ${["run", ...finals.keys()].join(", ")}`;
     const got = keys.join(" and ") || "none";
     return [{ code: "SCENARIO_VALUE", path, message: `"${pathText(path)}" is invalid.`, expected, got }];

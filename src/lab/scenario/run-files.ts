@@ -1,6 +1,20 @@
+import { existsSync } from "node:fs";
 import { isAbsolute, join, relative, resolve } from "node:path";
 import { findEntryFile as runFile } from "../../sim/node/loader/entry-file.ts";
 import { type Path, type Problem, valueAt } from "./problems.ts";
+
+/** A setting of a program whose text, or whose list of texts, may name files or folders. */
+export interface PathSetting {
+  readonly key: string;
+  readonly isPath: (text: string) => boolean;
+}
+
+let findPathSetting: (program: unknown) => PathSetting | undefined = () => undefined;
+
+/** Called by the catalog, which knows the programs. */
+export function setPathSettings(find: typeof findPathSetting): void {
+  findPathSetting = find;
+}
 
 /** Data whose paths start at the working directory already. */
 const done = new WeakSet<object>();
@@ -50,6 +64,15 @@ export function missingFile(run: string, path: Path): Problem[] {
   return [{ code: "SCENARIO_RUN_FILE", path, message: `File ${run} not found.`, expected }];
 }
 
+/** The problems with paths in a program's settings that mean no file or folder. */
+export function missingPaths(config: unknown, { key, isPath }: PathSetting, base: Path): Problem[] {
+  const expected = "a file or a folder, relative to the scenario file";
+  return [valueAt(config, [key])]
+    .flat()
+    .filter((text): text is string => typeof text === "string" && isPath(text) && !existsSync(text))
+    .map((text) => ({ code: "SCENARIO_RUN_FILE", path: [...base, key], message: `File ${text} not found.`, expected }));
+}
+
 /** Adds `./` to a file name, which otherwise looks like a program's name. */
 function asWritten(path: string): string {
   const written = path.replaceAll("\\", "/");
@@ -57,12 +80,18 @@ function asWritten(path: string): string {
 }
 
 function withPaths<Raw>(raw: Raw, change: (path: string) => string): Raw {
-  const changed = (value: unknown): unknown => {
-    if (Array.isArray(value)) return value.map(changed);
-    return typeof value === "string" && value !== "" ? change(value) : value;
+  const changed = (value: unknown, isPath = (text: string): boolean => text !== ""): unknown => {
+    if (Array.isArray(value)) return value.map((one) => changed(one, isPath));
+    return typeof value === "string" && isPath(value) ? change(value) : value;
   };
-  const inEntry = (entry: unknown): unknown =>
-    valueAt(entry, ["run"]) === undefined ? entry : withValues(entry, ["run", "cwd", "envFile"], changed);
+  const inEntry = (entry: unknown): unknown => {
+    if (valueAt(entry, ["run"]) !== undefined) return withValues(entry, ["run", "cwd", "envFile"], changed);
+    const setting = findPathSetting(valueAt(entry, ["program"]));
+    if (setting === undefined) return entry;
+    return withValues(entry, ["config"], (config) =>
+      withValues(config, [setting.key], (value) => changed(value, setting.isPath)),
+    );
+  };
   const inList = (list: unknown): unknown => (Array.isArray(list) ? list.map(inEntry) : list);
   return withValues(withValues(raw, ["use"], changed), ["nodes", "workload", "finally"], inList);
 }

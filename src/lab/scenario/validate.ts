@@ -16,7 +16,8 @@ import { observedStates } from "./observe-schema.ts";
 import { valueAt, type Path, type Problem } from "./problems.ts";
 import { checkReferences, checkWorkloadTargets } from "./references.ts";
 import { checkUpgrades } from "./upgrades.ts";
-import { missingFile } from "./run-files.ts";
+import { checkRefusals, type RefusedFaults } from "./check-refusals.ts";
+import { missingFile, missingPaths, type PathSetting } from "./run-files.ts";
 import { checkName } from "./unknown-name.ts";
 import { checkVariations } from "./variation.ts";
 import { carriedCode, codeOf, withCarried, type NamedCode } from "./registry.ts";
@@ -48,6 +49,10 @@ export interface KnownCode extends KnownFields {
   readonly isOpen?: boolean;
   /** Of a program: its settings reach it as written. */
   readonly isRaw?: boolean;
+  /** Of a program: faults that cannot act on it. */
+  readonly refuses?: RefusedFaults;
+  /** Of a program: its setting that names files. */
+  readonly paths?: PathSetting;
   /** Of a workload: the host in its `target`. */
   readonly hostOf?: (target: string) => string | undefined;
   /** Of a workload: its clients begin nothing before their last operation is answered. */
@@ -108,12 +113,16 @@ export function withCode(
 
 /** The keys that the known workloads and kinds of `finally` define, each optional. */
 export function packKeys({ workloads, finals = new Map() }: KnownNames): PackKeys {
-  const merge = (all: ReadonlyMap<string, KnownFields>): z.ZodRawShape =>
-    Object.fromEntries(
-      [...all.values()].flatMap(({ fields }) =>
-        Object.entries<z.ZodType>(fields?.shape ?? {}).map(([key, schema]) => [key, schema.optional()] as const),
-      ),
-    );
+  const merge = (all: ReadonlyMap<string, KnownFields>): z.ZodRawShape => {
+    const shape: Record<string, z.ZodType> = {};
+    for (const { fields } of all.values())
+      for (const [key, schema] of Object.entries<z.ZodType>(fields?.shape ?? {})) {
+        const other = shape[key];
+        const both = [other?.description, schema.description].join(" ").trim();
+        shape[key] = other === undefined ? schema.optional() : other.or(schema).optional().describe(both);
+      }
+    return shape;
+  };
   return { workload: merge(workloads), finally: merge(finals) };
 }
 
@@ -158,6 +167,7 @@ export function checkScenario(raw: unknown, names: KnownNames, from: "file" | "c
   const problems = [
     ...checkNames(scenario, input as ScenarioInput, known),
     ...checkStack(scenario, known.finals ?? new Map()),
+    ...checkRefusals(scenario, known.programs),
     ...checkWorkloadTargets(scenario, known.workloads),
     ...checkReferences(scenario, input as ScenarioInput, devices),
     ...states.filter((problem) => !isDoubt(problem)),
@@ -230,13 +240,14 @@ function checkNames(scenario: Scenario, input: ScenarioInput, known: KnownNames)
   const configOf = (code: KnownCode | undefined, config: Written, base: Path, program?: string): Problem[] => {
     if (code?.config === undefined) return [];
     const peer = members.filter(({ group }) => group.program === program).map(({ id }) => id);
-    return checkProgramConfig({
+    const problems = checkProgramConfig({
       config,
       schema: code.config,
       isRaw: code.isRaw === true,
       base,
       names: { node: ids, peer, other: ids.filter((id) => !peer.includes(id)), host: [...ids, ...hostNames.keys()] },
     });
+    return code.paths === undefined ? problems : [...problems, ...missingPaths(config, code.paths, base)];
   };
   return [
     ...(scenario.use ?? []).flatMap((file, i) => missingFile(file, ["use", i])),

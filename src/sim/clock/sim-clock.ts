@@ -21,6 +21,11 @@ export class SimClock implements Clock {
     return this.#clock.wall(this.#time.now);
   }
 
+  wallMicros(): number {
+    this.#clock.onRead?.();
+    return Math.floor(this.#clock.wallMicros(this.#time.now));
+  }
+
   monotonic(): number {
     return this.#clock.monotonic(this.#time.now);
   }

@@ -70,7 +70,7 @@ const BATCH_EVENTS = 65_536;
 const BATCH_MS = 100;
 /** Events between two readings of the real clock, for programs without shims, whose events take microseconds. */
 const EVENTS_A_READING = 32;
-const HANG_MS = 30_000;
+export const HANG_MS = 30_000;
 /** The timeout is real time, of which even a quiet machine gives the thread only a share. */
 const TIMEOUT_MARGIN = 1.25;
 const EVENTS_AT_ONCE_MAX = 300_000;
@@ -332,7 +332,7 @@ export class Kernel {
   /** @throws {KernelError} if the batch timed out. */
   #checkBatch({ isTimedOut, cpuMs }: TimedResult): void {
     if (!isTimedOut) return;
-    const node = sandbox.node ?? "";
+    const node = sandbox.node ?? (this.#isInside ? (this.#latest?.name ?? "") : "");
     const facts = { node, timeUs: this.now };
     const start = `Code of node "${node}" did not return within`;
     if (cpuMs >= this.#hangMs) {

@@ -10,4 +10,6 @@ export interface Clock {
   monotonic(): number;
   /** As `monotonic`, but integer µs: what programs measure with Node.js's own API. Not every clock has it. */
   monotonicMicros?(): number;
+  /** As `wall`, but integer µs. Not every clock has it. */
+  wallMicros?(): number;
 }

@@ -96,7 +96,8 @@ class OnceCalls implements CheckerFold {
     const reachesServer = createCallMatcher({ ...pattern, from: "*", operation: "*" }, names);
     context.views.of(callsView).listen((call, phase) => {
       if (phase === "effect") this.#reporting.add(call.to);
-      if (phase === "effect" || phase === "answered") for (const one of [call, ...(call.commits ?? [])]) this.#judge(one);
+      if (phase === "effect" || phase === "answered")
+        for (const one of [call, ...(call.commits ?? [])]) this.#judge(one);
       if (phase !== "received") return;
       const { from, to, request } = call;
       if (matches(from, to, request.operation)) this.#add(call);

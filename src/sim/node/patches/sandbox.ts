@@ -44,6 +44,8 @@ class Sandbox implements Interceptor {
   limitedWork: { isAbandoned: boolean } | undefined;
   /** An error that ends the run after the current event, and that node code cannot catch. */
   failure: Error | undefined;
+  /** CPU time of real processes for which this thread waited, ms. The time limits count it as the thread's own. */
+  childCpuMs = 0;
   /** Formatters of the full stacks of errors whose `stack` was shortened for a hosted program. */
   readonly fullStacks = new WeakMap<object, () => string>();
   /** Present from the first start of a Node.js file until the last {@link dispose}. */

@@ -12,7 +12,7 @@ const threadUsage = (process as { threadCpuUsage?: () => NodeJS.CpuUsage }).thre
  * starved thread would look busy. It is only the fallback for older Node.js outside Linux.
  */
 export function threadTimeMs(): number {
-  return sandbox.cached(selectMeter)();
+  return sandbox.cached(selectMeter)() + sandbox.childCpuMs;
 }
 
 function selectMeter(): () => number {
