@@ -90,8 +90,10 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     nodes: specs,
     groups: list.groupNames,
     hostNames: list.hostNames,
+    ...(scenario.date === undefined ? {} : { epochMs: Date.parse(scenario.date) }),
     network: {
       latency: network.latency,
+      dnsLatency: network.dns ?? network.latency,
       lossPpm: network.loss,
       duplicatePpm: network.duplicate,
       reorderPpm: network.reorder,

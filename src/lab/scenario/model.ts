@@ -18,6 +18,7 @@ export type { PlainConfig };
 
 const networkSchema = z.strictObject({
   latency: latencySchema.prefault({ logNormal: { median: "2ms", p99: "12ms" } }).describe("Latency of messages."),
+  dns: latencySchema.optional().describe("Duration of a DNS look-up; default as `latency`."),
   loss: shareSchema().prefault("0%").describe("Share of lost messages."),
   duplicate: shareSchema().prefault("0%").describe("Share of messages that arrive twice."),
   reorder: shareSchema().prefault("0%").describe("Share of messages that later ones overtake."),
@@ -30,6 +31,20 @@ const diskSchema = z.strictObject({
   loseUnsynced: z.boolean().default(true).describe("Lose unsynced data at a power loss."),
   capacity: z.int().min(1).optional().describe("Bytes a disk holds; without it, any number."),
 });
+
+const DATE = 'a date from 1970 to 2199, such as "2026-03-29" or "2026-03-29T01:59:00+01:00"';
+/** Clocks count integer µs, which are exact until the year 2255. */
+const dateSchema = z
+  .string({ error: DATE })
+  .refine(
+    (text) =>
+      z.iso
+        .date()
+        .or(z.iso.datetime({ offset: true }))
+        .safeParse(text).success,
+    { error: DATE, abort: true },
+  )
+  .refine((text) => Date.parse(text) >= 0 && Date.parse(text) < Date.UTC(2_200, 0), { error: DATE });
 
 const expectSchema = z.strictObject({
   node: z
@@ -128,6 +143,7 @@ export const scenarioSchema = z
       .describe(
         "Virtual time after which the run ends. Optional with `finally`, or with workloads that end by themselves: the run then ends after them.",
       ),
+    date: dateSchema.optional().describe("Wall time at the start; default 2026-01-01T00:00:00Z."),
     limits: limitsSchema.optional(),
     found: foundSchema.optional().describe("Origin of a shrunk failure; without effect on runs."),
     drawn: z

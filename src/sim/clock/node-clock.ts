@@ -2,7 +2,7 @@
 //
 // Models: skew, steps, freezes and smears of the wall clock, drift of both clocks, and a monotonic clock that restarts
 // at boot.
-// Omits: NTP, random wander of the rate, and the cost of reading a clock.
+// Omits: NTP, and random wander of the rate.
 
 import { assert } from "../../system/ports/errors.ts";
 import type { Micros } from "../../trace/record.ts";

@@ -11,26 +11,33 @@ export interface TimeSource {
 export class SimClock implements Clock {
   readonly #time: TimeSource;
   readonly #clock: NodeClock;
+  readonly #process: { readonly busyUntil: Micros };
 
-  constructor(options: { time: TimeSource; clock: NodeClock }) {
+  /** @param options.process  Its code may be ahead of the current event. */
+  constructor(options: { time: TimeSource; clock: NodeClock; process?: { readonly busyUntil: Micros } }) {
+    this.#process = options.process ?? { busyUntil: 0 };
     this.#time = options.time;
     this.#clock = options.clock;
   }
 
   wall(): number {
-    return this.#clock.wall(this.#time.now);
+    return this.#clock.wall(this.#now());
   }
 
   wallMicros(): number {
     this.#clock.onRead?.();
-    return Math.floor(this.#clock.wallMicros(this.#time.now));
+    return Math.floor(this.#clock.wallMicros(this.#now()));
   }
 
   monotonic(): number {
-    return this.#clock.monotonic(this.#time.now);
+    return this.#clock.monotonic(this.#now());
   }
 
   monotonicMicros(): number {
-    return this.#clock.localMicros(this.#time.now);
+    return this.#clock.localMicros(this.#now());
+  }
+
+  #now(): Micros {
+    return Math.max(this.#time.now, this.#process.busyUntil);
   }
 }

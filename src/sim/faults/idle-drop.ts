@@ -1,13 +1,9 @@
 import { z } from "zod";
-import type { Micros } from "../../trace/record.ts";
 import type { Connection } from "../tcp/connection.ts";
 import { findConnections, type End } from "./connections.ts";
 import { defineFault } from "./define-fault.ts";
 import type { FaultContext } from "./fault.ts";
 import { durationSchema } from "./units.ts";
-
-/** Node.js sends 10 keepalive probes, one each second, before it gives up. */
-const PROBES: Micros = 10_000_000;
 
 export const idleDrop = defineFault({
   kind: "idle-drop",
@@ -33,15 +29,15 @@ export const idleDrop = defineFault({
       for (const ends of findConnections(fault)) {
         if (seen.has(ends[0].connection)) continue;
         const idle = Math.min(...ends.map(({ connection }) => connection.idleMs * 1_000));
-        if (idle < limit) {
+        const isKeptAlive = ends.some(({ connection }) => connection.keepAlive.isProbingFor(limit / 1_000));
+        if (idle < limit && !isKeptAlive) {
           next = Math.min(next, limit - idle);
           continue;
         }
         seen.add(ends[0].connection);
         // A connection that keepalive saves is a touch too: the fault tested it.
         fault.touch();
-        if (ends.some(({ connection }) => connection.keepAliveMs * 1_000 < limit)) continue;
-        for (const end of ends) forget(fault, end, how, idle);
+        if (idle >= limit) for (const end of ends) forget(fault, end, how);
       }
       fault.after(next, check);
     };
@@ -57,25 +53,19 @@ function forget(
   { id, cluster }: Pick<FaultContext<unknown>, "id" | "cluster">,
   { node, connection }: End,
   how: "drop" | "reset",
-  idle: Micros,
 ): void {
   const { trace, kernel } = cluster;
-  const failAfter = (delay: Micros, failure: "ECONNRESET" | "ETIMEDOUT"): void => {
-    const { cause } = trace;
-    cluster.at(kernel.now + delay, () => {
-      trace.cause = cause;
-      connection.abort(failure);
-    });
-  };
   connection.divert = (segment) => {
     const { cause } = trace;
     const sent = (trace.cause = trace.sent(node, connection.peer, segment));
     trace.dropped(connection.peer, node, sent, segment, "blackhole", id);
-    if (how === "reset") failAfter(0, "ECONNRESET");
+    if (how === "reset") {
+      const dropped = trace.cause;
+      cluster.at(kernel.now, () => {
+        trace.cause = dropped;
+        connection.abort("ECONNRESET");
+      });
+    }
     trace.cause = cause;
   };
-  if (connection.keepAliveMs === Infinity) return;
-  const untilProbe = Math.max(0, connection.keepAliveMs * 1_000 - idle);
-  if (how === "reset") failAfter(untilProbe, "ECONNRESET");
-  else failAfter(untilProbe + PROBES, "ETIMEDOUT");
 }

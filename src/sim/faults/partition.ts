@@ -145,7 +145,11 @@ export function shapeProblems(spec: ShapeSpec, path: readonly (string | number)[
 export function cut(cluster: Cluster, shape: Shape, effect: { fault: string; touch: () => void }): () => void {
   const members = membersOf(cluster).map((node) => node.id);
   const links = cutLinks(shape, members) as (readonly [NodeId, NodeId])[];
-  return endAll(links.map(([from, to]) => cluster.network.addEffect(from, to, { ...effect, cut: true })));
+  const { network } = cluster;
+  const ends = links.map(([from, to]) => network.addEffect(from, to, { ...effect, cut: true }));
+  if (shape.shape !== "isolate") return endAll(ends);
+  const nodes = shape.groups[0] as readonly NodeId[];
+  return endAll([...ends, network.resolvers.add({ nodes, isUnreachable: true, touch: effect.touch })]);
 }
 
 export function drawnShape({ fc, oneNode }: Drawing): Arbitrary<Effect> {
@@ -169,7 +173,7 @@ export function drawnShape({ fc, oneNode }: Drawing): Arbitrary<Effect> {
 export const partition = defineFault({
   kind: "partition",
   family: "network",
-  about: "Cuts links, and drops messages in transit.",
+  about: "Cuts links, and drops messages in transit. An isolated node also loses DNS.",
   touches: "A message dropped because its link was cut when it was sent or when it arrived.",
   examples: [
     "{ kind: partition, shape: split, groups: [[leader, any-follower], [rest]], at: 10s, for: 30s }",

@@ -2,7 +2,8 @@
 //
 // Models: one total order of events, (time, sequence of scheduling), and named random streams derived from one seed. An
 // event includes all microtasks and ticks that it causes.
-// Omits: CPU time and parallelism. Handling an event takes no virtual time. The kernel knows no nodes and no network.
+// Omits: parallelism. Handling an event takes no virtual time; `process/busy-time.ts` models code that does. The kernel
+// knows no nodes and no network.
 
 import type { Micros, RecordId } from "../../trace/record.ts";
 import type { TraceWriter } from "../../trace/trace-writer.ts";

@@ -5,6 +5,8 @@ import type { LatencySpec } from "./distributions.ts";
 
 /** Properties of every link of the cluster without faults. */
 export interface NetworkConfig {
+  /** Duration of a DNS look-up; default none. */
+  readonly dnsLatency?: LatencySpec;
   readonly latency: LatencySpec;
   /** Probabilities of a message, parts per million. */
   readonly lossPpm: number;

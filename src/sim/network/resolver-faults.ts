@@ -1,16 +1,30 @@
-import type { LookUpTrouble } from "../../system/ports/machine.ts";
+import type { LookUp } from "../../system/ports/machine.ts";
 import type { NodeId } from "../../system/ports/node.ts";
+import type { Random } from "../../system/ports/random.ts";
+import { compileLatency, type LatencySampler, type LatencySpec } from "./distributions.ts";
 
-export interface ResolverFault extends Partial<LookUpTrouble> {
+/** glibc waits 5 s for each of two attempts. */
+const TIMEOUT_US = 10_000_000;
+
+export interface ResolverFault {
+  readonly delayMs?: number;
+  readonly fails?: boolean;
+  /** The nodes cannot reach the name servers. */
+  readonly isUnreachable?: boolean;
   readonly nodes: readonly NodeId[];
   /** In lower case; absent for all names. */
   readonly name?: string | undefined;
   readonly touch: () => void;
 }
 
-/** The active faults of name servers. Without them, a look-up takes no time. */
+/** The active faults of name servers. Without them, a look-up takes its usual time. */
 export class ResolverFaults {
   readonly #faults = new Set<ResolverFault>();
+  readonly #latency: LatencySampler;
+
+  constructor(latency: LatencySpec = { constant: 0 }) {
+    this.#latency = compileLatency(latency);
+  }
 
   /** @returns a function that removes the fault. */
   add(fault: ResolverFault): () => void {
@@ -19,14 +33,15 @@ export class ResolverFaults {
   }
 
   /** Applies the faults to a look-up that begins now. Delays add up. */
-  apply(node: NodeId, name: string): LookUpTrouble | undefined {
-    if (this.#faults.size === 0) return undefined;
+  apply(node: NodeId, name: string, random: Random): LookUp {
     const asked = name.toLowerCase().replace(/\.$/, "");
     const faults = [...this.#faults].filter((fault) => fault.nodes.includes(node) && (fault.name ?? asked) === asked);
     for (const { touch } of faults) touch();
-    if (faults.length === 0) return undefined;
+    // A missing route fails at once, and lost queries fail after the timeout.
+    if (faults.some(({ isUnreachable }) => isUnreachable === true))
+      return { delayUs: random.integer(0, 1) === 0 ? 0 : TIMEOUT_US, fails: true };
     return {
-      delayMs: faults.reduce((sum, { delayMs = 0 }) => sum + delayMs, 0),
+      delayUs: faults.reduce((sum, { delayMs = 0 }) => sum + delayMs * 1_000, this.#latency(random.uint32())),
       fails: faults.some(({ fails }) => fails === true),
     };
   }

@@ -88,7 +88,7 @@ export class SimNetwork {
   readonly #latency: LatencySampler;
   readonly #check: PlainCheck | undefined;
   readonly ids: readonly NodeId[];
-  readonly resolvers = new ResolverFaults();
+  readonly resolvers: ResolverFaults;
   readonly #indexes = new Interner();
   #hosts: readonly Host[] = [];
   /** Copies of the hosts' addresses, so that reading a name does not load a whole host into the CPU cache. */
@@ -113,6 +113,7 @@ export class SimNetwork {
     this.#rng = options.rng;
     this.#config = options.config;
     this.#latency = compileLatency(options.config.latency);
+    this.resolvers = new ResolverFaults(options.config.dnsLatency);
     this.#check = options.strict ? new PlainCheck() : undefined;
     this.ids = options.ids;
     options.ids.forEach((id, index) => {

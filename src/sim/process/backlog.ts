@@ -26,6 +26,10 @@ export class Backlog {
   #busyUntil: Micros = 0;
   /** Scheduled events of an earlier generation are ignored. */
   #generation = 0;
+  /** Number of waiting events, from the first, whose order is final. */
+  #ordered = 0;
+  /** True while each event schedules the next, because any of them may make the process busy again. */
+  #isChained = false;
 
   constructor(options: BacklogOptions) {
     this.#options = options;
@@ -39,24 +43,38 @@ export class Backlog {
   /** @param isRunning  False for a paused process, whose events are scheduled by {@link Backlog.resume}. */
   add(due: Due, isRunning: boolean): void {
     this.#waiting.push(due);
-    if (isRunning) this.#scheduleOne();
+    if (isRunning && !this.#isChained) this.#scheduleOne();
   }
 
   /** Removes the next event; `undefined` for a stale generation. */
   next(generation: number): Due | undefined {
-    return generation === this.#generation ? this.#waiting.shift() : undefined;
+    if (generation !== this.#generation) return undefined;
+    const due = this.#waiting.shift();
+    if (this.#ordered > 0) this.#ordered--;
+    this.#isChained &&= this.#waiting.length > 0;
+    if (this.#isChained) this.#scheduleOne();
+    return due;
   }
 
   /** Schedules all waiting events. */
   resume(): void {
-    this.#freeCpu();
+    this.#endStall();
     for (let i = 0; i < this.#waiting.length; i++) this.#scheduleOne();
+  }
+
+  /** As {@link resume}, after the process was busy. */
+  catchUp(): void {
+    this.#generation++;
+    this.#endStall();
+    this.#isChained = this.#waiting.length > 0;
+    if (this.#isChained) this.#scheduleOne();
   }
 
   /** Drops all waiting events, because the process has ended. */
   clear(): void {
+    this.#ordered = 0;
     for (const due of this.#waiting.splice(0)) due.drop?.();
-    this.#freeCpu();
+    this.#endStall();
   }
 
   addSlowdown(slowdown: Slowdown): void {
@@ -69,6 +87,16 @@ export class Backlog {
     this.#slowdowns = this.#slowdowns.filter((other) => other !== slowdown);
     this.#generation++;
     return true;
+  }
+
+  /** Moves the timers that expired during the stall before its I/O, as one turn of libuv's loop does. */
+  #endStall(): void {
+    const arrived = this.#waiting.splice(this.#ordered);
+    for (const due of arrived) if (due.precedesIo === true) this.#waiting.push(due);
+    for (const due of arrived) if (due.precedesIo !== true) this.#waiting.push(due);
+    this.#ordered = this.#waiting.length;
+    this.#isChained = false;
+    this.#freeCpu();
   }
 
   /** Only a slow CPU has kernel events in the future. */

@@ -7,6 +7,7 @@ import type { SimDisk } from "../disk/sim-disk.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { Rng } from "../kernel/rng.ts";
 import type { RecordId } from "../../trace/record.ts";
+import { BusyTime, type BusyHost } from "./busy-time.ts";
 import { SimObserver } from "./sim-observer.ts";
 import { SimTimers, type TimerHost } from "./sim-timers.ts";
 import { SimTransport, type NetworkInterface } from "./sim-transport.ts";
@@ -21,7 +22,7 @@ export interface IncarnationOptions {
   readonly rng: Rng;
   readonly caches: Caches;
   readonly network: NetworkInterface;
-  readonly host: TimerHost;
+  readonly host: TimerHost & BusyHost;
   readonly timerHandler: number;
   readonly disk: SimDisk;
   readonly machine: Machine;
@@ -39,6 +40,9 @@ export class Incarnation {
   readonly env: NodeEnv;
   readonly transport: SimTransport;
   readonly timers: SimTimers;
+  readonly busy: BusyTime;
+  /** True after an exit or uncaught error that waits for the world to catch up. */
+  isEnding = false;
   readonly #observer: SimObserver;
   readonly #watchdog: SimWatchdog;
   #isOpen = true;
@@ -49,12 +53,13 @@ export class Incarnation {
     this.timers = new SimTimers({ kernel, host, handler: options.timerHandler });
     this.#observer = new SimObserver({ trace: kernel.trace, node: id });
     this.#watchdog = new SimWatchdog({ kernel, workHandler: options.workHandler, onExpiry: options.onWatchdog });
-    const disk: Disk = options.disk.forIncarnation(() => this.#isOpen, options.runCompletion);
+    const busy = (this.busy = new BusyTime(host, options));
+    const disk: Disk = options.disk.forIncarnation(() => this.#isOpen && !this.isEnding, options.runCompletion);
     this.env = {
       id,
       incarnation: options.number,
       peers: options.peers,
-      clock: new SimClock({ time: kernel, clock: host.clock }),
+      clock: new SimClock({ time: kernel, clock: host.clock, process: host }),
       timers: this.timers,
       random: rng.stream(`node/${id}/${options.number}`),
       transport: this.transport,
@@ -62,6 +67,12 @@ export class Incarnation {
       observer: this.#observer,
       watchdog: this.#watchdog,
       machine: options.machine,
+      scheduler: {
+        random: rng.stream(`scheduler/${id}/${options.number}`),
+        spend: (us) => busy.spend(us),
+        block: () => busy.block(),
+        inTurn: (effect) => busy.inTurn(effect),
+      },
       caches: options.caches,
     };
   }
@@ -75,6 +86,7 @@ export class Incarnation {
     this.#isOpen = false;
     this.transport.close();
     this.timers.close();
+    this.busy.close();
     this.#observer.close();
     this.#watchdog.close();
   }

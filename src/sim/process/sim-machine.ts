@@ -52,6 +52,8 @@ export interface MachineHost {
   readonly isPowered: boolean;
   /** Runs work as the current process, in a separate event. */
   wake(work: () => void, cause: RecordId): void;
+  /** {@link MachineEnv.inTurn} */
+  inTurn(effect: () => void): void;
   /** A service sent something. */
   onSent(): void;
   /** The process listens on a port. */
@@ -83,6 +85,8 @@ function parseProtocol(type: string): string {
 export class SimMachine implements HostSystem, TimerHost {
   /** {@link Entrant} */
   readonly name: string;
+  /** {@link TimerHost}: the operating system is never busy. */
+  readonly busyUntil = 0;
   readonly #host: MachineHost;
   readonly #world: MachineWorld;
   readonly #running = new Map<string, Running>();
@@ -196,6 +200,7 @@ export class SimMachine implements HostSystem, TimerHost {
         network.send(host.index, network.indexOf(to), to, message);
       },
       onListen: () => host.onListen(),
+      inTurn: (effect) => host.inTurn(effect),
       wake: (work) => {
         host.wake(work, kernel.trace.cause);
       },
@@ -209,7 +214,7 @@ export class SimMachine implements HostSystem, TimerHost {
 
 /** The port through which a process reaches its machine. */
 export function machinePort(index: number, machineOf: () => SimMachine, world: MachineWorld): Machine {
-  const { services, network, hostNames, faults, kernel } = world;
+  const { services, network, hostNames, faults, kernel, rng } = world;
   const service = <Service extends MachineService>(definition: ServiceDefinition<Service>): Service => {
     services.add(definition);
     return machineOf().service(definition) as Service;
@@ -221,7 +226,10 @@ export function machinePort(index: number, machineOf: () => SimMachine, world: M
     resolveAll: (name) =>
       hostNames.lookUp(network.ids[index] as NodeId, name).flatMap((id) => network.resolve(index, id) ?? []),
     isDisturbed: (sinceMsAgo) => faults.lastActive >= kernel.now - sinceMsAgo * 1_000,
-    beginLookUp: (name) => network.resolvers.apply(network.ids[index] as NodeId, name),
+    beginLookUp: (name) => {
+      const id = network.ids[index] as NodeId;
+      return network.resolvers.apply(id, name, rng.stream(`resolver/${id}`));
+    },
     names: network.ids,
   };
 }

@@ -1,4 +1,5 @@
 import { assert } from "../../system/ports/errors.ts";
+import type { ProcessTimer } from "../../system/ports/scheduler.ts";
 import { DELAY_MS_MAX, type Timer, type Timers } from "../../system/ports/timers.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
 import type { NameId } from "../../trace/trace.ts";
@@ -13,6 +14,8 @@ export interface Due {
   run(): void;
   /** Called instead of `run` if the process ended first. */
   drop?(): void;
+  /** {@link ProcessTimer.precedesIo} */
+  readonly precedesIo?: boolean;
 }
 
 /** Functions of a process that its timers use. */
@@ -20,6 +23,8 @@ export interface TimerHost extends ExecutionContext {
   readonly clock: NodeClock;
   /** Interned id of the node. */
   readonly nameId: NameId;
+  /** Virtual time that its code has reached; 0 while it is not ahead of the world. */
+  readonly busyUntil: Micros;
   /** Runs `due` now, or after the backlog of a paused process. */
   take(due: Due): void;
 }
@@ -83,7 +88,8 @@ export class SimTimers implements Timers {
  * One timer with at most one live event in the kernel. A later deadline only moves `deadline`: the event re-arms itself
  * when it fires early. An earlier one schedules a new event, and the old one is ignored because of its generation.
  */
-class SimTimer implements Timer, Due {
+class SimTimer implements ProcessTimer, Due {
+  precedesIo = false;
   /** On the machine's own clock, µs since boot. */
   deadline = 0;
   command = 0;
@@ -114,11 +120,16 @@ class SimTimer implements Timer, Due {
   arm(delayMs: number): void {
     if (!(Number.isInteger(delayMs) && delayMs >= 0 && delayMs <= DELAY_MS_MAX))
       assert(false, "a timer's delay is integer ms, 0…10^12", { timer: this.#name, delayMs });
+    this.armMicros(delayMs * 1_000);
+  }
+
+  armMicros(delayUs: Micros): void {
     const owner = this.#owner;
     if (!owner.isOpen) return;
     const kernel = owner.kernel;
-    const clock = owner.host.clock;
-    this.deadline = clock.localMicros(kernel.now) + delayMs * 1_000;
+    const { clock, busyUntil } = owner.host;
+    // An immediate runs before the timers that expire while its process is busy.
+    this.deadline = clock.localMicros(busyUntil > kernel.now && delayUs > 0 ? busyUntil : kernel.now) + delayUs;
     this.command = owner.armings++;
     this.#isArmed = true;
     this.#cause = kernel.trace.cause;

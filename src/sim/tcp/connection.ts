@@ -1,6 +1,7 @@
 import type { MachineEnv } from "../../system/ports/machine.ts";
 import type { NodeId } from "../../system/ports/node-id.ts";
 import type { Timer } from "../../system/ports/timers.ts";
+import { KeepAlive } from "./keep-alive.ts";
 import { ReceiveBuffer } from "./receive-buffer.ts";
 import { SendBuffer } from "./send-buffer.ts";
 import { hasData, type DataSegment, type Segment } from "./segment.ts";
@@ -59,10 +60,9 @@ export class Connection implements Endpoint {
   /** True for the end that opened the connection. */
   readonly isClient: boolean;
   bytesWritten = 0;
-  /** Idle time before keepalive probes, ms. No probes are sent; faults that depend on them read this. */
-  keepAliveMs = Infinity;
   /** Set by a fault; takes this end's segments in place of the network. */
   divert: ((segment: Segment) => void) | undefined;
+  #keepAlive: KeepAlive | undefined;
   #lastSentAt = 0;
   #wantsData = false;
   readonly #host: ConnectionHost;
@@ -72,7 +72,7 @@ export class Connection implements Endpoint {
   readonly #ackTimer: Timer;
   /** Retransmissions of the SYN or SYN-ACK, and the start of the handshake in ms. */
   #synRetries = 0;
-  readonly #synSentAt: number;
+  #synSentAt = 0;
   /** True if no process holds the socket any more. */
   #isOrphan = false;
   #isWakeScheduled = false;
@@ -102,11 +102,23 @@ export class Connection implements Endpoint {
         else this.#retransmitTimer.arm(delayMs);
       },
     });
-    this.#synSentAt = clock.monotonic();
-    this.#sendSyn();
+    if (this.isClient) this.#whenDue(() => this.#sendSyn());
+    else this.#sendSyn();
   }
 
   // Called by the process.
+
+  get keepAlive(): KeepAlive {
+    return (this.#keepAlive ??= new KeepAlive(this.#host.env, {
+      isIdle: () => this.state === "ESTABLISHED" && this.#sendBuffer.isEmpty,
+      sendProbe: () => this.#sendData("tcp.data", this.#sendBuffer.sndUna, ""),
+      onTimeout: () => this.abort("ETIMEDOUT"),
+    }));
+  }
+  /** Number of bytes that {@link Connection.read} can return. */
+  get unread(): number {
+    return this.#receiveBuffer.unread;
+  }
 
   /** True if {@link Connection.read} would return data, or the FIN has arrived. */
   get isReadable(): boolean {
@@ -157,10 +169,17 @@ export class Connection implements Endpoint {
 
   /** Appends to the send buffer. The data is sent at the end of the process's event. */
   write(data: string): void {
-    const { barrier } = this.#host;
-    if (barrier === undefined) this.#append(data);
-    else barrier.write(this, data, (part) => this.#append(part));
-    this.bytesWritten += data.length;
+    this.#whenDue(() => {
+      const { barrier } = this.#host;
+      if (barrier === undefined) this.#append(data);
+      else barrier.write(this, data, (part) => this.#append(part));
+      this.bytesWritten += data.length;
+    });
+  }
+
+  /** Takes back the last written bytes that exceed the send buffer, at most `bytesMax`. */
+  dropExcess(bytesMax: number): void {
+    this.#sendBuffer.dropExcess(bytesMax);
   }
 
   /** Half-closes the connection: queues a FIN, and continues to receive. */
@@ -176,6 +195,10 @@ export class Connection implements Endpoint {
 
   /** Aborts the connection with an RST. */
   reset(): void {
+    this.#whenDue(() => this.#reset());
+  }
+
+  #reset(): void {
     if (this.state === "CLOSED") return;
     // The peer may still wait for the final ACK of the handshake.
     if (this.#ackTimer.isArmed) this.#sendControl("tcp.ack");
@@ -227,11 +250,12 @@ export class Connection implements Endpoint {
     this.onReady = undefined;
     this.#isOrphan = true;
     if (this.state === "SYN_SENT") this.#enterClosed();
-    else if (this.#receiveBuffer.unread > 0) this.reset();
+    else if (this.#receiveBuffer.unread > 0) this.#reset();
     else this.#sendBuffer.end();
   }
 
   receive(segment: Segment): void {
+    this.#keepAlive?.onSegment();
     if (segment.type === "tcp.reset") this.#fail(this.#resetErrno());
     else if (this.state === "SYN_SENT") this.#onSynAck(segment);
     else if (segment.type === "tcp.connect")
@@ -281,7 +305,7 @@ export class Connection implements Endpoint {
       return;
     }
     if (this.#isOrphan && this.#receiveBuffer.unread > 0) {
-      this.reset();
+      this.#reset();
       return;
     }
     if (!this.#ackTimer.isArmed) this.#ackTimer.arm(ACK_DELAY_MS);
@@ -299,6 +323,7 @@ export class Connection implements Endpoint {
   }
 
   #sendSyn(): void {
+    if (this.#synRetries === 0) this.#synSentAt = this.#host.env.clock.monotonic();
     this.#sendControl(this.state === "SYN_SENT" ? "tcp.connect" : "tcp.accept");
     this.#retransmitTimer.arm(SYN_TIMEOUT_MS << this.#synRetries);
   }
@@ -329,6 +354,7 @@ export class Connection implements Endpoint {
     this.state = "CLOSED";
     this.#retransmitTimer.cancel();
     this.#ackTimer.cancel();
+    this.#keepAlive?.close();
     this.#host.onClosed(this, isTimeWait);
   }
 
@@ -343,8 +369,14 @@ export class Connection implements Endpoint {
       operation();
       this.#scheduleFlush();
     };
-    if (this.#host.barrier === undefined) run();
-    else this.#host.barrier.run(run);
+    this.#whenDue(() => (this.#host.barrier === undefined ? run() : this.#host.barrier.run(run)));
+  }
+
+  /** Performs a system call of a busy process when the world has caught up with it. */
+  #whenDue(call: () => void): void {
+    const { env } = this.#host;
+    if (env.inTurn === undefined) call();
+    else env.inTurn(call);
   }
 
   /** Coalesces all writes of one event. */

@@ -74,8 +74,24 @@ export class SendBuffer {
   }
   /** True if the process may write more. */
   get isWritable(): boolean {
-    const buffer = Math.min(BUFFER_MAX, Math.max(BUFFER, 2 * this.#windowMax));
-    return this.#unsentBytes + this.#sndNxt - this.#sndUna < buffer;
+    return this.#excess < 0;
+  }
+  /** True if nothing waits to be sent or acknowledged. */
+  get isEmpty(): boolean {
+    return this.#unsentBytes === 0 && this.#inFlight.length === 0;
+  }
+  /** Bytes beyond the size of the buffer; negative while it has space. */
+  get #excess(): number {
+    const size = Math.min(BUFFER_MAX, Math.max(BUFFER, 2 * this.#windowMax));
+    return this.#unsentBytes + this.#sndNxt - this.#sndUna - size;
+  }
+
+  /** Removes the last unsent bytes that exceed the buffer, at most `bytesMax`. */
+  dropExcess(bytesMax: number): void {
+    const count = Math.min(bytesMax, this.#excess, this.#unsentBytes);
+    if (count <= 0) return;
+    this.#unsentBytes -= count;
+    this.#unsent = this.#unsentBytes === 0 ? [] : [this.#unsent.join("").slice(0, this.#unsentBytes)];
   }
 
   /** Adds an RTT sample from the handshake. */

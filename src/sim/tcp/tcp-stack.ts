@@ -1,9 +1,9 @@
 // TCP of a simulated machine, with the defaults of Linux. Segments are datagrams of the simulated network.
 //
 // Models: the three-way handshake, accept queues, ephemeral ports, reassembly, delayed ACKs and flow control with
-// zero-window probes. It also models retransmission (RFC 6298), fast retransmit, half-close, RST, orphans and
-// TIME_WAIT.
-// Omits: a congestion window, Nagle's algorithm, SACK, keepalive probes, urgent data, simultaneous open and random
+// zero-window probes. It also models retransmission (RFC 6298), fast retransmit, half-close, RST, orphans,
+// keepalive probes and TIME_WAIT.
+// Omits: a congestion window, Nagle's algorithm, SACK, urgent data, simultaneous open and random
 // initial sequence numbers. The states from ESTABLISHED to LAST_ACK are one state, with a FIN flag in each buffer.
 
 import type { MachineEnv, MachineService, ServiceDefinition } from "../../system/ports/machine.ts";
@@ -100,7 +100,7 @@ export class TcpStack implements MachineService, ConnectionHost {
   /** {@link ConnectionHost} */
   onEstablished(connection: Connection): boolean {
     const listener = this.#listeners.get(connection.port);
-    if (listener === undefined) connection.reset();
+    if (listener === undefined) connection.abort("ECONNRESET");
     else if (!listener.isFull) {
       listener.put(connection);
       return true;

@@ -15,6 +15,8 @@ export interface MachineEnv {
   send(to: NodeId, message: Message): void;
   /** Runs work in an event of the process: late when it is paused, never when it has ended. Calls keep order. */
   wake(work: () => void): void;
+  /** Performs a system call of the process at the time of its own clock: see `Scheduler.inTurn`. */
+  inTurn?(effect: () => void): void;
   /** Reports that the process has begun to accept connections. */
   onListen?(): void;
 }
@@ -34,9 +36,9 @@ export interface ServiceDefinition<Service extends MachineService> {
   start(env: MachineEnv): Service;
 }
 
-/** Effect of faults on one look-up of a name. */
-export interface LookUpTrouble {
-  readonly delayMs: number;
+/** Course of one look-up of a name. */
+export interface LookUp {
+  readonly delayUs: number;
   readonly fails: boolean;
 }
 
@@ -51,8 +53,8 @@ export interface Machine {
   resolveAll(name: string): readonly NodeId[];
   /** True if a fault acted at any time in the last so many ms. Only the clients of a workload have a use for it. */
   isDisturbed(sinceMsAgo: number): boolean;
-  /** Begins a query to the name servers. @returns `undefined` unless a fault affects it. */
-  beginLookUp?(name: string): LookUpTrouble | undefined;
+  /** Begins a query to the name servers. */
+  beginLookUp?(name: string): LookUp;
   /** Names of all machines, always the same list. */
   readonly names: readonly NodeId[];
 }

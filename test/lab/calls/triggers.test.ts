@@ -94,11 +94,30 @@ it.each([
 ])("%s affects look-ups until it ends", async (fault, during) => {
   const { lines, result } = await runStack(`
 nodes: [{ run: names.cjs }]
+network: { dns: 0ms }
 faults: [{ kind: ${fault}, node: n1, at: 500ms, for: 2s }]
 checks: []
 duration: 4s`);
   expect(short(lines)).toBe(`${during}, lookup 0 ms, resolve4 0 ms, localhost 0 ms`);
   expect(result.outcome).toBe("holds");
+});
+
+it("gives a look-up a duration, and fails it on an isolated node at once or after the resolver's timeout", async () => {
+  const outcomes = new Set<string>();
+  for (const seed of ["1", "2", "3", "4", "5"]) {
+    const { lines } = await runStack(
+      `
+nodes: [{ run: names.cjs, count: 2 }]
+network: { dns: 7ms }
+faults: [{ kind: partition, shape: isolate, node: n1, at: 500ms, for: 2s }]
+checks: []
+duration: 12s`,
+      seed,
+    );
+    expect(lines).toContain("n2: resolve4 7 ms");
+    outcomes.add(lines.find((line) => line.startsWith("n1: lookup EAI_AGAIN"))!.replace(/\d ms/, "x ms"));
+  }
+  expect([...outcomes].sort()).toEqual(["n1: lookup EAI_AGAIN 1000x ms", "n1: lookup EAI_AGAIN x ms"]);
 });
 
 describe("faults of connections", () => {

@@ -99,7 +99,7 @@ export function dns(process: NodeProcess): Shims {
         const callback = args.at(-1) as Callback;
         const options = args.length > 2 ? args[1] : undefined;
         check(original, args[0], options, callback);
-        network().afterQuery(args[0], (hasFailed) => {
+        network().afterLookUp(args[0], (hasFailed) => {
           const found = hasFailed ? createTemporaryFailure(args[0]) : addressesFor(network(), args[0], options);
           if (found instanceof Error) callback(found);
           else if (wantsSeveral(found, options)) callback(null, withFamilies(found));
@@ -120,10 +120,12 @@ export function dns(process: NodeProcess): Shims {
       resolve: resolve(promises),
       lookup: ([name, options], original) => {
         check(original, name, options);
-        return promised(name, (hasFailed) => {
-          const found = hasFailed ? createTemporaryFailure(name) : addressesFor(network(), name, options);
-          if (found instanceof Error) throw found;
-          return wantsSeveral(found, options) ? withFamilies(found) : original(found[0], options ?? {});
+        return new Promise((resolve, reject) => {
+          network().afterLookUp(name, (hasFailed) => {
+            const found = hasFailed ? createTemporaryFailure(name) : addressesFor(network(), name, options);
+            if (found instanceof Error) reject(found);
+            else resolve(wantsSeveral(found, options) ? withFamilies(found) : original(found[0], options ?? {}));
+          });
         });
       },
       lookupService: (args) => promised(args[0], () => serviceOf(args)),

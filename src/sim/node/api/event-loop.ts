@@ -1,3 +1,4 @@
+import type { ProcessTimer } from "../../../system/ports/scheduler.ts";
 import type { Timer, Timers } from "../../../system/ports/timers.ts";
 
 /** A handle or request, in the sense of libuv. */
@@ -10,6 +11,8 @@ export interface LoopSource {
 export class EventLoop implements Timers {
   /** The node's own timers, which never keep the process alive. */
   readonly backgroundTimers: Timers;
+  /** True for a Node.js file. A program on ports receives the events of a stall in their order of arrival. */
+  timersPrecedeIo = false;
   readonly #sources = new Set<LoopSource>();
   /** The source that was alive at the last check. It usually still is, which saves the search. */
   #lastAlive: LoopSource | undefined;
@@ -23,7 +26,12 @@ export class EventLoop implements Timers {
 
   /** Creates a timer that keeps the process alive while it is armed. */
   create(name: string, callback: () => void): LoopTimer {
-    return new LoopTimer(this, name, callback);
+    return new LoopTimer(this, name, callback, this.timersPrecedeIo);
+  }
+
+  /** As {@link create}, for the completion of I/O, which runs after the timers that expired during a stall. */
+  createCompletion(name: string, callback: () => void): LoopTimer {
+    return new LoopTimer(this, name, callback, false);
   }
 
   add(source: LoopSource): void {
@@ -79,14 +87,15 @@ export class EventLoop implements Timers {
 export class LoopTimer implements Timer, LoopSource {
   hasRef = true;
   readonly #loop: EventLoop;
-  readonly #timer: Timer;
+  readonly #timer: ProcessTimer;
 
-  constructor(loop: EventLoop, name: string, callback: () => void) {
+  constructor(loop: EventLoop, name: string, callback: () => void, precedesIo: boolean) {
     this.#loop = loop;
     this.#timer = loop.backgroundTimers.create(name, () => {
       loop.remove(this);
       callback();
-    });
+    }) as ProcessTimer;
+    this.#timer.precedesIo = precedesIo;
   }
 
   get isArmed(): boolean {
@@ -99,6 +108,11 @@ export class LoopTimer implements Timer, LoopSource {
 
   arm(delayMs: number): void {
     this.#timer.arm(delayMs);
+    this.#loop.add(this);
+  }
+
+  armMicros(delayUs: number): void {
+    this.#timer.armMicros(delayUs);
     this.#loop.add(this);
   }
 

@@ -1,10 +1,14 @@
 import type { Server } from "node:net";
 import type { Clock } from "../../../system/ports/clock.ts";
+import { assert } from "../../../system/ports/errors.ts";
 import type { NodeEnv } from "../../../system/ports/node.ts";
+import type { Scheduler } from "../../../system/ports/scheduler.ts";
 import { AsyncContexts } from "./async-contexts.ts";
 import { ProcessTimers } from "./clock/process-timers.ts";
 import { Timeline } from "./clock/timeline.ts";
+import { PolledClock } from "./clock/waiting.ts";
 import { EventLoop } from "./event-loop.ts";
+import { ThreadPool } from "./thread-pool.ts";
 
 export type OutputName = "stdout" | "stderr";
 
@@ -39,12 +43,24 @@ export class NodeProcess {
   readonly timeline = new Timeline();
   readonly contexts = new AsyncContexts();
   readonly timers: ProcessTimers;
+  readonly scheduler: Scheduler;
+  readonly pool: ThreadPool;
 
   constructor(env: NodeEnv, outside: Outside = (work) => work()) {
     this.loop = new EventLoop(env.timers);
-    this.env = { ...env, timers: this.loop };
-    this.time = new ProcessTime(env.clock);
+    const { scheduler } = env;
+    assert(scheduler !== undefined, "the API of Node.js runs on a simulated process");
+    this.scheduler = scheduler;
+    const clock = new PolledClock(env.clock, scheduler);
+    this.env = { ...env, clock, timers: this.loop };
+    this.time = new ProcessTime(clock);
     this.timers = new ProcessTimers(this.loop, this.contexts);
+    const { loop, contexts, variables } = this;
+    this.pool = new ThreadPool({ loop, contexts, variables, random: scheduler.random });
+    this.afterEvent.push(() => {
+      clock.readings = 0;
+      this.timers.chainLength = 0;
+    });
     this.outside = outside;
   }
 }

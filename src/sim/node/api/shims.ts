@@ -4,6 +4,7 @@ import type { Storage } from "./async-contexts.ts";
 import { dates, readings } from "./clock/dates.ts";
 import { performanceObservers, performanceReadings } from "./clock/performance.ts";
 import { abortSignals, timerPromises, timers } from "./clock/timers.ts";
+import { blockingWaits } from "./clock/waiting.ts";
 import { compression } from "./codecs/compression.ts";
 import { cryptoJobs, webAssembly } from "./codecs/jobs.ts";
 import { subtleCrypto } from "./codecs/subtle-crypto.ts";
@@ -25,7 +26,7 @@ import { tls } from "./tls/tls-api.ts";
 /** All simulated API modules. */
 const API_MODULES: readonly ApiModule[] = [
   ...[environment, asyncContexts, stateChannels],
-  ...[timers, timerPromises, abortSignals, dates, readings, performanceReadings, performanceObservers],
+  ...[timers, timerPromises, abortSignals, blockingWaits, dates, readings, performanceReadings, performanceObservers],
   ...[randomness, keys, signatures],
   ...[machineFacts, processFacts, runtimeFacts, weakReferences, locale],
   ...[net, dns, dgram, httpApi, tls, fetchApi, blobs, files],

@@ -28,11 +28,8 @@ class StateChannel {
     if (isValue(value)) {
       const own = Object.entries(fields).filter((entry): entry is [string, Value] => isValue(entry[1]));
       const { observer } = this.#process.env;
-      observer.state(
-        this.name.slice(PREFIX.length),
-        String(value),
-        own.length === 0 ? undefined : Object.fromEntries(own),
-      );
+      const kept = own.length === 0 ? undefined : Object.fromEntries(own);
+      this.#process.scheduler.inTurn(() => observer.state(this.name.slice(PREFIX.length), String(value), kept));
     }
     for (const listener of this.#listeners) listener(message, this.name);
   }

@@ -54,6 +54,7 @@ export function startProcess(env: NodeEnv, options: ProcessOptions): RunningProg
   Object.assign(node.variables, options.baseEnv);
   for (const [key, value] of Object.entries(options.env ?? {})) node.variables[key] = fill(value);
   node.programFolder = dirname(file);
+  node.loop.timersPrecedeIo = true;
   node.cwd = options.cwd ?? outside(() => packageFolder(dirname(file)));
   const flush = printLines(node, options);
   const own = new OwnProcess({ process: node, file, args: args.map(fill), onExit: flush });
@@ -124,12 +125,13 @@ function printLines(node: NodeProcess, { onLine }: ProcessOptions): () => void {
     });
   const lines = { stdout: linesOf("stdout"), stderr: linesOf("stderr") };
   node.print = (stream, text) => {
-    lines[stream].add(text);
+    node.scheduler.inTurn(() => lines[stream].add(text));
   };
-  return () => {
-    lines.stdout.end();
-    lines.stderr.end();
-  };
+  return () =>
+    node.scheduler.inTurn(() => {
+      lines.stdout.end();
+      lines.stderr.end();
+    });
 }
 
 /** The nearest folder with a `package.json`, from this one up. */

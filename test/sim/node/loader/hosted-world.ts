@@ -50,6 +50,11 @@ export class HostedWorld extends TestWorld {
   }
 }
 
+/** A world whose nodes run this CommonJS text. */
+export function worldOf(source: string, options: ConstructorParameters<typeof HostedWorld>[1] = {}): HostedWorld {
+  return new HostedWorld(join(programFiles({ "main.cjs": source }), "main.cjs"), options);
+}
+
 /** What the one node of a program printed, in 100 ms. */
 export async function output(
   files: Readonly<Record<string, string>>,

@@ -3,6 +3,10 @@ import type { EventLoop, LoopTimer } from "../event-loop.ts";
 
 const DELAY_MS_MAX = 2_147_483_647;
 
+/** Length of a chain of immediates that takes no time. After it, each tenth takes 1 ms, so that polling sees time pass. */
+const FREE_IMMEDIATES = 1_000;
+const IMMEDIATES_A_MS = 10;
+
 /** Parses a delay as Node.js does: a value that is below 1, too large or not a number becomes 1 ms. */
 function parseDelay(given: unknown): number {
   const delay = Number(given);
@@ -128,12 +132,14 @@ export class Immediate extends Waiting {
   readonly _destroyed = true;
   readonly #timer: LoopTimer;
 
-  constructor(timers: EventLoop, callback: Callback, args: readonly unknown[]) {
+  constructor(timers: EventLoop, owner: ProcessTimers, callback: Callback, args: readonly unknown[]) {
     super();
+    const length = owner.chainLength + 1;
     this.#timer = timers.create("setImmediate", () => {
+      owner.chainLength = length;
       Reflect.apply(callback, this, args);
     });
-    this.#timer.arm(0);
+    this.#timer.arm(length >= FREE_IMMEDIATES && length % IMMEDIATES_A_MS === 0 ? 1 : 0);
   }
 
   protected get timer(): LoopTimer {
@@ -151,6 +157,8 @@ export class Immediate extends Waiting {
 
 /** The timers of one process, with the API of Node.js. */
 export class ProcessTimers {
+  /** Number of immediates, each set by the one before, that led to the current event. */
+  chainLength = 0;
   readonly #timers: EventLoop;
   readonly #contexts: AsyncContexts;
   /** Timers that the program converted to a numeric id. */
@@ -170,7 +178,7 @@ export class ProcessTimers {
 
   /** Runs `callback` in the next event of this moment, as `setImmediate` does. */
   soon(callback: Callback, args: readonly unknown[] = []): Immediate {
-    return new Immediate(this.#timers, this.#contexts.carry(callback), args);
+    return new Immediate(this.#timers, this, this.#contexts.carry(callback), args);
   }
 
   /** @param number  The id, as a number or string. */

@@ -2,7 +2,7 @@ import zlib from "node:zlib";
 import { outsideNodes, sandbox } from "../../patches/sandbox.ts";
 import type { NodeProcess } from "../node-process.ts";
 import type { Shim, Shims } from "../shim.ts";
-import { fromSync, later } from "./jobs.ts";
+import { fromSync } from "./jobs.ts";
 
 /** The native part of a stream that compresses or decompresses. */
 interface Engine {
@@ -19,13 +19,17 @@ interface CodecStream {
 
 type OnDone = (this: Engine) => void;
 
+/** Usual speed of an engine, in bytes of input. */
+const BYTES_A_US = 50;
+const estimateUs = ([input]: readonly unknown[]): number => Buffer.byteLength(input as string) / BYTES_A_US;
+
 const functions = zlib as unknown as Readonly<Record<string, unknown>>;
 
 /**
  * `zlib` callbacks and streams. The real engine processes each chunk synchronously, and the callback runs in a later
  * event.
  */
-export function compression({ env }: NodeProcess): Shims {
+export function compression(process: NodeProcess): Shims {
   const stream: Shim = (args, original, self) => {
     // Old-style constructors call it with their own `this`.
     const made = (Reflect.apply(original, self, args) ?? self) as CodecStream;
@@ -36,7 +40,7 @@ export function compression({ env }: NodeProcess): Shims {
     const onDone = sandbox.cached(findOnDone);
     engine.write = (...chunk) => {
       engine.writeSync(...chunk);
-      later(env, "zlib", () => {
+      process.pool.run("zlib", Number(chunk[3]) / BYTES_A_US, () => {
         onDone.call(engine);
       });
     };
@@ -45,7 +49,7 @@ export function compression({ env }: NodeProcess): Shims {
   for (const [name, value] of Object.entries(functions)) {
     const syncVariant = functions[`${name}Sync`];
     if (typeof syncVariant === "function")
-      shims[`node:zlib.${name}`] = fromSync(env, `zlib.${name}`, syncVariant as () => unknown);
+      shims[`node:zlib.${name}`] = fromSync(process, `zlib.${name}`, syncVariant as () => unknown, estimateUs);
     else if (/^create[A-Z]/.test(name)) shims[`node:zlib.${name}`] = stream;
     else if (typeof value === "function" && /^[A-Z]/.test(name))
       shims[`node:zlib.${name}`] = shims[`new node:zlib.${name}`] = stream;

@@ -1,15 +1,10 @@
 import crypto from "node:crypto";
-import type { NodeEnv } from "../../../../system/ports/node.ts";
 import type { NodeProcess } from "../node-process.ts";
 import type { Shim, Shims } from "../shim.ts";
 
 type Callback = (error: unknown, value?: unknown) => void;
+type Estimate = (args: readonly unknown[]) => number;
 type Work = (...args: readonly unknown[]) => unknown;
-
-/** Runs work in a separate event, like the completion of a thread pool job. */
-export function later({ timers }: NodeEnv, name: string, work: () => void): void {
-  timers.create(name, work).arm(0);
-}
 
 /** True for argument errors, which Node.js throws synchronously. */
 function isMisuse(error: unknown): boolean {
@@ -18,10 +13,12 @@ function isMisuse(error: unknown): boolean {
 }
 
 /**
- * Implements a callback function by its `Sync` variant. The work is done at once, and the callback runs in a later
- * event.
+ * Implements a callback function by its `Sync` variant. The work is done at once, and the callback runs when a thread
+ * of the pool would have finished it.
+ *
+ * @param estimateUs  Usual processor time for arguments that Node.js has accepted.
  */
-export function fromSync(env: NodeEnv, name: string, syncVariant: Work): Shim {
+export function fromSync({ pool }: NodeProcess, name: string, syncVariant: Work, estimateUs?: Estimate): Shim {
   return (args, original, self) => {
     const callback = args.at(-1);
     if (typeof callback !== "function") return Reflect.apply(original, self, args);
@@ -32,21 +29,31 @@ export function fromSync(env: NodeEnv, name: string, syncVariant: Work): Shim {
       if (isMisuse(error)) throw error;
       outcome = [error];
     }
-    later(env, name, () => {
+    pool.run(name, outcome[0] === null ? (estimateUs?.(args) ?? 0) : 0, () => {
       (callback as Callback)(...outcome);
     });
     return undefined;
   };
 }
 
+/** Processor time on a usual server, µs. */
+export const PBKDF2_ITERATION_US = 0.3;
+const SCRYPT_BLOCK_US = 0.35;
+
+function estimateScryptUs(given: unknown): number {
+  const options = (typeof given === "object" ? (given ?? {}) : {}) as crypto.ScryptOptions;
+  const { cost = 16_384, blockSize = 8, parallelization = 1, N = cost, r = blockSize, p = parallelization } = options;
+  return N * r * p * SCRYPT_BLOCK_US;
+}
+
 /** Deterministic `crypto` functions with callbacks. */
-export function cryptoJobs({ env }: NodeProcess): Shims {
-  const job = (name: string, syncVariant: unknown): Record<string, Shim> => ({
-    [`node:crypto.${name}`]: fromSync(env, `crypto.${name}`, syncVariant as () => unknown),
+export function cryptoJobs(process: NodeProcess): Shims {
+  const job = (name: string, syncVariant: unknown, estimateUs?: Estimate): Record<string, Shim> => ({
+    [`node:crypto.${name}`]: fromSync(process, `crypto.${name}`, syncVariant as () => unknown, estimateUs),
   });
   return {
-    ...job("pbkdf2", crypto.pbkdf2Sync),
-    ...job("scrypt", crypto.scryptSync),
+    ...job("pbkdf2", crypto.pbkdf2Sync, ([, , iterations]) => Number(iterations) * PBKDF2_ITERATION_US),
+    ...job("scrypt", crypto.scryptSync, ([, , , options]) => estimateScryptUs(options)),
     ...job("hkdf", crypto.hkdfSync),
     ...job("checkPrime", crypto.checkPrimeSync),
     ...job("verify", crypto.verify),

@@ -1,7 +1,7 @@
 import crypto, { KeyObject, type KeyLike, type webcrypto } from "node:crypto";
 import type { NodeProcess } from "../node-process.ts";
 import type { Shim, Shims } from "../shim.ts";
-import { later } from "./jobs.ts";
+import { PBKDF2_ITERATION_US } from "./jobs.ts";
 
 type CryptoKey = webcrypto.CryptoKey;
 type Data = ArrayBuffer | NodeJS.ArrayBufferView;
@@ -41,7 +41,7 @@ const joined = (given: unknown, key: CryptoKey): Algorithm => ({
 });
 
 /** `crypto.subtle` on the synchronous functions of `node:crypto`. Each promise settles in a later event. */
-export function subtleCrypto({ env }: NodeProcess): Shims {
+export function subtleCrypto({ pool }: NodeProcess): Shims {
   const shims: Record<string, Shim> = {
     // These already settle in the same event.
     "crypto.subtle.importKey": (args, original, self) => Reflect.apply(original, self, args),
@@ -49,7 +49,8 @@ export function subtleCrypto({ env }: NodeProcess): Shims {
   for (const [name, work] of Object.entries(CALLS))
     shims[`crypto.subtle.${name}`] = (args) =>
       new Promise((resolve, reject) => {
-        later(env, `crypto.subtle.${name}`, () => {
+        const { iterations } = Object(args[0]) as Algorithm;
+        pool.run(`crypto.subtle.${name}`, (Number(iterations) || 0) * PBKDF2_ITERATION_US, () => {
           try {
             resolve(work(...args));
           } catch (error) {

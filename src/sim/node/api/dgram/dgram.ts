@@ -85,7 +85,8 @@ class DatagramHandle extends Handle {
     const data = Buffer.concat(parts).toString("latin1");
     if (data.length > DATA_MAX) return toErrno("EMSGSIZE");
     const to = this.#peer ?? { address: String(address), port: Number(port) };
-    this.#udp.send(this.#open?.port ?? 0, this.#network.machineAt(to.address), to.port, data);
+    const from = this.#open?.port ?? 0;
+    this.#network.inTurn(() => this.#udp.send(from, this.#network.machineAt(to.address), to.port, data));
     return data.length + 1;
   }
 

@@ -1,7 +1,6 @@
 import type { Dirent } from "node:fs";
 import type { NodeProcess } from "../node-process.ts";
 import type { Original, Shim, Shims } from "../shim.ts";
-import { later } from "../codecs/jobs.ts";
 import { DescriptorOperations, type Moved } from "./descriptor-operations.ts";
 import { Directory, FileHandle } from "./file-handle.ts";
 import { asFileError, isPath } from "./errors.ts";
@@ -31,7 +30,7 @@ export function files(process: NodeProcess): Shims {
 
   const turn = (name: string) => (): Promise<void> =>
     new Promise((resolve) => {
-      later(env, name, resolve);
+      process.pool.run(name, 0, resolve);
     });
   const run = async (name: string, ...args: readonly unknown[]): Promise<unknown> => {
     const complete = process.loop.beginRequest();

@@ -1,5 +1,6 @@
 import { isIP } from "node:net";
 import { FaultlineError } from "../../../../system/ports/errors.ts";
+import type { LookUp } from "../../../../system/ports/machine.ts";
 import type { NodeId } from "../../../../system/ports/node-id.ts";
 import type { EventLoop } from "../event-loop.ts";
 import type { NodeProcess } from "../node-process.ts";
@@ -7,12 +8,18 @@ import { Hosts, LOCAL } from "../../../tcp/hosts.ts";
 import { tcp, type TcpStack } from "../../../tcp/tcp-stack.ts";
 import type { Timers } from "../../../../system/ports/timers.ts";
 
+/** Bytes of a stream in one Ethernet frame. Simulated segments are larger, as with segmentation offload. */
+const ETHERNET_MSS = 1_448;
+const CUT_ONE_IN = 3;
+
 /** Objects shared by the sockets of one process. */
 export class Network {
   readonly id: NodeId;
   readonly tcp: TcpStack;
   readonly hosts: Hosts;
   readonly loop: EventLoop;
+  /** For each write that waits for the send buffer, a function that drops its rest. */
+  readonly blockedWrites = new Set<() => void>();
 
   readonly #process: NodeProcess;
   static readonly #known = new WeakMap<NodeProcess, Network>();
@@ -26,6 +33,9 @@ export class Network {
     this.loop = process.loop;
     this.tcp = machine.service(tcp);
     this.hosts = Hosts.of(machine.names);
+    process.onEnd.push(() => {
+      for (const drop of this.blockedWrites) drop();
+    });
   }
 
   /** Returns the network of a process. The first call in a cluster enables TCP on all machines. */
@@ -56,11 +66,42 @@ export class Network {
 
   /** Runs work in a separate event, when the name servers have answered a query for this name, or have failed. */
   afterQuery(name: unknown, work: (hasFailed: boolean) => void): void {
-    const isQuery = typeof name === "string" && name !== "" && isIP(name) === 0 && !LOCAL.has(name.toLowerCase());
-    const { delayMs = 0, fails = false } = (isQuery ? this.#process.env.machine?.beginLookUp?.(name) : undefined) ?? {};
+    this.#await(this.#beginLookUp(name), work);
+  }
+
+  /** As {@link afterQuery}, for `getaddrinfo`, which blocks a thread of the pool. */
+  afterLookUp(name: unknown, work: (hasFailed: boolean) => void): void {
+    const lookUp = this.#beginLookUp(name);
+    if (lookUp.delayUs === 0) return this.#await(lookUp, work);
+    this.#process.pool.occupy("dns.lookup", 0, (release) => {
+      this.#await(lookUp, (hasFailed) => {
+        release();
+        work(hasFailed);
+      });
+    });
+  }
+
+  #beginLookUp(name: unknown): LookUp {
+    return (isQuery(name) ? this.#process.env.machine?.beginLookUp?.(name) : undefined) ?? { delayUs: 0, fails: false };
+  }
+
+  #await({ delayUs, fails }: LookUp, work: (hasFailed: boolean) => void): void {
     const answer = (): void => work(fails);
-    if (delayMs === 0) this.soon(answer);
-    else this.timers.create("dns query", this.carry(answer)).arm(delayMs);
+    if (delayUs === 0) this.soon(answer);
+    else this.loop.createCompletion("dns query", this.carry(answer)).armMicros(delayUs);
+  }
+
+  /** Performs a system call at the time of the process's own clock. */
+  inTurn(effect: () => void): void {
+    this.#process.scheduler.inTurn(effect);
+  }
+
+  /** Draws the length of one read from a connection to another machine. The rest is still on the wire. */
+  drawReadLength(available: number): number {
+    if (available <= ETHERNET_MSS) return available;
+    const { random } = this.#process.scheduler;
+    if (random.integer(1, CUT_ONE_IN) !== 1) return available;
+    return ETHERNET_MSS * random.integer(1, Math.ceil(available / ETHERNET_MSS) - 1);
   }
 
   /** Machine with this address. An unknown address gives a machine that never answers. */
@@ -84,6 +125,11 @@ export class Network {
   carry(work: () => void): () => void {
     return this.#process.contexts.carry(work);
   }
+}
+
+/** True if only the name servers can resolve this. */
+function isQuery(name: unknown): name is string {
+  return typeof name === "string" && name !== "" && isIP(name) === 0 && !LOCAL.has(name.toLowerCase());
 }
 
 /** True if an address means the machine itself: 127.0.0.0/8, `::1`, and the unspecified ones. */

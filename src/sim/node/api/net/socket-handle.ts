@@ -1,4 +1,5 @@
 import type { Connection, Failure } from "../../../tcp/connection.ts";
+import { LINUX_KEEP_ALIVE, type KeepAliveOptions } from "../../../tcp/keep-alive.ts";
 import type { Network } from "./network.ts";
 import { deliverInto, findOwner, type NativeSocket, type WriteDone, WRITES } from "./native-socket.ts";
 import { type AddressInfo, addressInto, Handle, toErrno, systemError } from "./handle.ts";
@@ -6,6 +7,13 @@ import type { Timer } from "../../../../system/ports/timers.ts";
 
 /** Maximum bytes that Node.js reads from a socket at once. */
 const READ_MAX = 65_536;
+
+/** libuv sends 10 probes, one each second. */
+const nodeKeepAlive = (seconds: number): KeepAliveOptions => ({
+  idleMs: seconds * 1_000,
+  intervalMs: 1_000,
+  probes: 10,
+});
 
 /** A connect or shutdown request of Node.js. */
 interface Request {
@@ -24,6 +32,11 @@ export class SocketHandle extends Handle {
   #connecting: Request | undefined;
   /** Callback of a write that waits for space in the send buffer. */
   #blocked: WriteDone | undefined;
+  #blockedBytes = 0;
+  /** Node.js holds the part of a write that does not fit into the send buffer, and loses it with the socket. */
+  readonly #dropBlocked = (): void => {
+    if (this.#network.blockedWrites.delete(this.#dropBlocked)) this.#connection?.dropExcess(this.#blockedBytes);
+  };
   /** The program's buffer of the `onread` option. */
   #userBuffer: Uint8Array | undefined;
   /** Local port that the program requested. */
@@ -128,6 +141,8 @@ export class SocketHandle extends Handle {
     if (connection.isWritable) done();
     else {
       this.#blocked = done;
+      this.#blockedBytes = data.length;
+      this.#network.blockedWrites.add(this.#dropBlocked);
       connection.wantsWritable = true;
     }
   }
@@ -141,6 +156,7 @@ export class SocketHandle extends Handle {
   }
 
   close(onClosed?: () => void): void {
+    this.#dropBlocked();
     this.#connection?.close();
     this.#end(onClosed);
   }
@@ -165,9 +181,9 @@ export class SocketHandle extends Handle {
   setNoDelay(): number {
     return 0;
   }
-  /** @param seconds  0 keeps the system's default of two hours. */
+  /** @param seconds  0 keeps the system's defaults. */
   setKeepAlive(isOn: boolean, seconds = 0): number {
-    if (this.#connection !== undefined) this.#connection.keepAliveMs = isOn ? 1_000 * (seconds || 7_200) : Infinity;
+    this.#connection?.keepAlive.set(isOn ? (seconds > 0 ? nodeKeepAlive(seconds) : LINUX_KEEP_ALIVE) : undefined);
     return 0;
   }
 
@@ -211,7 +227,8 @@ export class SocketHandle extends Handle {
 
   #read(connection: Connection): void {
     const socket = this.#socket as NativeSocket;
-    const data = connection.read(this.#userBuffer?.length ?? READ_MAX);
+    const available = Math.min(connection.unread, this.#userBuffer?.length ?? READ_MAX);
+    const data = connection.read(this.#isLocal ? available : this.#network.drawReadLength(available));
     socket._unrefTimer();
     if (data !== "") {
       this.bytesRead += data.length;
@@ -243,6 +260,7 @@ export class SocketHandle extends Handle {
     const { failure } = connection;
     if (failure === undefined && !connection.isWritable) return;
     this.#blocked = undefined;
+    this.#network.blockedWrites.delete(this.#dropBlocked);
     connection.wantsWritable = false;
     this.#socket?._unrefTimer();
     done(failure === undefined ? null : systemError("write", failure));
@@ -257,6 +275,7 @@ export class SocketHandle extends Handle {
   #end(onClosed?: () => void): void {
     this.#attempt?.cancel();
     this.#network.loop.remove(this);
+    this.#network.blockedWrites.delete(this.#dropBlocked);
     const blocked = this.#blocked;
     this.#blocked = undefined;
     if (onClosed === undefined && blocked === undefined) return;

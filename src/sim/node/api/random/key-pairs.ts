@@ -150,7 +150,7 @@ interface PairOptions extends KeyPairOptions {
 }
 
 /** Keys and primes from the seed. Unsupported key types are reported as non-deterministic calls. */
-export function keys({ env, timers, outside }: NodeProcess): Shims {
+export function keys({ env, pool, outside }: NodeProcess): Shims {
   const source = new RandomSource(env.random);
 
   const pair = (type: unknown, options: PairOptions = {}): readonly [unknown, unknown] | undefined => {
@@ -178,7 +178,7 @@ export function keys({ env, timers, outside }: NodeProcess): Shims {
       if (typeof callback !== "function") return original(...args);
       const values = work(args.slice(0, -1));
       if (values === undefined) return UNSUPPORTED;
-      timers.soon(callback as Callback as () => void, [null, ...values]);
+      pool.run("crypto.generate", 0, () => (callback as Callback)(null, ...values));
       return undefined;
     };
 

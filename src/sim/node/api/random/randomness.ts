@@ -6,7 +6,7 @@ import { RandomSource } from "./random-source.ts";
 type Callback = (error: null, value: unknown) => void;
 
 /** `Math.random` and the random functions of `crypto`. Node's own functions check the arguments. */
-export function randomness({ env, timers, outside }: NodeProcess): Shims {
+export function randomness({ env, pool, outside }: NodeProcess): Shims {
   const source = new RandomSource(env.random);
 
   /** A call that returns its result, or passes it to a callback in a later event. */
@@ -17,7 +17,7 @@ export function randomness({ env, timers, outside }: NodeProcess): Shims {
       const callback = args.at(-1);
       if (typeof callback !== "function") return work(args, check);
       const value = work(args.slice(0, -1), check);
-      timers.soon(callback as Callback as () => void, [null, value]);
+      pool.run("crypto.random", 0, () => (callback as Callback)(null, value));
       return undefined;
     };
 

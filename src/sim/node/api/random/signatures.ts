@@ -35,7 +35,7 @@ const objectOf = (given: unknown, read: (key: never) => KeyObject): KeyObject =>
 const bitsOf = (key: KeyObject): number => key.asymmetricKeyDetails?.modulusLength ?? 0;
 
 /** Randomised signatures and encryption, with random numbers from the seed. */
-export function signatures({ env, timers, outside }: NodeProcess): Shims {
+export function signatures({ env, pool, outside }: NodeProcess): Shims {
   const source = new RandomSource(env.random);
   /** Data that a `Sign` has received so far. */
   const hashes = new WeakMap<object, { readonly name: string; readonly hash: Hash }>();
@@ -62,7 +62,7 @@ export function signatures({ env, timers, outside }: NodeProcess): Shims {
           .digest();
       const value = signed(name, key, digest, () => original(algorithm, data, key));
       if (value === UNSUPPORTED || typeof callback !== "function") return value;
-      timers.soon(callback as () => void, [null, value]);
+      pool.run("crypto.sign", 0, () => void Reflect.apply(callback, undefined, [null, value]));
       return undefined;
     },
     "node:crypto.createSign": (args, original) => {
