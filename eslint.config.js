@@ -175,8 +175,8 @@ export default defineConfig(
     },
   },
   {
-    // Reads the files of everyday programs, and gives them a process.
-    files: ["src/sim/node/loader/**/*.ts"],
+    // These read the files of everyday programs and give them a process, or start a real server.
+    files: ["src/sim/node/loader/**/*.ts", "src/packs/postgres/host/**/*.ts"],
     rules: { "no-restricted-imports": "off", "no-restricted-properties": "off" },
   },
   {

@@ -23,6 +23,8 @@ export {
   ofdFails,
   ofdSlow,
   ofdTimeoutAfterAccept,
+  postgresSlow,
+  postgresTerminate,
   redisDown,
   redisFailover,
   redisSlow,

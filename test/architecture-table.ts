@@ -41,6 +41,7 @@ const PACKS: Readonly<Record<string, readonly string[]>> = {
   http: [],
   "hybrid-clocks": [],
   locks: [],
+  postgres: [],
   receipts: ["breakers", "ha", "hybrid-clocks", "locks"],
   redis: [],
 };

@@ -15,18 +15,22 @@ import { ofdSlow } from "./receipts/faults/ofd-slow.ts";
 import { ofdTimeoutAfterAccept } from "./receipts/faults/ofd-timeout-after-accept.ts";
 import { stubErrors, stubNoAnswer, stubRateLimit, stubSlow } from "./http/stub/faults.ts";
 import type { finalFields, workloadFields } from "./http/workload/steps.ts";
+import { postgresSlow, postgresTerminate } from "./postgres/faults.ts";
+import type { finalSqlFields } from "./postgres/pack.ts";
 import { redisDown } from "./redis/faults/redis-down.ts";
 import { redisFailover } from "./redis/faults/redis-failover.ts";
 import { redisSlow } from "./redis/faults/redis-slow.ts";
 import { RECEIPT_RECORDS, RECEIPTS } from "./receipts/views/receipt-view.ts";
 
 export { ofdDuplicateDelivery, ofdFails, ofdSlow, ofdTimeoutAfterAccept, redisDown, redisFailover, redisSlow };
-export { stubErrors, stubNoAnswer, stubRateLimit, stubSlow };
+export { postgresSlow, postgresTerminate, stubErrors, stubNoAnswer, stubRateLimit, stubSlow };
 
 /* eslint-disable @typescript-eslint/no-empty-object-type -- Declaration merging needs interfaces. */
 declare module "../lab/scenario/client-schema.ts" {
   interface PackWorkloadKeys extends Partial<z.input<typeof workloadFields>> {}
-  interface PackFinalKeys extends Partial<z.input<typeof finalFields>> {}
+  interface PackFinalKeys extends Partial<
+    z.input<typeof finalFields> & Omit<z.input<typeof finalSqlFields>, "equals">
+  > {}
 }
 /* eslint-enable @typescript-eslint/no-empty-object-type */
 
@@ -36,6 +40,8 @@ declare module "../sim/faults/registry.ts" {
     ofdFails: typeof ofdFails;
     ofdSlow: typeof ofdSlow;
     ofdTimeoutAfterAccept: typeof ofdTimeoutAfterAccept;
+    postgresSlow: typeof postgresSlow;
+    postgresTerminate: typeof postgresTerminate;
     redisDown: typeof redisDown;
     redisFailover: typeof redisFailover;
     redisSlow: typeof redisSlow;

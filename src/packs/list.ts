@@ -4,8 +4,9 @@ import { ha } from "./ha/pack.ts";
 import { http } from "./http/pack.ts";
 import { hybridClocks } from "./hybrid-clocks/pack.ts";
 import { locks } from "./locks/pack.ts";
+import { postgres } from "./postgres/pack.ts";
 import { receipts } from "./receipts/pack.ts";
 import { redis } from "./redis/pack.ts";
 
 /** The built-in packs. Seeds generate faults and incidents by their index, so a new pack goes last. */
-export const PACKS: readonly Pack[] = [redis, receipts, ha, locks, breakers, hybridClocks, http];
+export const PACKS: readonly Pack[] = [redis, receipts, ha, locks, breakers, hybridClocks, http, postgres];

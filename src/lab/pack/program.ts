@@ -22,7 +22,7 @@ export interface ProgramDefinition {
   readonly records?: readonly string[];
   /** Kinds of faults that cannot act on it. A scenario that aims one at it is invalid, and plans leave such a fault out. */
   readonly refuses?: RefusedFaults;
-  /** A setting that names files, relative to the scenario file. */
+  /** Settings that name files, relative to the scenario file. */
   readonly paths?: PathSetting;
   /**
    * Loads the code of the program, for each group and run.

@@ -3,9 +3,9 @@ import { isAbsolute, join, relative, resolve } from "node:path";
 import { findEntryFile as runFile } from "../../sim/node/loader/entry-file.ts";
 import { type Path, type Problem, valueAt } from "./problems.ts";
 
-/** A setting of a program whose text, or whose list of texts, may name files or folders. */
+/** Settings of a program whose texts, or lists of texts, may name files or folders. */
 export interface PathSetting {
-  readonly key: string;
+  readonly keys: readonly string[];
   readonly isPath: (text: string) => boolean;
 }
 
@@ -65,12 +65,19 @@ export function missingFile(run: string, path: Path): Problem[] {
 }
 
 /** The problems with paths in a program's settings that mean no file or folder. */
-export function missingPaths(config: unknown, { key, isPath }: PathSetting, base: Path): Problem[] {
+export function missingPaths(config: unknown, { keys, isPath }: PathSetting, base: Path): Problem[] {
   const expected = "a file or a folder, relative to the scenario file";
-  return [valueAt(config, [key])]
-    .flat()
-    .filter((text): text is string => typeof text === "string" && isPath(text) && !existsSync(text))
-    .map((text) => ({ code: "SCENARIO_RUN_FILE", path: [...base, key], message: `File ${text} not found.`, expected }));
+  return keys.flatMap((key) =>
+    [valueAt(config, [key])]
+      .flat()
+      .filter((text): text is string => typeof text === "string" && isPath(text) && !existsSync(text))
+      .map((text) => ({
+        code: "SCENARIO_RUN_FILE",
+        path: [...base, key],
+        message: `File ${text} not found.`,
+        expected,
+      })),
+  );
 }
 
 /** Adds `./` to a file name, which otherwise looks like a program's name. */
@@ -89,7 +96,7 @@ function withPaths<Raw>(raw: Raw, change: (path: string) => string): Raw {
     const setting = findPathSetting(valueAt(entry, ["program"]));
     if (setting === undefined) return entry;
     return withValues(entry, ["config"], (config) =>
-      withValues(config, [setting.key], (value) => changed(value, setting.isPath)),
+      withValues(config, setting.keys, (value) => changed(value, setting.isPath)),
     );
   };
   const inList = (list: unknown): unknown => (Array.isArray(list) ? list.map(inEntry) : list);

@@ -135,6 +135,8 @@ export interface FaultDefinition<Spec> {
   readonly endsItself?: boolean;
   /** Targets to be resolved when it starts; default those of the fields that say whom it acts on. */
   groups?(spec: Spec): readonly (readonly Target[])[];
+  /** Targets for a fault that names none and starts at a state or call; default the caller, or its link. */
+  defaultTargets?(spec: Spec, trigger: Trigger): object | undefined;
   /** Finds errors between fields, or between this fault and the others of its scenario; paths start in the spec. */
   problems?(spec: Spec, others: readonly KnownFault[]): Contradiction[];
   /** Outage of the named nodes: for its whole duration, or as far as it is known before the run. */

@@ -3,8 +3,10 @@
 // Models: pipelines, answers in any order, requests in several segments, retransmissions and the simulated TLS.
 // Omits: protocols without a decoder, datagrams, and the traffic after an upgrade.
 
-import type { Fields } from "../plain.ts";
+import type { Plain } from "../plain.ts";
 import type { Micros, RecordId } from "../record.ts";
+
+export type CallDetails = Readonly<Record<string, Plain>>;
 
 /** A request, from the moment at which its operation is known. */
 export interface CallRequest {
@@ -23,9 +25,9 @@ export interface CallRequest {
   /** True inside a transaction: its effect lasts only if {@link Call.commit} succeeds. */
   readonly isTentative?: boolean;
   /** The tentative requests of its connection whose effects it makes permanent. */
-  readonly commits?: readonly CallRequest[];
+  readonly commits?: readonly CallRequest[] | undefined;
   /** Its parts in the terms of its protocol, for people. SQL has `text` and `parameters`. */
-  readonly details?: Fields;
+  readonly details?: CallDetails;
   /** A key by which a server may recognise a repetition. */
   readonly idempotencyKey?: string | undefined;
   /** Returns a part by the name that `by` has in a scenario, such as `json.order`. The name `""` means the whole request. */
@@ -43,7 +45,7 @@ export interface CallAnswer {
    * Its parts in the terms of its protocol, for people. SQL has `tag`, `rowCount`, `columns`, the first `rows`, `sqlstate`,
    * `message`, and `transaction`: `idle`, `open` or `failed`.
    */
-  readonly details?: Fields;
+  readonly details?: CallDetails;
 }
 
 /** Reads one connection. Each method receives the next bytes of its direction, in pieces of any size, one character a byte. */

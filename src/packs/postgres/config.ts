@@ -1,0 +1,55 @@
+import { z } from "zod";
+import { findFixedReason } from "./settings.ts";
+
+const name = z.string().regex(/^[^\0]{1,63}$/, { error: "a name of 1 to 63 characters" });
+const INIT = "a file, a folder or SQL, or a list of them";
+
+export const postgresConfig = z.strictObject({
+  user: name.optional().describe("A superuser beside postgres."),
+  password: z
+    .union([z.string(), z.int()], { error: "a text" })
+    .optional()
+    .describe("The password of `user`. Without it, the server accepts any password."),
+  database: name.optional().describe("A database that `user` owns; default the user's name."),
+  port: z.int().min(1).max(65_535).optional().describe("Its port; default 5432."),
+  init: z
+    .union([z.string().min(1), z.array(z.string().min(1))], { error: INIT })
+    .optional()
+    .describe("SQL that runs before the first start: files, folders or text."),
+  settings: z
+    .record(
+      z.string().regex(/^[A-Za-z_][\w.]*$/, { error: "the name of a setting" }),
+      z.union([z.string(), z.number(), z.boolean()], { error: "a text, a number, true or false" }),
+    )
+    .superRefine((settings, context) => {
+      for (const [key, value] of Object.entries(settings)) {
+        const reason = findFixedReason(key, value);
+        if (reason !== undefined)
+          context.addIssue({ code: "custom", path: [key], message: `no such setting, because ${reason}` });
+      }
+    })
+    .optional()
+    .describe("Lines of postgresql.conf."),
+  bin: z
+    .string()
+    .min(1)
+    .optional()
+    .describe("The folder of the programs postgres and initdb; default FAULTLINE_POSTGRES, or a search."),
+});
+
+export type PostgresConfig = z.output<typeof postgresConfig>;
+
+export const DEFAULT_PORT = 5_432;
+
+/** The user and the database, with the defaults of Docker's image. */
+export function findAccount({ user = "postgres", database = user }: PostgresConfig): {
+  user: string;
+  database: string;
+} {
+  return { user, database };
+}
+
+/** True if an entry of `init` is no SQL: it is one word, or one line that begins like a path or ends like an SQL file. */
+export function isInitPath(text: string): boolean {
+  return /^[^\s;]+$|^\.{0,2}\/(?!\*).*$|^(?!--).*\.sql(\.gz)?$/i.test(text);
+}

@@ -1,0 +1,117 @@
+// The `sql` entry of `finally`.
+import { tcp } from "../../sim/tcp/tcp-stack.ts";
+import { assert } from "../../system/ports/errors.ts";
+import type { NodeEnv, NodeId } from "../../system/ports/node.ts";
+import { truncate } from "../../trace/decoder.ts";
+import type { Plain } from "../../trace/plain.ts";
+import { DEFAULT_PORT, findAccount, type PostgresConfig } from "./config.ts";
+import { decodeUtf8, type Column } from "./protocol/messages.ts";
+import { SimpleSession, type QueryResult } from "./protocol/simple-session.ts";
+
+/** Time after which a statement that still waits, as for a lock, has failed. */
+const TIMEOUT_MS = 30_000;
+/** Oids of types. */
+const [BOOLEAN, JSON_TYPES, NUMBER_TYPES] = [16, [114, 3802], [20, 21, 23, 26, 700, 701, 1700]];
+
+export interface FinalSqlConfig {
+  readonly fields: { readonly sql: string; readonly database?: string; readonly equals?: Plain };
+  readonly server: { readonly id: NodeId; readonly config: PostgresConfig };
+}
+
+export function sendFinalSql({ machine, observer, timers }: NodeEnv, { fields, server }: FinalSqlConfig): void {
+  assert(machine !== undefined, "an entry of finally runs on a simulated machine");
+  const socket = machine.service(tcp).connect(server.id, server.config.port ?? DEFAULT_PORT);
+  assert(typeof socket !== "string", "a new machine has a free port");
+  const account = findAccount(server.config);
+  const session = new SimpleSession({ ...account, database: fields.database ?? account.database });
+  const timer = timers.create("sql", () => {
+    session.close(`no answer within ${TIMEOUT_MS / 1_000} s; an open transaction may hold a lock`);
+    finish();
+  });
+  const finish = (): void => {
+    timer.cancel();
+    socket.close();
+    observer.point("finally.result", judgeResult(session.result, fields.equals));
+  };
+  session.query(fields.sql);
+  timer.arm(TIMEOUT_MS);
+  socket.wantsData = true;
+  socket.onReady = () => {
+    session.write(socket.read(Infinity));
+    if (socket.failure !== undefined) session.close(`${socket.failure} from ${server.id}`);
+    else if (socket.isAtEnd) session.close();
+    if (session.isIdle) return finish();
+    const unsent = socket.state === "ESTABLISHED" ? session.read(Infinity) : "";
+    if (unsent !== "") socket.write(unsent);
+  };
+}
+
+/** Without `equals`, a statement passes unless it fails. */
+export function judgeResult(
+  { columns, rows, error }: QueryResult,
+  equals: Plain | undefined,
+): { holds: boolean; message: string } {
+  if (error !== undefined) return { holds: false, message: `it failed: ${error.message} (SQLSTATE ${error.sqlstate})` };
+  const isRow = (row: readonly (string | null)[], wanted: Plain): boolean => {
+    const isCell = (i: number, value: Plain | undefined): boolean => isEqual(row[i], columns[i], value);
+    if (row.length === 1 && isCell(0, wanted)) return true;
+    if (isList(wanted)) return wanted.length === row.length && wanted.every((value, i) => isCell(i, value));
+    const named = typeof wanted === "object" && wanted !== null ? Object.entries(wanted) : [];
+    return (
+      named.length > 0 &&
+      named.every(([key, value]) =>
+        isCell(
+          columns.findIndex(({ name }) => name === key),
+          value,
+        ),
+      )
+    );
+  };
+  const [only] = rows.length === 1 ? rows : [];
+  const holds =
+    equals === undefined ||
+    (only !== undefined && isRow(only, equals)) ||
+    (isList(equals) && equals.length === rows.length && rows.every((row, i) => isRow(row, equals[i] ?? null)));
+  const got = `it returned ${formatRows(columns, rows)}`;
+  return { holds, message: holds ? got : `${got}; expected ${JSON.stringify(equals)}` };
+}
+
+/** A number of any type equals a number, and any value equals its text. */
+function isEqual(bytes: string | null | undefined, column: Column | undefined, wanted: Plain | undefined): boolean {
+  if (bytes === undefined || column === undefined) return false;
+  if (bytes === null) return wanted === null;
+  const text = decodeUtf8(bytes);
+  if (text === wanted) return true;
+  if (column.type === BOOLEAN) return wanted === (text === "t");
+  if (JSON_TYPES.includes(column.type)) return toSortedJson(JSON.parse(text)) === toSortedJson(wanted);
+  if (!NUMBER_TYPES.includes(column.type) || typeof wanted !== "number") return false;
+  // A double cannot tell large integers apart.
+  return /^-?\d+$/.test(text) && Number.isInteger(wanted) ? BigInt(text) === BigInt(wanted) : Number(text) === wanted;
+}
+
+function toSortedJson(value: unknown): string {
+  const sort = (_: string, part: unknown): unknown =>
+    typeof part !== "object" || part === null || Array.isArray(part)
+      ? part
+      : Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1)));
+  return JSON.stringify(value, sort);
+}
+
+function formatRows(columns: readonly Column[], rows: QueryResult["rows"]): string {
+  if (rows.length === 0) return "no row";
+  const formatCell = (bytes: string | null, i: number): string => {
+    const { name = "", type = 0 } = columns[i] ?? {};
+    const text = bytes === null ? "NULL" : decodeUtf8(bytes);
+    const isBare = bytes === null || NUMBER_TYPES.includes(type) || JSON_TYPES.includes(type);
+    const value = isBare ? text : type === BOOLEAN ? `${text === "t"}` : JSON.stringify(text);
+    return columns.length === 1 ? value : `${name}: ${value}`;
+  };
+  const shown = rows
+    .slice(0, 10)
+    .map((row) => (columns.length === 1 ? formatCell(row[0] ?? null, 0) : `{ ${row.map(formatCell).join(", ")} }`));
+  return truncate(rows.length === 1 ? shown.join("") : `${rows.length} rows: ${shown.join(", ")}`, 300);
+}
+
+function isList(value: Plain): value is readonly Plain[] {
+  return Array.isArray(value);
+}

@@ -1,0 +1,129 @@
+// The simulator's half of the protocol in vendor/postgres/lockstep.c, whose numbers and layouts these are.
+import { closeSync, openSync, readSync, unlinkSync, writeSync } from "node:fs";
+import { outsideNodes } from "../../../sim/real-processes.ts";
+
+const ORDERS = ["run", "receive", "hang-up", "connect", "reap", "flushed", "boot", "kill-all"] as const;
+const REPORTS = ["waits", "sends", "signals", "posts", "forks", "logs", "blocked", "busy"] as const;
+export const WAIT_REASONS = ["event", "semaphore", "disk"] as const;
+/** Most bytes that follow a turn or a report. */
+export const CHUNK = 32_768;
+export const HEARTBEAT_MS = 100;
+const TURN_BYTES = 48;
+const REPORT_BYTES = 32;
+
+/**
+ * The first act of a process in its turn. `connect` has the client's IPv4 address in `a` and its port in `b`, `reap` a pid in `a`,
+ * and `flushed` 1 in `a` for a failure.
+ */
+export interface Order {
+  readonly order: (typeof ORDERS)[number];
+  readonly a?: number;
+  readonly b?: number;
+  readonly bytes?: string;
+}
+
+/** All that a process learns of the world in a turn. */
+export interface Turn {
+  readonly nextPid: number;
+  /** A bit for each signal. */
+  readonly signals: number;
+  readonly monotonicUs: number;
+  readonly wallUs: number;
+  /** 64 bits, for the first turn. */
+  readonly seed: readonly [number, number] | undefined;
+}
+
+/**
+ * `waits` has the index of its reason in `a` and the unread bytes in `b`; `signals` a pid and a signal; `forks` the pid, or 0, and 1 for
+ * the backend of a client; `blocked` the type of the lock and its holder.
+ */
+export interface Report {
+  readonly type: (typeof REPORTS)[number];
+  readonly a: number;
+  readonly b: number;
+  /** One character a byte. */
+  readonly bytes: string;
+  /** On the monotonic clock; `Infinity` for none. */
+  readonly deadlineUs: number;
+  /** Real CPU time of the process so far, or 0. It must not reach a record. */
+  readonly cpuUs: number;
+}
+
+const outgoing = Buffer.alloc(TURN_BYTES + CHUNK);
+const incoming = Buffer.alloc(8 * CHUNK);
+
+/** The two FIFOs of one process. */
+export class Channel {
+  readonly #down: number;
+  readonly #up: number;
+
+  /** Opens and unlinks `BASE.down` and `BASE.up`. */
+  constructor(base: string) {
+    [this.#down, this.#up] = outsideNodes(() => [openFifo(`${base}.down`, "r+"), openFifo(`${base}.up`, "r")]);
+  }
+
+  /** Lets the process run, and blocks until it waits again. @returns false if it has exited. */
+  giveTurn(order: Order, turn: Turn, onReport: (report: Report) => void): boolean {
+    const length = encodeTurn(order, turn);
+    outsideNodes(() => writeSync(this.#down, outgoing, 0, length));
+    for (let start = 0, end = 0; ;) {
+      const next = end - start < REPORT_BYTES ? Infinity : start + REPORT_BYTES + incoming.readUInt32LE(start + 4);
+      if (next <= end) {
+        const report = decodeReport(start, next);
+        onReport(report);
+        if (report.type === "waits") return true;
+        start = next;
+        continue;
+      }
+      end = incoming.copy(incoming, 0, start, end);
+      start = 0;
+      const count = outsideNodes(() => readSync(this.#up, incoming, end, incoming.length - end, null));
+      if (count === 0) return false;
+      end += count;
+    }
+  }
+
+  close(): void {
+    outsideNodes(() => [this.#down, this.#up].forEach((fd) => closeSync(fd)));
+  }
+}
+
+/** Opens a FIFO without waiting for its other end. */
+export function openEnd(path: string, flags: "r" | "w" | "r+"): number {
+  const both = openSync(path, "r+");
+  if (flags === "r+") return both;
+  const end = openSync(path, flags);
+  closeSync(both);
+  return end;
+}
+
+function openFifo(path: string, flags: "r" | "r+"): number {
+  const end = openEnd(path, flags);
+  unlinkSync(path);
+  return end;
+}
+
+function encodeTurn({ order, a = 0, b = 0, bytes = "" }: Order, turn: Turn): number {
+  outgoing.writeUInt32LE(ORDERS.indexOf(order), 0);
+  outgoing.writeUInt32LE(bytes.length, 4);
+  outgoing.writeUInt32LE(a, 8);
+  outgoing.writeUInt32LE(b, 12);
+  outgoing.writeUInt32LE(turn.nextPid, 16);
+  outgoing.writeUInt32LE(turn.signals >>> 0, 20);
+  outgoing.writeBigInt64LE(BigInt(turn.monotonicUs), 24);
+  outgoing.writeBigInt64LE(BigInt(turn.wallUs), 32);
+  turn.seed?.forEach((half, i) => outgoing.writeUInt32LE(half, 40 + 4 * i));
+  return TURN_BYTES + outgoing.write(bytes, TURN_BYTES, "latin1");
+}
+
+function decodeReport(start: number, end: number): Report {
+  const deadlineUs = Number(incoming.readBigInt64LE(start + 16));
+  return {
+    type: REPORTS[incoming.readUInt32LE(start)] as Report["type"],
+    a: incoming.readUInt32LE(start + 8),
+    b: incoming.readUInt32LE(start + 12),
+    bytes: incoming.toString("latin1", start + REPORT_BYTES, end),
+    deadlineUs: deadlineUs < 0 ? Infinity : deadlineUs,
+    cpuUs: incoming.readUIntLE(start + 24, 6),
+  };
+}

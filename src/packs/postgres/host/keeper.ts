@@ -1,0 +1,94 @@
+import { execFileSync, spawn } from "node:child_process";
+import { chownSync, closeSync, mkdtempSync, realpathSync, statSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { listFixedSettings } from "../settings.ts";
+import { Channel, openEnd, type Order, type Report } from "./channel.ts";
+import { DataDirectory } from "./data-directory.ts";
+import { PRELOAD, type Installation } from "./installation.ts";
+
+export const POSTMASTER_PID = 100;
+
+const idle = new WeakMap<Installation, Keeper[]>();
+
+/**
+ * A temporary folder with a data directory, and the process that forks its postmasters. Both serve many runs. When this process
+ * ends, in whatever way, the keeper reads the end of its FIFO, kills the server and removes the folder.
+ */
+export class Keeper {
+  readonly data: DataDirectory;
+  readonly #installation: Installation;
+  readonly #folder: string;
+  readonly #channel: Channel;
+  /** False while it owes an answer, as after a time limit that stopped this thread. */
+  #isSound = true;
+
+  private constructor(installation: Installation) {
+    const { bin, library, user, version } = (this.#installation = installation);
+    const folder = (this.#folder = mkdtempSync(join(findTemporaryFolder(user), "faultline-postgres-")));
+    if (user !== undefined) chownSync(folder, user.uid, user.gid);
+    this.data = new DataDirectory(join(folder, "data"), user);
+    const base = join(folder, "keeper");
+    execFileSync("mkfifo", [`${base}.down`, `${base}.up`], {
+      env: { PATH: `${process.env["PATH"] ?? ""}:/usr/bin:/bin` },
+    });
+    const ends = [openEnd(`${base}.down`, "r"), openEnd(`${base}.up`, "w")];
+    this.#channel = new Channel(base);
+    // The command line wins over postgresql.conf and ALTER SYSTEM.
+    const settings = Object.entries(listFixedSettings(version)).map(([name, value]) => `--${name}=${value}`);
+    spawn(join(bin, "postgres"), ["-D", this.data.path, ...settings], {
+      ...user,
+      cwd: folder,
+      // Ctrl-C must not reach it.
+      detached: true,
+      env: { ...PRELOAD, FAULTLINE_LOCKSTEP: folder },
+      stdio: ["ignore", "ignore", "ignore", ...ends, library],
+    }).unref();
+    for (const end of ends) closeSync(end);
+  }
+
+  /** Takes an idle keeper, or starts one. */
+  static lease(installation: Installation): Keeper {
+    return idle.get(installation)?.pop() ?? new Keeper(installation);
+  }
+
+  /** Ends a lease, after {@link killAll}. */
+  release(): void {
+    if (this.#isSound) idle.set(this.#installation, [...(idle.get(this.#installation) ?? []), this]);
+    else this.#channel.close();
+  }
+
+  /** Forks a postmaster, which waits for its first turn. @returns its channel. */
+  boot(): Channel {
+    this.#order({ order: "boot" });
+    return this.openChannel(POSTMASTER_PID);
+  }
+
+  /** Opens the channel of a process that has just been forked. */
+  openChannel(pid: number): Channel {
+    return new Channel(join(this.#folder, `${pid}`));
+  }
+
+  /** SIGKILL for the whole server. Its files stay, and its memory with the WAL buffers is lost. */
+  killAll(): void {
+    if (this.#isSound) this.#order({ order: "kill-all" });
+  }
+
+  #order(order: Order): void {
+    const turn = { nextPid: POSTMASTER_PID, signals: 0, monotonicUs: 0, wallUs: 0, seed: undefined };
+    const onReport = ({ type, a }: Report): void => {
+      if (type === "forks" && a === 0) throw new Error("The machine has no room for another process of PostgreSQL.");
+    };
+    this.#isSound = false;
+    if (!this.#channel.giveTurn(order, turn, onReport)) throw new Error("The keeper process of PostgreSQL has ended.");
+    this.#isSound = true;
+  }
+}
+
+/** Another user needs a way through each parent of its folder. */
+function findTemporaryFolder(user: Installation["user"]): string {
+  const isOpen = (path: string): boolean =>
+    path === "/" || ((statSync(path).mode & 0o001) !== 0 && isOpen(dirname(path)));
+  const own = realpathSync(tmpdir());
+  return user === undefined || isOpen(own) ? own : "/tmp";
+}

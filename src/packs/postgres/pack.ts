@@ -1,0 +1,77 @@
+// A stock PostgreSQL as a node. `host` has what touches the real machine, `server` runs it under the kernel, and `protocol` reads its
+// wire format.
+//
+// Models: everything that PostgreSQL does, by running it: locks, isolation levels, deadlocks, timeouts and crash recovery.
+// Omits: the time that a statement computes, replicas, and faults of the real files.
+import { z } from "zod";
+import type { FinalKind, Pack } from "../../lab/pack/pack.ts";
+import type { ProgramDefinition } from "../../lab/pack/program.ts";
+import { plainSchema } from "../../lab/scenario/config-schema.ts";
+import type { Program } from "../../system/ports/node.ts";
+import { isInitPath, postgresConfig } from "./config.ts";
+import { postgresSlow, postgresTerminate } from "./faults.ts";
+import { sendFinalSql, type FinalSqlConfig } from "./final-sql.ts";
+import { postgresDecoder } from "./protocol/decoder.ts";
+
+/** Advice by SQLSTATE, for connection strings that do not fit the node's settings. */
+const LOGIN_ADVICE: Readonly<Record<string, string>> = {
+  "28000": "config.user",
+  "28P01": "config.user and config.password",
+  "3D000": "config.database",
+};
+
+const server: ProgramDefinition = {
+  name: "postgres",
+  config: postgresConfig,
+  isRaw: true,
+  isReadyOnListen: true,
+  states: { postgres: ["serving", "stopping"] },
+  paths: { keys: ["init", "bin"], isPath: isInitPath },
+  refuses: {
+    kinds: ["bit-rot", "disk-full", "disk-lose-unsynced", "disk-read-only", "disk-torn-write", "shared-disk"],
+    reason: "PostgreSQL writes real files, which this fault does not reach",
+    instead: "another node, or disk-slow, disk-stuck, disk-fsync-fails, crash or wipe",
+  },
+  load: async (context) => (await import("./server/program.ts")).createPostgres(context),
+};
+
+export const finalSqlFields = z.strictObject({
+  sql: z.string().min(1).describe("A query for a node with the program postgres."),
+  node: z.string().optional().describe("The node for `sql`; default the only one."),
+  database: z.string().optional().describe("The database for `sql`; default that of the node."),
+  equals: plainSchema.optional().describe("For `sql`: a value, a row, or a list of rows."),
+});
+
+const finalClient: Program<FinalSqlConfig> = {
+  name: "sql-query",
+  ambient: "refuse",
+  start(env, config) {
+    sendFinalSql(env, config);
+    return {};
+  },
+};
+
+const finalSql: FinalKind = { key: "sql", fields: finalSqlFields, serves: server.name, program: finalClient };
+
+export const postgres: Pack = {
+  name: "postgres",
+  programs: [server],
+  finals: [finalSql],
+  faults: [postgresTerminate, postgresSlow],
+  decoders: [postgresDecoder],
+  notes: {
+    "postgres.error": ({ node, fields: { to, severity, sqlstate, message } }) => {
+      const keys = severity === "FATAL" ? LOGIN_ADVICE[String(sqlstate)] : undefined;
+      return (
+        keys &&
+        `${node} refused a connection of ${String(to)}: ${String(message)}. Compare its connection string with ${keys} of ${node}.`
+      );
+    },
+  },
+  story: async ({ log, nodes }) => {
+    const servers = nodes.filter(({ program, software }) => program === server.name && software !== undefined);
+    return servers.length > 0
+      ? new (await import("./story.ts")).PostgresStory(log, servers)
+      : { triggers: [], on: () => undefined };
+  },
+};

@@ -1,0 +1,75 @@
+// The tokens of SQL, as far as they decide where a statement ends and what a reader sees. No grammar.
+
+export interface Token {
+  readonly kind: "space" | "word" | "name" | "literal" | "other";
+  readonly text: string;
+  readonly start: number;
+}
+
+/** Written in capitals in an operation, so that a pattern fits every driver. */
+const KEYWORDS = new Set(
+  `ALL ALTER AND AS BEGIN BY CALL COMMIT CONFLICT COPY CREATE DELETE DISTINCT DO DROP END EXISTS FOR FROM GROUP IN INSERT INTO IS JOIN
+  LIMIT LISTEN LOCK LOCKED NOT NOTHING NOTIFY NOWAIT NULL ON OR ORDER RELEASE RETURNING ROLLBACK SAVEPOINT SELECT SET SHARE SKIP START
+  TABLE TO TRANSACTION TRUNCATE UPDATE VALUES WHERE WITH`.split(/\s+/),
+);
+/** Groups: space, the start of a quoted text or comment, a number, a word. */
+const TOKEN =
+  /(\s+|--.*)|([Ee]?'|"|\/\*|\$(?:[A-Za-z_\u0080-\uffff][\w\u0080-\uffff]*)?\$)|(\d+(?:\.\d+)?(?:[Ee][+-]?\d+)?)|([A-Za-z_\u0080-\uffff][\w$\u0080-\uffff]*)|\$\d+|[^]/y;
+
+/** Reads the token that begins at an index. */
+export function readToken(sql: string, start: number): Token {
+  TOKEN.lastIndex = start;
+  const [text = "", space, opening, number, word] = TOKEN.exec(sql) ?? [];
+  if (opening === undefined)
+    return { kind: space ? "space" : number ? "literal" : word ? "word" : "other", text, start };
+  const kind = opening === "/*" ? "space" : opening === '"' ? "name" : "literal";
+  return { kind, text: sql.slice(start, findClosing(sql, opening, start + opening.length)), start };
+}
+
+function* tokenize(sql: string): Generator<Token> {
+  for (let at = 0; at < sql.length;) {
+    const token = readToken(sql, at);
+    at += token.text.length;
+    yield token;
+  }
+}
+
+/** @returns the index after the end of a quoted text or comment. */
+function findClosing(sql: string, opening: string, from: number): number {
+  if (opening.startsWith("$")) {
+    const end = sql.indexOf(opening, from);
+    return end < 0 ? sql.length : end + opening.length;
+  }
+  // Marks of one character close, as does the end of the outermost comment. Longer ones are escapes.
+  const marks = opening === "/*" ? /\/\*|\*\//g : opening === '"' ? /""?/g : opening === "'" ? /''?/g : /\\[^]|''?/g;
+  marks.lastIndex = from;
+  for (let depth = 1, mark = marks.exec(sql); mark !== null; mark = marks.exec(sql)) {
+    depth += mark[0] === "/*" ? 1 : mark[0] === "*/" || mark[0].length === 1 ? -1 : 0;
+    if (depth === 0) return marks.lastIndex;
+  }
+  return sql.length;
+}
+
+/**
+ * One line without comments, with keywords in capitals, and without the quotes around simple names and the schema `public`.
+ *
+ * @param masksLiterals  Replaces each number and quoted text by `*`.
+ */
+export function normalizeSql(sql: string, masksLiterals = false): string {
+  return splitStatements(sql, masksLiterals).join("; ");
+}
+
+/** The statements of a text, each as {@link normalizeSql} writes it. */
+export function splitStatements(sql: string, masksLiterals = false): string[] {
+  const statements: string[][] = [[]];
+  for (const { kind, text } of tokenize(sql)) {
+    const parts = statements.at(-1) as string[];
+    if (text === ";") statements.push([]);
+    else if (text === "." && parts.at(-1) === "public") parts.pop();
+    else if (kind === "space") parts.push(parts.at(-1)?.trim() === "" ? "" : " ");
+    else if (kind === "word") parts.push(KEYWORDS.has(text.toUpperCase()) ? text.toUpperCase() : text);
+    else if (kind === "name") parts.push(/^"\w+"$/.test(text) ? text.slice(1, -1) : text);
+    else parts.push(kind === "literal" && masksLiterals ? "*" : text.replace(/\s+/g, " "));
+  }
+  return statements.map((parts) => parts.join("").trim()).filter((statement) => statement !== "");
+}

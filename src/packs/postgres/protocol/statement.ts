@@ -1,0 +1,111 @@
+import type { CallAnswer, CallDetails, CallRequest } from "../../../trace/calls/call.ts";
+import { truncate } from "../../../trace/decoder.ts";
+import { decodeValue, type ServerError } from "./messages.ts";
+import { normalizeSql } from "./sql-text.ts";
+
+export const ROWS_MAX = 5;
+/** Length of a parameter or a column for people. */
+const VALUE_MAX = 200;
+const PARAMETERS_SHOWN = 20;
+/** Classes of SQLSTATE that show a server or a connection in trouble, and the error of a transaction that was never rolled back. */
+const FAILURE = /^(08|28|3D|53|57|58|XX|25P0[23])/;
+const WAITS = /\bpg_(sleep\w*|advisory_(xact_)?lock\w*)\s*\(/i;
+
+type Values = readonly (string | null)[];
+
+/** A statement with its parameters, or all statements of one simple query. */
+export class Statement implements CallRequest {
+  readonly sql: string;
+  readonly offset: number;
+  isPartial = false;
+  isTentative = false;
+  commits: readonly CallRequest[] | undefined;
+  readonly #values: Values;
+  #operation: string | undefined;
+
+  constructor(sql: string, values: Values = [], offset = 0) {
+    this.sql = sql;
+    this.#values = values;
+    this.offset = offset;
+  }
+
+  /** Such as `UPDATE accounts SET balance = $2 WHERE id = $1 [7, 950]`. */
+  get operation(): string {
+    if (this.#operation !== undefined) return this.#operation;
+    const shown = formatValues(this.#values.slice(0, PARAMETERS_SHOWN)).map((value) => value ?? "NULL");
+    if (this.#values.length > PARAMETERS_SHOWN) shown.push("…");
+    return (this.#operation = normalizeSql(this.sql) + (shown.length === 0 ? "" : ` [${shown.join(", ")}]`));
+  }
+
+  get kind(): string {
+    return normalizeSql(this.sql, true);
+  }
+
+  get mayWait(): boolean {
+    return WAITS.test(this.sql);
+  }
+
+  get details(): CallDetails {
+    return { text: this.sql, parameters: formatValues(this.#values) };
+  }
+
+  /** `$1` and so on, or `args.N`, counted from 0. */
+  field(name: string): string | undefined {
+    const decode = (value: string | null): string => (value === null ? "NULL" : decodeValue(value));
+    if (name === "") return JSON.stringify([normalizeSql(this.sql), ...this.#values.map(decode)]);
+    const [, fromOne, fromZero] = /^(?:\$(\d+)|args\.(\d+))$/.exec(name) ?? [];
+    const value = this.#values[fromOne === undefined ? Number(fromZero) : Number(fromOne) - 1];
+    return value === undefined ? undefined : decode(value);
+  }
+}
+
+/** The server's messages about one request. */
+export interface Reply {
+  /** Of each statement, such as `UPDATE 1`. */
+  readonly tags: string[];
+  columns?: readonly string[] | undefined;
+  /** The first rows, as bytes. */
+  rows: Values[];
+  error?: ServerError | undefined;
+  /** Why it had no effect although it has no error of its own. */
+  undone?: "skipped" | "rolled back";
+}
+
+export type TransactionStatus = "idle" | "open" | "failed";
+
+export function createAnswer(request: CallRequest, reply: Reply, transaction?: TransactionStatus): CallAnswer {
+  const { tags, columns, rows, error, undone } = reply;
+  const tag = tags.at(-1);
+  const count = /\d+$/.exec(tag ?? "")?.[0];
+  const shown = rows.map(formatValues);
+  const details: CallDetails = {
+    ...(tag !== undefined && { tag }),
+    ...(count !== undefined && { rowCount: Number(count) }),
+    ...(rows.length > 0 && { rows: shown, ...(columns && { columns }) }),
+    ...(error && { sqlstate: error.sqlstate, message: error.message }),
+    ...(transaction && { transaction }),
+  };
+  if (error !== undefined) {
+    const outcome = error.isFatal || FAILURE.test(error.sqlstate) ? "failed" : "rejected";
+    return { request, text: truncate(`${error.sqlstate} ${error.message}`), outcome, details };
+  }
+  if (undone !== undefined) return { request, text: undone, outcome: "rejected", details };
+  const text = truncate(describeResult(tags, shown));
+  // The COMMIT of a failed transaction answers ROLLBACK.
+  const isUndone = request.commits !== undefined && !tags.includes("COMMIT");
+  const changesNothing = tags.length > 0 && tags.every((one) => /^(INSERT 0|UPDATE|DELETE|MERGE) 0$/.test(one));
+  return { request, text, outcome: isUndone || changesNothing ? "rejected" : "ok", details };
+}
+
+/** Such as `SELECT 2: (7, 950), (8, 1050)`. */
+export function describeResult(tags: readonly string[], rows: readonly Values[]): string {
+  const shown = rows.map((row) => `(${row.map((value) => value ?? "NULL").join(", ")})`).join(", ");
+  return `${tags.join("; ") || (shown === "" ? "ok" : "rows")}${shown === "" ? "" : `: ${shown}`}`;
+}
+
+export function formatValues(values: Values): Values {
+  // A character has at most four bytes. The cut may fall inside the last one, which is then dropped.
+  const cut = (bytes: string): string =>
+    bytes.length > 4 * VALUE_MAX ? bytes.slice(0, 4 * VALUE_MAX + 8).replace(/[\xc0-\xff][\x80-\xbf]*$/, "") : bytes;
+  return values.map((bytes) => (bytes === null ? null : truncate(decodeValue(cut(bytes)), VALUE_MAX)));
+}

@@ -1,0 +1,56 @@
+import type { LoadContext } from "../../../lab/pack/program.ts";
+import { outsideNodes } from "../../../sim/real-processes.ts";
+import { assert, DiskError, FailStopError } from "../../../system/ports/errors.ts";
+import type { DiskNow } from "../../../system/ports/disk.ts";
+import type { NodeId, Program } from "../../../system/ports/node.ts";
+import { DEFAULT_PORT, type PostgresConfig } from "../config.ts";
+import { readInitScripts } from "../host/init-scripts.ts";
+import { findInstallation } from "../host/installation.ts";
+import { Keeper } from "../host/keeper.ts";
+import { prepareDatabase } from "./prepare.ts";
+import { ServerProcess, WAL_FILE } from "./server-process.ts";
+
+/** Creates the program for one group in one run. Each node leases a keeper, whose data directory outlives the node's processes. */
+export function createPostgres(context: LoadContext): Program {
+  const { cpuLimitMs, onFile } = context;
+  const config = context.config as PostgresConfig;
+  const scripts = readInitScripts(config.init, onFile);
+  const installation = findInstallation(config.bin);
+  const fresh = prepareDatabase({ installation, config, scripts, cpuLimitMs });
+  const keepers = new Map<NodeId, Keeper>();
+  const servers = new Map<NodeId, ServerProcess>();
+  return {
+    name: "postgres",
+    ambient: "refuse",
+    software: `PostgreSQL ${installation.version}`,
+    start(env) {
+      const { id, machine, disk } = env;
+      assert(machine !== undefined && disk.now !== undefined, "PostgreSQL runs on a simulated machine");
+      // A process whose start failed has not been told of its end.
+      servers.get(id)?.onProcessEnd();
+      const isEmpty = !keepers.has(id) || disk.now.size(WAL_FILE) === undefined;
+      const keeper = keepers.get(id) ?? outsideNodes(() => Keeper.lease(installation));
+      keepers.set(id, keeper);
+      if (isEmpty) outsideNodes(() => keeper.data.restore(fresh));
+      createWalFile(disk.now);
+      const server = new ServerProcess({ env, machine, keeper, port: config.port ?? DEFAULT_PORT, cpuLimitMs });
+      servers.set(id, server);
+      server.start();
+      return server;
+    },
+    onRunEnd(id) {
+      servers.get(id)?.onProcessEnd();
+      keepers.get(id)?.release();
+      keepers.delete(id);
+    },
+  };
+}
+
+function createWalFile(disk: DiskNow): void {
+  try {
+    disk.write(WAL_FILE, new Uint8Array());
+    disk.syncDirectory("");
+  } catch (error) {
+    throw error instanceof DiskError ? new FailStopError("PostgreSQL cannot start, because its disk fails.") : error;
+  }
+}

@@ -1,0 +1,228 @@
+// One life of the program `postgres`: it joins the scheduler to the node's clocks, disk and TCP.
+import { isFinalId } from "../../../lab/scenario/nodes.ts";
+import { abortRun } from "../../../sim/real-processes.ts";
+import type { Connection } from "../../../sim/tcp/connection.ts";
+import { Hosts } from "../../../sim/tcp/hosts.ts";
+import { tcp } from "../../../sim/tcp/tcp-stack.ts";
+import { FailStopError, FaultlineError, ProcessExit } from "../../../system/ports/errors.ts";
+import type { Machine } from "../../../system/ports/machine.ts";
+import type { NodeEnv, RunningProgram } from "../../../system/ports/node.ts";
+import type { Timer } from "../../../system/ports/timers.ts";
+import type { Message } from "../../../system/ports/transport.ts";
+import { truncate } from "../../../trace/decoder.ts";
+import type { Keeper } from "../host/keeper.ts";
+import { decodeUtf8 } from "../protocol/messages.ts";
+import { normalizeSql } from "../protocol/sql-text.ts";
+import { ClientLink } from "./client-link.ts";
+import { parseLoggedError } from "./log.ts";
+import { EndlessTurn, Scheduler, SIGINT, SIGTERM, type LockWait } from "./scheduler.ts";
+
+/** An empty file on the node's disk, which lends its latency and its faults to the real WAL. A wipe removes it. */
+export const WAL_FILE = "pg_wal";
+/** Twice the default of `max_connections`, as in PostgreSQL. */
+const BACKLOG = 200;
+const TEXT_MAX = 200;
+/** By `LockTagType`. A row is locked through the transaction that wrote it, as is a new key of a unique index. */
+const LOCKS = [
+  "table",
+  "extension",
+  "database",
+  "page",
+  "row",
+  "row",
+  "transaction",
+  "row",
+  "object",
+  "user",
+  "advisory",
+];
+
+export interface ServerOptions {
+  readonly env: NodeEnv;
+  readonly machine: Machine;
+  readonly keeper: Keeper;
+  readonly port: number;
+  readonly cpuLimitMs: number;
+}
+
+export class ServerProcess implements RunningProgram {
+  readonly #options: ServerOptions;
+  readonly #env: NodeEnv;
+  readonly #scheduler: Scheduler<ClientLink>;
+  readonly #timer: Timer;
+  /** Flushes take no time during a start, and during a `stop` that cannot wait. */
+  #isDiskInstant = true;
+  #phase: "running" | "stopping" | "ended" = "running";
+  #deadlineUs = Infinity;
+  #lastFatal = "one of its processes crashed";
+  #slowMs = 0;
+
+  constructor(options: ServerOptions) {
+    const { env, keeper, cpuLimitMs } = (this.#options = options);
+    const { clock, random } = (this.#env = env);
+    this.#timer = env.timers.create("postgres", () => this.#settle());
+    this.#scheduler = new Scheduler<ClientLink>(keeper, {
+      cpuLimitMs,
+      monotonicUs: () => this.#monotonicUs(),
+      wallUs: () => clock.wallMicros?.() ?? clock.wall() * 1_000,
+      uint32: () => random.uint32(),
+      flush: (done) => this.#flush(done),
+      onLog: (bytes, client) => this.#onLog(bytes, client),
+      onLockWait: (wait) => this.#onLockWait(wait),
+    });
+  }
+
+  /** Boots, recovers from the WAL if necessary, and listens. */
+  start(): void {
+    const { machine, port } = this.#options;
+    this.#settle();
+    this.#isDiskInstant = false;
+    const onReady = (): void => {
+      const socket = typeof listener === "string" ? undefined : listener.accept();
+      if (socket !== undefined) this.#admit(socket);
+    };
+    const listener = machine.service(tcp).listen({ port, backlog: BACKLOG, onReady });
+    this.#env.observer.state("postgres", "serving");
+  }
+
+  /** A fast shutdown, which is what Docker's image asks for: each client receives 57P01. */
+  terminate(): boolean {
+    this.#phase = "stopping";
+    this.#env.observer.state("postgres", "stopping");
+    this.#scheduler.signal(SIGINT);
+    this.#settle();
+    return true;
+  }
+
+  stop(): void {
+    this.#isDiskInstant = true;
+    this.#scheduler.signal(SIGINT);
+    this.#runTurns();
+  }
+
+  control({ type, byMs, peer, port }: Message): void {
+    if (type === "postgres.slow") this.#slowMs = Number(byMs);
+    else if (type === "postgres.terminate")
+      this.#terminateOne(({ socket }) => peer === undefined || (socket.peer === peer && socket.peerPort === port));
+    else
+      throw new FaultlineError("POSTGRES_ORDER", `postgres has no order "${type}"; use its faults.`, { order: type });
+  }
+
+  onProcessEnd(): void {
+    if (this.#phase !== "ended") this.#scheduler.kill();
+    this.#phase = "ended";
+  }
+
+  #monotonicUs(): number {
+    const { clock } = this.#env;
+    return clock.monotonicMicros?.() ?? clock.monotonic() * 1_000;
+  }
+
+  #admit(socket: Connection): void {
+    const dotted = Hosts.of(this.#options.machine.names).addressOf(socket.peer) ?? "127.0.0.1";
+    const address = dotted.split(".").reduce((sum, part) => sum * 256 + Number(part), 0);
+    // The entries of `finally` are the operator, who needs no password.
+    const remote = isFinalId(socket.peer) ? undefined : { address, port: socket.peerPort };
+    this.#scheduler.connect(new ClientLink({ socket, remote, delay: (onEnd) => this.#delay(socket, onEnd) }));
+    socket.onReady = () => this.#settle();
+    socket.wantsData = true;
+    this.#settle();
+  }
+
+  /** Runs the server until all its processes wait, and arms the timer for the first deadline. */
+  #settle(): void {
+    const deadlineUs = this.#runTurns();
+    if (this.#phase === "ended") return;
+    if (!this.#scheduler.isRunning)
+      throw this.#phase === "stopping"
+        ? new ProcessExit(0)
+        : new FailStopError(`PostgreSQL has shut down: ${this.#lastFatal}`);
+    if (deadlineUs === this.#deadlineUs && this.#timer.isArmed) return;
+    this.#deadlineUs = deadlineUs;
+    if (deadlineUs === Infinity) this.#timer.cancel();
+    else this.#timer.arm(Math.ceil((deadlineUs - this.#monotonicUs()) / 1_000));
+  }
+
+  #runTurns(): number {
+    try {
+      return this.#scheduler.settle();
+    } catch (error) {
+      if (!(error instanceof EndlessTurn)) throw error;
+      this.onProcessEnd();
+      const { id: node } = this.#env;
+      const statement = decodeUtf8(error.statement).trim();
+      const where =
+        statement === "" ? "" : ` in the statement: ${truncate(statement.replace(/\s+/g, " "), TEXT_MAX)}\n `;
+      const advice =
+        "The clock stands still while a statement computes. If it is no endless loop, raise limits.cpuPerEvent in the scenario.";
+      abortRun(
+        `PostgreSQL on "${node}" used ${this.#options.cpuLimitMs} ms of CPU time without a wait${where || "."} ${advice}`,
+        { node, statement },
+      );
+      return Infinity;
+    }
+  }
+
+  #flush(done: (isOk: boolean) => void): void {
+    if (this.#isDiskInstant) return done(true);
+    const end = (isOk: boolean) => (): void => {
+      done(isOk);
+      this.#settle();
+    };
+    void this.#env.disk.sync(WAL_FILE).then(end(true), end(false));
+  }
+
+  #delay({ peer }: Connection, onEnd: () => void): boolean {
+    if (this.#slowMs === 0) return false;
+    const { random, timers, observer } = this.#env;
+    const ms = random.integer(0, this.#slowMs);
+    observer.point("postgres.delay", { to: peer, ms });
+    timers
+      .create("slow statement", () => {
+        onEnd();
+        this.#settle();
+      })
+      .arm(ms);
+    return true;
+  }
+
+  #terminateOne(isMeant: (client: ClientLink) => boolean): void {
+    const clients = this.#scheduler.clients.filter(isMeant);
+    if (clients.length === 0) return;
+    const client = clients[this.#env.random.integer(0, clients.length - 1)] as ClientLink;
+    this.#env.observer.point("postgres.terminated", { to: client.socket.peer });
+    this.#scheduler.signal(SIGTERM, client);
+    this.#settle();
+  }
+
+  #onLog(bytes: string, client: ClientLink | undefined): void {
+    const error = parseLoggedError(bytes);
+    if (error === undefined) return;
+    const { severity, sqlstate } = error;
+    const message = truncate(error.message.replaceAll(this.#options.keeper.data.path, "$PGDATA"), TEXT_MAX);
+    if (severity === "PANIC" || client === undefined) this.#lastFatal = message;
+    const to = client?.socket.peer ?? "";
+    this.#env.observer.point("postgres.error", {
+      to,
+      severity,
+      sqlstate,
+      message,
+      statement: shorten(error.statement),
+    });
+  }
+
+  #onLockWait({ waiter: { socket }, holder, lockType, statement }: LockWait<ClientLink>): void {
+    this.#env.observer.point("call.waits", {
+      peer: socket.peer,
+      port: socket.peerPort,
+      lock: LOCKS[lockType] ?? "other",
+      holder: holder?.socket.peer ?? "",
+      holderPort: holder?.socket.peerPort ?? 0,
+      statement: shorten(statement),
+    });
+  }
+}
+
+function shorten(statement: string): string {
+  return truncate(normalizeSql(decodeUtf8(statement)), TEXT_MAX);
+}
