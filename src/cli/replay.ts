@@ -5,6 +5,7 @@ import { runElsewhere } from "../lab/run/elsewhere.ts";
 import { runScenario } from "../lab/run/run-scenario.ts";
 import { asNonDeterministic, type Verification } from "../lab/run/verify.ts";
 import { placeOfRun, writeRun } from "../lab/run/write-run.ts";
+import { joinSoftware } from "../trace/result.ts";
 import { settingsFor } from "./config/settings.ts";
 import { consoleReport } from "./console-report.ts";
 import type { FlagsOf, REPLAY } from "./flags.ts";
@@ -41,6 +42,9 @@ export async function run(flags: FlagsOf<typeof REPLAY>): Promise<number> {
     people.write(
       `  Version ${writer} wrote the result; this is ${result.tool.version}. The changelog lists changed digests.\n`,
     );
+  const [before = "", now = ""] = [stored.result ?? result, result].map(({ nodes }) => joinSoftware(nodes.map(({ software }) => software)));
+  if (before !== now)
+    people.write(`${pc.yellow("!")} The stored run used ${before}; this machine has ${now}. A digest depends on that version.\n`);
   const { found } = loaded.input;
   if (found !== undefined && trace !== undefined && isSame)
     people.write(`${foundText(found, fingerprintOf(result, trace))}\n`);

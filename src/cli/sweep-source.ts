@@ -1,6 +1,7 @@
 import type { CarriedPlan } from "../integrations/bullmq/sweep-order.ts";
 import { hashScenario, type SweepPlan, type SweptScenario } from "../lab/explore/sweep/plan.ts";
 import type { SweepSource } from "../lab/explore/sweep/run-batch.ts";
+import { describeSoftware } from "../lab/catalog/catalog.ts";
 import { knownNames } from "../lab/catalog/known-names.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
@@ -9,13 +10,17 @@ import { loadFile, runUsedFiles } from "./scenario-files.ts";
 /**
  * Loads what a plan names, in the process that is to run it: from its files, or, where the plan carries them, without any.
  *
- * @throws {Error} when a scenario is not here, or not what it was where the sweep began.
+ * @throws {Error} when a scenario is not here, or it or its software is not what it was where the sweep began.
  */
 export async function sweepSource(plan: SweepPlan | CarriedPlan): Promise<SweepSource> {
   const scenarios: LoadedScenario[] = [];
   for (const [i, swept] of plan.scenarios.entries()) {
     const carried = "carried" in plan ? (plan.carried[i] ?? null) : null;
-    scenarios.push(carried === null ? await fromFile(swept) : await unpacked(swept, carried));
+    const loaded = carried === null ? await fromFile(swept) : await unpacked(swept, carried);
+    const software = await describeSoftware(loaded.scenario);
+    if (swept.software !== undefined && software !== swept.software)
+      throw new Error(`The sweep of ${swept.path} was started with ${swept.software}; this machine has ${software}.`);
+    scenarios.push(loaded);
   }
   return { plan, scenarios };
 }

@@ -141,3 +141,8 @@ export interface RunResult {
   /** Wall times; ignored when runs are compared. */
   readonly timing: { readonly startedAt: string; readonly wallMs: number };
 }
+
+/** Joins the `software` of nodes into one text, each name once. */
+export function joinSoftware(names: readonly (string | undefined)[]): string {
+  return [...new Set(names.filter((name) => name !== undefined))].join(", ");
+}

@@ -3,6 +3,7 @@ import { adaptChecker, type Checker as ProjectChecker } from "../../packs/compat
 import { PACKS } from "../../packs/list.ts";
 import { setPackFaults } from "../../sim/faults/registry.ts";
 import type { Decoder } from "../../trace/decoder.ts";
+import { joinSoftware } from "../../trace/result.ts";
 import { recovers } from "../checkers/calls/recovers.ts";
 import { requestsEnd } from "../checkers/calls/requests-end.ts";
 import type { Checker } from "../checkers/checker.ts";
@@ -111,6 +112,16 @@ export async function loadProgram(scenario: Scenario, name: string, context: Loa
   const program = (await findDefinition(scenario, name)?.load(context)) ?? codeOf(scenario, "program").get(name);
   if (program === undefined) throw new RangeError(`Unknown program "${name}".`);
   return program as AnyProgram;
+}
+
+/** The installed software that a group runs, such as `PostgreSQL 15.18`. */
+export async function findSoftware(scenario: Scenario, group: Scenario["nodes"][number]): Promise<string | undefined> {
+  return group.run === undefined ? findDefinition(scenario, group.program)?.findSoftware?.(group.config) : undefined;
+}
+
+/** The installed software of all groups in one text, which is empty for none. The digests of a scenario depend on it. */
+export async function describeSoftware(scenario: Scenario): Promise<string> {
+  return joinSoftware(await Promise.all(scenario.nodes.map((group) => findSoftware(scenario, group))));
 }
 
 export function findWorkload(scenario: Scenario, name: string): Workload {

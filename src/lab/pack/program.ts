@@ -24,6 +24,8 @@ export interface ProgramDefinition {
   readonly refuses?: RefusedFaults;
   /** Settings that name files, relative to the scenario file. */
   readonly paths?: PathSetting;
+  /** Returns name and version of the installed software that it runs with these settings, such as a database server. */
+  readonly findSoftware?: (config: unknown) => Promise<string>;
   /**
    * Loads the code of the program, for each group and run.
    *

@@ -5,7 +5,7 @@ import type { NodeSpec } from "../../sim/process/node-world.ts";
 import type { NodeId } from "../../system/ports/node.ts";
 import type { Plain } from "../../trace/plain.ts";
 import type { RunResult } from "../../trace/result.ts";
-import { findDefinition, findWorkload, loadProgram, packDevices, packFinals } from "../catalog/catalog.ts";
+import { findDefinition, findSoftware, findWorkload, loadProgram, packDevices, packFinals } from "../catalog/catalog.ts";
 import type { Device } from "../pack/pack.ts";
 import type { AnyProgram, LoadContext } from "../pack/program.ts";
 import type { ClientConfig, Workload } from "../pack/workload.ts";
@@ -70,7 +70,7 @@ class MachineList implements Machines {
       spec.run === undefined
         ? withLoadListener(await loadProgram(this.#scenario, spec.program, this.#loadContext(config)), this.#files)
         : await programOfFile({ ...spec, group: ids }, this.#files);
-    const software = program.software === undefined ? {} : { software: program.software };
+    const software = await findSoftware(this.#scenario, spec);
     const stored = withDefaults(program, config);
     const clock = spec.clock && { clock: { offsetUs: spec.clock.offset ?? 0, ppm: spec.clock.ppm ?? 0 } };
     const alike = this.#list.members
@@ -81,7 +81,7 @@ class MachineList implements Machines {
       spec.ready ?? (spec.run !== undefined || "file" in program || isReadyOnListen ? "listens" : { after: 0 });
     for (const id of ids as readonly NodeId[]) {
       this.specs.push({ id, role: "node", program, config, peers: alike.filter((other) => other !== id), ...clock });
-      this.nodes.push({ id, program: spec.program, role: "node", config: stored, ...software });
+      this.nodes.push({ id, program: spec.program, role: "node", config: stored, ...(software && { software }) });
       this.starts.push({ id, after: this.#members(spec.after), delay: 0, ready });
       if (spec.restart !== undefined && spec.restart !== "no") this.restarts.set(id, spec.restart);
     }

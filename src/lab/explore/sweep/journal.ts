@@ -1,5 +1,6 @@
 import { appendFileSync, existsSync, fsyncSync, openSync, closeSync, readFileSync, writeFileSync } from "node:fs";
 import { canonicalJson } from "../../../trace/plain.ts";
+import { joinSoftware } from "../../../trace/result.ts";
 import { toolVersion } from "../../run/run-scenario.ts";
 import { ScenarioError } from "../../scenario/problems.ts";
 import type { SweepPlan } from "./plan.ts";
@@ -79,7 +80,9 @@ function differenceOf(header: Header, plan: SweepPlan): string | undefined {
   if (was.plans !== is.plans) return `has --plans ${was.plans}; this sweep has ${is.plans}`;
   const scenarios = ({ scenarios: list }: SweepPlan): string =>
     canonicalJson(list.map(({ name, hash }) => ({ name, hash })));
-  return scenarios(was) === scenarios(is) ? undefined : "has other scenarios, or the scenarios have changed";
+  if (scenarios(was) !== scenarios(is)) return "has other scenarios, or the scenarios have changed";
+  const [before = "", now = ""] = [was, is].map((one) => joinSoftware(one.scenarios.map(({ software }) => software)));
+  return before === now ? undefined : `was written with ${before}; this machine has ${now}`;
 }
 
 function parsed(line: string): unknown {

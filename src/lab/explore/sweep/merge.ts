@@ -43,8 +43,9 @@ function differencesOf(a: MergePart, b: MergePart): Problem[] {
   const names = ({ plan }: SweepResult): string => plan.scenarios.map(({ name }) => name).join(", ");
   compare("MERGE_SCENARIO", "The list of scenarios", names(one), names(other));
   if (names(one) === names(other))
-    one.plan.scenarios.forEach(({ name, hash }, i) => {
+    one.plan.scenarios.forEach(({ name, hash, software = "none" }, i) => {
       compare("MERGE_SCENARIO", `Scenario "${name}"`, hash, other.plan.scenarios[i]?.hash ?? "");
+      compare("MERGE_VERSION", `The software that "${name}" ran`, software, other.plan.scenarios[i]?.software ?? "none");
     });
   return found;
 }

@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { canonicalJson } from "../../../trace/plain.ts";
+import { describeSoftware } from "../../catalog/catalog.ts";
 import { fileKind } from "../../scenario/load-kinds.ts";
 import type { LoadedScenario } from "../../scenario/model.ts";
 import { ScenarioError } from "../../scenario/problems.ts";
@@ -20,6 +21,8 @@ export interface SweptScenario {
   readonly hash: string;
   /** Rules asked for in place of the file's own, as `--checks` writes them. */
   readonly checks?: string;
+  /** Installed software that its nodes run, such as `PostgreSQL 15.18`. All parts of a sweep need the same. */
+  readonly software?: string;
 }
 
 /** Request of a sweep as plain data, equal for all its shards. */
@@ -41,6 +44,12 @@ export function createSweepPlan(
     ...(loaded.source?.checks === undefined ? {} : { checks: loaded.source.checks }),
   }));
   return { scenarios: swept, seeds: parseSeeds(seeds).text, plans };
+}
+
+/** Adds the software that the scenarios run on this machine. */
+export async function withSoftware(plan: SweepPlan, scenarios: readonly LoadedScenario[]): Promise<SweepPlan> {
+  const found = await Promise.all(scenarios.map(({ scenario }) => describeSoftware(scenario)));
+  return { ...plan, scenarios: plan.scenarios.map((swept, i) => (found[i] ? { ...swept, software: found[i] } : swept)) };
 }
 
 /** Comments and spelling of a data file do not count; every byte of a code file does, since it holds what runs. */

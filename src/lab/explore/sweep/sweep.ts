@@ -8,6 +8,7 @@ import {
   createSweepPlan,
   selectShard,
   splitIntoBatches,
+  withSoftware,
   type PlanMode,
   type RunRange,
 } from "./plan.ts";
@@ -73,7 +74,7 @@ export async function sweep(
 ): Promise<SweepResult> {
   const loaded = scenarios.map(loadedOf);
   const { seeds, plans = "written", shard, journal: path } = options;
-  const plan = createSweepPlan(loaded, { seeds, plans });
+  const plan = await withSoftware(createSweepPlan(loaded, { seeds, plans }), loaded);
   const { total } = new RunIndex(plan);
   const earlier = options.resume === true && path !== undefined ? Journal.resume(path, plan) : undefined;
   const parts = [...(earlier?.parts ?? [])];

@@ -22,7 +22,6 @@ export function createPostgres(context: LoadContext): Program {
   return {
     name: "postgres",
     ambient: "refuse",
-    software: `PostgreSQL ${installation.version}`,
     start(env) {
       const { id, machine, disk } = env;
       assert(machine !== undefined && disk.now !== undefined, "PostgreSQL runs on a simulated machine");
@@ -44,6 +43,10 @@ export function createPostgres(context: LoadContext): Program {
       keepers.delete(id);
     },
   };
+}
+
+export function describeServer(config: unknown): string {
+  return `PostgreSQL ${findInstallation((config as PostgresConfig).bin).version}`;
 }
 
 function createWalFile(disk: DiskNow): void {
