@@ -10,6 +10,7 @@ import { pc, stdout } from "../output.ts";
 import { writing } from "../reports-folder.ts";
 import { COMPOSE_NAMES } from "./compose/compose-file.ts";
 import { draftFromCompose } from "./compose/from-compose.ts";
+import { withLocalPostgres } from "./local-postgres.ts";
 import { completePackage, newPackage } from "./package-file.ts";
 import { draftFromPackage } from "./project.ts";
 import { formatScenarios, type StackDraft } from "./stack-draft.ts";
@@ -56,12 +57,14 @@ export async function run({ folder, from, "dry-run": dryRun }: FlagsOf<typeof IN
 
 /** The services of the given Compose file, else the one that package.json starts. */
 function findStack(folder: string, from: string | undefined): StackDraft | undefined {
-  if (from === undefined) return draftFromPackage(resolve(folder));
-  const stack = draftFromCompose(from, resolve(folder));
-  if (stack.nodes.some(({ run: file }) => file !== undefined)) return stack;
+  const project = resolve(folder);
+  const stack = from === undefined ? undefined : draftFromCompose(from, project);
+  if (stack?.nodes.some(({ run: file }) => file !== undefined) === true) return stack;
   // Many Compose files hold only the databases, and the service runs beside them.
-  const own = draftFromPackage(resolve(folder));
-  if (own !== undefined) return { ...own, gaps: [...stack.gaps, ...own.gaps] };
+  const own = draftFromPackage(project);
+  const server = stack?.nodes.find(({ program }) => program === "postgres");
+  if (own !== undefined) return withLocalPostgres({ ...own, gaps: [...(stack?.gaps ?? []), ...own.gaps] }, project, server);
+  if (from === undefined || stack === undefined) return undefined;
   const message = ["No service runs a Node.js file.", ...stack.gaps].join("\n  ");
   throw new ScenarioError({
     code: "COMPOSE",

@@ -17,6 +17,8 @@ export interface NodeDraft {
   readonly envFile?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
   readonly config?: Readonly<Record<string, unknown>>;
+  /** Files and folders for `config.init`. */
+  readonly init?: readonly string[];
 }
 
 /** The HTTP service that receives the first workload. */
@@ -120,7 +122,7 @@ export function createBalancer(name: string, { name: group, port, health }: Fron
 }
 
 /** Leaves out the keys that have their default. */
-function formatNode({ run, cwd, envFile = [], ...node }: NodeDraft, folder: string): object {
+function formatNode({ run, cwd, envFile = [], init = [], ...node }: NodeDraft, folder: string): object {
   const toPath = (path: string): string =>
     relative(folder, path)
       .replaceAll("\\", "/")
@@ -136,11 +138,15 @@ function formatNode({ run, cwd, envFile = [], ...node }: NodeDraft, folder: stri
     ...others,
     envFile: envFile.map(toPath),
     env,
-    config,
+    config: config && withoutUndefined({ ...config, init: init.length > 1 ? init.map(toPath) : init.map(toPath)[0] }),
   };
   return Object.fromEntries(
     Object.entries(all).filter(([, value]) => typeof value !== "object" || Object.keys(value).length > 0),
   );
+}
+
+function withoutUndefined(values: object): object {
+  return Object.fromEntries(Object.entries(values).filter(([, value]) => value !== undefined));
 }
 
 /** The default working directory of a node. */

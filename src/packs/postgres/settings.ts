@@ -20,6 +20,9 @@ const FIXED: Readonly<Record<string, readonly [value: string, reason: string]>> 
   log_hostname: ["off", "the server looks up no names"],
 };
 
+/** Settings that name files of the real machine. */
+const PATHS = ["config_file", "data_directory", "external_pid_file", "hba_file", "ident_file"];
+
 /** Settings that a scenario may change. */
 const DEFAULTS = {
   timezone: "UTC",
@@ -39,6 +42,7 @@ export function listFixedSettings(version: string): Record<string, string> {
 
 /** @returns why a scenario cannot give a setting this value; `undefined` if it can. */
 export function findFixedReason(name: string, value: string | number | boolean): string | undefined {
+  if (PATHS.includes(name.toLowerCase())) return "Faultline provides the server's files";
   const [fixed, reason] = Object.hasOwn(FIXED, name.toLowerCase()) ? (FIXED[name.toLowerCase()] ?? []) : [];
   const given = typeof value === "boolean" ? (value ? "on" : "off") : `${value}`;
   return given === fixed ? undefined : reason;

@@ -113,7 +113,7 @@ describe("init --from", () => {
   it.each([
     [
       "prisma",
-      [/^server: npx prisma migrate deploy does not run/, /^server: the secret in DATABASE_URL/, /^db: .*PostgreSQL/],
+      [/^server: npx prisma migrate deploy does not run/, /^server: the secret in DATABASE_URL/, /^db: the init script .*init\.sql does not exist/],
     ],
     [
       "unbuilt",
@@ -127,6 +127,56 @@ describe("init --from", () => {
     ["mixed", [/^vote: .*python/, /^site: .*leads to no Node\.js file/]],
   ] as const)("names in one line each thing that %s lacks", async (name, lines) => {
     expect((await init(PROJECTS[name])).gaps).toEqual(lines.map((line): unknown => expect.stringMatching(line)));
+  });
+
+  it("takes over the account, the settings and the init scripts of PostgreSQL", async () => {
+    const { nodes, gaps, paths, text } = await init({
+      ...PROJECTS.visits,
+      "db.env": "POSTGRES_DB=orders\nPOSTGRES_PASSWORD=s3cret\nPOSTGRES_INITDB_ARGS=--locale=de_DE",
+      "sql/1.sql": "",
+      "mixed/10.sql": "",
+      "mixed/2.sql": "",
+      "mixed/3.sh": "",
+      "compose.yaml": `services:
+  web: { build: ., depends_on: [db] }
+  db:
+    image: postgres:17-alpine
+    command: postgres -c max_connections=20 -c fsync=off --lock-timeout=1s -p 6432
+    env_file: db.env
+    environment: { POSTGRES_USER: shop }
+    volumes: ["./sql:/docker-entrypoint-initdb.d:ro", "data:/var/lib/postgresql/data"]
+  vectors: { image: "pgvector/pgvector:pg17", volumes: ["./mixed/:/docker-entrypoint-initdb.d/"] }
+  bare: { image: postgres }
+`,
+    });
+    const settings = { max_connections: "20", lock_timeout: "1s" };
+    expect(nodes).toMatchObject({
+      web: { after: ["db"] },
+      db: { program: "postgres", config: { user: "shop", database: "orders", port: 6432, settings, init: "../sql" } },
+      vectors: { config: { init: ["../mixed/10.sql", "../mixed/2.sql"] } },
+    });
+    expect(nodes["bare"]).toEqual({ name: "bare", program: "postgres" });
+    expect(gaps).toEqual([
+      "db: fsync, POSTGRES_INITDB_ARGS not taken over.",
+      expect.stringMatching(/^vectors: mixed.3\.sh does not run/),
+      expect.stringMatching(/^vectors: .* the extension pgvector/),
+    ]);
+    expect(text).not.toContain("s3cret");
+    await expect(loadFile(paths[0]!)).resolves.toHaveLength(1);
+  });
+
+  it("points a service that runs beside its containers at PostgreSQL's node", async () => {
+    const project = {
+      "server.js": PROJECTS.visits["server.js"],
+      "package.json": '{ "scripts": { "start": "node server.js" }, "dependencies": { "pg": "8" } }',
+      ".env": "DB_URL=postgresql://shop:s3cret@localhost:5433/orders?sslmode=disable\nPGPORT=5433\n",
+    };
+    const compose = "services:\n  pg: { image: postgres, ports: ['5433:5432'], environment: [POSTGRES_USER=shop] }";
+    expect((await init({ ...project, "compose.yaml": compose })).nodes).toMatchObject({
+      pg: { program: "postgres", config: { user: "shop" } },
+      app: { after: ["pg"], env: { DB_URL: "postgresql://shop:not-a-secret@pg:5432/orders?sslmode=disable", PGPORT: "5432" } },
+    });
+    expect((await init(project, [])).nodes["db"]).toMatchObject({ config: { user: "shop", database: "orders" } });
   });
 
   it("reads files that Windows saved", async () => {

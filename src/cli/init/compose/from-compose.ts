@@ -3,10 +3,11 @@ import { findRouteInCode } from "../project.ts";
 import { createBalancer, toScenarioName, type Front, type NodeDraft, type StackDraft } from "../stack-draft.ts";
 import { readCompose, type Service } from "./compose-file.ts";
 import { readImage, readNodeService, type NodeService } from "./node-service.ts";
+import { readPostgresService, type PostgresService } from "./postgres-service.ts";
 
 const REDIS = /^(redis|valkey|redis-stack|redis-stack-server)$/;
 const PROXY = /^(nginx|nginx-unprivileged|nginx-proxy|haproxy|traefik|caddy|envoy)$/;
-const POSTGRES = /^(postgres|postgresql|postgis|pgvector|timescaledb)$/;
+const POSTGRES = /^(postgres|postgresql|postgis|pgvector|timescaledb|timescaledb-ha)$/;
 const OTHER_LANGUAGE = /^(python|golang|ruby|php|openjdk|eclipse-temurin|rust|bun|deno)$/;
 /** Keys that change what a program sees, and that have no counterpart. The others only concern Docker. */
 const UNMODELLED = [
@@ -19,7 +20,7 @@ const UNMODELLED = [
   "volumes_from",
 ];
 
-type Converted = NodeService & { readonly kind: "redis" | "proxy" | "node" | "none" };
+type Converted = NodeService & Partial<PostgresService> & { readonly kind: "redis" | "postgres" | "proxy" | "node" | "none" };
 
 /**
  * Converts the services of a Compose file into groups of nodes.
@@ -32,14 +33,15 @@ export function draftFromCompose(path: string, project: string): StackDraft {
   const front = findFront(services, converted);
   const balancer = front && [...converted].find(([, { kind }]) => kind === "proxy")?.[0];
   const isKept = (key: string): boolean =>
-    key === balancer || ["redis", "node"].includes(converted.get(key)?.kind ?? "");
+    key === balancer || ["redis", "postgres", "node"].includes(converted.get(key)?.kind ?? "");
   const nodes: NodeDraft[] = [];
   const gaps = [...fileGaps];
   for (const [key, service] of services) {
-    const { kind, process, port, gaps: found } = converted.get(key) as Converted;
+    const { kind, process, server, port, gaps: found } = converted.get(key) as Converted;
     const own = [...found];
     const common = { name: key, aliases: findAliases(key, services) };
     if (kind === "redis") nodes.push({ ...common, program: "redis" });
+    else if (kind === "postgres") nodes.push({ ...common, ...server });
     else if (front !== undefined && key === balancer) {
       nodes.push({ ...createBalancer(key, front), ...common });
       own.push(`a load balancer for ${front.name} stands in for it; its own configuration is not read.`);
@@ -76,7 +78,7 @@ function convert(service: Service, dotEnv: string): Converted {
   const product = image.base.replace(/@.*/, "").split("/").at(-1)?.split(":")[0] ?? "";
   if (REDIS.test(product)) return { kind: "redis", gaps: listRedisGaps(service) };
   if (PROXY.test(product)) return { kind: "proxy", gaps: [] };
-  if (POSTGRES.test(product)) return omit("PostgreSQL is not simulated");
+  if (POSTGRES.test(product)) return { kind: "postgres", ...readPostgresService(service, image) };
   if (OTHER_LANGUAGE.test(product)) return omit(`only Node.js programs run, and this is ${product}`);
   if (image.context === undefined && product !== "node") return omit(`the image "${image.base}" is not simulated`);
   const found = readNodeService(service, image, dotEnv);
