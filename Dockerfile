@@ -1,14 +1,15 @@
 # The command line as an image: docker build -t faultline . && docker run --rm -v "$PWD:/project" faultline run scenarios
 FROM node:22-slim AS build
 WORKDIR /build
-COPY package.json package-lock.json ./
-RUN npm ci --ignore-scripts --no-audit --no-fund
-COPY tsconfig.json tsconfig.build.json ./
-COPY scripts ./scripts
-COPY src ./src
-RUN npm run build && npm prune --omit=dev --ignore-scripts --no-audit --no-fund
+ENV npm_config_ignore_scripts=true npm_config_audit=false npm_config_fund=false
+RUN apt-get update && apt-get install -y --no-install-recommends gcc libc6-dev
+COPY . ./
+# The context is a checkout, or the installed package, which is built already.
+RUN if [ -d src ]; then npm ci && npm run build && npm prune --omit=dev; else npm install --omit=dev; fi
+RUN npm run native && ls dist/native/*.so
 
 FROM node:22-slim
+RUN apt-get update && apt-get install -y --no-install-recommends postgresql && rm -rf /var/lib/apt/lists/* /var/lib/postgresql/*
 ENV NODE_ENV=production
 WORKDIR /opt/faultline
 COPY --from=build /build/package.json ./

@@ -42,9 +42,13 @@ export async function run(flags: FlagsOf<typeof REPLAY>): Promise<number> {
     people.write(
       `  Version ${writer} wrote the result; this is ${result.tool.version}. The changelog lists changed digests.\n`,
     );
-  const [before = "", now = ""] = [stored.result ?? result, result].map(({ nodes }) => joinSoftware(nodes.map(({ software }) => software)));
+  const [before = "", now = ""] = [stored.result ?? result, result].map(({ nodes }) =>
+    joinSoftware(nodes.map(({ software }) => software)),
+  );
   if (before !== now)
-    people.write(`${pc.yellow("!")} The stored run used ${before}; this machine has ${now}. A digest depends on that version.\n`);
+    people.write(
+      `${pc.yellow("!")} The stored run used ${before}; this machine has ${now}. A digest depends on that version.\n`,
+    );
   const { found } = loaded.input;
   if (found !== undefined && trace !== undefined && isSame)
     people.write(`${foundText(found, fingerprintOf(result, trace))}\n`);

@@ -223,7 +223,9 @@ describe("the image", () => {
             .map((argument) => argument.getValue());
     });
     for (const source of sources) expect(existsSync(source.replace(/^\.\//, "")), source).toBe(true);
-    expect(kept.toSorted()).toEqual(sources.toSorted());
+    const built = [".", "package.json", "package-lock.json", "tsconfig.json", "tsconfig.build.json", "scripts", "src"];
+    expect([".", ...kept].toSorted()).toEqual([...new Set([...built, ...sources])].toSorted());
+    expect(instructions.map(([, line]) => line).join()).toMatch(/npm run native.*apt-get install .* postgresql /);
   });
 
   it("has the files of the package that a command reads", () => {
@@ -232,7 +234,9 @@ describe("the image", () => {
       bin: { faultline: string };
     };
     const copied = file.getCOPYs().map((copy: Copy) => copy.getArguments().at(-1)?.getValue().replace("./", ""));
-    expect(copied).toEqual(expect.arrayContaining(files.filter((name) => !/^!|^docs|^reports|\.(yml|md)$/.test(name))));
+    expect(copied).toEqual(
+      expect.arrayContaining(files.filter((name) => !/^!|^docs|^reports|^Dockerfile|\.(yml|md)$/.test(name))),
+    );
     expect(last("RUN")).toContain(`/opt/faultline/${commands.faultline} /usr/local/bin/faultline`);
   });
 

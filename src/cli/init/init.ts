@@ -63,7 +63,8 @@ function findStack(folder: string, from: string | undefined): StackDraft | undef
   // Many Compose files hold only the databases, and the service runs beside them.
   const own = draftFromPackage(project);
   const server = stack?.nodes.find(({ program }) => program === "postgres");
-  if (own !== undefined) return withLocalPostgres({ ...own, gaps: [...(stack?.gaps ?? []), ...own.gaps] }, project, server);
+  if (own !== undefined)
+    return withLocalPostgres({ ...own, gaps: [...(stack?.gaps ?? []), ...own.gaps] }, project, server);
   if (from === undefined || stack === undefined) return undefined;
   const message = ["No service runs a Node.js file.", ...stack.gaps].join("\n  ");
   throw new ScenarioError({

@@ -22,22 +22,46 @@ export function withLocalPostgres(stack: StackDraft, folder: string, server?: No
   if (app === undefined || (server === undefined && !CLIENTS.some((name) => name in dependencies))) return stack;
   const files = [join(folder, ".env"), ...(app.envFile ?? [])].filter(existsSync);
   const variables = [...files.flatMap((path) => Object.entries(readEnvFile(path))), ...Object.entries(app.env ?? {})];
-  const [, , user, , database] = variables.map(([, value]) => URL_PARTS.exec(value)).find((parts) => parts !== null) ?? [];
-  const db = server ?? { name: "db", program: "postgres", config: { user: user || undefined, database: database || undefined } };
+  const [, , user, , database] =
+    variables.map(([, value]) => URL_PARTS.exec(value)).find((parts) => parts !== null) ?? [];
+  const db = server ?? {
+    name: "db",
+    program: "postgres",
+    config: { user: user || undefined, database: database || undefined },
+  };
   const config = db.config as PostgresConfig;
   const port = `${config.port ?? DEFAULT_PORT}`;
   const moved = variables.flatMap(([key, value]): [string, string][] => {
     if (URL_PARTS.test(value))
-      return [[key, redact(key, value.replace(URL_PARTS, (_, start: string, _user, end: string) => `${start}${db.name}:${port}${end}`))]];
+      return [
+        [
+          key,
+          redact(
+            key,
+            value.replace(URL_PARTS, (_, start: string, _user, end: string) => `${start}${db.name}:${port}${end}`),
+          ),
+        ],
+      ];
     const part = ADDRESS.exec(key)?.[1];
     return part === undefined ? [] : [[key, part === "HOST" ? db.name : port]];
   });
   const account = findAccount(config);
-  const env = moved.length > 0 ? Object.fromEntries(moved) : { DATABASE_URL: `postgres://${account.user}@${db.name}:${port}/${account.database}` };
+  const env =
+    moved.length > 0
+      ? Object.fromEntries(moved)
+      : { DATABASE_URL: `postgres://${account.user}@${db.name}:${port}/${account.database}` };
   const gaps = [
-    ...(moved.length > 0 ? [] : [`PostgreSQL is the host ${db.name}, not localhost; rename DATABASE_URL to what your code reads.`]),
-    ...(db.init?.length ? [] : [`${db.name} starts empty; name your SQL files in its config.init, or run your migrations as a node.`]),
+    ...(moved.length > 0
+      ? []
+      : [`PostgreSQL is the host ${db.name}, not localhost; rename DATABASE_URL to what your code reads.`]),
+    ...(db.init?.length
+      ? []
+      : [`${db.name} starts empty; name your SQL files in its config.init, or run your migrations as a node.`]),
   ];
   const connected = { ...app, after: [...(app.after ?? []), db.name], env: { ...app.env, ...env } };
-  return { ...stack, nodes: [db, ...stack.nodes.map((node) => (node === app ? connected : node))], gaps: [...stack.gaps, ...gaps] };
+  return {
+    ...stack,
+    nodes: [db, ...stack.nodes.map((node) => (node === app ? connected : node))],
+    gaps: [...stack.gaps, ...gaps],
+  };
 }

@@ -5,7 +5,14 @@ import type { NodeSpec } from "../../sim/process/node-world.ts";
 import type { NodeId } from "../../system/ports/node.ts";
 import type { Plain } from "../../trace/plain.ts";
 import type { RunResult } from "../../trace/result.ts";
-import { findDefinition, findSoftware, findWorkload, loadProgram, packDevices, packFinals } from "../catalog/catalog.ts";
+import {
+  findDefinition,
+  findSoftware,
+  findWorkload,
+  loadProgram,
+  packDevices,
+  packFinals,
+} from "../catalog/catalog.ts";
 import type { Device } from "../pack/pack.ts";
 import type { AnyProgram, LoadContext } from "../pack/program.ts";
 import type { ClientConfig, Workload } from "../pack/workload.ts";

@@ -113,7 +113,11 @@ describe("init --from", () => {
   it.each([
     [
       "prisma",
-      [/^server: npx prisma migrate deploy does not run/, /^server: the secret in DATABASE_URL/, /^db: the init script .*init\.sql does not exist/],
+      [
+        /^server: npx prisma migrate deploy does not run/,
+        /^server: the secret in DATABASE_URL/,
+        /^db: the init script .*init\.sql does not exist/,
+      ],
     ],
     [
       "unbuilt",
@@ -174,7 +178,10 @@ describe("init --from", () => {
     const compose = "services:\n  pg: { image: postgres, ports: ['5433:5432'], environment: [POSTGRES_USER=shop] }";
     expect((await init({ ...project, "compose.yaml": compose })).nodes).toMatchObject({
       pg: { program: "postgres", config: { user: "shop" } },
-      app: { after: ["pg"], env: { DB_URL: "postgresql://shop:not-a-secret@pg:5432/orders?sslmode=disable", PGPORT: "5432" } },
+      app: {
+        after: ["pg"],
+        env: { DB_URL: "postgresql://shop:not-a-secret@pg:5432/orders?sslmode=disable", PGPORT: "5432" },
+      },
     });
     expect((await init(project, [])).nodes["db"]).toMatchObject({ config: { user: "shop", database: "orders" } });
   });

@@ -20,7 +20,8 @@ const UNMODELLED = [
   "volumes_from",
 ];
 
-type Converted = NodeService & Partial<PostgresService> & { readonly kind: "redis" | "postgres" | "proxy" | "node" | "none" };
+type Converted = NodeService &
+  Partial<PostgresService> & { readonly kind: "redis" | "postgres" | "proxy" | "node" | "none" };
 
 /**
  * Converts the services of a Compose file into groups of nodes.

@@ -11,7 +11,8 @@ import type { readImage } from "./node-service.ts";
 
 const INIT_FOLDER = "/docker-entrypoint-initdb.d";
 /** Variables that are taken over, or that change nothing here. The simulated server accepts any password. */
-const KNOWN = /^(POSTGRES(QL)?_(USER|USERNAME|DB|DATABASE|PASSWORD(_FILE)?|HOST_AUTH_METHOD|PORT|HOST)|PG(DATA|PORT|USER|PASSWORD|DATABASE))$/;
+const KNOWN =
+  /^(POSTGRES(QL)?_(USER|USERNAME|DB|DATABASE|PASSWORD(_FILE)?|HOST_AUTH_METHOD|PORT|HOST)|PG(DATA|PORT|USER|PASSWORD|DATABASE))$/;
 const SHORT_FLAGS: Readonly<Record<string, string>> = { "-p": "port", "-N": "max_connections" };
 
 export interface PostgresService {
@@ -28,13 +29,20 @@ export function readPostgresService(service: Service, image: ReturnType<typeof r
   const fixed = [...flags].flatMap(([name, value]) => (findFixedReason(name, value) === undefined ? [] : name));
   const settings = [...flags].filter(([name]) => !fixed.includes(name));
   const { init, gaps: ofScripts } = findInitScripts(service);
-  const unknown = [...fixed, ...Object.keys(env).filter((key) => /^(POSTGRES|PG)/.test(key) && !KNOWN.test(key) && !(key in image.env))];
+  const unknown = [
+    ...fixed,
+    ...Object.keys(env).filter((key) => /^(POSTGRES|PG)/.test(key) && !KNOWN.test(key) && !(key in image.env)),
+  ];
   const extension = /postgis|pgvector|timescaledb/.exec(image.base)?.[0];
   const gaps = [
     ...ofScripts,
     ...(unknown.length === 0 ? [] : [`${unknown.join(", ")} not taken over.`]),
-    ...(extension === undefined ? [] : [`the PostgreSQL of this machine runs, so it needs the extension ${extension} too.`]),
-    ...(image.context === undefined ? [] : ["files that its Dockerfile copies are not taken over; list SQL files in config.init."]),
+    ...(extension === undefined
+      ? []
+      : [`the PostgreSQL of this machine runs, so it needs the extension ${extension} too.`]),
+    ...(image.context === undefined
+      ? []
+      : ["files that its Dockerfile copies are not taken over; list SQL files in config.init."]),
   ];
   const config = {
     user: env["POSTGRES_USER"] || env["POSTGRESQL_USERNAME"] || undefined,
@@ -45,11 +53,16 @@ export function readPostgresService(service: Service, image: ReturnType<typeof r
   return { server: { program: "postgres", config, init }, gaps };
 }
 
-function readEnvironment({ env_file: files, environment, folder }: Service, ofImage: Readonly<Record<string, string>>): Record<string, string> {
+function readEnvironment(
+  { env_file: files, environment, folder }: Service,
+  ofImage: Readonly<Record<string, string>>,
+): Record<string, string> {
   const paths = [files ?? []].flat().map((entry) => resolve(folder, typeof entry === "string" ? entry : entry.path));
   const read = (path: string): Record<string, string> => (existsSync(path) ? readEnvFile(path) : {});
   // A variable without a value is passed on from .env.
-  const own = Object.entries(environment ?? {}).map(([key, value]) => [key, value ?? read(join(folder, ".env"))[key] ?? ""] as const);
+  const own = Object.entries(environment ?? {}).map(
+    ([key, value]) => [key, value ?? read(join(folder, ".env"))[key] ?? ""] as const,
+  );
   return { ...ofImage, ...Object.fromEntries([...paths.flatMap((path) => Object.entries(read(path))), ...own]) };
 }
 
@@ -59,7 +72,8 @@ function readFlags(command: readonly string[], isLine: boolean): Map<string, str
   const flags = new Map<string, string>();
   words.forEach((word, i) => {
     const before = words[i - 1] ?? "";
-    const [, name, value = ""] = (before === "-c" ? /^([\w.-]+)=(.*)/s : /^(?:--|-c ?)([\w.-]+)=(.*)/s).exec(word) ?? [];
+    const [, name, value = ""] =
+      (before === "-c" ? /^([\w.-]+)=(.*)/s : /^(?:--|-c ?)([\w.-]+)=(.*)/s).exec(word) ?? [];
     if (name !== undefined) flags.set(name.replaceAll("-", "_"), value);
     else if (Object.hasOwn(SHORT_FLAGS, before)) flags.set(SHORT_FLAGS[before] as string, word);
   });
@@ -78,11 +92,14 @@ function findInitScripts({ volumes, folder }: Service): { init: string[]; gaps: 
   });
   const files = mounts
     .flatMap((mount) =>
-      statSync(mount.path).isDirectory() ? readdirSync(mount.path).map((name) => ({ path: join(mount.path, name), name })) : mount,
+      statSync(mount.path).isDirectory()
+        ? readdirSync(mount.path).map((name) => ({ path: join(mount.path, name), name }))
+        : mount,
     )
     .sort((a, b) => (a.name < b.name ? -1 : 1));
   for (const { path, name } of files)
-    if (/\.(sh|xz|zst)$/.test(name)) gaps.push(`${relative(folder, path)} does not run; put its SQL into a file of config.init.`);
+    if (/\.(sh|xz|zst)$/.test(name))
+      gaps.push(`${relative(folder, path)} does not run; put its SQL into a file of config.init.`);
   const init = files.flatMap(({ path, name }) => (/\.sql(\.gz)?$/.test(name) ? path : []));
   // The folder itself also covers the files that it will have.
   const whole = mounts.find(({ path }) => statSync(path).isDirectory() && listSqlFiles(path).join() === init.join());

@@ -45,7 +45,12 @@ function differencesOf(a: MergePart, b: MergePart): Problem[] {
   if (names(one) === names(other))
     one.plan.scenarios.forEach(({ name, hash, software = "none" }, i) => {
       compare("MERGE_SCENARIO", `Scenario "${name}"`, hash, other.plan.scenarios[i]?.hash ?? "");
-      compare("MERGE_VERSION", `The software that "${name}" ran`, software, other.plan.scenarios[i]?.software ?? "none");
+      compare(
+        "MERGE_VERSION",
+        `The software that "${name}" ran`,
+        software,
+        other.plan.scenarios[i]?.software ?? "none",
+      );
     });
   return found;
 }

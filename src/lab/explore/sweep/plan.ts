@@ -49,7 +49,10 @@ export function createSweepPlan(
 /** Adds the software that the scenarios run on this machine. */
 export async function withSoftware(plan: SweepPlan, scenarios: readonly LoadedScenario[]): Promise<SweepPlan> {
   const found = await Promise.all(scenarios.map(({ scenario }) => describeSoftware(scenario)));
-  return { ...plan, scenarios: plan.scenarios.map((swept, i) => (found[i] ? { ...swept, software: found[i] } : swept)) };
+  return {
+    ...plan,
+    scenarios: plan.scenarios.map((swept, i) => (found[i] ? { ...swept, software: found[i] } : swept)),
+  };
 }
 
 /** Comments and spelling of a data file do not count; every byte of a code file does, since it holds what runs. */

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { chmodSync, existsSync, readFileSync } from "node:fs";
+import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { createAtomically, findCacheFolder, sha256 } from "./cache.ts";
@@ -7,7 +7,7 @@ import { createSetupError } from "./setup-error.ts";
 
 const SOURCE = fileURLToPath(new URL("../../../../vendor/postgres/lockstep.c", import.meta.url));
 /** The folder in which a packed package carries the library. */
-export const PACKED_FOLDER = fileURLToPath(new URL("../../../../dist/native", import.meta.url));
+const PACKED_FOLDER = fileURLToPath(new URL("../../../../dist/native", import.meta.url));
 
 /** File name of the library. It changes with the source, so that an old build is never loaded. */
 export function nameLibrary(): string {
@@ -24,8 +24,16 @@ export function* listLibraries(): Generator<string> {
   yield cached;
 }
 
+/** Builds the library for a package that is being packed. A package without it works too, where there is a compiler. */
+export function packLibrary(): void {
+  rmSync(PACKED_FOLDER, { recursive: true, force: true });
+  if (process.platform !== "linux" || spawnSync("cc", ["--version"]).status !== 0) return;
+  mkdirSync(PACKED_FOLDER);
+  compileLibrary(join(PACKED_FOLDER, nameLibrary()));
+}
+
 /** @throws {ScenarioError} without a working C compiler. */
-export function compileLibrary(path: string): void {
+function compileLibrary(path: string): void {
   createAtomically(path, (draft) => {
     const flags = ["-O2", "-Wall", "-Wextra", "-shared", "-fPIC", "-o", draft, SOURCE, "-ldl", "-lrt"];
     const { status, error, stderr } = spawnSync("cc", flags, { encoding: "utf8" });
