@@ -372,7 +372,9 @@ function programsPage({ programs, workloads }) {
 function settingsOf(what, all) {
   const sections = [];
   for (const [name, { fields: keys, config, states = {} }] of all) {
-    const fields = settingRows(config);
+    // Settings with a description of their own are documented elsewhere.
+    const { description } = config;
+    const fields = description === undefined ? settingRows(config) : [];
     const values = Object.entries(states).map(([key, those]) => [
       `\`${key.replace(/>$/, ">NAME")}\``,
       those === "any" ? "text" : those.map((value) => `\`${value}\``).join(", "),
@@ -388,7 +390,7 @@ function settingsOf(what, all) {
     const text = [
       `## ${what} \`${name}\``,
       ...(keys === undefined ? [] : [`Its entry has the keys \`${Object.keys(keys.shape).join("`, `")}\`.`]),
-      ...(fields.length === 0 && keys === undefined ? ["No settings."] : []),
+      ...(fields.length === 0 && keys === undefined ? [description ?? "No settings."] : []),
       ...(base === undefined ? [] : [`It has the settings and states of \`${base.name}\`${without}, and these:`]),
       ...tables.map(({ head, rows }) => table(head, rows)),
     ];

@@ -25,6 +25,7 @@ export {
   ofdTimeoutAfterAccept,
   postgresSlow,
   postgresTerminate,
+  redisDemote,
   redisDown,
   redisFailover,
   redisSlow,

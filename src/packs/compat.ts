@@ -17,13 +17,14 @@ import { stubErrors, stubNoAnswer, stubRateLimit, stubSlow } from "./http/stub/f
 import type { finalFields, workloadFields } from "./http/workload/steps.ts";
 import { postgresSlow, postgresTerminate } from "./postgres/faults.ts";
 import type { finalSqlFields } from "./postgres/pack.ts";
+import { redisDemote } from "./redis/faults/redis-demote.ts";
 import { redisDown } from "./redis/faults/redis-down.ts";
 import { redisFailover } from "./redis/faults/redis-failover.ts";
 import { redisSlow } from "./redis/faults/redis-slow.ts";
 import { RECEIPT_RECORDS, RECEIPTS } from "./receipts/views/receipt-view.ts";
 
 export { ofdDuplicateDelivery, ofdFails, ofdSlow, ofdTimeoutAfterAccept, redisDown, redisFailover, redisSlow };
-export { postgresSlow, postgresTerminate, stubErrors, stubNoAnswer, stubRateLimit, stubSlow };
+export { postgresSlow, postgresTerminate, redisDemote, stubErrors, stubNoAnswer, stubRateLimit, stubSlow };
 
 /* eslint-disable @typescript-eslint/no-empty-object-type -- Declaration merging needs interfaces. */
 declare module "../lab/scenario/client-schema.ts" {
@@ -43,6 +44,7 @@ declare module "../sim/faults/registry.ts" {
     postgresSlow: typeof postgresSlow;
     postgresTerminate: typeof postgresTerminate;
     redisDown: typeof redisDown;
+    redisDemote: typeof redisDemote;
     redisFailover: typeof redisFailover;
     redisSlow: typeof redisSlow;
     stubErrors: typeof stubErrors;

@@ -3,28 +3,20 @@ import { lasting, type Drafted, type IncidentDrawing } from "../../lab/pack/inci
 import type { Pack } from "../../lab/pack/pack.ts";
 import type { Scenario } from "../../lab/scenario/model.ts";
 import { respDecoder } from "./decoder.ts";
+import { redisDemote } from "./faults/redis-demote.ts";
 import { redisDown } from "./faults/redis-down.ts";
 import { redisSlow } from "./faults/redis-slow.ts";
 import { redisFailover } from "./faults/redis-failover.ts";
+import { REDIS_NOTES } from "./notes.ts";
 import { redis as server } from "./program.ts";
-
-/** Commands that clients try when they connect, and whose error they ignore. */
-const OPTIONAL = ["CLIENT SETINFO", "CLIENT MAINT_NOTIFICATIONS"];
 
 /** A Redis server, its protocol and its failures. */
 export const redis: Pack = {
   name: "redis",
   programs: [server],
-  faults: [redisDown, redisSlow, redisFailover],
+  faults: [redisDown, redisSlow, redisFailover, redisDemote],
   decoders: [respDecoder],
-  notes: {
-    "redis.unknown": ({ node, fields }) => {
-      const command = String(fields["command"]).toUpperCase();
-      return OPTIONAL.includes(command)
-        ? undefined
-        : `${node} received the command ${command.slice(0, 64)}, which the simulated Redis does not have.`;
-    },
-  },
+  notes: REDIS_NOTES,
   draws: { incidents: lockIncidents },
 };
 

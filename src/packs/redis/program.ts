@@ -1,8 +1,10 @@
-import { noConfig, type ProgramDefinition } from "../../lab/pack/program.ts";
+import type { ProgramDefinition } from "../../lab/pack/program.ts";
+import { redisConfig } from "./config.ts";
 
 export const redis: ProgramDefinition = {
   name: "redis",
-  config: noConfig,
+  config: redisConfig,
+  isRaw: true,
   states: { redis: ["serving", "failing-over"] },
   load: async () => (await import("../../system/programs/redis/server.ts")).redisServer,
 };

@@ -1,4 +1,3 @@
-import { createHash } from "node:crypto";
 import { instantiate, type LuaExports } from "./lua-binary.ts";
 import { LuaStack, SCRATCH_BYTES } from "./lua-stack.ts";
 
@@ -104,9 +103,4 @@ function keep(lua: LuaExports, start: number, textBytes: number): LuaScript {
   const size = lua.memory.buffer.byteLength;
   const end = size === before && textBytes < ROOM_BYTES / 4 ? room + 16 : size;
   return { used: new Uint8Array(lua.memory.buffer).slice(start, end), size };
-}
-
-/** SHA-1 of bytes, one to a character, in hexadecimal. */
-export function sha1(bytes: string): string {
-  return createHash("sha1").update(bytes, "latin1").digest("hex");
 }

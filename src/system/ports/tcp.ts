@@ -3,6 +3,7 @@ import type { NodeId } from "./node-id.ts";
 /** The server's end of a TCP connection. Bytes are Latin-1 strings, one character for each byte. */
 export interface TcpConnection {
   readonly peer: NodeId;
+  readonly peerPort: number;
   /** The error that ended the connection, such as `ECONNRESET`. */
   readonly failure: string | undefined;
   /** True if data, the end of the stream or an error waits to be read. */
@@ -11,6 +12,10 @@ export interface TcpConnection {
   readonly isAtEnd: boolean;
   /** While true, arriving data calls {@link onReady}. */
   wantsData: boolean;
+  /** True if the send buffer has space. */
+  readonly isWritable: boolean;
+  /** While true, space in the send buffer calls {@link onReady}. */
+  wantsWritable: boolean;
   /** Called in an event of the process when the state of the connection has changed. */
   onReady: (() => void) | undefined;
   /** Schedules another call of {@link onReady}. */

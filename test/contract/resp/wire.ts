@@ -39,6 +39,13 @@ export function splitReplies(bytes: string): string[] {
   return replies;
 }
 
+/** The number of complete answers in these bytes. */
+export function countReplies(bytes: string): number {
+  let count = 0;
+  for (let at = endOfReply(bytes, 0); at !== undefined; at = endOfReply(bytes, at)) count++;
+  return count;
+}
+
 /** An answer with the elements of its arrays and sets sorted: for those whose order is nobody's promise. */
 export function sortedReply(reply: string): string {
   if (!COUNTED.test(reply)) return reply;

@@ -193,3 +193,24 @@ describe("a failover", () => {
     expect(seen).toEqual([true, true, expected.join(""), ":0\r\n"]);
   });
 });
+
+describe("a scan", () => {
+  it("returns each element that stays, while the client deletes the others and adds more", async () => {
+    const members = Array.from({ length: 300 }, (_, i) => `m${String(i)}`);
+    const [seen, pages] = await withServer(async (engine) => {
+      const client = new TestClient(engine);
+      client.ask(`SADD s ${members.join(" ")}`);
+      const found: string[] = [];
+      let [cursor, count] = ["0", 0];
+      do {
+        const words = client.ask(`SSCAN s ${cursor}`).split("\r\n").filter((line) => /^\w/.test(line));
+        cursor = words.shift() ?? "0";
+        found.push(...words);
+        client.ask(`SREM s ${words.join(" ")}`, `SADD s new${String(count++)}`, "SSCAN s 0");
+      } while (cursor !== "0");
+      return [found, count] as const;
+    });
+    expect(seen.filter((name) => name.startsWith("m")).sort()).toEqual(members.sort());
+    expect(pages).toBeGreaterThanOrEqual(30);
+  });
+});

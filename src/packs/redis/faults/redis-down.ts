@@ -5,14 +5,14 @@ export const redisDown = defineFault({
   kind: "redis-down",
   family: "services",
   about:
-    "Ends a Redis server without persistence, so all locks and fencing tokens are lost. Its end starts an empty server. For a server that keeps its data, use `redis-failover` with `lose: 0s`.",
+    "Kills a Redis server, and starts it at its end. Without [persistence](redis.md#persistence), all keys, locks and fencing tokens are lost.",
   touches: "A process that was running or paused.",
   examples: ["{ kind: redis-down, at: 10s, for: 5s }"],
   on: { program: "redis" },
   outages: "down",
   start: (fault) => takeNodesDown(fault, "kill"),
   disturbs: "nobody",
-  begins: ({ does }) => `${does("goes", "go")} down, and every lock is forgotten.`,
-  ends: ({ does }) => `${does("starts", "start")} again, empty.`,
+  begins: ({ does }) => `${does("goes", "go")} down, and every key that is not on disk is forgotten.`,
+  ends: ({ does }) => `${does("starts", "start")} again.`,
   draws: { breaksPromises: true },
 });

@@ -5,24 +5,27 @@ import { MessageFrontEnd } from "./front-ends/message-front-end.ts";
 import type { ServerMode } from "./front-ends/server-mode.ts";
 import { TcpFrontEnd } from "./front-ends/tcp-front-end.ts";
 import { Engine } from "./engine/engine.ts";
+import type { DemotedConnections } from "./engine/role.ts";
+import { Session } from "./engine/session.ts";
+import type { RedisConfig } from "./settings/settings.ts";
 
 /** Longest interval between expiry sweeps, which bounds the delay after a forward clock step. */
 const SWEEP_MS_MAX = 1_000;
 
 /**
  * A Redis server for unmodified clients on port 6379, and for the messages of a `SimRedisClient`. It has commands,
- * scripts, and expiry on its wall clock. It has no persistence, as with `save ""` and `appendonly no`. Each incarnation
- * has its own run id.
+ * scripts, and expiry on its wall clock. By default it has no persistence, as with `save ""` and `appendonly no`. Each
+ * incarnation has its own run id. It omits replication, Sentinel and Cluster.
  *
- * Admin commands: `redis.slow`, `redis.failover` and `redis.serve`. A failover promotes a replica under the same name.
- * It lacks the last writes, and has a new run id and no connections.
+ * Admin commands: `redis.slow`, `redis.failover`, `redis.serve` and `redis.role`. A failover promotes a replica under
+ * the same name. It lacks the last writes, and has a new run id and no connections.
  */
-export const redisServer: Program<Readonly<Record<string, never>>> = {
+export const redisServer: Program<RedisConfig | null> = {
   name: "redis",
   ambient: "refuse",
-  start(env: NodeEnv): RunningProgram {
-    const server = new Server(env);
-    return { control: (order) => server.control(order) };
+  start(env: NodeEnv, config): RunningProgram {
+    const server = new Server(env, config ?? {});
+    return { control: (order) => server.control(order), stop: () => server.stop() };
   },
 };
 
@@ -35,15 +38,20 @@ class Server {
   readonly #mode: ServerMode = { isServing: true, slowMs: 0 };
   readonly #sweep;
 
-  constructor(env: NodeEnv) {
+  constructor(env: NodeEnv, config: RedisConfig) {
     this.#env = env;
     this.#sweep = env.timers.create("expiry", () => this.#expire());
-    this.#engine = new Engine(env, () => this.#expire());
+    this.#engine = new Engine(env, () => this.#expire(), config);
+    this.#engine.load(() => new Session(this.#engine, env.id));
     this.#messages = new MessageFrontEnd(env, this.#engine, this.#mode);
     const { machine } = env;
     if (machine !== undefined)
       this.#connections = new TcpFrontEnd({ env, machine, engine: this.#engine, mode: this.#mode });
     this.#observe();
+  }
+
+  stop(): void {
+    this.#engine.persist();
   }
 
   /** @throws {FaultlineError} `REDIS_ORDER` */
@@ -59,6 +67,10 @@ class Server {
         this.#messages.forget();
         this.#engine.failOver(order.loseMs);
         this.#expire();
+        break;
+      case "redis.role":
+        if (order.demotes === "none") this.#engine.role.promote();
+        else this.#engine.role.demote({ host: "primary", port: this.#engine.settings.port }, order.demotes);
         break;
       case "redis.serve":
         this.#mode.isServing = true;
@@ -100,17 +112,24 @@ interface RedisServe extends Message {
   readonly type: "redis.serve";
 }
 
-type AdminCommand = RedisSlow | RedisFailover | RedisServe;
+/** Makes the server a read-only replica for these connections. */
+interface RedisRole extends Message {
+  readonly type: "redis.role";
+  readonly demotes: DemotedConnections | "none";
+}
+
+type AdminCommand = RedisSlow | RedisFailover | RedisServe | RedisRole;
 
 /** @throws {FaultlineError} `REDIS_ORDER` for an unknown admin command. */
 function parseAdminCommand(order: Message): AdminCommand {
   if (order.type === "redis.serve") return order as RedisServe;
+  if (order.type === "redis.role" && ["all", "open", "none"].includes(order["demotes"] as string)) return order as RedisRole;
   const key = order.type === "redis.slow" ? "byMs" : order.type === "redis.failover" ? "loseMs" : undefined;
   const ms = key === undefined ? undefined : order[key];
   if (typeof ms !== "number" || !Number.isSafeInteger(ms) || ms < 0)
     throw new FaultlineError(
       "REDIS_ORDER",
-      `a Redis server takes redis.slow with byMs, redis.failover with loseMs (integers ≥ 0) and redis.serve; got ${JSON.stringify(order)}.`,
+      `a Redis server takes redis.slow with byMs, redis.failover with loseMs (integers ≥ 0), redis.role with demotes, and redis.serve; got ${JSON.stringify(order)}.`,
       { order },
     );
   return order as AdminCommand;

@@ -1,3 +1,6 @@
+import { ACCESS_COMMANDS } from "./access.ts";
+import { ADMINISTRATION_COMMANDS } from "./administration.ts";
+import { CLIENT_COMMAND } from "./clients.ts";
 import { BIT_COMMANDS, STRING_COMMANDS } from "./strings.ts";
 import type { Command, CommandGroup } from "./command.ts";
 import { CONNECTION_COMMANDS, TRANSACTION_COMMANDS } from "./connection.ts";
@@ -35,5 +38,8 @@ export const COMMANDS: readonly (Command | CommandGroup)[] = [
   ...TRANSACTION_COMMANDS,
   ...SCRIPTING_COMMANDS,
   ...CONNECTION_COMMANDS,
+  CLIENT_COMMAND,
+  ...ACCESS_COMMANDS,
+  ...ADMINISTRATION_COMMANDS,
   ...SERVER_COMMANDS,
 ];

@@ -1,13 +1,22 @@
 import type { NodeEnv } from "../../../ports/node.ts";
-import type { Database } from "../data/database.ts";
+import type { Users } from "../access/users.ts";
+import type { Db, Keyspace } from "../data/keyspace.ts";
+import type { ReplyError } from "../data/reply-error.ts";
 import type { Channels, Subscriber } from "../engine/channels.ts";
+import type { Memory } from "../engine/memory.ts";
+import type { Pause } from "../engine/pause.ts";
+import type { Role } from "../engine/role.ts";
 import type { Wait } from "../engine/waiting.ts";
-import type { Grant, LockLedger } from "../lock-ledger.ts";
+import type { LockLedger } from "../lock-ledger.ts";
+import type { AppendLog } from "../persistence/append-log.ts";
+import type { Snapshots } from "../persistence/snapshots.ts";
 import type { Reply, RespVersion } from "../resp/reply.ts";
 import type { ScriptStore } from "../scripting/script-store.ts";
+import type { Settings } from "../settings/settings.ts";
+import type { CommandFacts } from "./command-facts.ts";
 
-/** A database whose entries can carry a lock grant. */
-export type Db = Database<Grant>;
+export type { Db };
+export { hasFlag } from "./command-facts.ts";
 
 /** The arguments of a command. The arity was checked, so a command may read that many. */
 export type Words = readonly [string, string, string, string, string, ...string[]];
@@ -16,17 +25,29 @@ export interface Client extends Subscriber {
   readonly id: number;
   /** The client's node. */
   readonly by: string;
+  /** Its node and port. */
+  readonly address: string;
+  /** True for a client without a connection, which needs no password and no permissions. */
+  readonly isTrusted: boolean;
+  isAuthenticated: boolean;
+  user: string;
+  /** Start of the connection and time of its last command, monotonic ms. */
+  readonly openedMs: number;
+  readonly activeMs: number;
+  /** Size of its output buffer. */
+  readonly unsentBytes: number;
   name: string;
   version: RespVersion;
   /** Index of the selected database. */
   database: number;
-  readonly channels: Set<string>;
-  readonly patterns: Set<string>;
   /** True if a watched key has changed. */
   isWatchDirty: boolean;
   readonly isListening: boolean;
   readonly isWaiting: boolean;
   readonly isQueueing: boolean;
+  readonly queue: readonly Queued[] | undefined;
+  /** Ends a blocking command, by default as its timeout would. */
+  unblock(reply?: Reply): void;
   /** Starts a transaction: commands are queued until `EXEC`. */
   begin(): void;
   /** Ends the transaction. @returns its commands; `undefined` if one was rejected. */
@@ -50,7 +71,13 @@ export interface CommandLookup {
   lookUp(words: readonly string[]): Command | CommandGroup | undefined;
 }
 
-export interface Host extends Pick<NodeEnv, "clock" | "random"> {
+export interface Host extends Keyspace, Pick<NodeEnv, "clock" | "random" | "observer"> {
+  readonly users: Users;
+  readonly memory: Memory;
+  readonly pause: Pause;
+  readonly role: Role<Client>;
+  readonly snapshots: Snapshots;
+  readonly appendLog: AppendLog;
   readonly ledger: LockLedger;
   readonly commands: CommandLookup;
   readonly channels: Channels;
@@ -60,10 +87,13 @@ export interface Host extends Pick<NodeEnv, "clock" | "random"> {
   readonly runId: string;
   /** Start time, monotonic ms. */
   readonly startedMs: number;
-  /** Databases that were used, by their index. */
-  readonly databases: ReadonlyMap<number, Db>;
-  /** @throws {Refusal} */
-  database(index: number): Db;
+  configure(settings: Settings): void;
+  /** Writes the files before the process ends. @param isSaved  By default, if there are save points. @returns false if the snapshot failed. */
+  persist(isSaved?: boolean): boolean;
+  /** Records an error that the state or the settings of the server cause, and returns it. */
+  reject(client: Client, text: string): ReplyError;
+  /** Records a command that the server lacks. */
+  reportUnknown(name: string): void;
   watch(client: Client, key: string): void;
   unwatch(client: Client): void;
   /** Runs a command for a script or a transaction. @throws {Refusal} */
@@ -77,15 +107,7 @@ export interface Call {
   readonly db: Db;
 }
 
-export interface Command {
-  /** Lower case; a subcommand includes its group: `client|id`. */
-  readonly name: string;
-  /** Number of arguments including the name; negative for a minimum. */
-  readonly arity: number;
-  /** Flags of `COMMAND`, separated by spaces. */
-  readonly flags: string;
-  /** Indexes of the first and last key among the arguments, and the step; −1 is the last argument. Default none. */
-  readonly keys?: readonly [first: number, last: number, step: number];
+export interface Command extends CommandFacts {
   /** @throws {Refusal} */
   run(call: Call, words: Words): Reply | Wait;
 }
@@ -113,7 +135,3 @@ export const NO_KEYS = undefined;
 export const ONE_KEY = [1, 1, 1] as const;
 export const TWO_KEYS = [1, 2, 1] as const;
 export const ALL_KEYS = [1, -1, 1] as const;
-
-export function hasFlag(command: Command, flag: string): boolean {
-  return command.flags.includes(flag);
-}

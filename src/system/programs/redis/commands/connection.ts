@@ -1,13 +1,15 @@
-import { NOT_AN_INTEGER, ReplyError, SYNTAX } from "../data/reply-error.ts";
+import { NOT_AN_INTEGER, ReplyError } from "../data/reply-error.ts";
+import { admitQueued } from "../engine/admission.ts";
 import { parseInteger } from "../resp/numbers.ts";
-import { ErrorReply, MapReply, NO_ARRAY, OK, type Reply, Status, Verbatim } from "../resp/reply.ts";
+import { ErrorReply, MapReply, NO_ARRAY, OK, type Reply, Status } from "../resp/reply.ts";
+import { authenticate } from "./access.ts";
+import { checkName } from "./clients.ts";
 import {
   ALL_KEYS,
   type Call,
   type Client,
   command,
   type Command,
-  type CommandGroup,
   NO_KEYS,
   type Queued,
   type Words,
@@ -18,9 +20,8 @@ import { Options } from "./options.ts";
 export const REDIS_VERSION = "7.0.15";
 
 const FLAGS = "noscript loading stale fast no_auth allow_busy";
-const CLIENT_FLAGS = "noscript loading stale";
 
-export const CONNECTION_COMMANDS: readonly (Command | CommandGroup)[] = [
+export const CONNECTION_COMMANDS: readonly Command[] = [
   command("ping -1 fast", NO_KEYS, ping),
   command("echo 2 loading stale fast", NO_KEYS, (_call, [text]) => text),
   command("select 2 loading stale fast", NO_KEYS, ({ host, client }, [text]) => {
@@ -29,38 +30,17 @@ export const CONNECTION_COMMANDS: readonly (Command | CommandGroup)[] = [
     client.database = index;
     return OK;
   }),
-  command(`auth -2 ${FLAGS}`, NO_KEYS, (_call, words) => authenticate(words)),
   command(`hello -1 ${FLAGS}`, NO_KEYS, hello),
   command(`quit -1 ${FLAGS}`, NO_KEYS, ({ client }) => {
     client.leave();
     return OK;
   }),
-  command(`reset 1 ${FLAGS}`, NO_KEYS, ({ client }) => {
+  command(`reset 1 ${FLAGS}`, NO_KEYS, ({ host, client }) => {
     client.reset();
-    Object.assign(client, { version: 2, database: 0, name: "" } satisfies Partial<Client>);
+    Object.assign(client, { version: 2, database: 0, name: "", user: "default" } satisfies Partial<Client>);
+    client.isAuthenticated = client.isTrusted || host.users.isOpen;
     return new Status("RESET");
   }),
-  {
-    ...{ name: "client", arity: -2, flags: "" },
-    subcommands: [
-      command(`client|id 2 ${CLIENT_FLAGS}`, NO_KEYS, ({ client }) => client.id),
-      command(`client|getname 2 ${CLIENT_FLAGS}`, NO_KEYS, ({ client }) => (client.name === "" ? null : client.name)),
-      command(`client|setname 3 ${CLIENT_FLAGS}`, NO_KEYS, ({ client }, [name]) => {
-        client.name = checkedName(name);
-        return OK;
-      }),
-      // From a later version; clients send it and ignore an error.
-      command(`client|setinfo 4 ${CLIENT_FLAGS}`, NO_KEYS, () => OK),
-      command(`client|no-evict 3 ${CLIENT_FLAGS}`, NO_KEYS, () => OK),
-      command(`client|info 2 ${CLIENT_FLAGS}`, NO_KEYS, ({ client }) => new Verbatim(`${describe(client)}\n`)),
-      command(
-        `client|list -2 ${CLIENT_FLAGS}`,
-        NO_KEYS,
-        ({ host }) => new Verbatim([...host.clients.values()].map((one) => `${describe(one)}\n`).join("")),
-      ),
-      command(`client|kill -3 ${CLIENT_FLAGS}`, NO_KEYS, (call, words) => kill(call, words)),
-    ],
-  },
 ];
 
 function ping({ client }: Call, words: Words): Reply {
@@ -70,18 +50,8 @@ function ping({ client }: Call, words: Words): Reply {
   return text ?? new Status("PONG");
 }
 
-/** There is one user, who has no password. */
-function authenticate(words: readonly string[]): Reply {
-  if (words.length > 2) throw new ReplyError(SYNTAX);
-  if (words.length === 1)
-    throw new ReplyError(
-      "ERR AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?",
-    );
-  if (words[0] !== "default") throw new ReplyError("WRONGPASS invalid username-password pair or user is disabled.");
-  return OK;
-}
-
-function hello({ client }: Call, words: readonly string[]): Reply {
+function hello(call: Call, words: readonly string[]): Reply {
+  const { host, client } = call;
   const options = new Options(words);
   let { version, name } = client;
   if (!options.isEmpty) {
@@ -90,10 +60,15 @@ function hello({ client }: Call, words: readonly string[]): Reply {
     version = asked;
   }
   while (!options.isEmpty) {
-    if (options.takes("AUTH")) authenticate([options.word(), options.word()]);
-    else if (options.takes("SETNAME")) name = checkedName(options.word());
+    if (options.takes("AUTH")) authenticate(call, options.word(), options.word());
+    else if (options.takes("SETNAME")) name = checkName(options.word());
     else throw new ReplyError(`ERR Syntax error in HELLO option '${options.word()}'`);
   }
+  if (!client.isAuthenticated)
+    throw host.reject(
+      client,
+      "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO AUTH <user> <pass> option can be used to authenticate the client and select the RESP protocol version at the same time",
+    );
   Object.assign(client, { version, name } satisfies Partial<Client>);
   return new MapReply([
     ["server", "redis"],
@@ -101,36 +76,9 @@ function hello({ client }: Call, words: readonly string[]): Reply {
     ["proto", version],
     ["id", client.id],
     ["mode", "standalone"],
-    ["role", "master"],
+    ["role", host.role.findPrimary(client) === undefined ? "master" : "replica"],
     ["modules", []],
   ]);
-}
-
-function checkedName(name: string): string {
-  if (/[^!-~]/.test(name))
-    throw new ReplyError("ERR Client names cannot contain spaces, newlines or special characters.");
-  return name;
-}
-
-function describe(client: Client): string {
-  const facts = {
-    ...{ id: client.id, addr: client.by, name: client.name, db: client.database },
-    ...{ sub: client.channels.size, psub: client.patterns.size, multi: client.isQueueing ? 0 : -1 },
-    ...{ user: "default", resp: client.version },
-  };
-  return Object.entries(facts)
-    .map(([name, value]) => `${name}=${String(value)}`)
-    .join(" ");
-}
-
-function kill({ host, client: self }: Call, words: readonly string[]): Reply {
-  const options = new Options(words);
-  if (!options.takes("ID")) throw new ReplyError(SYNTAX);
-  const client = host.clients.get(parseInteger(options.word()));
-  options.end();
-  if (client === self) self.leave();
-  else client?.close();
-  return client === undefined ? 0 : 1;
 }
 
 const TRANSACTION_FLAGS = "noscript loading stale fast allow_busy";
@@ -175,6 +123,7 @@ function execute({ client, host }: Call): Reply {
 
 function answerTo({ command, words }: Queued, client: Call["client"], host: Call["host"]): Reply {
   try {
+    admitQueued(host, client, command, words);
     return host.runInside(client, command, words);
   } catch (error) {
     if (error instanceof ReplyError) return new ErrorReply(error.message);

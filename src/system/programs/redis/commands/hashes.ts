@@ -4,7 +4,8 @@ import { parseFloat64, parseInt64, parseInteger } from "../resp/numbers.ts";
 import { MapReply, OK, Pairs } from "../resp/reply.ts";
 import { command, ONE_KEY, type Command, type Db } from "./command.ts";
 import { Options } from "./options.ts";
-import { randomElements, scanElements } from "./elements.ts";
+import { randomElements } from "./elements.ts";
+import { scanCollection } from "./scanning.ts";
 import { addFloats, addIntegers } from "./strings.ts";
 
 const NO_FIELDS: ReadonlyMap<string, string> = new Map();
@@ -48,9 +49,16 @@ export const HASH_COMMANDS: readonly Command[] = [
     setFields(db, key, [field, sum], "hincrbyfloat");
     return sum;
   }),
-  command("hscan -3 readonly", ONE_KEY, ({ db }, [key, cursor, ...words]) =>
-    scanElements(cursor, words, [...fieldsOf(db, key)]),
-  ),
+  command("hscan -3 readonly", ONE_KEY, ({ db }, [key, cursor, ...words]) => {
+    const hash = db.read(key, HashValue);
+    return scanCollection(hash, cursor, words, {
+      names: () => hash?.fields.keys() ?? [],
+      read: (name) => {
+        const value = hash?.get(name);
+        return value === undefined ? undefined : [name, value];
+      },
+    });
+  }),
   command("hrandfield -2 readonly", ONE_KEY, ({ db, host }, [key, count, ...words]) => {
     const fields = [...fieldsOf(db, key)];
     // Without a count the reply is one field, not an array.

@@ -6,9 +6,9 @@ import { StreamValue } from "../data/stream.ts";
 import { parseInteger } from "../resp/numbers.ts";
 import { OK, type Reply, Status } from "../resp/reply.ts";
 import { ALL_KEYS, command, type Command, type Db, NO_KEYS, ONE_KEY, TWO_KEYS, type Words } from "./command.ts";
-import { scanKeys } from "./elements.ts";
 import { Options, TIME_MAX } from "./options.ts";
 import { matcher } from "./pattern.ts";
+import { scan } from "./scanning.ts";
 
 const count = (keys: readonly string[], isCounted: (key: string) => boolean): number => keys.filter(isCounted).length;
 
@@ -58,8 +58,10 @@ export const KEY_COMMANDS: readonly Command[] = [
     return [...db.keys()].flatMap(([key]) => (matches(key) ? [key] : []));
   }),
   command("scan -2 readonly", NO_KEYS, ({ db }, [cursor, ...rest]) =>
-    scanKeys(cursor, rest, function* (sequence) {
-      for (const [name, entry] of db.keys(sequence)) yield { at: entry.sequence, name, type: typeOf(entry.value) };
+    scan(db, cursor, rest, {
+      names: () => db.entries.keys(),
+      read: (key) => (db.find(key) === undefined ? undefined : [key]),
+      findType: (key) => typeOf(db.find(key)?.value),
     }),
   ),
   command("randomkey 1 readonly", NO_KEYS, ({ db, host }) => {
@@ -75,6 +77,7 @@ export const KEY_COMMANDS: readonly Command[] = [
   command("flushall -1 write", NO_KEYS, ({ host }, words) => {
     checkFlush(words);
     for (const db of host.databases.values()) db.clear();
+    if (host.settings.save.length > 0) host.snapshots.save();
     return OK;
   }),
 ];

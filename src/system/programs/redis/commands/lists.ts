@@ -59,7 +59,8 @@ export const LIST_COMMANDS: readonly Command[] = [
     const [first, last] = [parseInteger(start), parseInteger(end)];
     db.update(key, ListValue, (list) => {
       const kept = list.elements.slice(...span(list.size, first, last));
-      if (kept.length < list.size) list.replace(kept);
+      // Redis counts it as a write even if it removes nothing.
+      if (list.size > 0) list.replace(kept);
     });
     return OK;
   }),

@@ -1,3 +1,4 @@
+import { DELAY_MS_MAX } from "../../../ports/timers.ts";
 import { NOT_AN_INTEGER, ReplyError, SYNTAX } from "../data/reply-error.ts";
 import { parseFloat64, parseInteger } from "../resp/numbers.ts";
 
@@ -65,6 +66,13 @@ export function timeoutMs(text: string): number {
   // Beyond the range of a timer.
   if (ms > 2_147_483_647) throw new ReplyError("ERR timeout is out of range");
   return ms;
+}
+
+/** Parses a time limit in ms; 0 for no limit. @throws {ReplyError} */
+export function parseTimeoutMs(text: string): number {
+  const ms = parseInteger(text, "ERR timeout is not an integer or out of range");
+  if (ms < 0) throw new ReplyError("ERR timeout is negative");
+  return Math.min(ms, DELAY_MS_MAX);
 }
 
 /** Upper bound of an expiry time, ms: the range of a 64-bit integer. */

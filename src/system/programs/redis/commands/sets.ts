@@ -4,7 +4,8 @@ import { parseInteger } from "../resp/numbers.ts";
 import { SetReply } from "../resp/reply.ts";
 import { command, NO_KEYS, ALL_KEYS, ONE_KEY, TWO_KEYS, type Command, type Db } from "./command.ts";
 import { countedKeys, parseCount } from "./options.ts";
-import { randomElements, scanElements } from "./elements.ts";
+import { randomElements } from "./elements.ts";
+import { scanCollection } from "./scanning.ts";
 
 const membersOf = (db: Db, key: string): readonly string[] => db.read(key, SetValue)?.members ?? [];
 const has = (db: Db, key: string, member: string): boolean => db.read(key, SetValue)?.has(member) ?? false;
@@ -59,13 +60,13 @@ export const SET_COMMANDS: readonly Command[] = [
       return randomElements(membersOf(db, key), 1, host.random)[0] ?? null;
     return randomElements(membersOf(db, key), parseInteger(text), host.random);
   }),
-  command("sscan -3 readonly", ONE_KEY, ({ db }, [key, cursor, ...rest]) =>
-    scanElements(
-      cursor,
-      rest,
-      membersOf(db, key).map((one) => [one]),
-    ),
-  ),
+  command("sscan -3 readonly", ONE_KEY, ({ db }, [key, cursor, ...words]) => {
+    const set = db.read(key, SetValue);
+    return scanCollection(set, cursor, words, {
+      names: () => set?.members ?? [],
+      read: (name) => (set?.has(name) === true ? [name] : undefined),
+    });
+  }),
   command("sunion -2 readonly", ALL_KEYS, ({ db }, keys) => new SetReply(union(db, keys))),
   command("sdiff -2 readonly", ALL_KEYS, ({ db }, keys) => new SetReply(difference(db, keys))),
   command("sinter -2 readonly", ALL_KEYS, ({ db }, keys) => new SetReply(intersection(db, keys))),

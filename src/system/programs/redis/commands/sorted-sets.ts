@@ -5,7 +5,8 @@ import { formatDouble, parseFloat64, parseInteger } from "../resp/numbers.ts";
 import { Double, NO_ARRAY, Pairs, type Reply } from "../resp/reply.ts";
 import { command, NO_KEYS, ONE_KEY, type Command, type Db } from "./command.ts";
 import { countedKeys, Options, parseCount, timeoutMs } from "./options.ts";
-import { randomElements, scanElements } from "./elements.ts";
+import { randomElements } from "./elements.ts";
+import { scanCollection } from "./scanning.ts";
 
 type Side = "min" | "max";
 
@@ -32,13 +33,16 @@ export const SORTED_SET_COMMANDS: readonly Command[] = [
     const rank = set?.rank(member);
     return set === undefined || rank === undefined ? null : set.size - 1 - rank;
   }),
-  command("zscan -3 readonly", ONE_KEY, ({ db }, [key, cursor, ...words]) =>
-    scanElements(
-      cursor,
-      words,
-      (setOf(db, key)?.entries ?? []).map(({ member, score }) => [member, formatDouble(score)]),
-    ),
-  ),
+  command("zscan -3 readonly", ONE_KEY, ({ db }, [key, cursor, ...words]) => {
+    const set = setOf(db, key);
+    return scanCollection(set, cursor, words, {
+      names: () => set?.entries.map(({ member }) => member) ?? [],
+      read: (name) => {
+        const score = set?.score(name);
+        return score === undefined ? undefined : [name, formatDouble(score)];
+      },
+    });
+  }),
   command("zrandmember -2 readonly", ONE_KEY, ({ db, host }, [key, count, ...words]) => {
     const entries = setOf(db, key)?.entries ?? [];
     // Without a count the reply is one member, not an array.

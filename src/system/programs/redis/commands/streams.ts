@@ -1,4 +1,4 @@
-import { ReplyError, SYNTAX } from "../data/reply-error.ts";
+import { NO_SUCH_KEY, ReplyError, SYNTAX } from "../data/reply-error.ts";
 import {
   compareIds,
   FIRST_ID,
@@ -11,9 +11,9 @@ import {
 } from "../data/stream.ts";
 import { Wait } from "../engine/waiting.ts";
 import { parseInteger } from "../resp/numbers.ts";
-import { NO_ARRAY, type Reply, Table } from "../resp/reply.ts";
+import { NO_ARRAY, OK, type Reply, Table } from "../resp/reply.ts";
 import { command, type Command, NO_KEYS, ONE_KEY, type Words, type Db } from "./command.ts";
-import { Options, parseCount } from "./options.ts";
+import { Options, parseCount, parseTimeoutMs } from "./options.ts";
 
 const INVALID = "ERR Invalid stream ID specified as stream command argument";
 
@@ -78,6 +78,19 @@ export const STREAM_COMMANDS: readonly Command[] = [
     options.end();
     const stream = db.read(key, StreamValue);
     return stream === undefined ? 0 : trim(stream);
+  }),
+  command("xsetid -3 write denyoom fast", ONE_KEY, ({ db }, [key, text, ...rest]) => {
+    const id = parseId(text);
+    const options = new Options(rest);
+    // These only set counters of XINFO that the server does not keep.
+    while (options.oneOf("ENTRIESADDED", "MAXDELETEDID") !== undefined) options.word();
+    options.end();
+    const stream = db.read(key, StreamValue);
+    if (stream === undefined) throw new ReplyError(NO_SUCH_KEY);
+    if (compareIds(id, stream.entries.at(-1)?.id ?? FIRST_ID) < 0)
+      throw new ReplyError("ERR The ID specified in XSETID is smaller than the target stream top item");
+    stream.setLastId(id);
+    return OK;
   }),
   command("xread -4 readonly blocking movablekeys", NO_KEYS, ({ db }, words) => read(db, words)),
 ];
@@ -161,10 +174,8 @@ export function takeReadForm(options: Options, command: string): ReadForm {
   let isUnacknowledged = false;
   while (!options.takes("STREAMS")) {
     if (options.takes("COUNT")) count = Math.max(0, parseInteger(options.word())) || undefined;
-    else if (options.takes("BLOCK")) {
-      blockMs = parseInteger(options.word(), "ERR timeout is not an integer or out of range");
-      if (blockMs < 0) throw new ReplyError("ERR timeout is negative");
-    } else if (command === "xreadgroup" && options.takes("NOACK")) isUnacknowledged = true;
+    else if (options.takes("BLOCK")) blockMs = parseTimeoutMs(options.word());
+    else if (command === "xreadgroup" && options.takes("NOACK")) isUnacknowledged = true;
     else throw new ReplyError(SYNTAX);
   }
   const { rest } = options;

@@ -6,7 +6,7 @@ import { WriteJournal } from "./write-journal.ts";
 export type Value = string | Collection;
 
 /** Reason why a key lost its value. `overwrite`: another value replaced it. */
-export type KeyEnd = "del" | "expire" | "overwrite";
+export type KeyEnd = "del" | "expire" | "evict" | "overwrite";
 
 /** A key's value and metadata. A write replaces the entry; only the elements of a collection change in place. */
 export interface Entry<Mark> {
@@ -26,6 +26,8 @@ export interface DatabaseWatcher<Mark> {
   timed(key: string, entry: Entry<Mark>, ttlMs: number): void;
   /** Anything about the key changed. */
   changed(key: string): void;
+  /** A write is about to change the key. An expiry is no write. */
+  writing(key: string): void;
 }
 
 /** A key before and after a loss of its last writes. */
@@ -74,10 +76,19 @@ export class Database<Mark> {
     return undefined;
   }
 
-  /** Live keys that were created after this sequence number, in order. */
-  *keys(after = 0): Iterable<readonly [key: string, entry: Entry<Mark>]> {
-    for (const [key, { sequence: birth }] of this.#entries) {
-      const entry = birth > after ? this.find(key) : undefined;
+  /** Also those that are due to expire. */
+  get entries(): ReadonlyMap<string, Entry<Mark>> {
+    return this.#entries;
+  }
+  /** Like {@link find}, but expires nothing. */
+  peek(key: string): Entry<Mark> | undefined {
+    return this.#entries.get(key);
+  }
+
+  /** Live keys, in creation order. */
+  *keys(): Iterable<readonly [key: string, entry: Entry<Mark>]> {
+    for (const key of this.#entries.keys()) {
+      const entry = this.find(key);
       if (entry !== undefined) yield [key, entry];
     }
   }
@@ -133,11 +144,11 @@ export class Database<Mark> {
     else this.#set(key, old, { ...old, value });
   }
 
-  delete(key: string): boolean {
+  delete(key: string, how: "del" | "evict" = "del"): boolean {
     const old = this.find(key);
     if (old === undefined) return false;
     this.#set(key, old, undefined);
-    this.#watcher.ended(key, old, "del");
+    this.#watcher.ended(key, old, how);
     return true;
   }
 
@@ -194,6 +205,11 @@ export class Database<Mark> {
     });
   }
 
+  /** Makes all writes so far safe from {@link lose}. */
+  clearJournal(): void {
+    this.#journal.clear();
+  }
+
   #set(key: string, old: Entry<Mark> | undefined, entry: Entry<Mark> | undefined): void {
     this.#note(key, () =>
       this.#place(key, old === undefined || this.#entries.has(key) ? old : { ...old, sequence: ++this.#births }),
@@ -210,6 +226,7 @@ export class Database<Mark> {
 
   #note(key: string, undo: () => unknown): void {
     this.#journal.add(key, undo);
+    this.#watcher.writing(key);
     this.#watcher.changed(key);
   }
 }

@@ -140,9 +140,16 @@ export class StreamValue extends Collection {
     this.track(() => (this.#entries = old));
     this.#entries = entries;
   }
-  addGroup(name: string, lastId: StreamId): void {
+  setLastId(id: StreamId): void {
+    const old = this.lastId;
+    this.track(() => (this.lastId = old));
+    this.lastId = id;
+  }
+  addGroup(name: string, lastId: StreamId): ConsumerGroup {
+    const group = new ConsumerGroup(this.track, lastId);
     this.track(() => this.#groups.delete(name));
-    this.#groups.set(name, new ConsumerGroup(this.track, lastId));
+    this.#groups.set(name, group);
+    return group;
   }
   deleteGroup(name: string): boolean {
     const old = this.#groups.get(name);

@@ -25,6 +25,10 @@ export class WriteJournal {
     if (atMs - middle.atMs > JOURNAL_MS) this.#writes = this.#writes.filter((write) => atMs - write.atMs <= JOURNAL_MS);
   }
 
+  clear(): void {
+    this.#writes = [];
+  }
+
   /** Takes out the writes of the last `lastMs`, the last one first. */
   takeSince(lastMs: number): readonly Write[] {
     const since = this.#now() - Math.min(lastMs, JOURNAL_MS);

@@ -1,46 +1,65 @@
 import { matcher } from "../commands/pattern.ts";
 import { Push, type Reply } from "../resp/reply.ts";
 
+/** Sharded channels have names of their own, which no pattern matches. */
+export type ChannelKind = "channel" | "pattern" | "shard";
+
 export interface Subscriber {
+  readonly subscriptions: Readonly<Record<ChannelKind, Set<string>>>;
   push(message: Push): void;
 }
 
-/** Subscriptions to channels, and to patterns of their names. */
+/** Subscriptions of all clients. */
 export class Channels {
-  readonly names = new Map<string, Set<Subscriber>>();
-  readonly patterns = new Map<string, { readonly matches: (name: string) => boolean; readonly who: Set<Subscriber> }>();
+  readonly subscribers: Readonly<Record<ChannelKind, Map<string, Set<Subscriber>>>> = {
+    channel: new Map(),
+    pattern: new Map(),
+    shard: new Map(),
+  };
+  readonly #matchers = new Map<string, (name: string) => boolean>();
 
-  subscribe(who: Subscriber, name: string): void {
-    const all = this.names.get(name);
-    if (all === undefined) this.names.set(name, new Set([who]));
-    else all.add(who);
+  subscribe(who: Subscriber, kind: ChannelKind, name: string): void {
+    who.subscriptions[kind].add(name);
+    const all = this.subscribers[kind].get(name);
+    if (all !== undefined) all.add(who);
+    else {
+      this.subscribers[kind].set(name, new Set([who]));
+      if (kind === "pattern") this.#matchers.set(name, matcher(name));
+    }
   }
-  unsubscribe(who: Subscriber, name: string): void {
-    const all = this.names.get(name);
-    if (all?.delete(who) === true && all.size === 0) this.names.delete(name);
+
+  unsubscribe(who: Subscriber, kind: ChannelKind, name: string): void {
+    who.subscriptions[kind].delete(name);
+    const all = this.subscribers[kind].get(name);
+    if (all?.delete(who) !== true || all.size > 0) return;
+    this.subscribers[kind].delete(name);
+    if (kind === "pattern") this.#matchers.delete(name);
   }
-  subscribePattern(who: Subscriber, pattern: string): void {
-    const known = this.patterns.get(pattern);
-    if (known === undefined) this.patterns.set(pattern, { matches: matcher(pattern), who: new Set([who]) });
-    else known.who.add(who);
-  }
-  unsubscribePattern(who: Subscriber, pattern: string): void {
-    const known = this.patterns.get(pattern);
-    if (known?.who.delete(who) === true && known.who.size === 0) this.patterns.delete(pattern);
+
+  unsubscribeAll(who: Subscriber): void {
+    for (const kind of ["channel", "pattern", "shard"] as const)
+      for (const name of who.subscriptions[kind]) this.unsubscribe(who, kind, name);
   }
 
   /** @returns the number of receivers. */
   publish(name: string, text: string): number {
-    let told = 0;
-    const tell = (listeners: Iterable<Subscriber>, ...elements: readonly Reply[]): void => {
-      for (const one of listeners) {
-        one.push(new Push(elements));
-        told++;
-      }
-    };
-    tell(this.names.get(name) ?? [], "message", name, text);
-    for (const [pattern, { matches, who }] of this.patterns)
-      if (matches(name)) tell(who, "pmessage", pattern, name, text);
-    return told;
+    let receivers = this.#send("channel", name, ["message", name, text]);
+    for (const [pattern, matches] of this.#matchers)
+      if (matches(name)) receivers += this.#send("pattern", pattern, ["pmessage", pattern, name, text]);
+    return receivers;
+  }
+
+  /** @returns the number of receivers. */
+  publishToShard(name: string, text: string): number {
+    return this.#send("shard", name, ["smessage", name, text]);
+  }
+
+  #send(kind: ChannelKind, name: string, elements: readonly Reply[]): number {
+    const all = this.subscribers[kind].get(name);
+    if (all === undefined) return 0;
+    // A subscriber that this message drops still counts.
+    const { size } = all;
+    for (const one of all) one.push(new Push(elements));
+    return size;
   }
 }

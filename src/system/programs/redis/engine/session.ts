@@ -1,60 +1,86 @@
-import { hasFlag, type Client, type Command, type Queued } from "../commands/command.ts";
+import type { Client, Command, Queued } from "../commands/command.ts";
 import { ReplyError } from "../data/reply-error.ts";
 import { CommandParser, ProtocolError } from "../resp/command-parser.ts";
 import { encodeReply, ErrorReply, type Push, QUEUED, type Reply, type RespVersion } from "../resp/reply.ts";
+import { admit, isPaused } from "./admission.ts";
 import type { Engine } from "./engine.ts";
+import { OutputLimiter } from "./output-limiter.ts";
 import { Wait } from "./waiting.ts";
 
 /** Output of a session; one character for each byte. */
 export interface Wire {
+  /** The client's port. */
+  readonly port?: number;
+  /** Written bytes for which the socket has no room yet. */
+  readonly unsentBytes?: number;
   write(bytes: string): void;
-  close(): void;
+  /** @param isGraceful  False if unsent bytes are dropped. */
+  close(isGraceful: boolean): void;
 }
 
 /** Commands that a transaction does not queue. */
 const AT_ONCE: ReadonlySet<string> = new Set(["exec", "discard", "multi", "watch", "quit", "reset"]);
-/** Commands that a subscribed RESP2 client may still send. */
-const WHILE_LISTENING: ReadonlySet<string> = new Set([
-  ...["subscribe", "unsubscribe", "psubscribe", "punsubscribe", "ping", "quit", "reset"],
-]);
 
 /** State of one client connection: parser, selected database, watches, subscriptions and transaction. */
 export class Session implements Client {
   readonly id: number;
   readonly by: string;
+  readonly address: string;
+  readonly isTrusted: boolean;
+  isAuthenticated: boolean;
+  user = "default";
+  readonly openedMs: number;
+  activeMs: number;
   name = "";
   version: RespVersion = 2;
   database = 0;
   isWatchDirty = false;
-  readonly channels = new Set<string>();
-  readonly patterns = new Set<string>();
+  readonly subscriptions = { channel: new Set<string>(), pattern: new Set<string>(), shard: new Set<string>() };
   readonly #engine: Engine;
-  readonly #wire: Wire;
+  readonly #wire: Wire | undefined;
+  readonly #limiter: OutputLimiter;
   readonly #parser = new CommandParser();
   #queue: Queued[] | undefined;
   #isRefused = false;
-  #stopWaiting: (() => void) | undefined;
+  #blocked: { readonly wait: Wait; readonly cancel: () => void } | undefined;
+  /** The command that waits for the end of a pause. */
+  #postponed: readonly string[] | undefined;
   #isWorking = false;
   #isLeaving = false;
   #isClosed = false;
   #output = "";
 
-  /** @param by  The client's node. */
-  constructor(engine: Engine, by: string, wire: Wire) {
+  /** @param by  The client's node. @param wire  None for a trusted client, whose owner runs its commands. */
+  constructor(engine: Engine, by: string, wire?: Wire) {
     this.#engine = engine;
     this.by = by;
+    this.address = `${by}:${wire?.port ?? 0}`;
     this.#wire = wire;
+    this.isTrusted = wire === undefined;
+    this.isAuthenticated = this.isTrusted || engine.users.isOpen;
+    this.openedMs = this.activeMs = engine.clock.monotonic();
+    this.#limiter = new OutputLimiter(engine, this, () => {
+      this.#output = "";
+      this.close();
+    });
     this.id = engine.admit(this);
   }
 
+  get queue(): readonly Queued[] | undefined {
+    return this.#queue;
+  }
+  get unsentBytes(): number {
+    return this.#output.length + (this.#wire?.unsentBytes ?? 0);
+  }
   get isQueueing(): boolean {
     return this.#queue !== undefined;
   }
   get isListening(): boolean {
-    return this.channels.size + this.patterns.size > 0;
+    const { channel, pattern, shard } = this.subscriptions;
+    return channel.size + pattern.size + shard.size > 0;
   }
   get isWaiting(): boolean {
-    return this.#stopWaiting !== undefined;
+    return this.#blocked !== undefined;
   }
 
   /** Parses received bytes, and replies to each complete command. */
@@ -79,15 +105,19 @@ export class Session implements Client {
     if (!this.#isWorking) this.#flush();
   }
 
+  unblock(reply?: Reply): void {
+    const blocked = this.#blocked;
+    if (blocked === undefined) return;
+    blocked.cancel();
+    this.#resume(reply ?? blocked.wait.late);
+  }
+
   reset(): void {
     this.#queue = undefined;
-    this.#stopWaiting?.();
-    this.#stopWaiting = undefined;
+    this.#blocked?.cancel();
+    this.#blocked = undefined;
     this.#engine.unwatch(this);
-    for (const name of this.channels) this.#engine.channels.unsubscribe(this, name);
-    for (const pattern of this.patterns) this.#engine.channels.unsubscribePattern(this, pattern);
-    this.channels.clear();
-    this.patterns.clear();
+    this.#engine.channels.unsubscribeAll(this);
   }
   leave(): void {
     this.#isLeaving = true;
@@ -98,13 +128,14 @@ export class Session implements Client {
     this.#isClosed = true;
     this.reset();
     this.#engine.clients.delete(this.id);
-    this.#wire.close();
+    this.#engine.release(() => this.#wire?.close(this.#isLeaving));
   }
 
-  #work(): void {
+  #work(first?: readonly string[]): void {
     this.#isWorking = true;
     try {
-      while (!this.isWaiting && !this.#isLeaving && !this.#isClosed) {
+      if (first !== undefined && !this.#isClosed) this.#run(first);
+      while (!this.isWaiting && this.#postponed === undefined && !this.#isLeaving && !this.#isClosed) {
         const words = this.#parser.next();
         if (words === undefined) break;
         if (words.length > 0) this.#run(words);
@@ -121,23 +152,36 @@ export class Session implements Client {
   }
 
   #run(words: readonly string[]): void {
+    this.activeMs = this.#engine.clock.monotonic();
     const reply = this.#replyTo(words);
-    if (!(reply instanceof Wait)) {
-      this.#answer(reply);
-      return;
-    }
-    this.#stopWaiting = this.#engine.wait(this, reply, (late) => {
-      this.#stopWaiting = undefined;
-      this.#answer(late);
-      this.#work();
+    if (reply === undefined) this.#postpone(words);
+    else if (reply instanceof Wait)
+      this.#blocked = { wait: reply, cancel: this.#engine.wait(this, reply, (late) => this.#resume(late)) };
+    else this.#answer(reply);
+  }
+
+  #resume(reply: Reply): void {
+    this.#blocked = undefined;
+    this.activeMs = this.#engine.clock.monotonic();
+    this.#answer(reply);
+    this.#work();
+    this.#engine.settle();
+  }
+
+  #postpone(words: readonly string[]): void {
+    this.#postponed = words;
+    this.#engine.pause.postpone(() => {
+      this.#postponed = undefined;
+      this.#work(words);
       this.#engine.settle();
     });
   }
 
-  /** Runs a command. @returns its reply, or a wait for a blocking command. */
-  #replyTo(words: readonly string[]): Reply | Wait {
+  /** Runs a command. @returns its reply, a wait for a blocking command, or `undefined` during a pause. */
+  #replyTo(words: readonly string[]): Reply | Wait | undefined {
     try {
       const command = this.#accept(words);
+      if (isPaused(this.#engine, this, command)) return undefined;
       if (this.#queue !== undefined && !AT_ONCE.has(command.name)) {
         this.#queue.push({ command, words });
         return QUEUED;
@@ -152,29 +196,31 @@ export class Session implements Client {
 
   /** Looks up and validates a command. A rejected one aborts the transaction. @throws {ReplyError} */
   #accept(words: readonly string[]): Command {
+    let command: Command | undefined;
     try {
-      const command = this.#engine.commands.find(words);
-      if (this.isListening && this.version === 2 && !WHILE_LISTENING.has(command.name))
-        throw new ReplyError(
-          `ERR Can't execute '${command.name}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context`,
-        );
-      if (this.#queue !== undefined && hasFlag(command, "no_multi"))
-        throw new ReplyError("ERR Command not allowed inside a transaction");
+      command = this.#engine.commands.find(words);
+      admit(this.#engine, this, command, words);
       return command;
     } catch (error) {
       this.#isRefused = true;
-      throw error;
+      if (command?.name !== "exec" || !(error instanceof ReplyError)) throw error;
+      this.#queue = undefined;
+      this.#engine.unwatch(this);
+      throw new ReplyError(`EXECABORT Transaction discarded because of: ${error.message}`);
     }
   }
 
   #answer(reply: Reply): void {
-    if (!this.#isClosed) this.#output += encodeReply(reply, this.version);
+    if (this.#isClosed) return;
+    const bytes = encodeReply(reply, this.version);
+    this.#output += bytes;
+    this.#limiter.check(bytes.length);
   }
 
   #flush(): void {
     const output = this.#output;
     if (output === "" || this.#isClosed) return;
     this.#output = "";
-    this.#wire.write(output);
+    this.#engine.release(() => this.#wire?.write(output));
   }
 }

@@ -2,7 +2,9 @@ import { ACQUIRE, EXTEND, RELEASE, TAKE_OVER } from "../../../components/lock/lo
 import { PUBLISH } from "../../../components/replication/lease-notes.ts";
 import type { NodeEnv } from "../../../ports/node.ts";
 import type { RedisReply } from "../../../ports/redis.ts";
+import { isGroup } from "../commands/command-table.ts";
 import { ReplyError } from "../data/reply-error.ts";
+import { admit, isPaused } from "../engine/admission.ts";
 import type { Engine } from "../engine/engine.ts";
 import { Session } from "../engine/session.ts";
 import { Wait } from "../engine/waiting.ts";
@@ -48,8 +50,11 @@ export class MessageFrontEnd {
     // A retransmission during a delayed reply needs no second reply.
     if (!this.#mode.isServing || this.#sessions.isHeldBack(from, request)) return;
     const answer = this.#answer(from, request);
-    if (this.#mode.slowMs === 0) this.#env.transport.send(from, answer);
-    else this.#holdBack(from, answer);
+    if (answer === undefined) return;
+    this.#engine.release(() => {
+      if (this.#mode.slowMs === 0) this.#env.transport.send(from, answer);
+      else this.#holdBack(from, answer);
+    });
   }
 
   /** A delayed reply is lost with its incarnation. */
@@ -65,13 +70,20 @@ export class MessageFrontEnd {
     timer.arm(this.#mode.slowMs);
   }
 
-  #answer(from: NodeId, { session, id, command }: RedisRequest): RedisAnswer {
+  /** @returns `undefined` during a pause; the client repeats its request. */
+  #answer(from: NodeId, { session, id, command }: RedisRequest): RedisAnswer | undefined {
     const known = this.#sessions.answer(from, session, id);
     if (known !== undefined) return known;
+    if (this.#isPaused(from, command)) return undefined;
     const answer: RedisAnswer = { type: "redis.reply", session, id, ...this.#run(from, command) };
     this.#sessions.remember(from, answer);
     this.#engine.settle();
     return answer;
+  }
+
+  #isPaused(from: NodeId, words: readonly string[]): boolean {
+    const command = this.#engine.pause.mode === undefined ? undefined : this.#engine.commands.lookUp(words);
+    return command !== undefined && !isGroup(command) && isPaused(this.#engine, this.#clientOf(from), command);
   }
 
   #run(from: NodeId, command: readonly string[]): { value: RedisReply; error: string } {
@@ -86,7 +98,9 @@ export class MessageFrontEnd {
   }
 
   #execute(client: Session, words: readonly string[]): Reply {
-    const reply = this.#engine.run(client, this.#engine.commands.find(words), words);
+    const command = this.#engine.commands.find(words);
+    admit(this.#engine, client, command, words);
+    const reply = this.#engine.run(client, command, words);
     return reply instanceof Wait ? (reply.attempt() ?? reply.late) : reply;
   }
 
@@ -102,7 +116,7 @@ export class MessageFrontEnd {
   #clientOf(from: NodeId): Session {
     let client = this.#clients.get(from);
     if (client === undefined) {
-      client = new Session(this.#engine, from, { write: () => undefined, close: () => undefined });
+      client = new Session(this.#engine, from);
       this.#clients.set(from, client);
     }
     return client;

@@ -4,8 +4,9 @@ import type { TcpConnection, TcpListener } from "../../../ports/tcp.ts";
 import type { Engine } from "../engine/engine.ts";
 import { Session } from "../engine/session.ts";
 import type { ServerMode } from "./server-mode.ts";
+import { TcpWire } from "./tcp-wire.ts";
 
-const PORT = 6_379;
+const SENTINEL_PORT = 26_379;
 /** Redis's default. */
 const BACKLOG = 511;
 const READ_MAX = 16_384;
@@ -17,7 +18,7 @@ export interface TcpFrontEndOptions {
   readonly mode: ServerMode;
 }
 
-/** Answers unmodified clients of Redis on port 6379 of the node. */
+/** Answers unmodified clients of Redis on the port of the node. */
 export class TcpFrontEnd {
   readonly #env: NodeEnv;
   readonly #engine: Engine;
@@ -31,6 +32,7 @@ export class TcpFrontEnd {
     this.#mode = mode;
     this.#machine = machine;
     this.open();
+    this.#refuseSentinel();
   }
 
   /** Starts listening. */
@@ -40,7 +42,7 @@ export class TcpFrontEnd {
       const connection = this.#listener?.accept();
       if (connection !== undefined) this.#admit(connection);
     };
-    const listener = this.#machine.listen?.({ port: PORT, backlog: BACKLOG, onReady });
+    const listener = this.#machine.listen?.({ port: this.#engine.settings.port, backlog: BACKLOG, onReady });
     if (typeof listener !== "string") this.#listener = listener;
   }
 
@@ -50,10 +52,27 @@ export class TcpFrontEnd {
     this.#listener = undefined;
   }
 
+  /** A refused connection would leave no hint that the client expects Sentinel. */
+  #refuseSentinel(): void {
+    const onReady = (): void => {
+      if (typeof listener !== "object") return;
+      listener.accept()?.close();
+      this.#engine.reportUnknown("sentinel");
+    };
+    const listener = this.#machine.listen?.({ port: SENTINEL_PORT, backlog: BACKLOG, onReady });
+  }
+
   #admit(connection: TcpConnection): void {
-    const wire = new SlowWire(this.#env, this.#mode, connection);
+    if (this.#engine.clients.size >= this.#engine.settings.maxclients) {
+      connection.write("-ERR max number of clients reached\r\n");
+      // Unread commands reset the connection, so the error must leave first.
+      this.#env.timers.create("refused client", () => connection.close()).arm(0);
+      return;
+    }
+    const wire = new TcpWire(this.#env, this.#mode, connection);
     const session = new Session(this.#engine, connection.peer, wire);
     connection.onReady = () => {
+      wire.drain();
       const bytes = connection.read(READ_MAX);
       if (bytes !== "") session.receive(bytes);
       else if (connection.isAtEnd || connection.failure !== undefined) session.close();
@@ -61,53 +80,5 @@ export class TcpFrontEnd {
       if (connection.isReadable) connection.wake();
     };
     connection.wantsData = true;
-  }
-}
-
-interface HeldBack {
-  readonly bytes: string;
-  /** When it goes out, monotonic ms. */
-  readonly atMs: number;
-}
-
-/** A connection whose answers are held back while the server is slow. They keep their order. */
-class SlowWire {
-  readonly #env: NodeEnv;
-  readonly #mode: ServerMode;
-  readonly #connection: TcpConnection;
-  readonly #held: HeldBack[] = [];
-  readonly #timer;
-
-  constructor(env: NodeEnv, mode: ServerMode, connection: TcpConnection) {
-    this.#env = env;
-    this.#mode = mode;
-    this.#connection = connection;
-    this.#timer = env.timers.create("slow answer", () => this.#flushDue());
-  }
-
-  write(bytes: string): void {
-    const { slowMs } = this.#mode;
-    if (slowMs === 0 && this.#held.length === 0) {
-      this.#connection.write(bytes);
-      return;
-    }
-    if (slowMs > 0) this.#env.observer.point("redis.hold", { to: this.#connection.peer, byMs: slowMs });
-    const now = this.#env.clock.monotonic();
-    this.#held.push({ bytes, atMs: Math.max(now + slowMs, this.#held.at(-1)?.atMs ?? 0) });
-    if (!this.#timer.isArmed) this.#timer.arm(slowMs);
-  }
-
-  /** Delayed replies are lost. */
-  close(): void {
-    this.#held.length = 0;
-    this.#timer.cancel();
-    this.#connection.close();
-  }
-
-  #flushDue(): void {
-    const now = this.#env.clock.monotonic();
-    while ((this.#held[0]?.atMs ?? Infinity) <= now) this.#connection.write(this.#held.shift()?.bytes ?? "");
-    const next = this.#held[0];
-    if (next !== undefined) this.#timer.arm(next.atMs - now);
   }
 }

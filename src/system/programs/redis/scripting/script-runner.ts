@@ -1,8 +1,10 @@
-import { LuaMachine, type LuaScript, RAISE, sha1 } from "../../../lua/lua-machine.ts";
+import { sha1 } from "../../../lua/hashes.ts";
+import { LuaMachine, type LuaScript, RAISE } from "../../../lua/lua-machine.ts";
 import type { LuaStack } from "../../../lua/lua-stack.ts";
 import { hasArity, isGroup } from "../commands/command-table.ts";
 import { hasFlag, type Call } from "../commands/command.ts";
 import { ReplyError } from "../data/reply-error.ts";
+import { admitInScript } from "../engine/admission.ts";
 import { ErrorReply, type Reply } from "../resp/reply.ts";
 import { pushReply, readReply, readWord } from "./lua-values.ts";
 import { PRELUDE, SCRIPT_NAME } from "./prelude.ts";
@@ -27,6 +29,7 @@ interface Running {
   readonly call: Call;
   readonly isReadOnly: boolean;
   version: 2 | 3;
+  hasWritten: boolean;
 }
 
 /** Runs scripts for all servers of this process: one at a time, as each server does. */
@@ -65,7 +68,7 @@ class ScriptRunner {
   /** @throws {ReplyError} */
   run(call: Call, { text, keys, args, isReadOnly }: ScriptCall): Reply {
     const { script, digest } = this.compile(text);
-    this.#running = { call, isReadOnly, version: 2 };
+    this.#running = { call, isReadOnly, version: 2, hasWritten: false };
     try {
       return this.#machine.run(script, (stack) => {
         keys.forEach((key, i) => {
@@ -97,7 +100,8 @@ class ScriptRunner {
   }
 
   #execute(stack: LuaStack): Reply {
-    const { call, isReadOnly } = this.#running as Running;
+    const running = this.#running as Running;
+    const { call, isReadOnly, hasWritten } = running;
     const words: string[] = [];
     for (let at = 1; at <= stack.height; at++) {
       const word = readWord(stack, at);
@@ -112,6 +116,8 @@ class ScriptRunner {
     if (hasFlag(command, "noscript")) throw new ReplyError("ERR This Redis command is not allowed from script");
     if (isReadOnly && hasFlag(command, "write"))
       throw new ReplyError("ERR Write commands are not allowed from read-only scripts.");
+    admitInScript({ host: call.host, client: call.client, hasWritten }, command, words);
+    running.hasWritten ||= hasFlag(command, "write");
     return call.host.runInside(call.client, command, words);
   }
 

@@ -1,0 +1,55 @@
+import { ErrorReply } from "../resp/reply.ts";
+
+const UNBLOCKED = "UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)";
+
+export interface Primary {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** With `open`, later connections reach a primary again, as when a name moves to the promoted replica. */
+export type DemotedConnections = "all" | "open";
+
+interface BlockingClient {
+  readonly isWaiting: boolean;
+  leave(): void;
+  unblock(reply: ErrorReply): void;
+}
+
+interface RoleHost<Client> {
+  readonly clients: ReadonlyMap<number, Client>;
+  reject(client: Client, text: string): Error;
+}
+
+/** Primary or replica. A replica keeps its data and never reaches its primary. */
+export class Role<Client extends BlockingClient> {
+  readonly #host: RoleHost<Client>;
+  #primary: Primary | undefined;
+  /** The clients that see a replica; `undefined` for all. */
+  #clients: ReadonlySet<Client> | undefined;
+
+  constructor(host: RoleHost<Client>) {
+    this.#host = host;
+  }
+
+  /** @returns `undefined` if the server is a primary for this client. */
+  findPrimary(client: Client): Primary | undefined {
+    return this.#clients?.has(client) === false ? undefined : this.#primary;
+  }
+
+  /** Blocked clients receive an error, and are disconnected. */
+  demote(primary: Primary, connections: DemotedConnections): void {
+    const clients = [...this.#host.clients.values()];
+    this.#primary = primary;
+    this.#clients = connections === "open" ? new Set(clients) : undefined;
+    for (const client of clients.filter(({ isWaiting }) => isWaiting)) {
+      client.leave();
+      client.unblock(new ErrorReply(this.#host.reject(client, UNBLOCKED).message));
+    }
+  }
+
+  promote(): void {
+    this.#primary = undefined;
+    this.#clients = undefined;
+  }
+}
