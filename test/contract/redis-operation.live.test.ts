@@ -34,7 +34,9 @@ describe.skipIf(spawnSync("redis-server", ["--version"]).status !== 0)("the oper
         const commands = [...listen, ...all];
         // A message to the sender of a command may arrive inside of its reply.
         const events = async (ask: Ask): Promise<string[]> =>
-          [...(await ask(commands)).join("").matchAll(/__keyspace(.*)\r\n.*\r\n(.*)/g)].map(([, key, name]) => `${key} ${name}`);
+          [...(await ask(commands)).join("").matchAll(/__keyspace(.*)\r\n.*\r\n(.*)/g)].map(
+            ([, key, name]) => `${key} ${name}`,
+          );
         expect(await events(askSimulated)).toEqual(await events(askReal));
       }),
       { numRuns: Number(process.env["REDIS_RUNS"] ?? 40) },
@@ -47,7 +49,11 @@ describe.skipIf(spawnSync("redis-server", ["--version"]).status !== 0)("the oper
     const simulated = (await askSimulated(commands)).map(listTexts);
     const real = (await askReal(commands)).map(listTexts);
     const shared = (names: string[]): string[] =>
-      names.filter((name) => !/^(?:cluster|command)$/.test(name) && [simulated, real].every((all) => all.flat().includes(name))).sort();
+      names
+        .filter(
+          (name) => !/^(?:cluster|command)$/.test(name) && [simulated, real].every((all) => all.flat().includes(name)),
+        )
+        .sort();
     expect(simulated.map(shared)).toEqual(real.map(shared));
     expect(real.flat().filter((name) => !isCommandName(name))).toEqual([]);
   });
@@ -82,8 +88,14 @@ describe.skipIf(spawnSync("redis-server", ["--version"]).status !== 0)("the oper
     ["a stream", "redis.call('XADD', 'k', '*', 'data', string.rep('x', 100))"],
   ])("estimates the memory of %s within a quarter", async (_name, write) => {
     const measure = async (ask: Ask): Promise<number> => {
-      const replies = await ask([["INFO", "memory"], ["EVAL", `for i = 1, 5000 do ${write} end`, "0"], ["INFO", "memory"]]);
-      const [before = 0, , after = 0] = splitReplies(replies.join("")).map((one) => Number(/used_memory:(\d+)/.exec(one)?.[1]));
+      const replies = await ask([
+        ["INFO", "memory"],
+        ["EVAL", `for i = 1, 5000 do ${write} end`, "0"],
+        ["INFO", "memory"],
+      ]);
+      const [before = 0, , after = 0] = splitReplies(replies.join("")).map((one) =>
+        Number(/used_memory:(\d+)/.exec(one)?.[1]),
+      );
       return after - before;
     };
     expect(Math.abs((await measure(askSimulated)) / (await measure(askReal)) - 1)).toBeLessThan(0.25);

@@ -43,6 +43,8 @@ async function outcomeOf(path: string): Promise<string> {
   return result.outcome;
 }
 
+const SAVE = "3600 1 300 100 60 10000";
+
 describe("init --from", () => {
   it.each(["visits", "linked", "variables", "mounted", "queue", "proxied", "extended", "mixed"] as const)(
     "makes a scenario of %s that holds, and a deployment that is valid",
@@ -56,7 +58,7 @@ describe("init --from", () => {
 
   it("takes over names, links, replicas, the start order and the supervisor", async () => {
     expect((await init(PROJECTS.linked)).nodes).toEqual({
-      store: { name: "store", program: "redis", aliases: ["redis-cache", "sessions"] },
+      store: { name: "store", program: "redis", aliases: ["redis-cache", "sessions"], config: { save: SAVE } },
       web_app: {
         name: "web_app",
         run: "../server.js",
@@ -98,7 +100,8 @@ describe("init --from", () => {
     expect(nodes["api"]).toMatchObject({ envFile: ["../.env"], restart: "always" });
     expect((nodes["api"] as { env?: object }).env).toEqual({
       ...{ VERSION: "1.10", ZIP: "007", DEBUG: "false", PRICE: "$5", LEVEL: "info", REGION: "" },
-      ...{ JWT_SECRET: "not-a-secret", PAYMENTS: "not-a-secret", REDIS_URL: "redis://valkey:6379", REDIS_PASSWORD: "" },
+      ...{ JWT_SECRET: "not-a-secret", PAYMENTS: "not-a-secret" },
+      ...{ REDIS_URL: "redis://:not-a-secret@valkey:6379", REDIS_PASSWORD: "not-a-secret" },
     });
     expect(`${text}${gaps.join()}${(await init(PROJECTS.prisma)).text}`).not.toMatch(
       /hunter2|swordfish|sk_live|horse|s3cret/,
@@ -106,7 +109,31 @@ describe("init --from", () => {
     expect(gaps).toEqual([
       ".env does not set REGION, so it is empty.",
       expect.stringMatching(/^api: the secret in JWT_SECRET, PAYMENTS, REDIS_URL is not copied/),
-      expect.stringMatching(/^valkey: --save, --requirepass not taken over/),
+    ]);
+    expect(nodes["valkey"]).toMatchObject({ config: { save: "60 1", requirepass: "not-a-secret" } });
+  });
+
+  it("carries over the settings of Redis from flags, a mounted file and variables", async () => {
+    const { nodes, text, gaps } = await init({
+      ...PROJECTS.visits,
+      "conf/redis.conf": '# Cache\r\nsave ""\r\nmaxmemory 1gb\r\nuser app on >swordfish ~* +@all\r\nbind 0.0.0.0\r\n',
+      "compose.yaml": `services:
+  web: { build: . }
+  a: { image: redis, command: [/etc/redis/redis.conf, --maxmemory, 64mb, --io-threads, 2], volumes: ["./conf:/etc/redis"] }
+  b: { image: redis, command: sh -c 'exec redis-server --appendonly yes --requirepass "$$P" --maxmemory $$M' }
+  c: { image: bitnami/redis, environment: { REDIS_PASSWORD: swordfish, REDIS_EXTRA_FLAGS: --timeout 5 } }
+  d: { image: redis, command: redis-server /missing.conf --cluster-enabled yes --save 9 1 --save 1 9 }
+`,
+    });
+    expect(["a", "b", "c", "d"].map((name) => (nodes[name] as { config?: object }).config)).toEqual([
+      { maxmemory: "64mb", user: ["app on >not-a-secret ~* +@all"] },
+      { save: SAVE, appendonly: "yes", requirepass: "not-a-secret" },
+      { appendonly: "yes", requirepass: "not-a-secret", timeout: "5" },
+      { save: "9 1 1 9" },
+    ]);
+    expect(text).not.toContain("swordfish");
+    expect(gaps.map((gap) => gap.split(" not taken over")[0])).toEqual([
+      ...["a: io-threads", "b: maxmemory", "d: /missing.conf, cluster-enabled"],
     ]);
   });
 

@@ -84,7 +84,10 @@ function talkToSimulated({ config = {}, lines }: Conversation): Promise<[Transcr
           endProcess();
         }
       }
-      await sleep(env.timers, words[0] === "wait" && client === "!" ? Number(words[1]) : config["appendfsync"] ? 20 : 0);
+      await sleep(
+        env.timers,
+        words[0] === "wait" && client === "!" ? Number(words[1]) : config["appendfsync"] ? 20 : 0,
+      );
       progress.push(new Map([...peers].map(([name, peer]) => [name, [countReplies(peer.bytes), peer.isClosed]])));
     }
     return [transcribe(peers), progress];

@@ -38,8 +38,17 @@ const scripted = (script: Script, port: number): Program<unknown> => ({
 });
 
 async function run(config: RedisConfig, faults: readonly FaultText[], scripts: Record<string, Script>, port = 6_379) {
-  const programs = { redis1: redisServer, ...Object.fromEntries(Object.entries(scripts).map(([name, script]) => [name, scripted(script, port)])) };
-  const nodes = Object.entries(programs).map(([name, program]) => ({ id: id(name), role: "node" as const, config, peers: [], program }));
+  const programs = {
+    redis1: redisServer,
+    ...Object.fromEntries(Object.entries(scripts).map(([name, script]) => [name, scripted(script, port)])),
+  };
+  const nodes = Object.entries(programs).map(([name, program]) => ({
+    id: id(name),
+    role: "node" as const,
+    config,
+    peers: [],
+    program,
+  }));
   const bodies = Object.fromEntries(nodes.map((node) => [node.id, () => undefined]));
   const world = await new FaultWorld(bodies, faults, { strict: true, cluster: { nodes } }).run(20_000);
   const points = world.records("point");
@@ -66,7 +75,9 @@ describe("the data of a restarted Redis", () => {
     [{ ...AOF, appendfsync: "no" }, "kill", "$1 2"],
     [{ ...AOF, appendfsync: "always" }, "crash", "$1 2"],
   ] as const)("with %j after a %s is %s", async (config, how, reply) => {
-    const { got } = await run(config, [{ kind: "restart", node: "redis1", how, at: "2950ms", down: "1s" }], { n1: script });
+    const { got } = await run(config, [{ kind: "restart", node: "redis1", how, at: "2950ms", down: "1s" }], {
+      n1: script,
+    });
     expect(got()).toEqual([":1", ":2", reply]);
   });
 
@@ -100,7 +111,10 @@ describe("redis-demote", () => {
   const codes = (replies: string[]) => replies.map((text) => text.split(" ")[0]);
 
   it("rejects writes, and ends blocking commands", async () => {
-    const { got, world } = await run({}, [{ kind: "redis-demote", at: "1s", for: "1s" }], { n1, n2: { 100: "BLPOP q 0" } });
+    const { got, world } = await run({}, [{ kind: "redis-demote", at: "1s", for: "1s" }], {
+      n1,
+      n2: { 100: "BLPOP q 0" },
+    });
     expect(codes(got())).toEqual([":1", "-READONLY", "$1", "-READONLY", ":2"]);
     expect(codes(got("n2"))).toEqual(["-UNBLOCKED"]);
     expect(world.outcome.touched).toBe(3);
@@ -114,7 +128,10 @@ describe("redis-demote", () => {
 
 describe("a paused subscriber", () => {
   const publish = `EVAL "return redis.call('PUBLISH', 'feed', string.rep('x', 100000))" 0`;
-  const n1 = { ...Object.fromEntries(Array.from({ length: 20 }, (_, i) => [1_000 + 10 * i, publish])), 9_000: "PUBLISH feed x" };
+  const n1 = {
+    ...Object.fromEntries(Array.from({ length: 20 }, (_, i) => [1_000 + 10 * i, publish])),
+    9_000: "PUBLISH feed x",
+  };
   it.each([
     ["pubsub 1mb 0 0", "5s", ":0"],
     ["pubsub 0 1mb 2", "5s", ":0"],
@@ -122,7 +139,10 @@ describe("a paused subscriber", () => {
     ["pubsub 4mb 0 0", "5s", ":1"],
   ])("with the limit %s and a pause of %s leaves %s", async (limit, length, listeners) => {
     const faults = [{ kind: "pause", node: "n2", at: "500ms", for: length }] as const;
-    const { got, notes } = await run({ "client-output-buffer-limit": limit }, faults, { n1, n2: { 100: "SUBSCRIBE feed" } });
+    const { got, notes } = await run({ "client-output-buffer-limit": limit }, faults, {
+      n1,
+      n2: { 100: "SUBSCRIBE feed" },
+    });
     expect(got().at(-1)).toBe(listeners);
     expect(notes.join()).toMatch(listeners === ":0" ? /closed a connection of n2/ : /^$/);
   });
@@ -134,7 +154,16 @@ describe("a server with settings", () => {
     ["allkeys-lfu", ":0 :1"],
   ])("evicts by %s", async (policy, exists) => {
     const fill = (key: string) => `SETRANGE ${key} 1000000 x`;
-    const lines = [fill("recent"), fill("frequent"), "STRLEN frequent", "STRLEN frequent", "STRLEN frequent", "STRLEN recent", "CONFIG SET maxmemory 2500kb", "EXISTS recent\r\nEXISTS frequent"];
+    const lines = [
+      fill("recent"),
+      fill("frequent"),
+      "STRLEN frequent",
+      "STRLEN frequent",
+      "STRLEN frequent",
+      "STRLEN recent",
+      "CONFIG SET maxmemory 2500kb",
+      "EXISTS recent\r\nEXISTS frequent",
+    ];
     const n1 = Object.fromEntries(lines.map((line, i) => [100 + 100 * i, line]));
     const { got, notes } = await run({ maxmemory: "1gb", "maxmemory-policy": policy }, [], { n1 });
     expect([got().at(-1), notes]).toEqual([exists, ["redis1 reached maxmemory and evicted keys."]]);

@@ -203,7 +203,10 @@ describe("a scan", () => {
       const found: string[] = [];
       let [cursor, count] = ["0", 0];
       do {
-        const words = client.ask(`SSCAN s ${cursor}`).split("\r\n").filter((line) => /^\w/.test(line));
+        const words = client
+          .ask(`SSCAN s ${cursor}`)
+          .split("\r\n")
+          .filter((line) => /^\w/.test(line));
         cursor = words.shift() ?? "0";
         found.push(...words);
         client.ask(`SREM s ${words.join(" ")}`, `SADD s new${String(count++)}`, "SSCAN s 0");

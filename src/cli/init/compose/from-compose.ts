@@ -3,6 +3,7 @@ import { findRouteInCode } from "../project.ts";
 import { createBalancer, toScenarioName, type Front, type NodeDraft, type StackDraft } from "../stack-draft.ts";
 import { readCompose, type Service } from "./compose-file.ts";
 import { readImage, readNodeService, type NodeService } from "./node-service.ts";
+import { readRedisService } from "./redis-service.ts";
 import { readPostgresService, type PostgresService } from "./postgres-service.ts";
 
 const REDIS = /^(redis|valkey|redis-stack|redis-stack-server)$/;
@@ -41,8 +42,7 @@ export function draftFromCompose(path: string, project: string): StackDraft {
     const { kind, process, server, port, gaps: found } = converted.get(key) as Converted;
     const own = [...found];
     const common = { name: key, aliases: findAliases(key, services) };
-    if (kind === "redis") nodes.push({ ...common, program: "redis" });
-    else if (kind === "postgres") nodes.push({ ...common, ...server });
+    if (kind === "redis" || kind === "postgres") nodes.push({ ...common, ...server });
     else if (front !== undefined && key === balancer) {
       nodes.push({ ...createBalancer(key, front), ...common });
       own.push(`a load balancer for ${front.name} stands in for it; its own configuration is not read.`);
@@ -77,27 +77,13 @@ function convert(service: Service, dotEnv: string): Converted {
   if ((service.deploy?.replicas ?? service.scale) === 0) return omit("it has no replicas");
   const image = readImage(service);
   const product = image.base.replace(/@.*/, "").split("/").at(-1)?.split(":")[0] ?? "";
-  if (REDIS.test(product)) return { kind: "redis", gaps: listRedisGaps(service) };
+  if (REDIS.test(product)) return { kind: "redis", ...readRedisService(service, image) };
   if (PROXY.test(product)) return { kind: "proxy", gaps: [] };
   if (POSTGRES.test(product)) return { kind: "postgres", ...readPostgresService(service, image) };
   if (OTHER_LANGUAGE.test(product)) return omit(`only Node.js programs run, and this is ${product}`);
   if (image.context === undefined && product !== "node") return omit(`the image "${image.base}" is not simulated`);
   const found = readNodeService(service, image, dotEnv);
   return { ...found, kind: found.process === undefined ? "none" : "node" };
-}
-
-function listRedisGaps({ command, environment, deploy }: Service): string[] {
-  const line = [command ?? []].flat().join(" ");
-  const flags = [...line.matchAll(/--([\w-]+)/g)].map(([, flag = ""]) => flag).filter((flag) => flag !== "loglevel");
-  const settings = [
-    ...(/\.conf\b/.test(line) ? ["its config file"] : []),
-    ...flags.map((flag) => `--${flag}`),
-    ...Object.keys(environment ?? {}).filter((key) => key !== "ALLOW_EMPTY_PASSWORD"),
-    ...((deploy?.replicas ?? 1) > 1 ? ["replicas"] : []),
-  ];
-  return settings.length === 0
-    ? []
-    : [`${settings.join(", ")} not taken over; the simulated Redis is one server on port 6379, without a password.`];
 }
 
 /** Conditions of `depends_on` and `links`, by service. */

@@ -9,7 +9,7 @@ import type { NodeDraft } from "../stack-draft.ts";
 import { findStart, type Place } from "../start-file.ts";
 import type { Service } from "./compose-file.ts";
 import { readDockerfile, type Image } from "./dockerfile.ts";
-import { PLACEHOLDER, redact } from "./variables.ts";
+import { hasRedisPassword, PLACEHOLDER, redact } from "./variables.ts";
 
 /** The process of a service, as far as it could be found. */
 export interface NodeService {
@@ -131,10 +131,8 @@ function createEnvironment(
     return value === null || isInFile ? [] : [[key, value] as const];
   });
   const all = Object.entries({ ...Object.fromEntries([...fromImage, ...own]), ...start });
-  // The simulated Redis has no password, and refuses a client that sends one.
-  const passwords = Object.entries(inFiles).filter(
-    ([key, value]) => /^(rediss?|valkey):\/\/\S*@/.test(value) || (value !== "" && redact(key, value) === ""),
-  );
+  // The simulated Redis has the placeholder as its password.
+  const passwords = Object.entries(inFiles).filter(([key, value]) => hasRedisPassword(key, value));
   const entries = [...passwords, ...all];
   const env = Object.fromEntries(entries.map(([key, value]) => [key, redact(key, value)]));
   return {

@@ -9,15 +9,20 @@ const SETTING_NAME =
 const RANDOM = /(?=[\w+=-]*\d)(?=[\w+=-]*[A-Za-z])[A-Za-z\d+=_]{24,}/;
 const URL_PASSWORD = /\b([a-z][a-z\d+.-]*):\/\/([^\s:/@]*):(\S*)@/gi;
 
-/** Returns a value without its secret. A URL of Redis loses its credentials, because the simulated server has no password. */
+const REDIS_PASSWORD = /(REDIS|VALKEY|CACHE|QUEUE)\w*(PASS|PWD|AUTH$)/i;
+
+/** True if the variable has the password of a Redis server, which becomes the placeholder in the scenario. */
+export function hasRedisPassword(name: string, value: string): boolean {
+  return /^(rediss?|valkey):\/\/\S*@/.test(value) || (REDIS_PASSWORD.test(name) && redact(name, value) !== value);
+}
+
+/** Returns a value without its secret. */
 export function redact(name: string, value: string): string {
   if (/^(|true|false|yes|no)$/i.test(value)) return value;
-  if (/(REDIS|VALKEY)\w*(PASS|PWD)/i.test(name)) return "";
+  if (REDIS_PASSWORD.test(name) && !SETTING_NAME.test(name)) return PLACEHOLDER;
   if (SECRET_NAME.test(name) && !SETTING_NAME.test(name) && !/_UR[LI]$/i.test(name)) return PLACEHOLDER;
   const safe = value
-    .replace(URL_PASSWORD, (_, scheme: string, user: string) =>
-      /^(rediss?|valkey)$/i.test(scheme) ? `${scheme}://` : `${scheme}://${user}:${PLACEHOLDER}@`,
-    )
+    .replace(URL_PASSWORD, `$1://$2:${PLACEHOLDER}@`)
     .replace(/((?:password|passwd|pwd|secret|token|api[-_]?key)=)[^\s&;]+/gi, `$1${PLACEHOLDER}`);
   return RANDOM.test(safe) ? safe.replace(new RegExp(RANDOM, "g"), PLACEHOLDER) : safe;
 }

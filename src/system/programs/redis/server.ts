@@ -123,7 +123,8 @@ type AdminCommand = RedisSlow | RedisFailover | RedisServe | RedisRole;
 /** @throws {FaultlineError} `REDIS_ORDER` for an unknown admin command. */
 function parseAdminCommand(order: Message): AdminCommand {
   if (order.type === "redis.serve") return order as RedisServe;
-  if (order.type === "redis.role" && ["all", "open", "none"].includes(order["demotes"] as string)) return order as RedisRole;
+  if (order.type === "redis.role" && ["all", "open", "none"].includes(order["demotes"] as string))
+    return order as RedisRole;
   const key = order.type === "redis.slow" ? "byMs" : order.type === "redis.failover" ? "loseMs" : undefined;
   const ms = key === undefined ? undefined : order[key];
   if (typeof ms !== "number" || !Number.isSafeInteger(ms) || ms < 0)

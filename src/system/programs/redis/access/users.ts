@@ -40,7 +40,11 @@ export class Users {
     this.set("default", ["resetpass", password === "" ? "nopass" : `>${password}`]);
   }
 
-  findDenial(client: { readonly isTrusted: boolean; readonly user: string }, command: CommandFacts, words: readonly string[]): Denial | undefined {
+  findDenial(
+    client: { readonly isTrusted: boolean; readonly user: string },
+    command: CommandFacts,
+    words: readonly string[],
+  ): Denial | undefined {
     if (client.isTrusted) return undefined;
     const user = this.#users.get(client.user);
     if (user?.mayRun(command) !== true) return "command";

@@ -49,7 +49,7 @@ export const ADMINISTRATION_COMMANDS: readonly (Command | CommandGroup)[] = [
   command(`shutdown -1 ${CONFIG} no_multi allow_busy`, NO_KEYS, ({ host }, words) => {
     const options = new Options(words);
     const chosen = new Set<string>();
-    for (let name; (name = options.oneOf("SAVE", "NOSAVE", "NOW", "FORCE")) !== undefined; ) chosen.add(name);
+    for (let name; (name = options.oneOf("SAVE", "NOSAVE", "NOW", "FORCE")) !== undefined;) chosen.add(name);
     if (!options.isEmpty || (chosen.has("SAVE") && chosen.has("NOSAVE"))) throw new ReplyError(SYNTAX);
     const isSaved = host.persist(chosen.has("NOSAVE") ? false : chosen.has("SAVE") || undefined);
     if (isSaved || chosen.has("FORCE")) throw new ProcessExit(0);

@@ -24,10 +24,12 @@ export const SERVER_COMMANDS: readonly (Command | CommandGroup)[] = [
   },
   {
     ...{ name: "memory", arity: -2, flags: "" },
-    subcommands: [command("memory|usage -3 readonly", [2, 2, 1], ({ db }, [key]) => {
+    subcommands: [
+      command("memory|usage -3 readonly", [2, 2, 1], ({ db }, [key]) => {
         const entry = db.find(key);
         return entry === undefined ? null : measureKey(key, Infinity) + measureValue(entry.value);
-      })],
+      }),
+    ],
   },
 ];
 

@@ -26,7 +26,9 @@ export type Image = readonly (readonly [database: number, key: string, value: St
 
 export function createImage({ databases }: Keyspace): Image {
   return [...databases].flatMap(([index, db]) =>
-    [...db.entries].map(([key, { value, until }]) => [index, key, store(value), until === Infinity ? null : until] as const),
+    [...db.entries].map(
+      ([key, { value, until }]) => [index, key, store(value), until === Infinity ? null : until] as const,
+    ),
   );
 }
 

@@ -1,4 +1,14 @@
-import { bytes, eventClasses, integer, oneOf, outputLimits, savePoints, type Setting, text, yesOrNo } from "./values.ts";
+import {
+  bytes,
+  eventClasses,
+  integer,
+  oneOf,
+  outputLimits,
+  savePoints,
+  type Setting,
+  text,
+  yesOrNo,
+} from "./values.ts";
 
 const INT_MAX = 2_147_483_647;
 

@@ -1,0 +1,105 @@
+import { existsSync, readFileSync, statSync } from "node:fs";
+import { posix, resolve } from "node:path";
+import { decodeText } from "../../../lab/scenario/decode-text.ts";
+import { splitLine } from "../../../system/programs/redis/resp/command-parser.ts";
+import { findSettingProblem } from "../../../system/programs/redis/settings/validation.ts";
+import { splitCommands } from "../shell-words.ts";
+import type { NodeDraft } from "../stack-draft.ts";
+import type { Service } from "./compose-file.ts";
+import type { Image } from "./dockerfile.ts";
+import { PLACEHOLDER } from "./variables.ts";
+
+/** A line of redis.conf. */
+type Directive = readonly [name: string, ...values: string[]];
+
+/** The save points of redis-server without a `save`. */
+const DEFAULT_SAVE = "3600 1 300 100 60 10000";
+/** Directives that change nothing that a client sees in a simulation. */
+const IRRELEVANT = /^(bind|protected-mode|log(level|file)|dir|daemonize|pidfile|supervised|\w+filename|appenddirname)$/;
+const FLAG_VARIABLE = /^(REDIS_ARGS|(REDIS|VALKEY)_EXTRA_FLAGS)$/;
+/** Variables that Bitnami's images turn into directives. Other images ignore them. */
+const BITNAMI: Readonly<Record<string, string>> = {
+  PASSWORD: "requirepass",
+  AOF_ENABLED: "appendonly",
+  PORT_NUMBER: "port",
+};
+
+/** Finds the settings of a Redis service: in its config file, its variables and its flags. */
+export function readRedisService(
+  service: Service,
+  image: Image,
+): { server: Pick<NodeDraft, "program" | "config">; gaps: string[] } {
+  const missing = (service.deploy?.replicas ?? 1) > 1 ? ["replicas"] : [];
+  const words = findServerWords(service, image);
+  const file = words[0]?.startsWith("--") === false ? words[0] : undefined;
+  const inFile = file === undefined ? [] : readConfigFile(service, file);
+  if (file !== undefined && inFile === undefined) missing.push(file);
+  const isBitnami = /\bbitnami/.test(image.base);
+  const directives: Directive[] = isBitnami ? [["appendonly", "yes"], ["save"]] : [];
+  directives.push(...(inFile ?? []));
+  for (const [name, value] of Object.entries(service.environment ?? {})) {
+    const directive = isBitnami ? BITNAMI[name.replace(/^(REDIS|VALKEY)_/, "")] : undefined;
+    if (FLAG_VARIABLE.test(name)) directives.push(...parseFlags(splitCommands(value ?? "").flat()));
+    else if (directive !== undefined) directives.push([directive, value ?? ""]);
+    else if (isBitnami && name !== "ALLOW_EMPTY_PASSWORD") missing.push(name);
+  }
+  const config = toConfig([...directives, ...parseFlags(words)], missing);
+  const names = [...new Set(missing)].join(", ");
+  return {
+    server: { program: "redis", config },
+    gaps: names === "" ? [] : [`${names} not taken over; the simulated Redis is one server, see docs/redis.md.`],
+  };
+}
+
+/** The arguments of the server, also inside of `sh -c`. */
+function findServerWords({ entrypoint, command }: Service, image: Image): string[] {
+  const toWords = (given: string | readonly string[] | null | undefined): readonly string[] =>
+    typeof given === "string" ? splitCommands(given.replaceAll("\n", " ")).flat() : (given ?? []);
+  const words = [...toWords(entrypoint), ...toWords(command ?? image.command)];
+  const script = /sh$/.test(words[0] ?? "") && /^-\w*c$/.test(words[1] ?? "") ? words[2] : undefined;
+  const isServer = (word: string): boolean => /-server$|run\.sh$/.test(word);
+  const line = script === undefined ? words : (splitCommands(script).findLast((one) => one.some(isServer)) ?? []);
+  return line.slice(line.findIndex(isServer) + 1);
+}
+
+function parseFlags(words: readonly string[]): Directive[] {
+  const directives: [string, ...string[]][] = [];
+  for (const word of words)
+    if (word.startsWith("--")) directives.push(word.slice(2).split(" ") as [string, ...string[]]);
+    else directives.at(-1)?.push(word);
+  return directives;
+}
+
+/** @returns `undefined` unless a volume mounts the file from the project. */
+function readConfigFile({ volumes, folder }: Service, path: string): Directive[] | undefined {
+  for (const volume of volumes ?? []) {
+    const [source = "", target = ""] = typeof volume === "string" ? volume.split(":") : [volume.source, volume.target];
+    const inside = posix.isAbsolute(target) ? posix.relative(target, posix.resolve("/data", path)) : "..";
+    const local = resolve(folder, source, inside);
+    if (!source.startsWith(".") || inside.startsWith("..") || !existsSync(local) || !statSync(local).isFile()) continue;
+    return decodeText(readFileSync(local), local, "CONFIG")
+      .split("\n")
+      .map((line) => splitLine(line) ?? [])
+      .flatMap(([name, ...values]): Directive[] =>
+        name === undefined || name.startsWith("#") ? [] : [[name, ...values]],
+      );
+  }
+  return undefined;
+}
+
+/** @param missing  Receives the names of the directives that are left out. */
+function toConfig(directives: readonly Directive[], missing: string[]): Record<string, string | string[]> {
+  const config = new Map<string, string | string[]>();
+  for (const [written, ...values] of directives) {
+    const name = written.toLowerCase();
+    const old = config.get(name) ?? [];
+    let value: string | string[] = values.join(" ");
+    if (name === "requirepass" && value !== "") value = PLACEHOLDER;
+    else if (name === "user") value = [old, value.replace(/(?<= )[>#]\S+/g, `>${PLACEHOLDER}`)].flat();
+    else if (value !== "" && (name === "save" || name === "client-output-buffer-limit"))
+      value = [old, value].flat().join(" ").trim();
+    if (findSettingProblem(name, value) === undefined) config.set(name, value);
+    else if (!IRRELEVANT.test(name)) missing.push(name);
+  }
+  return Object.fromEntries([...new Map([["save", DEFAULT_SAVE], ...config])].filter(([, value]) => value !== ""));
+}
