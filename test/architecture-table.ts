@@ -27,7 +27,8 @@ const PATCHES = "sim/node/patches";
 const NODE_API = "sim/node/api";
 const LOADER = "sim/node/loader";
 const TCP = "sim/tcp";
-const SIM = ["sim", KERNEL, TCP, PATCHES, NODE_API, LOADER];
+const DISK = "sim/disk";
+const SIM = ["sim", KERNEL, TCP, DISK, PATCHES, NODE_API, LOADER];
 /** Redis's own Lua for the program `redis`: an engine that knows nothing of simulations, and has to read its binary. */
 const LUA = "system/lua";
 const SYSTEM = [PORTS, ...COMPONENTS, LUA, "system/programs", "system/programs/protocols"];
@@ -73,10 +74,11 @@ export const ROOMS: readonly Room[] = [
   { room: PATCHES, mayImport: [] },
   { room: KERNEL, mayImport: [PATCHES, TRACE], packages: ["seedrandom"] },
   { room: TCP, mayImport: [PORTS], packages: [] },
-  { room: "sim", mayImport: [KERNEL, PATCHES, TCP, TRACE, PORTS] },
+  { room: DISK, mayImport: [KERNEL, TRACE, PORTS, "sim"] },
+  { room: "sim", mayImport: [KERNEL, PATCHES, TCP, DISK, TRACE, PORTS] },
   { room: "sim/faults", mayImport: [...SIM, TRACE] },
   // Programs that are files of plain Node.js.
-  { room: NODE_API, mayImport: [PORTS, TCP, PATCHES] },
+  { room: NODE_API, mayImport: [PORTS, TCP, DISK, PATCHES] },
   { room: LOADER, mayImport: [PORTS, NODE_API, PATCHES, KERNEL, "sim"] },
 
   // The lab: breaks that world and judges what happens.

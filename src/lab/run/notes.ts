@@ -17,6 +17,7 @@ export class Notes implements TraceListener {
   constructor(hosts: readonly string[]) {
     this.#writers = new Map([
       ["dns.unknown", (record: PointRecord) => describeUnknownHost(record, hosts)],
+      ["fs.real-data", describeRealData],
       ...knownPacks().flatMap(({ notes = {} }) => Object.entries(notes)),
     ]);
     this.triggers = [...this.#writers.keys()].map((name) => `point:${name}`);
@@ -32,6 +33,11 @@ export class Notes implements TraceListener {
   get all(): string[] {
     return [...this.#notes];
   }
+}
+
+function describeRealData({ fields }: PointRecord): string {
+  const path = String(fields["path"]);
+  return `The file "${path}" exists in the real folder, so every node starts with it, even after a wipe. If an earlier real run wrote it, remove it.`;
 }
 
 function describeUnknownHost({ fields }: PointRecord, hosts: readonly string[]): string {

@@ -33,11 +33,24 @@ export class ActiveEffects {
     for (const effect of this.#capacities.keys()) this.#capacities.set(effect, 0);
   }
 
-  extraLatency(isSync: boolean): Micros {
+  /** End of the wait of an operation that begins `at`; `at` itself unless the disk is stuck. */
+  stuckUntil(at: Micros): Micros {
+    let until = at;
+    for (const effect of this.#effects) {
+      const { stuck = false, endsAt = Infinity } = effect;
+      if (!stuck || endsAt <= at) continue;
+      until = Math.max(until, endsAt);
+      effect.touch();
+    }
+    return until;
+  }
+
+  /** @param at  Time of a process that is ahead of the world; faults that have ended by then do not count. */
+  extraLatency(isSync: boolean, at = 0): Micros {
     let latency = 0;
     for (const effect of this.#effects) {
       const extra = (isSync ? effect.slowSyncBy : effect.slowOpBy) ?? 0;
-      if (extra === 0) continue;
+      if (extra === 0 || (effect.endsAt ?? Infinity) <= at) continue;
       latency += extra;
       effect.touch();
     }

@@ -18,6 +18,8 @@ export interface DiskConfig {
 export interface DiskEffect {
   /** Id of the fault. */
   readonly fault: string;
+  /** Virtual time at which the fault ends, if that is known. */
+  readonly endsAt?: Micros;
   /** Extra latency of `sync` and `syncDirectory`, µs ≥ 0. */
   readonly slowSyncBy?: Micros;
   /** Extra latency of every other operation, µs ≥ 0. */

@@ -1,8 +1,9 @@
 import { DiskError } from "../../system/ports/errors.ts";
 import { byCodeUnit, type Fields } from "../../trace/plain.ts";
 import type { RngStream } from "../kernel/rng.ts";
+import type { Attributes } from "./attributes.ts";
 import { NameTable, type NameOperation } from "./name-table.ts";
-import { clashes, isFilePath, namesIn } from "./paths.ts";
+import { isFilePath, parentDirectory } from "./paths.ts";
 import { SimFile, type FileLoss, type PowerLossRules } from "./sim-file.ts";
 
 /** Location of a flipped bit: `bit` 0…7 of byte `byte`. */
@@ -28,6 +29,9 @@ export class DiskImage {
   readonly names = new NameTable();
   /** Total capacity of all files; lower while the disk is full. */
   capacity: number;
+  /** True for the empty disk after a wipe. */
+  isReplacement = false;
+  lastInode = 0;
   /** Running total, so that the capacity check needs no scan. */
   #used = 0;
 
@@ -43,18 +47,20 @@ export class DiskImage {
 
   /** `undefined` when nothing has this name. */
   find(path: string): SimFile | undefined {
-    return this.names.get(path);
+    const file = this.names.get(path);
+    return file?.isRegular === true ? file : undefined;
   }
 
   /** @throws {DiskError} `DISK_NOT_FOUND` */
   get(operation: string, path: string): SimFile {
-    const file = this.names.get(path);
+    const file = this.find(path);
     if (file === undefined) throw new DiskError("DISK_NOT_FOUND", operation, path);
     return file;
   }
 
   list(directory: string): string[] {
-    return namesIn(directory, this.names.paths());
+    const prefix = directory === "" ? "" : `${directory}/`;
+    return [...(this.names.namesIn(directory) ?? [])].filter((name) => this.find(prefix + name)).sort(byCodeUnit);
   }
 
   write(path: string, bytes: Uint8Array): SimFile {
@@ -81,19 +87,61 @@ export class DiskImage {
   rename(from: string, to: string): SimFile {
     if (!isFilePath(to)) throw new DiskError("DISK_PATH", "rename", to);
     const file = this.get("rename", from);
-    const replaced = this.names.get(to);
-    if (replaced === undefined) this.#assertNameFits("rename", to);
-    else if (replaced !== file) this.#used -= replaced.size;
-    this.names.rename(from, to, file);
+    if (this.find(to) === undefined) this.#assertNameFits("rename", to);
+    this.move(from, to);
     return file;
+  }
+
+  /** Renames a name of any kind, over whatever has the new one. */
+  move(from: string, to: string): void {
+    const file = this.names.get(from);
+    if (file === undefined) throw new DiskError("DISK_NOT_FOUND", "rename", from);
+    if (from !== to) this.#free(to);
+    if (file.attributes?.kind === "directory") this.names.move(from, to, file);
+    else this.names.rename(from, to, file);
+  }
+
+  /** Creates an empty file of any kind, in place of whatever has the name. */
+  create(path: string, attributes: Attributes): SimFile {
+    const file = Object.assign(new SimFile(), { attributes });
+    this.link(path, file);
+    return file;
+  }
+
+  link(path: string, file: SimFile): void {
+    this.#free(path);
+    this.names.create(path, file);
+  }
+
+  /** Creates a file whose name and bytes are durable. */
+  adopt(path: string, attributes: Attributes, bytes: Uint8Array): SimFile {
+    const file = Object.assign(new SimFile(), { attributes });
+    file.append(bytes);
+    file.makeDurable(file.version);
+    this.#used += bytes.length;
+    this.names.adopt(path, file);
+    return file;
+  }
+
+  /** Accounts for the next size of a file. @throws {DiskError} `DISK_FULL` */
+  resize(file: SimFile, size: number, path: string): void {
+    const growth = size - file.size;
+    if (growth > 0 && this.#used + growth > this.capacity) throw new DiskError("DISK_FULL", "append", path);
+    if (file.links > 0) this.#used += growth;
+  }
+
+  /** Accounts for the loss of a name. */
+  #free(path: string): void {
+    const file = this.names.get(path);
+    if (file?.links === 1) this.#used -= file.size;
   }
 
   /** @returns the file that had the name; `undefined` when there was none. */
   remove(path: string): SimFile | undefined {
     const file = this.names.get(path);
     if (file === undefined) return undefined;
+    this.#free(path);
     this.names.remove(path, file);
-    this.#used -= file.size;
     return file;
   }
 
@@ -106,14 +154,14 @@ export class DiskImage {
     for (const [path, file] of this.names.entries()) {
       const lost = file.powerLoss(rules, random);
       if (lost !== undefined) files.push({ path, ...lost });
-      this.#used += file.size;
     }
+    for (const file of new Set([...this.names.entries()].map(([, one]) => one))) this.#used += file.size;
     return { files, names };
   }
 
   /** Every file with its name, by code unit. */
   files(): readonly (readonly [path: string, file: SimFile])[] {
-    return [...this.names.entries()].sort(([a], [b]) => byCodeUnit(a, b));
+    return [...this.names.entries()].filter(([, file]) => file.isRegular).sort(([a], [b]) => byCodeUnit(a, b));
   }
 
   /** Flips random bits of all files, or of one. @returns their locations; empty if there are no bytes. */
@@ -142,7 +190,7 @@ export class DiskImage {
   /** Finds or creates the file, if `growth` more bytes fit. */
   #open(operation: "write" | "append", path: string, growth: number): SimFile {
     if (growth > 0 && this.#used + growth > this.capacity) throw new DiskError("DISK_FULL", operation, path);
-    let file = this.names.get(path);
+    let file = this.find(path);
     if (file === undefined) {
       this.#assertNameFits(operation, path);
       file = new SimFile();
@@ -154,6 +202,10 @@ export class DiskImage {
 
   /** A name cannot be a file and a directory at once. */
   #assertNameFits(operation: string, path: string): void {
-    if (clashes(path, this.names.paths())) throw new DiskError("DISK_PATH", operation, path);
+    const isDirectory = (name: string): boolean => this.names.get(name)?.attributes?.kind === "directory";
+    let clashes = isDirectory(path) || this.names.namesIn(path) !== undefined;
+    for (let above = parentDirectory(path); above !== ""; above = parentDirectory(above))
+      clashes ||= this.names.get(above) !== undefined && !isDirectory(above);
+    if (clashes) throw new DiskError("DISK_PATH", operation, path);
   }
 }

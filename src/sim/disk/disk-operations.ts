@@ -31,8 +31,13 @@ export interface Completion {
   complete(): void;
 }
 
+interface Pending extends Completion {
+  readonly lane: Lane;
+  readonly latency: Micros;
+}
+
 /** An operation that took effect and has not completed. */
-interface Issued<T> {
+export interface Issued<T> {
   readonly value: T;
   readonly lane: Lane;
   /**
@@ -105,7 +110,8 @@ export class DiskOperations {
   readonly #syncLatency: LatencySampler;
   readonly #effects: ActiveEffects;
   readonly #directories = new Map<string, Lane>();
-  #stuck: Operation<unknown>[] = [];
+  /** Work that waits for the end of a stuck disk. */
+  #stuck: (() => void)[] = [];
   /** Incremented at each power loss. Operations of an earlier cycle never complete. */
   #powerCycle = 0;
   /** The last path that passed {@link isFilePath}. */
@@ -121,7 +127,30 @@ export class DiskOperations {
 
   /** Schedules the operations that a stuck disk delayed. */
   release(): void {
-    for (const operation of this.#stuck.splice(0)) this.#schedule(operation);
+    for (const resume of this.#stuck.splice(0)) resume();
+  }
+
+  afterRelease(resume: () => void): void {
+    this.#stuck.push(resume);
+  }
+
+  /** Completes an operation that a {@link Volume} has issued. `onDone` runs only if the caller is still running. */
+  await(
+    caller: Caller,
+    { lane, onComplete }: Issued<undefined>,
+    { latency, onDone }: { latency: Micros; onDone: (error: DiskError | undefined, cause: RecordId) => void },
+  ): void {
+    const { trace } = this.#options;
+    const { time: issuedAt, cause } = trace;
+    const powerCycle = this.#powerCycle;
+    const complete = (): void => {
+      if (powerCycle !== this.#powerCycle) return;
+      trace.cause = cause;
+      const outcome = onComplete?.(trace.time - issuedAt) ?? cause;
+      const record = outcome instanceof DiskError ? this.errorPoint(outcome) : outcome;
+      if (caller.isCurrent()) onDone(outcome instanceof DiskError ? outcome : undefined, record);
+    };
+    this.#begin({ lane, latency, complete });
   }
 
   /** Applies an operation and schedules its completion. The promise settles only if the caller is still running. */
@@ -129,29 +158,34 @@ export class DiskOperations {
     // Code of an ended process may run to the end of its event, but must not reach the disk.
     if (!caller.isCurrent()) return new Promise<T>(() => undefined);
     if (caller.onSyncResult !== undefined) {
-      const outcome = this.#attempt(name, path, issue);
+      const outcome = this.attempt(name, path, issue);
       const completion = outcome instanceof DiskError ? outcome : outcome.onComplete?.(0);
-      if (completion instanceof DiskError && completion !== outcome) this.#errorPoint(completion);
+      if (completion instanceof DiskError && completion !== outcome) this.errorPoint(completion);
       caller.onSyncResult(completion instanceof DiskError ? completion : (outcome as Issued<T>).value);
       return NEVER;
     }
     const { time: issuedAt, cause } = this.#options.trace;
-    const latency = this.#sampleLatency(name);
+    const isSync = name === "sync" || name === "syncDirectory";
+    const latency = this.sampleLatency(isSync) + this.#effects.extraLatency(isSync);
     let issued: Issued<T> | DiskError;
     try {
-      issued = this.#attempt(name, path, issue);
+      issued = this.attempt(name, path, issue);
     } catch (error) {
       return Promise.reject(error instanceof Error ? error : new Error(String(error)));
     }
     const lane = issued instanceof DiskError ? this.lane("") : issued.lane;
     const powerCycle = this.#powerCycle;
     const operation = new Operation<T>(this, caller, issued, lane, latency, issuedAt, cause, powerCycle);
-    if (this.#effects.holds()) this.#stuck.push(operation as Operation<unknown>);
-    else this.#schedule(operation as Operation<unknown>);
+    this.#begin(operation);
     return operation.promise;
   }
 
-  #schedule(operation: Operation<unknown>): void {
+  #begin(operation: Pending): void {
+    if (this.#effects.holds()) this.#stuck.push(() => this.#schedule(operation));
+    else this.#schedule(operation);
+  }
+
+  #schedule(operation: Pending): void {
     const { trace, schedule } = this.#options;
     const { lane } = operation;
     const completesAt = Math.max(trace.time + operation.latency, lane.busyUntil);
@@ -170,7 +204,7 @@ export class DiskOperations {
       issued instanceof DiskError || completion === undefined
         ? cause
         : completion instanceof DiskError
-          ? this.#errorPoint(completion)
+          ? this.errorPoint(completion)
           : completion;
     trace.cause = -1;
     if (!caller.isCurrent()) return;
@@ -183,7 +217,8 @@ export class DiskOperations {
     this.#stuck = [];
   }
 
-  #attempt<T>(name: DiskCall, path: string, issue: () => Issued<T>): Issued<T> | DiskError {
+  /** Applies an operation, unless its path or a fault prevents it. Errors are recorded. */
+  attempt<T>(name: DiskCall, path: string, issue: () => T): T | DiskError {
     try {
       const isPath = name === "list" || name === "syncDirectory" ? isDirectoryPath(path) : this.#isFile(path);
       if (!isPath) throw new DiskError("DISK_PATH", name, path);
@@ -193,7 +228,7 @@ export class DiskOperations {
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       if (error.code === "DISK_FULL") this.#effects.countFullHit();
-      this.#errorPoint(error);
+      this.errorPoint(error);
       return error;
     }
   }
@@ -205,16 +240,14 @@ export class DiskOperations {
     return true;
   }
 
-  #errorPoint(error: DiskError): RecordId {
+  errorPoint(error: DiskError): RecordId {
     const { operation, path } = error.facts;
     return this.point("disk.error", { operation: String(operation), path: String(path), code: error.code });
   }
 
-  #sampleLatency(name: DiskCall): Micros {
-    const isSync = name === "sync" || name === "syncDirectory";
-    return (
-      (isSync ? this.#syncLatency : this.#opLatency)(this.#options.random.uint32()) + this.#effects.extraLatency(isSync)
-    );
+  /** Draws the time of an operation on a healthy disk. */
+  sampleLatency(isSync: boolean): Micros {
+    return (isSync ? this.#syncLatency : this.#opLatency)(this.#options.random.uint32());
   }
 
   /** Operations on one directory, or on names in it, complete in call order. */

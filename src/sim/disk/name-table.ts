@@ -1,4 +1,5 @@
 import type { RngStream } from "../kernel/rng.ts";
+import { DirectoryIndex } from "./directory-index.ts";
 import { parentDirectory } from "./paths.ts";
 import type { PowerLossRules, SimFile } from "./sim-file.ts";
 
@@ -6,13 +7,25 @@ import type { PowerLossRules, SimFile } from "./sim-file.ts";
 export type NameOperation =
   | { readonly kind: "create"; readonly path: string; readonly file: SimFile }
   | { readonly kind: "rename"; readonly from: string; readonly path: string; readonly file: SimFile }
+  | { readonly kind: "move"; readonly from: string; readonly path: string; readonly file: SimFile }
   | { readonly kind: "remove"; readonly path: string; readonly file: SimFile };
 
-/** Maps names to files, both as processes see them and as they will be after a power loss. */
+/**
+ * Maps names to files, both as processes see them and as they will be after a power loss.
+ *
+ * A directory has an entry if a Node.js program made it. Its rename (`move`) or removal follows all earlier changes of
+ * names to the device, and precedes later ones inside it, as in the journal of ext4.
+ */
 export class NameTable {
   #visible = new Map<string, SimFile>();
   readonly #durable = new Map<string, SimFile>();
   #unsynced: NameOperation[] = [];
+  #index = new DirectoryIndex();
+  readonly #durableIndex = new DirectoryIndex();
+  /** The last move, which may be unsynced; at most one is. */
+  #move: Extract<NameOperation, { kind: "move" }> | undefined;
+  /** Directories in which names were removed since the last commit. */
+  readonly #emptied = new Set<string>();
 
   get(path: string): SimFile | undefined {
     return this.#visible.get(path);
@@ -27,21 +40,83 @@ export class NameTable {
     return this.#visible.entries();
   }
 
+  /** Names of the files and directories in a directory; `undefined` if there are none. */
+  namesIn(directory: string): ReadonlySet<string> | undefined {
+    return this.#index.get(directory);
+  }
+
+  /** Gives a file a name, in place of whatever has it. */
   create(path: string, file: SimFile): void {
-    this.#visible.set(path, file);
-    this.#unsynced.push({ kind: "create", path, file });
+    this.#show(path, file);
+    this.#log({ kind: "create", path, file });
+  }
+
+  /** As {@link create}, durable at once. */
+  adopt(path: string, file: SimFile): void {
+    this.#commitMove([path]);
+    this.#show(path, file);
+    this.#apply({ kind: "create", path, file });
   }
 
   rename(from: string, path: string, file: SimFile): void {
     if (from === path) return;
-    this.#visible.delete(from);
-    this.#visible.set(path, file);
-    this.#unsynced.push({ kind: "rename", from, path, file });
+    this.#hide(from);
+    this.#show(path, file);
+    this.#log({ kind: "rename", from, path, file });
+  }
+
+  /** Renames a directory that has an entry, with all names below it. */
+  move(from: string, path: string, file: SimFile): void {
+    this.#commit();
+    for (const old of [from, ...this.#index.below(from)]) {
+      const moved = this.#visible.get(old);
+      this.#hide(old);
+      if (moved !== undefined) this.#show(path + old.slice(from.length), moved);
+    }
+    this.#unsynced.push((this.#move = { kind: "move", from, path, file }));
   }
 
   remove(path: string, file: SimFile): void {
+    if (this.#emptied.has(path)) this.#commit();
+    this.#hide(path);
+    this.#log({ kind: "remove", path, file });
+  }
+
+  #show(path: string, file: SimFile): void {
+    const replaced = this.#visible.get(path);
+    if (replaced !== undefined) replaced.links--;
+    if (++file.links > 1) file.isLinked = true;
+    this.#visible.set(path, file);
+    this.#index.add(path);
+  }
+
+  #hide(path: string): void {
+    const file = this.#visible.get(path);
+    if (file !== undefined) file.links--;
+    if (file?.attributes !== undefined) this.#emptied.add(parentDirectory(path));
     this.#visible.delete(path);
-    this.#unsynced.push({ kind: "remove", path, file });
+    this.#index.delete(path, (other) => this.#visible.has(other));
+  }
+
+  #log(operation: NameOperation): void {
+    if (this.#move !== undefined) this.#commitMove(listPaths(operation));
+    this.#unsynced.push(operation);
+  }
+
+  /** Makes the last move durable if one of these paths depends on it. */
+  #commitMove(paths: readonly string[]): void {
+    const move = this.#move;
+    const isInside = (path: string): boolean =>
+      listPaths(move as NameOperation).some((top) => `${path}/`.startsWith(`${top}/`));
+    if (move === undefined || !paths.some(isInside)) return;
+    this.makeDurable(new Set([move]));
+    this.#move = undefined;
+  }
+
+  #commit(): void {
+    for (const operation of this.#unsynced.splice(0)) this.#apply(operation);
+    this.#move = undefined;
+    this.#emptied.clear();
   }
 
   /** Operations that a sync of `directory` must make durable if it is issued now, with those they depend on. */
@@ -78,24 +153,49 @@ export class NameTable {
         : loseSuffixes(unsynced, random);
     for (const operation of unsynced) if (!lost.has(operation)) this.#apply(operation);
     this.#unsynced = [];
-    this.#visible = new Map(this.#durable);
+    this.#move = undefined;
+    for (const file of [...this.#visible.values(), ...this.#durable.values()]) file.links = 0;
+    this.#visible = new Map();
+    this.#index = new DirectoryIndex();
+    for (const [path, file] of this.#durable) this.#show(path, file);
     return [...lost];
   }
 
-  // A file has one durable name: a rename or removal that survives without the operations before it acts on whatever name that is.
-  #apply({ kind, path, file }: NameOperation): void {
-    if (file.durableName !== undefined) this.#durable.delete(file.durableName);
-    file.durableName = undefined;
-    if (kind === "remove") return;
+  #apply(operation: NameOperation): void {
+    const { kind, path, file } = operation;
+    if (operation.kind === "move") return this.#applyMove(operation.from, path);
+    // A file has one durable name: a rename or removal that survives without the operations before it acts on whatever name that is.
+    const old = !file.isLinked ? file.durableName : kind === "create" ? undefined : listPaths(operation)[0];
+    if (old !== undefined && this.#durable.get(old) === file) this.#forget(old);
+    if (kind !== "remove") this.#store(path, file);
+  }
+
+  #applyMove(from: string, to: string): void {
+    for (const old of [from, ...this.#durableIndex.below(from)]) {
+      const file = this.#durable.get(old);
+      this.#forget(old);
+      if (file !== undefined) this.#store(to + old.slice(from.length), file);
+    }
+  }
+
+  #store(path: string, file: SimFile): void {
     const replaced = this.#durable.get(path);
     if (replaced !== undefined) replaced.durableName = undefined;
     this.#durable.set(path, file);
+    this.#durableIndex.add(path);
     file.durableName = path;
+  }
+
+  #forget(path: string): void {
+    const file = this.#durable.get(path);
+    if (file !== undefined) file.durableName = undefined;
+    this.#durable.delete(path);
+    this.#durableIndex.delete(path, (other) => this.#durable.has(other));
   }
 }
 
 function listPaths(operation: NameOperation): readonly string[] {
-  return operation.kind === "rename" ? [operation.from, operation.path] : [operation.path];
+  return "from" in operation ? [operation.from, operation.path] : [operation.path];
 }
 
 function anySubset(unsynced: readonly NameOperation[], random: RngStream): Set<NameOperation> {

@@ -1,5 +1,3 @@
-import { byCodeUnit } from "../../trace/plain.ts";
-
 const DOT = 46;
 /** Longest name of a file or directory on the usual file systems. */
 const NAME_MAX = 255;
@@ -28,19 +26,4 @@ export function isDirectoryPath(path: string): boolean {
 export function parentDirectory(path: string): string {
   const slash = path.lastIndexOf("/");
   return slash < 0 ? "" : path.slice(0, slash);
-}
-
-/** Names of the files directly in a directory, ordered by code unit. */
-export function namesIn(directory: string, paths: Iterable<string>): string[] {
-  const names: string[] = [];
-  for (const path of paths) {
-    if (parentDirectory(path) === directory) names.push(path.slice(directory === "" ? 0 : directory.length + 1));
-  }
-  return names.sort(byCodeUnit);
-}
-
-/** True if a file at `path` would be a directory of one of `paths`, or lie below one. */
-export function clashes(path: string, paths: Iterable<string>): boolean {
-  for (const other of paths) if (other.startsWith(`${path}/`) || path.startsWith(`${other}/`)) return true;
-  return false;
 }

@@ -2,22 +2,24 @@
 //
 // Models: latency, separate durability of data and directory entries, lost, reordered and torn writes, and failed
 // syncs. It also models full, read-only and stuck disks, and bit rot.
-// Omits: permissions, links, timestamps, writes at an offset, throughput limits and background write-back. A directory
-// exists only through its files.
+// The port has only whole files and appends; `volume.ts` adds directories, links and offsets for Node.js programs.
+// Omits: throughput limits and timed write-back.
 
 import type { Disk } from "../../system/ports/disk.ts";
 import { DiskError } from "../../system/ports/errors.ts";
+import type { Scheduler } from "../../system/ports/scheduler.ts";
 import type { Fields } from "../../trace/plain.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
 import { RngStream } from "../kernel/rng.ts";
 import { ActiveEffects } from "./active-effects.ts";
 import type { DiskEffect } from "./disk-effect.ts";
 import { DiskImage } from "./disk-image.ts";
-import { DiskOperations, type SimDiskOptions } from "./disk-operations.ts";
+import { DiskOperations, type Issued, type SimDiskOptions } from "./disk-operations.ts";
 import type { NameOperation } from "./name-table.ts";
 import { parentDirectory } from "./paths.ts";
 import { ProcessDisk, WORLD, type Caller } from "./process-disk.ts";
-import type { PowerLossRules } from "./sim-file.ts";
+import type { PowerLossRules, SimFile } from "./sim-file.ts";
+import { Volume, type VolumeDisk } from "./volume.ts";
 
 export type { DiskConfig, DiskEffect } from "./disk-effect.ts";
 export type { Completion } from "./disk-operations.ts";
@@ -46,8 +48,22 @@ export class SimDisk implements Disk {
   }
 
   /** The disk as a process sees it: completions run through `run`, and none resolves once `isCurrent` is false. */
-  forIncarnation(isCurrent: () => boolean, run: (work: () => void, cause: RecordId) => void): Disk {
-    return new ProcessDisk(this, { isCurrent, run });
+  forIncarnation(isCurrent: () => boolean, run: (work: () => void, cause: RecordId) => void): VolumeDisk {
+    const caller = { isCurrent, run };
+    let volume: Volume | undefined;
+    const openVolume = (scheduler: Scheduler): Volume => (volume ??= this.#openVolume(caller, scheduler));
+    return Object.assign(new ProcessDisk(this, caller), { openVolume });
+  }
+
+  #openVolume(caller: Caller, scheduler: Scheduler): Volume {
+    const device = {
+      image: () => this.#image,
+      operations: this.#operations,
+      effects: this.#effects,
+      issueSync: (file: SimFile, path: string, by: Caller) => this.#issueSync(file, path, by),
+      issueDirectorySync: (directory: string) => this.#issueDirectorySync(directory),
+    };
+    return new Volume(device, caller, scheduler);
   }
 
   /** Adds a fault's effect. @returns an idempotent function that removes it. */
@@ -85,6 +101,7 @@ export class SimDisk implements Disk {
       this.#operations.point("disk.lost", { path, bytes: file.size, torn: false, what: "wipe" });
     this.#effects.emptied();
     this.#image = new DiskImage(this.#capacity);
+    this.#image.isReplacement = true;
     this.#operations.forget();
     return lost.length;
   }
@@ -108,7 +125,7 @@ export class SimDisk implements Disk {
 
   /** {@link DiskNow} */
   paths(): readonly string[] {
-    return [...this.#image.names.paths()];
+    return [...this.#image.names.paths()].filter((path) => this.#image.find(path));
   }
   size(path: string): number | undefined {
     return this.#image.find(path)?.size;
@@ -167,32 +184,37 @@ export class SimDisk implements Disk {
   }
 
   sync(path: string, caller: Caller = WORLD): Promise<void> {
-    return this.#operations.perform(caller, "sync", path, () => {
-      const file = this.#image.get("sync", path);
-      const { version, size } = file;
-      const failing = this.#effects.failingSync();
-      const onComplete = (tookUs: Micros): RecordId | DiskError => {
-        if (failing !== undefined && !file.hasFailedFor(caller)) file.failSync(version, caller, failing);
-        if (file.hasFailedFor(caller)) return new DiskError("DISK_IO", "sync", path);
-        file.makeDurable(version);
-        return this.#operations.point("disk.sync", { path, bytes: size, tookUs });
-      };
-      return { value: undefined, lane: file, onComplete };
-    });
+    return this.#operations.perform(caller, "sync", path, () =>
+      this.#issueSync(this.#image.get("sync", path), path, caller),
+    );
+  }
+
+  #issueSync(file: SimFile, path: string, caller: Caller): Issued<undefined> {
+    const { version, size } = file;
+    const failing = this.#effects.failingSync();
+    const onComplete = (tookUs: Micros): RecordId | DiskError => {
+      if (failing !== undefined && !file.hasFailedFor(caller)) file.failSync(version, caller, failing);
+      if (file.hasFailedFor(caller)) return new DiskError("DISK_IO", "sync", path);
+      file.makeDurable(version);
+      return this.#operations.point("disk.sync", { path, bytes: size, tookUs });
+    };
+    return { value: undefined, lane: file, onComplete };
   }
 
   syncDirectory(directory: string, caller: Caller = WORLD): Promise<void> {
-    return this.#operations.perform(caller, "syncDirectory", directory, () => {
-      const { names } = this.#image;
-      const operations = names.unsyncedIn(directory);
-      const isFailing = this.#effects.failingSync() !== undefined;
-      const onComplete = (tookUs: Micros): RecordId | DiskError => {
-        if (isFailing) return new DiskError("DISK_IO", "syncDirectory", directory);
-        names.makeDurable(operations);
-        return this.#operations.point("disk.sync-dir", { path: directory, tookUs });
-      };
-      return { value: undefined, lane: this.#operations.lane(directory), onComplete };
-    });
+    return this.#operations.perform(caller, "syncDirectory", directory, () => this.#issueDirectorySync(directory));
+  }
+
+  #issueDirectorySync(directory: string): Issued<undefined> {
+    const { names } = this.#image;
+    const operations = names.unsyncedIn(directory);
+    const isFailing = this.#effects.failingSync() !== undefined;
+    const onComplete = (tookUs: Micros): RecordId | DiskError => {
+      if (isFailing) return new DiskError("DISK_IO", "syncDirectory", directory);
+      names.makeDurable(operations);
+      return this.#operations.point("disk.sync-dir", { path: directory, tookUs });
+    };
+    return { value: undefined, lane: this.#operations.lane(directory), onComplete };
   }
 
   get #capacity(): number {
@@ -202,6 +224,6 @@ export class SimDisk implements Disk {
 
 function describeLostName(operation: NameOperation): Fields {
   const { kind, file } = operation;
-  const path = kind === "rename" ? operation.from : operation.path;
-  return { path, bytes: kind === "create" ? file.size : 0, torn: false, what: kind };
+  const path = "from" in operation ? operation.from : operation.path;
+  return { path, bytes: kind === "create" ? file.size : 0, torn: false, what: kind === "move" ? "rename" : kind };
 }

@@ -1,5 +1,6 @@
 import type { Micros } from "../../trace/record.ts";
 import type { RngStream } from "../kernel/rng.ts";
+import type { Attributes } from "./attributes.ts";
 import { GrowableBytes } from "./growable-bytes.ts";
 
 /** The unit in which a device writes: a torn write often ends at a multiple of it. */
@@ -15,7 +16,7 @@ export interface PowerLossRules {
   readonly orderFree: boolean;
 }
 
-/** A change of a file's bytes that is in the page cache and not yet durable. `offset` of an append is where it was put. */
+/** A change of a file's bytes that is in the page cache and not yet durable. An append may also overwrite. */
 export type Mutation =
   | { readonly kind: "write"; readonly bytes: Uint8Array }
   | { readonly kind: "append"; readonly offset: number; readonly bytes: Uint8Array }
@@ -47,6 +48,12 @@ export class SimFile {
   busyUntil: Micros = 0;
   /** The one name under which it is known durably; `undefined` for none. Owned by the name table. */
   durableName: string | undefined;
+  /** Number of its visible names. Owned by the name table. */
+  links = 0;
+  /** True once it had several names; {@link SimFile.durableName} then means nothing. */
+  isLinked = false;
+  /** Absent for a file that only the port has seen. */
+  attributes: Attributes | undefined;
   #cache = new GrowableBytes();
   /** Durable bytes, if they are not the first {@link SimFile.#durableLength} of the cached ones. */
   #device: GrowableBytes | undefined;
@@ -72,8 +79,13 @@ export class SimFile {
     return this.#synced + (this.#device === undefined ? this.#ends : this.#unsynced).length;
   }
 
-  read(): Uint8Array {
-    return this.#cache.copy();
+  /** False for directories, links and other names without bytes. */
+  get isRegular(): boolean {
+    return this.attributes === undefined || this.attributes.kind === "file";
+  }
+
+  read(start = 0, end = Infinity): Uint8Array {
+    return this.#cache.copy(start, Math.min(end, this.size));
   }
   readDurable(): Uint8Array {
     return this.#device === undefined ? this.#cache.copy(0, this.#durableLength) : this.#device.copy();
@@ -81,12 +93,15 @@ export class SimFile {
 
   write(bytes: Uint8Array): void {
     this.#failedFor = undefined;
-    this.#change({ kind: "write", bytes: bytes.slice() });
+    this.#change({ kind: "write", bytes: new Uint8Array(bytes) });
   }
   append(bytes: Uint8Array): void {
-    const offset = this.#cache.length;
-    if (this.#device !== undefined) {
-      this.#change({ kind: "append", offset, bytes: bytes.slice() });
+    this.writeAt(this.#cache.length, bytes);
+  }
+  /** A hole between the end and the offset reads as zeros. */
+  writeAt(offset: number, bytes: Uint8Array): void {
+    if (this.#device !== undefined || offset !== this.#cache.length) {
+      this.#change({ kind: "append", offset, bytes: new Uint8Array(bytes) });
       return;
     }
     this.#cache.writeAt(offset, bytes);

@@ -24,6 +24,8 @@ export class BusyTime {
   #effects: Effect[] = [];
   /** Index of the first effect that was not performed. */
   #next = 0;
+  /** Number of effects that precede the last change of the disk. */
+  #committed = 0;
   #blocks = 0;
   #isScheduled = false;
   #isPerforming = false;
@@ -60,16 +62,20 @@ export class BusyTime {
     else this.#effects.push({ at, cause: this.#kernel.trace.cause, perform });
   }
 
+  commit(): void {
+    this.#committed = this.#effects.length;
+  }
+
   /** Continues after a pause. */
   resume(): void {
     if (this.#host.busyUntil !== 0) this.#schedule(this.#kernel.now);
   }
 
-  /** Discards the waiting effects, because the process has ended. */
+  /** Discards the effects that are not committed, because the process has ended. */
   close(): void {
     this.#isOpen = false;
-    this.#effects = [];
     this.#host.busyUntil = 0;
+    for (const { perform } of this.#effects.splice(0).slice(this.#next, this.#committed)) perform();
   }
 
   #schedule(at: Micros): void {
@@ -90,7 +96,7 @@ export class BusyTime {
       return this.resume();
     }
     this.#effects = [];
-    this.#next = 0;
+    this.#next = this.#committed = 0;
     host.busyUntil = 0;
     host.onBusyChange();
   }

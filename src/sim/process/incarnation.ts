@@ -69,6 +69,8 @@ export class Incarnation {
       machine: options.machine,
       scheduler: {
         random: rng.stream(`scheduler/${id}/${options.number}`),
+        now: () => Math.max(kernel.now, host.busyUntil),
+        commit: () => busy.commit(),
         spend: (us) => busy.spend(us),
         block: () => busy.block(),
         inTurn: (effect) => busy.inTurn(effect),
@@ -83,10 +85,10 @@ export class Incarnation {
 
   /** Disables the timers, messages, files and observations of the ended process. */
   close(): void {
+    this.busy.close();
     this.#isOpen = false;
     this.transport.close();
     this.timers.close();
-    this.busy.close();
     this.#observer.close();
     this.#watchdog.close();
   }

@@ -8,12 +8,16 @@ import type { Timer } from "./timers.ts";
 export interface Scheduler {
   /** Decides durations and orders that the operating system decides on a real machine. */
   readonly random: Random;
+  /** Virtual time that the running code has reached, µs. */
+  now(): number;
   /** Makes the running code take this long, integer µs. */
   spend(us: number): void;
   /** Blocks the process for an unknown time. @returns a function that lets it continue. */
   block(): () => void;
   /** Performs an effect of the running code at the time of its own clock: usually at once, and never after its end. */
   inTurn(effect: () => void): void;
+  /** The running code changed the disk, which cannot wait. Its earlier effects now happen even if it is killed. */
+  commit(): void;
 }
 
 /** A timer of a simulated process. */

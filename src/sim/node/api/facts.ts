@@ -80,7 +80,6 @@ export function processFacts({ env }: NodeProcess): Shims {
     "process.getActiveResourcesInfo": () => [],
     "process.constrainedMemory": () => 0,
     "process.availableMemory": () => PROCESS_MEMORY.rss * 32,
-    "process.umask": () => 0o22,
   };
 }
 

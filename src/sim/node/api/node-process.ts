@@ -24,6 +24,7 @@ export class NodeProcess {
   /** `process.env`. The machine's own variables are not in it. */
   readonly variables: Record<string, string> = {};
   cwd = "/";
+  umask = 0o22;
   /** Folder of the file that it runs, if it runs one. */
   programFolder: string | undefined;
   /** Global object of a process that has one of its own. */

@@ -1,4 +1,3 @@
-import { resolve } from "node:path";
 import type { NodeEnv } from "../../../system/ports/node.ts";
 import type { Storage } from "./async-contexts.ts";
 import { dates, readings } from "./clock/dates.ts";
@@ -68,9 +67,6 @@ function environment(process: NodeProcess): Shims {
   return {
     "process.env": () => process.variables,
     "process.cwd": () => process.cwd,
-    "process.chdir": ([directory]) => {
-      process.cwd = resolve(process.cwd, String(directory));
-    },
   };
 }
 

@@ -70,7 +70,9 @@ export class OwnBuiltins {
   watchModule(name: string, module: unknown): void {
     if (typeof module === "function") this.#watch(name, module);
     for (const key of Object.keys(Object(module) as object)) {
-      const value: unknown = getOwnPropertyDescriptor(module as object, key)?.value;
+      // The streams of `fs` are behind getters. Those of other modules may load much code.
+      const value: unknown =
+        name === "fs" ? Reflect.get(module as object, key) : getOwnPropertyDescriptor(module as object, key)?.value;
       if (typeof value === "function" && /^[A-Z]/.test(key)) this.#watch(`${name}.${key}`, value);
     }
   }

@@ -1,109 +1,167 @@
-import type { Operations } from "./operations.ts";
-import { toBytes } from "./operations.ts";
-import type { Steps } from "./steps.ts";
-
-/** Buffer range and file position of a read or write. */
-interface BufferRange {
-  readonly buffer: NodeJS.ArrayBufferView;
-  readonly offset: number;
-  readonly length: number;
-  readonly position: number | null;
-}
-
-interface PlaceOptions {
-  readonly buffer?: NodeJS.ArrayBufferView;
-  readonly offset?: number;
-  readonly length?: number;
-  readonly position?: number | bigint | null;
-}
+import { invalidType, invalidValue, outOfRange, parseBoolean, parseInteger, parseObject } from "../argument-errors.ts";
+import {
+  parseData,
+  parseDescriptor,
+  parseFlags,
+  parseMode,
+  parseOptions,
+  parsePath,
+  parseView,
+  SAFE,
+  type Encoding,
+} from "./arguments.ts";
+import { checkAborted } from "./errors.ts";
+import type { OpenFiles } from "./open-files.ts";
+import { createStats } from "./stats.ts";
+import { call, type Steps } from "./steps.ts";
 
 /** Results of `read` and `write` for their callbacks: number of bytes, and the buffer. */
 export type Moved = readonly [count: number, of: unknown];
 
+/** Default buffer of `read`, and the most that `promises.writeFile` writes at once. */
 const READ_BYTES = 16_384;
+const WRITE_BYTES = 524_288;
+const INT64_MAX = 0x7fff_ffff_ffff_ffffn;
 
-/** `(buffer, offset, length, position)`, `(buffer, options)` or `(options)`. */
-function parseRange([first, second, third, fourth]: readonly unknown[]): BufferRange {
-  const isBuffer = ArrayBuffer.isView(first);
-  const named = (isBuffer ? second : first) as PlaceOptions | number | null | undefined;
-  const options: PlaceOptions =
-    typeof named === "object" && named !== null
-      ? named
-      : { offset: (second as number | null) ?? 0, length: third as number, position: fourth as number | null };
-  const buffer = isBuffer ? (first as NodeJS.ArrayBufferView) : (options.buffer ?? Buffer.alloc(READ_BYTES));
-  const { offset = 0, length = buffer.byteLength - offset, position = null } = options;
-  // −1 means the same as none.
-  return { buffer, offset, length, position: position === null || Number(position) < 0 ? null : Number(position) };
+/** Parses `(offset, length, position)` or `(options)`. */
+function parseRange(bytes: Buffer, where: readonly unknown[]): { bytes: Buffer; position: unknown } {
+  const [first, second, third] = where;
+  const named = typeof first === "object" && first !== null;
+  const options = named ? parseObject("options", first) : { offset: first, length: second, position: third };
+  const offset = parseInteger("offset", options["offset"] ?? 0, SAFE);
+  if (offset > bytes.length) throw outOfRange("offset", `<= ${bytes.length}`, offset);
+  const length = typeof options["length"] === "number" ? Math.trunc(options["length"]) || 0 : bytes.length - offset;
+  if (length < 0) throw outOfRange("length", ">= 0", length);
+  if (offset + length > bytes.length) throw outOfRange("length", `<= ${bytes.length - offset}`, length);
+  return { bytes: bytes.subarray(offset, offset + length), position: options["position"] };
 }
 
-function viewOf(buffer: NodeJS.ArrayBufferView, offset: number, length: number): Buffer {
-  return Buffer.from(buffer.buffer, buffer.byteOffset + offset, length);
+/** @returns `null` for the current offset. */
+function parseReadPosition(given: unknown): number | null {
+  if (given === undefined || given === null) return null;
+  if (typeof given === "number") parseInteger("position", given, { ...SAFE, min: -1 });
+  else if (typeof given !== "bigint") throw invalidType("position", "of type bigint or integer", given);
+  else if (given < -1n || given > INT64_MAX) throw outOfRange("position", `>= -1 && <= ${INT64_MAX}`, given);
+  return toPosition(Number(given));
 }
 
-function positionOf(given: unknown): number | null {
-  return typeof given === "number" ? given : null;
+function toPosition(given: unknown): number | null {
+  return Number.isInteger(given) && Number(given) >= 0 ? Number(given) : null;
+}
+
+function parseViews(given: unknown): Buffer[] {
+  if (!Array.isArray(given) || !given.every((one) => ArrayBuffer.isView(one)))
+    throw invalidType("buffers", "an ArrayBufferView[]", given);
+  return given.map((one) => parseView(one));
+}
+
+function parseLength(given: unknown = 0): number {
+  return Math.max(0, parseInteger("len", given, { min: -SAFE.max, max: SAFE.max }));
 }
 
 /** The operations of `node:fs` on open files, by their names there and without their callbacks. */
-export class DescriptorOperations {
-  readonly #files: Operations;
+export function descriptorOperations(files: OpenFiles) {
+  function* on<T>(syscall: string, given: unknown, work: (fd: number) => T): Steps<T> {
+    const fd = parseDescriptor(given);
+    return yield* call({ syscall }, () => work(fd));
+  }
+  return {
+    *open(given: unknown, how?: unknown, permissions?: unknown): Steps<number> {
+      const [path, flags, mode] = [parsePath(given), parseFlags(how), parseMode(permissions, 0o666)];
+      return yield* call({ syscall: "open", path }, () => files.open(path, flags, mode));
+    },
+    close: (fd: unknown) => on("close", fd, (open) => files.close(open)),
+    fsync: (fd: unknown) => on("fsync", fd, (open) => files.sync(open)),
+    fdatasync: (fd: unknown) => on("fdatasync", fd, (open) => files.sync(open)),
+    fstat: (fd: unknown, how?: unknown) =>
+      on("fstat", fd, (open) =>
+        createStats(files.get(open).place, (Object(how) as { bigint?: unknown }).bigint === true),
+      ),
+    *ftruncate(fd: unknown, given?: unknown): Steps<void> {
+      const length = parseLength(given);
+      yield* on("ftruncate", fd, (open) => files.truncate(open, length));
+    },
+    *read(fd: unknown, first?: unknown, ...where: readonly unknown[]): Steps<Moved> {
+      parseDescriptor(fd);
+      const options = ArrayBuffer.isView(first) || where.length > 0 ? undefined : parseObject("options", first ?? {});
+      const { buffer = options && Buffer.alloc(READ_BYTES) } = options ?? { buffer: first };
+      if (where.length === 1) parseObject("options", where[0] ?? {});
+      const all = parseView(buffer);
+      if (all.length === 0 && Number(where[1]) > 0)
+        throw invalidValue("buffer", buffer, "is empty and cannot be written");
+      const { bytes, position } = parseRange(all, options === undefined ? where : [options]);
+      const from = bytes.length === 0 ? null : parseReadPosition(position);
+      return [yield* on("read", fd, (open) => files.read(open, bytes.length, from).copy(bytes)), buffer];
+    },
+    *readv(fd: unknown, buffers: unknown, position?: unknown): Steps<Moved> {
+      parseDescriptor(fd);
+      const views = parseViews(buffers);
+      const length = views.reduce((sum, view) => sum + view.length, 0);
+      const bytes = yield* on("read", fd, (open) => files.read(open, length, toPosition(position)));
+      return [views.reduce((count, view) => count + bytes.subarray(count).copy(view), 0), buffers];
+    },
+    *write(fd: unknown, data: unknown, ...where: readonly unknown[]): Steps<Moved> {
+      parseDescriptor(fd);
+      const all = parseData(data, where[1] as Encoding, "buffer");
+      if (typeof data === "string" && where[1] === "hex" && data.length % 2 !== 0)
+        throw invalidValue("encoding", "hex", `is invalid for data of length ${data.length}`);
+      const { bytes, position } =
+        typeof data === "string" ? { bytes: all, position: where[0] } : parseRange(all, where);
+      return [yield* on("write", fd, (open) => files.write(open, bytes, toPosition(position))), data];
+    },
+    *writev(fd: unknown, buffers: unknown, position?: unknown): Steps<Moved> {
+      parseDescriptor(fd);
+      const views = parseViews(buffers);
+      return [yield* on("write", fd, (open) => files.write(open, Buffer.concat(views), toPosition(position))), buffers];
+    },
+  };
+}
 
-  constructor(files: Operations) {
-    this.#files = files;
-  }
-
-  open(path: unknown, flags?: unknown): Steps<number> {
-    return this.#files.open.open(this.#files.path(path), flags ?? "r");
-  }
-  close(fd: unknown): void {
-    if ((fd as number) > 2) this.#files.open.close(fd as number);
-  }
-
-  *read(fd: unknown, ...where: readonly unknown[]): Steps<Moved> {
-    const { buffer, offset, length, position } = parseRange(where);
-    const bytes = yield* this.#files.open.read(fd as number, length, position);
-    bytes.copy(viewOf(buffer, offset, bytes.length));
-    return [bytes.length, buffer];
-  }
-  *readv(fd: unknown, buffers: unknown, position?: unknown): Steps<Moved> {
-    let count = 0;
-    for (const buffer of buffers as readonly NodeJS.ArrayBufferView[]) {
-      const at = typeof position === "number" ? position + count : null;
-      const [read] = yield* this.read(fd, buffer, 0, buffer.byteLength, at);
-      count += read;
-      if (read < buffer.byteLength) break;
+/** The operations of `node:fs` that open a file, use it and close it, each in a system call of its own. */
+export function wholeFileOperations(files: OpenFiles) {
+  const { open, close, fsync, ftruncate } = descriptorOperations(files);
+  /** @param given  A path, or a descriptor that stays open. */
+  function* withFile<T>(
+    given: unknown,
+    how: readonly [flag: unknown, mode?: unknown],
+    use: (fd: number) => Steps<T>,
+  ): Steps<T> {
+    if (typeof given === "number" && given === (given | 0)) return yield* use(parseDescriptor(given));
+    const fd = yield* open(given, ...how);
+    try {
+      return yield* use(fd);
+    } finally {
+      yield* close(fd);
     }
-    return [count, buffers];
   }
-
-  *write(fd: unknown, data: unknown, ...where: readonly unknown[]): Steps<Moved> {
-    if (ArrayBuffer.isView(data)) {
-      const { buffer, offset, length, position } = parseRange([data, ...where]);
-      return [yield* this.#write(fd as number, viewOf(buffer, offset, length), position), data];
-    }
-    const [position, encoding] = where;
-    return [yield* this.#write(fd as number, toBytes(data, encoding as BufferEncoding), positionOf(position)), data];
+  function* writeFile(given: unknown, data: unknown, how: unknown, usual: string): Steps<void> {
+    const { encoding, flag, mode, flush, signal } = parseOptions(how);
+    const flushes = parseBoolean("options.flush", flush ?? false);
+    const bytes = parseData(data, encoding);
+    checkAborted(signal);
+    yield* withFile(given, [flag ?? usual, mode], function* (fd) {
+      for (let from = 0; from < bytes.length; from += WRITE_BYTES) {
+        checkAborted(signal);
+        yield* call({ syscall: "write" }, () => files.write(fd, bytes.subarray(from, from + WRITE_BYTES), null));
+      }
+      if (flushes) yield* fsync(fd);
+    });
   }
-  *writev(fd: unknown, buffers: unknown, position?: unknown): Steps<Moved> {
-    const bytes = Buffer.concat((buffers as readonly NodeJS.ArrayBufferView[]).map((buffer) => toBytes(buffer)));
-    return [yield* this.#write(fd as number, bytes, positionOf(position)), buffers];
-  }
-  *#write(fd: number, bytes: Buffer, position: number | null): Steps<number> {
-    const count = yield* this.#files.open.write(fd, bytes, position);
-    const path = fd > 2 ? this.#files.open.get(fd, "write").path : undefined;
-    if (path !== undefined) this.#files.touch(path);
-    return count;
-  }
-
-  *ftruncate(fd: unknown, length?: unknown): Steps<void> {
-    const { path } = this.#files.open.get(fd as number, "ftruncate");
-    if (path !== undefined) yield* this.#files.truncate(path, length ?? 0);
-  }
-  fsync(fd: unknown): Steps<void> {
-    return this.#files.open.sync(fd as number);
-  }
-  futimes(fd: unknown, accessed: unknown, modified: unknown): void {
-    const { path } = this.#files.open.get(fd as number, "futime");
-    if (path !== undefined) this.#files.utimes(path, accessed, modified);
-  }
+  return {
+    writeFile: (path: unknown, data: unknown, how?: unknown) => writeFile(path, data, how, "w"),
+    appendFile: (path: unknown, data: unknown, how?: unknown) => writeFile(path, data, how, "a"),
+    *readFile(given: unknown, how?: unknown): Steps<Buffer | string> {
+      const { encoding, flag, signal } = parseOptions(how);
+      checkAborted(signal);
+      const bytes = yield* withFile(given, [flag], (fd) =>
+        call({ syscall: "read" }, () => files.read(fd, Infinity, null)),
+      );
+      checkAborted(signal);
+      return Boolean(encoding) && encoding !== "buffer" ? bytes.toString(encoding as BufferEncoding) : bytes;
+    },
+    *truncate(given: unknown, length?: unknown): Steps<void> {
+      parseLength(length);
+      yield* withFile(given, ["r+"], (fd) => ftruncate(fd, length));
+    },
+  };
 }

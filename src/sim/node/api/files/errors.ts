@@ -1,5 +1,3 @@
-import { resolve } from "node:path";
-import { fileURLToPath } from "node:url";
 import { getSystemErrorMap } from "node:util";
 import { DiskError, type DiskErrorCode } from "../../../../system/ports/errors.ts";
 
@@ -13,6 +11,9 @@ const CODES: Readonly<Record<DiskErrorCode, string>> = {
   DISK_PATH: "EINVAL",
   DISK_READ_ONLY: "EROFS",
 };
+
+/** Failure of a system call, with its code as the message. {@link asFileError} adds the call and its paths. */
+export class Errno extends Error {}
 
 /** The failed system call and its paths. */
 export interface Where {
@@ -32,20 +33,32 @@ export function fileError(code: string, { syscall, path, dest }: Where): NodeJS.
   });
 }
 
-/** Converts a disk error to the matching `node:fs` error. */
+/** @returns `undefined` for an error that is no failure of a system call. */
+export function findCode(error: unknown): string | undefined {
+  if (error instanceof DiskError) return CODES[error.code as DiskErrorCode];
+  return error instanceof Errno ? error.message : undefined;
+}
+
+/** Converts the failure of a system call to the matching `node:fs` error. */
 export function asFileError(error: unknown, where: Where): unknown {
-  return error instanceof DiskError ? fileError(CODES[error.code as DiskErrorCode], where) : error;
+  const code = findCode(error);
+  return code === undefined ? error : fileError(code, where);
 }
 
-/** True if Node.js accepts this as a path; otherwise it reports the error. */
-export function isPath(given: unknown): boolean {
-  if (given instanceof URL) return given.protocol === "file:";
-  return (typeof given === "string" || given instanceof Uint8Array) && !String(given).includes("\0");
+/** Creates the `SystemError` of a check that Node.js makes itself in `rm` and `cp`. */
+export function checkError(code: string, summary: string, info: Where & { code: string; message: string }): Error {
+  const { syscall, path = "" } = info;
+  const errno = -(KNOWN.get(info.code)?.errno ?? -1);
+  const error = new Error(`${summary}: ${syscall} returned ${info.code} (${info.message}) ${path}`);
+  return Object.assign(error, { name: "SystemError", code, info: { ...info, errno }, errno, syscall, path });
 }
 
-/** @returns the absolute path, without `.` and `..`. */
-export function absolute(given: unknown, cwd: string): string {
-  const path =
-    given instanceof URL ? fileURLToPath(given) : given instanceof Uint8Array ? Buffer.from(given).toString() : given;
-  return resolve(cwd, String(path));
+export function abortError(signal: AbortSignal): Error {
+  const error = new Error("The operation was aborted", { cause: signal.reason });
+  return Object.assign(error, { code: "ABORT_ERR", name: "AbortError" });
+}
+
+/** @throws an `AbortError` if the signal was aborted. */
+export function checkAborted(signal: AbortSignal | undefined): void {
+  if (signal?.aborted === true) throw abortError(signal);
 }

@@ -1,35 +1,38 @@
 import { EventEmitter } from "node:events";
-import { constants, Dirent, type ReadStream, Stats, type WriteStream } from "node:fs";
+import type { ReadStream, WriteStream } from "node:fs";
 import { createRequire } from "node:module";
 import { createInterface, type Interface } from "node:readline";
-import type { Entry } from "./file-tree.ts";
+import { parseData, parseOptions } from "./arguments.ts";
+import type { Moved } from "./descriptor-operations.ts";
+import { checkAborted } from "./errors.ts";
+import type { FileCalls } from "./file-calls.ts";
 
 const fs = createRequire(import.meta.url)("node:fs") as typeof import("node:fs");
 
-/** Runs an operation of `node:fs` by its name, and waits for it. */
-export type RunOperation = (name: string, ...args: readonly unknown[]) => Promise<unknown>;
-
 /** Methods of a handle that are operations on its descriptor, with the same arguments. */
 const ON_DESCRIPTOR = {
-  ...{ readFile: "readFile", writeFile: "writeFile", appendFile: "writeFile", stat: "fstat", truncate: "ftruncate" },
-  ...{ sync: "fsync", datasync: "fdatasync", utimes: "futimes", chmod: "fchmod", chown: "fchown" },
+  ...{ readFile: "readFile", stat: "fstat", truncate: "ftruncate", sync: "fsync", datasync: "fdatasync" },
+  ...{ utimes: "futimes", chmod: "fchmod", chown: "fchown" },
 };
 
 /** Result of `fs.promises.open`. */
 export class FileHandle extends EventEmitter {
-  readonly #run: RunOperation;
+  readonly #calls: FileCalls;
   #fd: number;
+  /** Calls that `close` waits for. */
+  readonly #pending = new Set<Promise<unknown>>();
+  #closing: Promise<void> | undefined;
 
-  constructor(fd: number, run: RunOperation) {
+  constructor(fd: number, calls: FileCalls) {
     super();
     this.#fd = fd;
-    this.#run = run;
+    this.#calls = calls;
   }
 
   static {
     for (const [name, operation] of Object.entries(ON_DESCRIPTOR))
       Reflect.set(this.prototype, name, function (this: FileHandle, ...args: readonly unknown[]) {
-        return this.#run(operation, this.#fd, ...args);
+        return this.#run(operation, args);
       });
   }
 
@@ -38,133 +41,123 @@ export class FileHandle extends EventEmitter {
     return this.#fd;
   }
 
-  async close(): Promise<void> {
-    if (this.#fd < 0) return;
+  close(): Promise<void> {
+    if (this.#closing !== undefined) return this.#closing;
     const fd = this.#fd;
-    this.#fd = -1;
-    await this.#run("close", fd);
+    const close = async (): Promise<void> => {
+      this.#fd = -1;
+      await this.#calls.promise("close", fd);
+    };
+    this.#closing = this.#pending.size === 0 ? close() : Promise.allSettled([...this.#pending]).then(close);
     this.emit("close");
+    return this.#closing;
   }
 
   async read(...where: readonly unknown[]): Promise<object> {
-    const [bytesRead, buffer] = (await this.#run("read", this.#fd, ...where)) as [number, unknown];
-    return { bytesRead, buffer };
+    const [bytesRead, buffer] = (await this.#run("read", where[0] === null ? [] : where)) as Moved;
+    return { __proto__: null, bytesRead, buffer };
   }
   async readv(buffers: unknown, position?: unknown): Promise<object> {
-    const [bytesRead] = (await this.#run("readv", this.#fd, buffers, position)) as [number, unknown];
-    return { bytesRead, buffers };
+    const [bytesRead] = (await this.#run("readv", [buffers, position])) as Moved;
+    return { __proto__: null, bytesRead, buffers };
   }
-  async write(data: unknown, ...where: readonly unknown[]): Promise<object> {
-    const [bytesWritten, buffer] = (await this.#run("write", this.#fd, data, ...where)) as [number, unknown];
-    return { bytesWritten, buffer };
+  async write(...what: readonly unknown[]): Promise<object> {
+    const [bytesWritten, buffer] = (await this.#run("write", what)) as Moved;
+    return { __proto__: null, bytesWritten, buffer };
   }
   async writev(buffers: unknown, position?: unknown): Promise<object> {
-    const [bytesWritten] = (await this.#run("writev", this.#fd, buffers, position)) as [number, unknown];
-    return { bytesWritten, buffers };
+    const [bytesWritten] = (await this.#run("writev", [buffers, position])) as Moved;
+    return { __proto__: null, bytesWritten, buffers };
+  }
+
+  /** Also takes the chunks of an iterable or a stream. */
+  async writeFile(data: unknown, how?: unknown): Promise<void> {
+    if (!isChunked(data)) return void (await this.#run("writeFile", [data, how]));
+    const { encoding, signal, flush } = parseOptions(how);
+    for await (const chunk of data) {
+      checkAborted(signal);
+      await this.#run("writeFile", [
+        ArrayBuffer.isView(chunk) ? chunk : Buffer.from(chunk as string, encoding as BufferEncoding),
+      ]);
+    }
+    checkAborted(signal);
+    if (flush === true) await this.#run("fsync", []);
+  }
+  appendFile(data: unknown, how?: unknown): Promise<void> {
+    return this.writeFile(data, how);
   }
 
   createReadStream(options: object = {}): ReadStream {
-    return fs.createReadStream("", { ...options, fd: this.#fd });
+    return fs.createReadStream("", { ...options, fd: this as never });
   }
   createWriteStream(options: object = {}): WriteStream {
-    return fs.createWriteStream("", { ...options, fd: this.#fd });
+    return fs.createWriteStream("", { ...options, fd: this as never });
   }
   readLines(options: object = {}): Interface {
     return createInterface({ input: this.createReadStream(options), crlfDelay: Infinity });
+  }
+  readableWebStream(): ReadableStream<Uint8Array> {
+    return new ReadableStream({
+      pull: async (controller) => {
+        const [count, buffer] = (await this.#run("read", [])) as readonly [number, Buffer];
+        if (count === 0) controller.close();
+        else controller.enqueue(new Uint8Array(buffer.subarray(0, count)));
+      },
+    });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close();
   }
-}
 
-/** `fs.Dir`: names of a directory, one after the other. */
-export class Directory implements AsyncIterable<Dirent> {
-  readonly path: string;
-  readonly #entries: Dirent[];
-
-  constructor(path: string, entries: readonly Dirent[]) {
-    this.path = path;
-    this.#entries = [...entries];
-  }
-
-  readSync(): Dirent | null {
-    return this.#entries.shift() ?? null;
-  }
-  closeSync(): void {
-    this.#entries.length = 0;
-  }
-  read(callback?: (error: null, entry: Dirent | null) => void): Promise<Dirent | null> | undefined {
-    const entry = this.readSync();
-    if (callback === undefined) return Promise.resolve(entry);
-    queueMicrotask(() => {
-      callback(null, entry);
-    });
-    return undefined;
-  }
-  close(callback?: (error: null) => void): Promise<void> | undefined {
-    this.closeSync();
-    if (callback === undefined) return Promise.resolve();
-    queueMicrotask(() => {
-      callback(null);
-    });
-    return undefined;
+  /** The `fs` option of a stream that uses this handle. */
+  static toStreamCalls(handle: FileHandle): object {
+    const withCallback =
+      (name: string) =>
+      (_fd: number, ...args: readonly unknown[]): void => {
+        const done = args.at(-1) as (error: unknown, ...values: readonly unknown[]) => void;
+        // Programs may replace the handle's methods.
+        const method = Reflect.get(handle, name === "fsync" ? "sync" : name) as (
+          ...of: unknown[]
+        ) => Promise<object | undefined>;
+        method
+          .apply(handle, args.slice(0, -1))
+          .then((given) => done(null, ...(Object.values(given ?? {}) as unknown[])), done);
+      };
+    return Object.fromEntries(["read", "write", "writev", "fsync", "close"].map((name) => [name, withCallback(name)]));
   }
 
-  async *[Symbol.asyncIterator](): AsyncIterator<Dirent> {
-    for (let entry = await this.read(); entry != null; entry = await this.read()) yield entry;
+  async #run(name: string, args: readonly unknown[]): Promise<unknown> {
+    if (this.#fd < 0) throw Object.assign(new Error("file closed"), { code: "EBADF", syscall: name });
+    const result = this.#calls.promise(name, this.#fd, ...args);
+    this.#pending.add(result);
+    try {
+      return await result;
+    } finally {
+      this.#pending.delete(result);
+    }
   }
 }
 
-const { S_IFDIR, S_IFREG } = constants;
-const BLOCK = 4_096;
-const TIMES = ["atime", "mtime", "ctime", "birthtime"] as const;
-
-/** Derives an inode number from a path (FNV-1a). */
-function deriveInode(path: string): number {
-  let hash = 2_166_136_261;
-  for (let i = 0; i < path.length; i++) hash = Math.imul(hash ^ path.charCodeAt(i), 16_777_619);
-  return hash >>> 0;
+function isChunked(data: unknown): data is AsyncIterable<unknown> {
+  if (typeof data !== "object" || data === null || ArrayBuffer.isView(data)) return false;
+  return Symbol.iterator in data || Symbol.asyncIterator in data;
 }
 
-/** `fs.Stats` of a file, which belongs to the process and was written at one moment. */
-export function createStats(path: string, { isDirectory, size }: Entry, writtenMs: number, isBig: boolean): object {
-  const numbers: Record<string, number> = {
-    ...{ dev: 1, mode: isDirectory ? S_IFDIR | 0o755 : S_IFREG | 0o644, nlink: 1, uid: 1_000, gid: 1_000, rdev: 0 },
-    ...{ blksize: BLOCK, ino: deriveInode(path), size, blocks: Math.ceil(size / 512) },
-    ...Object.fromEntries(TIMES.map((name) => [`${name}Ms`, writtenMs])),
-  };
-  const dates = Object.fromEntries(TIMES.map((name) => [name, new Date(writtenMs)]));
-  const big = (): Record<string, bigint> => ({
-    ...Object.fromEntries(Object.entries(numbers).map(([name, value]) => [name, BigInt(value)])),
-    ...Object.fromEntries(TIMES.map((name) => [`${name}Ns`, BigInt(writtenMs) * 1_000_000n])),
-  });
-  const stats = Object.create(isBig ? BigStats.prototype : Stats.prototype) as object;
-  // Some versions compute the dates in getters of the prototype.
-  for (const [name, value] of Object.entries({ ...(isBig ? big() : numbers), ...dates }))
-    Object.defineProperty(stats, name, { value, enumerable: true, writable: true, configurable: true });
-  return stats;
-}
-
-/** Node.js does not export its class for `{ bigint: true }`. */
-class BigStats {
-  declare readonly mode: bigint;
-
-  isDirectory(): boolean {
-    return (this.mode & BigInt(S_IFDIR)) !== 0n;
+/** `fs.promises.writeFile` and `appendFile`. */
+export async function writeWhole(
+  calls: FileCalls,
+  name: string,
+  [target, data, how]: readonly unknown[],
+): Promise<void> {
+  if (target instanceof FileHandle) return target.writeFile(data, how);
+  const { flag = name === "writeFile" ? "w" : "a", mode, signal, encoding } = parseOptions(how);
+  if (!isChunked(data)) return void (await calls.promise(name, target, parseData(data, encoding), how));
+  checkAborted(signal);
+  const handle = new FileHandle((await calls.promise("open", target, flag, mode)) as number, calls);
+  try {
+    await handle.writeFile(data, how);
+  } finally {
+    await handle.close();
   }
-  isFile(): boolean {
-    return !this.isDirectory();
-  }
-
-  static {
-    for (const kind of ["SymbolicLink", "FIFO", "Socket", "BlockDevice", "CharacterDevice"])
-      Reflect.set(this.prototype, `is${kind}`, () => false);
-  }
-}
-
-/** `fs.Dirent` of one name in a directory. */
-export function createDirent(directory: string, name: string, isDirectory: boolean): Dirent {
-  const { UV_DIRENT_FILE = 1, UV_DIRENT_DIR = 2 } = constants as { UV_DIRENT_FILE?: number; UV_DIRENT_DIR?: number };
-  return Reflect.construct(Dirent, [name, isDirectory ? UV_DIRENT_DIR : UV_DIRENT_FILE, directory]) as Dirent;
 }

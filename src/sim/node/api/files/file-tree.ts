@@ -1,180 +1,151 @@
-import type { Stats } from "node:fs";
-import { createRequire } from "node:module";
-import { dirname, join } from "node:path";
-import type { DiskNow } from "../../../../system/ports/disk.ts";
-import type { NodeProcess, Outside } from "../node-process.ts";
-import type { Steps } from "./steps.ts";
+import { dirname } from "node:path";
+import type { SimFile } from "../../../disk/sim-file.ts";
+import type { Volume } from "../../../disk/volume.ts";
+import type { NodeProcess } from "../node-process.ts";
+import { Errno } from "./errors.ts";
+import { DIRECTORY, isBelow, RealFiles, type RealEntry } from "./real-files.ts";
 
-/** The real module, for files of this machine. */
-const fs = createRequire(import.meta.url)("node:fs") as typeof import("node:fs");
-
-/** Markers on the node's disk for a deleted real file and for an empty directory, like whiteouts of overlayfs. */
-const REMOVED = ".wh.";
-const DIRECTORY = ".wh..dir";
-
-/** Directories that every machine has. */
-const GIVEN: ReadonlySet<string> = new Set(["/", "/tmp", "/home", "/home/node"]);
-
+/** Linux's limits on one name, and on the symbolic links of one path. */
+const NAME_MAX = 255;
+const LINKS_MAX = 40;
 /** Disk prefixes for paths outside the program's folder. */
 const ELSEWHERE: ReadonlySet<string> = new Set(["@", "@project"]);
 
-export interface Entry {
-  readonly isDirectory: boolean;
-  readonly size: number;
-  /** True for a file of this machine, false for one of the node. */
-  readonly isReal: boolean;
+/** A name in an existing directory. */
+export interface Place {
+  /** Absolute, without the node's own symbolic links. */
+  readonly path: string;
+  /** Path on the disk. */
+  readonly key: string;
+  /** `undefined` if nothing has the name. */
+  readonly kind: RealEntry["kind"] | "socket" | undefined;
+  /** Its file on the node's disk. */
+  readonly file: SimFile | undefined;
+  /** The real file of this name, even if the node has replaced or removed it. */
+  readonly real: RealEntry | undefined;
+  /** True for a directory that shows real files. */
+  readonly isMerged: boolean;
+  readonly parent: Place | undefined;
 }
 
 /**
- * Files that a process sees: those of its node's disk, and below them the real files of its project and packages. All
- * writes go to the disk, and files of this machine never change.
+ * Names that a process sees: those of its node's disk, and below them the real files of its project and packages.
  *
  * Paths on the disk are relative to the program's folder (`data/orders.json`), so runs do not depend on its location.
  * All others begin with `@`: `@/tmp/upload`.
  */
 export class FileTree {
-  readonly disk: DiskNow;
-  readonly #outside: Outside;
+  readonly real: RealFiles;
+  readonly #volume: Volume;
+  readonly #process: NodeProcess;
   /** Folder of the program. */
   readonly #root: string;
-  /** Folder from which the simulation was started. */
-  readonly #project: string;
-  /** Folders whose real files the process can read. */
-  readonly #visible: readonly string[];
 
-  constructor({ env, outside, cwd, programFolder = cwd }: NodeProcess, disk: DiskNow = env.disk.now as DiskNow) {
-    this.disk = disk;
-    this.#outside = outside;
-    this.#root = cwd;
-    this.#project = outside(() => process.cwd());
-    const own = [cwd, programFolder].filter((folder) => folder !== "/");
-    this.#visible = [this.#project, ...outside(() => own.map(findRepository))];
+  constructor(process: NodeProcess, volume: Volume) {
+    this.real = new RealFiles(process);
+    this.#volume = volume;
+    this.#process = process;
+    this.#root = process.cwd;
   }
 
-  /** Maps an absolute path to its path on the disk. */
-  toDiskPath(path: string): string {
-    if (path === this.#root) return "";
-    if (isBelow(this.#project, path) && this.#root === "/") return `@project${path.slice(this.#project.length)}`;
-    return isBelow(this.#root, path)
-      ? path.slice(this.#root.length).replace(/^\//, "")
-      : `@${path === "/" ? "" : path}`;
+  /**
+   * Resolves a path as the kernel does.
+   *
+   * @param follows  Follow a symbolic link at the last name, too.
+   * @returns the code of the error if its directory cannot be reached.
+   */
+  search(given: string, follows = true): Place | string {
+    if (given === "") return "ENOENT";
+    const top = this.#place("/", undefined, DIRECTORY);
+    const rest = splitNames(given.startsWith("/") ? given : `${this.#process.cwd}/${given}`);
+    const wantsDirectory = given.endsWith("/");
+    let place = top;
+    let links = 0;
+    for (let name = rest.pop(); name !== undefined; name = rest.pop()) {
+      if (place.kind !== "directory") return place.kind === undefined ? "ENOENT" : "ENOTDIR";
+      if (Buffer.byteLength(name) > NAME_MAX) return "ENAMETOOLONG";
+      if (name === "." || name === "..") {
+        if (name === "..") place = place.parent ?? place;
+        continue;
+      }
+      const staysAtLink = rest.length === 0 && !follows && !wantsDirectory;
+      const next = this.child(place, name, { staysAtLink, isPassage: rest.includes("node_modules") });
+      const target = next.file?.attributes?.target;
+      if (target === undefined || staysAtLink) place = next;
+      else {
+        if (++links > LINKS_MAX) return "ELOOP";
+        if (target.startsWith("/")) place = top;
+        rest.push(...splitNames(target));
+      }
+    }
+    return wantsDirectory && place.kind !== undefined && place.kind !== "directory" ? "ENOTDIR" : place;
   }
 
-  find(path: string): Entry | undefined {
-    const key = this.toDiskPath(path);
-    const size = key === "" ? undefined : this.disk.size(key);
-    if (size !== undefined) return { isDirectory: false, size, isReal: false };
-    const below = key === "" ? "" : `${key}/`;
-    if (this.disk.paths().some((other) => other.startsWith(below) && !isRemoval(other)))
-      return { isDirectory: true, size: 4_096, isReal: false };
-    const real = this.#isHidden(path) ? undefined : this.#real(path);
-    if (real !== undefined) return { isDirectory: real.isDirectory(), size: real.size, isReal: true };
-    // Folders above the project exist, and are empty, so that a run does not depend on its neighbours.
-    const isGiven = GIVEN.has(path) || [this.#root, ...this.#visible].some((folder) => isBelow(path, folder));
-    return isGiven ? { isDirectory: true, size: 4_096, isReal: false } : undefined;
+  /** As {@link search}. @throws {Errno} */
+  locate(given: string, follows = true): Place {
+    const place = this.search(given, follows);
+    if (typeof place === "string") throw new Errno(place);
+    return place;
   }
 
-  /** Reads a file from the layer that its entry names. */
-  *read(path: string, { isReal }: Entry): Steps<Buffer> {
-    if (isReal) return this.#outside(() => fs.readFileSync(path));
-    const bytes = (yield ["read", this.toDiskPath(path)]) as Uint8Array | undefined;
-    return Buffer.from(bytes ?? []);
+  /** As {@link locate}, for a name that must exist. */
+  get(given: string, follows = true): Place {
+    const place = this.locate(given, follows);
+    if (place.kind === undefined) throw new Errno("ENOENT");
+    return place;
   }
 
-  /** Reads synchronously, for a caller that has already waited for the disk. */
-  readNow(path: string): Buffer {
-    const bytes = this.disk.read(this.toDiskPath(path));
-    return bytes === undefined ? this.#outside(() => fs.readFileSync(path)) : Buffer.from(bytes);
+  /** @param options.isPassage  True on the way to a package, which may lie in a folder that is otherwise hidden. */
+  child(parent: Place, name: string, { staysAtLink = true, isPassage = false } = {}): Place {
+    const path = parent.path === "/" ? `/${name}` : `${parent.path}/${name}`;
+    if (!parent.isMerged) return this.#place(path, parent, undefined);
+    const real = (staysAtLink ? this.real.findLink(path) : undefined) ?? this.real.find(path);
+    return this.#place(path, parent, real ?? (isPassage && !this.real.isVisible(path) ? DIRECTORY : undefined));
   }
 
   /** Names in a directory, in order. */
-  list(path: string): string[] {
-    const key = this.toDiskPath(path);
-    const below = key === "" ? "" : `${key}/`;
-    const names = new Set(this.#isHidden(path) || !this.#isVisible(path) ? [] : this.#outside(() => namesIn(path)));
-    const removed = new Set<string>();
-    for (const other of this.disk.paths()) {
-      if (!other.startsWith(below)) continue;
-      const rest = other.slice(below.length);
-      const name = rest.split("/", 1)[0] as string;
-      if (!name.startsWith(REMOVED)) {
-        if (!isRemoval(other) && (key !== "" || !ELSEWHERE.has(name))) names.add(name);
-      } else if (rest !== DIRECTORY) removed.add(name.slice(REMOVED.length));
+  list({ path, key, isMerged }: Place): string[] {
+    const names = new Set(isMerged ? this.real.list(path) : []);
+    for (const name of this.#volume.list(key) ?? []) {
+      if (this.#volume.get(key === "" ? name : `${key}/${name}`)?.attributes?.kind === "whiteout") names.delete(name);
+      else if (key !== "" || !ELSEWHERE.has(name)) names.add(name);
     }
-    for (const name of removed) if (this.disk.size(this.toDiskPath(join(path, name))) === undefined) names.delete(name);
     return [...names].sort();
   }
 
-  /** Resolves the symbolic links of a real file. */
-  realPath(path: string): string {
-    return this.#outside(() => fs.realpathSync(path));
+  /** The path without any symbolic link. */
+  resolveLinks(place: Place): string {
+    if (place.file === undefined || place.parent === undefined) return this.real.resolveLinks(place.path);
+    const directory = this.resolveLinks(place.parent);
+    return `${directory === "/" ? "" : directory}${place.path.slice(dirname(place.path).replace(/\/$/, "").length)}`;
   }
 
-  *remove(path: string, { isReal }: Entry): Steps<void> {
-    if (!isReal) yield ["remove", this.toDiskPath(path)];
-    yield* this.hideReal(path);
+  #place(path: string, parent: Place | undefined, real: RealEntry | undefined): Place {
+    const key = this.#toKey(path);
+    const file = this.#volume.get(key);
+    if (file === undefined) {
+      // A power loss can keep the files of a directory, and lose its own entry.
+      const kind = this.#volume.list(key) === undefined ? real?.kind : "directory";
+      return { path, key, kind, file, real, isMerged: real?.kind === "directory", parent };
+    }
+    const { kind = "file", isMerged = false } = file.attributes ?? {};
+    if (kind === "whiteout") return { path, key, kind: undefined, file: undefined, real, isMerged, parent };
+    return { path, key, kind, file, real, isMerged, parent };
   }
 
-  /** Hides a real file with a whiteout. */
-  *hideReal(path: string): Steps<void> {
-    if (this.#real(path) !== undefined) yield ["write", this.#removalOf(path), new Uint8Array(0)];
-  }
-
-  *makeDirectory(path: string): Steps<void> {
-    yield ["write", this.#markOf(path), new Uint8Array(0)];
-  }
-  *removeDirectory(path: string): Steps<void> {
-    if (this.disk.size(this.#markOf(path)) !== undefined) yield ["remove", this.#markOf(path)];
-    yield* this.hideReal(path);
-  }
-
-  #markOf(path: string): string {
-    const key = this.toDiskPath(path);
-    return key === "" ? DIRECTORY : `${key}/${DIRECTORY}`;
-  }
-  #removalOf(path: string): string {
-    const key = this.toDiskPath(path);
-    const directory = dirname(key);
-    return `${directory === "." ? "" : `${directory}/`}${REMOVED}${key.slice(key.lastIndexOf("/") + 1)}`;
-  }
-
-  /** True if it, or a directory above it, was removed. */
-  #isHidden(path: string): boolean {
-    for (let here = path; here !== dirname(here); here = dirname(here))
-      if (this.toDiskPath(here) !== "" && this.disk.size(this.#removalOf(here)) !== undefined) return true;
-    return false;
-  }
-
-  #isVisible(path: string): boolean {
-    const isOwn = this.#visible.some((folder) => isBelow(folder, path));
-    return isOwn || /\/node_modules(?:\/|$)/.test(path);
-  }
-
-  #real(path: string): Stats | undefined {
-    return this.#isVisible(path) ? this.#outside(() => fs.statSync(path, { throwIfNoEntry: false })) : undefined;
+  #toKey(path: string): string {
+    const root = this.#root;
+    const { project } = this.real;
+    if (path === root) return "";
+    if (root === "/" && isBelow(project, path)) return `@project${path.slice(project.length)}`;
+    return isBelow(root, path) ? path.slice(root.length).replace(/^\//, "") : `@${path === "/" ? "" : path}`;
   }
 }
 
-/** The nearest folder with a Git repository, else the outermost with a `package.json`, else the folder itself. */
-function findRepository(folder: string): string {
-  let outermost = folder;
-  for (let here = folder; here !== dirname(here); here = dirname(here)) {
-    if (fs.existsSync(join(here, ".git"))) return here;
-    if (fs.existsSync(join(here, "package.json"))) outermost = here;
-  }
-  return outermost;
-}
-
-function isBelow(folder: string, path: string): boolean {
-  return folder === "/" || path === folder || path.startsWith(`${folder}/`);
-}
-
-function isRemoval(key: string): boolean {
-  const name = key.slice(key.lastIndexOf("/") + 1);
-  return name.startsWith(REMOVED) && name !== DIRECTORY;
-}
-
-function namesIn(path: string): string[] {
-  const stats = fs.statSync(path, { throwIfNoEntry: false });
-  return stats?.isDirectory() === true ? fs.readdirSync(path) : [];
+/** The names of a path, last first. */
+function splitNames(path: string): string[] {
+  return path
+    .split("/")
+    .filter((name) => name !== "")
+    .reverse();
 }

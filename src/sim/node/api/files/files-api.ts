@@ -1,197 +1,157 @@
+// `node:fs`: the node's disk above the read-only files of the real machine, as in overlayfs.
+//
+// Models: directories, hard and symbolic links, permissions of the owner, times, open descriptors, watchers, and the
+// separate system calls of `writeFile`, `rm` and `cp` on the thread pool.
+// Omits: other users, access times, locks, FIFOs, `glob`, and limits on descriptors.
+
 import type { Dirent } from "node:fs";
+import { parseFunction, parseInteger } from "../argument-errors.ts";
 import type { NodeProcess } from "../node-process.ts";
-import type { Original, Shim, Shims } from "../shim.ts";
-import { DescriptorOperations, type Moved } from "./descriptor-operations.ts";
-import { Directory, FileHandle } from "./file-handle.ts";
-import { asFileError, isPath } from "./errors.ts";
-import { Operations } from "./operations.ts";
-import { doLater, doNow, type Steps } from "./steps.ts";
+import type { Shim, Shims } from "../shim.ts";
+import { parseMode, parseOptions, parsePath } from "./arguments.ts";
+import { copyLater, copyNow, parseCopy } from "./copy.ts";
+import type { Moved } from "./descriptor-operations.ts";
+import { Directory } from "./directory.ts";
+import { asFileError, Errno } from "./errors.ts";
+import { FileCalls } from "./file-calls.ts";
+import { FileHandle, writeWhole } from "./file-handle.ts";
+import { FSWatcher, StatWatchers, watchChanges } from "./watchers.ts";
 
-type Operation = (...args: readonly unknown[]) => Steps<unknown>;
-type Callback = (...outcome: readonly unknown[]) => void;
-
-/** Operations whose first argument is an open file. */
-const ON_DESCRIPTORS = /^(?:close|read|readv|write|writev|f[a-z]+)$/;
-/** Operations with two paths. */
-const ON_TWO_PATHS = /^(?:rename|copyFile|cp)$/;
+const ON_PATHS = [
+  ...["readFile", "writeFile", "appendFile", "stat", "lstat", "statfs", "access", "realpath", "readlink", "readdir"],
+  ...["opendir", "mkdir", "mkdtemp", "rmdir", "unlink", "rm", "rename", "link", "symlink", "copyFile", "truncate"],
+  ...["utimes", "lutimes", "chmod", "lchmod", "chown", "lchown", "open"],
+];
+const ON_DESCRIPTORS = [
+  ...["close", "read", "readv", "write", "writev", "fstat", "ftruncate", "fsync", "fdatasync", "futimes", "fchmod"],
+  "fchown",
+];
 /** Operations whose callbacks receive a byte count and the buffer. */
-const MOVES = /^(?:read|write)v?$/;
+const MOVES: ReadonlySet<string> = new Set(["read", "readv", "write", "writev"]);
 
-/** `node:fs` as an overlay: the node's disk above the read-only files of the real machine. */
 export function files(process: NodeProcess): Shims {
-  const { env } = process;
-  if (env.disk.now === undefined) return {};
-  const { now } = env.disk;
-  let known: Readonly<Record<string, Operation>> | undefined;
-  const operation = (name: string): Operation => {
-    known ??= operationsOf(process);
-    return known[name] as Operation;
-  };
+  let known: FileCalls | undefined;
+  const calls = (): FileCalls => (known ??= new FileCalls(process));
+  const shims: Record<string, Shim> = {};
+  for (const name of [...ON_PATHS, ...ON_DESCRIPTORS, "exists", "realpath.native"]) {
+    const [sync, withCallback, promised] = createStyles(name, calls);
+    shims[`node:fs.${name.replace(/^\w+/, "$&Sync")}`] = sync;
+    shims[`node:fs.${name}`] = withCallback;
+    if (ON_PATHS.includes(name)) shims[`node:fs/promises.${name}`] = promised;
+  }
+  return { ...shims, ...specialCalls(calls), ...watchCalls(calls), ...processCalls(process, calls) };
+}
 
-  const turn = (name: string) => (): Promise<void> =>
-    new Promise((resolve) => {
-      process.pool.run(name, 0, resolve);
+/** The synchronous, callback and promise versions of an operation. */
+function createStyles(name: string, calls: () => FileCalls): readonly [Shim, Shim, Shim] {
+  const isMove = MOVES.has(name);
+  const prepare = (args: readonly unknown[]): readonly unknown[] => {
+    if (name !== "opendir") return args;
+    const { bufferSize = 32, ...options } = parseOptions(args[1]);
+    parseInteger("options.bufferSize", bufferSize, { min: 1, max: 4_294_967_295 });
+    return [args[0], { ...options, withFileTypes: true }];
+  };
+  const present = (value: unknown, [path]: readonly unknown[]): unknown =>
+    name === "opendir" ? new Directory(path, value as Dirent[], calls().system.process.pool) : value;
+  const sync: Shim = (args) => {
+    const value = calls().now(name, ...prepare(args));
+    return isMove ? (value as Moved)[0] : present(value, args);
+  };
+  const withCallback: Shim = (given) => {
+    const place = given.findLastIndex((arg, index) => index > 0 && typeof arg === "function");
+    const args = prepare(place < 0 ? given : given.slice(0, place));
+    if (place < 0)
+      calls().check(name, args.slice(0, name === "writeFile" || name === "appendFile" || isMove ? 2 : undefined));
+    const callback =
+      place < 0 && name === "close" && given[1] === undefined
+        ? rethrow
+        : parseFunction(name === "opendir" ? "callback" : "cb", given.at(place));
+    calls().later(name, args, (outcome) => {
+      if ("error" in outcome) callback(outcome.error);
+      else if (name === "exists") callback(outcome.value);
+      else if (isMove) callback(null, ...(outcome.value as Moved));
+      else if (outcome.value === undefined) callback(null);
+      else callback(null, present(outcome.value, args));
     });
-  const run = async (name: string, ...args: readonly unknown[]): Promise<unknown> => {
-    const complete = process.loop.beginRequest();
-    try {
-      return await doLater(env.disk, operation(name)(...args), turn(`fs.${name}`));
-    } catch (error) {
-      throw asFileError(error, whereOf(name, args));
-    } finally {
-      complete();
-    }
   };
+  const promised: Shim = async (args) => {
+    const [first, ...rest] = prepare(args);
+    if (name === "writeFile" || name === "appendFile") return writeWhole(calls(), name, args);
+    const value = await calls().promise(name, first instanceof FileHandle ? first.fd : first, ...rest);
+    return name === "open" ? new FileHandle(value as number, calls()) : present(value, args);
+  };
+  return [sync, withCallback, promised];
+}
 
-  const sync =
-    (name: string): Shim =>
-    (args, original) => {
-      if (!isTaken(name, args)) return original(...args);
-      try {
-        const given = doNow(now, operation(name)(...args));
-        return MOVES.test(name) ? (given as Moved)[0] : given;
-      } catch (error) {
-        throw asFileError(error, whereOf(name, args));
-      }
-    };
-  const withCallback =
-    (name: string): Shim =>
-    (args, original) => {
-      const callback = args.at(-1) as Callback;
-      if (typeof callback !== "function" || !isTaken(name, args)) return original(...args);
-      const tell: Callback = (...outcome) => {
-        // An error of the callback belongs to the program, and is no rejection.
-        queueMicrotask(() => {
-          callback(...outcome);
-        });
-      };
-      run(name, ...args.slice(0, -1)).then(
-        (given) => {
-          if (name === "exists") tell(given);
-          else if (MOVES.test(name)) tell(null, ...(given as Moved));
-          else if (given === undefined) tell(null);
-          else tell(null, given);
-        },
-        (error: unknown) => {
-          tell(error);
-        },
-      );
-      return undefined;
-    };
-  const promised =
-    (name: string): Shim =>
-    (args, original: Original) => {
-      if (!isTaken(name, args)) return original(...args);
-      const given = run(name, ...args);
-      return name === "open" ? given.then((fd) => new FileHandle(fd as number, run)) : given;
-    };
+function rethrow(error: unknown): void {
+  if (error !== null) throw error as Error;
+}
 
-  const shims: Record<string, Shim> = {
+function specialCalls(calls: () => FileCalls): Shims {
+  return {
     "node:fs.createReadStream": createStream,
     "node:fs.createWriteStream": createStream,
+    "node:fs.cpSync": (args) => copyNow(calls(), parseCopy(args)),
+    "node:fs/promises.cp": async (args) => copyLater(calls(), parseCopy(args)),
+    "node:fs.cp": (args) => {
+      const callback = parseFunction("cb", args.at(-1));
+      const done = (error?: unknown): void => process.nextTick(callback, error ?? null);
+      copyLater(calls(), parseCopy(args.slice(0, -1))).then(done, done);
+    },
+    "node:fs.openAsBlob": ([path, options]) => {
+      const bytes = calls().now("readFile", parsePath(path)) as Uint8Array<ArrayBuffer>;
+      return Promise.resolve(new Blob([bytes], options as { type?: string }));
+    },
   };
-  for (const name of NAMES) {
-    shims[`node:fs.${name}Sync`] = sync(name);
-    shims[`node:fs.${name}`] = withCallback(name);
-    if (!ON_DESCRIPTORS.test(name) && name !== "exists") shims[`node:fs/promises.${name}`] = promised(name);
-  }
-  return shims;
+}
+
+function watchCalls(calls: () => FileCalls): Shims {
+  let known: StatWatchers | undefined;
+  const polled = (): StatWatchers => (known ??= new StatWatchers(calls().system));
+  return {
+    "node:fs.watch": ([path, how, listener = how]) => {
+      const watcher = new FSWatcher(calls().system, path, how);
+      return typeof listener === "function" ? watcher.on("change", listener as () => void) : watcher;
+    },
+    "node:fs/promises.watch": ([path, how]) => watchChanges(calls().system, path, how),
+    "node:fs.watchFile": (args) => polled().watch(args),
+    "node:fs.unwatchFile": (args) => polled().unwatch(args),
+  };
+}
+
+function processCalls(process: NodeProcess, calls: () => FileCalls): Shims {
+  return {
+    "process.chdir": ([given]) => {
+      const dest = parsePath(given, "directory");
+      const { tree } = calls().system;
+      try {
+        const place = tree.get(dest);
+        if (place.kind !== "directory") throw new Errno("ENOTDIR");
+        process.cwd = place.path;
+      } catch (error) {
+        throw asFileError(error, { syscall: "chdir", path: process.cwd, dest });
+      }
+    },
+    "process.umask": ([mask]) => {
+      const before = process.umask;
+      if (mask !== undefined) process.umask = parseMode(mask) & 0o777;
+      return before;
+    },
+  };
 }
 
 /** A stream calls the functions of the process's own copy of the module, so that it uses those that the program replaced. */
 const createStream: Shim = ([path, given], original, module) => {
   const options = typeof given === "string" ? { encoding: given } : (given ?? {});
-  const isPlain = typeof options === "object" && !("fs" in options) && typeof Reflect.get(options, "fd") !== "object";
-  return original(
-    path,
-    isPlain && Object(module) === module && "write" in (module as object) ? { ...options, fs: module } : given,
-  );
-};
-
-/** True if Node.js accepts these arguments. Otherwise Node.js rejects them before it starts anything. */
-function isTaken(name: string, [first, second]: readonly unknown[]): boolean {
-  if (ON_DESCRIPTORS.test(name)) return typeof first === "number";
-  if (typeof first === "number") return /File$/.test(name) && name !== "copyFile";
-  // A simulated handle stands for its descriptor.
-  if (first instanceof FileHandle) return true;
-  return isPath(first) && (!ON_TWO_PATHS.test(name) || isPath(second));
-}
-
-function whereOf(name: string, [first, second]: readonly unknown[]): Parameters<typeof asFileError>[1] {
-  if (typeof first === "number") return { syscall: name.replace(/File$/, "") };
-  const path = first instanceof FileHandle ? undefined : String(first);
-  return {
-    syscall: /File$/.test(name) ? "open" : name,
-    path,
-    ...(ON_TWO_PATHS.test(name) ? { dest: String(second) } : {}),
-  };
-}
-
-const NAMES = [
-  ...["readFile", "writeFile", "appendFile", "stat", "lstat", "access", "exists", "realpath", "readdir", "opendir"],
-  ...["mkdir", "mkdtemp", "rmdir", "unlink", "rm", "rename", "copyFile", "cp", "truncate", "utimes", "lutimes"],
-  ...["chmod", "lchmod", "chown", "lchown", "open", "close", "read", "readv", "write", "writev"],
-  ...["fstat", "ftruncate", "fsync", "fdatasync", "futimes", "fchmod", "fchown"],
-] as const;
-
-function operationsOf(process: NodeProcess): Readonly<Record<(typeof NAMES)[number], Operation>> {
-  const byPath = new Operations(process);
-  const byDescriptor = new DescriptorOperations(byPath);
-  /** Operations without access to the disk. */
-  const atOnce = (work: (...args: readonly unknown[]) => unknown): Operation =>
-    // eslint-disable-next-line require-yield -- a step by step text without steps
-    function* (...args) {
-      return work(...args);
+  if (typeof options !== "object" || "fs" in options) return original(path, given);
+  const handle: unknown = Reflect.get(options, "fd");
+  if (handle instanceof FileHandle) {
+    const stream = original(path, { ...options, fd: handle.fd, fs: FileHandle.toStreamCalls(handle) }) as {
+      close(): void;
     };
-  const target = (given: unknown): unknown => (given instanceof FileHandle ? given.fd : given);
-  // All permissions are granted.
-  const ignored = atOnce(() => undefined);
-  return {
-    readFile: (path, how) => byPath.readFile(target(path), how),
-    writeFile: (path, data, how) => byPath.writeFile(target(path), data, how),
-    appendFile: (path, data, how) => byPath.appendFile(target(path), data, how),
-    stat: atOnce((path, how) => byPath.stat(path, how)),
-    lstat: atOnce((path, how) => byPath.stat(path, how, "lstat")),
-    access: atOnce((path) => {
-      byPath.access(path);
-    }),
-    exists: atOnce((path) => byPath.exists(path)),
-    realpath: atOnce((path, how) => byPath.realpath(path, how)),
-    readdir: atOnce((path, how) => byPath.readdir(path, how)),
-    opendir: atOnce(
-      (path, how) =>
-        new Directory(String(path), byPath.readdir(path, { ...(how as object), withFileTypes: true }) as Dirent[]),
-    ),
-    mkdir: (path, how) => byPath.mkdir(path, how),
-    mkdtemp: (prefix) => byPath.mkdtemp(prefix),
-    rmdir: (path, how) => byPath.rmdir(path, how),
-    unlink: (path) => byPath.unlink(path),
-    rm: (path, how) => byPath.rm(path, how),
-    rename: (from, to) => byPath.rename(from, to),
-    copyFile: (from, to, mode) => byPath.copyFile(from, to, mode),
-    cp: (from, to, how) => byPath.cp(from, to, how),
-    truncate: (path, length) => byPath.truncate(path, length),
-    utimes: atOnce((path, accessed, modified) => {
-      byPath.utimes(path, accessed, modified);
-    }),
-    lutimes: atOnce((path, accessed, modified) => {
-      byPath.utimes(path, accessed, modified);
-    }),
-    ...{ chmod: ignored, lchmod: ignored, chown: ignored, lchown: ignored, fchmod: ignored, fchown: ignored },
-    open: (path, flags) => byDescriptor.open(path, flags),
-    close: atOnce((fd) => {
-      byDescriptor.close(fd);
-    }),
-    read: (...args) => byDescriptor.read(...(args as [unknown])),
-    readv: (fd, buffers, position) => byDescriptor.readv(fd, buffers, position),
-    write: (...args) => byDescriptor.write(...(args as [unknown, unknown])),
-    writev: (fd, buffers, position) => byDescriptor.writev(fd, buffers, position),
-    fstat: atOnce((fd, how) => byPath.fstat(fd as number, how)),
-    ftruncate: (fd, length) => byDescriptor.ftruncate(fd, length),
-    fsync: (fd) => byDescriptor.fsync(fd),
-    fdatasync: (fd) => byDescriptor.fsync(fd),
-    futimes: atOnce((fd, accessed, modified) => {
-      byDescriptor.futimes(fd, accessed, modified);
-    }),
-  };
-}
+    handle.once("close", () => stream.close());
+    return stream;
+  }
+  const isModule = Object(module) === module && "write" in (module as object);
+  return original(path, isModule ? Object.create(options, { fs: { value: module, enumerable: true } }) : given);
+};

@@ -1,204 +1,142 @@
-import { constants } from "node:fs";
 import type { OutputName } from "../node-process.ts";
-import { fileError } from "./errors.ts";
-import type { FileTree } from "./file-tree.ts";
-import type { Steps } from "./steps.ts";
+import { parseFlags, type OpenFlags } from "./arguments.ts";
+import { Errno } from "./errors.ts";
+import { READ, WRITE, type FileSystem } from "./file-system.ts";
+import type { Place } from "./file-tree.ts";
+import { inspectPlace, sizeOf } from "./stats.ts";
 
 export interface OpenFile {
-  /** Follows renames; `undefined` after the file is unlinked. */
-  path: string | undefined;
-  readonly isDirectory: boolean;
+  /** The file as it was opened. Its names may have changed since. */
+  place: Place;
   readonly flags: OpenFlags;
   /** Offset of the next read or write without a position. */
   position: number;
-  /** Content of an unlinked file. */
-  orphan: Buffer | undefined;
+  /** Content of a real file, from the first read on. */
+  realBytes?: Buffer;
 }
 
-const OUTPUTS: ReadonlyMap<number, OutputName> = new Map([
-  [1, "stdout"],
-  [2, "stderr"],
-]);
-const NOTHING: Buffer = Buffer.alloc(0);
+const OUTPUTS: Readonly<Record<string, OutputName>> = { "/dev/stdout": "stdout", "/dev/stderr": "stderr" };
+const STANDARD = ["/dev/null", "/dev/stdout", "/dev/stderr"];
+/** Files live in the simulator's memory, even their holes. */
+const FILE_BYTES_MAX = 1_073_741_824;
 
-/** File descriptors of one process. */
+/** File descriptors of one process, and the system calls on them. */
 export class OpenFiles {
-  readonly #tree: FileTree;
-  readonly #print: (stream: OutputName, text: string) => void;
+  readonly #system: FileSystem;
   readonly #open = new Map<number, OpenFile>();
+  /** No descriptor below it is free. */
+  #lowest = 0;
 
-  constructor(tree: FileTree, print: (stream: OutputName, text: string) => void) {
-    this.#tree = tree;
-    this.#print = print;
+  constructor(system: FileSystem) {
+    this.#system = system;
+    for (const path of STANDARD) this.open(path, parseFlags("r+"), 0);
   }
 
-  *open(path: string, given: unknown): Steps<number> {
-    const where = { syscall: "open", path };
-    const flags = parseFlags(given);
-    if (flags === undefined) throw fileError("EINVAL", where);
-    const entry = this.#tree.find(path);
-    if (entry === undefined && !flags.creates) throw fileError("ENOENT", where);
-    if (entry !== undefined && flags.creates && flags.isNew) throw fileError("EEXIST", where);
-    if (entry?.isDirectory === true && flags.mayWrite) throw fileError("EISDIR", where);
-    if (entry === undefined) this.assertDirectoryOf(path, where);
-    if (entry === undefined || (flags.truncates && entry.size > 0))
-      yield ["write", this.#tree.toDiskPath(path), NOTHING];
-    let fd = 3;
-    while (this.#open.has(fd)) fd++;
-    const isDirectory = entry?.isDirectory ?? false;
-    this.#open.set(fd, { path, isDirectory, flags, position: 0, orphan: undefined });
-    return fd;
+  open(path: string, flags: OpenFlags, mode: number): number {
+    const system = this.#system;
+    let place = system.noteSurvivor(system.tree.locate(path, flags.follows && !flags.isExclusive));
+    if (place.kind === undefined && !flags.creates) throw new Errno("ENOENT");
+    if (place.kind === undefined && path.endsWith("/")) throw new Errno("EISDIR");
+    if (place.kind === undefined || flags.isExclusive)
+      place = { ...place, kind: "file", file: system.create(place, "file", { mode }) };
+    else {
+      checkKind(place, flags);
+      system.checkAccess(place, (flags.mayRead ? READ : 0) | (flags.mayWrite ? WRITE : 0));
+      if (flags.mayWrite && place.kind === "file") place = { ...place, file: system.own(place) };
+      if (flags.mayWrite && flags.truncates) this.#resize(place, 0);
+    }
+    while (this.#open.has(this.#lowest)) this.#lowest++;
+    this.#open.set(this.#lowest, { place, flags, position: 0 });
+    return this.#lowest;
   }
 
   close(fd: number): void {
-    this.get(fd, "close");
+    this.get(fd);
+    if (fd < STANDARD.length) return;
     this.#open.delete(fd);
+    this.#lowest = Math.min(this.#lowest, fd);
   }
 
-  get(fd: number, syscall: string): OpenFile {
-    const file = this.#open.get(fd);
-    if (file === undefined) throw fileError("EBADF", { syscall });
-    return file;
-  }
-
-  /**
-   * Handles writes to standard output and error, which loggers treat as files. @returns false for other descriptors.
-   */
-  prints(fd: number, bytes: Buffer): boolean {
-    const output = OUTPUTS.get(fd);
-    if (output !== undefined) this.#print(output, bytes.toString("utf8"));
-    return output !== undefined;
+  get(fd: number): OpenFile {
+    const open = this.#open.get(fd);
+    if (open === undefined) throw new Errno("EBADF");
+    const { place } = open;
+    // Another call may have copied a real file up.
+    const copy = place.file === undefined ? this.#system.volume.get(place.key) : undefined;
+    if (copy !== undefined && copy.attributes?.ino === inspectPlace(place).ino) open.place = { ...place, file: copy };
+    return open;
   }
 
   /** @param position  `null` for the current offset. */
-  *read(fd: number, length: number, position: number | null): Steps<Buffer> {
-    // Standard input is empty.
-    if (fd === 0) return NOTHING;
-    const file = this.get(fd, "read");
-    if (file.isDirectory) throw fileError("EISDIR", { syscall: "read" });
-    if (!file.flags.mayRead) throw fileError("EBADF", { syscall: "read" });
-    const entry = file.path === undefined ? undefined : this.#tree.find(file.path);
+  read(fd: number, length: number, position: number | null): Buffer {
+    const open = this.get(fd);
+    const { kind, file, path } = open.place;
+    if (!open.flags.mayRead) throw new Errno("EBADF");
+    if (kind === "directory") throw new Errno("EISDIR");
+    if (kind === "device") return Buffer.alloc(0);
+    const from = position ?? open.position;
+    const { volume, tree } = this.#system;
     const bytes =
-      file.path === undefined || entry === undefined
-        ? (file.orphan ?? NOTHING)
-        : yield* this.#tree.read(file.path, entry);
-    const from = position ?? file.position;
-    const given = bytes.subarray(from, from + length);
-    if (position === null) file.position += given.length;
-    return given;
+      file === undefined
+        ? (open.realBytes ??= tree.real.read(path)).subarray(from, from + length)
+        : volume.read(file, from, length);
+    if (position === null) open.position += bytes.length;
+    return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   }
 
-  *write(fd: number, bytes: Buffer, position: number | null): Steps<number> {
-    if (this.prints(fd, bytes)) return bytes.length;
-    const file = this.get(fd, "write");
-    if (!file.flags.mayWrite) throw fileError("EBADF", { syscall: "write" });
-    const { path } = file;
-    if (path === undefined) return bytes.length;
-    const size = yield* this.#ownSize(path);
-    const from = file.flags.isAppending ? size : (position ?? file.position);
-    if (position === null || file.flags.isAppending) file.position = from + bytes.length;
-    const key = this.#tree.toDiskPath(path);
-    if (from >= size) {
-      // Unwritten ranges contain zeros.
-      yield ["append", key, from === size ? bytes : Buffer.concat([Buffer.alloc(from - size), bytes])];
-    } else {
-      const whole = this.#tree.readNow(path);
-      const rest = whole.subarray(Math.min(whole.length, from + bytes.length));
-      yield ["write", key, Buffer.concat([whole.subarray(0, from), bytes, rest])];
-    }
+  write(fd: number, bytes: Buffer, position: number | null): number {
+    const open = this.get(fd);
+    const { place, flags } = open;
+    const { file, key, path } = place;
+    if (!flags.mayWrite) throw new Errno("EBADF");
+    const output = OUTPUTS[path];
+    if (output !== undefined) this.#system.process.print(output, bytes.toString("utf8"));
+    if (file === undefined || bytes.length === 0) return bytes.length;
+    const offset = flags.isAppending ? file.size : (position ?? open.position);
+    if (offset + bytes.length > FILE_BYTES_MAX) throw new Errno("EFBIG");
+    this.#system.volume.write(file, { path: key, offset }, bytes);
+    if (position === null) open.position = offset + bytes.length;
+    this.#onModified(place);
+    if (flags.isSynchronous) this.sync(fd);
     return bytes.length;
   }
 
-  *truncate(path: string, length: number): Steps<void> {
-    const size = yield* this.#ownSize(path);
-    const key = this.#tree.toDiskPath(path);
-    if (length < size) yield ["truncate", key, length];
-    else if (length > size) yield ["append", key, Buffer.alloc(length - size)];
+  truncate(fd: number, length: number): void {
+    const { place, flags } = this.get(fd);
+    if (!flags.mayWrite || place.kind !== "file") throw new Errno("EINVAL");
+    if (length > FILE_BYTES_MAX) throw new Errno("EFBIG");
+    this.#resize(place, length);
   }
 
-  *sync(fd: number): Steps<void> {
-    if (fd <= 2) return;
-    const { path, isDirectory } = this.get(fd, "fsync");
-    if (path === undefined || this.#tree.find(path)?.isReal !== false) return;
-    yield [isDirectory ? "syncDirectory" : "sync", this.#tree.toDiskPath(path)];
+  sync(fd: number): void {
+    const { kind, file, key } = this.get(fd).place;
+    if (kind === "directory") this.#system.volume.syncDirectory(key);
+    else if (file !== undefined) this.#system.volume.sync(file, key);
   }
 
-  onRenamed(from: string, to: string): void {
-    for (const file of this.#open.values())
-      if (file.path === from) file.path = to;
-      else if (file.path === to) this.#lose(file);
-  }
-  /** Call it before the file is unlinked. */
-  onRemoved(path: string): void {
-    for (const file of this.#open.values()) if (file.path === path) this.#lose(file);
+  /** Lets open files follow a rename, for records and watchers. */
+  onRenamed(from: string, to: Place): void {
+    for (const open of this.#open.values())
+      if (open.place.path === from && open.place.file === to.file) open.place = to;
   }
 
-  /** @throws the system error if the parent directory does not exist. */
-  assertDirectoryOf(path: string, where: { readonly syscall: string; readonly path?: string }): void {
-    const directory = path.slice(0, Math.max(1, path.lastIndexOf("/")));
-    const entry = this.#tree.find(directory);
-    if (entry === undefined) throw fileError("ENOENT", where);
-    if (!entry.isDirectory) throw fileError("ENOTDIR", where);
+  #resize(place: Place, length: number): void {
+    if (place.file === undefined) return;
+    if (length !== sizeOf(place)) this.#system.volume.truncate(place.file, place.key, length);
+    this.#onModified(place);
   }
 
-  /** Size of a file on the node's disk. A real file is copied up first. */
-  *#ownSize(path: string): Steps<number> {
-    const entry = this.#tree.find(path);
-    if (entry?.isReal === true) yield ["write", this.#tree.toDiskPath(path), this.#tree.readNow(path)];
-    return entry?.size ?? 0;
-  }
-
-  #lose(file: OpenFile): void {
-    file.orphan = this.#tree.readNow(file.path as string);
-    file.path = undefined;
+  #onModified({ file, path }: Place): void {
+    if (file === undefined) return;
+    const attributes = this.#system.attributesOf(file);
+    attributes.mtimeMs = attributes.ctimeMs = this.#system.now();
+    if (file.links > 0) this.#system.changes.emit("change", path);
   }
 }
 
-interface OpenFlags {
-  readonly mayRead: boolean;
-  readonly mayWrite: boolean;
-  /** Every write goes to the end. */
-  readonly isAppending: boolean;
-  readonly creates: boolean;
-  /** `O_EXCL`: fails if the file exists. */
-  readonly isNew: boolean;
-  readonly truncates: boolean;
-}
-
-const {
-  O_ACCMODE = 3,
-  O_WRONLY,
-  O_RDWR,
-  O_APPEND,
-  O_CREAT,
-  O_EXCL,
-  O_TRUNC,
-} = constants as typeof constants & {
-  readonly O_ACCMODE?: number;
-};
-const BY_TEXT: Readonly<Record<string, number>> = {
-  r: 0,
-  "r+": O_RDWR,
-  w: O_WRONLY | O_CREAT | O_TRUNC,
-  "w+": O_RDWR | O_CREAT | O_TRUNC,
-  a: O_WRONLY | O_CREAT | O_APPEND,
-  "a+": O_RDWR | O_CREAT | O_APPEND,
-};
-
-/** @returns `undefined` for invalid flags. */
-export function parseFlags(given: unknown): OpenFlags | undefined {
-  // `x` is `O_EXCL`. `s` is `O_SYNC`, which is not modelled.
-  const text = typeof given === "string" ? given : "r";
-  const bits = typeof given === "number" ? given : BY_TEXT[text.replace(/[xs]/g, "")];
-  if (bits === undefined) return undefined;
-  const has = (flag: number): boolean => (bits & flag) !== 0;
-  const access = bits & O_ACCMODE;
-  return {
-    mayRead: access !== O_WRONLY,
-    mayWrite: access !== 0,
-    isAppending: has(O_APPEND),
-    creates: has(O_CREAT),
-    isNew: has(O_EXCL) || (typeof given === "string" && given.includes("x")),
-    truncates: has(O_TRUNC),
-  };
+function checkKind({ kind }: Place, flags: OpenFlags): void {
+  if (kind === "symlink") throw new Errno("ELOOP");
+  if (kind === "socket") throw new Errno("ENXIO");
+  if (kind === "directory" && (flags.mayWrite || flags.creates)) throw new Errno("EISDIR");
+  if (kind !== "directory" && flags.wantsDirectory) throw new Errno("ENOTDIR");
 }

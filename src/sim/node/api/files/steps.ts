@@ -1,47 +1,71 @@
-import type { Disk, DiskCall, DiskNow } from "../../../../system/ports/disk.ts";
-
-/** One disk call of a file operation. */
-export type Step = { [Call in DiskCall]: readonly [Call, ...Parameters<Disk[Call]>] }[DiskCall];
+import { asFileError, type Where } from "./errors.ts";
+import type { FileSystem } from "./file-system.ts";
 
 /**
- * A file operation as a generator of disk calls. The synchronous API runs the steps at once; callbacks and promises
- * wait for the disk.
+ * A file operation as a generator. It validates its arguments, and then yields before each system call. The
+ * synchronous API makes the calls at once; callbacks and promises make each on a thread of the pool.
  */
-export type Steps<T> = Generator<Step, T, unknown>;
+export type Steps<T> = Generator<Where, T, undefined>;
+export type Operation = (...args: readonly unknown[]) => Steps<unknown>;
+export type Outcome<T> = { readonly value: T } | { readonly error: unknown };
 
-type Call = (...of: readonly unknown[]) => unknown;
-
-export function doNow<T>(disk: DiskNow, steps: Steps<T>): T {
-  let next = steps.next();
-  while (next.done !== true) next = takeStep(disk as unknown as Record<string, Call>, steps, next.value);
-  return next.value;
-}
-
-function takeStep<T>(disk: Record<string, Call>, steps: Steps<T>, [call, ...of]: Step): IteratorResult<Step, T> {
-  let given: unknown;
+/** One system call. */
+export function* call<T>(where: Where, work: () => T): Steps<T> {
+  yield where;
   try {
-    given = disk[call]?.(...of);
+    return work();
   } catch (error) {
-    return steps.throw(error);
+    throw asFileError(error, where);
   }
-  return steps.next(given);
 }
 
-/** @param turn  Waits for one event, for operations without disk calls. */
-export async function doLater<T>(disk: Disk, steps: Steps<T>, turn: () => Promise<void>): Promise<T> {
-  const calls = disk as unknown as Record<string, Call>;
-  let next = steps.next();
-  if (next.done === true) await turn();
-  while (next.done !== true) {
-    const [call, ...of] = next.value;
-    let given: unknown;
-    try {
-      given = await calls[call]?.(...of);
-    } catch (error) {
-      next = steps.throw(error);
-      continue;
-    }
-    next = steps.next(given);
+/** Runs the code up to the next system call. @returns that call, or the end of the operation. */
+function advance<T>(steps: Steps<T>): Where | Outcome<T> {
+  try {
+    const next = steps.next();
+    return next.done === true ? { value: next.value } : next.value;
+  } catch (error) {
+    return { error };
   }
-  return next.value;
+}
+
+/** A failed sync ends no operation early, so that it still closes its file. */
+export function runNow<T>({ volume }: FileSystem, steps: Steps<T>): T {
+  let failure: Outcome<T> | undefined;
+  let state = advance(steps);
+  while ("syscall" in state) {
+    const where = state;
+    state = advance(steps);
+    const error = volume.block();
+    if (error !== undefined) failure ??= { error: asFileError(error, where) };
+  }
+  const outcome = failure ?? state;
+  if ("error" in outcome) throw outcome.error;
+  return outcome.value;
+}
+
+/** Calls `done` in a later event. @throws the error of an invalid argument. */
+export function runLater<T>(
+  { volume, process }: FileSystem,
+  steps: Steps<T>,
+  done: (outcome: Outcome<T>) => void,
+): void {
+  const { pool, contexts } = process;
+  let failure: Outcome<T> | undefined;
+  const submit = (where: Where): void => {
+    pool.occupy(`fs.${where.syscall}`, volume.sampleLatency(), (release) => {
+      const state = advance(steps);
+      const onComplete = (error: unknown): void => {
+        release();
+        if (error !== undefined) failure ??= { error: asFileError(error, where) };
+        if ("syscall" in state) submit(state);
+        else done(failure ?? state);
+      };
+      volume.await(contexts.carry(onComplete));
+    });
+  };
+  const first = advance(steps);
+  if ("syscall" in first) submit(first);
+  else if ("value" in first || (first.error as Error).name === "AbortError") pool.run("fs", 0, () => done(first));
+  else throw first.error;
 }

@@ -1,0 +1,181 @@
+import type { Disk, DiskCall } from "../../system/ports/disk.ts";
+import { DiskError } from "../../system/ports/errors.ts";
+import type { Scheduler } from "../../system/ports/scheduler.ts";
+import type { Micros, RecordId } from "../../trace/record.ts";
+import type { ActiveEffects } from "./active-effects.ts";
+import type { Attributes } from "./attributes.ts";
+import type { DiskImage } from "./disk-image.ts";
+import type { DiskOperations, Issued } from "./disk-operations.ts";
+import type { Caller } from "./process-disk.ts";
+import type { SimFile } from "./sim-file.ts";
+
+/** The disk of a simulated process. */
+export interface VolumeDisk extends Disk {
+  openVolume(scheduler: Scheduler): Volume;
+}
+
+/** The parts of a disk that a {@link Volume} uses. */
+export interface Device {
+  readonly image: () => DiskImage;
+  readonly operations: DiskOperations;
+  readonly effects: ActiveEffects;
+  readonly issueSync: (file: SimFile, path: string, caller: Caller) => Issued<undefined>;
+  readonly issueDirectorySync: (directory: string) => Issued<undefined>;
+}
+
+/** A blocking call ignores a shorter latency, µs, so that an ordinary write does not make its process busy. */
+const BLOCKING_US_MIN = 100;
+/** Changes of a file that stay unsynced when it is rewritten; older ones are written back. */
+const UNSYNCED_MAX = 256;
+
+/**
+ * A disk as the file system of one process. Each call takes effect at once, and throws {@link DiskError}. Its time
+ * passes in {@link Volume.block} or {@link Volume.await}, which must follow each system call.
+ */
+export class Volume {
+  readonly #device: Device;
+  readonly #caller: Caller;
+  readonly #scheduler: Scheduler;
+  /** True if the current system call used the device. */
+  #isUsed = false;
+  /** The sync of the current system call. */
+  #sync: Issued<undefined> | undefined;
+
+  constructor(device: Device, caller: Caller, scheduler: Scheduler) {
+    this.#device = device;
+    this.#caller = caller;
+    this.#scheduler = scheduler;
+  }
+
+  get wasWiped(): boolean {
+    return this.#device.image().isReplacement;
+  }
+
+  /** Size and free space, in bytes. */
+  get space(): { readonly capacity: number; readonly used: number } {
+    return this.#device.image();
+  }
+
+  get(path: string): SimFile | undefined {
+    return this.#device.image().names.get(path);
+  }
+
+  /** Names in a directory, whiteouts included; `undefined` if there are none. */
+  list(directory: string): ReadonlySet<string> | undefined {
+    return this.#device.image().names.namesIn(directory);
+  }
+
+  nextInode(): number {
+    return ++this.#device.image().lastInode;
+  }
+
+  /** Creates a file in place of whatever has the name. */
+  create(path: string, attributes: Attributes): SimFile {
+    return this.#change("write", path, (image) => image.create(path, attributes));
+  }
+
+  /** Copies a real file to the disk. It was durable before, so the copy is durable at once. */
+  adopt(path: string, attributes: Attributes, bytes: Uint8Array): SimFile {
+    return this.#change("write", path, (image) => image.adopt(path, attributes, bytes));
+  }
+
+  link(path: string, file: SimFile): void {
+    this.#change("write", path, (image) => image.link(path, file));
+  }
+
+  remove(path: string): void {
+    this.#change("remove", path, (image) => image.remove(path));
+    this.#device.operations.point("disk.remove", { path });
+  }
+
+  /** Renames a file, or a directory with all its content, atomically. */
+  rename(from: string, to: string): void {
+    this.#change("rename", from, (image) => image.move(from, to));
+    this.#device.operations.point("disk.rename", { from, to });
+  }
+
+  read(file: SimFile, offset: number, length: number): Uint8Array {
+    this.#isUsed = true;
+    return file.read(offset, offset + length);
+  }
+
+  /** @param at.path  Name of the file, for records. */
+  write(file: SimFile, at: { readonly path: string; readonly offset: number }, bytes: Uint8Array): void {
+    const { path, offset } = at;
+    this.#change("append", path, (image) => {
+      image.resize(file, Math.max(file.size, offset + bytes.length), path);
+      file.writeAt(offset, bytes);
+    });
+    if (offset === 0) this.#device.operations.point("disk.write", { path, bytes: bytes.length });
+  }
+
+  truncate(file: SimFile, path: string, length: number): void {
+    this.#change("truncate", path, (image) => {
+      image.resize(file, length, path);
+      file.makeDurable(file.version - UNSYNCED_MAX);
+      if (length > file.size) file.writeAt(length, new Uint8Array(0));
+      else if (length === 0) file.write(new Uint8Array(0));
+      else file.truncate(length);
+    });
+  }
+
+  sync(file: SimFile, path: string): void {
+    this.#sync = this.#change("sync", path, () => this.#device.issueSync(file, path, this.#caller));
+  }
+
+  syncDirectory(directory: string): void {
+    this.#sync = this.#change("syncDirectory", directory, () => this.#device.issueDirectorySync(directory));
+  }
+
+  /** Draws the time of one call on a healthy disk. */
+  sampleLatency(): Micros {
+    return this.#device.operations.sampleLatency(false);
+  }
+
+  /** Lets the process wait for its last system call. @returns the error of a failed sync. */
+  block(): DiskError | undefined {
+    if (!this.#isUsed) return undefined;
+    const { operations, effects } = this.#device;
+    const sync = this.#take();
+    const at = this.#scheduler.now();
+    const usual = operations.sampleLatency(sync !== undefined);
+    const stuckUntil = effects.stuckUntil(at);
+    let us = (usual < BLOCKING_US_MIN ? 0 : usual) + effects.extraLatency(sync !== undefined, at);
+    if (stuckUntil === Infinity) operations.afterRelease(this.#scheduler.block());
+    else us += stuckUntil - at;
+    if (us > 0) this.#scheduler.spend(us);
+    const outcome = sync?.onComplete?.(us);
+    if (!(outcome instanceof DiskError)) return undefined;
+    operations.errorPoint(outcome);
+    return outcome;
+  }
+
+  /** Calls `done` when the last system call of a pool thread has completed: at once, unless it syncs or a fault delays it. */
+  await(done: (error: DiskError | undefined) => void): void {
+    if (!this.#isUsed) return done(undefined);
+    const { operations, effects } = this.#device;
+    const sync = this.#take();
+    const latency =
+      (sync === undefined ? 0 : operations.sampleLatency(true)) + effects.extraLatency(sync !== undefined);
+    if (sync === undefined && latency === 0 && !effects.isStuck) return done(undefined);
+    const onDone = (error: DiskError | undefined, cause: RecordId): void => this.#caller.run(() => done(error), cause);
+    operations.await(this.#caller, sync ?? { value: undefined, lane: { busyUntil: 0 } }, { latency, onDone });
+  }
+
+  #take(): Issued<undefined> | undefined {
+    const sync = this.#sync;
+    this.#sync = undefined;
+    this.#isUsed = false;
+    return sync;
+  }
+
+  #change<T>(name: DiskCall, path: string, apply: (image: DiskImage) => T): T {
+    // Code of an ended process may run to the end of its event, but must not reach the disk.
+    if (!this.#caller.isCurrent()) throw new DiskError("DISK_IO", name, path);
+    this.#isUsed = true;
+    this.#scheduler.commit();
+    const outcome = this.#device.operations.attempt(name, path, () => apply(this.#device.image()));
+    if (outcome instanceof DiskError) throw outcome;
+    return outcome;
+  }
+}
