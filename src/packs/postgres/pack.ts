@@ -25,7 +25,7 @@ const server: ProgramDefinition = {
   config: postgresConfig,
   isRaw: true,
   isReadyOnListen: true,
-  states: { postgres: ["serving", "stopping"] },
+  states: { postgres: ["starting", "serving", "stopping"] },
   paths: { keys: ["init", "bin"], isPath: isInitPath },
   refuses: {
     kinds: ["bit-rot", "disk-full", "disk-lose-unsynced", "disk-read-only", "disk-torn-write", "shared-disk"],

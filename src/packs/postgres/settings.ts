@@ -16,6 +16,7 @@ const FIXED: Readonly<Record<string, readonly [value: string, reason: string]>> 
   logging_collector: ["off", "Faultline reads the log"],
   log_destination: ["stderr", "Faultline reads the log"],
   log_line_prefix: ["%e ", "Faultline reads the log"],
+  log_min_messages: ["warning", "Faultline reads the log"],
   lc_messages: ["C", "Faultline reads the log"],
   log_hostname: ["off", "the server looks up no names"],
 };

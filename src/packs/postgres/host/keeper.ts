@@ -85,10 +85,10 @@ export class Keeper {
   }
 }
 
-/** Another user needs a way through each parent of its folder. */
+/** Another user needs a way through each parent of its folder, and the right to remove it. */
 function findTemporaryFolder(user: Installation["user"]): string {
   const isOpen = (path: string): boolean =>
     path === "/" || ((statSync(path).mode & 0o001) !== 0 && isOpen(dirname(path)));
   const own = realpathSync(tmpdir());
-  return user === undefined || isOpen(own) ? own : "/tmp";
+  return user === undefined || (isOpen(own) && (statSync(own).mode & 0o002) !== 0) ? own : "/tmp";
 }

@@ -6,12 +6,13 @@ export interface Token {
   readonly start: number;
 }
 
-/** Written in capitals in an operation, so that a pattern fits every driver. */
+/** Written in capitals in an operation, so that a pattern fits every driver. None of them is a likely name of a column. */
 const KEYWORDS = new Set(
-  `ALL ALTER AND AS BEGIN BY CALL COMMIT CONFLICT COPY CREATE DELETE DISTINCT DO DROP END EXISTS FOR FROM GROUP IN INSERT INTO IS JOIN
-  LIMIT LISTEN LOCK LOCKED NOT NOTHING NOTIFY NOWAIT NULL ON OR ORDER RELEASE RETURNING ROLLBACK SAVEPOINT SELECT SET SHARE SKIP START
-  TABLE TO TRANSACTION TRUNCATE UPDATE VALUES WHERE WITH`.split(/\s+/),
+  `ALL AND AS ASC BY DELETE DESC DISTINCT DO END EXISTS FOR FROM GROUP HAVING IF IN INNER INSERT INTO IS JOIN LEFT LIMIT NOT NOWAIT NULL
+  OFFSET ON OR ORDER RETURNING SAVEPOINT SELECT SET TABLE TO UPDATE VALUES WHERE WITH`.split(/\s+/),
 );
+/** Words that are keywords only after another one. */
+const PAIRS = /^(ON CONFLICT|DO NOTHING|FOR SHARE|(UPDATE|SHARE) SKIP|SKIP LOCKED|CREATE (INDEX|SCHEMA)|START TRANSACTION)$/;
 /** Groups: space, the start of a quoted text or comment, a number, a word. */
 const TOKEN =
   /(\s+|--.*)|([Ee]?'|"|\/\*|\$(?:[A-Za-z_\u0080-\uffff][\w\u0080-\uffff]*)?\$)|(\d+(?:\.\d+)?(?:[Ee][+-]?\d+)?)|([A-Za-z_\u0080-\uffff][\w$\u0080-\uffff]*)|\$\d+|[^]/y;
@@ -62,12 +63,17 @@ export function normalizeSql(sql: string, masksLiterals = false): string {
 /** The statements of a text, each as {@link normalizeSql} writes it. */
 export function splitStatements(sql: string, masksLiterals = false): string[] {
   const statements: string[][] = [[]];
+  /** The last word in capitals, or a semicolon; empty after any other token. */
+  let previous = ";";
   for (const { kind, text } of tokenize(sql)) {
+    const capitals = kind === "word" || text === ";" ? text.toUpperCase() : "";
+    const isKeyword = previous === ";" || KEYWORDS.has(capitals) || PAIRS.test(`${previous} ${capitals}`);
+    if (kind !== "space") previous = capitals;
     const parts = statements.at(-1) as string[];
     if (text === ";") statements.push([]);
     else if (text === "." && parts.at(-1) === "public") parts.pop();
     else if (kind === "space") parts.push(parts.at(-1)?.trim() === "" ? "" : " ");
-    else if (kind === "word") parts.push(KEYWORDS.has(text.toUpperCase()) ? text.toUpperCase() : text);
+    else if (kind === "word") parts.push(isKeyword ? capitals : text);
     else if (kind === "name") parts.push(/^"\w+"$/.test(text) ? text.slice(1, -1) : text);
     else parts.push(kind === "literal" && masksLiterals ? "*" : text.replace(/\s+/g, " "));
   }

@@ -16,3 +16,7 @@ export function parseLoggedError(bytes: string): LoggedError | undefined {
   const statement = /^\w{5} STATEMENT: {2}([^]*)/m.exec(bytes)?.[1] ?? "";
   return { severity, sqlstate, message: decodeUtf8(message.replace(/ at character \d+$/, "")), statement };
 }
+
+export function isReadyLine(bytes: string): boolean {
+  return bytes.startsWith("00000 LOG:  database system is ready to accept connections");
+}

@@ -14,7 +14,7 @@ import type { Keeper } from "../host/keeper.ts";
 import { decodeUtf8 } from "../protocol/messages.ts";
 import { normalizeSql } from "../protocol/sql-text.ts";
 import { ClientLink } from "./client-link.ts";
-import { parseLoggedError } from "./log.ts";
+import { isReadyLine, parseLoggedError } from "./log.ts";
 import { EndlessTurn, Scheduler, SIGINT, SIGTERM, type LockWait } from "./scheduler.ts";
 
 /** An empty file on the node's disk, which lends its latency and its faults to the real WAL. A wipe removes it. */
@@ -72,9 +72,10 @@ export class ServerProcess implements RunningProgram {
     });
   }
 
-  /** Boots, recovers from the WAL if necessary, and listens. */
+  /** Boots and listens. A recovery from the WAL may go on for a moment, in which clients receive 57P03. */
   start(): void {
     const { machine, port } = this.#options;
+    this.#env.observer.state("postgres", "starting");
     this.#settle();
     this.#isDiskInstant = false;
     const onReady = (): void => {
@@ -82,7 +83,6 @@ export class ServerProcess implements RunningProgram {
       if (socket !== undefined) this.#admit(socket);
     };
     const listener = machine.service(tcp).listen({ port, backlog: BACKLOG, onReady });
-    this.#env.observer.state("postgres", "serving");
   }
 
   /** A fast shutdown, which is what Docker's image asks for: each client receives 57P01. */
@@ -196,6 +196,7 @@ export class ServerProcess implements RunningProgram {
   }
 
   #onLog(bytes: string, client: ClientLink | undefined): void {
+    if (isReadyLine(bytes)) this.#env.observer.state("postgres", "serving");
     const error = parseLoggedError(bytes);
     if (error === undefined) return;
     const { severity, sqlstate } = error;
