@@ -49,6 +49,8 @@ const REAL = [
   "test/e2e/hosted-heap.test.ts",
   "test/e2e/redis-clients.test.ts",
   "test/e2e/web-packages.test.ts",
+  // A real PostgreSQL.
+  "test/packs/postgres/*.real.test.ts",
   // Runs compared with runs in other processes.
   "test/e2e/cli-corpus.test.ts",
   "test/e2e/cli-doctor.test.ts",

@@ -12,7 +12,8 @@ const KEYWORDS = new Set(
   OFFSET ON OR ORDER RETURNING SAVEPOINT SELECT SET TABLE TO UPDATE VALUES WHERE WITH`.split(/\s+/),
 );
 /** Words that are keywords only after another one. */
-const PAIRS = /^(ON CONFLICT|DO NOTHING|FOR SHARE|(UPDATE|SHARE) SKIP|SKIP LOCKED|CREATE (INDEX|SCHEMA)|START TRANSACTION)$/;
+const PAIRS =
+  /^(ON CONFLICT|DO NOTHING|FOR SHARE|(UPDATE|SHARE) SKIP|SKIP LOCKED|CREATE (INDEX|SCHEMA)|START TRANSACTION)$/;
 /** Groups: space, the start of a quoted text or comment, a number, a word. */
 const TOKEN =
   /(\s+|--.*)|([Ee]?'|"|\/\*|\$(?:[A-Za-z_\u0080-\uffff][\w\u0080-\uffff]*)?\$)|(\d+(?:\.\d+)?(?:[Ee][+-]?\d+)?)|([A-Za-z_\u0080-\uffff][\w$\u0080-\uffff]*)|\$\d+|[^]/y;

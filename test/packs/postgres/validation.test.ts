@@ -1,0 +1,62 @@
+// No test here starts a server.
+import { join } from "node:path";
+import { describe, expect, it, vi } from "vitest";
+import { loadFile } from "../../../src/cli/scenario-files.ts";
+import { regeneratePlan } from "../../../src/lab/plan/generate-plan.ts";
+import { loadedOf } from "../../../src/lab/run/run-scenario.ts";
+import { findInstallation } from "../../../src/packs/postgres/host/installation.ts";
+import { testFolder } from "../../e2e/run-cli.ts";
+import { createScenario, type Setup } from "./database.ts";
+
+const folder = testFolder();
+const load = (setup: Setup) => () => loadedOf(createScenario(setup));
+
+describe("a scenario with PostgreSQL", () => {
+  it.each(["db", "all", "random(1)", "program(postgres)"])("refuses a fault of the files at %s", (node) => {
+    const faults = [{ kind: "disk-full", node, at: "100ms" }];
+    expect(load({ scenario: { faults } })).toThrow(
+      /SCENARIO_FAULT_REFUSED: .* disk-full cannot act on db.* real files/,
+    );
+  });
+
+  it("permits that fault at another node", () => {
+    expect(load({ scenario: { faults: [{ kind: "disk-full", node: "app", at: "100ms" }] } })).not.toThrow();
+  });
+
+  it("has plans without refused faults", async () => {
+    const plan = { kinds: ["disk-lose-unsynced"], targets: ["db", "app"], budget: "none" };
+    const { scenario } = await regeneratePlan(load({ scenario: { plan, duration: "20s" } })(), "1");
+    const targets = JSON.stringify(scenario.faults.filter(({ kind }) => kind === "disk-lose-unsynced"));
+    expect([targets.includes('"app"'), targets.includes('"db"')]).toEqual([true, false]);
+  });
+
+  it.each<[Setup, RegExp]>([
+    [{ config: { settings: { fsync: false } } }, /config\.settings\.fsync[^]*wait for the simulated disk/],
+    [{ config: { settings: { Listen_Addresses: "*" } } }, /no real port/],
+    [{ config: { init: "./nowhere.sql" } }, /config\.init .* File \.\/nowhere\.sql not found/],
+    [
+      { scenario: { finally: [{ sql: "TABLE t", node: "app" }] } },
+      /exactly one node with the program postgres[^]*node: db/,
+    ],
+    [{ db: { count: 2 }, scenario: { finally: [{ sql: "TABLE t" }] } }, /node: db1 or db2/],
+    [{ scenario: { finally: [{ request: "GET http://app/", node: "db" }] } }, /no key "node"/],
+  ])("refuses %j", (setup, message) => {
+    expect(load(setup)).toThrow(message);
+  });
+
+  it("finds init files beside the scenario, and leaves SQL as it is", async () => {
+    const init = [folder.write("my schema.sql", ""), "/* a */ SELECT 1", "SELECT 2;"];
+    const scenario = { name: "paths", nodes: [{ program: "postgres", config: { init } }], duration: "1s" };
+    const [loaded] = await loadFile(join(folder.path, folder.write("paths.json", JSON.stringify(scenario))));
+    expect(loaded!.input.nodes[0]?.config).toEqual({ init: [join(folder.path, "my schema.sql"), ...init.slice(1)] });
+  });
+
+  it("gives the commands for Docker on another system", () => {
+    const platform = vi.spyOn(process, "platform", "get").mockReturnValue("darwin");
+    try {
+      expect(() => findInstallation("./any")).toThrow(/docker build -t faultline .*\n.*docker run /);
+    } finally {
+      platform.mockRestore();
+    }
+  });
+});
