@@ -68,6 +68,10 @@ describe("unmodified clients of Redis on simulated nodes", () => {
     expect(await runFile("ioredis.js", ["n1"], env)).toEqual(seen);
   });
 
+  it("both clients connect with rediss://", async () => {
+    expect((await runFile("tls.js", ["n1"])).printed).toEqual(["n1 OK true", "n1 secret"]);
+  });
+
   it("node-redis speaks both versions of the protocol", async () => {
     const { printed } = await runFile("node-redis.js", ["n1"]);
     const once = [

@@ -1,6 +1,6 @@
 // The client's side of HTTP/1.1 on simulated TCP, with or without simulated TLS. One request at a time.
 import type { Connection } from "../../sim/tcp/connection.ts";
-import { encodeHello, readHello } from "../../sim/tcp/tls-hello.ts";
+import { encodeHello, readHello } from "../../system/ports/tls-hello.ts";
 import type { NodeEnv } from "../../system/ports/node.ts";
 import type { Timer } from "../../system/ports/timers.ts";
 import { getHeader, ResponseParser, type ResponseHead } from "./parser.ts";

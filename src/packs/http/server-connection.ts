@@ -1,6 +1,6 @@
 // The server's side of HTTP/1.1 on simulated TCP, with or without simulated TLS.
 import type { Connection } from "../../sim/tcp/connection.ts";
-import { encodeHello, readHello } from "../../sim/tcp/tls-hello.ts";
+import { OptionalTls } from "../../system/ports/tls-hello.ts";
 import type { NodeEnv } from "../../system/ports/node.ts";
 import { getHeader, RequestParser, type RequestHead } from "./parser.ts";
 import { formatHead, formatStatusLine, hasNoBody, openTcp, type HeaderList } from "./wire.ts";
@@ -33,20 +33,19 @@ export function serveHttp(env: NodeEnv, ports: readonly number[], handler: Handl
 
 export class ServerConnection {
   readonly socket: Connection;
-  isSecure = false;
   isOpen = true;
   /** Called if the client hangs up before the current request is finished. */
   onAbort: (() => void) | undefined;
   readonly #handler: Handler;
   readonly #parser = new RequestParser();
-  /** First bytes, until they show whether the client speaks TLS. */
-  #opening: string | undefined = "";
+  readonly #tls: OptionalTls;
   #arriving: { head: RequestHead; body: string } | undefined;
   #current: RequestHead | undefined;
   #isDispatching = false;
 
   constructor(socket: Connection, handler: Handler) {
     this.socket = socket;
+    this.#tls = new OptionalTls(socket, ["http/1.1"]);
     this.#handler = handler;
   }
 
@@ -87,24 +86,17 @@ export class ServerConnection {
     return this.#parser.takeRest();
   }
 
+  get isSecure(): boolean {
+    return this.#tls.isSecure;
+  }
+
   #read(): void {
     const { socket } = this;
-    this.#parser.push(this.#skipHello(socket.read(Infinity)));
+    this.#parser.push(this.#tls.receive(socket.read(Infinity)));
     this.#dispatch();
     if (!this.isOpen || (!socket.isAtEnd && socket.failure === undefined)) return;
     this.#close();
     this.onAbort?.();
-  }
-
-  #skipHello(data: string): string {
-    if (this.#opening === undefined) return data;
-    const read = readHello((this.#opening += data));
-    if (read === undefined) return "";
-    this.#opening = undefined;
-    this.isSecure = read.hello !== undefined;
-    const alpn = read.hello?.alpn?.filter((protocol) => protocol === "http/1.1") ?? [];
-    if (this.isSecure) this.socket.write(encodeHello({ from: "server", alpn }));
-    return read.rest;
   }
 
   #dispatch(): void {

@@ -1,5 +1,5 @@
 import type { Connection } from "../../../sim/tcp/connection.ts";
-import { encodeHello, readHello } from "../../../sim/tcp/tls-hello.ts";
+import { encodeHello, readHello } from "../../../system/ports/tls-hello.ts";
 import { GSS_REQUEST, SSL_REQUEST } from "../protocol/messages.ts";
 import type { Client } from "./scheduler.ts";
 

@@ -1,6 +1,7 @@
 import type { Machine } from "../../../ports/machine.ts";
 import type { NodeEnv } from "../../../ports/node.ts";
 import type { TcpConnection, TcpListener } from "../../../ports/tcp.ts";
+import { OptionalTls } from "../../../ports/tls-hello.ts";
 import type { Engine } from "../engine/engine.ts";
 import { Session } from "../engine/session.ts";
 import type { ServerMode } from "./server-mode.ts";
@@ -71,9 +72,10 @@ export class TcpFrontEnd {
     }
     const wire = new TcpWire(this.#env, this.#mode, connection);
     const session = new Session(this.#engine, connection.peer, wire);
+    const tls = new OptionalTls(connection);
     connection.onReady = () => {
       wire.drain();
-      const bytes = connection.read(READ_MAX);
+      const bytes = tls.receive(connection.read(READ_MAX));
       if (bytes !== "") session.receive(bytes);
       else if (connection.isAtEnd || connection.failure !== undefined) session.close();
       // Remaining data is handled in its own event.

@@ -35,3 +35,31 @@ export function readHello(text: string): { readonly hello: Hello | undefined; re
   const end = text.indexOf(END);
   return end < 0 ? undefined : { hello: parseHello(text.slice(0, end)), rest: text.slice(end + 1) };
 }
+
+/** Server side of a connection on which the client may or may not begin with TLS. */
+export class OptionalTls {
+  /** True once the client's hello was answered. */
+  isSecure = false;
+  readonly #connection: { write(data: string): void };
+  readonly #protocols: readonly string[];
+  /** The first bytes, until they are known to be a whole hello or something else. */
+  #opening: string | undefined = "";
+
+  /** @param protocols  ALPN protocols of the server. */
+  constructor(connection: { write(data: string): void }, protocols: readonly string[] = []) {
+    this.#connection = connection;
+    this.#protocols = protocols;
+  }
+
+  /** Answers a hello. @returns the bytes that belong to the application. */
+  receive(data: string): string {
+    if (this.#opening === undefined) return data;
+    const read = readHello((this.#opening += data));
+    if (read === undefined) return "";
+    this.#opening = undefined;
+    this.isSecure = read.hello !== undefined;
+    const alpn = read.hello?.alpn?.filter((protocol) => this.#protocols.includes(protocol)) ?? [];
+    if (this.isSecure) this.#connection.write(encodeHello({ from: "server", alpn }));
+    return read.rest;
+  }
+}
