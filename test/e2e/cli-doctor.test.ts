@@ -47,13 +47,13 @@ describe("faultline doctor", () => {
   });
 
   it("lists all at once what a simulated machine has not, and passes over what it has", () => {
-    const head = `import { fork } from "node:cluster"; import { spawn } from "node:child_process";`;
-    const body = "setTimeout(() => { Date.now(); fork(); }, 100); Math.random(); spawn('true').on('exit', () => 0);";
+    const head = `import { fork } from "node:cluster"; import { createHook } from "node:async_hooks";`;
+    const body = "setTimeout(() => { Date.now(); fork(); }, 100); Math.random(); createHook({}).enable();";
     folder.write("everyday.ts", oneProgram("everyday", body, { head }));
     const { code, told } = doctor(["everyday.ts"]);
     const leaks = told.examinations[0]?.leaks.filter(({ node }) => node === "n1") ?? [];
-    expect(leaks.map(({ what }) => what)).toEqual(["node:child_process.spawn", "node:cluster.fork"]);
-    expect(leaks[1]?.next).toBe("run each worker as a node, and set their number with `count` in the scenario");
+    expect(leaks.map(({ what }) => what)).toEqual(["node:async_hooks.createHook", "node:cluster.fork"]);
+    expect(leaks[1]?.next).toMatch(/^put the program in a file .* workers$/);
     expect(code).toBe(4);
   });
 

@@ -27,17 +27,15 @@ const INSTEAD: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** One sentence on what to do about a leak. */
-export function adviceFor({ kind, what, isRefused = true }: Pick<Leak, "kind" | "what" | "isRefused">): string {
+export function adviceFor(leak: Pick<Leak, "kind" | "what" | "isRefused" | "advice">): string {
+  const { kind, what, isRefused = true, advice = findAdvice(what) } = leak;
   if (kind === "rejection")
     return "await the promise or add a catch, because an unhandled rejection ends the node's process";
   if (kind === "outside")
     return "a callback came from outside of the simulation: create its timer or connection when the program starts";
   if (kind === "resource" && !isRefused)
     return "import this code from the scenario file, because code that was loaded earlier uses the functions of this machine";
-  if (!isRefused)
-    return findAdvice(what)
-      .replace(/^./, (first) => first.toLowerCase())
-      .replace(/\.$/, "");
+  if (!isRefused) return advice.replace(/^./, (first) => first.toLowerCase()).replace(/\.$/, "");
   return INSTEAD.find(([names]) => names.test(what))?.[1] ?? "use the program's NodeEnv";
 }
 

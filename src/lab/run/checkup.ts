@@ -21,6 +21,8 @@ export interface Leak {
   readonly what: string;
   /** Its program has `ambient: "refuse"`: it takes everything from its ports. */
   readonly isRefused?: boolean;
+  /** The next step, if {@link Leak.what} does not determine it. */
+  readonly advice?: string;
   /** `""` if unknown. */
   readonly node: string;
   /** Virtual time, µs. */
@@ -82,11 +84,12 @@ export async function checkUp(loaded: LoadedScenario, options: { readonly seed: 
         if (waits++ < WAITS) await new Promise((resolve) => setTimeout(resolve, WAIT_MS));
       },
       onErrors: (errors) => (rejections = errors.filter(({ isRejection }) => isRejection)),
-      onNonDeterministicCall: ({ api, node, timeUs, record, stack, isRefused }) =>
+      onNonDeterministicCall: ({ api, node, timeUs, record, stack, isRefused, advice }) =>
         found.add({
           kind: / \([A-Za-z0-9]+\)$/.test(api) ? "resource" : "escape",
           what: api,
           isRefused,
+          ...(advice && { advice }),
           node,
           timeUs,
           record,

@@ -14,6 +14,7 @@ import type { EventQueue } from "./event-queue.ts";
 import { KernelError } from "./kernel-error.ts";
 import { CalendarQueue } from "./calendar-queue.ts";
 import { createPlaceholder } from "../node/patches/placeholders.ts";
+import { realTurns } from "../node/patches/real-turns.ts";
 import { realTimeMs } from "../node/patches/thread-time.ts";
 import { limitedTurn, type TimedResult } from "../node/patches/time-limit.ts";
 
@@ -109,6 +110,8 @@ export class Kernel {
   /** The context that runs now, or ran last. */
   #latest: ExecutionContext | undefined;
   #isInside = false;
+  /** The last event, if it left immediates in the real event loop. They run before the next event. */
+  #unsettled: { readonly shims: Shims; readonly cause: RecordId } | undefined;
   #failure: Error | undefined;
   /** Reason for the end of the run: it was stopped, or no event is left before its end time. */
   #ending: "stopped" | "at the end" | undefined;
@@ -125,7 +128,7 @@ export class Kernel {
       return createPlaceholder(call.api, fallback) ?? false;
     }
     const message = `Node "${call.node}" called ${call.api} at ${this.now} µs.`;
-    const { isRefused: _isRefused, ...facts } = located;
+    const { isRefused: _isRefused, advice: _advice, ...facts } = located;
     this.fail(new KernelError("ESCAPE", message, facts));
     return false;
   };
@@ -217,6 +220,7 @@ export class Kernel {
     if (shims !== undefined) {
       sandbox.builtins?.leave();
       shims.afterEvent?.();
+      if (realTurns.arePending(shims)) this.#unsettled ??= { shims, cause: this.trace.cause };
       sandbox.shims = undefined;
     }
     this.trace.cause = -1;
@@ -251,6 +255,7 @@ export class Kernel {
               this.#runBatch(until);
             }),
           );
+        if (this.#unsettled !== undefined) await this.#settle(this.#unsettled);
         if (this.#failure !== undefined) throw this.#failure;
         if (this.#hasEnded("stopped")) return;
         if (this.#hasEnded("at the end")) break;
@@ -266,6 +271,18 @@ export class Kernel {
     }
   }
 
+  /** Continues the last event in turns of the real event loop. */
+  async #settle({ shims, cause }: { readonly shims: Shims; readonly cause: RecordId }): Promise<void> {
+    const context = this.#latest as ExecutionContext;
+    const resume = (): void => {
+      this.#attach();
+      this.begin(context, cause);
+      sandbox.switchTo(shims);
+    };
+    await realTurns.wait(shims, { resume, suspend: () => this.#leave() });
+    this.#unsettled = undefined;
+  }
+
   #hasEnded(how: "stopped" | "at the end"): boolean {
     return this.#ending === how;
   }
@@ -273,7 +290,7 @@ export class Kernel {
   /** Handles the next event. @returns false if the run has ended. */
   #step(until: Micros): boolean {
     const queue = this.#queue;
-    if (this.#failure !== undefined || this.#ending !== undefined) return false;
+    if (this.#failure !== undefined || this.#ending !== undefined || this.#unsettled !== undefined) return false;
     if (!queue.pop(until)) {
       this.#ending = "at the end";
       return false;

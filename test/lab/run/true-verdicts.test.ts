@@ -37,14 +37,14 @@ describe("limits", () => {
 
   it("keep the option names of version 0.2", async () => {
     const calls: string[] = [];
-    await runScenario(await load({ "app.mjs": `(await import("node:child_process")).exec("true");` }), {
+    await runScenario(await load({ "app.mjs": `(await import("node:inspector")).waitForDebugger();` }), {
       seed: "1",
       patience: 2,
       sliceEvents: 1,
       betweenSlices: () => Promise.resolve(void calls.push("between")),
       onEscape: ({ api }) => calls.push(api),
     });
-    expect(new Set(calls)).toEqual(new Set(["node:child_process.exec", "between"]));
+    expect(new Set(calls)).toEqual(new Set(["node:inspector.waitForDebugger", "between"]));
   });
 });
 

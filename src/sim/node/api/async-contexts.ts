@@ -15,8 +15,15 @@ export class AsyncContexts {
   /** Clean-up after an event has drained; absent if none is needed. */
   afterEvent: (() => void) | undefined;
 
-  /** Binds a callback to the current context. @returns it unchanged if the program never entered a context. */
+  /** Makes a callback run in the thread of this process. The main thread needs nothing for that. */
+  bindToThread: (callback: Callback) => Callback = (callback) => callback;
+
+  /** Binds a callback to its thread and to the current context. */
   carry(callback: Callback): Callback {
+    return this.bindToThread(this.#bindToContext(callback));
+  }
+
+  #bindToContext(callback: Callback): Callback {
     if (!this.#isUsed) return callback;
     const resource = new AsyncResource("Timeout");
     return function (this: unknown, ...args) {

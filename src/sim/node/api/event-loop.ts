@@ -5,6 +5,8 @@ import type { Timer, Timers } from "../../../system/ports/timers.ts";
 export interface LoopSource {
   /** True while it is active and referenced. */
   readonly keepsLoopAlive: boolean;
+  /** Releases what other threads or machines can see. */
+  close?(): void;
 }
 
 /** Decides, as libuv does, if a process still has work: a referenced timer or handle, or a pending request. */
@@ -41,6 +43,11 @@ export class EventLoop implements Timers {
   remove(source: LoopSource): void {
     this.#sources.delete(source);
     if (this.#lastAlive === source) this.#lastAlive = undefined;
+  }
+
+  /** Closes all handles, because their thread or cluster worker has ended and the node's process goes on. */
+  closeAll(): void {
+    for (const source of [...this.#sources]) source.close?.();
   }
 
   /** Keeps the process alive for a pending request. @returns a function that completes it. */

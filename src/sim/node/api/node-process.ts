@@ -19,10 +19,12 @@ export type Outside = <T>(work: () => T) => T;
 export class NodeProcess {
   /** Its timers keep the process alive while they are armed. */
   readonly env: NodeEnv;
+  /** The ports as the node supplied them. */
+  readonly ports: NodeEnv;
   readonly loop: EventLoop;
   readonly outside: Outside;
   /** `process.env`. The machine's own variables are not in it. */
-  readonly variables: Record<string, string> = {};
+  variables: Record<string, string> = {};
   cwd = "/";
   umask = 0o22;
   /** Folder of the file that it runs, if it runs one. */
@@ -48,6 +50,7 @@ export class NodeProcess {
   readonly pool: ThreadPool;
 
   constructor(env: NodeEnv, outside: Outside = (work) => work()) {
+    this.ports = env;
     this.loop = new EventLoop(env.timers);
     const { scheduler } = env;
     assert(scheduler !== undefined, "the API of Node.js runs on a simulated process");

@@ -4,6 +4,7 @@ import { dates, readings } from "./clock/dates.ts";
 import { performanceObservers, performanceReadings } from "./clock/performance.ts";
 import { abortSignals, timerPromises, timers } from "./clock/timers.ts";
 import { blockingWaits } from "./clock/waiting.ts";
+import { childProcesses } from "./child-process.ts";
 import { compression } from "./codecs/compression.ts";
 import { cryptoJobs, webAssembly } from "./codecs/jobs.ts";
 import { subtleCrypto } from "./codecs/subtle-crypto.ts";
@@ -13,6 +14,8 @@ import { locale, machineFacts, processFacts, runtimeFacts, weakReferences } from
 import { blobs, fetchApi } from "./fetch/fetch-api.ts";
 import { files } from "./files/files-api.ts";
 import { httpApi } from "./http/http-api.ts";
+import { http2Api } from "./http2/http2-api.ts";
+import { inspection } from "./inspection.ts";
 import { net } from "./net/net.ts";
 import { NodeProcess, type Outside } from "./node-process.ts";
 import { keys } from "./random/key-pairs.ts";
@@ -20,7 +23,10 @@ import { randomness } from "./random/randomness.ts";
 import { signatures } from "./random/signatures.ts";
 import type { ApiModule, Shim, Shims } from "./shim.ts";
 import { stateChannels } from "./state-channels.ts";
+import { asyncWaits } from "./threads/atomics.ts";
+import { messageChannels } from "./threads/channels.ts";
 import { tls } from "./tls/tls-api.ts";
+import { vmContexts } from "./vm.ts";
 
 /** All simulated API modules. */
 const API_MODULES: readonly ApiModule[] = [
@@ -28,7 +34,8 @@ const API_MODULES: readonly ApiModule[] = [
   ...[timers, timerPromises, abortSignals, blockingWaits, dates, readings, performanceReadings, performanceObservers],
   ...[randomness, keys, signatures],
   ...[machineFacts, processFacts, runtimeFacts, weakReferences, locale],
-  ...[net, dns, dgram, httpApi, tls, fetchApi, blobs, files],
+  ...[net, dns, dgram, httpApi, http2Api, tls, fetchApi, blobs, files],
+  ...[inspection, childProcesses, vmContexts, messageChannels, asyncWaits],
   // Functions that Node.js runs on other threads.
   ...[compression, cryptoJobs, subtleCrypto, webAssembly],
 ];
@@ -36,7 +43,7 @@ const API_MODULES: readonly ApiModule[] = [
 /** The shims of one process. They are created on first use, because most programs need none. */
 export class ProcessShims {
   readonly process: NodeProcess;
-  #table: ReadonlyMap<string, Shim> | undefined;
+  #table: Map<string, Shim> | undefined;
 
   constructor(env: NodeEnv, outside?: Outside) {
     this.process = new NodeProcess(env, outside);
@@ -56,10 +63,19 @@ export class ProcessShims {
 
   /** @returns `undefined` if the call is not simulated. */
   find(api: string): Shim | undefined {
-    this.#table ??= this.process.outside(
-      () => new Map(API_MODULES.flatMap((apiModule) => Object.entries(apiModule(this.process)))),
-    );
-    return this.#table.get(api);
+    return (this.#table ?? this.#createTable()).get(api);
+  }
+
+  /** Adds or replaces shims. */
+  add(shims: Shims): void {
+    const table = this.#table ?? this.#createTable();
+    for (const [api, shim] of Object.entries(shims)) table.set(api, shim);
+  }
+
+  #createTable(): Map<string, Shim> {
+    const { process } = this;
+    this.#table = process.outside(() => new Map(API_MODULES.flatMap((module) => Object.entries(module(process)))));
+    return this.#table;
   }
 }
 

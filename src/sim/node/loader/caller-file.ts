@@ -8,20 +8,23 @@ type Frames = readonly NodeJS.CallSite[];
  * @returns `undefined` for code without a file.
  */
 export function callerFile(callee: (...args: never[]) => unknown): string | undefined {
-  // Bypasses source map support: the raw frame names the loaded file.
+  for (const frame of captureFrames(callee, 10)) {
+    const file = frame.getFileName() ?? frame.getScriptNameOrSourceURL();
+    if (typeof file === "string" && file !== "" && !file.startsWith("node:")) return toPath(file);
+  }
+  return undefined;
+}
+
+/** The frames above `callee`. They bypass source maps, and name the loaded files. */
+export function captureFrames(callee: (...args: never[]) => unknown, limit: number): Frames {
   const { stackTraceLimit } = Error;
   const writer = Object.getOwnPropertyDescriptor(Error, "prepareStackTrace");
   try {
     Error.prepareStackTrace = (_error, frames) => frames;
-    Error.stackTraceLimit = 10;
+    Error.stackTraceLimit = limit;
     const holder: { stack?: unknown } = {};
     Error.captureStackTrace(holder, callee);
-    for (const frame of holder.stack as Frames) {
-      const file = frame.getFileName() ?? frame.getScriptNameOrSourceURL();
-      if (typeof file !== "string" || file === "" || file.startsWith("node:")) continue;
-      return toPath(file);
-    }
-    return undefined;
+    return holder.stack as Frames;
   } finally {
     if (writer === undefined) Reflect.deleteProperty(Error, "prepareStackTrace");
     else Object.defineProperty(Error, "prepareStackTrace", writer);
@@ -29,7 +32,8 @@ export function callerFile(callee: (...args: never[]) => unknown): string | unde
   }
 }
 
-function toPath(file: string): string {
+/** The path of a frame's file name. */
+export function toPath(file: string): string {
   // A loader may append a query to the URL, to force a new evaluation.
   return file.startsWith("file:") ? fileURLToPath(file) : file.replace(/\?[^/]*$/, "");
 }

@@ -3,6 +3,7 @@ import { fileURLToPath } from "node:url";
 import { Script } from "node:vm";
 import { outsideNodes as outside, sandbox } from "../patches/sandbox.ts";
 import { type ResolveOptions, resolveRequire, nativeModuleClass as runtime } from "./resolve-require.ts";
+import type { Addons } from "./addons.ts";
 import { codeFile, type FileListener } from "./code-file.ts";
 import { commonBody } from "./common-code.ts";
 import type { Scope } from "./own-globals.ts";
@@ -10,6 +11,7 @@ import type { Scope } from "./own-globals.ts";
 export interface ModuleHost {
   readonly scope: Scope;
   readonly onFile: FileListener;
+  readonly addons: Addons;
   /** A module of Node.js, by its name without `node:`. */
   builtin(name: string): unknown;
   requireModule(path: string): unknown;
@@ -71,8 +73,8 @@ export function makeModuleClass(host: ModuleHost): ModuleClass {
       ".json": (module: CommonModule, filename: string) => {
         module.exports = parseJson(filename, textOf(filename));
       },
-      ".node": (_module: CommonModule, filename: string) => {
-        throw addonError(filename);
+      ".node": (module: CommonModule, filename: string) => {
+        module.exports = host.addons.load(filename);
       },
     });
 
@@ -84,6 +86,12 @@ export function makeModuleClass(host: ModuleHost): ModuleClass {
         if (parent?.children.includes(known) === false) parent.children.push(known);
         return known.exports;
       }
+      return isMain
+        ? OwnModule.#create(file, parent, true)
+        : host.addons.withRetry(file, () => OwnModule.#create(file, parent));
+    }
+
+    static #create(file: string, parent: CommonModule | undefined, isMain = false): unknown {
       const module = new OwnModule(file, parent);
       OwnModule._cache[file] = module;
       if (isMain) {
@@ -180,11 +188,6 @@ function withRest(own: ModuleClass): ModuleClass {
     if (!["length", "name", "prototype"].includes(key))
       Object.defineProperty(own, key, { ...descriptor, enumerable: true });
   return Object.assign(own, { Module: own });
-}
-
-function addonError(filename: string): Error {
-  const message = `${filename} is a native add-on, which cannot be simulated. Use a version of the package in JavaScript or WebAssembly, or another package.`;
-  return Object.assign(new Error(message), { code: "ERR_DLOPEN_FAILED" });
 }
 
 /** From this length on, JSON is compiled as a literal, which evaluates in a quarter of the parse time. */

@@ -1,25 +1,42 @@
+import { isBuiltin } from "node:module";
 import { dirname, join } from "node:path";
+import type { NodeProcess } from "../api/node-process.ts";
 import { outsideNodes as outside, sandbox } from "../patches/sandbox.ts";
+import { Addons } from "./addons.ts";
 import { makeModuleClass, type ModuleClass } from "./common-modules.ts";
 import { EsModules } from "./es-modules.ts";
 import type { Scope } from "./own-globals.ts";
 import { findPackage } from "./packages.ts";
-import { copyBuiltin } from "./resolve-require.ts";
+import { copyBuiltin, nativeModuleClass } from "./resolve-require.ts";
 import { codeFile, type FileListener } from "./code-file.ts";
+
+export interface ModulesOptions {
+  readonly node: NodeProcess;
+  readonly scope: Scope;
+  readonly onFile: FileListener;
+  /** Completes or replaces the process's copy of a built-in module. */
+  readonly adapt: (name: string, copy: unknown) => unknown;
+}
 
 /** Module registry of one incarnation. No module instance is shared with another process or a restart. */
 export class Modules {
+  readonly addons: Addons;
   readonly #common: ModuleClass;
   readonly #es: EsModules;
 
-  constructor({ scope, onFile: report }: { readonly scope: Scope; readonly onFile: FileListener }) {
-    const onFile = withPackages(report);
+  constructor({ node, scope, adapt, onFile: report }: ModulesOptions) {
+    const files = new Set<string>();
+    const onFile = withPackages((path, sha256) => {
+      files.add(path);
+      report(path, sha256);
+    });
+    this.addons = new Addons(node, (path) => files.has(path));
     const { process, console } = scope;
     const builtins = new Map<string, unknown>(Object.entries({ process, console }));
     const builtin = (name: string): unknown => {
       if (!builtins.has(name)) {
         sandbox.builtins?.expectChanges();
-        builtins.set(name, copyBuiltin(name));
+        builtins.set(name, adapt(name, copyBuiltin(name)));
       }
       return builtins.get(name);
     };
@@ -28,15 +45,31 @@ export class Modules {
       scope,
       onFile,
       builtin,
+      addons: this.addons,
       requireModule: (path) => this.#es.require(path),
       import: (specifier, options, from) => this.import(specifier, options, from),
     });
     builtins.set("module", this.#common);
+    const getBuiltinModule = (name: string): unknown =>
+      isBuiltin(name) ? builtin(name.replace(/^node:/, "")) : undefined;
+    Object.defineProperty(process, "getBuiltinModule", { value: getBuiltinModule, writable: true, configurable: true });
   }
 
   /** `import(specifier, options)` in a file. */
   import(specifier: unknown, options: unknown, from: string): Promise<object> {
     return this.#es.import(specifier, options, from);
+  }
+
+  /** `require(request)` in a file. */
+  require(request: string, from: string): unknown {
+    return this.#common.createRequire(from)(request);
+  }
+
+  /** Runs CommonJS code as if it were this file. */
+  evaluate(source: string, file: string): void {
+    const module = new this.#common(file);
+    Object.assign(module, { filename: file, paths: nativeModuleClass._nodeModulePaths(module.path) });
+    module._compile(source, file);
   }
 
   /** Runs a file as `node FILE` would. @returns its exports, or a promise of them after top-level await. */

@@ -13,7 +13,7 @@ export interface OwnProcessOptions {
   readonly file: string;
   readonly args: readonly string[];
   /** The process is about to end by its own decision. */
-  readonly onExit: () => void;
+  readonly onExit: (code: number) => void;
 }
 
 /** Untyped view of an emitter, because the type of `process` lists only some events. */
@@ -43,10 +43,11 @@ export class OwnProcess {
   /** The object that the program sees. */
   readonly object: NodeJS.Process;
   readonly #env: NodeEnv;
-  readonly #onExit: () => void;
+  readonly #onExit: (code: number) => void;
   #exitCode: number | string | undefined;
   #isExiting = false;
   #hasEnded = false;
+  #ignoresExitErrors = false;
 
   constructor({ process, file, args, onExit }: OwnProcessOptions) {
     const { env } = process;
@@ -92,6 +93,16 @@ export class OwnProcess {
 
   get hasEnded(): boolean {
     return this.#hasEnded;
+  }
+
+  /** True from the `exit` event on. */
+  get isExiting(): boolean {
+    return this.#isExiting;
+  }
+
+  /** Keeps the exit code if a listener of `exit` throws, because the simulation made it fail. */
+  ignoreExitErrors(): void {
+    this.#ignoresExitErrors = true;
   }
 
   /** Emits SIGTERM, as a service manager would. @returns true if the program handles it. */
@@ -146,13 +157,17 @@ export class OwnProcess {
   #emitExit(code: number): void {
     if (this.#isExiting) return;
     this.#isExiting = true;
-    this.object.emit("exit", code);
+    try {
+      this.object.emit("exit", code);
+    } catch (error) {
+      if (!this.#ignoresExitErrors || this.#hasEnded) throw error;
+    }
   }
 
   /** Ends the process at once. Code that catches the error finds its ports closed. */
   #end(code: number | string | undefined): never {
     this.#hasEnded = true;
-    this.#onExit();
+    this.#onExit(toExitCode(code));
     const exit = new ProcessExit(toExitCode(code));
     sandbox.onError?.(exit);
     throw exit;

@@ -4,6 +4,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { sandbox } from "../patches/sandbox.ts";
 import { type Package, packageAt, findPackage, resolveTarget } from "./packages.ts";
+import { resolveByTsconfig } from "./tsconfig-paths.ts";
 import { isTypeScript, typeScriptFile } from "./typescript.ts";
 
 /** Export conditions of `import`. */
@@ -20,7 +21,7 @@ const createResolveCache = (): Map<string, string> => new Map();
  * @see https://nodejs.org/docs/latest-v20.x/api/esm.html#resolution-algorithm-specification
  */
 export function resolveImport(specifier: string, from: string): string {
-  const key = `${dirname(from)}\0${specifier}`;
+  const key = `${dirname(from)}\0${specifier}${isTypeScript(from) ? "\0" : ""}`;
   const resolved = sandbox.cached(createResolveCache);
   let url = resolved.get(key);
   if (url === undefined) {
@@ -33,6 +34,8 @@ export function resolveImport(specifier: string, from: string): string {
 function resolve(specifier: string, from: string): string {
   if (isBuiltin(specifier)) return specifier.startsWith("node:") ? specifier : `node:${specifier}`;
   if (/^\.{0,2}\//.test(specifier)) return fileUrl(new URL(specifier, pathToFileURL(from)), from);
+  const aliased = resolveByTsconfig(specifier, from);
+  if (aliased !== undefined) return fileUrl(pathToFileURL(aliased), from);
   if (specifier.startsWith("#")) return importsTarget(specifier, from);
   if (!URL.canParse(specifier)) return packageTarget(specifier, from);
   if (specifier.startsWith("node:"))

@@ -1,7 +1,9 @@
 import type Module from "node:module";
+import { realpathSync } from "node:fs";
 import { resolve } from "node:path";
 import { outsideNodes as outside, sandbox } from "../patches/sandbox.ts";
-import { typeScriptFile } from "./typescript.ts";
+import { resolveByTsconfig } from "./tsconfig-paths.ts";
+import { isTypeScript, typeScriptFile } from "./typescript.ts";
 import { mainProcess } from "../patches/main-realm.ts";
 
 /** Properties of the importing module that Node's resolver reads. */
@@ -22,7 +24,7 @@ const createResolveCache = (): Map<string, string> => new Map();
 /** The file, or the name of a built-in module, that `require(request)` leads to. @throws `MODULE_NOT_FOUND`, as Node.js does. */
 export function resolveRequire(request: string, parent: Requirer | undefined, options?: ResolveOptions): string {
   if (options !== undefined) return outside(() => nativeModuleClass._resolveFilename(request, parent, false, options));
-  const key = `${parent?.path ?? ""}\0${request}`;
+  const key = `${parent?.path ?? ""}\0${request}${isTypeScript(parent?.filename ?? "") ? "\0" : ""}`;
   const resolved = sandbox.cached(createResolveCache);
   let file = resolved.get(key);
   if (file === undefined) {
@@ -33,6 +35,8 @@ export function resolveRequire(request: string, parent: Requirer | undefined, op
 }
 
 function find(request: string, parent: Requirer | undefined): string {
+  const aliased = resolveByTsconfig(request, parent?.filename ?? "");
+  if (aliased !== undefined) return realpathSync(aliased);
   try {
     return nativeModuleClass._resolveFilename(request, parent, false);
   } catch (error) {

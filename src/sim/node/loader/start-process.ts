@@ -1,9 +1,7 @@
-import { Console } from "node:console";
 import { EventEmitter } from "node:events";
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { inspect } from "node:util";
-import { GLOBAL_DISPATCHERS } from "../api/fetch/fetch-api.ts";
+import { inspect, stripVTControlCharacters } from "node:util";
 import type { NodeProcess, OutputName } from "../api/node-process.ts";
 import { ProcessShims } from "../api/shims.ts";
 import { FaultlineError } from "../../../system/ports/errors.ts";
@@ -12,12 +10,10 @@ import type { VersionedProgram } from "../../process/node-world.ts";
 import { outsideNodes as outside, sandbox } from "../patches/sandbox.ts";
 import type { FileListener } from "./code-file.ts";
 import { findEntryFile } from "./entry-file.ts";
-import { IMPORT } from "./es-rewrite.ts";
-import { Modules } from "./modules.ts";
-import { ownGlobals } from "./own-globals.ts";
-import { Lines, OwnProcess } from "./own-process.ts";
+import { Lines } from "./own-process.ts";
 import { fillPlaceholders, type EnvValue } from "./environment.ts";
-import { StackFiles, useOwnStacks } from "./own-stacks.ts";
+import { createRuntime } from "./workers/create-runtime.ts";
+import { Subprocess } from "./workers/subprocess.ts";
 
 /** Receives each complete line that a process prints; runs as node code. */
 export type LineListener = (stream: OutputName, line: string, env: NodeEnv) => void;
@@ -49,7 +45,8 @@ const LINE_MAX = 2_000;
 export function startProcess(env: NodeEnv, options: ProcessOptions): RunningProgram {
   const { file, args = [], start, onFile = () => undefined } = options;
   sandbox.applyOnce(saveGlobalSettings);
-  const node = nodeProcess(file);
+  const shims = findShims(file);
+  const node = shims.process;
   const fill = (value: EnvValue): string => fillPlaceholders(value, env, options.group);
   Object.assign(node.variables, options.baseEnv);
   for (const [key, value] of Object.entries(options.env ?? {})) node.variables[key] = fill(value);
@@ -57,70 +54,36 @@ export function startProcess(env: NodeEnv, options: ProcessOptions): RunningProg
   node.loop.timersPrecedeIo = true;
   node.cwd = options.cwd ?? outside(() => packageFolder(dirname(file)));
   const flush = printLines(node, options);
-  const own = new OwnProcess({ process: node, file, args: args.map(fill), onExit: flush });
-  const process = own.object;
-  const console = Object.assign(new Console(process.stdout, process.stderr), { Console });
-  const scope = { process, console, globals: ownGlobals({ process, console }) };
-  node.globals = scope.globals;
-  // Hides the real global dispatcher, which exists once any process has used `fetch`.
-  for (const key of GLOBAL_DISPATCHERS)
-    Object.defineProperty(scope.globals, key, { value: undefined, writable: true, configurable: true });
-  const files = new StackFiles(file);
-  useOwnStacks(files);
-  const program = new Modules({
-    scope,
-    onFile: (path, sha256) => {
-      files.add(path);
-      onFile(path, sha256);
-    },
-  });
-  // For `import(…)` in generated code.
-  const load = (specifier: unknown, options: unknown): Promise<object> => program.import(specifier, options, file);
-  Object.defineProperty(scope.globals, IMPORT, { value: load, configurable: true });
-  sandbox.isolateBuiltins();
-  let isAwaiting = false;
-  // With `start` the program also has the node's ports, whose timers and messages the event loop does not see.
-  if (start === undefined) node.loop.onIdle((isStillIdle) => own.onIdle({ isStillIdle, isAwaiting }));
+  const runtime = createRuntime(shims, { file, args: args.map(fill), onExit: flush, onFile });
+  const { own } = runtime;
   try {
-    const exports = program.run(file);
-    if (exports instanceof Promise) {
-      isAwaiting = true;
-      void exports.then(
-        (given) => {
-          isAwaiting = false;
-          return start?.(given as never, env);
-        },
-        (error: unknown) => {
-          isAwaiting = false;
-          throw error;
-        },
-      );
-    } else start?.(exports as never, env);
+    runtime.run({ start: start && ((exports) => start(exports, env)) });
   } catch (error) {
-    if (own.hasEnded || !own.caught(error, false)) throw error;
+    if (own.hasEnded || !runtime.caught(error, false)) throw error;
   }
   return {
     stop: () => {
       own.terminate();
     },
     terminate: () => own.terminate(),
-    caught: (error, isRejection) => own.caught(error, isRejection),
+    caught: (error, isRejection) => Subprocess.takeError(error, isRejection) || runtime.caught(error, isRejection),
   };
 }
 
-function nodeProcess(file: string): NodeProcess {
+function findShims(file: string): ProcessShims {
   const { shims } = sandbox;
-  if (shims instanceof ProcessShims) return shims.process;
+  if (shims instanceof ProcessShims) return shims;
   const message = `${file} uses the API of Node.js, which only scenarios simulate. Run it in a scenario.`;
   throw new FaultlineError("HOSTED_PROGRAM", message, { file });
 }
 
-/** Records each printed line as an event of the node. @returns a function that flushes the last line. */
+/** Records each printed line, without its colours, as an event of the node. @returns a function that flushes the last line. */
 function printLines(node: NodeProcess, { onLine }: ProcessOptions): () => void {
   const { env } = node;
   const linesOf = (stream: "stdout" | "stderr"): Lines =>
     new Lines((line) => {
-      env.observer.point(stream, { text: line.length > LINE_MAX ? `${line.slice(0, LINE_MAX)}…` : line });
+      const text = line.includes("\u001b") ? stripVTControlCharacters(line) : line;
+      env.observer.point(stream, { text: text.length > LINE_MAX ? `${text.slice(0, LINE_MAX)}…` : text });
       onLine?.(stream, line, env);
     });
   const lines = { stdout: linesOf("stdout"), stderr: linesOf("stderr") };

@@ -10,6 +10,8 @@ export interface NonDeterministicCall {
   readonly stack: string;
   /** True if the program has no shims at all. */
   readonly isRefused: boolean;
+  /** The next step, if the call's name does not determine it. */
+  readonly advice?: string;
 }
 
 /** Thrown into the node code that made a non-deterministic call. */
@@ -50,6 +52,8 @@ export interface Call {
   readonly kind: CallKind;
   /** The patch function; the stack is captured above it. */
   readonly patch: (...args: never[]) => unknown;
+  /** As in {@link NonDeterministicCall}. */
+  readonly advice?: string;
 }
 
 /** Receives an uncaught error or unhandled rejection of node code. */

@@ -2,17 +2,12 @@ import { isFunctionName, type PatchRow } from "./patch-row.ts";
 
 /** Patch table for the globals of a realm. `Date` and `process.env` have special patches. */
 export function globalRows(realm: typeof globalThis): PatchRow[] {
-  const { AbortSignal, Atomics, FinalizationRegistry, Math, WeakRef, crypto, performance, process } = realm;
+  const { AbortSignal, crypto, performance, process } = realm;
   const prototypeOf = (value: object): object => Object.getPrototypeOf(value) as object;
   const rows: PatchRow[] = [
     { owner: realm, name: "", members: GLOBAL_ACTS, kind: "act" },
     { owner: realm, name: "", members: ["WebSocket"], kind: "act", isDeferred: true },
     { owner: realm, name: "", members: CLEARS, kind: "own" },
-    { owner: realm, name: "", members: ["WeakRef", "FinalizationRegistry"], kind: "read" },
-    { owner: WeakRef.prototype, name: "WeakRef", members: ["deref"], kind: "read" },
-    { owner: FinalizationRegistry.prototype, name: "FinalizationRegistry", members: ["register"], kind: "read" },
-    { owner: FinalizationRegistry.prototype, name: "FinalizationRegistry", members: ["unregister"], kind: "own" },
-    { owner: Math, name: "Math", members: ["random"], kind: "read" },
     { owner: prototypeOf(performance), name: "performance", members: PERFORMANCE, kind: "read" },
     { owner: prototypeOf(performance), name: "performance", members: PERFORMANCE_ENTRIES, kind: "own" },
     { ...MARKS, owner: realm },
@@ -22,16 +17,28 @@ export function globalRows(realm: typeof globalThis): PatchRow[] {
     { owner: process.memoryUsage, name: "process.memoryUsage", members: ["rss"], kind: "read" },
     { owner: process, name: "process", members: ["exit", "reallyExit", "abort", "kill", "chdir"], kind: "act" },
     { owner: AbortSignal, name: "AbortSignal", members: ["timeout"], kind: "act" },
-    { owner: Atomics, name: "Atomics", members: ["wait", "waitAsync"], kind: "act" },
-    ...localeRows(realm),
+    ...languageRows(realm),
   ];
-  const { navigator, Temporal, WebAssembly } = realm as unknown as {
-    navigator?: object;
-    Temporal?: { Now?: object };
-    WebAssembly?: object;
-  };
+  const { navigator } = realm as unknown as { navigator?: object };
   if (navigator !== undefined)
     rows.push({ owner: prototypeOf(navigator), name: "navigator", members: NAVIGATOR, kind: "read" });
+  return rows;
+}
+
+/** Patch table for the globals that a context of `node:vm` has, too. */
+export function languageRows(realm: typeof globalThis): PatchRow[] {
+  const { Atomics, FinalizationRegistry, Math, WeakRef } = realm;
+  const rows: PatchRow[] = [
+    { owner: realm, name: "", members: ["WeakRef", "FinalizationRegistry"], kind: "read" },
+    { owner: WeakRef.prototype, name: "WeakRef", members: ["deref"], kind: "read" },
+    { owner: FinalizationRegistry.prototype, name: "FinalizationRegistry", members: ["register"], kind: "read" },
+    { owner: FinalizationRegistry.prototype, name: "FinalizationRegistry", members: ["unregister"], kind: "own" },
+    { owner: Math, name: "Math", members: ["random"], kind: "read" },
+    { owner: Atomics, name: "Atomics", members: ["wait", "waitAsync"], kind: "act" },
+    { owner: Atomics, name: "Atomics", members: ["notify"], kind: "own" },
+    ...localeRows(realm),
+  ];
+  const { Temporal, WebAssembly } = realm as unknown as { Temporal?: { Now?: object }; WebAssembly?: object };
   if (WebAssembly !== undefined) rows.push({ owner: WebAssembly, name: "WebAssembly", members: WASM, kind: "act" });
   if (Temporal?.Now !== undefined) {
     rows.push({ owner: Temporal.Now, name: "Temporal.Now", members: isFunctionName, kind: "read" });

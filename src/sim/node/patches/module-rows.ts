@@ -54,6 +54,8 @@ export function moduleRows(load: (name: string) => object): PatchRow[] {
     { ...row("node:net", ["listen"]), owner: prototypeOf("node:net", "Server"), name: "node:net.Server" },
     row("node:http", ["request", "get", "createServer"]),
     row("node:https", ["request", "get", "createServer"]),
+    // Loaded before the patches, because it keeps the `setImmediate` that it finds.
+    row("node:http2", ["connect", "createServer", "createSecureServer", "performServerHandshake"]),
     row("node:tls", ["connect", "createServer"]),
     // The real HTTP code runs, with each node's own agents and `Date` header.
     row("node:http", ["globalAgent"], "own"),

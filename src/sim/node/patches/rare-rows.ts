@@ -37,6 +37,7 @@ export function rareRows(load: Load): PatchRow[] {
     ),
     methods("node:inspector", "Session", ["connect", "connectToMainThread"]),
     row("node:module", ["enableCompileCache", "flushCompileCache", "getCompileCacheDir"]),
+    row("node:module", ["register", "registerHooks"]),
     row("node:net", ["_createServerHandle", "BoundSocket"]),
     methods("node:net", "Server", ["_listen2"]),
     row("node:perf_hooks", ["monitorEventLoopDelay", "createSlidingWindowHistogram"]),
@@ -60,7 +61,9 @@ export function rareRows(load: Load): PatchRow[] {
     // Code in another context has its own clock and random numbers.
     row("node:vm", ["createContext", "runInContext", "runInNewContext", "measureMemory"], "read"),
     methods("node:vm", "Script", ["runInContext", "runInNewContext"], "read"),
+    methods("node:vm", "Script", ["runInThisContext"], "own"),
     row("node:worker_threads", ["MessageChannel", "BroadcastChannel", "postMessageToThread"]),
+    row("node:worker_threads", ["receiveMessageOnPort", "getEnvironmentData", "setEnvironmentData"], "own"),
     row("node:worker_threads", ["isMainThread", "threadId", "threadName", "parentPort", "workerData"], "own"),
   ];
 }
@@ -125,8 +128,6 @@ function globalRows(realm: typeof globalThis, load: Load): PatchRow[] {
 export const LATE_MODULES: Readonly<Record<string, PatchRow["members"]>> = {
   "node:domain": ["create", "createDomain", "Domain"],
   "node:ffi": () => true,
-  // Its native code sends only in turns of the real event loop.
-  "node:http2": ["connect", "createServer", "createSecureServer"],
   "node:repl": ["start", "REPLServer"],
   "node:sqlite": ["DatabaseSync", "Database", "backup"],
   "node:trace_events": ["createTracing", "getEnabledCategories"],

@@ -1,4 +1,5 @@
 import { createHook } from "node:async_hooks";
+import { realTurns } from "./real-turns.ts";
 import { sandbox } from "./sandbox.ts";
 
 /**
@@ -10,7 +11,6 @@ const REAL: readonly (readonly [RegExp, string])[] = [
   [/^(FS|FILEHANDLE|STATWATCHER|DIRHANDLE|BLOBREADER)/, "a read or write of a real file"],
   [/^(TCP|TLS|UDP|PIPECONNECT|JSUDP|STREAMPIPE)/, "a real connection"],
   [/^(DNSCHANNEL|GETADDRINFO|GETNAMEINFO|QUERYWRAP)/, "a real look-up of a name"],
-  [/^PROCESSWRAP$/, "another process"],
   [/^(WORKER|MESSAGEPORT)/, "another thread"],
 ];
 
@@ -21,7 +21,7 @@ const REAL: readonly (readonly [RegExp, string])[] = [
 export function watchResources(): () => void {
   const init = (_id: number, type: string): void => {
     const { node, shims, onNonDeterministicCall } = sandbox;
-    if (node === undefined) return;
+    if (node === undefined || (type === "Immediate" && realTurns.isAllowed(shims))) return;
     const what = REAL.find(([names]) => names.test(type))?.[1];
     if (what === undefined) return;
     sandbox.node = undefined;

@@ -2,7 +2,7 @@
 //
 // Models: timers, clocks, randomness, `net`, `http`, `fetch`, `dns`, `dgram`, `fs` and `process`. Each simulated
 // process has its own module instances and globals. Node's own JavaScript runs wherever it is deterministic.
-// Omits: child processes, worker threads, native add-ons, HTTP/2 and the cryptography of TLS. A call that has no
+// Omits: child processes, native add-ons and the cryptography of TLS. A call that has no
 // shim fails the run with its source location.
 
 import { syncBuiltinESMExports } from "node:module";
@@ -91,6 +91,14 @@ class Sandbox implements Interceptor {
     else if (this.shims !== undefined) this.builtins = new OwnBuiltins(this.shims, () => this.node !== undefined);
   }
 
+  /** Continues the event as another thread or cluster worker of the running node. */
+  switchTo(shims: Shims): void {
+    if (shims === this.shims) return;
+    this.builtins?.leave();
+    this.shims = shims;
+    this.builtins?.enter(shims);
+  }
+
   /** Runs work whose changes to built-in objects are for all processes. */
   share<T>(work: () => T): T {
     return this.builtins === undefined ? work() : this.builtins.share(work);
@@ -127,21 +135,21 @@ class Sandbox implements Interceptor {
     return this.node === undefined ? undefined : this.shims?.find(api);
   }
 
-  report({ api, kind, patch }: Call): Shim | undefined {
+  report({ api, kind, patch, advice }: Call): Shim | undefined {
     const { node } = this;
     if (node === undefined) return undefined;
     // Formatting the stack may read a source map, which is not a call of the node.
     this.node = undefined;
     let decision: boolean | Shim | undefined;
     const isRefused = this.shims === undefined;
-    const error = new EscapeError(api, node, isRefused ? USE_PORTS : findAdvice(api));
+    const error = new EscapeError(api, node, isRefused ? USE_PORTS : (advice ?? findAdvice(api)));
     try {
       Error.captureStackTrace(error, patch);
       const stack = error.stack ?? "";
       // Node.js makes such calls for itself, too: the console checks for colour, and a warning reads the pid.
       const frames = stack.slice(stack.indexOf("\n    at ") + 1);
       if ((kind === "read" ? FROM_NODE : FROM_ERROR_HANDLER).test(frames)) return undefined;
-      decision = this.onNonDeterministicCall?.({ node, api, kind, stack, isRefused });
+      decision = this.onNonDeterministicCall?.({ node, api, kind, stack, isRefused, ...(advice && { advice }) });
     } finally {
       this.node = node;
     }
@@ -194,6 +202,22 @@ export function outsideNodes<T>(work: () => T): T {
   } finally {
     sandbox.node = node;
   }
+}
+
+/**
+ * Ends the run with exit 4, because a shim cannot simulate this use of its call. A program cannot prevent that by
+ * catching the error.
+ *
+ * @param advice  One sentence that the user can follow.
+ * @returns the error to throw into the program.
+ */
+export function refuse(api: string, advice: string): EscapeError {
+  try {
+    sandbox.report({ api, kind: "act", patch: refuse, advice });
+  } catch (error) {
+    return error as EscapeError;
+  }
+  return new EscapeError(api, sandbox.node ?? "", advice);
 }
 
 /** The stack of an error with all frames and absolute paths, even if a hosted program has seen a shorter one. */

@@ -1,10 +1,10 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { KernelError } from "../../../../src/sim/kernel/kernel-error.ts";
-import { HostedWorld, programFiles } from "./hosted-world.ts";
+import { HostedWorld, output, programFiles } from "./hosted-world.ts";
 
-async function failure(text: string): Promise<KernelError> {
-  const world = new HostedWorld(join(programFiles({ "main.js": text }), "main.js"));
+async function failure(text: string, files = {}, env = {}): Promise<KernelError> {
+  const world = new HostedWorld(join(programFiles({ "main.js": text, ...files }), "main.js"), { program: { env } });
   return world.run(10).then(
     () => Promise.reject(new Error("The run went on.")),
     (error: unknown) => error as KernelError,
@@ -13,9 +13,18 @@ async function failure(text: string): Promise<KernelError> {
 
 describe("what a simulated machine cannot do", () => {
   it.each([
-    [`require("child_process").spawn("ls")`, "node:child_process.spawn", "on another node"],
-    [`new (require("worker_threads").Worker)("./x.js")`, "new node:worker_threads.Worker", "one thread"],
-    [`require("cluster").fork()`, "node:cluster.fork", "`count`"],
+    [`require("async_hooks").createHook({})`, "node:async_hooks.createHook", "AsyncLocalStorage"],
+    [
+      `try { new (require("worker_threads").Worker)("./x.js", { stdin: true }) } catch {}`,
+      "new Worker with stdin",
+      "postMessage",
+    ],
+    [`process.binding("fs").open("/")`, 'process.binding("fs").open', "newer version"],
+    [
+      `new (require("worker_threads").Worker)("", { eval: true }); Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)`,
+      "Atomics.wait without a time limit",
+      "waitAsync",
+    ],
     [`process.dlopen({ exports: {} }, "x.node")`, "process.dlopen", "WebAssembly"],
     [`require("node:repl").start()`, "node:repl.start", "do not support it"],
   ])("%s ends the run with its name, place and a way out", async (call, api, wayOut) => {
@@ -25,16 +34,44 @@ describe("what a simulated machine cannot do", () => {
     expect(facts["stack"]).toMatch(/main\.js:2:\d+/);
   });
 
-  it("loads no native add-on, which a package may do without", async () => {
-    const folder = programFiles({
-      "main.js": `
-        try { require("./fast.node"); } catch (error) { console.log(error.code, error.message); }
-        require("./fast.node");
-      `,
-      "fast.node": "",
-    });
-    const world = await new HostedWorld(join(folder, "main.js")).run(10);
-    expect(world.printed).toEqual([expect.stringMatching(/ERR_DLOPEN_FAILED .*fast\.node is a native add-on/)]);
-    expect(world.cluster.errors[0]?.error.stack).toContain("main.js:3:9");
+  it("names an option of NODE_OPTIONS that it would not apply", async () => {
+    const { message } = await failure("", {}, { NODE_OPTIONS: "--no-warnings --unhandled-rejections=warn" });
+    expect(message).toContain("node --unhandled-rejections");
+  });
+});
+
+describe("a native add-on", () => {
+  const PACKAGES = {
+    "node_modules/plain/index.js": `const addon = require("./a.node"); addon.init(); exports.hash = () => addon.hash();`,
+    "node_modules/plain/a.node": "",
+    "node_modules/wrapped/index.js": `
+      try { module.exports = require("./b.node"); } catch (cause) { throw new Error("No binding.", { cause }); }`,
+    "node_modules/wrapped/b.node": "",
+  };
+
+  it("fails to load where the program has a fallback", async () => {
+    const source = `try { require("plain"); } catch (error) { console.log(error.code); }`;
+    expect(await output({ "main.js": source, ...PACKAGES })).toEqual(["ERR_DLOPEN_FAILED"]);
+  });
+
+  it("is no obstacle while it is only loaded", async () => {
+    const source = `import { hash } from "plain"; import wrapped from "wrapped"; console.log(typeof hash, typeof wrapped.Database);`;
+    expect(await output({ "main.mjs": source, ...PACKAGES })).toEqual(["function function"]);
+  });
+
+  it.each([
+    [`require("plain").hash()`, "native add-on plain.hash"],
+    [`const { Database } = require("wrapped"); try { new Database(); } catch {}`, "native add-on wrapped.Database"],
+    [`try { require("wrapped"); } finally {}`, "native add-on wrapped"],
+  ])("ends the run when it is needed: %s", async (source, api) => {
+    expect((await failure(source, PACKAGES)).facts["api"]).toBe(api);
+  });
+
+  it("is not blamed for another error", async () => {
+    const files = {
+      "main.js": `require("./db.js")`,
+      "db.js": `try { require("plain"); } catch {} throw new Error("own");`,
+    };
+    await expect(output({ ...files, ...PACKAGES })).rejects.toThrow("own");
   });
 });

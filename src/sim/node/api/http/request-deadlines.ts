@@ -117,7 +117,8 @@ class RequestDeadlines {
   }
 
   #watch({ parser }: ServerSocket): void {
-    if (parser === null) return;
+    // A connection of HTTP/2 has none.
+    if (parser == null) return;
     // The deadline starts at accept, so that an idle connection times out, too.
     const begin = (): void => {
       this.#begunMs.set(parser, this.#clock.monotonic());

@@ -71,7 +71,7 @@ export class RequestWatch {
     const { socket, method = "", url = "", headers } = request as Partial<IncomingMessage>;
     // A request that the program injects has no connection.
     if (socket?.remotePort === undefined || this.#byResponse.has(response)) return;
-    if (headers?.accept === "text/event-stream") return;
+    if (headers?.accept === "text/event-stream" || request.httpVersionMajor === 2) return;
     const watched: Watched = {
       request,
       response,

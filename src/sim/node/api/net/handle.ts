@@ -1,5 +1,5 @@
 import { getSystemErrorMap } from "node:util";
-import { FaultlineError } from "../../../../system/ports/errors.ts";
+import { refuse } from "../../patches/sandbox.ts";
 import type { LoopSource } from "../event-loop.ts";
 
 /** Simulated libuv handle of a socket. Node.js calls its methods by these names. */
@@ -50,7 +50,7 @@ export function systemError(syscall: string, code: string): NodeJS.ErrnoExceptio
   return Object.assign(new Error(`${syscall} ${code}`), { errno: toErrno(code), code, syscall });
 }
 
-/** Creates the error for an unsupported argument of a simulated call. */
-export function notSimulated(api: string, given: string, next: string): FaultlineError {
-  return new FaultlineError("NOT_SIMULATED", `${api} with ${given} is not simulated. ${next}`, { api, given });
+/** Ends the run because of an unsupported argument of a simulated call. @returns the error to throw. */
+export function notSimulated(api: string, given: string, next: string): Error {
+  return refuse(`${api} with ${given}`, next);
 }

@@ -109,27 +109,17 @@ describe("net on a node fails as it does in life", () => {
     ]);
   });
 
-  it("by name for what it has not: paths, file descriptors, handles", async () => {
+  it("by name for a file descriptor, even if the program catches the error", async () => {
     const world = new NetWorld({
       n1: (note) => {
-        const calls = [
-          () => net.connect("/tmp/socket"),
-          () => net.createServer().listen("/tmp/socket"),
-          () => net.createServer().listen({ fd: 3 }),
-        ];
-        for (const call of calls)
-          try {
-            call();
-          } catch (error) {
-            note((error as Error).message);
-          }
+        try {
+          net.createServer().listen({ fd: 3 });
+        } catch (error) {
+          note((error as Error).message);
+        }
       },
     });
-    await world.run(10);
-    expect(world.log).toEqual([
-      "0 n1 NOT_SIMULATED: node:net.Socket.connect with a path is not simulated. Connect to a host and a port.",
-      "0 n1 NOT_SIMULATED: node:net.Server.listen with a path, a handle or a file descriptor is not simulated. Listen on a port.",
-      "0 n1 NOT_SIMULATED: node:net.Server.listen with a path, a handle or a file descriptor is not simulated. Listen on a port.",
-    ]);
+    const api = expect.stringMatching(/^node:net\.Server\.listen with .*file descriptor/) as unknown;
+    await expect(world.run(10)).rejects.toMatchObject({ code: "ESCAPE", facts: { api } });
   });
 });

@@ -1,0 +1,76 @@
+import type { ChildProcess } from "node:child_process";
+import { basename } from "node:path";
+import { PassThrough, Readable } from "node:stream";
+import { toErrno } from "./net/handle.ts";
+import type { NodeProcess } from "./node-process.ts";
+import type { Shim, Shims } from "./shim.ts";
+
+const SHELL = "/bin/sh";
+
+/** Normalized options of `ChildProcess.prototype.spawn`. */
+interface SpawnOptions {
+  readonly file: string;
+  /** Begins with the program's name. */
+  readonly args?: readonly string[];
+  readonly stdio?: unknown;
+}
+
+/** `node:child_process` on a machine without other programs: each start fails with `ENOENT`, and the run notes it. */
+export function childProcesses({ env, timers }: NodeProcess): Shims {
+  const noted = new Set<string>();
+  const fail = (syscall: string, file: string, args: readonly string[]): Error => {
+    const command = basename((file === SHELL && args[0] === "-c" ? args[1]?.trim().split(/\s/)[0] : file) ?? file);
+    if (!noted.has(command)) env.observer.point("spawn.failed", { command });
+    noted.add(command);
+    const facts = { errno: toErrno("ENOENT"), code: "ENOENT", syscall: `${syscall} ${file}`, path: file };
+    return Object.assign(new Error(`${syscall} ${file} ENOENT`), { ...facts, spawnargs: args });
+  };
+  const failSync = ([file, args]: readonly unknown[]): Error =>
+    fail("spawnSync", String(file), Array.isArray(args) ? args.map(String) : []);
+  const shims: Shims = {
+    ...{ spawn: withoutTimeout, exec: withoutTimeout, execFile: withoutTimeout, fork: withoutTimeout },
+    spawnSync: (args) => ({ error: failSync(args), ...NO_RESULT }),
+    execFileSync: (args) => {
+      throw Object.assign(failSync(args), NO_RESULT);
+    },
+    execSync: ([command]) => {
+      throw Object.assign(failSync([SHELL, ["-c", command]]), NO_RESULT);
+    },
+    "ChildProcess.spawn": ([options], _original, self) => {
+      const child = self as ChildProcess;
+      const { file, args = [] } = options as SpawnOptions;
+      const error = fail("spawn", file, args.slice(1));
+      equip(child, options as SpawnOptions);
+      process.nextTick(() => {
+        timers.soon(() => child.emit("close", child.exitCode, null));
+        Object.assign(child, { exitCode: toErrno("ENOENT") }).emit("error", error);
+      });
+      return toErrno("ENOENT");
+    },
+  };
+  return Object.fromEntries(Object.entries(shims).map(([name, shim]) => [`node:child_process.${name}`, shim]));
+}
+
+const NO_RESULT = { status: null, signal: null, output: null, pid: 0, stdout: null, stderr: null };
+
+/** Calls Node's function, which ends in `ChildProcess.spawn`. For a `timeout` it would start a real timer. */
+const withoutTimeout: Shim = (args, original) =>
+  original(
+    ...args.map((arg) =>
+      Object(arg) === arg && "timeout" in (arg as object) ? { ...(arg as object), timeout: 0 } : arg,
+    ),
+  );
+
+/** Replaces the real handle of a child with the members of one that did not start. */
+function equip(child: ChildProcess, { file, args, stdio = "pipe" }: SpawnOptions): void {
+  // The unused handle stays in memory, and would keep the program there.
+  const handle = Reflect.get(child, "_handle") as object;
+  for (const key of Reflect.ownKeys(handle)) Reflect.set(handle, key, undefined);
+  const modes: readonly unknown[] = Array.isArray(stdio) ? stdio : [stdio, stdio, stdio];
+  const streams = [new PassThrough().resume(), Readable.from([]), Readable.from([])].map((stream, fd) =>
+    (modes[fd] ?? "pipe") === "pipe" ? stream : null,
+  );
+  const [stdin, stdout, stderr] = streams;
+  Object.assign(child, { _handle: null, spawnfile: file, spawnargs: args, stdin, stdout, stderr, stdio: streams });
+  if (modes.includes("ipc")) Object.assign(child, { send: () => false, disconnect: () => undefined });
+}

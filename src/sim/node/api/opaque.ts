@@ -1,0 +1,31 @@
+import { refuse } from "../patches/sandbox.ts";
+
+export interface OpaqueOptions {
+  readonly advice: string;
+  /** While this is true, a call returns another opaque value. */
+  readonly allowsCalls?: () => boolean;
+}
+
+/**
+ * Creates a placeholder for native code. A program may read, assign and extend its members. A call ends the run with
+ * exit 4.
+ */
+export function createOpaque(name: string, options: OpaqueOptions): object {
+  const call = (): object => {
+    if (options.allowsCalls?.() === true) return createOpaque(`${name}()`, options);
+    throw refuse(name, options.advice);
+  };
+  const target = Object.assign(function () {}, { [Symbol.toPrimitive]: () => "" });
+  return new Proxy(target, {
+    get(members, key) {
+      if (typeof key === "string" && !(key in members) && !ABSENT.has(key))
+        Reflect.set(members, key, createOpaque(`${name}.${key}`, options));
+      return Reflect.get(members, key) as unknown;
+    },
+    apply: call,
+    construct: call,
+  });
+}
+
+/** Members whose presence changes how promises and loaders treat a value. */
+const ABSENT: ReadonlySet<string> = new Set(["then", "__esModule", "default", "toJSON"]);

@@ -1,0 +1,113 @@
+// Native add-ons. Their code would escape the simulation, so only those that merely compute are loaded.
+//
+// Any other add-on fails to load where a `try` block awaits that, so that packages use their JavaScript fallback. Where
+// the failure would end the program, the add-on loads as a placeholder whose use is refused.
+
+import { basename } from "node:path";
+import { inspect } from "node:util";
+import { fromSync } from "../api/codecs/jobs.ts";
+import type { NodeProcess } from "../api/node-process.ts";
+import { createOpaque } from "../api/opaque.ts";
+import { mainProcess } from "../patches/main-realm.ts";
+import { outsideNodes as outside, refuse, sandbox } from "../patches/sandbox.ts";
+import { isInTryBlock } from "./try-blocks.ts";
+
+type Exports = Record<string, (...args: readonly unknown[]) => unknown>;
+
+/** Functions of bcrypt that use the thread pool. Each has a variant that ends with `_sync`. */
+const BCRYPT_JOBS = ["gen_salt", "encrypt", "compare"];
+const ADVICE = "Use a package in JavaScript or WebAssembly, because native code cannot be simulated.";
+
+const CAUSES_MAX = 8;
+
+const describeFailure = (name: string): string => `${name} is a native add-on.`;
+const createAddonCache = (): Map<string, Exports> => new Map();
+
+/** Processor time of a hash, from the cost in its salt: about 65 ms at cost 10. */
+function estimateBcrypt([, salt]: readonly unknown[]): number {
+  const cost = Number(/^\$2\w?\$(\d\d)\$/.exec(String(salt))?.[1] ?? 0);
+  return 64 << Math.min(cost, 20);
+}
+
+/** The add-ons of one module registry. */
+export class Addons {
+  readonly #process: NodeProcess;
+  readonly #isOwnFile: (path: string) => boolean;
+  /** Names of the add-ons that failed to load. */
+  readonly #failed = new Set<string>();
+  /** The files that are loading, outermost first. */
+  readonly #loading: string[] = [];
+  #isRetrying = false;
+
+  /** @param isOwnFile  True for the files of the program. */
+  constructor(process: NodeProcess, isOwnFile: (path: string) => boolean) {
+    this.#process = process;
+    this.#isOwnFile = isOwnFile;
+  }
+
+  /** @returns the exports of a `.node` file. @throws `ERR_DLOPEN_FAILED` */
+  load(file: string): unknown {
+    const owner = /.*[\\/]node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)/.exec(file)?.[1];
+    if (owner === "bcrypt") return this.#loadBcrypt(file);
+    const name = owner ?? basename(file);
+    // Packages initialise their add-on while they load.
+    const allowsCalls = (): boolean => this.#loading.at(-1)?.includes("node_modules") === true;
+    if (this.#isRetrying) return createOpaque(`native add-on ${name}`, { advice: ADVICE, allowsCalls });
+    this.#failed.add(name);
+    throw Object.assign(new Error(`${describeFailure(name)} ${ADVICE}`), { code: "ERR_DLOPEN_FAILED" });
+  }
+
+  /** Loads a file. If an add-on makes that fail and no caller would catch the error, loads it again with placeholders. */
+  withRetry<T>(file: string, load: () => T): T {
+    this.#loading.push(file);
+    try {
+      return load();
+    } catch (error) {
+      const name = this.#findCause(error);
+      if (name === undefined || outside(() => isInTryBlock(this.#isOwnFile))) throw error;
+      return this.#retry(name, load);
+    } finally {
+      this.#loading.pop();
+    }
+  }
+
+  /** Ends the run if an uncaught error comes from a failed load, which is no bug of the program. @returns true then. */
+  refuseUncaught(error: unknown): boolean {
+    const name = this.#findCause(error);
+    if (name !== undefined) refuse(`native add-on ${name}`, ADVICE);
+    return name !== undefined;
+  }
+
+  /** The add-on behind an error. Packages quote the failure, or attach it as a cause. */
+  #findCause(error: unknown): string | undefined {
+    if (this.#failed.size === 0) return undefined;
+    const text = inspect(error, { depth: CAUSES_MAX });
+    return [...this.#failed].find((name) => text.includes(describeFailure(name)));
+  }
+
+  #retry<T>(name: string, load: () => T): T {
+    this.#isRetrying = true;
+    try {
+      return load();
+    } catch {
+      throw refuse(`native add-on ${name}`, ADVICE);
+    } finally {
+      this.#isRetrying = false;
+    }
+  }
+
+  /** Its salts come from `node:crypto`, so it is deterministic. */
+  #loadBcrypt(file: string): Exports {
+    const loaded = sandbox.cached(createAddonCache);
+    const module = { exports: loaded.get(file) ?? {} };
+    if (!loaded.has(file)) outside(() => mainProcess.dlopen(module, file));
+    loaded.set(file, module.exports);
+    const own = { ...module.exports };
+    for (const name of BCRYPT_JOBS) {
+      const work = own[`${name}_sync`] as Exports[string];
+      const job = fromSync(this.#process, `bcrypt.${name}`, work, estimateBcrypt);
+      own[name] = (...args) => job(args, work, undefined);
+    }
+    return own;
+  }
+}

@@ -1,0 +1,104 @@
+import { Console } from "node:console";
+import { join } from "node:path";
+import { GLOBAL_DISPATCHERS } from "../api/fetch/fetch-api.ts";
+import type { NodeProcess } from "../api/node-process.ts";
+import { sandbox } from "../patches/sandbox.ts";
+import type { FileListener } from "./code-file.ts";
+import { IMPORT } from "./es-rewrite.ts";
+import { Modules, type ModulesOptions } from "./modules.ts";
+import { parseNodeOptions, splitNodeOptions } from "./node-options.ts";
+import { ownGlobals } from "./own-globals.ts";
+import { OwnProcess, type OwnProcessOptions } from "./own-process.ts";
+import { StackFiles, useOwnStacks } from "./own-stacks.ts";
+
+export interface RuntimeOptions extends OwnProcessOptions, Pick<ModulesOptions, "adapt"> {
+  readonly onFile: FileListener;
+}
+
+export interface RunOptions {
+  /** CommonJS code that runs in place of the file. */
+  readonly source?: string | undefined;
+  /** Receives the exports of the file. The process then stays up, also with an empty event loop. */
+  readonly start?: ((exports: never) => unknown) | undefined;
+}
+
+/** One instance of Node.js, with its `process`, globals and modules. Each thread and each cluster worker has one. */
+export class Runtime {
+  readonly own: OwnProcess;
+  readonly #node: NodeProcess;
+  readonly #file: string;
+  readonly #modules: Modules;
+
+  /** Call it while the code of `options.process` runs. */
+  constructor(options: RuntimeOptions) {
+    const { process: node, file, onFile, adapt } = options;
+    this.#node = node;
+    this.#file = file;
+    this.own = new OwnProcess(options);
+    const process = this.own.object;
+    const console = Object.assign(new Console(process.stdout, process.stderr), { Console });
+    const scope = { process, console, globals: ownGlobals({ process, console }) };
+    node.globals = scope.globals;
+    // Hides the real global dispatcher, which exists once any process has used `fetch`.
+    for (const key of GLOBAL_DISPATCHERS)
+      Object.defineProperty(scope.globals, key, { value: undefined, writable: true, configurable: true });
+    const files = new StackFiles(file);
+    useOwnStacks(files);
+    this.#modules = new Modules({
+      ...{ node, scope, adapt },
+      onFile: (path, sha256) => {
+        files.add(path);
+        onFile(path, sha256);
+      },
+    });
+    // For `import(…)` in generated code.
+    const load = (specifier: unknown, how: unknown): Promise<object> => this.#modules.import(specifier, how, file);
+    Object.defineProperty(scope.globals, IMPORT, { value: load, configurable: true });
+    sandbox.isolateBuiltins();
+  }
+
+  /** Runs the preloads and the file. @throws what their code throws. */
+  run({ source, start }: RunOptions = {}): void {
+    let isAwaiting = false;
+    // With `start` the program also has the node's ports, whose timers and messages the event loop does not see.
+    if (start === undefined) this.#node.loop.onIdle((isStillIdle) => this.own.onIdle({ isStillIdle, isAwaiting }));
+    const exports = this.#afterPreloads(() =>
+      source === undefined ? this.#modules.run(this.#file) : this.#modules.evaluate(source, this.#file),
+    );
+    if (!(exports instanceof Promise)) {
+      start?.(exports as never);
+      return;
+    }
+    isAwaiting = true;
+    void exports.then(
+      (given) => {
+        isAwaiting = false;
+        return start?.(given as never);
+      },
+      (error: unknown) => {
+        isAwaiting = false;
+        throw error;
+      },
+    );
+  }
+
+  /** Passes an uncaught error to the program's handlers. @returns true if the process goes on. */
+  caught(error: unknown, isRejection: boolean): boolean {
+    return this.#modules.addons.refuseUncaught(error) || this.own.caught(error, isRejection);
+  }
+
+  #afterPreloads(main: () => unknown): unknown {
+    const { variables, cwd } = this.#node;
+    const { required, imported } = parseNodeOptions([
+      ...splitNodeOptions(variables["NODE_OPTIONS"]),
+      ...this.own.object.execArgv,
+    ]);
+    const from = join(cwd, "[preload]");
+    for (const request of required) this.#modules.require(request, from);
+    if (imported.length === 0) return main();
+    return (async () => {
+      for (const specifier of imported) await this.#modules.import(specifier, undefined, from);
+      return main();
+    })();
+  }
+}
