@@ -1,0 +1,62 @@
+// Origins: the request and the line of code behind each step of a run. An explaining run collects them beside its records,
+// so they never enter a digest. Whatever is unknown is absent.
+import type { Micros, RecordId } from "./record.ts";
+
+/** Version of `origins.json`. */
+export const ORIGINS_VERSION = 1;
+
+/** A line of the project's own code, after source maps. */
+export interface SourceLine {
+  /** A key of {@link Origins.sources}: the path from the working directory. */
+  readonly file: string;
+  /** From 1. */
+  readonly line: number;
+}
+
+/** Work of a process with one reason, and everything that it starts. */
+export interface Task {
+  readonly node: string;
+  /** `job`: an entry of a queue. `tick`: one round of a timer or a loop. `message`: a published message or a frame. `start`: the program's start. */
+  readonly kind: "request" | "job" | "tick" | "message" | "start";
+  /** For people: `POST /orders/7/pay`, `job welcome`, `timer at cron.js:12`. */
+  readonly name: string;
+  readonly time: Micros;
+  /** The latest record at its beginning. */
+  readonly record: RecordId;
+  /** Of a request: its connection, on which requests arrive in order. */
+  readonly caller?: { readonly node: string; readonly port: number };
+}
+
+export interface Origin {
+  /** Index in {@link Origins.tasks}. */
+  readonly task?: number;
+  /** The project's frames at the entry of the driver, innermost first. */
+  readonly stack: readonly SourceLine[];
+}
+
+export interface CallOrigin extends Origin {
+  readonly from: string;
+  /** The caller's port. */
+  readonly port: number;
+  readonly to: string;
+  /** Number of the call among all calls of these three, from 0, as `CallTracker` finds them. */
+  readonly index: number;
+  /** When the program made the call, if it then waited for a connection. */
+  readonly issuedAt?: Micros;
+}
+
+/** The origin of a record: a printed line, or a change of a file. */
+export interface PointOrigin extends Origin {
+  readonly record: RecordId;
+}
+
+export interface Origins {
+  readonly schema: typeof ORIGINS_VERSION;
+  /** Of the run that they belong to. */
+  readonly digest: string;
+  readonly tasks: readonly Task[];
+  readonly calls: readonly CallOrigin[];
+  readonly points: readonly PointOrigin[];
+  /** The text of each file that a stack names. */
+  readonly sources: Readonly<Record<string, string>>;
+}
