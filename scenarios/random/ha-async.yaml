@@ -17,6 +17,7 @@ plan:
   count: 1..6
   incidents: 1..3
   window: [1s, 7s]
+  stragglers: true
   vary:
     nodes[0].count: [3, 3, 3, 3, 3, 4, 5, 5, 6, 7]
     nodes[0].config.detector: [null, null, adaptive, phi]

@@ -14,6 +14,7 @@ plan:
   count: 1..6
   incidents: 0..2
   window: [2s, 14s]
+  stragglers: true
   targets: [leader, any-follower]
   kinds: [partition, blackhole, crash, kill, pause]
   vary:

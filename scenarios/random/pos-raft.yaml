@@ -22,6 +22,7 @@ network: { latency: { logNormal: { median: 2ms, p99: 12ms } } }
 plan:
   count: 1..5
   window: [2s, 16s]
+  stragglers: true
   targets: [leader, any-follower, ofd1]
   vary:
     nodes[0].config.announce: [null, true]

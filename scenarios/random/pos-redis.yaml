@@ -25,6 +25,7 @@ plan:
   count: 1..6
   incidents: 0..5
   window: [2s, 18s]
+  stragglers: true
   targets: [pos1, redis1, ofd1, random(1), random(1)]
   vary:
     # Tills that share a lock share a buffer too: by it they agree on what a Redis without memory may grant.

@@ -27,6 +27,7 @@ plan:
   count: 2..6
   incidents: 2..8
   window: [2s, 16s]
+  stragglers: true
   targets: [ofd1]
   kinds: [ofd-slow, ofd-fails, blackhole]
   vary:

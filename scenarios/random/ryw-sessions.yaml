@@ -13,6 +13,7 @@ plan:
   count: 1..5
   incidents: 0..2
   window: [1s, 7s]
+  stragglers: true
   vary:
     nodes[0].count: [3, 3, 4, 5]
     nodes[0].config.proxy.monotonicReads: [null, true]

@@ -31,7 +31,7 @@ export function consoleReport(report: ConsoleReport): string {
     summary(result),
     expectations(report),
     rules(result),
-    problems(report),
+    formatProblems(report),
     foot(report),
   ];
   return `${sections
@@ -107,7 +107,8 @@ function rules(result: RunResult): string[] {
   return [...lines, ...silentRules(silent.map((verdict) => verdict.checker))];
 }
 
-function problems(report: ConsoleReport): string[] {
+/** Errors, notes and violations of a run. */
+export function formatProblems(report: ConsoleReport): string[] {
   const { result, trace } = report;
   const lines: string[] = [];
   if (result.error !== undefined) {

@@ -1,6 +1,6 @@
 import type { InferredOptionTypes, Options } from "yargs";
 import { OPENINGS } from "./open-page.ts";
-import { oneSeed, wholeNumber } from "./usage.ts";
+import { oneSeed, parseRealTime, wholeNumber } from "./usage.ts";
 
 /**
  * Arguments and flags of each verb. Settings have no default here: without a flag, the environment, a config file or the
@@ -145,6 +145,27 @@ export const SWEEP = table({
   ...SUMMARY_FLAGS,
   report: REPORT,
   reports: REPORTS,
+});
+
+const { plans: _, ...SHARED_WITH_SWEEP } = SWEEP;
+
+export const EXPLORE = table({
+  ...SHARED_WITH_SWEEP,
+  runs: {
+    type: "string",
+    requiresArg: true,
+    conflicts: "seeds",
+    coerce: (given: unknown): number => wholeNumber("--runs", given),
+    describe: "number of runs, shared among the scenarios [100 for each]",
+  },
+  for: {
+    type: "string",
+    requiresArg: true,
+    conflicts: "shard",
+    coerce: (given: unknown): number => parseRealTime("--for", String(given), { min: 1, max: 86_400_000 }),
+    describe: "search for this real time, such as 5m",
+  },
+  seeds: { ...SWEEP.seeds, describe: "instead of --runs: ranges and seeds, such as 101..200" },
 });
 
 export const LIST = table({ paths: { ...PATHS, default: [] }, config: CONFIG, json: JSON_RESULT });

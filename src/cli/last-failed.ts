@@ -19,7 +19,7 @@ const lastRunSchema = z.strictObject({
 /** `last-sweep.json`: failures of the last sweep into a reports folder. */
 const lastSweepSchema = z.strictObject({
   schema: z.literal(1),
-  plans: z.enum(["scenario", "written", "random"]),
+  plans: z.enum(["scenario", "written", "random", "search"]),
   failed: z.array(z.strictObject(seedOfScenario)),
 });
 type LastSweep = z.infer<typeof lastSweepSchema>;

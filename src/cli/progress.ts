@@ -1,5 +1,5 @@
 import type { RunEvent } from "../lab/explore/sweep/run-batch.ts";
-import { formatCount } from "../lab/report/words.ts";
+import { formatCount, plural } from "../lab/report/words.ts";
 import { inert } from "./output.ts";
 
 /** Between two updates, real ms: often enough to look alive, on a terminal; rarely enough not to fill a log, elsewhere. */
@@ -62,11 +62,19 @@ function progressText({ done, total, elapsedMs, failures }: ProgressFacts): stri
   return `${formatCount(done)}/${formatCount(total)} runs  ${String(percent)}%  ${rate.toFixed(1)} runs/s${left}${notes}`;
 }
 
+interface SearchFacts {
+  readonly sites: number;
+  readonly limitMs: number | undefined;
+}
+
 /** The status line of a sweep. */
 export class Progress {
   readonly #line: StatusLine;
   readonly #startedAt = Date.now();
   readonly #failures = new Map<string, number>();
+  readonly #sites = new Set<string>();
+  readonly #findings = new Set<string>();
+  #search: SearchFacts | undefined;
   #total = 0;
   #done = 0;
 
@@ -75,17 +83,30 @@ export class Progress {
   }
 
   /** Sets the expected number of runs. */
-  expect(total: number): void {
+  expect(total: number, search?: SearchFacts): void {
+    this.#search = search;
     this.#total = total;
   }
 
-  run({ exitCode, what }: RunEvent): void {
+  run({ exitCode, what, sites = [], found = [] }: RunEvent): void {
     this.#done++;
+    for (const site of sites) this.#sites.add(site);
+    for (const signature of found) this.#findings.add(signature);
     if (exitCode !== 0) this.#failures.set(what, (this.#failures.get(what) ?? 0) + 1);
     this.#line.update(() => {
       const elapsedMs = Date.now() - this.#startedAt;
+      if (this.#search !== undefined) return this.#formatSearch(this.#search, elapsedMs);
       return progressText({ done: this.#done, total: this.#total, elapsedMs, failures: this.#failures });
     });
+  }
+
+  /** `41/100 runs  9/12 sites  1 finding  7 s left`. */
+  #formatSearch({ sites, limitMs }: SearchFacts, elapsedMs: number): string {
+    const leftMs = Math.min((limitMs ?? Infinity) - elapsedMs, (elapsedMs / this.#done) * (this.#total - this.#done));
+    const runs =
+      limitMs === undefined ? `${formatCount(this.#done)}/${formatCount(this.#total)}` : formatCount(this.#done);
+    const hit = `${this.#sites.size}/${Math.max(sites, this.#sites.size)} sites`;
+    return `${runs} runs  ${hit}  ${plural(this.#findings.size, "finding")}  ${Math.max(0, Math.ceil(leftMs / 1_000))} s left`;
   }
 
   /** A line of its own among the updates. */

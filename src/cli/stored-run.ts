@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, extname, join } from "node:path";
-import { generatePlan } from "../lab/plan/generate-plan.ts";
+import { generatePlan } from "../lab/run/run-scenario.ts";
 import { knownNames } from "../lab/catalog/known-names.ts";
 import { toolVersion } from "../lab/run/run-scenario.ts";
 import { fileKind } from "../lab/scenario/load-kinds.ts";

@@ -38,7 +38,9 @@ export async function writeSweep(told: ReportedSweep, files: SweepFiles): Promis
   const writtenTo = join(directory, "sweep.json");
   await writing(writtenTo, () => writeWhole(writtenTo, sweepJson(result)));
   const names = folderNames(scenarios);
-  const shown = isCut ? [] : result.groups.slice(0, WRITTEN_RUNS).map((group) => findQuickest(result, group));
+  const quickest = result.groups.slice(0, WRITTEN_RUNS).map((group) => findQuickest(result, group));
+  // A search has written its own, shrunk runs.
+  const shown = isCut || told.findings !== undefined ? [] : quickest;
   if (!isCut) {
     if (isWhole(result)) {
       await rm(journalIn(directory), { force: true });
@@ -61,7 +63,10 @@ export async function writeSweep(told: ReportedSweep, files: SweepFiles): Promis
   const folderOf = (failure: Failure): string | undefined =>
     shown.includes(failure)
       ? join(directory, `${names[scenarioAt(result, failure)] ?? ""}-${failure.seed}`)
-      : undefined;
+      : told.findings?.find(
+          (one) =>
+            one.failure.fingerprint === failure.fingerprint && (one.failure === failure || quickest.includes(failure)),
+        )?.files?.folder;
   const page = join(directory, "index.html");
   const whole = { ...told, folderOf, writtenTo, page };
   await writing(page, () => writeWhole(page, sweepHtml(whole, directory)));

@@ -1,6 +1,8 @@
 import type { Failure } from "../lab/explore/failure.ts";
 import { parseSeeds } from "../lab/explore/seeds.ts";
-import { findQuickest, runsIn, scenarioAt, type SweepResult } from "../lab/explore/sweep/result.ts";
+import { listCoverage } from "../lab/explore/search/coverage.ts";
+import { RunIndex, type SweptScenario } from "../lab/explore/sweep/plan.ts";
+import { countFailedRuns, findQuickest, runsIn, scenarioAt, type SweepResult } from "../lab/explore/sweep/result.ts";
 import { sortRows, type RunStatistics } from "../lab/explore/sweep/statistics.ts";
 import {
   CELLS_MAX,
@@ -21,8 +23,12 @@ interface SweepPageOptions {
 
 /** Model of a sweep's page. Merged shards give the same page as the whole sweep. */
 export function sweepPageModel(result: SweepResult, options: SweepPageOptions): RunsPageModel {
-  const { plan, groups, failures, total, tool } = result;
-  const perScenario = total / Math.max(1, plan.scenarios.length);
+  const { plan, groups, total, tool } = result;
+  const isSearch = plan.plans === "search";
+  const verb = isSearch ? "search" : "sweep";
+  // A search with a time limit plans far more seeds than it runs.
+  const planned = isSearch && result.shard === undefined ? (result.spans.at(-1)?.to ?? 0) : total;
+  const perScenario = Math.ceil(planned / Math.max(1, plan.scenarios.length));
   const [only] = plan.scenarios;
   const ways = groups.map((group) => {
     const shown = findQuickest(result, group);
@@ -38,13 +44,13 @@ export function sweepPageModel(result: SweepResult, options: SweepPageOptions): 
   return {
     subject:
       plan.scenarios.length === 1
-        ? `sweep of ${only?.name ?? ""}`
-        : `sweep of ${String(plan.scenarios.length)} scenarios`,
+        ? `${verb} of ${only?.name ?? ""}`
+        : `${verb} of ${String(plan.scenarios.length)} scenarios`,
     version: `${tool.name} ${tool.version}`,
     seeds: plan.seeds,
     runs: runsIn(result),
-    planned: total,
-    failed: failures.length,
+    planned,
+    failed: countFailedRuns(result),
     ways,
     rows: plan.scenarios.map(({ name }, index): RunsRow => {
       const tally = result.tallies[index];
@@ -56,9 +62,10 @@ export function sweepPageModel(result: SweepResult, options: SweepPageOptions): 
         cells,
       };
     }),
-    coverage: plan.scenarios.flatMap(({ name }, index) => {
+    coverage: plan.scenarios.flatMap((swept, index) => {
       const tally = result.tallies[index];
-      return tally === undefined || tally.runs === 0 ? [] : [{ of: name, runs: tally.runs, rows: coverageOf(tally) }];
+      if (tally === undefined || tally.runs === 0) return [];
+      return [{ of: swept.name, runs: tally.runs, rows: [...coverageOf(tally), ...describeSites(swept, tally)] }];
     }),
   };
 }
@@ -72,19 +79,20 @@ function cellsOf(result: SweepResult, scenario: number, options: CellOptions): R
   const { perScenario, wayOf, hrefOf } = options;
   const seeds = parseSeeds(result.plan.seeds);
   const size = Math.max(1, Math.ceil(perScenario / CELLS_MAX));
-  const first = scenario * perScenario;
+  const places = new RunIndex(result.plan);
   const failed = new Map<number, Failure[]>();
   for (const failure of result.failures) {
-    const cell = Math.floor((failure.place - first) / size);
-    if (failure.place >= first && failure.place < first + perScenario)
-      failed.set(cell, [...(failed.get(cell) ?? []), failure]);
+    const cell = Math.floor(places.findSeedIndex(failure.place) / size);
+    if (places.resolveScenario(failure.place) === scenario) failed.set(cell, [...(failed.get(cell) ?? []), failure]);
   }
   const cells: RunsCell[] = [];
   for (let from = 0; from < perScenario; from += size) {
     const to = Math.min(perScenario, from + size);
     const inside = failed.get(cells.length) ?? [];
+    const [first, end] = [places.findPlace(scenario, from), places.findPlace(scenario, to)];
     const runs = result.spans.reduce(
-      (sum, span) => sum + Math.max(0, Math.min(span.to, first + to) - Math.max(span.from, first + from)),
+      (sum, span) =>
+        sum + places.countRunsOf(scenario, { from: Math.max(span.from, first), to: Math.min(span.to, end) }),
       0,
     );
     const [shown] = inside;
@@ -92,7 +100,7 @@ function cellsOf(result: SweepResult, scenario: number, options: CellOptions): R
     cells.push({
       seeds: to - from === 1 ? seeds.at(from) : `${seeds.at(from)} to ${seeds.at(to - 1)}`,
       runs,
-      failed: inside.length,
+      failed: countFailedRuns({ failures: inside }),
       way: shown === undefined ? (runs === 0 ? -2 : -1) : (wayOf.get(shown.fingerprint) ?? 0),
       ...(href === undefined ? {} : { href }),
     });
@@ -137,4 +145,15 @@ export function coverageOf(tally: RunStatistics): CoverageRow[] {
   }
   const isNever = ({ state }: CoverageRow): number => (state === "never" ? 1 : 0);
   return rows.sort((a, b) => isNever(a) - isNever(b));
+}
+
+/** Of a search: the actions that hit each site, and those that never did. */
+function describeSites(swept: SweptScenario, tally: RunStatistics): CoverageRow[] {
+  return listCoverage(swept, tally).map(({ site, actions }) => {
+    const tried = actions.filter(({ faults }) => faults > 0).map(({ name, faults }) => `${name} ${faults}×`);
+    const untried = actions.filter(({ faults }) => faults === 0).map(({ name }) => name);
+    const parts = [tried.join(", "), untried.length === 0 ? "" : `not tried: ${untried.join(", ")}`];
+    const words = tried.length === 0 ? "never reached" : parts.filter((part) => part !== "").join("; ");
+    return { kind: "site", name: site, words, state: tried.length === 0 ? "never" : "good" };
+  });
 }

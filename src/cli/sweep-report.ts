@@ -5,6 +5,7 @@ import { formatCount, plural } from "../lab/report/words.ts";
 import { ALWAYS_JUDGED } from "../trace/findings.ts";
 import { commandLine, runLine, shellWord } from "../trace/replay-line.ts";
 import { silentRules } from "./console-report.ts";
+import type { WrittenFinding } from "./explore-findings.ts";
 import { pc } from "./output.ts";
 
 /** Everything about a sweep that has ended, or shards that were merged. */
@@ -22,19 +23,34 @@ export interface ReportedSweep {
   readonly writtenTo?: string | undefined;
   /** The page about it, where one was written. */
   readonly page?: string | undefined;
+  /** Of a search: its shrunk failures. */
+  readonly findings?: readonly WrittenFinding[];
+  /** True if a time limit decided the number of runs. */
+  readonly isTimed?: boolean;
 }
 
 /** Command that repeats a failed run. */
-export function replayOf({ result, folderOf }: Pick<ReportedSweep, "result" | "folderOf">, failure: Failure): string {
+export function replayOf(
+  { result, folderOf, findings }: Pick<ReportedSweep, "result" | "folderOf" | "findings">,
+  failure: Failure,
+): string {
   const { scenarios, plans } = result.plan;
   const { path = "", checks } = scenarios[scenarioAt(result, failure)] ?? {};
   const { seed } = failure;
   // A run draws the plan of a scenario that has one, and no other.
   if (plans === "scenario") return runLine({ path, seed, checks });
+  const rules = checks === undefined ? "" : ` --checks ${shellWord(checks)}`;
+  if (plans === "search") {
+    const kept = findings?.find((one) => one.failure.fingerprint === failure.fingerprint)?.files?.scenario;
+    return commandLine(
+      kept === undefined
+        ? `explore ${shellWord(path)} --seeds ${shellWord(seed)}${rules}`
+        : `replay ${shellWord(kept)}`,
+    );
+  }
   // Otherwise, drawn faults are in no file but the result of their run.
   const folder = folderOf?.(failure);
   if (folder !== undefined) return commandLine(`replay ${shellWord(folder)}`);
-  const rules = checks === undefined ? "" : ` --checks ${shellWord(checks)}`;
   return commandLine(`sweep ${shellWord(path)} --plans ${plans} --seeds ${shellWord(seed)}${rules}`);
 }
 
@@ -58,7 +74,13 @@ export function sweepReport(report: ReportedSweep): string {
 }
 
 function coverage(name: string, tally: RunStatistics): string[] {
-  const lines = [`${pc.bold(name)}  ${plural(tally.runs, "run")}  ${pc.dim(`digest ${tally.digest}`)}`];
+  const head = `${pc.bold(name)}  ${plural(tally.runs, "run")}  ${pc.dim(`digest ${tally.digest}`)}`;
+  return [head, ...formatRules(tally), ...faults(tally), ...probes(tally)];
+}
+
+/** A line for each rule and expectation. */
+export function formatRules(tally: RunStatistics): string[] {
+  const lines: string[] = [];
   const checkers = sortRows(tally.checkers);
   const width = Math.max(0, ...checkers.map(([checker]) => checker.length));
   const silent: string[] = [];
@@ -78,7 +100,7 @@ function coverage(name: string, tally: RunStatistics): string[] {
     lines.push(`  ${mark} ${checker.padEnd(width)}  ${pc.dim(notes.join(", "))}`);
   }
   lines.push(...silentRules(silent, "never had anything to judge"));
-  return [...lines, ...expectations(tally), ...faults(tally), ...probes(tally)];
+  return [...lines, ...expectations(tally)];
 }
 
 function expectations(tally: RunStatistics): string[] {

@@ -29,14 +29,7 @@ export async function run(flags: FlagsOf<typeof SWEEP>): Promise<number> {
   const { shard, resume, "last-failed": isRepeat, "require-coverage": isCoverageRequired } = flags;
   const paths = pathsOf(flags.paths, settings, isRepeat);
   const choice = reporterChoice(withJson(flags.reporter, flags.json), flags["output-file"], SWEEP_REPORTERS);
-  if (shard !== undefined && isCoverageRequired)
-    throw new ScenarioError({
-      code: "COVERAGE",
-      file: "--require-coverage",
-      message: "--require-coverage cannot be used with --shard, because a shard covers only a part of the sweep.",
-      expected: "faultline merge --require-coverage after all shards have run",
-      got: `--shard ${shard}`,
-    });
+  checkCoverageFlags(flags);
   const { seeds, plans, checks, report, reports } = settings;
   const chosen = isRepeat
     ? await lastFailedSweep(reports, paths, checks)
@@ -47,7 +40,7 @@ export async function run(flags: FlagsOf<typeof SWEEP>): Promise<number> {
   }
   await prepareFiles(choice);
   const { scenarios } = chosen;
-  const directory = join(reports, folderName(scenarios, shard, isRepeat));
+  const directory = join(reports, folderName("sweep", scenarios, { shard, isRepeat }));
   const startedAt = new Date().toISOString();
   const { result, timing, cutBy = 0 } = await runSweep(chosen, { ...settings, shard, resume, directory });
   const exitCode = worstExitCode([exitCodeOfSweep(result, isCoverageRequired), cutBy]);
@@ -57,19 +50,39 @@ export async function run(flags: FlagsOf<typeof SWEEP>): Promise<number> {
   return exitCode;
 }
 
+export function checkCoverageFlags({
+  shard,
+  "require-coverage": isCoverageRequired,
+}: Pick<FlagsOf<typeof SWEEP>, "shard" | "require-coverage">): void {
+  if (shard !== undefined && isCoverageRequired)
+    throw new ScenarioError({
+      code: "COVERAGE",
+      file: "--require-coverage",
+      message: "--require-coverage cannot be used with --shard, because a shard covers only a part of the sweep.",
+      expected: "faultline merge --require-coverage after all shards have run",
+      got: `--shard ${shard}`,
+    });
+}
+
 /** `sweep-split-2-3`, `sweep-3-scenarios-shard-2-of-4`. */
-function folderName(scenarios: readonly LoadedScenario[], shard: string | undefined, isRepeat: boolean): string {
+export function folderName(
+  verb: string,
+  scenarios: readonly LoadedScenario[],
+  { shard, isRepeat }: { readonly shard: string | undefined; readonly isRepeat: boolean },
+): string {
   const [only, another] = scenarios;
   const name =
     only === undefined || another !== undefined ? `${String(scenarios.length)}-scenarios` : only.scenario.name;
   const part = shard === undefined ? "" : `-shard-${shard.replace("/", "-of-")}`;
-  return `sweep-${name}${part}${isRepeat ? "-last-failed" : ""}`;
+  return `${verb}-${name}${part}${isRepeat ? "-last-failed" : ""}`;
 }
 
 interface SweepSettings extends VerbSettings {
   readonly shard: string | undefined;
   readonly resume: boolean;
   readonly directory: string;
+  /** Real time after which no more runs start, ms. */
+  readonly limitMs?: number | undefined;
 }
 
 interface EndedSweep {
@@ -79,15 +92,20 @@ interface EndedSweep {
   readonly cutBy?: number;
 }
 
-async function runSweep({ scenarios, ...chosen }: ChosenRuns, settings: SweepSettings): Promise<EndedSweep> {
-  const { report, directory, queue, shard, bail, resume } = settings;
+export async function runSweep({ scenarios, ...chosen }: ChosenRuns, settings: SweepSettings): Promise<EndedSweep> {
+  const { report, directory, queue, shard, bail, resume, limitMs } = settings;
   const progress = new Progress();
   const interruption = onSignals();
-  const { signal } = interruption;
+  const isInterrupted = (): boolean => interruption.signal.aborted;
+  const limit = limitMs === undefined ? [] : [AbortSignal.timeout(limitMs)];
+  const signal = AbortSignal.any([interruption.signal, ...limit]);
   const journal = report ? journalIn(directory) : undefined;
   const executor = async (work: SweepWork): Promise<Executor> => {
     if (report) await makeFolder(directory);
-    progress.expect(countRuns(work.open));
+    progress.expect(
+      countRuns(work.open),
+      work.plan.plans === "search" ? { sites: countSites(work.plan), limitMs } : undefined,
+    );
     return queue === undefined
       ? localPool(work, progress, settings.workers)
       : openFleetFor({ ...work, queue, report, directory, progress });
@@ -99,7 +117,11 @@ async function runSweep({ scenarios, ...chosen }: ChosenRuns, settings: SweepSet
     const result = await writing(journal ?? directory, () =>
       sweep(scenarios, { ...chosen, shard, bail, resume, journal, executor, signal, onRun }),
     );
-    return { result, timing: progress.end(), ...(signal.aborted ? { cutBy: Number(signal.reason) } : {}) };
+    return {
+      result,
+      timing: progress.end(),
+      ...(isInterrupted() ? { cutBy: Number(interruption.signal.reason) } : {}),
+    };
   } catch (error) {
     if (!(error instanceof SweepCutError)) throw error;
     progress.say(`${error.code}: ${error.message} Completed runs are saved.`);
@@ -107,6 +129,10 @@ async function runSweep({ scenarios, ...chosen }: ChosenRuns, settings: SweepSet
   } finally {
     interruption.release();
   }
+}
+
+function countSites({ scenarios }: SweepWork["plan"]): number {
+  return scenarios.flatMap(({ aims = [] }) => aims).reduce((sum, { sites }) => sum + sites.length, 0);
 }
 
 /** Processes of this machine. */

@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { nearest } from "../trace/nearest.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { SEED_PATTERN } from "../sim/kernel/rng.ts";
+import { parseDuration } from "../trace/units.ts";
 import { shellWord } from "../trace/replay-line.ts";
 
 /** A command line that cannot be understood: exit 2. */
@@ -138,4 +139,17 @@ function unknownArgument(name: string, flags: readonly string[]): string {
 
 function didYouMean(near: string | undefined, prefix: string): string {
   return near === undefined ? "" : ` Did you mean ${prefix}${near}?`;
+}
+
+/** A duration of real time in a flag, ms. */
+export function parseRealTime(
+  flag: string,
+  text: string,
+  bounds: { readonly min: number; readonly max: number },
+): number {
+  const ms = Math.round((parseDuration(text) ?? -1) / 1_000);
+  if (ms >= bounds.min && ms <= bounds.max) return ms;
+  const expected = `a duration with a unit, from ${String(bounds.min)}ms to ${String(bounds.max / 1_000)}s`;
+  const message = "Invalid duration.";
+  throw new ScenarioError({ code: "DURATION", file: flag, message, expected, got: JSON.stringify(text) });
 }

@@ -1,4 +1,3 @@
-import { generatePlan } from "../lab/plan/generate-plan.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { pathsOf, settingsFor } from "./config/settings.ts";
@@ -31,7 +30,7 @@ export async function run(flags: FlagsOf<typeof VALIDATE>): Promise<number> {
 
 async function drawnWithPlace(loaded: LoadedScenario): Promise<void> {
   try {
-    await generatePlan(loaded, "1");
+    if (loaded.scenario.plan !== undefined) (await import("../lab/plan/random-plan.ts")).drawPlan(loaded, "1");
   } catch (error) {
     if (!(error instanceof ScenarioError) || loaded.source === undefined) throw error;
     const { path } = loaded.source;

@@ -20,6 +20,12 @@ export interface Command {
 export const VERBS: readonly Verb[] = [
   ["run [paths..]", "run scenarios and check their rules", flags.RUN, loadRun],
   ["sweep [paths..]", "run scenarios with many seeds, on all processors", flags.SWEEP, () => import("./sweep.ts")],
+  [
+    "explore [paths..]",
+    "search for faults that break scenarios, and shrink what it finds",
+    flags.EXPLORE,
+    () => import("./explore.ts"),
+  ],
   ["list [paths..]", "list scenarios", flags.LIST, () => import("./list.ts")],
   ["validate [paths..]", "check scenarios without running them", flags.VALIDATE, () => import("./validate.ts")],
   [

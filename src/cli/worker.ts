@@ -6,14 +6,12 @@ import type { BatchAnswer } from "../integrations/bullmq/batch-queue.ts";
 import { BatchRunner } from "../integrations/bullmq/batch-runner.ts";
 import { runsText } from "../lab/explore/sweep/merge.ts";
 import { toolVersion } from "../lab/run/run-scenario.ts";
-import { ScenarioError } from "../lab/scenario/problems.ts";
-import { parseDuration } from "../trace/units.ts";
 import { settingsFor } from "./config/settings.ts";
 import type { FlagsOf, WORKER } from "./flags.ts";
 import { endNow, onSignals } from "./ending.ts";
 import { stderr } from "./output.ts";
 import { TASK_PROCESS } from "./package-files.ts";
-import { UsageError } from "./usage.ts";
+import { parseRealTime, UsageError } from "./usage.ts";
 
 /** A lock has to outlast a machine that is busy for a moment. */
 const LOCK_MS = { min: 1_000, max: 600_000 } as const;
@@ -27,8 +25,8 @@ export async function run(flags: FlagsOf<typeof WORKER>): Promise<number> {
       "Missing --queue; expected the address of a Redis server, such as faultline worker --queue redis://host:6379.",
     );
   const address = parseAddress(queue);
-  const lockMs = durationOf("--lock", flags.lock, LOCK_MS);
-  const idleMs = flags.idle === undefined ? undefined : durationOf("--idle", flags.idle, IDLE_MS);
+  const lockMs = parseRealTime("--lock", flags.lock, LOCK_MS);
+  const idleMs = flags.idle === undefined ? undefined : parseRealTime("--idle", flags.idle, IDLE_MS);
   const packages = await loadPackages();
   for (const warning of await probe(address, packages)) say(warning);
   const workers = Math.max(1, settings.workers ?? availableParallelism());
@@ -80,14 +78,6 @@ function aborted(signal: AbortSignal): Promise<void> {
       resolve();
     });
   });
-}
-
-function durationOf(flag: string, text: string, bounds: { readonly min: number; readonly max: number }): number {
-  const ms = Math.round((parseDuration(text) ?? -1) / 1_000);
-  if (ms >= bounds.min && ms <= bounds.max) return ms;
-  const expected = `a duration with a unit, from ${String(bounds.min)}ms to ${String(bounds.max / 1_000)}s`;
-  const message = "Invalid duration.";
-  throw new ScenarioError({ code: "DURATION", file: flag, message, expected, got: JSON.stringify(text) });
 }
 
 function say(text: string): void {

@@ -1,9 +1,10 @@
 import { appendFile } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
 import type { Failure } from "../../lab/explore/failure.ts";
-import { findQuickest, runsIn, scenarioAt, uncovered } from "../../lab/explore/sweep/result.ts";
+import { countFailedRuns, findQuickest, runsIn, scenarioAt, uncovered } from "../../lab/explore/sweep/result.ts";
 import { runsPage } from "../../lab/report/page/runs-page.ts";
 import { writeWhole } from "../../lab/report/write-whole.ts";
+import { exploreReport } from "../explore-report.ts";
 import { writing } from "../reports-folder.ts";
 import { sweepPageModel } from "../sweep-page.ts";
 import { replayOf, sweepReport, type ReportedSweep } from "../sweep-report.ts";
@@ -61,7 +62,7 @@ export function sweepText(told: ReportedSweep): string {
     kind === "fault" ? `  ${scenario}: fault ${name} touched nothing in any run\n` : `  ${scenario}: never ${name}\n`,
   );
   const more = "Run more seeds. If that does not help, change the scenario.";
-  return `${sweepReport(told)}${lines.length === 0 ? "" : `Not covered, but required by --require-coverage:\n${lines.join("")}  ${more}\n`}`;
+  return `${(told.result.plan.plans === "search" ? exploreReport : sweepReport)(told)}${lines.length === 0 ? "" : `Not covered, but required by --require-coverage:\n${lines.join("")}  ${more}\n`}`;
 }
 
 /** A page with every run as a cell, failure signatures, and coverage. @param from  The folder it will be in. */
@@ -88,7 +89,7 @@ export function sweepJsonl(told: ReportedSweep): string {
   }
   for (const group of groups) lines.push({ type: "way", ...group });
   for (const missing of uncovered(result)) lines.push({ type: "uncovered", ...missing });
-  lines.push({ type: "end", runs: runsIn(result), planned: total, failed: failures.length, exitCode });
+  lines.push({ type: "end", runs: runsIn(result), planned: total, failed: countFailedRuns(result), exitCode });
   return lines.map((line) => `${JSON.stringify(line)}\n`).join("");
 }
 
@@ -101,7 +102,7 @@ export function sweepJunit(told: ReportedSweep): string {
 function sweepSummary(told: ReportedSweep): string {
   const { result } = told;
   const runs = runsIn(result);
-  const head = `## Faultline: ${String(runs - result.failures.length)} of ${String(runs)} runs passed\n\n`;
+  const head = `## Faultline: ${String(runs - countFailedRuns(result))} of ${String(runs)} runs passed\n\n`;
   const open = result.total - runs;
   const notRun = open === 0 ? "" : `${String(open)} of ${String(result.total)} are not in here.\n\n`;
   const rows = result.groups.map((group) =>

@@ -41,7 +41,7 @@ export interface Beginning {
 const BEGINNING = /^(-?\d{1,10})(?::(\d+(?::\d+)*))?$/;
 
 /**
- * Where a search of plans begins: `FAULTLINE_EXPLORE` (`1234`, `1234:5:0:1` or `random`), else what the test says, else what its name
+ * Where a search of plans begins: `FAULTLINE_EXPLORE` (`1234`, `1234:5` or `random`), else what the test says, else what its name
  * gives, so that a test that passes today passes tomorrow.
  *
  * @throws {ScenarioError} `EXPLORE` for a variable that is neither.
@@ -58,7 +58,7 @@ export function beginningOf(given: Partial<Beginning>, name: string, env: Env): 
         path: [],
         file: "FAULTLINE_EXPLORE",
         message: "Invalid start.",
-        expected: "random, a seed of fast-check, or the seed and path printed by a failure, such as 1234:5:0:1",
+        expected: "random, a seed, or the seed and path printed by a failure, such as 1234:5",
         got: JSON.stringify(text),
       },
     ]);

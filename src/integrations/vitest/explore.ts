@@ -1,12 +1,10 @@
 import { dirname, join } from "node:path";
 import { inspect } from "node:util";
 import { test } from "vitest";
-import { findReason } from "../../lab/explore/failure.ts";
 import { scenarioYaml } from "../../lab/explore/scenario-yaml.ts";
 import { searchPlans, type Search, type SearchOptions } from "../../lab/explore/search-plans.ts";
 import { withRunFor } from "../../lab/scenario/run-files.ts";
-import { asFound, shrunkName, shrunkText } from "../../lab/explore/shrunk-file.ts";
-import { toolVersion } from "../../lab/run/run-scenario.ts";
+import { shrunkText } from "../../lab/explore/shrunk-file.ts";
 import { writeWhole } from "../../lab/report/write-whole.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { shellWord } from "../../trace/replay-line.ts";
@@ -21,9 +19,9 @@ import { namesProjectCode } from "../../lab/catalog/catalog.ts";
 export interface ExploreOptions extends Pick<SearchOptions, "runs" | "shrinkRuns"> {
   /** Scenario whose faults are drawn: by its `plan`, if it has one; otherwise drawn faults replace its own. */
   readonly scenario: ScenarioSource;
-  /** Seed of fast-check; default a number that the name of the test gives. `FAULTLINE_EXPLORE` wins over it. */
+  /** Seed of the search; default a number that the name of the test gives. `FAULTLINE_EXPLORE` wins over it. */
   readonly seed?: number;
-  /** Path of fast-check, as a failure prints it. */
+  /** The run to begin with, as a failure prints it. */
   readonly path?: string;
   /** Folder for the report and the scenario of a failure, `false` for none; default `reports`. `FAULTLINE_REPORTS` wins over it. */
   readonly reports?: string | false;
@@ -33,9 +31,8 @@ export interface ExploreOptions extends Pick<SearchOptions, "runs" | "shrinkRuns
 
 export interface Explore {
   /**
-   * Declares a test that searches for faults that make a scenario fail, as a fast-check property over faults and
-   * seeds. fast-check shrinks a failure while it keeps failing in the same way, and the test prints it as a
-   * standalone scenario.
+   * Declares a test that searches for faults that make a scenario fail, as `faultline explore` does. It shrinks a
+   * failure while it keeps failing in the same way, and prints it as a standalone scenario.
    *
    * @param scenario  The scenario, or options that include it.
    * @param judge     Judges each run in addition to the scenario's own checks.
@@ -96,10 +93,9 @@ interface Failed {
 
 /** @throws {ScenarioFailure} with the smallest plan; what the judge threw, with the same lines. */
 async function fail({ found, runs, template, options, beginning, test: running }: Failed): Promise<never> {
-  const { run, seed, path, fingerprint } = found;
+  const { run, seed, path, input } = found;
+  const { name } = input;
   const codeFile = codeFileOf(template);
-  const name = shrunkName(template.scenario.name, seed, findReason(run.result).what[0] ?? "judged");
-  const input = asFound(found.input, name, { seed, fingerprint, version: toolVersion() });
   const yaml = scenarioYaml(input);
   const reports = reportsOf(options.reports, process.env);
   const foot: string[] = [];
@@ -124,7 +120,7 @@ async function fail({ found, runs, template, options, beginning, test: running }
   const variable = `FAULTLINE_EXPLORE=${beginning.seed}:${path}`;
   foot.push(...replayLines({ test: running, variable }).map((line) => line.replace(/^replay {2}/, "again     ")));
   const notes = [
-    `plan ${runs} of ${options.runs ?? RUNS} fails; fast-check made it smaller ${times(found.shrinks)}  ` +
+    `plan ${runs} of ${options.runs ?? RUNS} fails; it was made smaller ${times(found.shrinks)}  ` +
       `{ seed: ${beginning.seed}, path: ${JSON.stringify(path)} }`,
     "",
     ...yaml.trimEnd().split("\n"),

@@ -28,6 +28,8 @@ export interface FaultFacts {
 export interface RunFacts {
   readonly nodes: readonly NodeFacts[];
   readonly faults: readonly FaultFacts[];
+  /** True if the list of faults grows during the run. Each is in it before its first record. */
+  readonly mayAddFaults?: boolean;
   /** Records that the programs declare, written like triggers. */
   readonly records?: readonly string[];
   /** Keys of the states that the programs declare. */

@@ -1,5 +1,6 @@
 import { commandLine, shellWord } from "../../trace/replay-line.ts";
 import type { RunResult } from "../../trace/result.ts";
+import { MISSING_CALL } from "../run/missing-calls.ts";
 import { runScenario } from "../run/run-scenario.ts";
 import type { LoadedScenario } from "../scenario/model.ts";
 import { fingerprintOf, isSameSignature } from "./failure.ts";
@@ -37,7 +38,9 @@ export async function runRegressionCase(loaded: LoadedScenario, seed: string): P
 
 /** An open case must fail with its recorded fingerprint; a fixed one must pass. */
 export function checkRegressionCase(found: Found, { result, fingerprint }: RegressionRun): RegressionVerdict {
-  const observed = fingerprint === undefined ? "it passes" : `it fails as ${fingerprint}`;
+  const [gone] = result.notes?.filter((note) => note.startsWith(MISSING_CALL)) ?? [];
+  const outcome = fingerprint === undefined ? "it passes" : `it fails as ${fingerprint}`;
+  const observed = gone === undefined ? outcome : `${outcome}. ${gone.replace(/\.$/, "")}`;
   if (found.fixedBy !== undefined) {
     const isAsKept = fingerprint === undefined;
     const next = `It was fixed by: ${found.fixedBy}. Find the cause of its return, or remove \`fixedBy\` from the file.`;
@@ -47,7 +50,7 @@ export function checkRegressionCase(found: Found, { result, fingerprint }: Regre
   if (fingerprint !== undefined && isSameSignature(found.fingerprint, fingerprint))
     return { state: "open", isAsKept: true, expected, observed, next: "" };
   const next =
-    fingerprint === undefined
+    fingerprint === undefined || result.outcome === "inert-fault"
       ? "Add the fix to the file, as `found.fixedBy`. From then on the scenario must pass."
       : `Replay it (${commandLine(`replay ${shellWord(result.source?.path ?? result.scenarioName)}`)}), then shrink it again, or add the fix to the file as \`found.fixedBy\`.`;
   return { state: "open", isAsKept: false, expected, observed, next };

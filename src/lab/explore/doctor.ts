@@ -6,7 +6,7 @@ import type { LoadedScenario } from "../scenario/model.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { runElsewhere, type Elsewhere, type Runtime } from "../run/elsewhere.ts";
 import { ALL_SURROUNDINGS, SURROUNDINGS, type Surroundings } from "../run/surroundings.ts";
-import { generatePlan } from "../plan/generate-plan.ts";
+import { generatePlan } from "../run/run-scenario.ts";
 
 interface DoctorOptions {
   readonly seed: string;

@@ -1,8 +1,10 @@
+import { findError } from "../../trace/findings.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { Outcome, RunResult } from "../../trace/result.ts";
 import type { Trace } from "../../trace/trace.ts";
 import type { Verdict, Violation } from "../../trace/verdict.ts";
 import { findTrigger } from "../../trace/why/causal-chain.ts";
+import type { Family } from "../scenario/explore-schema.ts";
 import type { RunNumber } from "./sweep/plan.ts";
 
 /** Stored facts about a failed run. */
@@ -20,6 +22,8 @@ export interface Failure {
   readonly time: Micros;
   readonly records: number;
   readonly digest: string;
+  /** In a search: the family of its run. */
+  readonly family?: Family;
 }
 
 export function createFailure(place: RunNumber, result: RunResult, fingerprint: string): Failure {
@@ -110,6 +114,22 @@ export function fingerprintOf(result: RunResult, records: Trace): string {
   if (open !== undefined) return `${result.outcome}:${ruleOf(open)}`;
   const unjudged = result.expects.find(({ undecided }) => undecided === true);
   return unjudged === undefined ? result.outcome : `${result.outcome}:expect:${withoutNodes(unjudged.text, result)}`;
+}
+
+/**
+ * A fingerprint with the program's own words: the uncaught error or the printed line that broke the first rule. All
+ * uncaught errors have the same fingerprint. Words with digits are left out, because they change with times and counts.
+ */
+export function identifyFailure(result: RunResult, trace: Trace): string {
+  const violations = result.verdicts.flatMap(({ violation }) => violation ?? []);
+  const [first] = violations.toSorted((a, b) => a.time - b.time || a.record - b.record);
+  const error = first === undefined ? undefined : findError(result, first);
+  const words = error?.message.split("\n")[0] ?? first?.lines?.findLast(({ isCause }) => isCause)?.text ?? "";
+  return [fingerprintOf(result, trace), error?.place ?? "", maskNumbers(words)].join("\n");
+}
+
+export function maskNumbers(text: string, mask = "#"): string {
+  return text.replace(/[\w.:-]*\d[\w.:-]*/g, mask);
 }
 
 /**

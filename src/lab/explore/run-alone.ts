@@ -8,7 +8,12 @@ let last: Promise<unknown> = Promise.resolve();
  * may be concurrent.
  */
 export function runAlone(scenario: LoadedScenario | ScenarioInput, options: RunOptions): Promise<FinishedRun> {
-  const run = last.then(() => runScenario(scenario, options));
+  return alone(() => runScenario(scenario, options));
+}
+
+/** Like {@link runAlone}, for any work that runs scenarios. */
+export function alone<Result>(work: () => Promise<Result>): Promise<Result> {
+  const run = last.then(work);
   last = run.catch(() => undefined);
   return run;
 }

@@ -1,16 +1,19 @@
-import type { FinishedRun } from "../run/run-scenario.ts";
-import type { LoadedScenario, ScenarioInput } from "../scenario/model.ts";
+import { hashText } from "../../trace/hash.ts";
 import type { Budget } from "../plan/budget.ts";
-import { fingerprintOf } from "./failure.ts";
-import { loadedOf } from "../run/run-scenario.ts";
-import { runAlone } from "./run-alone.ts";
+import type { Survey } from "../plan/survey.ts";
+import { loadedOf, surveyScenario, type FinishedRun } from "../run/run-scenario.ts";
+import type { LoadedScenario, ScenarioInput } from "../scenario/model.ts";
+import { ScenarioError } from "../scenario/problems.ts";
+import { findReason, fingerprintOf } from "./failure.ts";
+import { alone, runAlone } from "./run-alone.ts";
+import type { Attempt } from "./shrink.ts";
 
 export interface SearchOptions {
-  /** Seed of fast-check: the same gives the same plans. Any integer of 32 bits. */
+  /** The same seed gives the same runs. Any integer of 32 bits. */
   readonly seed: number;
-  /** The `path` of a fast-check counterexample to start from: `3:0:1`. */
+  /** The number of the run to begin with, from 0, as a failure reports it. Of `3:0:1` only the first number counts. */
   readonly path?: string | undefined;
-  /** Plans at most; default 100. */
+  /** Runs at most; default 100. */
   readonly runs?: number | undefined;
   /** Limit on the runs for shrinking; default 200. */
   readonly shrinkRuns?: number | undefined;
@@ -22,7 +25,7 @@ export interface SearchOptions {
   readonly judge?: (run: Required<FinishedRun> & { readonly seed: string }) => void | Promise<void>;
 }
 
-/** A failing fault schedule, after shrinking by fast-check. */
+/** A failing fault schedule, after shrinking. */
 export interface FoundPlan {
   /** The scenario with the generated faults; it fails without its plan. */
   readonly input: ScenarioInput;
@@ -39,7 +42,7 @@ export interface Search {
   readonly runs: number;
   /** Absent when every plan held. */
   readonly found?: FoundPlan & {
-    /** With the seed of the search, it leads fast-check to this very plan. */
+    /** With the seed of the search, it leads to this very run. */
     readonly path: string;
     /** Number of successful shrink steps. */
     readonly shrinks: number;
@@ -47,86 +50,89 @@ export interface Search {
 }
 
 const RUNS = 100;
-const SHRINK_RUNS = 200;
 
 /**
- * Generates fault schedules for a scenario until one fails, and shrinks that one with fast-check. Each example of the
- * property is one schedule and one seed.
+ * Searches for faults that break a scenario, as `faultline explore` does, and shrinks the first failure.
  *
- * @throws {ScenarioError} for an invalid scenario, or a plan that cannot be generated.
+ * @throws {ScenarioError} for an invalid scenario; `EXPLORE_NO_SITES` if no fault can act on it; `EXPLORE_UNDECIDED` if
+ * most runs prove nothing.
  */
 export async function searchPlans(scenario: LoadedScenario | ScenarioInput, options: SearchOptions): Promise<Search> {
-  const [fc, { scenarioArbitrary }, { FewerFaults }] = await Promise.all([
-    import("fast-check"),
-    import("../plan/random-plan.ts"),
-    import("./fewer-faults.ts"),
-  ]);
+  const { ScenarioSearch, findObstacle } = await import("./search/search-run.ts");
+  const { isFinding } = await import("./search/signatures.ts");
   const template = loadedOf(scenario);
-  const { runs = RUNS, shrinkRuns = SHRINK_RUNS, signal } = options;
-  let found: FoundPlan | undefined;
+  const { runs = RUNS, signal, judge, budget } = options;
+  if (isAborted(signal)) return { runs: 0 };
+  const surveyed = await alone(() => surveyScenario(template));
+  const search = new ScenarioSearch(template, surveyed.survey, budget);
+  const obstacle = findObstacle(template, surveyed);
+  if (obstacle !== undefined) throw new ScenarioError(obstacle);
+  const first = Number.parseInt(options.path ?? "0", 10) || 0;
+  const undecided: string[] = [];
   let ran = 0;
-  let tried = 0;
-  // Seeds are not shrunk.
-  const seeds = fc.noShrink(fc.noBias(fc.nat({ max: 0x7fff_ffff }))).map(String);
-  const property = fc.asyncProperty(
-    new FewerFaults(scenarioArbitrary(template, options.budget)),
-    seeds,
-    async (loaded, seed) => {
-      if (signal?.aborted === true || (found !== undefined && ++tried > shrinkRuns)) return true;
-      if (found === undefined) ran++;
-      const failure = await failureOf(loaded, seed, options);
-      // Another fingerprint is another failure.
-      if (failure === undefined || (found !== undefined && failure.fingerprint !== found.fingerprint)) return true;
-      found = failure;
-      return false;
-    },
-  );
-  const details = await fc.check(property, {
-    seed: options.seed,
-    numRuns: runs,
-    endOnFailure: false,
-    ...(options.path === undefined ? {} : { path: options.path }),
+  for (; ran < runs && !isAborted(signal); ran++) {
+    const seed = nameSeed(options.seed, first + ran);
+    const { result, trace, written } = await alone(() => search.run({ seed, keepTrace: judge !== undefined }));
+    const thrown =
+      result.exitCode === 0 && trace !== undefined ? await thrownBy({ result, trace }, options) : undefined;
+    if (isFinding(result) || thrown !== undefined) {
+      const found = await reduce(written(), { template, survey: surveyed.survey, seed }, options);
+      return { runs: ran + 1, found: { ...found, path: String(first + ran) } };
+    }
+    if (result.exitCode !== 0) undecided.push(findReason(result).message);
+  }
+  if (2 * undecided.length <= ran) return { runs: ran };
+  const message = `${undecided.length} of ${ran} runs were not decided. The first: ${undecided[0] ?? ""}`;
+  throw new ScenarioError({
+    code: "EXPLORE_UNDECIDED",
+    message,
+    expected: "clients that retry and outlast the faults",
   });
-  if (found === undefined) {
-    // A plan could not be generated, or a run could not start.
-    if (details.errorInstance instanceof Error) throw details.errorInstance;
-    return { runs: ran };
-  }
-  return {
-    runs: ran,
-    found: { ...found, path: details.counterexamplePath ?? "", shrinks: details.numShrinks },
+}
+
+function isAborted(signal: AbortSignal | undefined): boolean {
+  return signal?.aborted === true;
+}
+
+/** The seed of a run: its last number counts the runs, and so selects the family. */
+function nameSeed(seed: number, index: number): string {
+  return `${(hashText(`search/${seed}`)[0] >>> 0) % 1_000_000}-${index + 1}`;
+}
+
+async function reduce(
+  written: LoadedScenario,
+  { template, survey, seed }: { template: LoadedScenario; survey: Survey; seed: string },
+  options: SearchOptions,
+): Promise<FoundPlan & { readonly shrinks: number }> {
+  const { reduceFailure } = await import("./search/finding.ts");
+  const { identifyLike, listFailures } = await import("./search/signatures.ts");
+  const original = (await runAlone(written, { seed, keepTrace: true })) as Required<FinishedRun>;
+  const isJudged = original.result.exitCode === 0;
+  const signature = isJudged ? "" : (listFailures(original.result, original.trace).at(-1)?.fingerprint ?? "");
+  const identify = async (run: Required<FinishedRun>): Promise<Attempt | undefined> => {
+    if (!isJudged) return identifyLike(signature, run);
+    const thrown = run.result.exitCode === 0 ? await thrownBy(run, options) : undefined;
+    return thrown && { fingerprint: nameThrown(thrown.error), time: run.result.endTime };
   };
+  const { shrinkRuns: runsMax, signal } = options;
+  const { input, run, shrinks } = await reduceFailure(written, { template, survey, seed, identify, runsMax, signal });
+  const thrown = isJudged ? await thrownBy(run, options) : undefined;
+  if (thrown === undefined) return { input, seed, run, shrinks, fingerprint: fingerprintOf(run.result, run.trace) };
+  const fingerprint = nameThrown(thrown.error);
+  const found = input.found && { found: { ...input.found, fingerprint } };
+  return { input: { ...input, ...found }, seed, run, shrinks, fingerprint, thrown: thrown.error };
 }
 
-async function failureOf(
-  loaded: LoadedScenario,
-  seed: string,
-  { judge, signal }: SearchOptions,
-): Promise<FoundPlan | undefined> {
-  const abort = new AbortController();
-  const stop = (): void => abort.abort(130);
-  signal?.addEventListener("abort", stop);
-  try {
-    const options = { seed, signal: abort.signal };
-    const first = await runAlone(loaded, { ...options, keepTrace: judge !== undefined });
-    const isBroken = first.result.exitCode !== 0;
-    if ((!isBroken && judge === undefined) || abort.signal.aborted) return undefined;
-    const { result, trace } = judge === undefined ? await runAlone(loaded, { ...options, keepTrace: true }) : first;
-    if (trace === undefined) return undefined;
-    const found = { input: loaded.input, seed, run: { result, trace } };
-    if (isBroken) return { ...found, fingerprint: fingerprintOf(result, trace) };
-    const thrown = await thrownBy(() => judge?.({ result, trace, seed }));
-    if (thrown === undefined) return undefined;
-    const name = thrown.error instanceof Error ? thrown.error.name : typeof thrown.error;
-    return { ...found, fingerprint: `judge:${name}`, thrown: thrown.error };
-  } finally {
-    signal?.removeEventListener("abort", stop);
-  }
+function nameThrown(error: unknown): string {
+  return `judge:${error instanceof Error ? error.name : typeof error}`;
 }
 
-async function thrownBy(work: () => void | Promise<void>): Promise<{ readonly error: unknown } | undefined> {
+async function thrownBy(
+  run: Required<FinishedRun>,
+  { judge }: SearchOptions,
+): Promise<{ readonly error: unknown } | undefined> {
   try {
-    await work();
+    await judge?.({ ...run, seed: run.result.seed });
     return undefined;
   } catch (error) {
     return { error };

@@ -1,12 +1,9 @@
-import { findError } from "../../trace/findings.ts";
-import type { RunResult } from "../../trace/result.ts";
-import type { Trace } from "../../trace/trace.ts";
 import { knownNames } from "../catalog/known-names.ts";
 import { runScenario, toolVersion, type FinishedRun } from "../run/run-scenario.ts";
 import type { LoadedScenario, ScenarioInput } from "../scenario/model.ts";
 import { ScenarioError } from "../scenario/problems.ts";
 import { checkScenario } from "../scenario/validate.ts";
-import { fingerprintOf, findReason } from "./failure.ts";
+import { fingerprintOf, findReason, identifyFailure } from "./failure.ts";
 import { shrink, type Attempt, type ShrinkStep } from "./shrink.ts";
 import { asFound, shrunkName } from "./shrunk-file.ts";
 
@@ -72,18 +69,6 @@ export async function shrinkRun(
   const found = { seed, fingerprint, version: toolVersion() };
   const scenario = asFound(input, name ?? shrunkName(scenarioName, seed, what[0] ?? ""), found);
   return { scenario, fingerprint, runs, isMinimal };
-}
-
-/**
- * A fingerprint with the program's own words: the uncaught error or the printed line that broke the first rule. All
- * uncaught errors have the same fingerprint. Words with digits are left out, because they change with times and counts.
- */
-function identifyFailure(result: RunResult, trace: Trace): string {
-  const violations = result.verdicts.flatMap(({ violation }) => violation ?? []);
-  const [first] = violations.toSorted((a, b) => a.time - b.time || a.record - b.record);
-  const error = first === undefined ? undefined : findError(result, first);
-  const words = error?.message.split("\n")[0] ?? first?.lines?.findLast(({ isCause }) => isCause)?.text ?? "";
-  return [fingerprintOf(result, trace), error?.place ?? "", words.replace(/[\w.:-]*\d[\w.:-]*/g, "#")].join("\n");
 }
 
 /** Runs a candidate as it is written, and says how it fails. */

@@ -1,11 +1,12 @@
 import { isAtCall } from "../../sim/faults/trigger.ts";
 import type { Plain } from "../../trace/plain.ts";
 import { formatDuration, parseDuration } from "../../trace/units.ts";
-import { isLateStart } from "../../trace/why/world-log.ts";
+import { isStartOrder } from "../plan/generate-plan.ts";
 import { isStateRule } from "../scenario/check-schema.ts";
 import type { FaultInput, ScenarioInput } from "../scenario/model.ts";
+import { UNTIL } from "../scenario/timeline.ts";
 import { ddmin } from "./ddmin.ts";
-import { shorterDurations, weakerFaults } from "./weaken.ts";
+import { shorterDurations, weakerFaults, withCallShifted } from "./weaken.ts";
 
 /** Result of a candidate's run. */
 export interface Attempt {
@@ -24,6 +25,8 @@ interface ShrinkOptions {
   attempt(input: ScenarioInput): Promise<Attempt | "passes" | "invalid">;
   /** Runs at most; default 500. */
   readonly runsMax?: number;
+  /** True if no node may go. */
+  readonly keepsNodes?: boolean;
   readonly signal?: AbortSignal;
   onStep?(step: ShrinkStep): void;
 }
@@ -84,6 +87,7 @@ class Shrinker {
     for (let before = ""; before !== JSON.stringify(this.best);) {
       before = JSON.stringify(this.best);
       await this.#dropFaults();
+      await this.#dropShifting();
       await this.#cutTail();
       await this.#weakenFaults();
       await this.#dropSurroundings();
@@ -125,6 +129,37 @@ class Shrinker {
       const all = (this.best.faults ?? []).filter((fault) => isStartOrder(fault) || kept.includes(fault));
       return this.#try(withFaults(this.best, all), `faults ${all.map(({ id }) => id ?? "?").join(", ")}`);
     });
+  }
+
+  /** A fault that causes a retry moves the numbers of later calls, so it can only go with that shift. */
+  async #dropShifting(): Promise<void> {
+    for (let i = 0; i < (this.best.faults?.length ?? 0) - 1; i++) {
+      const faults = this.best.faults ?? [];
+      for (const shift of faults.length > 3 ? [1, 2, -1, 3] : [1]) {
+        const later = faults.slice(i + 1).map((fault) => withCallShifted(fault, -shift));
+        const kept = withFaults(this.best, faults.toSpliced(i, 1));
+        if (!(await this.#try({ ...kept, faults: [...faults.slice(0, i), ...later] }, "fewer faults"))) continue;
+        i--;
+        break;
+      }
+    }
+  }
+
+  /** Ends each workload with an own end sooner. */
+  async #dropRequests(): Promise<void> {
+    const { workload = [], duration, finally: finals = [] } = this.best;
+    if (duration !== undefined && finals.length === 0) return;
+    for (const [i, entry] of workload.entries()) {
+      if (entry.run !== undefined) continue;
+      const until = parseDuration(entry.until ?? "") ?? UNTIL;
+      const needed = Math.ceil((this.#time + 1) / 100_000) * 100_000;
+      for (const end of [needed, ...shorterDurations(until)]
+        .filter((one) => one < until && one >= 10_000)
+        .sort((a, b) => a - b)) {
+        const changed = workload.with(i, { ...entry, until: formatDuration(end) });
+        if (await this.#try({ ...this.best, workload: changed }, "fewer requests")) return this.#dropRequests();
+      }
+    }
   }
 
   /** Ends the run soon after the failure. */
@@ -177,7 +212,8 @@ class Shrinker {
 
   async #dropSurroundings(): Promise<void> {
     await this.#dropClients();
-    await this.#dropNodes();
+    await this.#dropRequests();
+    if (this.#options.keepsNodes !== true) await this.#dropNodes();
     if (this.best.network !== undefined) await this.#try(without(this.best, "network"), "the default network");
     if (this.best.disk !== undefined) await this.#try(without(this.best, "disk"), "the default disks");
   }
@@ -214,11 +250,6 @@ class Shrinker {
       }
     }
   }
-}
-
-/** True for a fault that only makes nodes start later. Without it they would do something else. */
-function isStartOrder({ kind, at, until, for: length }: FaultInput): boolean {
-  return (until ?? length) !== undefined && isLateStart(kind, typeof at === "string" ? parseDuration(at) : undefined);
 }
 
 function withoutFaults(input: ScenarioInput): ScenarioInput {

@@ -1,3 +1,4 @@
+import { isAtCall, type AtCall } from "../../sim/faults/trigger.ts";
 import type { Plain } from "../../trace/plain.ts";
 import { formatDuration, parseDuration } from "../../trace/units.ts";
 
@@ -23,6 +24,7 @@ export function* weakerFaults(fault: PlainObject): Generator<PlainObject> {
   for (const [key, value] of Object.entries(fault)) {
     if (key === "at") yield* weakerMoments(value).map((at) => ({ ...fault, at }));
     else if (key === "until") yield* earlierEnds(fault).map((until) => ({ ...fault, until }));
+    else if (key === "for" && fault["until"] === "overtaken") continue;
     else if (key === "when" && fault["at"] === undefined) continue;
     else if (!isFixed(key, value)) for (const weaker of weakerValues(value)) yield { ...fault, [key]: weaker };
   }
@@ -31,12 +33,28 @@ export function* weakerFaults(fault: PlainObject): Generator<PlainObject> {
 function weakerMoments(at: Plain): Plain[] {
   // A moment that is drawn: its ends say as much.
   if (Array.isArray(at)) return at as Plain[];
+  if (isAtCall(at)) {
+    const nth = at.nth ?? 1;
+    return [...new Set([1, 2, Math.floor(nth / 2)])]
+      .filter((one) => one > 0 && one < nth)
+      .map((one) => withNth(at, one) as Plain);
+  }
   const time = typeof at === "string" ? parseDuration(at) : undefined;
   if (time === undefined) return [];
   return [1_000_000, 100_000, 1_000]
     .map((unit) => Math.floor(time / unit) * unit)
     .filter((rounded) => rounded !== time)
     .map((rounded) => (rounded === 0 ? "0s" : formatDuration(rounded)));
+}
+
+/** The fault at an earlier or later one of the calls that it matches. */
+export function withCallShifted<Fault extends { readonly at?: unknown }>(fault: Fault, by: number): Fault {
+  const { at } = fault;
+  return isAtCall(at) ? { ...fault, at: withNth(at, Math.max(1, (at.nth ?? 1) + by)) } : fault;
+}
+
+function withNth({ nth: _, ...call }: AtCall, nth: number): AtCall {
+  return nth === 1 ? call : { ...call, nth };
 }
 
 /** Ends of a fault that lasts until a moment, such that it lasts less. */

@@ -22,6 +22,11 @@ export interface ProgramDefinition {
   readonly records?: readonly string[];
   /** Kinds of faults that cannot act on it. A scenario that aims one at it is invalid, and plans leave such a fault out. */
   readonly refuses?: RefusedFaults;
+  /**
+   * The effect of an end of its process, by its settings as written. Generated faults end no store that `forgets` what it
+   * acknowledged, and no program that stands for something outside the system. Default `recovers`.
+   */
+  readonly atEnd?: (config: Readonly<Record<string, unknown>>) => "recovers" | "forgets" | "is-outside";
   /** Settings that name files, relative to the scenario file. */
   readonly paths?: PathSetting;
   /** Returns name and version of the installed software that it runs with these settings, such as a database server. */

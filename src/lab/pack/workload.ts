@@ -47,6 +47,8 @@ export interface Workload {
   readonly hostOf?: (target: string) => string | undefined;
   /** The states that its clients record, for rules and `expect`. Default for a pack: none. */
   readonly states?: KnownStates;
+  /** Its key for the time after a fault in which failures are ignored, and the default in µs. Generated faults add to it. */
+  readonly settling?: { readonly key: string; readonly usual: number };
   /** True if each client records the state `workload=done` at its end, which may come after `untilMs`. */
   readonly reportsEnd?: boolean;
   /** True if its clients begin nothing before their last operation is answered. */

@@ -16,14 +16,17 @@ import { resolveBudget, fitsBudget, minorityBudget, type Budget } from "./budget
 import { drawing, findGeneratedKind, listGeneratedKinds } from "./generated-kinds.ts";
 import { incidentArbitrary } from "./incidents.ts";
 import { findExcludedNodes, withoutExcluded } from "./excluded-nodes.ts";
+import { isServiceStack } from "./cast.ts";
+import { recheck } from "./generate-plan.ts";
+import { servicePlanArbitrary } from "./service-plan.ts";
+import { measureDisruption, withTimeToSettle } from "./settling.ts";
+import type { Survey } from "./survey.ts";
 import { varied } from "./variation.ts";
 import { resolveNodes } from "../scenario/nodes.ts";
-import { endsWithWorkloads, workloadsEnd } from "../scenario/timeline.ts";
+import { defaultWindow, endsWithWorkloads, HEALING_MAX } from "../scenario/timeline.ts";
 
 const KINDS_MAX = 5;
 const MS = 1_000;
-/** The most that is left of a run for healing; half of it for the core alone. */
-const HEALING_MAX: Micros = 20_000_000;
 
 /**
  * Plans of faults as a swarm draws them: first which kinds are on, then how many, when and how strong; for what is always slightly
@@ -36,7 +39,7 @@ function planArbitrary(scenario: Scenario, budget: Budget, taken: readonly strin
   const { plan } = scenario;
   const all = plan?.kinds?.map(namedKind) ?? listGeneratedKinds(new Set(scenario.nodes.map(({ program }) => program)));
   const kinds = fc.subarray([...all], { minLength: 1, maxLength: Math.min(KINDS_MAX, all.length) });
-  const window = plan?.window ?? windowOf(scenario);
+  const window = plan?.window ?? defaultWindow(scenario);
   const several = <PlanPart>(part: fc.Arbitrary<PlanPart>, { min, max }: CountRange): fc.Arbitrary<PlanPart[]> =>
     fc.array(part, { minLength: min, maxLength: max });
   const faults = kinds.chain((on) =>
@@ -58,16 +61,6 @@ function planArbitrary(scenario: Scenario, budget: Budget, taken: readonly strin
       taken,
     );
   });
-}
-
-/** From when until when things break: until a third of the run is left, 20 s at most; or until the workloads end. */
-function windowOf(scenario: Scenario): readonly [Micros, Micros] {
-  const { duration } = scenario;
-  const healFrom = endsWithWorkloads(scenario)
-    ? workloadsEnd(scenario)
-    : duration - Math.min(HEALING_MAX, Math.floor(duration / 3));
-  // A cluster that never came to be finds nothing.
-  return [Math.min(2_000_000, Math.floor(healFrom / 4)), healFrom];
 }
 
 function draftArbitrary(
@@ -119,7 +112,7 @@ function draftArbitrary(
  * without power, or paused.
  */
 function outsideArbitrary(scenario: Scenario, budget: Budget, healFrom: Micros): fc.Arbitrary<Draft | undefined> {
-  const { duration, plan: { targets } = {} } = scenario;
+  const { duration, plan: { targets, window, stragglers = window === undefined } = {} } = scenario;
   const half = Math.floor(Math.min(HEALING_MAX, duration - healFrom) / 2 / MS) * MS;
   const minority = minorityBudget(resolveNodes(scenario).memberIds.length).downMax;
   if (half < 2 * MS || minority === 0 || endsWithWorkloads(scenario)) return fc.constant(undefined);
@@ -146,7 +139,7 @@ function outsideArbitrary(scenario: Scenario, budget: Budget, healFrom: Micros):
     })),
     () => undefined,
   ];
-  return fc.tuple(fc.constantFrom(...ways), who).map(([way, target]) => way(target));
+  return fc.tuple(fc.constantFrom(...ways), who).map(([way, target]) => (stragglers ? way(target) : undefined));
 }
 
 /** The faults that the budget has room for, the first drawn first. */
@@ -191,25 +184,27 @@ export function scenarioArbitrary(template: LoadedScenario, budget?: Budget): fc
 }
 
 /** The scenario with drawn faults, its other parts as they are. */
-function faultsArbitrary(template: LoadedScenario, budget?: Budget): fc.Arbitrary<LoadedScenario> {
-  const { scenario, source } = template;
-  const { plan, ...input } = template.input;
-  const kept = plan === undefined ? { faults: [], expect: [] } : { faults: [...(input.faults ?? [])] };
+function faultsArbitrary(template: LoadedScenario, budget?: Budget, survey?: Survey): fc.Arbitrary<LoadedScenario> {
+  const { scenario, input } = template;
+  const kept = input.plan === undefined ? { faults: [], expect: [] } : { faults: [...(input.faults ?? [])] };
   const limits =
     budget ?? resolveBudget(scenario.plan?.budget ?? "quorum-returns", resolveNodes(scenario).memberIds.length);
   const taken = kept.faults.map(({ id, kind }) => id ?? kind);
   const first = kept.faults.length;
-  return planArbitrary(scenario, limits, taken).map((faults) => {
-    const drawn = checkScenario(valid({ ...input, ...kept, faults: [...kept.faults, ...faults] }, first), knownNames());
-    if (drawn.loaded === undefined)
-      throw new Error(`The generated faults are invalid: ${JSON.stringify(drawn.problems)}`);
-    return source === undefined ? drawn.loaded : { ...drawn.loaded, source };
-  });
+  const complete = (base: ScenarioInput, faults: readonly FaultInput[]): LoadedScenario => {
+    const { plan: _, ...rest } = base;
+    return recheck(template, valid({ ...rest, ...kept, faults: [...kept.faults, ...faults] }, first));
+  };
+  if (survey === undefined || !isServiceStack(scenario, survey))
+    return planArbitrary(scenario, limits, taken).map((faults) => complete(template.input, faults));
+  return servicePlanArbitrary(scenario, survey, scenario.plan?.kinds?.map(namedKind)).map((drafts) =>
+    complete(withTimeToSettle(template, survey, measureDisruption(drafts)), named(drafts, taken)),
+  );
 }
 
 /** The scenario that a seed runs: see {@link scenarioArbitrary}; what its plan varies is drawn first, from streams of its own. */
-export function drawPlan(template: LoadedScenario, seed: string, budget?: Budget): LoadedScenario {
-  const arbitrary = faultsArbitrary(varied(template, seed), budget);
+export function drawPlan(template: LoadedScenario, seed: string, budget?: Budget, survey?: Survey): LoadedScenario {
+  const arbitrary = faultsArbitrary(varied(template, seed), budget, survey);
   const drawn = fc.sample(fc.noBias(arbitrary), { seed: hashText(`plan/${seed}`)[0], numRuns: 1 })[0];
   if (drawn === undefined) throw new Error("No faults were generated.");
   return drawn;

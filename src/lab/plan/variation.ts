@@ -1,9 +1,7 @@
 import { Rng } from "../../sim/kernel/rng.ts";
-import { knownNames } from "../catalog/known-names.ts";
 import type { LoadedScenario, ScenarioInput } from "../scenario/model.ts";
-import { ScenarioError } from "../scenario/problems.ts";
-import { checkScenario } from "../scenario/validate.ts";
 import { variationsOf, withChoice, withoutVariations } from "../scenario/variation.ts";
+import { recheck } from "./generate-plan.ts";
 
 /**
  * The template as a seed has it: one value at each place that its plan varies, listed in `drawn`. Each place draws from a stream of its
@@ -23,9 +21,7 @@ export function varied(template: LoadedScenario, seed: string): LoadedScenario {
     input = withChoice(input, variation, choice);
     if (!isDefault(choice)) drawn[place] = choice;
   }
-  const { loaded, problems } = checkScenario({ ...input, drawn }, knownNames());
-  if (loaded === undefined) throw new ScenarioError(problems);
-  return template.source === undefined ? loaded : { ...loaded, source: template.source };
+  return recheck(template, { ...input, drawn });
 }
 
 type Choice = NonNullable<ScenarioInput["drawn"]>[string];

@@ -10,7 +10,7 @@ import type { NodeSpec } from "../../sim/process/node-world.ts";
 import { toKernelLimits } from "../scenario/limits-schema.ts";
 import { CheckerSet } from "../checkers/checker-set.ts";
 import type { Scenario } from "../scenario/model.ts";
-import { checkerRequest, declaredStateKeys } from "./checks.ts";
+import { checkerRequest, declaredStateKeys, faultFacts } from "./checks.ts";
 import { Expectations } from "./expectations.ts";
 import { Notes } from "./notes.ts";
 import { PrintedLines } from "./printed-lines.ts";
@@ -34,6 +34,16 @@ export interface AssembleOptions extends Omit<KernelOptions, "trace"> {
   readonly strict?: boolean;
   /** See records beside the run's own judges. */
   readonly listeners?: readonly TraceListener[];
+  /** @internal Called before the first event, by a search that adds faults during the run. */
+  readonly steer?: (steering: Steering) => void;
+}
+
+/** Access of a search to its run. */
+export interface Steering {
+  readonly cluster: Cluster;
+  readonly faults: Pick<FaultRun, "observe">;
+  /** {@link FaultRun.add}, and the rules learn of the fault. */
+  readonly addFault: FaultRun["add"];
 }
 
 /** Every live part of one run, wired, not yet started. */
@@ -62,7 +72,9 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
   const { specs, nodes, devices } = machines;
   const list = resolveNodes(scenario);
   const shims = await shimsFor(specs, options);
-  const checkers = new CheckerSet({ ...checkerRequest(scenario, machines), isKept: options.keepTrace ?? false });
+  const facts = scenario.faults.map(faultFacts);
+  const request = checkerRequest(scenario, machines, { faults: facts, mayAddFaults: options.steer !== undefined });
+  const checkers = new CheckerSet({ ...request, isKept: options.keepTrace ?? false });
   const expects = new Expectations(scenario.expect, list, declaredStateKeys(scenario));
   const story = await createStory(scenario, nodes, list.finalIds);
   const outcomes = new OutcomeCounter();
@@ -113,6 +125,11 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
   const schedule = (): FaultRun => scheduleFaults({ cluster, faults: scenario.faults, calls });
   const stack = new Stack({ scenario, plan: machines, cluster, scheduleFaults: schedule });
   const { faults } = stack;
+  const addFault: FaultRun["add"] = (spec) => {
+    facts.push(faultFacts(spec));
+    faults.add(spec);
+  };
+  options.steer?.({ cluster, faults, addFault });
   return {
     kernel,
     trace,

@@ -26,7 +26,11 @@ import type { Machines } from "./machines.ts";
 type Request = ConstructorParameters<typeof CheckerSet>[0];
 
 /** The rules that a scenario requests, and the facts that they start with. */
-export function checkerRequest(scenario: Scenario, { nodes, restarts, clients, finals }: Machines): Request {
+export function checkerRequest(
+  scenario: Scenario,
+  { nodes, restarts, clients, finals }: Machines,
+  faults: Pick<Request["run"], "faults" | "mayAddFaults">,
+): Request {
   const bounds: Record<string, { bound: Micros }> = {};
   for (const entry of [scenario.checks].flat())
     for (const [name, given] of typeof entry === "string" ? [] : Object.entries(entry))
@@ -46,11 +50,11 @@ export function checkerRequest(scenario: Scenario, { nodes, restarts, clients, f
       records: scenario.nodes.flatMap(({ program }) => findDefinition(scenario, program)?.records ?? []),
       stateKeys: declaredStateKeys(scenario),
       stack: {
-        supervised: [...restarts.keys()],
+        supervised: [...restarts].flatMap(([id, policy]) => (policy === "and-report" ? [] : id)),
         scripts: clients.filter(({ isScript }) => isScript).map(({ id }) => id),
         finals: finals.map(({ id }) => id),
       },
-      faults: scenario.faults.map(faultFacts),
+      ...faults,
       endTime: scenario.duration,
       bounds,
       decoders: knownDecoders(),

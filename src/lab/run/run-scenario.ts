@@ -15,7 +15,8 @@ import { runsProjectCode } from "../catalog/catalog.ts";
 import type { MemoryGuard } from "./memory-guard.ts";
 import { decideOutcome, unprovenOf } from "./outcome.ts";
 import { errorOutcomes } from "./program-errors.ts";
-import { generatePlan } from "../plan/generate-plan.ts";
+import { explainMissingCalls } from "./missing-calls.ts";
+import { drawWith, surveyWith, type Surveyed } from "./planned.ts";
 import { noFailedExit } from "../checkers/stack/no-failed-exit.ts";
 
 export interface RunOptions extends Omit<AssembleOptions, "listeners"> {
@@ -86,6 +87,21 @@ export async function runScenario(scenario: LoadedScenario | ScenarioInput, opti
     options.onErrors?.(errors);
     return finished;
   }
+}
+
+/** The scenario that a seed runs: of one with a `plan`, its faults drawn; any other as it is. */
+export async function generatePlan(loaded: LoadedScenario, seed: string): Promise<LoadedScenario> {
+  return loaded.scenario.plan === undefined ? loaded : regeneratePlan(loaded, seed);
+}
+
+/** The scenario with faults that its seed draws, whether it has a `plan` or not. */
+export function regeneratePlan(loaded: LoadedScenario, seed: string): Promise<LoadedScenario> {
+  return drawWith(runScenario, loaded, seed);
+}
+
+/** Lists the sites of a scenario, from a run without generated faults. */
+export function surveyScenario(loaded: LoadedScenario): Promise<Surveyed> {
+  return surveyWith(runScenario, loaded);
 }
 
 function patternError({ source }: LoadedScenario, message: string): ScenarioError {
@@ -177,7 +193,7 @@ function finish(run: AssembledRun, loaded: LoadedScenario, ending: Ending): RunR
   const endTime = run.kernel.now;
   const verdicts = run.checkers.finish(endTime).map((verdict) => run.printed.quote(verdict));
   const expects = run.expects.finish(endTime);
-  const faults = run.faults.outcomes();
+  const { faults, notes: gone } = explainMissingCalls(loaded.scenario, run.faults.outcomes());
   const errors = errorOutcomes(run.cluster.errors);
   const isWhole = ending.error === undefined && ending.signalExit === undefined;
   const activeClients = new Set([...run.outcomes.clients, ...run.cluster.senders()]);
@@ -195,7 +211,7 @@ function finish(run: AssembledRun, loaded: LoadedScenario, ending: Ending): RunR
     (name) => `A program assigned ${name} after its start, so all nodes saw the change. Assign it while a file loads.`,
   );
   const open = verdicts.flatMap(({ checker, note }) => (note === undefined ? [] : `${checker}: ${note}.`));
-  const notes = [...run.notes.all, ...shared, ...open];
+  const notes = [...gone, ...run.notes.all, ...shared, ...open];
   const { outcome, exitCode } = decideOutcome({
     error: ending.error?.code,
     signalExit: ending.signalExit,

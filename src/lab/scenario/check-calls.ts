@@ -1,4 +1,4 @@
-import { isAtCall } from "../../sim/faults/trigger.ts";
+import { isAtCall, readAtCall } from "../../sim/faults/trigger.ts";
 import { createNodeMatcher, parseCallPattern, type NodeNames } from "../../trace/calls/pattern.ts";
 import { onceRulesOf } from "./check-schema.ts";
 import type { Scenario } from "./model.ts";
@@ -32,9 +32,7 @@ export function checkCallPatterns(scenario: Scenario, ids: readonly string[]): P
   const checks = scenario.checks === "all" ? [] : scenario.checks;
   return [
     ...scenario.faults.flatMap(({ at }, i) =>
-      isAtCall(at)
-        ? (["before", "after"] as const).flatMap((key) => checkPattern(at[key], ["faults", i, "at", key]))
-        : [],
+      isAtCall(at) ? checkPattern(readAtCall(at).text, ["faults", i, "at", readAtCall(at).phase]) : [],
     ),
     ...checks.flatMap((entry, i) =>
       onceRulesOf(entry).flatMap(({ call }) => checkPattern(call, ["checks", i, AT_MOST_ONCE, "call"])),

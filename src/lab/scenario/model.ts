@@ -3,6 +3,7 @@ import { limitsSchema } from "./limits-schema.ts";
 import { faultSchema, createFaultSchema, knownFaultKinds } from "../../sim/faults/registry.ts";
 import { durationSchema, shareSchema } from "../../sim/faults/units.ts";
 import { checkSchema } from "./check-schema.ts";
+import { exploreSchema } from "./explore-schema.ts";
 import { drawnKindsSchema, planSchema } from "./plan-schema.ts";
 import { sometimesSchema } from "./sometimes-schema.ts";
 import { stateValuesSchema, whoSchema } from "./state-words.ts";
@@ -123,6 +124,7 @@ export const scenarioSchema = z
     disk: diskSchema.prefault({}).describe("Default behaviour of all disks."),
     faults: faultsField(faultSchema),
     plan: planField(planSchema),
+    explore: exploreSchema.optional().describe("Limits of `faultline explore`. With this key, written faults stay."),
     checks: z
       .union([z.literal("all"), z.array(checkSchema)], { error: '"all", or a list of checkers' })
       .default("all")

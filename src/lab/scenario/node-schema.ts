@@ -66,9 +66,11 @@ const groupSchema = z.strictObject({
       "A pattern for a printed line, or a duration. Default: when the node listens on a port or has ended with code 0.",
     ),
   restart: z
-    .enum(["no", "on-failure", "always"])
+    .enum(["no", "on-failure", "always", "and-report"])
     .optional()
-    .describe("Supervisor for a process that ends by itself; default no."),
+    .describe(
+      "Supervisor for a process that ends by itself; default no. and-report is on-failure, but each failure counts.",
+    ),
   config: z
     .record(z.string(), plainSchema)
     .default({})

@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { durationSchema } from "../../sim/faults/units.ts";
 import { builtInFaultKinds } from "../../sim/faults/registry.ts";
+import { windowSchema } from "./explore-schema.ts";
 
 /** Limits for the simultaneous damage of random faults. */
 export const BUDGETS = ["minority-down", "quorum-returns", "none"] as const;
@@ -76,10 +76,15 @@ export const planSchema = z.strictObject({
     .describe(
       "Number of additional incidents: a leadership transfer, a replaced member, a lost disk, two leaders lost in a row, a restarted lock server, a power loss of every node; default none.",
     ),
-  window: z
-    .tuple([durationSchema(), durationSchema({ min: 1 })], { error: 'two times, such as ["2s", "40s"]' })
+  window: windowSchema
     .optional()
-    .describe("Time window of the faults. Default: from 2s until a third of the run, at most 20s, is left."),
+    .describe(
+      "Time window of the faults. Default: from 2s, or while clients are active, until a third of the run, at most 20s, is left.",
+    ),
+  stragglers: z
+    .boolean()
+    .optional()
+    .describe("After the window, keep a minority away while the quorum recovers. Default: true unless window is set."),
   budget: z
     .enum(BUDGETS)
     .default("quorum-returns")

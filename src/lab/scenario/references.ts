@@ -23,6 +23,7 @@ export function checkReferences(scenario: Scenario, input: ScenarioInput, device
     ...checkIds([...machines, ...finalIds]),
     ...checkFaults(scenario, input, ids),
     ...checkPlan(scenario, input, [...nodes, ...groupNames.keys()]),
+    ...checkExplore(scenario, input),
     ...scenario.expect.flatMap((expect, i) => checkExpect(expect, ["expect", i], { scenario, faults, ids })),
     ...checkSometimes(scenario, machines),
     ...checkCallPatterns(scenario, ids),
@@ -122,21 +123,34 @@ export function checkPlan(scenario: Scenario, input: ScenarioInput, nodes: reado
     const message = `The plan's target "${target}" is neither a node of the cluster nor a role of one node.`;
     return [unknownName("SCENARIO_UNKNOWN_NODE", ["plan", "targets", i], message, target, nodes, SINGLE_ROLES)];
   });
-  return [...strangers, ...checkWindow(scenario, input)];
+  return [...strangers, ...checkWindow(scenario, input, "plan")];
 }
 
-function checkWindow({ plan, duration }: Scenario, input: ScenarioInput): Problem[] {
-  const { window } = plan ?? {};
+function checkExplore(scenario: Scenario, input: ScenarioInput): Problem[] {
+  const list = resolveNodes(scenario);
+  const strangers = (scenario.explore?.spare ?? []).flatMap((name, i) => {
+    if (list.findMembers(name).length > 0) return [];
+    const known = [...new Set([...list.memberIds, ...list.groups.map(({ label }) => label)])];
+    const message = `"${name}" is neither a node nor a group of the cluster.`;
+    return [unknownName("SCENARIO_UNKNOWN_NODE", ["explore", "spare", i], message, name, known, [])];
+  });
+  return [...strangers, ...checkWindow(scenario, input, "explore")];
+}
+
+function checkWindow(scenario: Scenario, input: ScenarioInput, key: "plan" | "explore"): Problem[] {
+  const { duration } = scenario;
+  const { window } = scenario[key] ?? {};
   if (window === undefined) return [];
-  const path: Path = ["plan", "window"];
-  const got = JSON.stringify(input.plan?.window);
+  const path: Path = [key, "window"];
+  const got = JSON.stringify(input[key]?.window);
+  const subject = key === "plan" ? "The plan's window" : "The window";
   const [from, to] = window;
   if (from >= to) {
-    const message = "The plan's window ends before it begins.";
+    const message = `${subject} ends before it begins.`;
     return [{ code: "SCENARIO_CONTRADICTION", path, message, expected: "the earlier time first", got }];
   }
   if (to < duration) return [];
-  const message = "The plan's window leaves no time for recovery.";
+  const message = `${subject} leaves no time for recovery.`;
   return [
     {
       code: "SCENARIO_CONTRADICTION",

@@ -1,16 +1,18 @@
 // The times of a scenario that follow from its workloads, where it has no `duration` or has a `finally`.
-import { startRange } from "../../sim/faults/fault.ts";
+import { fixedEnd, startRange } from "../../sim/faults/fault.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { Scenario } from "./model.ts";
 import type { WorkloadSpec } from "./nodes.ts";
 
 const SECOND = 1_000_000;
 /** Default `until` of a workload whose end does not follow from `duration`. */
-const UNTIL: Micros = 20 * SECOND;
+export const UNTIL: Micros = 20 * SECOND;
 /** Virtual time that a run without `duration` may take beyond all times that its scenario states. */
 export const OVERTIME: Micros = 600 * SECOND;
+/** The most that is left of a run for healing. */
+export const HEALING_MAX: Micros = 20 * SECOND;
 
-type Timed = Pick<Scenario, "workload" | "faults" | "finally" | "plan">;
+type Timed = Pick<Scenario, "workload" | "faults" | "finally" | "plan" | "explore">;
 
 /** True if faults without an end, and the window of a plan, end with the workloads. */
 export function endsWithWorkloads({ isOpenEnded, finally: finals }: Scenario): boolean {
@@ -30,10 +32,20 @@ export function workloadsEnd({ workload }: Pick<Scenario, "workload">): Micros {
   return workload.length === 0 ? UNTIL : Math.max(...workload.map(({ until }) => until ?? UNTIL));
 }
 
+/** From when until when random faults act: until a third of the run is left, 20 s at most; or until the workloads end. */
+export function defaultWindow(scenario: Scenario): readonly [Micros, Micros] {
+  const { duration } = scenario;
+  const healFrom = endsWithWorkloads(scenario)
+    ? workloadsEnd(scenario)
+    : duration - Math.min(HEALING_MAX, Math.floor(duration / 3));
+  // A cluster that never came to be finds nothing.
+  return [Math.min(2 * SECOND, Math.floor(healFrom / 4)), healFrom];
+}
+
 /** The latest time at which a written fault is due to start or to end. */
-export function faultsEnd({ faults, plan }: Timed): Micros {
-  const ends = faults.map((fault) => fault.until ?? startRange(fault)[1] + (fault.for ?? 0));
-  return Math.max(0, plan?.window?.[1] ?? 0, ...ends.filter(Number.isFinite));
+export function faultsEnd({ faults, plan, explore }: Timed): Micros {
+  const ends = faults.map((fault) => fixedEnd(fault) ?? startRange(fault)[1] + (fault.for ?? 0));
+  return Math.max(0, plan?.window?.[1] ?? 0, explore?.window?.[1] ?? 0, ...ends.filter(Number.isFinite));
 }
 
 /** The earliest time at which the last entry of `finally` can begin. */

@@ -1,9 +1,6 @@
 // The operator of a stack: starts nodes in order, restarts them, waits for the end of workloads and faults, and runs `finally`.
 import type { Cluster } from "../../sim/cluster.ts";
-import { startRange } from "../../sim/faults/fault.ts";
-import { findKind } from "../../sim/faults/registry.ts";
 import type { FaultRun } from "../../sim/faults/schedule.ts";
-import { isTriggered } from "../../sim/faults/trigger.ts";
 import { LastLines } from "../../trace/process-ends.ts";
 import type { Micros } from "../../trace/record.ts";
 import { formatDuration } from "../../trace/units.ts";
@@ -93,14 +90,11 @@ export class Stack {
 
   /** True if the workloads have ended, and every fault that has an end of its own. */
   #isQuiet(now: Micros): boolean {
-    const { workload, faults } = this.#scenario;
+    const { workload, explore } = this.#scenario;
+    if (now < (explore?.window?.[1] ?? 0)) return false;
     if (workload.length === 0 ? now < workloadsEnd(this.#scenario) : this.#workloads.unfinished(now).length > 0)
       return false;
-    return this.#faults.outcomes().every(({ startedAt, stoppedAt }, i) => {
-      const spec = faults[i] as (typeof faults)[number];
-      if (startedAt < 0) return isTriggered(spec) || now > startRange(spec)[1];
-      return stoppedAt >= 0 || !(findKind(spec).endsItself || (spec.for ?? spec.until) !== undefined);
-    });
+    return this.#faults.areOver();
   }
 
   #settle(now: Micros): void {

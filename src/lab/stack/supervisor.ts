@@ -9,7 +9,7 @@ import { STABLE } from "../checkers/stack/no-failed-exit.ts";
 const DELAY_FIRST: Micros = 100_000;
 const DELAY_MAX: Micros = 60_000_000;
 
-export type RestartPolicy = "on-failure" | "always";
+export type RestartPolicy = "on-failure" | "always" | "and-report";
 
 /** Starts a process again that ended by itself. The delay is Docker's: 100 ms, doubled up to 1 min, reset after 10 s of running. */
 export class Supervisor implements TraceListener {
@@ -33,7 +33,7 @@ export class Supervisor implements TraceListener {
     const own = this.#nodes.get(record.node);
     if (own === undefined || !isProcessRecord(record)) return;
     if (isStart(record)) own.startedAt = record.time;
-    if (!isOwnEnd(record) || (own.policy === "on-failure" && isCleanExit(record))) return;
+    if (!isOwnEnd(record) || (own.policy !== "always" && isCleanExit(record))) return;
     own.delay =
       record.time - own.startedAt >= STABLE ? DELAY_FIRST : Math.min(DELAY_MAX, Math.max(DELAY_FIRST, 2 * own.delay));
     const node = this.#cluster.node(record.node);

@@ -1,5 +1,6 @@
 import { maskIds, type CallAnswer, type CallReader, type CallRequest } from "../../trace/calls/call.ts";
 import { classifyStatus } from "../../trace/calls/http-status.ts";
+import { findIds } from "../../trace/calls/overlap.ts";
 import { getHeader, RequestParser, ResponseParser, type RequestHead } from "./parser.ts";
 
 class HttpRequest implements CallRequest {
@@ -17,6 +18,15 @@ class HttpRequest implements CallRequest {
 
   get kind(): string {
     return `${this.#head.method} ${maskIds(this.#path)}`;
+  }
+
+  get isRead(): boolean {
+    return ["GET", "HEAD", "OPTIONS"].includes(this.#head.method);
+  }
+
+  get subject(): CallRequest["subject"] {
+    const ids = findIds(this.#head.target);
+    return { name: maskIds(this.#path), ids: ids.length > 0 ? ids : findIds(this.body) };
   }
 
   get idempotencyKey(): string | undefined {
@@ -72,6 +82,10 @@ export class HttpCallReader implements CallReader {
   #latest: HttpRequest | undefined;
   #bytesRead = 0;
   #isUpgraded = false;
+
+  get hasEnded(): boolean {
+    return this.#isUpgraded;
+  }
 
   readRequests(data: string): CallRequest[] {
     if (this.#isUpgraded) return [];

@@ -7,6 +7,7 @@ export const httpStub: ProgramDefinition = {
   config: stubConfig,
   isRaw: true,
   states: {},
+  atEnd: () => "is-outside",
   load: async () => (await import("./stub/server.ts")).stubServer,
 };
 
@@ -15,5 +16,6 @@ export const loadBalancer: ProgramDefinition = {
   config: balancerConfig,
   isReadyOnListen: true,
   states: { "backend>": ["up", "down"] },
+  atEnd: () => "is-outside",
   load: async () => (await import("./balancer/server.ts")).balancerServer,
 };

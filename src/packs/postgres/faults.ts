@@ -13,8 +13,8 @@ export const postgresTerminate = defineFault({
   examples: ["{ kind: postgres-terminate, at: 5s }"],
   on: { program: "postgres" },
   endsItself: true,
-  defaultTargets: (spec, { call }) =>
-    call === undefined || nodesOf(spec).length > 0 ? undefined : { node: call.server },
+  defaultTargets: (spec, { server }) =>
+    server === undefined || nodesOf(spec).length > 0 ? undefined : { node: server },
   start: ({ cluster, nodes, call, touch, after, finish }) => {
     const end = call?.connection;
     const caller =

@@ -1,4 +1,5 @@
 import { maskIds, type CallAnswer, type CallReader, type CallRequest } from "../../trace/calls/call.ts";
+import { findIds } from "../../trace/calls/overlap.ts";
 import { truncate } from "../../trace/decoder.ts";
 import { RespParser, type RespValue } from "./resp-parser.ts";
 
@@ -7,6 +8,18 @@ const SCRIPT = /^(EVAL|EVALSHA|FCALL)(_RO)?$/;
 /** Commands that did nothing if they answer nil or 0. */
 const CONDITIONAL =
   /^(SET|[HM]?SETNX|RENAMENX|S(ADD|REM|MOVE|POP)|[HZX]?DEL|UNLINK|[LZ]REM|XACK|GETDEL|P?EXPIRE(AT)?|B?[LR]POP|B?RPOPLPUSH|B?LMOVE|[LR]PUSHX|EXEC)$/;
+const HANDSHAKE = /^(HELLO|AUTH|CLIENT|INFO|SELECT|READONLY|COMMAND|CONFIG|SCRIPT|PING|QUIT|MULTI)$/;
+const READ =
+  /^([HM]?GET|HMGET|HGETALL|H?EXISTS|P?TTL|TYPE|KEYS|[HSZ]?SCAN|H(KEYS|VALS)|(STR|[HLX])LEN|L(INDEX|RANGE|POS)|S(MEMBERS|M?ISMEMBER|CARD)|Z(CARD|COUNT|SCORE|(REV)?RAN(K|GE.*))|X(REV)?RANGE|XREAD|\w+_RO|(UN)?WATCH)$/;
+/** Milliseconds in the unit of the argument that follows a word. */
+const LIFETIME_UNITS: Readonly<Record<string, number>> = {
+  EX: 1_000,
+  PX: 1,
+  EXPIRE: 1_000,
+  PEXPIRE: 1,
+  SETEX: 1_000,
+  PSETEX: 1,
+};
 /** Errors of a working server, which clients expect. */
 const EXPECTED_ERROR = /^(NOSCRIPT|BUSYGROUP|BUSYKEY|MOVED|ASK|EXECABORT|NOPROTO|ERR unknown (sub)?command)\b/;
 const SUBSCRIPTION = /^[ps]?(un)?subscribe$/;
@@ -38,6 +51,27 @@ class Command implements CallRequest {
 
   get mayWait(): boolean {
     return BLOCKING.test(this.name) || (this.name.startsWith("XREAD") && this.hasOption("BLOCK"));
+  }
+
+  get isHandshake(): boolean {
+    return HANDSHAKE.test(this.name);
+  }
+
+  get isRead(): boolean {
+    return READ.test(this.name);
+  }
+
+  get subject(): CallRequest["subject"] {
+    const key = this.field("key");
+    return key === undefined ? undefined : { name: maskIds(key), ids: findIds(key) };
+  }
+
+  /** A script's arguments have no names, so each round number counts, as milliseconds. */
+  get lifetimesMs(): number[] {
+    const { name, args } = this;
+    if (SCRIPT.test(name)) return args.filter((word) => /^[1-9]\d{0,3}00$/.test(word)).map(Number);
+    const words = name === "SET" ? args.slice(2) : [name, args[1] ?? ""];
+    return words.flatMap((word, i) => (LIFETIME_UNITS[word.toUpperCase()] ?? 0) * Number(words[i + 1]) || []);
   }
 
   hasOption(option: string): boolean {

@@ -6,5 +6,7 @@ export const redis: ProgramDefinition = {
   config: redisConfig,
   isRaw: true,
   states: { redis: ["serving", "failing-over"] },
+  atEnd: ({ appendfsync, appendonly }) =>
+    appendfsync === "always" && [true, "yes"].includes(appendonly as string) ? "recovers" : "forgets",
   load: async () => (await import("../../system/programs/redis/server.ts")).redisServer,
 };

@@ -103,6 +103,8 @@ class Operation<T> implements Completion {
 
 /** Timing of one disk. Each operation takes effect at once, and completes in call order after a latency. */
 export class DiskOperations {
+  /** Sees each operation before its effect. It may end the caller's process. */
+  watcher: ((name: DiskCall, path: string) => void) | undefined;
   readonly #options: SimDiskOptions;
   /** Interned id of the node. */
   readonly #nameId: NameId;
@@ -155,6 +157,7 @@ export class DiskOperations {
 
   /** Applies an operation and schedules its completion. The promise settles only if the caller is still running. */
   perform<T>(caller: Caller, name: DiskCall, path: string, issue: () => Issued<T>): Promise<T> {
+    if (this.watcher !== undefined && caller.isCurrent()) this.watcher(name, path);
     // Code of an ended process may run to the end of its event, but must not reach the disk.
     if (!caller.isCurrent()) return new Promise<T>(() => undefined);
     if (caller.onSyncResult !== undefined) {

@@ -66,6 +66,11 @@ export class SimDisk implements Disk {
     return new Volume(device, caller, scheduler);
   }
 
+  /** Sets the one function that sees each operation before its effect. */
+  watch(watcher: DiskOperations["watcher"]): void {
+    this.#operations.watcher = watcher;
+  }
+
   /** Adds a fault's effect. @returns an idempotent function that removes it. */
   addEffect(effect: DiskEffect): () => void {
     this.#effects.add(effect, this.#image.used);

@@ -1,5 +1,6 @@
 import { formatDuration } from "../../trace/units.ts";
 import {
+  fixedEnd,
   startRange,
   type CommonSpec,
   type Contradiction,
@@ -7,8 +8,8 @@ import {
   type KnownFault,
   type Outage,
 } from "./fault.ts";
-import { isRole } from "./targets.ts";
-import { isTriggered } from "./trigger.ts";
+import { CALL_ROLES, isRole } from "./targets.ts";
+import { isAtCall, isTriggered } from "./trigger.ts";
 
 /** Finds contradictions in a list of faults before the run, from names and times; roles are not resolved. */
 export function listContradictions(faults: readonly KnownFault[]): Contradiction[] {
@@ -39,10 +40,17 @@ function timeProblems(spec: CommonSpec, kind: FaultKind<never>): Contradiction[]
     const key = spec.for === undefined ? "until" : "for";
     return problem(key, `A fault of kind ${spec.kind} ends by itself.`, "neither for nor until");
   }
-  if (spec.for !== undefined && spec.until !== undefined) {
+  const role = kind
+    .groups(spec as never)
+    .flat()
+    .find((target) => CALL_ROLES.includes(target));
+  if (role !== undefined && !isAtCall(spec.at))
+    return problem("at", `The target "${role}" needs a call.`, 'a start such as { before: "api -> db COMMIT" }');
+  const until = fixedEnd(spec);
+  if (spec.for !== undefined && until !== undefined) {
     return problem("until", "The fault has two ends, for and until.", "either for or until");
   }
-  if (spec.until !== undefined && spec.until <= latest && latest < Infinity) {
+  if (until !== undefined && until <= latest && latest < Infinity) {
     return problem("until", "The fault ends before it starts.", `a time after ${formatDuration(latest)}`);
   }
   return [];

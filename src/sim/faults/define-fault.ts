@@ -59,7 +59,11 @@ export interface DefinitionByFields<Kind extends string, On extends ActsOn, Fiel
 
 /** Defines a kind whose fields depend on each other, so that it brings a whole schema. */
 export function defineFault<const Kind extends string, Schema extends z.ZodType<CommonSpec>>(
-  definition: Omit<FaultDefinition<z.output<Schema>>, "kind"> & { readonly kind: Kind; readonly schema: Schema },
+  definition: Omit<FaultDefinition<z.output<Schema>>, "kind"> & {
+    readonly kind: Kind;
+    readonly schema: Schema;
+    readonly on?: ActsOn;
+  },
 ): DefinedFault<Kind, Schema>;
 /**
  * Defines a kind of fault: everything about it in one place.
@@ -123,9 +127,9 @@ export function defineFault(definition: object): unknown {
   return Object.assign((written: object) => ({ ...written, kind }), complete);
 }
 
-function findDefaultTargets(on: ActsOn, spec: LinksSpec, { node, call }: Trigger): object | undefined {
+function findDefaultTargets(on: ActsOn, spec: LinksSpec, { node, server }: Trigger): object | undefined {
   if ((on !== "nodes" && on !== "links") || nodesOf(spec).length > 0 || spec.links !== undefined) return undefined;
-  return on === "links" && call !== undefined ? { links: [[node, call.server]], both: true } : { node };
+  return on === "links" && server !== undefined ? { links: [[node, server]], both: true } : { node };
 }
 
 interface AnyDefinition extends FaultDefinition<CommonSpec> {

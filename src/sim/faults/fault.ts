@@ -46,6 +46,7 @@ export interface CommonSpec {
   /** Absent for a fault that starts at a state. */
   readonly at?: Micros | readonly [Micros, Micros] | AtCall | undefined;
   readonly for?: Micros | undefined;
+  /** `Infinity` for a hold that lasts until its call is overtaken. */
   readonly until?: Micros | undefined;
   readonly optional: boolean;
 }
@@ -221,10 +222,15 @@ export function startRange(spec: CommonSpec): readonly [Micros, Micros] {
   return typeof at === "number" ? [at, at] : at;
 }
 
+/** The moment at which a fault ends, if it states one. */
+export function fixedEnd({ until }: CommonSpec): Micros | undefined {
+  return until === Infinity ? undefined : until;
+}
+
 /** Interval in which a fault is certainly active, if it starts on time; empty when `from` ≥ `to`. */
 export function certainInterval(spec: CommonSpec): { readonly from: Micros; readonly to: Micros } {
   const [earliest, latest] = startRange(spec);
-  return { from: latest, to: spec.until ?? (spec.for === undefined ? Infinity : earliest + spec.for) };
+  return { from: latest, to: fixedEnd(spec) ?? (spec.for === undefined ? Infinity : earliest + spec.for) };
 }
 
 export function endAll(ends: readonly (() => void)[]): () => void {

@@ -1,8 +1,15 @@
+import { z } from "zod";
+import type { Micros } from "../../trace/record.ts";
 import type { Cluster } from "../cluster.ts";
 import { defineFault } from "./define-fault.ts";
-import { endAll, type FaultContext } from "./fault.ts";
-import { linksOf } from "./links.ts";
+import { commonFields, endAll, nodesOf, type FaultContext } from "./fault.ts";
+import { linkFields, linksOf, oneScope } from "./links.ts";
 import type { NodeId } from "./targets.ts";
+import { isAtCall, needsStart } from "./trigger.ts";
+import { durationSchema } from "./units.ts";
+
+/** Time for the overtaking request to finish, such as by its COMMIT. */
+const OVERTAKING: Micros = 50_000;
 
 /** Release functions of the active holds, by link. */
 const standing = new WeakMap<Cluster, Map<string, Set<() => void>>>();
@@ -46,6 +53,33 @@ export function releaseLink(cluster: Cluster, from: NodeId, to: NodeId): number 
   return holds.length;
 }
 
+const overtaken = z.codec(
+  z.literal("overtaken"),
+  z.custom<Micros>((value) => value === Infinity),
+  { decode: () => Infinity, encode: () => "overtaken" as const },
+);
+
+const schema = z
+  .strictObject({
+    kind: z.literal("hold"),
+    ...commonFields,
+    until: z
+      .union([overtaken, durationSchema({ min: 1 })], { error: 'a time, such as "10s", or overtaken' })
+      .optional()
+      .describe(
+        "The moment at which it ends. At a call, `overtaken` ends it after a later write to the same key, row or id.",
+      ),
+    ...linkFields,
+  })
+  .superRefine((spec, context) => {
+    needsStart(spec, context);
+    oneScope(spec, context);
+    const isOfOneCall = isAtCall(spec.at) && spec.links === undefined && nodesOf(spec).length === 0;
+    if (spec.until !== Infinity || (isOfOneCall && spec.for !== undefined)) return;
+    const message = "overtaken only at a call, without nodes or links, and with for as its limit";
+    context.addIssue({ code: "custom", message, path: ["until"] });
+  });
+
 export const hold = defineFault({
   kind: "hold",
   family: "network",
@@ -54,11 +88,13 @@ export const hold = defineFault({
   touches: "A delayed message.",
   examples: ["{ kind: hold, node: n2, at: 5s, for: 10s }"],
   on: "links",
+  schema,
   start: (fault) => {
-    const { call, touch } = fault;
+    const { call, touch, spec, after, finish } = fault;
     if (call === undefined) return holdLinks(fault, linksOf(fault));
     // Calls on other connections can overtake this one.
-    return holdLinks(fault, [[call.writer, call.connection.peer]], () => call.connection.hold(touch));
+    const release = holdLinks(fault, [[call.writer, call.connection.peer]], () => call.connection.hold(touch));
+    return spec.until === Infinity ? [release, call.whenOvertaken(() => after(OVERTAKING, finish))] : release;
   },
   begins: ({ ofWhom }) => `Messages ${ofWhom} are held back.`,
   ends: ({ ofWhom }) => `Messages ${ofWhom} that were held back arrive.`,

@@ -1,13 +1,14 @@
+import type { Step } from "../../trace/calls/step.ts";
 import type { Plain } from "../../trace/plain.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
 import type { FaultOutcome } from "../../trace/result.ts";
 import type { Cluster } from "../cluster.ts";
 import type { RngStream } from "../kernel/rng.ts";
-import { startRange, type Contradiction, type Ends, type FaultContext, type FaultKind } from "./fault.ts";
+import { fixedEnd, startRange, type Contradiction, type Ends, type FaultContext, type FaultKind } from "./fault.ts";
 import { findContradictions, findKind, withFaultIds, writeFault, type FaultSpec } from "./registry.ts";
 import { isRole, resolveTargets, type NodeId, type ResolvedTargets } from "./targets.ts";
-import { isAtCall, type Trigger, type When } from "./trigger.ts";
-import { awaitState, CallTriggers, type CallOptions } from "./triggers.ts";
+import { isAtCall, isTriggered, type Trigger, type When } from "./trigger.ts";
+import { awaitState, StepTriggers, type CallOptions } from "./triggers.ts";
 
 /** Faults that cannot run on this cluster. The scenario loader finds all of this earlier, with its place in the file. */
 export class FaultError extends Error {
@@ -28,8 +29,14 @@ export class FaultError extends Error {
 export interface FaultRun {
   /** Outcome of each fault so far, in the order of the list. */
   outcomes(): FaultOutcome[];
+  /** True if no fault is still due at a time, or on its way to an end of its own. */
+  areOver(): boolean;
   /** Heals everything at this moment: ends what is active, and nothing starts any more. */
   stopAll(): void;
+  /** Shows each step of every process to an observer. Call it before the run starts. */
+  observe(observer: (step: Step) => void): void;
+  /** Adds a fault at the step that the observer is shown. Its `nth` must be the number of that step. */
+  add(spec: FaultSpec & { readonly id: string }): void;
 }
 
 /**
@@ -48,13 +55,25 @@ export function scheduleFaults(options: {
   const strangers = findStrangers(cluster, faults);
   if (strangers.length > 0) throw new FaultError("FAULT_UNKNOWN_NODE", strangers);
   const active = withFaultIds(faults).map((spec) => new ActiveFault({ cluster, spec, kind: findKind(spec) }));
-  let triggers: CallTriggers | undefined;
-  const calls = (): CallTriggers =>
-    (triggers ??= new CallTriggers(cluster, options.calls ?? { decoders: [], names: (id) => [id] }));
+  let triggers: StepTriggers | undefined;
+  const calls = (): StepTriggers =>
+    (triggers ??= new StepTriggers(cluster, options.calls ?? { decoders: [], names: (id) => [id] }));
   for (const fault of active) fault.schedule(calls);
+  let isStopped = false;
   return {
+    observe: (observer) =>
+      calls().observe((step) => {
+        if (!isStopped) observer(step);
+      }),
+    add: (spec) => {
+      const fault = new ActiveFault({ cluster, spec, kind: findKind(spec) });
+      active.push(fault);
+      fault.schedule(calls, true);
+    },
     outcomes: () => active.map((fault) => fault.outcome()),
+    areOver: () => active.every((fault) => fault.isOver),
     stopAll: () => {
+      isStopped = true;
       for (const fault of active) fault.stop();
     },
   };
@@ -120,11 +139,19 @@ export class ActiveFault implements FaultContext<FaultSpec> {
     return this.#startRecord;
   }
 
-  schedule(calls: () => CallTriggers): void {
+  /** {@link FaultRun.areOver} */
+  get isOver(): boolean {
+    const { spec } = this;
+    if (this.#startedAt < 0) return isTriggered(spec) || this.cluster.kernel.now > startRange(spec)[1];
+    return this.#stoppedAt >= 0 || !(this.#kind.endsItself || (spec.for ?? spec.until) !== undefined);
+  }
+
+  /** @param isNext  Its call is the next one that matches. */
+  schedule(calls: () => StepTriggers, isNext = false): void {
     const { cluster, spec } = this;
     const [earliest, latest] = startRange(spec);
     if (spec.at === undefined) awaitState(cluster, spec.when as When, this.#onTrigger);
-    else if (isAtCall(spec.at)) calls().await(spec.at, this.#onTrigger);
+    else if (isAtCall(spec.at)) calls().await(spec.at, this.#onTrigger, isNext ? (spec.at.nth ?? 1) - 1 : 0);
     else cluster.at(earliest === latest ? earliest : this.random.integer(earliest, latest), this.#tryToStart);
   }
 
@@ -182,8 +209,10 @@ export class ActiveFault implements FaultContext<FaultSpec> {
   readonly #tryToStart = (): void => {
     const { cluster, spec } = this;
     const now = cluster.kernel.now;
-    if (this.#phase !== "waiting" || (spec.until !== undefined && spec.until <= now)) return;
-    const targets = resolveTargets(this.#kind.groups(spec), cluster, this.random);
+    if (this.#phase !== "waiting" || (fixedEnd(spec) ?? Infinity) <= now) return;
+    const trigger = this.#trigger;
+    const ends = trigger && { caller: trigger.node, callee: trigger.server ?? trigger.node };
+    const targets = resolveTargets(this.#kind.groups(spec), cluster, this.random, ends);
     if (targets === undefined) {
       cluster.at(now + RETRY, this.#tryToStart);
       return;
@@ -204,7 +233,8 @@ export class ActiveFault implements FaultContext<FaultSpec> {
       ...(this.#trigger === undefined ? {} : { trigger: this.#trigger.text }),
     });
     // The end is scheduled first, so it precedes work that the fault schedules for the same moment.
-    const length = spec.until === undefined ? spec.for : spec.until - now;
+    const until = fixedEnd(spec);
+    const length = until === undefined ? spec.for : until - now;
     if (length !== undefined) this.after(length, this.finish);
     this.#under(this.#startRecord, () => {
       this.#ends = this.#kind.start(this);

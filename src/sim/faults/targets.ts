@@ -9,6 +9,8 @@ export type NodeId = SimNode["id"];
 export type Target = string;
 
 const ROLES = ["leader", "followers", "any-follower", "minority", "half", "majority", "all", "rest"] as const;
+/** The two ends of the call at which a fault starts. */
+export const CALL_ROLES: readonly string[] = ["caller", "callee"];
 const RANDOM = /^random\((\d+)\)$/;
 const PROGRAM = /^program\(([a-z][a-z0-9-]*)\)$/;
 
@@ -18,12 +20,14 @@ export const targetSchema = z
     error: "a node, such as n1, or a role, such as leader, random(2) or program(NAME)",
   })
   .describe(
-    `A node, a group, or one of ${ROLES.join(", ")}, random(k), program(NAME) (all nodes with this program). Roles are resolved at the start of the fault.`,
+    `A node, a group, or one of ${ROLES.join(", ")}, random(k), program(NAME) (all nodes with this program), and at a call ${CALL_ROLES.join(" or ")}. Roles are resolved at the start of the fault.`,
   );
 
 /** True if a target is known only when its fault starts. */
 export function isRole(target: Target): boolean {
-  return ROLES.some((role) => role === target) || RANDOM.test(target) || PROGRAM.test(target);
+  return (
+    ROLES.some((role) => role === target) || CALL_ROLES.includes(target) || RANDOM.test(target) || PROGRAM.test(target)
+  );
 }
 
 /** A cluster as far as targets look at it. */
@@ -36,6 +40,8 @@ export interface TargetWorld {
 }
 export type TargetNode = Pick<SimNode, "id" | "role" | "state" | "program">;
 
+export type CallEnds = Readonly<Partial<Record<"caller" | "callee", NodeId>>>;
+
 export interface ResolvedTargets {
   /** Nodes of each group, in the order in which its targets name them, none twice. */
   readonly groups: readonly (readonly NodeId[])[];
@@ -45,6 +51,7 @@ export interface ResolvedTargets {
 
 // Fixed targets are resolved first, so that drawn ones are different; `rest` comes last.
 const ORDER = [
+  CALL_ROLES,
   ["leader"],
   ["program"],
   ["all"],
@@ -67,8 +74,10 @@ export function resolveTargets(
   groups: readonly (readonly Target[])[],
   cluster: TargetWorld,
   random: RngStream,
+  ends: CallEnds = {},
 ): ResolvedTargets | undefined {
   const resolution = new Resolution(cluster, random, groups.flat());
+  for (const [role, node] of Object.entries(ends)) if (groups.flat().includes(role)) resolution.fix(role, node);
   const meanings = groups.map((group) =>
     group.map((target) => (isRole(target) ? undefined : nodesNamed(cluster, target))),
   );
@@ -122,6 +131,11 @@ class Resolution {
     this.#named = new Set(targets.filter((target) => !isRole(target)).flatMap((name) => nodesNamed(cluster, name)));
   }
 
+  fix(role: Target, node: NodeId): void {
+    this.roles.set(role, [node]);
+    this.#named.add(node);
+  }
+
   resolve(role: Target): readonly NodeId[] | undefined {
     const known = this.roles.get(role);
     const isResolvedEachTime = role === "any-follower" || RANDOM.test(role);
@@ -138,6 +152,7 @@ class Resolution {
     const count = this.#members.length;
     const program = PROGRAM.exec(role)?.[1];
     if (program !== undefined) return this.#running(program);
+    if (CALL_ROLES.includes(role)) return undefined;
     switch (role) {
       case "leader":
         return listOf(findLeader(this.#cluster));

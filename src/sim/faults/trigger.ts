@@ -1,5 +1,7 @@
 import { z } from "zod";
 import { CALL_PATTERN, parseCallPattern } from "../../trace/calls/pattern.ts";
+import { findStepType, type Step } from "../../trace/calls/step.ts";
+import { truncate } from "../../trace/decoder.ts";
 import type { Connection } from "../tcp/connection.ts";
 import type { NodeId } from "./targets.ts";
 
@@ -7,15 +9,45 @@ export const callPatternSchema = z
   .string({ error: CALL_PATTERN })
   .refine((text) => parseCallPattern(text) !== undefined, { error: CALL_PATTERN });
 
+const PHASES = ["before", "after", "answered"] as const;
+
 export const atCallSchema = z
   .strictObject({
     before: callPatternSchema.optional().describe("A call that has not yet had its effect."),
     after: callPatternSchema.optional().describe("A call that has had its effect, of which the caller does not know."),
+    answered: callPatternSchema.optional().describe("A call whose answer has just left the server."),
     nth: z.int().min(1).optional().describe("Number of the call among those that match, from 1; default 1."),
   })
-  .refine(({ before, after }) => (before === undefined) !== (after === undefined), { error: "either before or after" });
+  .refine((at) => PHASES.filter((phase) => at[phase] !== undefined).length === 1, {
+    error: "one of before, after and answered",
+  })
+  .refine(({ answered }) => findStepType(parseCallPattern(answered ?? "")?.operation ?? "") === "call", {
+    error: "before or after, since only a call has an answer",
+  });
 
 export type AtCall = z.output<typeof atCallSchema>;
+export type Phase = (typeof PHASES)[number];
+
+/** The key of a start at a call, and its pattern. */
+export function readAtCall(at: AtCall): { readonly phase: Phase; readonly text: string } {
+  const phase = PHASES.find((one) => at[one] !== undefined) ?? "before";
+  return { phase, text: at[phase] ?? "" };
+}
+
+/** A fault whose step has come. */
+export interface DueFault {
+  readonly phase: Phase;
+  readonly start: (trigger: Trigger) => void;
+}
+
+/** Counts a step. @returns the faults that start at it. */
+export type MatchStep = (step: Step) => readonly DueFault[];
+
+/** For the story: `after api1 → pay POST /charges`. */
+export function describeStep(phase: Phase, { from, to, operation }: Step): string {
+  const step = `${from === to ? from : `${from} → ${to}`} ${truncate(operation, 60)}`;
+  return phase === "answered" ? `after the answer to ${step}` : `${phase} ${step}`;
+}
 
 const A_STATE = "a state, such as { job: busy }";
 const stateValue = z.union([z.string(), z.number(), z.boolean()]);
@@ -37,11 +69,14 @@ export function listWantedStates(when: When): Record<string, string[]> {
 export interface Trigger {
   /** The caller, or the node that entered the state. */
   readonly node: NodeId;
+  /** The receiver of a call, a write or a message. */
+  readonly server?: NodeId;
   readonly call?: {
-    readonly server: NodeId;
     /** The end that was about to write: the caller's before a call, and the server's after it. */
     readonly connection: Connection;
     readonly writer: NodeId;
+    /** Calls the listener when a later write to the same subject, on another connection, is answered. @returns its end. */
+    readonly whenOvertaken: (listener: () => void) => () => void;
   };
   /** For the story: `after api1 → pay POST /charges`. */
   readonly text: string;

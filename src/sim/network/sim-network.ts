@@ -89,6 +89,8 @@ export class SimNetwork {
   readonly #check: PlainCheck | undefined;
   readonly ids: readonly NodeId[];
   readonly resolvers: ResolverFaults;
+  /** {@link NetworkInterface} */
+  onSend: ((from: NodeId, to: NodeId, message: Message) => void) | undefined;
   readonly #indexes = new Interner();
   #hosts: readonly Host[] = [];
   /** Copies of the hosts' addresses, so that reading a name does not load a whole host into the CPU cache. */

@@ -27,6 +27,8 @@ export interface TimerHost extends ExecutionContext {
   readonly busyUntil: Micros;
   /** Runs `due` now, or after the backlog of a paused process. */
   take(due: Due): void;
+  /** Sees the delay of each timer that is armed. */
+  readonly onTimer?: ((name: string, delayMs: number) => void) | undefined;
 }
 
 /** Registers the one handler of all timers of a cluster. @returns its number. */
@@ -120,6 +122,7 @@ class SimTimer implements ProcessTimer, Due {
   arm(delayMs: number): void {
     if (!(Number.isInteger(delayMs) && delayMs >= 0 && delayMs <= DELAY_MS_MAX))
       assert(false, "a timer's delay is integer ms, 0…10^12", { timer: this.#name, delayMs });
+    this.#owner.host.onTimer?.(this.#name, delayMs);
     this.armMicros(delayMs * 1_000);
   }
 

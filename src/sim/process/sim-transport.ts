@@ -9,6 +9,8 @@ export interface NetworkInterface {
   indexOf(name: string): number;
   /** Resolves a name for the node with the index `from`. */
   resolve(from: number, name: string): NodeId | undefined;
+  /** Sees each message of a program before it is sent. It may end the sender's process. */
+  readonly onSend?: ((from: NodeId, to: NodeId, message: Message) => void) | undefined;
   readonly resolvers: ResolverFaults;
   /** Names of all nodes, by their index. */
   readonly ids: readonly NodeId[];
@@ -36,9 +38,11 @@ export class SimTransport implements Transport {
   }
 
   send(to: NodeId, message: Message): void {
+    const network = this.#network;
+    if (this.#isOpen) network.onSend?.(network.ids[this.#self] as NodeId, to, message);
     if (!this.#isOpen) return;
     this.hasSent = true;
-    this.#network.send(this.#self, this.#network.indexOf(to), to, message);
+    network.send(this.#self, network.indexOf(to), to, message);
   }
 
   subscribe(handler: MessageHandler): () => void {

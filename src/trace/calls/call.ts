@@ -22,6 +22,12 @@ export interface CallRequest {
   readonly mayWait?: boolean;
   /** True if it only prepares the connection or a later call, as a log-in does. A driver makes it, not the program. */
   readonly isHandshake?: boolean;
+  /** True if it changes nothing. */
+  readonly isRead?: boolean;
+  /** The key, table or route that it is about, without ids; and the ids that it names. */
+  readonly subject?: { readonly name: string; readonly ids: readonly string[] } | undefined;
+  /** Lifetimes that it sets, such as that of a lock, ms. */
+  readonly lifetimesMs?: readonly number[];
   /** True inside a transaction: its effect lasts only if {@link Call.commit} succeeds. */
   readonly isTentative?: boolean;
   /** The tentative requests of its connection whose effects it makes permanent. */
@@ -53,6 +59,8 @@ export interface CallReader {
   readRequests(data: string): readonly CallRequest[];
   /** Returns an answer as soon as a client could know the outcome. A message that answers no request is left out. */
   readAnswers(data: string): readonly CallAnswer[];
+  /** True once the connection carries another protocol, as after an upgrade. */
+  readonly hasEnded?: boolean;
 }
 
 export interface CallEvent {

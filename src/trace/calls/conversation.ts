@@ -22,6 +22,15 @@ export class Conversation {
     this.#port = port;
   }
 
+  static isHello(bytes: string): boolean {
+    return skipHello(bytes) === "";
+  }
+
+  /** True if bytes that the client has just written belong to no call. */
+  isOpaque(bytes: string): boolean {
+    return this.#reader === undefined ? !Conversation.isHello(bytes) : this.#reader.hasEnded === true;
+  }
+
   readRequests(bytes: string): readonly CallRequest[] {
     const data = skipHello(bytes);
     if (data === "") return NOTHING;

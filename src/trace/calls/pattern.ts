@@ -1,3 +1,5 @@
+import { findStepType, type Step } from "./step.ts";
+
 /** Selects calls: `[FROM ->] TO OPERATION`, with `*` as a wildcard. */
 export interface CallPattern {
   /** `*` if the pattern names no caller. */
@@ -32,9 +34,23 @@ export function createCallMatcher({ from, to, operation }: CallPattern, names: N
   return (caller, server, text) => isServer(server) && isCaller(caller) && start.test(upperFirstWord(text));
 }
 
+/** A pattern also matches a call by its kind, so `EVAL lock:*` needs no script. Other steps match only by their first word. */
+export function createStepMatcher(pattern: CallPattern, names: NodeNames): (step: Step) => boolean {
+  const matches = createCallMatcher(pattern, names);
+  const wanted = findStepType(pattern.operation);
+  return ({ type, from, to, operation, kind }) =>
+    (type === "call" || type === wanted) &&
+    (matches(from, to, operation) || (kind !== operation && matches(from, to, kind)));
+}
+
 export function createNodeMatcher(name: string, names: NodeNames): (node: string) => boolean {
   const whole = new RegExp(`^${toSource(name)}$`, "i");
-  return (node) => names(node).some((one) => whole.test(one));
+  const known = new Map<string, boolean>();
+  return (node) => {
+    let isMeant = known.get(node);
+    if (isMeant === undefined) known.set(node, (isMeant = names(node).some((one) => whole.test(one))));
+    return isMeant;
+  };
 }
 
 function toSource(text: string): string {

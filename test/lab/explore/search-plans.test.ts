@@ -20,7 +20,7 @@ describe("a search of plans", () => {
   it("finds the same again, at once, when it begins with the seed and the path of a find", async () => {
     const first = await searchPlans(quiet, { seed: 1, runs: 20 });
     const again = await searchPlans(quiet, { seed: 1, path: first.found!.path, runs: 20 });
-    expect(again).toMatchObject({ runs: 1, found: { shrinks: 0, seed: first.found?.seed } });
+    expect(again).toMatchObject({ runs: 1, found: { seed: first.found?.seed } });
     expect(again.found?.input).toEqual(first.found?.input);
   });
 

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { describe, expect, it, vi } from "vitest";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
-import { regeneratePlan } from "../../../src/lab/plan/generate-plan.ts";
+import { regeneratePlan } from "../../../src/lab/run/run-scenario.ts";
 import { loadedOf } from "../../../src/lab/run/run-scenario.ts";
 import { findInstallation } from "../../../src/packs/postgres/host/installation.ts";
 import { testFolder } from "../../e2e/run-cli.ts";

@@ -16,7 +16,8 @@ export const recovers = defineChecker("recovers", {
   triggers: [],
   unexercised: "no kind of call was made both before the first fault and after the faults",
   takesBound: true,
-  premises: ({ faults }) => (faults.length === 0 ? "the run has no fault" : undefined),
+  premises: ({ faults, mayAddFaults }) =>
+    faults.length === 0 && mayAddFaults !== true ? "the run has no fault" : undefined,
   create: (context) => new Recovers(context),
 });
 

@@ -79,7 +79,7 @@ function differenceOf(header: Header, plan: SweepPlan): string | undefined {
   if (was.seeds !== is.seeds) return `has the seeds ${was.seeds}; this sweep has ${is.seeds}`;
   if (was.plans !== is.plans) return `has --plans ${was.plans}; this sweep has ${is.plans}`;
   const scenarios = ({ scenarios: list }: SweepPlan): string =>
-    canonicalJson(list.map(({ name, hash }) => ({ name, hash })));
+    canonicalJson(list.map(({ name, hash, survey = null }) => ({ name, hash, survey })));
   if (scenarios(was) !== scenarios(is)) return "has other scenarios, or the scenarios have changed";
   const [before = "", now = ""] = [was, is].map((one) => joinSoftware(one.scenarios.map(({ software }) => software)));
   return before === now ? undefined : `was written with ${before}; this machine has ${now}`;

@@ -1,3 +1,4 @@
+import { canonicalJson } from "../../../trace/plain.ts";
 import { ScenarioError, type Problem } from "../../scenario/problems.ts";
 import { findGaps, RunIndex, selectShard, type RunRange, type SweepPlan } from "./plan.ts";
 import { createSweepResult, type SweepResult } from "./result.ts";
@@ -43,7 +44,7 @@ function differencesOf(a: MergePart, b: MergePart): Problem[] {
   const names = ({ plan }: SweepResult): string => plan.scenarios.map(({ name }) => name).join(", ");
   compare("MERGE_SCENARIO", "The list of scenarios", names(one), names(other));
   if (names(one) === names(other))
-    one.plan.scenarios.forEach(({ name, hash, software = "none" }, i) => {
+    one.plan.scenarios.forEach(({ name, hash, survey, software = "none" }, i) => {
       compare("MERGE_SCENARIO", `Scenario "${name}"`, hash, other.plan.scenarios[i]?.hash ?? "");
       compare(
         "MERGE_VERSION",
@@ -51,6 +52,8 @@ function differencesOf(a: MergePart, b: MergePart): Problem[] {
         software,
         other.plan.scenarios[i]?.software ?? "none",
       );
+      if (canonicalJson(survey ?? null) !== canonicalJson(other.plan.scenarios[i]?.survey ?? null))
+        found.push(problem("MERGE_SCENARIO", b.file, `The programs of "${name}" make other calls than in ${a.file}.`));
     });
   return found;
 }
@@ -95,6 +98,7 @@ function missingFrom(plan: SweepPlan, parts: readonly MergePart[], spans: readon
 /** Seeds of a range, by scenario if there are several. */
 export function runsText(plan: SweepPlan, { from, to }: RunRange): string {
   const places = new RunIndex(plan);
+  if (plan.plans === "search") return `Seeds ${places.seedOf(from)}..${places.seedOf(to - 1)}`;
   const texts: string[] = [];
   for (let at = from; at < to;) {
     const scenario = places.resolveScenario(at);

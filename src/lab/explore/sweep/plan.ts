@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { canonicalJson } from "../../../trace/plain.ts";
 import { describeSoftware } from "../../catalog/catalog.ts";
+import type { Survey } from "../../plan/survey.ts";
 import { fileKind } from "../../scenario/load-kinds.ts";
 import type { LoadedScenario } from "../../scenario/model.ts";
 import { ScenarioError } from "../../scenario/problems.ts";
@@ -8,9 +9,10 @@ import { parseSeeds, type SeedList } from "../seeds.ts";
 
 /**
  * Source of a sweep's faults. `scenario`: as each scenario says, drawn if it has a `plan`. `written`: only written
- * faults. `random`: drawn for each seed; in a scenario without a `plan` they replace the written ones.
+ * faults. `random`: drawn for each seed; in a scenario without a `plan` they replace the written ones. `search`: aimed at
+ * the sites of each scenario, as `faultline explore` does.
  */
-export type PlanMode = "scenario" | "written" | "random";
+export type PlanMode = "scenario" | "written" | "random" | "search";
 
 /** One scenario of a sweep. */
 export interface SweptScenario {
@@ -23,6 +25,10 @@ export interface SweptScenario {
   readonly checks?: string;
   /** Installed software that its nodes run, such as `PostgreSQL 15.18`. All parts of a sweep need the same. */
   readonly software?: string;
+  /** In a search: the facts of its run without faults. */
+  readonly survey?: Survey;
+  /** In a search: sites, grouped by the actions that can hit them. */
+  readonly aims?: readonly { readonly actions: readonly string[]; readonly sites: readonly string[] }[];
 }
 
 /** Request of a sweep as plain data, equal for all its shards. */
@@ -36,8 +42,10 @@ export interface SweepPlan {
 export function createSweepPlan(
   scenarios: readonly LoadedScenario[],
   { seeds, plans }: Pick<SweepPlan, "seeds" | "plans">,
+  searches: readonly Pick<SweptScenario, "survey" | "aims">[] = [],
 ): SweepPlan {
-  const swept = scenarios.map((loaded) => ({
+  const swept = scenarios.map((loaded, i) => ({
+    ...searches[i],
     name: loaded.scenario.name,
     path: loaded.source?.path ?? "",
     hash: hashScenario(loaded),
@@ -63,7 +71,7 @@ export function hashScenario({ input, source }: LoadedScenario): string {
     .digest("hex");
 }
 
-/** Number of a run in a sweep: all seeds of the first scenario, then those of the second. */
+/** Number of a run in a sweep: all seeds of the first scenario, then those of the second. In a search they take turns. */
 export type RunNumber = number;
 
 /** A half-open range of run numbers. */
@@ -76,18 +84,39 @@ export interface RunRange {
 export class RunIndex {
   readonly total: number;
   readonly #seeds: SeedList;
+  /** Number of scenarios that take turns, so that a search that ends early has tried each. */
+  readonly #turns: number;
 
   constructor(plan: SweepPlan) {
     this.#seeds = parseSeeds(plan.seeds);
+    this.#turns = plan.plans === "search" ? plan.scenarios.length : 1;
     this.total = this.#seeds.count * plan.scenarios.length;
   }
 
   resolveScenario(place: RunNumber): number {
-    return Math.floor(place / this.#seeds.count);
+    return this.#turns > 1 ? place % this.#turns : Math.floor(place / this.#seeds.count);
+  }
+
+  /** Index of a run's seed in the list. */
+  findSeedIndex(place: RunNumber): number {
+    return Math.floor(place / this.#turns) % this.#seeds.count;
+  }
+
+  /** Number of the first run of a scenario with this seed or a later one. */
+  findPlace(scenario: number, seedIndex: number): RunNumber {
+    return this.#turns > 1 ? seedIndex * this.#turns + scenario : scenario * this.#seeds.count + seedIndex;
+  }
+
+  /** Number of a scenario's runs in a range. */
+  countRunsOf(scenario: number, { from, to }: RunRange): number {
+    const first = this.findPlace(scenario, 0);
+    const before = (place: RunNumber): number =>
+      Math.max(0, Math.min(this.#seeds.count, Math.ceil((place - first) / this.#turns)));
+    return Math.max(0, before(to) - before(from));
   }
 
   seedOf(place: RunNumber): string {
-    return this.#seeds.at(place % this.#seeds.count);
+    return this.#seeds.at(this.findSeedIndex(place));
   }
 }
 

@@ -3,6 +3,7 @@ import { worstExitCode } from "../../run/outcome.ts";
 import { toolVersion } from "../../run/run-scenario.ts";
 import { ScenarioError } from "../../scenario/problems.ts";
 import { groupFailures, type Failure, type FailureGroup } from "../failure.ts";
+import { isMostlyUndecided, isReached, listCoverage } from "../search/coverage.ts";
 import { countRuns, findGaps, joinRanges, RunIndex, selectShard, type RunRange, type SweepPlan } from "./plan.ts";
 import { EMPTY_STATISTICS, sortRows, sumOutcomes, type Outcomes, type RunStatistics } from "./statistics.ts";
 
@@ -55,6 +56,11 @@ export function runsIn(result: SweepResult): number {
   return countRuns(result.spans);
 }
 
+/** Number of runs that did not pass. A run of a search may have several failures. */
+export function countFailedRuns({ failures }: Pick<SweepResult, "failures">): number {
+  return new Set(failures.map(({ place }) => place)).size;
+}
+
 /** True if no requested run is missing. */
 export function isWhole({ total, shard, spans }: SweepResult): boolean {
   return findGaps(selectShard(total, shard), spans).length === 0;
@@ -63,12 +69,14 @@ export function isWhole({ total, shard, spans }: SweepResult): boolean {
 /** The exit code of all runs together; 3 if something that is required never happened. */
 export function exitCodeOfSweep(result: SweepResult, isCoverageRequired = false): number {
   const codes = result.failures.map(({ exitCode }) => exitCode);
+  if (result.tallies.some(isMostlyUndecided)) codes.push(3);
   return worstExitCode(isCoverageRequired && uncovered(result).length > 0 ? [...codes, 3] : codes);
 }
 
 /** Index of the scenario that a run belongs to. */
 export function scenarioAt({ plan, total }: SweepResult, { place }: Pick<Failure, "place">): number {
-  return Math.floor((place * plan.scenarios.length) / total);
+  const count = plan.scenarios.length;
+  return plan.plans === "search" ? place % count : Math.floor((place * count) / total);
 }
 
 /** The quickest run of a failure signature. */
@@ -89,14 +97,19 @@ interface Uncovered {
  * never touched anything. The package's own probes are shown in the table, but never required.
  */
 export function uncovered({ plan, tallies }: SweepResult): Uncovered[] {
-  return plan.scenarios.flatMap(({ name: scenario }, i) => {
-    const { runs, sometimes, faults } = tallies[i] ?? EMPTY_STATISTICS;
+  return plan.scenarios.flatMap((swept, i) => {
+    const { name: scenario } = swept;
+    const tally = tallies[i] ?? EMPTY_STATISTICS;
+    const { runs, sometimes, faults } = tally;
     if (runs === 0) return [];
     const never = sortRows(sometimes).filter(([, count]) => count === 0);
     const inert = sortRows(faults).filter(([, { touched = 0 }]) => touched === 0);
     return [
       ...never.map(([name]) => ({ scenario, kind: "sometimes" as const, name })),
       ...inert.map(([name]) => ({ scenario, kind: "fault" as const, name })),
+      ...listCoverage(swept, tally).flatMap((row) =>
+        isReached(row) ? [] : { scenario, kind: "fault" as const, name: `at ${row.site}` },
+      ),
     ];
   });
 }

@@ -1,12 +1,15 @@
 import type { RunResult } from "../../../trace/result.ts";
-import { runScenario } from "../../run/run-scenario.ts";
+import { regeneratePlan, runScenario } from "../../run/run-scenario.ts";
 import { asNonDeterministic } from "../../run/verify.ts";
 import type { LoadedScenario } from "../../scenario/model.ts";
-import { regeneratePlan, undrawn } from "../../plan/generate-plan.ts";
-import { createFailure, fingerprintOf } from "../failure.ts";
+import { undrawn } from "../../plan/generate-plan.ts";
+import type { Survey } from "../../plan/survey.ts";
+import type { ScenarioSearch } from "../search/search-run.ts";
+import { createFailure, fingerprintOf, type Failure } from "../failure.ts";
+import { countUndecided, isFinding, listFailures } from "../search/signatures.ts";
 import { RunIndex, type RunNumber, type RunRange, type SweepPlan } from "./plan.ts";
 import { lineProbes, ownProbes, ProbeSet } from "./probes.ts";
-import { sumOutcomes, countRun, type Outcomes, type BatchResult } from "./statistics.ts";
+import { sumOutcomes, countRun, type Outcomes, type BatchResult, type RunStatistics } from "./statistics.ts";
 
 /** Plan and scenarios of a sweep, in the process that runs them. */
 export interface SweepSource {
@@ -28,6 +31,9 @@ export interface RunEvent {
   readonly exitCode: number;
   /** First failed item: a checker or an expectation; `""` for a passing run. */
   readonly what: string;
+  /** In a search: the sites that the run hit, each after the index of its scenario, and the signatures of its failures. */
+  readonly sites?: readonly string[];
+  readonly found?: readonly string[];
 }
 
 /**
@@ -46,11 +52,15 @@ export async function runBatch(source: SweepSource, unit: RunRange, options: Bat
     options.onStart?.(place);
     const scenario = places.resolveScenario(place);
     const seed = places.seedOf(place);
-    const loaded = await resolveScenario(source, scenario, seed);
-    const run = await runSeed(loaded, { seed, strict: place % STRICT_EVERY === 0, signal });
+    const strict = place % STRICT_EVERY === 0;
+    const run = await (source.plan.plans === "search" ? searchSeed : sweepSeed)(source, scenario, {
+      seed,
+      strict,
+      signal,
+    });
     if (run === undefined) break;
-    const { result, probes, fingerprint } = run;
-    const failures = fingerprint === undefined ? [] : [createFailure(place, result, fingerprint)];
+    const { result, probes } = run;
+    const failures = run.failures.map((failure) => ({ ...failure, place }));
     const tally = countRun({
       place,
       result,
@@ -58,8 +68,13 @@ export async function runBatch(source: SweepSource, unit: RunRange, options: Bat
       sometimes: probes.ownHappened(),
       written: writtenFaults(source, scenario),
     });
-    outcomes.push({ tallies: { [scenario]: tally }, failures });
-    options.onRun?.({ place, exitCode: result.exitCode, what: failures[0]?.what[0] ?? "" });
+    outcomes.push({ tallies: { [scenario]: { ...tally, ...run.coverage } }, failures });
+    const found = failures.map(({ fingerprint }) => fingerprint);
+    const search = run.coverage && {
+      sites: Object.keys(run.coverage.sites).map((site) => `${scenario} ${site}`),
+      found,
+    };
+    options.onRun?.({ place, exitCode: result.exitCode, what: failures[0]?.what[0] ?? "", ...search });
   }
   return { from: unit.from, to: place, ...sumOutcomes(outcomes) };
 }
@@ -68,11 +83,12 @@ export async function runBatch(source: SweepSource, unit: RunRange, options: Bat
 export async function resolveScenario(source: SweepSource, index: number, seed: string): Promise<LoadedScenario> {
   const loaded = source.scenarios[index];
   if (loaded === undefined) throw new RangeError(`The sweep has no scenario ${index}.`);
+  if (source.plan.plans === "search") return (await (await findSearch(source, index)).run({ seed })).written();
   return isDrawn(source, loaded) ? regeneratePlan(loaded, seed) : undrawn(loaded);
 }
 
 function isDrawn({ plan: { plans } }: SweepSource, { scenario }: LoadedScenario): boolean {
-  return plans === "random" || (plans === "scenario" && scenario.plan !== undefined);
+  return plans === "random" || plans === "search" || (plans === "scenario" && scenario.plan !== undefined);
 }
 
 /** Names of the faults that every run of a scenario has; `undefined` where all are its own. */
@@ -89,28 +105,100 @@ interface JudgedRun {
   readonly fingerprint?: string;
 }
 
-/**
- * Runs without records. A failed run is repeated with them, which also checks its determinism.
- *
- * @returns `undefined` if it was aborted.
- */
-async function runSeed(
-  loaded: LoadedScenario,
-  { strict, ...options }: { readonly seed: string; readonly strict: boolean; readonly signal: AbortSignal },
-): Promise<(JudgedRun & { readonly probes: ProbeSet }) | undefined> {
-  const { scenario } = loaded;
-  const isOver = (): boolean => options.signal.aborted;
+interface SeedOptions {
+  readonly seed: string;
+  readonly strict: boolean;
+  readonly signal: AbortSignal;
+}
+
+interface SeedRun {
+  readonly result: RunResult;
+  readonly probes: ProbeSet;
+  readonly failures: readonly Omit<Failure, "place">[];
+  readonly coverage?: Required<Pick<RunStatistics, "families" | "sites" | "undecided">>;
+}
+
+/** Probes for each attempt of a run; `latest` returns those of the last one. */
+function watchProbes({ scenario }: LoadedScenario): { listeners: () => ProbeSet["listeners"]; latest: () => ProbeSet } {
   let probes = new ProbeSet();
   const listeners = (): ProbeSet["listeners"] => {
     probes = new ProbeSet(ownProbes(scenario), lineProbes(scenario));
     return probes.listeners;
   };
-  const { result } = await runScenario(loaded, { ...options, strict, listeners });
+  return { listeners, latest: () => probes };
+}
+
+/**
+ * Runs without records. A failed run is repeated with them, which also checks its determinism.
+ *
+ * @returns `undefined` if it was aborted.
+ */
+async function sweepSeed(
+  source: SweepSource,
+  index: number,
+  { strict, ...options }: SeedOptions,
+): Promise<SeedRun | undefined> {
+  const loaded = await resolveScenario(source, index, options.seed);
+  const isOver = (): boolean => options.signal.aborted;
+  const { listeners, latest } = watchProbes(loaded);
+  const { result: first } = await runScenario(loaded, { ...options, strict, listeners });
   if (isOver()) return undefined;
-  if (result.exitCode === 0) return { result, probes };
+  if (first.exitCode === 0) return { result: first, probes: latest(), failures: [] };
   const { result: second, trace } = await runScenario(loaded, { ...options, keepTrace: true });
   if (trace === undefined || isOver()) return undefined;
-  return { ...ofTwo(result, second, () => fingerprintOf(second, trace)), probes };
+  const { result, fingerprint } = ofTwo(first, second, () => fingerprintOf(second, trace));
+  return {
+    result,
+    probes: latest(),
+    failures: fingerprint === undefined ? [] : [createFailure(0, result, fingerprint)],
+  };
+}
+
+/** Like {@link sweepSeed}; the repetition has the faults as a list. A run that a fault left undecided is no failure. */
+async function searchSeed(
+  source: SweepSource,
+  index: number,
+  { strict, ...options }: SeedOptions,
+): Promise<SeedRun | undefined> {
+  const isOver = (): boolean => options.signal.aborted;
+  const { listeners, latest } = watchProbes(source.scenarios[index] as LoadedScenario);
+  const {
+    result: first,
+    family,
+    hits,
+    written,
+  } = await (await findSearch(source, index)).run({ ...options, strict, listeners });
+  if (isOver()) return undefined;
+  const sites: Record<string, Record<string, number>> = {};
+  for (const { site, action } of hits) (sites[site] ??= {})[action.name] = (sites[site][action.name] ?? 0) + 1;
+  const done = (result: RunResult, failures: SeedRun["failures"]): SeedRun => ({
+    result,
+    probes: latest(),
+    failures: failures.map((failure) => ({ ...failure, family })),
+    coverage: {
+      sites,
+      families: { [family]: { [result.outcome]: 1 } },
+      undecided: failures.length > 0 ? {} : countUndecided(result),
+    },
+  });
+  if (!isFinding(first)) return done(first, []);
+  const { result: second, trace } = await runScenario(written(), { ...options, keepTrace: true });
+  if (trace === undefined || isOver()) return undefined;
+  const { result, fingerprint } = ofTwo(first, second, () => "");
+  if (fingerprint === undefined) return done(result, []);
+  return done(result, fingerprint === "" ? listFailures(result, trace) : [createFailure(0, result, fingerprint)]);
+}
+
+const searches = new WeakMap<SweepSource, ScenarioSearch[]>();
+
+async function findSearch(source: SweepSource, index: number): Promise<ScenarioSearch> {
+  const { ScenarioSearch } = await import("../search/search-run.ts");
+  const known = searches.get(source) ?? [];
+  searches.set(source, known);
+  return (known[index] ??= new ScenarioSearch(
+    source.scenarios[index] as LoadedScenario,
+    source.plan.scenarios[index]?.survey as Survey,
+  ));
 }
 
 /**

@@ -27,6 +27,12 @@ export interface RunStatistics {
   readonly probes: Counts;
   /** The same of what the scenario says should happen sometimes. */
   readonly sometimes: Counts;
+  /** In a search: the runs of each family with each outcome. */
+  readonly families?: Rows;
+  /** In a search: for each site, the faults that each action made there. */
+  readonly sites?: Rows;
+  /** In a search: the runs that were not decided, by reason. */
+  readonly undecided?: Counts;
   /** Combines every run's digest with its run number; 16 hex digits. */
   readonly digest: string;
 }
@@ -131,6 +137,11 @@ export function addStatistics(a: RunStatistics, b: RunStatistics): RunStatistics
     expects: addRows(a.expects, b.expects),
     probes: addCounts(a.probes, b.probes),
     sometimes: addCounts(a.sometimes, b.sometimes),
+    ...((a.families ?? b.families) && {
+      families: addRows(a.families ?? {}, b.families ?? {}),
+      sites: addRows(a.sites ?? {}, b.sites ?? {}),
+      undecided: addCounts(a.undecided ?? {}, b.undecided ?? {}),
+    }),
     digest: xorHex(a.digest, b.digest),
   };
 }

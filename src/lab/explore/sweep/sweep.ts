@@ -1,4 +1,4 @@
-import { loadedOf } from "../../run/run-scenario.ts";
+import { loadedOf, surveyScenario } from "../../run/run-scenario.ts";
 import type { LoadedScenario, ScenarioInput } from "../../scenario/model.ts";
 import { inProcess, WorkerLostError, type Executor } from "./executor.ts";
 import { Journal } from "./journal.ts";
@@ -11,6 +11,7 @@ import {
   withSoftware,
   type PlanMode,
   type RunRange,
+  type SweptScenario,
 } from "./plan.ts";
 import { createSweepResult, type SweepResult } from "./result.ts";
 import type { RunEvent, SweepSource } from "./run-batch.ts";
@@ -74,7 +75,8 @@ export async function sweep(
 ): Promise<SweepResult> {
   const loaded = scenarios.map(loadedOf);
   const { seeds, plans = "written", shard, journal: path } = options;
-  const plan = await withSoftware(createSweepPlan(loaded, { seeds, plans }), loaded);
+  const searches = plans === "search" ? await prepareSearches(loaded) : [];
+  const plan = await withSoftware(createSweepPlan(loaded, { seeds, plans }, searches), loaded);
   const { total } = new RunIndex(plan);
   const earlier = options.resume === true && path !== undefined ? Journal.resume(path, plan) : undefined;
   const parts = [...(earlier?.parts ?? [])];
@@ -98,6 +100,18 @@ export async function sweep(
   const result = createSweepResult(plan, parts, { spans: parts, shard });
   if (lost !== undefined) throw new SweepCutError(result, lost);
   return result;
+}
+
+async function prepareSearches(
+  scenarios: readonly LoadedScenario[],
+): Promise<Pick<SweptScenario, "survey" | "aims">[]> {
+  const { ScenarioSearch } = await import("../search/search-run.ts");
+  const searches = [];
+  for (const loaded of scenarios) {
+    const { survey } = await surveyScenario(loaded);
+    searches.push({ survey, aims: new ScenarioSearch(loaded, survey).space.groupSites() });
+  }
+  return searches;
 }
 
 /**
@@ -125,7 +139,7 @@ export async function* runBatches(
   };
   const hear = (run: RunEvent): void => {
     onRun?.(run);
-    if (run.exitCode !== 0 && ++failures === bail) stop();
+    if (run.what !== "" && ++failures === bail) stop();
   };
   const begin = (): void => {
     while (!isOver && running.size < executor.width) {

@@ -57,8 +57,11 @@ const POINTS = ["stdout", "stderr", "disk.write", "disk.rename", "disk.remove", 
 /** Joins the calls in a run's records with their origins. Without origins it has the calls and points alone. */
 export function buildRequestLog(trace: Trace, origins?: Origins): RequestLog {
   const requests = (origins?.tasks ?? []).map(({ caller: _, ...task }): OpenRequest => ({ ...task, steps: [] }));
-  const findRequest = (task: number | undefined): OpenRequest | undefined => (task === undefined ? undefined : requests[task]);
-  const callOrigins = new Map(origins?.calls.map((one): [string, CallOrigin] => [`${nameConnection(one)} ${one.index}`, one]));
+  const findRequest = (task: number | undefined): OpenRequest | undefined =>
+    task === undefined ? undefined : requests[task];
+  const callOrigins = new Map(
+    origins?.calls.map((one): [string, CallOrigin] => [`${nameConnection(one)} ${one.index}`, one]),
+  );
   const pointOrigins = new Map(origins?.points.map((one) => [one.record, one]));
   const byConnection = new Map<string, Open<CallStep>[]>();
   const calls: CallStep[] = [];
@@ -78,7 +81,15 @@ export function buildRequestLog(trace: Trace, origins?: Origins): RequestLog {
   const onPoint = (point: PointRecord): void => {
     const { task, stack = [] } = pointOrigins.get(point.id) ?? {};
     const request = findRequest(task);
-    const step: PointStep = { type: "point", time: point.time, record: point.id, node: point.node, point, request, stack };
+    const step: PointStep = {
+      type: "point",
+      time: point.time,
+      record: point.id,
+      node: point.node,
+      point,
+      request,
+      stack,
+    };
     points.push(step);
     request?.steps.push(step);
   };
@@ -88,7 +99,11 @@ export function buildRequestLog(trace: Trace, origins?: Origins): RequestLog {
 }
 
 /** A server takes the requests of a connection in their order. */
-function linkServers(tasks: readonly Task[], requests: OpenRequest[], byConnection: ReadonlyMap<string, Open<CallStep>[]>): void {
+function linkServers(
+  tasks: readonly Task[],
+  requests: OpenRequest[],
+  byConnection: ReadonlyMap<string, Open<CallStep>[]>,
+): void {
   const next = new Map<string, number>();
   for (const [i, { node, caller, record }] of tasks.entries()) {
     if (caller === undefined) continue;
@@ -108,6 +123,14 @@ function linkServers(tasks: readonly Task[], requests: OpenRequest[], byConnecti
   }
 }
 
-function nameConnection({ from, port, to }: { readonly from: string; readonly port: number; readonly to: string }): string {
+function nameConnection({
+  from,
+  port,
+  to,
+}: {
+  readonly from: string;
+  readonly port: number;
+  readonly to: string;
+}): string {
   return `${from} ${port} ${to}`;
 }

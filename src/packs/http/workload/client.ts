@@ -42,7 +42,7 @@ interface Finished {
   readonly exposedMs: number;
 }
 
-const SETTLE_MS = 5_000;
+export const SETTLE_MS = 5_000;
 /** A step that still fails this long after the faults must succeed again before the run ends. */
 const AFTERMATH_MS = 1_000;
 

@@ -2,7 +2,7 @@ import type { FinalKind } from "../../../lab/pack/pack.ts";
 import { noConfig } from "../../../lab/pack/program.ts";
 import type { Workload } from "../../../lab/pack/workload.ts";
 import type { Program } from "../../../system/ports/node.ts";
-import { HttpClient, type HttpClientConfig } from "./client.ts";
+import { HttpClient, SETTLE_MS, type HttpClientConfig } from "./client.ts";
 import { sendFinalRequest, type FinalRequestConfig } from "./final-request.ts";
 import { finalFields, findHosts, workloadFields, type Step } from "./steps.ts";
 import { parseHttpUrl } from "./user-agent.ts";
@@ -35,6 +35,7 @@ export const httpWorkload: Workload = {
   states: { request: ["ok", "failed"] },
   hostsIn: ({ steps }) =>
     (steps as readonly Step[]).flatMap(({ request }, i) => findHosts(request, ["steps", i, "request"])),
+  settling: { key: "settle", usual: SETTLE_MS * 1_000 },
   reportsEnd: true,
   waits: true,
 };

@@ -1,6 +1,7 @@
 import type { CallAnswer, CallDetails, CallRequest } from "../../../trace/calls/call.ts";
 import { truncate } from "../../../trace/decoder.ts";
 import { decodeValue, type ServerError } from "./messages.ts";
+import { findSubject, isReading } from "./sql-subject.ts";
 import { normalizeSql } from "./sql-text.ts";
 
 export const ROWS_MAX = 5;
@@ -43,6 +44,14 @@ export class Statement implements CallRequest {
 
   get mayWait(): boolean {
     return WAITS.test(this.sql);
+  }
+
+  get isRead(): boolean {
+    return isReading(normalizeSql(this.sql));
+  }
+
+  get subject(): CallRequest["subject"] {
+    return findSubject(normalizeSql(this.sql), formatValues(this.#values));
   }
 
   get details(): CallDetails {

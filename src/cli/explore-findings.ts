@@ -1,0 +1,91 @@
+import { createHash } from "node:crypto";
+import { join } from "node:path";
+import type { Failure } from "../lab/explore/failure.ts";
+import { scenarioYaml } from "../lab/explore/scenario-yaml.ts";
+import { reduceFailure, type Finding } from "../lab/explore/search/finding.ts";
+import { findMildest, identifyLike } from "../lab/explore/search/signatures.ts";
+import { shrunkText } from "../lab/explore/shrunk-file.ts";
+import { scenarioAt, type SweepResult } from "../lab/explore/sweep/result.ts";
+import { resolveScenario } from "../lab/explore/sweep/run-batch.ts";
+import type { Survey } from "../lab/plan/survey.ts";
+import { plural } from "../lab/report/words.ts";
+import { writeWhole } from "../lab/report/write-whole.ts";
+import { writeRun } from "../lab/run/write-run.ts";
+import { fileKind } from "../lab/scenario/load-kinds.ts";
+import type { LoadedScenario } from "../lab/scenario/model.ts";
+import { withRunFor } from "../lab/scenario/run-files.ts";
+import { onSignals } from "./ending.ts";
+import { StatusLine } from "./progress.ts";
+import { writing } from "./reports-folder.ts";
+
+/** Limit on the failure signatures that are shrunk. */
+const FINDINGS_MAX = 5;
+const SHRINK_RUNS = 150;
+
+export interface WrittenFinding extends Finding {
+  /** The run of the search that it comes from. */
+  readonly failure: Failure;
+  /** Its scenario, and the folder of its report; absent without a report. */
+  readonly files?: { readonly scenario: string; readonly folder: string };
+}
+
+/** Shrinks the mildest run of each failure signature, and writes it as a scenario with its report. Ctrl-C ends the shrinking. */
+export async function writeFindings(
+  result: SweepResult,
+  scenarios: readonly LoadedScenario[],
+  directory: string | undefined,
+): Promise<WrittenFinding[]> {
+  const findings: WrittenFinding[] = [];
+  const line = new StatusLine();
+  const { signal, release } = onSignals();
+  const source = { plan: result.plan, scenarios };
+  try {
+    for (const [i, group] of result.groups.slice(0, FINDINGS_MAX).entries()) {
+      const failure = findMildest(result.failures, group.fingerprint);
+      // Two runs that differ have no failure to keep.
+      if (failure.fingerprint === "non-deterministic") continue;
+      const index = scenarioAt(result, failure);
+      const template = scenarios[index] as LoadedScenario;
+      const finding = await reduceFailure(await resolveScenario(source, index, failure.seed), {
+        template,
+        survey: result.plan.scenarios[index]?.survey as Survey,
+        seed: failure.seed,
+        identify: (run) => Promise.resolve(identifyLike(failure.fingerprint, run)),
+        runsMax: SHRINK_RUNS,
+        signal,
+        onStep: ({ runs, faults }) =>
+          line.update(() => `shrinking finding ${i + 1}: ${plural(faults, "fault")} after ${plural(runs, "run")}`),
+      });
+      const taken = findings.map(({ input }) => input.name);
+      const named = taken.includes(finding.input.name)
+        ? rename(finding, `${finding.input.name.slice(0, 61)}-${i + 1}`)
+        : finding;
+      findings.push({ ...named, failure, ...(directory !== undefined && (await write(named, template, directory))) });
+    }
+  } finally {
+    line.clear();
+    release();
+  }
+  return findings;
+}
+
+function rename(finding: Finding, name: string): Finding {
+  const input = { ...finding.input, name };
+  const result = { ...finding.run.result, scenarioName: name, scenario: input as Finding["run"]["result"]["scenario"] };
+  return { ...finding, input, run: { ...finding.run, result } };
+}
+
+async function write(
+  { input, run }: Finding,
+  { source }: LoadedScenario,
+  folder: string,
+): Promise<Pick<WrittenFinding, "files" | "run">> {
+  const codeFile = source !== undefined && fileKind(source.path) === "code" ? source.path : undefined;
+  const path = join(folder, `${input.name}${codeFile === undefined ? ".yaml" : ".ts"}`);
+  const text =
+    codeFile === undefined ? scenarioYaml(withRunFor(folder, input)) : await shrunkText(input, { codeFile, folder });
+  await writing(path, () => writeWhole(path, text));
+  const result = { ...run.result, source: { path, sha256: createHash("sha256").update(text).digest("hex") } };
+  const { directory } = await writing(folder, () => writeRun(folder, result, run.trace));
+  return { files: { scenario: path, folder: directory }, run: { ...run, result } };
+}

@@ -1,0 +1,149 @@
+import { join } from "node:path";
+import { stringify } from "yaml";
+import type { FailureGroup } from "../lab/explore/failure.ts";
+import { isMostlyUndecided, isReached, listCoverage, type SiteCoverage } from "../lab/explore/search/coverage.ts";
+import { FAMILY_WORDS } from "../lab/explore/search/families.ts";
+import { findMildest } from "../lab/explore/search/signatures.ts";
+import type { SweptScenario } from "../lab/explore/sweep/plan.ts";
+import { countFailedRuns, runsIn } from "../lab/explore/sweep/result.ts";
+import { sortRows, type RunStatistics } from "../lab/explore/sweep/statistics.ts";
+import { formatCount, plural } from "../lab/report/words.ts";
+import { FAMILIES, type Family } from "../lab/scenario/explore-schema.ts";
+import { truncate } from "../trace/decoder.ts";
+import { formatSeconds } from "../trace/units.ts";
+import { formatProblems } from "./console-report.ts";
+import type { WrittenFinding } from "./explore-findings.ts";
+import { pc } from "./output.ts";
+import { formatRules, replayOf, type ReportedSweep } from "./sweep-report.ts";
+
+const SITES_SHOWN = 25;
+const SITE_WIDTH = 52;
+const GROUPS_SHOWN = 10;
+/** Rules that every stack has. They know nothing of its data. */
+const GENERIC_RULES = ["no-uncaught-exception", "no-failed-exit", "requests-end", "recovers"];
+
+/** Formats a search for the console: its findings, or else what it covered. */
+export function exploreReport(report: ReportedSweep): string {
+  const { plan, tallies, groups } = report.result;
+  const sections = [
+    ...plan.scenarios.flatMap((scenario, i) => {
+      const tally = tallies[i];
+      if (tally === undefined || tally.runs === 0) return [];
+      const head = [formatHead(scenario, tally), ...formatRules(tally), ...formatUndecided(tally)];
+      return groups.length > 0 ? [head] : [head, formatCoverage(listCoverage(scenario, tally)), formatAdvice(tally)];
+    }),
+    ...groups.slice(0, GROUPS_SHOWN).map((group, i) => formatFinding(report, group, i + 1)),
+    formatFoot(report),
+  ];
+  return `${sections.flatMap((lines) => (lines.length === 0 ? [] : lines.join("\n"))).join("\n\n")}\n`;
+}
+
+function formatHead({ name, survey }: SweptScenario, { runs, sites = {} }: RunStatistics): string {
+  const faults = Object.values(sites).reduce((sum, row) => Object.values(row).reduce((a, b) => a + b, sum), 0);
+  const [from = 0, to = 0] = survey?.window ?? [];
+  const facts = `${plural(faults, "fault")} at ${plural(Object.keys(sites).length, "site")}, from ${formatSeconds(from)} to ${formatSeconds(to)}`;
+  return `${pc.bold(name)}  ${plural(runs, "run")}  ${pc.dim(facts)}`;
+}
+
+function formatUndecided({ undecided = {} }: RunStatistics): string[] {
+  return sortRows(undecided)
+    .sort((a, b) => b[1] - a[1])
+    .slice(0, 3)
+    .map(([reason, runs]) => `  ${pc.yellow("?")} ${plural(runs, "run")} not decided: ${reason}`);
+}
+
+/** A cell has the actions that were tried, of those that are possible. */
+function formatCoverage(rows: readonly SiteCoverage[]): string[] {
+  const families = FAMILIES.filter((family) =>
+    rows.some(({ actions }) => actions.some((one) => one.family === family)),
+  );
+  const shown = rows.filter(isReached).slice(0, SITES_SHOWN);
+  const label = ({ site, isNew }: SiteCoverage): string => `${truncate(site, SITE_WIDTH)}${isNew ? " (new)" : ""}`;
+  const width = Math.max("actions tried".length, ...shown.map((row) => label(row).length));
+  const cell = ({ actions }: SiteCoverage, family: Family): string => {
+    const own = actions.filter((action) => action.family === family);
+    const tried = own.filter(({ faults }) => faults > 0).length;
+    const text = (own.length === 0 ? "–" : `${tried}/${own.length}`).padStart(family.length);
+    return own.length === 0 ? pc.dim(text) : tried < own.length ? pc.yellow(text) : text;
+  };
+  const more = rows.filter(isReached).length - shown.length;
+  const never = rows.filter((row) => !isReached(row)).map(({ site }) => truncate(site, SITE_WIDTH));
+  const untried = rows.flatMap(({ actions }) => actions).filter(({ faults }) => faults === 0).length;
+  return [
+    ...(shown.length === 0 ? [] : [pc.dim(`  ${"actions tried".padEnd(width)}  ${families.join("  ")}`)]),
+    ...shown.map((row) => `  ${label(row).padEnd(width)}  ${families.map((family) => cell(row, family)).join("  ")}`),
+    ...(more > 0 ? [pc.dim(`  … ${plural(more, "more site")} in the report`)] : []),
+    ...(never.length === 0
+      ? []
+      : [
+          `  ${pc.yellow("!")} never reached: ${never.slice(0, 8).join("; ")}${never.length > 8 ? `; and ${never.length - 8} more` : ""}`,
+        ]),
+    ...(untried === 0
+      ? []
+      : [
+          pc.dim(
+            `  ${plural(untried, "pair")} of a site and an action ${untried === 1 ? "was" : "were"} not tried; --runs and --for search longer.`,
+          ),
+        ]),
+  ];
+}
+
+function formatAdvice(tally: RunStatistics): string[] {
+  const knowsData = sortRows(tally.checkers).some(
+    ([name, { judged = 0 }]) => judged > 0 && !GENERIC_RULES.includes(name),
+  );
+  const lines = [
+    ...(isMostlyUndecided(tally) ? ["Most runs were not decided. Let clients retry, and go on after an error."] : []),
+    ...(knowsData || Object.keys(tally.expects).length > 0
+      ? []
+      : [
+          "Only crashes, missing answers and recovery were judged. State what must hold of your data under finally or checks.",
+        ]),
+  ];
+  return lines.map((line) => `${pc.yellow("!")} ${line}`);
+}
+
+function formatFinding(report: ReportedSweep, group: FailureGroup, number: number): string[] {
+  const failure = findMildest(report.result.failures, group.fingerprint);
+  const finding = report.findings?.find((one) => one.failure === failure);
+  const family = FAMILY_WORDS[finding?.family ?? failure.family ?? "mixed"];
+  const title = `${pc.red("✗")} ${pc.bold(`Finding ${number}: ${failure.what[0] ?? group.fingerprint}`)}`;
+  return [
+    `${title}  with ${family}  ${pc.dim(`in ${plural(group.count, "run")}, first seed ${group.first}`)}`,
+    ...(finding === undefined ? [`  ${failure.message}`] : formatShrunk(finding)),
+    `  replay   ${replayOf(report, failure)}`,
+  ];
+}
+
+function formatShrunk({ input, run, files, faultsBefore, runs, isMinimal }: WrittenFinding): string[] {
+  const faults = (input.faults ?? []).map(({ id: _, ...fault }) =>
+    stringify(fault, { collectionStyle: "flow", lineWidth: 0 }).trim(),
+  );
+  const html = files && join(files.folder, "timeline.html");
+  const shrunk = `shrunk from ${faultsBefore} to ${plural(faults.length, "fault")} in ${plural(runs, "run")}${isMinimal ? "" : ", not to the end"}`;
+  return [
+    ...faults.map((fault) => `  - ${fault}`),
+    pc.dim(`  ${shrunk}`),
+    "",
+    ...formatProblems(run).map((line) => `  ${line}`),
+    "",
+    ...(files === undefined ? [] : [`  scenario ${files.scenario}`, `  report   ${html ?? ""}`]),
+  ];
+}
+
+function formatFoot({ result, timing, exitCode, page, writtenTo, isTimed }: ReportedSweep): string[] {
+  const runs = runsIn(result);
+  const { length } = result.groups;
+  const mark = length > 0 ? pc.red("✗") : exitCode === 0 ? pc.green("✓") : pc.yellow("?");
+  const what =
+    length === 0 ? "no finding" : `${plural(length, "finding")} in ${formatCount(countFailedRuns(result))} of them`;
+  const time = timing === undefined ? "" : `  ${pc.dim(`${(timing.wallMs / 1_000).toFixed(1)} s`)}`;
+  const isShort = runs < result.total && result.shard === undefined && isTimed !== true;
+  return [
+    `${mark} ${pc.bold(`${plural(runs, "run")}, ${what}`)}${time}`,
+    ...(isShort ? [`  ${formatCount(result.total - runs)} of ${formatCount(result.total)} did not run`] : []),
+    ...(result.shard === undefined ? [] : [`  shard ${result.shard} of ${plural(result.total, "run")}`]),
+    ...(writtenTo === undefined ? [] : [`  result ${writtenTo}`]),
+    ...(page === undefined ? [] : [`  coverage ${page}`]),
+  ];
+}

@@ -1,0 +1,88 @@
+import { join } from "node:path";
+import { findObstacle } from "../lab/explore/search/search-run.ts";
+import { exitCodeOfSweep } from "../lab/explore/sweep/result.ts";
+import { withoutWrittenFaults } from "../lab/plan/generate-plan.ts";
+import { worstExitCode } from "../lab/run/outcome.ts";
+import { surveyScenario } from "../lab/run/run-scenario.ts";
+import type { LoadedScenario } from "../lab/scenario/model.ts";
+import { pathsOf, settingsFor } from "./config/settings.ts";
+import { consoleReport } from "./console-report.ts";
+import { writeFindings } from "./explore-findings.ts";
+import type { EXPLORE, FlagsOf } from "./flags.ts";
+import { lastFailedSweep } from "./last-failed.ts";
+import { OUTPUT, pc, stderr } from "./output.ts";
+import { prepareFiles, reporterChoice, SWEEP_REPORTERS, withJson } from "./reporters/names.ts";
+import { reportSweep } from "./reporters/sweep-reporters.ts";
+import { loadScenarios } from "./scenario-files.ts";
+import { writeSweep } from "./sweep-files.ts";
+import { checkCoverageFlags, folderName, runSweep } from "./sweep.ts";
+
+const RUNS = 100;
+/** Seeds of a search that only its time limits. */
+const RUNS_MAX = 1_000_000;
+
+/** Searches scenarios for faults that break them, and shrinks what it finds. */
+export async function run(flags: FlagsOf<typeof EXPLORE>): Promise<number> {
+  const settings = await settingsFor({ ...flags, reporter: undefined, "output-file": undefined });
+  const { shard, resume, for: limitMs, "last-failed": isRepeat, "require-coverage": isCoverageRequired } = flags;
+  const paths = pathsOf(flags.paths, settings, isRepeat);
+  const choice = reporterChoice(withJson(flags.reporter, flags.json), flags["output-file"], SWEEP_REPORTERS);
+  checkCoverageFlags(flags);
+  const { checks, report, reports } = settings;
+  const last = isRepeat ? await lastFailedSweep(reports, paths, checks) : undefined;
+  if (isRepeat && last === undefined) {
+    stderr.write("Nothing to run: everything passed last time.\n");
+    return 0;
+  }
+  const scenarios = last?.scenarios ?? (await loadScenarios(paths, checks));
+  await prepareFiles(choice);
+  const startedAt = new Date().toISOString();
+  const refusal = await surveyAll(scenarios);
+  if (refusal !== 0) return refusal;
+  const each =
+    flags.runs === undefined ? (limitMs === undefined ? RUNS : RUNS_MAX) : Math.ceil(flags.runs / scenarios.length);
+  const seeds = last?.seeds ?? flags.seeds ?? `1..${each}`;
+  const directory = join(reports, folderName("explore", scenarios, { shard, isRepeat }));
+  const ended = await runSweep(
+    { scenarios, seeds, plans: "search" },
+    { ...settings, shard, resume, directory, limitMs },
+  );
+  const { result, timing, cutBy = 0 } = ended;
+  const exitCode = worstExitCode([exitCodeOfSweep(result, isCoverageRequired), cutBy]);
+  const findings = cutBy === 0 ? await writeFindings(result, scenarios, report ? directory : undefined) : [];
+  const searched = {
+    result,
+    timing,
+    exitCode,
+    isCoverageRequired,
+    startedAt,
+    findings,
+    isTimed: limitMs !== undefined,
+  };
+  const files = { directory, reports, scenarios, isCut: cutBy !== 0 };
+  await reportSweep(report ? await writeSweep(searched, files) : searched, {
+    choice,
+    streams: OUTPUT,
+    env: process.env,
+  });
+  return exitCode;
+}
+
+/** Runs each scenario without faults. @returns the exit code, if one of them cannot be searched; otherwise 0. */
+async function surveyAll(scenarios: readonly LoadedScenario[]): Promise<number> {
+  for (const loaded of scenarios) {
+    const { name } = loaded.scenario;
+    const surveyed = await surveyScenario(loaded);
+    const obstacle = findObstacle(loaded, surveyed);
+    if (obstacle !== undefined) {
+      if (surveyed.result.exitCode !== 0) stderr.write(consoleReport({ result: surveyed.result }));
+      stderr.write(`${pc.yellow("?")} ${obstacle.message}\n  Expected ${obstacle.expected}.\n`);
+      return surveyed.result.exitCode || 3;
+    }
+    if (withoutWrittenFaults(loaded) !== loaded)
+      stderr.write(
+        pc.dim(`Generated faults replace the faults and expectations of ${name}. To keep them, add "explore: {}".\n`),
+      );
+  }
+  return 0;
+}

@@ -1,0 +1,124 @@
+import type { RngStream } from "../../../sim/kernel/rng.ts";
+import type { Micros } from "../../../trace/record.ts";
+import { formatDuration } from "../../../trace/units.ts";
+import type { Family } from "../../scenario/explore-schema.ts";
+import { ACTIONS, type Action, type Strength } from "./actions.ts";
+import type { SearchSpace } from "./search-space.ts";
+
+const MS = 1_000;
+const SECOND = 1_000_000;
+const SHORT = [50, 80, 130, 200, 320, 500, 800, 1_300, 2_000, 3_000].map((ms) => ms * MS);
+const SHORT_MAX = 3 * SECOND;
+const DOWN = [50, 100, 300, 300, 1_000].map((ms) => ms * MS);
+/** Usual lengths of leases, which a program may keep in a column or in a comparison, without any timer. */
+const LEASES = [5, 10, 30, 60].map((seconds) => seconds * SECOND);
+/** Longest timer that a family outlasts. A connection that is held for longer is lost. */
+const LONG_MAX: Partial<Record<Family, Micros>> = {
+  delays: 10 * SECOND,
+  pauses: 120 * SECOND,
+  partitions: 30 * SECOND,
+  clocks: 120 * SECOND,
+  mixed: 10 * SECOND,
+};
+const AIMS_MAX = 12;
+const CHASES_MAX = 6;
+/** Time that one fault and its recovery take, for the number of faults in a window. */
+const ROOM: Micros = 500 * MS;
+
+/** The choices of one run that precede it. */
+export interface Recipe {
+  readonly family: Family;
+  /** The actions of its chases. */
+  readonly actions: readonly Action[];
+  /** By site, and by the number of the step in the window. */
+  readonly aims: ReadonlyMap<string, ReadonlyMap<number, Action>>;
+  readonly chasesMax: number;
+  readonly chasePpm: number;
+  readonly window: readonly [Micros, Micros];
+  readonly healedBy: Micros;
+  /** Length of its first fault, which outlasts a timer; 0 in a run with short faults. */
+  readonly long: Micros;
+  /** True if that timer is the program's own. */
+  readonly isLongKnown: boolean;
+}
+
+interface RecipeOptions {
+  readonly family: Family;
+  readonly random: RngStream;
+  /** True if the run also has the faults of a plan, so that few are added. */
+  readonly hasPlan: boolean;
+}
+
+export function drawRecipe(space: SearchSpace, { family, random, hasPlan }: RecipeOptions): Recipe {
+  const { window, healedBy = Infinity, isHealingFixed, durations } = space.survey;
+  const families = listFamilies(space, family, random);
+  const timers = durations.filter((duration) => duration <= (LONG_MAX[family] ?? 0));
+  const isLong = LONG_MAX[family] !== undefined && random.chance(family === "pauses" ? 666_666 : 250_000);
+  const isLongKnown = timers.length > 0 && (family === "delays" || family === "mixed" || random.chance(666_666));
+  // Of two timers the longer one, since a fault that outlasts it outlasts both.
+  const timer = isLongKnown
+    ? Math.max(pick(random, timers), pick(random, timers))
+    : Math.min(pick(random, LEASES), LONG_MAX[family] ?? 0);
+  const long = isLong ? roundUp(timer * 1.2 + 200 * MS) : 0;
+  const room = Math.min(AIMS_MAX, Math.max(4, Math.ceil((window[1] - window[0]) / ROOM)));
+  const count = hasPlan ? random.integer(0, 2) : random.integer(Math.ceil(room / 3), room);
+  const aims = new Map<string, Map<number, Action>>();
+  for (let i = 0; i < count && families.length > 0; i++) {
+    const { site, action } = pick(random, space.listAims(pick(random, families)));
+    aims.set(site.name, (aims.get(site.name) ?? new Map<number, Action>()).set(random.integer(1, site.count), action));
+  }
+  return {
+    family,
+    actions: ACTIONS.filter((action) => families.includes(action.family)),
+    aims,
+    chasesMax: CHASES_MAX,
+    chasePpm: 333_333,
+    window,
+    healedBy: isHealingFixed ? healedBy : healedBy + long,
+    long,
+    isLongKnown,
+  };
+}
+
+/** The families whose actions a run takes: its own, or two or three of the others. */
+function listFamilies(space: SearchSpace, family: Family, random: RngStream): Family[] {
+  const usable = space.families.filter((one) => space.listAims(one).length > 0);
+  if (family !== "mixed") return usable.filter((one) => one === family);
+  // Delays, losses and kills meet most often in one bug.
+  const weighted = [...usable, ...usable.filter((one) => one === "delays" || one === "losses" || one === "kills")];
+  const chosen = new Set<Family>();
+  const wanted = Math.min(usable.length, random.integer(2, 3));
+  while (chosen.size < wanted) chosen.add(pick(random, weighted));
+  return [...chosen];
+}
+
+/** Draws the lengths of one fault, which ends when everything heals at the latest. `lasts` is its time. */
+export function drawStrength(
+  { long, healedBy }: Recipe,
+  action: Action,
+  { random, now, isFirst }: { readonly random: RngStream; readonly now: Micros; readonly isFirst: boolean },
+): { readonly strength: Strength; readonly lasts: Micros } {
+  const left = Math.floor((healedBy - now) / MS) * MS;
+  const isOvertaken = action.name.endsWith("overtaken");
+  const drawn = long > 0 && (isFirst || random.chance(250_000)) ? long : isOvertaken ? SHORT_MAX : pick(random, SHORT);
+  const length = Math.min(left, action.kind === "skew" ? SHORT_MAX : drawn);
+  const down = Math.min(left, pick(random, DOWN));
+  const offset = `${random.chance(500_000) ? "+" : "-"}${formatDuration(Math.max(drawn, SECOND))}`;
+  const strength = { length: formatDuration(Math.max(MS, length)), down: formatDuration(Math.max(MS, down)), offset };
+  const isDown = action.needs === "mayEnd";
+  return { strength, lasts: isDown ? down : length };
+}
+
+/** The longest time for which the faults of a recipe keep anything from working. */
+export function findOutage({ long, actions }: Recipe): Micros {
+  return actions.length === 0 ? 0 : Math.max(long, SHORT_MAX);
+}
+
+export function pick<Item>(random: RngStream, items: readonly Item[]): Item {
+  return items[random.integer(0, items.length - 1)] as Item;
+}
+
+function roundUp(time: number): Micros {
+  const unit = time < 3 * SECOND ? 100 * MS : SECOND;
+  return Math.ceil(time / unit) * unit;
+}

@@ -1,0 +1,48 @@
+import type { StepType } from "../../trace/calls/step.ts";
+import type { Micros } from "../../trace/record.ts";
+
+/** Steps of one kind from one group to another: a place in the programs at which a fault can start. */
+export interface Site {
+  /** Its pattern: `api -> cache SET order:*`. */
+  readonly name: string;
+  readonly type: StepType;
+  /** The nodes of its first step. */
+  readonly from: string;
+  readonly to: string;
+  /** Number of its steps in the window. */
+  readonly count: number;
+  /** The marks that those steps had. */
+  readonly marks: readonly string[];
+}
+
+/** Traffic with any machine, traffic with members, a reading of the wall clock, and a change of a file. */
+export type Activity = "traffic" | "members" | "clock" | "disk";
+
+/** Behaviour of a member in the window. */
+export interface NodeSurvey {
+  readonly id: string;
+  /** True if it exited with code 0 by itself, as a migration does. */
+  readonly isOneOff: boolean;
+  /** True if it had the state `role=leader`. */
+  readonly hasLed: boolean;
+  /** The longest time without an activity; absent for one that it never showed. */
+  readonly gaps: Readonly<Partial<Record<Activity, Micros>>>;
+}
+
+/** Facts from a run without generated faults, by which faults are aimed. Plain data. */
+export interface Survey {
+  /** Faults start between these times. */
+  readonly window: readonly [Micros, Micros];
+  /** The time by which all faults must have ended; absent if the run can wait for them. */
+  readonly healedBy?: Micros;
+  /** True if a longer run would not move that time. */
+  readonly isHealingFixed: boolean;
+  /** True if work goes on in the window after the last client has ended. */
+  readonly outlastsClients: boolean;
+  readonly sites: readonly Site[];
+  /** Delays of the programs' timers, and lifetimes in their calls, from short to long. */
+  readonly durations: readonly Micros[];
+  readonly nodes: readonly NodeSurvey[];
+  /** True if a node had the state `role=leader`. */
+  readonly hasLeader: boolean;
+}

@@ -1,0 +1,34 @@
+import { z } from "zod";
+import { durationSchema } from "../../sim/faults/units.ts";
+
+/** The families of faults that a search tries, from mild to harsh. */
+export const FAMILIES = [
+  ...["no-faults", "delays", "losses", "pauses", "partitions"],
+  ...["clocks", "deployments", "kills", "power-loss", "mixed"],
+] as const;
+export type Family = (typeof FAMILIES)[number];
+
+export const windowSchema = z.tuple([durationSchema(), durationSchema({ min: 1 })], {
+  error: 'two times, such as ["2s", "40s"]',
+});
+
+/** Limits of the faults that `faultline explore` generates. */
+export const exploreSchema = z.strictObject({
+  without: z
+    .array(z.enum(FAMILIES))
+    .refine((off) => FAMILIES.some((family) => family !== "mixed" && !off.includes(family)), {
+      error: "a list that leaves at least one family other than mixed",
+    })
+    .default([])
+    .describe("Families that are switched off."),
+  spare: z.array(z.string()).default([]).describe("Nodes and groups that no generated fault acts on."),
+  allow: z
+    .array(z.enum(["data-loss", "client-resets"]))
+    .default([])
+    .describe("data-loss ends stores that then forget; client-resets resets connections of scripts."),
+  window: windowSchema
+    .optional()
+    .describe("Time in which faults start; `finally` waits for its end. Default: while clients are active."),
+});
+
+export type ExploreSpec = z.output<typeof exploreSchema>;

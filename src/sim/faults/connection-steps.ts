@@ -1,0 +1,157 @@
+import type { CallRequest } from "../../trace/calls/call.ts";
+import { Conversation } from "../../trace/calls/conversation.ts";
+import { sharesSubject } from "../../trace/calls/overlap.ts";
+import type { Step } from "../../trace/calls/step.ts";
+import type { Decoder } from "../../trace/decoder.ts";
+import type { Micros } from "../../trace/record.ts";
+import type { Cluster } from "../cluster.ts";
+import type { Connection } from "../tcp/connection.ts";
+import { TcpStack } from "../tcp/tcp-stack.ts";
+import { WriteBarrier, type WriteTap } from "../tcp/write-barrier.ts";
+import { describeStep, type DueFault, type MatchStep } from "./trigger.ts";
+import type { NodeId } from "./targets.ts";
+
+/** One end of a connection, in the event in which its process writes. */
+interface Writer {
+  readonly barrier: WriteBarrier;
+  readonly connection: Connection;
+  readonly exchange: Exchange;
+}
+
+/** The calls of one connection. */
+interface Exchange {
+  readonly conversation: Conversation;
+  /** Requests without an answer, each with the work that waits for it. */
+  readonly open: Map<CallRequest, Waiting>;
+  lastAnswerAt: Micros;
+}
+
+interface Waiting {
+  readonly step: Step;
+  readonly faults: readonly DueFault[];
+  /** Listeners of the held calls that this one overtakes. */
+  readonly overtaken: readonly (() => void)[];
+}
+
+interface HeldCall {
+  readonly request: CallRequest;
+  readonly exchange: Exchange;
+  readonly onOvertaken: () => void;
+}
+
+/** Finds the steps in the socket writes of processes, since a segment that a record shows has already left. */
+export class ConnectionSteps {
+  readonly #cluster: Cluster;
+  readonly #decoders: readonly Decoder[];
+  readonly #match: MatchStep;
+  /** By caller, its port and server. */
+  readonly #exchanges = new Map<string, Exchange>();
+  readonly #held = new Set<HeldCall>();
+
+  constructor(cluster: Cluster, decoders: readonly Decoder[], match: MatchStep) {
+    this.#cluster = cluster;
+    this.#decoders = decoders;
+    this.#match = match;
+    cluster.services.onStart.push((service) => {
+      if (service instanceof TcpStack) service.barrier = new WriteBarrier(service.env, this.#onWrite);
+    });
+  }
+
+  readonly #onWrite: WriteTap = (barrier, connection, data) => {
+    const { id } = barrier.env;
+    const { peer, port, peerPort, isClient } = connection;
+    if (data === "") return undefined;
+    const key = isClient ? `${id} ${port} ${peer}` : `${peer} ${peerPort} ${id}`;
+    let exchange = this.#exchanges.get(key);
+    if (exchange === undefined || (isClient && connection.bytesWritten === 0)) {
+      const conversation = new Conversation(this.#decoders, isClient ? peerPort : port);
+      this.#exchanges.set(key, (exchange = { conversation, open: new Map(), lastAnswerAt: -1 }));
+    }
+    const writer = { barrier, connection, exchange };
+    return isClient ? this.#onRequests(writer, data) : this.#onAnswers(writer, data);
+  };
+
+  #onRequests(writer: Writer, data: string): number | undefined {
+    const { barrier, connection, exchange } = writer;
+    const requests = exchange.conversation.readRequests(data);
+    if (requests.length === 0) return exchange.conversation.isOpaque(data) ? this.#onOther(writer, data) : undefined;
+    let cut: number | undefined;
+    for (const request of requests) {
+      const { operation, kind } = request;
+      const step: Step = { type: "call", from: barrier.env.id, to: connection.peer, operation, kind, request };
+      const faults = this.#match(step);
+      exchange.open.set(request, { step, faults, overtaken: this.#listOvertaken(request, exchange) });
+      if (this.#start(writer, step, faults, "before")) cut ??= request.offset ?? 0;
+    }
+    return cut;
+  }
+
+  #onAnswers(writer: Writer, data: string): number | undefined {
+    const { barrier, connection, exchange } = writer;
+    const { conversation, open } = exchange;
+    const { now } = this.#cluster.kernel;
+    const answers = conversation.readAnswers(data);
+    if (answers.length === 0) {
+      // A server's own write: a published message, an event of a stream, a frame of a WebSocket.
+      const isUnasked = open.size === 0 && now > exchange.lastAnswerAt && !Conversation.isHello(data);
+      return isUnasked ? this.#onOther(writer, data) : undefined;
+    }
+    exchange.lastAnswerAt = now;
+    let isWithheld = false;
+    for (const { request } of answers) {
+      const waiting = open.get(request);
+      if (waiting === undefined) continue;
+      open.delete(request);
+      for (const onOvertaken of waiting.overtaken) onOvertaken();
+      isWithheld = this.#start(writer, waiting.step, waiting.faults, "after") || isWithheld;
+      this.#start(writer, waiting.step, waiting.faults, "answered");
+    }
+    if (!isWithheld) return undefined;
+    // The answer may never become a segment, and rules must still know that the call had its effect.
+    const { peer, peerPort: port, bytesWritten: seq } = connection;
+    this.#cluster.trace.point(1, barrier.env.id, "call.withheld", { peer, port, seq, data });
+    return 0;
+  }
+
+  #onOther(writer: Writer, data: string): number | undefined {
+    const { barrier, connection } = writer;
+    const step: Step = { type: "write", from: barrier.env.id, to: connection.peer, operation: "write", kind: "write" };
+    const faults = this.#match(step);
+    const isBefore = this.#start(writer, step, faults, "before");
+    const isAfter = this.#start(writer, step, faults, "after");
+    return isBefore ? 0 : isAfter ? data.length : undefined;
+  }
+
+  #listOvertaken(request: CallRequest, exchange: Exchange): (() => void)[] {
+    if (this.#held.size === 0 || request.isRead === true || request.isHandshake === true) return [];
+    return [...this.#held]
+      .filter((held) => held.exchange !== exchange && sharesSubject(held.request, request))
+      .map(({ onOvertaken }) => onOvertaken);
+  }
+
+  /** Starts the faults of a phase in the next event. @returns true if there are any. */
+  #start(writer: Writer, step: Step, faults: readonly DueFault[], phase: DueFault["phase"]): boolean {
+    const due = faults.filter((fault) => fault.phase === phase);
+    if (due.length === 0) return false;
+    const { barrier, connection, exchange } = writer;
+    const cluster = this.#cluster;
+    const { cause } = cluster.trace;
+    const { request } = step;
+    const whenOvertaken = (onOvertaken: () => void): (() => void) => {
+      if (request === undefined) return () => undefined;
+      const held = { request, exchange, onOvertaken };
+      this.#held.add(held);
+      return () => this.#held.delete(held);
+    };
+    const call = { connection, writer: barrier.env.id, whenOvertaken };
+    const trigger = { node: step.from as NodeId, server: step.to as NodeId, call, text: describeStep(phase, step) };
+    cluster.at(cluster.kernel.now, () => {
+      for (const fault of due) {
+        cluster.trace.cause = cause;
+        fault.start(trigger);
+      }
+      if (phase !== "answered") barrier.release();
+    });
+    return true;
+  }
+}

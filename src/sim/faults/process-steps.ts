@@ -1,0 +1,53 @@
+// Steps that are not on a connection. A fault `before` one starts inside the event of the process. Program code cannot be
+// interrupted, but nothing that an ended process does reaches the disk or the network.
+import { maskIds } from "../../trace/calls/call.ts";
+import type { Step } from "../../trace/calls/step.ts";
+import type { StateRecord } from "../../trace/record.ts";
+import type { Cluster } from "../cluster.ts";
+import type { NodeId } from "./targets.ts";
+import { describeStep, type MatchStep } from "./trigger.ts";
+
+export function tapMessages(cluster: Cluster, match: MatchStep): void {
+  const operations = new Map<string, string>();
+  cluster.network.onSend = (from, to, { type }) => {
+    let operation = operations.get(type);
+    if (operation === undefined) operations.set(type, (operation = `message ${type}`));
+    startFaults(cluster, match, { type: "message", from, to, operation, kind: operation });
+  };
+}
+
+export function tapDisks(cluster: Cluster, match: MatchStep): void {
+  for (const { id, disk } of cluster.nodes) {
+    disk.watch((call, path) => {
+      if (call === "read" || call === "list") return;
+      const operation = `disk ${call === "syncDirectory" ? "sync" : call} ${path}`.trimEnd();
+      startFaults(cluster, match, { type: "disk", from: id, to: id, operation, kind: maskIds(operation) });
+    });
+  }
+}
+
+export function tapStates(cluster: Cluster, match: MatchStep): void {
+  cluster.trace.listen({
+    triggers: ["state"],
+    on: ({ node, key, value, origin }: StateRecord) => {
+      if (origin !== "program") return;
+      const kind = `state ${key.split(">").map(maskIds).join(">")}=${maskIds(value)}`;
+      startFaults(cluster, match, { type: "state", from: node, to: node, operation: `state ${key}=${value}`, kind });
+    },
+  });
+}
+
+function startFaults(cluster: Cluster, match: MatchStep, step: Step): void {
+  for (const { phase, start } of match(step)) {
+    const { cause } = cluster.trace;
+    const server = step.from === step.to ? {} : { server: step.to as NodeId };
+    const run = (): void => {
+      cluster.trace.cause = cause;
+      start({ node: step.from as NodeId, ...server, text: describeStep(phase, step) });
+      cluster.trace.cause = cause;
+    };
+    // A state is seen by a listener, which must not write records.
+    if (phase === "before" && step.type !== "state") run();
+    else cluster.at(cluster.kernel.now, run);
+  }
+}
