@@ -42,6 +42,8 @@ export interface ProgramDefinition {
 export interface LoadContext {
   /** The group's settings, as `start` receives them. */
   readonly config: unknown;
+  /** Wall time at the start of the run, ms since the Unix epoch. */
+  readonly epochMs: number;
   /** CPU time limit of one event, ms. */
   readonly cpuLimitMs: number;
   /** Reports a file that the run depends on. */

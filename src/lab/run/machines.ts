@@ -1,5 +1,6 @@
 // The machines of a run: the program and settings of each, and the operator's instructions for it.
 import { basename } from "node:path";
+import { EPOCH_MS } from "../../sim/cluster.ts";
 import { HANG_MS } from "../../sim/kernel/kernel.ts";
 import type { NodeSpec } from "../../sim/process/node-world.ts";
 import type { NodeId } from "../../system/ports/node.ts";
@@ -159,7 +160,8 @@ class MachineList implements Machines {
 
   #loadContext(config: Config): LoadContext {
     const { hangMs = HANG_MS } = toKernelLimits(this.#scenario.limits);
-    return { config, cpuLimitMs: hangMs, onFile: this.#files.add };
+    const { date } = this.#scenario;
+    return { config, epochMs: date === undefined ? EPOCH_MS : Date.parse(date), cpuLimitMs: hangMs, onFile: this.#files.add };
   }
 
   #addClient(id: NodeId, program: AnyProgram, config: Config): void {

@@ -60,6 +60,12 @@ describe("config.init", () => {
     await expect(runWithDatabase({ config })).rejects.toThrow(message);
   });
 
+  it("runs just before the scenario's date", async () => {
+    const config = { init: "CREATE TABLE t AS SELECT now() AS at" };
+    const steps = ["a: SELECT to_char(at, 'YYYY'), now() - at BETWEEN '0s' AND '2s' FROM t"];
+    expect((await runWithDatabase({ steps, config, scenario: { date: "2031-05-05" } })).lines).toEqual(["a: 2031,true"]);
+  });
+
   it("gives each run the same rows, whatever the run before did", async () => {
     await runWithDatabase({
       steps: ["a: DROP TABLE t", "a: CREATE DATABASE x", "a: ALTER SYSTEM SET work_mem = '1MB'", "a: CHECKPOINT"],

@@ -1,6 +1,5 @@
 // Prepares the files with which every run starts: user, database and `init`. That happens once in a process, outside of any run, on a
 // clock and with random numbers of its own. All seeds therefore start from the same rows.
-import { EPOCH_MS } from "../../../sim/cluster.ts";
 import { truncate } from "../../../trace/decoder.ts";
 import { findAccount, type PostgresConfig } from "../config.ts";
 import { sha256 } from "../host/cache.ts";
@@ -15,8 +14,10 @@ import { splitScript } from "../protocol/split-script.ts";
 import { formatSettings } from "../settings.ts";
 import { EndlessTurn, Scheduler, SIGINT } from "./scheduler.ts";
 
-/** Virtual time that the scripts may spend in waits. It ends where a run begins. */
+/** Virtual time that the scripts may spend in waits. */
 const WAIT_US_MAX = 3_600_000_000;
+/** The scripts begin so long before the run, ms. */
+const LEAD_MS = 1_000;
 /** Prepared databases that a process keeps. */
 const KEPT_MAX = 4;
 
@@ -24,6 +25,7 @@ export interface Recipe {
   readonly installation: Installation;
   readonly config: PostgresConfig;
   readonly scripts: readonly InitScript[];
+  readonly epochMs: number;
   readonly cpuLimitMs: number;
 }
 
@@ -31,8 +33,8 @@ const prepared = new Map<string, Snapshot>();
 
 /** @throws {ScenarioError} for a setting or a statement that the server rejects. */
 export function prepareDatabase(recipe: Recipe): Snapshot {
-  const { installation, config, scripts } = recipe;
-  const key = sha256(JSON.stringify([installation.bin, config, scripts]));
+  const { installation, config, scripts, epochMs } = recipe;
+  const key = sha256(JSON.stringify([installation.bin, config, scripts, epochMs]));
   const snapshot = prepared.get(key) ?? build(recipe);
   prepared.delete(key);
   prepared.set(key, snapshot);
@@ -40,7 +42,8 @@ export function prepareDatabase(recipe: Recipe): Snapshot {
   return snapshot;
 }
 
-function build({ installation, config, scripts, cpuLimitMs }: Recipe): Snapshot {
+function build(recipe: Recipe): Snapshot {
+  const { installation, config, scripts } = recipe;
   const keeper = Keeper.lease(installation);
   let server: SetupServer | undefined;
   try {
@@ -49,7 +52,7 @@ function build({ installation, config, scripts, cpuLimitMs }: Recipe): Snapshot 
       .set("/postgresql.conf", Buffer.from(formatSettings(config.settings)))
       .set("/pg_hba.conf", Buffer.from(access));
     keeper.data.restore(files);
-    server = new SetupServer(keeper, cpuLimitMs);
+    server = new SetupServer(keeper, recipe);
     server.start();
     server.run({ file: "config", text: formatAccountSql(config) }, findAccount({}));
     for (const script of scripts) server.run(script, findAccount(config));
@@ -78,11 +81,11 @@ class SetupServer {
   #randomState = 1;
   #log = "";
 
-  constructor(keeper: Keeper, cpuLimitMs: number) {
+  constructor(keeper: Keeper, { epochMs, cpuLimitMs }: Recipe) {
     this.#scheduler = new Scheduler(keeper, {
       cpuLimitMs,
       monotonicUs: () => this.#nowUs,
-      wallUs: () => EPOCH_MS * 1_000 - WAIT_US_MAX + this.#nowUs,
+      wallUs: () => Math.max(0, epochMs - LEAD_MS) * 1_000 + this.#nowUs,
       // The high bits of a linear congruential generator.
       uint32: () => (this.#randomState = (Math.imul(this.#randomState, 1_664_525) + 1_013_904_223) >>> 0) >>> 8,
       flush: (done) => done(true),

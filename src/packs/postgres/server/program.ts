@@ -12,11 +12,11 @@ import { ServerProcess, WAL_FILE } from "./server-process.ts";
 
 /** Creates the program for one group in one run. Each node leases a keeper, whose data directory outlives the node's processes. */
 export function createPostgres(context: LoadContext): Program {
-  const { cpuLimitMs, onFile } = context;
+  const { epochMs, cpuLimitMs, onFile } = context;
   const config = context.config as PostgresConfig;
   const scripts = readInitScripts(config.init, onFile);
   const installation = findInstallation(config.bin);
-  const fresh = prepareDatabase({ installation, config, scripts, cpuLimitMs });
+  const fresh = prepareDatabase({ installation, config, scripts, epochMs, cpuLimitMs });
   const keepers = new Map<NodeId, Keeper>();
   const servers = new Map<NodeId, ServerProcess>();
   return {
