@@ -11,9 +11,9 @@ describe("the examples of components", () => {
   it("are shown, one for each component without a page of its own", () => {
     expect(examples.filter(({ printed }) => printed === "").map(({ file }) => file)).toEqual([]);
     const page = readFileSync("docs/components.md", "utf8");
-    const linked = page.match(/^\| \[`[\w-]+`\]\(#/gm);
+    const sections = page.match(/^## /gm);
     const shown = examples.filter(({ file }) => page.includes(`// examples/components/${file}\n`));
-    expect(shown).toHaveLength(linked?.length ?? 0);
+    expect(shown).toHaveLength(sections?.length ?? 0);
   });
 
   it.each(examples)("$file prints what its last lines say", (example) => {

@@ -77,7 +77,7 @@ function faultline(args: readonly string[], env: Environment): Promise<{ code: u
 }
 
 it("backs up, starts a new cluster and sets one back with the commands of the page", async () => {
-  const [backUp, restoreNew, setBack] = snippetsOf("docs/replicated-database.md").flatMap(commandsOf);
+  const [backUp, restore] = snippetsOf("docs/replicated-database.md").flatMap(commandsOf);
   const done = { code: 0, output: expect.stringContaining("orders.db") as string };
   const WAIT = { timeout: 60_000 };
   const expectItems = (nodes: readonly ClusterNode[], items: readonly string[]): Promise<void> =>
@@ -96,11 +96,11 @@ it("backs up, starts a new cluster and sets one back with the commands of the pa
   const from = `${old[0]["LITEFS_RAFT_PEERS"]}`.split(",")[2]!;
   expect(await faultline(["backup", "far-orders.db", "--from", from], {})).toEqual(done);
   await write(nodes, "mistake");
-  expect(await faultline(setBack!.args, old[2])).toMatchObject({ code: 1 });
+  expect(await faultline(restore!.args, old[2])).toMatchObject({ code: 1 });
   await Promise.all(nodes.map((node) => node.close()));
 
-  expect(await faultline(restoreNew!.args, fresh[0])).toEqual(done);
-  expect(await faultline(setBack!.args, old[2])).toEqual(done);
+  expect(await faultline(restore!.args, fresh[0])).toEqual(done);
+  expect(await faultline(restore!.args, old[2])).toEqual(done);
   for (const environments of [fresh, old.toReversed()]) {
     const started = await Promise.all(environments.map(start));
     await write(started, "coffee");

@@ -161,7 +161,12 @@ class MachineList implements Machines {
   #loadContext(config: Config): LoadContext {
     const { hangMs = HANG_MS } = toKernelLimits(this.#scenario.limits);
     const { date } = this.#scenario;
-    return { config, epochMs: date === undefined ? EPOCH_MS : Date.parse(date), cpuLimitMs: hangMs, onFile: this.#files.add };
+    return {
+      config,
+      epochMs: date === undefined ? EPOCH_MS : Date.parse(date),
+      cpuLimitMs: hangMs,
+      onFile: this.#files.add,
+    };
   }
 
   #addClient(id: NodeId, program: AnyProgram, config: Config): void {

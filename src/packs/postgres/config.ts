@@ -9,13 +9,13 @@ export const postgresConfig = z.strictObject({
   password: z
     .union([z.string(), z.int()], { error: "a text" })
     .optional()
-    .describe("The password of `user`. Without it, the server accepts any password."),
-  database: name.optional().describe("A database that `user` owns; default the user's name."),
+    .describe("Of `user`; without it, any password works."),
+  database: name.optional().describe("Owned by `user`; default the user's name."),
   port: z.int().min(1).max(65_535).optional().describe("Its port; default 5432."),
   init: z
     .union([z.string().min(1), z.array(z.string().min(1))], { error: INIT })
     .optional()
-    .describe("SQL that runs before the first start: files, folders or text."),
+    .describe("Files, folders or text with SQL for a new database."),
   settings: z
     .record(
       z.string().regex(/^[A-Za-z_][\w.]*$/, { error: "the name of a setting" }),
@@ -30,11 +30,7 @@ export const postgresConfig = z.strictObject({
     })
     .optional()
     .describe("Lines of postgresql.conf."),
-  bin: z
-    .string()
-    .min(1)
-    .optional()
-    .describe("The folder of the programs postgres and initdb; default FAULTLINE_POSTGRES, or a search."),
+  bin: z.string().min(1).optional().describe("The folder of the server's programs."),
 });
 
 export type PostgresConfig = z.output<typeof postgresConfig>;

@@ -7,8 +7,7 @@ export const postgresTerminate = defineFault({
   kind: "postgres-terminate",
   since: "0.3",
   family: "services",
-  about:
-    "Ends one connection of a PostgreSQL server, as `pg_terminate_backend` does: its transaction is rolled back, and its client receives 57P01. At a call it is that call's connection, and otherwise a random one.",
+  about: "Ends a random connection, or that of its call, as `pg_terminate_backend` does.",
   touches: "A connection that was open.",
   examples: ["{ kind: postgres-terminate, at: 5s }"],
   on: { program: "postgres" },
@@ -36,12 +35,11 @@ export const postgresSlow = defineFault({
   kind: "postgres-slow",
   since: "0.3",
   family: "services",
-  about:
-    "Lets each statement wait for a random time before a PostgreSQL server reads it. Transactions keep their locks meanwhile, and overlap more often.",
+  about: "Delays each statement by a random time, in which its transaction keeps its locks.",
   touches: "A delayed statement.",
   examples: ["{ kind: postgres-slow, by: 200ms, at: 5s, for: 10s }"],
   on: { program: "postgres" },
-  fields: { by: durationSchema({ min: 1_000 }).describe("Longest delay, in whole milliseconds of its own clock.") },
+  fields: { by: durationSchema({ min: 1_000 }).describe("Longest delay.") },
   start: (context) =>
     orderNodes(context, {
       order: { type: "postgres.slow", byMs: Math.ceil(context.spec.by / 1_000) },

@@ -63,7 +63,9 @@ describe("config.init", () => {
   it("runs just before the scenario's date", async () => {
     const config = { init: "CREATE TABLE t AS SELECT now() AS at" };
     const steps = ["a: SELECT to_char(at, 'YYYY'), now() - at BETWEEN '0s' AND '2s' FROM t"];
-    expect((await runWithDatabase({ steps, config, scenario: { date: "2031-05-05" } })).lines).toEqual(["a: 2031,true"]);
+    expect((await runWithDatabase({ steps, config, scenario: { date: "2031-05-05" } })).lines).toEqual([
+      "a: 2031,true",
+    ]);
   });
 
   it("gives each run the same rows, whatever the run before did", async () => {
