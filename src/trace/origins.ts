@@ -50,6 +50,14 @@ export interface PointOrigin extends Origin {
   readonly record: RecordId;
 }
 
+/** The origin of the step at which a fault started. The step may never have left its process. */
+export interface FaultOrigin extends Origin {
+  readonly fault: string;
+  /** The step's `summary`, or else its operation; and its kind. */
+  readonly text: string;
+  readonly kind: string;
+}
+
 export interface Origins {
   readonly schema: typeof ORIGINS_VERSION;
   /** Of the run that they belong to. */
@@ -57,6 +65,7 @@ export interface Origins {
   readonly tasks: readonly Task[];
   readonly calls: readonly CallOrigin[];
   readonly points: readonly PointOrigin[];
+  readonly faults: readonly FaultOrigin[];
   /** The text of each file that a stack names. */
   readonly sources: Readonly<Record<string, string>>;
 }

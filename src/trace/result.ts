@@ -1,3 +1,4 @@
+import type { Explanation } from "./explanation.ts";
 import type { Fields, Plain } from "./plain.ts";
 import type { Micros, RecordId } from "./record.ts";
 import type { Verdict } from "./verdict.ts";
@@ -118,6 +119,8 @@ export interface RunResult {
   readonly unmatched?: readonly string[];
   /** Events that break no rule but can explain a failure, such as an unknown host name; absent if there are none. */
   readonly notes?: readonly string[];
+  /** The first violation in requests and lines of code; absent without an explaining run, or if no request bears on it. */
+  readonly explanation?: Explanation;
   readonly story: readonly StoryLine[];
   /** Figures of the run's own subject; empty where there are none. */
   readonly summary: readonly SummaryRow[];

@@ -24,6 +24,11 @@ class HttpRequest implements CallRequest {
     return ["GET", "HEAD", "OPTIONS"].includes(this.#head.method);
   }
 
+  get assigns(): CallRequest["assigns"] {
+    const isBlind = this.#head.method === "PUT" && getHeader(this.#head, "if-match") === undefined;
+    return isBlind ? { name: "body", value: this.field("body") ?? "" } : undefined;
+  }
+
   get subject(): CallRequest["subject"] {
     const ids = findIds(this.#head.target);
     return { name: maskIds(this.#path), ids: ids.length > 0 ? ids : findIds(this.body) };

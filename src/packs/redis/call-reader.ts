@@ -41,7 +41,7 @@ class Command implements CallRequest {
   }
 
   get operation(): string {
-    return [this.name, ...this.args.map((word) => truncate(decodeUtf8(word), WORD_MAX))].join(" ");
+    return this.args.length === 0 ? this.name : `${this.name} ${this.#format(this.args)}`;
   }
 
   get kind(): string {
@@ -51,6 +51,26 @@ class Command implements CallRequest {
 
   get mayWait(): boolean {
     return BLOCKING.test(this.name) || (this.name.startsWith("XREAD") && this.hasOption("BLOCK"));
+  }
+
+  get summary(): string {
+    const { name, args } = this;
+    if (name === "AUTH" || (name === "HELLO" && this.hasOption("AUTH"))) return `${name} •••`;
+    return SCRIPT.test(name) && !name.startsWith("F")
+      ? `Lua script ${this.#format(args.slice(2))}`.trimEnd()
+      : this.operation;
+  }
+
+  get assigns(): CallRequest["assigns"] {
+    const { name, args } = this;
+    if (name === "HSET" || name === "HMSET")
+      return { name: this.#format(args.slice(1, 2)), value: this.#format(args.slice(2, 3)) };
+    const index = name === "SET" && !this.hasOption("NX") ? 1 : name === "SETEX" || name === "PSETEX" ? 2 : undefined;
+    return index === undefined ? undefined : { name: "value", value: this.#format(args.slice(index, index + 1)) };
+  }
+
+  #format(words: readonly string[]): string {
+    return words.map((word) => truncate(decodeUtf8(word), WORD_MAX)).join(" ");
   }
 
   get isHandshake(): boolean {

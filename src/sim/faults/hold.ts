@@ -1,12 +1,15 @@
 import { z } from "zod";
+import { parseCallPattern } from "../../trace/calls/pattern.ts";
+import { findStepType } from "../../trace/calls/step.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { Cluster } from "../cluster.ts";
 import { defineFault } from "./define-fault.ts";
 import { commonFields, endAll, nodesOf, type FaultContext } from "./fault.ts";
 import { linkFields, linksOf, oneScope } from "./links.ts";
 import type { NodeId } from "./targets.ts";
-import { isAtCall, needsStart } from "./trigger.ts";
+import { isAtCall, needsStart, readAtCall } from "./trigger.ts";
 import { durationSchema } from "./units.ts";
+import type { FaultNarration } from "./words.ts";
 
 /** Time for the overtaking request to finish, such as by its COMMIT. */
 const OVERTAKING: Micros = 50_000;
@@ -96,6 +99,21 @@ export const hold = defineFault({
     const release = holdLinks(fault, [[call.writer, call.connection.peer]], () => call.connection.hold(touch));
     return spec.until === Infinity ? [release, call.whenOvertaken(() => after(OVERTAKING, finish))] : release;
   },
-  begins: ({ ofWhom }) => `Messages ${ofWhom} are held back.`,
-  ends: ({ ofWhom }) => `Messages ${ofWhom} that were held back arrive.`,
+  begins: (fault) => {
+    const held = nameHeld(fault);
+    return held === undefined ? `Messages ${fault.ofWhom} are held back.` : `${held} is delayed.`;
+  },
+  ends: (fault) => {
+    const held = nameHeld(fault);
+    return held === undefined ? `Messages ${fault.ofWhom} that were held back arrive.` : `${held} arrives.`;
+  },
 });
+
+/** Of a hold at one call: the direction that it holds. */
+function nameHeld({ spec: { at, links, node, nodes }, groups }: FaultNarration): string | undefined {
+  if (!isAtCall(at) || (links ?? node ?? nodes) !== undefined) return undefined;
+  const { phase, text } = readAtCall(at);
+  if (findStepType(parseCallPattern(text)?.operation ?? "") !== "call") return undefined;
+  const [[caller = ""] = [], [server = ""] = []] = groups;
+  return phase === "before" ? `The request from ${caller} to ${server}` : `The answer from ${server} to ${caller}`;
+}

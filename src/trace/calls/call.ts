@@ -22,6 +22,10 @@ export interface CallRequest {
   readonly mayWait?: boolean;
   /** True if it only prepares the connection or a later call, as a log-in does. A driver makes it, not the program. */
   readonly isHandshake?: boolean;
+  /** The operation for people, where it differs: with parameters in their places, without a script's text, and without passwords. */
+  readonly summary?: string;
+  /** The value that it sets, whatever was there before. Absent for a relative or conditional change. */
+  readonly assigns?: { readonly name: string; readonly value: string } | undefined;
   /** True if it changes nothing. */
   readonly isRead?: boolean;
   /** The key, table or route that it is about, without ids; and the ids that it names. */

@@ -25,3 +25,22 @@ export function findSubject(sql: string, parameters: readonly (string | null)[])
 export function isReading(sql: string): boolean {
   return /^(SELECT|WITH|BEGIN|START|SHOW)\b/i.test(sql) && !/\b(INSERT|(?<!FOR |KEY )UPDATE|DELETE|COMMIT)\b/.test(sql);
 }
+
+/** Writes each parameter in its place. */
+export function inlineParameters(sql: string, parameters: readonly (string | null)[]): string {
+  return sql.replace(/'(?:[^']|'')*'|\$(\d+)/g, (text, number: string | undefined) => {
+    const value = number === undefined ? undefined : parameters[Number(number) - 1];
+    if (value === undefined) return text;
+    return value === null ? "NULL" : /^-?\d+(\.\d+)?$/.test(value) ? value : `'${value.replaceAll("'", "''")}'`;
+  });
+}
+
+/** The first column that an UPDATE sets to a constant. Identifiers and time stamps, which ORMs set along, come last. */
+export function findAssignment(sql: string): CallRequest["assigns"] {
+  const list = /^UPDATE .*? SET (.*?)(?: WHERE |$)/.exec(sql)?.[1] ?? "";
+  const all = [
+    ...list.matchAll(/(?:^|,) ?(?:\w+\.)?(\w+) ?= ?(?:'((?:[^']|'')*)'|(-?[\d.]+|true|false))(?= ?,|$|::)/gi),
+  ];
+  const [, name, quoted, plain] = all.find(([, column = ""]) => !/^(id|updated_?at)$/i.test(column)) ?? [];
+  return name === undefined ? undefined : { name, value: quoted ?? plain ?? "" };
+}

@@ -1,7 +1,7 @@
 import type { CallAnswer, CallDetails, CallRequest } from "../../../trace/calls/call.ts";
 import { truncate } from "../../../trace/decoder.ts";
 import { decodeValue, type ServerError } from "./messages.ts";
-import { findSubject, isReading } from "./sql-subject.ts";
+import { findAssignment, findSubject, inlineParameters, isReading } from "./sql-subject.ts";
 import { normalizeSql } from "./sql-text.ts";
 
 export const ROWS_MAX = 5;
@@ -44,6 +44,14 @@ export class Statement implements CallRequest {
 
   get mayWait(): boolean {
     return WAITS.test(this.sql);
+  }
+
+  get summary(): string {
+    return inlineParameters(normalizeSql(this.sql), formatValues(this.#values));
+  }
+
+  get assigns(): CallRequest["assigns"] {
+    return findAssignment(this.summary);
   }
 
   get isRead(): boolean {

@@ -1,0 +1,39 @@
+import type { Call } from "../../../trace/calls/call.ts";
+import { truncate } from "../../../trace/decoder.ts";
+import type { PointRecord } from "../../../trace/record.ts";
+import { maskSecrets, type Disclosure } from "./masks.ts";
+
+const TEXT_MAX = 300;
+
+/** A call in the reader's words: `UPDATE accounts SET balance = 70 WHERE id = 7`. */
+export function describeCall({ request }: Pick<Call, "request">, { isBare }: Disclosure): string {
+  return isBare ? request.kind : clean(request.summary ?? request.operation);
+}
+
+/** The body of a request, in one line; empty if it has none. */
+export function describeBody({ request }: Call, { isBare }: Disclosure): string {
+  return isBare ? "" : clean(request.field?.("body") ?? "");
+}
+
+/** The outcome as the caller saw it, or why it saw none. */
+export function describeAnswer({ answered, returned, received }: Call, { isBare }: Disclosure): string {
+  if (answered === undefined) return received === undefined ? "never arrived" : "no answer";
+  const text = isBare && !/^\d{3}\b/.test(answered.text) ? answered.outcome : clean(answered.text);
+  return returned === undefined ? `${text}, never received` : text;
+}
+
+/** A printed line, or a change of a file. */
+export function describePoint({ name, fields }: PointRecord, { isBare }: Disclosure): string {
+  const { text, path, from, to } = fields;
+  if (!name.startsWith("disk.")) return isBare ? "a line" : clean(String(text));
+  return `${name.slice("disk.".length)} ${name === "disk.rename" ? `${String(from)} to ${String(to)}` : String(path)}`;
+}
+
+function clean(text: string): string {
+  return truncate(
+    maskSecrets(text.slice(0, 10 * TEXT_MAX))
+      .replace(/\s+/g, " ")
+      .trim(),
+    TEXT_MAX,
+  );
+}
