@@ -98,6 +98,10 @@ describe.skipIf(spawnSync("redis-server", ["--version"]).status !== 0)("the oper
       );
       return after - before;
     };
-    expect(Math.abs((await measure(askSimulated)) / (await measure(askReal)) - 1)).toBeLessThan(0.25);
+    // With a limit, the server counts at each write.
+    const askLimited: Ask = async (commands) =>
+      (await askSimulated([["CONFIG", "SET", "maxmemory", "1gb"], ...commands])).slice(1);
+    const real = await measure(askReal);
+    for (const ask of [askSimulated, askLimited]) expect(Math.abs((await measure(ask)) / real - 1)).toBeLessThan(0.25);
   });
 });

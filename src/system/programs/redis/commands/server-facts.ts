@@ -44,9 +44,9 @@ const SECTIONS: Readonly<Record<string, (host: Host, client: Client) => readonly
     `connected_clients:${clients.size}`,
     `blocked_clients:${[...clients.values()].filter((client) => client.isWaiting).length}`,
   ],
-  Memory: ({ memory, settings }) => [
-    `used_memory:${memory.usedBytes}`,
-    `used_memory_human:${(memory.usedBytes / 2 ** 20).toFixed(2)}M`,
+  Memory: ({ memory: { usedBytes }, settings }) => [
+    `used_memory:${usedBytes}`,
+    `used_memory_human:${(usedBytes / 2 ** 20).toFixed(2)}M`,
     `maxmemory:${settings.maxmemory}`,
     `maxmemory_policy:${settings["maxmemory-policy"]}`,
   ],

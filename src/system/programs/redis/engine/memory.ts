@@ -50,7 +50,7 @@ const ORDERS: Readonly<Record<string, (a: Usage, b: Usage) => number>> = {
   ttl: (a, b) => a.until - b.until,
 };
 
-/** Estimates the used memory, and evicts keys above `maxmemory`. It costs nothing until the first estimate. */
+/** Estimates the used memory, and evicts keys above `maxmemory`. Without a limit, writes cost nothing here. */
 export class Memory {
   evictions = 0;
   /** True if the memory was above the limit before the current command. */
@@ -69,6 +69,12 @@ export class Memory {
   }
 
   get usedBytes(): number {
+    if (!this.#isCounting && this.#host.settings.maxmemory === 0) {
+      let bytes = BASE_BYTES;
+      for (const db of this.#host.databases.values())
+        for (const [key, { value, until }] of db.entries) bytes += measureKey(key, until) + measureValue(value);
+      return bytes;
+    }
     if (!this.#isCounting) {
       this.#isCounting = true;
       for (const [index, db] of this.#host.databases) for (const [key] of db.keys()) this.onChange(index, key);
