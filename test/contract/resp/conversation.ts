@@ -105,8 +105,8 @@ async function talkToReal({ config = {}, lines }: Conversation, progress: readon
     const socket = connect(server.port, "127.0.0.1").setNoDelay().setEncoding("latin1");
     const peer = { bytes: "", isClosed: false, socket };
     peers.set(name, peer);
-    socket.on("data", (bytes: string) => ((peer.bytes += bytes), onEvent()));
-    socket.on("close", () => ((peer.isClosed = true), onEvent())).on("error", () => undefined);
+    socket.on("data", (bytes: string) => (peer.bytes += bytes)).on("close", () => (peer.isClosed = true));
+    for (const event of ["data", "close", "error"]) socket.on(event, () => onEvent());
     await once(socket, "connect");
     return socket;
   };
@@ -139,7 +139,7 @@ async function talkToReal({ config = {}, lines }: Conversation, progress: readon
     return transcribe(peers);
   } finally {
     await server.stop();
-    rmSync(folder, { recursive: true });
+    rmSync(folder, { recursive: true, maxRetries: 5 });
   }
 }
 

@@ -190,7 +190,7 @@ export const CONVERSATIONS: Readonly<Record<string, Conversation>> = {
   },
   "a key that expired before a later write": {
     config: { appendonly: "yes" },
-    lines: `SET n 5 PX 20\nWAIT 1 60\n! wait 60\nINCR n\nSET m 5 PX 200\nINCR m\nWAIT 1 250\n! wait 250\n! restart\nMGET n m`,
+    lines: `SET n 5 PX 20\nWAIT 1 60\n! wait 60\nINCR n\nMULTI\nSET m 5 PX 100\nINCR m\nEXEC\nWAIT 1 150\n! wait 150\n! restart\nMGET n m`,
   },
   "full memory": {
     lines: `
@@ -306,7 +306,7 @@ export const CONVERSATIONS: Readonly<Record<string, Conversation>> = {
     ! wait 60`,
   },
   "waiting for replicas": { lines: `WAIT 0 0\nWAIT x 1\nWAIT 1 -1\nWAIT 1 30\n! wait 30\nMULTI\nWAIT 1 0\nEXEC` },
-  // The primary's port is the server's own invalid one, so that it connects to nothing.
+  // Nothing can listen on port 0, so the replica never reaches a primary.
   "a demotion": {
     lines: `
     SET a 1

@@ -217,3 +217,23 @@ describe("a scan", () => {
     expect(pages).toBeGreaterThanOrEqual(30);
   });
 });
+
+describe("an append-only file with a torn end", () => {
+  it("loses the whole last transaction, and takes further writes", async () => {
+    const replies = await simWorld().run(async (env) => {
+      const start = (): Engine => {
+        const engine = new Engine(env, () => undefined, { appendonly: true });
+        engine.load(() => new Session(engine, "loader"));
+        return engine;
+      };
+      const engine = start();
+      const client = new TestClient(engine);
+      new TestClient(engine).ask("SUBSCRIBE news");
+      client.ask("SET a 1");
+      client.ask("MULTI", "INCR a", "PUBLISH news x", "INCR b", "EXEC");
+      await env.disk.truncate("appendonly.aof", (env.disk.now?.size("appendonly.aof") ?? 0) - 3);
+      return [new TestClient(start()).ask("MGET a b", "INCR a"), new TestClient(start()).ask("GET a")];
+    });
+    expect(replies).toEqual(["*2\r\n$1\r\n1\r\n$-1\r\n:2\r\n", "$1\r\n2\r\n"]);
+  });
+});

@@ -46,7 +46,7 @@ const SECTIONS: Readonly<Record<string, (host: Host, client: Client) => readonly
   ],
   Memory: ({ memory: { usedBytes }, settings }) => [
     `used_memory:${usedBytes}`,
-    `used_memory_human:${(usedBytes / 2 ** 20).toFixed(2)}M`,
+    `used_memory_human:${(usedBytes / 1_048_576).toFixed(2)}M`,
     `maxmemory:${settings.maxmemory}`,
     `maxmemory_policy:${settings["maxmemory-policy"]}`,
   ],

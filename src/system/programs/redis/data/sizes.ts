@@ -4,7 +4,7 @@ import { isInt64 } from "../resp/numbers.ts";
 import { HashValue, ListValue, SetValue } from "./collections.ts";
 import type { Value } from "./database.ts";
 import { SortedSetValue } from "./sorted-set.ts";
-import type { StreamValue } from "./stream.ts";
+import { StreamValue } from "./stream.ts";
 
 /** Limits of a listpack: entries of a hash and of a sorted set, and bytes of a text. */
 const PACKED_MAX = { hash: 512, sorted: 128, text: 64 } as const;
@@ -40,7 +40,7 @@ export function measureValue(value: Value): number {
 
 /** Rounds up to a size class of jemalloc, which has four between two powers of two. */
 function allocate(bytes: number): number {
-  const step = Math.max(8, 2 ** (29 - Math.clz32(bytes)));
+  const step = 1 << Math.max(3, 29 - Math.clz32(bytes));
   return Math.ceil(bytes / step) * step;
 }
 
@@ -49,5 +49,5 @@ function listTexts(value: Exclude<Value, string>): readonly string[] {
   if (value instanceof SetValue) return value.members;
   if (value instanceof HashValue) return [...value.fields].flat();
   if (value instanceof SortedSetValue) return value.entries.map(({ member }) => member);
-  return (value as StreamValue).entries.flatMap(({ fields }) => fields);
+  return value instanceof StreamValue ? value.entries.flatMap(({ fields }) => fields) : [];
 }

@@ -10,7 +10,7 @@ const SYNC_MS = 1_000;
 /** With `appendfsync no`, Linux writes dirty pages back after this time. */
 const WRITEBACK_MS = 30_000;
 /** The file is rewritten when it has doubled and is larger than this. */
-const REWRITE_BYTES_MIN = 64 * 2 ** 20;
+const REWRITE_BYTES_MIN = 64 * 1_048_576;
 
 /** A command that changed data. It has the same effect when it runs again with the clock at `wallMs`. */
 export type LoggedWrite = readonly [wallMs: number, database: number, words: readonly string[]];

@@ -1,5 +1,6 @@
 // The data of a server as plain values. The files of the simulated server are not those of redis-server.
 
+import { assert } from "../../../ports/errors.ts";
 import { HashValue, ListValue, SetValue, type Track } from "../data/collections.ts";
 import type { Value } from "../data/database.ts";
 import type { Keyspace } from "../data/keyspace.ts";
@@ -46,7 +47,8 @@ function store(value: Value): StoredValue {
   if (value instanceof HashValue) return { hash: [...value.fields] };
   if (value instanceof SortedSetValue)
     return { sorted: value.entries.map(({ member, score }) => [member, String(score)]) };
-  const { entries, lastId, groups } = value as StreamValue;
+  assert(value instanceof StreamValue, "every type of value can be stored");
+  const { entries, lastId, groups } = value;
   return {
     entries,
     lastId,

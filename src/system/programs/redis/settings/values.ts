@@ -14,7 +14,7 @@ export interface Setting<Value> {
   format(value: Value): string;
 }
 
-const UNITS = { "": 1, b: 1, k: 1e3, kb: 2 ** 10, m: 1e6, mb: 2 ** 20, g: 1e9, gb: 2 ** 30 } as const;
+const UNITS = { "": 1, b: 1, k: 1e3, kb: 1 << 10, m: 1e6, mb: 1 << 20, g: 1e9, gb: 1 << 30 } as const;
 
 function parseBytes(text: string, problem: string): number {
   const [, digits, unit = ""] = /^(\d{1,19})([kmg]?b?)$/.exec(text.toLowerCase()) ?? [];
