@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { readEnvFile } from "../../lab/scenario/env-file.ts";
-import { DEFAULT_PORT, findAccount, type PostgresConfig } from "../../packs/postgres/config.ts";
+import { POSTGRES_PORT } from "./compose/postgres-service.ts";
 import { redact } from "./compose/variables.ts";
 import type { NodeDraft, StackDraft } from "./stack-draft.ts";
 import { readPackage } from "./start-file.ts";
@@ -29,8 +29,8 @@ export function withLocalPostgres(stack: StackDraft, folder: string, server?: No
     program: "postgres",
     config: { user: user || undefined, database: database || undefined },
   };
-  const config = db.config as PostgresConfig;
-  const port = `${config.port ?? DEFAULT_PORT}`;
+  const config = db.config as { readonly user?: string; readonly database?: string; readonly port?: number };
+  const port = `${config.port ?? POSTGRES_PORT}`;
   const moved = variables.flatMap(([key, value]): [string, string][] => {
     if (URL_PARTS.test(value))
       return [
@@ -45,11 +45,11 @@ export function withLocalPostgres(stack: StackDraft, folder: string, server?: No
     const part = ADDRESS.exec(key)?.[1];
     return part === undefined ? [] : [[key, part === "HOST" ? db.name : port]];
   });
-  const account = findAccount(config);
+  const owner = config.user ?? "postgres";
   const env =
     moved.length > 0
       ? Object.fromEntries(moved)
-      : { DATABASE_URL: `postgres://${account.user}@${db.name}:${port}/${account.database}` };
+      : { DATABASE_URL: `postgres://${owner}@${db.name}:${port}/${config.database ?? owner}` };
   const gaps = [
     ...(moved.length > 0
       ? []

@@ -1,14 +1,13 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join, posix, relative, resolve } from "node:path";
+import { packPrograms } from "../../../lab/catalog/catalog.ts";
 import { readEnvFile } from "../../../lab/scenario/env-file.ts";
-import { DEFAULT_PORT } from "../../../packs/postgres/config.ts";
-import { listSqlFiles } from "../../../packs/postgres/host/init-scripts.ts";
-import { findFixedReason } from "../../../packs/postgres/settings.ts";
 import { splitCommands } from "../shell-words.ts";
 import type { NodeDraft } from "../stack-draft.ts";
 import type { Service } from "./compose-file.ts";
 import type { readImage } from "./node-service.ts";
 
+export const POSTGRES_PORT = 5_432;
 const INIT_FOLDER = "/docker-entrypoint-initdb.d";
 /** Variables that are taken over, or that change nothing here. The simulated server accepts any password. */
 const KNOWN =
@@ -24,9 +23,9 @@ export interface PostgresService {
 export function readPostgresService(service: Service, image: ReturnType<typeof readImage>): PostgresService {
   const env = readEnvironment(service, image.env);
   const flags = readFlags([service.command ?? image.command ?? []].flat(), typeof service.command === "string");
-  const port = Number(flags.get("port") ?? env["PGPORT"] ?? DEFAULT_PORT);
+  const port = Number(flags.get("port") ?? env["PGPORT"] ?? POSTGRES_PORT);
   flags.delete("port");
-  const fixed = [...flags].flatMap(([name, value]) => (findFixedReason(name, value) === undefined ? [] : name));
+  const fixed = [...flags].flatMap(([name, value]) => (isAccepted({ [name]: value }) ? [] : name));
   const settings = [...flags].filter(([name]) => !fixed.includes(name));
   const { init, gaps: ofScripts } = findInitScripts(service);
   const unknown = [
@@ -47,10 +46,15 @@ export function readPostgresService(service: Service, image: ReturnType<typeof r
   const config = {
     user: env["POSTGRES_USER"] || env["POSTGRESQL_USERNAME"] || undefined,
     database: env["POSTGRES_DB"] || env["POSTGRESQL_DATABASE"] || undefined,
-    port: port === DEFAULT_PORT ? undefined : port,
+    port: port === POSTGRES_PORT ? undefined : port,
     settings: settings.length === 0 ? undefined : Object.fromEntries(settings),
   };
   return { server: { program: "postgres", config, init }, gaps };
+}
+
+function isAccepted(settings: object): boolean {
+  const program = packPrograms().find(({ name }) => name === "postgres");
+  return program?.config?.safeParse({ settings }).success === true;
 }
 
 function readEnvironment(
@@ -101,7 +105,8 @@ function findInitScripts({ volumes, folder }: Service): { init: string[]; gaps: 
     if (/\.(sh|xz|zst)$/.test(name))
       gaps.push(`${relative(folder, path)} does not run; put its SQL into a file of config.init.`);
   const init = files.flatMap(({ path, name }) => (/\.sql(\.gz)?$/.test(name) ? path : []));
-  // The folder itself also covers the files that it will have.
-  const whole = mounts.find(({ path }) => statSync(path).isDirectory() && listSqlFiles(path).join() === init.join());
-  return { init: whole === undefined || init.length === 0 ? init : [whole.path], gaps };
+  // A folder also covers later files. It must mean the same: SQL files alone, none for going down, and numbers of equal length.
+  const lengths = new Set(files.map(({ name }) => /\d+/.exec(name)?.[0].length));
+  const isPlain = init.length === files.length && lengths.size === 1 && !files.some(({ name }) => /down|undo/i.test(name));
+  return { init: isPlain && mounts.length === 1 ? mounts.map(({ path }) => path) : init, gaps };
 }
