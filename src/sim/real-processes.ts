@@ -1,12 +1,23 @@
 // For programs that drive real processes. The kernel waits for those, and virtual time stands still meanwhile.
+import { FailStopError } from "../system/ports/errors.ts";
 import { KernelError } from "./kernel/kernel-error.ts";
-import { sandbox } from "./node/patches/sandbox.ts";
-
-export { outsideNodes } from "./node/patches/sandbox.ts";
+import { outsideNodes, sandbox } from "./node/patches/sandbox.ts";
 
 /** Counts CPU time of a real process as that of the current event, which otherwise looks starved. */
 export function chargeCpu(ms: number): void {
   sandbox.childCpuMs += ms;
+}
+
+/** Runs work on the real machine. Its errors, such as a full disk, are no errors of the node: they end the run without a verdict. */
+export function onRealMachine<T>(work: () => T): T {
+  if (sandbox.node === undefined) return work();
+  try {
+    return outsideNodes(work);
+  } catch (error) {
+    sandbox.failure ??= error instanceof Error ? error : new Error(String(error));
+    // Ends the process without the record of an uncaught error.
+    throw new FailStopError("The real machine has failed.", {}, { cause: error });
+  }
 }
 
 /** Ends the run as not decided after the current event, because a real process does not stop computing. */

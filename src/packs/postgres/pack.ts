@@ -8,10 +8,11 @@ import type { FinalKind, Pack } from "../../lab/pack/pack.ts";
 import type { ProgramDefinition } from "../../lab/pack/program.ts";
 import { plainSchema } from "../../lab/scenario/config-schema.ts";
 import type { Program } from "../../system/ports/node.ts";
-import { isInitPath, postgresConfig } from "./config.ts";
+import { isInitPath, postgresConfig, type PostgresConfig } from "./config.ts";
 import { postgresSlow, postgresTerminate } from "./faults.ts";
 import { sendFinalSql, type FinalSqlConfig } from "./final-sql.ts";
 import { postgresDecoder } from "./protocol/decoder.ts";
+import { isCommitDurable } from "./settings.ts";
 
 /** Advice by SQLSTATE, for connection strings that do not fit the node's settings. */
 const LOGIN_ADVICE: Readonly<Record<string, string>> = {
@@ -26,6 +27,7 @@ const server: ProgramDefinition = {
   isRaw: true,
   isReadyOnListen: true,
   states: { postgres: ["starting", "serving", "stopping"] },
+  atEnd: ({ settings }) => (isCommitDurable(settings as PostgresConfig["settings"]) ? "recovers" : "forgets"),
   paths: { keys: ["init", "bin"], isPath: isInitPath },
   refuses: {
     kinds: ["bit-rot", "disk-full", "disk-lose-unsynced", "disk-read-only", "disk-torn-write", "shared-disk"],

@@ -49,6 +49,10 @@ export function findFixedReason(name: string, value: string | number | boolean):
   return given === fixed ? undefined : reason;
 }
 
+export function isCommitDurable(settings: Readonly<Record<string, string | number | boolean>> = {}): boolean {
+  return !/^(off|false|no|0)$/i.test(`${settings["synchronous_commit"] ?? "on"}`);
+}
+
 /** The text of postgresql.conf. */
 export function formatSettings(settings: Readonly<Record<string, string | number | boolean>> = {}): string {
   return Object.entries({ ...DEFAULTS, ...settings })

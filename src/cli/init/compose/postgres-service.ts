@@ -107,6 +107,7 @@ function findInitScripts({ volumes, folder }: Service): { init: string[]; gaps: 
   const init = files.flatMap(({ path, name }) => (/\.sql(\.gz)?$/.test(name) ? path : []));
   // A folder also covers later files. It must mean the same: SQL files alone, none for going down, and numbers of equal length.
   const lengths = new Set(files.map(({ name }) => /\d+/.exec(name)?.[0].length));
-  const isPlain = init.length === files.length && lengths.size === 1 && !files.some(({ name }) => /down|undo/i.test(name));
+  const isPlain =
+    init.length === files.length && lengths.size === 1 && !files.some(({ name }) => /down|undo/i.test(name));
   return { init: isPlain && mounts.length === 1 ? mounts.map(({ path }) => path) : init, gaps };
 }

@@ -1,6 +1,6 @@
 // The simulator's half of the protocol in vendor/postgres/lockstep.c, whose numbers and layouts these are.
 import { closeSync, openSync, readSync, unlinkSync, writeSync } from "node:fs";
-import { outsideNodes } from "../../../sim/real-processes.ts";
+import { onRealMachine } from "../../../sim/real-processes.ts";
 
 const ORDERS = ["run", "receive", "hang-up", "connect", "reap", "flushed", "boot", "kill-all"] as const;
 const REPORTS = ["waits", "sends", "signals", "posts", "forks", "logs", "blocked", "busy"] as const;
@@ -59,17 +59,18 @@ export class Channel {
 
   /** Opens and unlinks `BASE.down` and `BASE.up`. */
   constructor(base: string) {
-    [this.#down, this.#up] = outsideNodes(() => [openFifo(`${base}.down`, "r+"), openFifo(`${base}.up`, "r")]);
+    [this.#down, this.#up] = onRealMachine(() => [openFifo(`${base}.down`, "r+"), openFifo(`${base}.up`, "r")]);
   }
 
   /** Lets the process run, and blocks until it waits again. @returns false if it has exited. */
   giveTurn(order: Order, turn: Turn, onReport: (report: Report) => void): boolean {
     const length = encodeTurn(order, turn);
-    outsideNodes(() => writeSync(this.#down, outgoing, 0, length));
+    onRealMachine(() => writeSync(this.#down, outgoing, 0, length));
     for (let start = 0, end = 0; ;) {
       const next = end - start < REPORT_BYTES ? Infinity : start + REPORT_BYTES + incoming.readUInt32LE(start + 4);
       if (next <= end) {
         const report = decodeReport(start, next);
+        if (report.type === "forks" && report.a === 0) onRealMachine(failFork);
         onReport(report);
         if (report.type === "waits") return true;
         start = next;
@@ -77,14 +78,14 @@ export class Channel {
       }
       end = incoming.copy(incoming, 0, start, end);
       start = 0;
-      const count = outsideNodes(() => readSync(this.#up, incoming, end, incoming.length - end, null));
+      const count = onRealMachine(() => readSync(this.#up, incoming, end, incoming.length - end, null));
       if (count === 0) return false;
       end += count;
     }
   }
 
   close(): void {
-    outsideNodes(() => [this.#down, this.#up].forEach((fd) => closeSync(fd)));
+    onRealMachine(() => [this.#down, this.#up].forEach((fd) => closeSync(fd)));
   }
 }
 
@@ -95,6 +96,10 @@ export function openEnd(path: string, flags: "r" | "w" | "r+"): number {
   const end = openSync(path, flags);
   closeSync(both);
   return end;
+}
+
+function failFork(): never {
+  throw new Error("The machine has no room for another process of PostgreSQL.");
 }
 
 function openFifo(path: string, flags: "r" | "r+"): number {

@@ -44,7 +44,7 @@ export function createInitError(file: string, message: string, line?: number): S
   return new ScenarioError({ code: "POSTGRES_INIT", file, message, ...(line === undefined ? {} : { line }) });
 }
 
-export function listSqlFiles(folder: string): string[] {
+function listSqlFiles(folder: string): string[] {
   // Numbers count as numbers, so that V2 precedes V10.
   const toKey = (name: string): string => name.replace(/\d+/g, (digits) => digits.padStart(20, "0"));
   return readdirSync(folder)

@@ -2,8 +2,9 @@ import { execFileSync, spawn } from "node:child_process";
 import { chownSync, closeSync, mkdtempSync, realpathSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { onRealMachine } from "../../../sim/real-processes.ts";
 import { listFixedSettings } from "../settings.ts";
-import { Channel, openEnd, type Order, type Report } from "./channel.ts";
+import { Channel, openEnd, type Order } from "./channel.ts";
 import { DataDirectory } from "./data-directory.ts";
 import { PRELOAD, type Installation } from "./installation.ts";
 
@@ -76,11 +77,10 @@ export class Keeper {
 
   #order(order: Order): void {
     const turn = { nextPid: POSTMASTER_PID, signals: 0, monotonicUs: 0, wallUs: 0, seed: undefined };
-    const onReport = ({ type, a }: Report): void => {
-      if (type === "forks" && a === 0) throw new Error("The machine has no room for another process of PostgreSQL.");
-    };
     this.#isSound = false;
-    if (!this.#channel.giveTurn(order, turn, onReport)) throw new Error("The keeper process of PostgreSQL has ended.");
+    onRealMachine(() => {
+      if (!this.#channel.giveTurn(order, turn, () => undefined)) throw new Error("The keeper of PostgreSQL has ended.");
+    });
     this.#isSound = true;
   }
 }

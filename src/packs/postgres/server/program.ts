@@ -1,5 +1,5 @@
 import type { LoadContext } from "../../../lab/pack/program.ts";
-import { outsideNodes } from "../../../sim/real-processes.ts";
+import { onRealMachine } from "../../../sim/real-processes.ts";
 import { assert, DiskError, FailStopError } from "../../../system/ports/errors.ts";
 import type { DiskNow } from "../../../system/ports/disk.ts";
 import type { NodeId, Program } from "../../../system/ports/node.ts";
@@ -28,9 +28,9 @@ export function createPostgres(context: LoadContext): Program {
       // A process whose start failed has not been told of its end.
       servers.get(id)?.onProcessEnd();
       const isEmpty = !keepers.has(id) || disk.now.size(WAL_FILE) === undefined;
-      const keeper = keepers.get(id) ?? outsideNodes(() => Keeper.lease(installation));
+      const keeper = keepers.get(id) ?? onRealMachine(() => Keeper.lease(installation));
       keepers.set(id, keeper);
-      if (isEmpty) outsideNodes(() => keeper.data.restore(fresh));
+      if (isEmpty) onRealMachine(() => keeper.data.restore(fresh));
       createWalFile(disk.now);
       const server = new ServerProcess({ env, machine, keeper, port: config.port ?? DEFAULT_PORT, cpuLimitMs });
       servers.set(id, server);

@@ -202,7 +202,6 @@ export class Scheduler<Peer extends Client = Client> {
         for (const other of this.#processes.values()) if (other.waitsFor === "semaphore") other.deadlineUs = 0;
         return;
       case "forks":
-        if (a === 0) throw new Error("The machine has no room for another process of PostgreSQL.");
         this.#isAccepting &&= b === 0;
         return this.#add(a, this.#keeper.openChannel(a), b === 0 ? undefined : this.#arriving.shift());
       case "logs":
