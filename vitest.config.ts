@@ -49,6 +49,7 @@ const REAL = [
   "test/e2e/hosted-heap.test.ts",
   "test/e2e/redis-clients.test.ts",
   "test/e2e/web-packages.test.ts",
+  "test/e2e/runtime-packages.test.ts",
   // A real PostgreSQL.
   "test/packs/postgres/*.real.test.ts",
   // Runs compared with runs in other processes.

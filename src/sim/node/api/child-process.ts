@@ -42,6 +42,7 @@ export function childProcesses({ env, timers }: NodeProcess): Shims {
       const error = fail("spawn", file, args.slice(1));
       equip(child, options as SpawnOptions);
       process.nextTick(() => {
+        child.stdin?.destroy();
         timers.soon(() => child.emit("close", child.exitCode, null));
         Object.assign(child, { exitCode: toErrno("ENOENT") }).emit("error", error);
       });

@@ -89,7 +89,7 @@ function processRows({ process }: typeof globalThis): PatchRow[] {
     // Only a process that was forked by another has these.
     { ...of(["send", "_send", "disconnect", "_disconnect", "connected", "channel", "_channel"], "own"), isValue: true },
     of(["stdin", "_getActiveHandles", "_getActiveRequests"], "read"),
-    of(["setSourceMapsEnabled"], "own"),
+    of(["setSourceMapsEnabled", "emitWarning"], "own"),
     of(["binding", "_linkedBinding", "dlopen", "execve", "loadEnvFile", "openStdin"], "act"),
     ...["report", "finalization"].flatMap((name) => {
       const owner = Reflect.get(process, name) as object | undefined;

@@ -22,7 +22,7 @@ describe("what a simulated machine cannot do", () => {
     [`process.binding("fs").open("/")`, 'process.binding("fs").open', "newer version"],
     [
       `new (require("worker_threads").Worker)("", { eval: true }); Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)`,
-      "Atomics.wait without a time limit",
+      "Atomics.wait",
       "waitAsync",
     ],
     [`process.dlopen({ exports: {} }, "x.node")`, "process.dlopen", "WebAssembly"],
@@ -32,6 +32,15 @@ describe("what a simulated machine cannot do", () => {
     expect(message).toBe(`Node "n1" called ${api} at 0 µs.`);
     expect(facts["stack"]).toContain(wayOut);
     expect(facts["stack"]).toMatch(/main\.js:2:\d+/);
+  });
+
+  it("names a notification that a blocked worker would miss", async () => {
+    const source = `
+      const cells = new Int32Array(new SharedArrayBuffer(4));
+      const wait = 'Atomics.wait(require("worker_threads").workerData, 0, 0, 1000)';
+      new (require("worker_threads").Worker)(wait, { eval: true, workerData: cells });
+      setTimeout(() => Atomics.notify(cells, 0), 5);`;
+    expect((await failure(source)).facts["api"]).toBe("Atomics.notify for a blocked worker");
   });
 
   it("names an option of NODE_OPTIONS that it would not apply", async () => {

@@ -59,6 +59,22 @@ describe("a hosted program", () => {
     expect(prints).toEqual(["1"]);
   });
 
+  it("stays responsive while a worker is busy, and gets its results at their time", async () => {
+    const busy = `
+      const { parentPort } = require("node:worker_threads");
+      parentPort.once("message", () => process.exit(4));
+      for (const end = Date.now() + 250; Date.now() < end; );
+      console.log("spun");
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);
+      parentPort.postMessage("slept");`;
+    const source = `
+      const say = (what) => console.log(what, Math.floor(process.uptime() * 10));
+      const worker = new (require("node:worker_threads").Worker)("./busy.js").on("message", say).on("exit", say);
+      for (const ms of [100, 300]) setTimeout(() => (say("timer"), worker.postMessage(0)), ms);`;
+    const { prints } = await run({ "main.js": source, "busy.js": busy });
+    expect(prints).toEqual(["timer 1", "spun", "timer 3", "slept 3", "4 3"]);
+  });
+
   it("loses the connections of a cluster worker that is killed", async () => {
     const source = `
       const cluster = require("node:cluster");

@@ -1,3 +1,4 @@
+import type { ProcessTimer } from "../../../../system/ports/scheduler.ts";
 import type { NodeProcess } from "../node-process.ts";
 import type { Shims } from "../shim.ts";
 import { ThreadGroup, type Waiter } from "./thread-group.ts";
@@ -23,7 +24,7 @@ export function asyncWaits(thread: NodeProcess): Shims {
         .slice(0, Math.max(0, Number(count)));
       for (const waiter of woken) {
         waiters.delete(waiter);
-        waiter.wake();
+        waiter.wake(thread.scheduler.now());
       }
       return woken.length;
     },
@@ -48,8 +49,8 @@ function wait(thread: NodeProcess, cell: Omit<Waiter, "wake">, limitMs: number):
     const result = waiters.delete(waiter) ? "timed-out" : "ok";
     Reflect.deleteProperty(promise, "then");
     for (const react of reactions) react(result);
-  });
-  const waiter: Waiter = { ...cell, wake: () => timer.arm(0) };
+  }) as ProcessTimer;
+  const waiter: Waiter = { ...cell, wake: (atUs) => timer.armMicros(Math.max(0, atUs - thread.scheduler.now())) };
   waiters.add(waiter);
   if (limitMs < Infinity) timer.arm(limitMs);
   const then = (react?: Reaction): Promise<unknown> =>

@@ -1,15 +1,21 @@
-import type { Timer } from "../../../../system/ports/timers.ts";
+import type { ProcessTimer } from "../../../../system/ports/scheduler.ts";
 import type { NodeProcess } from "../node-process.ts";
 
-/** Limit on the delay of a message to another thread or process, ms. */
-const LATENCY_MS_MAX = 1;
+/** Delay of a message to another thread or process, µs. */
+const LATENCY_US = { min: 20, max: 500 };
+
+interface Entry<Message> {
+  readonly message: Message;
+  /** Virtual time of its arrival, µs. */
+  readonly dueUs: number;
+}
 
 /** Queue of messages for one thread. Each message gets an event of its own; their order is kept. */
 export class Inbox<Message = unknown> {
-  readonly #queue: Message[] = [];
+  readonly #queue: Entry<Message>[] = [];
   /** Index of the next message. */
   #head = 0;
-  #reader: { readonly thread: NodeProcess; readonly timer: Timer } | undefined;
+  #reader: { readonly thread: NodeProcess; readonly timer: ProcessTimer } | undefined;
 
   get size(): number {
     return this.#queue.length - this.#head;
@@ -20,12 +26,11 @@ export class Inbox<Message = unknown> {
     this.stop();
     const deliver = (): void => {
       const next = this.take();
-      if (this.size > 0) timer.arm(0);
       if (next !== undefined) receive(next.message);
     };
-    const timer = thread.loop.backgroundTimers.create("message", thread.contexts.carry(deliver));
+    const timer = thread.loop.backgroundTimers.create("message", thread.contexts.carry(deliver)) as ProcessTimer;
     this.#reader = { thread, timer };
-    if (this.size > 0) timer.arm(0);
+    this.#arm();
   }
 
   /** Keeps further messages until the next {@link start}. */
@@ -36,20 +41,29 @@ export class Inbox<Message = unknown> {
 
   /** @param sender  A message from another thread takes a time that the seed decides. */
   put(message: Message, sender: NodeProcess): void {
-    this.#queue.push(message);
-    if (this.#reader === undefined || this.#reader.timer.isArmed) return;
-    const { thread, timer } = this.#reader;
-    timer.arm(thread === sender ? 0 : sender.scheduler.random.integer(0, LATENCY_MS_MAX));
+    const { scheduler } = sender;
+    const latencyUs = this.#reader?.thread === sender ? 0 : scheduler.random.integer(LATENCY_US.min, LATENCY_US.max);
+    this.#queue.push({ message, dueUs: scheduler.now() + latencyUs });
+    if (this.size === 1) this.#arm();
   }
 
-  /** Removes the next message. */
+  /** Removes the next message, even if it is still on its way. */
   take(): { readonly message: Message } | undefined {
-    if (this.size === 0) return undefined;
-    const message = this.#queue[this.#head++] as Message;
-    if (this.#head * 2 >= this.#queue.length) {
+    const next = this.#queue[this.#head];
+    if (next === undefined) return undefined;
+    if (++this.#head * 2 >= this.#queue.length) {
       this.#queue.splice(0, this.#head);
       this.#head = 0;
     }
-    return { message };
+    this.#arm();
+    return { message: next.message };
+  }
+
+  #arm(): void {
+    if (this.#reader === undefined) return;
+    const { thread, timer } = this.#reader;
+    const next = this.#queue[this.#head];
+    if (next === undefined) timer.cancel();
+    else timer.armMicros(Math.max(0, next.dueUs - thread.scheduler.now()));
   }
 }

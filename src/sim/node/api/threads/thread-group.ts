@@ -5,7 +5,8 @@ import type { Inbox } from "./inbox.ts";
 export interface Waiter {
   readonly cells: Int32Array | BigInt64Array;
   readonly index: number;
-  wake(): void;
+  /** @param atUs  Virtual time that the notifying thread has reached. */
+  wake(atUs: number): void;
 }
 
 /** The state that all threads of one process share. Each thread is a {@link NodeProcess}. */

@@ -3,7 +3,7 @@
 // Models: own modules, globals, `process`, event loop and sockets for each; messages that take time; the end of one
 // while the others go on. All of them pause, crash and restart with their node.
 // Omits: parallelism. Each event belongs to one instance and runs to its end, so races within a callback on shared
-// memory do not occur, and a loop that waits for the clock stalls all instances.
+// memory do not occur.
 
 import type { Disk } from "../../../../system/ports/disk.ts";
 import type { NodeEnv } from "../../../../system/ports/node.ts";
@@ -15,7 +15,7 @@ import { Inbox } from "../../api/threads/inbox.ts";
 import { EscapeError } from "../../patches/calls.ts";
 import { sandbox } from "../../patches/sandbox.ts";
 import type { Runtime } from "../runtime.ts";
-import { WorkerTimers } from "./worker-timers.ts";
+import { WorkerTime } from "./worker-time.ts";
 
 /** The end of a subprocess: an exit code or a signal, and the uncaught error, if any. */
 export interface Ending {
@@ -43,24 +43,32 @@ export class Subprocess {
   readonly node: NodeProcess;
   /** Keeps the parent alive. */
   readonly source = { keepsLoopAlive: true as boolean, close: () => this.end({ code: 1 }) };
-  readonly timers: WorkerTimers;
+  readonly time: WorkerTime;
   hasEnded = false;
   runtime: Runtime | undefined;
+  /** The main thread of the node's process. */
+  readonly #main: NodeProcess;
   readonly #parent: NodeProcess;
   readonly #onEnd: SubprocessOptions["onEnd"];
+  #isReleased = false;
   readonly #toChild = new Inbox<() => void>();
   readonly #toParent = new Inbox<() => void>();
 
   constructor({ parent, variables, machine, onEnd }: SubprocessOptions) {
-    const { ports, outside, cwd, programFolder, print } = parent.process;
+    const { ports, outside, cwd, programFolder } = parent.process;
     this.#parent = parent.process;
     this.#onEnd = onEnd;
-    this.timers = new WorkerTimers(ports);
-    this.shims = new ProcessShims(this.#bindPorts({ ...ports, ...(machine && { machine }) }), outside);
+    const above = Subprocess.#byShims.get(parent);
+    this.#main = above === undefined ? parent.process : above.#main;
+    this.time = new WorkerTime(this.#main);
+    this.shims = new ProcessShims(
+      this.#bindPorts({ ...ports, disk: this.#main.ports.disk, ...(machine && { machine }) }),
+      outside,
+    );
     this.node = Object.assign(this.shims.process, { variables, cwd, programFolder });
     this.node.loop.timersPrecedeIo = true;
     this.node.print = (stream, text) => {
-      if (!this.hasEnded) print(stream, text);
+      if (!this.hasEnded) this.time.inTurn(() => parent.process.print(stream, text));
     };
     this.node.contexts.bindToThread = (callback) => this.#bind(callback);
     Subprocess.#byShims.set(this.shims, this);
@@ -90,46 +98,58 @@ export class Subprocess {
 
   /** Ends it from within, as `process.exit` does. */
   readonly exit = (code: number): never => {
-    this.end({ code });
+    this.#endInTurn({ code });
     throw new SubprocessExit("The worker has ended.");
   };
 
   /** Ends it at once. Its sockets close, and none of its callbacks run again. */
   end(ending: Ending): void {
-    if (this.hasEnded) return;
+    if (this.#isReleased) return;
+    this.hasEnded = this.#isReleased = true;
+    this.runtime = undefined;
+    this.time.close();
+    this.shims.end();
     this.node.loop.closeAll();
-    this.toParent(() => {
+    const announce = (): void => {
       this.#parent.loop.remove(this.source);
       this.#onEnd(ending);
-    });
+    };
+    this.#toParent.put(announce, this.#parent);
+  }
+
+  /** Ends it after the effects of its own code. */
+  #endInTurn(ending: Ending): void {
+    if (this.hasEnded) return;
     this.hasEnded = true;
-    this.runtime = undefined;
-    this.timers.close();
-    this.shims.end();
+    this.time.inTurn(() => this.end(ending));
   }
 
   #caught(error: unknown, isRejection: boolean): void {
     try {
-      if (this.runtime?.caught(error, isRejection) !== true) this.end({ code: 1, uncaught: { error } });
+      if (this.hasEnded || this.runtime?.caught(error, isRejection) === true) return;
+      this.#endInTurn({ code: 1, uncaught: { error } });
     } catch (thrown) {
-      this.end({ code: 1, uncaught: { error: thrown } });
+      this.#endInTurn({ code: 1, uncaught: { error: thrown } });
     }
   }
 
+  /** Makes a callback run as this subprocess: never after its end, and not while it is busy. */
   #bind(callback: Callback): Callback {
-    const enter = (): boolean => {
-      if (!this.hasEnded) sandbox.switchTo(this.shims);
-      return !this.hasEnded;
+    const run = (work: () => unknown): unknown => {
+      if (this.hasEnded) return undefined;
+      if (this.time.leadUs > 0) return this.time.create("busy worker", () => void run(work)).arm(0);
+      sandbox.switchTo(this.shims);
+      return work();
     };
     return function (this: unknown, ...args) {
-      return enter() ? Reflect.apply(callback, this, args) : undefined;
+      return run(() => Reflect.apply(callback, this, args));
     };
   }
 
   /** The node's ports, whose callbacks run as this subprocess. */
   #bindPorts(env: NodeEnv): NodeEnv {
-    const create = (name: string, callback: () => void): Timer => this.timers.create(name, this.#bind(callback));
-    return { ...env, timers: { create }, disk: this.#bindDisk(env.disk) };
+    const create = (name: string, callback: () => void): Timer => this.time.create(name, this.#bind(callback));
+    return { ...env, timers: { create }, scheduler: this.time, clock: this.time.clock, disk: this.#bindDisk(env.disk) };
   }
 
   #bindDisk(disk: Disk): Disk {

@@ -11,6 +11,8 @@ import { BlockingWaits } from "./blocking-waits.ts";
 import { copyVariables, type Parent } from "./parent.ts";
 import { Subprocess, type Ending } from "./subprocess.ts";
 
+const POOL_SWITCH = "PISCINA_DISABLE_ATOMICS";
+
 /** `Worker` of `node:worker_threads`, for one runtime. */
 export function createWorkerClass(parent: Parent): new (file: string | URL, options?: WorkerOptions) => EventEmitter {
   return class Worker extends WorkerThread {
@@ -37,6 +39,9 @@ class WorkerThread extends EventEmitter {
     const file = options.eval === true ? join(node.cwd, "[worker eval]") : findFile(given, node.cwd);
     const data = MessagePort.pack(node, options.workerData, options.transferList);
     const variables = options.env === SHARE_ENV ? node.variables : copyVariables(options.env ?? node.variables);
+    // Idle workers of piscina and tinypool would block for good. With this switch they wait for a message.
+    if (!(POOL_SWITCH in variables))
+      Object.defineProperty(variables, POOL_SWITCH, { value: "1", writable: true, configurable: true });
     const child = new Subprocess({ parent: parent.shims, variables, onEnd: (ending) => this.#onEnd(ending) });
     const group = ThreadGroup.of(node);
     group.add(child.node);
