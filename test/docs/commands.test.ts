@@ -1,7 +1,7 @@
-import { spawn, spawnSync } from "node:child_process";
+import { spawn } from "node:child_process";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { faultline } from "../e2e/run-cli.ts";
 import { readersFolder } from "./readers-folder.ts";
@@ -9,19 +9,6 @@ import { commandsOf, missingLine } from "./snippets.ts";
 
 const { folder, snippets, of } = readersFolder();
 afterAll(() => rmSync(folder, { recursive: true }));
-
-describe("TypeScript", () => {
-  it("runs as a test suite", () => {
-    const vitest = resolve("node_modules/vitest/vitest.mjs");
-    const { status, stdout } = spawnSync(process.execPath, [vitest, "run", "--root", folder, "one-leader.test.ts"], {
-      cwd: folder,
-      encoding: "utf8",
-      env: { PATH: process.env["PATH"] ?? "", NO_COLOR: "1" },
-    });
-    expect(stdout).toContain("1 passed");
-    expect(status).toBe(0);
-  });
-});
 
 describe("commands", () => {
   // Those of a fleet need a Redis, and run in test/e2e/cli-fleet.test.ts.

@@ -1,0 +1,63 @@
+import { readFileSync } from "node:fs";
+import { expect, it } from "vitest";
+
+const WEB = "test/e2e/web-packages.test.ts";
+const PACKAGES = "test/e2e/runtime-packages.test.ts";
+const CASES = "test/sim/node/loader/runtime-cases.ts";
+const RUNTIME = "test/sim/node/loader/runtime.test.ts";
+const API = "test/sim/node/api";
+
+/** For each name in a row that says yes: a test file, and a text in it if that is not the name. */
+const TESTS: Readonly<Record<string, readonly [file: string, text?: string]>> = {
+  ...Object.fromEntries(
+    ["Express", "Fastify", "Koa", "Hono", "axios", "got", "undici", "ws", "Socket.IO"].map((name) => [
+      name,
+      [WEB, `"${name}@`],
+    ]),
+  ),
+  ...Object.fromEntries(
+    ["@grpc/grpc-js", "prom-client", "piscina", "bcrypt", "bcryptjs"].map((name) => [name, [PACKAGES, `"${name}@`]]),
+  ),
+  ...Object.fromEntries(
+    ["ioredis", "node-redis", "BullMQ", "Redlock"].map((name) => [name, ["test/e2e/redis-clients.test.ts"]]),
+  ),
+  ...Object.fromEntries(
+    ["worker_threads", "MessageChannel", "BroadcastChannel", "cluster", "vm", "http2"].map((name) => [name, [CASES]]),
+  ),
+  NestJS: [PACKAGES],
+  "pino with transports": [PACKAGES, "pino.mjs"],
+  pg: ["test/packs/postgres/server.real.test.ts"],
+  postgres: ["test/packs/postgres/server.real.test.ts"],
+  CommonJS: ["test/sim/node/loader/module-cases.ts", "require("],
+  "ES modules": ["test/sim/node/loader/module-cases.ts", "import "],
+  TypeScript: ["test/sim/node/loader/typescript.test.ts"],
+  "tsconfig paths": [RUNTIME, "tsconfig.json"],
+  "--require and --import in NODE_OPTIONS": [CASES, "NODE_OPTIONS"],
+  timers: [`${API}/clock/timers.test.ts`],
+  crypto: [`${API}/codecs/codecs.test.ts`],
+  zlib: [`${API}/codecs/codecs.test.ts`],
+  AsyncLocalStorage: [`${API}/async-contexts.test.ts`],
+  fs: [`${API}/files/files.test.ts`],
+  "fs.watch": ["test/differential/file-scripts.ts", "watch("],
+  "symbolic links": ["test/differential/file-scripts.ts", "symlink"],
+  net: [`${API}/net/socket.test.ts`],
+  dns: [`${API}/net/names.test.ts`],
+  dgram: [`${API}/net/dgram.test.ts`],
+  http: [`${API}/http/http.test.ts`],
+  fetch: [`${API}/fetch/fetch.test.ts`],
+  tls: [`${API}/tls/tls.test.ts`],
+  https: [`${API}/tls/tls.test.ts`],
+  "process.binding": [RUNTIME],
+  "heap statistics": [`${API}/facts/runtime-facts.test.ts`, "getHeapStatistics"],
+  "active handles": [RUNTIME, "_getActiveHandles"],
+};
+
+it("has a test for everything of which docs/what-runs.md says yes", () => {
+  const rows = readFileSync("docs/what-runs.md", "utf8").matchAll(/^\| (.+?) \| yes \|/gm);
+  const names = [...rows].flatMap(([, subject = ""]) => subject.replaceAll("`", "").split(", "));
+  expect(names.toSorted()).toEqual(Object.keys(TESTS).toSorted());
+  const untested = Object.entries(TESTS).filter(
+    ([name, [file, text = name]]) => !readFileSync(file, "utf8").toLowerCase().includes(text.toLowerCase()),
+  );
+  expect(untested).toEqual([]);
+});
