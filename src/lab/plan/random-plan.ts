@@ -197,9 +197,12 @@ function faultsArbitrary(template: LoadedScenario, budget?: Budget, survey?: Sur
   };
   if (survey === undefined || !isServiceStack(scenario, survey))
     return planArbitrary(scenario, limits, taken).map((faults) => complete(template.input, faults));
-  return servicePlanArbitrary(scenario, survey, scenario.plan?.kinds?.map(namedKind)).map((drafts) =>
-    complete(withTimeToSettle(template, survey, measureDisruption(drafts)), named(drafts, taken)),
-  );
+  const { kinds, incidents: { min = 0, max = 0 } = {} } = scenario.plan ?? {};
+  const incidents = fc.array(incidentArbitrary(scenario, survey.window), { minLength: min, maxLength: max });
+  return fc.tuple(servicePlanArbitrary(scenario, survey, kinds?.map(namedKind)), incidents).map(([own, more]) => {
+    const drafts = [...own, ...more.flatMap((one) => one.drafts)];
+    return complete(withTimeToSettle(template, survey, measureDisruption(drafts)), named(drafts, taken));
+  });
 }
 
 /** The scenario that a seed runs: see {@link scenarioArbitrary}; what its plan varies is drawn first, from streams of its own. */

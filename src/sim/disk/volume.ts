@@ -170,6 +170,7 @@ export class Volume {
   }
 
   #change<T>(name: DiskCall, path: string, apply: (image: DiskImage) => T): T {
+    if (this.#caller.isCurrent()) this.#device.operations.watcher?.(name, path);
     // Code of an ended process may run to the end of its event, but must not reach the disk.
     if (!this.#caller.isCurrent()) throw new DiskError("DISK_IO", name, path);
     this.#isUsed = true;
