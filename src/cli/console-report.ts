@@ -10,6 +10,7 @@ import type { RunResult } from "../trace/result.ts";
 import type { Trace } from "../trace/trace.ts";
 import { formatSeconds } from "../trace/units.ts";
 import type { Verdict } from "../trace/verdict.ts";
+import { formatExplanation } from "./explanation-lines.ts";
 import { formatPrinted } from "./failure-lines.ts";
 import { pc } from "./output.ts";
 import { whyLines } from "./why-lines.ts";
@@ -121,6 +122,8 @@ export function formatProblems(report: ConsoleReport): string[] {
   for (const verdict of result.verdicts) {
     const { violation } = verdict;
     if (violation === undefined) continue;
+    const explanation = result.explanation?.rule.name === verdict.checker ? result.explanation : undefined;
+    if (explanation !== undefined) lines.push(...formatExplanation(explanation), "");
     lines.push(
       `${pc.red("✗")} ${pc.bold(verdict.checker)} violated  scenario=${result.scenarioName} seed=${result.seed} t=${formatSeconds(violation.time).replace(" ", "")}`,
     );
@@ -130,7 +133,7 @@ export function formatProblems(report: ConsoleReport): string[] {
     if (error === undefined) lines.push(`  expected ${violation.expected}`, `  observed ${violation.observed}`);
     else lines.push(...stackLines(error.stack));
     lines.push(...formatPrinted(violation).map((line) => `  ${line}`));
-    if (trace !== undefined) lines.push(...whyLines(trace, violation));
+    if (trace !== undefined && explanation === undefined) lines.push(...whyLines(trace, violation));
     lines.push(...seeLines(report, violation));
   }
   for (const fault of result.faults)

@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { explainRun } from "../lab/explore/explain-run.ts";
 import { fingerprintOf, isSameSignature } from "../lab/explore/failure.ts";
 import { compareRuns, type Comparison } from "../lab/explore/replay.ts";
 import { runElsewhere } from "../lab/run/elsewhere.ts";
@@ -22,7 +23,9 @@ export async function run(flags: FlagsOf<typeof REPLAY>): Promise<number> {
   const stored = await loadStoredRun(flags.path, flags.seed);
   if (report) await makeFolder(reports);
   const { loaded, seed } = stored;
-  const { result, trace } = await runScenario(loaded, { seed, keepTrace: true });
+  const { result, trace } = await explainRun(await runScenario(loaded, { seed, keepTrace: true }), {
+    isForPage: report,
+  });
   const reference = await referenceOf(stored);
   const comparison = compareRuns(reference, { result, trace });
   const { isSame, divergence } = comparison;

@@ -137,6 +137,10 @@ async function runOne({ loaded, seed }: PlannedRun, { reporters, folder, ...args
       verification = await verifyRun(result, trace, TASK_PROCESS);
       if (!verification.holds) result = asNonDeterministic(result, verification);
     }
+    if (result.files !== undefined) {
+      const { explainRun } = await import("../lab/explore/explain-run.ts");
+      ({ result } = await explainRun({ result, ...(trace && { trace }) }, { isForPage: args.report, signal }));
+    }
   } finally {
     line.clear();
     interruption.release();

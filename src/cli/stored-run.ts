@@ -10,6 +10,7 @@ import { nearest } from "../trace/nearest.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
 import { decodeTrace, TraceFormatError } from "../trace/codec.ts";
+import { ORIGINS_VERSION, type Origins } from "../trace/origins.ts";
 import { RESULT_VERSION, type RunResult } from "../trace/result.ts";
 import type { Trace } from "../trace/trace.ts";
 import { loadFile, runUsedFiles } from "./scenario-files.ts";
@@ -113,7 +114,7 @@ function readTrace(file: string): Trace | undefined {
   const path = join(dirname(file), "trace.bin");
   if (statSync(path, { throwIfNoEntry: false }) === undefined) return undefined;
   try {
-    return decodeTrace(readFileSync(path));
+    return withOrigins(decodeTrace(readFileSync(path)), file);
   } catch (error) {
     if (error instanceof TraceFormatError) throw refusal("TRACE_FILE", path, error.message, "a trace.bin");
     throw error;
@@ -182,4 +183,16 @@ function hashOf(path: string): string | undefined {
 
 function refusal(code: string, file: string, message: string, expected: string): ScenarioError {
   return new ScenarioError({ code, file, message, expected });
+}
+
+/** Adds the origins beside a result. A run is complete without them, so those that do not fit it are left out. */
+function withOrigins(trace: Trace, file: string): Trace {
+  try {
+    const origins = JSON.parse(readFileSync(join(dirname(file), "origins.json"), "utf8")) as Origins;
+    if ((origins.schema as number) === ORIGINS_VERSION && origins.digest === readResult(file)?.digest)
+      trace.origins = origins;
+  } catch {
+    // The file is absent or damaged.
+  }
+  return trace;
 }

@@ -1,5 +1,6 @@
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
+import { explainRun } from "../lab/explore/explain-run.ts";
 import type { Failure } from "../lab/explore/failure.ts";
 import { isWhole, findQuickest, scenarioAt, sweepJson } from "../lab/explore/sweep/result.ts";
 import { resolveScenario } from "../lab/explore/sweep/run-batch.ts";
@@ -50,7 +51,7 @@ export async function writeSweep(told: ReportedSweep, files: SweepFiles): Promis
     for (const { seed, place } of shown) {
       const scenario = scenarioAt(result, { place });
       const loaded = await resolveScenario({ plan: result.plan, scenarios }, scenario, seed);
-      const { result: failed, trace } = await runScenario(loaded, { seed, keepTrace: true });
+      const { result: failed, trace } = await explainRun(await runScenario(loaded, { seed, keepTrace: true }));
       await writing(directory, () => writeRun(directory, failed, trace, names[scenario]));
     }
     const { plans } = result.plan;

@@ -30,6 +30,8 @@ export interface Row {
   readonly number?: number;
   /** Set for the step that broke the rule. */
   readonly isBad?: true;
+  /** Set for a fault that precedes the call at its place. */
+  readonly isBeforeCall?: true;
   /** Such as `waits 73 ms for A's row lock`. */
   readonly wait?: string;
   /** Its use of the contested value. */

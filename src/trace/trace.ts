@@ -1,3 +1,4 @@
+import type { Origins } from "./origins.ts";
 import { Digest } from "./digest.ts";
 import { Column, KIND_MASK, RECORD_WIDTH } from "./column.ts";
 import type { Fields, Message, Plain } from "./plain.ts";
@@ -24,6 +25,8 @@ export class Trace {
   readonly strings: string[] = [""];
   readonly bodies: Body[] = [];
   count = 0;
+  /** The request and the line of code behind each step, after an explaining run. They are no records. */
+  origins?: Origins;
 
   /** Reads one {@link Column} of a record. */
   cell(id: RecordId, column: number): number {

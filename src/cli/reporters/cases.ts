@@ -1,9 +1,11 @@
+import { stripVTControlCharacters } from "node:util";
 import type { ExpectOutcome, FaultOutcome, RunResult } from "../../trace/result.ts";
 import { findError } from "../../trace/findings.ts";
 import { replayLine } from "../../trace/replay-line.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import type { Verdict } from "../../trace/verdict.ts";
 import { verdictsOf } from "../../lab/scenario/check-schema.ts";
+import { formatExplanation } from "../explanation-lines.ts";
 import { formatPrinted, formatStory } from "../failure-lines.ts";
 import type { ReportedRun } from "./reporter.ts";
 
@@ -128,7 +130,10 @@ function verdictCase(verdict: Verdict, { checks, result }: { checks: unknown; re
             ];
       const message = violation?.message ?? rule;
       const { stack = [], place } = (violation === undefined ? undefined : findError(result, violation)) ?? {};
-      const details = [...stack, ...seen, `rule ${rule}`];
+      const explanation = result.explanation?.rule.name === checker ? result.explanation : undefined;
+      const explained =
+        explanation === undefined ? [] : [...formatExplanation(explanation).map(stripVTControlCharacters), ""];
+      const details = [...explained, ...stack, ...seen, `rule ${rule}`];
       return {
         ...base,
         state: "failed",

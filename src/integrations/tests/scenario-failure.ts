@@ -1,4 +1,5 @@
 import { stripVTControlCharacters } from "node:util";
+import { formatExplanation } from "../../cli/explanation-lines.ts";
 import { formatPrinted, formatStory } from "../../cli/failure-lines.ts";
 import { whyLines } from "../../cli/why-lines.ts";
 import { findReason } from "../../lab/explore/failure.ts";
@@ -44,7 +45,11 @@ const VIOLATIONS_MAX = 3;
 
 /** Formats a failed run: the broken rule, its causes, and the story up to it. No colours: it also goes to files. */
 export function failureText(run: FinishedRun): string {
-  const parts = [reasonLines(run), formatStory(run.result)];
+  const { explanation } = run.result;
+  const parts =
+    explanation === undefined
+      ? [reasonLines(run), formatStory(run.result)]
+      : [formatExplanation(explanation), reasonLines({ result: run.result })];
   return parts
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.map(stripVTControlCharacters).join("\n"))

@@ -1,5 +1,6 @@
 import { asNonDeterministic, firstDivergence } from "../../lab/run/verify.ts";
 import type { FinishedRun } from "../../lab/run/run-scenario.ts";
+import { explainRun } from "../../lab/explore/explain-run.ts";
 import { runAlone } from "../../lab/explore/run-alone.ts";
 import type { SeedList } from "../../lab/explore/seeds.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
@@ -86,7 +87,10 @@ async function runSeed(one: SeedRun): Promise<void> {
   const { loaded, options, body, seeds, place } = one;
   const seed = seeds.at(place);
   const run = await recorded(one, seed, body !== undefined);
-  if (run.result.exitCode !== 0 && options.mustHold !== false) throw new ScenarioFailure(run, await notesOf(one, run));
+  if (run.result.exitCode !== 0 && options.mustHold !== false) {
+    const explained = await explainRun(run);
+    throw new ScenarioFailure(explained, await notesOf(one, explained));
+  }
   if (body === undefined || run.trace === undefined) return;
   try {
     await body({ ...run, trace: run.trace, seed });

@@ -34,6 +34,6 @@ export async function writeReport(
   if (overview === undefined) await rm(picture, { force: true });
   else await writeWhole(picture, `${overview}\n`);
   const html = join(directory, "timeline.html");
-  await writeWhole(html, renderHtml(model, overview, missing));
+  await writeWhole(html, renderHtml(model, overview, missing, result.explanation));
   return { html };
 }

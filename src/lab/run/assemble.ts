@@ -28,6 +28,8 @@ export interface AssembleOptions extends Omit<KernelOptions, "trace"> {
   readonly seed: string;
   /** Keep every record. Default false: digest, verdicts and story alone. */
   readonly keepTrace?: boolean;
+  /** With `keepTrace`: notes the request and the line of code behind each step in `trace.origins`. The digest stays the same. */
+  readonly notesOrigins?: boolean;
   /** Of a run with more records none are kept: they would not fit into memory. */
   readonly keptMax?: number;
   /** Freeze messages and refuse what is not plain data. Default true. */

@@ -1,4 +1,4 @@
-import { mkdir } from "node:fs/promises";
+import { mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { encodeTrace } from "../../trace/codec.ts";
 import type { RunResult } from "../../trace/result.ts";
@@ -38,6 +38,10 @@ export async function writeRun(
   await writeWhole(join(directory, "result.json"), `${JSON.stringify(result, undefined, 2)}\n`);
   if (trace === undefined) return { directory };
   await writeWhole(join(directory, "trace.bin"), encodeTrace(trace));
+  const origins = join(directory, "origins.json");
+  await (trace.origins === undefined
+    ? rm(origins, { force: true })
+    : writeWhole(origins, JSON.stringify(trace.origins)));
   const { writeReport } = await import("../report/write-report.ts");
   const { html } = await writeReport(directory, result, trace);
   return { directory, html };

@@ -8,6 +8,7 @@ import { toolVersion, type FinishedRun } from "../../run/run-scenario.ts";
 import type { Family } from "../../scenario/explore-schema.ts";
 import type { LoadedScenario, ScenarioInput } from "../../scenario/model.ts";
 import { checkScenario } from "../../scenario/validate.ts";
+import { explainRun } from "../explain-run.ts";
 import { findReason, fingerprintOf } from "../failure.ts";
 import { runAlone } from "../run-alone.ts";
 import { shrink, type Attempt, type ShrinkStep } from "../shrink.ts";
@@ -79,7 +80,7 @@ export async function reduceFailure(written: LoadedScenario, options: FindingOpt
   const kept = asFound(input, name, { ...found, fingerprint: fingerprintOf(last.result, last.trace) });
   return {
     input: kept,
-    run: { ...last, result: { ...last.result, scenario: kept as RunResult["scenario"] } },
+    run: await explainRun({ ...last, result: { ...last.result, scenario: kept as RunResult["scenario"] } }),
     family: findFamily((kept.faults ?? []).filter((fault) => !isStartOrder(fault))),
     faultsBefore: written.scenario.faults.length,
     runs: shrunk.runs,

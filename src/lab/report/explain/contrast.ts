@@ -21,9 +21,13 @@ export function compareRequests(requests: readonly Request[], here: RequestLog, 
   const all = requests.map((request, column) => {
     const letter = LETTERS[column] ?? "";
     const key = identify(request);
-    const twin = there.requests.filter((one) => identify(one) === key)[here.requests.filter((one) => identify(one) === key).indexOf(request)];
+    const twin = there.requests.filter((one) => identify(one) === key)[
+      here.requests.filter((one) => identify(one) === key).indexOf(request)
+    ];
     if (twin !== undefined) return compareSteps(request, twin, letter);
-    return request.kind === "request" || request.kind === "start" ? [{ what: `${letter} ${request.kind === "start" ? "starts" : "is sent"}`, here: "yes", there: "no" }] : [];
+    return request.kind === "request" || request.kind === "start"
+      ? [{ what: `${letter} ${request.kind === "start" ? "starts" : "is sent"}`, here: "yes", there: "no" }]
+      : [];
   });
   // The first difference of each request explains its later ones.
   return [0, 1, 2].flatMap((rank) => all.flatMap((own) => own[rank] ?? [])).slice(0, DIFFERENCES_MAX);
@@ -36,7 +40,9 @@ export function compareRaces(here: RequestLog, there: RequestLog): Difference[] 
 }
 
 function identify({ kind, name, inbound, node }: Request): string {
-  return inbound === undefined ? `${kind} ${node} ${name}` : `${inbound.call.from} ${inbound.call.request.field?.("") ?? name}`;
+  return inbound === undefined
+    ? `${kind} ${node} ${name}`
+    : `${inbound.call.from} ${inbound.call.request.field?.("") ?? name}`;
 }
 
 function compareSteps(request: Request, twin: Request, letter: string): Difference[] {
@@ -53,8 +59,13 @@ function compareSteps(request: Request, twin: Request, letter: string): Differen
     return byKey;
   };
   const [own, other] = [index(listCalls(request)), index(listCalls(twin))];
-  const describe = (step: CallStep | undefined): string => (step === undefined ? "not sent" : truncate(describeAnswer(step.call, SHOWN), 32));
-  const steps = [...new Set([...own.keys(), ...other.keys()])].map((key) => ({ what: `${letter}: ${key}`, here: describe(own.get(key)), there: describe(other.get(key)) }));
+  const describe = (step: CallStep | undefined): string =>
+    step === undefined ? "not sent" : truncate(describeAnswer(step.call, SHOWN), 32);
+  const steps = [...new Set([...own.keys(), ...other.keys()])].map((key) => ({
+    what: `${letter}: ${key}`,
+    here: describe(own.get(key)),
+    there: describe(other.get(key)),
+  }));
   const answer = { what: `${letter} answers`, here: describe(request.inbound), there: describe(twin.inbound) };
   return [...steps, answer].filter(({ here, there }) => here !== there);
 }

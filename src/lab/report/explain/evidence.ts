@@ -44,7 +44,9 @@ export function gatherEvidence(result: RunResult, log: RequestLog, origins: Orig
   const requests = log.requests.filter(({ node }) => members.has(node));
   const records = new Set([violation.record, ...(violation.related ?? [])]);
   const namedSteps = [
-    ...log.calls.filter(({ call }) => [call.sent, call.effect, call.answered, call.returned].some((one) => one && records.has(one.record))),
+    ...log.calls.filter(({ call }) =>
+      [call.sent, call.effect, call.answered, call.returned].some((one) => one && records.has(one.record)),
+    ),
     ...log.points.filter(({ record }) => records.has(record)),
   ].sort((a, b) => a.record - b.record);
   const acted = result.faults.filter(({ touched, startedAt }) => touched > 0 && startedAt <= violation.time);
@@ -54,7 +56,12 @@ export function gatherEvidence(result: RunResult, log: RequestLog, origins: Orig
 
 /** A broken rule about data says more than the crash beside it. */
 function findFirstViolated(result: RunResult): Verdict | undefined {
-  const isCrash = ({ violation }: Verdict): number => Number(violation !== undefined && findError(result, violation) !== undefined && violation.nodes.every((id) => result.nodes.some((node) => node.id === id && node.role === "node")));
+  const isCrash = ({ violation }: Verdict): number =>
+    Number(
+      violation !== undefined &&
+        findError(result, violation) !== undefined &&
+        violation.nodes.every((id) => result.nodes.some((node) => node.id === id && node.role === "node")),
+    );
   return result.verdicts
     .filter(({ violation }) => violation !== undefined)
     .sort((a, b) => isCrash(a) - isCrash(b) || (a.violation?.time ?? 0) - (b.violation?.time ?? 0))[0];
@@ -77,20 +84,29 @@ interface Run {
 function describeBlow(fault: FaultOutcome, { result, log, origins, members }: Run): Blow {
   const origin = origins.faults.find((one) => one.fault === fault.id);
   const own = origin?.task === undefined ? undefined : log.requests[origin.task];
-  const call = origin && findCall(own?.steps ?? log.calls.filter(({ request }) => request === undefined), origin, fault);
+  const call =
+    origin && findCall(own?.steps ?? log.calls.filter(({ request }) => request === undefined), origin, fault);
   const line = result.story.find(({ time, since }) => time === fault.startedAt && since < 0);
   const sentence = (line?.text ?? `The fault ${fault.id} starts.`).replace(/, (before|after|when) .*$/s, ".");
   const nodes = fault.groups.flat();
   const onCall = [own, call?.served].filter((one) => one !== undefined && members.has(one.node)) as Request[];
   // The end that the fault acted on comes first.
   onCall.sort((a, b) => Number(nodes.includes(b.node)) - Number(nodes.includes(a.node)));
-  const requests = onCall.length > 0 ? onCall : log.requests.filter((one) => members.has(one.node) && meets(one, fault));
+  const requests =
+    onCall.length > 0 ? onCall : log.requests.filter((one) => members.has(one.node) && meets(one, fault));
   return { fault, sentence, record: line?.record ?? -1, origin, call, requests: requests.slice(0, 2) };
 }
 
 /** The call with the fault's text that was made at its start. */
-function findCall(steps: readonly RequestStep[], { text }: FaultOrigin, { startedAt, spec }: FaultOutcome): CallStep | undefined {
-  const same = steps.filter((step): step is CallStep => step.type === "call" && (step.call.request.summary ?? step.call.request.operation) === text);
+function findCall(
+  steps: readonly RequestStep[],
+  { text }: FaultOrigin,
+  { startedAt, spec }: FaultOutcome,
+): CallStep | undefined {
+  const same = steps.filter(
+    (step): step is CallStep =>
+      step.type === "call" && (step.call.request.summary ?? step.call.request.operation) === text,
+  );
   const { at } = spec as { readonly at?: { readonly before?: string } };
   if (at?.before === undefined) return same.findLast(({ time }) => time <= startedAt);
   return same.find(({ time }) => time >= startedAt);
@@ -99,14 +115,17 @@ function findCall(steps: readonly RequestStep[], { text }: FaultOrigin, { starte
 /** True if a request was under way on a node of the fault, or waited for one, while the fault acted. */
 function meets(request: Request, { groups, startedAt, stoppedAt }: FaultOutcome): boolean {
   const nodes = groups.flat();
-  const isThere = nodes.includes(request.node) || request.steps.some((step) => step.type === "call" && nodes.includes(step.call.to));
+  const isThere =
+    nodes.includes(request.node) || request.steps.some((step) => step.type === "call" && nodes.includes(step.call.to));
   const until = stoppedAt < 0 ? Infinity : stoppedAt;
   return isThere && request.kind !== "start" && request.time <= until && findEnd(request) >= startedAt;
 }
 
 /** The time of a request's answer, or of its last step. */
 export function findEnd({ inbound, steps, time }: Request): Micros {
-  const ends = steps.map((step) => (step.type === "call" ? (step.call.returned ?? step.call.lost ?? step).time : step.time));
+  const ends = steps.map((step) =>
+    step.type === "call" ? (step.call.returned ?? step.call.lost ?? step).time : step.time,
+  );
   return Math.max(time, (inbound?.call.answered ?? inbound?.call.lost)?.time ?? 0, ends.at(-1) ?? 0);
 }
 

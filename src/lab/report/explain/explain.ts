@@ -21,7 +21,10 @@ export interface ExplainedLog {
 }
 
 /** Tells the first violation of a run in its requests and lines. @returns `undefined` if no request bears on it. */
-export function explainViolation({ result, log, origins }: ExplainedLog, disclosure: Disclosure): Explanation | undefined {
+export function explainViolation(
+  { result, log, origins }: ExplainedLog,
+  disclosure: Disclosure,
+): Explanation | undefined {
   const evidence = gatherEvidence(result, log, origins);
   if (evidence === undefined) return undefined;
   const { verdict, violation } = evidence;
@@ -29,22 +32,37 @@ export function explainViolation({ result, log, origins }: ExplainedLog, disclos
   const repetition = isAboutData ? findRepetition(evidence) : undefined;
   const found = isAboutData ? findRace(evidence) : undefined;
   // Beside a repetition, only a race between its own two requests counts.
-  const isOwn = (request: Request | undefined): boolean => [repetition?.first.request, repetition?.second.request].includes(request);
-  const race = repetition === undefined || (isOwn(found?.write.request) && isOwn(found?.between.request)) ? found : undefined;
+  const isOwn = (request: Request | undefined): boolean =>
+    [repetition?.first.request, repetition?.second.request].includes(request);
+  const race =
+    repetition === undefined || (isOwn(found?.write.request) && isOwn(found?.between.request)) ? found : undefined;
   const requests = chooseRequests(evidence, race, repetition);
   if (requests.length === 0) return undefined;
   const list = new RowList(requests, evidence, disclosure);
   const scene = { evidence, list, disclosure };
-  const wording = repetition ? wordRepetition(repetition, race, scene) : race ? wordRace(race, scene) : wordPlainly(scene);
+  const wording = repetition
+    ? wordRepetition(repetition, race, scene)
+    : race
+      ? wordRace(race, scene)
+      : wordPlainly(scene);
   const { rows, omitted } = list.finish();
-  const isInTitle = wording.pattern === undefined && !wording.title.startsWith("Violated") && violation.message.includes(wording.title.replace(/…$/, ""));
-  const figures = verdict.checker.startsWith("at-most-once") ? `expected ${violation.expected}, observed ${violation.observed}` : violation.message;
+  const isInTitle =
+    wording.pattern === undefined &&
+    !wording.title.startsWith("Violated") &&
+    violation.message.includes(wording.title.replace(/…$/, ""));
+  const figures = verdict.checker.startsWith("at-most-once")
+    ? `expected ${violation.expected}, observed ${violation.observed}`
+    : violation.message;
   return {
     ...wording,
     columns: requests.map((request, i) => describeColumn(request, { i, requests, log, disclosure })),
     rows,
     omitted,
-    rule: { name: verdict.checker, message: isInTitle || disclosure.isBare ? "" : maskSecrets(figures), time: violation.time },
+    rule: {
+      name: verdict.checker,
+      message: isInTitle || disclosure.isBare ? "" : maskSecrets(figures),
+      time: violation.time,
+    },
     excerpts: disclosure.isBare ? [] : cutExcerpts(rows, origins.sources),
     ...(!disclosure.isBare && result.explanation?.contrast && { contrast: result.explanation.contrast }),
   };

@@ -51,13 +51,17 @@ export function findRace(evidence: Evidence): Race | undefined {
 
 /** The request that made a step; for a client's call, the one that served it. */
 export function findOwner(step: RequestStep): Request | undefined {
-  return step.type === "call" && (step.request === undefined || step.served?.inbound === undefined) ? (step.request ?? step.served) : step.request;
+  return step.type === "call" && (step.request === undefined || step.served?.inbound === undefined)
+    ? (step.request ?? step.served)
+    : step.request;
 }
 
 export function listRaces(requests: readonly Request[]): Race[] {
   const changes = new Map<string, CallStep[]>();
   const all = requests.flatMap(listCalls).sort((a, b) => a.record - b.record);
-  const writes = all.filter(({ call }) => call.request.isRead !== true && call.request.subject !== undefined && hasChanged(call));
+  const writes = all.filter(
+    ({ call }) => call.request.isRead !== true && call.request.subject !== undefined && hasChanged(call),
+  );
   const races: Race[] = [];
   for (const write of writes) {
     const key = nameSubject(write);
@@ -92,10 +96,18 @@ function findRaceOf(write: CallStep, earlier: readonly CallStep[]): Race | undef
   // A read that waited for a lock sees the row as it is at its answer; any other as it was on arrival.
   const seenAt = appliedAt(read);
   const between = earlier.findLast((other) => {
-    const effect = findEffect(other.call) ?? (other.call.request.assigns === undefined && other.call.request.isTentative !== true && other.call.request.operation.startsWith("DEL ") ? other.call.answered : undefined);
+    const effect =
+      findEffect(other.call) ??
+      (other.call.request.assigns === undefined &&
+      other.call.request.isTentative !== true &&
+      other.call.request.operation.startsWith("DEL ")
+        ? other.call.answered
+        : undefined);
     return other.request !== write.request && effect !== undefined && effect.record > seenAt;
   });
-  return between && { read, write, between, otherRead: findRead(between), name: subject.name, id: subject.ids[0] ?? "" };
+  return (
+    between && { read, write, between, otherRead: findRead(between), name: subject.name, id: subject.ids[0] ?? "" }
+  );
 }
 
 /** The last read of a write's subject by its own request. */
@@ -103,7 +115,8 @@ function findRead(write: CallStep): CallStep | undefined {
   const { name, ids: [id] = [] } = write.call.request.subject ?? {};
   return listCalls(write.request as Request).findLast(({ record, call: { request, to, answered } }) => {
     const { subject } = request;
-    const isSame = to === write.call.to && subject?.name === name && (id === undefined || subject?.ids.includes(id) === true);
+    const isSame =
+      to === write.call.to && subject?.name === name && (id === undefined || subject?.ids.includes(id) === true);
     return record < write.record && request.isRead === true && answered !== undefined && isSame;
   });
 }
@@ -119,9 +132,13 @@ export function findRepetition(evidence: Evidence): Repetition | undefined {
   if (verdict.checker.startsWith("at-most-once") && first !== undefined && second !== undefined && first !== second)
     return { first, second };
   const seen = new Map<string, CallStep>();
-  for (const step of requests.filter((one) => namesWord(one, evidence)).flatMap(listCalls).sort((a, b) => a.record - b.record)) {
+  for (const step of requests
+    .filter((one) => namesWord(one, evidence))
+    .flatMap(listCalls)
+    .sort((a, b) => a.record - b.record)) {
     const { to, request } = step.call;
-    const isAdding = /^(POST|INSERT|[LR]PUSH|XADD|INCR\w*|DECR\w*) /.test(request.operation) && request.idempotencyKey === undefined;
+    const isAdding =
+      /^(POST|INSERT|[LR]PUSH|XADD|INCR\w*|DECR\w*) /.test(request.operation) && request.idempotencyKey === undefined;
     if (!isAdding || findEffect(step.call) === undefined || !callNamesWord(step, words)) continue;
     const key = `${to} ${request.field?.("") ?? request.operation}`;
     const earlier = seen.get(key);
@@ -133,10 +150,21 @@ export function findRepetition(evidence: Evidence): Repetition | undefined {
 
 /** The value that a read returned for a race's subject, if its answer shows it. */
 export function findReadValue({ call: { answered } }: CallStep, { write, id }: Race): string | undefined {
-  const { rows, columns, rowCount } = (answered?.details ?? {}) as { rows?: string[][]; columns?: string[]; rowCount?: number };
+  const { rows, columns, rowCount } = (answered?.details ?? {}) as {
+    rows?: string[][];
+    columns?: string[];
+    rowCount?: number;
+  };
   if (rowCount === 0) return "no row";
-  if (rowCount === undefined) return answered?.text.startsWith("list of ") === true || /^\d{3} [A-Z]/.test(answered?.text ?? "") ? undefined : answered?.text;
-  const index = columns?.findIndex((column) => column.split(/[._]/).at(-1) === write.call.request.assigns?.name || column === write.call.request.assigns?.name) ?? -1;
+  if (rowCount === undefined)
+    return answered?.text.startsWith("list of ") === true || /^\d{3} [A-Z]/.test(answered?.text ?? "")
+      ? undefined
+      : answered?.text;
+  const index =
+    columns?.findIndex(
+      (column) =>
+        column.split(/[._]/).at(-1) === write.call.request.assigns?.name || column === write.call.request.assigns?.name,
+    ) ?? -1;
   const matching = rows?.filter((row) => row.some((value, i) => i !== index && value === id)) ?? [];
   const row = rowCount === 1 ? rows?.[0] : matching.length === 1 ? matching[0] : undefined;
   return row?.[index];

@@ -28,8 +28,14 @@ export class RowList {
     const origins = evidence.blows.flatMap(({ origin }) => origin ?? []);
     // One request may end before its second step, so all of its name decide.
     this.#mainFiles = requests.map(({ kind, node, steps }) => {
-      const alike = evidence.requests.filter((one) => one.kind === kind && one.node === node && one.steps[0]?.stack[0]?.line === steps[0]?.stack[0]?.line);
-      return findMainFile([...steps, ...origins.filter(({ task }) => evidence.log.requests[task ?? -1]?.steps === steps), ...alike.slice(0, 20).flatMap((one) => one.steps)]);
+      const alike = evidence.requests.filter(
+        (one) => one.kind === kind && one.node === node && one.steps[0]?.stack[0]?.line === steps[0]?.stack[0]?.line,
+      );
+      return findMainFile([
+        ...steps,
+        ...origins.filter(({ task }) => evidence.log.requests[task ?? -1]?.steps === steps),
+        ...alike.slice(0, 20).flatMap((one) => one.steps),
+      ]);
     });
     for (const [column, request] of requests.entries()) {
       for (const step of request.steps) this.#addStep(step, column, evidence);
@@ -52,10 +58,16 @@ export class RowList {
   finish(): { readonly rows: Row[]; readonly omitted: number } {
     const keys = this.rows.flatMap((row, i) => (row.isKey === true || row.isBad ? i : []));
     const distance = (i: number): number =>
-      keys.includes(i) ? -1 : this.rows[i]?.type === "end" ? 0 : Math.min(Infinity, ...keys.map((key) => Math.abs(key - i)));
+      keys.includes(i)
+        ? -1
+        : this.rows[i]?.type === "end"
+          ? 0
+          : Math.min(Infinity, ...keys.map((key) => Math.abs(key - i)));
     const kept = new Set([...this.rows.keys()].sort((a, b) => distance(a) - distance(b) || a - b).slice(0, ROWS_MAX));
     let number = 0;
-    const rows = this.rows.flatMap(({ isKey, step: _, ...row }, i) => (kept.has(i) ? { ...row, ...((isKey === true || row.isBad) && { number: ++number }) } : []));
+    const rows = this.rows.flatMap(({ isKey, step: _, ...row }, i) =>
+      kept.has(i) ? { ...row, ...((isKey === true || row.isBad) && { number: ++number }) } : [],
+    );
     return { rows, omitted: this.rows.length - rows.length };
   }
 
@@ -80,10 +92,19 @@ export class RowList {
     const { waited, answered, received = call.sent } = call;
     const isKey = call.request.isRead !== true && callNamesWord(step, words);
     if (waited === undefined || answered === undefined) {
-      this.rows.push({ ...common, type: "call", ...pickEvent(call.effect ?? (call.protocol === "http" ? received : (answered ?? received))), text, answer, isKey });
+      this.rows.push({
+        ...common,
+        type: "call",
+        ...pickEvent(call.effect ?? (call.protocol === "http" ? received : (answered ?? received))),
+        text,
+        answer,
+        isKey,
+      });
       return;
     }
-    const holder = this.#requests.find(({ steps }) => steps.some((one) => one.type === "call" && one.call === waited.holder));
+    const holder = this.#requests.find(({ steps }) =>
+      steps.some((one) => one.type === "call" && one.call === waited.holder),
+    );
     const whose = holder === undefined ? "another transaction's" : `${this.letterOf(holder)}'s`;
     const wait = `waits ${formatLength(answered.time - waited.time)} for ${whose} lock`;
     this.rows.push({ ...common, type: "call", ...pickEvent(received), text, answer: "", wait, isKey });
@@ -96,7 +117,12 @@ export class RowList {
     const event = answered ?? lost;
     if (event === undefined) return;
     const fate = returned === undefined ? `${inbound.call.from} never receives it` : "";
-    const text = answered === undefined ? (lost?.by === "caller" ? `${inbound.call.from} gives up` : "the connection ends without an answer") : `answers ${answered.text}`;
+    const text =
+      answered === undefined
+        ? lost?.by === "caller"
+          ? `${inbound.call.from} gives up`
+          : "the connection ends without an answer"
+        : `answers ${answered.text}`;
     this.rows.push({ type: "end", column, ...pickEvent(event), text, answer: answered === undefined ? "" : fate });
   }
 
@@ -106,13 +132,33 @@ export class RowList {
     const { startedAt: time, stoppedAt } = fault;
     const length = stoppedAt > time ? `for ${formatLength(stoppedAt - time)}` : "";
     const isOwn = origin !== undefined && column >= 0 && log.requests[origin.task ?? -1] === this.#requests[column];
+    const isBefore = (fault.spec as { readonly at?: { readonly before?: string } }).at?.before !== undefined;
     const place = isOwn ? this.#place(origin, column) : {};
-    this.rows.push({ type: "fault", column, time, record, text: sentence.replace(/\.$/, ""), answer: length, isKey: true, ...place });
+    this.rows.push({
+      type: "fault",
+      column,
+      time,
+      record,
+      text: sentence.replace(/\.$/, ""),
+      answer: length,
+      isKey: true,
+      ...place,
+      ...(isBefore && { isBeforeCall: true }),
+    });
     const row = this.find(call);
     if (row !== undefined) row.isKey = true;
     if (!isOwn || call !== undefined || /^(disk|state) /.test(origin.kind)) return;
     const text = this.#disclosure.isBare ? origin.kind : maskSecrets(origin.text);
-    this.rows.push({ type: "unsent", column, time, record: record + 1, text, answer: "never sent", isKey: true, ...place });
+    this.rows.push({
+      type: "unsent",
+      column,
+      time,
+      record: record + 1,
+      text,
+      answer: "never sent",
+      isKey: true,
+      ...place,
+    });
   }
 }
 

@@ -27,21 +27,31 @@ function at(row: Pick<Row, "place"> | undefined): string {
 function markRace(race: Race, { list, disclosure }: Scene): Required<Pick<Wording, "lede" | "contested">> {
   const { read, write, between, otherRead } = race;
   const show = (value: string | undefined): string | undefined =>
-    value === undefined || disclosure.isBare ? undefined : truncate(maskSecrets(`${race.name}=${value}`).slice(race.name.length + 1), VALUE_MAX);
+    value === undefined || disclosure.isBare
+      ? undefined
+      : truncate(maskSecrets(`${race.name}=${value}`).slice(race.name.length + 1), VALUE_MAX);
   const [loser, winner] = [list.letterOf(between.request), list.letterOf(write.request)];
   const [seen, otherSeen] = [read, otherRead].map((step) => show(step && findReadValue(step, race)));
   const [lost, last] = [between, write].map(({ call }) => show(call.request.assigns?.value));
-  for (const [step, value] of [[otherRead, otherSeen], [read, seen]] as const)
+  for (const [step, value] of [
+    [otherRead, otherSeen],
+    [read, seen],
+  ] as const)
     Object.assign(list.find(step) ?? {}, { isKey: true, access: "read", ...(value !== undefined && { value }) });
   markWrite(between, lost, list);
   markWrite(write, last, list);
   const { assigns, subject, field } = write.call.request;
   const isColumn = assigns !== undefined && !["value", "body"].includes(assigns.name);
-  const key = disclosure.isBare ? race.name : (field?.call(write.call.request, "key") ?? (race.id === "" ? race.name : `${subject?.name ?? ""} ${race.id}`));
+  const key = disclosure.isBare
+    ? race.name
+    : (field?.call(write.call.request, "key") ?? (race.id === "" ? race.name : `${subject?.name ?? ""} ${race.id}`));
   const name = isColumn ? assigns.name : key;
-  const what = seen === undefined ? name : seen === "nil" || seen === "no row" ? `that ${key} was absent` : `${name} ${seen}`;
+  const what =
+    seen === undefined ? name : seen === "nil" || seen === "no row" ? `that ${key} was absent` : `${name} ${seen}`;
   const isBoth = otherRead !== undefined && otherSeen === seen;
-  const reads = isBoth ? `Requests {${loser}} and {${winner}} both read ${what}${at(list.find(read))}.` : `{${winner}} read ${what}${at(list.find(read))}.`;
+  const reads = isBoth
+    ? `Requests {${loser}} and {${winner}} both read ${what}${at(list.find(read))}.`
+    : `{${winner}} read ${what}${at(list.find(read))}.`;
   const verb = between.call.commit === undefined ? "wrote" : "committed";
   const change = lost === undefined ? `{${loser}} changed it${at(list.find(between))}` : `{${loser}} ${verb} ${lost}`;
   const over = assigns === undefined ? "added its own" : `wrote ${last === undefined ? "" : `${last} `}over it`;
@@ -57,8 +67,16 @@ function markWrite(step: CallStep, value: string | undefined, list: RowList): vo
   const row = list.find(step);
   const commitRow = commit && list.find(listCalls(step.request as Request).find(({ call }) => call === commit));
   for (const part of list.rows.filter((one) => one.step === step)) part.isKey = part === row;
-  Object.assign(row ?? {}, { access: "write" }, commitRow && step.call.request.assigns && { lockedBy: list.letterOf(step.request) });
-  Object.assign(commitRow ?? row ?? {}, { isKey: true, access: "write", value: value ?? "changed" }, commitRow && { lockedBy: "" });
+  Object.assign(
+    row ?? {},
+    { access: "write" },
+    commitRow && step.call.request.assigns && { lockedBy: list.letterOf(step.request) },
+  );
+  Object.assign(
+    commitRow ?? row ?? {},
+    { isKey: true, access: "write", value: value ?? "changed" },
+    commitRow && { lockedBy: "" },
+  );
 }
 
 export function wordRace(race: Race, scene: Scene): Wording {
@@ -82,25 +100,46 @@ export function wordRace(race: Race, scene: Scene): Wording {
 export function wordRepetition({ first, second }: Repetition, race: Race | undefined, scene: Scene): Wording {
   const { list, evidence, disclosure } = scene;
   const [one, other] = [first, second].map((step) => list.letterOf(findOwner(step)));
-  const isRaced = race !== undefined && [race.write, race.between].every(({ request }) => request === findOwner(first) || request === findOwner(second));
+  const isRaced =
+    race !== undefined &&
+    [race.write, race.between].every(({ request }) => request === findOwner(first) || request === findOwner(second));
   const marked = isRaced ? markRace(race, scene) : undefined;
   for (const [i, step] of [first, second].entries())
-    Object.assign(list.find(step) ?? {}, { isKey: true }, i === 1 && { isBad: true }, marked === undefined && { access: "write", value: `${i + 1}` });
-  const key = disclosure.isBare ? undefined : /^one (?:effect|line) for (?:[\w.$]+ (?="))?(.*)$/s.exec(evidence.violation.expected)?.[1]?.replaceAll('"', "");
+    Object.assign(
+      list.find(step) ?? {},
+      { isKey: true },
+      i === 1 && { isBad: true },
+      marked === undefined && { access: "write", value: `${i + 1}` },
+    );
+  const key = disclosure.isBare
+    ? undefined
+    : /^one (?:effect|line) for (?:[\w.$]+ (?="))?(.*)$/s.exec(evidence.violation.expected)?.[1]?.replaceAll('"', "");
   const named = key ?? (disclosure.isBare ? undefined : [...evidence.words][0]);
-  const subject = named === undefined || named.startsWith("the request") ? "" : ` for ${truncate(maskSecrets(named), 40)}`;
-  const title = second.type === "call" ? `${second.call.request.kind} took effect twice${subject}` : `"${truncate(list.find(second)?.text ?? "a line", 50)}" happened twice`;
+  const subject =
+    named === undefined || named.startsWith("the request") ? "" : ` for ${truncate(maskSecrets(named), 40)}`;
+  const title =
+    second.type === "call"
+      ? `${second.call.request.kind} took effect twice${subject}`
+      : `"${truncate(list.find(second)?.text ?? "a line", 50)}" happened twice`;
   if (marked !== undefined) {
-    const remedy = "Check and write in one step: `SET … NX`, a Lua script that also checks the lock, or a unique constraint.";
+    const remedy =
+      "Check and write in one step: `SET … NX`, a Lua script that also checks the lock, or a unique constraint.";
     return { ...marked, pattern: "effect-twice", title, remedy };
   }
   const doing = second.type === "call" ? "made the call" : "printed it";
-  const again = one === other ? `{${one}} **${doing} again**` : `${isRetry(first, second) ? "Its retry " : ""}{${other}} **${doing} again**`;
+  const again =
+    one === other
+      ? `{${one}} **${doing} again**`
+      : `${isRetry(first, second) ? "Its retry " : ""}{${other}} **${doing} again**`;
   const unheard = first.type === "call" && first.call.returned === undefined ? ", and never received the answer" : "";
   return {
     pattern: "effect-twice",
     title,
-    lede: [`${one === "" ? first.node : `{${one}}`} ${doing}${at(list.find(first))}${unheard}.`, ...describeBlows(scene), `${again}${at(list.find(second))}.`],
+    lede: [
+      `${one === "" ? first.node : `{${one}}`} ${doing}${at(list.find(first))}${unheard}.`,
+      ...describeBlows(scene),
+      `${again}${at(list.find(second))}.`,
+    ],
     contested: { name: "effects", of: subject.slice(" for ".length) },
     remedy: "Give all attempts one idempotency key, and let the receiver refuse the second.",
   };
@@ -115,14 +154,14 @@ export function wordPlainly(scene: Scene): Wording {
 }
 
 function describeBlows({ list, evidence }: Scene): string[] {
-  return evidence.blows.slice(-3).flatMap(({ sentence, record, origin, fault, requests }) => {
+  return evidence.blows.slice(-3).flatMap(({ sentence, record, origin, requests }) => {
     const row = list.rows.find((one) => one.type === "fault" && one.record === record);
     if (row === undefined) return [];
     const letter = list.letterOf(requests[0]);
-    const [phase] = Object.keys((fault.spec as { readonly at?: object }).at ?? {}).filter((key) => key !== "nth");
     const start = sentence.replace(/\.$/, "");
-    if (origin === undefined || row.place === undefined) return letter === "" ? sentence : `${start} during {${letter}}.`;
-    return `${start} ${phase === "before" ? "before" : "after"} \`${truncate(origin.kind, 48)}\` of {${letter}}${at(row)}.`;
+    if (origin === undefined || row.place === undefined)
+      return letter === "" ? sentence : `${start} during {${letter}}.`;
+    return `${start} ${row.isBeforeCall ? "before" : "after"} \`${truncate(origin.kind, 48)}\` of {${letter}}${at(row)}.`;
   });
 }
 
@@ -135,7 +174,9 @@ export function isSameRequest(one: Request | undefined, other: Request | undefin
   const [a, b] = [one?.inbound?.call, other?.inbound?.call];
   if (a === undefined || b === undefined || a === b || a.from !== b.from) return false;
   const isSettled = a.returned !== undefined && a.answered?.outcome !== "failed";
-  return !isSettled && (a.request.field?.("") ?? a.request.operation) === (b.request.field?.("") ?? b.request.operation);
+  return (
+    !isSettled && (a.request.field?.("") ?? a.request.operation) === (b.request.field?.("") ?? b.request.operation)
+  );
 }
 
 function nameRoute({ inbound, name }: Request): string {
@@ -148,5 +189,7 @@ function nameViolation({ violation: { message, lines, facts }, verdict }: Eviden
     /AssertionError(?: \[\w+\])?: ([^"\n]+?)(?:\)\.|\) at |"|$)/.exec(message)?.[1] ??
     lines?.findLast(({ isCause }) => isCause)?.text;
   if (own !== undefined) return truncate(maskSecrets(own), 90);
-  return facts?.["check"] === undefined ? `Violated: ${verdict.title}` : `The final check ${truncate(String(facts["check"]), 70)} fails`;
+  return facts?.["check"] === undefined
+    ? `Violated: ${verdict.title}`
+    : `The final check ${truncate(String(facts["check"]), 70)} fails`;
 }

@@ -1,8 +1,10 @@
+import type { Explanation } from "../../../trace/explanation.ts";
 import { formatSeconds } from "../../../trace/units.ts";
 import { escapeHtml } from "./escape.ts";
 import { subjectHtml } from "./html-page.ts";
 import type { ReportModel } from "../model/model.ts";
 import type { Finding, Rule, StoryItem, Why, WhyStep } from "../model/told-model.ts";
+import { ledeHtml, raceHtml } from "./race-html.ts";
 import { whyDiagram } from "./why-diagram.ts";
 import { formatCount, plural, shorten, whoWords } from "../words.ts";
 
@@ -35,7 +37,18 @@ export function topHtml(model: ReportModel): string {
 <h1>${mark}<span>${escapeHtml(model.headline)}</span></h1>
 <p class="lede">${escapeHtml(model.lede)}</p>
 ${storyHtml(model)}${figuresHtml(model)}
-</div><aside><dl class="facts">${facts.join("")}</dl><div class="replay"><div><span>Replay this run</span><button type="button" id="copy">copy</button></div><code id="replay">${replayHtml(model.replay)}</code></div></aside></div>`;
+</div><aside><dl class="facts">${facts.join("")}</dl>${replayBoxHtml(model)}</aside></div>`;
+}
+
+/** In place of {@link topHtml}: the violation in the user's requests and lines. */
+export function explainedTopHtml(model: ReportModel, explanation: Explanation): string {
+  return `${subjectHtml([model.scenario, `seed ${model.seed}`], model.about)}
+<div class="top explained"><div><h1>${MARKS.violated}<span>${escapeHtml(explanation.title)}</span></h1>${ledeHtml(explanation)}</div>${replayBoxHtml(model)}</div>
+${raceHtml(explanation)}`;
+}
+
+function replayBoxHtml({ replay }: ReportModel): string {
+  return `<div class="replay"><div><span>Replay this run</span><button type="button" id="copy">copy</button></div><code id="replay">${replayHtml(replay)}</code></div>`;
 }
 
 export function outcomeMark(outcome: ReportModel["outcome"]): string {

@@ -1,8 +1,10 @@
+import type { Explanation } from "../../../trace/explanation.ts";
 import { formatSeconds } from "../../../trace/units.ts";
 import { escapeHtml } from "./escape.ts";
-import { findingsHtml, topHtml } from "./html-parts.ts";
+import { explainedTopHtml, findingsHtml, topHtml } from "./html-parts.ts";
 import { barHtml, helpHtml, keysHtml, pageHtml, searchHtml, stageHtml } from "./html-page.ts";
 import type { ReportModel } from "../model/model.ts";
+import { RACE_STYLE } from "./race-style.ts";
 import { momentWords, stateTableHtml } from "./state-table.ts";
 import { plural, shortSeconds } from "../words.ts";
 
@@ -71,14 +73,19 @@ const FROM_TRACE = [
  *
  * @param overview The picture of the whole run as XML; `undefined` when it could not be drawn, with `overviewMissing` saying why.
  */
-export function renderHtml(model: ReportModel, overview: string | undefined, overviewMissing = ""): string {
+export function renderHtml(
+  model: ReportModel,
+  overview: string | undefined,
+  overviewMissing = "",
+  explanation?: Explanation,
+): string {
   const buttons = BUTTONS.filter(([act]) => model.findings.length > 0 || !act.endsWith("violation"));
   const picture =
     overview === undefined
       ? `<p class="note">${escapeHtml(overviewMissing)}</p>`
       : `<div class="wide"><div class="whole">${overview.replace(/^<\?xml[^>]*\?>/, "")}</div></div>`;
   const body = `<main>
-${topHtml(model)}
+${explanation === undefined ? topHtml(model) : explainedTopHtml(model, explanation)}
 ${findingsHtml(model)}
 <section class="sec" id="whole"><header><h2>The whole run</h2><p>Drag the frame to move the timeline below.</p></header>
 ${picture}</section>
@@ -91,7 +98,8 @@ ${searchHtml([""])}
 ${keysHtml(FEW_KEYS)}
 </main>
 ${helpHtml(KEYS, MARKS)}`;
-  return pageHtml({ title: `${model.headline} · ${model.scenario} · seed ${model.seed}`, body, model });
+  const title = `${explanation?.title ?? model.headline} · ${model.scenario} · seed ${model.seed}`;
+  return pageHtml({ title, body, model, ...(explanation && { style: RACE_STYLE }) });
 }
 
 /** Lists the saved formats of the page, and the commands for formats that need the trace. */

@@ -1,0 +1,54 @@
+import { truncate } from "../trace/decoder.ts";
+import type { Explanation, Row } from "../trace/explanation.ts";
+import { formatSeconds } from "../trace/units.ts";
+import { plural } from "../lab/report/words.ts";
+import { pc } from "./output.ts";
+
+const STEP_WIDTH = 58;
+const ANSWER_WIDTH = 34;
+
+/** The short form of an explanation: its numbered steps, with paths that a terminal opens. */
+export function formatExplanation(explanation: Explanation): string[] {
+  const { title, lede, columns, rows, omitted, contrast, remedy } = explanation;
+  const shown = rows.filter((row) => row.number !== undefined || row.wait !== undefined);
+  const times = shown.map(({ time }) => formatSeconds(time).replace(" s", ""));
+  const margin = " ".repeat(Math.max(0, ...times.map(({ length }) => length)));
+  const prefix = (column: number): string => `${"  ".repeat(Math.max(0, column))}${columns[column]?.letter ?? " "} `;
+  const steps = shown.map((row) =>
+    truncate(`${prefix(row.column)}${row.type === "fault" ? "fault: " : ""}${row.text}`, STEP_WIDTH),
+  );
+  const answers = shown.map((row) => truncate(formatAnswer(row), ANSWER_WIDTH));
+  const [stepWidth, answerWidth] = [steps, answers].map((all) => Math.max(0, ...all.map(({ length }) => length))) as [
+    number,
+    number,
+  ];
+  const more = rows.length - shown.length + omitted;
+  const differences =
+    contrast?.differences.slice(0, 2).map(({ what, here, there }) => `${what}: ${there} instead of ${here}`) ?? [];
+  return [
+    `${pc.red("✗")} ${pc.bold(title)}`,
+    ...lede.map((sentence) => `  ${stripMarks(sentence)}`),
+    "",
+    ...columns.map(
+      ({ name, body, node, note }, i) =>
+        `  ${margin}  ${prefix(i)}${truncate(`${name} ${body}`.trim(), 80)}  ${pc.dim(`on ${node}${note && `, ${note}`}`)}`,
+    ),
+    ...shown.map((row, i) => {
+      const place = row.place === undefined ? "" : `${row.place.file}:${row.place.line}`;
+      const text = `${(times[i] ?? "").padStart(margin.length)}  ${(steps[i] ?? "").padEnd(stepWidth)}  ${(answers[i] ?? "").padEnd(answerWidth)}  `;
+      return (row.isBad ? pc.red(`✗ ${text}${place}`.trimEnd()) : `  ${text}${place}`).trimEnd();
+    }),
+    ...(more === 0 ? [] : [pc.dim(`  ${margin}  ${plural(more, "more step")} in the report`)]),
+    ...(contrast === undefined && remedy === undefined ? [] : [""]),
+    ...(contrast === undefined ? [] : [`  passes  ${[contrast.run, ...differences].join("; ")}`]),
+    ...(remedy === undefined ? [] : [`  remedy  ${stripMarks(remedy)} ${pc.dim("(usual; not tried on your code)")}`]),
+  ];
+}
+
+function formatAnswer({ type, answer, wait }: Row): string {
+  return wait ?? (answer !== "" && (type === "call" || type === "resumed") ? `→ ${answer}` : answer);
+}
+
+function stripMarks(sentence: string): string {
+  return sentence.replace(/\{([A-C])\}/g, "$1").replace(/\*\*|`/g, "");
+}
