@@ -1,4 +1,4 @@
-// For programs that drive real processes. The kernel waits for those, and virtual time stands still meanwhile.
+// For programs that drive real processes. The kernel waits for those, and no virtual time passes meanwhile.
 import { FailStopError } from "../system/ports/errors.ts";
 import { KernelError } from "./kernel/kernel-error.ts";
 import { outsideNodes, sandbox } from "./node/patches/sandbox.ts";

@@ -88,7 +88,7 @@ describe("the reader of calls", () => {
   it("survives any bytes, and leaves other protocols alone", () => {
     const body = fc.uint8Array({ maxLength: 30 }).map((bytes) => String.fromCharCode(...bytes));
     const messages = fc
-      .array(fc.tuple(fc.constantFrom(..."QPBDECSHTZGA1s"), body))
+      .array(fc.tuple(fc.constantFrom(..."QPBDECSHTZGA1s".split("")), body))
       .map((all) => all.map(([type, text]) => message(type, text)).join(""));
     fc.assert(
       fc.property(fc.array(messages), (turns) => {

@@ -23,7 +23,7 @@ export interface Installation {
   readonly version: string;
   /** An open descriptor of the library. */
   readonly library: number;
-  /** PostgreSQL refuses to run as root, which therefore runs it as nobody. */
+  /** PostgreSQL refuses to run as root, which therefore runs it as the user `nobody`. */
   readonly user: { readonly uid: number; readonly gid: number } | undefined;
 }
 

@@ -15,6 +15,7 @@ import { describeResult, formatValues, ROWS_MAX, Statement } from "./statement.t
 /** A type and a length below 16 MB. No text begins so. */
 const MESSAGE = /^[QPBDECSHXdcfpRKZTNAIGnst123]\0[^]{3}/;
 /** The length of a first message, and the start of its code. */
+// eslint-disable-next-line no-control-regex -- The protocol is binary.
 const OPENING = /^\0\0[^]{2}(\0\u0003\0|\u0004\u00d2\u0016)/;
 /** Length of a statement on the page, whose search reads it. */
 const TEXT_MAX = 300;

@@ -25,7 +25,7 @@ export function createPostgres(context: LoadContext): Program {
     start(env) {
       const { id, machine, disk } = env;
       assert(machine !== undefined && disk.now !== undefined, "PostgreSQL runs on a simulated machine");
-      // A process whose start failed has not been told of its end.
+      // A process whose start failed has received no call at its end.
       servers.get(id)?.onProcessEnd();
       const isEmpty = !keepers.has(id) || disk.now.size(WAL_FILE) === undefined;
       const keeper = keepers.get(id) ?? onRealMachine(() => Keeper.lease(installation));

@@ -154,7 +154,7 @@ export class ServerProcess implements RunningProgram {
       const where =
         statement === "" ? "" : ` in the statement: ${truncate(statement.replace(/\s+/g, " "), TEXT_MAX)}\n `;
       const advice =
-        "The clock stands still while a statement computes. If it is no endless loop, raise limits.cpuPerEvent in the scenario.";
+        "The clock does not advance while a statement computes. If it is no endless loop, raise limits.cpuPerEvent in the scenario.";
       abortRun(
         `PostgreSQL on "${node}" used ${this.#options.cpuLimitMs} ms of CPU time without a wait${where || "."} ${advice}`,
         { node, statement },
