@@ -32,6 +32,7 @@ export class StartOrder implements TraceListener {
     this.#output = output;
     this.#waiting = new Set(rules);
     const awaited = new Set(rules.flatMap(({ after }) => after));
+    for (const id of awaited) cluster.node(id).isAwaited = true;
     this.#unready = new Map(rules.filter(({ id }) => awaited.has(id)).map((rule) => [rule.id, rule]));
     this.triggers = awaited.size === 0 ? [] : ["state:process", "point:stdout", "point:stderr"];
     cluster.onListen = (id) => {

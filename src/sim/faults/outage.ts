@@ -30,6 +30,8 @@ export const HOW = "crash: power loss; kill: the process alone; stop: SIGTERM, a
 export interface TakedownOptions {
   readonly how: Takedown | "stop";
   readonly grace?: Micros | undefined;
+  /** Also start a program that had finished: see `SimNode.isRestartable`. */
+  readonly reruns?: boolean;
 }
 
 /** For `superRefine`: `grace` needs `how: stop`. */
@@ -51,14 +53,15 @@ export function checkGrace(
 export function takeDown(
   cluster: Cluster,
   id: NodeId,
-  { how, grace = GRACE }: TakedownOptions,
+  { how, grace = GRACE, reruns = false }: TakedownOptions,
   onDown?: () => void,
 ): (() => void) | undefined {
   const node = cluster.node(id);
   const { incarnation } = node;
   // A process that was down before stays down: only the power returns.
-  let mayStart = node.state !== "down";
-  let isStopping = how === "stop" && mayStart;
+  const isRerun = reruns && node.isRestartable;
+  let mayStart = node.state !== "down" || isRerun;
+  let isStopping = how === "stop" && node.state !== "down";
   let isStartDue = false;
   const startAgain = (): void => {
     isStartDue = true;
@@ -75,7 +78,7 @@ export function takeDown(
   }
   const hasChanged = how === "crash" ? cluster.crash(id) : cluster.kill(id);
   onDown?.();
-  return hasChanged ? startAgain : undefined;
+  return hasChanged || isRerun ? startAgain : undefined;
 }
 
 /**

@@ -10,7 +10,7 @@ export const restart = defineFault({
   kind: "restart",
   family: "processes",
   about:
-    "Takes nodes down and starts them again after a time, or starts nodes that are down. With `run` or `env` they return as another version. It ends with the start.",
+    "Takes nodes down and starts them again after a time, or starts nodes that are down. With `run` or `env` they return as another version. It ends with the start. A program that ended with code 0 runs again, unless an `after` names it.",
   touches: "A node that was taken down, or with `how: start` one that was started.",
   examples: [
     "{ kind: restart, node: any-follower, how: kill, down: 500ms, at: 10s }",
@@ -56,7 +56,7 @@ export const restart = defineFault({
         onDown();
         return [];
       }
-      const startAgain = takeDown(cluster, id, { how, grace }, onDown);
+      const startAgain = takeDown(cluster, id, { how, grace, reruns: true }, onDown);
       if (startAgain !== undefined) touch();
       return startAgain ?? [];
     });

@@ -11,7 +11,7 @@ export const wipe = defineFault({
   outages: "down",
   start: ({ cluster, nodes, touch }) =>
     nodes.flatMap((id) => {
-      const start = takeDown(cluster, id, { how: "crash" });
+      const start = takeDown(cluster, id, { how: "crash", reruns: true });
       touch(cluster.node(id).disk.wipe());
       if (start === undefined) return [];
       touch();
