@@ -71,7 +71,10 @@ export class Volume {
 
   /** Creates a file in place of whatever has the name. */
   create(path: string, attributes: Attributes): SimFile {
-    return this.#change("write", path, (image) => image.create(path, attributes));
+    const file = this.#change("write", path, (image) => image.create(path, attributes));
+    // `open` changes only cached names; the first write waits for the device.
+    if (attributes.kind === "file") this.#isUsed = false;
+    return file;
   }
 
   /** Copies a real file to the disk. It was durable before, so the copy is durable at once. */

@@ -60,6 +60,8 @@ export class Connection implements Endpoint {
   /** True for the end that opened the connection. */
   readonly isClient: boolean;
   bytesWritten = 0;
+  /** For a connection within one machine: the address that its client named, if any. */
+  address: string | undefined;
   /** Set by a fault; takes this end's segments in place of the network. */
   divert: ((segment: Segment) => void) | undefined;
   #keepAlive: KeepAlive | undefined;

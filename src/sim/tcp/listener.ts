@@ -9,6 +9,7 @@ const BACKLOG_MAX = 4_096;
 export class Listener implements TcpListener {
   readonly port: number;
   readonly isLocal: boolean;
+  readonly address: string | undefined;
   readonly #env: MachineEnv;
   readonly #backlog: number;
   readonly #onReady: () => void;
@@ -19,6 +20,7 @@ export class Listener implements TcpListener {
     this.#env = env;
     this.port = options.port;
     this.isLocal = options.isLocal ?? false;
+    this.address = options.address;
     this.#backlog = Math.min(options.backlog, BACKLOG_MAX);
     this.#onReady = options.onReady;
     this.#onClose = onClose;

@@ -33,7 +33,7 @@ export class TcpStack implements MachineService, ConnectionHost {
   readonly #connections = new EndpointMap<Connection>();
   /** By endpoint, in order of expiry. */
   readonly #timeWait = new Map<string, TimeWait>();
-  readonly #listeners = new Map<number, Listener>();
+  readonly #listeners = new Map<number, readonly Listener[]>();
   readonly #ports: EphemeralPorts;
 
   constructor(env: MachineEnv) {
@@ -52,11 +52,15 @@ export class TcpStack implements MachineService, ConnectionHost {
   /** Opens a listening socket. */
   listen(options: TcpListenOptions): Listener | "EADDRINUSE" {
     const port = options.port === 0 ? this.#freePort(() => true) : options.port;
-    if (port === undefined || this.#listeners.has(port)) return "EADDRINUSE";
+    const others = this.#listeners.get(port ?? 0) ?? [];
+    const overlaps = ({ address }: Listener): boolean => (address ?? options.address) === (options.address ?? address);
+    if (port === undefined || others.some(overlaps)) return "EADDRINUSE";
     const listener = new Listener(this.env, { ...options, port }, () => {
-      if (this.#listeners.get(port) === listener) this.#listeners.delete(port);
+      const rest = this.#listeners.get(port)?.filter((other) => other !== listener) ?? [];
+      if (rest.length === 0) this.#listeners.delete(port);
+      else this.#listeners.set(port, rest);
     });
-    this.#listeners.set(port, listener);
+    this.#listeners.set(port, [...others, listener]);
     this.env.onListen?.();
     return listener;
   }
@@ -71,7 +75,7 @@ export class TcpStack implements MachineService, ConnectionHost {
     const isFree = (port: number): boolean => this.#connections.get({ peer, port, peerPort }) === undefined;
     const port = from === 0 ? this.#freePort(isFree) : from;
     if (port === undefined) return "EADDRNOTAVAIL";
-    if (!isFree(port)) return "EADDRINUSE";
+    if (!isFree(port) || this.#listeners.has(port)) return "EADDRINUSE";
     const connection = new Connection(this, { peer, port, peerPort }, "SYN_SENT");
     this.#connections.set(connection, connection);
     return connection;
@@ -90,7 +94,7 @@ export class TcpStack implements MachineService, ConnectionHost {
   /** {@link MachineService}: the machine closes what its process had open. */
   onProcessEnd(): void {
     this.barrier?.discard();
-    for (const listener of [...this.#listeners.values()]) listener.close();
+    for (const listener of [...this.#listeners.values()].flat()) listener.close();
     for (const connection of this.#connections.values()) {
       connection.orphan();
       connection.flush();
@@ -99,7 +103,7 @@ export class TcpStack implements MachineService, ConnectionHost {
 
   /** {@link ConnectionHost} */
   onEstablished(connection: Connection): boolean {
-    const listener = this.#listeners.get(connection.port);
+    const listener = this.#findListener(connection, connection.address);
     if (listener === undefined) connection.abort("ECONNRESET");
     else if (!listener.isFull) {
       listener.put(connection);
@@ -121,9 +125,24 @@ export class TcpStack implements MachineService, ConnectionHost {
   }
 
   #onSyn(endpoint: Endpoint): void {
-    const listener = this.#listeners.get(endpoint.port);
-    if (listener === undefined || (listener.isLocal && endpoint.peer !== this.env.id)) this.#sendReset(endpoint);
-    else if (!listener.isFull) this.#connections.set(endpoint, new Connection(this, endpoint, "SYN_RECEIVED"));
+    const { peer, port, peerPort } = endpoint;
+    // Segments carry no address, but a client on this machine is at hand.
+    const address = peer === this.env.id ? this.find({ peer, port: peerPort, peerPort: port })?.address : undefined;
+    const listener = this.#findListener(endpoint, address);
+    if (listener === undefined) this.#sendReset(endpoint);
+    else if (!listener.isFull) {
+      const connection = new Connection(this, endpoint, "SYN_RECEIVED");
+      connection.address = address;
+      this.#connections.set(endpoint, connection);
+    }
+  }
+
+  #findListener({ peer, port }: Endpoint, wanted: string | undefined): Listener | undefined {
+    return this.#listeners
+      .get(port)
+      ?.find(
+        ({ isLocal, address }) => (!isLocal || peer === this.env.id) && (address ?? wanted) === (wanted ?? address),
+      );
   }
 
   /**

@@ -33,6 +33,10 @@ export interface TcpListenOptions {
   readonly backlog: number;
   /** Accepts connections from this machine only, as a server on 127.0.0.1 does. */
   readonly isLocal?: boolean;
+  /** With `isLocal`: the one address that it accepts. Listeners of different addresses can share a port. */
+  readonly address?: string | undefined;
+  /** Path of the Unix socket that it stands for. */
+  readonly path?: string;
   /** Called in an event of the process for each connection that enters the accept queue. */
   readonly onReady: () => void;
 }

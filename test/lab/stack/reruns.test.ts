@@ -17,6 +17,8 @@ it("restarts a program that has finished, but no job that another node waited fo
     },
     { seed: "1", keepTrace: true },
   );
-  const printers = [...trace!].flatMap((record) => (record.kind === "point" && record.name === "stdout" ? record.node : []));
+  const printers = [...trace!].flatMap((record) =>
+    record.kind === "point" && record.name === "stdout" ? record.node : [],
+  );
   expect(printers).toEqual(["migrate", "report", "report"]);
 });

@@ -5,6 +5,8 @@ import type { Timer, Timers } from "../../../system/ports/timers.ts";
 export interface LoopSource {
   /** True while it is active and referenced. */
   readonly keepsLoopAlive: boolean;
+  /** Its name in `process.getActiveResourcesInfo()`. */
+  readonly resourceName?: string;
   /** Releases what other threads or machines can see. */
   close?(): void;
 }
@@ -15,6 +17,9 @@ export class EventLoop implements Timers {
   readonly backgroundTimers: Timers;
   /** True for a Node.js file. A program on ports receives the events of a stall in their order of arrival. */
   timersPrecedeIo = false;
+  /** Number of drained events, and of the last one that left the loop without work. */
+  events = 0;
+  lastIdleEvent = -1;
   readonly #sources = new Set<LoopSource>();
   /** The source that was alive at the last check. It usually still is, which saves the search. */
   #lastAlive: LoopSource | undefined;
@@ -50,6 +55,10 @@ export class EventLoop implements Timers {
     for (const source of [...this.#sources]) source.close?.();
   }
 
+  listResources(): string[] {
+    return [...this.#sources].flatMap(({ keepsLoopAlive, resourceName }) => (keepsLoopAlive && resourceName) || []);
+  }
+
   /** Keeps the process alive for a pending request. @returns a function that completes it. */
   beginRequest(): () => void {
     const request = { keepsLoopAlive: true };
@@ -76,7 +85,11 @@ export class EventLoop implements Timers {
     const timer = this.#idleTimer;
     if (timer === undefined) return;
     if (this.#isAlive()) this.#wasIdle = false;
-    else if (!timer.isArmed) timer.arm(0);
+    else {
+      this.lastIdleEvent = this.events;
+      if (!timer.isArmed) timer.arm(0);
+    }
+    this.events++;
   }
 
   #isAlive(): boolean {
@@ -93,6 +106,7 @@ export class EventLoop implements Timers {
 /** A timer with `ref` and `unref`. */
 export class LoopTimer implements Timer, LoopSource {
   hasRef = true;
+  resourceName = "";
   readonly #loop: EventLoop;
   readonly #timer: ProcessTimer;
 

@@ -63,7 +63,7 @@ const COUNTERS = [
 ];
 
 /** Facts about the process itself. Its memory and processor time never change. */
-export function processFacts({ env }: NodeProcess): Shims {
+export function processFacts({ env, loop }: NodeProcess): Shims {
   const cpu: Shim = ([before]) => (before === undefined ? { ...CPU } : { user: 0, system: 0 });
   return {
     // Changes with each restart.
@@ -77,7 +77,7 @@ export function processFacts({ env }: NodeProcess): Shims {
       ...{ userCPUTime: CPU.user, systemCPUTime: CPU.system, maxRSS: PROCESS_MEMORY.rss / 1_024 },
       ...Object.fromEntries(COUNTERS.map((name) => [name, 0])),
     }),
-    "process.getActiveResourcesInfo": () => [],
+    "process.getActiveResourcesInfo": () => loop.listResources(),
     "process.constrainedMemory": () => 0,
     "process.availableMemory": () => PROCESS_MEMORY.rss * 32,
   };
@@ -170,9 +170,8 @@ export function weakReferences(): Shims {
   };
 }
 
-/** Locale and time zone of every node, where a call names none of its own. */
+/** Locale of every node, where a call names none of its own. */
 const LOCALE = "en-US";
-const ZONE = "UTC";
 
 const FORMATS = [
   ...["NumberFormat", "Collator", "PluralRules", "RelativeTimeFormat", "ListFormat", "Segmenter", "DurationFormat"],
@@ -192,8 +191,13 @@ const TEMPORAL_TYPES = [
   "Duration",
 ];
 
-/** `Intl` and related methods, with the defaults en-US and UTC. */
-export function locale({ env }: NodeProcess): Shims {
+/** `Intl` and related methods, with the defaults en-US and the zone of `TZ`. */
+export function locale(process: NodeProcess): Shims {
+  const { env } = process;
+  const inZone = ([locales = LOCALE, options]: readonly unknown[]): unknown[] => {
+    const given = (options ?? {}) as Intl.DateTimeFormatOptions;
+    return [locales, { ...given, timeZone: given.timeZone ?? process.timeZone.id }];
+  };
   const table: Record<string, Shim> = {};
   for (const [name, place] of Object.entries(METHODS))
     table[name] = (args, original, self) => Reflect.apply(original, self, withLocale(args, place));
@@ -224,9 +228,4 @@ function withLocale(args: readonly unknown[], place: number): unknown[] {
   const given = [...args];
   given[place] ??= LOCALE;
   return given;
-}
-
-function inZone([locales = LOCALE, options]: readonly unknown[]): unknown[] {
-  const given = (options ?? {}) as Intl.DateTimeFormatOptions;
-  return [locales, { ...given, timeZone: given.timeZone ?? ZONE }];
 }

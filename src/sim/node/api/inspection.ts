@@ -16,8 +16,6 @@ export function inspection({ env, variables }: NodeProcess): Shims {
       PURE_BINDINGS.has(name)
         ? original(name)
         : createOpaque(`process.binding("${String(name)}")`, { advice: "Use a newer version of the package." }),
-    // Warnings of Node.js itself. They depend on its version, and some come only once in a real process.
-    "process.emitWarning": nothing,
     "process._getActiveHandles": () => [],
     "process._getActiveRequests": () => [],
     "process.finalization.register": nothing,

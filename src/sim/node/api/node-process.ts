@@ -5,6 +5,7 @@ import type { NodeEnv } from "../../../system/ports/node.ts";
 import type { Scheduler } from "../../../system/ports/scheduler.ts";
 import { AsyncContexts } from "./async-contexts.ts";
 import { ProcessTimers } from "./clock/process-timers.ts";
+import { TimeZone } from "./clock/time-zone.ts";
 import { Timeline } from "./clock/timeline.ts";
 import { PolledClock } from "./clock/waiting.ts";
 import { EventLoop } from "./event-loop.ts";
@@ -25,6 +26,8 @@ export class NodeProcess {
   readonly outside: Outside;
   /** `process.env`. The machine's own variables are not in it. */
   variables: Record<string, string> = {};
+  /** `process.emitWarning` of the program. */
+  emitWarning: (...args: readonly unknown[]) => void = () => undefined;
   cwd = "/";
   umask = 0o22;
   /** Folder of the file that it runs, if it runs one. */
@@ -48,6 +51,7 @@ export class NodeProcess {
   readonly timers: ProcessTimers;
   readonly scheduler: Scheduler;
   readonly pool: ThreadPool;
+  #zone: { readonly name: string | undefined; readonly zone: TimeZone } | undefined;
 
   constructor(env: NodeEnv, outside: Outside = (work) => work()) {
     this.ports = env;
@@ -58,7 +62,7 @@ export class NodeProcess {
     const clock = new PolledClock(env.clock, scheduler);
     this.env = { ...env, clock, timers: this.loop };
     this.time = new ProcessTime(clock);
-    this.timers = new ProcessTimers(this.loop, this.contexts);
+    this.timers = new ProcessTimers(this.loop, this.contexts, (...args) => this.emitWarning(...args));
     const { loop, contexts, variables } = this;
     this.pool = new ThreadPool({ loop, contexts, variables, random: scheduler.random });
     this.afterEvent.push(() => {
@@ -66,6 +70,12 @@ export class NodeProcess {
       this.timers.chainLength = 0;
     });
     this.outside = outside;
+  }
+
+  get timeZone(): TimeZone {
+    const name = this.variables["TZ"];
+    if (this.#zone === undefined || this.#zone.name !== name) this.#zone = { name, zone: TimeZone.of(name) };
+    return this.#zone.zone;
   }
 }
 

@@ -1,6 +1,7 @@
 import type { NodeEnv } from "../../../system/ports/node.ts";
 import type { Storage } from "./async-contexts.ts";
 import { dates, readings } from "./clock/dates.ts";
+import { legacyTimers } from "./clock/legacy-timers.ts";
 import { performanceObservers, performanceReadings } from "./clock/performance.ts";
 import { abortSignals, timerPromises, timers } from "./clock/timers.ts";
 import { blockingWaits } from "./clock/waiting.ts";
@@ -27,10 +28,11 @@ import { asyncWaits } from "./threads/atomics.ts";
 import { messageChannels } from "./threads/channels.ts";
 import { tls } from "./tls/tls-api.ts";
 import { vmContexts } from "./vm.ts";
+import { warnings } from "./warnings.ts";
 
 /** All simulated API modules. */
 const API_MODULES: readonly ApiModule[] = [
-  ...[environment, asyncContexts, stateChannels],
+  ...[environment, asyncContexts, stateChannels, warnings, legacyTimers],
   ...[timers, timerPromises, abortSignals, blockingWaits, dates, readings, performanceReadings, performanceObservers],
   ...[randomness, keys, signatures],
   ...[machineFacts, processFacts, runtimeFacts, weakReferences, locale],
@@ -87,13 +89,21 @@ function environment(process: NodeProcess): Shims {
 }
 
 /** Tracks the use of `AsyncLocalStorage`, and passes the calls through. */
-function asyncContexts({ contexts }: NodeProcess): Shims {
+function asyncContexts(process: NodeProcess): Shims {
+  const { contexts } = process;
+  const used = new Set<Storage>();
+  // Node.js 20 and 22 keep each storage that was used, and call it for every later promise.
+  process.onEnd.push(() => {
+    if (process.programFolder !== undefined) for (const storage of used) storage.disable();
+  });
   return {
     "node:async_hooks.AsyncLocalStorage.run": (args, original, self) => {
+      used.add(self as Storage);
       contexts.enter();
       return Reflect.apply(original, self, args);
     },
     "node:async_hooks.AsyncLocalStorage.enterWith": (args, original, self) => {
+      used.add(self as Storage);
       contexts.change(self as Storage);
       return Reflect.apply(original, self, args);
     },

@@ -7,6 +7,7 @@ import { commonBody } from "./common-code.ts";
 import { esCode } from "./es-code.ts";
 import { findPackage } from "./packages.ts";
 import { isTypeScript, withoutTypes } from "./typescript.ts";
+import { readWrittenFile } from "./written-files.ts";
 
 export type Format = "commonjs" | "module" | "json" | "addon";
 
@@ -15,7 +16,7 @@ export interface CodeFile {
   readonly format: Format;
   /** JavaScript or JSON. */
   readonly text: string;
-  /** Hash of the bytes on disk. */
+  /** Hash of the bytes on disk; empty for a file that the node has written, which no other node shares. */
   readonly sha256: string;
 }
 
@@ -26,16 +27,21 @@ const createFileCache = (): Map<string, CodeFile> => new Map();
 
 /** @throws {SyntaxError} for invalid TypeScript. */
 export function codeFile(path: string): CodeFile {
+  const written = readWrittenFile(path);
+  if (written !== undefined) return { ...read(path, decode(written)), sha256: "" };
   const known = sandbox.cached(createFileCache);
   let file = known.get(path);
   if (file === undefined) {
     const bytes = readFileSync(path);
-    const source = bytes.toString("utf8").replace(/^\uFEFF/, "");
     const sha256 = createHash("sha256").update(bytes).digest("hex");
-    file = { ...read(path, source), sha256 };
+    file = { ...read(path, decode(bytes)), sha256 };
     known.set(path, file);
   }
   return file;
+}
+
+function decode(bytes: Buffer): string {
+  return bytes.toString("utf8").replace(/^\uFEFF/, "");
 }
 
 function read(path: string, source: string): Omit<CodeFile, "sha256"> {

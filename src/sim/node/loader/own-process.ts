@@ -61,9 +61,10 @@ export class OwnProcess {
     const print = (stream: OutputName) => (text: string) => {
       process.print(stream, text);
     };
+    process.emitWarning = (...given) => void Reflect.apply(this.object.emitWarning.bind(this.object), undefined, given);
     this.#define({
       title: "node",
-      env: process.variables,
+      env: withTextValues(process.variables),
       argv: [runtime.execPath, file, ...args],
       argv0: "node",
       execArgv: [],
@@ -195,12 +196,18 @@ export class OwnProcess {
       typeof type === "object" && type !== null ? (type as { type?: string; code?: string }) : { type, code };
     const error = typeof warning === "string" ? new Error(warning) : warning;
     if (typeof warning === "string") error.name = typeof options.type === "string" ? options.type : "Warning";
+    if (typeof warning === "string" && typeof options.code === "string") Object.assign(error, { code: options.code });
     const label = typeof options.code === "string" ? `[${options.code}] ` : "";
     this.object.nextTick(() => {
       this.object.stderr.write(format("(node:%d) %s%s: %s\n", this.object.pid, label, error.name, error.message));
       this.object.emit("warning", error);
     });
   }
+}
+
+/** `process.env` converts each assigned value to a string. */
+function withTextValues(variables: Record<string, string>): Record<string, string> {
+  return new Proxy(variables, { set: (target, name, value) => Reflect.set(target, name, String(value)) });
 }
 
 function toExitCode(code: number | string | undefined): number {

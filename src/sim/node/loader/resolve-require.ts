@@ -1,10 +1,12 @@
 import type Module from "node:module";
 import { realpathSync } from "node:fs";
 import { resolve } from "node:path";
+import { deprecate } from "node:util";
 import { outsideNodes as outside, sandbox } from "../patches/sandbox.ts";
 import { resolveByTsconfig } from "./tsconfig-paths.ts";
 import { isTypeScript, typeScriptFile } from "./typescript.ts";
 import { mainProcess } from "../patches/main-realm.ts";
+import { resolveWrittenFile } from "./written-files.ts";
 
 /** Properties of the importing module that Node's resolver reads. */
 export interface Requirer {
@@ -23,6 +25,8 @@ const createResolveCache = (): Map<string, string> => new Map();
 
 /** The file, or the name of a built-in module, that `require(request)` leads to. @throws `MODULE_NOT_FOUND`, as Node.js does. */
 export function resolveRequire(request: string, parent: Requirer | undefined, options?: ResolveOptions): string {
+  const written = resolveWrittenFile(request, parent?.path ?? "/");
+  if (written !== undefined) return written;
   if (options !== undefined) return outside(() => nativeModuleClass._resolveFilename(request, parent, false, options));
   const key = `${parent?.path ?? ""}\0${request}${isTypeScript(parent?.filename ?? "") ? "\0" : ""}`;
   const resolved = sandbox.cached(createResolveCache);
@@ -73,8 +77,19 @@ export function copyBuiltin(name: string): unknown {
     return loaded;
   });
   if (typeof module !== "object" || module === null) return module;
-  return Object.create(Object.getPrototypeOf(module) as object, Object.getOwnPropertyDescriptors(module)) as object;
+  const members: PropertyDescriptorMap = Object.getOwnPropertyDescriptors(module);
+  for (const [key, code] of Object.entries(DEPRECATED[name] ?? {})) {
+    const member = members[key];
+    if (member !== undefined)
+      member.value = deprecate(member.value as () => void, `${name}.${key} is deprecated.`, code);
+  }
+  return Object.create(Object.getPrototypeOf(module) as object, members) as object;
 }
+
+/** Unsafe functions that Node.js 20 still has. It warns once for each real process, so each copy gets its own warning. */
+const DEPRECATED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  crypto: { createCipher: "DEP0106", createDecipher: "DEP0106" },
+};
 
 const createLoadedNames = (): Set<string> => new Set();
 

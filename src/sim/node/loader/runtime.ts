@@ -48,7 +48,7 @@ export class Runtime {
       ...{ node, scope, adapt },
       onFile: (path, sha256) => {
         files.add(path);
-        onFile(path, sha256);
+        if (sha256 !== "") onFile(path, sha256);
       },
     });
     // For `import(…)` in generated code.

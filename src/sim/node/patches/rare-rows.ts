@@ -43,6 +43,8 @@ export function rareRows(load: Load): PatchRow[] {
     row("node:perf_hooks", ["monitorEventLoopDelay", "createSlidingWindowHistogram"]),
     row("node:perf_hooks", ["eventLoopUtilization"], "read"),
     row("node:timers", ["active", "enroll", "unenroll", "_unrefActive"]),
+    { ...row("node:util", ["deprecate"], "own"), isLazy: true },
+    { ...row("node:buffer", ["File"], "own"), name: "", isLazy: true },
     row("node:tls", ["getCACertificates", "setDefaultCACertificates"]),
     row("node:tty", ["isatty"], "read"),
     row("node:tty", ["ReadStream", "WriteStream"]),
@@ -106,7 +108,7 @@ function globalRows(realm: typeof globalThis, load: Load): PatchRow[] {
   const rows: PatchRow[] = [
     { owner: realm, name: "", members: ["localStorage", "sessionStorage"], kind: "read" },
     { owner: URL, name: "URL", members: ["createObjectURL"], kind: "read" },
-    { owner: realm, name: "", members: ["PerformanceObserver"], kind: "own", isLazy: true },
+    { owner: realm, name: "", members: ["PerformanceObserver", "File"], kind: "own", isLazy: true },
     { owner: load("node:perf_hooks"), name: "", members: ["PerformanceObserver"], kind: "own", isLazy: true },
     { owner: PerformanceObserver.prototype, name: "PerformanceObserver", members: ["observe"], kind: "act" },
     {

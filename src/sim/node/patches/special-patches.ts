@@ -150,7 +150,9 @@ export function createCallbackGuard(sandbox: Interceptor, owner: object, key: st
       const guard = function (this: unknown, callback: AnyFunction, ...args: unknown[]): unknown {
         const onError = sandbox.node === undefined ? undefined : sandbox.onError;
         const work = sandbox.limitedWork;
-        if (onError === undefined && work === undefined) return Reflect.apply(original, this, [callback, ...args]);
+        // Node.js rejects a callback that is no function.
+        if ((onError === undefined && work === undefined) || typeof (callback as unknown) !== "function")
+          return Reflect.apply(original, this, [callback, ...args]);
         const caught = (...given: unknown[]): void => {
           if (work?.isAbandoned === true) return;
           try {

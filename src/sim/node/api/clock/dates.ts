@@ -1,56 +1,78 @@
+import { types } from "node:util";
+import { outsideNodes } from "../../patches/sandbox.ts";
 import type { NodeProcess } from "../node-process.ts";
 import type { Original, Shim, Shims } from "../shim.ts";
+import type { TimeZone } from "./time-zone.ts";
 
-/** Local time is UTC, so each local getter and setter maps to its UTC variant. */
+/** Each local getter and setter applies its UTC variant to a shifted date. */
 const PARTS = ["FullYear", "Month", "Date", "Day", "Hours", "Minutes", "Seconds", "Milliseconds"];
 const ISO = /^(?:\d{4}|[+-]\d{6})(?:-\d\d(?:-\d\d)?)?(T\d\d:\d\d(?::\d\d(?:\.\d+)?)?)?$/;
 const ZONE_NAME = /(?<![a-z])(?:z|utc?|gmt|[ecmp][sd]t)(?![a-z])/i;
 
-/** `Date` by the node's wall clock, in the time zone UTC. */
-export function dates({ env: { clock } }: NodeProcess): Shims {
-  const table: Record<string, Shim> = {
+/** `Date` by the node's wall clock, in the time zone of `TZ`. */
+export function dates(process: NodeProcess): Shims {
+  const { clock } = process.env;
+  const parse = (text: string): number => {
+    const inUtc = withZone(text);
+    // A text with a zone has no local time, so the real function is deterministic.
+    const ms = outsideNodes(() => Date.parse(inUtc));
+    return inUtc === text ? ms : process.timeZone.toUtc(ms);
+  };
+  const toText = (date: Date, part?: "day" | "time"): string => formatDate(date, process.timeZone, part);
+  /** A date whose UTC parts are the local parts of this one. */
+  const toLocal = (date: Date): Date => new Date(date.getTime() + process.timeZone.offsetAt(date.getTime()));
+  const change = (date: Date, set: (local: Date) => unknown): number =>
+    date.setTime(process.timeZone.toUtc(set(toLocal(date)) as number));
+  const methods: Record<string, DateMethod> = {
+    toString: (date: Date) => toText(date),
+    toDateString: (date) => toText(date, "day"),
+    toTimeString: (date) => toText(date, "time"),
+    getTimezoneOffset: (date) => Math.trunc((date.getTime() - toLocal(date).getTime()) / 60_000),
+    getYear: (date) => toLocal(date).getUTCFullYear() - 1_900,
+    setYear: (date, [year]) => {
+      const given = Math.trunc(Number(year));
+      return change(date, (local) => local.setUTCFullYear(given >= 0 && given <= 99 ? 1_900 + given : given));
+    },
+  };
+  for (const part of PARTS) {
+    const [get, set] = ["get", "set"].map((verb) => Reflect.get(Date.prototype, `${verb}UTC${part}`) as Original);
+    methods[`get${part}`] = (date) => (get as Original).call(process.timeZone.isUtc ? date : toLocal(date));
+    methods[`set${part}`] = (date, args) => change(date, (local) => Reflect.apply(set as Original, local, args));
+  }
+  return {
     "Date.now": () => clock.wall(),
-    "Date.parse": ([text], original) => original(withZone(String(text))),
-    Date: () => longText(new Date(clock.wall())),
+    "Date.parse": ([text]) => parse(String(text)),
+    Date: () => toText(new Date(clock.wall())),
     "new Date": (args, original) => {
       const [first] = args;
       if (args.length === 0) return original(clock.wall());
-      if (args.length > 1) return original(Date.UTC(...(args as [number, number])));
-      return original(typeof first === "string" ? withZone(first) : first);
+      if (args.length > 1) return original(process.timeZone.toUtc(Date.UTC(...(args as [number, number]))));
+      return original(typeof first === "string" ? parse(first) : first);
     },
-    ...forDates({
-      toString: longText,
-      toDateString: (date) => dayText(date),
-      toTimeString: (date) => timeText(date),
-      getTimezoneOffset: (date) => (Number.isNaN(date.getTime()) ? Number.NaN : 0),
-      getYear: (date) => date.getUTCFullYear() - 1_900,
-      setYear: (date, [year]) => {
-        const given = Math.trunc(Number(year));
-        return date.setUTCFullYear(given >= 0 && given <= 99 ? 1_900 + given : given);
-      },
-    }),
+    "new File": (args, original) => {
+      const [bits, name, options = {}] = args;
+      if (args.length < 2 || typeof options !== "object") return original(...args);
+      const { lastModified = clock.wall(), type, endings } = (options ?? {}) as Readonly<Record<string, unknown>>;
+      return original(bits, name, { lastModified, type, endings });
+    },
+    ...forDates(methods),
   };
-  for (const part of PARTS)
-    for (const verb of ["get", "set"]) {
-      const syncVariant = Reflect.get(Date.prototype, `${verb}UTC${part}`) as Original | undefined;
-      if (syncVariant !== undefined)
-        table[`Date.prototype.${verb}${part}`] = (args, _original, self) => Reflect.apply(syncVariant, self, args);
-    }
-  return table;
 }
 
+type DateMethod = (date: Date, args: readonly unknown[]) => unknown;
+
 /** Shims for methods of dates. Node.js rejects other receivers. */
-function forDates(methods: Readonly<Record<string, (date: Date, args: readonly unknown[]) => unknown>>): Shims {
+function forDates(methods: Readonly<Record<string, DateMethod>>): Shims {
   return Object.fromEntries(
     Object.entries(methods).map(([name, method]) => {
       const shim: Shim = (args, original, self) =>
-        self instanceof Date ? method(self, args) : Reflect.apply(original, self, args);
+        types.isDate(self) ? method(self, args) : Reflect.apply(original, self, args);
       return [`Date.prototype.${name}`, shim];
     }),
   );
 }
 
-/** Appends the zone to a date string that would be parsed as local time. */
+/** Appends UTC to a date string that would be parsed as local time. */
 function withZone(text: string): string {
   const iso = ISO.exec(text);
   if (iso !== null) return iso[1] === undefined ? text : `${text}Z`;
@@ -59,25 +81,18 @@ function withZone(text: string): string {
   return isOffset || ZONE_NAME.test(plain) ? text : `${text} UTC`;
 }
 
-/** `Thu, 01 Jan 1970 00:00:00 GMT` in its parts. */
-function splitUtcString(date: Date): readonly string[] | undefined {
-  return Number.isNaN(date.getTime()) ? undefined : date.toUTCString().replace(",", "").split(" ");
-}
-
-function dayText(date: Date): string {
-  const parts = splitUtcString(date);
-  if (parts === undefined) return "Invalid Date";
-  const [weekday, day, month, year] = parts as [string, string, string, string];
-  return `${weekday} ${month} ${day} ${year}`;
-}
-
-function timeText(date: Date): string {
-  const time = splitUtcString(date)?.[4];
-  return time === undefined ? "Invalid Date" : `${time} GMT+0000 (Coordinated Universal Time)`;
-}
-
-function longText(date: Date): string {
-  return Number.isNaN(date.getTime()) ? "Invalid Date" : `${dayText(date)} ${timeText(date)}`;
+/** `Thu Jan 01 1970 01:00:00 GMT+0100 (Central European Standard Time)`, or one of its halves. */
+function formatDate(date: Date, zone: TimeZone, part: "day" | "time" | undefined): string {
+  const ms = date.getTime();
+  if (Number.isNaN(ms)) return "Invalid Date";
+  const offset = zone.offsetAt(ms);
+  const [weekday = "", day = "", month = "", year = "", time = ""] = new Date(ms + offset).toUTCString().split(/,? /);
+  const dayText = `${weekday} ${month} ${day} ${year}`;
+  if (part === "day") return dayText;
+  const minutes = Math.trunc(Math.abs(offset) / 60_000);
+  const digits = String(Math.trunc(minutes / 60) * 100 + (minutes % 60)).padStart(4, "0");
+  const timeText = `${time} GMT${offset < 0 ? "-" : "+"}${digits} (${zone.nameAt(ms)})`;
+  return part === "time" ? timeText : `${dayText} ${timeText}`;
 }
 
 const SECOND_NS = 1_000_000_000;
@@ -96,12 +111,13 @@ interface TemporalApi {
 }
 
 /** Clocks other than `Date`. */
-export function readings({ env, time }: NodeProcess): Shims {
+export function readings(process: NodeProcess): Shims {
+  const { env, time } = process;
   const instant = (): Instant =>
     (globalThis as unknown as { Temporal: TemporalApi }).Temporal.Instant.fromEpochMilliseconds(env.clock.wall());
   const inZone =
     (read: (now: Zoned) => unknown): Shim =>
-    ([zone = "UTC"]) =>
+    ([zone = process.timeZone.id]) =>
       read(instant().toZonedDateTimeISO(zone));
   return {
     "process.hrtime": ([before], original) => {
@@ -115,7 +131,7 @@ export function readings({ env, time }: NodeProcess): Shims {
     "process.hrtime.bigint": () => BigInt(time.sinceBootUs()) * 1_000n,
     "process.uptime": () => time.now() / 1_000,
     "Temporal.Now.instant": instant,
-    "Temporal.Now.timeZoneId": () => "UTC",
+    "Temporal.Now.timeZoneId": () => process.timeZone.id,
     "Temporal.Now.zonedDateTimeISO": inZone((now) => now),
     "Temporal.Now.plainDateTimeISO": inZone((now) => now.toPlainDateTime()),
     "Temporal.Now.plainDateISO": inZone((now) => now.toPlainDate()),

@@ -64,6 +64,7 @@ export class Timeout extends Waiting {
     this.#timer = timers.create(name, () => {
       this.#fire();
     });
+    this.#timer.resourceName = "Timeout";
     this.#arm();
   }
 
@@ -135,10 +136,16 @@ export class Immediate extends Waiting {
   constructor(timers: EventLoop, owner: ProcessTimers, callback: Callback, args: readonly unknown[]) {
     super();
     const length = owner.chainLength + 1;
-    this.#timer = timers.create("setImmediate", () => {
+    const { events } = timers;
+    const run = (): void => {
+      // The loop ended before its next turn.
+      if (!this.hasRef() && timers.lastIdleEvent === events) return;
       owner.chainLength = length;
       Reflect.apply(callback, this, args);
-    });
+    };
+    // An immediate that another one sets belongs to the next turn, which begins with the timers.
+    this.#timer = length === 1 ? timers.create("setImmediate", run) : timers.createCompletion("setImmediate", run);
+    this.#timer.resourceName = "Immediate";
     this.#timer.arm(length >= FREE_IMMEDIATES && length % IMMEDIATES_A_MS === 0 ? 1 : 0);
   }
 
@@ -164,14 +171,21 @@ export class ProcessTimers {
   /** Timers that the program converted to a numeric id. */
   readonly #numbered = new Map<number, Timeout>();
   #latest = 0;
+  readonly #warn: (message: string, type: string) => void;
 
-  constructor(timers: EventLoop, contexts: AsyncContexts) {
+  constructor(timers: EventLoop, contexts: AsyncContexts, warn: (message: string, type: string) => void) {
+    this.#warn = warn;
     this.#timers = timers;
     this.#contexts = contexts;
   }
 
   /** Runs `callback` after its delay, as `setTimeout` and `setInterval` do. */
   after(options: TimeoutOptions): Timeout {
+    const { delay } = options;
+    if (typeof delay === "number" && delay > DELAY_MS_MAX) {
+      const message = `${delay} does not fit into a 32-bit signed integer.\nTimeout duration was set to 1.`;
+      this.#warn(message, "TimeoutOverflowWarning");
+    }
     const callback = this.#contexts.carry(options.callback);
     return new Timeout(this.#timers, this, callback === options.callback ? options : { ...options, callback });
   }

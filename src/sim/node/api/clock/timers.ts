@@ -25,7 +25,8 @@ export function timers({ timers }: NodeProcess): Shims {
     clearInterval: clear,
     clearImmediate: ([given], original) => {
       if (given instanceof Immediate) given.clear();
-      else if (!(given instanceof Timeout)) original(given);
+      // Node.js would count any other object as a cleared immediate, and then stall the simulator's own.
+      else if ("_onImmediate" in Object(given)) original(given);
     },
   };
   return { ...calls, ...inModule("node:timers", calls) };

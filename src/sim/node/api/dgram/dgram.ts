@@ -18,13 +18,17 @@ export function dgram(process: NodeProcess): Shims {
     "node:dgram.createSocket": (args, original) => {
       const socket = original(...args) as Socket & { readonly type: string };
       const state = Reflect.get(socket, findSymbol(socket, "state symbol")) as SocketState;
-      const real = state.handle as { close(): void; lookup: unknown };
+      const real = state.handle as { close(): void; lookup: unknown } | null;
+      // An aborted signal has already closed it.
+      if (real === null) return socket;
       process.outside(() => {
         real.close();
       });
-      if (socket.type !== "udp4") throw notSimulated("node:dgram.createSocket", `type "${socket.type}"`, 'Use "udp4".');
       // Copies the properties that Node.js set on the handle: the owner and the lookup function.
-      state.handle = Object.assign(new DatagramHandle(Network.of(process), process.env.machine as Machine), real);
+      const handle = new DatagramHandle(Network.of(process), process.env.machine as Machine, socket.type === "udp6");
+      // The methods for IPv6 that Node.js has put in place are native.
+      const { bind, connect, send } = Object.getOwnPropertyDescriptors(DatagramHandle.prototype);
+      state.handle = Object.defineProperties(Object.assign(handle, real), { bind, connect, send });
       return socket;
     },
   };
@@ -34,21 +38,24 @@ export function dgram(process: NodeProcess): Shims {
 const DATA_MAX = 65_507;
 const BUFFER = 212_992;
 
-type OnMessage = (count: number, handle: DatagramHandle, data: Buffer, from: AddressInfo) => void;
+type OnMessage = (count: number, handle: DatagramHandle, data?: Buffer, from?: AddressInfo) => void;
 
 /** The {@link Handle} of a `dgram.Socket`: its machine's UDP. */
 class DatagramHandle extends Handle {
+  readonly resourceName = "UDPWrap";
   /** Set by Node.js. */
   onmessage: OnMessage | undefined;
   onerror: unknown;
   readonly #network: Network;
   readonly #udp: UdpStack;
+  readonly #isIpv6: boolean;
   #open: UdpPort | undefined;
   #address = "0.0.0.0";
   #peer: { readonly address: string; readonly port: number } | undefined;
 
-  constructor(network: Network, machine: Machine) {
+  constructor(network: Network, machine: Machine, isIpv6: boolean) {
     super();
+    this.#isIpv6 = isIpv6;
     this.#network = network;
     this.#udp = machine.service(udp);
   }
@@ -57,9 +64,10 @@ class DatagramHandle extends Handle {
     return this.hasRef() && this.#open?.onReady !== undefined;
   }
 
-  bind(address: string, port: number): number {
+  /** @param port  Node.js passes on whatever the program gave it, even a callback. */
+  bind(address: string, port: unknown): number {
     if (this.#network.machineAt(address) !== this.#network.id) return toErrno("EADDRNOTAVAIL");
-    const open = this.#udp.bind(port);
+    const open = this.#udp.bind(Number(port) || 0);
     if (typeof open === "string") return toErrno(open);
     this.#open = open;
     this.#network.loop.add(this);
@@ -81,12 +89,14 @@ class DatagramHandle extends Handle {
   }
 
   /** `send` of an unconnected socket. @returns the number of bytes plus one, which signals a synchronous send. */
-  send(_request: unknown, parts: readonly Uint8Array[], _count: number, port: unknown, address?: unknown): number {
-    const data = Buffer.concat(parts).toString("latin1");
+  send(_request: unknown, parts: readonly ArrayBufferView[], _count: number, port: unknown, address?: unknown): number {
+    const data = parts
+      .map((part) => Buffer.from(part.buffer, part.byteOffset, part.byteLength).toString("latin1"))
+      .join("");
     if (data.length > DATA_MAX) return toErrno("EMSGSIZE");
     const to = this.#peer ?? { address: String(address), port: Number(port) };
-    const from = this.#open?.port ?? 0;
-    this.#network.inTurn(() => this.#udp.send(from, this.#network.machineAt(to.address), to.port, data));
+    const datagram = { sport: this.#open?.port ?? 0, dport: to.port, data, ...(this.#peer && { isConnected: true }) };
+    this.#network.inTurn(() => this.#udp.send(this.#network.machineAt(to.address), datagram));
     return data.length + 1;
   }
 
@@ -123,8 +133,8 @@ class DatagramHandle extends Handle {
   setBroadcast(): number {
     return 0;
   }
-  setTTL(): number {
-    return 0;
+  setTTL(ttl: number): number {
+    return ttl >= 1 && ttl <= 255 ? 0 : toErrno("EINVAL");
   }
   addMembership(): number {
     throw notSimulated("node:dgram.Socket.addMembership", "a multicast group", "Send to each machine by its name.");
@@ -133,12 +143,13 @@ class DatagramHandle extends Handle {
   #onReady(open: UdpPort): void {
     const datagram = open.take();
     if (datagram === undefined) return;
+    if (datagram === "ECONNREFUSED") return this.onmessage?.(toErrno(datagram), this);
     const { from, port, data } = datagram;
     if (this.#peer !== undefined && (this.#peer.port !== port || this.#network.machineAt(this.#peer.address) !== from))
       return;
     const sender: AddressInfo = {};
-    const address = from === this.#network.id ? "127.0.0.1" : this.#network.hosts.addressOf(from);
-    addressInto(sender, address ?? from, port);
+    if (from === this.#network.id) addressInto(sender, this.#isIpv6 ? "::1" : "127.0.0.1", port);
+    else addressInto(sender, this.#network.hosts.addressOf(from) ?? from, port, this.#isIpv6);
     this.onmessage?.(data.length, this, Buffer.from(data, "latin1"), sender);
   }
 }

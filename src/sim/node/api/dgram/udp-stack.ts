@@ -19,6 +19,8 @@ export class UdpPort {
   readonly port: number;
   /** Called in an event of the process when a datagram is queued. */
   onReady: (() => void) | undefined;
+  /** True after a peer reported a closed port, until the process has seen it. */
+  isRefused = false;
   readonly #queue: Datagram[] = [];
   #bytes = 0;
 
@@ -35,7 +37,11 @@ export class UdpPort {
     return true;
   }
 
-  take(): Datagram | undefined {
+  take(): Datagram | "ECONNREFUSED" | undefined {
+    if (this.isRefused) {
+      this.isRefused = false;
+      return "ECONNREFUSED";
+    }
     const datagram = this.#queue.shift();
     if (datagram !== undefined) this.#bytes -= costOf(datagram);
     return datagram;
@@ -70,19 +76,24 @@ export class UdpStack implements MachineService {
     this.#open.delete(port);
   }
 
-  send(sport: number, to: NodeId, dport: number, data: string): void {
-    this.env.send(to, { type: "udp.datagram", sport, dport, data });
+  /** Only a connected socket learns of a closed port, so only its datagrams get the answer of ICMP. */
+  send(to: NodeId, datagram: { sport: number; dport: number; data: string; isConnected?: boolean }): void {
+    this.env.send(to, { type: "udp.datagram", ...datagram });
   }
 
   /** {@link MachineService} */
   receive(from: NodeId, message: Message): void {
-    const open = this.#open.get(message["dport"] as number);
-    if (open === undefined) return;
-    const datagram = { from, port: message["sport"] as number, data: message["data"] as string };
-    if (open.put(datagram))
-      this.env.wake(() => {
-        open.onReady?.();
-      });
+    const [sport, dport] = [message["sport"] as number, message["dport"] as number];
+    const open = this.#open.get(dport);
+    if (open === undefined) {
+      if (message["isConnected"] === true) this.env.send(from, { type: "udp.unreachable", sport: dport, dport: sport });
+      return;
+    }
+    if (message.type === "udp.datagram") {
+      if (!open.put({ from, port: sport, data: message["data"] as string })) return;
+    } else if (open.isRefused) return;
+    else open.isRefused = true;
+    this.env.wake(() => open.onReady?.());
   }
 
   /** {@link MachineService} */

@@ -35,6 +35,11 @@ export class FileSystem {
     return system;
   }
 
+  /** True if the node's disk is not empty. */
+  static hasFiles({ env, scheduler }: NodeProcess): boolean {
+    return (env.disk as VolumeDisk).openVolume(scheduler).list("") !== undefined;
+  }
+
   /** The node's wall time. */
   now(): number {
     return this.process.env.clock.wall();

@@ -11,6 +11,9 @@ const LINKS_MAX = 40;
 /** Disk prefixes for paths outside the program's folder. */
 const ELSEWHERE: ReadonlySet<string> = new Set(["@", "@project"]);
 
+/** The first working directory of a process, which its workers share. */
+const ROOTS = new WeakMap<Volume, string>();
+
 /** A name in an existing directory. */
 export interface Place {
   /** Absolute, without the node's own symbolic links. */
@@ -45,7 +48,8 @@ export class FileTree {
     this.real = new RealFiles(process);
     this.#volume = volume;
     this.#process = process;
-    this.#root = process.cwd;
+    this.#root = ROOTS.get(volume) ?? process.cwd;
+    ROOTS.set(volume, this.#root);
   }
 
   /**

@@ -3,9 +3,9 @@ import * as runtimeNet from "node:net";
 import { Timeout } from "../clock/process-timers.ts";
 import type { NodeProcess } from "../node-process.ts";
 import type { Original, Shim, Shims } from "../shim.ts";
-import type { Listener } from "../../../tcp/listener.ts";
-import { type AddressInfo, addressInto, toErrno, Handle, notSimulated } from "./handle.ts";
-import { isLoopback, Network } from "./network.ts";
+import { notSimulated } from "./handle.ts";
+import { ListenHandle, PathListenHandle, PortListenHandle } from "./listen-handles.ts";
+import { Network } from "./network.ts";
 import { initialize, type NativeServer, type NativeSocket, setTimeoutOf, findTimeout } from "./native-socket.ts";
 import { SocketHandle } from "./socket-handle.ts";
 
@@ -53,9 +53,8 @@ export function net(process: NodeProcess): Shims {
 function prepared(socket: NativeSocket, args: readonly unknown[], network: Network): readonly unknown[] {
   const normalized = Array.isArray(args[0]) ? (args[0] as unknown as Normalized) : normalize(args);
   const [options] = normalized;
-  if (options["path"] != null) throw notSimulated("node:net.Socket.connect", "a path", "Connect to a host and a port.");
   // Node.js refuses it.
-  if (options["port"] === undefined) return args;
+  if (options["port"] === undefined && options["path"] == null) return args;
   if (socket._handle === null || socket.destroyed) initialize(socket, new SocketHandle(network));
   else if (!(socket._handle instanceof SocketHandle))
     throw notSimulated("node:net.Socket.connect", "a handle of the runtime's own", "Let the socket make its own.");
@@ -82,10 +81,11 @@ function prepared(socket: NativeSocket, args: readonly unknown[], network: Netwo
 
 function listenOn(network: Network): NativeServer["_listen2"] {
   return function (this: NativeServer, ...[address, port, family, backlog, fd, flags]) {
-    if (this._handle !== null || typeof fd === "number" || port === -1)
-      throw notSimulated("node:net.Server.listen", "a path, a handle or a file descriptor", "Listen on a port.");
+    if (this._handle !== null || typeof fd === "number")
+      throw notSimulated("node:net.Server.listen", "a handle or a file descriptor", "Listen on a port or a path.");
     const bound = typeof address === "string" ? address : "::";
-    this._handle = new ListenHandle(network, bound, Number(port));
+    this._handle =
+      port === -1 ? new PathListenHandle(network, bound) : new PortListenHandle(network, bound, Number(port));
     // Looked up late, because this module may be loaded while another run's patches are installed.
     Reflect.apply((runtimeNet.Server.prototype as NativeServer)._listen2, this, [
       bound,
@@ -122,58 +122,4 @@ function setSocketTimeout(
   } else setTimeoutOf(socket, timers.after({ callback: onTimeout, delay, name: "socket.setTimeout" }).unref());
   if (callback !== undefined) socket.once("timeout", callback as () => void);
   return socket;
-}
-
-/** The {@link Handle} of a listening server. */
-class ListenHandle extends Handle {
-  /** Set by Node.js; receives each accepted connection. */
-  onconnection: ((status: number, client: SocketHandle) => void) | undefined;
-  readonly #network: Network;
-  readonly #address: string;
-  readonly #port: number;
-  #listener: Listener | undefined;
-
-  /** @param address  `::` for all addresses. */
-  constructor(network: Network, address: string, port: number) {
-    super();
-    this.#network = network;
-    this.#address = address;
-    this.#port = port;
-  }
-
-  get keepsLoopAlive(): boolean {
-    return this.hasRef();
-  }
-
-  listen(backlog: number): number {
-    const { id, tcp } = this.#network;
-    const isAny = this.#address === "::" || this.#address === "0.0.0.0";
-    if (this.#network.machineAt(this.#address) !== id) return toErrno("EADDRNOTAVAIL");
-    const listener = tcp.listen({
-      port: this.#port,
-      backlog,
-      isLocal: !isAny && isLoopback(this.#address),
-      onReady: this.#network.carry(() => {
-        const connection = this.#listener?.accept();
-        if (connection === undefined) return;
-        const isMapped = this.#address === "::";
-        this.onconnection?.(0, new SocketHandle(this.#network, { connection, isMapped }));
-      }),
-    });
-    if (typeof listener === "string") return toErrno(listener);
-    this.#listener = listener;
-    this.#network.loop.add(this);
-    return 0;
-  }
-
-  close(onClosed?: () => void): void {
-    this.#listener?.close();
-    this.#listener = undefined;
-    this.#network.loop.remove(this);
-    if (onClosed !== undefined) this.#network.soon(onClosed);
-  }
-
-  getsockname(out: AddressInfo): number {
-    return addressInto(out, this.#address, this.#listener?.port ?? this.#port);
-  }
 }

@@ -7,6 +7,7 @@ import type { NodeProcess } from "../node-process.ts";
 import { Hosts, LOCAL } from "../../../tcp/hosts.ts";
 import { tcp, type TcpStack } from "../../../tcp/tcp-stack.ts";
 import type { Timers } from "../../../../system/ports/timers.ts";
+import { UnixSockets } from "./unix-sockets.ts";
 
 /** Bytes of a stream in one Ethernet frame. Simulated segments are larger, as with segmentation offload. */
 const ETHERNET_MSS = 1_448;
@@ -22,6 +23,7 @@ export class Network {
   readonly blockedWrites = new Set<() => void>();
 
   readonly #process: NodeProcess;
+  #unixSockets: UnixSockets | undefined;
   static readonly #known = new WeakMap<NodeProcess, Network>();
 
   private constructor(process: NodeProcess) {
@@ -43,6 +45,10 @@ export class Network {
     const network = Network.#known.get(process) ?? new Network(process);
     Network.#known.set(process, network);
     return network;
+  }
+
+  get unixSockets(): UnixSockets {
+    return (this.#unixSockets ??= new UnixSockets(this.#process));
   }
 
   /** Timers of the process. */
@@ -135,4 +141,9 @@ function isQuery(name: unknown): name is string {
 /** True if an address means the machine itself: 127.0.0.0/8, `::1`, and the unspecified ones. */
 export function isLoopback(address: string): boolean {
   return address.startsWith("127.") || ["::1", "0.0.0.0", "::", "::ffff:127.0.0.1"].includes(address);
+}
+
+/** The address to which a connection within one machine leads. */
+export function normalizeAddress(address: string): string {
+  return { "0.0.0.0": "127.0.0.1", "::": "::1" }[address] ?? address.replace("::ffff:", "");
 }

@@ -1,6 +1,7 @@
 import type { Connection, Failure } from "../../../tcp/connection.ts";
 import { LINUX_KEEP_ALIVE, type KeepAliveOptions } from "../../../tcp/keep-alive.ts";
-import type { Network } from "./network.ts";
+import { normalizeAddress, type Network } from "./network.ts";
+import { UNIX } from "./unix-sockets.ts";
 import { deliverInto, findOwner, type NativeSocket, type WriteDone, WRITES } from "./native-socket.ts";
 import { type AddressInfo, addressInto, Handle, toErrno, systemError } from "./handle.ts";
 import type { Timer } from "../../../../system/ports/timers.ts";
@@ -22,6 +23,7 @@ interface Request {
 
 /** The {@link Handle} of a connection: its machine's {@link Connection}. */
 export class SocketHandle extends Handle {
+  readonly resourceName = "TCPSocketWrap";
   /** Set by Node.js while it wants data. */
   reading = false;
   bytesRead = 0;
@@ -43,18 +45,16 @@ export class SocketHandle extends Handle {
   #port = 0;
   /** IPv4 addresses are shown as IPv6. */
   readonly #isMapped: boolean;
-  /** Both ends are 127.0.0.1. */
-  #isLocal = false;
   /** Further addresses of the name, each tried when the one before refuses or is silent for `attemptMs`. */
   #fallbacks: { readonly addresses: string[]; readonly attemptMs: number } | undefined;
   #attempt: Timer | undefined;
+  #isClosed = false;
 
   constructor(network: Network, accepted?: { readonly connection: Connection; readonly isMapped: boolean }) {
     super();
     this.#network = network;
     this.#isMapped = accepted?.isMapped ?? false;
     if (accepted === undefined) return;
-    this.#isLocal = accepted.connection.peer === network.id;
     this.#take(accepted.connection);
   }
 
@@ -85,13 +85,15 @@ export class SocketHandle extends Handle {
     this.#fallbacks = { addresses, attemptMs };
   }
 
-  connect(request: Request, address: string, port: number): number {
+  /** @param port  Absent if `address` is the path of a Unix socket. */
+  connect(request: Request, address: string, port?: number): number {
+    if (port === undefined) return this.#connectToPath(request, address);
     if (this.#connecting !== undefined) return toErrno("EALREADY");
     if (this.#connection !== undefined) return toErrno("EISCONN");
-    const peer = this.#network.machineAt(address);
+    const peer = address === UNIX ? this.#network.id : this.#network.machineAt(address);
     const connection = this.#network.tcp.connect(peer, port, this.#port);
     if (typeof connection === "string") return toErrno(connection);
-    this.#isLocal = address.startsWith("127.") || address === "::1";
+    if (peer === this.#network.id) connection.address = normalizeAddress(address);
     this.#connecting = request;
     this.#take(connection);
     if (this.#fallbacks?.addresses[0] !== undefined) {
@@ -132,8 +134,9 @@ export class SocketHandle extends Handle {
   /** Appends to the send buffer. `done` waits while the buffer is full. */
   write(data: string, done: WriteDone): void {
     const connection = this.#connection as Connection;
-    if (connection.failure !== undefined) {
-      done(systemError("write", connection.failure));
+    const failure = this.#isClosed ? "EBADF" : connection.failure;
+    if (failure !== undefined) {
+      done(systemError("write", failure));
       return;
     }
     this.bytesWritten += data.length;
@@ -168,14 +171,13 @@ export class SocketHandle extends Handle {
   }
 
   getsockname(out: AddressInfo): number {
-    const port = this.#connection?.port ?? this.#port;
-    return addressInto(out, this.#isLocal ? "127.0.0.1" : this.#network.address, port, this.#isMapped);
+    const { port = this.#port, isClient = true } = this.#connection ?? {};
+    return this.#describeEnd(out, !isClient, this.#network.address, port);
   }
   getpeername(out: AddressInfo): number {
     if (this.#connection === undefined) return toErrno("ENOTCONN");
-    const { peer, peerPort } = this.#connection;
-    const address = this.#isLocal ? "127.0.0.1" : (this.#network.hosts.addressOf(peer) ?? peer);
-    return addressInto(out, address, peerPort, this.#isMapped);
+    const { peer, peerPort, isClient } = this.#connection;
+    return this.#describeEnd(out, isClient, this.#network.hosts.addressOf(peer) ?? peer, peerPort);
   }
 
   setNoDelay(): number {
@@ -185,6 +187,22 @@ export class SocketHandle extends Handle {
   setKeepAlive(isOn: boolean, seconds = 0): number {
     this.#connection?.keepAlive.set(isOn ? (seconds > 0 ? nodeKeepAlive(seconds) : LINUX_KEEP_ALIVE) : undefined);
     return 0;
+  }
+
+  /** libuv reports every error of a Unix socket in the callback. */
+  #connectToPath(request: Request, path: string): number {
+    const port = this.#network.unixSockets.find(path);
+    if (typeof port === "number") return this.connect(request, UNIX, port);
+    this.#network.soon(() => request.oncomplete(toErrno(port), this, request, true, true));
+    return 0;
+  }
+
+  /** Reports the address of one end. A Unix socket has none. */
+  #describeEnd(out: AddressInfo, isServer: boolean, ofMachine: string, port: number): number {
+    const named = this.#connection?.address;
+    if (named === UNIX) return 0;
+    const address = named?.startsWith("127.") === true && !isServer ? "127.0.0.1" : (named ?? ofMachine);
+    return addressInto(out, address, port, this.#isMapped && !address.includes(":"));
   }
 
   /** Gives up a pending connection for the next address. @returns false if there is none. */
@@ -228,7 +246,9 @@ export class SocketHandle extends Handle {
   #read(connection: Connection): void {
     const socket = this.#socket as NativeSocket;
     const available = Math.min(connection.unread, this.#userBuffer?.length ?? READ_MAX);
-    const data = connection.read(this.#isLocal ? available : this.#network.drawReadLength(available));
+    const data = connection.read(
+      connection.peer === this.#network.id ? available : this.#network.drawReadLength(available),
+    );
     socket._unrefTimer();
     if (data !== "") {
       this.bytesRead += data.length;
@@ -273,6 +293,7 @@ export class SocketHandle extends Handle {
   }
 
   #end(onClosed?: () => void): void {
+    this.#isClosed = true;
     this.#attempt?.cancel();
     this.#network.loop.remove(this);
     this.#network.blockedWrites.delete(this.#dropBlocked);

@@ -11,18 +11,19 @@ interface SharedPort {
 
 /** Returns the machine as cluster workers see it. They can listen on the same port, and get its connections in turn. */
 export function sharePorts(machine: Machine): Machine {
-  /** By the requested number, so that all workers get the same free port for 0. */
-  const ports = new Map<number, SharedPort>();
+  /** By the requested number or path, so that all workers get the same free port for 0. */
+  const ports = new Map<number | string, SharedPort>();
   const listen = (stack: TcpStack, options: TcpListenOptions): object | string => {
-    const port = ports.get(options.port) ?? open(stack, options);
+    const key = options.path ?? options.port;
+    const port = ports.get(key) ?? open(stack, options);
     if (typeof port === "string") return port;
-    ports.set(options.port, port);
+    ports.set(key, port);
     const { listener, turns } = port;
     turns.push(options.onReady);
     const close = (): void => {
       turns.splice(turns.indexOf(options.onReady), 1);
       if (turns.length > 0) return;
-      ports.delete(options.port);
+      ports.delete(key);
       listener.close();
     };
     return withMembers(listener, { close });

@@ -93,8 +93,8 @@ describe("a faulty disk", () => {
     setTimeout(() => { const start = Date.now(); for (let i = 0; i < 2; i++) fs.fsyncSync(fd); console.log(Date.now() - start); }, 10);`;
 
   it.each([
-    ["slow", { slowSyncBy: 100_000 }, "214.1 n1 204"],
-    ["slow for a time", { slowSyncBy: 100_000, endsAt: 50_000 }, "114.1 n1 104"],
+    ["slow", { slowSyncBy: 100_000 }, "214 n1 204"],
+    ["slow for a time", { slowSyncBy: 100_000, endsAt: 50_000 }, "114 n1 104"],
     ["stuck for a time", { stuck: true, endsAt: 300_000 }, "304 n1 294"],
     ["stuck until it is released", { stuck: true }, "400 n1 4"],
   ])("blocks a synchronous call while it is %s", async (_name, effect, line) => {
@@ -104,8 +104,8 @@ describe("a faulty disk", () => {
   });
 
   it("keeps the threads of the pool while it is stuck", async () => {
-    const world = worldOf(`${FS} for (const name of "abcd") fsp.writeFile(name, "");
-      require("zlib").gzip("x", () => console.log(Date.now() % 1000 >= 300));`);
+    const world = worldOf(`${FS} for (const name of "abcd") fsp.writeFile(name, "x");
+      setTimeout(() => require("zlib").gzip("x", () => console.log(Date.now() % 1000 >= 300)), 10);`);
     world.at(300, affect(world, { stuck: true }));
     expect(texts(await world.run(1_000))).toEqual(["true"]);
   });
@@ -118,7 +118,7 @@ describe("a faulty disk", () => {
 
 it("names a real data file that survives a wipe", async () => {
   const folder = programFiles({
-    "main.cjs": `require("fs").existsSync("db.json"); setInterval(() => {}, 500);`,
+    "main.cjs": `require("fs").existsSync("db.json");`,
     "db.json": "{}",
   });
   const { result } = await runScenario(

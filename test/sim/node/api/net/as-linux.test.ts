@@ -43,3 +43,12 @@ describe("a connection between two machines", () => {
     expect((await world.run(60_000)).printed).toEqual(printed);
   });
 });
+
+it("leaves the file of a Unix socket after a kill, so the next start cannot listen", async () => {
+  const world = worldOf(
+    `require("net").createServer().on("error", (error) => console.log(error.code)).listen("a.sock");`,
+  );
+  const node = world.cluster.node("n1");
+  world.at(10, () => node.kill()).at(20, () => node.start("restart"));
+  expect((await world.run(100)).printed).toEqual([expect.stringMatching(/^20\S* n1 EADDRINUSE/)]);
+});
