@@ -19,5 +19,5 @@ workload:
         keep: { order: json.id }
       - { request: "POST /orders/{order}/pay", retries: 3, expect: 200 }
 faults: [{ kind: stub-no-answer, at: [1s, 2s], for: 400ms }]
-finally: [{ request: GET /unpaid, equals: [], wait: 1s }]
+finally: [{ request: GET /lost, equals: [], wait: 1s }]
 checks: [{ at-most-once: { call: pay POST /charges, by: json.order } }]

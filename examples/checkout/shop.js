@@ -29,6 +29,12 @@ export function startShop({ paymentHeaders }) {
     response.json({ charge: charge.id });
   });
 
-  app.get("/unpaid", async (_request, response) => response.json(await redis.smembers("unpaid")));
+  // Orders that neither wait for their payment nor have one.
+  app.get("/lost", async (_request, response) => {
+    const lost = [];
+    for (const key of await redis.keys("order:*"))
+      if (!(await redis.hexists(key, "charge")) && !(await redis.sismember("unpaid", key.slice(6)))) lost.push(key);
+    response.json(lost);
+  });
   app.listen(3000);
 }

@@ -138,7 +138,7 @@ describe("explore", () => {
     expect(first.output.match(/ {4}- \{ id: /g)).toHaveLength(1);
     const again = /FAULTLINE_EXPLORE=(\S+) npx vitest run search\.test\.ts -t survives/.exec(first.output)?.[1] ?? "";
     const second = vitest([file], { FAULTLINE_EXPLORE: again });
-    expect(second.output).toContain("plan 1 of 20 fails; fast-check made it smaller 0 times");
+    expect(second.output).toContain("plan 1 of 20 fails");
     const faultOf = (output: string): string | undefined => / {4}- \{ id: .*/.exec(output)?.[0];
     expect(faultOf(second.output)).toBe(faultOf(first.output));
   });
@@ -146,7 +146,7 @@ describe("explore", () => {
   it("writes the scenario to a file that fails on its own, as a test", () => {
     const { output } = search();
     const path = /scenario {2}(\S+\.yaml)/.exec(output)?.[1] ?? "";
-    const seed = /found: \{ seed: "(\d+)"/.exec(output)?.[1] ?? "";
+    const seed = /found: \{ seed: "?([\d-]+)/.exec(output)?.[1] ?? "";
     writeFileSync(
       join(folder, "found.test.ts"),
       readFileSync(join(folder, file), "utf8")

@@ -46,6 +46,7 @@ export interface Shrunk {
 }
 
 const RUNS_MAX = 500;
+const [CALLS_TRIED, FAULTS_TRIED] = [8, 5];
 
 /**
  * Shrinks a failing scenario while its failure signature stays the same: fewer faults, then less of everything else.
@@ -88,6 +89,7 @@ class Shrinker {
       before = JSON.stringify(this.best);
       await this.#dropFaults();
       await this.#dropShifting();
+      await this.#aimAlone();
       await this.#cutTail();
       await this.#weakenFaults();
       await this.#dropSurroundings();
@@ -141,6 +143,20 @@ class Shrinker {
         if (!(await this.#try({ ...kept, faults: [...faults.slice(0, i), ...later] }, "fewer faults"))) continue;
         i--;
         break;
+      }
+    }
+  }
+
+  /** Several faults often only bring one of them to the right call. Tries each alone, at the first calls that it matches. */
+  async #aimAlone(): Promise<void> {
+    const faults = this.best.faults ?? [];
+    if (faults.length < 3) return;
+    for (let nth = 1; nth <= CALLS_TRIED; nth++) {
+      for (const fault of faults.slice(-FAULTS_TRIED).reverse()) {
+        if (!isAtCall(fault.at)) continue;
+        const alone = withoutFaults(this.best);
+        const moved = withCallShifted(fault, nth - (fault.at.nth ?? 1));
+        if (await this.#try({ ...alone, faults: [...(alone.faults ?? []), moved] }, "one fault")) return;
       }
     }
   }

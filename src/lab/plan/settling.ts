@@ -64,16 +64,13 @@ export function withTimeToSettle(
         : {}),
     };
   });
-  const finals = input.finally?.map((written, i) => ({
-    ...written,
-    wait: longer(scenario.finally[i]?.wait ?? 0, extra),
-  }));
-  const more = finals?.length ? extra + outage + moreLoad : overrun;
+  const canWait = endsWithWorkloads(scenario);
+  const more = canWait ? extra + outage + moreLoad : overrun;
   return {
     ...input,
     nodes,
     ...(workload && { workload }),
-    ...(finals && extra > 0 && { finally: finals }),
+    ...(canWait && extra > 0 && { explore: { ...input.explore, settle: longer(scenario.explore?.settle ?? 0, extra) } }),
     ...(input.duration !== undefined && more > 0 && { duration: longer(scenario.duration, more) }),
   };
 }

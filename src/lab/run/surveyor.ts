@@ -115,7 +115,7 @@ export class Surveyor {
   }
 
   #noteDuration(delayMs: number): void {
-    if (delayMs >= SHORTEST_MS && delayMs <= LONGEST_MS) this.#durationsMs.add(delayMs);
+    if (delayMs >= SHORTEST_MS && delayMs <= LONGEST_MS) this.#durationsMs.add(Math.ceil(delayMs / 100) * 100);
   }
 
   #describeNode(id: string, [from, to]: Survey["window"]): NodeSurvey {

@@ -52,7 +52,8 @@ export function faultsEnd({ faults, plan, explore }: Timed): Micros {
 export function finallyStart(scenario: Timed): Micros {
   const stated = scenario.workload.filter(({ run }) => run === undefined);
   const clients = stated.length === 0 && scenario.workload.length > 0 ? 0 : workloadsEnd({ workload: stated });
-  return Math.max(clients, faultsEnd(scenario)) + Math.max(0, ...scenario.finally.map(({ wait }) => wait));
+  const wait = Math.max(0, ...scenario.finally.map((entry) => entry.wait)) + (scenario.explore?.settle ?? 0);
+  return Math.max(clients, faultsEnd(scenario)) + wait;
 }
 
 /** Limit of virtual time for a run without `duration`. */

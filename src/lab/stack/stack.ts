@@ -119,10 +119,10 @@ export class Stack {
 
   /** Time after the faults in which every deadline of the scenario's rules passes. */
   get #recovery(): Micros {
-    const { expect, checks } = this.#scenario;
+    const { expect, checks, explore } = this.#scenario;
     const bounds = [checks].flat().flatMap((entry) => (typeof entry === "string" ? [] : Object.values(entry)));
     return Math.max(
-      RECOVERY,
+      RECOVERY + (explore?.settle ?? 0),
       ...bounds.map((options) => ("bound" in options ? (options.bound ?? 0) : 0)),
       ...stateRulesIn(this.#scenario).map(({ rule }) => rule.within ?? 0),
       ...expect.map(({ within, by = 0, lasting = 0 }) => (within ?? by - (this.#settledAt ?? 0)) + lasting),

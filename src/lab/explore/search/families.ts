@@ -22,12 +22,22 @@ export const FAMILY_WORDS: Readonly<Record<Family, string>> = {
   mixed: "several kinds of faults together",
 };
 
+export interface Turn {
+  readonly family: Family;
+  /** Rises by one with each run of this family. */
+  readonly ordinal: number;
+}
+
 /** The family of a seed, by the number at its end. */
-export function pickFamily(seed: string, available: readonly Family[]): Family {
+export function pickTurn(seed: string, available: readonly Family[]): Turn {
   const round = ROUND.filter((family) => available.includes(family));
-  const digits = /\d{1,15}$/.exec(seed)?.[0];
-  const number = digits === undefined ? hashText(`family/${seed}`)[0] >>> 0 : Number(digits);
-  return round[(number + round.length - 1) % round.length] ?? "no-faults";
+  const [, prefix = seed, digits] = /^(.*?)(\d{1,15})$/.exec(seed) ?? [];
+  const start = prefix === "" ? 0 : (hashText(`search/${prefix}`)[0] >>> 0) % 10_000;
+  const index = digits === undefined ? start : Number(digits) + round.length - 1;
+  const family = round[index % round.length] ?? "no-faults";
+  const count = (families: readonly Family[]): number => families.filter((one) => one === family).length;
+  const ordinal = Math.floor(index / round.length) * count(round) + count(round.slice(0, index % round.length));
+  return { family, ordinal: start + ordinal };
 }
 
 export function compareFamilies(first: Family, second: Family): number {

@@ -112,10 +112,12 @@ function withOwnSettings(input: ScenarioInput, result: RunResult, { template, su
           return { ...(own.workload?.[i] ?? entry), ...Object.fromEntries(shrunk) };
         })
       : input.workload;
+  const { explore, ...rest } = input;
+  const limits = { ...own.explore, ...(explore?.window && { window: explore.window }) };
   return {
-    ...input,
+    ...rest,
     nodes: hasCrashed ? input.nodes : template.input.nodes,
     ...(workload && { workload }),
-    ...(own.finally && { finally: own.finally }),
+    ...(Object.keys(limits).length > 0 && { explore: limits }),
   };
 }

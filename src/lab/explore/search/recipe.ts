@@ -3,7 +3,8 @@ import type { Micros } from "../../../trace/record.ts";
 import { formatDuration } from "../../../trace/units.ts";
 import type { Family } from "../../scenario/explore-schema.ts";
 import { ACTIONS, type Action, type Strength } from "./actions.ts";
-import type { SearchSpace } from "./search-space.ts";
+import type { Turn } from "./families.ts";
+import type { Aim, SearchSpace } from "./search-space.ts";
 
 const MS = 1_000;
 const SECOND = 1_000_000;
@@ -42,14 +43,13 @@ export interface Recipe {
   readonly isLongKnown: boolean;
 }
 
-interface RecipeOptions {
-  readonly family: Family;
+interface RecipeOptions extends Turn {
   readonly random: RngStream;
   /** True if the run also has the faults of a plan, so that few are added. */
   readonly hasPlan: boolean;
 }
 
-export function drawRecipe(space: SearchSpace, { family, random, hasPlan }: RecipeOptions): Recipe {
+export function drawRecipe(space: SearchSpace, { family, ordinal, random, hasPlan }: RecipeOptions): Recipe {
   const { window, healedBy = Infinity, isHealingFixed, durations } = space.survey;
   const families = listFamilies(space, family, random);
   const timers = durations.filter((duration) => duration <= (LONG_MAX[family] ?? 0));
@@ -61,10 +61,13 @@ export function drawRecipe(space: SearchSpace, { family, random, hasPlan }: Reci
     : Math.min(pick(random, LEASES), LONG_MAX[family] ?? 0);
   const long = isLong ? roundUp(timer * 1.2 + 200 * MS) : 0;
   const room = Math.min(AIMS_MAX, Math.max(4, Math.ceil((window[1] - window[0]) / ROOM)));
-  const count = hasPlan ? random.integer(0, 2) : random.integer(Math.ceil(room / 3), room);
+  const least = hasPlan ? 1 : Math.ceil(room / 3);
+  const count = random.integer(least, hasPlan ? 2 : room);
   const aims = new Map<string, Map<number, Action>>();
   for (let i = 0; i < count && families.length > 0; i++) {
-    const { site, action } = pick(random, space.listAims(pick(random, families)));
+    const all = space.listAims(pick(random, families));
+    // The runs of a family walk through its aims, so that none stays untried. Random ones add new combinations.
+    const { site, action } = i < least && family !== "mixed" ? (all[(ordinal * least + i) % all.length] as Aim) : pick(random, all);
     aims.set(site.name, (aims.get(site.name) ?? new Map<number, Action>()).set(random.integer(1, site.count), action));
   }
   return {

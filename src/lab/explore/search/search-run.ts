@@ -12,7 +12,7 @@ import type { Family } from "../../scenario/explore-schema.ts";
 import type { LoadedScenario } from "../../scenario/model.ts";
 import type { Problem } from "../../scenario/problems.ts";
 import { findReason } from "../failure.ts";
-import { pickFamily } from "./families.ts";
+import { pickTurn } from "./families.ts";
 import { Injector, type Hit } from "./injector.ts";
 import { drawRecipe, findOutage, type Recipe } from "./recipe.ts";
 import { Limits, SearchSpace } from "./search-space.ts";
@@ -64,10 +64,10 @@ export class ScenarioSearch {
   async run(options: Omit<RunOptions, "steer">): Promise<SearchedRun> {
     const { space } = this;
     const { seed } = options;
-    const family = pickFamily(seed, space.families);
+    const { family, ordinal } = pickTurn(seed, space.families);
     const rng = new Rng(seed);
     const { base, limits, hasPlan } = await this.#drawBase(family, seed);
-    const recipe = drawRecipe(space, { family, random: rng.open("search/recipe"), hasPlan });
+    const recipe = drawRecipe(space, { family, ordinal, random: rng.open("search/recipe"), hasPlan });
     const loaded = this.#prepare(base, recipe);
     let injector: Injector | undefined;
     const run = await runScenario(loaded, {

@@ -1,3 +1,4 @@
+import { hashText } from "../../../trace/hash.ts";
 import { createCast, type Cast } from "../../plan/cast.ts";
 import type { Site, Survey } from "../../plan/survey.ts";
 import { FAMILIES, type Family } from "../../scenario/explore-schema.ts";
@@ -26,9 +27,9 @@ export class SearchSpace {
     this.aims = survey.sites.flatMap((site) =>
       ACTIONS.filter((action) => limits.allows(action, site)).map((action) => ({ site, action })),
     );
-    this.#byFamily = new Map(
-      FAMILIES.map((family) => [family, this.aims.filter(({ action }) => action.family === family)]),
-    );
+    const ranked = this.aims.map((aim) => ({ aim, rank: hashText(`${aim.action.name} ${aim.site.name}`)[0] }));
+    const shuffled = ranked.sort((a, b) => a.rank - b.rank).map(({ aim }) => aim);
+    this.#byFamily = new Map(FAMILIES.map((family) => [family, shuffled.filter(({ action }) => action.family === family)]));
     const single = FAMILIES.filter((family) => this.listAims(family).length > 0);
     const has = (family: Family): boolean =>
       family === "mixed"
