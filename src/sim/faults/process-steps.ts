@@ -47,7 +47,8 @@ function startFaults(cluster: Cluster, match: MatchStep, step: Step): void {
       cluster.trace.cause = cause;
     };
     // A state is seen by a listener, which must not write records.
-    if (phase === "before" && step.type !== "state") run();
-    else cluster.at(cluster.kernel.now, run);
+    const isAtOnce = phase === "before" && step.type !== "state";
+    if (isAtOnce) run();
+    cluster.at(cluster.kernel.now, isAtOnce ? () => cluster.node(step.from).closeLeftovers() : run);
   }
 }

@@ -171,6 +171,8 @@ export class Connection implements Endpoint {
 
   /** Appends to the send buffer. The data is sent at the end of the process's event. */
   write(data: string): void {
+    // Code of an ended process may run to the end of its event.
+    if (this.#isOrphan) return;
     this.#whenDue(() => {
       const { barrier } = this.#host;
       if (barrier === undefined) this.#append(data);

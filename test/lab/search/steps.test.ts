@@ -15,6 +15,12 @@ const { load, run } = project({
     send("PUT", "/rows/k1");
     for (const [i, [method, path]] of [["GET", "/rows/k1"], ["DELETE", "/rows/k2"], ["DELETE", "/rows/k1"]].entries())
       setTimeout(send, 200 * (i + 1), method, path);`,
+  "stubborn.mjs": `
+    import fs from "node:fs";
+    import { createServer } from "node:http";
+    const save = () => { try { fs.writeFileSync("data", "1"); } catch {} };
+    save();
+    createServer((_, response) => (save(), response.end())).listen(80);`,
   "echo.mjs": `
     import { connect, createServer } from "node:net";
     if (process.argv[2]) {
@@ -54,6 +60,16 @@ describe("a fault at a step", () => {
     const nodes = "nodes: [{ name: echo, run: ./echo.mjs }, { name: app, run: ./echo.mjs, args: [send] }]";
     const { lines } = await run(`${nodes}\nfaults: [{ kind: kill, at: { ${phase}: app -> echo write, nth: 2 } }]\nduration: 2s`);
     expect(lines).toEqual(expected);
+  });
+
+  it.each([
+    [1, "app: done DELETE /rows/k1"],
+    [2, "app: ECONNRESET"],
+  ])("leaves no listener and no answer of a process that goes on after file call %i", async (nth, line) => {
+    const fault = `{ kind: kill, at: { before: store disk append data, nth: ${nth} }, for: 300ms }`;
+    const { lines, result } = await run(rows(fault).replace("store.mjs", "stubborn.mjs"));
+    expect(result.errors).toBeUndefined();
+    expect(nth === 1 ? lines.at(-1) : lines[0]).toBe(line);
   });
 
   it.each(["state role=leader", "disk sync raft/log", "message raft.*"])("begins at the step %s of a program on ports", async (step) => {
