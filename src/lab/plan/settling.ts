@@ -70,7 +70,8 @@ export function withTimeToSettle(
     ...input,
     nodes,
     ...(workload && { workload }),
-    ...(canWait && extra > 0 && { explore: { ...input.explore, settle: longer(scenario.explore?.settle ?? 0, extra) } }),
+    ...(canWait &&
+      extra > 0 && { explore: { ...input.explore, settle: longer(scenario.explore?.settle ?? 0, extra) } }),
     ...(input.duration !== undefined && more > 0 && { duration: longer(scenario.duration, more) }),
   };
 }

@@ -154,7 +154,12 @@ class MachineList implements Machines {
           ...(server ? { server: { id: server.id, config: server.group.config } } : target && { target }),
         });
       }
-      this.finals.push({ id, label, wait: spec.wait + (this.#scenario.explore?.settle ?? 0), within: spec.within ?? 0 });
+      this.finals.push({
+        id,
+        label,
+        wait: spec.wait + (this.#scenario.explore?.settle ?? 0),
+        within: spec.within ?? 0,
+      });
     }
   }
 

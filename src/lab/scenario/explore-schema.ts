@@ -26,7 +26,9 @@ export const exploreSchema = z.strictObject({
     .array(z.enum(["data-loss", "client-resets"]))
     .default([])
     .describe("data-loss ends stores that then forget; client-resets resets connections of scripts."),
-  settle: durationSchema().optional().describe("Time that is added to each `wait` of `finally`, and to a run without `duration`."),
+  settle: durationSchema()
+    .optional()
+    .describe("Time that is added to each `wait` of `finally`, and to a run without `duration`."),
   window: windowSchema
     .optional()
     .describe("Time in which faults start; `finally` waits for its end. Default: while clients are active."),

@@ -72,7 +72,8 @@ describe("a search", () => {
     const options = { seeds: "2..11", plans: "search" } as const;
     const whole = await sweep(scenarios, options);
     const parts = [];
-    for (const shard of ["1/2", "2/2"]) parts.push({ file: shard, result: await sweep(scenarios, { ...options, shard }) });
+    for (const shard of ["1/2", "2/2"])
+      parts.push({ file: shard, result: await sweep(scenarios, { ...options, shard }) });
     expect(sweepJson(mergeSweeps(parts))).toBe(sweepJson(whole));
     expect(exitCodeOfSweep(whole)).toBe(1);
     const [clients, charges] = listCoverage(whole.plan.scenarios[1]!, whole.tallies[1]!);
@@ -108,12 +109,16 @@ describe("the faults of a search", () => {
     expect(aims.filter((aim) => /migrate|finally/.test(aim))).toEqual([]);
     expect(aims.filter((aim) => /(caller|^lose).*: c ->/.test(aim))).toEqual([]);
     expect(aims.filter((aim) => /^(kill|deploy|cut|step) callee.* -> (cache|pay) /.test(aim))).toEqual([]);
-    expect(aims).toEqual(expect.arrayContaining(["kill callee: c -> api POST /orders/*", "pause callee: locker -> cache SET lock:*"]));
+    expect(aims).toEqual(
+      expect.arrayContaining(["kill callee: c -> api POST /orders/*", "pause callee: locker -> cache SET lock:*"]),
+    );
   });
 
   it("do what the scenario allows, and spare what it names", async () => {
     const aims = await aimsOf(`${STACK}\n    explore: { allow: [data-loss, client-resets], spare: [api] }`);
-    expect(aims).toEqual(expect.arrayContaining(["kill callee: locker -> cache SET lock:*", "lose answer: c -> api POST /orders/*"]));
+    expect(aims).toEqual(
+      expect.arrayContaining(["kill callee: locker -> cache SET lock:*", "lose answer: c -> api POST /orders/*"]),
+    );
     expect(aims.filter((aim) => /^(kill|pause) caller.*: api/.test(aim))).toEqual([]);
   });
 

@@ -13,10 +13,13 @@ async function faultsOf(yaml: string, seeds: number) {
 
 describe("a plan for programs without roles", () => {
   it("is never empty, and each of its faults acts, on two nodes too", async () => {
-    const plans = await faultsOf(`nodes: [{ run: ./peers.mjs, count: 2, env: { PEERS: "{peers}" } }]\nplan: {}\nduration: 18s`, 12);
+    const plans = await faultsOf(
+      `nodes: [{ run: ./peers.mjs, count: 2, env: { PEERS: "{peers}" } }]\nplan: {}\nduration: 18s`,
+      12,
+    );
     expect(plans.filter((faults) => faults.length === 0)).toEqual([]);
     expect(plans.flat().filter(({ touched }) => touched === 0)).toEqual([]);
-    expect(plans.flat().map(({ kind }) => kind)).toEqual(expect.arrayContaining(["pause", "kill"]));
+    expect(plans.flat().map(({ kind }) => kind)).toEqual(expect.arrayContaining(["pause", "crash"]));
   });
 
   it("ends no client, one-off node, stub or store", async () => {
@@ -34,10 +37,13 @@ describe("a plan for programs without roles", () => {
     }
   });
 
-  it.each(["{ run: ./idle.mjs, count: 3 }", "{ program: ha-node, count: 3 }"])("stays in its window: %s", async (nodes) => {
-    const loaded = await load(`nodes: [${nodes}]\nplan: { window: [2s, 10s] }\nduration: 45s`);
-    for (let seed = 1; seed <= 20; seed++)
-      for (const { at, until = at } of (await generatePlan(loaded, `${seed}`)).scenario.faults)
-        expect([Number(at) >= 2e6, Number(until) <= 10e6]).toEqual([true, true]);
-  });
+  it.each(["{ run: ./idle.mjs, count: 3 }", "{ program: ha-node, count: 3 }"])(
+    "stays in its window: %s",
+    async (nodes) => {
+      const loaded = await load(`nodes: [${nodes}]\nplan: { window: [2s, 10s] }\nduration: 45s`);
+      for (let seed = 1; seed <= 20; seed++)
+        for (const { at, until = at } of (await generatePlan(loaded, `${seed}`)).scenario.faults)
+          expect([Number(at) >= 2e6, Number(until) <= 10e6]).toEqual([true, true]);
+    },
+  );
 });

@@ -34,7 +34,9 @@ const rows = (fault: string) =>
 
 describe("a fault at a step", () => {
   it("holds a call until a write to the same id has overtaken it", async () => {
-    const { lines, result } = await run(rows("{ kind: hold, at: { before: store PUT /rows/* }, until: overtaken, for: 5s }"));
+    const { lines, result } = await run(
+      rows("{ kind: hold, at: { before: store PUT /rows/* }, until: overtaken, for: 5s }"),
+    );
     expect(lines.filter((line) => line.startsWith("store:")).map((line) => line.slice(7))).toEqual([
       "GET /rows/k1",
       "DELETE /rows/k2",
@@ -58,7 +60,9 @@ describe("a fault at a step", () => {
     ["after", ["echo: line 1", "echo: line 2"]],
   ])("begins %s a write on a connection without a decoder", async (phase, expected) => {
     const nodes = "nodes: [{ name: echo, run: ./echo.mjs }, { name: app, run: ./echo.mjs, args: [send] }]";
-    const { lines } = await run(`${nodes}\nfaults: [{ kind: kill, at: { ${phase}: app -> echo write, nth: 2 } }]\nduration: 2s`);
+    const { lines } = await run(
+      `${nodes}\nfaults: [{ kind: kill, at: { ${phase}: app -> echo write, nth: 2 } }]\nduration: 2s`,
+    );
     expect(lines).toEqual(expected);
   });
 
@@ -72,12 +76,18 @@ describe("a fault at a step", () => {
     expect(nth === 1 ? lines.at(-1) : lines[0]).toBe(line);
   });
 
-  it.each(["state role=leader", "disk sync raft/log", "message raft.*"])("begins at the step %s of a program on ports", async (step) => {
-    const faults = [{ kind: "crash", at: { after: `n ${step}` }, for: "1s" }] as const;
-    const { result } = await runScenario({ name: "steps", nodes: [{ program: "ha-node", count: 3 }], faults: [...faults], duration: "5s" }, { seed: "1" });
-    expect([result.exitCode, result.faults[0]?.touched]).toEqual([0, 1]);
-    expect(result.story.map(({ text }) => text).join("\n")).toContain(step.replace("*", ""));
-  });
+  it.each(["state role=leader", "disk sync raft/log", "message raft.*"])(
+    "begins at the step %s of a program on ports",
+    async (step) => {
+      const faults = [{ kind: "crash", at: { after: `n ${step}` }, for: "1s" }] as const;
+      const { result } = await runScenario(
+        { name: "steps", nodes: [{ program: "ha-node", count: 3 }], faults: [...faults], duration: "5s" },
+        { seed: "1" },
+      );
+      expect([result.exitCode, result.faults[0]?.touched]).toEqual([0, 1]);
+      expect(result.story.map(({ text }) => text).join("\n")).toContain(step.replace("*", ""));
+    },
+  );
 
   it.each([
     ["{ kind: kill, node: callee, at: 1s }", /"callee" needs a call/],

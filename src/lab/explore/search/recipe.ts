@@ -60,14 +60,15 @@ export function drawRecipe(space: SearchSpace, { family, ordinal, random, hasPla
     ? Math.max(pick(random, timers), pick(random, timers))
     : Math.min(pick(random, LEASES), LONG_MAX[family] ?? 0);
   const long = isLong ? roundUp(timer * 1.2 + 200 * MS) : 0;
-  const room = Math.min(AIMS_MAX, Math.max(4, Math.ceil((window[1] - window[0]) / ROOM)));
-  const least = hasPlan ? 1 : Math.ceil(room / 3);
+  const room = Math.min(AIMS_MAX, Math.max(3, Math.floor((window[1] - window[0]) / ROOM)));
+  const least = hasPlan ? 1 : Math.max(1, Math.floor(room / 4));
   const count = random.integer(least, hasPlan ? 2 : room);
   const aims = new Map<string, Map<number, Action>>();
   for (let i = 0; i < count && families.length > 0; i++) {
     const all = space.listAims(pick(random, families));
     // The runs of a family walk through its aims, so that none stays untried. Random ones add new combinations.
-    const { site, action } = i < least && family !== "mixed" ? (all[(ordinal * least + i) % all.length] as Aim) : pick(random, all);
+    const { site, action } =
+      i < least && family !== "mixed" ? (all[(ordinal * least + i) % all.length] as Aim) : pick(random, all);
     aims.set(site.name, (aims.get(site.name) ?? new Map<number, Action>()).set(random.integer(1, site.count), action));
   }
   return {
@@ -97,7 +98,7 @@ function listFamilies(space: SearchSpace, family: Family, random: RngStream): Fa
 
 /** Draws the lengths of one fault, which ends when everything heals at the latest. `lasts` is its time. */
 export function drawStrength(
-  { long, healedBy }: Recipe,
+  { long, healedBy, window }: Recipe,
   action: Action,
   { random, now, isFirst }: { readonly random: RngStream; readonly now: Micros; readonly isFirst: boolean },
 ): { readonly strength: Strength; readonly lasts: Micros } {
@@ -105,7 +106,14 @@ export function drawStrength(
   const isOvertaken = action.name.endsWith("overtaken");
   const drawn = long > 0 && (isFirst || random.chance(250_000)) ? long : isOvertaken ? SHORT_MAX : pick(random, SHORT);
   const length = Math.min(left, action.kind === "skew" ? SHORT_MAX : drawn);
-  const down = Math.min(left, pick(random, DOWN));
+  // Damage shows only in the requests after it.
+  const down = Math.min(
+    left,
+    pick(
+      random,
+      DOWN.filter((one, i) => i < 2 || one <= (window[1] - window[0]) / 8),
+    ),
+  );
   const offset = `${random.chance(500_000) ? "+" : "-"}${formatDuration(Math.max(drawn, SECOND))}`;
   const strength = { length: formatDuration(Math.max(MS, length)), down: formatDuration(Math.max(MS, down)), offset };
   const isDown = action.needs === "mayEnd";

@@ -107,11 +107,16 @@ export class ScenarioSearch {
   #prepare(base: LoadedScenario, recipe: Recipe): LoadedScenario {
     const { survey } = this.space;
     const { family, long, isLongKnown, actions, healedBy } = recipe;
+    const endsProcesses = actions.some(({ needs }) => needs === "mayEnd");
+    // Clients go on while a long pause lasts, and for a while after the last restart.
+    const afterRestart = endsProcesses
+      ? Math.min(1_000_000, Math.ceil((survey.window[1] - survey.window[0]) / 400_000) * 100_000)
+      : 0;
     const input = withTimeToSettle(base, survey, {
       outage: findOutage(recipe),
-      endsProcesses: actions.some(({ needs }) => needs === "mayEnd"),
+      endsProcesses,
       overrun: survey.healedBy === undefined ? 0 : healedBy - survey.healedBy,
-      moreLoad: family === "pauses" && isLongKnown && !survey.isHealingFixed ? long : 0,
+      moreLoad: survey.isHealingFixed ? 0 : family === "pauses" && isLongKnown ? long : afterRestart,
     });
     if (!survey.outlastsClients || actions.length === 0) return recheck(base, input);
     const [from, to] = survey.window;

@@ -29,7 +29,9 @@ export class SearchSpace {
     );
     const ranked = this.aims.map((aim) => ({ aim, rank: hashText(`${aim.action.name} ${aim.site.name}`)[0] }));
     const shuffled = ranked.sort((a, b) => a.rank - b.rank).map(({ aim }) => aim);
-    this.#byFamily = new Map(FAMILIES.map((family) => [family, shuffled.filter(({ action }) => action.family === family)]));
+    this.#byFamily = new Map(
+      FAMILIES.map((family) => [family, shuffled.filter(({ action }) => action.family === family)]),
+    );
     const single = FAMILIES.filter((family) => this.listAims(family).length > 0);
     const has = (family: Family): boolean =>
       family === "mixed"
