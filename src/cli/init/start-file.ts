@@ -47,7 +47,7 @@ export function findStart(words: readonly string[], place: Place, depth = 0): St
   const [, key, value = ""] = ASSIGNMENT.exec(first) ?? [];
   if (key !== undefined) {
     const start = next(rest);
-    return start && { ...start, env: { [key]: value, ...start.env } };
+    return start && { ...start, env: mergeVariables({ [key]: value }, start.env) };
   }
   if (WRAPPERS.test(program) || program.includes("wait-for"))
     return next(
@@ -63,6 +63,12 @@ export function findStart(words: readonly string[], place: Place, depth = 0): St
   if (/^(npm|yarn|pnpm)$/.test(program)) return findInPackage(dropFlags(rest), place, depth + 1);
   if (RUNNERS.test(program)) return parseRunner(program, rest, place, depth);
   return /\.[cm]?[jt]s$/.test(first) ? parseRunner("node", words, place, depth) : undefined;
+}
+
+/** The inner variables win, but flags of the command line add to an outer `NODE_OPTIONS`. */
+export function mergeVariables(outer: Start["env"], inner: Start["env"]): Record<string, string> {
+  const options = [outer["NODE_OPTIONS"], inner["NODE_OPTIONS"]].filter((text) => text !== undefined);
+  return { ...outer, ...inner, ...(options.length > 1 && { NODE_OPTIONS: options.join(" ") }) };
 }
 
 /** The same for a line of a shell. */
@@ -113,6 +119,7 @@ function findInPackage(words: readonly string[], place: Place, depth: number): S
 function parseRunner(program: string, words: readonly string[], place: Place, depth: number): Start | undefined {
   const envFiles: string[] = [];
   const skipped: string[] = [];
+  const preloads: string[] = [];
   const rest = [...words];
   if (program !== "node" && /^(start|watch)$/.test(rest[0] ?? "")) rest.shift();
   while (rest[0]?.startsWith("-") === true) {
@@ -126,7 +133,8 @@ function parseRunner(program: string, words: readonly string[], place: Place, de
       envFiles.push(locate(value, place));
     else if (PRELOADS.test(flag) && value === "dotenv/config")
       envFiles.push(...[locate(".env", place)].filter(existsSync));
-    else if (PRELOADS.test(flag) && !COMPILERS.test(value)) skipped.push(`${flag} ${value}`);
+    else if (PRELOADS.test(flag) && !COMPILERS.test(value))
+      (flag.endsWith("loader") ? skipped : preloads).push(`${flag} ${/\s/.test(value) ? JSON.stringify(value) : value}`);
   }
   const [name = program === "nodemon" ? "." : undefined, ...others] = rest;
   // A configuration of pm2 is no program.
@@ -139,7 +147,8 @@ function parseRunner(program: string, words: readonly string[], place: Place, de
   const path = locate(name, place);
   // A file keeps its path, which may lead through a link.
   const file = /\.[cm]?[jt]s$/.test(path) ? path : (findEntryFile(path) ?? path);
-  return { file, cwd: place.folder, args, env: {}, envFiles, skipped };
+  const env = preloads.length === 0 ? {} : { NODE_OPTIONS: preloads.join(" ") };
+  return { file, cwd: place.folder, args, env, envFiles, skipped };
 }
 
 function dropFlags(words: readonly string[]): readonly string[] {

@@ -6,7 +6,7 @@ import { findEntryFile } from "../../../sim/node/loader/entry-file.ts";
 import { findPortInCode } from "../project.ts";
 import { splitCommands } from "../shell-words.ts";
 import type { NodeDraft } from "../stack-draft.ts";
-import { findStart, type Place } from "../start-file.ts";
+import { findStart, mergeVariables, type Place } from "../start-file.ts";
 import type { Service } from "./compose-file.ts";
 import { readDockerfile, type Image } from "./dockerfile.ts";
 import { hasRedisPassword, PLACEHOLDER, redact } from "./variables.ts";
@@ -130,7 +130,7 @@ function createEnvironment(
     const isInFile = passedOn.includes(key) && (value === null || redact(key, inFiles[key] ?? "") === value);
     return value === null || isInFile ? [] : [[key, value] as const];
   });
-  const all = Object.entries({ ...Object.fromEntries([...fromImage, ...own]), ...start });
+  const all = Object.entries(mergeVariables(Object.fromEntries([...fromImage, ...own]), start));
   // The simulated Redis has the placeholder as its password.
   const passwords = Object.entries(inFiles).filter(([key, value]) => hasRedisPassword(key, value));
   const entries = [...passwords, ...all];
