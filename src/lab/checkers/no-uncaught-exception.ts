@@ -10,7 +10,7 @@ import { textOf } from "./views/fields.ts";
 export const noUncaughtException = defineChecker("no-uncaught-exception", {
   title: "No program dies of its own error",
   rule: "No program throws an uncaught error, except those that the scenario permits.",
-  triggers: ["state:process", "point:listener-failed"],
+  triggers: ["state:process", "point:listener-failed", "point:cluster.uncaught"],
   premises: ({ allowErrors }) => (allowErrors === true ? "the scenario allows every error" : undefined),
   create(context) {
     const { allowErrors, stack } = context.run;
@@ -21,15 +21,17 @@ export const noUncaughtException = defineChecker("no-uncaught-exception", {
       on(record: TraceRecord) {
         if (scripts.has(record.node)) return;
         // A component outlives what its listeners throw. The listener is a program's own code all the same.
+        // So is a cluster worker, which its primary outlives.
         if (record.kind === "point" && record.origin === "program") {
           const error = textOf(record.fields["error"]);
           if (allowed.some((text) => error.includes(text))) return;
-          const listener = textOf(record.fields["listener"]);
+          const isWorker = record.name === "cluster.uncaught";
+          const thrower = isWorker ? "cluster worker" : `listener ${textOf(record.fields["listener"])}`;
           context.violated({
             record: record.id,
             time: record.time,
             nodes: [record.node],
-            message: `${record.node}'s listener ${listener} threw at ${formatSeconds(record.time)}: ${error}`,
+            message: `${record.node}'s ${thrower} threw at ${formatSeconds(record.time)}: ${error}`,
             expected: "no uncaught error",
             observed: error,
           });

@@ -177,7 +177,7 @@ class ClusterWorker extends EventEmitter {
     this.#announce("exit", code, signal ?? null);
   }
 
-  /** The node stays up, so no rule sees the error. */
+  /** The node stays up, so the rule about uncaught errors needs a record of its own. */
   #reportCrash(error: unknown): void {
     const text = error instanceof Error ? `${error.name}: ${error.message}` : inspect(error);
     this.#subprocess.node.env.observer.point("cluster.uncaught", { error: text });
