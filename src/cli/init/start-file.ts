@@ -134,7 +134,9 @@ function parseRunner(program: string, words: readonly string[], place: Place, de
     else if (PRELOADS.test(flag) && value === "dotenv/config")
       envFiles.push(...[locate(".env", place)].filter(existsSync));
     else if (PRELOADS.test(flag) && !COMPILERS.test(value))
-      (flag.endsWith("loader") ? skipped : preloads).push(`${flag} ${/\s/.test(value) ? JSON.stringify(value) : value}`);
+      (flag.endsWith("loader") ? skipped : preloads).push(
+        `${flag} ${/\s/.test(value) ? JSON.stringify(value) : value}`,
+      );
   }
   const [name = program === "nodemon" ? "." : undefined, ...others] = rest;
   // A configuration of pm2 is no program.

@@ -1,5 +1,6 @@
 import { checkUp, eventText, WriterOf, type Leak } from "../run/checkup.ts";
 import { type FinishedRun, runScenario } from "../run/run-scenario.ts";
+import { HTTP2_NOTE } from "../run/notes.ts";
 import { placeOf } from "../run/stack-frames.ts";
 import { firstDivergence } from "../run/verify.ts";
 import type { LoadedScenario } from "../scenario/model.ts";
@@ -21,7 +22,7 @@ interface DoctorOptions {
 /** One comparison of a run with another that should be the same. */
 export interface Check {
   readonly name: "traps" | "same process" | "other process" | "other surroundings" | "other Node";
-  /** `failed`: the other run could not be made. `skipped`: a run with leaks differs anyway. */
+  /** `failed`: the other run could not be made. `skipped`: a run with leaks differs anyway, and one with http2 may. */
   readonly outcome: "ok" | "differs" | "failed" | "skipped";
   /** Note for people: the digest, the Node.js version, the difference, or the error. */
   readonly note: string;
@@ -57,7 +58,7 @@ export interface Examination {
 
 /** True if a run depends only on its scenario and its seed. */
 export function isClean({ leaks, checks }: Pick<Examination, "leaks" | "checks">): boolean {
-  return leaks.length === 0 && checks.every(({ outcome }) => outcome === "ok");
+  return leaks.length === 0 && checks.every(({ outcome }) => outcome === "ok" || outcome === "skipped");
 }
 
 /**
@@ -119,7 +120,12 @@ class Doctor {
     }
     await this.#elsewhere("other surroundings", first, { surroundings: ALL_SURROUNDINGS });
     await this.#findSuspects(first);
-    for (const runtime of this.#options.runtimes) await this.#elsewhere("other Node", first, { runtime });
+    const usesHttp2 = own.result.notes?.includes(HTTP2_NOTE) === true;
+    for (const runtime of this.#options.runtimes) {
+      if (usesHttp2)
+        this.#report("other Node", "skipped", `${runtime.version} may order the frames of http2 differently`);
+      else await this.#elsewhere("other Node", first, { runtime });
+    }
   }
 
   #run(writer?: WriterOf): Promise<FinishedRun> {

@@ -7,16 +7,16 @@ import type { NoteWriter } from "../pack/pack.ts";
 const NOTES_MAX = 10;
 const HOSTS_LISTED = 8;
 
+export const HTTP2_NOTE =
+  "A program uses http2, so the digest may depend on the version of Node.js. Replay this run with the same version.";
+
 /** Notes for the records of the simulated Node.js. */
 const RUNTIME_NOTES: Readonly<Record<string, NoteWriter>> = {
   "spawn.failed": ({ fields }) =>
     `A program tried to start "${String(fields["command"])}" and got ENOENT, because a simulated machine has no other programs. If it needs that program, run it as another node.`,
   "module.hooks": () =>
     "A program registered module hooks, which are not applied. Faultline loads the modules itself, TypeScript included.",
-  "cluster.uncaught": ({ node, fields }) =>
-    `A cluster worker of ${node} died of an uncaught error, and its primary went on: ${String(fields["error"])}`,
-  "http2.used": () =>
-    "A program uses http2, so the digest may depend on the version of Node.js. Replay this run with the same version.",
+  "http2.used": () => HTTP2_NOTE,
 };
 
 /** Collects events that break no rule, but often explain a failure: an unknown host name, limits of Node.js, and the notes of packs. */

@@ -1,6 +1,6 @@
 import { dirname } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { outsideNodes as outside } from "../patches/sandbox.ts";
+import { outsideNodes as outside, refuse } from "../patches/sandbox.ts";
 import { esCode } from "./es-code.ts";
 import { EsModule } from "./es-module.ts";
 import type { ModuleRequest } from "./es-rewrite.ts";
@@ -102,6 +102,7 @@ export class EsModules {
   #load(url: string, added: string[]): Importable {
     const known = this.#modules.get(url);
     if (known !== undefined) return known;
+    if (url.startsWith("data:")) throw refuse("import of a data: URL", "Put the code into a file.");
     const isFile = url.startsWith("file:");
     const path = isFile ? fileURLToPath(url) : "";
     const format = isFile ? outside(() => codeFile(path).format) : "builtin";

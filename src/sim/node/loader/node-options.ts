@@ -8,7 +8,7 @@ export interface Preloads {
 
 /** Options about memory, warnings, debugging and certificates. A simulated process behaves the same without them. */
 const WITHOUT_EFFECT =
-  /^--(?:max-(?:old|semi)-space-size|stack-trace-limit|(?:no-)?(?:enable-source-maps|warnings|deprecation)|disable-(?:warning|proto)|trace-|inspect|report-|heapsnapshot-|diagnostic-dir|dns-result-order|use-(?:openssl|bundled|system)-ca|tls-|openssl-|expose-gc|no-node-snapshot|(?:no-)?network-family-|experimental-(?:strip-types|transform-types|require-module|detect-module|vm-modules|fetch)|unhandled-rejections=(?:strict|throw)$)/;
+  /^--(?:max-(?:old|semi)-space-size|stack-trace-limit|(?:no-)?(?:enable-source-maps|warnings|deprecation)|disable-(?:warning|proto)|trace-|inspect|report-|heapsnapshot-|diagnostic-dir|dns-result-order|use-(?:openssl|bundled|system)-ca|tls-|no-node-snapshot|(?:no-)?network-family-|experimental-(?:strip-types|transform-types|require-module|detect-module|vm-modules|fetch)|unhandled-rejections=(?:strict|throw)$)/;
 /** Loaders for TypeScript, which the simulated loader replaces. */
 const TYPESCRIPT_LOADERS = /^(?:tsx|ts-node(?:-maintained)?|@swc-node\/register|esbuild-register|jiti)(?:\/|$)/;
 

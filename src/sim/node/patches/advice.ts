@@ -6,6 +6,7 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
     "Put the program in a file and start it with `run` or hosted(), because only those can have workers.",
   ],
   [/^Atomics\.wait$/, "Wait with Atomics.waitAsync or for a message, because simulated threads take turns."],
+  [/node:tls\.TLSSocket/, "Use tls.connect({ socket }) in a client, and tls.createServer in a server."],
   [/^node:domain/, 'Use an AsyncLocalStorage and process.on("uncaughtException").'],
   [/^process\.\w+UncaughtExceptionCapture/, 'Use process.on("uncaughtException").'],
   [

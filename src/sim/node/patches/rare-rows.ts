@@ -46,6 +46,11 @@ export function rareRows(load: Load): PatchRow[] {
     { ...row("node:util", ["deprecate"], "own"), isLazy: true },
     { ...row("node:buffer", ["File"], "own"), name: "", isLazy: true },
     row("node:tls", ["getCACertificates", "setDefaultCACertificates"]),
+    // OpenSSL would work on a simulated socket in turns of the real event loop.
+    {
+      ...row("node:tls", ["TLSSocket"]),
+      when: ([socket]) => Object(socket) === socket && "remotePort" in (socket as object),
+    },
     row("node:tty", ["isatty"], "read"),
     row("node:tty", ["ReadStream", "WriteStream"]),
     { ...row("node:util", ["debounce", "throttle", "setTraceSigInt"]), isLazy: true },

@@ -8,9 +8,9 @@ import { sandbox } from "./sandbox.ts";
  */
 const REAL: readonly (readonly [RegExp, string])[] = [
   [/^(Timeout|Immediate)$/, "a real timer"],
-  [/^(FS|FILEHANDLE|STATWATCHER|DIRHANDLE|BLOBREADER)/, "a read or write of a real file"],
-  [/^(TCP|TLS|UDP|PIPECONNECT|JSUDP|STREAMPIPE)/, "a real connection"],
-  [/^(DNSCHANNEL|GETADDRINFO|GETNAMEINFO|QUERYWRAP)/, "a real look-up of a name"],
+  [/^(FS|FILEHANDLE|STATWATCHER|DIRHANDLE)/, "a read or write of a real file"],
+  [/^(TCP|UDP|PIPECONNECT|JSUDP|STREAMPIPE)/, "a real connection"],
+  [/^(GETADDRINFO|GETNAMEINFO|QUERYWRAP)/, "a real look-up of a name"],
   [/^(WORKER|MESSAGEPORT)/, "another thread"],
 ];
 

@@ -25,6 +25,8 @@ describe("what a simulated machine cannot do", () => {
       "Atomics.wait",
       "waitAsync",
     ],
+    [`new (require("tls").TLSSocket)(new (require("net").Socket)())`, "new node:tls.TLSSocket", "tls.connect"],
+    [`import("data:text/javascript,0").catch(() => {})`, "import of a data: URL", "into a file"],
     [`process.dlopen({ exports: {} }, "x.node")`, "process.dlopen", "WebAssembly"],
     [`require("node:repl").start()`, "node:repl.start", "do not support it"],
   ])("%s ends the run with its name, place and a way out", async (call, api, wayOut) => {

@@ -207,7 +207,7 @@ export const RUNTIME_CASES: readonly {
         await once(silent, "close");
         console.log(silent.rstCode);
         session.close();
-        await once(server.close(), "close");
+        await new Promise((resolve) => server.close(resolve));
         http2.connect(url).on("connect", () => console.log("wrong")).on("error", (error) => console.log(error.code));`,
     },
     prints: ["true", "true 127.0.0.1 300000", "8", "ECONNREFUSED"],
