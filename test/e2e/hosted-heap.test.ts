@@ -2,14 +2,15 @@ import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 
-/** Of 150 runs: each run alone makes several megabytes of modules. */
-const GROWTH_MB_MAX = 2;
-
-it("keeps nothing of 200 runs of hosted programs in one process", () => {
+// Each run alone makes several megabytes. The limit is for the growth after the first quarter of the runs.
+it.each([
+  ["./service.js", "200", 2],
+  ["./open-stream.js", "16", 8],
+])("keeps nothing of %s after %s runs in one process", (file, runs, growthMbMax) => {
   const script = join(import.meta.dirname, "hosted/heap.mjs");
-  const printed = execFileSync(process.execPath, ["--expose-gc", script], { encoding: "utf8" });
+  const printed = execFileSync(process.execPath, ["--expose-gc", script, file, runs], { encoding: "utf8" });
   const { heaps, digests } = JSON.parse(printed) as { heaps: number[]; digests: number };
   expect(digests).toBe(1);
   expect(heaps).toHaveLength(4);
-  expect(Math.max(...heaps) - (heaps[0] ?? 0)).toBeLessThan(GROWTH_MB_MAX);
+  expect(Math.max(...heaps) - (heaps[0] ?? 0)).toBeLessThan(growthMbMax);
 });

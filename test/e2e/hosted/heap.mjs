@@ -1,10 +1,11 @@
 // Prints the heap after some of many runs in one process, in MB.
 import { hosted, registerProgram, runScenario } from "../../../dist/index.js";
 
-const RUNS = 200;
-const LOOKED_AT = [50, 100, 150, 200];
+const [file, runs] = process.argv.slice(2);
+const RUNS = Number(runs);
+const LOOKED_AT = [1, 2, 3, 4].map((quarter) => (quarter * RUNS) / 4);
 
-const program = registerProgram(hosted({ run: "./service.js", env: { ID: "{id}" } }));
+const program = registerProgram(hosted({ run: file, env: { ID: "{id}" } }));
 const scenario = { name: "heap", nodes: [{ program: program.name, count: 2 }], duration: "200ms" };
 const heaps = [];
 const digests = new Set();

@@ -45,7 +45,7 @@ describe("doctor agrees with run", () => {
     structuredClone({});
     new Blob(["a"]).text();`;
 
-  it.each([...RUNTIME_CASES, { name: "objects that start nothing", files: { "app.js": harmless } }])(
+  it.each([...RUNTIME_CASES, { name: "objects that start nothing", files: { "app.js": harmless }, env: {} }])(
     "finds nothing: $name",
     async ({ files, ...options }) => {
       expect((await checkUp(await load(files, options), { seed: "1" })).leaks).toEqual([]);

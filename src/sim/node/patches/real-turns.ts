@@ -21,10 +21,11 @@ export interface Resumable {
 
 /** The processes that own real async resources, and the waits for their immediates. */
 class RealTurns {
-  readonly #users = new WeakSet<Shims>();
-  readonly #owners = new WeakMap<object, Shims>();
+  /** A token for each process. Some resources are never collected, and must not keep their program in memory. */
+  readonly #users = new WeakMap<Shims, symbol>();
+  readonly #owners = new WeakMap<object, symbol>();
   /** One for each kernel that waits. */
-  readonly #waits = new Map<Shims, Resumable>();
+  readonly #waits = new Map<symbol | undefined, Resumable>();
   #resumed: { readonly wait: Resumable; readonly restore: () => void } | undefined;
   /** Depth of nested callbacks. */
   #depth = 0;
@@ -32,7 +33,7 @@ class RealTurns {
   /** From now on, real async resources that the running process creates are its own. */
   allow(): void {
     outsideNodes(() => sandbox.applyOnce(this.#enableHook));
-    if (sandbox.shims !== undefined) this.#users.add(sandbox.shims);
+    if (sandbox.shims !== undefined && !this.#users.has(sandbox.shims)) this.#users.set(sandbox.shims, Symbol());
   }
 
   isAllowed(shims: Shims | undefined): boolean {
@@ -46,14 +47,15 @@ class RealTurns {
 
   /** Lets the real event loop turn until no immediate is left. */
   wait(shims: Shims, wait: Resumable): Promise<void> {
-    this.#waits.set(shims, wait);
+    const token = this.#users.get(shims);
+    this.#waits.set(token, wait);
     this.#depth = 0;
     return new Promise((resolve) => {
       const check = (): void => {
         this.#switchTo(undefined);
         // Each other wait has one immediate of its own.
         if (this.#hasImmediates(this.#waits.size - 1)) realImmediate(check);
-        else resolve(void this.#waits.delete(shims));
+        else resolve(void this.#waits.delete(token));
       };
       realImmediate(check);
     });
@@ -67,7 +69,8 @@ class RealTurns {
   readonly #enableHook = (): (() => void) => {
     const hook = createHook({
       init: (_id, type, _trigger, resource) => {
-        if (type !== "PROMISE" && this.isAllowed(sandbox.shims)) this.#owners.set(resource, sandbox.shims as Shims);
+        const token = type === "PROMISE" ? undefined : sandbox.shims && this.#users.get(sandbox.shims);
+        if (token !== undefined) this.#owners.set(resource, token);
       },
       before: () => {
         if (this.#waits.size === 0 || this.#depth++ > 0) return;

@@ -121,6 +121,14 @@ describe("http2", () => {
     expect((await run({ "main.js": source })).prints).toEqual(["1.1", "2.0 h2", "3"]);
   });
 
+  it("lets a process exit with frames that are not sent yet", async () => {
+    const source = `
+      const http2 = require("node:http2");
+      http2.createServer((request, response) => (response.end("x".repeat(99999)), process.exit(2)))
+        .listen(80, () => http2.connect("http://n1").request());`;
+    expect((await run({ "main.js": source })).codes).toEqual([2]);
+  });
+
   it("passes an error of a callback in a real turn to the program", async () => {
     const source = `
       const http2 = require("node:http2");

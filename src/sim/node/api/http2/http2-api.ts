@@ -3,13 +3,14 @@
 // Models: all of the protocol, with and without TLS. The order of frames is that of this Node.js version.
 // Omits: `respondWithFile` and `respondWithFD`, which read in native code.
 
-import type { Http2Server, Http2Session, OutgoingHttpHeaders, ServerHttp2Stream } from "node:http2";
+import type { Http2Server, Http2Session, Http2Stream, OutgoingHttpHeaders, ServerHttp2Stream } from "node:http2";
 import net, { type Socket } from "node:net";
 import tls from "node:tls";
 import { realTurns } from "../../patches/real-turns.ts";
 import { notSimulated } from "../net/handle.ts";
 import type { NodeProcess } from "../node-process.ts";
 import type { Original, Shim, Shims } from "../shim.ts";
+import { NativeOwners } from "./native-owners.ts";
 import { wrapSocket } from "./session-socket.ts";
 
 type Callback = (...args: unknown[]) => void;
@@ -79,6 +80,7 @@ function adaptServer(process: NodeProcess, server: Http2Server & { timeout?: num
 
 /** Gives a session and its streams the node's clock. */
 function adaptSession(process: NodeProcess, session: Http2Session): Http2Session {
+  NativeOwners.of(process).add(session);
   const ping = session.ping.bind(session) as Original;
   // A ping without a payload would carry the real time.
   session.ping = (...args: unknown[]) => {
@@ -91,19 +93,20 @@ function adaptSession(process: NodeProcess, session: Http2Session): Http2Session
   };
   const request = (Reflect.get(session, "request") as Original | undefined)?.bind(session);
   if (request !== undefined)
-    Object.assign(session, { request: (...args: unknown[]) => withOwnTimeout(request(...args) as object) });
+    Object.assign(session, {
+      request: (...args: unknown[]) => adaptStream(process, request(...args) as ServerHttp2Stream),
+    });
   return withOwnTimeout(session).prependListener("stream", (stream: ServerHttp2Stream) => adaptStream(process, stream));
 }
 
-function adaptStream(process: NodeProcess, stream: ServerHttp2Stream): void {
-  withOwnTimeout(stream);
-  // A stream that was pushed to a client.
-  if (!("respond" in (stream as object))) return;
+function adaptStream(process: NodeProcess, stream: ServerHttp2Stream): Http2Stream {
+  NativeOwners.of(process).add(withOwnTimeout(stream));
+  if (!("respond" in (stream as object))) return stream;
   const [respond, pushStream] = [stream.respond.bind(stream) as Original, stream.pushStream.bind(stream) as Original];
   const refuseFile = (): never => {
     throw notSimulated("node:http2 respond", "a file", "Pipe fs.createReadStream into the stream.");
   };
-  Object.assign(stream, {
+  return Object.assign(stream, {
     respond: (headers?: OutgoingHttpHeaders | string[], options?: { readonly sendDate?: boolean }) =>
       respond(options?.sendDate === false ? headers : withDate(headers, process.env.clock.wall()), options),
     pushStream: (...args: unknown[]) =>
