@@ -31,8 +31,11 @@ export class OpenParsers {
 function closeAll(sockets: readonly Duplex[]): void {
   for (const socket of sockets) {
     const { parser } = socket as { readonly parser?: Parser | null };
-    parser?.remove();
-    parser?.close();
+    if (parser == null) continue;
+    parser.remove();
+    parser.close();
+    // Parsers are pooled, so an earlier run may still know this one. It must not lead to this run's program.
+    for (const key of Reflect.ownKeys(parser)) Reflect.set(parser, key, null);
   }
 }
 
