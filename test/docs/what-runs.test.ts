@@ -34,6 +34,8 @@ const TESTS: Readonly<Record<string, readonly [file: string, text?: string]>> = 
   "tsconfig paths": [RUNTIME, "tsconfig.json"],
   "--require and --import in NODE_OPTIONS": [CASES, "NODE_OPTIONS"],
   timers: [`${API}/clock/timers.test.ts`],
+  TZ: ["test/differential/process-scripts.ts"],
+  "Unix sockets": ["test/differential/process-scripts.ts", '.sock"'],
   crypto: [`${API}/codecs/codecs.test.ts`],
   zlib: [`${API}/codecs/codecs.test.ts`],
   AsyncLocalStorage: [`${API}/async-contexts.test.ts`],
