@@ -64,6 +64,7 @@ const REAL = [
   "test/e2e/cli-several.test.ts",
   "test/e2e/cli-own-faults.test.ts",
   "test/e2e/cli-run.test.ts",
+  "test/e2e/cli-explore.test.ts",
   // Workers that are killed, disks that are full.
   "test/e2e/cli-sweep.test.ts",
   "test/e2e/cli-hardship.test.ts",

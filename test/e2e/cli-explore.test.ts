@@ -1,0 +1,68 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { faultline, testFolder } from "./run-cli.ts";
+
+const folder = testFolder();
+folder.write(
+  "shop.mjs",
+  `import { createServer, request } from "node:http";
+
+const headers = (id) => (process.env.KEY ? { "idempotency-key": id } : {});
+const charge = (id) =>
+  new Promise((resolve, reject) => {
+    request("http://pay/charges", { method: "POST", headers: headers(id) }, (answer) => resolve(answer.resume()))
+      .on("error", reject)
+      .end(JSON.stringify({ id }));
+  });
+createServer(async ({ url }, response) => {
+  await charge(url).catch(() => charge(url)).catch(() => response.writeHead(503));
+  response.end();
+}).listen(80);
+`,
+);
+const scenario = (name: string, env: string): string =>
+  folder.write(
+    `${name}.yaml`,
+    `name: ${name}
+nodes:
+  - { name: pay, program: http-stub, config: { routes: { POST /charges: { idempotencyKey: Idempotency-Key } } } }
+  - { name: api, run: ./shop.mjs, env: ${env} }
+workload: [{ kind: http, target: "http://api", rate: 5/s, until: 2s, steps: [{ request: "POST /orders/o{n}" }] }]
+checks: [{ at-most-once: { call: pay POST /charges, by: json.id } }]
+explore: { without: [delays, pauses, partitions, clocks, deployments, kills, power-loss] }
+`,
+  );
+
+describe("faultline explore", () => {
+  it("ends with a shrunk finding, its report and a line that replays it", () => {
+    const args = ["explore", scenario("blind", "{}"), "--runs", "8", "--reporter", "default,junit", "--output-file.junit=junit.xml"];
+    const { code, stdout } = faultline(folder.path, args);
+    expect(code, stdout).toBe(1);
+    expect(stdout).toMatch(/Finding 1: at-most-once .* with lost requests and answers/);
+    expect(stdout).toContain("- { kind: reset, at: { after: api -> pay POST /charges } }");
+    expect(stdout).toMatch(/POST \/charges took effect twice for \/orders\/o1[^]*shop\.mjs:\d+/);
+    const kept = /faultline replay (\S+)/.exec(stdout)?.[1] ?? "";
+    expect(readFileSync(join(folder.path, "junit.xml"), "utf8")).toContain(`replay ${kept}`);
+    expect(readFileSync(join(folder.path, /report +(\S+)/.exec(stdout.slice(stdout.indexOf("scenario reports")))?.[1] ?? ""), "utf8")).toContain("Your code");
+    const again = faultline(folder.path, ["replay", kept, "--no-report"]);
+    expect([again.code, again.stdout]).toEqual([1, expect.stringContaining("it fails as recorded")]);
+  });
+
+  it("says what a search without findings covered, and ends at its time", () => {
+    const { code, stdout } = faultline(folder.path, ["explore", scenario("safe", "{ KEY: 1 }"), "--for", "4s", "--workers", "1"]);
+    expect(code, stdout).toBe(0);
+    expect(stdout).toMatch(/actions tried +losses\n +c -> api POST \/orders\/\* +\d\/2\n/);
+    expect(stdout).toMatch(/runs, no finding/);
+    expect(stdout).not.toContain("did not run");
+  });
+
+  it("exits with 3 and advice for a scenario without sites, and with 2 for a wrong family", () => {
+    folder.write("idle.mjs", "setInterval(() => {}, 1_000);");
+    const idle = "name: idle\nnodes: [{ run: ./idle.mjs }]\nduration: 5s\n";
+    const none = faultline(folder.path, ["explore", folder.write("idle.yaml", idle)]);
+    expect([none.code, none.stderr]).toEqual([3, expect.stringMatching(/no site[^]*Expected a workload/)]);
+    const typo = faultline(folder.path, ["explore", folder.write("idle.yaml", `${idle}explore: { without: [kill] }`)]);
+    expect([typo.code, typo.stderr]).toEqual([2, expect.stringContaining('"kills"')]);
+  });
+});
