@@ -107,7 +107,18 @@ export const ROOMS: readonly Room[] = [
   { room: "lab/run", mayImport: [PORTS, TRACE, ...SIM, "sim/faults", ...LAB_BELOW_RUN, "lab/plan", "lab/stack"] },
   {
     room: "lab/explore",
-    mayImport: ["lab/run", "lab/plan", "lab/catalog", "lab/pack", "lab/scenario", "sim/faults", KERNEL, PATCHES, TRACE],
+    mayImport: [
+      "lab/run",
+      "lab/plan",
+      "lab/catalog",
+      "lab/pack",
+      "lab/report",
+      "lab/scenario",
+      "sim/faults",
+      KERNEL,
+      PATCHES,
+      TRACE,
+    ],
   },
 
   // The packs: everything about one subject.

@@ -55,5 +55,6 @@ plan:
       - [partition, step, skew, drift, pause, restart]
       - [hold, delay, jitter, loss, duplicate, reorder, partition]
       - [disk-slow, disk-stuck, disk-torn-write, crash, rolling-restart, partition]
+explore: {}
 checks: all
 duration: 17s

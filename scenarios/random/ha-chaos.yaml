@@ -10,6 +10,7 @@ workload:
   - { clients: 3, kind: kv, rate: 30/s, target: any }
 network: { latency: { logNormal: { median: 2ms, p99: 12ms } }, loss: 0.1% }
 plan: { count: 2..8, window: [3s, 25s], stragglers: true, budget: quorum-returns }
+explore: {}
 checks: all
 sometimes:
   - { name: a node that does not lead any more was fenced, state: { role: follower, fence: fenced } }

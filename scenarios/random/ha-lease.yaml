@@ -29,5 +29,6 @@ plan:
       - [pause, restart, slow, redis-slow, delay]
       - [hold, delay, jitter, loss, duplicate, reorder, pause]
       - [skew, step, drift, strobe, pause, blackhole]
+explore: {}
 checks: all
 duration: 26s

@@ -48,5 +48,6 @@ plan:
       - [partition, step, skew, drift, pause, restart]
       - [hold, delay, jitter, loss, duplicate, reorder, partition]
       - [disk-slow, disk-stuck, disk-torn-write, crash, rolling-restart, partition]
+explore: {}
 checks: all
 duration: 13s

@@ -17,6 +17,7 @@ workload:
   - { kind: receipts, clients: 3, prefix: till, target: all, rate: 4/s, from: 2s, until: 30s }
 network: { latency: { logNormal: { median: 4ms, p99: 60ms } }, loss: 1% }
 plan: { count: 2..8, window: [5s, 30s], stragglers: true, targets: [leader, any-follower, random(1), redis1, ofd1] }
+explore: {}
 checks: all
 expect:
   - { all-of: [pos1, pos2, pos3], state: { buffer: drained }, by: 80s, lasting: 5s }

@@ -33,5 +33,6 @@ plan:
       - null
       - [ofd-fails, ofd-slow, ofd-timeout-after-accept, crash, pause]
       - [delay, hold, loss, pause, partition, ofd-slow, step]
+explore: {}
 checks: all
 duration: 40s

@@ -55,5 +55,6 @@ plan:
       - [delay, hold, loss, pause, partition, ofd-fails]
     # The services alone break, again and again, while the tills run.
     plan: [{}, {}, { targets: [redis1, ofd1], kinds: [restart-loop, blackhole, ofd-slow], count: 3..8 }]
+explore: {}
 checks: all
 duration: 45s

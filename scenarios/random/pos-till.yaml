@@ -40,5 +40,6 @@ plan:
       - [ofd-slow, ofd-fails, blackhole]
       - [ofd-slow, ofd-fails]
       - [ofd-slow, ofd-timeout-after-accept, ofd-duplicate-delivery, step, skew]
+explore: {}
 checks: all
 duration: 40s

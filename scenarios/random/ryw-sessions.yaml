@@ -36,5 +36,6 @@ plan:
       - null
       - [partition, crash, pause, restart]
       - [delay, hold, jitter, partition]
+explore: {}
 checks: all
 duration: 13s

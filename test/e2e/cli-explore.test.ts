@@ -36,7 +36,15 @@ explore: { without: [delays, pauses, partitions, clocks, deployments, kills, pow
 
 describe("faultline explore", () => {
   it("ends with a shrunk finding, its report and a line that replays it", () => {
-    const args = ["explore", scenario("blind", "{}"), "--runs", "8", "--reporter", "default,junit", "--output-file.junit=junit.xml"];
+    const args = [
+      "explore",
+      scenario("blind", "{}"),
+      "--runs",
+      "8",
+      "--reporter",
+      "default,junit",
+      "--output-file.junit=junit.xml",
+    ];
     const { code, stdout } = faultline(folder.path, args);
     expect(code, stdout).toBe(1);
     expect(stdout).toMatch(/Finding 1: at-most-once .* with lost requests and answers/);
@@ -44,13 +52,25 @@ describe("faultline explore", () => {
     expect(stdout).toMatch(/POST \/charges took effect twice for \/orders\/o1[^]*shop\.mjs:\d+/);
     const kept = /faultline replay (\S+)/.exec(stdout)?.[1] ?? "";
     expect(readFileSync(join(folder.path, "junit.xml"), "utf8")).toContain(`replay ${kept}`);
-    expect(readFileSync(join(folder.path, /report +(\S+)/.exec(stdout.slice(stdout.indexOf("scenario reports")))?.[1] ?? ""), "utf8")).toContain("Your code");
+    expect(
+      readFileSync(
+        join(folder.path, /report +(\S+)/.exec(stdout.slice(stdout.indexOf("scenario reports")))?.[1] ?? ""),
+        "utf8",
+      ),
+    ).toContain("Your code");
     const again = faultline(folder.path, ["replay", kept, "--no-report"]);
     expect([again.code, again.stdout]).toEqual([1, expect.stringContaining("it fails as recorded")]);
   });
 
   it("says what a search without findings covered, and ends at its time", () => {
-    const { code, stdout } = faultline(folder.path, ["explore", scenario("safe", "{ KEY: 1 }"), "--for", "4s", "--workers", "1"]);
+    const { code, stdout } = faultline(folder.path, [
+      "explore",
+      scenario("safe", "{ KEY: 1 }"),
+      "--for",
+      "4s",
+      "--workers",
+      "1",
+    ]);
     expect(code, stdout).toBe(0);
     expect(stdout).toMatch(/actions tried +losses\n +c -> api POST \/orders\/\* +\d\/2\n/);
     expect(stdout).toMatch(/runs, no finding/);

@@ -19,6 +19,7 @@ const ECHO_PPM = 750_000;
 const BURST: Micros = 300_000;
 /** Steps of a burst that may be chased. */
 const BURST_STEPS = 3;
+const SITE_CHASES = 3;
 
 /** A generated fault. */
 export interface Hit {
@@ -43,6 +44,8 @@ interface SiteState {
   burst: number;
   /** True if its last step was hit, so that the next one may be a retry. */
   wasHit: boolean;
+  /** Chases that it may still get. */
+  chasesLeft: number;
 }
 
 export class Injector {
@@ -75,19 +78,24 @@ export class Injector {
   }
 
   #onStep(step: Step): void {
-    const { space, recipe } = this.#options;
+    const { space, recipe, random } = this.#options;
     const { now } = this.#run.cluster.kernel;
     const { site, marks } = this.#log.note(step, now);
     if (now < recipe.window[0] || now >= recipe.window[1] || step.request?.isHandshake === true) return;
     let state = this.#sites.get(site);
-    if (state === undefined) this.#sites.set(site, (state = { count: 0, lastAt: now, burst: 0, wasHit: false }));
+    if (state === undefined) {
+      const chasesLeft = random.chance(recipe.chasedSitesPpm) ? SITE_CHASES : 0;
+      this.#sites.set(site, (state = { count: 0, lastAt: now, burst: 0, wasHit: false, chasesLeft }));
+    }
     if (now - state.lastAt > BURST) state.burst = 0;
     state.lastAt = now;
     state.count++;
     const aimed = recipe.aims.get(site)?.get(state.count);
     const isUnusual = this.#isDisturbed && ((state.wasHit && step.type === "call") || !space.isUsual(site, marks));
     state.wasHit = aimed !== undefined && this.#hit(step, site, aimed);
-    if (!state.wasHit && isUnusual && ++state.burst <= BURST_STEPS) state.wasHit = this.#chase(step, site);
+    if (state.wasHit || !isUnusual || state.chasesLeft === 0 || ++state.burst > BURST_STEPS) return;
+    state.wasHit = this.#chase(step, site);
+    if (state.wasHit) state.chasesLeft--;
   }
 
   #chase(step: Step, site: string): boolean {

@@ -34,7 +34,9 @@ export interface Recipe {
   /** By site, and by the number of the step in the window. */
   readonly aims: ReadonlyMap<string, ReadonlyMap<number, Action>>;
   readonly chasesMax: number;
+  /** Chance that a candidate step is chased, and the share of the sites whose steps are candidates. */
   readonly chasePpm: number;
+  readonly chasedSitesPpm: number;
   readonly window: readonly [Micros, Micros];
   readonly healedBy: Micros;
   /** Length of its first fault, which outlasts a timer; 0 in a run with short faults. */
@@ -62,7 +64,7 @@ export function drawRecipe(space: SearchSpace, { family, ordinal, random, hasPla
   const long = isLong ? roundUp(timer * 1.2 + 200 * MS) : 0;
   const room = Math.min(AIMS_MAX, Math.max(3, Math.floor((window[1] - window[0]) / ROOM)));
   const least = hasPlan ? 1 : Math.max(1, Math.floor(room / 4));
-  const count = random.integer(least, hasPlan ? 2 : room);
+  const count = random.integer(least, hasPlan ? 4 : room);
   const aims = new Map<string, Map<number, Action>>();
   for (let i = 0; i < count && families.length > 0; i++) {
     const all = space.listAims(pick(random, families));
@@ -76,7 +78,9 @@ export function drawRecipe(space: SearchSpace, { family, ordinal, random, hasPla
     actions: ACTIONS.filter((action) => families.includes(action.family)),
     aims,
     chasesMax: CHASES_MAX,
-    chasePpm: 333_333,
+    // A plan's faults lead to many new sites. If all were chased, the first would leave nothing for the rare ones.
+    chasePpm: hasPlan ? 500_000 : 333_333,
+    chasedSitesPpm: hasPlan ? 250_000 : 1_000_000,
     window,
     healedBy: isHealingFixed ? healedBy : healedBy + long,
     long,

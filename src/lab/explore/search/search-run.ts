@@ -64,9 +64,11 @@ export class ScenarioSearch {
   async run(options: Omit<RunOptions, "steer">): Promise<SearchedRun> {
     const { space } = this;
     const { seed } = options;
-    const { family, ordinal } = pickTurn(seed, space.families);
+    const { family: due, ordinal } = pickTurn(seed, space.families);
     const rng = new Rng(seed);
-    const { base, limits, hasPlan } = await this.#drawBase(family, seed);
+    const { base, limits, hasPlan } = await this.#drawBase(due, seed);
+    // A plan's own faults are of all families.
+    const family = hasPlan ? "mixed" : due;
     const recipe = drawRecipe(space, { family, ordinal, random: rng.open("search/recipe"), hasPlan });
     const loaded = this.#prepare(base, recipe);
     let injector: Injector | undefined;

@@ -63,7 +63,7 @@ export class SearchSpace {
   }
 }
 
-/** The actions that a scenario permits: by fairness, by its key `explore`, and by the kinds and targets of its plan. */
+/** The actions that a scenario permits: by fairness, by its key `explore`, or else by the kinds and targets of its plan. */
 export class Limits {
   readonly cast: Cast;
   readonly #off: readonly Family[];
@@ -71,7 +71,8 @@ export class Limits {
   readonly #targets: ReadonlySet<string> | undefined;
 
   constructor(scenario: Scenario, survey: Survey) {
-    const { plan, explore } = scenario;
+    const { explore } = scenario;
+    const plan = explore === undefined ? scenario.plan : undefined;
     const list = resolveNodes(scenario);
     const [first] = list.groups;
     const resolve = (target: string): readonly string[] => {
