@@ -195,7 +195,7 @@ export default defineConfig(
     rules: { "no-empty": ["error", { allowEmptyCatch: true }] },
   },
   {
-    files: ["**/*.js", "**/*.mjs", "test/lab/calls/fixtures/*.cjs"],
+    files: ["**/*.js", "**/*.mjs", "test/lab/{calls,origins}/fixtures/*.cjs"],
     languageOptions: {
       globals: {
         process: "readonly",

@@ -52,6 +52,7 @@ const REAL = [
   "test/e2e/runtime-packages.test.ts",
   // A real PostgreSQL.
   "test/packs/postgres/*.real.test.ts",
+  "test/lab/origins/*.real.test.ts",
   // Runs compared with runs in other processes.
   "test/e2e/cli-corpus.test.ts",
   "test/e2e/cli-doctor.test.ts",

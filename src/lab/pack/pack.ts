@@ -1,5 +1,6 @@
 import type { Arbitrary } from "fast-check";
 import type { Cluster } from "../../sim/cluster.ts";
+import type { Driver } from "../../sim/drivers.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { FaultRecord, Micros, PointRecord, TraceRecord } from "../../trace/record.ts";
 import type { RunResult, StoryLine, SummaryRow } from "../../trace/result.ts";
@@ -28,6 +29,8 @@ export interface Pack {
   readonly caveats?: readonly Caveat[];
   /** Protocols that its programs use on TCP connections. */
   readonly decoders?: readonly Decoder[];
+  /** Loads the adapters for client libraries, with which an explaining run finds the request and the line of a call. */
+  readonly drivers?: () => Promise<readonly Driver[]>;
   readonly page?: PackPage;
   /** Points that the user should see although they break no rule, by name. */
   readonly notes?: Readonly<Record<string, NoteWriter>>;

@@ -16,7 +16,8 @@ import { Notes } from "./notes.ts";
 import { PrintedLines } from "./printed-lines.ts";
 import { ObserveWatch } from "./observed.ts";
 import { OutcomeCounter } from "./outcome.ts";
-import { runsProjectCode, knownDecoders } from "../catalog/catalog.ts";
+import { runsProjectCode, knownDecoders, knownPacks } from "../catalog/catalog.ts";
+import type { OriginLog } from "./origins/origin-log.ts";
 import { RunFiles } from "./files-of-run.ts";
 import { createStory, type Story } from "./story.ts";
 import { resolveNodes } from "../scenario/nodes.ts";
@@ -64,6 +65,7 @@ export interface AssembledRun {
   readonly notes: Notes;
   readonly nodes: RunResult["nodes"];
   readonly files: RunFiles;
+  readonly origins: OriginLog | undefined;
 }
 
 /** Makes a world of a scenario and a seed. */
@@ -73,7 +75,6 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
   const machines = await loadMachines(scenario, files);
   const { specs, nodes, devices } = machines;
   const list = resolveNodes(scenario);
-  const shims = await shimsFor(specs, options);
   const facts = scenario.faults.map(faultFacts);
   const request = checkerRequest(scenario, machines, { faults: facts, mayAddFaults: options.steer !== undefined });
   const checkers = new CheckerSet({ ...request, isKept: options.keepTrace ?? false });
@@ -96,6 +97,8 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
   checkers.onDone = () => {
     trace.reroute();
   };
+  const origins = options.notesOrigins === true ? await createOriginLog(trace) : undefined;
+  const shims = await shimsFor(specs, options, origins);
   const kernel = new Kernel({ ...toKernelLimits(scenario.limits), ...options, trace });
   const { network, disk } = scenario;
   const cluster = new Cluster({
@@ -123,7 +126,7 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     shims,
   });
   for (const effect of effects) effect.connect(cluster);
-  const calls = { decoders: knownDecoders(), names: createNodeNames(scenario) };
+  const calls = { decoders: knownDecoders(), names: createNodeNames(scenario), onFaultStep: origins?.onFaultStep };
   const schedule = (): FaultRun => scheduleFaults({ cluster, faults: scenario.faults, calls });
   const stack = new Stack({ scenario, plan: machines, cluster, scheduleFaults: schedule });
   const { faults } = stack;
@@ -147,6 +150,7 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     notes,
     nodes,
     files,
+    origins,
   };
 }
 
@@ -154,10 +158,21 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
 async function shimsFor(
   specs: readonly NodeSpec[],
   { onNonDeterministicCall }: AssembleOptions,
+  origins: OriginLog | undefined,
 ): Promise<ClusterOptions["shims"]> {
   // A listener for escapes may let the program continue, with the timers of its node.
   if (onNonDeterministicCall === undefined && specs.every(({ program }) => program.ambient === "refuse"))
     return undefined;
   const { ProcessShims } = await import("../../sim/node/api/shims.ts");
-  return (env) => new ProcessShims(env, outsideNodes);
+  return (env) => {
+    const shims = new ProcessShims(env, outsideNodes);
+    shims.process.contexts.watcher = origins?.watcher;
+    return shims;
+  };
+}
+
+async function createOriginLog(trace: TraceWriter): Promise<OriginLog> {
+  const { OriginLog } = await import("./origins/origin-log.ts");
+  const drivers = await Promise.all(knownPacks().flatMap(({ drivers }) => drivers?.() ?? []));
+  return new OriginLog(trace, knownDecoders(), drivers.flat());
 }

@@ -153,6 +153,7 @@ async function runOnce(
     timing: { startedAt: startedAt.toISOString(), wallMs },
   });
   const { trace } = assembled.trace;
+  if (trace !== undefined && assembled.origins !== undefined) trace.origins = assembled.origins.finish(result);
   return { finished: { result, ...(trace === undefined ? {} : { trace }) }, errors: assembled.cluster.errors };
 }
 

@@ -14,6 +14,7 @@ export const http: Pack = {
   finals: [finalRequest],
   faults: [stubErrors, stubRateLimit, stubSlow, stubNoAnswer],
   decoders: [httpDecoder],
+  drivers: async () => (await import("./drivers.ts")).HTTP_DRIVERS,
   notes: {
     "stub.unknown-route": ({ node, fields }) =>
       `${node} has no route ${String(fields["route"])}, and answered with 404. Add it to its "routes".`,

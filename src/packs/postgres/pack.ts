@@ -62,6 +62,7 @@ export const postgres: Pack = {
   finals: [finalSql],
   faults: [postgresTerminate, postgresSlow],
   decoders: [postgresDecoder],
+  drivers: async () => (await import("./drivers.ts")).POSTGRES_DRIVERS,
   notes: {
     "postgres.error": ({ node, fields: { to, severity, sqlstate, message } }) => {
       const keys = severity === "FATAL" ? LOGIN_ADVICE[String(sqlstate)] : undefined;

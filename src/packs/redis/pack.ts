@@ -16,6 +16,7 @@ export const redis: Pack = {
   programs: [server],
   faults: [redisDown, redisSlow, redisFailover, redisDemote],
   decoders: [respDecoder],
+  drivers: async () => (await import("./drivers.ts")).REDIS_DRIVERS,
   notes: REDIS_NOTES,
   draws: { incidents: lockIncidents },
 };

@@ -24,6 +24,8 @@ interface Exchange {
   /** Requests without an answer, each with the work that waits for it. */
   readonly open: Map<CallRequest, Waiting>;
   lastAnswerAt: Micros;
+  /** Number of its calls so far. */
+  count: number;
 }
 
 interface Waiting {
@@ -65,7 +67,7 @@ export class ConnectionSteps {
     let exchange = this.#exchanges.get(key);
     if (exchange === undefined || (isClient && connection.bytesWritten === 0)) {
       const conversation = new Conversation(this.#decoders, isClient ? peerPort : port);
-      this.#exchanges.set(key, (exchange = { conversation, open: new Map(), lastAnswerAt: -1 }));
+      this.#exchanges.set(key, (exchange = { conversation, open: new Map(), lastAnswerAt: -1, count: 0 }));
     }
     const writer = { barrier, connection, exchange };
     return isClient ? this.#onRequests(writer, data) : this.#onAnswers(writer, data);
@@ -79,7 +81,7 @@ export class ConnectionSteps {
     for (const request of requests) {
       const { operation, kind } = request;
       const step: Step = { type: "call", from: barrier.env.id, to: connection.peer, operation, kind, request };
-      const faults = this.#match(step);
+      const faults = this.#match(step, { connection, index: exchange.count++ });
       exchange.open.set(request, { step, faults, overtaken: this.#listOvertaken(request, exchange) });
       if (this.#start(writer, step, faults, "before")) cut ??= request.offset ?? 0;
     }

@@ -151,7 +151,7 @@ export class ActiveFault implements FaultContext<FaultSpec> {
     const { cluster, spec } = this;
     const [earliest, latest] = startRange(spec);
     if (spec.at === undefined) awaitState(cluster, spec.when as When, this.#onTrigger);
-    else if (isAtCall(spec.at)) calls().await(spec.at, this.#onTrigger, isNext ? (spec.at.nth ?? 1) - 1 : 0);
+    else if (isAtCall(spec.at)) calls().await(this.id, spec.at, this.#onTrigger, isNext ? (spec.at.nth ?? 1) - 1 : 0);
     else cluster.at(earliest === latest ? earliest : this.random.integer(earliest, latest), this.#tryToStart);
   }
 

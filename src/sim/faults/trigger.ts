@@ -40,8 +40,14 @@ export interface DueFault {
   readonly start: (trigger: Trigger) => void;
 }
 
+/** A call by its connection at the caller, and its number there from 0. */
+export interface CallPlace {
+  readonly connection: Connection;
+  readonly index: number;
+}
+
 /** Counts a step. @returns the faults that start at it. */
-export type MatchStep = (step: Step) => readonly DueFault[];
+export type MatchStep = (step: Step, place?: CallPlace) => readonly DueFault[];
 
 /** For the story: `after api1 → pay POST /charges`. */
 export function describeStep(phase: Phase, { from, to, operation }: Step): string {

@@ -6,12 +6,22 @@ import type { Cluster } from "../cluster.ts";
 import { ConnectionSteps } from "./connection-steps.ts";
 import { tapDisks, tapMessages, tapStates } from "./process-steps.ts";
 import type { NodeId } from "./targets.ts";
-import { listWantedStates, readAtCall, type AtCall, type DueFault, type Trigger, type When } from "./trigger.ts";
+import {
+  listWantedStates,
+  readAtCall,
+  type AtCall,
+  type CallPlace,
+  type DueFault,
+  type Trigger,
+  type When,
+} from "./trigger.ts";
 
 /** Protocols and names by which faults recognise calls. */
 export interface CallOptions {
   readonly decoders: readonly Decoder[];
   readonly names: NodeNames;
+  /** Called in the event of the step at which a fault is to start. */
+  readonly onFaultStep?: ((fault: string, step: Step, place: CallPlace | undefined) => void) | undefined;
 }
 
 type Start = (trigger: Trigger) => void;
@@ -39,6 +49,7 @@ export function awaitState(cluster: Cluster, when: When, start: Start): void {
 }
 
 interface Awaited extends DueFault {
+  readonly fault: string;
   readonly matches: (step: Step) => boolean;
   /** Matching steps until the one that is meant. */
   left: number;
@@ -66,7 +77,7 @@ export class StepTriggers {
   }
 
   /** @param passed  Matching steps that have already happened. */
-  await(at: AtCall, start: Start, passed = 0): void {
+  await(fault: string, at: AtCall, start: Start, passed = 0): void {
     const { phase, text } = readAtCall(at);
     const pattern = parseCallPattern(text);
     if (pattern === undefined) throw new RangeError(`Invalid call pattern "${text}".`);
@@ -74,7 +85,7 @@ export class StepTriggers {
     // A decoder of the project may have a call of any name.
     this.#tap("call");
     const matches = createStepMatcher(pattern, this.#options.names);
-    this.#awaited.add({ matches, phase, start, left: (at.nth ?? 1) - passed });
+    this.#awaited.add({ fault, matches, phase, start, left: (at.nth ?? 1) - passed });
   }
 
   #tap(wanted: StepType): void {
@@ -85,12 +96,13 @@ export class StepTriggers {
     else ({ message: tapMessages, disk: tapDisks, state: tapStates })[type](this.#cluster, this.#match);
   }
 
-  readonly #match = (step: Step): readonly DueFault[] => {
+  readonly #match = (step: Step, place?: CallPlace): readonly DueFault[] => {
     this.#observer?.(step);
     let due = NONE;
     for (const awaited of this.#awaited) {
       if (!awaited.matches(step) || --awaited.left !== 0) continue;
       this.#awaited.delete(awaited);
+      this.#options.onFaultStep?.(awaited.fault, step, place);
       due = [...due, awaited];
     }
     return due;

@@ -1,4 +1,5 @@
 import { AsyncResource, type AsyncLocalStorage } from "node:async_hooks";
+import type { Deferral, ProcessWatcher } from "./process-watcher.ts";
 
 export type Callback = (this: unknown, ...args: readonly unknown[]) => unknown;
 export type Storage = AsyncLocalStorage<unknown>;
@@ -18,9 +19,13 @@ export class AsyncContexts {
   /** Makes a callback run in the thread of this process. The main thread needs nothing for that. */
   bindToThread: (callback: Callback) => Callback = (callback) => callback;
 
-  /** Binds a callback to its thread and to the current context. */
-  carry(callback: Callback): Callback {
-    return this.bindToThread(this.#bindToContext(callback));
+  /** Present in an explaining run. */
+  watcher: ProcessWatcher | undefined;
+
+  /** Binds a callback to its thread and to the current context. @param deferral  Absent for a listener that serves many requests. */
+  carry(callback: Callback, deferral?: Deferral): Callback {
+    const followed = deferral && this.watcher?.follow(callback, deferral);
+    return this.bindToThread(this.#bindToContext(followed ?? callback));
   }
 
   #bindToContext(callback: Callback): Callback {

@@ -51,7 +51,7 @@ export class ThreadPool {
   /** As {@link run}, for a job that may block. It keeps its thread until it calls `release`. */
   occupy(name: string, costUs: number, work: Job["work"]): void {
     const { contexts, variables } = this.#options;
-    const job = { name, costUs, work: contexts.carry(work as () => void) };
+    const job = { name, costUs, work: contexts.carry(work as () => void, "job") };
     this.#idle ??= parseSize(variables["UV_THREADPOOL_SIZE"]);
     if (this.#idle === 0) this.#waiting.push(job);
     else {

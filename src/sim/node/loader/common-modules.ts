@@ -1,6 +1,7 @@
 import { dirname, extname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { Script } from "node:vm";
+import type { ProcessWatcher } from "../api/process-watcher.ts";
 import { outsideNodes as outside, sandbox } from "../patches/sandbox.ts";
 import { type ResolveOptions, resolveRequire, nativeModuleClass as runtime } from "./resolve-require.ts";
 import type { Addons } from "./addons.ts";
@@ -12,6 +13,7 @@ export interface ModuleHost {
   readonly scope: Scope;
   readonly onFile: FileListener;
   readonly addons: Addons;
+  readonly watcher: ProcessWatcher | undefined;
   /** A module of Node.js, by its name without `node:`. */
   builtin(name: string): unknown;
   requireModule(path: string): unknown;
@@ -156,9 +158,11 @@ export function makeModuleClass(host: ModuleHost): ModuleClass {
       const load = OwnModule._extensions[extname(filename)] ?? OwnModule._extensions[".js"];
       load(this, filename);
       this.loaded = true;
+      host.watcher?.onExports(filename, this.exports);
     }
 
     _compile(text: string, filename: string): unknown {
+      host.watcher?.onFile(filename, text);
       const code = outside(() => commonBody(filename, text));
       const body = code(host.scope, (specifier, options) => host.import(specifier, options, filename));
       return Reflect.apply(body, this.exports, [this.exports, requireOf(this), this, filename, dirname(filename)]);

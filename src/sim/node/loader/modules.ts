@@ -28,6 +28,7 @@ export class Modules {
     const files = new Set<string>();
     const onFile = withPackages((path, sha256) => {
       files.add(path);
+      node.contexts.watcher?.onFile(path);
       report(path, sha256);
     });
     this.addons = new Addons(node, (path) => files.has(path));
@@ -46,6 +47,7 @@ export class Modules {
       onFile,
       builtin,
       addons: this.addons,
+      watcher: node.contexts.watcher,
       requireModule: (path) => this.#es.require(path),
       import: (specifier, options, from) => this.import(specifier, options, from),
     });

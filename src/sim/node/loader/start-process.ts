@@ -88,7 +88,8 @@ function printLines(node: NodeProcess, { onLine }: ProcessOptions): () => void {
     });
   const lines = { stdout: linesOf("stdout"), stderr: linesOf("stderr") };
   node.print = (stream, text) => {
-    node.scheduler.inTurn(() => lines[stream].add(text));
+    const record = (): void => lines[stream].add(text);
+    node.scheduler.inTurn(node.contexts.watcher?.followOutput(record) ?? record);
   };
   return () =>
     node.scheduler.inTurn(() => {

@@ -66,6 +66,8 @@ export interface Interceptor {
   readonly onError: ErrorHandler | undefined;
   /** The work that runs under a time limit. Its queued ticks are skipped once it is abandoned. */
   readonly limitedWork: { readonly isAbandoned: boolean } | undefined;
+  /** Binds the callback of a tick or a microtask to the work that queues it. Present in an explaining run. */
+  readonly bindTick: ((callback: AnyFunction) => AnyFunction) | undefined;
   /** The running node's shim for a call, if any. */
   findShim(api: string): Shim | undefined;
   /**

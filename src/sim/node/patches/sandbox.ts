@@ -42,6 +42,7 @@ class Sandbox implements Interceptor {
   onNonDeterministicCall: ((call: NonDeterministicCall) => boolean | Shim) | undefined;
   onError: ErrorHandler | undefined;
   limitedWork: { isAbandoned: boolean } | undefined;
+  bindTick: Interceptor["bindTick"];
   /** An error that ends the run after the current event, and that node code cannot catch. */
   failure: Error | undefined;
   /** CPU time of real processes for which this thread waited, ms. The time limits count it as the thread's own. */

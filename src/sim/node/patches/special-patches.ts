@@ -162,7 +162,7 @@ export function createCallbackGuard(sandbox: Interceptor, owner: object, key: st
             onError(error);
           }
         };
-        return Reflect.apply(original, this, [caught, ...args]);
+        return Reflect.apply(original, this, [sandbox.bindTick?.(caught) ?? caught, ...args]);
       };
       guarded.set(guard, original);
       const { enumerable = true } = descriptor;

@@ -186,13 +186,13 @@ export class ProcessTimers {
       const message = `${delay} does not fit into a 32-bit signed integer.\nTimeout duration was set to 1.`;
       this.#warn(message, "TimeoutOverflowWarning");
     }
-    const callback = this.#contexts.carry(options.callback);
+    const callback = this.#contexts.carry(options.callback, options.isRepeated === true ? "interval" : "timeout");
     return new Timeout(this.#timers, this, callback === options.callback ? options : { ...options, callback });
   }
 
   /** Runs `callback` in the next event of this moment, as `setImmediate` does. */
   soon(callback: Callback, args: readonly unknown[] = []): Immediate {
-    return new Immediate(this.#timers, this, this.#contexts.carry(callback), args);
+    return new Immediate(this.#timers, this, this.#contexts.carry(callback, "wait"), args);
   }
 
   /** @param number  The id, as a number or string. */

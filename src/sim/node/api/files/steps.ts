@@ -61,7 +61,7 @@ export function runLater<T>(
         if ("syscall" in state) submit(state);
         else done(failure ?? state);
       };
-      volume.await(contexts.carry(onComplete));
+      volume.await(contexts.carry(onComplete, "job"));
     });
   };
   const first = advance(steps);

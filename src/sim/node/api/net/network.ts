@@ -4,6 +4,7 @@ import type { LookUp } from "../../../../system/ports/machine.ts";
 import type { NodeId } from "../../../../system/ports/node-id.ts";
 import type { EventLoop } from "../event-loop.ts";
 import type { NodeProcess } from "../node-process.ts";
+import type { ProcessWatcher } from "../process-watcher.ts";
 import { Hosts, LOCAL } from "../../../tcp/hosts.ts";
 import { tcp, type TcpStack } from "../../../tcp/tcp-stack.ts";
 import type { Timers } from "../../../../system/ports/timers.ts";
@@ -56,6 +57,10 @@ export class Network {
     return this.#process.env.timers;
   }
 
+  get watcher(): ProcessWatcher | undefined {
+    return this.#process.contexts.watcher;
+  }
+
   get address(): string {
     return this.hosts.addressOf(this.id) as string;
   }
@@ -94,7 +99,7 @@ export class Network {
   #await({ delayUs, fails }: LookUp, work: (hasFailed: boolean) => void): void {
     const answer = (): void => work(fails);
     if (delayUs === 0) this.soon(answer);
-    else this.loop.createCompletion("dns query", this.carry(answer)).armMicros(delayUs);
+    else this.loop.createCompletion("dns query", this.#process.contexts.carry(answer, "wait")).armMicros(delayUs);
   }
 
   /** Performs a system call at the time of the process's own clock. */
@@ -120,7 +125,7 @@ export class Network {
   /** Runs work in a separate event at the current time, like `setImmediate`. */
   soon(work: () => void): void {
     const complete = this.loop.beginRequest();
-    const bound = this.carry(work);
+    const bound = this.#process.contexts.carry(work, "wait");
     this.tcp.env.wake(() => {
       complete();
       bound();

@@ -140,6 +140,7 @@ export class SocketHandle extends Handle {
       return;
     }
     this.bytesWritten += data.length;
+    this.#network.watcher?.onWrite(this.#socket as NativeSocket, connection);
     connection.write(data);
     if (connection.isWritable) done();
     else {

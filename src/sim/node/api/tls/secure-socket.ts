@@ -52,6 +52,11 @@ export class SecureSocket extends Socket {
     });
   }
 
+  /** The stream below a socket, if that is a secure one. */
+  static findBelow(socket: object): Duplex | undefined {
+    return #under in socket ? socket.#under : undefined;
+  }
+
   /** Marks the connection below as opening; the types of Node declare this property read-only. */
   set isOpening(isOpening: boolean) {
     Reflect.set(this, "connecting", isOpening);

@@ -17,6 +17,7 @@ export function createRuntime(shims: ProcessShims, options: Launch & Pick<Runtim
     if (name !== "worker_threads") return copy;
     return Object.assign(copy as object, { MessagePort, Worker: createWorkerClass(createParent()) });
   };
+  shims.process.contexts.watcher?.onStart(shims);
   const runtime: Runtime = new Runtime({ ...options, process: shims.process, adapt });
   return runtime;
 }

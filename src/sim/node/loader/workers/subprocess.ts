@@ -70,6 +70,7 @@ export class Subprocess {
     this.node.print = (stream, text) => {
       if (!this.hasEnded) this.time.inTurn(() => parent.process.print(stream, text));
     };
+    this.node.contexts.watcher = parent.process.contexts.watcher;
     this.node.contexts.bindToThread = (callback) => this.#bind(callback);
     Subprocess.#byShims.set(this.shims, this);
     this.#toChild.start(this.node, (work) => work());

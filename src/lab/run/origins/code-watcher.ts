@@ -1,0 +1,139 @@
+import { Socket } from "node:net";
+import { Duplex } from "node:stream";
+import type { AnyFunction, Driver, Tracer } from "../../../sim/drivers.ts";
+import type { Callback } from "../../../sim/node/api/async-contexts.ts";
+import type { Deferral, ProcessWatcher } from "../../../sim/node/api/process-watcher.ts";
+import { ProcessShims } from "../../../sim/node/api/shims.ts";
+import { sandbox } from "../../../sim/node/patches/sandbox.ts";
+import type { Connection } from "../../../sim/tcp/connection.ts";
+import { truncate, type Decoder } from "../../../trace/decoder.ts";
+import type { TraceWriter } from "../../../trace/trace-writer.ts";
+import { flow } from "./flow.ts";
+import { followHttp } from "./http-origins.ts";
+import { ProjectCode } from "./project-code.ts";
+import { UNKNOWN, type Note, type Scope } from "./scope.ts";
+import { SocketNotes } from "./socket-notes.ts";
+import { Tasks } from "./tasks.ts";
+
+/** Follows the hosted programs of one run, and knows the origin of what they do now. */
+export class CodeWatcher implements ProcessWatcher {
+  readonly code = new ProjectCode();
+  readonly tasks: Tasks;
+  readonly sockets: SocketNotes;
+  /** Called when a job of the thread pool goes on, with its origin. */
+  onJob: (note: Note) => void = () => undefined;
+  readonly #drivers: readonly Driver[];
+  readonly #tracer: Tracer;
+
+  constructor(trace: TraceWriter, decoders: readonly Decoder[], drivers: readonly Driver[]) {
+    this.tasks = new Tasks(trace, this.code);
+    this.sockets = new SocketNotes(decoders);
+    this.#drivers = drivers;
+    this.#tracer = createTracer(this.tasks, this.sockets);
+  }
+
+  onStart(shims: ProcessShims): void {
+    sandbox.applyOnce(flow.install);
+    sandbox.applyOnce(patchSocketWrites);
+    flow.onThenable = () => findRunningWatcher()?.tasks.noteThenable() ?? flow.scope;
+    followHttp(shims, this.tasks, this.sockets);
+    shims.process.afterEvent.push(() => {
+      flow.scope = UNKNOWN;
+      flow.turn++;
+      this.sockets.afterEvent();
+    });
+    flow.scope = { task: this.tasks.create("start", "start") };
+  }
+
+  onFile(path: string, code?: string): void {
+    this.code.add(path, code);
+  }
+
+  onExports(path: string, exports: unknown): void {
+    const name = path.replaceAll("\\", "/");
+    for (const { file, adapt } of this.#drivers) if (file.test(name)) adapt(exports, this.#tracer);
+  }
+
+  onWrite(socket: Socket, connection: Connection): void {
+    this.sockets.onConnectionWrite(sandbox.node ?? "", socket, connection);
+  }
+
+  follow(callback: Callback, deferral: Deferral): Callback {
+    if (deferral === "wait") return flow.bind(callback);
+    if (deferral !== "job") return flow.bind(callback, this.tasks.followTimer(deferral === "interval"));
+    const note = this.noteFileCall();
+    const scope = { ...flow.scope, job: note.frames };
+    return flow.bind(callback, () => {
+      this.onJob(note);
+      return scope;
+    });
+  }
+
+  followOutput(record: () => void): () => void {
+    const { job } = flow.scope;
+    const { task, frames } = this.tasks.noteCall();
+    // A logger that writes through the thread pool collects the lines of many tasks.
+    const scope: Scope = job !== undefined && frames.length === 0 ? UNKNOWN : { task, entry: frames };
+    return () => flow.enterScope(scope, record);
+  }
+
+  /** The origin of the running file operation, whose system calls may be jobs of the thread pool. */
+  noteFileCall(): Note {
+    const { job } = flow.scope;
+    const note = this.tasks.noteCall();
+    return job === undefined || note.frames.length > 0 ? note : this.tasks.createNote(job);
+  }
+}
+
+function createTracer(tasks: Tasks, sockets: SocketNotes): Tracer {
+  const bindTo = <T>(callback: T, scope: () => Scope): T =>
+    typeof callback === "function" ? (flow.bind(callback as AnyFunction, scope()) as T) : callback;
+  return {
+    mark: () => tasks.noteCall(),
+    sendAs: (mark, work) => {
+      const before = sockets.sender;
+      sockets.sender = mark as Note;
+      try {
+        return work();
+      } finally {
+        sockets.sender = before;
+      }
+    },
+    announce: (mark, bytes) => sockets.announce(mark as Note | undefined, bytes),
+    bind: (callback) => bindTo(callback, () => ({ ...flow.scope, since: undefined })),
+    defer: (callback) =>
+      bindTo(callback, () => {
+        const { frames, time } = tasks.noteCall();
+        return { ...flow.scope, entry: frames, since: time };
+      }),
+    begin: (kind, name, work) => flow.enterScope({ task: tasks.create(kind, truncate(name)) }, work),
+  };
+}
+
+/** Other runs may share the thread. */
+function findRunningWatcher(): CodeWatcher | undefined {
+  const { node, shims } = sandbox;
+  const watcher = node !== undefined && shims instanceof ProcessShims ? shims.process.contexts.watcher : undefined;
+  return watcher instanceof CodeWatcher ? watcher : undefined;
+}
+
+/** Sees each write before the socket buffers it. @returns the undo function. */
+function patchSocketWrites(): () => void {
+  const undos = ["write", "end"].map((key) => {
+    const before = Reflect.getOwnPropertyDescriptor(Socket.prototype, key);
+    function write(this: Socket, ...args: unknown[]): unknown {
+      const watcher = findRunningWatcher();
+      // A library without an adapter may be writing the queued call of another task.
+      watcher?.sockets.onProgramWrite(this, args, () =>
+        watcher.code.isCallerOf(write) ? watcher.tasks.noteCall() : undefined,
+      );
+      return Reflect.apply((before?.value ?? Reflect.get(Duplex.prototype, key)) as AnyFunction, this, args);
+    }
+    Reflect.defineProperty(Socket.prototype, key, { value: write, writable: true, configurable: true });
+    return () =>
+      before ? Reflect.defineProperty(Socket.prototype, key, before) : Reflect.deleteProperty(Socket.prototype, key);
+  });
+  return () => {
+    for (const undo of undos) undo();
+  };
+}

@@ -1,0 +1,98 @@
+// The explaining run. `code-watcher` follows the programs, `flow` and `tasks` know the task of the running code, `project-code` its
+// lines, and `socket-notes` passes both on to the calls. This file collects the result.
+import type { Driver } from "../../../sim/drivers.ts";
+import type { CallPlace } from "../../../sim/faults/trigger.ts";
+import type { Step } from "../../../trace/calls/step.ts";
+import { CallTracker } from "../../../trace/calls/tracker.ts";
+import type { Decoder } from "../../../trace/decoder.ts";
+import { ORIGINS_VERSION, type Origin, type Origins, type Task } from "../../../trace/origins.ts";
+import type { PointRecord, RecordId } from "../../../trace/record.ts";
+import type { RunResult } from "../../../trace/result.ts";
+import type { TraceWriter } from "../../../trace/trace-writer.ts";
+import { CodeWatcher } from "./code-watcher.ts";
+import type { Note } from "./scope.ts";
+import { nameConnection } from "./socket-notes.ts";
+
+type Noted<Key extends "calls" | "points" | "faults"> = readonly [
+  Note | undefined,
+  Omit<Origins[Key][number], keyof Origin>,
+];
+
+const POINTS = ["stdout", "stderr", "disk.write", "disk.rename", "disk.remove", "disk.sync"];
+
+/** Collects the origins of one run. */
+export class OriginLog {
+  readonly watcher: CodeWatcher;
+  readonly #calls: Noted<"calls">[] = [];
+  readonly #points: Noted<"points">[] = [];
+  readonly #faults: Noted<"faults">[] = [];
+  /** The latest sync that completed outside the code of its process. */
+  #sync: RecordId | undefined;
+
+  constructor(trace: TraceWriter, decoders: readonly Decoder[], drivers: readonly Driver[]) {
+    this.watcher = new CodeWatcher(trace, decoders, drivers);
+    const tracker = new CallTracker(decoders);
+    const counts = new Map<string, number>();
+    tracker.listen((call, phase) => {
+      if (phase !== "sent") return;
+      const { from, port, to, sent } = call;
+      const index = counts.get(nameConnection(call)) ?? 0;
+      counts.set(nameConnection(call), index + 1);
+      const note = this.watcher.sockets.take(call);
+      if (isKnown(note))
+        this.#calls.push([note, { from, port, to, index, ...(note.time < sent.time && { issuedAt: note.time }) }]);
+    });
+    trace.listen(tracker);
+    trace.listen({ triggers: POINTS.map((name) => `point:${name}`), on: (point: PointRecord) => this.#onPoint(point) });
+    this.watcher.onJob = (note) => {
+      if (this.#sync !== trace.cause) return;
+      if (isKnown(note)) this.#points.push([note, { record: this.#sync }]);
+      this.#sync = undefined;
+    };
+  }
+
+  /** Called in the event of the step at which a fault is to start. */
+  readonly onFaultStep = (fault: string, step: Step, place: CallPlace | undefined): void => {
+    const { watcher } = this;
+    const { type, operation, kind, request } = step;
+    const note =
+      place === undefined
+        ? type === "disk" || type === "state"
+          ? watcher.noteFileCall()
+          : undefined
+        : watcher.sockets.find(place.connection, place.index, operation);
+    this.#faults.push([note, { fault, text: request?.summary ?? operation, kind }]);
+  };
+
+  finish({ digest, faults }: RunResult): Origins {
+    const started = new Set(faults.filter(({ startedAt }) => startedAt >= 0).map(({ id }) => id));
+    const startedFaults = this.#faults.filter(([, { fault }]) => started.has(fault));
+    const notes = [...this.#calls, ...this.#points, ...startedFaults].flatMap(([note]) => note ?? []);
+    const tasks = this.watcher.tasks.list(new Set(notes.map(({ task }) => task)));
+    const indexes = new Map<Task | undefined, number>(tasks.map((task, i) => [task, i]));
+    const complete = <Rest>([note, rest]: readonly [Note | undefined, Rest]): Rest & Origin => {
+      const task = indexes.get(note?.task);
+      return { ...rest, ...(task !== undefined && { task }), stack: note?.frames.map(({ source }) => source) ?? [] };
+    };
+    const files = new Set(notes.flatMap(({ frames }) => frames.map(({ source }) => source.file)));
+    return {
+      schema: ORIGINS_VERSION,
+      digest,
+      tasks,
+      calls: this.#calls.map(complete),
+      points: this.#points.map(complete),
+      faults: startedFaults.map(complete),
+      sources: Object.fromEntries([...files].map((file) => [file, this.watcher.code.readText(file)])),
+    };
+  }
+
+  #onPoint({ id, name }: PointRecord): void {
+    const note = this.watcher.noteFileCall();
+    if (isKnown(note)) this.#points.push([note, { record: id }]);
+    else if (name === "disk.sync") this.#sync = id;
+  }
+}
+
+function isKnown(note: Note | undefined): note is Note {
+  return note !== undefined && (note.task !== undefined || note.frames.length > 0);
+}

@@ -1,0 +1,147 @@
+import { readFileSync } from "node:fs";
+import { SourceMap, type SourceMapPayload } from "node:module";
+import { relative } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { codeFile } from "../../../sim/node/loader/code-file.ts";
+import { mainGlobal } from "../../../sim/node/patches/main-realm.ts";
+import { outsideNodes } from "../../../sim/node/patches/sandbox.ts";
+import type { SourceLine } from "../../../trace/origins.ts";
+import { isScopeBoundary } from "./flow.ts";
+import type { Frame } from "./scope.ts";
+import { WorkerLoops } from "./worker-loops.ts";
+
+/** Frames that are searched, of libraries and the simulator too. */
+const DEPTH = 80;
+const PACKAGE = /[\\/]node_modules[\\/]/;
+const MAP_COMMENT = /^\/\/[#@] sourceMappingURL=(\S+)\s*$/gm;
+
+interface LoadedFile {
+  readonly path: string;
+  readonly code: string;
+  /** `null` if it has none. */
+  map?: { readonly entries: SourceMap; readonly base: URL } | null;
+  loops?: WorkerLoops;
+  /** By row and column; `undefined` for generated code and bundled packages. */
+  readonly lines: Map<string, SourceLine | undefined>;
+}
+
+/** The project's own files among those that programs load, and their frames on the stack. */
+export class ProjectCode {
+  /** By path and by URL, as frames name them. */
+  readonly #files = new Map<string, LoadedFile>();
+  readonly #texts = new Map<string, string | undefined>();
+
+  add(path: string, code?: string): void {
+    if (PACKAGE.test(path) || path.endsWith(".json")) return;
+    const known = this.#files.get(path);
+    if (known !== undefined && (code === undefined || code === known.code)) return;
+    outsideNodes(() => {
+      const file = { path, code: code ?? attempt(() => codeFile(path).text) ?? "", lines: new Map() };
+      this.#files.set(path, file).set(pathToFileURL(path).href, file);
+    });
+  }
+
+  /** The project's frames of the running work, innermost first. */
+  readFrames(): Frame[] {
+    return outsideNodes(() => {
+      const frames: Frame[] = [];
+      for (const site of captureSites(DEPTH)) {
+        const file = this.#files.get(site.getFileName() ?? "");
+        if (file === undefined) {
+          if (isScopeBoundary(site)) break;
+          continue;
+        }
+        const [row, column] = [site.getLineNumber() ?? 1, (site.getColumnNumber() ?? 1) - 1];
+        const source = this.#findSource(file, row, column);
+        if (source !== undefined) frames.push({ path: file.path, row, column, isAsync: site.isAsync(), source });
+      }
+      return frames;
+    });
+  }
+
+  /** True if the project's code called `callee`, with nothing but Node.js between them. */
+  isCallerOf(callee: (...args: never[]) => unknown): boolean {
+    const names = outsideNodes(() => captureSites(4, callee).map((site) => site.getFileName() ?? "node:"));
+    return this.#files.has(names.find((name) => !name.startsWith("node:")) ?? "");
+  }
+
+  findLoops(path: string): WorkerLoops | undefined {
+    const file = this.#files.get(path);
+    return file && (file.loops ??= outsideNodes(() => new WorkerLoops(file.code)));
+  }
+
+  /** The text of a file that a frame has named. */
+  readText(file: string): string {
+    return this.#texts.get(file) ?? "";
+  }
+
+  #findSource(file: LoadedFile, row: number, column: number): SourceLine | undefined {
+    const key = `${row}:${column}`;
+    if (!file.lines.has(key)) file.lines.set(key, this.#mapToSource(file, row, column));
+    return file.lines.get(key);
+  }
+
+  #mapToSource(file: LoadedFile, row: number, column: number): SourceLine | undefined {
+    if (file.map === undefined) file.map = attempt(() => readSourceMap(file)) ?? null;
+    if (file.map === null) return this.#createLine(file.path, row);
+    const { entries, base } = file.map;
+    const entry = entries.findEntry(row - 1, column);
+    if (!("originalSource" in entry) || entry.generatedLine !== row - 1) return undefined;
+    const { sources, sourcesContent, sourceRoot } = entries.payload as Partial<SourceMapPayload>;
+    const name = (sourceRoot ? sourceRoot.replace(/\/?$/, "/") : "") + entry.originalSource;
+    // webpack names its sources by a URL with the path from the project's folder.
+    const path = attempt(() => fileURLToPath(new URL(name, base))) ?? name.replace(/^\w+:\/\/[^/]*\//, "");
+    if (PACKAGE.test(`/${path}`)) return undefined;
+    const embedded = sourcesContent?.[sources?.indexOf(entry.originalSource) ?? -1];
+    return this.#createLine(path, entry.originalLine + 1, embedded) ?? this.#createLine(file.path, row);
+  }
+
+  /** @returns `undefined` if the file's text is unknown. */
+  #createLine(path: string, line: number, embedded?: string): SourceLine | undefined {
+    const file = relative(".", path).replaceAll("\\", "/");
+    if (!this.#texts.has(file))
+      this.#texts.set(file, (embedded ?? attempt(() => readFileSync(path, "utf8")))?.replace(/^\uFEFF/, ""));
+    return this.#texts.get(file) === undefined ? undefined : { file, line };
+  }
+}
+
+function readSourceMap({ path, code }: LoadedFile): LoadedFile["map"] {
+  const address = [...code.matchAll(MAP_COMMENT)].at(-1)?.[1];
+  if (address === undefined) return null;
+  const isInline = address.startsWith("data:");
+  const base = new URL(isInline ? "" : address, pathToFileURL(path));
+  const text = isInline
+    ? Buffer.from(address.slice(address.indexOf(",") + 1), "base64").toString()
+    : readFileSync(base, "utf8");
+  return { entries: new SourceMap(JSON.parse(text) as SourceMapPayload), base };
+}
+
+/** A missing or broken file only makes lines unknown. */
+function attempt<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
+}
+
+const keepSites = (_error: Error, sites: NodeJS.CallSite[]): NodeJS.CallSite[] => sites;
+
+/** Captures the stack whatever formatter and limit the program has set. */
+function captureSites(limit: number, below: (...args: never[]) => unknown = captureSites): NodeJS.CallSite[] {
+  const { Error } = mainGlobal;
+  const { stackTraceLimit } = Error;
+  const formatter = Reflect.getOwnPropertyDescriptor(Error, "prepareStackTrace");
+  Reflect.defineProperty(Error, "prepareStackTrace", { value: keepSites, writable: true, configurable: true });
+  Error.stackTraceLimit = limit;
+  try {
+    const holder: { stack?: unknown } = {};
+    Error.captureStackTrace(holder, below);
+    // Inside a formatter, V8 returns text.
+    return Array.isArray(holder.stack) ? (holder.stack as NodeJS.CallSite[]) : [];
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit;
+    if (formatter === undefined) Reflect.deleteProperty(Error, "prepareStackTrace");
+    else Reflect.defineProperty(Error, "prepareStackTrace", formatter);
+  }
+}

@@ -1,0 +1,75 @@
+// knex, Prisma, drizzle, TypeORM and Sequelize all send their statements through pg.
+import { readPath, wrapMethod, type AnyFunction, type Driver, type Mark } from "../../sim/drivers.ts";
+
+/** Queries that wait for an earlier one on their connection. */
+const queued = new WeakMap<object, Mark>();
+
+const pgClient: Driver = {
+  file: /\/pg\/lib\/client\.js$/,
+  adapt(exports, tracer) {
+    const prototype = readPath(exports, "prototype");
+    wrapMethod(prototype, "query", (call, args, client) => {
+      const mark = tracer.mark();
+      const result = tracer.sendAs(mark, () => call(args.map((arg) => tracer.bind(arg))));
+      // Since pg 8.17 the public name is deprecated, and prints a warning.
+      const queue = readPath(client, "_queryQueue") ?? readPath(client, "queryQueue");
+      const last = Array.isArray(queue) ? (queue.at(-1) as object | undefined) : undefined;
+      if (last !== undefined && !queued.has(last)) queued.set(last, mark);
+      return result;
+    });
+    wrapMethod(prototype, "connect", (call, args) => call(args.map((arg) => tracer.bind(arg))));
+    wrapMethod(prototype, "emit", (call, [event, message]) =>
+      event === "notification"
+        ? tracer.begin("message", `message on ${String(readPath(message, "channel"))}`, call)
+        : call(),
+    );
+  },
+};
+
+const pgQuery: Driver = {
+  file: /\/pg\/lib\/query\.js$/,
+  adapt(exports, tracer) {
+    wrapMethod(readPath(exports, "prototype"), "submit", (call, _args, query) => {
+      const mark = queued.get(query);
+      return mark === undefined ? call() : tracer.sendAs(mark, call);
+    });
+  },
+};
+
+/** The pool calls a waiting callback from the `release` of another request. */
+const pgPool: Driver = {
+  file: /\/pg-pool\/index\.js$/,
+  adapt(exports, tracer) {
+    const prototype = readPath(exports, "prototype");
+    wrapMethod(prototype, "query", (call, args) => call(args.map((arg) => tracer.bind(arg))));
+    wrapMethod(prototype, "connect", (call, args) => call(args.map((arg) => tracer.defer(arg))));
+  },
+};
+
+const pgBoss: Driver = {
+  file: /\/pg-boss\/src\/manager\.js$/,
+  adapt(exports, tracer) {
+    wrapMethod(readPath(exports, "prototype"), "work", (call, args) => {
+      const asJob = (handler: AnyFunction): AnyFunction =>
+        function (...given) {
+          return tracer.begin("job", `job ${String(args[0])}`, () => handler.apply(this, given));
+        };
+      return call(args.map((arg) => (typeof arg === "function" ? asJob(arg as AnyFunction) : arg)));
+    });
+  },
+};
+
+const graphileWorker: Driver = {
+  file: /\/graphile-worker\/dist\/worker\.js$/,
+  adapt(exports, tracer) {
+    wrapMethod(exports, "makeNewWorker", (call, [options, parameters, ...rest]) => {
+      const given = readPath(parameters, "tasks");
+      if (typeof given !== "object") return call();
+      const tasks = { ...given };
+      for (const name of Object.keys(tasks)) wrapMethod(tasks, name, (run) => tracer.begin("job", `job ${name}`, run));
+      return call([options, { ...(parameters as object), tasks }, ...rest]);
+    });
+  },
+};
+
+export const POSTGRES_DRIVERS = [pgClient, pgQuery, pgPool, pgBoss, graphileWorker];

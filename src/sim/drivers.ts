@@ -1,0 +1,56 @@
+// Adapters for the client libraries of hosted programs. A library queues calls and writes them later, often on behalf of another
+// request. In an explaining run its adapter notes the origin at the library's entry, and passes it on to the write.
+//
+// An adapter must not change what the library does: no promise, no timer, and no visible property.
+import type { Micros } from "../trace/record.ts";
+
+export type AnyFunction = (this: unknown, ...args: unknown[]) => unknown;
+
+/** The task and the lines of one call. */
+export interface Mark {
+  /** When the program made the call. */
+  readonly time: Micros;
+}
+
+/** What an adapter may use while code of its process runs. */
+export interface Tracer {
+  /** Notes the origin of a call that the program makes now. */
+  mark(): Mark;
+  /** Runs work whose socket writes belong to a call. */
+  sendAs<T>(mark: Mark, work: () => T): T;
+  /** Declares that the next socket writes contain these bytes of a call, in the order of the declarations. */
+  announce(mark: Mark | undefined, bytes: string | Uint8Array): void;
+  /** Makes a callback run in the current task, whoever calls it. Any other value is returned as it is. */
+  bind<T>(callback: T): T;
+  /** As {@link bind}, for a callback that continues the current call, as after a wait for a connection. It keeps the lines too. */
+  defer<T>(callback: T): T;
+  /** Runs work as a new task. */
+  begin<T>(kind: "job" | "message", name: string, work: () => T): T;
+}
+
+export interface Driver {
+  /** Matches the end of the path of a CommonJS file, with `/` as separator. */
+  readonly file: RegExp;
+  /** Called in each process that has loaded the file. It must accept the exports of any version. */
+  readonly adapt: (exports: unknown, tracer: Tracer) => void;
+}
+
+/** Reads a path of properties. @returns `undefined` if a part is missing. */
+export function readPath(value: unknown, ...keys: readonly (string | number)[]): unknown {
+  return keys.reduce((owner, key) => (owner as Record<string, unknown> | null | undefined)?.[key], value);
+}
+
+/** Replaces a method, if it exists, by one with the same name and length. `call` runs the original, by default with the same arguments. */
+export function wrapMethod(
+  owner: unknown,
+  key: string,
+  wrapper: (call: (args?: readonly unknown[]) => unknown, args: readonly unknown[], self: object) => unknown,
+): void {
+  const original = readPath(owner, key);
+  if (typeof original !== "function") return;
+  function wrapped(this: object, ...args: unknown[]): unknown {
+    return wrapper((given = args) => Reflect.apply(original as AnyFunction, this, given), args, this);
+  }
+  Object.defineProperties(wrapped, { name: { value: original.name }, length: { value: original.length } });
+  Reflect.defineProperty(owner as object, key, { value: wrapped, writable: true, configurable: true });
+}

@@ -1,0 +1,23 @@
+import type { Socket } from "node:net";
+import type { Connection } from "../../tcp/connection.ts";
+import type { Callback } from "./async-contexts.ts";
+import type { ProcessShims } from "./shims.ts";
+
+/** The reason for which a callback runs later. `job`: work of the thread pool. `wait`: any other continuation of the same work. */
+export type Deferral = "timeout" | "interval" | "job" | "wait";
+
+/** Follows the code of hosted programs in an explaining run. It must write no record and schedule nothing. */
+export interface ProcessWatcher {
+  /** A process or worker is about to run its first file. */
+  onStart(shims: ProcessShims): void;
+  /** A file is loaded. `code` is what a `require` hook or the loader compiles. */
+  onFile(path: string, code?: string): void;
+  /** A CommonJS file has run. */
+  onExports(path: string, exports: unknown): void;
+  /** A socket passes its buffered bytes to its connection. */
+  onWrite(socket: Socket, connection: Connection): void;
+  /** Binds a callback to the work that defers it. */
+  follow(callback: Callback, deferral: Deferral): Callback;
+  /** Binds the work that records printed text to the code that printed it. */
+  followOutput(record: () => void): () => void;
+}
