@@ -31,7 +31,9 @@ export function findObstacle(
   { survey, result }: Surveyed,
 ): (Omit<Problem, "path"> & { readonly expected: string }) | undefined {
   const { name, plan } = loaded.scenario;
-  if (result.exitCode !== 0 && result.outcome !== "violated") {
+  // The survey has none of the variations, and one of them may supply what it lacks.
+  const isLeftToRuns = result.exitCode === 3 && plan?.vary !== undefined;
+  if (result.exitCode !== 0 && result.outcome !== "violated" && !isLeftToRuns) {
     const message = `${name} is not decided even without generated faults: ${findReason(result).message}`;
     return { code: "EXPLORE_UNDECIDED", message, expected: "a scenario that passes with faultline run" };
   }
