@@ -66,6 +66,8 @@ export class SimFile {
   #abandoned: Mutation[] = [];
   /** True if the cache may differ from the durable bytes plus all changes; reset by a power loss. */
   #mayDiffer = false;
+  /** True for a file that is changed in place. It keeps its device copy, which each change would otherwise make again. */
+  #isOverwritten = false;
   /** The caller whose sync failed. Its later syncs must fail, too. */
   #failedFor: unknown;
   /** Number of changes that have left the unsynced list. */
@@ -100,6 +102,7 @@ export class SimFile {
   }
   /** A hole between the end and the offset reads as zeros. */
   writeAt(offset: number, bytes: Uint8Array): void {
+    this.#isOverwritten ||= offset < this.#cache.length;
     if (this.#device !== undefined || offset !== this.#cache.length) {
       this.#change({ kind: "append", offset, bytes: new Uint8Array(bytes) });
       return;
@@ -149,7 +152,7 @@ export class SimFile {
       return;
     }
     for (const mutation of this.#unsynced.splice(0, count)) this.#persist(device, mutation);
-    if (this.#unsynced.length === 0 && !this.#mayDiffer) this.#mergeDevice();
+    if (this.#unsynced.length === 0 && !this.#mayDiffer && !this.#isOverwritten) this.#mergeDevice();
   }
 
   /** True if a sync by `caller` failed and the whole file was not written since. All its later syncs fail, too. */
