@@ -53,8 +53,10 @@ function describeRealData({ fields }: PointRecord): string {
   return `The file "${path}" exists in the real folder, so every node starts with it, even after a wipe. If an earlier real run wrote it, remove it.`;
 }
 
-function describeUnknownHost({ fields }: PointRecord, hosts: readonly string[]): string {
+function describeUnknownHost({ fields }: PointRecord, hosts: readonly string[]): string | undefined {
   const name = String(fields["name"]);
+  // A fault hides the name.
+  if (hosts.includes(name)) return undefined;
   const near = nearest(name, hosts);
   const listed = `${hosts.slice(0, HOSTS_LISTED).join(", ")}${hosts.length > HOSTS_LISTED ? ", …" : ""}`;
   const hint =

@@ -18,6 +18,8 @@ export interface ModulesOptions {
   readonly adapt: (name: string, copy: unknown) => unknown;
 }
 
+const WITH_PROMISES: ReadonlySet<string> = new Set(["fs", "dns", "timers"]);
+
 /** Module registry of one incarnation. No module instance is shared with another process or a restart. */
 export class Modules {
   readonly addons: Addons;
@@ -37,7 +39,11 @@ export class Modules {
     const builtin = (name: string): unknown => {
       if (!builtins.has(name)) {
         sandbox.builtins?.expectChanges();
-        builtins.set(name, adapt(name, copyBuiltin(name)));
+        const copy = copyBuiltin(name);
+        // `fs.promises` is the process's copy of `fs/promises`.
+        if (WITH_PROMISES.has(name))
+          Object.defineProperty(copy, "promises", { get: () => builtin(`${name}/promises`), enumerable: true });
+        builtins.set(name, adapt(name, copy));
       }
       return builtins.get(name);
     };

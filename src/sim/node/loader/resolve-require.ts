@@ -78,6 +78,9 @@ export function copyBuiltin(name: string): unknown {
   });
   if (typeof module !== "object" || module === null) return module;
   const members: PropertyDescriptorMap = Object.getOwnPropertyDescriptors(module);
+  // The setters of these would replace the classes for all processes.
+  for (const key of name === "fs" ? FS_STREAMS : [])
+    members[key] = { value: Reflect.get(module, key) as unknown, writable: true, enumerable: true, configurable: true };
   for (const [key, code] of Object.entries(DEPRECATED[name] ?? {})) {
     const member = members[key];
     if (member !== undefined)
@@ -85,6 +88,8 @@ export function copyBuiltin(name: string): unknown {
   }
   return Object.create(Object.getPrototypeOf(module) as object, members) as object;
 }
+
+const FS_STREAMS = ["ReadStream", "WriteStream", "FileReadStream", "FileWriteStream"];
 
 /** Unsafe functions that Node.js 20 still has. It warns once for each real process, so each copy gets its own warning. */
 const DEPRECATED: Readonly<Record<string, Readonly<Record<string, string>>>> = {

@@ -1,6 +1,8 @@
 import { EventEmitter } from "node:events";
 import { existsSync } from "node:fs";
+import net from "node:net";
 import { dirname, join, resolve } from "node:path";
+import { getDefaultHighWaterMark, setDefaultHighWaterMark } from "node:stream";
 import { inspect, stripVTControlCharacters } from "node:util";
 import type { NodeProcess, OutputName } from "../api/node-process.ts";
 import { ProcessShims } from "../api/shims.ts";
@@ -29,7 +31,7 @@ export interface ProcessOptions {
   readonly group?: readonly string[];
   /** Arguments after the file in `process.argv`; with the placeholders of `env`. */
   readonly args?: readonly string[];
-  /** Absolute path of the working directory. Default: the folder of the file's package. */
+  /** The working directory. Default: the folder of the file's package. */
   readonly cwd?: string;
   /** For a file that only exports: starts what it exports. */
   readonly start?: (exports: never, env: NodeEnv) => unknown;
@@ -52,7 +54,7 @@ export function startProcess(env: NodeEnv, options: ProcessOptions): RunningProg
   for (const [key, value] of Object.entries(options.env ?? {})) node.variables[key] = fill(value);
   node.programFolder = dirname(file);
   node.loop.timersPrecedeIo = true;
-  node.cwd = options.cwd ?? outside(() => packageFolder(dirname(file)));
+  node.cwd = outside(() => resolve(options.cwd ?? packageFolder(dirname(file))));
   const flush = printLines(node, options);
   const runtime = createRuntime(shims, { file, args: args.map(fill), onExit: flush, onFile });
   const { own } = runtime;
@@ -125,13 +127,18 @@ export function hostedProgram(options: HostedProgramOptions): VersionedProgram {
 }
 
 /**
- * Saves the process-wide settings that programs may change: `inspect` and the listener limit. @returns a
- * function that restores them.
+ * Saves the process-wide settings that programs may change. @returns a function that restores them.
  */
 function saveGlobalSettings(): () => void {
   const { defaultMaxListeners } = EventEmitter;
   const options = { ...inspect.defaultOptions };
+  const [bytes, objects] = [getDefaultHighWaterMark(false), getDefaultHighWaterMark(true)];
+  const [selectsFamily, attemptMs] = [net.getDefaultAutoSelectFamily(), net.getDefaultAutoSelectFamilyAttemptTimeout()];
   return () => {
+    setDefaultHighWaterMark(false, bytes);
+    setDefaultHighWaterMark(true, objects);
+    net.setDefaultAutoSelectFamily(selectsFamily);
+    net.setDefaultAutoSelectFamilyAttemptTimeout(attemptMs);
     EventEmitter.defaultMaxListeners = defaultMaxListeners;
     inspect.defaultOptions = options;
   };
