@@ -47,6 +47,11 @@ it("keeps changes to fs.promises, the streams of fs and Node's defaults from oth
       stream.setDefaultHighWaterMark(true, 1);
       net.setDefaultAutoSelectFamily(false);
     }`;
-  const printed = ["0 n1 undefined undefined undefined true", "0 n2 undefined undefined undefined true", "0 n2 16 true"];
-  for (let run = 0; run < 2; run++) expect((await worldOf(source, { nodes: ["n1", "n2"] }).run(10)).printed).toEqual(printed);
+  const printed = [
+    "0 n1 undefined undefined undefined true",
+    "0 n2 undefined undefined undefined true",
+    "0 n2 16 true",
+  ];
+  for (let run = 0; run < 2; run++)
+    expect((await worldOf(source, { nodes: ["n1", "n2"] }).run(10)).printed).toEqual(printed);
 });

@@ -119,7 +119,7 @@ export function descriptorOperations(files: OpenFiles) {
 
 /** The operations of `node:fs` that open a file, use it and close it, each in a system call of its own. */
 export function wholeFileOperations(files: OpenFiles) {
-  const { open, close, fsync, ftruncate } = descriptorOperations(files);
+  const single = descriptorOperations(files);
   /** @param given  A path, or a descriptor that stays open. */
   function* withFile<T>(
     given: unknown,
@@ -127,11 +127,11 @@ export function wholeFileOperations(files: OpenFiles) {
     use: (fd: number) => Steps<T>,
   ): Steps<T> {
     if (typeof given === "number" && given === (given | 0)) return yield* use(parseDescriptor(given));
-    const fd = yield* open(given, ...how);
+    const fd = yield* single.open(given, ...how);
     try {
       return yield* use(fd);
     } finally {
-      yield* close(fd);
+      yield* single.close(fd);
     }
   }
   function* writeFile(given: unknown, data: unknown, how: unknown, usual: string): Steps<void> {
@@ -144,7 +144,7 @@ export function wholeFileOperations(files: OpenFiles) {
         checkAborted(signal);
         yield* call({ syscall: "write" }, () => files.write(fd, bytes.subarray(from, from + WRITE_BYTES), null));
       }
-      if (flushes) yield* fsync(fd);
+      if (flushes) yield* single.fsync(fd);
     });
   }
   return {
@@ -161,7 +161,7 @@ export function wholeFileOperations(files: OpenFiles) {
     },
     *truncate(given: unknown, length?: unknown): Steps<void> {
       parseLength(length);
-      yield* withFile(given, ["r+"], (fd) => ftruncate(fd, length));
+      yield* withFile(given, ["r+"], (fd) => single.ftruncate(fd, length));
     },
   };
 }

@@ -72,7 +72,7 @@ export class FileHandle extends EventEmitter {
 
   /** Also takes the chunks of an iterable or a stream. */
   async writeFile(data: unknown, how?: unknown): Promise<void> {
-    if (!isChunked(data)) return void (await this.#run("writeFile", [data, how]));
+    if (!isChunked(data)) return (await this.#run("writeFile", [data, how])) as undefined;
     const { encoding, signal, flush } = parseOptions(how);
     for await (const chunk of data) {
       checkAborted(signal);
@@ -152,7 +152,7 @@ export async function writeWhole(
 ): Promise<void> {
   if (target instanceof FileHandle) return target.writeFile(data, how);
   const { flag = name === "writeFile" ? "w" : "a", mode, signal, encoding } = parseOptions(how);
-  if (!isChunked(data)) return void (await calls.promise(name, target, parseData(data, encoding), how));
+  if (!isChunked(data)) return (await calls.promise(name, target, parseData(data, encoding), how)) as undefined;
   checkAborted(signal);
   const handle = new FileHandle((await calls.promise("open", target, flag, mode)) as number, calls);
   try {

@@ -93,8 +93,8 @@ export function parseCopyOptions(how: unknown): CopyOptions {
 
 /** `copyFile`, and the step of `cp` for one name. */
 export function copyingOperations(system: FileSystem, files: OpenFiles) {
-  const { mkdir, symlink, unlink } = namingOperations(system, files);
-  const { readlink } = readingOperations(system);
+  const names = namingOperations(system, files);
+  const reads = readingOperations(system);
   function* copyFile(from: unknown, to: unknown, how?: unknown): Steps<void> {
     const [path, dest, bits] = [parsePath(from, "src"), parsePath(to, "dest"), parseBits(how)];
     const using = <T>(fd: number, work: (fd: number) => T): T => {
@@ -118,20 +118,20 @@ export function copyingOperations(system: FileSystem, files: OpenFiles) {
     const old = yield* find(system, dest, options.dereference);
     checkCopy({ source, old, path, dest: resolve(system.process.cwd, dest) }, options);
     const { mode, atimeMs, mtimeMs } = inspectPlace(source);
-    if (old === undefined) yield* mkdir(dirname(dest), { recursive: true });
+    if (old === undefined) yield* names.mkdir(dirname(dest), { recursive: true });
     if (source.kind === "directory") {
-      if (old === undefined) yield* mkdir(dest, mode | 0o700);
+      if (old === undefined) yield* names.mkdir(dest, mode | 0o700);
       return system.tree.list(source);
     }
     if (source.kind === "symlink") {
-      const target = String(yield* readlink(path));
-      if (old?.kind === "symlink") yield* unlink(dest);
-      yield* symlink(
+      const target = String(yield* reads.readlink(path));
+      if (old?.kind === "symlink") yield* names.unlink(dest);
+      yield* names.symlink(
         options.verbatimSymlinks || isAbsolute(target) ? target : resolve(dirname(source.path), target),
         dest,
       );
     } else if (old === undefined || options.force) {
-      if (old !== undefined) yield* unlink(dest);
+      if (old !== undefined) yield* names.unlink(dest);
       yield* copyFile(path, dest, options.mode);
       if (options.preserveTimestamps)
         yield* call({ syscall: "utime", path: dest }, () => system.change(system.get(dest), { atimeMs, mtimeMs }));

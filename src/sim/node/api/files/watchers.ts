@@ -133,11 +133,11 @@ class StatWatcher extends Watcher {
       const [before, current] = [last, read()];
       last = current;
       if (COMPARED.every((name) => before[name] === current[name])) return;
-      if (Number(before.ino) !== 0) previous = before;
+      if (exists(before)) previous = before;
       this.emit("change", current, previous);
     };
     const timer = timers.after({ callback: poll, delay, isRepeated: true, name: "fs.watchFile" }).unref();
-    const missing = Number(last.ino) === 0 ? timers.soon(() => this.emit("change", last, previous)) : undefined;
+    const missing = !exists(last) ? timers.soon(() => this.emit("change", last, previous)) : undefined;
     this.stop = () => {
       if (timer._destroyed) return;
       timer.close();
@@ -148,6 +148,7 @@ class StatWatcher extends Watcher {
   }
 }
 
+const exists = ({ ino }: { readonly ino: number | bigint }): boolean => Number(ino) !== 0;
 const COMPARED = ["ino", "size", "mode", "mtimeMs", "ctimeMs"] as const;
 
 /** `fs.watchFile` and `fs.unwatchFile`: one watcher for each path. */
