@@ -1,7 +1,8 @@
 import type { Socket } from "node:net";
 import type { Connection } from "../../tcp/connection.ts";
-import type { Callback } from "./async-contexts.ts";
-import type { ProcessShims } from "./shims.ts";
+import type { Shims } from "../patches/calls.ts";
+
+type Callback = (this: unknown, ...args: readonly unknown[]) => unknown;
 
 /** The reason for which a callback runs later. `job`: work of the thread pool. `wait`: any other continuation of the same work. */
 export type Deferral = "timeout" | "interval" | "job" | "wait";
@@ -9,7 +10,7 @@ export type Deferral = "timeout" | "interval" | "job" | "wait";
 /** Follows the code of hosted programs in an explaining run. It must write no record and schedule nothing. */
 export interface ProcessWatcher {
   /** A process or worker is about to run its first file. */
-  onStart(shims: ProcessShims): void;
+  onStart(shims: Shims): void;
   /** A file is loaded. `code` is what a `require` hook or the loader compiles. */
   onFile(path: string, code?: string): void;
   /** A CommonJS file has run. */
