@@ -234,6 +234,16 @@ describe("stable-leadership (I44)", () => {
     expect(scene.verdict()).toMatchObject({ verdict: "holds", judged: 2 });
   });
 
+  it.each([
+    ["holds", 5_000],
+    ["violated", 5_001],
+  ])("is %s if a leader steps down at 5 s and is stopped at %i ms", (verdict, stoppedAt) => {
+    const scene = settled();
+    scene.at(5_000).role("n1", "follower", 1);
+    scene.at(stoppedAt).process("n1", "down", "stop");
+    expect(scene.verdict()).toMatchObject({ verdict });
+  });
+
   it("is violated by a leader that gives up, and by a later term", () => {
     const gaveUp = settled();
     const down = gaveUp.at(5_000).role("n1", "follower", 2);

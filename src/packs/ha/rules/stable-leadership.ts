@@ -20,15 +20,15 @@ interface Reign {
 /**
  * A leadership is settled once leader and links were stable for 2·ET: the leader ran undisturbed and continuously
  * reached a quorum of other voters. No node may end a settled leadership or start a later term, even when others
- * join, leave or are partly connected. There are two exceptions: a leader that committed nothing for 5·ET although
- * entries wait may be replaced, and one that the group removes must step down.
+ * join, leave or are partly connected. There are three exceptions: a leader that committed nothing for 5·ET although
+ * entries wait may be replaced, one that the group removes must step down, and so must one that shuts down.
  */
 export const stableLeadership = defineClusterRule("stable-leadership", {
   invariant: "I44",
   unexercised: "no leader long enough",
   title: "A connected leader stays",
   rule: "No term changes while a quorum including the leader is connected and healthy, even with partially connected or rejoining nodes.",
-  triggers: ["state:role", "state:health", "sent:raft.timeout-now"],
+  triggers: ["state:role", "state:health", "state:process", "sent:raft.timeout-now"],
   premises: livenessPrecondition,
   create: (context) => new StableLeadership(context),
 });
@@ -43,6 +43,8 @@ class StableLeadership implements CheckerFold {
   readonly #idleMax: Micros;
   #reign: Reign | undefined;
   #termMax = -1;
+  /** A leader that stepped down. Only the end of its process, in the same instant, shows that it was shutting down. */
+  #resignation: { readonly reign: Reign; readonly record: StateRecord } | undefined;
 
   constructor(context: ClusterContext) {
     this.#context = context;
@@ -58,17 +60,33 @@ class StableLeadership implements CheckerFold {
   on(record: TraceRecord): void {
     const member = this.#context.cluster.number(record.node);
     const reign = this.#reign;
+    if (record.time > (this.#resignation?.record.time ?? Infinity)) this.#reportResignation();
     if (member < 0) return;
     if (record.kind === "sent") {
       if (reign?.member === member) reign.mayEnd = true;
     } else if (record.kind !== "state") return;
     else if (record.key === "health") {
       if (reign?.member === member && record.value === "unhealthy") reign.mayEnd = true;
+    } else if (record.key === "process") {
+      if (this.#resignation?.reign.member === member && record.fields["reason"] === "stop")
+        this.#resignation = undefined;
     } else this.#onRole(member, record);
   }
 
   end(endTime: Micros): void {
+    this.#reportResignation();
     this.#note(endTime);
+  }
+
+  #reportResignation(): void {
+    if (this.#resignation === undefined) return;
+    const { reign, record } = this.#resignation;
+    this.#resignation = undefined;
+    this.#broken(
+      reign,
+      record,
+      `${record.node} gave it up (role=${record.value} in term ${intOf(record.fields["term"])})`,
+    );
   }
 
   #onRole(member: number, record: StateRecord): void {
@@ -77,9 +95,11 @@ class StableLeadership implements CheckerFold {
     this.#note(record.time);
     if (reign !== undefined && this.#isSettled(reign, record.time)) {
       if (member === reign.member && (record.value !== "leader" || term !== reign.term))
-        this.#broken(reign, record, `${record.node} gave it up (role=${record.value} in term ${term})`);
-      else if (term > reign.term && member !== reign.member)
+        this.#resignation ??= { reign, record };
+      else if (term > reign.term && member !== reign.member) {
+        this.#reportResignation();
         this.#broken(reign, record, `${record.node} is ${record.value} in term ${term}`);
+      }
     }
     const isOver = reign?.member === member && record.value !== "leader";
     if (isOver) this.#reign = undefined;
