@@ -20,6 +20,8 @@ export interface Tracer {
   sendAs<T>(mark: Mark, work: () => T): T;
   /** Declares that the next socket writes contain these bytes of a call, in the order of the declarations. */
   announce(mark: Mark | undefined, bytes: string | Uint8Array): void;
+  /** Gives all further writes of a socket to a call. */
+  assign(socket: object, mark: Mark): void;
   /** Makes a callback run in the current task, whoever calls it. Any other value is returned as it is. */
   bind<T>(callback: T): T;
   /** As {@link bind}, for a callback that continues the current call, as after a wait for a connection. It keeps the lines too. */
@@ -29,7 +31,7 @@ export interface Tracer {
 }
 
 export interface Driver {
-  /** Matches the end of the path of a CommonJS file, with `/` as separator. */
+  /** Matches the end of the path of a file, with `/` as separator. */
   readonly file: RegExp;
   /** Called in each process that has loaded the file. It must accept the exports of any version. */
   readonly adapt: (exports: unknown, tracer: Tracer) => void;

@@ -47,9 +47,9 @@ const pgPool: Driver = {
 };
 
 const pgBoss: Driver = {
-  file: /\/pg-boss\/src\/manager\.js$/,
+  file: /\/pg-boss\/(src|dist)\/manager\.js$/,
   adapt(exports, tracer) {
-    wrapMethod(readPath(exports, "prototype"), "work", (call, args) => {
+    wrapMethod(readPath(readPath(exports, "default") ?? exports, "prototype"), "work", (call, args) => {
       const asJob = (handler: AnyFunction): AnyFunction =>
         function (...given) {
           return tracer.begin("job", `job ${String(args[0])}`, () => handler.apply(this, given));

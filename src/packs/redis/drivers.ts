@@ -35,12 +35,22 @@ const marksByWords = new WeakMap<object, Mark>();
 const nodeRedisQueue: Driver = {
   file: /\/@redis\/client\/dist\/lib\/client\/commands-queue\.js$/,
   adapt(exports, tracer) {
-    wrapMethod(readPath(exports, "default", "prototype"), "addCommand", (call, [words, ...rest]) => {
-      if (!Array.isArray(words)) return call();
-      // A program may send one list many times.
+    const prototype = readPath(exports, "default", "prototype");
+    // A program may send one list many times.
+    const copyMarked = (words: unknown, mark: Mark): unknown => {
+      if (!Array.isArray(words)) return words;
       const copy = Object.assign([], words);
-      marksByWords.set(copy, tracer.mark());
-      return call([copy, ...rest]);
+      marksByWords.set(copy, mark);
+      return copy;
+    };
+    wrapMethod(prototype, "addCommand", (call, [words, ...rest]) => call([copyMarked(words, tracer.mark()), ...rest]));
+    wrapMethod(prototype, "addBatch", (call, [commands, ...rest]) => {
+      if (!Array.isArray(commands)) return call();
+      const mark = tracer.mark();
+      return call([
+        commands.map((one: object) => ({ ...one, args: copyMarked(readPath(one, "args"), mark) })),
+        ...rest,
+      ]);
     });
   },
 };

@@ -49,9 +49,9 @@ export class CodeWatcher implements ProcessWatcher {
     this.code.add(path, code);
   }
 
-  onExports(path: string, exports: unknown): void {
+  onExports(path: string, readExports: () => unknown): void {
     const name = path.replaceAll("\\", "/");
-    for (const { file, adapt } of this.#drivers) if (file.test(name)) adapt(exports, this.#tracer);
+    for (const { file, adapt } of this.#drivers) if (file.test(name)) adapt(readExports(), this.#tracer);
   }
 
   onWrite(socket: Socket, connection: Connection): void {
@@ -62,26 +62,27 @@ export class CodeWatcher implements ProcessWatcher {
     if (deferral === "wait") return flow.bind(callback);
     if (deferral !== "job") return flow.bind(callback, this.tasks.followTimer(deferral === "interval"));
     const note = this.noteFileCall();
-    const scope = { ...flow.scope, job: note.frames };
+    const { job } = flow.scope;
+    const scope = { ...flow.scope, job: { frames: note.frames, isFirst: note.frames !== job?.frames } };
     return flow.bind(callback, () => {
       this.onJob(note);
       return scope;
     });
   }
 
-  followOutput(record: () => void): () => void {
+  followOutput(text: string, record: () => void): () => void {
     const { job } = flow.scope;
-    const { task, frames } = this.tasks.noteCall();
-    // A logger that writes through the thread pool collects the lines of many tasks.
-    const scope: Scope = job !== undefined && frames.length === 0 ? UNKNOWN : { task, entry: frames };
+    const { task, frames } = this.noteFileCall();
+    // A logger that writes through the thread pool collects the lines of other tasks while it waits.
+    const isMixed = frames === job?.frames && (!job.isFirst || text.trimEnd().includes("\n"));
+    const scope: Scope = isMixed ? UNKNOWN : { task, entry: frames };
     return () => flow.enterScope(scope, record);
   }
 
   /** The origin of the running file operation, whose system calls may be jobs of the thread pool. */
   noteFileCall(): Note {
     const { job } = flow.scope;
-    const note = this.tasks.noteCall();
-    return job === undefined || note.frames.length > 0 ? note : this.tasks.createNote(job);
+    return this.tasks.noteCall(job?.frames);
   }
 }
 
@@ -100,6 +101,7 @@ function createTracer(tasks: Tasks, sockets: SocketNotes): Tracer {
       }
     },
     announce: (mark, bytes) => sockets.announce(mark as Note | undefined, bytes),
+    assign: (socket, mark) => sockets.assign(socket, mark as Note),
     bind: (callback) => bindTo(callback, () => ({ ...flow.scope, since: undefined })),
     defer: (callback) =>
       bindTo(callback, () => {

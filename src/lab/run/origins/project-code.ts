@@ -13,6 +13,9 @@ import { WorkerLoops } from "./worker-loops.ts";
 /** Frames that are searched, of libraries and the simulator too. */
 const DEPTH = 80;
 const PACKAGE = /[\\/]node_modules[\\/]/;
+/** The usual words at the head of generated code, such as a client of Prisma. */
+const GENERATED = /^\s*(\/[/*]|\*).*(@generated|\bgenerated\b.*\bdo not (edit|modify))/im;
+const HEAD_LENGTH = 500;
 const MAP_COMMENT = /^\/\/[#@] sourceMappingURL=(\S+)\s*$/gm;
 
 interface LoadedFile {
@@ -77,7 +80,11 @@ export class ProjectCode {
 
   #findSource(file: LoadedFile, row: number, column: number): SourceLine | undefined {
     const key = `${row}:${column}`;
-    if (!file.lines.has(key)) file.lines.set(key, this.#mapToSource(file, row, column));
+    if (!file.lines.has(key)) {
+      const source = this.#mapToSource(file, row, column);
+      const isGenerated = source !== undefined && GENERATED.test(this.readText(source.file).slice(0, HEAD_LENGTH));
+      file.lines.set(key, isGenerated ? undefined : source);
+    }
     return file.lines.get(key);
   }
 

@@ -21,8 +21,8 @@ export interface Scope {
   readonly entry?: readonly Frame[] | undefined;
   /** Start of a call that had to wait. */
   readonly since?: Micros | undefined;
-  /** The frames that started the running job of the thread pool. */
-  readonly job?: readonly Frame[] | undefined;
+  /** In a job of the thread pool: the frames that started it, or the first job of its series. */
+  readonly job?: { readonly frames: readonly Frame[]; readonly isFirst: boolean } | undefined;
   /** In a tick: the code that set its timer. */
   readonly timer?: { readonly site: string; readonly isRepeated: boolean } | undefined;
   readonly round?: Round | undefined;

@@ -29,16 +29,15 @@ export class Tasks {
     return this.#all.filter((task) => task.kind === "request" || task.kind === "job" || withSteps.has(task));
   }
 
-  /** The origin of a call that the running code makes. In a worker loop it may begin a round. */
-  noteCall(): Note {
+  /** The origin of a call that the running code makes. In a worker loop it may begin a round. @param earlier  Used if the stack has no frame of the project. */
+  noteCall(earlier = flow.scope.entry ?? []): Note {
     const frames = this.#code.readFrames();
     this.#followLoops(frames);
-    const { entry = [], since } = flow.scope;
-    return frames.length > 0 ? this.createNote(frames) : this.createNote(entry, since);
+    return frames.length > 0 ? this.#createNote(frames) : this.#createNote(earlier, flow.scope.since);
   }
 
   /** What a library does by itself, such as polling, is no part of the start or of a timer's round. */
-  createNote(frames: readonly Frame[], time = this.#trace.time): Note {
+  #createNote(frames: readonly Frame[], time = this.#trace.time): Note {
     const { task } = flow.scope;
     return { task: frames.length > 0 || hasReason(task) ? task : undefined, frames, time };
   }

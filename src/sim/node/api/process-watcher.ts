@@ -13,12 +13,12 @@ export interface ProcessWatcher {
   onStart(shims: Shims): void;
   /** A file is loaded. `code` is what a `require` hook or the loader compiles. */
   onFile(path: string, code?: string): void;
-  /** A CommonJS file has run. */
-  onExports(path: string, exports: unknown): void;
+  /** A file has run. */
+  onExports(path: string, readExports: () => unknown): void;
   /** A socket passes its buffered bytes to its connection. */
   onWrite(socket: Socket, connection: Connection): void;
   /** Binds a callback to the work that defers it. */
   follow(callback: Callback, deferral: Deferral): Callback;
   /** Binds the work that records printed text to the code that printed it. */
-  followOutput(record: () => void): () => void;
+  followOutput(text: string, record: () => void): () => void;
 }

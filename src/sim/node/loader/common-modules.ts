@@ -158,7 +158,7 @@ export function makeModuleClass(host: ModuleHost): ModuleClass {
       const load = OwnModule._extensions[extname(filename)] ?? OwnModule._extensions[".js"];
       load(this, filename);
       this.loaded = true;
-      host.watcher?.onExports(filename, this.exports);
+      host.watcher?.onExports(filename, () => this.exports);
     }
 
     _compile(text: string, filename: string): unknown {

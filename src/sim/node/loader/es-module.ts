@@ -15,6 +15,8 @@ import { isTypeScript } from "./typescript.ts";
 export interface ModuleContext {
   readonly scope: Scope;
   readonly meta: object;
+  /** Called when a module without top-level await has run. */
+  readonly onRun: () => void;
   readonly load: (specifier: unknown, options?: unknown) => Promise<unknown>;
 }
 
@@ -28,6 +30,7 @@ export class EsModule implements Importable, ModuleLink {
   readonly ready: Promise<unknown> | undefined;
   readonly #bindings: readonly Binding[];
   readonly #run: ModuleRun;
+  readonly #onRun: () => void;
   #set: SetImport = () => undefined;
   #read: ReadExport = () => undefined;
   #namespace: object | undefined;
@@ -35,7 +38,8 @@ export class EsModule implements Importable, ModuleLink {
   /** Resolved re-exports. */
   readonly #reExports = new Map<string, Binding | Unresolved>();
 
-  constructor(url: string, code: EsCode, { scope, meta, load }: ModuleContext) {
+  constructor(url: string, code: EsCode, { scope, meta, load, onRun }: ModuleContext) {
+    this.#onRun = onRun;
     this.url = url;
     this.code = code;
     this.#bindings = code.variables.map(() => new Binding());
@@ -91,6 +95,7 @@ export class EsModule implements Importable, ModuleLink {
     const done = this.#run.next();
     if (this.code.isAsync) return (done as Promise<unknown>).then(() => this.#syncAll());
     this.#syncAll();
+    this.#onRun();
     return undefined;
   }
 

@@ -1,5 +1,6 @@
 import { dirname } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import type { ProcessWatcher } from "../api/process-watcher.ts";
 import { outsideNodes as outside, refuse } from "../patches/sandbox.ts";
 import { esCode } from "./es-code.ts";
 import { EsModule } from "./es-module.ts";
@@ -14,6 +15,7 @@ import { codeFile, type FileListener } from "./code-file.ts";
 export interface EsHost {
   readonly scope: Scope;
   readonly onFile: FileListener;
+  readonly watcher: ProcessWatcher | undefined;
   /** A module of Node.js, by its name without `node:`. */
   builtin(name: string): unknown;
   require(path: string): unknown;
@@ -131,7 +133,8 @@ export class EsModules {
       url,
     });
     const load = (specifier: unknown, options: unknown): Promise<object> => this.import(specifier, options, path);
-    const module = new EsModule(url, code, { scope, meta, load });
+    const onRun = (): void => this.#host.watcher?.onExports(path, () => module.namespace);
+    const module: EsModule = new EsModule(url, code, { scope, meta, load, onRun });
     this.#modules.set(url, module);
     added.push(url);
     for (const request of code.requests) module.requests.push(this.#request(request, path, added));

@@ -47,13 +47,20 @@ export class Modules {
       }
       return builtins.get(name);
     };
-    this.#es = new EsModules({ scope, onFile, builtin, require: (path) => this.#common._load(path, undefined) });
+    const { watcher } = node.contexts;
+    this.#es = new EsModules({
+      scope,
+      onFile,
+      builtin,
+      watcher,
+      require: (path) => this.#common._load(path, undefined),
+    });
     this.#common = makeModuleClass({
       scope,
       onFile,
       builtin,
       addons: this.addons,
-      watcher: node.contexts.watcher,
+      watcher,
       requireModule: (path) => this.#es.require(path),
       import: (specifier, options, from) => this.import(specifier, options, from),
     });

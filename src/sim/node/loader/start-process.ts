@@ -91,7 +91,7 @@ function printLines(node: NodeProcess, { onLine }: ProcessOptions): () => void {
   const lines = { stdout: linesOf("stdout"), stderr: linesOf("stderr") };
   node.print = (stream, text) => {
     const record = (): void => lines[stream].add(text);
-    node.scheduler.inTurn(node.contexts.watcher?.followOutput(record) ?? record);
+    node.scheduler.inTurn(node.contexts.watcher?.followOutput(text, record) ?? record);
   };
   return () =>
     node.scheduler.inTurn(() => {
