@@ -7,7 +7,7 @@ import { codeFile } from "./code-file.ts";
 type Position = number;
 type Range = readonly [from: Position, to: Position];
 
-const toPosition = (line: number, column: number): Position => line * 2 ** 28 + column;
+const toPosition = (line: number, column: number): Position => line * (1 << 28) + column;
 const createRangeCache = (): Map<string, readonly Range[]> => new Map();
 
 /** True if a caller on the stack, in one of these files, stands within a `try` block. */

@@ -109,6 +109,10 @@ describe("http2", () => {
     expect(busy.map(({ digest }) => digest)).toEqual([quiet.digest, quiet.digest]);
   });
 
+  it("has that digest in both modes of draining", async () => {
+    expect((await run(HTTP2, { kernel: { drain: "turn" } })).digest).toBe((await run(HTTP2)).digest);
+  });
+
   it("runs over TLS, beside HTTP/1.1, and closes an idle session on the node's clock", async () => {
     const source = `
       const http2 = require("node:http2");

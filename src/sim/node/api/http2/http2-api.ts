@@ -127,5 +127,5 @@ function withDate(headers: OutgoingHttpHeaders | string[] = {}, wallMs: number):
 
 /** Sessions and streams share `setTimeout` with sockets, whose version has a shim. */
 function withOwnTimeout<T extends object>(owner: T): T {
-  return Object.assign(owner, { setTimeout: Reflect.get(net.Socket.prototype, "setTimeout") as unknown });
+  return Object.assign(owner, { setTimeout: Reflect.get(net.Socket.prototype, "setTimeout") });
 }

@@ -15,8 +15,8 @@ const METHODS = ["ref", "unref", "setKeepAlive", "address", "getCipher", "getPee
 /** Node's adapter from a JavaScript stream to native code is not exported, but TLS uses it, too. */
 function findWrapper(): Wrapper {
   return outsideNodes(() => {
-    const socket = new TLSSocket(new PassThrough() as Duplex as Socket);
-    const { _handle: handle } = socket as unknown as { _handle: { _parentWrap: { constructor: Wrapper } } };
+    const socket: unknown = Reflect.construct(TLSSocket, [new PassThrough()]);
+    const { _handle: handle } = socket as { _handle: { _parentWrap: { constructor: Wrapper } } };
     const { constructor } = handle._parentWrap;
     return constructor;
   });

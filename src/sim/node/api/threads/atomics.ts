@@ -54,11 +54,12 @@ function wait(thread: NodeProcess, cell: Omit<Waiter, "wake">, limitMs: number):
   waiters.add(waiter);
   if (limitMs < Infinity) timer.arm(limitMs);
   const then = (react?: Reaction): Promise<unknown> =>
-    new Promise((resolve, reject: (error: unknown) => void) =>
+    new Promise((resolve, reject) =>
       reactions.push((result) => {
         try {
           resolve(typeof react === "function" ? react(result) : result);
         } catch (error) {
+          // eslint-disable-next-line @typescript-eslint/prefer-promise-reject-errors -- Whatever the program threw.
           reject(error);
         }
       }),

@@ -38,11 +38,11 @@ export class MessagePort extends MessageTarget {
       close: () => this.close(),
     };
     thread.loop.add(this.#source);
-    this.on("newListener", (type) => {
+    this.on("newListener", (type: string) => {
       if (type === "message" && this.listenerCount(type) === 0) this.ref().start();
       else if (type === "close" && this.#ends?.inbox.size === 0) this.start();
     });
-    this.on("removeListener", (type) => {
+    this.on("removeListener", (type: string) => {
       if (type === "message" && this.listenerCount(type) === 0) this.unref().#ends?.inbox.stop();
     });
   }

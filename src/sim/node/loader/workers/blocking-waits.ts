@@ -131,7 +131,7 @@ function advance(scheduler: Scheduler, toUs: number): void {
 /** @returns false within a microtask, where only ticks can run. */
 function drain(): boolean {
   const state = { hasDrained: false };
-  queueMicrotask(() => (state.hasDrained = true));
+  void Promise.resolve().then(() => (state.hasDrained = true));
   drainTicks((error) => Subprocess.takeError(error, false));
   return state.hasDrained;
 }

@@ -5,7 +5,7 @@ import { createPrimary } from "./cluster-primary.ts";
 import type { Launch, Parent } from "./parent.ts";
 import { createWorkerClass } from "./worker.ts";
 
-/** Creates the runtime of the running process or subprocess, with `Worker` and `node:cluster` for starting more. */
+/** Creates the {@link Runtime} of the running process or subprocess, with `Worker` and `node:cluster` for starting more. */
 export function createRuntime(shims: ProcessShims, options: Launch & Pick<RuntimeOptions, "onFile">): Runtime {
   const { file, args, onFile } = options;
   const createParent = (): Parent => ({

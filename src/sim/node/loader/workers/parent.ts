@@ -15,7 +15,7 @@ export interface Parent {
   readonly own: OwnProcess;
   readonly file: string;
   readonly args: readonly string[];
-  /** Creates the runtime of a subprocess. Call it in an event of that subprocess. */
+  /** Creates the {@link Runtime} of a subprocess. Call it in an event of that subprocess. */
   launch(child: Subprocess, launch: Launch): Runtime;
 }
 

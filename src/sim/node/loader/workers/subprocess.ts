@@ -136,14 +136,14 @@ export class Subprocess {
 
   /** Makes a callback run as this subprocess: never after its end, and not while it is busy. */
   #bind(callback: Callback): Callback {
-    const run = (work: () => unknown): unknown => {
-      if (this.hasEnded) return undefined;
-      if (this.time.leadUs > 0) return this.time.create("busy worker", () => void run(work)).arm(0);
+    const run = (work: () => void): void => {
+      if (this.hasEnded) return;
+      if (this.time.leadUs > 0) return this.time.create("busy worker", () => run(work)).arm(0);
       sandbox.switchTo(this.shims);
-      return work();
+      work();
     };
     return function (this: unknown, ...args) {
-      return run(() => Reflect.apply(callback, this, args));
+      run(() => void Reflect.apply(callback, this, args));
     };
   }
 
