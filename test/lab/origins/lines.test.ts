@@ -73,6 +73,15 @@ describe("lines of code", () => {
     expect(steps).toEqual([`${CHARGE} | app.js:2`]);
   });
 
+  it("are known for a library's call before the promises of its callers are linked", async () => {
+    const steps = await listSteps({
+      "app.js": `(async () => {\nawait null;\nawait require("pay")();\n})();`,
+      "node_modules/pay/index.js": `const send = async () => (await null, fetch("http://pay/charges/1", { method: "POST" }));
+        module.exports = async () => send();`,
+    });
+    expect(steps).toEqual([`${CHARGE} | app.js:3`]);
+  });
+
   it("are known for a socket that the project writes itself, and not for an unknown driver", async () => {
     const steps = await listSteps({
       "app.js": `const socket = require("net").connect(6379, "cache");\nsocket.write("*2\\r\\n$3\\r\\nGET\\r\\n$1\\r\\na\\r\\n");\nrequire("driver")(socket);`,

@@ -31,6 +31,10 @@ describe("work without a request", () => {
     expect(await listTasks(program)).toEqual([1, 2, 3].map((n) => `tick ${name}: GET count, SET count ${n}`));
   });
 
+  it("leaves out the polling of a library", async () => {
+    expect((await listTasks("bullmq"))[0]).not.toContain("BZPOPMIN");
+  });
+
   it("has a task for each published message, job and frame", async () => {
     expect((await listTasks("messages")).slice(1)).toEqual(Array(2).fill("message message on news: INCR text"));
     expect((await listTasks("bullmq")).slice(1)).toEqual([1, 2].map((id) => `job job welcome ${id}: INCR text`));

@@ -11,7 +11,7 @@ import type { TraceWriter } from "../../../trace/trace-writer.ts";
 import { flow } from "./flow.ts";
 import { followHttp } from "./http-origins.ts";
 import { ProjectCode } from "./project-code.ts";
-import { UNKNOWN, type Note, type Scope } from "./scope.ts";
+import { enterLibrary, UNKNOWN, type Note, type Scope } from "./scope.ts";
 import { SocketNotes } from "./socket-notes.ts";
 import { Tasks } from "./tasks.ts";
 
@@ -35,7 +35,7 @@ export class CodeWatcher implements ProcessWatcher {
   onStart(shims: ProcessShims): void {
     sandbox.applyOnce(flow.install);
     sandbox.applyOnce(patchSocketWrites);
-    flow.onThenable = () => findRunningWatcher()?.tasks.noteThenable() ?? flow.scope;
+    flow.findGuide = findRunningTasks;
     followHttp(shims, this.tasks, this.sockets);
     shims.process.afterEvent.push(() => {
       flow.scope = UNKNOWN;
@@ -106,7 +106,7 @@ function createTracer(tasks: Tasks, sockets: SocketNotes): Tracer {
     defer: (callback) =>
       bindTo(callback, () => {
         const { frames, time } = tasks.noteCall();
-        return { ...flow.scope, entry: frames, since: time };
+        return enterLibrary(flow.scope, frames, time);
       }),
     begin: (kind, name, work) => flow.enterScope({ task: tasks.create(kind, truncate(name)) }, work),
   };
@@ -119,6 +119,10 @@ function findRunningWatcher(): CodeWatcher | undefined {
   return watcher instanceof CodeWatcher ? watcher : undefined;
 }
 
+function findRunningTasks(): Tasks | undefined {
+  return findRunningWatcher()?.tasks;
+}
+
 /** Sees each write before the socket buffers it. @returns the undo function. */
 function patchSocketWrites(): () => void {
   const undos = ["write", "end"].map((key) => {
@@ -127,7 +131,7 @@ function patchSocketWrites(): () => void {
       const watcher = findRunningWatcher();
       // A library without an adapter may be writing the queued call of another task.
       watcher?.sockets.onProgramWrite(this, args, () =>
-        watcher.code.isCallerOf(write) ? watcher.tasks.noteCall() : undefined,
+        watcher.code.readStack(write).isDirect ? watcher.tasks.noteCall() : undefined,
       );
       return Reflect.apply((before?.value ?? Reflect.get(Duplex.prototype, key)) as AnyFunction, this, args);
     }

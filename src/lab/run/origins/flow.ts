@@ -10,13 +10,21 @@ interface Tracked {
   parent: Tracked | undefined;
 }
 
+/** Chooses the scopes of code that promises run later. */
+export interface Guide {
+  /** For the `then` method of a value that is being awaited. */
+  enterThenable(): Scope;
+  /** For the code after an `await`, or a callback of `then`. @param hook  The frames from this function on are the simulator's. */
+  enterContinuation(hook: (...args: never[]) => unknown): Scope;
+}
+
 /** The scope of the running code. Like the sandbox, it exists once for a thread. */
 class Flow {
   scope: Scope = UNKNOWN;
   /** Counts callbacks, so it is equal within one synchronous run of code. */
   turn = 0;
-  /** Called where code awaits a value that is no promise. @returns the scope in which its `then` method runs. */
-  onThenable: () => Scope = () => this.scope;
+  /** Returns the guide of the running process, if its run explains. */
+  findGuide: () => Guide | undefined = () => undefined;
   readonly #promises = new WeakMap<object, Tracked>();
   /** The promise that was created last, if it has a parent and nothing has happened since. */
   #latest: object | undefined;
@@ -47,7 +55,7 @@ class Flow {
   readonly install = (): (() => void) => {
     const stop = outsideNodes(() =>
       promiseHooks.createHook({
-        init: (promise, parent) => this.#onInit(promise, parent),
+        init: this.#onInit,
         settled: (promise) => this.#onResolve(promise),
         before: (promise) => this.#onContinue(promise),
         after: () => {
@@ -61,18 +69,19 @@ class Flow {
       stop();
       sandbox.bindTick = undefined;
       this.scope = UNKNOWN;
-      this.onThenable = () => this.scope;
     };
   };
 
-  #onInit(promise: object, parent: object | undefined): void {
-    if (sandbox.node === undefined) return;
+  readonly #onInit = (promise: object, parent: object | undefined): void => {
+    const guide = this.findGuide();
+    if (guide === undefined) return;
     const awaited = parent && this.#promises.get(parent);
     // `await` puts a promise around a thenable, and at once derives another from it. A chain of `then` calls looks the same.
-    if (awaited !== undefined && parent === this.#latest) awaited.scope = this.onThenable();
-    this.#promises.set(promise, { scope: this.scope, parent: awaited });
+    if (awaited !== undefined && parent === this.#latest) awaited.scope = guide.enterThenable();
+    const scope = parent === undefined ? this.scope : guide.enterContinuation(this.#onInit);
+    this.#promises.set(promise, { scope, parent: awaited });
     this.#latest = parent && promise;
-  }
+  };
 
   #onResolve(promise: object): void {
     const tracked = this.#promises.get(promise);

@@ -8,7 +8,7 @@ import type { Shim } from "../../../sim/node/api/shim.ts";
 import type { ProcessShims } from "../../../sim/node/api/shims.ts";
 import { truncate } from "../../../trace/decoder.ts";
 import { flow } from "./flow.ts";
-import type { Scope } from "./scope.ts";
+import { enterLibrary, type Scope } from "./scope.ts";
 import type { SocketNotes } from "./socket-notes.ts";
 import type { Tasks } from "./tasks.ts";
 
@@ -23,7 +23,7 @@ export function followHttp(shims: ProcessShims, tasks: Tasks, sockets: SocketNot
   };
   wrap("fetch", (call) => {
     const { frames, time } = tasks.noteCall();
-    return flow.enterScope({ ...flow.scope, entry: frames, since: time }, call);
+    return flow.enterScope({ ...enterLibrary(flow.scope, frames, time), isInFetch: true }, call);
   });
   for (const api of CLIENTS)
     wrap(api, (call) => {

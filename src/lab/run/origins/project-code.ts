@@ -46,26 +46,25 @@ export class ProjectCode {
 
   /** The project's frames of the running work, innermost first. */
   readFrames(): Frame[] {
-    return outsideNodes(() => {
-      const frames: Frame[] = [];
-      for (const site of captureSites(DEPTH)) {
-        const file = this.#files.get(site.getFileName() ?? "");
-        if (file === undefined) {
-          if (isScopeBoundary(site)) break;
-          continue;
-        }
-        const [row, column] = [site.getLineNumber() ?? 1, (site.getColumnNumber() ?? 1) - 1];
-        const source = this.#findSource(file, row, column);
-        if (source !== undefined) frames.push({ path: file.path, row, column, isAsync: site.isAsync(), source });
-      }
-      return frames;
-    });
+    return this.readStack(captureSites).frames;
   }
 
-  /** True if the project's code called `callee`, with nothing but Node.js between them. */
-  isCallerOf(callee: (...args: never[]) => unknown): boolean {
-    const names = outsideNodes(() => captureSites(4, callee).map((site) => site.getFileName() ?? "node:"));
-    return this.#files.has(names.find((name) => !name.startsWith("node:")) ?? "");
+  /** The frames below `callee`. `isDirect` is true if the project called it, with nothing but Node.js in between. */
+  readStack(callee: (...args: never[]) => unknown): { readonly frames: Frame[]; readonly isDirect: boolean } {
+    return outsideNodes(() => {
+      const frames: Frame[] = [];
+      let isDirect: boolean | undefined;
+      for (const site of captureSites(callee)) {
+        const name = site.getFileName() ?? "node:";
+        if (name.startsWith("node:")) continue;
+        const file = this.#files.get(name);
+        const frame = file && this.#createFrame(file, site);
+        isDirect ??= frame !== undefined && !frame.isAsync;
+        if (frame !== undefined) frames.push(frame);
+        else if (isScopeBoundary(site)) break;
+      }
+      return { frames, isDirect: isDirect ?? false };
+    });
   }
 
   findLoops(path: string): WorkerLoops | undefined {
@@ -76,6 +75,12 @@ export class ProjectCode {
   /** The text of a file that a frame has named. */
   readText(file: string): string {
     return this.#texts.get(file) ?? "";
+  }
+
+  #createFrame(file: LoadedFile, site: NodeJS.CallSite): Frame | undefined {
+    const [row, column] = [site.getLineNumber() ?? 1, (site.getColumnNumber() ?? 1) - 1];
+    const source = this.#findSource(file, row, column);
+    return source && { path: file.path, row, column, isAsync: site.isAsync(), source };
   }
 
   #findSource(file: LoadedFile, row: number, column: number): SourceLine | undefined {
@@ -135,12 +140,12 @@ function attempt<T>(read: () => T): T | undefined {
 const keepSites = (_error: Error, sites: NodeJS.CallSite[]): NodeJS.CallSite[] => sites;
 
 /** Captures the stack whatever formatter and limit the program has set. */
-function captureSites(limit: number, below: (...args: never[]) => unknown = captureSites): NodeJS.CallSite[] {
+function captureSites(below: (...args: never[]) => unknown): NodeJS.CallSite[] {
   const { Error } = mainGlobal;
   const { stackTraceLimit } = Error;
   const formatter = Reflect.getOwnPropertyDescriptor(Error, "prepareStackTrace");
   Reflect.defineProperty(Error, "prepareStackTrace", { value: keepSites, writable: true, configurable: true });
-  Error.stackTraceLimit = limit;
+  Error.stackTraceLimit = DEPTH;
   try {
     const holder: { stack?: unknown } = {};
     Error.captureStackTrace(holder, below);

@@ -19,10 +19,16 @@ export interface Scope {
   readonly task: Task | undefined;
   /** The frames at which the project entered the library that now runs, for when the stack no longer has them. */
   readonly entry?: readonly Frame[] | undefined;
+  /** The frames at a library's latest `await`. They count only at that moment, since it may go on as a loop of its own. */
+  readonly recent?: { readonly frames: readonly Frame[]; readonly time: Micros } | undefined;
   /** Start of a call that had to wait. */
   readonly since?: Micros | undefined;
   /** In a job of the thread pool: the frames that started it, or the first job of its series. */
   readonly job?: { readonly frames: readonly Frame[]; readonly isFirst: boolean } | undefined;
+  /** True after a timeout. */
+  readonly isDetached?: boolean;
+  /** True within `fetch`, whose many promises need no stack. */
+  readonly isInFetch?: boolean;
   /** In a tick: the code that set its timer. */
   readonly timer?: { readonly site: string; readonly isRepeated: boolean } | undefined;
   readonly round?: Round | undefined;
@@ -52,6 +58,11 @@ export interface Note extends Mark {
 }
 
 export const UNKNOWN: Scope = { task: undefined };
+
+/** Replaces all that a scope knows about the entry of a library. */
+export function enterLibrary(scope: Scope, entry: Scope["entry"], since?: Micros): Scope {
+  return { ...scope, entry, since, recent: undefined };
+}
 
 /** True if `later` is in a round of a loop that code in `earlier` has led to. */
 export function isLaterRound(later: Scope, earlier: Scope): boolean {

@@ -2,12 +2,12 @@ import { basename } from "node:path";
 import { sandbox } from "../../../sim/node/patches/sandbox.ts";
 import type { Task } from "../../../trace/origins.ts";
 import type { TraceWriter } from "../../../trace/trace-writer.ts";
-import { flow } from "./flow.ts";
+import { flow, type Guide } from "./flow.ts";
 import type { ProjectCode } from "./project-code.ts";
-import type { Frame, Note, Scope } from "./scope.ts";
+import { enterLibrary, type Frame, type Note, type Scope } from "./scope.ts";
 
 /** Decides which task the running code belongs to. */
-export class Tasks {
+export class Tasks implements Guide {
   readonly #trace: TraceWriter;
   readonly #code: ProjectCode;
   readonly #all: Task[] = [];
@@ -30,29 +30,45 @@ export class Tasks {
   }
 
   /** The origin of a call that the running code makes. In a worker loop it may begin a round. @param earlier  Used if the stack has no frame of the project. */
-  noteCall(earlier = flow.scope.entry ?? []): Note {
+  noteCall(earlier = this.#findEntry()): Note {
     const frames = this.#code.readFrames();
     this.#followLoops(frames);
     return frames.length > 0 ? this.#createNote(frames) : this.#createNote(earlier, flow.scope.since);
   }
 
-  /** What a library does by itself, such as polling, is no part of the start or of a timer's round. */
-  #createNote(frames: readonly Frame[], time = this.#trace.time): Note {
-    const { task } = flow.scope;
-    return { task: frames.length > 0 || hasReason(task) ? task : undefined, frames, time };
+  #findEntry(): readonly Frame[] {
+    const { recent, entry = [] } = flow.scope;
+    return recent?.time === this.#trace.time ? recent.frames : entry;
   }
 
-  /** The scope for the `then` method of an awaited value. Query builders start their work there, without the caller's frames. */
-  noteThenable(): Scope {
+  /** What a library does by itself, such as polling, only counts as part of a request or a job, and only before a timeout. */
+  #createNote(frames: readonly Frame[], time = this.#trace.time): Note {
+    const { task, isDetached = false } = flow.scope;
+    const isPart = frames.length > 0 || (!isDetached && (task?.kind === "request" || task?.kind === "job"));
+    return { task: isPart ? task : undefined, frames, time };
+  }
+
+  /** Query builders start their work in `then`, without the caller's frames. */
+  enterThenable(): Scope {
     const frames = this.#code.readFrames();
     if (frames.length === 0) return flow.scope;
     this.#followLoops(frames);
-    return { ...flow.scope, entry: frames, since: undefined };
+    return enterLibrary(flow.scope, frames);
+  }
+
+  /** V8 finds the awaiting callers only once their promises are linked, and a library may make its first call before that. */
+  enterContinuation(hook: (...args: never[]) => unknown): Scope {
+    const { scope } = flow;
+    if (scope.isInFetch === true) return scope;
+    const { frames, isDirect } = this.#code.readStack(hook);
+    if (isDirect) return enterLibrary(scope, undefined);
+    return frames.length === 0 ? scope : { ...scope, recent: { frames, time: this.#trace.time } };
   }
 
   /** A timeout continues the work that set it. It begins a tick if the start set it, or if it repeats the timer of its own tick. */
   followTimer(isRepeated: boolean): Scope | (() => Scope) {
-    const { scope } = flow;
+    // A library's timer may poll for as long as the process lives.
+    const scope = { ...enterLibrary(flow.scope, undefined), isDetached: true };
     if (!isRepeated && hasReason(scope.task)) return scope;
     const frames = this.#code.readFrames();
     const [frame] = frames;
