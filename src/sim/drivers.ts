@@ -12,7 +12,7 @@ export interface Mark {
   readonly time: Micros;
 }
 
-/** What an adapter may use while code of its process runs. */
+/** Functions for an adapter, which it calls while code of its process runs. */
 export interface Tracer {
   /** Notes the origin of a call that the program makes now. */
   mark(): Mark;
@@ -22,7 +22,7 @@ export interface Tracer {
   announce(mark: Mark | undefined, bytes: string | Uint8Array): void;
   /** Gives all further writes of a socket to a call. */
   assign(socket: object, mark: Mark): void;
-  /** Makes a callback run in the current task, whoever calls it. Any other value is returned as it is. */
+  /** Makes a callback run in the current task. Any other value is returned as it is. */
   bind<T>(callback: T): T;
   /** As {@link bind}, for a callback that continues the current call, as after a wait for a connection. It keeps the lines too. */
   defer<T>(callback: T): T;

@@ -4,6 +4,7 @@ import { readPath, wrapMethod, type Driver, type Mark } from "../../sim/drivers.
 const ws: Driver = {
   file: /\/ws\/lib\/websocket\.js$/,
   adapt(exports, tracer) {
+    wrapMethod(readPath(exports, "prototype"), "send", (call) => tracer.sendAs(tracer.mark(), call));
     wrapMethod(readPath(exports, "prototype"), "emit", (call, [event]) =>
       event === "message" ? tracer.begin("message", "WebSocket message", call) : call(),
     );
@@ -30,7 +31,7 @@ const undiciQueues: Driver = {
   },
 };
 
-/** Its diagnostics name each request and its socket. A real subscription would hear all processes. */
+/** Its diagnostics name each request and its socket. A real subscription would receive those of all processes. */
 const undiciRequests: Driver = {
   file: /\/undici\/lib\/core\/diagnostics\.js$/,
   adapt(exports, tracer) {

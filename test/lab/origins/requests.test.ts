@@ -12,7 +12,7 @@ describe("20 overlapping requests", () => {
     const run = await explain(shop(framework));
     const files = run.log.points.filter(({ point }) => point.name.startsWith("disk."));
     expect(grade(run)).toEqual({ ...allRight(LABELS), file: 60 });
-    expect(new Set(files.map((step) => `${step.point.name} ${/write|rename/.exec(run.readLine(step)!)}`))).toEqual(
+    expect(new Set(files.map((step) => `${step.point.name} ${/write|rename/.exec(run.readLine(step)!)?.[0]}`))).toEqual(
       new Set(["disk.write write", "disk.sync write", "disk.rename rename"]),
     );
     const served = run.log.calls.filter(({ node }) => node === "user");

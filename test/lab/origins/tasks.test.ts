@@ -31,6 +31,14 @@ describe("work without a request", () => {
     expect(await listTasks(program)).toEqual([1, 2, 3].map((n) => `tick ${name}: GET count, SET count ${n}`));
   });
 
+  it("names the line that sends a frame at which a fault starts", async () => {
+    const { origins, readLine } = await explain({
+      nodes: [CACHE, { name: "app", run: fixture("background.cjs"), args: ["frames"] }],
+      faults: [{ kind: "kill", node: "app", at: { before: "app -> app write" } }],
+    });
+    expect(readLine(origins.faults[0]!)).toContain("client.send");
+  });
+
   it("leaves out the polling of a library", async () => {
     expect((await listTasks("bullmq"))[0]).not.toContain("BZPOPMIN");
   });

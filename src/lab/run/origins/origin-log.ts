@@ -53,16 +53,15 @@ export class OriginLog {
 
   /** Called in the event of the step at which a fault is to start. */
   readonly onFaultStep = (fault: string, step: Step, place: CallPlace | undefined): void => {
-    const { watcher } = this;
-    const { type, operation, kind, request } = step;
-    const note =
-      place === undefined
-        ? type === "disk" || type === "state"
-          ? watcher.noteFileCall()
-          : undefined
-        : watcher.sockets.find(place.connection, place.index, operation);
-    this.#faults.push([note, { fault, text: request?.summary ?? operation, kind }]);
+    const { operation, kind, request } = step;
+    this.#faults.push([this.#findNote(step, place), { fault, text: request?.summary ?? operation, kind }]);
   };
+
+  #findNote({ type, operation }: Step, place: CallPlace | undefined): Note | undefined {
+    const { sockets } = this.watcher;
+    if (place !== undefined) return sockets.find(place.connection, place.index, operation);
+    return type === "write" ? sockets.sender : this.watcher.noteFileCall();
+  }
 
   finish({ digest, faults }: RunResult): Origins {
     const started = new Set(faults.filter(({ startedAt }) => startedAt >= 0).map(({ id }) => id));

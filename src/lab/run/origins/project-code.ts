@@ -145,14 +145,14 @@ function captureSites(below: (...args: never[]) => unknown): NodeJS.CallSite[] {
   const { stackTraceLimit } = Error;
   const formatter = Reflect.getOwnPropertyDescriptor(Error, "prepareStackTrace");
   Reflect.defineProperty(Error, "prepareStackTrace", { value: keepSites, writable: true, configurable: true });
-  Error.stackTraceLimit = DEPTH;
+  Reflect.set(Error, "stackTraceLimit", DEPTH);
   try {
     const holder: { stack?: unknown } = {};
     Error.captureStackTrace(holder, below);
     // Inside a formatter, V8 returns text.
     return Array.isArray(holder.stack) ? (holder.stack as NodeJS.CallSite[]) : [];
   } finally {
-    Error.stackTraceLimit = stackTraceLimit;
+    Reflect.set(Error, "stackTraceLimit", stackTraceLimit);
     if (formatter === undefined) Reflect.deleteProperty(Error, "prepareStackTrace");
     else Reflect.defineProperty(Error, "prepareStackTrace", formatter);
   }

@@ -14,7 +14,7 @@ export interface Frame {
   readonly source: SourceLine;
 }
 
-/** What is known about the running code. It passes to all work that this code starts. */
+/** The origin of the running code. It passes to all work that this code starts. */
 export interface Scope {
   readonly task: Task | undefined;
   /** The frames at which the project entered the library that now runs, for when the stack no longer has them. */

@@ -41,7 +41,7 @@ export class Tasks implements Guide {
     return recent?.time === this.#trace.time ? recent.frames : entry;
   }
 
-  /** What a library does by itself, such as polling, only counts as part of a request or a job, and only before a timeout. */
+  /** A call without frames, such as a library's poll, only counts as part of a request or a job, and only before a timeout. */
   #createNote(frames: readonly Frame[], time = this.#trace.time): Note {
     const { task, isDetached = false } = flow.scope;
     const isPart = frames.length > 0 || (!isDetached && (task?.kind === "request" || task?.kind === "job"));
