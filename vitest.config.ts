@@ -28,7 +28,7 @@ const REAL = [
   "test/system/programs/large-group.test.ts",
   // Long searches, and pages of whole incidents.
   "test/system/raft/{raft-chaos,log-compaction}.test.ts",
-  "test/lab/report/{build-diff,write-report}.test.ts",
+  "test/lab/report/{build-diff,write-report,service-page}.test.ts",
   "test/history/search.test.ts",
   "test/lab/explore/own-faults.test.ts",
   "test/system/circuit-breaker/breaker-model.test.ts",

@@ -29,11 +29,16 @@ export interface WrittenFinding extends Finding {
   readonly files?: { readonly scenario: string; readonly folder: string };
 }
 
+interface Output {
+  readonly folder: string;
+  readonly isBare: boolean;
+}
+
 /** Shrinks the mildest run of each failure signature, and writes it as a scenario with its report. Ctrl-C ends the shrinking. */
 export async function writeFindings(
   result: SweepResult,
   scenarios: readonly LoadedScenario[],
-  directory: string | undefined,
+  output: Output | undefined,
 ): Promise<WrittenFinding[]> {
   const findings: WrittenFinding[] = [];
   const line = new StatusLine();
@@ -60,7 +65,7 @@ export async function writeFindings(
       const named = taken.includes(finding.input.name)
         ? rename(finding, `${finding.input.name.slice(0, 61)}-${i + 1}`)
         : finding;
-      findings.push({ ...named, failure, ...(directory !== undefined && (await write(named, template, directory))) });
+      findings.push({ ...named, failure, ...(output !== undefined && (await write(named, template, output))) });
     }
   } finally {
     line.clear();
@@ -78,7 +83,7 @@ function rename(finding: Finding, name: string): Finding {
 async function write(
   { input, run }: Finding,
   { source }: LoadedScenario,
-  folder: string,
+  { folder, isBare }: Output,
 ): Promise<Pick<WrittenFinding, "files" | "run">> {
   const codeFile = source !== undefined && fileKind(source.path) === "code" ? source.path : undefined;
   const path = join(folder, `${input.name}${codeFile === undefined ? ".yaml" : ".ts"}`);
@@ -86,6 +91,6 @@ async function write(
     codeFile === undefined ? scenarioYaml(withRunFor(folder, input)) : await shrunkText(input, { codeFile, folder });
   await writing(path, () => writeWhole(path, text));
   const result = { ...run.result, source: { path, sha256: createHash("sha256").update(text).digest("hex") } };
-  const { directory } = await writing(folder, () => writeRun(folder, result, run.trace));
+  const { directory } = await writing(folder, () => writeRun(folder, result, run.trace, { isBare }));
   return { files: { scenario: path, folder: directory }, run: { ...run, result } };
 }

@@ -49,7 +49,10 @@ export async function run(flags: FlagsOf<typeof EXPLORE>): Promise<number> {
   );
   const { result, timing, cutBy = 0 } = ended;
   const exitCode = worstExitCode([exitCodeOfSweep(result, isCoverageRequired), cutBy]);
-  const findings = cutBy === 0 ? await writeFindings(result, scenarios, report ? directory : undefined) : [];
+  const findings =
+    cutBy === 0
+      ? await writeFindings(result, scenarios, report ? { folder: directory, isBare: settings.bare } : undefined)
+      : [];
   const searched = {
     result,
     timing,
@@ -59,7 +62,7 @@ export async function run(flags: FlagsOf<typeof EXPLORE>): Promise<number> {
     findings,
     isTimed: limitMs !== undefined,
   };
-  const files = { directory, reports, scenarios, isCut: cutBy !== 0 };
+  const files = { directory, reports, scenarios, isBare: settings.bare, isCut: cutBy !== 0 };
   await reportSweep(report ? await writeSweep(searched, files) : searched, {
     choice,
     streams: OUTPUT,

@@ -39,6 +39,7 @@ const BAIL = {
   describe: "stop after this number of failed runs; without a value, after one",
 } as const;
 const REPORT = { type: "boolean", describe: "write a report; --no-report writes nothing [true]" } as const;
+const BARE = { type: "boolean", describe: "omit source code, bodies and parameters from pages" } as const;
 const REPORTS = { type: "string", requiresArg: true, describe: "folder for reports [reports]" } as const;
 const OUTPUT_FILE = {
   requiresArg: true,
@@ -89,6 +90,7 @@ export const RUN = table({
   logs: { type: "boolean", describe: "print the output of programs to stderr [only for a single program's file]" },
   report: REPORT,
   reports: REPORTS,
+  bare: BARE,
   open: { choices: OPENINGS, describe: "open the first timeline in a browser; ignored if CI is set" },
   watch: {
     alias: "w",
@@ -145,6 +147,7 @@ export const SWEEP = table({
   ...SUMMARY_FLAGS,
   report: REPORT,
   reports: REPORTS,
+  bare: BARE,
 });
 
 const { plans: _, ...SHARED_WITH_SWEEP } = SWEEP;
@@ -196,6 +199,7 @@ export const REPLAY = table({
   ...REPEATED,
   report: REPORT,
   reports: { ...REPORTS, describe: "folder for reports [reports/replay]" },
+  bare: BARE,
   json: JSON_RESULT,
 });
 
@@ -243,11 +247,13 @@ export const REPORT_OF_RUN = table({
     type: "string",
     default: "html",
     requiresArg: true,
-    describe: "html (timeline and overview), text, chrome-trace, shiviz, ndjson; separated by commas",
+    describe: "html (timeline and overview), text, chrome-trace, shiviz, ndjson, otlp; separated by commas",
   },
   out: { type: "string", requiresArg: true, describe: "output folder [folder of the result]" },
   from: { type: "string", requiresArg: true, describe: "start of exports in virtual time, such as 10s" },
   to: { type: "string", requiresArg: true, describe: "end of exports in virtual time" },
+  config: CONFIG,
+  bare: BARE,
   json: JSON_RESULT,
 });
 

@@ -56,7 +56,7 @@ export async function run(flags: FlagsOf<typeof REPLAY>): Promise<number> {
   if (found !== undefined && trace !== undefined && isSame)
     people.write(`${foundText(found, fingerprintOf(result, trace))}\n`);
   if (flags.json) stdout.write(`${JSON.stringify({ ...comparison, result: judged })}\n`);
-  if (report) await writing(reports, () => writeRun(reports, judged, trace));
+  if (report) await writing(reports, () => writeRun(reports, judged, trace, { isBare: settings.bare }));
   return judged.exitCode;
 }
 

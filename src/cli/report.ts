@@ -1,6 +1,7 @@
 import { dirname, join } from "node:path";
 import { statSync } from "node:fs";
 import { writeReport } from "../lab/report/write-report.ts";
+import type { ExportSlice } from "../lab/report/exports/export-format.ts";
 import { EXPORT_FORMATS } from "../lab/report/exports/formats.ts";
 import { writeWhole } from "../lab/report/write-whole.ts";
 import { nearest } from "../trace/nearest.ts";
@@ -8,6 +9,7 @@ import { ScenarioError } from "../lab/scenario/problems.ts";
 import { RESULT_VERSION, type RunResult } from "../trace/result.ts";
 import type { Trace } from "../trace/trace.ts";
 import { parseDuration } from "../trace/units.ts";
+import { settingsFor } from "./config/settings.ts";
 import { consoleReport } from "./console-report.ts";
 import type { FlagsOf, REPORT_OF_RUN } from "./flags.ts";
 import { forPeople, stdout } from "./output.ts";
@@ -17,10 +19,20 @@ import { readStored } from "./stored-run.ts";
 /** The timeline as a page with its picture; every other format is an export. */
 const PAGE = "html";
 const FORMATS: readonly string[] = [PAGE, ...EXPORT_FORMATS.map(({ name }) => name)];
+const WHOLE_RECORDS = ["chrome-trace", "shiviz", "ndjson"];
 
 /** Writes the pages and exports of a stored run again. Exits with 0, whatever the run's own code was. */
 export async function run(flags: FlagsOf<typeof REPORT_OF_RUN>): Promise<number> {
   const formats = flags.format.split(",").map(formatNamed);
+  const { bare: isBare } = await settingsFor({ config: flags.config, bare: flags.bare });
+  const whole = formats.find((name) => WHOLE_RECORDS.includes(name));
+  if (isBare && whole !== undefined)
+    throw new ScenarioError({
+      code: "FORMAT",
+      file: "--format",
+      message: `The format ${whole} holds the contents of records, so it cannot be bare.`,
+      expected: "html, text or otlp; or --no-bare",
+    });
   const slice = { from: moment(flags.from, "--from", 0), to: moment(flags.to, "--to", Infinity) };
   const { result, trace } = readStored(flags.path);
   if ((result.schema as number) !== RESULT_VERSION)
@@ -41,7 +53,7 @@ export async function run(flags: FlagsOf<typeof REPORT_OF_RUN>): Promise<number>
   await makeFolder(folder, "--out", "an existing or new folder");
   const written: string[] = [];
   for (const format of formats)
-    written.push(...(await writing(folder, () => write(format, { result, trace }, { folder, slice }))));
+    written.push(...(await writing(folder, () => write(format, { result, trace }, { folder, slice, isBare }))));
   const page = written.find((path) => path.endsWith(".html"));
   const text = `${consoleReport({ result, trace, reportPath: page })}${written.map((path) => `wrote ${path}\n`).join("")}`;
   forPeople(flags.json).write(text);
@@ -52,13 +64,13 @@ export async function run(flags: FlagsOf<typeof REPORT_OF_RUN>): Promise<number>
 async function write(
   format: string,
   { result, trace }: { readonly result: RunResult; readonly trace: Trace },
-  { folder, slice }: { readonly folder: string; readonly slice: { readonly from: number; readonly to: number } },
+  { folder, slice, isBare }: { readonly folder: string; readonly slice: ExportSlice; readonly isBare: boolean },
 ): Promise<string[]> {
-  if (format === PAGE) return [(await writeReport(folder, result, trace)).html];
+  if (format === PAGE) return [(await writeReport(folder, result, trace, { isBare })).html];
   const known = EXPORT_FORMATS.find(({ name }) => name === format);
   if (known === undefined) return [];
   const path = join(folder, `run.${known.extension}`);
-  await writeWhole(path, [...known.pieces(result, trace, slice)].join(""));
+  await writeWhole(path, [...known.pieces(result, trace, slice, { isBare })].join(""));
   return [path];
 }
 

@@ -82,7 +82,7 @@ async function plannedRuns(
   return failed.filter(({ loaded }) => wanted.includes(loaded));
 }
 
-interface RunContext extends Pick<VerbSettings, "report" | "reports" | "verify"> {
+interface RunContext extends Pick<VerbSettings, "report" | "reports" | "verify" | "bare"> {
   /** Show the output of programs; default for a single program's file. */
   readonly logs: boolean | undefined;
   readonly reporters: Reporters;
@@ -154,7 +154,7 @@ async function runOne({ loaded, seed }: PlannedRun, { reporters, folder, ...args
       );
     if (trace !== undefined && trace.count > LONG_REPORT)
       line.say(`Writing the report of ${name}. Press Ctrl-C to skip it.`);
-    await writing(args.reports, () => writeRun(args.reports, result, trace, folder));
+    await writing(args.reports, () => writeRun(args.reports, result, trace, { name: folder, isBare: args.bare }));
   }
   return { result, html: place?.html, isCut: signal.aborted };
 }

@@ -30,12 +30,13 @@ interface SweepFiles {
   readonly scenarios: readonly LoadedScenario[];
   /** True if the sweep can be resumed. Its journal stays, and its failures are not written yet. */
   readonly isCut: boolean;
+  readonly isBare: boolean;
 }
 
 /** Writes the files of a sweep. @returns its report data, with the paths of those files. */
 export async function writeSweep(told: ReportedSweep, files: SweepFiles): Promise<ReportedSweep> {
   const { result } = told;
-  const { directory, reports, scenarios, isCut } = files;
+  const { directory, reports, scenarios, isCut, isBare } = files;
   const writtenTo = join(directory, "sweep.json");
   await writing(writtenTo, () => writeWhole(writtenTo, sweepJson(result)));
   const names = folderNames(scenarios);
@@ -52,7 +53,7 @@ export async function writeSweep(told: ReportedSweep, files: SweepFiles): Promis
       const scenario = scenarioAt(result, { place });
       const loaded = await resolveScenario({ plan: result.plan, scenarios }, scenario, seed);
       const { result: failed, trace } = await explainRun(await runScenario(loaded, { seed, keepTrace: true }));
-      await writing(directory, () => writeRun(directory, failed, trace, names[scenario]));
+      await writing(directory, () => writeRun(directory, failed, trace, { name: names[scenario], isBare }));
     }
     const { plans } = result.plan;
     const failed = result.failures.map((failure) => {
@@ -70,6 +71,6 @@ export async function writeSweep(told: ReportedSweep, files: SweepFiles): Promis
         )?.files?.folder;
   const page = join(directory, "index.html");
   const whole = { ...told, folderOf, writtenTo, page };
-  await writing(page, () => writeWhole(page, sweepHtml(whole, directory)));
+  await writing(page, () => writeWhole(page, sweepHtml(whole, directory, isBare)));
   return whole;
 }

@@ -45,7 +45,7 @@ export async function run(flags: FlagsOf<typeof SWEEP>): Promise<number> {
   const { result, timing, cutBy = 0 } = await runSweep(chosen, { ...settings, shard, resume, directory });
   const exitCode = worstExitCode([exitCodeOfSweep(result, isCoverageRequired), cutBy]);
   const told = { result, timing, exitCode, isCoverageRequired, startedAt };
-  const files = { directory, reports, scenarios, isCut: cutBy !== 0 };
+  const files = { directory, reports, scenarios, isBare: settings.bare, isCut: cutBy !== 0 };
   await reportSweep(report ? await writeSweep(told, files) : told, { choice, streams: OUTPUT, env: process.env });
   return exitCode;
 }

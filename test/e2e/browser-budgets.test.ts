@@ -7,6 +7,7 @@ import { writeDiff } from "../../src/lab/report/diff/html-diff.ts";
 import { writeReport } from "../../src/lab/report/write-report.ts";
 import { firstDivergence } from "../../src/lab/run/verify.ts";
 import { bigRun } from "../lab/report/big-run.ts";
+import { manyRequests } from "../lab/report/many-requests.ts";
 import { CALIBRATION_PAGE, REFERENCE } from "./browser-calibration.ts";
 import { hasChromium, launchChromium } from "./chromium.ts";
 
@@ -14,6 +15,12 @@ import { hasChromium, launchChromium } from "./chromium.ts";
 const ATTEMPTS = 5;
 /** Frames for each of which the window moves. */
 const TURNS = 24;
+/** The work of a reader before each frame. */
+const PAN = `dispatchEvent(new KeyboardEvent("keydown", { key: turn % 2 ? "a" : "d" }))`;
+const SCROLL = `document.getElementById("request-rows").scrollTop += 50_000`;
+const TYPE = `const input = document.getElementById("request-filter");
+  input.value = "order:99999".slice(0, 1 + (turn >> 1));
+  if (turn % 2 === 0) input.dispatchEvent(new Event("input"))`;
 
 /** What a page took: until it could be used, and for one frame while the window moves; ms. */
 interface Taken {
@@ -63,7 +70,7 @@ describe.skipIf(!hasChromium)("the timeline's budgets in a browser", () => {
    * What a frame takes while the window moves, ms: its median, or what the page itself worked for it where others keep the
    * processors busy.
    */
-  async function frameOf(page: Page): Promise<number> {
+  async function frameOf(page: Page, act = PAN): Promise<number> {
     const session = await page.context().newCDPSession(page);
     await session.send("Performance.enable", { timeDomain: "threadTicks" });
     const before = await workedMs(session);
@@ -71,7 +78,7 @@ describe.skipIf(!hasChromium)("the timeline's budgets in a browser", () => {
       const times = [];
       let last = performance.now();
       for (let turn = 0; turn < ${String(TURNS)}; turn++) {
-        dispatchEvent(new KeyboardEvent("keydown", { key: turn % 2 ? "a" : "d" }));
+        ${act};
         await new Promise(requestAnimationFrame);
         const now = performance.now();
         times.push(now - last);
@@ -157,6 +164,23 @@ describe.skipIf(!hasChromium)("the timeline's budgets in a browser", () => {
     },
     600_000,
   );
+
+  it("opens 100,000 requests within its budget, and scrolls and filters their list smoothly", async () => {
+    const { result, trace } = manyRequests(100_000);
+    const { html } = await writeReport(join(directory, "requests"), result, trace);
+    expect((await stat(html)).size).toBeLessThanOrEqual(10_000_000);
+    await expectWithin({ ready: 3_000, frame: FRAME_MS }, async () => {
+      const page = await open(html);
+      const ready = await readyOf(page);
+      await page.locator("#request-rows").scrollIntoViewIfNeeded();
+      const scrolling = await frameOf(page, SCROLL);
+      expect(await page.innerText("#request-rows")).toMatch(/POST \/orders\/\d{5}\/pay/);
+      const filtering = await frameOf(page, TYPE);
+      await page.locator("#request-count", { hasText: /^1 found$/ }).waitFor();
+      await page.context().close();
+      return { ready, frame: Math.max(scrolling, filtering) };
+    });
+  }, 600_000);
 
   it("opens two runs of 100,000 messages that part early within their budget, and pans both", async () => {
     const [first, second] = [

@@ -37,6 +37,8 @@ export const configSchema = z.strictObject({
   reports: path.optional(),
   /** Write reports. */
   report: z.boolean().optional(),
+  /** Omit source code, bodies and parameters from pages. */
+  bare: z.boolean().optional(),
   /** Reporters of `run`. */
   reporters: z.array(z.enum(REPORTER_NAMES)).min(1).optional(),
   /** Files of reporters of `run`. */

@@ -12,6 +12,7 @@ const KINDS: Readonly<Record<keyof typeof configSchema.shape, Kind>> = {
   checks: "checks",
   reports: "text",
   report: "boolean",
+  bare: "boolean",
   reporters: "list",
   outputFiles: "files",
   workers: "number",

@@ -20,6 +20,7 @@ export interface Settings {
   readonly checks?: "all" | readonly string[];
   readonly reports: string;
   readonly report: boolean;
+  readonly bare: boolean;
   /** As written: `reporters/names.ts` reads both. */
   readonly reporters: readonly string[];
   readonly outputFiles?: unknown;
@@ -40,6 +41,7 @@ export const DEFAULTS: Settings = {
   plans: "scenario",
   reports: "reports",
   report: true,
+  bare: false,
   reporters: ["default"],
   bail: 0,
   verify: false,
@@ -80,7 +82,7 @@ function defined(values: object): object {
 
 /** Flags of a verb that are settings too. */
 type SettingFlags = Given<
-  Pick<Settings, "seed" | "seeds" | "plans" | "reports" | "report" | "workers" | "verify" | "queue">
+  Pick<Settings, "seed" | "seeds" | "plans" | "reports" | "report" | "bare" | "workers" | "verify" | "queue">
 > & {
   readonly config?: string | undefined;
   readonly checks?: string | undefined;
@@ -109,6 +111,7 @@ export async function settingsFor(given: SettingFlags): Promise<VerbSettings> {
       outputFiles: given["output-file"],
       reports: given.reports,
       report: given.report,
+      bare: given.bare,
       workers: given.workers,
       bail: bail === undefined ? undefined : bailOf(bail),
       verify: given.verify,

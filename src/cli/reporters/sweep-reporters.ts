@@ -66,12 +66,15 @@ export function sweepText(told: ReportedSweep): string {
 }
 
 /** A page with every run as a cell, failure signatures, and coverage. @param from  The folder it will be in. */
-export function sweepHtml(told: ReportedSweep, from: string): string {
+export function sweepHtml(told: ReportedSweep, from: string, isBare = false): string {
   const hrefOf = (failure: Failure): string | undefined => {
     const folder = told.folderOf?.(failure);
     return folder === undefined ? undefined : relative(from, join(folder, "timeline.html")).replaceAll("\\", "/");
   };
-  return runsPage(sweepPageModel(told.result, { replayOf: (failure) => replayOf(told, failure), hrefOf }));
+  const model = sweepPageModel(told.result, { replayOf: (failure) => replayOf(told, failure), hrefOf });
+  return runsPage(
+    isBare ? { ...model, ways: model.ways.map((way) => ({ ...way, message: way.what.join(", ") })) } : model,
+  );
 }
 
 /** A short line of JSON for each scenario, each failed run and each failure signature, and one at the end. */

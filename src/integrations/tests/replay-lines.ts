@@ -49,6 +49,8 @@ export async function reportLine(label: string, folder: string, write: () => Pro
 
 /** Writes a run. @returns its timeline; its folder where no records were kept. */
 export async function writtenRun(reports: string, { result, trace }: FinishedRun): Promise<string> {
-  const { directory, html } = await writeRun(reports, result, trace);
+  const { directory, html } = await writeRun(reports, result, trace, {
+    isBare: ["true", "1"].includes(process.env["FAULTLINE_BARE"] ?? ""),
+  });
   return html ?? directory;
 }

@@ -2,12 +2,17 @@ import { mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { RunResult } from "../../trace/result.ts";
 import type { Trace } from "../../trace/trace.ts";
-import { buildModel } from "./model/build-model.ts";
+import { buildPageContent } from "./model/page-content.ts";
 import { renderHtml } from "./page/html.ts";
 import { prepared } from "./picture/overview-thread.ts";
 import { renderOverview } from "./picture/svg-overview.ts";
 import { loadSvgRenderer, ReportError, type SvgRenderer } from "./picture/svg-renderer.ts";
+import type { Disclosure } from "./requests/masks.ts";
 import { writeWhole } from "./write-whole.ts";
+
+export interface ReportOptions extends Partial<Disclosure> {
+  readonly load?: () => Promise<SvgRenderer>;
+}
 
 /**
  * Writes `timeline.html` and `overview.svg` into a directory, each whole or not at all.
@@ -18,9 +23,10 @@ export async function writeReport(
   directory: string,
   result: RunResult,
   trace: Trace,
-  load: () => Promise<SvgRenderer> = loadSvgRenderer,
+  { isBare = false, load = loadSvgRenderer }: ReportOptions = {},
 ): Promise<{ html: string }> {
-  const model = buildModel(result, trace);
+  const content = buildPageContent(result, trace, { isBare });
+  const model = { ...content.model, latency: content.latency };
   let overview: string | undefined;
   let missing = "";
   try {
@@ -34,6 +40,6 @@ export async function writeReport(
   if (overview === undefined) await rm(picture, { force: true });
   else await writeWhole(picture, `${overview}\n`);
   const html = join(directory, "timeline.html");
-  await writeWhole(html, renderHtml(model, overview, missing, result.explanation));
+  await writeWhole(html, renderHtml(content, overview, missing));
   return { html };
 }

@@ -31,7 +31,7 @@ export async function writeRun(
   reports: string,
   result: RunResult,
   trace: Trace | undefined,
-  name?: string,
+  { name, isBare = false }: { readonly name?: string | undefined; readonly isBare?: boolean } = {},
 ): Promise<WrittenRun> {
   const { directory } = placeOfRun(reports, result, trace !== undefined, name);
   await mkdir(directory, { recursive: true });
@@ -43,6 +43,6 @@ export async function writeRun(
     ? rm(origins, { force: true })
     : writeWhole(origins, JSON.stringify(trace.origins)));
   const { writeReport } = await import("../report/write-report.ts");
-  const { html } = await writeReport(directory, result, trace);
+  const { html } = await writeReport(directory, result, trace, { isBare });
   return { directory, html };
 }

@@ -1,7 +1,30 @@
-import { maskIds, type CallAnswer, type CallReader, type CallRequest } from "../../trace/calls/call.ts";
+import {
+  maskIds,
+  type CallAnswer,
+  type CallDetails,
+  type CallReader,
+  type CallRequest,
+} from "../../trace/calls/call.ts";
 import { classifyStatus } from "../../trace/calls/http-status.ts";
 import { findIds } from "../../trace/calls/overlap.ts";
 import { getHeader, RequestParser, ResponseParser, type RequestHead } from "./parser.ts";
+
+/** Bytes of a response's body that its details keep. */
+const BODY_MAX = 8_192;
+
+/** A body grows after its head has made the call or its answer known. */
+interface Bytes {
+  body: string;
+}
+
+function createDetails(head: string, bytes: Bytes): CallDetails {
+  return {
+    head,
+    get body(): string {
+      return Buffer.from(bytes.body, "latin1").toString();
+    },
+  };
+}
 
 class HttpRequest implements CallRequest {
   readonly operation: string;
@@ -32,6 +55,10 @@ class HttpRequest implements CallRequest {
   get subject(): CallRequest["subject"] {
     const ids = findIds(this.#head.target);
     return { name: maskIds(this.#path), ids: ids.length > 0 ? ids : findIds(this.body) };
+  }
+
+  get details(): CallDetails {
+    return createDetails(this.#head.raw, this);
   }
 
   get idempotencyKey(): string | undefined {
@@ -85,6 +112,7 @@ export class HttpCallReader implements CallReader {
   readonly #responses = new ResponseParser();
   readonly #unanswered: HttpRequest[] = [];
   #latest: HttpRequest | undefined;
+  #answer: Bytes = { body: "" };
   #bytesRead = 0;
   #isUpgraded = false;
 
@@ -117,11 +145,13 @@ export class HttpCallReader implements CallReader {
     const found: CallAnswer[] = [];
     parser.push(data);
     for (let part = parser.next(); part !== undefined; part = parser.next()) {
+      if (part.type === "body") this.#answer.body += part.data.slice(0, BODY_MAX - this.#answer.body.length);
       if (part.type !== "head" || (part.head.status < 200 && part.head.status !== 101)) continue;
       const { status, reason } = part.head;
+      const details = createDetails(part.head.raw, (this.#answer = { body: "" }));
       const request = this.#unanswered.shift();
       if (request === undefined) continue;
-      found.push({ request, text: `${status} ${reason}`.trimEnd(), outcome: classifyStatus(status) });
+      found.push({ request, text: `${status} ${reason}`.trimEnd(), outcome: classifyStatus(status), details });
       this.#isUpgraded = status === 101 || (status < 300 && request.operation.startsWith("CONNECT "));
       if (this.#isUpgraded) break;
     }

@@ -25,7 +25,15 @@ function describeCommand(data: string): DecodedMessage | undefined {
     at = next.end;
   }
   const [name = ""] = first.words;
-  const text = truncate(first.words.map(wordText).join(" "));
+  // The words after AUTH are a user and a password.
+  const auth = /^(AUTH|HELLO|MIGRATE)$/i.test(name) ? first.words.findIndex((word) => /^AUTH2?$/i.test(word)) : -1;
+  const text =
+    truncate(
+      first.words
+        .slice(0, auth < 0 ? Infinity : auth + 1)
+        .map(wordText)
+        .join(" "),
+    ) + (auth < 0 ? "" : " •••");
   return { kind: name.toUpperCase(), text: more === 0 ? text : `${text} and ${String(more)} more`, isReply: false };
 }
 

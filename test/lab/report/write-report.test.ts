@@ -147,7 +147,7 @@ describe("the written page", () => {
     const { result, trace } = syntheticRun({ seconds: 12 });
     const load = (): ReturnType<typeof loadSvgRenderer> =>
       loadSvgRenderer(() => Promise.reject(new Error("not installed")));
-    const { html } = await writeReport(directory, result, trace, load);
+    const { html } = await writeReport(directory, result, trace, { load });
     expect(await readdir(directory)).toEqual(["timeline.html"]);
     expect(await readFile(html, "utf8")).toContain("npm i d3-node");
   });

@@ -18,6 +18,8 @@ import { barHtml, helpHtml, keysHtml, pageHtml, searchHtml, stageHtml, subjectHt
 import { MONO } from "../page/palette.ts";
 import { momentWords, stateTableHtml } from "../page/state-table.ts";
 import { formatCount, plural } from "../words.ts";
+import { buildRequestLog } from "../requests/request-log.ts";
+import { findSecrets, maskTexts, Secrets } from "../requests/secrets.ts";
 import { writeWhole } from "../write-whole.ts";
 
 const STYLE = `
@@ -120,7 +122,9 @@ export async function writeDiff(
   runs: { readonly first: DiffRun; readonly second: DiffRun },
   difference: { readonly record: number; readonly facts: readonly DiffFact[] },
 ): Promise<string> {
-  const page = renderDiffHtml(buildDiff(runs.first, runs.second, difference));
+  const secrets = new Secrets();
+  for (const { result, trace } of [runs.first, runs.second]) findSecrets(result, buildRequestLog(trace), secrets);
+  const page = renderDiffHtml(maskTexts(buildDiff(runs.first, runs.second, difference), secrets.mask));
   await mkdir(directory, { recursive: true });
   const path = join(directory, "diff.html");
   await writeWhole(path, page);

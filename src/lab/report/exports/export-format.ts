@@ -1,6 +1,7 @@
 import type { Micros } from "../../../trace/record.ts";
 import type { RunResult } from "../../../trace/result.ts";
 import type { Trace } from "../../../trace/trace.ts";
+import type { Disclosure } from "../requests/masks.ts";
 
 /** The time range of an export, both ends included; µs of virtual time. */
 export interface ExportSlice {
@@ -14,5 +15,5 @@ export interface ExportFormat {
   readonly extension: string;
   readonly about: string;
   /** The file in pieces, so that a run of any length can be written; equal runs give equal pieces. */
-  readonly pieces: (result: RunResult, trace: Trace, slice: ExportSlice) => Iterable<string>;
+  readonly pieces: (result: RunResult, trace: Trace, slice: ExportSlice, disclosure?: Disclosure) => Iterable<string>;
 }

@@ -1,7 +1,8 @@
 import type { Trace } from "../../../trace/trace.ts";
-import { buildModel } from "../model/build-model.ts";
+import { buildPageContent } from "../model/page-content.ts";
 import { chromeTrace } from "./chrome-trace.ts";
 import type { ExportFormat, ExportSlice } from "./export-format.ts";
+import { otlpTraces } from "./otlp-traces.ts";
 import { shivizLog } from "./shiviz-log.ts";
 import { renderTextTimeline } from "./text-picture.ts";
 
@@ -14,7 +15,9 @@ export const textTimeline: ExportFormat = {
   name: "text",
   extension: "md",
   about: "a timeline of letters, for a comment on a pull request",
-  pieces: (result, trace, slice) => [renderTextTimeline(buildModel(result, trace), slice)],
+  pieces: (result, trace, slice, disclosure = { isBare: false }) => [
+    renderTextTimeline(buildPageContent(result, trace, disclosure).model, slice),
+  ],
 };
 
 /** The records of a slice as JSON, one a line, as docs/records.md describes them. */
@@ -34,4 +37,4 @@ function* lines(trace: Trace, { from, to }: ExportSlice): Iterable<string> {
 }
 
 /** Every format a run can be written in for other tools, in the order they are listed to people. */
-export const EXPORT_FORMATS: readonly ExportFormat[] = [textTimeline, chromeTrace, shivizLog, ndjson];
+export const EXPORT_FORMATS: readonly ExportFormat[] = [textTimeline, chromeTrace, shivizLog, ndjson, otlpTraces];

@@ -1,6 +1,7 @@
 import type { Micros, RecordId } from "../../../trace/record.ts";
 import type { Outcome, SummaryRow } from "../../../trace/result.ts";
 import type { Column } from "../packed/columns.ts";
+import type { Lull } from "../page/axis.ts";
 import type { Fact, Finding, Rule, StoryItem } from "./told-model.ts";
 
 /** Index into {@link ReportModel.names}: nodes first, in lane order, then clients. */
@@ -235,6 +236,8 @@ export interface ReportModel {
   /** The notes of the result; absent if it has none. */
   readonly notes?: readonly string[];
   readonly endTime: Micros;
+  /** A long wait without requests, which the picture of the whole run shortens. */
+  readonly lull?: Lull | undefined;
   /** Initial window of the main timeline, and position of its cursor. */
   readonly window: { readonly from: Micros; readonly to: Micros };
   readonly cursor: Micros;

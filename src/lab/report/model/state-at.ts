@@ -40,3 +40,8 @@ export function firstAfter(column: Column, at: number): number {
   }
   return low;
 }
+
+/** True if a state of a node changed, its clock was wrong, or its process was down or paused. */
+export function hasChanged({ states, process, clock }: NodeLane): boolean {
+  return process.length + clock.at.length > 0 || states.some(({ bands }) => bands.length > 1);
+}

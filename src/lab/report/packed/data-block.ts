@@ -27,8 +27,12 @@ export const DATA_VERSION = 3;
  * data is the JSON's length in bytes (4, low byte first), the JSON, and the columns.
  */
 export function encodeModel(model: ReportModel | DiffModel): string {
-  const squeezed = "runs" in model ? { ...model, runs: model.runs.map(encodeRun) } : encodeRun(model);
-  const tables = toTables(squeezed);
+  return encodeData("runs" in model ? { ...model, runs: model.runs.map(encodeRun) } : encodeRun(model));
+}
+
+/** Encodes any plain data in that form; `readData` reads it. */
+export function encodeData(data: object): string {
+  const tables = toTables(data);
   const { rest, columns, bytes } = packColumns(tables.rest);
   const head = Buffer.from(JSON.stringify({ version: DATA_VERSION, columns, values: tables.values, rest }), "utf8");
   const length = Buffer.alloc(4);

@@ -16,14 +16,19 @@ import { fromTables, type Tabled } from "./tables.ts";
 /** A model as a block has it. */
 type Block = DeltaRun | (Omit<DiffModel, "runs"> & { readonly runs: readonly [DeltaRun, DeltaRun] });
 
-/** The model in the bytes of a data block, once they are inflated. */
-export function readBlock(bytes: Uint8Array): ReportModel | DiffModel {
+/** The data in the bytes of a block, once they are inflated. */
+export function readData(bytes: Uint8Array): unknown {
   const length = new DataView(bytes.buffer, bytes.byteOffset).getUint32(0, true);
   const head = JSON.parse(new TextDecoder().decode(bytes.subarray(4, 4 + length))) as Tabled & {
     readonly columns: readonly PackedColumn[];
   };
   unpackColumns(head.rest, head.columns, bytes.subarray(4 + length));
-  const model = fromTables(head) as Block;
+  return fromTables(head);
+}
+
+/** The model in such bytes. */
+export function readBlock(bytes: Uint8Array): ReportModel | DiffModel {
+  const model = readData(bytes) as Block;
   return "runs" in model
     ? { ...model, runs: [restoreRun(model.runs[0]), restoreRun(model.runs[1])] }
     : restoreRun(model);

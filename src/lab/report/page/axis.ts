@@ -1,6 +1,7 @@
 /** Width of the picture of the whole run and of its left gutter, px; the page lays its frame over it with the same numbers. */
 export const OVERVIEW = { width: 1304, gutter: 128, right: 4 } as const;
 
+const PLOT = OVERVIEW.width - OVERVIEW.right - OVERVIEW.gutter;
 const SECOND = 1_000_000;
 
 /** Distance between ticks: the smallest 1, 2 or 5 times a power of ten µs that leaves at most `count` of them. */
@@ -11,7 +12,10 @@ export function tickStep(span: number, count: number): number {
 }
 
 export function ticks(from: number, to: number, count: number): number[] {
-  const step = tickStep(Math.max(1, to - from), count);
+  return ticksBy(from, to, tickStep(Math.max(1, to - from), count));
+}
+
+export function ticksBy(from: number, to: number, step: number): number[] {
   const at: number[] = [];
   for (let tick = Math.ceil(from / step) * step; tick <= to; tick += step) at.push(tick);
   return at;
@@ -23,4 +27,42 @@ export function tickLabel(at: number, step: number): string {
   for (let unit = SECOND; decimals < 6 && step % unit !== 0; unit /= 10) decimals++;
   const text = (at / SECOND).toFixed(decimals);
   return at % SECOND === 0 ? `${at / SECOND} s` : text;
+}
+
+/** A period in which nothing happens. */
+export interface Lull {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** The part of the whole run's width that a lull takes. */
+const LULL_PART = 0.1;
+
+/** The horizontal scale of the whole run. It is linear, except that a lull is shortened. */
+export class RunScale {
+  /** The time that the whole width would hold without the lull. */
+  readonly length: number;
+  readonly #lull: Lull;
+  readonly #factor: number;
+
+  constructor({ endTime, lull }: { readonly endTime: number; readonly lull?: Lull | undefined }) {
+    this.#lull = lull ?? { from: 0, to: 0 };
+    const idle = this.#lull.to - this.#lull.from;
+    this.length = lull === undefined ? Math.max(1, endTime) : (endTime - idle) / (1 - LULL_PART);
+    this.#factor = lull === undefined ? 1 : (this.length * LULL_PART) / idle;
+  }
+
+  /** In px of {@link OVERVIEW}. */
+  x(time: number): number {
+    const { from, to } = this.#lull;
+    const idle = Math.max(0, Math.min(to, time) - from);
+    return OVERVIEW.gutter + ((time - idle * (1 - this.#factor)) / this.length) * PLOT;
+  }
+
+  time(x: number): number {
+    const { from, to } = this.#lull;
+    const scaled = ((x - OVERVIEW.gutter) / PLOT) * this.length;
+    const idle = Math.max(0, Math.min(to - from, (scaled - from) / this.#factor));
+    return scaled + idle * (1 - this.#factor);
+  }
 }

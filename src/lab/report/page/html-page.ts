@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
 import type { DiffModel } from "../diff/diff-model.ts";
 import type { ReportModel } from "../model/model.ts";
-import { encodeModel } from "../packed/data-block.ts";
+import { encodeData, encodeModel } from "../packed/data-block.ts";
 import { escapeHtml } from "./escape.ts";
 import { PAGE_STYLE } from "./page-style.ts";
 
@@ -17,11 +17,15 @@ export function pageHtml(page: {
   readonly style?: string;
   readonly body: string;
   readonly model?: ReportModel | DiffModel;
+  /** Further data for the viewer, by the id of its element. */
+  readonly blocks?: Readonly<Record<string, object | undefined>>;
 }): string {
-  const { title, style = "", body, model } = page;
+  const { title, style = "", body, model, blocks = {} } = page;
   const script = model === undefined ? undefined : pageScript();
   const scripts = script === undefined ? "" : ` script-src ${script.sources};`;
-  const data = model === undefined ? "" : `<script type="text/plain" id="data">${encodeModel(model)}</script>\n`;
+  const block = (id: string, text: string): string => `<script type="text/plain" id="${id}">${text}</script>\n`;
+  const further = Object.entries(blocks).map(([id, one]) => (one === undefined ? "" : block(id, encodeData(one))));
+  const data = model === undefined ? "" : block("data", encodeModel(model)) + further.join("");
   // Everything is refused but these very scripts, and style sheets in the page.
   const policy = `default-src 'none'; style-src 'unsafe-inline';${scripts} base-uri 'none'; form-action 'none'`;
   return `<!doctype html>
@@ -112,10 +116,20 @@ export function stageHtml(suffix: "" | "-a" | "-b", label: string): string {
 <p class="says" id="says${suffix}"></p>`;
 }
 
-const SEARCH_WORDS = [
-  ...["n1->n3", "type:vote", "node:n1", "client:c1", "kind:state", "cause:cut"],
-  ...["term:2", "key:x", "dropped", "violation", "9s..14s"],
-];
+export interface SearchExamples {
+  readonly query: string;
+  readonly words: readonly string[];
+  readonly relation: string;
+}
+
+const CLUSTER_EXAMPLES: SearchExamples = {
+  query: "dropped n1->n3 9s..14s",
+  words: [
+    ...["n1->n3", "type:vote", "node:n1", "client:c1", "kind:state", "cause:cut"],
+    ...["term:2", "key:x", "dropped", "violation", "9s..14s"],
+  ],
+  relation: "type:append n1->n2 not preceded by kind:state leader within 500ms",
+};
 
 /**
  * The field that searches the page, and a list of what was found for each run.
@@ -123,7 +137,7 @@ const SEARCH_WORDS = [
  * @param runs  Ends of the elements' ids: `""` for the only run, else `-a` and `-b`.
  * @param own   Words that only this page knows.
  */
-export function searchHtml(runs: readonly string[], own: readonly string[] = []): string {
+export function searchHtml(runs: readonly string[], own: readonly string[] = [], examples = CLUSTER_EXAMPLES): string {
   const heads = [runs.length === 1 ? "record" : "mark", "time, s", "who", "kind", "what", "end"].map(
     (name, index) => `<th${index === 1 ? ' class="num"' : ""}>${name}</th>`,
   );
@@ -134,10 +148,10 @@ export function searchHtml(runs: readonly string[], own: readonly string[] = [])
 <div class="scroll" tabindex="0" role="region" aria-label="${where}"><table id="found${suffix}" class="found" hidden><thead><tr>${heads.join("")}</tr></thead><tbody id="found-rows${suffix}"></tbody></table></div></div>`;
   });
   return `<section class="sec" id="search"><header><h2><label for="query">Search</label></h2><p>A name, a type, any text; words narrow each other, and - before one leaves it out.</p><span class="r"><kbd>/</kbd> &ensp;<kbd>Enter</kbd> next found</span></header>
-<input id="query" type="search" autocomplete="off" spellcheck="false" placeholder="dropped n1-&gt;n3 9s..14s">
+<input id="query" type="search" autocomplete="off" spellcheck="false" placeholder="${escapeHtml(examples.query)}">
 <div class="founds">${lists.join("")}</div>
-<p class="note">${[...own, ...SEARCH_WORDS].map(escapeHtml).join(" &ensp; ")}</p>
-<p class="note">Two searches with a relation between them: type:append n1-&gt;n2 not preceded by kind:state leader within 500ms. Also preceded by, followed by, not followed by; a message counts from its sending.</p></section>`;
+<p class="note">${[...own, ...examples.words].map(escapeHtml).join(" &ensp; ")}</p>
+<p class="note">Two searches with a relation between them: ${escapeHtml(examples.relation)}. The relations are preceded by and followed by, each also with not; a message counts from its sending.</p></section>`;
 }
 
 export interface PageScript {

@@ -28,16 +28,20 @@ const STORY_LINES_MAX = 12;
 /** Shows the subject, verdict, summary and story, with facts and the replay command beside them. */
 export function topHtml(model: ReportModel): string {
   const mark = outcomeMark(model.outcome);
-  const facts = model.facts.map(
-    ({ name, value, small }) =>
-      `<dt>${escapeHtml(name)}</dt><dd>${escapeHtml(value)}${small === "" ? "" : ` <small>${escapeHtml(small)}</small>`}</dd>`,
-  );
   return `${subjectHtml([model.scenario, `seed ${model.seed}`], model.about)}
 <div class="top"><div>
 <h1>${mark}<span>${escapeHtml(model.headline)}</span></h1>
 <p class="lede">${escapeHtml(model.lede)}</p>
 ${storyHtml(model)}${figuresHtml(model)}
-</div><aside><dl class="facts">${facts.join("")}</dl>${replayBoxHtml(model)}</aside></div>`;
+</div><aside>${factsHtml(model)}${replayBoxHtml(model)}</aside></div>`;
+}
+
+function factsHtml({ facts }: ReportModel): string {
+  const rows = facts.map(
+    ({ name, value, small }) =>
+      `<dt>${escapeHtml(name)}</dt><dd>${escapeHtml(value)}${small === "" ? "" : ` <small>${escapeHtml(small)}</small>`}</dd>`,
+  );
+  return `<dl class="facts">${rows.join("")}</dl>`;
 }
 
 /** In place of {@link topHtml}: the violation in the user's requests and lines. */
@@ -96,6 +100,21 @@ export function findingsHtml(model: ReportModel): string {
   const cards = model.findings.map((finding) => findingHtml(finding, model.names)).join("");
   const keys = model.findings.length > 0 ? '<span class="r"><kbd>N</kbd> next &ensp;<kbd>P</kbd> previous</span>' : "";
   return `<section class="sec" id="findings"><header><h2>Findings</h2><p>${escapeHtml(findingsWords(model))}</p>${keys}</header>${cards}${notesHtml(model)}${rulesHtml(model.rules)}</section>`;
+}
+
+/** In place of {@link findingsHtml} on a page with an explanation: what the first screen has not said, mostly folded. */
+export function restHtml(model: ReportModel, { rule }: Explanation): string {
+  const explained = model.findings.find(({ checker, time }) => checker === rule.name && time === rule.time);
+  const cards = model.findings.filter((one) => one !== explained).map((one) => findingHtml(one, model.names));
+  const story = model.story.filter(({ text }) => !model.findings.some(({ message }) => message === text));
+  const causes = explained?.why === undefined ? "" : whyHtml(explained.why, model.names);
+  const stack = explained?.stack === undefined ? "" : `<article class="card"><dl>${stackRow(explained)}</dl></article>`;
+  const fold = (summary: string, html: string): string =>
+    html === "" ? "" : `<details class="aside"><summary>${summary}</summary>${html}</details>`;
+  return `<section class="sec" id="findings"><header><h2>Rules</h2><p>${escapeHtml(findingsWords(model))}</p></header>${stack}${cards.join("")}${notesHtml(model)}${rulesHtml(model.rules)}
+${fold("The story of the run", storyHtml({ ...model, story }) + figuresHtml(model))}
+${fold("The records that lead to the violation", causes && `<div class="card"><h3 class="quiet">Causes</h3>${causes}</div>`)}
+${fold("Facts of the run", factsHtml(model))}</section>`;
 }
 
 function findingsWords(model: ReportModel): string {

@@ -1,10 +1,14 @@
 import type { Explanation } from "../../../trace/explanation.ts";
 import { formatSeconds } from "../../../trace/units.ts";
 import { escapeHtml } from "./escape.ts";
-import { explainedTopHtml, findingsHtml, topHtml } from "./html-parts.ts";
-import { barHtml, helpHtml, keysHtml, pageHtml, searchHtml, stageHtml } from "./html-page.ts";
+import { explainedTopHtml, findingsHtml, restHtml, topHtml } from "./html-parts.ts";
+import { barHtml, helpHtml, keysHtml, pageHtml, searchHtml, stageHtml, type SearchExamples } from "./html-page.ts";
 import type { ReportModel } from "../model/model.ts";
+import type { PageContent } from "../model/page-content.ts";
+import { hasChanged } from "../model/state-at.ts";
+import type { StoryItem } from "../model/told-model.ts";
 import { RACE_STYLE } from "./race-style.ts";
+import { logsHtml, REQUESTS_STYLE, requestsHtml } from "./requests-html.ts";
 import { momentWords, stateTableHtml } from "./state-table.ts";
 import { plural, shortSeconds } from "../words.ts";
 
@@ -73,33 +77,71 @@ const FROM_TRACE = [
  *
  * @param overview The picture of the whole run as XML; `undefined` when it could not be drawn, with `overviewMissing` saying why.
  */
-export function renderHtml(
-  model: ReportModel,
-  overview: string | undefined,
-  overviewMissing = "",
-  explanation?: Explanation,
-): string {
-  const buttons = BUTTONS.filter(([act]) => model.findings.length > 0 || !act.endsWith("violation"));
+export function renderHtml(content: PageContent, overview: string | undefined, overviewMissing = ""): string {
+  const { model, explanation, requests, latency } = content;
+  const told = latency === undefined ? model : withoutRepeats(model);
   const picture =
     overview === undefined
       ? `<p class="note">${escapeHtml(overviewMissing)}</p>`
-      : `<div class="wide"><div class="whole">${overview.replace(/^<\?xml[^>]*\?>/, "")}</div></div>`;
-  const body = `<main>
-${explanation === undefined ? topHtml(model) : explainedTopHtml(model, explanation)}
-${findingsHtml(model)}
-<section class="sec" id="whole"><header><h2>The whole run</h2><p>Drag the frame to move the timeline below.</p></header>
-${picture}</section>
-<section class="sec" id="main"><header><h2 id="main-title">${escapeHtml(windowTitle(model))}</h2><p>Numbers are those of the story above.</p><span class="r">wheel zooms &ensp;·&ensp; drag moves &ensp;·&ensp; click sets the cursor</span></header>
-${stageHtml("", "Timeline. Arrow keys step through state changes.")}${barHtml(buttons, saveHtml(overview !== undefined))}<p class="note" id="drawn"></p>${leftHtml(model)}<p class="quiet" id="live" aria-live="polite"></p>
-<noscript><p class="note">The timeline is drawn by this page's own script; without it, verdict, story, findings and the whole run above are complete.</p></noscript></section>
-<section class="sec" id="state"><header><h2 id="state-title">All nodes at ${formatSeconds(model.cursor)}</h2><p id="state-words">${escapeHtml(momentWords([model], model.cursor))}</p><span class="r"><kbd>←</kbd> <kbd>→</kbd> previous, next state change</span></header>
-${stateTableHtml([model], model.cursor)}</section>
-${searchHtml([""])}
-${keysHtml(FEW_KEYS)}
-</main>
-${helpHtml(KEYS, MARKS)}`;
-  const title = `${explanation?.title ?? model.headline} · ${model.scenario} · seed ${model.seed}`;
-  return pageHtml({ title, body, model, ...(explanation && { style: RACE_STYLE }) });
+      : `<div class="wide" tabindex="0" role="region" aria-label="Picture of the whole run"><div class="whole">${overview.replace(/^<\?xml[^>]*\?>/, "")}</div></div>`;
+  const dots = latency === undefined ? "" : "A dot is a request, a cross one that failed. ";
+  const parts = [
+    explanation === undefined ? `${topHtml(told)}\n${findingsHtml(told)}` : explainedTopHtml(model, explanation),
+    requests && requestsHtml(requests.table, requests.details === undefined) + logsHtml(requests.table),
+    `<section class="sec" id="whole"><header><h2>The whole run</h2><p>${dots}Drag the frame to move the timeline below.</p></header>
+${picture}</section>`,
+    timelineHtml(model, overview !== undefined),
+    (latency === undefined || model.partitions.length > 0 || model.nodes.some(hasChanged)) && stateHtml(model),
+    explanation && restHtml(model, explanation),
+    searchHtml([""], [], latency && serviceExamples(model)),
+    keysHtml(FEW_KEYS),
+  ];
+  return pageHtml({
+    title: `${explanation?.title ?? model.headline} · ${model.scenario} · seed ${model.seed}`,
+    body: `<main>\n${parts.filter(Boolean).join("\n")}\n</main>\n${helpHtml(KEYS, MARKS)}`,
+    style: (explanation ? RACE_STYLE : "") + ((requests ?? explanation) ? REQUESTS_STYLE : ""),
+    model: explanation === undefined ? model : { ...model, story: listNumberedSteps(explanation) },
+    blocks: { "request-data": requests?.table, details: requests?.details },
+  });
+}
+
+/** The lede has the message of a violation, so the story and its card name only the rule. */
+function withoutRepeats(model: ReportModel): ReportModel {
+  const said = model.findings.find(({ message }) => model.lede.includes(message));
+  if (said === undefined) return model;
+  return {
+    ...model,
+    story: model.story.map((item) => (item.text === said.message ? { ...item, text: "The rule is broken." } : item)),
+    findings: model.findings.map((finding) => (finding === said ? { ...said, message: said.title } : finding)),
+  };
+}
+
+/** The discs of the timeline are those of the first screen. */
+function listNumberedSteps({ rows }: Explanation): StoryItem[] {
+  return rows.flatMap(({ number, time, text, record, isBad = false }) =>
+    number === undefined ? [] : { number, time, since: -1, text, limit: "", isBad, record },
+  );
+}
+
+function serviceExamples({ names }: ReportModel): SearchExamples {
+  const [first = "", second = first] = names;
+  return {
+    query: `dropped node:${first} 1s..2s`,
+    words: [`${first}->${second}`, `node:${first}`, "kind:point", "kind:fault", "dropped", "violation", "1s..2s"],
+    relation: "dropped preceded by kind:fault within 500ms",
+  };
+}
+
+function timelineHtml(model: ReportModel, hasOverview: boolean): string {
+  const buttons = BUTTONS.filter(([act]) => model.findings.length > 0 || !act.endsWith("violation"));
+  return `<section class="sec" id="main"><header><h2 id="main-title">${escapeHtml(windowTitle(model))}</h2><p>Numbers are those of the steps above.</p><span class="r">wheel zooms &ensp;·&ensp; drag moves &ensp;·&ensp; click sets the cursor</span></header>
+${stageHtml("", "Timeline. Arrow keys step through state changes.")}${barHtml(buttons, saveHtml(hasOverview))}<p class="note" id="drawn"></p>${leftHtml(model)}<p class="quiet" id="live" aria-live="polite"></p>
+<noscript><p class="note">The timeline is drawn by this page's own script; without it, verdict, story, findings and the whole run above are complete.</p></noscript></section>`;
+}
+
+function stateHtml(model: ReportModel): string {
+  return `<section class="sec" id="state"><header><h2 id="state-title">All nodes at ${formatSeconds(model.cursor)}</h2><p id="state-words">${escapeHtml(momentWords([model], model.cursor))}</p><span class="r"><kbd>←</kbd> <kbd>→</kbd> previous, next state change</span></header>
+${stateTableHtml([model], model.cursor)}</section>`;
 }
 
 /** Lists the saved formats of the page, and the commands for formats that need the trace. */

@@ -1,5 +1,7 @@
 import { escapeHtml } from "./escape.ts";
 import { pageHtml, subjectHtml } from "./html-page.ts";
+import { maskSecrets } from "../requests/masks.ts";
+import { maskTexts } from "../requests/secrets.ts";
 import { formatCount, groupLetter, plural, sentence } from "../words.ts";
 
 /** Some runs of one scenario that stand side by side: one run, or as many as one cell has room for. */
@@ -100,7 +102,8 @@ h3{margin:0 0 8px;font-size:13px;font-weight:600}
 const MARK: Readonly<Record<CoverageRow["state"], string>> = { good: "✓", bad: "✗", open: "?", never: "–" };
 
 /** The page of a sweep or a suite: what failed and in how many ways, a cell a run, and what was never put to the test. */
-export function runsPage(model: RunsPageModel): string {
+export function runsPage(whole: RunsPageModel): string {
+  const model = maskTexts(whole, (text) => maskSecrets(text));
   const title = titleOf(model);
   const body = `${subjectHtml([model.subject, `seeds ${model.seeds}`], model.version)}
 <h1 class="title">${escapeHtml(title)}</h1>

@@ -40,7 +40,7 @@ export class OverviewThread {
 /** A whole model also has every message, which the thread would copy. */
 function drawnPartOf(model: OverviewModel): OverviewModel {
   const { endTime, window, names, nodes, faults, partitions, writers, findings } = model;
-  const { acknowledgedPerSecond, droppedPerSecond } = model;
+  const { acknowledgedPerSecond, droppedPerSecond, latency, lull } = model;
   return {
     endTime,
     window,
@@ -52,6 +52,8 @@ function drawnPartOf(model: OverviewModel): OverviewModel {
     findings,
     acknowledgedPerSecond,
     droppedPerSecond,
+    latency,
+    lull,
   };
 }
 

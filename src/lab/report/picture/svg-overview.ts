@@ -1,7 +1,10 @@
 import { formatSeconds } from "../../../trace/units.ts";
-import { OVERVIEW, tickLabel, ticks, tickStep } from "../page/axis.ts";
+import { OVERVIEW, RunScale, tickLabel, ticksBy, tickStep } from "../page/axis.ts";
 import { coarseBands, type OverviewBand } from "./coarse-bands.ts";
-import type { ReportModel } from "../model/model.ts";
+import type { Latency } from "../model/fold-latency.ts";
+import type { Histogram, ReportModel } from "../model/model.ts";
+import { hasChanged } from "../model/state-at.ts";
+import { drawLatency, measureLatency } from "./svg-latency.ts";
 import { paletteClasses, SANS, TONE_INKS, type Ink } from "../page/palette.ts";
 import { boxPath, num, SvgPen } from "./svg-pen.ts";
 import type { SvgRenderer } from "./svg-renderer.ts";
@@ -12,6 +15,7 @@ import { writeGaps, writeOverlaps } from "../model/write-row.ts";
 export type OverviewModel = Pick<
   ReportModel,
   | "endTime"
+  | "lull"
   | "window"
   | "names"
   | "nodes"
@@ -21,7 +25,7 @@ export type OverviewModel = Pick<
   | "findings"
   | "acknowledgedPerSecond"
   | "droppedPerSecond"
->;
+> & { readonly latency?: Latency | undefined };
 
 /** No overview has more marks than this, whatever the run: it must open anywhere. */
 export const OVERVIEW_MARKS_MAX = 2_000;
@@ -30,12 +34,16 @@ const BANDS_MAX = 500;
 const PITCH = 17;
 const BAND = 12;
 const GAP = 10;
+const COUNT_PITCH = 27;
 const CALLS_MAX = 3;
 // A frame as wide as this is no obstacle: labels under it stay where they begin.
 const FRAME_WIDE = 260;
 
 /** The whole run in one picture: who may write, bands of all nodes, the sides of a partition, faults, violations, counts per second. */
-export function renderOverview(model: OverviewModel, renderer: SvgRenderer): string {
+export function renderOverview(whole: OverviewModel, renderer: SvgRenderer): string {
+  // Partitions name their nodes by index.
+  const keepsAll = whole.latency === undefined || whole.partitions.length > 0;
+  const model = keepsAll ? whole : { ...whole, nodes: whole.nodes.filter(hasChanged) };
   const faultRows = Math.max(1, ...model.faults.map((fault) => fault.row + 1));
   const layout = layoutOf(model, faultRows);
   const picture = renderer.create(OVERVIEW.width, layout.height);
@@ -53,6 +61,7 @@ export function renderOverview(model: OverviewModel, renderer: SvgRenderer): str
 interface Layout {
   readonly writeTop: number;
   readonly lanes: readonly number[];
+  readonly latency: number;
   readonly bars: number;
   readonly height: number;
 }
@@ -66,8 +75,18 @@ function layoutOf(model: OverviewModel, faultRows: number): Layout {
     if (previous !== undefined) y += PITCH + (previous.group === lane.group ? 0 : GAP);
     return y;
   });
-  const bars = (lanes[lanes.length - 1] ?? top) + 26;
-  return { writeTop, lanes, bars, height: bars + 78 };
+  const latency = (lanes[lanes.length - 1] ?? top - 26) + 26;
+  const bars = latency + measureLatency(model.latency);
+  return { writeTop, lanes, latency, bars, height: bars + listCounts(model).length * COUNT_PITCH + 24 };
+}
+
+/** The rows of counts. An empty one says something only where programs record who may write. */
+function listCounts(model: OverviewModel): (readonly [name: string, counts: Histogram, height: number, ink: Ink])[] {
+  const rows = [
+    ["writes acked per s", model.acknowledgedPerSecond, 20, "ok"],
+    ["messages dropped", model.droppedPerSecond, 18, "ink3"],
+  ] as const;
+  return rows.filter(([, { counts }]) => model.writers !== undefined || counts.some((count) => count > 0));
 }
 
 /** A chip at most this far to the right would stand on words, px. */
@@ -77,13 +96,18 @@ class Overview {
   readonly #model: OverviewModel;
   readonly #layout: Layout;
   readonly #pen: SvgPen;
+  readonly #scale: RunScale;
   constructor(model: OverviewModel, layout: Layout, pen: SvgPen) {
     this.#model = model;
     this.#layout = layout;
     this.#pen = pen;
+    this.#scale = new RunScale(model);
   }
 
   draw(): void {
+    const { latency, faults } = this.#model;
+    if (latency !== undefined)
+      drawLatency(this.#pen, latency, { top: this.#layout.latency, x: (time) => this.#x(time), faults });
     this.#sides();
     this.#faults();
     this.#writers();
@@ -95,8 +119,7 @@ class Overview {
   }
 
   #x(time: number): number {
-    const { width, gutter, right } = OVERVIEW;
-    return gutter + (time / Math.max(1, this.#model.endTime)) * (width - right - gutter);
+    return this.#scale.x(time);
   }
 
   /** Where a label of a band that starts here may start: never under the frame of the first window. */
@@ -127,7 +150,7 @@ class Overview {
   }
 
   #faults(): void {
-    const { bars } = this.#layout;
+    const bottom = this.#layout.height - 28;
     const labelled = this.#model.faults.slice(0, 40);
     const taken: { readonly row: number; readonly left: number; readonly right: number }[] = [];
     for (const fault of labelled) {
@@ -135,9 +158,9 @@ class Overview {
       const b = Math.max(a + 1, this.#x(fault.to));
       const y = 5 + fault.row * 15;
       this.#pen.path(`M${num(a)} ${num(y + 4)}V${num(y)}H${num(b)}V${num(y + 4)}`, "ink", 1.1);
-      this.#pen.path([a, b].map((x) => `M${num(x)} ${num(y + 6)}V${num(bars + 50)}`).join(""), "ink3", 0.8, "1 3");
+      this.#pen.path([a, b].map((x) => `M${num(x)} ${num(y + 6)}V${num(bottom)}`).join(""), "ink3", 0.8, "1 3");
       const isCut = this.#model.partitions.some((partition) => partition.fault === fault.id);
-      const name = isCut ? "network cut" : `${fault.id}: ${fault.kind}`;
+      const name = isCut ? "network cut" : fault.id === fault.kind ? fault.id : `${fault.id}: ${fault.kind}`;
       const text = shorten(`${name}, ${shortSeconds(fault.from)} to ${shortSeconds(fault.to)}`, 60);
       const width = text.length * 6.3 + 12;
       const isInside = b - a > width + 16;
@@ -263,12 +286,8 @@ class Overview {
   }
 
   #bars(): void {
-    const { bars } = this.#layout;
-    const rows = [
-      ["writes acked per s", this.#model.acknowledgedPerSecond, bars, 20, "ok"],
-      ["messages dropped", this.#model.droppedPerSecond, bars + 27, 18, "ink3"],
-    ] as const;
-    for (const [name, histogram, top, height, ink] of rows) {
+    for (const [row, [name, histogram, height, ink]] of listCounts(this.#model).entries()) {
+      const top = this.#layout.bars + row * COUNT_PITCH;
       this.#pen.text(OVERVIEW.gutter - 14, top + 17, name, "ink2", { anchor: "end" });
       const most = Math.max(1, ...histogram.counts);
       const steps = histogram.counts.flatMap((count, index) => {
@@ -285,8 +304,23 @@ class Overview {
 
   #axis(): void {
     const y = this.#layout.height - 4;
-    const step = tickStep(this.#model.endTime, 8);
-    for (const at of ticks(0, this.#model.endTime, 8)) {
+    const { endTime, lull } = this.#model;
+    const step = tickStep(this.#scale.length, 8);
+    const periods =
+      lull === undefined
+        ? [{ from: 0, to: endTime }]
+        : [
+            { from: 0, to: lull.from },
+            { from: lull.to, to: endTime },
+          ];
+    if (lull !== undefined) {
+      const [left, right] = [this.#x(lull.from), this.#x(lull.to)];
+      this.#pen.path(`M${num(left)} ${num(y - 19)}H${num(right)}`, "ink3", 1, "2 4");
+      this.#pen.text((left + right) / 2, y - 2, `no request for ${Math.round((lull.to - lull.from) / 1e6)} s`, "ink3", {
+        anchor: "middle",
+      });
+    }
+    for (const at of periods.flatMap(({ from, to }) => ticksBy(from, to, step))) {
       const x = this.#x(at);
       this.#pen.path(`M${num(x)} ${num(y - 21)}v5`, "rule2", 1);
       const isLast = x > OVERVIEW.width - 30;

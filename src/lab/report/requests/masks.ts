@@ -6,17 +6,57 @@ export interface Disclosure {
 
 export const MASK = "•••";
 
-const SECRET = String.raw`[\w-]*(?:passw(?:or)?d|passphrase|secret|token|api[_-]?key|authorization|cookie|credential)s?[\w-]*`;
-const IN_JSON = new RegExp(String.raw`("${SECRET}"\s*:\s*)(?:"(?:[^"\\]|\\.)*"?|[^\s,}\]]+)`, "gi");
-const ASSIGNED = new RegExp(String.raw`(\b${SECRET}(?:=| = ))(?:'(?:[^']|'')*'?|[^\s&;,)]+)`, "gi");
-const IN_URL = /(:\/\/[^\s:/@]*:)[^\s@/]+(?=@)/g;
-const SCHEME = /\b(Bearer|Basic) [\w.~+/=-]{8,}/g;
+const PASSWORD = "passw(?:or)?d|passphrase|requirepass";
+const WORDS = `${PASSWORD}|secret|token|api[_-]?key|authorization|cookie|credential`;
+const NAME = String.raw`[\w-]{0,40}(?:${WORDS})[\w-]{0,40}`;
+const QUOTED = String.raw`"(?:[^"\\]|\\.)*"?|'(?:[^'\\]|\\.|'')*'?`;
+const HEADER = "authorization|cookie|api-key|-token|-secret";
 
-/** Masks values by the name before them, in JSON, forms, SQL and URLs. */
-export function maskSecrets(text: string): string {
-  return text
-    .replace(IN_JSON, `$1"${MASK}"`)
-    .replace(ASSIGNED, `$1${MASK}`)
-    .replace(IN_URL, `$1${MASK}`)
-    .replace(SCHEME, `$1 ${MASK}`);
+const SECRET_NAME = new RegExp(`${WORDS}|(?:^|_)pass$`, "i");
+const HINT = new RegExp(`${WORDS}|://|Bearer |Basic `, "i");
+
+/** Each pattern has two groups: the text before a secret, and the secret. These are safe in source code, too. */
+const LITERALS = [
+  new RegExp(String.raw`(\b${NAME}["']?(?:\s*[:=]\s*)|\bPASSWORD )(${QUOTED})`, "gi"),
+  /(:\/\/[^\s:/@]*:)([^\s/]+(?=@)|[^\s/@\d][^\s/@]*…)/g,
+  /\b((?:Bearer|Basic) )((?![a-z]+\b)[\w.~+/=-]{8,})/g,
+];
+const PATTERNS = [
+  // JSON inside a JSON string, as loggers print it.
+  new RegExp(String.raw`(\\"${NAME}\\":\s*\\")((?:(?!\\").)+)`, "gi"),
+  ...LITERALS,
+  new RegExp(String.raw`("${NAME}"\s*:\s*)(\[[^\]]*\]?|[^\s,}\]"{]+)`, "gi"),
+  new RegExp(String.raw`((?:${HEADER}): )([^\s"'][^\r\n]*)`, "gi"),
+  new RegExp(String.raw`(\b${NAME}(?:=| = )|(?:${PASSWORD}): |\brequirepass )(?!\$\d)([^\s&;,)"'\x60]+)`, "gi"),
+];
+
+export function isSecretName(name: string): boolean {
+  return SECRET_NAME.test(name);
+}
+
+/** Masks values by the name before them, in headers, JSON, forms, SQL and URLs. @param onSecret  Receives each value. */
+export function maskSecrets(text: string, onSecret?: (value: string) => void): string {
+  return maskMatches(text, PATTERNS, onSecret);
+}
+
+/** Masks only literals, so that `token = sign(user)` stays readable. */
+export function maskSource(line: string): string {
+  return maskMatches(line, LITERALS);
+}
+
+function maskMatches(text: string, patterns: readonly RegExp[], onSecret?: (value: string) => void): string {
+  if (!HINT.test(text)) return text;
+  const mask = (whole: string, before: string, secret: string): string => {
+    const quote = /^["']/.exec(secret)?.[0] ?? "";
+    const value = quote === "" ? secret : secret.slice(1, secret.endsWith(quote) ? -1 : undefined);
+    if (value === "" || isPlainToken(before, value)) return whole;
+    onSecret?.(value);
+    return `${before}${quote}${MASK}${quote}`;
+  };
+  return patterns.reduce((masked, pattern) => masked.replace(pattern, mask), text);
+}
+
+/** A fencing token, a lock's owner or a count of tokens explains a run, and opens nothing. */
+function isPlainToken(name: string, value: string): boolean {
+  return /^\W*(fenc\w+?|max_?|rate_?)?tokens?\W*$/i.test(name) && /^(.{1,7}|[\d.]{1,16})$/.test(value);
 }

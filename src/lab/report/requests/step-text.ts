@@ -1,9 +1,10 @@
-import type { Call } from "../../../trace/calls/call.ts";
+import type { Call, CallDetails } from "../../../trace/calls/call.ts";
 import { truncate } from "../../../trace/decoder.ts";
 import type { PointRecord } from "../../../trace/record.ts";
 import { maskSecrets, type Disclosure } from "./masks.ts";
 
 const TEXT_MAX = 300;
+const DETAIL_MAX = 2_000;
 
 /** A call in the reader's words: `UPDATE accounts SET balance = 70 WHERE id = 7`. */
 export function describeCall({ request }: Pick<Call, "request">, { isBare }: Disclosure): string {
@@ -20,6 +21,24 @@ export function describeAnswer({ answered, returned, received }: Call, { isBare 
   if (answered === undefined) return received === undefined ? "never arrived" : "no answer";
   const text = isBare && !/^\d{3}\b/.test(answered.text) ? answered.outcome : clean(answered.text);
   return returned === undefined ? `${text}, never received` : text;
+}
+
+/** The headers, bodies, parameters and rows of a call and its answer, in lines. The caller masks them. */
+export function describeDetails({ request, answered, waited }: Call, { isBare }: Disclosure): string {
+  if (isBare) return "";
+  const lock = waited === undefined ? "" : `waited for: ${waited.lock}`;
+  const parts = [listDetails(request.details), lock, listDetails(answered?.details)];
+  return parts.filter((part) => part !== "").join("\n\n");
+}
+
+function listDetails(details: CallDetails = {}): string {
+  const lines = Object.entries(details).flatMap(([name, value]) => {
+    const text = truncate(typeof value === "string" ? value : JSON.stringify(value), DETAIL_MAX).trim();
+    if (text === "" || text === "[]") return [];
+    if (name === "body") return `\n${text.includes("\ufffd") ? "(a body that is not text)" : text}`;
+    return name === "head" || name === "text" ? text.replaceAll("\r", "") : `${name}: ${text}`;
+  });
+  return lines.join("\n");
 }
 
 /** A printed line, or a change of a file. */

@@ -89,7 +89,7 @@ function drawBar(
 
 /** Acknowledged writes as ticks, with the longest silence between two of them. */
 export function drawAcknowledged(surface: Surface, { model, layout, view }: Scene): void {
-  if (layout.clients.length === 0) return;
+  if (layout.clients.length === 0 || (model.acknowledged.length === 0 && model.writers === undefined)) return;
   const y = layout.acknowledged;
   surface.text(GUTTER - 14, y + 4, "acknowledged", { align: "right" });
   const times = model.acknowledged;

@@ -31,6 +31,10 @@ export function drawNames(surface: Surface, { model, layout }: Scene): void {
 
 /** Bands of all nodes; text comes later, in {@link drawBandText}, above the cursor line. */
 export function drawBands(surface: Surface, scene: Scene): void {
+  // A program without states has an empty band, on which its messages end.
+  for (const [index, { mainKey }] of scene.model.nodes.entries())
+    if (mainKey === "")
+      surface.box(GUTTER, scene.layout.lanes[index]?.top ?? 0, scene.view.width - RIGHT - GUTTER, ROLE_HEIGHT, "rule2");
   eachBand(scene, (band, y, height, isMain, lane) => {
     const place = spanAt(scene.view, band.from, band.to, lane);
     if (place === undefined) return;

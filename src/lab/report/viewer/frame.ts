@@ -1,16 +1,17 @@
-import { OVERVIEW } from "../page/axis.ts";
+import { OVERVIEW, RunScale } from "../page/axis.ts";
 import type { ReportModel } from "../model/model.ts";
 
 /** The frame over the overview: shows the window of the timeline and lets it be dragged. */
 export class Frame {
   readonly #frame: HTMLElement;
   readonly #host: HTMLElement;
-  readonly #endTime: number;
+  readonly #scale: RunScale;
   readonly #top: number;
+  #cursor: HTMLElement | undefined;
 
   constructor(model: ReportModel, host: HTMLElement, change: (from: number, to: number) => void) {
     this.#host = host;
-    this.#endTime = model.endTime;
+    this.#scale = new RunScale(model);
     this.#top = 7 + 15 * Math.max(1, ...model.faults.map((fault) => fault.row + 1));
     this.#frame = document.createElement("div");
     this.#frame.className = "frame";
@@ -35,6 +36,19 @@ export class Frame {
     this.#bringIntoSight(left, this.#x(to) * scale);
   }
 
+  /** Shows the cursor on the overview, and lets a click beside the frame set it. */
+  addCursor(goTo: (at: number) => void): void {
+    this.#cursor = this.#host.appendChild(document.createElement("div"));
+    this.#cursor.className = "cursor";
+    this.#host.addEventListener("pointerdown", ({ target, clientX }) => {
+      if (!this.#frame.contains(target as Node)) goTo(Math.max(0, this.#timeAt(clientX)));
+    });
+  }
+
+  showCursor(at: number): void {
+    this.#cursor?.style.setProperty("left", `${(this.#x(at) / OVERVIEW.width) * 100}%`);
+  }
+
   /** On a narrow page the overview is wider than what it stands in, which scrolls. */
   #bringIntoSight(left: number, right: number): void {
     const wide = this.#host.parentElement;
@@ -45,28 +59,32 @@ export class Frame {
   }
 
   #x(time: number): number {
-    return OVERVIEW.gutter + (time / this.#endTime) * (OVERVIEW.width - OVERVIEW.right - OVERVIEW.gutter);
+    return this.#scale.x(time);
+  }
+
+  #timeAt(clientX: number): number {
+    const { left, width } = this.#host.getBoundingClientRect();
+    return this.#scale.time(((clientX - left) / width) * OVERVIEW.width);
   }
 
   #drag(change: (from: number, to: number) => void): void {
     this.#host.addEventListener("pointerdown", (down) => {
       const target = down.target as HTMLElement;
-      const scale = this.#host.clientWidth / OVERVIEW.width;
-      const perPixel = this.#endTime / ((OVERVIEW.width - OVERVIEW.right - OVERVIEW.gutter) * scale);
+      const at = this.#timeAt(down.clientX);
       let from = Number(this.#frame.dataset["from"]);
       let to = Number(this.#frame.dataset["to"]);
       if (!this.#frame.contains(target)) {
         // A click beside the frame brings it there.
-        const box = this.#host.getBoundingClientRect();
-        const at = (down.clientX - box.left - OVERVIEW.gutter * scale) * perPixel;
         const half = (to - from) / 2;
         from = at - half;
         to = at + half;
         change(from, to);
       }
-      const start = down.clientX;
+      // The picture may scroll during the drag.
+      const start = this.#x(at);
+      const perPixel = OVERVIEW.width / this.#host.clientWidth;
       const moved = (move: PointerEvent): void => {
-        const shift = (move.clientX - start) * perPixel;
+        const shift = this.#scale.time(start + (move.clientX - down.clientX) * perPixel) - at;
         if (target.classList.contains("a")) change(Math.min(from + shift, to - 1_000), to);
         else if (target.classList.contains("b")) change(from, Math.max(to + shift, from + 1_000));
         else change(from + shift, to + shift);

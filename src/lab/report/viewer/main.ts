@@ -1,4 +1,5 @@
-import { readBlock } from "../packed/read-block.ts";
+import { readBlock, readData } from "../packed/read-block.ts";
+import type { RequestTable } from "../requests/request-table.ts";
 import { diffPage } from "./diff-page.ts";
 import { write } from "./elements.ts";
 import { runPage } from "./run-page.ts";
@@ -7,8 +8,12 @@ import { Viewer } from "./viewer.ts";
 
 async function start(): Promise<void> {
   try {
-    const model = readBlock(await unpacked("data"));
-    new Viewer("runs" in model ? diffPage(model) : runPage(model)).draw();
+    const hasRequests = document.getElementById("request-data") !== null;
+    const [model, requests] = await Promise.all([
+      unpacked("data").then(readBlock),
+      hasRequests ? unpacked("request-data").then((bytes) => readData(bytes) as RequestTable) : undefined,
+    ]);
+    new Viewer("runs" in model ? diffPage(model) : runPage(model, requests)).draw();
     document.documentElement.dataset["ready"] = "yes";
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);

@@ -1,12 +1,14 @@
 import type { ReportModel } from "../model/model.ts";
+import type { RequestTable } from "../requests/request-table.ts";
 import { write } from "./elements.ts";
 import { Frame } from "./frame.ts";
+import { joinRequests } from "./request-panels.ts";
 import { Save } from "./save.ts";
 import type { ViewedPage } from "./viewed-page.ts";
 import { nextFinding, stepToCause, type Stop } from "./cone.ts";
 
 /** The page of one run: beside its timeline the whole run, findings to walk through, and files to save. */
-export function runPage(model: ReportModel): ViewedPage {
+export function runPage(model: ReportModel, requests?: RequestTable): ViewedPage {
   const states = stopsOf(model);
   return {
     runs: [model],
@@ -21,6 +23,8 @@ export function runPage(model: ReportModel): ViewedPage {
       const whole = document.querySelector<HTMLElement>(".whole");
       const frame = whole === null ? undefined : new Frame(model, whole, (from, to) => window.show(from, to));
       const save = new Save(model, view);
+      const followCursor = requests && joinRequests(requests, view);
+      if (requests !== undefined) frame?.addCursor((at) => view.goTo(at));
       const stopAt = (stop: Stop | undefined): void => {
         if (stop === undefined) return;
         view.select(stop.record);
@@ -40,6 +44,8 @@ export function runPage(model: ReportModel): ViewedPage {
         },
         drawn: () => {
           frame?.show(window.from, window.to);
+          frame?.showCursor(view.cursor);
+          followCursor?.();
           save.show(window.from, window.to);
         },
       };
