@@ -120,7 +120,8 @@ function formatShrunk({ input, run, files, faultsBefore, runs, isMinimal }: Writ
     stringify(fault, { collectionStyle: "flow", lineWidth: 0 }).trim(),
   );
   const html = files && join(files.folder, "timeline.html");
-  const shrunk = `shrunk from ${faultsBefore} to ${plural(faults.length, "fault")} in ${plural(runs, "run")}${isMinimal ? "" : ", not to the end"}`;
+  const change = faultsBefore === 0 ? "" : ` from ${faultsBefore} to ${plural(faults.length, "fault")}`;
+  const shrunk = `shrunk${change} in ${plural(runs, "run")}${isMinimal ? "" : ", not to the end"}`;
   return [
     ...faults.map((fault) => `  - ${fault}`),
     pc.dim(`  ${shrunk}`),

@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { findObstacle } from "../lab/explore/search/search-run.ts";
 import { exitCodeOfSweep } from "../lab/explore/sweep/result.ts";
 import { withoutWrittenFaults } from "../lab/plan/generate-plan.ts";
+import { SURVEY_SEED } from "../lab/plan/survey.ts";
 import { worstExitCode } from "../lab/run/outcome.ts";
 import { surveyScenario } from "../lab/run/run-scenario.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
@@ -18,6 +19,8 @@ import { writeSweep } from "./sweep-files.ts";
 import { checkCoverageFlags, folderName, runSweep } from "./sweep.ts";
 
 const RUNS = 100;
+/** Runs of a scenario that fails without faults: that failure hides what faults would show. */
+const RUNS_OF_BROKEN = 10;
 /** Seeds of a search that only its time limits. */
 const RUNS_MAX = 1_000_000;
 
@@ -39,9 +42,7 @@ export async function run(flags: FlagsOf<typeof EXPLORE>): Promise<number> {
   const startedAt = new Date().toISOString();
   const refusal = await surveyAll(scenarios);
   if (refusal !== 0) return refusal;
-  const each =
-    flags.runs === undefined ? (limitMs === undefined ? RUNS : RUNS_MAX) : Math.ceil(flags.runs / scenarios.length);
-  const seeds = last?.seeds ?? flags.seeds ?? `1..${each}`;
+  const seeds = last?.seeds ?? flags.seeds ?? (await chooseSeeds(scenarios, flags.runs, limitMs !== undefined));
   const directory = join(reports, folderName("explore", scenarios, { shard, isRepeat }));
   const ended = await runSweep(
     { scenarios, seeds, plans: "search" },
@@ -69,6 +70,26 @@ export async function run(flags: FlagsOf<typeof EXPLORE>): Promise<number> {
     env: process.env,
   });
   return exitCode;
+}
+
+/** A survey that failed is a finding, so its seed comes first. */
+async function chooseSeeds(
+  scenarios: readonly LoadedScenario[],
+  runs: number | undefined,
+  isTimed: boolean,
+): Promise<string> {
+  const surveys = await Promise.all(scenarios.map((loaded) => surveyScenario(loaded)));
+  const broken = surveys.filter(({ result }) => result.outcome === "violated").length;
+  const upTo = (last: number): string => (broken === 0 ? `1..${last}` : `${SURVEY_SEED},1..${Math.max(1, last - 1)}`);
+  if (runs !== undefined) return upTo(Math.ceil(runs / scenarios.length));
+  if (isTimed) return upTo(RUNS_MAX);
+  if (broken < scenarios.length) return upTo(RUNS);
+  stderr.write(
+    pc.dim(
+      `A run without generated faults fails, so the search ends after ${RUNS_OF_BROKEN} runs. For more, pass --runs.\n`,
+    ),
+  );
+  return upTo(RUNS_OF_BROKEN);
 }
 
 /** Runs each scenario without faults. @returns the exit code, if one of them cannot be searched; otherwise 0. */

@@ -1,8 +1,7 @@
-import { findDefinition } from "../catalog/catalog.ts";
+import { findDefinition, knownPacks } from "../catalog/catalog.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { resolveNodes, type NodeGroup } from "../scenario/nodes.ts";
 import { codeOf } from "../scenario/registry.ts";
-import { findStores } from "./excluded-nodes.ts";
 import type { NodeSurvey, Survey } from "./survey.ts";
 
 /** The generated faults that are fair to a machine. */
@@ -75,4 +74,9 @@ export function isServiceStack(scenario: Scenario, { hasLeader }: Survey): boole
 
 export function hasProjectNodes(scenario: Scenario): boolean {
   return scenario.nodes.some(({ run, program }) => run !== undefined || codeOf(scenario, "program").has(program));
+}
+
+/** Nodes that may not forget, as the packs know them. */
+export function findStores(scenario: Scenario): readonly string[] {
+  return knownPacks().flatMap(({ draws }) => draws?.stores?.(scenario) ?? []);
 }

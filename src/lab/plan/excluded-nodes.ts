@@ -1,6 +1,6 @@
 import type { Draft } from "../pack/incident.ts";
-import { knownPacks } from "../catalog/catalog.ts";
 import type { Scenario } from "../scenario/model.ts";
+import { findStores } from "./cast.ts";
 import { findGeneratedKind } from "./generated-kinds.ts";
 import { resolveNodes } from "../scenario/nodes.ts";
 
@@ -8,11 +8,6 @@ import { resolveNodes } from "../scenario/nodes.ts";
 export interface ExcludedNodes {
   readonly stores: readonly string[];
   readonly members: readonly string[];
-}
-
-/** Nodes that may not forget, as the packs know them. */
-export function findStores(scenario: Scenario): readonly string[] {
-  return knownPacks().flatMap(({ draws }) => draws?.stores?.(scenario) ?? []);
 }
 
 export function findExcludedNodes(scenario: Scenario): ExcludedNodes {

@@ -4,7 +4,7 @@ import { lasting, type Drafted, type IncidentDrawing } from "../pack/incident.ts
 import { knownPacks } from "../catalog/catalog.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { drawing } from "./generated-kinds.ts";
-import { findStores } from "./excluded-nodes.ts";
+import { findStores } from "./cast.ts";
 import { resolveNodes } from "../scenario/nodes.ts";
 
 /** One incident: a power loss of the whole group, or an incident that a pack defines. */

@@ -1,6 +1,9 @@
 import type { StepType } from "../../trace/calls/step.ts";
 import type { Micros } from "../../trace/record.ts";
 
+/** The seed of every survey, so that all shards and workers aim by the same one. */
+export const SURVEY_SEED = "survey";
+
 /** Steps of one kind from one group to another: a place in the programs at which a fault can start. */
 export interface Site {
   /** Its pattern: `api -> cache SET order:*`. */

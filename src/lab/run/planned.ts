@@ -1,13 +1,10 @@
 import { hasProjectNodes } from "../plan/cast.ts";
 import { undrawn, withoutWrittenFaults } from "../plan/generate-plan.ts";
-import type { Survey } from "../plan/survey.ts";
+import { SURVEY_SEED, type Survey } from "../plan/survey.ts";
 import type { LoadedScenario } from "../scenario/model.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { Steering } from "./assemble.ts";
 import type { Surveyor } from "./surveyor.ts";
-
-/** The seed of every survey, so that all shards and workers aim by the same one. */
-const SEED = "survey";
 
 type Run = (
   loaded: LoadedScenario,
@@ -30,7 +27,7 @@ export function surveyWith(run: Run, loaded: LoadedScenario): Promise<Surveyed> 
     const steer = (steering: Steering): void => {
       surveyor = new Surveyor(template.scenario, steering);
     };
-    const { result } = await run(undrawn(template), { seed: SEED, steer });
+    const { result } = await run(undrawn(template), { seed: SURVEY_SEED, steer });
     return { survey: (surveyor as Surveyor).finish(), result };
   };
   if (!surveys.has(loaded)) surveys.set(loaded, work());

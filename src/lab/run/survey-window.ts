@@ -43,8 +43,8 @@ export function findWindow(scenario: Scenario, { clients, lastSteps, startedAt }
     return { window, healedBy, isHealingFixed: true, outlastsClients: false };
   }
   const workEnd = Math.max(last, ...lastSteps.filter((time) => time <= last + BACKLOG_MAX));
-  // Faults delay the work, so it may end later than here.
-  const to = workEnd + SECOND;
+  // Faults delay the work of clients, so it may end later than here.
+  const to = workEnd + (clients.length === 0 ? 0 : SECOND);
   if (canWait)
     return {
       window: explore?.window ?? [first, to],

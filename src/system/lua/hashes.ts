@@ -1,13 +1,6 @@
-// The hashes that Redis shows, in hexadecimal. Each character of the input is one byte.
-
 import { createHash } from "node:crypto";
 
-/** Of a script. */
+/** The hash of a script as Redis shows it. Each character of the input is one byte. */
 export function sha1(bytes: string): string {
   return createHash("sha1").update(bytes, "latin1").digest("hex");
-}
-
-/** Of a password. */
-export function sha256(bytes: string): string {
-  return createHash("sha256").update(bytes, "latin1").digest("hex");
 }

@@ -81,7 +81,7 @@ it.each([
   ["{ kind: kill, when: { process: asleep } }", /never "asleep"/],
   ["{ kind: kill, at: { before: pay } }", /faults.0.at.before: .*TO OPERATION/],
   ["{ kind: kill, at: { before: POST /charges } }", /refers to node "POST"/],
-  ["{ kind: kill, at: { before: pay GET, after: pay GET } }", /either before or after/],
+  ["{ kind: kill, at: { before: pay GET, after: pay GET } }", /one of before, after and answered/],
   ["{ kind: kill, at: { before: pay GET, nth: 0 } }", /faults.0.at.nth/],
 ])("rejects %s", async (fault, problem) => {
   expect(await listProblems(shop(fault))).toMatch(problem);

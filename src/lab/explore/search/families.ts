@@ -1,4 +1,5 @@
 import { hashText } from "../../../trace/hash.ts";
+import { SURVEY_SEED } from "../../plan/survey.ts";
 import { FAMILIES, type Family } from "../../scenario/explore-schema.ts";
 import type { FaultInput } from "../../scenario/model.ts";
 
@@ -30,6 +31,7 @@ export interface Turn {
 
 /** The family of a seed, by the number at its end. */
 export function pickTurn(seed: string, available: readonly Family[]): Turn {
+  if (seed === SURVEY_SEED) return { family: "no-faults", ordinal: 0 };
   const round = ROUND.filter((family) => available.includes(family));
   const [, prefix = seed, digits] = /^(.*?)(\d{1,15})$/.exec(seed) ?? [];
   const start = prefix === "" ? 0 : (hashText(`search/${prefix}`)[0] >>> 0) % 10_000;
