@@ -9,21 +9,11 @@ import { classifyStatus } from "../../trace/calls/http-status.ts";
 import { findIds } from "../../trace/calls/overlap.ts";
 import { getHeader, RequestParser, ResponseParser, type RequestHead } from "./parser.ts";
 
-/** Bytes of a response's body that its details keep. */
+/** Bytes of a response's body after which its details take no more. */
 const BODY_MAX = 8_192;
 
-/** A body grows after its head has made the call or its answer known. */
-interface Bytes {
-  body: string;
-}
-
-function createDetails(head: string, bytes: Bytes): CallDetails {
-  return {
-    head,
-    get body(): string {
-      return Buffer.from(bytes.body, "latin1").toString();
-    },
-  };
+function decodeUtf8(bytes: string): string {
+  return /[\x80-\xff]/.test(bytes) ? Buffer.from(bytes, "latin1").toString() : bytes;
 }
 
 class HttpRequest implements CallRequest {
@@ -58,7 +48,7 @@ class HttpRequest implements CallRequest {
   }
 
   get details(): CallDetails {
-    return createDetails(this.#head.raw, this);
+    return { head: this.#head.raw, body: decodeUtf8(this.body) };
   }
 
   get idempotencyKey(): string | undefined {
@@ -69,7 +59,7 @@ class HttpRequest implements CallRequest {
   field(name: string): string | undefined {
     const [part, ...keys] = name.split(".");
     const key = keys.join(".");
-    const body = Buffer.from(this.body, "latin1").toString();
+    const body = decodeUtf8(this.body);
     if (name === "") return `${this.operation} ${body}`.trimEnd();
     if (name === "path") return this.#path;
     if (name === "body") return body;
@@ -112,7 +102,9 @@ export class HttpCallReader implements CallReader {
   readonly #responses = new ResponseParser();
   readonly #unanswered: HttpRequest[] = [];
   #latest: HttpRequest | undefined;
-  #answer: Bytes = { body: "" };
+  /** The details of the latest answer, whose body follows it; and the bytes of that body. */
+  #details = { head: "", body: "" };
+  #body = "";
   #bytesRead = 0;
   #isUpgraded = false;
 
@@ -145,10 +137,11 @@ export class HttpCallReader implements CallReader {
     const found: CallAnswer[] = [];
     parser.push(data);
     for (let part = parser.next(); part !== undefined; part = parser.next()) {
-      if (part.type === "body") this.#answer.body += part.data.slice(0, BODY_MAX - this.#answer.body.length);
+      if (part.type === "body" && this.#body.length < BODY_MAX) this.#details.body = decodeUtf8((this.#body += part.data));
       if (part.type !== "head" || (part.head.status < 200 && part.head.status !== 101)) continue;
       const { status, reason } = part.head;
-      const details = createDetails(part.head.raw, (this.#answer = { body: "" }));
+      const details = (this.#details = { head: part.head.raw, body: "" });
+      this.#body = "";
       const request = this.#unanswered.shift();
       if (request === undefined) continue;
       found.push({ request, text: `${status} ${reason}`.trimEnd(), outcome: classifyStatus(status), details });

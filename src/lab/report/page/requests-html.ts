@@ -43,7 +43,7 @@ export function logsHtml({ lines }: RequestTable): string {
 }
 
 export const REQUESTS_STYLE = `
-.tools,.panes{display:grid;grid-template-columns:420px minmax(0,1fr);gap:8px 32px;align-items:baseline}
+.tools,.panes{display:grid;grid-template-columns:min(460px,36%) minmax(0,1fr);gap:8px 32px;align-items:baseline}
 .panes{align-items:start;margin-top:10px}
 .tools input{width:100%;padding:6px 10px}
 .tools div{display:flex;flex-wrap:wrap;gap:2px 18px;font-size:13px;color:var(--ink2)}
@@ -65,7 +65,7 @@ export const REQUESTS_STYLE = `
 .row .mark{justify-self:center;min-width:17px;border-radius:2px;background:var(--ink);color:var(--bg);font:650 11px/17px ${SANS};text-align:center;text-overflow:clip}
 .row .mark.n{border-radius:50%;background:var(--bg);color:var(--ink);box-shadow:inset 0 0 0 1.25px var(--ink2)}
 .row.x .mark.n{background:var(--badtext);color:var(--bg);box-shadow:none}
-.list .row{grid-template-columns:18px 48px minmax(0,1fr) 54px 60px 50px;column-gap:9px}
+.list .row{grid-template-columns:18px 52px minmax(0,1fr) 54px 46px 50px;column-gap:9px}
 .list .row>:is(:nth-child(2),:last-child),#logs .row>:nth-child(2){text-align:right}
 .fall .row{grid-template-columns:22px minmax(0,1fr) 12% 13% 20%}
 .fall .who{display:inline-block;min-width:46px;margin-right:8px;color:var(--ink2)}

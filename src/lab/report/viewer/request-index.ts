@@ -1,3 +1,4 @@
+import { formatSeconds } from "../../../trace/units.ts";
 import type { Column } from "../packed/columns.ts";
 import type { RequestTable } from "../requests/request-table.ts";
 
@@ -63,5 +64,5 @@ export class RequestIndex {
 
 /** `12.401`, for a column that names the unit. */
 export function formatMoment(micros: number): string {
-  return (Math.round(micros / 1_000) / 1_000).toFixed(3);
+  return formatSeconds(Math.round(micros)).replace(" s", "");
 }

@@ -7,7 +7,7 @@ import { addCell, VirtualList } from "./virtual-list.ts";
 
 const INDENT = 10;
 /** Width of a character of a bar's label, as a part of the track. */
-const CHARACTER = 0.04;
+const CHARACTER = 0.05;
 
 /** The steps of one request across services, and the details of one step. */
 export class Waterfall {
