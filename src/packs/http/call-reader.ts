@@ -137,7 +137,8 @@ export class HttpCallReader implements CallReader {
     const found: CallAnswer[] = [];
     parser.push(data);
     for (let part = parser.next(); part !== undefined; part = parser.next()) {
-      if (part.type === "body" && this.#body.length < BODY_MAX) this.#details.body = decodeUtf8((this.#body += part.data));
+      if (part.type === "body" && this.#body.length < BODY_MAX)
+        this.#details.body = decodeUtf8((this.#body += part.data));
       if (part.type !== "head" || (part.head.status < 200 && part.head.status !== 101)) continue;
       const { status, reason } = part.head;
       const details = (this.#details = { head: part.head.raw, body: "" });

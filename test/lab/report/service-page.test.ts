@@ -8,6 +8,8 @@ import { run as report } from "../../../src/cli/report.ts";
 import { writeDiff } from "../../../src/lab/report/diff/html-diff.ts";
 import { otlpTraces } from "../../../src/lab/report/exports/otlp-traces.ts";
 import { buildPageContent } from "../../../src/lab/report/model/page-content.ts";
+import { requestsHtml } from "../../../src/lab/report/page/requests-html.ts";
+import { buildRequestLog } from "../../../src/lab/report/requests/request-log.ts";
 import { RequestIndex } from "../../../src/lab/report/viewer/request-index.ts";
 import { writeRun } from "../../../src/lab/run/write-run.ts";
 import { decodeTrace, encodeTrace } from "../../../src/trace/codec.ts";
@@ -95,6 +97,14 @@ describe("the page of a service", () => {
     expect(Array.from(requests!.table.spans.depth)).toEqual(new Array(10).fill(0));
     expect(requests!.table.lines.time).toHaveLength(22);
     expect(latency!.failed).toHaveLength(1);
+  });
+
+  it("stops at a limit of steps, but still has the answers of the calls before it", () => {
+    const { calls, points, cutAt } = buildRequestLog(run.trace, undefined, 20);
+    expect(calls.length + points.length).toBe(20);
+    expect(calls.filter(({ call, time }) => call.returned === undefined || time > cutAt!)).toEqual([]);
+    const { table } = buildPageContent(run.result, run.trace, { isBare: false }).requests!;
+    expect(requestsHtml({ ...table, cutAt }, false)).toMatch(/from 0\.\d+ s on are too many/);
   });
 
   it("has headers, bodies and source, but none of the secrets", async () => {

@@ -32,7 +32,7 @@ export const otlpTraces: ExportFormat = {
   extension: "otlp.json",
   about: "the requests as OpenTelemetry traces, for Jaeger",
   *pieces(result, trace, { from, to }, disclosure = { isBare: false }) {
-    const log = buildRequestLog(trace, trace.origins);
+    const log = buildRequestLog(trace, trace.origins, Infinity);
     const writer = new SpanWriter(result, findSecrets(result, log));
     for (const [i, root] of buildSpans(result, log, disclosure).entries())
       if (root.start >= from && root.start <= to) writer.addTrace(root, i);

@@ -1,4 +1,5 @@
 // The frames of the request list, the waterfall and the logs. The page's script fills them.
+import { formatSeconds } from "../../../trace/units.ts";
 import { GROUPS, type RequestTable } from "../requests/request-table.ts";
 import { formatCount } from "../words.ts";
 import { MONO, SANS } from "./palette.ts";
@@ -13,8 +14,12 @@ function headHtml(names: readonly string[]): string {
   return `<div class="row head" aria-hidden="true">${names.map((name) => `<span>${name}</span>`).join("")}</div>`;
 }
 
+function describeCut(cutAt: number | undefined): string {
+  return cutAt === undefined ? "" : ` Those from ${formatSeconds(cutAt)} on are too many for this page.`;
+}
+
 /** Empty without requests. */
-export function requestsHtml({ requests, spans }: RequestTable, isBare: boolean): string {
+export function requestsHtml({ requests, spans, cutAt }: RequestTable, isBare: boolean): string {
   const count = requests.first.length;
   if (count === 0) return "";
   const groups = GROUPS.map((name, bit) => {
@@ -27,7 +32,7 @@ export function requestsHtml({ requests, spans }: RequestTable, isBare: boolean)
   const about = hasSteps ? "Select one to see its queries, calls and printed lines." : "As their callers saw them.";
   const axis = '<i id="fall-from"></i><i id="fall-to"></i>';
   const hint = isBare ? "" : '<p class="note" id="fall-hint">Select a step for its headers, body or rows.</p>';
-  return `<section class="sec" id="requests"><header><h2>All requests</h2><p>${about}</p></header>${NO_SCRIPT}
+  return `<section class="sec" id="requests"><header><h2>All requests</h2><p>${about}${describeCut(cutAt)}</p></header>${NO_SCRIPT}
 <div class="tools"><input id="request-filter" type="search" autocomplete="off" spellcheck="false" aria-label="Filter the requests" placeholder="Filter by path, SQL, key, status or file">
 <div role="group" aria-label="Groups of requests"><button type="button" data-group="0" aria-pressed="true">all ${formatCount(count)}</button>${groups.join("")}<span id="request-count" role="status"></span></div></div>
 <div class="panes"><div class="list">${headHtml(["", "time, s", "request", "node", "answer", "took"])}${listHtml("request-rows", "Requests")}</div>
@@ -35,11 +40,11 @@ export function requestsHtml({ requests, spans }: RequestTable, isBare: boolean)
 }
 
 /** Empty without printed lines. */
-export function logsHtml({ lines }: RequestTable): string {
+export function logsHtml({ lines, cutAt }: RequestTable): string {
   if (lines.time.length === 0) return "";
   const hasRequests = Array.from(lines.request).some((request) => request >= 0);
   const only = '<button type="button" class="r" id="logs-only" aria-pressed="false">only the selected request</button>';
-  return `<section class="sec${hasRequests ? "" : " plain"}" id="logs"><header><h2>Logs</h2><p>All nodes around the cursor, in true order.</p>${hasRequests ? only : ""}</header>${NO_SCRIPT}${listHtml("log-rows", "Printed lines")}</section>`;
+  return `<section class="sec${hasRequests ? "" : " plain"}" id="logs"><header><h2>Logs</h2><p>All nodes around the cursor, in true order.${describeCut(cutAt)}</p>${hasRequests ? only : ""}</header>${NO_SCRIPT}${listHtml("log-rows", "Printed lines")}</section>`;
 }
 
 export const REQUESTS_STYLE = `

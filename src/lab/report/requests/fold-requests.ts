@@ -153,6 +153,7 @@ class RequestFold {
       spans: this.#spans,
       lines,
       texts: this.#texts.texts.map((text) => show(text).replaceAll("\n", " ")).join("\n"),
+      cutAt: log.cutAt,
       selected: explained ?? telling.find((index) => index >= 0) ?? 0,
     };
     return { table, details: isBare ? undefined : { index: this.#detailIndex, texts: this.#details.texts.map(show) } };

@@ -47,6 +47,8 @@ export interface RequestLog {
   /** Every call, also those of clients and those without a known request. */
   readonly calls: readonly CallStep[];
   readonly points: readonly PointStep[];
+  /** Set if the steps from this time on were too many to keep. */
+  readonly cutAt?: Micros | undefined;
 }
 
 type Open<Type> = { -readonly [Key in keyof Type]: Type[Key] };
@@ -54,8 +56,15 @@ type OpenRequest = Open<Request> & { readonly steps: RequestStep[] };
 
 const POINTS = ["stdout", "stderr", "disk.write", "disk.rename", "disk.remove", "disk.sync"];
 
+/** A step takes about 2 KB of memory. A run with origins is short enough without this limit. */
+const STEPS_MAX = 500_000;
+
 /** Joins the calls in a run's records with their origins. Without origins it has the calls and points alone. */
-export function buildRequestLog(trace: Trace, origins?: Origins): RequestLog {
+export function buildRequestLog(
+  trace: Trace,
+  origins?: Origins,
+  stepsMax = origins ? Infinity : STEPS_MAX,
+): RequestLog {
   const requests = (origins?.tasks ?? []).map(({ caller: _, ...task }): OpenRequest => ({ ...task, steps: [] }));
   const findRequest = (task: number | undefined): OpenRequest | undefined =>
     task === undefined ? undefined : requests[task];
@@ -66,9 +75,14 @@ export function buildRequestLog(trace: Trace, origins?: Origins): RequestLog {
   const byConnection = new Map<string, Open<CallStep>[]>();
   const calls: CallStep[] = [];
   const points: PointStep[] = [];
+  let cutAt: Micros | undefined;
+  const isFull = (time: Micros): boolean => {
+    if (calls.length + points.length >= stepsMax) cutAt ??= time;
+    return cutAt !== undefined;
+  };
   const tracker = new CallTracker(knownDecoders());
   tracker.listen((call, phase) => {
-    if (phase !== "sent") return;
+    if (phase !== "sent" || isFull(call.sent.time)) return;
     const key = nameConnection(call);
     const earlier = byConnection.get(key) ?? [];
     const { task, stack = [], issuedAt } = callOrigins.get(`${key} ${earlier.length}`) ?? {};
@@ -79,6 +93,7 @@ export function buildRequestLog(trace: Trace, origins?: Origins): RequestLog {
     request?.steps.push(step);
   });
   const onPoint = (point: PointRecord): void => {
+    if (isFull(point.time)) return;
     const { task, stack = [] } = pointOrigins.get(point.id) ?? {};
     const request = findRequest(task);
     const step: PointStep = {
@@ -95,7 +110,7 @@ export function buildRequestLog(trace: Trace, origins?: Origins): RequestLog {
   };
   replayTrace(trace, [tracker, { triggers: POINTS.map((name) => `point:${name}`), on: onPoint }]);
   linkServers(origins?.tasks ?? [], requests, byConnection);
-  return { requests, calls, points };
+  return { requests, calls, points, cutAt };
 }
 
 /** A server takes the requests of a connection in their order. */

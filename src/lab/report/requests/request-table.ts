@@ -54,6 +54,8 @@ export interface RequestTable {
   readonly texts: string;
   /** The request that is selected at first. */
   readonly selected: number;
+  /** Set if the requests and lines from this time on are left out. */
+  readonly cutAt?: number | undefined;
 }
 
 /** Headers, bodies and rows, which the page unpacks on demand. */
