@@ -5,6 +5,7 @@ import { gunzipSync } from "node:zlib";
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { stdout } from "../../../src/cli/output.ts";
 import { run as report } from "../../../src/cli/report.ts";
+import { readStored } from "../../../src/cli/stored-run.ts";
 import { writeDiff } from "../../../src/lab/report/diff/html-diff.ts";
 import { otlpTraces } from "../../../src/lab/report/exports/otlp-traces.ts";
 import { buildPageContent } from "../../../src/lab/report/model/page-content.ts";
@@ -99,6 +100,13 @@ describe("the page of a service", () => {
     expect(latency!.failed).toHaveLength(1);
   });
 
+  it("counts an answer as failed that came after its caller gave up", () => {
+    const { result, trace } = readStored(join(import.meta.dirname, "../../releases/68d8a50/runs/hosted-fails-1"));
+    const index = new RequestIndex(buildPageContent(result, trace!, { isBare: false }).requests!.table);
+    const late = find(index, "gave up", 2);
+    expect(late.map((request) => Math.round(index.table.spans.took[request]! / 1e5))).toEqual([4]);
+  });
+
   it("stops at a limit of steps, but still has the answers of the calls before it", () => {
     const { calls, points, cutAt } = buildRequestLog(run.trace, undefined, 20);
     expect(calls.length + points.length).toBe(20);
@@ -134,13 +142,27 @@ describe("the page of a service", () => {
   });
 });
 
+type Texts = "traceId" | "spanId" | "parentSpanId" | "name" | "startTimeUnixNano" | "endTimeUnixNano" | "service";
+interface OtlpSpan extends Record<Texts, string> {
+  kind: number;
+  attributes: unknown[];
+  events: { name: string }[];
+  status: { code?: number };
+}
+interface TracesData {
+  resourceSpans: {
+    resource: { attributes: [{ value: { stringValue: string } }] };
+    scopeSpans: [{ spans: OtlpSpan[] }];
+  }[];
+}
+
 describe("the OTLP export", () => {
   const write = (from = 0, to = Infinity): string =>
     [...otlpTraces.pieces(run.result, run.trace, { from, to })].join("");
-  const spansOf = (text: string) =>
-    JSON.parse(text).resourceSpans.flatMap(({ resource, scopeSpans }: any) =>
-      scopeSpans[0].spans.map((span: any) => ({ ...span, service: resource.attributes[0].value.stringValue })),
-    ) as any[];
+  const spansOf = (text: string): OtlpSpan[] =>
+    (JSON.parse(text) as TracesData).resourceSpans.flatMap(({ resource, scopeSpans }) =>
+      scopeSpans[0].spans.map((span) => ({ ...span, service: resource.attributes[0].value.stringValue })),
+    );
 
   it("has a trace for each request, in the encoding of the specification", () => {
     const spans = spansOf(write());
@@ -152,17 +174,17 @@ describe("the OTLP export", () => {
       );
       expect(BigInt(span.endTimeUnixNano)).toBeGreaterThanOrEqual(BigInt(span.startTimeUnixNano));
     }
-    const path = (span: any): string =>
-      `${span.parentSpanId ? `${path(byId.get(span.traceId + span.parentSpanId))} > ` : ""}${span.service} ${span.kind} ${span.name}`;
+    const path = (span: OtlpSpan): string =>
+      `${span.parentSpanId ? `${path(byId.get(span.traceId + span.parentSpanId)!)} > ` : ""}${span.service} ${span.kind} ${span.name}`;
     const charges = spans.filter(({ service }) => service === "bank");
     expect(charges.map(path)).toEqual(
       new Array(11).fill("c1 3 POST /orders > api 2 POST /orders > api 3 POST /charges > bank 2 POST /charges"),
     );
     expect(new Set(charges.map(({ traceId }) => traceId)).size).toBe(10);
-    expect(charges[0].events[0].name).toBe("charge by •••");
+    expect(charges[0]?.events[0]?.name).toBe("charge by •••");
     const failed = spans.filter(({ status }) => status.code === 2);
     expect(failed).toHaveLength(2);
-    expect(failed[0].attributes).toContainEqual({ key: "http.response.status_code", value: { intValue: "503" } });
+    expect(failed[0]?.attributes).toContainEqual({ key: "http.response.status_code", value: { intValue: "503" } });
   });
 
   it("is masked, and keeps to its slice", () => {

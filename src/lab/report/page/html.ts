@@ -105,14 +105,17 @@ ${picture}</section>`,
   });
 }
 
-/** The lede has the message of a violation, so the story and its card name only the rule. */
+/** The lede has the message of a violation, and the headline its rule, so the story and its card omit them. */
 function withoutRepeats(model: ReportModel): ReportModel {
   const said = model.findings.find(({ message }) => model.lede.includes(message));
   if (said === undefined) return model;
+  const isNew = (text: string): boolean => !model.headline.includes(text.replace(/\.$/, ""));
+  const [rule = "", expected = ""] = [said.rule, said.expected].map((text) => (isNew(text) ? text : ""));
+  const card = { ...said, rule, expected, message: `Broken at ${formatSeconds(said.time)}` };
   return {
     ...model,
     story: model.story.map((item) => (item.text === said.message ? { ...item, text: "The rule is broken." } : item)),
-    findings: model.findings.map((finding) => (finding === said ? { ...said, message: said.title } : finding)),
+    findings: model.findings.map((finding) => (finding === said ? card : finding)),
   };
 }
 

@@ -88,15 +88,19 @@ class SpanBuilder {
     const { call, record, time, issuedAt = time } = step;
     const request = depth < DEPTH_MAX ? step.served : undefined;
     if (request !== step.served) this.#rootCalls.add(step);
+    const { returned, lost } = call;
+    // A caller that closes with its last request still reads the answer. One that closes later has given up.
+    const isLate = returned !== undefined && lost?.by === "caller" && lost.time > time && call.protocol === "http";
+    const arrival = isLate ? undefined : returned;
     return {
       type: "call",
       node: call.to,
       start: issuedAt,
-      end: (call.returned ?? call.lost)?.time ?? this.#endTime,
+      end: (arrival ?? lost)?.time ?? this.#endTime,
       record,
       text: describeCall(call, this.#disclosure),
-      answer: describeAnswer(call, this.#disclosure),
-      hasFailed: call.returned === undefined ? call.lost !== undefined : call.answered?.outcome === "failed",
+      answer: describeAnswer(call, this.#disclosure) + (isLate ? ", after the caller gave up" : ""),
+      hasFailed: arrival === undefined ? lost !== undefined : call.answered?.outcome === "failed",
       place,
       call,
       request,
