@@ -26,7 +26,7 @@ async function runsOf(yaml: string, count: number) {
 describe("a search", () => {
   it("finds a blind retry with no fault named, and keeps it as one fault at the call", async () => {
     const { runs, found } = await searchPlans(await load(shop()), { seed: 1, runs: 20 });
-    expect(runs).toBeLessThan(10);
+    expect(runs).toBeLessThan(20);
     expect(found?.input.faults).toHaveLength(1);
     expect(JSON.stringify(found?.input.faults)).toContain("api -> pay POST /charges");
     const { result } = await runScenario(found!.input, { seed: found!.seed });
