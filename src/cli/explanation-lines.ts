@@ -24,7 +24,7 @@ export function formatExplanation(explanation: Explanation): string[] {
   ];
   const more = rows.length - shown.length + omitted;
   const differences =
-    contrast?.differences.slice(0, 2).map(({ what, here, there }) => `${what}: ${there} instead of ${here}`) ?? [];
+    contrast?.differences.slice(0, 1).map(({ what, here, there }) => `${what}: ${there} instead of ${here}`) ?? [];
   return [
     `${pc.red("✗")} ${pc.bold(title)}`,
     ...lede.map((sentence) => `  ${stripMarks(sentence)}`),

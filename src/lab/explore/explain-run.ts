@@ -9,8 +9,8 @@ import type { LoadedScenario, ScenarioInput } from "../scenario/model.ts";
 import { checkScenario } from "../scenario/validate.ts";
 import { runAlone } from "./run-alone.ts";
 
-/** A run with more records is not repeated: a stack for each call would take minutes. */
-const RECORDS_MAX = 2_000_000;
+/** A run with more records is not repeated: stacks make a run three times as slow. */
+const RECORDS_MAX = 1_000_000;
 /** Neighbouring seeds that are tried for a run that passes, and the size of a run that is worth it. */
 const OTHER_SEEDS = 4;
 const CONTRAST_RECORDS_MAX = 100_000;

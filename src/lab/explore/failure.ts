@@ -118,14 +118,15 @@ export function fingerprintOf(result: RunResult, records: Trace): string {
 
 /**
  * A fingerprint with the program's own words: the uncaught error or the printed line that broke the first rule. All
- * uncaught errors have the same fingerprint. Words with digits are left out, because they change with times and counts.
+ * uncaught errors have the same fingerprint. Words with digits are left out, because they change with times and counts,
+ * and so does the length of a list of them.
  */
 export function identifyFailure(result: RunResult, trace: Trace): string {
   const violations = result.verdicts.flatMap(({ violation }) => violation ?? []);
   const [first] = violations.toSorted((a, b) => a.time - b.time || a.record - b.record);
   const error = first === undefined ? undefined : findError(result, first);
   const words = error?.message.split("\n")[0] ?? first?.lines?.findLast(({ isCause }) => isCause)?.text ?? "";
-  return [fingerprintOf(result, trace), error?.place ?? "", maskNumbers(words)].join("\n");
+  return [fingerprintOf(result, trace), error?.place ?? "", maskNumbers(words).replace(/#(?:\W+#)+/g, "#")].join("\n");
 }
 
 export function maskNumbers(text: string, mask = "#"): string {

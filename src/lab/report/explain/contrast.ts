@@ -10,6 +10,8 @@ import { LETTERS } from "./rows.ts";
 
 const DIFFERENCES_MAX = 3;
 const SHOWN = { isBare: false };
+const NO_START = { here: "started", there: "not started" };
+const NO_REQUEST = { here: "sent", there: "not sent" };
 
 type Difference = Contrast["differences"][number];
 
@@ -26,7 +28,7 @@ export function compareRequests(requests: readonly Request[], here: RequestLog, 
     ];
     if (twin !== undefined) return compareSteps(request, twin, letter);
     return request.kind === "request" || request.kind === "start"
-      ? [{ what: `${letter} ${request.kind === "start" ? "starts" : "is sent"}`, here: "yes", there: "no" }]
+      ? [{ what: letter, ...(request.kind === "start" ? NO_START : NO_REQUEST) }]
       : [];
   });
   // The first difference of each request explains its later ones.
@@ -51,9 +53,9 @@ function compareSteps(request: Request, twin: Request, letter: string): Differen
     const byKey = new Map<string, CallStep>();
     for (const step of steps) {
       const place = findPlace(step, mainFile);
-      const name = `${truncate(step.call.request.kind.split(" ", 1)[0] ?? "", 16)}${place === undefined ? "" : `, ${basename(place.file)}:${place.line}`}`;
+      const name = `${truncate(step.call.request.kind.split(" ", 1)[0] ?? "", 16)}${place === undefined ? "" : ` at ${basename(place.file)}:${place.line}`}`;
       let key = name;
-      for (let n = 2; byKey.has(key); n++) key = `${name}, no. ${n}`;
+      for (let n = 2; byKey.has(key); n++) key = `${name} (no. ${n})`;
       byKey.set(key, step);
     }
     return byKey;
@@ -62,10 +64,10 @@ function compareSteps(request: Request, twin: Request, letter: string): Differen
   const describe = (step: CallStep | undefined): string =>
     step === undefined ? "not sent" : truncate(describeAnswer(step.call, SHOWN), 32);
   const steps = [...new Set([...own.keys(), ...other.keys()])].map((key) => ({
-    what: `${letter}: ${key}`,
+    what: `${letter}'s ${key}`,
     here: describe(own.get(key)),
     there: describe(other.get(key)),
   }));
-  const answer = { what: `${letter} answers`, here: describe(request.inbound), there: describe(twin.inbound) };
+  const answer = { what: `${letter}'s answer`, here: describe(request.inbound), there: describe(twin.inbound) };
   return [...steps, answer].filter(({ here, there }) => here !== there);
 }

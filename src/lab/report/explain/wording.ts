@@ -154,7 +154,7 @@ export function wordPlainly(scene: Scene): Wording {
 }
 
 function describeBlows({ list, evidence }: Scene): string[] {
-  return evidence.blows.slice(-3).flatMap(({ sentence, record, origin, requests }) => {
+  const sentences = evidence.blows.slice(-3).flatMap(({ sentence, record, origin, requests }) => {
     const row = list.rows.find((one) => one.type === "fault" && one.record === record);
     if (row === undefined) return [];
     const letter = list.letterOf(requests[0]);
@@ -163,6 +163,7 @@ function describeBlows({ list, evidence }: Scene): string[] {
       return letter === "" ? sentence : `${start} during {${letter}}.`;
     return `${start} ${row.isBeforeCall ? "before" : "after"} \`${truncate(origin.kind, 48)}\` of {${letter}}${at(row)}.`;
   });
+  return [...new Set(sentences)];
 }
 
 /** True if two steps serve equal requests of one client. */

@@ -6,6 +6,7 @@ import type { CallOrigin, Origins, SourceLine, Task } from "../../../trace/origi
 import type { Micros, PointRecord, RecordId } from "../../../trace/record.ts";
 import type { Trace } from "../../../trace/trace.ts";
 import { knownDecoders } from "../../catalog/catalog.ts";
+import { createWrapperFilter } from "./places.ts";
 
 interface StepBase {
   readonly time: Micros;
@@ -14,6 +15,8 @@ interface StepBase {
   /** Absent if no explaining run found it. */
   readonly request?: Request | undefined;
   readonly stack: readonly SourceLine[];
+  /** The frames of its stack that are no wrappers. */
+  readonly ownFrames?: readonly SourceLine[];
 }
 
 export interface CallStep extends StepBase {
@@ -109,8 +112,16 @@ export function buildRequestLog(
     request?.steps.push(step);
   };
   replayTrace(trace, [tracker, { triggers: POINTS.map((name) => `point:${name}`), on: onPoint }]);
+  markOwnFrames([...calls, ...points].filter(({ stack }) => stack.length > 0));
   linkServers(origins?.tasks ?? [], requests, byConnection);
   return { requests, calls, points, cutAt };
+}
+
+function markOwnFrames(steps: readonly Open<RequestStep>[]): void {
+  const withoutWrappers = createWrapperFilter(
+    steps.map((step) => [step.type === "call" ? step.call.request.kind : step.point.name, step.stack]),
+  );
+  for (const step of steps) step.ownFrames = withoutWrappers(step.stack);
 }
 
 /** A server takes the requests of a connection in their order. */
