@@ -9,7 +9,7 @@ branding:
 
 inputs:
   command:
-    description: run, sweep or corpus.
+    description: run, sweep, explore or corpus.
     default: run
   scenarios:
     description: Files, folders or globs, with spaces between them. Without any, those of the config file.
@@ -18,7 +18,7 @@ inputs:
     description: Seed of run.
     default: ""
   seeds:
-    description: Seeds of sweep, as 1..2000.
+    description: Seeds of sweep or explore, as 1..2000.
     default: ""
   shard:
     description: Part of a sweep that this job runs, as 2/4.
@@ -79,10 +79,10 @@ runs:
         echo "artifact=$IN_ARTIFACT" >> "$GITHUB_OUTPUT"
         case "$IN_COMMAND" in
           run) args=(run $IN_SCENARIOS ${IN_SEED:+--seed "$IN_SEED"}) ;;
-          sweep) args=(sweep $IN_SCENARIOS ${IN_SEEDS:+--seeds "$IN_SEEDS"} ${IN_SHARD:+--shard "$IN_SHARD"}) ;;
+          sweep | explore) args=("$IN_COMMAND" $IN_SCENARIOS ${IN_SEEDS:+--seeds "$IN_SEEDS"} ${IN_SHARD:+--shard "$IN_SHARD"}) ;;
           corpus) args=(corpus $IN_SCENARIOS) ;;
           *)
-            echo "::error::The input command is \"$IN_COMMAND\"; expected run, sweep or corpus."
+            echo "::error::The input command is \"$IN_COMMAND\"; expected run, sweep, explore or corpus."
             exit 2
             ;;
         esac

@@ -161,11 +161,13 @@ function yamlList(examples) {
   return ["```yaml", ...examples.map((example) => `- ${example}`), "```"].join("\n");
 }
 
+const PROCESS_KEYS = ["env", "envFile", "args", "cwd"];
+
 function scenarioPage(schema) {
   const top = jsonSchema(schema);
-  const section = (key) => {
+  const section = (key, isShown = () => true) => {
     const property = resolveRef(top.properties[key], top);
-    return [`## \`${key}\``, fieldTable(resolveRef(property.items ?? property, top), () => true, top)];
+    return [`## \`${key}\``, fieldTable(resolveRef(property.items ?? property, top), isShown, top)];
   };
   return page([
     "# Scenario files",
@@ -181,7 +183,9 @@ function scenarioPage(schema) {
     "A run has at most 2,000 nodes and clients together. The limit is memory, which grows with the square of the nodes: 2,000 `ha-node`s " +
       "take about 4 GB.",
     ...observing(),
-    ...["workload", "network", "disk", "plan", "expect"].flatMap(section),
+    ...section("workload", (key) => !PROCESS_KEYS.includes(key)),
+    `With \`run\`, an entry also takes ${PROCESS_KEYS.map((key) => `\`${key}\``).join(", ")}, as nodes do.`,
+    ...["network", "disk", "plan", "explore", "expect"].flatMap((key) => section(key)),
     "## `sometimes`",
     "Events that must happen with at least one seed of a sweep. An entry has these fields, or is the name of a probe in code " +
       "([`sometimes()`](guide.md#random-faults)).",

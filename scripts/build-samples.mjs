@@ -11,6 +11,7 @@ import { withPalette } from "./png-palette.mjs";
 const SEED = "7";
 /** Scenario of each sample; the name of its file is the name of its folder. */
 const SCENARIOS = [
+  "examples/checkout/restarted.yaml",
   "examples/job-worker/one-worker.yaml",
   "scenarios/examples/split-2-3.yaml",
   "scenarios/poc-5/seed-flapping.yaml",
@@ -20,7 +21,7 @@ const SCENARIOS = [
   "reports/samples/promoted-at-once/promoted-at-once.yaml",
 ];
 /** They break a rule, and are there for that. */
-const FAILING = ["one-worker", "promoted-at-once"];
+const FAILING = ["restarted", "one-worker", "promoted-at-once"];
 const PICTURES = [
   { file: "timeline.png", width: 1_400, colorScheme: "light" },
   { file: "timeline-dark.png", width: 1_400, colorScheme: "dark" },
@@ -67,14 +68,14 @@ async function sample(name, scenario) {
     throw new Error(`${name} names ${reports}.`);
 }
 
-/** The page as it opens, from its top to the end of its timeline. */
+/** The page as it opens, from its top to the end of its explanation, or else of its timeline. */
 async function photograph(page, { width, colorScheme }) {
   const view = await browser.newPage({ viewport: { width, height: 1_000 }, colorScheme, reducedMotion: "reduce" });
   try {
     await view.goto(pathToFileURL(page).href);
     await view.waitForSelector("html[data-ready]", { state: "attached" });
-    const { y, height } = await view.locator("#main").boundingBox();
-    return await view.screenshot({ fullPage: true, clip: { x: 0, y: 0, width, height: Math.ceil(y + height) } });
+    const { y, height } = await view.locator(".race, #main").first().boundingBox();
+    return await view.screenshot({ fullPage: true, clip: { x: 0, y: 0, width, height: Math.ceil(y + height) + 12 } });
   } finally {
     await view.close();
   }

@@ -31,6 +31,7 @@ const DISK = "sim/disk";
 const SIM = ["sim", KERNEL, TCP, DISK, PATCHES, NODE_API, LOADER];
 /** Redis's own Lua for the program `redis`: an engine that knows nothing of simulations, and has to read its binary. */
 const LUA = "system/lua";
+const DIGESTS = "system/programs/redis/digests.ts";
 const SYSTEM = [PORTS, ...COMPONENTS, LUA, "system/programs", "system/programs/protocols"];
 const HISTORY = "history";
 const LAB_BELOW_RUN = ["lab/scenario", "lab/pack", "lab/checkers", "lab/report", "lab/catalog"];
@@ -63,8 +64,13 @@ export const ROOMS: readonly Room[] = [
   })),
   { room: SETTINGS, mayImport: [PORTS], packages: ["zod"] },
   { room: "system/components/index.ts", mayImport: [PORTS, ...COMPONENTS], packages: [] },
-  { room: LUA, mayImport: [], packages: ["node:fs", "node:crypto"] },
-  { room: "system/programs", mayImport: [PORTS, ...COMPONENTS, LUA, "system/programs/protocols"], packages: [] },
+  { room: LUA, mayImport: [], packages: ["node:fs"] },
+  { room: DIGESTS, mayImport: [], packages: ["node:crypto"] },
+  {
+    room: "system/programs",
+    mayImport: [PORTS, ...COMPONENTS, LUA, DIGESTS, "system/programs/protocols"],
+    packages: [],
+  },
   { room: "system/live", mayImport: [PORTS, ...COMPONENTS] },
   // A program on this machine, from settings; the entry point `faultline/live` exports both.
   { room: "system/node", mayImport: [PORTS, ...COMPONENTS, "system/programs", "system/live"] },

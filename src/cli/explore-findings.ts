@@ -2,8 +2,8 @@ import { createHash } from "node:crypto";
 import { join } from "node:path";
 import type { Failure } from "../lab/explore/failure.ts";
 import { scenarioYaml } from "../lab/explore/scenario-yaml.ts";
-import { reduceFailure, type Finding } from "../lab/explore/search/finding.ts";
-import { findMildest, identifyLike } from "../lab/explore/search/signatures.ts";
+import { reduceFailure, type Finding, type FindingOptions } from "../lab/explore/search/finding.ts";
+import { identifyLike, listMildestFirst } from "../lab/explore/search/signatures.ts";
 import { shrunkText } from "../lab/explore/shrunk-file.ts";
 import { scenarioAt, type SweepResult } from "../lab/explore/sweep/result.ts";
 import { resolveScenario } from "../lab/explore/sweep/run-batch.ts";
@@ -21,6 +21,8 @@ import { writing } from "./reports-folder.ts";
 /** Limit on the failure signatures that are shrunk. */
 const FINDINGS_MAX = 5;
 const SHRINK_RUNS = 150;
+/** A run that keeps more faults failed by a coincidence, so up to this number of runs are shrunk. */
+const [FAULTS_WANTED, FAILURES_TRIED] = [3, 3];
 
 export interface WrittenFinding extends Finding {
   /** The run of the search that it comes from. */
@@ -42,21 +44,15 @@ export async function writeFindings(
 ): Promise<WrittenFinding[]> {
   const findings: WrittenFinding[] = [];
   const line = new StatusLine();
-  const { signal, release } = onSignals();
-  const source = { plan: result.plan, scenarios };
+  const interruption = onSignals();
+  const { signal } = interruption;
   try {
     for (const [i, group] of result.groups.slice(0, FINDINGS_MAX).entries()) {
-      const failure = findMildest(result.failures, group.fingerprint);
       // Two runs that differ have no failure to keep.
-      if (failure.fingerprint === "non-deterministic") continue;
-      const index = scenarioAt(result, failure);
-      const template = scenarios[index] as LoadedScenario;
-      const finding = await reduceFailure(await resolveScenario(source, index, failure.seed), {
-        template,
-        survey: result.plan.scenarios[index]?.survey as Survey,
-        seed: failure.seed,
-        identify: (run) => Promise.resolve(identifyLike(failure.fingerprint, run)),
-        runsMax: SHRINK_RUNS,
+      if (group.fingerprint === "non-deterministic") continue;
+      const { finding, failure, template } = await reduceGroup(group.fingerprint, {
+        result,
+        scenarios,
         signal,
         onStep: ({ runs, faults }) =>
           line.update(() => `shrinking finding ${i + 1}: ${plural(faults, "fault")} after ${plural(runs, "run")}`),
@@ -69,9 +65,42 @@ export async function writeFindings(
     }
   } finally {
     line.clear();
-    release();
+    interruption.release();
   }
   return findings;
+}
+
+interface Reduced {
+  readonly finding: Finding;
+  readonly failure: Failure;
+  readonly template: LoadedScenario;
+}
+
+interface GroupOptions extends Pick<FindingOptions, "signal" | "onStep"> {
+  readonly result: SweepResult;
+  readonly scenarios: readonly LoadedScenario[];
+}
+
+async function reduceGroup(signature: string, { result, scenarios, signal, onStep }: GroupOptions): Promise<Reduced> {
+  const count = ({ finding }: Reduced): number => finding.input.faults?.length ?? 0;
+  let best: Reduced | undefined;
+  for (const failure of listMildestFirst(result.failures, signature).slice(0, FAILURES_TRIED)) {
+    const index = scenarioAt(result, failure);
+    const template = scenarios[index] as LoadedScenario;
+    const finding = await reduceFailure(await resolveScenario({ plan: result.plan, scenarios }, index, failure.seed), {
+      template,
+      survey: result.plan.scenarios[index]?.survey as Survey,
+      seed: failure.seed,
+      identify: (run) => Promise.resolve(identifyLike(signature, run)),
+      runsMax: SHRINK_RUNS,
+      signal,
+      onStep,
+    });
+    const reduced = { finding, failure, template };
+    if (best === undefined || count(reduced) < count(best)) best = reduced;
+    if (count(best) <= FAULTS_WANTED || signal?.aborted === true) break;
+  }
+  return best as Reduced;
 }
 
 function rename(finding: Finding, name: string): Finding {

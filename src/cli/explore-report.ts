@@ -1,9 +1,10 @@
+import type { Failure } from "../lab/explore/failure.ts";
 import { join } from "node:path";
 import { stringify } from "yaml";
 import type { FailureGroup } from "../lab/explore/failure.ts";
 import { isMostlyUndecided, isReached, listCoverage, type SiteCoverage } from "../lab/explore/search/coverage.ts";
 import { FAMILY_WORDS } from "../lab/explore/search/families.ts";
-import { findMildest } from "../lab/explore/search/signatures.ts";
+import { listMildestFirst } from "../lab/explore/search/signatures.ts";
 import type { SweptScenario } from "../lab/explore/sweep/plan.ts";
 import { countFailedRuns, runsIn } from "../lab/explore/sweep/result.ts";
 import { sortRows, type RunStatistics } from "../lab/explore/sweep/statistics.ts";
@@ -104,8 +105,8 @@ function formatAdvice(tally: RunStatistics): string[] {
 }
 
 function formatFinding(report: ReportedSweep, group: FailureGroup, number: number): string[] {
-  const failure = findMildest(report.result.failures, group.fingerprint);
-  const finding = report.findings?.find((one) => one.failure === failure);
+  const finding = report.findings?.find(({ failure }) => failure.fingerprint === group.fingerprint);
+  const failure = finding?.failure ?? (listMildestFirst(report.result.failures, group.fingerprint)[0] as Failure);
   const family = FAMILY_WORDS[finding?.family ?? failure.family ?? "mixed"];
   const title = `${pc.red("✗")} ${pc.bold(`Finding ${number}: ${failure.what[0] ?? group.fingerprint}`)}`;
   return [

@@ -152,6 +152,7 @@ describe("the action", () => {
       "sweep --seeds 1..9 --shard 2/4 --reports out --config c.json --reporter github",
     ],
     [{ command: "sweep", scenarios: "a.yaml", reporters: "" }, "sweep a.yaml --reports reports"],
+    [{ command: "explore", seeds: "1..9", reporters: "" }, "explore --seeds 1..9 --reports reports"],
     [{ command: "corpus" }, "corpus"],
   ])("calls the command line with %o", async (inputs, line) => {
     const { code, args } = run(inputs);

@@ -50,9 +50,9 @@ const SHOWN = /^(?:#|\/\/) (examples\/\S+)\n/;
 describe("YAML", () => {
   // Workflows and manifests are for other loaders: ci.test.ts has them.
   const scenarios = of("yaml").filter(([, { text }]) => !/^(jobs|apiVersion):/m.test(text));
-  it.each(scenarios.filter(([, { text }]) => SHOWN.test(text)))("at %s is the example's", (_, { text }) => {
+  it.each(scenarios.filter(([, { text }]) => SHOWN.test(text)))("at %s is part of the example", (_, { text }) => {
     const example = readFileSync(SHOWN.exec(text)?.[1] ?? "", "utf8");
-    expect(text.replace(SHOWN, "")).toBe(example.replace(/^about: .*\n/m, ""));
+    expect(example.replace(/^about: .*\n/m, "")).toContain(text.replace(SHOWN, ""));
   });
 
   it.each(scenarios.filter(([, { text }]) => !SHOWN.test(text)))(

@@ -4,9 +4,9 @@ import type { RunResult } from "../../src/trace/result.ts";
 import { faultline, testFolder } from "./run-cli.ts";
 
 const folder = testFolder();
-const EXAMPLE = "docs/examples/two-leaders.ts";
+const EXAMPLE = "test/e2e/fixtures/two-leaders.ts";
 
-describe("the example of the guide", () => {
+describe("a scenario in code", () => {
   it("has a program, an invariant and a scenario in fifteen lines of code, and imports nothing but the package", () => {
     const lines = readFileSync(EXAMPLE, "utf8").split("\n");
     const code = lines.filter((line) => line.trim() !== "" && !/^\s*\/[/*]/.test(line));

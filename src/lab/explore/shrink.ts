@@ -47,6 +47,12 @@ export interface Shrunk {
 
 const RUNS_MAX = 500;
 const [CALLS_TRIED, FAULTS_TRIED] = [8, 5];
+/** Numbers of the calls at which a pair of faults is tried. The second fault often hits the retry that the first one causes. */
+const FIRST_CALLS = [
+  [1, 2],
+  [1, 1],
+  [2, 1],
+];
 
 /**
  * Shrinks a failing scenario while its failure signature stays the same: fewer faults, then less of everything else.
@@ -90,6 +96,7 @@ class Shrinker {
       await this.#dropFaults();
       await this.#dropShifting();
       await this.#aimAlone();
+      await this.#aimPairs();
       await this.#cutTail();
       await this.#weakenFaults();
       await this.#dropSurroundings();
@@ -155,8 +162,23 @@ class Shrinker {
       for (const fault of faults.slice(-FAULTS_TRIED).reverse()) {
         if (!isAtCall(fault.at)) continue;
         const alone = withoutFaults(this.best);
-        const moved = withCallShifted(fault, nth - (fault.at.nth ?? 1));
+        const moved = atNthCall(fault, nth);
         if (await this.#try({ ...alone, faults: [...(alone.faults ?? []), moved] }, "one fault")) return;
+      }
+    }
+  }
+
+  /** The same for a failure that needs two faults. */
+  async #aimPairs(): Promise<void> {
+    const faults = this.best.faults ?? [];
+    if (faults.length < 4) return;
+    const calm = withoutFaults(this.best);
+    const last = faults.filter(({ at }) => isAtCall(at)).slice(-FAULTS_TRIED);
+    const pairs = last.flatMap((second, i) => last.slice(0, i).map((first) => [first, second])).reverse();
+    for (const numbers of FIRST_CALLS) {
+      for (const pair of pairs) {
+        const moved = pair.map((fault, i) => atNthCall(fault, numbers[i] ?? 1));
+        if (await this.#try({ ...calm, faults: [...(calm.faults ?? []), ...moved] }, "two faults")) return;
       }
     }
   }
@@ -266,6 +288,10 @@ class Shrinker {
       }
     }
   }
+}
+
+function atNthCall(fault: FaultInput, nth: number): FaultInput {
+  return isAtCall(fault.at) ? withCallShifted(fault, nth - (fault.at.nth ?? 1)) : fault;
 }
 
 function withoutFaults(input: ScenarioInput): ScenarioInput {

@@ -47,14 +47,13 @@ export function identifyLike(
   return part && { fingerprint: identifyFailure(part, trace), time: findReason(part).time };
 }
 
-/** Of the failures with a signature, the shortest run of the mildest family. */
-export function findMildest(failures: readonly Failure[], signature: string): Failure {
-  const [mildest] = failures
+/** The failures with a signature: mild families first, and then short runs. */
+export function listMildestFirst(failures: readonly Failure[], signature: string): Failure[] {
+  return failures
     .filter(({ fingerprint }) => fingerprint === signature)
     .sort(
       (a, b) => compareFamilies(a.family ?? "mixed", b.family ?? "mixed") || a.records - b.records || a.place - b.place,
     );
-  return mildest as Failure;
 }
 
 /** A run that is not decided, under a reason that other runs share. */

@@ -53,10 +53,15 @@ export function explainViolation(
   const figures = verdict.checker.startsWith("at-most-once")
     ? `expected ${violation.expected}, observed ${violation.observed}`
     : violation.message;
+  const columns = requests.map((request, i) => describeColumn(request, { i, requests, log, disclosure }));
+  const { title, lede, contested } = wording;
   return {
     ...wording,
-    columns: requests.map((request, i) => describeColumn(request, { i, requests, log, disclosure })),
-    rows,
+    title: shortenUuids(title),
+    lede: lede.map(shortenUuids),
+    ...(contested && { contested: { ...contested, of: shortenUuids(contested.of) } }),
+    columns: columns.map((column) => ({ ...column, name: shortenUuids(column.name) })),
+    rows: rows.map((row) => ({ ...row, text: shortenUuids(row.text) })),
     omitted,
     rule: {
       name: verdict.checker,
@@ -66,6 +71,11 @@ export function explainViolation(
     excerpts: disclosure.isBare ? [] : cutExcerpts(rows, origins.sources),
     ...(!disclosure.isBare && result.explanation?.contrast && { contrast: result.explanation.contrast }),
   };
+}
+
+/** Eight digits tell UUIDs apart. The rule's line and the list of requests have them whole. */
+function shortenUuids(text: string): string {
+  return text.replace(/\b([\da-f]{8})(?:-[\da-f]{4}){3}-[\da-f]{12}\b/gi, "$1…");
 }
 
 interface ColumnContext {

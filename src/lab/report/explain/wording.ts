@@ -50,7 +50,7 @@ function markRace(race: Race, { list, disclosure }: Scene): Required<Pick<Wordin
     seen === undefined ? name : seen === "nil" || seen === "no row" ? `that ${key} was absent` : `${name} ${seen}`;
   const isBoth = otherRead !== undefined && otherSeen === seen;
   const reads = isBoth
-    ? `Requests {${loser}} and {${winner}} both read ${what}${at(list.find(read))}.`
+    ? `Requests {${[loser, winner].sort().join("} and {")}} both read ${what}${at(list.find(read))}.`
     : `{${winner}} read ${what}${at(list.find(read))}.`;
   const verb = between.call.commit === undefined ? "wrote" : "committed";
   const change = lost === undefined ? `{${loser}} changed it${at(list.find(between))}` : `{${loser}} ${verb} ${lost}`;
@@ -154,15 +154,18 @@ export function wordPlainly(scene: Scene): Wording {
 }
 
 function describeBlows({ list, evidence }: Scene): string[] {
-  const sentences = evidence.blows.slice(-3).flatMap(({ sentence, record, origin, requests }) => {
-    const row = list.rows.find((one) => one.type === "fault" && one.record === record);
-    if (row === undefined) return [];
-    const letter = list.letterOf(requests[0]);
-    const start = sentence.replace(/\.$/, "");
-    if (origin === undefined || row.place === undefined)
-      return letter === "" ? sentence : `${start} during {${letter}}.`;
-    return `${start} ${row.isBeforeCall ? "before" : "after"} \`${truncate(origin.kind, 48)}\` of {${letter}}${at(row)}.`;
-  });
+  const sentences = evidence.blows
+    .toSorted((a, b) => a.record - b.record)
+    .slice(-3)
+    .flatMap(({ sentence, record, origin, requests }) => {
+      const row = list.rows.find((one) => one.type === "fault" && one.record === record);
+      if (row === undefined) return [];
+      const letter = list.letterOf(requests[0]);
+      const start = sentence.replace(/\.$/, "");
+      if (origin === undefined || row.place === undefined)
+        return letter === "" ? sentence : `${start} during {${letter}}.`;
+      return `${start} ${row.isBeforeCall ? "before" : "after"} \`${truncate(origin.kind, 48)}\` of {${letter}}${at(row)}.`;
+    });
   return [...new Set(sentences)];
 }
 

@@ -46,7 +46,7 @@ export function raceHtml(explanation: Explanation): string {
   );
   return `<div class="race${aside === "" ? " alone" : ""}"><div><table class="steps-${columns.length}" aria-label="The requests, side by side"><colgroup><col class="d"><col class="t">${cols}</colgroup>
 <thead><tr><td></td><th scope="col" class="t">time, s</th>${head}</tr></thead><tbody>${body.join("\n")}</tbody></table>
-<p class="verdict"><span>${formatSeconds(rule.time).replace(" s", "")}</span><span><b>✕ ${escapeHtml(rule.name)}</b> ${escapeHtml(rule.message)}${omitted === 0 ? "" : ` <small>${plural(omitted, "routine step")} left out above.</small>`}</span></p></div>
+<p class="verdict"><span>${formatSeconds(rule.time).replace(" s", "")}</span><span><b>✕ ${escapeHtml(rule.name)}</b> ${escapeHtml(rule.message || "is violated")}${omitted === 0 ? "" : ` <small>${plural(omitted, "routine step")} left out above.</small>`}</span></p></div>
 ${aside === "" ? "" : `<div class="code">${aside}</div>`}</div>`;
 }
 
@@ -60,8 +60,7 @@ function stepHtml({ type, text, answer, place, wait, isBad, number }: Row): stri
     place === undefined
       ? ""
       : `<span class="at" title="${escapeHtml(place.file)}">${escapeHtml(`${basename(place.file)}:${place.line}`)}</span>`;
-  if (type === "fault")
-    return `<div class="fault"><span><b>Fault: ${escapeHtml(text)}</b> ${escapeHtml(answer)}</span></div>`;
+  if (type === "fault") return `<div class="fault"><b>Fault:</b> ${escapeHtml(`${text} ${answer}`)}</div>`;
   const isCode = type !== "end" && type !== "resumed";
   const what = isCode
     ? `<code title="${escapeHtml(text)}">${type === "printed" ? "prints " : ""}${escapeHtml(text)}</code>`
@@ -119,10 +118,8 @@ function contrastHtml({ run, differences }: Contrast): string {
     ({ what, here, there }) =>
       `<tr><th scope="row">${escapeHtml(what)}</th><td>${escapeHtml(here)}</td><td>${escapeHtml(there)}</td></tr>`,
   );
-  const table =
-    rows.length === 0
-      ? ""
-      : `<table><thead><tr><td></td><th scope="col">this run</th><th scope="col">passing run</th></tr></thead><tbody>${rows.join("")}</tbody></table>`;
+  if (rows.length === 0) return "";
+  const table = `<table><thead><tr><td></td><th scope="col">this run</th><th scope="col">passing run</th></tr></thead><tbody>${rows.join("")}</tbody></table>`;
   return `<header><h2>A run that passes</h2>${escapeHtml(run)}</header>${table}`;
 }
 

@@ -36,6 +36,7 @@ export const RACE_STYLE = `
 .q .step{color:var(--ink3);font-size:12px}
 .q .step.end{color:var(--ink2);font-size:13px}
 .key .step code{white-space:normal;overflow-wrap:anywhere;display:-webkit-box;-webkit-box-orient:vertical;-webkit-line-clamp:2}
+.key .step p:only-child{flex-wrap:wrap;row-gap:0}
 .step .ans{flex-shrink:2;max-width:75%}
 .q .step .ans{flex-shrink:0;max-width:40%}
 .key .ans{color:var(--ink2)}
@@ -44,8 +45,7 @@ export const RACE_STYLE = `
 .step.x{background:var(--badtint);margin:-2px -4px;padding:2px 4px;border-radius:2px}
 .step.x .ans,.step.x .at{color:var(--badtext);font-weight:600}
 .step .wait{color:var(--leadtext);border-left:2px dotted var(--lead);padding-left:8px}
-.race .fault{border:1px solid var(--ink2);border-radius:2px;padding:5px 8px;text-align:center;background:repeating-linear-gradient(transparent 0 5px,var(--rule) 5px 6px)}
-.race .fault span{background:var(--bg);padding:1px 6px;-webkit-box-decoration-break:clone;box-decoration-break:clone}
+.race .fault{border:1px dashed var(--ink2);border-radius:2px;padding:3px 8px;background:var(--panel);font-size:12.5px}
 .race .fault b{font-weight:600}
 .race th.mid{text-align:center;padding-left:0}
 .race th.mid b{display:block}

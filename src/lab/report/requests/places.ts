@@ -29,7 +29,8 @@ export function createWrapperFilter(
 export function findMainFile(steps: readonly Stacked[]): string | undefined {
   const own = measureFiles(steps.map(({ ownFrames = [] }) => ownFrames));
   const all = measureFiles(steps.map(({ stack }) => stack));
-  const compare = (by: ReadonlyMap<string, number>, a: string, b: string): number => (by.get(b) ?? 0) - (by.get(a) ?? 0);
+  const compare = (by: ReadonlyMap<string, number>, a: string, b: string): number =>
+    (by.get(b) ?? 0) - (by.get(a) ?? 0);
   return [...all.keys()].sort((a, b) => compare(own, a, b) || compare(all, a, b))[0];
 }
 

@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { sha256 } from "../digests.ts";
 import type { CommandFacts } from "../commands/command-facts.ts";
 import { matcher } from "../commands/pattern.ts";
 import { SettingError } from "../settings/values.ts";
@@ -119,9 +119,4 @@ export class User {
 export function parseUser(line: string): User {
   const [name = "", ...rules] = line.trim().split(/\s+/);
   return new User(name, rules);
-}
-
-/** The hash of a password as Redis shows it. Each character of the input is one byte. */
-function sha256(bytes: string): string {
-  return createHash("sha256").update(bytes, "latin1").digest("hex");
 }

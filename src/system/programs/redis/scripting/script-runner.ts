@@ -1,4 +1,4 @@
-import { sha1 } from "../../../lua/hashes.ts";
+import { sha1 } from "../digests.ts";
 import { LuaMachine, type LuaScript, RAISE } from "../../../lua/lua-machine.ts";
 import type { LuaStack } from "../../../lua/lua-stack.ts";
 import { hasArity, isGroup } from "../commands/command-table.ts";

@@ -1,0 +1,59 @@
+import { describe, expect, it } from "vitest";
+import { formatExplanation } from "../../../src/cli/explanation-lines.ts";
+import { loadFile } from "../../../src/cli/scenario-files.ts";
+import { explainRun } from "../../../src/lab/explore/explain-run.ts";
+import { createWrapperFilter, findMainFile, findPlace } from "../../../src/lab/report/requests/places.ts";
+import { loadedOf, runScenario } from "../../../src/lab/run/run-scenario.ts";
+import type { FaultInput } from "../../../src/lab/scenario/model.ts";
+import type { Row } from "../../../src/trace/explanation.ts";
+
+/** A service of the search's measurements, with these faults. */
+async function explain(service: string, faults: FaultInput[]) {
+  const { input } = (await loadFile(`test/search/services/${service}.yaml`))[0]!;
+  const plain = await runScenario(loadedOf({ ...input, faults }), { seed: "1" });
+  const { result } = await explainRun(plain);
+  expect(result.digest).toBe(plain.result.digest);
+  return result.explanation!;
+}
+
+const placesOf = (rows: readonly Row[]) => rows.map(({ place }) => `${place?.file.split("/").at(-1)}:${place?.line}`);
+
+describe("an explanation", () => {
+  it("names an effect that happened twice at the handler's line, and a run that passes", async () => {
+    const explanation = await explain("blind-retry", [{ kind: "reset", at: { after: "api -> pay POST /charges" } }]);
+    expect(explanation).toMatchObject({ pattern: "effect-twice", contrast: { run: "same seed, no fault" } });
+    expect(explanation.title).toMatch(/^POST \/charges took effect twice for o\d+$/);
+    expect(placesOf(explanation.rows.filter(({ isBad }) => isBad))).toEqual(["blind-retry.js:7"]);
+    expect(explanation.excerpts[0]?.lines.find(({ number }) => number === 7)?.text).toContain("retry(3");
+    expect(formatExplanation(explanation).join("\n")).toMatch(/✗ .*POST \/charges .*services\/blind-retry\.js:7/);
+  });
+
+  it("has the check's own line as its title without a pattern, and shows the call that was never sent", async () => {
+    const fault = { kind: "kill", at: { before: "api -> cache SADD shipments" }, for: "1ms" } as const;
+    const explanation = await explain("dual-write", [fault]);
+    expect(explanation.pattern).toBeUndefined();
+    expect(explanation.title).toBe("accepted, but never done: id0");
+    expect(explanation.columns.map(({ note }) => note)).toEqual(["", "retry of A"]);
+    expect(placesOf(explanation.rows.filter(({ type }) => type === "unsent"))).toEqual(["dual-write.js:9"]);
+  });
+
+  it("is absent from a run that passes", async () => {
+    expect(await explain("blind-retry", [])).toBeUndefined();
+  });
+});
+
+describe("the line of a step", () => {
+  it.each([
+    ["a helper that sends all queries", { a: "db:3 orders:10", b: "db:3 orders:11" }, "orders:10"],
+    ["a router around the handler", { a: "orders:10 router:4", b: "users:7 router:4" }, "orders:10"],
+    ["both, in one file", { a: "kit:9 orders:10 kit:45", b: "kit:60 kit:45" }, "orders:10"],
+    ["a helper of one call", { a: "pay:3 orders:10" }, "orders:10"],
+    ["no wrapper", { a: "orders:10" }, "orders:10"],
+  ])("is the handler's beside %s", (_, stacks, wanted) => {
+    const toFrame = (text: string) => ({ file: text.split(":")[0]!, line: Number(text.split(":")[1]) });
+    const steps = Object.entries(stacks).map(([kind, text]) => [kind, text.split(" ").map(toFrame)] as const);
+    const [, stack] = steps[0]!;
+    const step = { stack, ownFrames: createWrapperFilter(steps)(stack) };
+    expect(findPlace(step, findMainFile([step]))).toEqual(toFrame(wanted));
+  });
+});
