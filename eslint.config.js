@@ -142,8 +142,8 @@ export default defineConfig(
   },
   {
     files: SIMULATED_ROOMS,
-    // These files implement the banned API for simulated processes.
-    ignores: ["src/sim/node/api/**"],
+    // These files implement the banned API for simulated processes, or only compute hashes.
+    ignores: ["src/sim/node/api/**", "src/system/programs/redis/digests.ts"],
     rules: {
       "no-restricted-globals": ["error", ...BANNED_GLOBALS],
       "no-restricted-properties": ["error", ...BANNED_PROPERTIES],
@@ -209,7 +209,10 @@ export default defineConfig(
         fetch: "readonly",
         FormData: "readonly",
         Blob: "readonly",
+        clearTimeout: "readonly",
+        clearInterval: "readonly",
       },
     },
   },
+  { files: ["test/search/services/*.js"], languageOptions: { sourceType: "commonjs" } },
 );

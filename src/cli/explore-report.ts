@@ -106,7 +106,8 @@ function formatAdvice(tally: RunStatistics): string[] {
 
 function formatFinding(report: ReportedSweep, group: FailureGroup, number: number): string[] {
   const finding = report.findings?.find(({ failure }) => failure.fingerprint === group.fingerprint);
-  const failure = finding?.failure ?? (listMildestFirst(report.result.failures, group.fingerprint)[0] as Failure);
+  const [mildest] = listMildestFirst(report.result.failures, group.fingerprint) as [Failure];
+  const failure = finding?.failure ?? mildest;
   const family = FAMILY_WORDS[finding?.family ?? failure.family ?? "mixed"];
   const title = `${pc.red("✗")} ${pc.bold(`Finding ${number}: ${failure.what[0] ?? group.fingerprint}`)}`;
   return [

@@ -1,5 +1,5 @@
 // Origins: the request and the line of code behind each step of a run. An explaining run collects them beside its records,
-// so they never enter a digest. Whatever is unknown is absent.
+// so they never enter a digest. Unknown facts are absent.
 import type { Micros, RecordId } from "./record.ts";
 
 /** Version of `origins.json`. */

@@ -1,4 +1,4 @@
-import { isAtCall } from "../../sim/faults/trigger.ts";
+import { isAtCall, readAtCall } from "../../sim/faults/trigger.ts";
 import type { Plain } from "../../trace/plain.ts";
 import { formatDuration, parseDuration } from "../../trace/units.ts";
 import { isStartOrder } from "../plan/generate-plan.ts";
@@ -27,6 +27,8 @@ interface ShrinkOptions {
   readonly runsMax?: number;
   /** True if no node may go. */
   readonly keepsNodes?: boolean;
+  /** Patterns of the calls in a run without faults, to which a fault may move. */
+  readonly sites?: readonly string[];
   readonly signal?: AbortSignal;
   onStep?(step: ShrinkStep): void;
 }
@@ -95,6 +97,7 @@ class Shrinker {
       before = JSON.stringify(this.best);
       await this.#dropFaults();
       await this.#dropShifting();
+      await this.#aimAtRecovery();
       await this.#aimAlone();
       await this.#aimPairs();
       await this.#cutTail();
@@ -179,6 +182,23 @@ class Shrinker {
       for (const pair of pairs) {
         const moved = pair.map((fault, i) => atNthCall(fault, numbers[i] ?? 1));
         if (await this.#try({ ...calm, faults: [...(calm.faults ?? []), ...moved] }, "two faults")) return;
+      }
+    }
+  }
+
+  /** A fault in a recovery needs one earlier fault that leaves work open. Tries it at each other call of the same caller. */
+  async #aimAtRecovery(): Promise<void> {
+    const faults = this.best.faults ?? [];
+    if (faults.length < 4) return;
+    const calm = withoutFaults(this.best);
+    const onCaller = faults.filter((fault) => ["kill", "restart", "crash"].includes(fault.kind) && !("node" in fault));
+    for (const last of onCaller.slice(-3).reverse()) {
+      if (!isAtCall(last.at)) continue;
+      const [caller] = readAtCall(last.at).text.split(" -> ");
+      const sites = (this.#options.sites ?? []).filter((site) => site.startsWith(`${caller ?? ""} -> `));
+      for (const site of sites.slice(0, CALLS_TRIED)) {
+        const pair = [{ ...last, id: `${last.kind}-0`, at: { before: site } }, atNthCall(last, 2)] as FaultInput[];
+        if (await this.#try({ ...calm, faults: [...(calm.faults ?? []), ...pair] }, "two faults")) return;
       }
     }
   }

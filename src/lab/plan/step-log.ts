@@ -14,7 +14,7 @@ interface Tally {
   readonly operations: string[];
 }
 
-/** A step's site, and marks that tell a retry or a recovery from the usual path: `again`, `restarted`, both, or none. */
+/** A step's site, and marks that distinguish a retry or a recovery from the usual path: `again`, `restarted`, both, or none. */
 export interface Visit {
   readonly site: string;
   readonly marks: string;

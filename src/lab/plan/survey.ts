@@ -16,6 +16,8 @@ export interface Site {
   readonly count: number;
   /** The marks that those steps had. */
   readonly marks: readonly string[];
+  /** Its calls read or write a key, row or id that another call writes, so their order can matter. */
+  readonly contested?: "read" | "write";
 }
 
 /** Traffic with any machine, traffic with members, a reading of the wall clock, and a change of a file. */

@@ -7,7 +7,7 @@ export const MISSING_CALL = "No call started the fault";
 
 /**
  * Explains each required fault whose call never came. A fix often replaces the very call at which a bug was found, so in a
- * kept failure with `fixedBy` such a fault becomes optional.
+ * regression case with `fixedBy` such a fault becomes optional.
  */
 export function explainMissingCalls(
   { faults: specs, found }: Scenario,

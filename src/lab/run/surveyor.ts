@@ -11,6 +11,7 @@ import { findWindow, type ClientAction } from "./survey-window.ts";
 
 /** More sites are paths with names in them. The most frequent stay; a search meets the others as new ones. */
 const SITES_MAX = 1_000;
+const SUBJECTS_MAX = 64;
 const DURATIONS_MAX = 12;
 const [SHORTEST_MS, LONGEST_MS] = [100, 120_000];
 
@@ -18,6 +19,8 @@ interface Seen {
   readonly step: Step;
   readonly times: Micros[];
   readonly marks: string[];
+  /** Of its first calls. */
+  readonly subjects: Set<string>;
 }
 
 /** Watches a run without generated faults, and derives its {@link Survey}. */
@@ -32,6 +35,8 @@ export class Surveyor {
   /** Times of each node's activities. */
   readonly #activities = new Map<string, Partial<Record<Activity, Micros[]>>>();
   readonly #durationsMs = new Set<number>();
+  /** Number of writes to each subject. */
+  readonly #writes = new Map<string, number>();
   readonly #oneOffs = new Set<string>();
   readonly #leaders = new Set<string>();
   #startedAt: Micros = 0;
@@ -56,9 +61,11 @@ export class Surveyor {
     const lastSteps = own.flatMap(([, { step, times }]) => (step.request?.isRead === true ? [] : (times.at(-1) ?? [])));
     const timing = findWindow(this.#scenario, { clients: this.#actions, lastSteps, startedAt: this.#startedAt });
     const [from, to] = timing.window;
-    const sites = own.flatMap(([name, { step, times, marks }]): Site[] => {
+    const sites = own.flatMap(([name, { step, times, marks, subjects }]): Site[] => {
       const inside = marks.filter((_, i) => (times[i] as Micros) >= from && (times[i] as Micros) < to);
-      const site = { name, type: step.type, from: step.from, to: step.to };
+      const access = step.request?.isRead === true ? "read" : "write";
+      const isContested = [...subjects].some((one) => (this.#writes.get(one) ?? 0) > (access === "read" ? 0 : 1));
+      const site = { name, type: step.type, from: step.from, to: step.to, ...(isContested && { contested: access } as const) };
       return inside.length === 0 ? [] : [{ ...site, count: inside.length, marks: [...new Set(inside)] }];
     });
     const frequent = new Set(sites.toSorted((a, b) => b.count - a.count).slice(0, SITES_MAX));
@@ -87,9 +94,15 @@ export class Surveyor {
     if (type === "disk") this.#note(from, "disk", time);
     for (const lifetimeMs of request?.lifetimesMs ?? []) this.#noteDuration(lifetimeMs);
     let seen = this.#sites.get(site);
-    if (seen === undefined) this.#sites.set(site, (seen = { step, times: [], marks: [] }));
+    if (seen === undefined) this.#sites.set(site, (seen = { step, times: [], marks: [], subjects: new Set() }));
     seen.times.push(time);
     seen.marks.push(marks);
+    // A client's request races through the calls that its server makes.
+    const { name = "", ids = [] } = request?.subject ?? {};
+    for (const subject of request === undefined || isScript !== undefined ? [] : ids.length === 0 ? [name || site] : ids) {
+      if (seen.subjects.size < SUBJECTS_MAX) seen.subjects.add(subject);
+      if (request?.isRead !== true) this.#writes.set(subject, (this.#writes.get(subject) ?? 0) + 1);
+    }
   }
 
   #onProcess(record: TraceRecord): void {

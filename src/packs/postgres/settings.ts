@@ -57,6 +57,6 @@ export function isCommitDurable(settings: Readonly<Record<string, string | numbe
 export function formatSettings(settings: Readonly<Record<string, string | number | boolean>> = {}): string {
   return Object.entries({ ...DEFAULTS, ...settings })
     .filter(([name]) => !Object.hasOwn(FIXED, name.toLowerCase()))
-    .map(([name, value]) => `${name} = '${String(value).replace(/['\\]/g, "$&$&").replaceAll("\n", "\\n")}'\n`)
+    .map(([name, value]) => `${name} = '${value.replace(/['\\]/g, "$&$&").replaceAll("\n", "\\n")}'\n`)
     .join("");
 }

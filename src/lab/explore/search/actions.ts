@@ -122,3 +122,7 @@ export function isFair({ types, target, needs, kind }: Action, { type, caller, c
 export function takesOut({ target, kind }: Action): boolean {
   return target !== "link" && kind !== "skew";
 }
+
+export function isOvertaking({ name }: Action): boolean {
+  return name.endsWith("overtaken");
+}

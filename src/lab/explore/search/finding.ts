@@ -62,6 +62,7 @@ export async function reduceFailure(written: LoadedScenario, options: FindingOpt
     target,
     attempt,
     runsMax,
+    sites: survey.sites.map(({ name }) => name),
     keepsNodes: isServiceStack(template.scenario, survey),
     ...(signal && { signal }),
     onStep: (step) => {
@@ -93,7 +94,7 @@ export async function reduceFailure(written: LoadedScenario, options: FindingOpt
 function withRequiredFaults(input: ScenarioInput, { faults: outcomes }: RunResult): ScenarioInput {
   const faults = input.faults?.map((fault, i) => {
     const { optional: _, ...required } = fault;
-    return (outcomes[i]?.touched ?? 0) > 0 ? (required as typeof fault) : fault;
+    return (outcomes[i]?.touched ?? 0) > 0 ? required : fault;
   });
   return { ...input, ...(faults && { faults }) };
 }

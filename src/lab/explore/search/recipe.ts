@@ -2,7 +2,7 @@ import type { RngStream } from "../../../sim/kernel/rng.ts";
 import type { Micros } from "../../../trace/record.ts";
 import { formatDuration } from "../../../trace/units.ts";
 import type { Family } from "../../scenario/explore-schema.ts";
-import { ACTIONS, type Action, type Strength } from "./actions.ts";
+import { ACTIONS, isOvertaking, type Action, type Strength } from "./actions.ts";
 import type { Turn } from "./families.ts";
 import type { Aim, SearchSpace } from "./search-space.ts";
 
@@ -23,6 +23,7 @@ const LONG_MAX: Partial<Record<Family, Micros>> = {
 };
 const AIMS_MAX = 12;
 const CHASES_MAX = 6;
+const RACE_STEPS = 6;
 /** Time that one fault and its recovery take, for the number of faults in a window. */
 const ROOM: Micros = 500 * MS;
 
@@ -53,6 +54,9 @@ interface RecipeOptions extends Turn {
 
 export function drawRecipe(space: SearchSpace, { family, ordinal, random, hasPlan }: RecipeOptions): Recipe {
   const { window, healedBy = Infinity, isHealingFixed, durations } = space.survey;
+  const hasRaces = space.races.length > 0 && !hasPlan && (family === "delays" || family === "mixed");
+  const turn = hasRaces ? Math.floor(ordinal / 2) : ordinal;
+  if (hasRaces && ordinal % 2 === 1) return drawRace(space, { family, ordinal: turn, random, hasPlan });
   const families = listFamilies(space, family, random);
   const timers = durations.filter((duration) => duration <= (LONG_MAX[family] ?? 0));
   const isLong = LONG_MAX[family] !== undefined && random.chance(family === "pauses" ? 666_666 : 250_000);
@@ -70,7 +74,7 @@ export function drawRecipe(space: SearchSpace, { family, ordinal, random, hasPla
     const all = space.listAims(pick(random, families));
     // The runs of a family walk through its aims, so that none stays untried. Random ones add new combinations.
     const { site, action } =
-      i < least && family !== "mixed" ? (all[(ordinal * least + i) % all.length] as Aim) : pick(random, all);
+      i < least && family !== "mixed" ? (all[(turn * least + i) % all.length] as Aim) : pick(random, all);
     aims.set(site.name, (aims.get(site.name) ?? new Map<number, Action>()).set(random.integer(1, site.count), action));
   }
   return {
@@ -85,6 +89,21 @@ export function drawRecipe(space: SearchSpace, { family, ordinal, random, hasPla
     healedBy: isHealingFixed ? healedBy : healedBy + long,
     long,
     isLongKnown,
+  };
+}
+
+/** Holds the calls of two contested sites, and nothing else: other faults would stall the very requests that should overtake. */
+function drawRace({ races, survey }: SearchSpace, { family, ordinal, random }: RecipeOptions): Recipe {
+  const chosen = [races[ordinal % races.length] as Aim, pick(random, races)];
+  const drawSteps = ({ site, action }: Aim): Map<number, Action> =>
+    new Map(Array.from({ length: RACE_STEPS }, () => [random.integer(1, site.count), action]));
+  return {
+    family,
+    actions: chosen.map(({ action }) => action),
+    aims: new Map(chosen.map((aim) => [aim.site.name, drawSteps(aim)])),
+    ...{ chasesMax: 0, chasePpm: 0, chasedSitesPpm: 0, long: 0, isLongKnown: false },
+    window: survey.window,
+    healedBy: survey.healedBy ?? Infinity,
   };
 }
 
@@ -107,7 +126,7 @@ export function drawStrength(
   { random, now, isFirst }: { readonly random: RngStream; readonly now: Micros; readonly isFirst: boolean },
 ): { readonly strength: Strength; readonly lasts: Micros } {
   const left = Math.floor((healedBy - now) / MS) * MS;
-  const isOvertaken = action.name.endsWith("overtaken");
+  const isOvertaken = isOvertaking(action);
   const drawn = long > 0 && (isFirst || random.chance(250_000)) ? long : isOvertaken ? SHORT_MAX : pick(random, SHORT);
   const length = Math.min(left, action.kind === "skew" ? SHORT_MAX : drawn);
   // Damage shows only in the requests after it.

@@ -4,7 +4,9 @@ import type { Site, Survey } from "../../plan/survey.ts";
 import { FAMILIES, type Family } from "../../scenario/explore-schema.ts";
 import type { Scenario } from "../../scenario/model.ts";
 import { resolveNodes } from "../../scenario/nodes.ts";
-import { ACTIONS, isFair, type Action } from "./actions.ts";
+import { ACTIONS, isFair, isOvertaking, type Action } from "./actions.ts";
+
+const RACE_PHASES = { read: "after", write: "before" };
 
 export interface Aim {
   readonly site: Site;
@@ -17,6 +19,8 @@ export class SearchSpace {
   /** Those that are switched on and have an action on some site; `no-faults` needs none. */
   readonly families: readonly Family[];
   readonly aims: readonly Aim[];
+  /** The aims that let a write overtake a contested call: the answer of a read, or the request of a write. */
+  readonly races: readonly Aim[];
   readonly #byFamily: ReadonlyMap<Family, readonly Aim[]>;
   readonly #marks: ReadonlyMap<string, readonly string[]>;
 
@@ -31,6 +35,9 @@ export class SearchSpace {
     const shuffled = ranked.sort((a, b) => a.rank - b.rank).map(({ aim }) => aim);
     this.#byFamily = new Map(
       FAMILIES.map((family) => [family, shuffled.filter(({ action }) => action.family === family)]),
+    );
+    this.races = shuffled.filter(
+      ({ site: { contested }, action }) => isOvertaking(action) && contested !== undefined && action.phase === RACE_PHASES[contested],
     );
     const single = FAMILIES.filter((family) => this.listAims(family).length > 0);
     const has = (family: Family): boolean =>

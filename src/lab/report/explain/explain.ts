@@ -20,7 +20,7 @@ export interface ExplainedLog {
   readonly origins: Origins;
 }
 
-/** Tells the first violation of a run in its requests and lines. @returns `undefined` if no request bears on it. */
+/** Describes the first violation of a run in its requests and lines. @returns `undefined` if no request bears on it. */
 export function explainViolation(
   { result, log, origins }: ExplainedLog,
   disclosure: Disclosure,

@@ -40,11 +40,11 @@ function markRace(race: Race, { list, disclosure }: Scene): Required<Pick<Wordin
     Object.assign(list.find(step) ?? {}, { isKey: true, access: "read", ...(value !== undefined && { value }) });
   markWrite(between, lost, list);
   markWrite(write, last, list);
-  const { assigns, subject, field } = write.call.request;
+  const { assigns, subject } = write.call.request;
   const isColumn = assigns !== undefined && !["value", "body"].includes(assigns.name);
   const key = disclosure.isBare
     ? race.name
-    : (field?.call(write.call.request, "key") ?? (race.id === "" ? race.name : `${subject?.name ?? ""} ${race.id}`));
+    : (write.call.request.field?.("key") ?? (race.id === "" ? race.name : `${subject?.name ?? ""} ${race.id}`));
   const name = isColumn ? assigns.name : key;
   const what =
     seen === undefined ? name : seen === "nil" || seen === "no row" ? `that ${key} was absent` : `${name} ${seen}`;

@@ -20,7 +20,7 @@ export function createWrapperFilter(
     for (const frame of stack)
       breadths.set(frame.file, Math.max(breadths.get(frame.file) ?? 0, kinds.get(name(frame))?.size ?? 0));
     const least = Math.min(...breadths.values());
-    // A stack in one file tells nothing about wrappers.
+    // A stack in one file says nothing about wrappers.
     return breadths.size < 2 ? [] : stack.filter(({ file }) => breadths.get(file) === least);
   };
 }
