@@ -65,7 +65,13 @@ export class Surveyor {
       const inside = marks.filter((_, i) => (times[i] as Micros) >= from && (times[i] as Micros) < to);
       const access = step.request?.isRead === true ? "read" : "write";
       const isContested = [...subjects].some((one) => (this.#writes.get(one) ?? 0) > (access === "read" ? 0 : 1));
-      const site = { name, type: step.type, from: step.from, to: step.to, ...(isContested && { contested: access } as const) };
+      const site = {
+        name,
+        type: step.type,
+        from: step.from,
+        to: step.to,
+        ...(isContested && ({ contested: access } as const)),
+      };
       return inside.length === 0 ? [] : [{ ...site, count: inside.length, marks: [...new Set(inside)] }];
     });
     const frequent = new Set(sites.toSorted((a, b) => b.count - a.count).slice(0, SITES_MAX));
@@ -99,7 +105,11 @@ export class Surveyor {
     seen.marks.push(marks);
     // A client's request races through the calls that its server makes.
     const { name = "", ids = [] } = request?.subject ?? {};
-    for (const subject of request === undefined || isScript !== undefined ? [] : ids.length === 0 ? [name || site] : ids) {
+    for (const subject of request === undefined || isScript !== undefined
+      ? []
+      : ids.length === 0
+        ? [name || site]
+        : ids) {
       if (seen.subjects.size < SUBJECTS_MAX) seen.subjects.add(subject);
       if (request?.isRead !== true) this.#writes.set(subject, (this.#writes.get(subject) ?? 0) + 1);
     }

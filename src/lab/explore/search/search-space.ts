@@ -37,7 +37,8 @@ export class SearchSpace {
       FAMILIES.map((family) => [family, shuffled.filter(({ action }) => action.family === family)]),
     );
     this.races = shuffled.filter(
-      ({ site: { contested }, action }) => isOvertaking(action) && contested !== undefined && action.phase === RACE_PHASES[contested],
+      ({ site: { contested }, action }) =>
+        isOvertaking(action) && contested !== undefined && action.phase === RACE_PHASES[contested],
     );
     const single = FAMILIES.filter((family) => this.listAims(family).length > 0);
     const has = (family: Family): boolean =>
