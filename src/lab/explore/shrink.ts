@@ -147,6 +147,7 @@ class Shrinker {
   async #dropShifting(): Promise<void> {
     for (let i = 0; i < (this.best.faults?.length ?? 0) - 1; i++) {
       const faults = this.best.faults ?? [];
+      if (isStartOrder(faults[i] as FaultInput)) continue;
       for (const shift of faults.length > 3 ? [1, 2, -1, 3] : [1]) {
         const later = faults.slice(i + 1).map((fault) => withCallShifted(fault, -shift));
         const kept = withFaults(this.best, faults.toSpliced(i, 1));

@@ -45,7 +45,7 @@ describe("where a search begins", () => {
 
   it("that is none says what could stand there", () => {
     expect(() => beginningOf({}, "survives", { FAULTLINE_EXPLORE: "soon" })).toThrow(
-      /^FAULTLINE_EXPLORE EXPLORE: .*\n.*1234:5:0:1; got "soon"/,
+      /^FAULTLINE_EXPLORE EXPLORE: .*\n.*1234:5; got "soon"/,
     );
   });
 });

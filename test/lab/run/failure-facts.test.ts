@@ -24,7 +24,7 @@ const FILES = {
       last = Date.now();
       console.log(isBroken ? "broken" : "healthy");
     }, 1000);`,
-  "sentinel.js": `require("node:net").connect(6379, "cache").write("CLIENT SETINFO a b\\r\\nSENTINEL masters\\r\\n");`,
+  "unknown.js": `require("node:net").connect(6379, "cache").write("CLIENT SETINFO a b\\r\\nGEOADD k 1 2 m\\r\\n");`,
 };
 const folder = testFolder();
 for (const [name, text] of Object.entries(FILES)) folder.write(name, text);
@@ -103,9 +103,9 @@ it("warns of a pattern that never matched, unless it is for a bad line", async (
 });
 
 it("names a command that Redis lacks, but none that clients only try", async () => {
-  const nodes = [{ name: "cache", program: "redis" }, { run: file("sentinel.js") }];
-  const { result } = await runScenario({ name: "sentinel", nodes, duration: "1s" }, { seed: "1" });
-  expect(result.notes).toEqual(["cache received the command SENTINEL, which the simulated Redis does not have."]);
+  const nodes = [{ name: "cache", program: "redis" }, { run: file("unknown.js") }];
+  const { result } = await runScenario({ name: "unknown", nodes, duration: "1s" }, { seed: "1" });
+  expect(result.notes).toEqual(["cache received the command GEOADD, which the simulated Redis does not have."]);
 });
 
 describe("an obligation", () => {
