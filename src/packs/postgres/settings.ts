@@ -55,8 +55,8 @@ export function isCommitDurable(settings: Readonly<Record<string, string | numbe
 
 /** The text of postgresql.conf. */
 export function formatSettings(settings: Readonly<Record<string, string | number | boolean>> = {}): string {
-  return Object.entries({ ...DEFAULTS, ...settings })
+  return Object.entries<string | number | boolean>({ ...DEFAULTS, ...settings })
     .filter(([name]) => !Object.hasOwn(FIXED, name.toLowerCase()))
-    .map(([name, value]) => `${name} = '${value.replace(/['\\]/g, "$&$&").replaceAll("\n", "\\n")}'\n`)
+    .map(([name, value]) => `${name} = '${String(value).replace(/['\\]/g, "$&$&").replaceAll("\n", "\\n")}'\n`)
     .join("");
 }

@@ -191,7 +191,8 @@ function nameRoute({ inbound, name }: Request): string {
 function nameViolation({ violation: { message, lines, facts }, verdict }: Evidence): string {
   const own =
     /AssertionError(?: \[\w+\])?: ([^"\n]+?)(?:\)\.|\) at |"|$)/.exec(message)?.[1] ??
-    lines?.findLast(({ isCause }) => isCause)?.text;
+    // Under this rule each line alone is a normal one.
+    (verdict.checker.startsWith("at-most-one") ? undefined : lines?.findLast(({ isCause }) => isCause)?.text);
   if (own !== undefined) return truncate(maskSecrets(own), 90);
   return facts?.["check"] === undefined
     ? `Violated: ${verdict.title}`
