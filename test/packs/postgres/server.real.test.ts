@@ -191,6 +191,18 @@ describe("calls", () => {
 });
 
 describe("faults", () => {
+  it("release the locks of a connection that is reset", async () => {
+    const { result } = await runWithDatabase({
+      steps: ["a: BEGIN", "a: UPDATE t SET v = 2", "a: SELECT 1"],
+      scenario: {
+        faults: [{ kind: "reset", at: { before: "db SELECT 1" } }],
+        finally: [{ sql: "SELECT count(*) FROM pg_locks WHERE locktype = 'transactionid'", node: "db", equals: 0 }],
+      },
+    });
+    expect(result.faults[0]?.touched).toBe(1);
+    expect(result.verdicts.find(({ checker }) => checker === "finally")).toMatchObject({ verdict: "holds" });
+  });
+
   const write = (fault: object, more: object = {}) =>
     runWithDatabase({
       run: "writer.mjs",

@@ -28,7 +28,7 @@ export class ClientLink implements Client {
 
   read(bytesMax: number): string | undefined {
     const { socket } = this;
-    if (!socket.isReadable) return "";
+    if (!socket.isReadable) return socket.failure === undefined ? "" : undefined;
     if (this.#request === "none") this.#request = this.#delay(() => (this.#request = "served")) ? "waiting" : "served";
     if (this.#request === "waiting") return "";
     const bytes = socket.read(bytesMax - (this.#opening?.length ?? 0));
