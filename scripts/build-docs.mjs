@@ -1,4 +1,4 @@
-// Writes the reference pages docs/faults.md, docs/scenario.md, docs/checks.md and docs/programs.md from what the code says of itself.
+// Writes the reference pages docs/reference/faults.md, docs/reference/scenario.md, docs/reference/checks.md and docs/reference/programs.md from what the code says of itself.
 // Usage: npm run build && node scripts/build-docs.mjs [--check]
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
@@ -12,10 +12,10 @@ const MADE = "<!-- Made by scripts/build-docs.mjs; change the code it is made fr
 /** The pages, by path, of the parts of the product they describe. */
 export function referencePages({ faultKinds, scenarioSchema, checkers, describeConnectivity, known }) {
   return {
-    "docs/faults.md": faultsPage(faultKinds, describeConnectivity),
-    "docs/scenario.md": scenarioPage(scenarioSchema),
-    "docs/checks.md": checksPage(checkers, scenarioSchema),
-    "docs/programs.md": programsPage(known),
+    "docs/reference/faults.md": faultsPage(faultKinds, describeConnectivity),
+    "docs/reference/scenario.md": scenarioPage(scenarioSchema),
+    "docs/reference/checks.md": checksPage(checkers, scenarioSchema),
+    "docs/reference/programs.md": programsPage(known),
   };
 }
 
@@ -188,7 +188,7 @@ function scenarioPage(schema) {
     ...["network", "disk", "plan", "explore", "expect"].flatMap((key) => section(key)),
     "## `sometimes`",
     "Events that must happen with at least one seed of a sweep. An entry has these fields, or is the name of a probe in code " +
-      "([`sometimes()`](guide.md#random-faults)).",
+      "([`sometimes()`](../extend/ports.md#random-faults)).",
     fieldTable(
       top.properties.sometimes.items.anyOf.find((one) => one.properties !== undefined),
       () => true,
@@ -260,7 +260,7 @@ function checksPage(checkers, schema) {
       '  - { leader-exists: { bound: "5s" } } # one with another bound',
       "```",
     ].join("\n"),
-    "`all` means every rule that applies to the programs of the run, also within a list: the rules of Raft judge only programs that record Raft. `no-uncaught-exception` always runs. [The guide](guide.md#your-own-rule) defines rules in code.",
+    "`all` means every rule that applies to the programs of the run, also within a list: the rules of Raft judge only programs that record Raft. `no-uncaught-exception` always runs. [The guide](../extend/ports.md#your-own-rule) defines rules in code.",
     table(
       ["verdict", "meaning", "exit code"],
       [

@@ -1,4 +1,4 @@
-/** One room of the house (docs/architecture.md): whose files may import whose. A file may always import its own room's. */
+/** One room of the house (docs/internals/architecture.md): whose files may import whose. A file may always import its own room's. */
 export interface Room {
   /** A folder or a file under `src/`; the longest that fits a file is its room. */
   readonly room: string;

@@ -8,7 +8,7 @@ import { snippetsOf } from "../docs/snippets.ts";
 import { javascriptOf } from "./javascript.ts";
 import { compileSystem, freeAddresses, LiveProcess } from "./live-process.ts";
 
-const PAGE = "docs/live.md";
+const PAGE = "docs/components/live.md";
 /** The user `node` of the Node images. */
 const USER = 1000;
 

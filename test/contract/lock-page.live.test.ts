@@ -15,11 +15,11 @@ import { RedisServer } from "./redis-server.ts";
 const folder = exampleFolder();
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const blocks = snippetsOf("docs/lock.md");
+const blocks = snippetsOf("docs/components/lock.md");
 const command = (start: string): string => blocks.find(({ text }) => text.startsWith(start))?.text.trim() ?? "";
 const { text: program, printed } = exampleOf("examples/nodes/lock-client.ts");
 
-describe.skipIf(spawnSync("redis-server", ["--version"]).status !== 0)("the Redis of docs/lock.md", () => {
+describe.skipIf(spawnSync("redis-server", ["--version"]).status !== 0)("the Redis of docs/components/lock.md", () => {
   let server: RedisServer;
   beforeEach(async () => void (server = await RedisServer.start()));
   afterEach(() => server.stop());

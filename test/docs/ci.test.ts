@@ -13,7 +13,7 @@ import { TEMPLATES } from "../../src/cli/init/templates.ts";
 import { flagsOf, strangersIn } from "./cli-flags.ts";
 import { snippetsOf } from "./snippets.ts";
 
-const PAGE = "docs/ci.md";
+const PAGE = "docs/guides/ci.md";
 const page = readFileSync(PAGE, "utf8");
 const snippets = snippetsOf(PAGE).filter(({ language }) => language === "yaml");
 

@@ -13,7 +13,9 @@ afterAll(() => rmSync(folder, { recursive: true }));
 describe("commands", () => {
   // Those of a fleet need a Redis, and run in test/e2e/cli-fleet.test.ts.
   // Those of a database need nodes, and run in database.test.ts.
-  const alone = of("sh").filter(([, { page }]) => !["docs/fleet.md", "docs/replicated-database.md"].includes(page));
+  const alone = of("sh").filter(
+    ([, { page, text }]) => !text.includes("--queue") && page !== "docs/components/replicated-database.md",
+  );
   it.each(alone)("at %s end as they say, and print what the page shows", (_, snippet) => {
     const next = snippets[snippets.indexOf(snippet) + 1];
     let output = "";

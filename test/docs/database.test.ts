@@ -17,7 +17,7 @@ beforeAll(() => {
 
 /** Programs of the page, each with the output that follows it. */
 const programs = ["replicated-database"].flatMap((page) => {
-  const snippets = snippetsOf(`docs/${page}.md`);
+  const snippets = snippetsOf(`docs/components/${page}.md`);
   return snippets.flatMap(({ language, text, file = "" }, i) =>
     language === "ts" && snippets[i + 1]?.language === "text"
       ? [{ page, file, text, printed: snippets[i + 1]?.text ?? "" }]
@@ -29,7 +29,7 @@ it.each(programs)("$file prints what the page about the $page says", ({ page, fi
   const program = join(folder, file.replace(/\.ts$/, ".js"));
   writeFileSync(
     program,
-    javascriptOf(`docs/${page}.md`, text)
+    javascriptOf(`docs/components/${page}.md`, text)
       .replaceAll(/"faultline\/components\/([\w-]+)"/g, `"./src/system/components/$1/index.js"`)
       .replaceAll(`"faultline/live"`, `"./src/system/live/index.js"`),
   );
@@ -77,7 +77,7 @@ function faultline(args: readonly string[], env: Environment): Promise<{ code: u
 }
 
 it("backs up, starts a new cluster and sets one back with the commands of the page", async () => {
-  const [backUp, restore] = snippetsOf("docs/replicated-database.md").flatMap(commandsOf);
+  const [backUp, restore] = snippetsOf("docs/components/replicated-database.md").flatMap(commandsOf);
   const done = { code: 0, output: expect.stringContaining("orders.db") as string };
   const WAIT = { timeout: 60_000 };
   const expectItems = (nodes: readonly ClusterNode[], items: readonly string[]): Promise<void> =>

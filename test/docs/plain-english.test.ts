@@ -3,7 +3,7 @@ import { globSync } from "tinyglobby";
 import { expect, test } from "vitest";
 import { offencesIn, paragraphsOfPage, privateWordsIn } from "../../scripts/plain-english.mjs";
 
-const PAGES = globSync(["*.md", "docs/*.md", "examples/**/*.md", "scenarios/**/*.md"], {
+const PAGES = globSync(["*.md", "docs/**/*.md", "examples/**/*.md", "scenarios/**/*.md"], {
   ignore: "**/node_modules/**",
 });
 

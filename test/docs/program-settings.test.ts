@@ -4,9 +4,9 @@ import { resolveProxyConfig } from "../../src/system/components/proxy/proxy-conf
 import { resolveHaNodeConfig } from "../../src/system/programs/ha-node/config.ts";
 import { parseDuration } from "../../src/trace/units.ts";
 
-/** Defaults that docs/programs.md states for a program, by setting, as the program gets them. */
+/** Defaults that docs/reference/programs.md states for a program, by setting, as the program gets them. */
 function statedDefaults(program: string): Map<string, unknown> {
-  const page = readFileSync("docs/programs.md", "utf8");
+  const page = readFileSync("docs/reference/programs.md", "utf8");
   const section = page.split("\n## ").find((one) => one.startsWith(`Program \`${program}\``)) ?? "";
   const rows = section.matchAll(/^\| `([\w.]+)` \| (.+?) \| (.+?) \| /gm);
   return new Map(

@@ -4,7 +4,7 @@ import { join, resolve } from "node:path";
 import { installCopy } from "./installed-copy.ts";
 import { pages, snippetsOf, type Snippet } from "./snippets.ts";
 
-/** Where a snippet stands: `docs/guide.md:12`. */
+/** Where a snippet stands: `docs/extend/ports.md:12`. */
 export function placeOf(snippet: Snippet): string {
   return `${snippet.page}:${String(snippet.line)}`;
 }

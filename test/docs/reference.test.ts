@@ -25,7 +25,7 @@ describe("the reference", () => {
   });
 
   it("tells of every kind of fault what it does and what it touches, and of every field what it means", () => {
-    const text = pages["docs/faults.md"] ?? "";
+    const text = pages["docs/reference/faults.md"] ?? "";
     for (const { kind, about, touches } of FAULT_KINDS) {
       const row = text.split("\n").find((line) => line.startsWith(`| **${kind}** | `));
       expect(row, kind).toContain(about);
@@ -41,7 +41,7 @@ describe("the reference", () => {
   });
 
   it("prints who hears whom for every shape of partition", () => {
-    const text = pages["docs/faults.md"] ?? "";
+    const text = pages["docs/reference/faults.md"] ?? "";
     const shapes = shapeSchema.options.map((option) => option.shape.shape.value);
     const printed = [...text.matchAll(/^([a-z-]+)(?: +[x.]{5}){5}$/gm)].map(([, shape]) => shape);
     expect(printed.toSorted()).toEqual(shapes.toSorted());

@@ -6,7 +6,7 @@ const SAMPLES = "reports/samples";
 const names = readdirSync(SAMPLES);
 const FAILING = ["restarted", "one-worker", "promoted-at-once"];
 
-const gallery = readFileSync("docs/gallery.md", "utf8");
+const gallery = readFileSync("docs/guides/gallery.md", "utf8");
 
 // Made by `npm run samples`; whether they are the newest is for people to say, since every change of a program moves them.
 describe.each(names)("the sample report %s", (name) => {
@@ -41,15 +41,15 @@ describe.each(names)("the sample report %s", (name) => {
 
 describe("the gallery", () => {
   it("shows every sample, and only what is there", () => {
-    const shown = [...gallery.matchAll(/\]\(\.\.\/(reports\/samples\/[^)]+)\)/g)].map(([, path]) => path ?? "");
+    const shown = [...gallery.matchAll(/\]\(\.\.\/\.\.\/(reports\/samples\/[^)]+)\)/g)].map(([, path]) => path ?? "");
     expect(shown.filter((path) => !existsSync(path))).toEqual([]);
     for (const name of names) expect(shown).toContain(`${SAMPLES}/${name}/timeline.png`);
   });
 
   it("is found from the README and the page about the report", () => {
     const readme = readFileSync("README.md", "utf8");
-    expect(readme).toContain("(docs/gallery.md)");
+    expect(readme).toContain("(docs/guides/gallery.md)");
     expect(readme).toContain("run scenarios/examples/split-2-3.yaml --seed 7");
-    expect(readFileSync("docs/report.md", "utf8")).toContain("(gallery.md)");
+    expect(readFileSync("docs/guides/report.md", "utf8")).toContain("(gallery.md)");
   });
 });

@@ -12,7 +12,7 @@ export interface Snippet {
 
 /** The pages whose every block is tested. */
 export function pages(): string[] {
-  const docs = readdirSync("docs").filter((name) => name.endsWith(".md"));
+  const docs = readdirSync("docs", { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".md"));
   return ["README.md", ...docs.map((name) => `docs/${name}`)];
 }
 

@@ -13,9 +13,9 @@ installCopy(folder);
 symlinkSync(resolve("node_modules/vitest"), join(folder, "node_modules/vitest"));
 writeFileSync(join(folder, "package.json"), '{ "type": "module" }\n');
 
-const snippets = ["docs/guide.md", "docs/testing.md"].flatMap(snippetsOf);
+const snippets = ["docs/extend/ports.md", "docs/guides/testing.md"].flatMap(snippetsOf);
 for (const { file, text } of snippets) if (file !== undefined) writeFileSync(join(folder, file), text);
-const onPage = snippets.filter(({ page }) => page === "docs/testing.md");
+const onPage = snippets.filter(({ page }) => page === "docs/guides/testing.md");
 const textOf = (name: string): string => onPage.find(({ file }) => file === name)?.text ?? "";
 /** The page shows what its files print, in blocks of text. */
 const shown = onPage.filter(({ language }) => language === "text").map(({ text }) => text);
@@ -35,7 +35,7 @@ function vitest(files: readonly string[], env: Readonly<Record<string, string>> 
   return { status, output: `${stdout}\n${stderr}` };
 }
 
-describe("docs/testing.md", () => {
+describe("docs/guides/testing.md", () => {
   it("fails a first test in fifteen lines, and says what it says it does", () => {
     const lines = textOf("first.test.ts")
       .split("\n")

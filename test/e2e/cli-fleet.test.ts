@@ -138,11 +138,11 @@ describe("a fleet", () => {
   });
 });
 
-describe("docs/fleet.md", () => {
+describe("docs/guides/ci.md", () => {
   it("starts a worker and a sweep as it says", async () => {
     symlinkSync(resolve("scenarios"), join(folder.path, "scenarios"));
-    const commands = snippetsOf("docs/fleet.md")
-      .filter(({ language }) => language === "sh")
+    const commands = snippetsOf("docs/guides/ci.md")
+      .filter(({ language, text }) => language === "sh" && text.includes("--queue"))
       .flatMap(commandsOf)
       .map(({ args }) =>
         args.map((arg) => arg.replace("redis://queue.internal:6379", url(kept)).replace("..2000", "..2")),

@@ -123,7 +123,7 @@ function next(folder: string, hasOwnTest: boolean, hasService: boolean): string 
   const enter = folder === "." ? [] : [`cd ${shellWord(folder)}`];
   const commands = [...enter, "npm install", hasOwnTest ? "npx vitest run" : "npm test", "npx faultline run --open"];
   const more = hasService
-    ? "Put your own requests into the scenarios' steps: node_modules/faultline/docs/http.md"
-    : "To run your own service on simulated nodes, unchanged: npx faultline run ./server.js\nNext steps: node_modules/faultline/docs/your-service.md";
+    ? "Put your own requests into the scenarios' steps: node_modules/faultline/docs/guides/http.md"
+    : "To run your own service on simulated nodes, unchanged: npx faultline run ./server.js\nNext steps: node_modules/faultline/docs/guides/stack.md";
   return `\nNext:\n${commands.map((command) => `  ${command}\n`).join("")}\n${more}\n`;
 }

@@ -36,4 +36,4 @@ function settingSchema(name: SettingName | "user"): z.ZodType {
 /** The `config` of a Redis node: directives of redis.conf. */
 export const redisConfig = z
   .strictObject(Object.fromEntries([...SETTING_NAMES, "user" as const].map((name) => [name, settingSchema(name)])))
-  .describe("Its settings are [directives of redis.conf](redis.md#settings).");
+  .describe("Its settings are [directives of redis.conf](../guides/redis.md#settings).");

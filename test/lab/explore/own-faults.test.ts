@@ -58,7 +58,7 @@ describe("a kind of fault that a project defines", () => {
       ...{ known: { programs: new Map(), workloads: new Map() }, checkers: knownCheckers() },
       ...{ faultKinds: [gcPauses], scenarioSchema, describeConnectivity: exampleConnectivity },
     });
-    const section = (pages["docs/faults.md"] ?? "").split("\n| **gc-pauses** |")[1];
+    const section = (pages["docs/reference/faults.md"] ?? "").split("\n| **gc-pauses** |")[1];
     expect(section).toContain(gcPauses.about);
     expect(section).toMatch(/\| `pause` +\| duration, required \| Length of each pause\. +\|/);
     expect(section).toContain("- { kind: gc-pauses, node: leader,");

@@ -47,7 +47,7 @@ export function readRedisService(
   const names = [...new Set(missing)].join(", ");
   return {
     server: { program: "redis", config },
-    gaps: names === "" ? [] : [`${names} not taken over; the simulated Redis is one server, see docs/redis.md.`],
+    gaps: names === "" ? [] : [`${names} not taken over; the simulated Redis is one server, see docs/guides/redis.md.`],
   };
 }
 
