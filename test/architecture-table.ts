@@ -90,7 +90,8 @@ export const ROOMS: readonly Room[] = [
   // The lab: breaks that world and judges what happens.
   { room: HISTORY, mayImport: [], packages: [] },
   { room: "lab/checkers", mayImport: [TRACE, HISTORY], packages: [] },
-  { room: "lab/report", mayImport: [TRACE, "lab/pack", "lab/catalog"] },
+  { room: "lab/secrets", mayImport: [TRACE] },
+  { room: "lab/report", mayImport: [TRACE, "lab/secrets", "lab/pack", "lab/catalog"] },
   { room: "lab/scenario", mayImport: [KERNEL, PATCHES, "sim/faults", LOADER, TRACE] },
   // The parts of a pack, as types.
   { room: "lab/pack", mayImport: [PORTS, TRACE, "sim", "sim/faults", "lab/scenario", "lab/checkers", "lab/report"] },

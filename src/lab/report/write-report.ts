@@ -7,7 +7,7 @@ import { renderHtml } from "./page/html.ts";
 import { prepared } from "./picture/overview-thread.ts";
 import { renderOverview } from "./picture/svg-overview.ts";
 import { loadSvgRenderer, ReportError, type SvgRenderer } from "./picture/svg-renderer.ts";
-import type { Disclosure } from "./requests/masks.ts";
+import type { Disclosure } from "../../trace/secrets/masks.ts";
 import { writeWhole } from "./write-whole.ts";
 
 export interface ReportOptions extends Partial<Disclosure> {

@@ -1,4 +1,10 @@
-import { maskIds, type CallAnswer, type CallReader, type CallRequest } from "../../trace/calls/call.ts";
+import {
+  maskIds,
+  type CallAnswer,
+  type CallReader,
+  type CallRequest,
+  type CallSecret,
+} from "../../trace/calls/call.ts";
 import { findIds } from "../../trace/calls/overlap.ts";
 import { truncate } from "../../trace/decoder.ts";
 import { RespParser, type RespValue } from "./resp-parser.ts";
@@ -92,6 +98,16 @@ class Command implements CallRequest {
     if (SCRIPT.test(name)) return args.filter((word) => /^[1-9]\d{0,3}00$/.test(word)).map(Number);
     const words = name === "SET" ? args.slice(2) : [name, args[1] ?? ""];
     return words.flatMap((word, i) => (LIFETIME_UNITS[word.toUpperCase()] ?? 0) * Number(words[i + 1]) || []);
+  }
+
+  findSecrets(): CallSecret[] {
+    const { name } = this;
+    if (!/^(AUTH|HELLO|ACL|CONFIG|HM?SET)$/.test(name)) return [];
+    const args = this.args.map(decodeUtf8);
+    if (name === "AUTH") return args.slice(-1).map((value) => ({ value }));
+    if (name === "HELLO") return args.filter((_, i) => /^AUTH$/i.test(args[i - 2] ?? "")).map((value) => ({ value }));
+    if (name === "ACL") return args.flatMap((rule) => (/^[<>]/.test(rule) ? { value: rule.slice(1) } : []));
+    return args.flatMap((value, i) => (i > 0 && i % 2 === 0 ? { name: args[i - 1] as string, value } : []));
   }
 
   hasOption(option: string): boolean {

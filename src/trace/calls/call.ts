@@ -42,6 +42,14 @@ export interface CallRequest {
   readonly idempotencyKey?: string | undefined;
   /** Returns a part by the name that `by` has in a scenario, such as `json.order`. The name `""` means the whole request. */
   field?(name: string): string | undefined;
+  /** Returns the values in it and in its answer that reports must not show, if only its protocol identifies them. */
+  findSecrets?(answer?: Omit<CallAnswer, "request">): readonly CallSecret[];
+}
+
+export interface CallSecret {
+  readonly value: string;
+  /** Its column or field. With a name, the value is a secret only if the name suggests one, as `password` does. */
+  readonly name?: string;
 }
 
 export interface CallAnswer {

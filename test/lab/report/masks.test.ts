@@ -1,7 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { RunScale } from "../../../src/lab/report/page/axis.ts";
-import { maskSecrets, maskSource } from "../../../src/lab/report/requests/masks.ts";
-import { findSecrets, Secrets } from "../../../src/lab/report/requests/secrets.ts";
+import { maskSecrets, maskSource } from "../../../src/trace/secrets/masks.ts";
+import { findSecrets } from "../../../src/lab/secrets/find-secrets.ts";
+import { Secrets } from "../../../src/trace/secrets/secrets.ts";
+import { Statement } from "../../../src/packs/postgres/protocol/statement.ts";
 import { respDecoder } from "../../../src/packs/redis/decoder.ts";
 
 describe("masks by name", () => {
@@ -51,13 +53,16 @@ describe("masks by value", () => {
   });
 
   it("learns the values of secret columns", () => {
-    const request = { summary: "INSERT INTO users (name, at, password) VALUES ('a, b', now(), 'written-1')" };
+    const request = new Statement(
+      `INSERT INTO users (name, at, "password") VALUES ('a, b', now(), 'written-1'), ($1, now(), $2)`,
+      ["someone", "written-3"],
+    );
     const answered = { details: { columns: ["name", "api_key"], rows: [["someone", "selected-2"]] } };
     const secrets = findSecrets(
       { scenario: null } as never,
       { calls: [{ call: { request, answered } }], points: [] } as never,
     );
-    expect(secrets.mask("written-1 selected-2 someone")).toBe("••• ••• someone");
+    expect(secrets.mask("written-1 selected-2 written-3 someone")).toBe("••• ••• ••• someone");
   });
 });
 

@@ -19,7 +19,8 @@ import { MONO } from "../page/palette.ts";
 import { momentWords, stateTableHtml } from "../page/state-table.ts";
 import { formatCount, plural } from "../words.ts";
 import { buildRequestLog } from "../requests/request-log.ts";
-import { findSecrets, maskTexts, Secrets } from "../requests/secrets.ts";
+import { findSecrets } from "../../secrets/find-secrets.ts";
+import { maskTexts, Secrets } from "../../../trace/secrets/secrets.ts";
 import { writeWhole } from "../write-whole.ts";
 
 const STYLE = `

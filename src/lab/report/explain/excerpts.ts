@@ -1,6 +1,6 @@
 import type { Excerpt, Row } from "../../../trace/explanation.ts";
 import type { Origins } from "../../../trace/origins.ts";
-import { maskSecrets } from "../requests/masks.ts";
+import { maskSecrets } from "../../../trace/secrets/masks.ts";
 
 const LINES_MAX = 16;
 const FILES_MAX = 2;

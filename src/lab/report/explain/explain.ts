@@ -1,7 +1,7 @@
 import type { Column, Explanation } from "../../../trace/explanation.ts";
 import type { Origins } from "../../../trace/origins.ts";
 import type { RunResult } from "../../../trace/result.ts";
-import { maskSecrets, type Disclosure } from "../requests/masks.ts";
+import { maskSecrets, type Disclosure } from "../../../trace/secrets/masks.ts";
 import type { Request, RequestLog } from "../requests/request-log.ts";
 import { describeBody, describeCall } from "../requests/step-text.ts";
 import { chooseRequests } from "./choose-requests.ts";

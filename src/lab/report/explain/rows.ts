@@ -2,8 +2,8 @@
 import type { Row } from "../../../trace/explanation.ts";
 import type { SourceLine } from "../../../trace/origins.ts";
 import type { Micros } from "../../../trace/record.ts";
-import type { Disclosure } from "../requests/masks.ts";
-import { maskSecrets } from "../requests/masks.ts";
+import type { Disclosure } from "../../../trace/secrets/masks.ts";
+import { maskSecrets } from "../../../trace/secrets/masks.ts";
 import { findMainFile, findPlace } from "../requests/places.ts";
 import type { CallStep, Request, RequestStep } from "../requests/request-log.ts";
 import { describeAnswer, describeCall, describePoint } from "../requests/step-text.ts";

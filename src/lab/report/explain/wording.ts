@@ -2,7 +2,7 @@
 import { basename } from "node:path";
 import { truncate } from "../../../trace/decoder.ts";
 import type { Explanation, Row } from "../../../trace/explanation.ts";
-import { maskSecrets, type Disclosure } from "../requests/masks.ts";
+import { maskSecrets, type Disclosure } from "../../../trace/secrets/masks.ts";
 import type { CallStep, Request, RequestStep } from "../requests/request-log.ts";
 import { listCalls, type Evidence } from "./evidence.ts";
 import { findOwner, findReadValue, type Race, type Repetition } from "./patterns.ts";

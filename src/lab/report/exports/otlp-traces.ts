@@ -5,7 +5,8 @@ import type { Call } from "../../../trace/calls/call.ts";
 import type { Micros } from "../../../trace/record.ts";
 import type { RunResult } from "../../../trace/result.ts";
 import { buildRequestLog } from "../requests/request-log.ts";
-import { findSecrets, type Secrets } from "../requests/secrets.ts";
+import { findSecrets } from "../../secrets/find-secrets.ts";
+import type { Secrets } from "../../../trace/secrets/secrets.ts";
 import { buildSpans, type Span } from "../requests/spans.ts";
 import type { ExportFormat } from "./export-format.ts";
 

@@ -1,7 +1,7 @@
 import { escapeHtml } from "./escape.ts";
 import { pageHtml, subjectHtml } from "./html-page.ts";
-import { maskSecrets } from "../requests/masks.ts";
-import { maskTexts } from "../requests/secrets.ts";
+import { maskSecrets } from "../../../trace/secrets/masks.ts";
+import { maskTexts } from "../../../trace/secrets/secrets.ts";
 import { formatCount, groupLetter, plural, sentence } from "../words.ts";
 
 /** Some runs of one scenario that stand side by side: one run, or as many as one cell has room for. */

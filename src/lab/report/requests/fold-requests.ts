@@ -2,11 +2,11 @@ import type { Explanation } from "../../../trace/explanation.ts";
 import { visibleText } from "../../../trace/visible-text.ts";
 import type { FaultWindow } from "../model/model.ts";
 import { TextList } from "../packed/columns.ts";
-import type { Disclosure } from "./masks.ts";
+import type { Disclosure } from "../../../trace/secrets/masks.ts";
 import type { Request, RequestLog } from "./request-log.ts";
 import { SPAN_TYPES, type LineColumns, type RequestColumns, type RequestTable } from "./request-table.ts";
 import type { SpanColumns, SpanDetails } from "./request-table.ts";
-import type { Secrets } from "./secrets.ts";
+import type { Secrets } from "../../../trace/secrets/secrets.ts";
 import { isPrinted, type Span } from "./spans.ts";
 import { describeDetails, describePoint } from "./step-text.ts";
 

@@ -3,7 +3,7 @@ import type { Call } from "../../../trace/calls/call.ts";
 import type { SourceLine } from "../../../trace/origins.ts";
 import type { Micros, RecordId } from "../../../trace/record.ts";
 import type { RunResult } from "../../../trace/result.ts";
-import type { Disclosure } from "./masks.ts";
+import type { Disclosure } from "../../../trace/secrets/masks.ts";
 import { findMainFile, findPlace } from "./places.ts";
 import type { CallStep, PointStep, Request, RequestLog } from "./request-log.ts";
 import { describeAnswer, describeCall, describePoint } from "./step-text.ts";

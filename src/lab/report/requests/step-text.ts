@@ -1,7 +1,7 @@
 import type { Call, CallDetails } from "../../../trace/calls/call.ts";
 import { truncate } from "../../../trace/decoder.ts";
 import type { PointRecord } from "../../../trace/record.ts";
-import { maskSecrets, type Disclosure } from "./masks.ts";
+import { maskSecrets, type Disclosure } from "../../../trace/secrets/masks.ts";
 
 const TEXT_MAX = 300;
 const DETAIL_MAX = 2_000;

@@ -1,6 +1,7 @@
-import type { CallAnswer, CallDetails, CallRequest } from "../../../trace/calls/call.ts";
+import type { CallAnswer, CallDetails, CallRequest, CallSecret } from "../../../trace/calls/call.ts";
 import { truncate } from "../../../trace/decoder.ts";
 import { decodeValue, type ServerError } from "./messages.ts";
+import { findColumnValues } from "./sql-secrets.ts";
 import { findAssignment, findSubject, inlineParameters, isReading } from "./sql-subject.ts";
 import { normalizeSql } from "./sql-text.ts";
 
@@ -64,6 +65,12 @@ export class Statement implements CallRequest {
 
   get details(): CallDetails {
     return { text: this.sql, parameters: formatValues(this.#values) };
+  }
+
+  findSecrets(answer?: Pick<CallAnswer, "details">): CallSecret[] {
+    const { columns = [], rows = [] } = (answer?.details ?? {}) as { columns?: string[]; rows?: Values[] };
+    const read = rows.flatMap((row) => columns.map((name, i) => ({ name, value: row[i] ?? "" })));
+    return [...findColumnValues(this.sql, (n) => this.field(`$${n}`)), ...read];
   }
 
   /** `$1` and so on, or `args.N`, counted from 0. */

@@ -1,10 +1,6 @@
 // The secrets of one run, by value. A password that a header or the scenario names is also masked where nothing names it,
 // as in a printed line or a parameter.
-import type { Call } from "../../../trace/calls/call.ts";
-import type { Plain } from "../../../trace/plain.ts";
-import type { RunResult } from "../../../trace/result.ts";
-import { isSecretName, MASK, maskSecrets } from "./masks.ts";
-import type { RequestLog } from "./request-log.ts";
+import { MASK, maskSecrets } from "./masks.ts";
 
 /** A shorter value occurs by chance, so it is masked only after its name. */
 const LENGTH_MIN = 6;
@@ -79,42 +75,6 @@ function hashHead(text: string, at: number): number {
   let hash = 0;
   for (let i = at; i < at + LENGTH_MIN; i++) hash = (hash * 31 + text.charCodeAt(i)) & 0xfffffff;
   return hash;
-}
-
-/** Collects the secrets in a run's scenario, calls and printed lines. */
-export function findSecrets(result: RunResult, log: RequestLog, secrets = new Secrets()): Secrets {
-  learnData(secrets, result.scenario, "");
-  for (const { call } of log.calls) learnCall(secrets, call);
-  for (const { point } of log.points) secrets.learn(String(point.fields["text"] ?? ""));
-  return secrets;
-}
-
-function learnData(secrets: Secrets, data: Plain | undefined, name: string): void {
-  if (typeof data === "string") {
-    if (isSecretName(name)) secrets.add(data);
-    secrets.learn(data);
-  } else if (typeof data === "object" && data !== null)
-    for (const [key, value] of Object.entries(data)) learnData(secrets, value, key);
-}
-
-function learnCall(secrets: Secrets, { protocol, request, answered }: Call): void {
-  const text = request.summary ?? request.operation;
-  secrets.learn(text);
-  learnData(secrets, request.details, "");
-  learnData(secrets, answered?.details, "");
-  if (protocol === "resp") {
-    const [, password = ""] =
-      /^(?:AUTH (?:\S+ )?|HELLO .*AUTH \S+ |ACL SETUSER .* >)(\S+)/i.exec(request.operation) ?? [];
-    secrets.add(password);
-    const words = text.startsWith("HSET ") || text.startsWith("HMSET ") ? text.split(" ") : [];
-    for (let i = 2; i < words.length; i += 2) if (isSecretName(words[i] as string)) secrets.add(words[i + 1] ?? "");
-  }
-  // In SQL, the name of a value is that of its column.
-  const [, names, values = ""] = /^INSERT INTO [^(]*\(([^)]*)\) VALUES \((.*)/.exec(text) ?? [];
-  const inserted = values.match(/(?:'(?:[^']|'')*'|\([^)]*\)|[^,)])+/g)?.map((one) => one.trim().replace(/^'|'$/g, ""));
-  const { columns = [], rows = [] } = (answered?.details ?? {}) as { columns?: string[]; rows?: (string | null)[][] };
-  for (const [i, name] of (names?.split(",") ?? []).entries()) if (isSecretName(name)) secrets.add(inserted?.[i] ?? "");
-  for (const [i, name] of columns.entries()) if (isSecretName(name)) for (const row of rows) secrets.add(row[i] ?? "");
 }
 
 /** Applies a mask to every text in plain data. Columns of numbers stay as they are. */
