@@ -78,6 +78,7 @@ export default defineConfig(
   globalIgnores([
     "test/releases/e06ae3f",
     "test/releases/68d8a50",
+    "test/releases/51cd305",
     "dist/",
     "coverage/",
     "reports/",

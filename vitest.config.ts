@@ -78,6 +78,8 @@ const REAL = [
   "test/sim/node/patches/api-surface.test.ts",
   // Every command's help.
   "test/releases/surface.test.ts",
+  // Programs of an earlier release, some on a real PostgreSQL.
+  "test/releases/commands.test.ts",
 ];
 
 /** The ports, and programs on them, on this very machine: heartbeats, leases and sockets that live by the clock, and mostly wait. */

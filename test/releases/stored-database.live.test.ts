@@ -1,8 +1,8 @@
-import { cpSync, mkdtempSync, rmSync } from "node:fs";
+import { cpSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it, vi } from "vitest";
-import { openWasmSqlite, runLive } from "../../src/system/live/index.ts";
+import { openWasmSqlite, restoreNode, runLive, startNode } from "../../src/system/live/index.ts";
 import { sqlNode, type SqlNode } from "../../src/system/programs/index.ts";
 import { freeAddresses } from "../contract/live-process.ts";
 
@@ -16,6 +16,8 @@ it.each([
   ["e06ae3f", "async"],
   ["68d8a50", "quorum"],
   ["68d8a50", "async"],
+  ["51cd305", "quorum"],
+  ["51cd305", "async"],
 ] as const)("a database that %s stored goes on: %s", async (release, durability) => {
   const folder = join(copy, release, durability);
   cpSync(join(import.meta.dirname, release, "stored", durability), folder, { recursive: true });
@@ -32,4 +34,44 @@ it.each([
   expect(rows()).toEqual([21]);
   await node.stop();
   engine.close();
+});
+
+it.each(["quorum", "async"])("a cluster of 51cd305 that began with rows, and its backup, go on: %s", async (mode) => {
+  const stored = join(import.meta.dirname, "51cd305/stored");
+  const folder = join(copy, `taken-over-${mode}`);
+  cpSync(join(stored, `taken-over-${mode}`), folder, { recursive: true });
+  cpSync(join(stored, `backup-${mode}.db`), join(folder, "backup.db"));
+  const ids = ["n1", "n2", "n3"];
+  const peers = (await freeAddresses(3)).map((address, i) => `${ids[i]}=${address}`);
+  const settings = (id: string) => ({
+    LEADER_ELECTION: "raft",
+    DURABILITY: mode,
+    NODE_ID: id,
+    RAFT_PEERS: peers,
+    MOUNT_PATH: join(folder, id, "db"),
+    DATA_PATH: join(folder, id, "data"),
+  });
+  const query = `SELECT (SELECT count(*) FROM orders) AS orders, (SELECT count(*) FROM audit) AS audit,
+    (SELECT item FROM orders WHERE id = 2) AS item`;
+  const visit = async (rows: number) => {
+    const nodes = await Promise.all(ids.map((id) => startNode(settings(id), { log() {} })));
+    const reach = (count: number) =>
+      vi.waitFor(() => {
+        for (const node of nodes) expect(node.read(query)).toEqual([{ orders: count, audit: count, item: "日本" }]);
+        expect(nodes.some((node) => node.isPrimary)).toBe(true);
+      }, 60_000);
+    try {
+      await reach(rows);
+      await nodes.find((node) => node.isPrimary)!.write("INSERT INTO orders (item) VALUES ('later')");
+      await reach(rows + 1);
+    } finally {
+      await Promise.all(nodes.map((node) => node.close()));
+    }
+  };
+  await visit(11);
+  expect(ids.flatMap((id) => readdirSync(join(folder, id, "db"))).filter((name) => name.includes(".kept-"))).toEqual(
+    [],
+  );
+  await restoreNode(join(folder, "backup.db"), { settings: settings("n1") });
+  await visit(10);
 });
