@@ -1,3 +1,4 @@
+import { Clusters, type ClusterList } from "./clusters.ts";
 import { Caches } from "../system/ports/caches.ts";
 import { FaultlineError } from "../system/ports/errors.ts";
 import type { NodeId } from "../system/ports/node.ts";
@@ -26,6 +27,7 @@ export interface ClusterOptions {
   readonly nodes: readonly NodeSpec[];
   /** Names that faults accept for several nodes. */
   readonly groups?: ReadonlyMap<string, readonly string[]>;
+  readonly clusters?: ClusterList;
   /** Names in DNS beside those of the nodes. */
   readonly hostNames?: ReadonlyMap<string, readonly string[]>;
   readonly network: NetworkConfig;
@@ -54,6 +56,7 @@ export class Cluster {
     for (const node of this.nodes) node.equip();
   });
   readonly groups: ReadonlyMap<string, readonly string[]>;
+  readonly clusters: Clusters;
   /** Called when a process listens on a port. It must write no record. */
   onListen: ((id: NodeId) => void) | undefined;
   readonly #errors: ProgramError[] = [];
@@ -65,7 +68,9 @@ export class Cluster {
     this.trace = kernel.trace;
     this.rng = rng;
     this.groups = options.groups ?? new Map();
+    this.clusters = new Clusters(options.clusters);
     const faults = new FaultActivity();
+    this.trace.listen(this.clusters);
     this.trace.listen(this.board);
     this.trace.listen(faults);
     this.#worldHandler = kernel.register((_a, _b, work) => {

@@ -103,6 +103,8 @@ export interface RunResult {
     readonly program: string;
     readonly role: "node" | "client";
     readonly config: Plain;
+    /** Name of its cluster, where that is not the name of its program. */
+    readonly cluster?: string;
     /** Installed software that the node ran, such as `PostgreSQL 15.18`. The digest depends on it. */
     readonly software?: string;
   }[];

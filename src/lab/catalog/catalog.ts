@@ -67,14 +67,15 @@ export function knownCheckers(): readonly Checker[] {
   return [...rules.map((rule) => caveats.reduce(withCaveat, rule)), noUncaughtException];
 }
 
-function withCaveat(checker: Checker, { rules, triggers = [], isPromised, watch }: Caveat): Checker {
+function withCaveat(checker: Checker, { rules, triggers = [], isPromised, scopes, watch }: Caveat): Checker {
   if (!rules.includes(checker.name)) return checker;
   return {
     ...checker,
+    ...(scopes && { scopes }),
     triggers: [...checker.triggers, ...triggers],
     premises: (run) => (isPromised?.(run) === true ? undefined : checker.premises?.(run)),
     create(context) {
-      const before = watch(context);
+      const before = watch?.(context);
       const fold = checker.create(context);
       if (before === undefined) return fold;
       const on = fold.on.bind(fold);

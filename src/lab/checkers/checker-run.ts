@@ -32,10 +32,13 @@ interface Obligation {
 /** One checker in one run, from its first record to its verdict. */
 export class CheckerRun implements TraceListener {
   readonly checker: Checker;
+  readonly views: Views;
   readonly triggers: readonly string[];
   /** The checker's fold, which receives records directly. */
   readonly target: CheckerFold;
   isDone = false;
+  /** True if it ended with nothing to judge. */
+  isVacuous = false;
   readonly #options: CheckerRunOptions;
   readonly #orders: EffectOrder[] = [];
   readonly #exemptions: Excuse[] = [];
@@ -47,6 +50,7 @@ export class CheckerRun implements TraceListener {
 
   constructor(checker: Checker, options: CheckerRunOptions) {
     this.checker = checker;
+    this.views = options.views;
     this.triggers = checker.triggers;
     this.#options = options;
     const context = this.#createContext();
@@ -127,6 +131,7 @@ export class CheckerRun implements TraceListener {
   }
 
   #vacuous(reason: string): Pick<Verdict, "verdict" | "reason"> {
+    this.isVacuous ||= !this.isDone;
     return { verdict: this.#options.isNamed ? "inconclusive" : "not-exercised", reason };
   }
 

@@ -7,6 +7,7 @@ import { Views } from "./views/views.ts";
 import { nearest } from "../../trace/nearest.ts";
 import { CheckerRun } from "./checker-run.ts";
 import { Needs } from "./needs.ts";
+import { ALL_MEMBERS, mergeVerdicts, narrowFacts, narrowListeners, type FindScopes, type Scope } from "./scope.ts";
 
 /** A name in `checks` that no checker has. */
 export class UnknownCheckerError extends Error {
@@ -25,6 +26,15 @@ export class UnknownCheckerError extends Error {
   }
 }
 
+/** The checkers that judge one scope, or the whole run, with the views that they share. */
+interface Panel {
+  readonly scope: Scope;
+  readonly views: Views;
+  readonly runs: CheckerRun[];
+}
+
+const WHOLE_RUN: Scope = { members: new Set(), hidden: new Set() };
+
 /**
  * The checkers of one run. Give {@link listeners} to a `TraceWriter` (online) or to `replayTrace` (offline), then call
  * {@link finish}: both give the same verdicts.
@@ -34,11 +44,14 @@ export class CheckerSet {
   readonly listeners: readonly TraceListener[];
   /** Called when one of the listeners needs no more records. */
   onDone: (() => void) | undefined;
-  readonly #views: Views;
-  readonly #runs: readonly CheckerRun[];
+  readonly #whole: Panel;
+  readonly #panels = new Map<FindScopes, readonly Panel[]>();
+  /** The runs of each checker, one for each of its scopes. */
+  readonly #runs: readonly (readonly CheckerRun[])[];
   /** Judged unasked: they speak up only when they find something. */
   readonly #unasked: readonly CheckerRun[];
-  readonly #needs: Needs;
+  readonly #named: readonly Checker[];
+  readonly #needs = new Map<Views, Needs>();
 
   /**
    * @param checks  Names of checkers, each of which must judge something; `all` adds those whose needs are met.
@@ -54,38 +67,61 @@ export class CheckerSet {
     isKept?: boolean;
   }) {
     const { run, checks, catalogue, always = [], isKept = false } = options;
-    this.#views = new Views(run);
+    this.#whole = { scope: WHOLE_RUN, views: new Views(run), runs: [] };
     const names = checks === "all" ? [checks] : checks;
     const named = names.filter((name) => name !== "all").map((name) => find(name, catalogue));
     const isAll = names.includes("all");
     const chosen = isAll ? catalogue : named;
-    const begin = (checker: Checker, isNamed: boolean): CheckerRun =>
-      new CheckerRun(checker, {
-        views: this.#views,
-        isNamed,
-        isListed: named.includes(checker),
-        isKept,
-        onDone: () => this.onDone?.(),
-      });
-    this.#runs = chosen.map((checker) => begin(checker, !isAll || checker.isAsked === true));
+    const onDone = (): void => this.onDone?.();
+    const begin = (checker: Checker, isNamed: boolean, { views, runs }: Panel): CheckerRun => {
+      const one = new CheckerRun(checker, { views, isNamed, isListed: named.includes(checker), isKept, onDone });
+      runs.push(one);
+      return one;
+    };
+    this.#named = named;
+    this.#runs = chosen.map((checker) =>
+      this.#findPanels(checker).map((panel) => begin(checker, !isAll || checker.isAsked === true, panel)),
+    );
     this.#unasked = always
       .filter(({ name }) => !chosen.some((one) => one.name === name))
-      .map((checker) => begin(checker, false));
-    const optional = chosen.filter((checker) => !named.includes(checker));
-    this.#needs = new Needs(optional, run.records ?? [], () => this.onDone?.());
-    this.listeners = [...this.#needs.listeners, ...this.#views.listeners(), ...this.#runs, ...this.#unasked];
+      .map((checker) => begin(checker, false, this.#whole));
+    const panels = [...new Set([this.#whole, ...[...this.#panels.values()].flat()])];
+    const listeners = panels.flatMap(({ scope, views, runs }) => {
+      const checkers = runs.map(({ checker }) => checker);
+      const needs = new Needs(checkers, views.run.records ?? [], onDone);
+      this.#needs.set(views, needs);
+      const own = [...needs.listeners, ...views.listeners(), ...runs];
+      return panels.length === 1 ? own : narrowListeners(own, scope);
+    });
+    this.listeners = panels.length === 1 ? listeners : [ALL_MEMBERS, ...listeners];
+  }
+
+  #findPanels({ scopes }: Checker): readonly Panel[] {
+    if (scopes === undefined) return [this.#whole];
+    const { run } = this.#whole.views;
+    const panels =
+      this.#panels.get(scopes) ??
+      scopes(run).map((scope) => ({ scope, views: new Views(narrowFacts(run, scope)), runs: [] }));
+    this.#panels.set(scopes, panels);
+    return panels.length === 0 ? [this.#whole] : panels;
   }
 
   /** Ends the run at `endTime` and gives one verdict a checker, in the order of the catalogue or of `checks`. Call it once. */
   finish(endTime: Micros): Verdict[] {
-    this.#views.end(endTime);
+    for (const views of this.#needs.keys()) views.end(endTime);
     const unasked = this.#unasked.flatMap((one) => {
       const result = one.finish(endTime);
       const isShown = one.checker.isAsked === true ? result.verdict !== "not-exercised" : result.verdict === "violated";
       return isShown ? [result] : [];
     });
-    const applying = this.#runs.filter(({ checker }) => this.#needs.areMet(checker));
-    return [...applying.map((one) => one.finish(endTime)), ...unasked];
+    const asked = this.#runs.flatMap((runs) => {
+      const applying = runs.filter(({ checker, views }) => this.#needs.get(views)?.areMet(checker));
+      // A rule that the scenario names is judged even where nothing suggests it.
+      const judging = applying.length > 0 ? applying : runs.filter(({ checker }) => this.#named.includes(checker));
+      const [first, ...others] = judging.map((one) => ({ verdict: one.finish(endTime), isVacuous: one.isVacuous }));
+      return first === undefined ? [] : [mergeVerdicts([first, ...others])];
+    });
+    return [...asked, ...unasked];
   }
 }
 

@@ -2,6 +2,7 @@ import type { Micros, TraceRecord } from "../../trace/record.ts";
 import type { TraceTarget } from "../../trace/route.ts";
 import type { EffectOrder, Violation } from "../../trace/verdict.ts";
 import type { RunFacts } from "./facts.ts";
+import type { FindScopes } from "./scope.ts";
 import type { Deadline } from "./views/deadlines.ts";
 import type { Views } from "./views/views.ts";
 
@@ -89,6 +90,8 @@ export interface CheckerOptions {
    * `records`, or if the run has one. Default: it applies to every run.
    */
   readonly needs?: readonly string[];
+  /** Parts of a run that it judges separately, such as clusters. Default: it sees the whole run. */
+  readonly scopes?: FindScopes;
   /** The scenario wrote it for itself: to have judged nothing is no pass, also beside `checks: all`. */
   readonly isAsked?: boolean;
   /** Why this run has no subject for the rule (its configuration is of another kind); `undefined` when it has one. */

@@ -9,6 +9,8 @@ export interface NodeFacts {
   readonly id: string;
   readonly program: string;
   readonly role: "node" | "client";
+  /** Name of its cluster, where that is not the name of its program. */
+  readonly cluster?: string;
   /** Configuration with the program's defaults; durations are integer ms under keys that end in `Ms`. */
   readonly config: Plain;
 }
@@ -32,6 +34,10 @@ export interface RunFacts {
   readonly mayAddFaults?: boolean;
   /** Records that the programs declare, written like triggers. */
   readonly records?: readonly string[];
+  /** The same records for each program. */
+  readonly recordsByProgram?: ReadonlyMap<string, readonly string[]>;
+  /** Nodes that serve the clusters and are members of none, such as Redis. */
+  readonly servers?: readonly string[];
   /** Keys of the states that the programs declare. */
   readonly stateKeys?: readonly string[];
   /** Protocols in which calls are read. */

@@ -64,6 +64,8 @@ export interface Caveat {
   readonly rules: readonly string[];
   /** True if the pack's programs promise these rules in a run, which replaces the rules' own premises. */
   readonly isPromised?: (run: RunFacts) => boolean;
+  /** Parts of a run that the rules judge separately, because the pack's programs keep them apart. */
+  readonly scopes?: Checker["scopes"];
   /** Records that it needs beside those of the rule. */
   readonly triggers?: readonly string[];
   /**
@@ -71,7 +73,7 @@ export interface Caveat {
    *
    * @returns a listener that sees each record before the rule does, if it needs one.
    */
-  readonly watch: (context: CheckerContext) => ((record: TraceRecord) => void) | undefined;
+  readonly watch?: (context: CheckerContext) => ((record: TraceRecord) => void) | undefined;
 }
 
 /** Derives story lines from a run's records. They go to the story log, or into a separate chapter. */

@@ -14,6 +14,8 @@ export interface ProgramDefinition {
   readonly config?: z.ZodType;
   /** Its settings reach it as written: `takes: 80ms` does not become `takesMs: 80`. */
   readonly isRaw?: boolean;
+  /** It serves the other nodes, as Redis does, and is no member of a cluster with a leader. */
+  readonly isServer?: boolean;
   /** It is ready when it listens on a port. Default: at its start. */
   readonly isReadyOnListen?: boolean;
   /** The states that it records, for `expect` and `sometimes`. Default: any. */

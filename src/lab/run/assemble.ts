@@ -10,6 +10,7 @@ import type { NodeSpec } from "../../sim/process/node-world.ts";
 import { toKernelLimits } from "../scenario/limits-schema.ts";
 import { CheckerSet } from "../checkers/checker-set.ts";
 import type { Scenario } from "../scenario/model.ts";
+import { listClusters } from "./clusters.ts";
 import { checkerRequest, declaredStateKeys, faultFacts } from "./checks.ts";
 import { Expectations } from "./expectations.ts";
 import { Notes } from "./notes.ts";
@@ -106,6 +107,7 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     rng: new Rng(options.seed),
     nodes: specs,
     groups: list.groupNames,
+    clusters: listClusters(scenario),
     hostNames: list.hostNames,
     ...(scenario.date === undefined ? {} : { epochMs: Date.parse(scenario.date) }),
     network: {

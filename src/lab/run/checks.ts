@@ -12,6 +12,7 @@ import { createNodeNames } from "../scenario/check-calls.ts";
 import { knownCheckers, knownDecoders, findDefinition, listedRules, projectCheckers } from "../catalog/catalog.ts";
 import { onceRulesOf, stateRulesOf } from "../scenario/check-schema.ts";
 import type { Scenario } from "../scenario/model.ts";
+import { findServerIds } from "./clusters.ts";
 import { createStateReader } from "./observed.ts";
 import { FaultTargets } from "./expect-targets.ts";
 import { knownNames } from "../catalog/known-names.ts";
@@ -40,6 +41,9 @@ export function checkerRequest(
   const known = knownCheckers()
     .filter(({ name }) => !own.some((one) => one.name === name))
     .map((rule) => (hasRegisters ? { ...rule, ...rule.forRegisters } : rule));
+  const recordsByProgram = new Map(
+    scenario.nodes.map(({ program }) => [program, findDefinition(scenario, program)?.records ?? []]),
+  );
   return {
     checks: listedRules(scenario),
     catalogue: [...known, ...own, ...stateCheckers(scenario), ...onceCheckers(scenario)],
@@ -47,7 +51,9 @@ export function checkerRequest(
     always: [noUncaughtException, noFailedExit, clientsSucceed, finallyHolds],
     run: {
       nodes,
-      records: scenario.nodes.flatMap(({ program }) => findDefinition(scenario, program)?.records ?? []),
+      records: [...recordsByProgram.values()].flat(),
+      recordsByProgram,
+      servers: findServerIds(scenario),
       stateKeys: declaredStateKeys(scenario),
       stack: {
         supervised: [...restarts].flatMap(([id, policy]) => (policy === "and-report" ? [] : id)),

@@ -81,15 +81,15 @@ class MachineList implements Machines {
     const software = await findSoftware(this.#scenario, spec);
     const stored = withDefaults(program, config);
     const clock = spec.clock && { clock: { offsetUs: spec.clock.offset ?? 0, ppm: spec.clock.ppm ?? 0 } };
-    const alike = this.#list.members
-      .filter(({ group }) => group.program === spec.program)
-      .map(({ id }) => id as NodeId);
+    const { cluster = spec.program } = this.#list.members.find(({ id }) => id === ids[0]) ?? {};
+    const alike = (this.#list.clusters.get(cluster) ?? []) as readonly NodeId[];
+    const details = { ...(cluster !== spec.program && { cluster }), ...(software && { software }) };
     // A program on ports may use no TCP; it serves from its start.
     const ready =
       spec.ready ?? (spec.run !== undefined || "file" in program || isReadyOnListen ? "listens" : { after: 0 });
     for (const id of ids as readonly NodeId[]) {
       this.specs.push({ id, role: "node", program, config, peers: alike.filter((other) => other !== id), ...clock });
-      this.nodes.push({ id, program: spec.program, role: "node", config: stored, ...(software && { software }) });
+      this.nodes.push({ id, program: spec.program, role: "node", config: stored, ...details });
       this.starts.push({ id, after: this.#members(spec.after), delay: 0, ready });
       if (spec.restart !== undefined && spec.restart !== "no") this.restarts.set(id, spec.restart);
     }
@@ -183,12 +183,14 @@ class MachineList implements Machines {
     return names.flatMap((name) => this.#list.findMembers(name));
   }
 
-  /** The nodes of the group that is the target; else those of the program that the workload serves, or all. */
+  /** The nodes of the group that is the target; else one cluster of the program that the workload serves, or all. */
   #targetOf(target: string, { serves }: Workload): Pick<ClientConfig, "nodes" | "target"> {
     const { members, memberIds, groupNames } = this.#list;
     const group = groupNames.get(target);
     if (group !== undefined) return { nodes: group, target: "any" };
-    const serving = members.filter((member) => member.group.program === serves).map(({ id }) => id);
+    const able = members.filter((member) => member.group.program === serves);
+    const { cluster } = able.find(({ id }) => id === target) ?? able[0] ?? {};
+    const serving = able.filter((member) => member.cluster === cluster).map(({ id }) => id);
     return { nodes: serving.length > 0 ? serving : memberIds, target };
   }
 }

@@ -1,4 +1,4 @@
-import { isRole } from "../../sim/faults/targets.ts";
+import { isRole, parseRole } from "../../sim/faults/targets.ts";
 import type { Scenario } from "./model.ts";
 import { resolveNodes } from "./nodes.ts";
 import type { Problem } from "./problems.ts";
@@ -21,7 +21,9 @@ export function checkRefusals(
   const list = resolveNodes(scenario);
   const isMeant = (target: string, id: string, program: string): boolean => {
     if (target.startsWith("program(")) return target === `program(${program})`;
-    return isRole(target) ? target !== "leader" : list.findMembers(target).includes(id);
+    const { role, cluster } = parseRole(target);
+    if (cluster !== undefined) return list.clusterNames.get(cluster)?.includes(id) === true;
+    return isRole(target) ? role !== "leader" : list.findMembers(target).includes(id);
   };
   return list.members.flatMap(({ id, group: { program, run } }) => {
     const refuses = run === undefined ? programs.get(program)?.refuses : undefined;

@@ -58,6 +58,11 @@ const groupSchema = z.strictObject({
     .regex(PREFIX, { error: "a prefix, such as n, node or db-" })
     .optional()
     .describe("Instead of `name`: the nodes are prefix1 … prefix<count>; default n."),
+  cluster: z
+    .string({ error: "the name of a cluster, such as east" })
+    .regex(/^\w[\w.-]{0,63}$/, { error: "a name of letters, digits, dots, dashes and underscores" })
+    .optional()
+    .describe("Name of the cluster in which these nodes elect a leader. Default: one cluster for each program."),
   aliases: oneOrMore(hostName, "a list of host names").optional().describe("Further host names of the group."),
   after: afterSchema.optional().describe("Groups that must be ready before these nodes first start."),
   ready: readySchema

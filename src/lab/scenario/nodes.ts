@@ -1,3 +1,4 @@
+import { nameClusters } from "./clusters.ts";
 import type { Scenario } from "./model.ts";
 
 export type NodeGroup = Scenario["nodes"][number];
@@ -18,7 +19,11 @@ export interface NodeList {
   readonly groups: readonly Resolved<NodeGroup>[];
   readonly workloads: readonly Resolved<WorkloadSpec>[];
   /** Every node of `nodes`, group after group. */
-  readonly members: readonly { readonly id: string; readonly group: NodeGroup }[];
+  readonly members: readonly { readonly id: string; readonly group: NodeGroup; readonly cluster: string }[];
+  /** The nodes of each cluster by its name, in the order of `nodes`. */
+  readonly clusters: ReadonlyMap<string, readonly string[]>;
+  /** The same lists by every name that selects a cluster: its own, and the name, prefix or program of an entry in it. */
+  readonly clusterNames: ReadonlyMap<string, readonly string[]>;
   readonly memberIds: readonly string[];
   readonly clientIds: readonly string[];
   /** Clients that run the entries of `finally`. */
@@ -47,10 +52,22 @@ export function resolveNodes(scenario: Scenario): NodeList {
   for (const { spec, ids } of groups)
     for (const alias of spec.aliases ?? [])
       hostNames.set(alias, [...new Set([...(hostNames.get(alias) ?? []), ...ids])]);
+  const names = nameClusters(groups);
+  const clusters = new Map<string, readonly string[]>();
+  for (const [i, name] of names.entries())
+    clusters.set(name, [...(clusters.get(name) ?? []), ...(groups[i]?.ids ?? [])]);
+  const clusterNames = new Map(clusters);
+  for (const { label, spec, index } of groups)
+    for (const name of [label, spec.program])
+      if (!clusterNames.has(name)) clusterNames.set(name, clusters.get(names[index] as string) ?? []);
   list = {
+    clusterNames,
     groups,
     workloads,
-    members: groups.flatMap(({ spec, ids }) => ids.map((id) => ({ id, group: spec }))),
+    members: groups.flatMap(({ spec, ids, index }) =>
+      ids.map((id) => ({ id, group: spec, cluster: names[index] as string })),
+    ),
+    clusters,
     memberIds,
     clientIds: workloads.flatMap(({ ids }) => ids),
     finalIds: scenario.finally.map((_, i) => intern(`finally${i + 1}`)),

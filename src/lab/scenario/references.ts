@@ -1,6 +1,6 @@
 import { startRange } from "../../sim/faults/fault.ts";
 import { findContradictions } from "../../sim/faults/registry.ts";
-import { isRole } from "../../sim/faults/targets.ts";
+import { isRole, parseRole } from "../../sim/faults/targets.ts";
 import { isTriggered } from "../../sim/faults/trigger.ts";
 import { checkCallPatterns } from "./check-calls.ts";
 import { checkExpect } from "./expect-references.ts";
@@ -47,12 +47,18 @@ function checkIds(ids: readonly string[]): Problem[] {
 
 function checkFaults(scenario: Scenario, input: ScenarioInput, ids: readonly string[]): Problem[] {
   const problems: Problem[] = [];
+  const clusters = [...resolveNodes(scenario).clusterNames.keys()];
   scenario.faults.forEach((fault, i) => {
     const base: Path = ["faults", i];
     const name = fault.id ?? fault.kind;
     for (const target of new Set(targetsOf(fault).flat())) {
-      if (ids.includes(target) || isRole(target)) continue;
       const path = [...base, ...(pathOf(input.faults?.[i], target) ?? [])];
+      const { cluster } = parseRole(target);
+      if (cluster !== undefined && !clusters.includes(cluster)) {
+        const message = `Fault "${name}" refers to cluster "${cluster}", which is not in the scenario.`;
+        problems.push(unknownName("SCENARIO_UNKNOWN_NODE", path, message, cluster, clusters, []));
+      }
+      if (ids.includes(target) || isRole(target)) continue;
       const message = `Fault "${name}" refers to node "${target}", which is not in the cluster.`;
       problems.push(unknownName("SCENARIO_UNKNOWN_NODE", path, message, target, ids, ROLE_NAMES));
     }
@@ -119,7 +125,9 @@ export function checkPlan(scenario: Scenario, input: ScenarioInput, nodes: reado
   const { plan } = scenario;
   if (plan === undefined) return [];
   const strangers = (plan.targets ?? []).flatMap((target, i) => {
-    if (nodes.includes(target) || SINGLE_ROLES.some((role) => role === target)) return [];
+    const { role, cluster } = parseRole(target);
+    const isKnown = cluster === undefined || resolveNodes(scenario).clusterNames.has(cluster);
+    if (nodes.includes(target) || (isKnown && SINGLE_ROLES.some((one) => one === role))) return [];
     const message = `The plan's target "${target}" is neither a node of the cluster nor a role of one node.`;
     return [unknownName("SCENARIO_UNKNOWN_NODE", ["plan", "targets", i], message, target, nodes, SINGLE_ROLES)];
   });

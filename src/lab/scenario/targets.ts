@@ -15,7 +15,8 @@ export type Who =
 export function parseWho(text: string, names: readonly string[] = []): Who {
   if (text.startsWith("not ")) return { kind: "not", who: parseWho(text.slice(4).trim(), names) };
   if (text === "all") return { kind: "all" };
-  const dot = text.lastIndexOf(".");
+  // The name of a cluster may have dots: `cut.leader(raft.js)`.
+  const dot = text.replace(/\(.*\)$/, "").lastIndexOf(".");
   if (dot < 0 || names.includes(text)) return { kind: "node", node: text };
   const fault = text.slice(0, dot);
   const rest = text.slice(dot + 1);

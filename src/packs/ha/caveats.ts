@@ -4,8 +4,11 @@ import type { Caveat } from "../../lab/pack/pack.ts";
 import { clusterOf, needsQuorum } from "./rule.ts";
 import { watchClockRate, watchLeaseMemory } from "./rules/lease-exemptions.ts";
 import { proxySetting } from "./cluster.ts";
+import { byDatabase, byLockKeeper } from "./scopes.ts";
 
 export const CAVEATS: readonly Caveat[] = [
+  { rules: ["linearizable", "read-your-writes", "monotonic-reads"], scopes: byDatabase },
+  { rules: ["lock-mutex", "lock-ownership", "fencing-grows", "lock-progress"], scopes: byLockKeeper },
   {
     rules: ["linearizable"],
     triggers: ["state:clock"],

@@ -1,4 +1,5 @@
 import type { Micros } from "../../trace/record.ts";
+import { groupByCluster } from "../../trace/clusters.ts";
 import { Interner } from "../../trace/interner.ts";
 import type { Plain } from "../../trace/plain.ts";
 import type { FaultFacts, NodeFacts, RunFacts } from "../../lab/checkers/facts.ts";
@@ -26,13 +27,19 @@ export interface MemberSettings {
   readonly weight: number;
 }
 
-/** Programs whose nodes are voters of one Raft group. */
-const RAFT_PROGRAMS: readonly string[] = ["ha-node", "ryw-proxy", "pos-adapter"];
+/** Programs whose nodes may be voters of a Raft group. */
+export const RAFT_PROGRAMS: readonly string[] = ["ha-node", "ryw-proxy", "pos-adapter"];
 /** Those of them that are an `ha-node`, or one with something before it. */
-const HA_PROGRAMS: readonly string[] = ["ha-node", "ryw-proxy"];
+export const HA_PROGRAMS: readonly string[] = ["ha-node", "ryw-proxy"];
+
+/** The members of each cluster of a run. Clients and servers are members of none. */
+export function findClusters({ nodes, servers = [] }: RunFacts): NodeFacts[][] {
+  return [...groupByCluster(nodes.filter(({ id }) => !servers.includes(id))).values()];
+}
 
 /**
- * The members whose quorum is judged: the nodes of the program that votes, or every node when none does. Clients are never members.
+ * The members whose quorum is judged. Our rules see one cluster at a time. For a project's rule that sees several, they are
+ * the first cluster of a program that votes, or the members of all when none does.
  *
  * Members are numbered in the order of the run's nodes, so views can use flat arrays.
  */
@@ -64,11 +71,10 @@ export class Cluster {
   readonly #numbers = new Interner();
 
   constructor(run: RunFacts) {
-    const nodes = run.nodes.filter((node) => node.role === "node");
-    const haNodes = nodes.filter((node) => HA_PROGRAMS.includes(node.program));
-    const voting = nodes.filter((node) => RAFT_PROGRAMS.includes(node.program));
-    const members = voting.length > 0 ? voting : nodes;
-    this.runsHaNode = haNodes.length > 0;
+    const clusters = findClusters(run);
+    const voting = clusters.find((nodes) => nodes.some(({ program }) => RAFT_PROGRAMS.includes(program)));
+    const members = voting ?? clusters.flat();
+    this.runsHaNode = members.some(({ program }) => HA_PROGRAMS.includes(program));
     this.faults = run.faults;
     this.leaseStores = new Set(members.flatMap(leaseStoreOf));
     this.ids = members.map((node) => node.id);

@@ -4,13 +4,13 @@ import type { Micros } from "../../trace/record.ts";
 import { formatDuration } from "../../trace/units.ts";
 import type { Scenario } from "../../lab/scenario/model.ts";
 import { lasting, type Draft, type Drafted, type IncidentDrawing } from "../../lab/pack/incident.ts";
-import { resolveNodes } from "../../lab/scenario/nodes.ts";
+import { resolveNodes, type NodeList } from "../../lab/scenario/nodes.ts";
+import { HA_PROGRAMS, RAFT_PROGRAMS } from "./cluster.ts";
 
-const LEADING: readonly string[] = ["ha-node", "ryw-proxy"];
 /** A member that learns everything again is counted as down for so long. */
 const LEARNING: Micros = 4_000_000;
 
-type Group = Scenario["nodes"][number];
+type Member = NodeList["members"][number];
 
 /** The stores of leases that decide who leads. */
 export function leaseStores({ nodes }: Scenario): string[] {
@@ -19,19 +19,27 @@ export function leaseStores({ nodes }: Scenario): string[] {
   );
 }
 
-/** Nodes of groups with a leader. */
-export function possibleLeaders(scenario: Scenario, isAsked: (group: Group) => boolean = () => true): string[] {
-  return resolveNodes(scenario)
-    .members.filter(({ group }) => LEADING.includes(group.program) && isAsked(group))
-    .map(({ id }) => id);
+/** Nodes of the first database: they lose power together. */
+export function firstDatabase(scenario: Scenario): string[] {
+  return findDatabases(scenario)[0]?.map(({ id }) => id) ?? [];
 }
 
-/** True if every group works after the loss of any one disk. Otherwise it correctly waits for an operator. */
-function survivesLostDisk(scenario: Scenario): boolean {
-  return scenario.nodes.every((group) => {
-    const members = possibleLeaders(scenario, (one) => one === group);
-    return members.length === 0 || hasVotesToSpare(members, group.config);
-  });
+/** The members of each cluster that is a replicated database. */
+function findDatabases(scenario: Scenario): Member[][] {
+  const { members, clusters } = resolveNodes(scenario);
+  return [...clusters.keys()]
+    .map((name) => members.filter(({ group, cluster }) => cluster === name && HA_PROGRAMS.includes(group.program)))
+    .filter((database) => database.length > 0);
+}
+
+/** True if every entry of a database works after the loss of any one disk. Otherwise it correctly waits for an operator. */
+function survivesLostDisk(members: readonly Member[]): boolean {
+  return members.every(({ group }) =>
+    hasVotesToSpare(
+      members.flatMap((one) => (one.group === group ? one.id : [])),
+      group.config,
+    ),
+  );
 }
 
 /**
@@ -49,15 +57,32 @@ function hasVotesToSpare(members: readonly string[], config: Readonly<Record<str
   return 2 * (sum(leading) - Math.max(0, ...leading)) > sum(weigh(voters));
 }
 
-/** Incidents of a group with a leader. */
+/** Incidents of each replicated database. */
 export function leaderIncidents(scenario: Scenario, draw: IncidentDrawing): Arbitrary<Drafted>[] {
+  const voting = resolveNodes(scenario).members.filter(({ group }) => RAFT_PROGRAMS.includes(group.program));
+  const isAlone = new Set(voting.map(({ cluster }) => cluster)).size === 1;
+  return findDatabases(scenario).flatMap((members) =>
+    databaseIncidents(members, isAlone ? "" : `(${members[0]?.cluster ?? ""})`, draw),
+  );
+}
+
+/** @param of  Follows each role, to name the cluster. */
+function databaseIncidents(members: readonly Member[], of: string, draw: IncidentDrawing): Arbitrary<Drafted>[] {
   const { fc, moment, lengths, last } = draw;
+  const leader = `leader${of}`;
+  const ordered = (order: Readonly<Record<string, Plain>>, at: Micros): Draft => ({
+    kind: "order",
+    node: leader,
+    order,
+    at: formatDuration(at),
+    optional: true,
+  });
   const handOver = moment(0).map((at): Drafted => ({
     drafts: [ordered({ type: "raft.transfer" }, at)],
     cost: { from: at, to: at, takesDown: 0, endangersQuorum: false },
   }));
-  const handOvers = possibleLeaders(scenario).length > 1 ? [handOver] : [];
-  const voting = possibleLeaders(scenario, ({ config }) => (config["election"] ?? "raft") === "raft");
+  const handOvers = members.length > 1 ? [handOver] : [];
+  const voting = members.filter(({ group }) => (group.config["election"] ?? "raft") === "raft").map(({ id }) => id);
   if (voting.length < 3) return handOvers;
   // A fault of the leader waits for one: the successor goes as soon as it is elected, or somewhat later, and the first one comes back
   // with a log that may be longer and is not newer.
@@ -65,13 +90,13 @@ export function leaderIncidents(scenario: Scenario, draw: IncidentDrawing): Arbi
     .tuple(moment(3_000_000), lengths(500, 1_200), lengths(250, 800), lengths(500, 1_800))
     .map(([at, away, next, down]): Drafted => ({
       drafts: [
-        lasting("partition", { shape: "isolate", node: "leader" }, at, at + away),
-        lasting("crash", { node: "leader" }, at + next, at + away + down),
+        lasting("partition", { shape: "isolate", node: leader }, at, at + away),
+        lasting("crash", { node: leader }, at + next, at + away + down),
       ],
       cost: { from: at, to: at + away + down, takesDown: 1, endangersQuorum: true },
     }));
   const lostDisk = fc
-    .tuple(moment(1_000_000), lengths(50, 1_000), fc.constantFrom("leader", "any-follower"))
+    .tuple(moment(1_000_000), lengths(50, 1_000), fc.constantFrom(leader, `any-follower${of}`))
     .map(([at, length, node]): Drafted => ({
       drafts: [lasting("wipe", { node }, at, at + length)],
       cost: { from: at, to: at + length + LEARNING, takesDown: 1, endangersQuorum: true },
@@ -87,9 +112,5 @@ export function leaderIncidents(scenario: Scenario, draw: IncidentDrawing): Arbi
       ],
       cost: { from: at, to: at + length + LEARNING, takesDown: 1, endangersQuorum: true },
     }));
-  return [...handOvers, ...(survivesLostDisk(scenario) ? [lostDisk] : []), replaced, twoLeaders];
-}
-
-function ordered(order: Readonly<Record<string, Plain>>, at: Micros): Draft {
-  return { kind: "order", node: "leader", order, at: formatDuration(at), optional: true };
+  return [...handOvers, ...(survivesLostDisk(members) ? [lostDisk] : []), replaced, twoLeaders];
 }

@@ -5,7 +5,7 @@ import { kv } from "./workloads/kv.ts";
 import { sessions } from "./workloads/sessions.ts";
 import type { Pack } from "../../lab/pack/pack.ts";
 import { onState, onStates } from "../../lab/pack/probe.ts";
-import { leaderIncidents, leaseStores, possibleLeaders } from "./incidents.ts";
+import { firstDatabase, leaderIncidents, leaseStores } from "./incidents.ts";
 import { ISOLATION_DEVICE, IsolationSwitch } from "./isolation.ts";
 import * as rules from "./rules.ts";
 import { CAVEATS } from "./caveats.ts";
@@ -24,10 +24,7 @@ export const ha: Pack = {
     onState("a node was fenced", "fence", "fenced"),
     onStates("a node that still led was fenced", { role: "leader", fence: "fenced" }),
   ],
-  story: async ({ log, nodes }) => {
-    const { leaseMs } = (nodes[0]?.config ?? {}) as { readonly leaseMs?: number };
-    return new (await import("./story/story.ts")).LeaderStory(log, leaseMs === undefined ? undefined : leaseMs * 1_000);
-  },
-  draws: { stores: leaseStores, group: possibleLeaders, incidents: leaderIncidents },
+  story: async ({ log, nodes }) => new (await import("./story/cluster-stories.ts")).ClusterStories(log, nodes),
+  draws: { stores: leaseStores, group: firstDatabase, incidents: leaderIncidents },
   device: { id: ISOLATION_DEVICE, program: isolationDevice, effect: () => new IsolationSwitch() },
 };

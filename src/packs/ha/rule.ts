@@ -11,6 +11,7 @@ import type { RunFacts } from "../../lab/checkers/facts.ts";
 import { defineView, type Views } from "../../lab/checkers/views/views.ts";
 import type { PointRecord } from "../../trace/record.ts";
 import { Cluster } from "./cluster.ts";
+import { byCluster } from "./scopes.ts";
 
 export interface ClusterContext extends CheckerContext {
   readonly cluster: Cluster;
@@ -42,9 +43,9 @@ export function clusterOf(views: Views): Cluster {
 /** A node's log holds another configuration than the founding one, or held one; a member has lost its disk, and with it its vote. */
 const GROUP_CHANGES = ["point:raft.config", "point:disk.lost"];
 
-/** Defines a rule about the members of a group. Without `needs` it needs a replicated database. */
+/** Defines a rule that judges each cluster by itself. Without `needs` it needs a replicated database. */
 export function defineClusterRule(name: string, options: ClusterRuleOptions): Checker {
-  return toChecker(name, { needs: DATABASE, ...options });
+  return toChecker(name, { needs: DATABASE, scopes: byCluster, ...options });
 }
 
 /** Adapts a rule that takes the cluster to one that the engine runs. */

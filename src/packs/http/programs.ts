@@ -4,6 +4,7 @@ import { stubConfig } from "./stub/routes.ts";
 
 export const httpStub: ProgramDefinition = {
   name: "http-stub",
+  isServer: true,
   config: stubConfig,
   isRaw: true,
   states: {},
@@ -13,6 +14,7 @@ export const httpStub: ProgramDefinition = {
 
 export const loadBalancer: ProgramDefinition = {
   name: "load-balancer",
+  isServer: true,
   config: balancerConfig,
   isReadyOnListen: true,
   states: { "backend>": ["up", "down"] },

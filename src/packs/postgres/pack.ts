@@ -23,6 +23,7 @@ const LOGIN_ADVICE: Readonly<Record<string, string>> = {
 
 const server: ProgramDefinition = {
   name: "postgres",
+  isServer: true,
   config: postgresConfig,
   isRaw: true,
   isReadyOnListen: true,

@@ -3,6 +3,7 @@ import { redisConfig } from "./config.ts";
 
 export const redis: ProgramDefinition = {
   name: "redis",
+  isServer: true,
   config: redisConfig,
   isRaw: true,
   states: { redis: ["serving", "failing-over"] },

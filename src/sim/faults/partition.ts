@@ -6,7 +6,7 @@ import type { Drawing, Effect } from "./drawing.ts";
 import { needsStart } from "./trigger.ts";
 import { commonFields, endAll, needsNodes, nodeFields, nodesOf, type Contradiction, type NodesSpec } from "./fault.ts";
 import { beginningOfShape, cutLinks, type Shape } from "./shapes.ts";
-import { isRole, membersOf, targetSchema, type NodeId, type Target } from "./targets.ts";
+import { isRole, parseRole, membersOf, targetSchema, type NodeId, type Target } from "./targets.ts";
 
 const group = z.array(targetSchema).min(1);
 const sides = z.array(group).min(2).describe("The sides; nodes in none of them keep all their links.");
@@ -117,7 +117,7 @@ export function shapeProblems(spec: ShapeSpec, path: readonly (string | number)[
   const groups = shapeGroups(spec);
   if (spec.shape === "links") {
     return spec.links.flatMap(([from, to], i) =>
-      from !== to || from === "any-follower" || from.startsWith("random(")
+      from !== to || parseRole(from).role === "any-follower" || from.startsWith("random(")
         ? []
         : [
             {
@@ -132,7 +132,8 @@ export function shapeProblems(spec: ShapeSpec, path: readonly (string | number)[
   for (const target of groups.flatMap((one) => [
     ...(spec.shape === "chain" || spec.shape === "majorities-ring" ? one : new Set(one)),
   ])) {
-    const isOnce = !isRole(target) || ["leader", "minority", "half", "majority", "rest"].includes(target);
+    const isOnce =
+      !isRole(target) || ["leader", "minority", "half", "majority", "rest"].includes(parseRole(target).role);
     if (isOnce && seen.has(target)) {
       return [{ path: [...path], message: `The partition contains "${target}" twice.`, expected: "each node once" }];
     }

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import type { RngStream } from "../kernel/rng.ts";
+import type { Clusters } from "../clusters.ts";
 import type { SimNode } from "../process/sim-node.ts";
 import type { StateEntry } from "../../trace/state-table.ts";
 
@@ -8,7 +9,10 @@ export type NodeId = SimNode["id"];
 /** A node's name, or a role that is resolved when the fault starts. */
 export type Target = string;
 
-const ROLES = ["leader", "followers", "any-follower", "minority", "half", "majority", "all", "rest"] as const;
+/** Roles within one cluster. Each may name it: `leader(east)`. */
+const CLUSTER_ROLES = ["leader", "followers", "any-follower", "minority", "half", "majority"] as const;
+const ROLES = [...CLUSTER_ROLES, "all", "rest"] as const;
+const OF_CLUSTER = new RegExp(String.raw`^(${CLUSTER_ROLES.join("|")})\((\w[\w.-]{0,255})\)$`);
 /** The two ends of the call at which a fault starts. */
 export const CALL_ROLES: readonly string[] = ["caller", "callee"];
 const RANDOM = /^random\((\d+)\)$/;
@@ -16,17 +20,27 @@ const PROGRAM = /^program\(([a-z][a-z0-9-]*)\)$/;
 
 export const targetSchema = z
   .string({ error: "a node, or a role" })
-  .regex(/^(random\([1-9]\d*\)|program\([a-z][a-z0-9-]*\)|\w[\w.-]{0,255})$/, {
-    error: "a node, such as n1, or a role, such as leader, random(2) or program(NAME)",
-  })
+  .regex(
+    new RegExp(String.raw`^(random\([1-9]\d*\)|program\([a-z][a-z0-9-]*\)|\w[\w.-]{0,255})$|${OF_CLUSTER.source}`),
+    {
+      error: "a node, such as n1, or a role, such as leader, leader(CLUSTER), random(2) or program(NAME)",
+    },
+  )
   .describe(
-    `A node, a group, or one of ${ROLES.join(", ")}, random(k), program(NAME) (all nodes with this program), and at a call ${CALL_ROLES.join(" or ")}. Roles are resolved at the start of the fault.`,
+    `A node, a group, or one of ${ROLES.join(", ")}, random(k), program(NAME) (all nodes with this program), and at a call ${CALL_ROLES.join(" or ")}. With several clusters, leader(NAME) and its relatives select one. Roles are resolved at the start of the fault.`,
   );
+
+/** Splits `leader(east)` into the role and the name of its cluster. Every other target is returned whole. */
+export function parseRole(target: Target): { readonly role: string; readonly cluster?: string } {
+  const [, role = target, cluster] = OF_CLUSTER.exec(target) ?? [];
+  return cluster === undefined ? { role } : { role, cluster };
+}
 
 /** True if a target is known only when its fault starts. */
 export function isRole(target: Target): boolean {
+  const { role } = parseRole(target);
   return (
-    ROLES.some((role) => role === target) || CALL_ROLES.includes(target) || RANDOM.test(target) || PROGRAM.test(target)
+    ROLES.some((known) => known === role) || CALL_ROLES.includes(target) || RANDOM.test(target) || PROGRAM.test(target)
   );
 }
 
@@ -36,6 +50,8 @@ export interface TargetWorld {
   node(id: string): TargetNode;
   /** Names that stand for several nodes. */
   readonly groups?: ReadonlyMap<string, readonly string[]>;
+  /** Absent if all nodes count as one cluster. */
+  readonly clusters?: Pick<Clusters, "find">;
   readonly board: { get(node: NodeId, key: string): Pick<StateEntry, "value" | "fields"> | undefined };
 }
 export type TargetNode = Pick<SimNode, "id" | "role" | "state" | "program">;
@@ -84,7 +100,8 @@ export function resolveTargets(
   for (const roles of ORDER) {
     for (const [g, group] of groups.entries()) {
       for (const [t, target] of group.entries()) {
-        if (!roles.includes(RANDOM.test(target) ? "random" : PROGRAM.test(target) ? "program" : target)) continue;
+        const { role } = parseRole(target);
+        if (!roles.includes(RANDOM.test(role) ? "random" : PROGRAM.test(role) ? "program" : role)) continue;
         const meant = resolution.resolve(target);
         if (meant === undefined) return undefined;
         (meanings[g] as (readonly NodeId[])[])[t] = meant;
@@ -97,11 +114,11 @@ export function resolveTargets(
   };
 }
 
-/** The running node that claims to lead, with the highest term. */
-export function findLeader(cluster: TargetWorld): NodeId | undefined {
+/** The running member that claims to lead, with the highest term. */
+function findLeader(cluster: TargetWorld, members: readonly NodeId[]): NodeId | undefined {
   let leader: NodeId | undefined;
   let highest = -1;
-  for (const node of membersOf(cluster)) {
+  for (const node of members.map((id) => cluster.node(id))) {
     const role = cluster.board.get(node.id, "role");
     const term = Number(role?.fields["term"] ?? 0);
     if (node.state !== "up" || role?.value !== "leader" || term <= highest) continue;
@@ -138,7 +155,7 @@ class Resolution {
 
   resolve(role: Target): readonly NodeId[] | undefined {
     const known = this.roles.get(role);
-    const isResolvedEachTime = role === "any-follower" || RANDOM.test(role);
+    const isResolvedEachTime = parseRole(role).role === "any-follower" || RANDOM.test(role);
     if (known !== undefined && !isResolvedEachTime) return known;
     const meant = this.#meaningOf(role);
     if (meant === undefined) return undefined;
@@ -148,26 +165,28 @@ class Resolution {
     return meant;
   }
 
-  #meaningOf(role: Target): readonly NodeId[] | undefined {
-    const count = this.#members.length;
+  #meaningOf(target: Target): readonly NodeId[] | undefined {
+    const { role, cluster } = parseRole(target);
+    const peers = (this.#cluster.clusters?.find(cluster) ?? this.#members) as readonly NodeId[];
+    const count = peers.length;
     const program = PROGRAM.exec(role)?.[1];
     if (program !== undefined) return this.#running(program);
     if (CALL_ROLES.includes(role)) return undefined;
     switch (role) {
       case "leader":
-        return listOf(findLeader(this.#cluster));
+        return listOf(findLeader(this.#cluster, peers));
       case "followers":
-        return this.#followers();
+        return this.#followers(peers);
       case "any-follower": {
-        const free = this.#followers()?.filter((id) => !this.#named.has(id)) ?? [];
+        const free = this.#followers(peers)?.filter((id) => !this.#named.has(id)) ?? [];
         return free.length === 0 ? undefined : this.#draw(1, free);
       }
       case "minority":
-        return this.#draw(Math.floor((count - 1) / 2), this.#members);
+        return this.#draw(Math.floor((count - 1) / 2), peers);
       case "half":
-        return this.#draw(Math.floor(count / 2), this.#members);
+        return this.#draw(Math.floor(count / 2), peers);
       case "majority":
-        return this.#draw(Math.floor(count / 2) + 1, this.#members);
+        return this.#draw(Math.floor(count / 2) + 1, peers);
       case "all":
         return this.#members;
       case "rest":
@@ -184,9 +203,9 @@ class Resolution {
   }
 
   /** Running followers, if there is a leader. */
-  #followers(): readonly NodeId[] | undefined {
-    if (findLeader(this.#cluster) === undefined) return undefined;
-    return this.#members.filter(
+  #followers(peers: readonly NodeId[]): readonly NodeId[] | undefined {
+    if (findLeader(this.#cluster, peers) === undefined) return undefined;
+    return peers.filter(
       (id) => this.#cluster.node(id).state === "up" && this.#cluster.board.get(id, "role")?.value === "follower",
     );
   }

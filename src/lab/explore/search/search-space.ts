@@ -1,3 +1,4 @@
+import { parseRole } from "../../../sim/faults/targets.ts";
 import { hashText } from "../../../trace/hash.ts";
 import { createCast, type Cast } from "../../plan/cast.ts";
 import type { Site, Survey } from "../../plan/survey.ts";
@@ -85,6 +86,8 @@ export class Limits {
     const [first] = list.groups;
     const resolve = (target: string): readonly string[] => {
       if (target === "random(1)") return list.memberIds;
+      const { cluster } = parseRole(target);
+      if (cluster !== undefined) return list.clusterNames.get(cluster) ?? [];
       return target === "leader" || target === "any-follower" ? (first?.ids ?? []) : list.findMembers(target);
     };
     this.cast = createCast(scenario, survey);

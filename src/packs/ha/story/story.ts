@@ -30,22 +30,24 @@ interface Outcome {
 /** Elections that get a story line; the rest are counted. */
 const ELECTIONS_MAX = 8;
 
+export const LEADER_STORY_TRIGGERS: readonly string[] = [
+  "state:role",
+  "state:fence",
+  "state:coordinator",
+  "state:replica",
+  "point:stale-leadership",
+  ...SIDE_EVENT_TRIGGERS,
+  "invoke:write",
+  "complete:ok",
+  "delivered:kv.reply",
+];
+
 /**
- * Narrates leader changes: the old one's last write, its fence, the election, the first acknowledged write, the waiting
+ * Narrates the leader changes of one cluster: the old one's last write, its fence, the election, the first acknowledged write, the waiting
  * time of clients, and the recovery. A missing step gets a line, too.
  */
 export class LeaderStory implements Narrator {
-  readonly triggers = [
-    "state:role",
-    "state:fence",
-    "state:coordinator",
-    "state:replica",
-    "point:stale-leadership",
-    ...SIDE_EVENT_TRIGGERS,
-    "invoke:write",
-    "complete:ok",
-    "delivered:kv.reply",
-  ];
+  readonly triggers = LEADER_STORY_TRIGGERS;
   readonly #log: StoryLog;
   readonly #roster = new Roster();
   readonly #outcomes: Outcome[] = [];
@@ -88,12 +90,18 @@ export class LeaderStory implements Narrator {
     return this.#outcomes.at(-1);
   }
 
-  begins(incident: Incident): string {
+  /** True if its nodes record roles. */
+  get hasRoles(): boolean {
+    return this.#roster.hasRoles();
+  }
+
+  /** @param cluster  Its name, where the run has several. */
+  begins(incident: Incident, cluster = ""): string {
     const leader = this.#roster.leader();
     // Later events follow from this fault.
     for (const { returns } of this.#outcomes) returns.close();
     this.#outcomes.push({ incident, ledBy: leader, falls: new Map(), returns: new Returns(), leaderLost: -1 });
-    if (leader === "") return this.#roster.hasRoles() ? " Nobody leads." : "";
+    if (leader === "") return this.hasRoles ? ` Nobody leads${cluster === "" ? "" : ` ${cluster}`}.` : "";
     return ` ${leader} leads${this.#roster.ofTerm(leader, " term")}.`;
   }
 

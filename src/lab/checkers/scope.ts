@@ -1,0 +1,88 @@
+// A rule about one cluster runs once for each cluster of a run, and each of these runs sees only its own records.
+import type { TraceListener } from "../../trace/listeners.ts";
+import type { TraceRecord } from "../../trace/record.ts";
+import type { Members, RowHead, RowReader } from "../../trace/rows.ts";
+import type { Verdict } from "../../trace/verdict.ts";
+import type { RunFacts } from "./facts.ts";
+
+/** A part of a run that a rule judges by itself. */
+export interface Scope {
+  /** Nodes that it is about. Their messages belong to it, whoever is at the other end. */
+  readonly members: ReadonlySet<string>;
+  /** Nodes and clients of other scopes. Their records are left out. */
+  readonly hidden: ReadonlySet<string>;
+}
+
+/** Divides a run into scopes; none for a run that is judged as a whole. Rules with the same function share their views. */
+export type FindScopes = (run: RunFacts) => readonly Scope[];
+
+/** The facts of a run in which the hidden nodes do not exist. */
+export function narrowFacts(run: RunFacts, { hidden }: Scope): RunFacts {
+  const nodes = run.nodes.filter(({ id }) => !hidden.has(id));
+  return { ...run, nodes, records: nodes.flatMap(({ program }) => run.recordsByProgram?.get(program) ?? []) };
+}
+
+/** Counts every node as a member, so that the records of all scopes become rows. */
+export const ALL_MEMBERS: TraceListener = { triggers: [], on: () => undefined, rowMembers: { number: () => 0 } };
+
+/** Passes on the records of a scope to its listeners, with rows numbered by the scope's own members. */
+export function narrowListeners(listeners: readonly TraceListener[], scope: Scope): TraceListener[] {
+  const members = listeners.find(({ rowMembers }) => rowMembers !== undefined)?.rowMembers;
+  return listeners.map((listener) => {
+    const target = listener.target ?? listener;
+    return {
+      triggers: listener.triggers,
+      get isDone() {
+        return listener.isDone === true;
+      },
+      rowReaders: (target.rowReaders ?? []).map((reader) => renumber(reader, members)),
+      on(record) {
+        if (isInScope(record, scope)) target.on(record);
+      },
+    };
+  });
+}
+
+function isInScope(record: TraceRecord, { members, hidden }: Scope): boolean {
+  const peer = record.kind === "sent" ? record.to : record.kind === "delivered" ? record.from : record.node;
+  return members.has(record.node) || members.has(peer) || !(hidden.has(record.node) || hidden.has(peer));
+}
+
+function renumber({ layout, read }: RowReader, members: Members | undefined): RowReader {
+  return {
+    layout,
+    read({ id, time, node, peer }: RowHead, row) {
+      const member = members?.number(node) ?? -1;
+      if (member >= 0) read({ id, time, node, member, peer, peerMember: members?.number(peer) ?? -1 }, row);
+    },
+  };
+}
+
+/** The verdict of a rule in one scope. */
+export interface ScopeVerdict {
+  readonly verdict: Verdict;
+  /** True if the scope had nothing for the rule to judge. */
+  readonly isVacuous: boolean;
+}
+
+/** One verdict for all scopes: the earliest violation, else an undecided scope, else one that holds. */
+export function mergeVerdicts(all: readonly [ScopeVerdict, ...ScopeVerdict[]]): Verdict {
+  const judging = all.filter(({ isVacuous }) => !isVacuous).map(({ verdict }) => verdict);
+  const [first = all[0].verdict] = [
+    ...judging
+      .filter(({ verdict }) => verdict === "violated")
+      .sort((a, b) => (a.violation?.time ?? 0) - (b.violation?.time ?? 0)),
+    ...judging.filter(({ verdict }) => verdict === "inconclusive"),
+    // It holds only up to some time there.
+    ...judging.filter(({ reason }) => reason !== undefined),
+    ...judging,
+  ];
+  const orders = judging.flatMap(({ orders = [] }) => orders);
+  const note = all.find(({ verdict }) => verdict.note !== undefined)?.verdict.note;
+  return {
+    ...first,
+    judged: all.reduce((sum, { verdict }) => sum + verdict.judged, 0),
+    ...(note === undefined ? {} : { note }),
+    ...(orders.length === 0 ? {} : { orders }),
+  };
+}

@@ -1,0 +1,19 @@
+import type { ClusterList } from "../../sim/clusters.ts";
+import { findDefinition } from "../catalog/catalog.ts";
+import type { Scenario } from "../scenario/model.ts";
+import { resolveNodes } from "../scenario/nodes.ts";
+
+/** Nodes that serve the clusters of a scenario and are members of none. */
+export function findServerIds(scenario: Scenario): string[] {
+  return resolveNodes(scenario)
+    .members.filter(({ group }) => findDefinition(scenario, group.program)?.isServer === true)
+    .map(({ id }) => id);
+}
+
+/** The clusters among which the targets of faults choose. */
+export function listClusters(scenario: Scenario): ClusterList {
+  const { clusters, clusterNames } = resolveNodes(scenario);
+  const servers = findServerIds(scenario);
+  const all = [...clusters.values()].map((ids) => ids.filter((id) => !servers.includes(id)));
+  return { all: all.filter((ids) => ids.length > 0), byName: clusterNames };
+}
