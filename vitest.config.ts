@@ -30,7 +30,7 @@ const REAL = [
   "test/system/raft/{raft-chaos,log-compaction}.test.ts",
   "test/lab/report/{build-diff,write-report,service-page}.test.ts",
   "test/history/search.test.ts",
-  "test/lab/explore/own-faults.test.ts",
+  "test/lab/search/own-faults.test.ts",
   "test/system/circuit-breaker/breaker-model.test.ts",
   "test/system/lock/{forgetful-server,one-server-model}.test.ts",
   "test/sim/tcp/transfer.test.ts",

@@ -542,16 +542,15 @@ function page(blocks) {
 }
 
 if (process.argv[1] !== undefined && resolve(process.argv[1]) === fileURLToPath(import.meta.url)) {
-  const { builtInFaultKinds } = await import("../dist/sim/faults/registry.js");
-  const { currentScenarioSchema } = await import("../dist/lab/scenario/model.js");
-  const { knownCheckers } = await import("../dist/lab/catalog/catalog.js");
+  const { findScenarioSchema } = await import("../dist/lab/scenario/model.js");
+  const { createCatalog } = await import("../dist/lab/catalog/catalog.js");
   const { exampleConnectivity } = await import("../dist/sim/faults/connectivity.js");
-  const { knownNames } = await import("../dist/lab/catalog/known-names.js");
+  const { names, faultKinds, checkers } = createCatalog();
   const pages = referencePages({
-    known: knownNames(),
-    faultKinds: builtInFaultKinds(),
-    scenarioSchema: currentScenarioSchema(),
-    checkers: knownCheckers(),
+    known: names,
+    faultKinds: faultKinds.all,
+    scenarioSchema: findScenarioSchema(faultKinds),
+    checkers,
     describeConnectivity: exampleConnectivity,
   });
   for (const [path, text] of Object.entries(pages)) {

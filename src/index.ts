@@ -16,7 +16,7 @@ export type { Rpc, RpcHandlers, RpcOptions, RpcResult, RpcService, RpcTimes } fr
 export { RpcRefusal } from "./system/programs/rpc/protocol.ts";
 
 // Scenarios: a cluster, what its clients do, what breaks, what must hold.
-export { at, defineScenario } from "./lab/scenario/dsl.ts";
+export { at, defineScenario } from "./lab/catalog/define-scenario.ts";
 export * from "./sim/faults/kinds.ts";
 export {
   ofdDuplicateDelivery,
@@ -35,14 +35,14 @@ export {
   stubSlow,
 } from "./packs/compat.ts";
 // Kinds of faults of your own.
-export { defineFault } from "./lab/scenario/define-fault.ts";
+export { defineFault } from "./lab/catalog/define-fault.ts";
 export type { FaultContext, FaultDefinition } from "./sim/faults/fault.ts";
 export { affectDisks } from "./sim/faults/disks.ts";
 export { affectLinks } from "./sim/faults/links.ts";
 export { orderNodes } from "./sim/faults/services.ts";
 export { takeNodesDown } from "./sim/faults/outage.ts";
 export { durationSchema, shareSchema } from "./sim/faults/units.ts";
-export type { ScenarioDefinition } from "./lab/scenario/dsl.ts";
+export type { ScenarioDefinition } from "./lab/catalog/define-scenario.ts";
 export type { FaultInput, LoadedScenario, Scenario, ScenarioInput } from "./lab/scenario/model.ts";
 export { sometimes } from "./lab/scenario/sometimes.ts";
 export type { StateProbe, StatesOfNode } from "./lab/scenario/sometimes.ts";
@@ -94,8 +94,8 @@ export { defineConfig } from "./cli/config/define-config.ts";
 export type { Config } from "./cli/config/config-schema.ts";
 
 // Runs: one scenario and one seed, judged.
-export { runScenario } from "./lab/run/run-scenario.ts";
-export type { FinishedRun, RunOptions } from "./lab/run/run-scenario.ts";
+export { runScenario } from "./lab/plan/run-scenario.ts";
+export type { FinishedRun, RunOptions } from "./lab/run/run-once.ts";
 export type { TraceRecord } from "./trace/record.ts";
 export type { RunResult } from "./trace/result.ts";
 export { Trace } from "./trace/trace.ts";
@@ -103,18 +103,18 @@ export type { Verdict, Violation } from "./trace/verdict.ts";
 export { formatDuration, formatSeconds, parseDuration } from "./trace/units.ts";
 
 // Many runs: seeds, plans of faults, smaller failures, and whether two runs are one.
-export { sweep, sweepScenario, SweepCutError } from "./lab/explore/sweep/sweep.ts";
-export type { SweepOptions, SweepScenarioOptions, SweepWork } from "./lab/explore/sweep/sweep.ts";
-export type { SweepResult } from "./lab/explore/sweep/result.ts";
-export { fingerprintOf } from "./lab/explore/failure.ts";
-export type { Failure, FailureGroup } from "./lab/explore/failure.ts";
-export { searchPlans } from "./lab/explore/search-plans.ts";
-export type { FoundPlan, Search, SearchOptions } from "./lab/explore/search-plans.ts";
-export { shrinkScenario } from "./lab/explore/shrink-scenario.ts";
-export type { ShrinkScenarioOptions, ShrunkScenario } from "./lab/explore/shrink-scenario.ts";
-export type { ShrinkStep } from "./lab/explore/shrink.ts";
-export { compareRuns, replayRun } from "./lab/explore/replay.ts";
-export type { Comparison, RecordedRun, Replayed } from "./lab/explore/replay.ts";
+export { sweep, sweepScenario, SweepCutError } from "./lab/search/sweep/sweep.ts";
+export type { SweepOptions, SweepScenarioOptions, SweepWork } from "./lab/search/sweep/sweep.ts";
+export type { SweepResult } from "./lab/search/sweep/result.ts";
+export { fingerprintOf } from "./lab/search/failure.ts";
+export type { Failure, FailureGroup } from "./lab/search/failure.ts";
+export { searchPlans } from "./lab/search/search-plans.ts";
+export type { FoundPlan, Search, SearchOptions } from "./lab/search/search-plans.ts";
+export { shrinkScenario } from "./lab/search/shrink/shrink-scenario.ts";
+export type { ShrinkScenarioOptions, ShrunkScenario } from "./lab/search/shrink/shrink-scenario.ts";
+export type { ShrinkStep } from "./lab/search/shrink/shrink.ts";
+export { compareRuns, replayRun } from "./lab/search/replay.ts";
+export type { Comparison, RecordedRun, Replayed } from "./lab/search/replay.ts";
 export type { Divergence } from "./lab/run/verify.ts";
 
 // A run as an assertion, for any test runner; faultline/vitest has more for vitest.

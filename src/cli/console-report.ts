@@ -1,7 +1,7 @@
 import { programFrames } from "../lab/run/stack-frames.ts";
 import type { Verification } from "../lab/run/verify.ts";
 import { formatCount, plural } from "../lab/report/words.ts";
-import { packDevices } from "../lab/catalog/catalog.ts";
+import { findRunCatalog } from "../lab/catalog/catalog.ts";
 import type { ScenarioInput } from "../lab/scenario/model.ts";
 import { findError, hasJudged } from "../trace/findings.ts";
 import type { Micros, RecordId } from "../trace/record.ts";
@@ -45,7 +45,7 @@ function head(result: RunResult): string[] {
   const counts = new Map<string, number>();
   for (const node of result.nodes)
     if (node.role === "node") counts.set(node.program, (counts.get(node.program) ?? 0) + 1);
-  const devices = packDevices().map(({ id }) => id);
+  const devices = findRunCatalog(result).devices.map(({ id }) => id);
   const clients = result.nodes.filter((node) => node.role === "client" && !devices.includes(node.id)).length;
   const nodes = [...counts].map(([program, count]) => `${String(count)} × ${program}`).join(", ");
   const parts = [nodes, ...(clients === 0 ? [] : [plural(clients, "client")]), formatSeconds(result.endTime)];
@@ -133,7 +133,8 @@ export function formatProblems(report: ConsoleReport): string[] {
     if (error === undefined) lines.push(`  expected ${violation.expected}`, `  observed ${violation.observed}`);
     else lines.push(...stackLines(error.stack));
     lines.push(...formatPrinted(violation).map((line) => `  ${line}`));
-    if (trace !== undefined && explanation === undefined) lines.push(...whyLines(trace, violation));
+    if (trace !== undefined && explanation === undefined)
+      lines.push(...whyLines(trace, violation, findRunCatalog(result).decoders));
     lines.push(...seeLines(report, violation));
   }
   for (const fault of result.faults)

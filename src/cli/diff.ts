@@ -1,5 +1,5 @@
 import { join, parse, resolve } from "node:path";
-import { compareRuns } from "../lab/explore/replay.ts";
+import { compareRuns } from "../lab/search/replay.ts";
 import type { DiffFact } from "../lab/report/diff/diff-model.ts";
 import { writeDiff } from "../lab/report/diff/html-diff.ts";
 import { canonicalJson } from "../trace/plain.ts";

@@ -1,7 +1,7 @@
-import { adviceFor } from "../lab/explore/doctor-advice.ts";
-import { examine, isClean, type Examination } from "../lab/explore/doctor.ts";
-import { ownDrain, installSandbox } from "../lab/run/checkup.ts";
-import { toolVersion } from "../lab/run/run-scenario.ts";
+import { adviceFor } from "../lab/search/doctor-advice.ts";
+import { examine, isClean, type Examination } from "../lab/search/doctor.ts";
+import { ownDrain, installSandbox } from "../lab/search/checkup.ts";
+import { toolVersion } from "../lab/run/tool-version.ts";
 import {
   checkLine,
   environmentLines,

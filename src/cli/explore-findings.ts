@@ -1,12 +1,12 @@
 import { createHash } from "node:crypto";
 import { join } from "node:path";
-import type { Failure } from "../lab/explore/failure.ts";
-import { scenarioYaml } from "../lab/explore/scenario-yaml.ts";
-import { reduceFailure, type Finding, type FindingOptions } from "../lab/explore/search/finding.ts";
-import { identifyLike, listMildestFirst } from "../lab/explore/search/signatures.ts";
-import { shrunkText } from "../lab/explore/shrunk-file.ts";
-import { scenarioAt, type SweepResult } from "../lab/explore/sweep/result.ts";
-import { resolveScenario } from "../lab/explore/sweep/run-batch.ts";
+import type { Failure } from "../lab/search/failure.ts";
+import { scenarioYaml } from "../lab/search/shrink/scenario-yaml.ts";
+import { reduceFailure, type Finding, type FindingOptions } from "../lab/search/shrink/finding.ts";
+import { identifyLike, listMildestFirst } from "../lab/search/signatures.ts";
+import { shrunkText } from "../lab/search/shrink/shrunk-file.ts";
+import { scenarioAt, type SweepResult } from "../lab/search/sweep/result.ts";
+import { resolveScenario } from "../lab/search/sweep/run-batch.ts";
 import type { Survey } from "../lab/plan/survey.ts";
 import { plural } from "../lab/report/words.ts";
 import { writeWhole } from "../lab/report/write-whole.ts";
@@ -17,6 +17,7 @@ import { withRunFor } from "../lab/scenario/run-files.ts";
 import { onSignals } from "./ending.ts";
 import { StatusLine } from "./progress.ts";
 import { writing } from "./reports-folder.ts";
+import { findCatalog } from "../lab/catalog/catalog.ts";
 
 /** Limit on the failure signatures that are shrunk. */
 const FINDINGS_MAX = 5;
@@ -117,7 +118,9 @@ async function write(
   const codeFile = source !== undefined && fileKind(source.path) === "code" ? source.path : undefined;
   const path = join(folder, `${input.name}${codeFile === undefined ? ".yaml" : ".ts"}`);
   const text =
-    codeFile === undefined ? scenarioYaml(withRunFor(folder, input)) : await shrunkText(input, { codeFile, folder });
+    codeFile === undefined
+      ? scenarioYaml(withRunFor(folder, input, findCatalog(input).names.programs))
+      : await shrunkText(input, { codeFile, folder });
   await writing(path, () => writeWhole(path, text));
   const result = { ...run.result, source: { path, sha256: createHash("sha256").update(text).digest("hex") } };
   const { directory } = await writing(folder, () => writeRun(folder, result, run.trace, { isBare }));

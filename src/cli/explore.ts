@@ -1,10 +1,10 @@
 import { join } from "node:path";
-import { findObstacle } from "../lab/explore/search/search-run.ts";
-import { exitCodeOfSweep } from "../lab/explore/sweep/result.ts";
+import { findObstacle } from "../lab/search/sites/search-run.ts";
+import { exitCodeOfSweep } from "../lab/search/sweep/result.ts";
 import { withoutWrittenFaults } from "../lab/plan/generate-plan.ts";
 import { SURVEY_SEED } from "../lab/plan/survey.ts";
 import { worstExitCode } from "../lab/run/outcome.ts";
-import { surveyScenario } from "../lab/run/run-scenario.ts";
+import { surveyScenario } from "../lab/plan/run-scenario.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { pathsOf, settingsFor } from "./config/settings.ts";
 import { consoleReport } from "./console-report.ts";

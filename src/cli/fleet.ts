@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { FleetExecutor } from "../integrations/bullmq/fleet-executor.ts";
-import type { SweepPlan } from "../lab/explore/sweep/plan.ts";
+import type { SweepPlan } from "../lab/search/sweep/plan.ts";
 import { writeWhole } from "../lab/report/write-whole.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import type { Progress } from "./progress.ts";

@@ -1,4 +1,4 @@
-import type { RunEvent } from "../lab/explore/sweep/run-batch.ts";
+import type { RunEvent } from "../lab/search/sweep/run-batch.ts";
 import { formatCount, plural } from "../lab/report/words.ts";
 import { inert } from "./output.ts";
 

@@ -1,9 +1,9 @@
 import { join } from "node:path";
-import { explainRun } from "../lab/explore/explain-run.ts";
-import { fingerprintOf, isSameSignature } from "../lab/explore/failure.ts";
-import { compareRuns, type Comparison } from "../lab/explore/replay.ts";
+import { explainRun } from "../lab/search/explain-run.ts";
+import { fingerprintOf, isSameSignature } from "../lab/search/failure.ts";
+import { compareRuns, type Comparison } from "../lab/search/replay.ts";
 import { runElsewhere } from "../lab/run/elsewhere.ts";
-import { runScenario } from "../lab/run/run-scenario.ts";
+import { runScenario } from "../lab/plan/run-scenario.ts";
 import { asNonDeterministic, type Verification } from "../lab/run/verify.ts";
 import { placeOfRun, writeRun } from "../lab/run/write-run.ts";
 import { joinSoftware } from "../trace/result.ts";

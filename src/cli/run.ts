@@ -19,7 +19,7 @@ import { prepareFiles, reporterChoice, withJson } from "./reporters/names.ts";
 import { Reporters } from "./reporters/reporters.ts";
 import { folderNames, makeFolder, writing } from "./reports-folder.ts";
 import { loadScenarios, matching } from "./scenario-files.ts";
-import { runScenario } from "../lab/run/run-scenario.ts";
+import { runScenario } from "../lab/plan/run-scenario.ts";
 
 /** Records of which the machine of a user, with a heap of 4 GB, can make a report. */
 const REPORT_MAX = 8_000_000;
@@ -138,7 +138,7 @@ async function runOne({ loaded, seed }: PlannedRun, { reporters, folder, ...args
       if (!verification.holds) result = asNonDeterministic(result, verification);
     }
     if (result.files !== undefined) {
-      const { explainRun } = await import("../lab/explore/explain-run.ts");
+      const { explainRun } = await import("../lab/search/explain-run.ts");
       ({ result } = await explainRun({ result, ...(trace && { trace }) }, { isForPage: args.report, signal }));
     }
   } finally {

@@ -1,5 +1,4 @@
 import { readFileSync } from "node:fs";
-import { knownNames } from "../lab/catalog/known-names.ts";
 import { definesScenario, isScenarioLike } from "../lab/scenario/file-as-program.ts";
 import { loadScenarioFile, NoScenarioError } from "../lab/scenario/load.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
@@ -11,6 +10,7 @@ import { findFiles, presentPath } from "./find-files.ts";
 import { stderr } from "./output.ts";
 import { packageModules } from "./package-files.ts";
 import { filesBehind } from "./watch/files-behind.ts";
+import { findCatalog } from "../lab/catalog/catalog.ts";
 
 /**
  * Loads every scenario of files and folders; all problems of all files are reported at once.
@@ -75,7 +75,7 @@ export async function loadFile(path: string, checks?: string, isNamed = true): P
     path: presentPath(path),
     givesScenario,
     mayBeProgram: isNamed,
-    known: () => Promise.resolve(knownNames()),
+    findCatalog,
     ...PACKAGE,
   });
   return checks === undefined ? loaded : loaded.map((one) => withChecks(one, checks));
@@ -89,7 +89,7 @@ export async function loadFile(path: string, checks?: string, isNamed = true): P
  */
 function withChecks(loaded: LoadedScenario, checks: string): LoadedScenario {
   const list = checks === "all" ? "all" : checks.split(",");
-  const checked = checkScenario({ ...loaded.input, checks: list }, knownNames());
+  const checked = checkScenario({ ...loaded.input, checks: list }, loaded.scenario.catalog);
   if (checked.loaded === undefined)
     throw new ScenarioError(checked.problems.map((problem) => ({ ...problem, path: [], file: "the setting checks" })));
   return loaded.source === undefined ? checked.loaded : { ...checked.loaded, source: { ...loaded.source, checks } };

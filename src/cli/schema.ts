@@ -6,12 +6,13 @@ import type { FlagsOf, SCHEMA } from "./flags.ts";
 import { stdout } from "./output.ts";
 import { runUsedFiles } from "./scenario-files.ts";
 import { scenarioJsonSchema } from "../lab/catalog/json-schema.ts";
+import { findCatalog } from "../lab/catalog/catalog.ts";
 
 /** Writes the JSON Schema of scenario files, with the kinds of faults that the files define. */
 export async function run({ files, out }: FlagsOf<typeof SCHEMA>): Promise<number> {
   const missing = await runUsedFiles({ use: files });
   if (missing.length > 0) throw new ScenarioError(missing);
-  const text = `${JSON.stringify(scenarioJsonSchema(), undefined, 2)}\n`;
+  const text = `${JSON.stringify(scenarioJsonSchema(findCatalog({ use: files })), undefined, 2)}\n`;
   if (out === undefined) {
     stdout.write(text);
     return 0;

@@ -1,11 +1,11 @@
 import { basename, dirname, extname, join } from "node:path";
-import { CORPUS_FOLDER } from "../lab/explore/corpus.ts";
-import { fingerprintOf, findReason } from "../lab/explore/failure.ts";
-import { shrinkRun } from "../lab/explore/shrink-scenario.ts";
-import type { ShrinkStep } from "../lab/explore/shrink.ts";
-import { shrunkName, shrunkText } from "../lab/explore/shrunk-file.ts";
+import { CORPUS_FOLDER } from "../lab/search/corpus.ts";
+import { fingerprintOf, findReason } from "../lab/search/failure.ts";
+import { shrinkRun } from "../lab/search/shrink/shrink-scenario.ts";
+import type { ShrinkStep } from "../lab/search/shrink/shrink.ts";
+import { shrunkName, shrunkText } from "../lab/search/shrink/shrunk-file.ts";
 import { runElsewhere } from "../lab/run/elsewhere.ts";
-import { runScenario } from "../lab/run/run-scenario.ts";
+import { runScenario } from "../lab/plan/run-scenario.ts";
 import { writeWhole } from "../lab/report/write-whole.ts";
 import { SCENARIO_NAME } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";

@@ -1,9 +1,8 @@
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, extname, join } from "node:path";
-import { generatePlan } from "../lab/run/run-scenario.ts";
-import { knownNames } from "../lab/catalog/known-names.ts";
-import { toolVersion } from "../lab/run/run-scenario.ts";
+import { generatePlan } from "../lab/plan/run-scenario.ts";
+import { toolVersion } from "../lab/run/tool-version.ts";
 import { fileKind } from "../lab/scenario/load-kinds.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { nearest } from "../trace/nearest.ts";
@@ -14,6 +13,7 @@ import { ORIGINS_VERSION, type Origins } from "../trace/origins.ts";
 import { RESULT_VERSION, type RunResult } from "../trace/result.ts";
 import type { Trace } from "../trace/trace.ts";
 import { loadFile, runUsedFiles } from "./scenario-files.ts";
+import { findRunCatalog } from "../lab/catalog/catalog.ts";
 
 /** The seed of a run that names none. */
 const SEED = "1";
@@ -160,7 +160,7 @@ async function loadResult(file: string, result: RunResult): Promise<StoredRun> {
   if (changed !== undefined)
     throw refusal("RESULT_CODE", file, `${changed[0]} has changed since the result was written.`, "unchanged code");
   await runUsedFiles(result.scenario);
-  const checked = checkScenario(result.scenario, knownNames());
+  const checked = checkScenario(result.scenario, findRunCatalog(result));
   if (checked.loaded === undefined) throw new ScenarioError(checked.problems.map((problem) => ({ ...problem, file })));
   const loaded = source === undefined ? checked.loaded : { ...checked.loaded, source };
   const trace = readTrace(file);

@@ -1,10 +1,10 @@
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { explainRun } from "../lab/explore/explain-run.ts";
-import type { Failure } from "../lab/explore/failure.ts";
-import { isWhole, findQuickest, scenarioAt, sweepJson } from "../lab/explore/sweep/result.ts";
-import { resolveScenario } from "../lab/explore/sweep/run-batch.ts";
-import { runScenario } from "../lab/run/run-scenario.ts";
+import { explainRun } from "../lab/search/explain-run.ts";
+import type { Failure } from "../lab/search/failure.ts";
+import { isWhole, findQuickest, scenarioAt, sweepJson } from "../lab/search/sweep/result.ts";
+import { resolveScenario } from "../lab/search/sweep/run-batch.ts";
+import { runScenario } from "../lab/plan/run-scenario.ts";
 import { writeWhole } from "../lab/report/write-whole.ts";
 import { writeRun } from "../lab/run/write-run.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";

@@ -1,9 +1,9 @@
-import type { Failure } from "../lab/explore/failure.ts";
-import { parseSeeds } from "../lab/explore/seeds.ts";
-import { listCoverage } from "../lab/explore/search/coverage.ts";
-import { RunIndex, type SweptScenario } from "../lab/explore/sweep/plan.ts";
-import { countFailedRuns, findQuickest, runsIn, scenarioAt, type SweepResult } from "../lab/explore/sweep/result.ts";
-import { sortRows, type RunStatistics } from "../lab/explore/sweep/statistics.ts";
+import type { Failure } from "../lab/search/failure.ts";
+import { parseSeeds } from "../lab/search/seeds.ts";
+import { listCoverage } from "../lab/search/sites/coverage.ts";
+import { RunIndex, type SweptScenario } from "../lab/search/sweep/plan.ts";
+import { countFailedRuns, findQuickest, runsIn, scenarioAt, type SweepResult } from "../lab/search/sweep/result.ts";
+import { sortRows, type RunStatistics } from "../lab/search/sweep/statistics.ts";
 import {
   CELLS_MAX,
   type CoverageRow,

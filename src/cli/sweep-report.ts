@@ -1,6 +1,6 @@
-import type { Failure } from "../lab/explore/failure.ts";
-import { findQuickest, runsIn, scenarioAt, type SweepResult } from "../lab/explore/sweep/result.ts";
-import { sortRows, type RunStatistics } from "../lab/explore/sweep/statistics.ts";
+import type { Failure } from "../lab/search/failure.ts";
+import { findQuickest, runsIn, scenarioAt, type SweepResult } from "../lab/search/sweep/result.ts";
+import { sortRows, type RunStatistics } from "../lab/search/sweep/statistics.ts";
 import { formatCount, plural } from "../lab/report/words.ts";
 import { ALWAYS_JUDGED } from "../trace/findings.ts";
 import { commandLine, runLine, shellWord } from "../trace/replay-line.ts";

@@ -1,11 +1,11 @@
 import type { CarriedPlan } from "../integrations/bullmq/sweep-order.ts";
-import { hashScenario, type SweepPlan, type SweptScenario } from "../lab/explore/sweep/plan.ts";
-import type { SweepSource } from "../lab/explore/sweep/run-batch.ts";
-import { describeSoftware } from "../lab/catalog/catalog.ts";
-import { knownNames } from "../lab/catalog/known-names.ts";
+import { hashScenario, type SweepPlan, type SweptScenario } from "../lab/search/sweep/plan.ts";
+import type { SweepSource } from "../lab/search/sweep/run-batch.ts";
+import { describeSoftware } from "../lab/catalog/lookups.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
 import { loadFile, runUsedFiles } from "./scenario-files.ts";
+import { findCatalog } from "../lab/catalog/catalog.ts";
 
 /**
  * Loads what a plan names, in the process that is to run it: from its files, or, where the plan carries them, without any.
@@ -37,7 +37,7 @@ async function unpacked(
   carried: NonNullable<CarriedPlan["carried"][number]>,
 ): Promise<LoadedScenario> {
   await runUsedFiles(carried.input);
-  const { loaded, problems } = checkScenario(carried.input, knownNames());
+  const { loaded, problems } = checkScenario(carried.input, findCatalog(carried.input));
   if (loaded === undefined) throw new Error(`${path} cannot be read on this machine: ${problems[0]?.message ?? "?"}`);
   const { source } = carried;
   if (hashScenario({ ...loaded, source }) !== hash)

@@ -1,12 +1,12 @@
 import { writeFileSync } from "node:fs";
-import { serveBatches } from "../lab/explore/sweep/worker-pool.ts";
-import { WriterOf } from "../lab/run/checkup.ts";
+import { serveBatches } from "../lab/search/sweep/worker-pool.ts";
+import { WriterOf } from "../lab/search/checkup.ts";
 import type { RunAnswer, RunTask } from "../lab/run/elsewhere.ts";
 import { encodeTrace } from "../trace/codec.ts";
 import { actAsAnotherMachine } from "./other-machine.ts";
 import { loadFile } from "./scenario-files.ts";
 import { sweepSource } from "./sweep-source.ts";
-import { runScenario } from "../lab/run/run-scenario.ts";
+import { runScenario } from "../lab/plan/run-scenario.ts";
 
 /** The one script of every process that a command starts for its work. Its argument says what it is to do; without one it runs units of a sweep. */
 const [, , task] = process.argv;

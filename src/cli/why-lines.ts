@@ -1,20 +1,19 @@
 import { pc } from "./output.ts";
 import { recordText } from "../lab/report/text-trace.ts";
 import type { TraceRecord } from "../trace/record.ts";
-import { decodeRecord } from "../trace/decoder.ts";
+import { decodeRecord, type Decoder } from "../trace/decoder.ts";
 import type { Trace } from "../trace/trace.ts";
 import { formatSeconds } from "../trace/units.ts";
 import type { Violation } from "../trace/verdict.ts";
 import { whySlice } from "../trace/why/slice.ts";
 import type { WhyRecord, WhyRole, WhySlice } from "../trace/why/why-slice.ts";
-import { knownDecoders } from "../lab/catalog/catalog.ts";
 
 /** Number of records that the console shows for each role; the report has the rest. */
 const SHOWN: Readonly<Record<WhyRole, number>> = { fault: 2, missing: 2, decisive: 3, cause: 0 };
 const TEXT_MAX = 72;
 
 /** Why a rule was broken, in a few lines: the faults, the last messages that were missing, and what decided. */
-export function whyLines(trace: Trace, violation: Violation): string[] {
+export function whyLines(trace: Trace, violation: Violation, decoders: readonly Decoder[]): string[] {
   const slice = whySlice(trace, violation);
   const records = withoutPast(trace, slice).filter(({ index }) => !isEndOfEventLoop(trace.record(index)));
   const told = (Object.keys(SHOWN) as WhyRole[])
@@ -28,7 +27,7 @@ export function whyLines(trace: Trace, violation: Violation): string[] {
   const format = (label: string, list: readonly WhyRecord[]): string[] =>
     list.map(
       ({ index, because }, i) =>
-        `  ${(i === 0 ? label : "").padEnd(7)}  ${formatSeconds(trace.time(index))}  ${textOf(trace, index)}  ${pc.dim(because)}`,
+        `  ${(i === 0 ? label : "").padEnd(7)}  ${formatSeconds(trace.time(index))}  ${textOf(trace, index, decoders)}  ${pc.dim(because)}`,
     );
   const lines = [
     ...format("context", told.filter(isContext)),
@@ -66,8 +65,8 @@ function lastOf(records: readonly WhyRecord[], role: WhyRole, violating: number)
 }
 
 /** A message of a connection, as its ends read it. */
-function decodedText(trace: Trace, record: TraceRecord): string | undefined {
-  const decoded = decodeRecord(knownDecoders(), trace, record);
+function decodedText(trace: Trace, record: TraceRecord, decoders: readonly Decoder[]): string | undefined {
+  const decoded = decodeRecord(decoders, trace, record);
   if (decoded === undefined) return undefined;
   if (record.kind === "sent") return `${record.node} -> ${record.to} ${decoded.text}`;
   if (record.kind === "delivered") return `${record.node} <- ${record.from} ${decoded.text}`;
@@ -78,13 +77,13 @@ function decodedText(trace: Trace, record: TraceRecord): string | undefined {
     : `${record.node} x- ${record.from} ${decoded.text} ${by}`;
 }
 
-function textOf(trace: Trace, index: number): string {
+function textOf(trace: Trace, index: number, decoders: readonly Decoder[]): string {
   const record = trace.record(index);
   if (record.kind === "fault") {
     const kind = record.fields["kind"];
     return typeof kind === "string" ? `fault ${record.fault} (${kind})` : `fault ${record.fault} ${record.phase}`;
   }
   // The time stands before it already.
-  const text = decodedText(trace, record) ?? recordText(record).replace(/^\S+ /, "");
+  const text = decodedText(trace, record, decoders) ?? recordText(record).replace(/^\S+ /, "");
   return text.length <= TEXT_MAX ? text : `${text.slice(0, TEXT_MAX - 1)}…`;
 }

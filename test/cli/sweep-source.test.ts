@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { sweepSource } from "../../src/cli/sweep-source.ts";
 import { loadScenarios } from "../../src/cli/scenario-files.ts";
 import { orderOf } from "../../src/integrations/bullmq/sweep-order.ts";
-import { createSweepPlan } from "../../src/lab/explore/sweep/plan.ts";
+import { createSweepPlan } from "../../src/lab/search/sweep/plan.ts";
 import { testFolder } from "../e2e/run-cli.ts";
 
 const folder = testFolder();
@@ -25,7 +25,9 @@ describe("scenarios that came with a unit", () => {
     const source = await sweepSource(order.plan);
     folder.write("plain.json", plain);
     expect(order.plan.carried.map((carried) => carried?.input.name)).toEqual(["plain", undefined]);
-    expect(source.scenarios.map(({ scenario }) => scenario)).toEqual(scenarios.map(({ scenario }) => scenario));
+    const parsed = (all: readonly { scenario: object }[]) =>
+      all.map(({ scenario }) => ({ ...scenario, catalog: undefined }));
+    expect(parsed(source.scenarios)).toEqual(parsed(scenarios));
   });
 
   it("are refused when they mean something else here", async () => {

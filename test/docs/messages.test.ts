@@ -7,7 +7,7 @@ import { offencesInMessage } from "../../scripts/plain-english.mjs";
 const FOLDERS = [
   "src/cli",
   "src/integrations",
-  "src/lab/explore",
+  "src/lab/search",
   "src/lab/catalog",
   "src/lab/pack",
   "src/lab/plan",

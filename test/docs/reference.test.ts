@@ -1,21 +1,22 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { referencePages } from "../../scripts/build-docs.mjs";
-import { knownCheckers } from "../../src/lab/catalog/catalog.ts";
-import { packNames } from "../../src/lab/catalog/known-names.ts";
+import { buildCatalog } from "../../src/lab/catalog/catalog.ts";
 import { scenarioSchemaOf } from "../../src/lab/scenario/model.ts";
 import { shapeSchema } from "../../src/sim/faults/partition.ts";
 import { exampleConnectivity } from "../../src/sim/faults/connectivity.ts";
 import { scenarioJsonSchema } from "../../src/lab/catalog/json-schema.ts";
 import { FAULT_KINDS } from "../sim/faults/built-in.ts";
+import { PACKS } from "../../src/packs/list.ts";
 
 // Tests of the same process may have registered code of theirs.
-const scenarioSchema = scenarioSchemaOf(FAULT_KINDS);
+const catalog = buildCatalog(PACKS);
+const scenarioSchema = scenarioSchemaOf(catalog.faultKinds);
 const pages = referencePages({
-  known: packNames(),
+  known: catalog.names,
   faultKinds: FAULT_KINDS,
   scenarioSchema,
-  checkers: knownCheckers(),
+  checkers: catalog.checkers,
   describeConnectivity: exampleConnectivity,
 });
 
@@ -49,8 +50,6 @@ describe("the reference", () => {
   });
 
   it("has a JSON Schema for editors that is what the code says now (npm run schema writes it)", () => {
-    expect(JSON.parse(readFileSync("schema/scenario.json", "utf8"))).toEqual(
-      scenarioJsonSchema(FAULT_KINDS, packNames()),
-    );
+    expect(JSON.parse(readFileSync("schema/scenario.json", "utf8"))).toEqual(scenarioJsonSchema(catalog));
   });
 });

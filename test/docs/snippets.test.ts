@@ -3,11 +3,11 @@ import { dirname, join, resolve } from "node:path";
 import ts from "typescript";
 import { afterAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { knownNames } from "../../src/lab/catalog/known-names.ts";
 import { loadScenarioFile } from "../../src/lab/scenario/load.ts";
 import { checkScenario } from "../../src/lab/scenario/validate.ts";
 import { placeOf, readersFolder } from "./readers-folder.ts";
 import { linksOf, missingLine, pages } from "./snippets.ts";
+import { createCatalog, findCatalog } from "../../src/lab/catalog/catalog.ts";
 
 const { folder, snippets, of } = readersFolder();
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -62,14 +62,14 @@ describe("YAML", () => {
       if (file !== undefined) {
         const load = loadScenarioFile({
           path: join(folder, file),
-          known: () => Promise.resolve(knownNames()),
+          findCatalog,
           packageModule: () => import("../../src/index.ts"),
         });
         // The one that shows an error is run, and its message compared, with the commands.
         await (file === "typo.yaml" ? expect(load).rejects.toThrow("SCENARIO_UNKNOWN_NODE") : load);
       } else if (value !== null) {
         const around = Array.isArray(value) ? { ...AROUND, faults: value as unknown[] } : { ...AROUND, ...value };
-        expect(checkScenario(around, knownNames()).problems).toEqual([]);
+        expect(checkScenario(around, createCatalog()).problems).toEqual([]);
       }
     },
   );

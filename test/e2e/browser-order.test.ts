@@ -4,8 +4,7 @@ import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { writeReport } from "../../src/lab/report/write-report.ts";
-import { knownNames } from "../../src/lab/catalog/known-names.ts";
-import { runScenario } from "../../src/lab/run/run-scenario.ts";
+import { runScenario } from "../../src/lab/plan/run-scenario.ts";
 import { loadScenarioFile } from "../../src/lab/scenario/load.ts";
 import type { LoadedScenario } from "../../src/lab/scenario/model.ts";
 import type { RunResult } from "../../src/trace/result.ts";
@@ -14,6 +13,7 @@ import type { Trace } from "../../src/trace/trace.ts";
 import type { EffectOrder, Verdict } from "../../src/trace/verdict.ts";
 import { syntheticRun } from "../lab/report/synthetic.ts";
 import { hasChromium, launchChromium } from "./chromium.ts";
+import { findCatalog } from "../../src/lab/catalog/catalog.ts";
 
 /** What the timeline shows of time and order. */
 describe.skipIf(!hasChromium)("time and order in a browser", () => {
@@ -83,7 +83,7 @@ describe.skipIf(!hasChromium)("time and order in a browser", () => {
   it("goes from time to the order of events to the order of stamps, counts what is out of true order, and links to it", async () => {
     const [loaded] = await loadScenarioFile({
       path: "scenarios/poc-5/seed-hlc-skew.yaml",
-      known: () => Promise.resolve(knownNames()),
+      findCatalog,
       packageModule: () => Promise.resolve({}),
     });
     const { result, trace } = await runScenario(loaded as LoadedScenario, { seed: "7", keepTrace: true });

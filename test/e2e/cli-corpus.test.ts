@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import type { Found } from "../../src/lab/explore/shrunk-file.ts";
+import type { Found } from "../../src/lab/search/shrink/shrunk-file.ts";
 import { faultline, testFolder } from "./run-cli.ts";
 
 const folder = testFolder();

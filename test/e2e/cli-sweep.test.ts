@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFil
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { run } from "../../src/cli/sweep.ts";
-import type { SweepResult } from "../../src/lab/explore/sweep/result.ts";
+import type { SweepResult } from "../../src/lab/search/sweep/result.ts";
 import { BULLY } from "./programs.ts";
 import { faultline, testFolder } from "./run-cli.ts";
 

@@ -19,7 +19,7 @@ const UNUSED = [
     "lab/report/page/runs-page.ts",
     "lab/report/write-report.ts",
     "lab/report/picture/overview-thread.ts",
-    "lab/explore/sweep",
+    "lab/search/sweep",
     "lab/run/verify.ts",
     "lab/run/spinning.ts",
   ],

@@ -7,7 +7,7 @@ const dist = new URL("../../dist/", import.meta.url);
 const modules = await Promise.all(
   [
     "cli/scenario-files.js",
-    "lab/run/run-scenario.js",
+    "lab/plan/run-scenario.js",
     "lab/scenario/patch.js",
     "lab/report/text-trace.js",
     "lab/report/model/build-model.js",

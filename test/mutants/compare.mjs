@@ -27,7 +27,7 @@ async function main(args) {
 export async function hunt({ id, verb }) {
   const from = withBug(id);
   const { loadScenarios } = await from("cli/scenario-files.js");
-  const { sweep } = await from("lab/explore/sweep/sweep.js");
+  const { sweep } = await from("index.js");
   const scenarios = await loadScenarios([join(root, "scenarios/random")]);
   // The scenario of the mutant's own programs comes first, which saves time and changes no run.
   const { scenario: own } = (await loadScenarios([join(root, catalogue.find((one) => one.id === id).scenario)]))[0];

@@ -81,9 +81,9 @@ export async function judged({ id, isFull }) {
 /** What of a package this page calls by itself; the rest goes through its command line. */
 async function loadPackage(from) {
   const { loadFile } = await from("cli/scenario-files.js");
-  const { runScenario } = await from("lab/run/run-scenario.js");
+  const { runScenario } = await from("index.js");
   const { drawPlan } = await from("lab/plan/random-plan.js");
-  const { runRegressionCase } = await from("lab/explore/corpus.js");
+  const { runRegressionCase } = await from("lab/search/corpus.js");
   return {
     async kept(path) {
       const [loaded] = await loadFile(path);

@@ -10,7 +10,7 @@ export { catalogue, root } from "./catalogue.mjs";
 
 let hasHooks = false;
 
-/** Imports a file of dist, such as `lab/run/run-scenario.js`. */
+/** Imports a file of dist, such as `lab/plan/run-scenario.js`. */
 export function clean(path) {
   return import(pathToFileURL(join(root, "dist", path)).href);
 }
@@ -37,7 +37,7 @@ export async function buildWithBug(mutant) {
 /** Returns `run(scenarioPath, seed)` → RunResult. @param from  {@link clean}, or the result of {@link withBug}. */
 export async function runnerOf(from) {
   const { loadScenarios } = await from("cli/scenario-files.js");
-  const { runScenario } = await from("lab/run/run-scenario.js");
+  const { runScenario } = await from("index.js");
   const loaded = new Map();
   return async (path, seed) => {
     if (!loaded.has(path)) loaded.set(path, (await loadScenarios([join(root, path)]))[0]);

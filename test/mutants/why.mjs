@@ -29,7 +29,7 @@ export async function problemsOf(expected) {
   const { scenario, seed: recorded } = { ...catalogue.find(({ id }) => id === expected.id), ...expected };
   const from = withBug(expected.id);
   const { loadScenarios } = await from("cli/scenario-files.js");
-  const { runScenario } = await from("lab/run/run-scenario.js");
+  const { runScenario } = await from("index.js");
   const { whySlice } = await from("trace/why/slice.js");
   const { recordText } = await from("lab/report/text-trace.js");
   const [loaded] = await loadScenarios([join(root, scenario)]);

@@ -18,16 +18,19 @@ import { scenarioJsonSchema } from "../../src/lab/catalog/json-schema.ts";
 import { buildModel } from "../../src/lab/report/model/build-model.ts";
 import { writeReport } from "../../src/lab/report/write-report.ts";
 import type { LoadedScenario } from "../../src/lab/scenario/model.ts";
-import { registeredCode } from "../../src/lab/scenario/registry.ts";
-import { PACKS } from "../../src/packs/list.ts";
-import { setPackFaults } from "../../src/sim/faults/registry.ts";
 import type { Trace } from "../../src/trace/trace.ts";
+import { buildCatalog, findRunCatalog } from "../../src/lab/catalog/catalog.ts";
+import { undefine } from "../../src/lab/scenario/definitions.ts";
+import { checkScenario } from "../../src/lab/scenario/validate.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-packs-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 async function runFile(path: string) {
-  const [loaded] = await loadFile(path);
+  return runLoaded((await loadFile(path))[0]);
+}
+
+async function runLoaded(loaded: LoadedScenario | undefined) {
   const { result, trace } = await runScenario(loaded as LoadedScenario, { seed: "1", keepTrace: true });
   return { result, trace: trace as Trace };
 }
@@ -39,28 +42,21 @@ async function verdictsOf(scenario: ScenarioInput) {
 
 describe("the engine without any pack", () => {
   it("runs, judges and draws a user's servers", async () => {
-    const packs = (PACKS as unknown[]).splice(0);
-    setPackFaults([]);
-    onTestFinished(() => {
-      (PACKS as unknown[]).push(...packs);
-      setPackFaults(PACKS.flatMap(({ faults = [] }) => faults));
-    });
-    const { result, trace } = await runFile("examples/elector/two-leaders.yaml");
+    const [loaded] = await loadFile("examples/elector/two-leaders.yaml");
+    const catalog = buildCatalog([]);
+    const { result, trace } = await runLoaded(checkScenario(loaded!.input, catalog).loaded);
     const { html } = await writeReport(folder, result, trace);
     expect(result.outcome).toBe("violated");
     expect(readFileSync(html, "utf8")).toContain("Rule broken: At most one");
-    expect(JSON.stringify(scenarioJsonSchema())).not.toMatch(/ha-node|redis-down|no-lost-ack/);
+    expect(JSON.stringify(scenarioJsonSchema(catalog))).not.toMatch(/ha-node|redis-down|no-lost-ack/);
   });
 });
 
 describe("a pack outside the package", () => {
-  // Other files are tested in the same process.
-  afterAll(() => void (registeredCode("pack") as Map<string, unknown>).delete("tickets"));
-
   it("has its program, fault, rule and decoder in the schema, the story and the page", async () => {
     const { result, trace } = await runFile("examples/pack/tickets.yaml");
     const model = buildModel(result, trace);
-    const schema = JSON.stringify(scenarioJsonSchema());
+    const schema = JSON.stringify(scenarioJsonSchema(findRunCatalog(result)));
     for (const name of ["ticket-server", "counter-stuck", "unique-tickets"]) expect(schema).toContain(`"${name}"`);
     expect(result.story[0]?.text).toBe("The counter of desk1 is stuck.");
     expect(model.headline).toBe("Rule broken: No ticket is issued twice");
@@ -125,7 +121,7 @@ describe("a program's state with the name of one of the simulator", () => {
       name: "clash",
       programs: [{ name: program.name, states, load: () => Promise.resolve(program) }],
     });
-    onTestFinished(() => void (registeredCode("pack") as Map<string, unknown>).delete(pack.name));
+    onTestFinished(() => undefine("pack", pack.name));
     const checks = [{ always: { [key]: "fine" } }, isFine];
     const scenario = defineScenario({
       name: "clash",

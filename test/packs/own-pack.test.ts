@@ -12,8 +12,8 @@ import {
 } from "../../src/index.ts";
 import { lasting } from "../../src/lab/pack/incident.ts";
 import { onState } from "../../src/lab/pack/probe.ts";
-import { registeredCode } from "../../src/lab/scenario/registry.ts";
 import { every } from "../../src/system/programs/define-program.ts";
+import { undefine } from "../../src/lab/scenario/definitions.ts";
 
 const kettle = defineProgram("kettle", ({ observer, transport }: NodeEnv) => {
   transport.subscribe((from) => {
@@ -86,7 +86,7 @@ const tea = definePack({
 });
 afterAll(() => {
   // Other files are tested in the same process.
-  (registeredCode("pack") as Map<string, unknown>).delete(tea.name);
+  undefine("pack", tea.name);
 });
 
 describe("a pack that a project defines", () => {

@@ -66,7 +66,7 @@ function lineOf({ id, template, seed, runs, by }) {
 /** The templates of a package, each as a function from a seed to the rules that its run violates. */
 async function templatesOf(from) {
   const { loadFile } = await from("cli/scenario-files.js");
-  const { runScenario } = await from("lab/run/run-scenario.js");
+  const { runScenario } = await from("index.js");
   const names = readdirSync(join(root, TEMPLATES)).filter((name) => name.endsWith(".yaml"));
   return Promise.all(
     names.toSorted().map(async (name) => {

@@ -151,7 +151,7 @@ export async function runOne({ entry, seed }) {
   const [{ loadFile }, { runScenario }, { drawPlan }, { patchScenario }, { Rng }] = await Promise.all(
     [
       "cli/scenario-files.js",
-      "lab/run/run-scenario.js",
+      "lab/plan/run-scenario.js",
       "lab/plan/random-plan.js",
       "lab/scenario/patch.js",
       "sim/kernel/rng.js",

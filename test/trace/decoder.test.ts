@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { knownDecoders } from "../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../src/lab/catalog/catalog.ts";
 import { decodeMessage } from "../../src/trace/decoder.ts";
 
 const command = (...words: string[]): string =>
@@ -28,16 +28,20 @@ describe("what a connection says", () => {
     ["\u0001\u0002", "data", "2 bytes", false],
     ["", "data", "0 bytes", false],
   ])("reads %j", (data, kind, text, isReply) => {
-    expect(decodeMessage(knownDecoders(), "tcp.data", { type: "tcp.data", data })).toEqual({ kind, text, isReply });
+    expect(decodeMessage(createCatalog().decoders, "tcp.data", { type: "tcp.data", data })).toEqual({
+      kind,
+      text,
+      isReply,
+    });
   });
 
   it("names what happens to a connection", () => {
     expect(
-      decodeMessage(knownDecoders(), "tcp.connect", { type: "tcp.connect", sport: 40_000, dport: 6379 })?.text,
+      decodeMessage(createCatalog().decoders, "tcp.connect", { type: "tcp.connect", sport: 40_000, dport: 6379 })?.text,
     ).toBe("connect to port 6379");
-    expect(decodeMessage(knownDecoders(), "tcp.reset", { type: "tcp.reset", sport: 6379, dport: 40_000 })?.text).toBe(
-      "reset",
-    );
-    expect(decodeMessage(knownDecoders(), "raft.append", { type: "raft.append" })).toBeUndefined();
+    expect(
+      decodeMessage(createCatalog().decoders, "tcp.reset", { type: "tcp.reset", sport: 6379, dport: 40_000 })?.text,
+    ).toBe("reset");
+    expect(decodeMessage(createCatalog().decoders, "raft.append", { type: "raft.append" })).toBeUndefined();
   });
 });

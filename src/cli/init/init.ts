@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { mkdir, writeFile } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
-import { toolVersion } from "../../lab/run/run-scenario.ts";
+import { toolVersion } from "../../lab/run/tool-version.ts";
 import { writeWhole } from "../../lab/report/write-whole.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { shellWord } from "../../trace/replay-line.ts";

@@ -1,6 +1,6 @@
-import type { FailureGroup } from "../../lab/explore/failure.ts";
-import { findQuickest, scenarioAt } from "../../lab/explore/sweep/result.ts";
-import { EMPTY_STATISTICS, sortRows, type RunStatistics } from "../../lab/explore/sweep/statistics.ts";
+import type { FailureGroup } from "../../lab/search/failure.ts";
+import { findQuickest, scenarioAt } from "../../lab/search/sweep/result.ts";
+import { EMPTY_STATISTICS, sortRows, type RunStatistics } from "../../lab/search/sweep/statistics.ts";
 import { replayOf, type ReportedSweep } from "../sweep-report.ts";
 import { CASE_NAMES, PASSED, type Case, type Suite } from "./cases.ts";
 

@@ -1,7 +1,7 @@
 import { appendFile } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
-import type { Failure } from "../../lab/explore/failure.ts";
-import { countFailedRuns, findQuickest, runsIn, scenarioAt, uncovered } from "../../lab/explore/sweep/result.ts";
+import type { Failure } from "../../lab/search/failure.ts";
+import { countFailedRuns, findQuickest, runsIn, scenarioAt, uncovered } from "../../lab/search/sweep/result.ts";
 import { runsPage } from "../../lab/report/page/runs-page.ts";
 import { writeWhole } from "../../lab/report/write-whole.ts";
 import { exploreReport } from "../explore-report.ts";

@@ -1,10 +1,9 @@
-import { existsSync, readFileSync, statSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { dirname, extname, join, resolve } from "node:path";
+import { IMPORT_ENDINGS, isFile } from "../../lab/scenario/imported-files.ts";
 
 const CODE = [".ts", ".mts", ".cts", ".js", ".mjs", ".cjs"];
 const SCENARIOS = [".yaml", ".yml", ".json"];
-/** Endings that an import may omit. */
-const ENDINGS = ["", ...CODE, ".json", ...CODE.map((extension) => `/index${extension}`)];
 /** Anything in quotes that begins as a relative path does: imports of every kind, and files that code opens. */
 const RELATIVE = /["'`](\.{1,2}\/[^"'`\n$]+)["'`]/g;
 
@@ -36,10 +35,6 @@ function namedIn(file: string): string[] {
   const isCode = CODE.includes(extname(file).toLowerCase());
   return [...text.matchAll(isCode ? RELATIVE : USED), ...text.matchAll(RUN)].flatMap(([, path = ""]) => {
     const target = join(dirname(file), path);
-    return ENDINGS.map((ending) => `${target}${ending}`).find(isFile) ?? [];
+    return IMPORT_ENDINGS.map((ending) => `${target}${ending}`).find(isFile) ?? [];
   });
-}
-
-function isFile(path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false })?.isFile() === true;
 }

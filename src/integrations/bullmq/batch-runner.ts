@@ -1,8 +1,8 @@
-import { WorkerLostError } from "../../lab/explore/sweep/executor.ts";
-import type { BatchResult } from "../../lab/explore/sweep/statistics.ts";
-import type { RunRange } from "../../lab/explore/sweep/plan.ts";
-import { WorkerPool } from "../../lab/explore/sweep/worker-pool.ts";
-import { toolVersion } from "../../lab/run/run-scenario.ts";
+import { WorkerLostError } from "../../lab/search/sweep/executor.ts";
+import type { BatchResult } from "../../lab/search/sweep/statistics.ts";
+import type { RunRange } from "../../lab/search/sweep/plan.ts";
+import { WorkerPool } from "../../lab/search/sweep/worker-pool.ts";
+import { toolVersion } from "../../lab/run/tool-version.ts";
 import { ORDER_VERSION, type SweepOrder, type BatchJob } from "./sweep-order.ts";
 import type { BatchAnswer } from "./batch-queue.ts";
 

@@ -1,7 +1,7 @@
-import { WorkerLostError, type Executor } from "../../lab/explore/sweep/executor.ts";
-import type { BatchResult } from "../../lab/explore/sweep/statistics.ts";
-import type { RunRange } from "../../lab/explore/sweep/plan.ts";
-import type { RunEvent } from "../../lab/explore/sweep/run-batch.ts";
+import { WorkerLostError, type Executor } from "../../lab/search/sweep/executor.ts";
+import type { BatchResult } from "../../lab/search/sweep/statistics.ts";
+import type { RunRange } from "../../lab/search/sweep/plan.ts";
+import type { RunEvent } from "../../lab/search/sweep/run-batch.ts";
 
 import { unitIdOf, type SweepOrder } from "./sweep-order.ts";
 import type { QueueEvent, BatchQueue } from "./batch-queue.ts";

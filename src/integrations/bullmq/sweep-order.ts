@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { canonicalJson } from "../../trace/plain.ts";
-import type { RunRange, SweepPlan } from "../../lab/explore/sweep/plan.ts";
-import { toolVersion } from "../../lab/run/run-scenario.ts";
+import type { RunRange, SweepPlan } from "../../lab/search/sweep/plan.ts";
+import { toolVersion } from "../../lab/run/tool-version.ts";
 import { fileKind } from "../../lab/scenario/load-kinds.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { hashText } from "../../trace/hash.ts";

@@ -1,9 +1,9 @@
 import { inspect } from "node:util";
 import { nearest } from "../../trace/nearest.ts";
-import type { FinishedRun } from "../../lab/run/run-scenario.ts";
+import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { Verdict } from "../../trace/verdict.ts";
-import { knownCheckers } from "../../lab/catalog/catalog.ts";
+import { findRunCatalog } from "../../lab/catalog/catalog.ts";
 import type { ScenarioInput } from "../../lab/scenario/model.ts";
 
 /** The return value of `runScenario`, or its result, as assertions take it. Records let a failure name its causes. */
@@ -22,13 +22,15 @@ export function finishedRun(run: unknown): FinishedRun {
  * @throws {Error} when the run judged no such rule, with what it judged.
  * @throws {TypeError} for what is no name, as plain JavaScript may pass.
  */
-export function verdictOf({ verdicts, scenario, scenarioName }: RunResult, rule: string): Verdict {
+export function verdictOf(result: RunResult, rule: string): Verdict {
+  const { verdicts, scenario, scenarioName } = result;
   if (typeof (rule as unknown) !== "string")
     throw new TypeError(`Invalid rule ${inspect(rule)}; expected its name, such as "election-safety".`);
   const isMeant = ({ checker, invariant }: Verdict): boolean =>
     checker === rule || (invariant !== "" && invariant === rule);
   const { checks = "all" } = scenario as ScenarioInput;
-  const found = verdicts.find(isMeant) ?? ([checks].flat().includes("all") ? notApplying().find(isMeant) : undefined);
+  const found =
+    verdicts.find(isMeant) ?? ([checks].flat().includes("all") ? notApplying(result).find(isMeant) : undefined);
   if (found !== undefined) return found;
   const names = verdicts.flatMap(({ checker, invariant }) => (invariant === "" ? [checker] : [checker, invariant]));
   const near = nearest(rule, names);
@@ -41,8 +43,8 @@ export function verdictOf({ verdicts, scenario, scenarioName }: RunResult, rule:
 }
 
 /** Verdicts for the rules that `checks: all` leaves out of a run. */
-function notApplying(): Verdict[] {
-  return knownCheckers().map(({ name, invariant, rule, title, unexercised }) => ({
+function notApplying(result: RunResult): Verdict[] {
+  return findRunCatalog(result).checkers.map(({ name, invariant, rule, title, unexercised }) => ({
     checker: name,
     invariant,
     rule,

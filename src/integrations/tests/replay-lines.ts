@@ -1,4 +1,4 @@
-import type { FinishedRun } from "../../lab/run/run-scenario.ts";
+import type { FinishedRun } from "../../lab/run/run-once.ts";
 import { writeRun } from "../../lab/run/write-run.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { shellWord } from "../../trace/replay-line.ts";

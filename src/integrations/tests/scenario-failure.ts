@@ -2,11 +2,12 @@ import { stripVTControlCharacters } from "node:util";
 import { formatExplanation } from "../../cli/explanation-lines.ts";
 import { formatPrinted, formatStory } from "../../cli/failure-lines.ts";
 import { whyLines } from "../../cli/why-lines.ts";
-import { findReason } from "../../lab/explore/failure.ts";
-import type { FinishedRun } from "../../lab/run/run-scenario.ts";
+import { findReason } from "../../lab/search/failure.ts";
+import type { FinishedRun } from "../../lab/run/run-once.ts";
 import { findError } from "../../trace/findings.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { formatSeconds } from "../../trace/units.ts";
+import { findRunCatalog } from "../../lab/catalog/catalog.ts";
 
 export interface FailureNotes {
   /** Instead of what the run says of itself. */
@@ -93,7 +94,7 @@ function reasonLines({ result, trace }: FinishedRun): string[] {
       ...(findError(result, violation)?.stack ?? []).map((frame) => `    ${frame}`),
       ...formatPrinted(violation).map((line) => `  ${line}`),
       // The rules broken after the first one mostly follow from it.
-      ...(trace === undefined || i > 0 ? [] : whyLines(trace, violation)),
+      ...(trace === undefined || i > 0 ? [] : whyLines(trace, violation, findRunCatalog(result).decoders)),
     ]);
   if (broken.length > VIOLATIONS_MAX) lines.push(`  and ${String(broken.length - VIOLATIONS_MAX)} more rules`);
   for (const { text, held, reason } of result.expects)

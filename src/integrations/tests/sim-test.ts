@@ -1,8 +1,8 @@
 import { asNonDeterministic, firstDivergence } from "../../lab/run/verify.ts";
-import type { FinishedRun } from "../../lab/run/run-scenario.ts";
-import { explainRun } from "../../lab/explore/explain-run.ts";
-import { runAlone } from "../../lab/explore/run-alone.ts";
-import type { SeedList } from "../../lab/explore/seeds.ts";
+import type { FinishedRun } from "../../lab/run/run-once.ts";
+import { explainRun } from "../../lab/search/explain-run.ts";
+import { runAlone } from "../../lab/search/run-alone.ts";
+import type { SeedList } from "../../lab/search/seeds.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { addNotes, declareTest, optionsOf, type Declare, type Runner, type RunningTest } from "./declare-test.ts";
 import { replayLines, reportLine, writtenRun } from "./replay-lines.ts";

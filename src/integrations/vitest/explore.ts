@@ -1,10 +1,10 @@
 import { dirname, join } from "node:path";
 import { inspect } from "node:util";
 import { test } from "vitest";
-import { scenarioYaml } from "../../lab/explore/scenario-yaml.ts";
-import { searchPlans, type Search, type SearchOptions } from "../../lab/explore/search-plans.ts";
+import { scenarioYaml } from "../../lab/search/shrink/scenario-yaml.ts";
+import { searchPlans, type Search, type SearchOptions } from "../../lab/search/search-plans.ts";
 import { withRunFor } from "../../lab/scenario/run-files.ts";
-import { shrunkText } from "../../lab/explore/shrunk-file.ts";
+import { shrunkText } from "../../lab/search/shrink/shrunk-file.ts";
 import { writeWhole } from "../../lab/report/write-whole.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { shellWord } from "../../trace/replay-line.ts";
@@ -14,7 +14,8 @@ import { ScenarioFailure } from "../tests/scenario-failure.ts";
 import { loadSource, type ScenarioSource } from "../tests/scenario-source.ts";
 import type { SimTestBody } from "../tests/sim-test.ts";
 import { beginningOf, reportsOf, type Beginning } from "../tests/settings.ts";
-import { namesProjectCode } from "../../lab/catalog/catalog.ts";
+import { namesProjectCode } from "../../lab/catalog/lookups.ts";
+import { findCatalog } from "../../lab/catalog/catalog.ts";
 
 export interface ExploreOptions extends Pick<SearchOptions, "runs" | "shrinkRuns"> {
   /** Scenario whose faults are drawn: by its `plan`, if it has one; otherwise drawn faults replace its own. */
@@ -105,7 +106,7 @@ async function fail({ found, runs, template, options, beginning, test: running }
       const folder = dirname(file);
       const text =
         codeFile === undefined
-          ? scenarioYaml(withRunFor(folder, input))
+          ? scenarioYaml(withRunFor(folder, input, findCatalog(input).names.programs))
           : await shrunkText(input, { codeFile, folder });
       await writeWhole(file, text);
       return file;

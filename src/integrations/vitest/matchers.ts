@@ -1,5 +1,5 @@
-import { compareRuns } from "../../lab/explore/replay.ts";
-import { runAlone } from "../../lab/explore/run-alone.ts";
+import { compareRuns } from "../../lab/search/replay.ts";
+import { runAlone } from "../../lab/search/run-alone.ts";
 import type { ScenarioInput } from "../../lab/scenario/model.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { failureText, failureTitle } from "../tests/scenario-failure.ts";

@@ -1,9 +1,9 @@
-// Everything that scenarios can name: the built-in packs, packs of the project, and the rules that judge any program.
-import { adaptChecker, type Checker as ProjectChecker } from "../../packs/compat.ts";
+// Everything that a scenario can name: the built-in packs, the code of its project, and the rules that judge any program.
+import { existsSync, realpathSync } from "node:fs";
 import { PACKS } from "../../packs/list.ts";
-import { setPackFaults } from "../../sim/faults/registry.ts";
+import { FaultKinds } from "../../sim/faults/registry.ts";
 import type { Decoder } from "../../trace/decoder.ts";
-import { joinSoftware } from "../../trace/result.ts";
+import type { RunResult } from "../../trace/result.ts";
 import { recovers } from "../checkers/calls/recovers.ts";
 import { requestsEnd } from "../checkers/calls/requests-end.ts";
 import type { Checker } from "../checkers/checker.ts";
@@ -12,58 +12,109 @@ import { monotonicReads } from "../checkers/history/monotonic-reads.ts";
 import { readYourWrites } from "../checkers/history/read-your-writes.ts";
 import { noUncaughtException } from "../checkers/no-uncaught-exception.ts";
 import type { Caveat, Device, Pack, FinalKind } from "../pack/pack.ts";
-import type { AnyProgram, LoadContext, ProgramDefinition } from "../pack/program.ts";
+import type { ProgramDefinition } from "../pack/program.ts";
 import type { Workload } from "../pack/workload.ts";
-import type { Scenario } from "../scenario/model.ts";
-import { codeOf, registeredCode } from "../scenario/registry.ts";
-import { setPathSettings } from "../scenario/run-files.ts";
+import type { Catalog } from "../scenario/model.ts";
+import { runFile } from "../scenario/run-files.ts";
+import { indexDefinitions, listDefinitions, type Definition } from "../scenario/definitions.ts";
+import { fileKind } from "../scenario/load-kinds.ts";
+import { valueAt } from "../scenario/problems.ts";
+import { boundKind, knownCode, withCode } from "../scenario/validate.ts";
+import { findCodeFile } from "../scenario/carried-code.ts";
 
-setPackFaults(PACKS.flatMap(({ faults = [] }) => faults));
-setPathSettings((program) => packPrograms().find(({ name }) => name === program)?.paths);
+declare module "../scenario/model.ts" {
+  interface Catalog {
+    /** The built-in ones first. */
+    readonly packs: readonly Pack[];
+    readonly programs: readonly ProgramDefinition[];
+    readonly workloads: readonly Workload[];
+    readonly finals: readonly FinalKind[];
+    readonly devices: readonly Device[];
+    /** Those of the project are tried first. */
+    readonly decoders: readonly Decoder[];
+    /** Rules of the engine and of all packs in the order of their numbers, each with its caveats. */
+    readonly checkers: readonly Checker[];
+  }
+}
 
 const ENGINE_RULES = [linearizable, monotonicReads, readYourWrites, requestsEnd, recovers];
 
-/** Every pack that is known now: the built-in ones first. */
-export function knownPacks(): readonly Pack[] {
-  return [...PACKS, ...(registeredCode("pack").values() as Iterable<Pack>)];
+/** The package's own kinds of faults. */
+export const BUILT_IN_FAULTS = new FaultKinds({ ofPacks: PACKS.flatMap(({ faults = [] }) => faults) });
+
+/**
+ * The catalog of a scenario as data: the built-in packs, the project's direct definitions, and those of its own code file and
+ * of the files in its `use`, as far as they have been loaded.
+ */
+export function findCatalog(scenario: unknown, source?: { readonly path: string }): Catalog {
+  const used = [valueAt(scenario, ["use"])].flat().flatMap((path) => (typeof path === "string" && runFile(path)) || []);
+  const own = findCodeFile(scenario) ?? (source !== undefined && fileKind(source.path) === "code" ? source.path : []);
+  return createCatalog([own, used].flat().flatMap((path) => (existsSync(path) ? realpathSync(path) : [])));
 }
 
-/** Parts of all packs in the order of their names; a later pack's part hides an earlier one of its name. */
-function partsOf<Part extends { readonly name: string }>(parts: (pack: Pack) => readonly Part[] | undefined): Part[] {
-  const all = knownPacks().flatMap((pack) => parts(pack) ?? []);
+/** The catalog with which a run was made. */
+export function findRunCatalog({ scenario, source }: Pick<RunResult, "scenario" | "source">): Catalog {
+  return findCatalog(scenario, source);
+}
+
+let latest: { readonly definitions: readonly Definition[]; readonly catalog: Catalog } | undefined;
+
+/** @param files  Real paths of code files whose definitions it has. */
+export function createCatalog(files: readonly string[] = []): Catalog {
+  const definitions = listDefinitions(files);
+  if (latest === undefined || !haveSameItems(latest.definitions, definitions))
+    latest = { definitions, catalog: buildCatalog(PACKS, definitions) };
+  return latest.catalog;
+}
+
+export function buildCatalog(builtIn: readonly Pack[], definitions: readonly Definition[] = []): Catalog {
+  const code = indexDefinitions(definitions);
+  const packs = [...builtIn, ...(code.pack.values() as Iterable<Pack>)];
+  const parts = {
+    packs,
+    programs: listParts(packs.flatMap(({ programs = [] }) => programs)),
+    workloads: listParts(packs.flatMap(({ workloads = [] }) => workloads)),
+    finals: packs.flatMap(({ finals = [] }) => finals),
+    devices: packs.flatMap(({ device }) => device ?? []),
+    decoders: packs.toReversed().flatMap(({ decoders = [] }) => decoders),
+    checkers: listCheckers(packs),
+  };
+  const names = {
+    programs: new Map(parts.programs.map((program) => [program.name, program])),
+    workloads: new Map(parts.workloads.map((one) => [one.name, { ...knownCode(one), states: one.states ?? {} }])),
+    checks: new Map(parts.checkers.map((checker) => [checker.name, boundKind(checker) ?? "none"])),
+    finals: new Map(parts.finals.map((kind) => [kind.key, kind])),
+    devices: parts.devices,
+  };
+  return {
+    ...parts,
+    code,
+    names: withCode(names, code),
+    faultKinds: findFaultKinds(builtIn, [...code.fault.values()]),
+  };
+}
+
+/** Equal kinds give the same object, whose schema is then built once. */
+function findFaultKinds(builtIn: readonly Pack[], ofProject: readonly object[]): FaultKinds {
+  const kinds = new FaultKinds({ ofPacks: builtIn.flatMap(({ faults = [] }) => faults), ofProject });
+  return [BUILT_IN_FAULTS, latest?.catalog.faultKinds].find((one) => one && haveSameItems(one.all, kinds.all)) ?? kinds;
+}
+
+function haveSameItems<Item>(first: readonly Item[], second: readonly Item[]): boolean {
+  return first.length === second.length && first.every((item, i) => item === second[i]);
+}
+
+/** In the order of their names; a later pack's part hides an earlier one of its name. */
+function listParts<Part extends { readonly name: string }>(all: readonly Part[]): Part[] {
   return [...new Map(all.map((part) => [part.name, part])).values()].sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-export function packPrograms(): ProgramDefinition[] {
-  return partsOf(({ programs }) => programs);
-}
-
-export function packWorkloads(): Workload[] {
-  return partsOf(({ workloads }) => workloads);
-}
-
-export function packFinals(): FinalKind[] {
-  return knownPacks().flatMap(({ finals = [] }) => finals);
-}
-
-export function packDevices(): Device[] {
-  return knownPacks().flatMap(({ device }) => device ?? []);
-}
-
-/** Decoders of all packs; those of the project are tried first. */
-export function knownDecoders(): Decoder[] {
-  return knownPacks()
-    .toReversed()
-    .flatMap(({ decoders = [] }) => decoders);
-}
-
-/** Rules of the engine and of all packs in the order of their numbers, each with its caveats. */
-export function knownCheckers(): readonly Checker[] {
+function listCheckers(packs: readonly Pack[]): Checker[] {
   const number = ({ invariant }: Checker): string => (invariant === "" ? "~" : invariant);
-  const ofPacks = partsOf(({ checkers }) => checkers);
+  const ofPacks = listParts(packs.flatMap(({ checkers = [] }) => checkers));
   const rules = [...ENGINE_RULES.filter((one) => !ofPacks.some(({ name }) => name === one.name)), ...ofPacks];
   rules.sort((a, b) => (number(a) < number(b) ? -1 : number(a) > number(b) ? 1 : 0));
-  const caveats = knownPacks().flatMap((pack) => pack.caveats ?? []);
+  const caveats = packs.flatMap((pack) => pack.caveats ?? []);
   return [...rules.map((rule) => caveats.reduce(withCaveat, rule)), noUncaughtException];
 }
 
@@ -86,62 +137,4 @@ function withCaveat(checker: Checker, { rules, triggers = [], isPromised, scopes
       return fold;
     },
   };
-}
-
-/** Names of the rules that a scenario lists, `all` included. */
-export function listedRules({ checks }: Scenario): string[] {
-  return [checks].flat().flatMap((entry) => {
-    if (typeof entry === "string") return entry;
-    return Object.entries(entry).map(([name, given]) => ("name" in given ? given.name : name));
-  });
-}
-
-/** The project's rules that a scenario lists. */
-export function projectCheckers(scenario: Scenario): Checker[] {
-  const names = listedRules(scenario);
-  const all = [...codeOf(scenario, "checker").values()] as ProjectChecker[];
-  return all.filter(({ name }) => names.includes(name)).map(adaptChecker);
-}
-
-/** The definition of a pack's program, unless the project has a program of that name. */
-export function findDefinition(scenario: Scenario, name: string): ProgramDefinition | undefined {
-  return codeOf(scenario, "program").has(name) ? undefined : packPrograms().find((one) => one.name === name);
-}
-
-/** Loads the program that a scenario names. */
-export async function loadProgram(scenario: Scenario, name: string, context: LoadContext): Promise<AnyProgram> {
-  const program = (await findDefinition(scenario, name)?.load(context)) ?? codeOf(scenario, "program").get(name);
-  if (program === undefined) throw new RangeError(`Unknown program "${name}".`);
-  return program as AnyProgram;
-}
-
-/** The installed software that a group runs, such as `PostgreSQL 15.18`. */
-export async function findSoftware(scenario: Scenario, group: Scenario["nodes"][number]): Promise<string | undefined> {
-  return group.run === undefined ? findDefinition(scenario, group.program)?.findSoftware?.(group.config) : undefined;
-}
-
-/** The installed software of all groups in one text, which is empty for none. The digests of a scenario depend on it. */
-export async function describeSoftware(scenario: Scenario): Promise<string> {
-  return joinSoftware(await Promise.all(scenario.nodes.map((group) => findSoftware(scenario, group))));
-}
-
-export function findWorkload(scenario: Scenario, name: string): Workload {
-  const found = codeOf(scenario, "workload").get(name) ?? packWorkloads().find((one) => one.name === name);
-  if (found === undefined) throw new RangeError(`Unknown workload "${name}".`);
-  return found as Workload;
-}
-
-/** True if a scenario names a program, workload or rule that the project defines in code. */
-export function namesProjectCode(scenario: Scenario): boolean {
-  return (
-    scenario.nodes.some(({ program }) => codeOf(scenario, "program").has(program)) ||
-    scenario.workload.some(({ kind }) => codeOf(scenario, "workload").has(kind)) ||
-    listedRules(scenario).some((name) => codeOf(scenario, "checker").has(name))
-  );
-}
-
-/** True if code from outside this package takes part in the runs of a scenario. */
-export function runsProjectCode(scenario: Scenario): boolean {
-  const runsFile = [...scenario.nodes, ...scenario.workload, ...scenario.finally].some(({ run }) => run !== undefined);
-  return runsFile || namesProjectCode(scenario) || registeredCode("pack").size > 0;
 }

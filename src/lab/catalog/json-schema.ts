@@ -1,11 +1,12 @@
 import { z } from "zod";
-import { scenarioSchemaOf } from "../scenario/model.ts";
-import { knownNames } from "./known-names.ts";
+import { scenarioSchemaOf, type Catalog } from "../scenario/model.ts";
 import { packKeys } from "../scenario/validate.ts";
-import { knownFaultKinds } from "../../sim/faults/registry.ts";
+import { createCatalog } from "./catalog.ts";
 
-/** JSON Schema (draft 2020-12) of scenario files; default with every fault, program, workload and rule that is known now. */
-export function scenarioJsonSchema(kinds = knownFaultKinds(), known = knownNames()): Record<string, unknown> {
+/** JSON Schema (draft 2020-12) of scenario files; it has every fault, program, workload and rule of the catalog. */
+export function scenarioJsonSchema(
+  { faultKinds: kinds, names: known }: Catalog = createCatalog(),
+): Record<string, unknown> {
   const { programs, workloads, checks } = known;
   const names = { program: programs, workload: workloads, check: checks };
   return z.toJSONSchema(scenarioSchemaOf(kinds, packKeys(known)), {

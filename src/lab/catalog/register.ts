@@ -1,4 +1,4 @@
-// The calls by which a project gives its code names for scenario files.
+// The calls by which a project gives its code names for scenario files. `definitions.ts` says which scenarios see them.
 import { z } from "zod";
 import { adaptChecker, type Checker } from "../../packs/compat.ts";
 import type { Program } from "../../system/ports/node.ts";
@@ -7,24 +7,24 @@ import type { AnyProgram, ProgramDefinition } from "../pack/program.ts";
 import type { Workload } from "../pack/workload.ts";
 import { explainIssues } from "../scenario/explain.ts";
 import { ScenarioError } from "../scenario/problems.ts";
-import { registerCode, replaceCode } from "../scenario/registry.ts";
 import { knownCode } from "../scenario/validate.ts";
+import { define } from "../scenario/definitions.ts";
 
-/** Makes a program known to scenarios of this process under its name, and returns it. */
+/** Makes a program known to scenarios under its name, and returns it. */
 export function registerProgram<Config>(program: Program<Config>): Program<Config> {
-  registerCode("program", program);
+  define({ kind: "program", name: program.name, code: program });
   return program;
 }
 
-/** Makes a workload known to scenarios of this process under its name, and returns it. */
+/** Makes a workload known to scenarios under its name, and returns it. */
 export function registerWorkload(workload: Workload): Workload {
-  registerCode("workload", workload);
+  define({ kind: "workload", name: workload.name, code: workload });
   return workload;
 }
 
-/** Makes a checker known to scenarios of this process under its name, and returns it. */
+/** Makes a checker known to scenarios under its name, and returns it. */
 export function registerChecker(checker: Checker): Checker {
-  registerCode("checker", checker);
+  define({ kind: "checker", name: checker.name, code: checker });
   return checker;
 }
 
@@ -36,8 +36,9 @@ export interface PackDefinition extends Omit<Pack, "programs" | "checkers"> {
 }
 
 /**
- * Defines everything about one subject, and makes it known to the scenarios of this process. `checks: all` includes its
- * rules where their `needs` are met. A later pack of the same name replaces it.
+ * Defines everything about one subject, for the scenarios that use or import the calling file. A call that Faultline
+ * did not cause by loading a file, as in a test, defines it for all scenarios of the process. `checks: all` includes its rules
+ * where their `needs` are met. A later pack of the same name replaces it.
  *
  * @throws {ScenarioError} for an unknown key, or a part without a name.
  */
@@ -45,7 +46,7 @@ export function definePack(definition: PackDefinition): Pack {
   validate(definition);
   const { programs = [], checkers = [] } = definition;
   const pack = { ...definition, programs: programs.map(toDefinition), checkers: checkers.map(adaptChecker) };
-  replaceCode("pack", pack);
+  define({ kind: "pack", name: pack.name, code: pack, origin: pack.name });
   return pack;
 }
 
@@ -61,7 +62,17 @@ function validate(input: unknown): void {
   const list = z.array(z.unknown()).optional();
   const schema = z.strictObject({
     ...{ name: z.string().min(1), programs: named, workloads: named, checkers: named, probes: named },
-    ...{ finals: list, faults: list, caveats: list, page: any, notes: any, story: any, draws: any, device: any },
+    ...{
+      finals: list,
+      faults: list,
+      caveats: list,
+      page: any,
+      notes: any,
+      story: any,
+      draws: any,
+      device: any,
+      drivers: any,
+    },
     decoders: z.array(z.looseObject({ protocol: z.string().min(1) })).optional(),
   });
   const { error } = schema.safeParse(input);

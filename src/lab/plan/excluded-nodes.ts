@@ -1,8 +1,9 @@
 import type { Draft } from "../pack/incident.ts";
 import type { Scenario } from "../scenario/model.ts";
-import { findStores } from "./cast.ts";
+import { findStores } from "./fault-permissions.ts";
 import { findGeneratedKind } from "./generated-kinds.ts";
 import { resolveNodes } from "../scenario/nodes.ts";
+import type { FaultKinds } from "../../sim/faults/registry.ts";
 
 /** Nodes whose memory and clock a whole group relies on, and those that rely on them. */
 export interface ExcludedNodes {
@@ -16,9 +17,13 @@ export function findExcludedNodes(scenario: Scenario): ExcludedNodes {
 }
 
 /** Removes excluded nodes from those that the fault's roles may mean; `undefined` if no target remains. */
-export function withoutExcluded(draft: Draft, { stores, members }: ExcludedNodes): Draft | undefined {
+export function withoutExcluded(
+  draft: Draft,
+  { stores, members }: ExcludedNodes,
+  kinds: FaultKinds,
+): Draft | undefined {
   if (stores.length === 0) return draft;
-  if (findGeneratedKind(draft.kind)?.breaksPromises !== true) return draft;
+  if (findGeneratedKind(draft.kind, kinds)?.breaksPromises !== true) return draft;
   const { node, nodes } = draft;
   const meant = (role: unknown): readonly string[] => {
     if (role === "all") return members;

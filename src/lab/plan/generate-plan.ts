@@ -1,6 +1,5 @@
 import { parseDuration } from "../../trace/units.ts";
 import { isLateStart } from "../../trace/why/world-log.ts";
-import { knownNames } from "../catalog/known-names.ts";
 import type { FaultInput, LoadedScenario, ScenarioInput } from "../scenario/model.ts";
 import { ScenarioError } from "../scenario/problems.ts";
 import { checkScenario } from "../scenario/validate.ts";
@@ -20,7 +19,10 @@ export function undrawn(loaded: LoadedScenario): LoadedScenario {
 export function withoutWrittenFaults(loaded: LoadedScenario): LoadedScenario {
   const { plan, explore, faults = [], expect = [] } = loaded.input;
   if (plan !== undefined || explore !== undefined || faults.length + expect.length === 0) return loaded;
-  const checked = checkScenario({ ...loaded.input, faults: faults.filter(isStartOrder), expect: [] }, knownNames());
+  const checked = checkScenario(
+    { ...loaded.input, faults: faults.filter(isStartOrder), expect: [] },
+    loaded.scenario.catalog,
+  );
   return checked.loaded === undefined ? loaded : withSource(loaded, checked.loaded);
 }
 
@@ -31,7 +33,7 @@ export function isStartOrder({ kind, at, until, for: length }: FaultInput): bool
 
 /** Checks a changed form of a scenario, which keeps its file. @throws {ScenarioError} */
 export function recheck(original: LoadedScenario, input: ScenarioInput): LoadedScenario {
-  const { loaded, problems } = checkScenario(input, knownNames());
+  const { loaded, problems } = checkScenario(input, original.scenario.catalog);
   if (loaded === undefined) throw new ScenarioError(problems);
   return withSource(original, loaded);
 }

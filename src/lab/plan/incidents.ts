@@ -1,10 +1,9 @@
 import type { Arbitrary } from "fast-check";
 import type { Micros } from "../../trace/record.ts";
 import { lasting, type Drafted, type IncidentDrawing } from "../pack/incident.ts";
-import { knownPacks } from "../catalog/catalog.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { drawing } from "./generated-kinds.ts";
-import { findStores } from "./cast.ts";
+import { findStores } from "./fault-permissions.ts";
 import { resolveNodes } from "../scenario/nodes.ts";
 
 /** One incident: a power loss of the whole group, or an incident that a pack defines. */
@@ -16,7 +15,7 @@ export function incidentArbitrary(scenario: Scenario, [first, last]: readonly [M
     return lengths(earliest, Math.max(earliest, Math.floor((last - length) / 1_000)));
   };
   const draw: IncidentDrawing = { ...drawing, moment, lengths, last, stores: findStores(scenario) };
-  const draws = knownPacks().flatMap((pack) => pack.draws ?? []);
+  const draws = scenario.catalog.packs.flatMap((pack) => pack.draws ?? []);
   const group = draws.flatMap((one) => one.group?.(scenario) ?? []);
   const nodes = group.length === 0 || group.length === resolveNodes(scenario).memberIds.length ? ["all"] : group;
   const powerLoss = fc.tuple(moment(2_000_000), lengths(50, 2_000)).map(([at, length]): Drafted => ({

@@ -1,12 +1,10 @@
 import * as fc from "fast-check";
 import type { Micros } from "../../trace/record.ts";
 import type { GeneratedKind } from "../../sim/faults/fault.ts";
-import { faultKind, knownFaultKinds } from "../../sim/faults/registry.ts";
 import { hashText } from "../../trace/hash.ts";
 import { formatDuration } from "../../trace/units.ts";
 import type { Draft, Drafted } from "../pack/incident.ts";
-import { knownNames } from "../catalog/known-names.ts";
-import type { FaultInput, LoadedScenario, Scenario, ScenarioInput } from "../scenario/model.ts";
+import type { FaultInput, LoadedScenario, Scenario, ScenarioInput, Catalog } from "../scenario/model.ts";
 import type { CountRange } from "../scenario/plan-schema.ts";
 import { ScenarioError } from "../scenario/problems.ts";
 import { unknownName } from "../scenario/unknown-name.ts";
@@ -16,7 +14,7 @@ import { resolveBudget, fitsBudget, minorityBudget, type Budget } from "./budget
 import { drawing, findGeneratedKind, listGeneratedKinds } from "./generated-kinds.ts";
 import { incidentArbitrary } from "./incidents.ts";
 import { findExcludedNodes, withoutExcluded } from "./excluded-nodes.ts";
-import { isServiceStack } from "./cast.ts";
+import { isServiceStack } from "./fault-permissions.ts";
 import { recheck } from "./generate-plan.ts";
 import { servicePlanArbitrary } from "./service-plan.ts";
 import { measureDisruption, withTimeToSettle } from "./settling.ts";
@@ -37,7 +35,9 @@ const MS = 1_000;
  */
 function planArbitrary(scenario: Scenario, budget: Budget, taken: readonly string[]): fc.Arbitrary<FaultInput[]> {
   const { plan } = scenario;
-  const all = plan?.kinds?.map(namedKind) ?? listGeneratedKinds(new Set(scenario.nodes.map(({ program }) => program)));
+  const { faultKinds } = scenario.catalog;
+  const all =
+    listNamedKinds(scenario) ?? listGeneratedKinds(new Set(scenario.nodes.map(({ program }) => program)), faultKinds);
   const kinds = fc.subarray([...all], { minLength: 1, maxLength: Math.min(KINDS_MAX, all.length) });
   const window = plan?.window ?? defaultWindow(scenario);
   const several = <PlanPart>(part: fc.Arbitrary<PlanPart>, { min, max }: CountRange): fc.Arbitrary<PlanPart[]> =>
@@ -57,7 +57,7 @@ function planArbitrary(scenario: Scenario, budget: Budget, taken: readonly strin
     const excluded = findExcludedNodes(scenario);
     const all = outside === undefined ? kept : [...kept, outside];
     return named(
-      all.flatMap((draft) => withoutExcluded(draft, excluded) ?? []),
+      all.flatMap((draft) => withoutExcluded(draft, excluded, faultKinds) ?? []),
       taken,
     );
   });
@@ -98,7 +98,7 @@ function draftArbitrary(
       ],
       cost: {
         from,
-        to: faultKind(kind.kind)?.mayLeaveDown === true ? duration : to,
+        to: scenario.catalog.faultKinds.find(kind.kind)?.mayLeaveDown === true ? duration : to,
         takesDown: kind.risks === "node" ? 1 : 0,
         endangersQuorum: kind.risks !== "nothing",
       },
@@ -177,13 +177,6 @@ function named(drafts: readonly Draft[], taken: readonly string[]): FaultInput[]
  * @param budget  Replaces the plan's budget.
  * @throws {ScenarioError} `SCENARIO_PLAN` if the plan names a kind that cannot be drawn.
  */
-export function scenarioArbitrary(template: LoadedScenario, budget?: Budget): fc.Arbitrary<LoadedScenario> {
-  if (template.input.plan?.vary === undefined) return faultsArbitrary(template, budget);
-  const seeds = fc.noShrink(fc.nat({ max: 0x7fff_ffff }));
-  return seeds.chain((seed) => faultsArbitrary(varied(template, String(seed)), budget));
-}
-
-/** The scenario with drawn faults, its other parts as they are. */
 function faultsArbitrary(template: LoadedScenario, budget?: Budget, survey?: Survey): fc.Arbitrary<LoadedScenario> {
   const { scenario, input } = template;
   const kept = input.plan === undefined ? { faults: [], expect: [] } : { faults: [...(input.faults ?? [])] };
@@ -193,19 +186,22 @@ function faultsArbitrary(template: LoadedScenario, budget?: Budget, survey?: Sur
   const first = kept.faults.length;
   const complete = (base: ScenarioInput, faults: readonly FaultInput[]): LoadedScenario => {
     const { plan: _, ...rest } = base;
-    return recheck(template, valid({ ...rest, ...kept, faults: [...kept.faults, ...faults] }, first));
+    return recheck(template, valid({ ...rest, ...kept, faults: [...kept.faults, ...faults] }, first, scenario.catalog));
   };
   if (survey === undefined || !isServiceStack(scenario, survey))
     return planArbitrary(scenario, limits, taken).map((faults) => complete(template.input, faults));
-  const { kinds, incidents: { min = 0, max = 0 } = {} } = scenario.plan ?? {};
+  const { incidents: { min = 0, max = 0 } = {} } = scenario.plan ?? {};
   const incidents = fc.array(incidentArbitrary(scenario, survey.window), { minLength: min, maxLength: max });
-  return fc.tuple(servicePlanArbitrary(scenario, survey, kinds?.map(namedKind)), incidents).map(([own, more]) => {
+  return fc.tuple(servicePlanArbitrary(scenario, survey, listNamedKinds(scenario)), incidents).map(([own, more]) => {
     const drafts = [...own, ...more.flatMap((one) => one.drafts)];
-    return complete(withTimeToSettle(template, survey, measureDisruption(drafts)), named(drafts, taken));
+    return complete(
+      withTimeToSettle(template, survey, measureDisruption(drafts, scenario.catalog)),
+      named(drafts, taken),
+    );
   });
 }
 
-/** The scenario that a seed runs: see {@link scenarioArbitrary}; what its plan varies is drawn first, from streams of its own. */
+/** The scenario that a seed runs: see {@link faultsArbitrary}; what its plan varies is drawn first, from streams of its own. */
 export function drawPlan(template: LoadedScenario, seed: string, budget?: Budget, survey?: Survey): LoadedScenario {
   const arbitrary = faultsArbitrary(varied(template, seed), budget, survey);
   const drawn = fc.sample(fc.noBias(arbitrary), { seed: hashText(`plan/${seed}`)[0], numRuns: 1 })[0];
@@ -213,19 +209,23 @@ export function drawPlan(template: LoadedScenario, seed: string, budget?: Budget
   return drawn;
 }
 
-function namedKind(name: string, place: number): GeneratedKind {
-  const kind = findGeneratedKind(name);
+function listNamedKinds({ plan, catalog }: Scenario): GeneratedKind[] | undefined {
+  return plan?.kinds?.map((name, place) => namedKind(name, place, catalog));
+}
+
+function namedKind(name: string, place: number, { faultKinds }: Catalog): GeneratedKind {
+  const kind = findGeneratedKind(name, faultKinds);
   if (kind !== undefined) return kind;
-  const names = knownFaultKinds().flatMap(({ kind: one, draws }) => (typeof draws === "string" ? [] : [one]));
+  const names = faultKinds.all.flatMap(({ kind: one, draws }) => (typeof draws === "string" ? [] : [one]));
   const message = `Plans cannot generate faults of kind "${name}". Add the fault under faults.`;
   throw new ScenarioError([unknownName("SCENARIO_PLAN", ["plan", "kinds", place], message, name, names, [])]);
 }
 
 /** Without the drawn faults (from place `first` on) that contradict others, or that this scenario has no nodes for. */
-function valid(input: ScenarioInput, first: number): ScenarioInput {
+function valid(input: ScenarioInput, first: number, catalog: Catalog): ScenarioInput {
   let current = input;
   for (let tries = (input.faults?.length ?? 0) - first; tries > 0; tries--) {
-    const { problems } = checkScenario(current, knownNames());
+    const { problems } = checkScenario(current, catalog);
     // The later of two that contradict each other may be one that is written.
     const bad = problems.flatMap(({ path }) => (path[0] === "faults" && Number(path[1]) >= first ? [path[1]] : []))[0];
     if (bad === undefined && problems.length === 0) return current;

@@ -1,14 +1,13 @@
 // Random faults for programs without our cluster's roles. The survey shows which faults can act on which node.
 import * as fc from "fast-check";
 import type { GeneratedKind } from "../../sim/faults/fault.ts";
-import { faultKind } from "../../sim/faults/registry.ts";
 import { isRole } from "../../sim/faults/targets.ts";
 import type { Micros } from "../../trace/record.ts";
 import { formatDuration } from "../../trace/units.ts";
 import type { Draft } from "../pack/incident.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { resolveNodes } from "../scenario/nodes.ts";
-import { createCast, type Cast } from "./cast.ts";
+import { createCast, type Cast } from "./fault-permissions.ts";
 import { drawing, findGeneratedKind } from "./generated-kinds.ts";
 import { retarget } from "./retarget.ts";
 import type { NodeSurvey, Survey } from "./survey.ts";
@@ -42,7 +41,7 @@ export function servicePlanArbitrary(
 ): fc.Arbitrary<Draft[]> {
   const from = Math.ceil(survey.window[0] / MS) * MS;
   const to = Math.max(from + MS, Math.floor(Math.min(survey.window[1], survey.healedBy ?? Infinity) / MS) * MS);
-  const all = kinds ?? CERTAIN.flatMap((name) => findGeneratedKind(name) ?? []);
+  const all = kinds ?? CERTAIN.flatMap((name) => findGeneratedKind(name, scenario.catalog.faultKinds) ?? []);
   const cast = createCast(scenario, survey);
   const certain = all
     .map((kind) => listChoices(kind, { scenario, survey, cast }))
@@ -103,7 +102,7 @@ function listChoices(
   kind: GeneratedKind,
   { scenario, survey, cast }: { scenario: Scenario; survey: Survey; cast: Cast },
 ): Choice[] {
-  const { family, program } = faultKind(kind.kind) ?? {};
+  const { family, program } = scenario.catalog.faultKinds.find(kind.kind) ?? {};
   if (program !== undefined) return [{ kind, target: undefined, lengthMin: 1_000 * MS }];
   const targets = scenario.plan?.targets ?? ["random(1)", "leader"];
   const named = targets.flatMap((target) => (isRole(target) ? [] : resolveNodes(scenario).findMembers(target)));

@@ -1,13 +1,12 @@
 // Changes to a scenario that keep generated faults from raising false alarms.
 import { microsOf } from "../../sim/faults/drawing.ts";
-import { faultKind } from "../../sim/faults/registry.ts";
 import type { Micros } from "../../trace/record.ts";
 import { formatDuration, parseDuration } from "../../trace/units.ts";
-import { findWorkload } from "../catalog/catalog.ts";
+import { findWorkload } from "../catalog/lookups.ts";
 import type { Draft } from "../pack/incident.ts";
-import type { LoadedScenario, ScenarioInput } from "../scenario/model.ts";
+import type { LoadedScenario, ScenarioInput, Catalog } from "../scenario/model.ts";
 import { endsWithWorkloads, workloadUntil } from "../scenario/timeline.ts";
-import { runsFile } from "./cast.ts";
+import { runsFile } from "./fault-permissions.ts";
 import type { Survey } from "./survey.ts";
 
 /** The longest timer that a recovery is taken to wait for. */
@@ -25,11 +24,11 @@ export interface Disruption {
 }
 
 /** The disruption by faults as they are written. */
-export function measureDisruption(faults: readonly { readonly kind: string }[]): Disruption {
+export function measureDisruption(faults: readonly { readonly kind: string }[], { faultKinds }: Catalog): Disruption {
   const lengths = (faults as readonly Draft[]).map(({ at, until, down, offset, for: length }) =>
     Math.max(microsOf(down), microsOf(length), Math.abs(microsOf(offset)), microsOf(until) - microsOf(at)),
   );
-  const endsProcesses = faults.some(({ kind }) => faultKind(kind)?.family === "processes" && kind !== "pause");
+  const endsProcesses = faults.some(({ kind }) => faultKinds.find(kind)?.family === "processes" && kind !== "pause");
   return { outage: Math.max(0, ...lengths), endsProcesses, overrun: 0, moreLoad: 0 };
 }
 

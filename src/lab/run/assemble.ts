@@ -9,7 +9,7 @@ import { Rng } from "../../sim/kernel/rng.ts";
 import type { NodeSpec } from "../../sim/process/node-world.ts";
 import { toKernelLimits } from "../scenario/limits-schema.ts";
 import { CheckerSet } from "../checkers/checker-set.ts";
-import type { Scenario } from "../scenario/model.ts";
+import type { Scenario, Catalog } from "../scenario/model.ts";
 import { listClusters } from "./clusters.ts";
 import { checkerRequest, declaredStateKeys, faultFacts } from "./checks.ts";
 import { Expectations } from "./expectations.ts";
@@ -17,7 +17,7 @@ import { Notes } from "./notes.ts";
 import { PrintedLines } from "./printed-lines.ts";
 import { ObserveWatch } from "./observed.ts";
 import { OutcomeCounter } from "./outcome.ts";
-import { runsProjectCode, knownDecoders, knownPacks } from "../catalog/catalog.ts";
+import { runsProjectCode } from "../catalog/lookups.ts";
 import type { OriginLog } from "./origins/origin-log.ts";
 import { RunFiles } from "./files-of-run.ts";
 import { createStory, type Story } from "./story.ts";
@@ -71,12 +71,13 @@ export interface AssembledRun {
 
 /** Makes a world of a scenario and a seed. */
 export async function assemble(scenario: Scenario, options: AssembleOptions): Promise<AssembledRun> {
+  const { catalog } = scenario;
   const files = new RunFiles();
   for (const path of scenario.use ?? []) files.addUsed(path);
   const machines = await loadMachines(scenario, files);
   const { specs, nodes, devices } = machines;
   const list = resolveNodes(scenario);
-  const facts = scenario.faults.map(faultFacts);
+  const facts = scenario.faults.map((fault) => faultFacts(fault, catalog));
   const request = checkerRequest(scenario, machines, { faults: facts, mayAddFaults: options.steer !== undefined });
   const checkers = new CheckerSet({ ...request, isKept: options.keepTrace ?? false });
   const expects = new Expectations(scenario.expect, list, declaredStateKeys(scenario));
@@ -84,7 +85,7 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
   const outcomes = new OutcomeCounter();
   const observed = new ObserveWatch(scenario);
   const printed = new PrintedLines(observed.triggers);
-  const notes = new Notes([...resolveNodes(scenario).hostNames.keys(), ...resolveNodes(scenario).memberIds]);
+  const notes = new Notes([...list.hostNames.keys(), ...list.memberIds], catalog.packs);
   const effects = devices.map((device) => device.effect());
   const judges = [...checkers.listeners, ...expects.listeners, ...story.listeners, outcomes, observed, printed, notes];
   // A user's program may change an object after recording it, and a user's rule may read live objects.
@@ -98,7 +99,7 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
   checkers.onDone = () => {
     trace.reroute();
   };
-  const origins = options.notesOrigins === true ? await createOriginLog(trace) : undefined;
+  const origins = options.notesOrigins === true ? await createOriginLog(trace, catalog) : undefined;
   const shims = await shimsFor(specs, options, origins);
   const kernel = new Kernel({ ...toKernelLimits(scenario.limits), ...options, trace });
   const { network, disk } = scenario;
@@ -128,12 +129,13 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     shims,
   });
   for (const effect of effects) effect.connect(cluster);
-  const calls = { decoders: knownDecoders(), names: createNodeNames(scenario), onFaultStep: origins?.onFaultStep };
-  const schedule = (): FaultRun => scheduleFaults({ cluster, faults: scenario.faults, calls });
+  const calls = { decoders: catalog.decoders, names: createNodeNames(scenario), onFaultStep: origins?.onFaultStep };
+  const schedule = (): FaultRun =>
+    scheduleFaults({ cluster, faults: scenario.faults, kinds: catalog.faultKinds, calls });
   const stack = new Stack({ scenario, plan: machines, cluster, scheduleFaults: schedule });
   const { faults } = stack;
   const addFault: FaultRun["add"] = (spec) => {
-    facts.push(faultFacts(spec));
+    facts.push(faultFacts(spec, catalog));
     faults.add(spec);
   };
   options.steer?.({ cluster, faults, addFault });
@@ -173,8 +175,8 @@ async function shimsFor(
   };
 }
 
-async function createOriginLog(trace: TraceWriter): Promise<OriginLog> {
+async function createOriginLog(trace: TraceWriter, { packs, decoders }: Catalog): Promise<OriginLog> {
   const { OriginLog } = await import("./origins/origin-log.ts");
-  const drivers = await Promise.all(knownPacks().flatMap(({ drivers }) => drivers?.() ?? []));
-  return new OriginLog(trace, knownDecoders(), drivers.flat());
+  const drivers = await Promise.all(packs.flatMap(({ drivers }) => drivers?.() ?? []));
+  return new OriginLog(trace, decoders, drivers.flat());
 }

@@ -1,4 +1,3 @@
-import { findKind } from "../../sim/faults/registry.ts";
 import type { Plain } from "../../trace/plain.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { Checker } from "../checkers/checker.ts";
@@ -9,15 +8,13 @@ import { recordsAs } from "../checkers/history/client-calls.ts";
 import { stateChecker } from "../checkers/states/state-checker.ts";
 import { createOnceChecker } from "../checkers/calls/at-most-once.ts";
 import { createNodeNames } from "../scenario/check-calls.ts";
-import { knownCheckers, knownDecoders, findDefinition, listedRules, projectCheckers } from "../catalog/catalog.ts";
+import { findDefinition, listedRules, projectCheckers } from "../catalog/lookups.ts";
 import { onceRulesOf, stateRulesOf } from "../scenario/check-schema.ts";
-import type { Scenario } from "../scenario/model.ts";
+import type { Scenario, Catalog } from "../scenario/model.ts";
 import { findServerIds } from "./clusters.ts";
 import { createStateReader } from "./observed.ts";
 import { FaultTargets } from "./expect-targets.ts";
-import { knownNames } from "../catalog/known-names.ts";
-import { carriedCode } from "../scenario/registry.ts";
-import { stateSources, withCode } from "../scenario/validate.ts";
+import { stateSources } from "../scenario/validate.ts";
 import { resolveNodes } from "../scenario/nodes.ts";
 import { noFailedExit } from "../checkers/stack/no-failed-exit.ts";
 import { clientsSucceed } from "../checkers/stack/clients-succeed.ts";
@@ -38,7 +35,7 @@ export function checkerRequest(
       if ("bound" in given && given.bound !== undefined) bounds[name] = { bound: given.bound };
   const own = projectCheckers(scenario);
   const hasRegisters = nodes.some((node) => recordsAs(node, "register"));
-  const known = knownCheckers()
+  const known = scenario.catalog.checkers
     .filter(({ name }) => !own.some((one) => one.name === name))
     .map((rule) => (hasRegisters ? { ...rule, ...rule.forRegisters } : rule));
   const recordsByProgram = new Map(
@@ -63,7 +60,7 @@ export function checkerRequest(
       ...faults,
       endTime: scenario.duration,
       bounds,
-      decoders: knownDecoders(),
+      decoders: scenario.catalog.decoders,
       names: createNodeNames(scenario),
       allowErrors: scenario.allowErrors,
       network: { latencyUsHigh: highLatency(scenario.network.latency), lossPpm: scenario.network.loss },
@@ -73,8 +70,7 @@ export function checkerRequest(
 
 /** Keys of the states that the programs of a scenario declare, or that `observe` reads from their output. */
 export function declaredStateKeys(scenario: Scenario): string[] {
-  const known = withCode(knownNames(), (kind) => carriedCode(scenario, kind));
-  return stateSources(scenario, known).flatMap(({ states = {} }) => Object.keys(states));
+  return stateSources(scenario).flatMap(({ states = {} }) => Object.keys(states));
 }
 
 /** Checkers of the rules about states that a scenario holds, each under its own name. */
@@ -94,8 +90,8 @@ function onceCheckers({ checks }: Scenario): Checker[] {
 }
 
 /** Facts about a fault for checkers, from the definition of its kind. */
-export function faultFacts(fault: Scenario["faults"][number]): FaultFacts {
-  const kind = findKind(fault);
+export function faultFacts(fault: Scenario["faults"][number], { faultKinds }: Catalog): FaultFacts {
+  const kind = faultKinds.of(fault);
   return {
     id: fault.id ?? fault.kind,
     kind: fault.kind,

@@ -1,5 +1,5 @@
 import type { ClusterList } from "../../sim/clusters.ts";
-import { findDefinition } from "../catalog/catalog.ts";
+import { findDefinition } from "../catalog/lookups.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { resolveNodes } from "../scenario/nodes.ts";
 

@@ -3,7 +3,7 @@ import type { TraceListener } from "../../trace/listeners.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import type { ExpectSpec } from "../scenario/model.ts";
 import { parseMoment } from "../scenario/targets.ts";
-import { ExpectJudge, windowText, type JudgedExpect } from "./expects.ts";
+import { ExpectJudge, windowText, type JudgedExpect } from "./state-expectations.ts";
 import type { TargetNames } from "./expect-targets.ts";
 
 /** Every expectation of a scenario, each with the judge of its sort. */

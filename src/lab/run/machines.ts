@@ -6,14 +6,7 @@ import type { NodeSpec } from "../../sim/process/node-world.ts";
 import type { NodeId } from "../../system/ports/node.ts";
 import type { Plain } from "../../trace/plain.ts";
 import type { RunResult } from "../../trace/result.ts";
-import {
-  findDefinition,
-  findSoftware,
-  findWorkload,
-  loadProgram,
-  packDevices,
-  packFinals,
-} from "../catalog/catalog.ts";
+import { findDefinition, findSoftware, findWorkload, loadProgram } from "../catalog/lookups.ts";
 import type { Device } from "../pack/pack.ts";
 import type { AnyProgram, LoadContext } from "../pack/program.ts";
 import type { ClientConfig, Workload } from "../pack/workload.ts";
@@ -24,7 +17,7 @@ import { resolveNodes, wantedDevices, type NodeGroup, type Resolved, type Worklo
 
 import { programConfig } from "../scenario/program-config.ts";
 import { workloadUntil } from "../scenario/timeline.ts";
-import type { FinalCheck } from "../stack/finale.ts";
+import type { FinalCheck } from "../stack/final-checks.ts";
 import type { StackPlan } from "../stack/stack.ts";
 import type { StartRule } from "../stack/start-order.ts";
 import type { RestartPolicy } from "../stack/supervisor.ts";
@@ -68,12 +61,12 @@ class MachineList implements Machines {
     this.#scenario = scenario;
     this.#files = files;
     this.#list = resolveNodes(scenario);
-    this.devices = wantedDevices(scenario, packDevices());
+    this.devices = wantedDevices(scenario, scenario.catalog.devices);
   }
 
   async addGroup({ spec, ids }: Resolved<NodeGroup>): Promise<void> {
     const { isRaw = false, isReadyOnListen = false } = findDefinition(this.#scenario, spec.program) ?? {};
-    const config = packDevices().reduce(withDevice, isRaw ? spec.config : programConfig(spec.config));
+    const config = this.#scenario.catalog.devices.reduce(withDevice, isRaw ? spec.config : programConfig(spec.config));
     const program =
       spec.run === undefined
         ? withLoadListener(await loadProgram(this.#scenario, spec.program, this.#loadContext(config)), this.#files)
@@ -143,7 +136,7 @@ class MachineList implements Machines {
       {};
     for (const [i, spec] of this.#scenario.finally.entries()) {
       const id = this.#list.finalIds[i] as NodeId;
-      const kind = packFinals().find(({ key }) => key in spec.fields);
+      const kind = this.#scenario.catalog.finals.find(({ key }) => key in spec.fields);
       const label = kind === undefined ? basename(spec.run ?? "") : String(spec.fields[kind.key]);
       if (kind === undefined)
         this.#addClient(id, await programOfFile({ ...spec, program: label, group: [id] }, this.#files), {});

@@ -1,8 +1,7 @@
 import type { TraceListener } from "../../trace/listeners.ts";
 import { nearest } from "../../trace/nearest.ts";
 import type { PointRecord, TraceRecord } from "../../trace/record.ts";
-import { knownPacks } from "../catalog/catalog.ts";
-import type { NoteWriter } from "../pack/pack.ts";
+import type { NoteWriter, Pack } from "../pack/pack.ts";
 
 const NOTES_MAX = 10;
 const HOSTS_LISTED = 8;
@@ -26,12 +25,12 @@ export class Notes implements TraceListener {
   readonly #notes = new Set<string>();
 
   /** @param hosts  Every name that the run's programs can resolve. */
-  constructor(hosts: readonly string[]) {
+  constructor(hosts: readonly string[], packs: readonly Pack[]) {
     this.#writers = new Map([
       ["dns.unknown", (record: PointRecord) => describeUnknownHost(record, hosts)],
       ["fs.real-data", describeRealData],
       ...Object.entries(RUNTIME_NOTES),
-      ...knownPacks().flatMap(({ notes = {} }) => Object.entries(notes)),
+      ...packs.flatMap(({ notes = {} }) => Object.entries(notes)),
     ]);
     this.triggers = [...this.#writers.keys()].map((name) => `point:${name}`);
   }

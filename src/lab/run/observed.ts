@@ -4,7 +4,6 @@ import type { StateRecord, TraceRecord } from "../../trace/record.ts";
 import type { LineStates } from "../checkers/states/state-rule.ts";
 import { stateRulesOf } from "../scenario/check-schema.ts";
 import type { Scenario } from "../scenario/model.ts";
-import { codeOf } from "../scenario/registry.ts";
 import { resolveNodes } from "../scenario/nodes.ts";
 
 /** A pattern of `observe`, and the states that a line gives which matches it. */
@@ -23,7 +22,7 @@ export interface ObservedPattern {
 /** The patterns of a scenario: those it has for files that its nodes run, and those of hosted programs. */
 export function observedPatterns(scenario: Scenario): ObservedPattern[] {
   return resolveNodes(scenario).groups.flatMap(({ spec: { program, run, observe }, ids: nodes }) => {
-    const code = run === undefined ? codeOf(scenario, "program").get(program) : undefined;
+    const code = run === undefined ? scenario.catalog.code.program.get(program) : undefined;
     const all = observe ?? (code as { readonly observe?: Observe } | undefined)?.observe ?? {};
     return Object.entries(all).map(([name, pattern]) => patternOf(name, pattern, nodes));
   });

@@ -4,7 +4,7 @@ import type { TraceRecord } from "../../trace/record.ts";
 import type { FaultOutcome, Outcome, RunResult } from "../../trace/result.ts";
 import type { Verdict } from "../../trace/verdict.ts";
 import type { LoadedScenario } from "../scenario/model.ts";
-import type { JudgedExpect } from "./expects.ts";
+import type { JudgedExpect } from "./state-expectations.ts";
 import { resolveNodes } from "../scenario/nodes.ts";
 
 /** Facts that decide the outcome of a run. */

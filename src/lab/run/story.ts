@@ -1,29 +1,35 @@
-import { faultKind } from "../../sim/faults/registry.ts";
+import type { FaultKinds } from "../../sim/faults/registry.ts";
 import { endOfFault, startOfFault, createNarration, type RecordedFault } from "../../sim/faults/words.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { Fields } from "../../trace/plain.ts";
 import type { FaultRecord, Micros, StateRecord, TraceRecord, RecordId } from "../../trace/record.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { Narrator } from "../pack/pack.ts";
-import { knownPacks } from "../catalog/catalog.ts";
 import { StoryLog, type Incident } from "../pack/story-log.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { isCleanExit, isOwnEnd, isProcessRecord, isStart } from "../../trace/process-ends.ts";
 
+interface StoryOptions {
+  /** Clients that run entries of `finally`; the story has their verdicts and not their attempts. */
+  readonly finals: readonly string[];
+  readonly kinds: FaultKinds;
+}
+
 /** Writes the story of a run from its records alone: faults, processes that end, and the lines of the packs. */
 export class Story implements TraceListener {
   readonly triggers = ["fault", "state:process", "point:finally.verdict"];
-  /** The story itself, and the storynarrators of the packs. */
+  /** The story itself, and the narrators of the packs. */
   readonly listeners: readonly TraceListener[];
   readonly #log: StoryLog;
   readonly #narrators: readonly Narrator[];
   readonly #finals: readonly string[];
+  readonly #kinds: FaultKinds;
   /** The last end of each node's process that it caused itself. */
   readonly #ownEnds = new Map<string, RecordId>();
 
-  /** @param finals  Clients that run entries of `finally`; the story has their verdicts and not their attempts. */
-  constructor(log: StoryLog, narrators: readonly Narrator[], finals: readonly string[] = []) {
+  constructor(log: StoryLog, narrators: readonly Narrator[], { finals, kinds }: StoryOptions) {
     this.#finals = finals;
+    this.#kinds = kinds;
     this.#log = log;
     this.#narrators = narrators;
     this.listeners = [this, ...narrators];
@@ -43,7 +49,7 @@ export class Story implements TraceListener {
     const incident: Incident = { fault, startedAt: record.time, stoppedAt: -1 };
     const more = this.#narrators.map((narrator) => narrator.begins?.(incident) ?? "");
     this.#log.incidents.push(incident);
-    this.#log.add(record, withTrigger(beginning(fault), record.fields) + more.join(""), { since: -1 });
+    this.#log.add(record, withTrigger(beginning(fault, this.#kinds), record.fields) + more.join(""), { since: -1 });
   }
 
   #end(record: FaultRecord): void {
@@ -51,7 +57,7 @@ export class Story implements TraceListener {
     if (incident === undefined) return;
     const more = this.#narrators.map((narrator) => narrator.ends?.(incident, record) ?? "");
     incident.stoppedAt = record.time;
-    const text = ending(incident.fault);
+    const text = ending(incident.fault, this.#kinds);
     if (text !== "") incident.endLine = this.#log.add(record, text + more.join(""), { since: -1 });
   }
 
@@ -76,13 +82,13 @@ export class Story implements TraceListener {
 
 /** The story of a run with these nodes. */
 export async function createStory(
-  { expect }: Pick<Scenario, "expect">,
+  { expect, catalog }: Pick<Scenario, "expect" | "catalog">,
   nodes: RunResult["nodes"],
   finals: readonly string[] = [],
 ): Promise<Story> {
   const log = new StoryLog({ limits: limitsOf(expect) });
-  const narrators = knownPacks().flatMap(({ story }) => (story === undefined ? [] : [story({ log, nodes })]));
-  return new Story(log, await Promise.all(narrators), finals);
+  const narrators = catalog.packs.flatMap(({ story }) => (story === undefined ? [] : [story({ log, nodes })]));
+  return new Story(log, await Promise.all(narrators), { finals, kinds: catalog.faultKinds });
 }
 
 /** Time limits of states after the start of a fault, from the expectations of a scenario. */
@@ -128,13 +134,13 @@ function readFault(id: string, fields: Fields): RecordedFault {
 }
 
 /** One sentence: what begins. */
-export function beginning(fault: RecordedFault): string {
+export function beginning(fault: RecordedFault, kinds: FaultKinds): string {
   const telling = createNarration(fault);
-  return faultKind(fault.kind)?.begins(telling) ?? startOfFault(telling);
+  return kinds.find(fault.kind)?.begins(telling) ?? startOfFault(telling);
 }
 
 /** One sentence: what ends; `""` when the end is no event of its own. */
-export function ending(fault: RecordedFault): string {
+export function ending(fault: RecordedFault, kinds: FaultKinds): string {
   const telling = createNarration(fault);
-  return faultKind(fault.kind)?.ends(telling) ?? endOfFault(telling);
+  return kinds.find(fault.kind)?.ends(telling) ?? endOfFault(telling);
 }

@@ -29,7 +29,7 @@ export function checkRefusals(
     const refuses = run === undefined ? programs.get(program)?.refuses : undefined;
     return scenario.faults.flatMap((fault, i): Problem[] => {
       if (refuses?.kinds.includes(fault.kind) !== true) return [];
-      const target = targetsOf(fault)
+      const target = targetsOf(fault, scenario.catalog.faultKinds)
         .flat()
         .find((one) => isMeant(one, id, program));
       if (target === undefined) return [];

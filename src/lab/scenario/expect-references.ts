@@ -87,7 +87,7 @@ function checkWho(who: Who, path: Path, names: ExpectNames): Problem[] {
   }
   const fault = scenario.faults.find((candidate) => (candidate.id ?? candidate.kind) === who.fault);
   if (fault === undefined) return [unknownFault(who.fault, path, faults)];
-  const groups = targetsOf(fault);
+  const groups = targetsOf(fault, scenario.catalog.faultKinds);
   if (who.kind === "group") {
     if (who.index < groups.length) return [];
     const message = `Fault "${who.fault}" has no group ${String(who.index)}.`;

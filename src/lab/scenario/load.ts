@@ -5,10 +5,12 @@ import { decodeText } from "./decode-text.ts";
 import { definesScenario, scenarioOfFile } from "./file-as-program.ts";
 import { fileKind, SCENARIO_FILES } from "./load-kinds.ts";
 import { pathText, ScenarioError, type Path, type Problem } from "./problems.ts";
-import { checkScenario, type Checked, type KnownNames } from "./validate.ts";
-import type { LoadedScenario } from "./model.ts";
+import { checkScenario, type Checked } from "./validate.ts";
+import type { LoadedScenario, Catalog } from "./model.ts";
 import { runCode, runUsed, type PackageModules } from "./run-code.ts";
 import { withRunFrom } from "./run-files.ts";
+import { withCodeFile } from "./carried-code.ts";
+import { hasDefinitions } from "./definitions.ts";
 
 /** A file of code that is about something else than scenarios: a helper, another tool's configuration. */
 export class NoScenarioError extends ScenarioError {}
@@ -16,8 +18,8 @@ export class NoScenarioError extends ScenarioError {}
 export interface LoadOptions extends PackageModules {
   /** The path as people write it, shown in errors and stored in results; relative to the working directory. */
   readonly path: string;
-  /** Asked after a code file has run, since it may register names. */
-  readonly known: () => Promise<KnownNames>;
+  /** Called after the code files of a scenario have run, since they may define names. */
+  readonly findCatalog: (scenario: unknown, source: { readonly path: string }) => Catalog;
   /**
    * Finds out, without side effects, if a code file exports scenarios although its text does not say so. Without this
    * function every such file is loaded as a scenario.
@@ -70,7 +72,7 @@ async function loadData(
   // Without a file that it uses, whatever the file defines would be unknown too.
   const missing = await runUsed(raw, options);
   if (missing.length > 0) throw new ScenarioError(missing.map(place));
-  const { loaded, problems } = checkPlain(raw, await options.known(), "file");
+  const { loaded, problems } = checkPlain(raw, options.findCatalog(raw, source), "file");
   if (loaded === undefined) throw new ScenarioError(problems.map(place).toSorted(byPlace));
   return { ...loaded, source };
 }
@@ -91,7 +93,8 @@ async function loadCode(
   const file = realpathSync(source.path);
   if (!definesScenario(text) && (await options.givesScenario?.(file)) === false) {
     if (options.mayBeProgram !== true) throw noScenario(source.path, "of another kind", true);
-    const { loaded, problems } = checkScenario(scenarioOfFile(source.path), await options.known());
+    const input = scenarioOfFile(source.path);
+    const { loaded, problems } = checkScenario(input, options.findCatalog(input, { path: "" }));
     if (loaded === undefined) throw new ScenarioError(problems);
     return [{ ...loaded, source }];
   }
@@ -104,14 +107,14 @@ async function loadCode(
   if (odd !== undefined) throw noScenario(source.path, odd, isOther);
   const placed = list.map((raw) => withRunFrom(dirname(source.path), raw));
   for (const raw of placed) await runUsed(raw, options);
-  const known = await options.known();
   const problems: Problem[] = [];
   const loaded: LoadedScenario[] = [];
   placed.forEach((raw, i) => {
-    const { loaded: one, problems: found } = checkPlain(raw, known);
+    const { loaded: one, problems: found } = checkPlain(raw, options.findCatalog(raw, source));
     const base: Path = Array.isArray(exported) ? [i] : [];
     problems.push(...found.map((problem) => ({ ...problem, file: source.path, path: [...base, ...problem.path] })));
-    if (one !== undefined) loaded.push({ ...one, source });
+    if (one === undefined) return;
+    loaded.push({ ...one, source, ...(hasDefinitions(file) && { input: withCodeFile(one.input, file) }) });
   });
   if (problems.length > 0) throw new ScenarioError(problems);
   return loaded;
@@ -134,9 +137,9 @@ function oddness(value: unknown): string | undefined {
 }
 
 /** Checks a value that may hold itself, as a YAML alias to what is around it does: it has no end. */
-function checkPlain(value: unknown, known: KnownNames, from: "file" | "code" = "code"): Checked {
+function checkPlain(value: unknown, catalog: Catalog, from: "file" | "code" = "code"): Checked {
   const path = cycleIn(value);
-  if (path === undefined) return checkScenario(value, known, from);
+  if (path === undefined) return checkScenario(withRunFrom(".", value, catalog.names.programs), catalog, from);
   const message = `"${pathText(path)}" contains itself.`;
   const problem = { code: "SCENARIO_CYCLE", path, message, expected: "plain data without cycles" };
   return { loaded: undefined, problems: [problem] };

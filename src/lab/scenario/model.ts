@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { limitsSchema } from "./limits-schema.ts";
-import { faultSchema, createFaultSchema, knownFaultKinds } from "../../sim/faults/registry.ts";
+import { faultSchema, createFaultSchema, type FaultKinds } from "../../sim/faults/registry.ts";
 import { durationSchema, shareSchema } from "../../sim/faults/units.ts";
 import { checkSchema } from "./check-schema.ts";
 import { exploreSchema } from "./explore-schema.ts";
@@ -11,6 +11,7 @@ import { latencySchema } from "./units-schema.ts";
 import { plainSchema, type PlainConfig } from "./config-schema.ts";
 import { nodeGroupSchema } from "./node-schema.ts";
 import { createFinalSchema, createWorkloadSchema } from "./client-schema.ts";
+import type { ProjectCode } from "./definitions.ts";
 
 /** Name of a scenario, which is its file's name too. */
 export const SCENARIO_NAME = /^[a-z0-9][a-z0-9-]{0,63}$/;
@@ -166,25 +167,22 @@ export interface PackKeys {
 
 const NO_KEYS: PackKeys = { workload: {}, finally: {} };
 
-let current: { readonly parts: readonly unknown[]; readonly schema: typeof scenarioSchema } | undefined;
+const parsers = new WeakMap<FaultKinds, Map<string, typeof scenarioSchema>>();
 
-/** {@link scenarioSchema} with every kind of fault that this process knows now. Keys of packs take any value. */
-export function currentScenarioSchema(keys = NO_KEYS): typeof scenarioSchema {
-  const kinds = knownFaultKinds();
-  const parts = [...kinds, Object.keys(keys.workload).join(), Object.keys(keys.finally).join()];
-  if (current?.parts.length !== parts.length || parts.some((part, i) => part !== current?.parts[i])) {
-    const open = (shape: z.ZodRawShape): z.ZodRawShape =>
-      Object.fromEntries(Object.keys(shape).map((key) => [key, z.unknown().optional()]));
-    current = {
-      parts,
-      schema: scenarioSchemaOf(kinds, { workload: open(keys.workload), finally: open(keys.finally) }),
-    };
-  }
-  return current.schema;
+/** {@link scenarioSchema} with these kinds of faults. Keys of packs take any value. */
+export function findScenarioSchema(kinds: FaultKinds, keys = NO_KEYS): typeof scenarioSchema {
+  const open = (shape: z.ZodRawShape): z.ZodRawShape =>
+    Object.fromEntries(Object.keys(shape).map((key) => [key, z.unknown().optional()]));
+  const name = `${Object.keys(keys.workload).join()} ${Object.keys(keys.finally).join()}`;
+  const known = parsers.get(kinds) ?? new Map<string, typeof scenarioSchema>();
+  const schema =
+    known.get(name) ?? scenarioSchemaOf(kinds, { workload: open(keys.workload), finally: open(keys.finally) });
+  parsers.set(kinds, known.set(name, schema));
+  return schema;
 }
 
 /** {@link scenarioSchema} with these kinds of faults and these keys of packs. */
-export function scenarioSchemaOf(kinds: ReturnType<typeof knownFaultKinds>, keys = NO_KEYS): typeof scenarioSchema {
+export function scenarioSchemaOf({ all: kinds }: FaultKinds, keys = NO_KEYS): typeof scenarioSchema {
   return scenarioSchema
     .extend({
       workload: workloadField(keys.workload),
@@ -195,6 +193,12 @@ export function scenarioSchemaOf(kinds: ReturnType<typeof knownFaultKinds>, keys
     .meta(scenarioSchema.meta() ?? {});
 }
 
+/** Everything that one scenario can name. `lab/catalog` creates it, and declares the parts that come from packs. */
+export interface Catalog {
+  readonly faultKinds: FaultKinds;
+  readonly code: ProjectCode;
+}
+
 /** A scenario as written: durations in text. Plain JSON. */
 export type ScenarioInput = z.input<typeof scenarioSchema>;
 /** A scenario with every default and every time in integer µs. */
@@ -203,6 +207,8 @@ export type Scenario = Omit<z.output<typeof scenarioSchema>, "duration"> & {
   duration: number;
   /** True if the scenario has no `duration`, and ends after its workloads and `finally`. */
   isOpenEnded: boolean;
+  /** The meaning of its names. Runs read nothing else of the project's or the packs' code. */
+  catalog: Catalog;
 };
 export type ExpectSpec = Scenario["expect"][number];
 export type FaultInput = z.input<typeof faultSchema>;

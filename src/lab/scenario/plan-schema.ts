@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { builtInFaultKinds } from "../../sim/faults/registry.ts";
+import { ENGINE_FAULTS } from "../../sim/faults/registry.ts";
 import { windowSchema } from "./explore-schema.ts";
 
 /** Limits for the simultaneous damage of random faults. */
@@ -58,7 +58,7 @@ export function drawnKindsSchema(known: readonly { readonly kind: string }[]) {
 
 /** Random faults of a scenario. Its written faults remain. */
 export const planSchema = z.strictObject({
-  kinds: drawnKindsSchema(builtInFaultKinds()),
+  kinds: drawnKindsSchema(ENGINE_FAULTS.all),
   targets: z
     .array(
       z.string({ error: "a node, or a role of one node" }).regex(/^(random\(1\)|\w[\w.-]{0,255})$/, {

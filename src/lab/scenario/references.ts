@@ -1,5 +1,4 @@
 import { startRange } from "../../sim/faults/fault.ts";
-import { findContradictions } from "../../sim/faults/registry.ts";
 import { isRole, parseRole } from "../../sim/faults/targets.ts";
 import { isTriggered } from "../../sim/faults/trigger.ts";
 import { checkCallPatterns } from "./check-calls.ts";
@@ -51,7 +50,7 @@ function checkFaults(scenario: Scenario, input: ScenarioInput, ids: readonly str
   scenario.faults.forEach((fault, i) => {
     const base: Path = ["faults", i];
     const name = fault.id ?? fault.kind;
-    for (const target of new Set(targetsOf(fault).flat())) {
+    for (const target of new Set(targetsOf(fault, scenario.catalog.faultKinds).flat())) {
       const path = [...base, ...(pathOf(input.faults?.[i], target) ?? [])];
       const { cluster } = parseRole(target);
       if (cluster !== undefined && !clusters.includes(cluster)) {
@@ -72,7 +71,7 @@ function checkFaults(scenario: Scenario, input: ScenarioInput, ids: readonly str
       });
     }
   });
-  for (const found of findContradictions(scenario.faults)) {
+  for (const found of scenario.catalog.faultKinds.findContradictions(scenario.faults)) {
     const path = ["faults", ...found.path];
     problems.push({ code: "SCENARIO_CONTRADICTION", path, message: found.message, expected: found.expected });
   }

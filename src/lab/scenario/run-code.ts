@@ -4,6 +4,7 @@ import { relative } from "node:path";
 import type { GivenModules } from "./load-module.ts";
 import { valueAt, type Problem } from "./problems.ts";
 import { missingFile, runFile } from "./run-files.ts";
+import { collectDefinitions } from "./definitions.ts";
 
 /** Modules that code files import under the names of this package. */
 export interface PackageModules {
@@ -26,11 +27,11 @@ export async function runCode(path: string, options: PackageModules): Promise<{ 
   const modules = Object.defineProperties({}, Object.getOwnPropertyDescriptors(options.modules ?? {}));
   Object.defineProperty(modules, "faultline", { value: await options.packageModule(), enumerable: true });
   const { loadModule } = await import("./load-module.ts");
-  return loadModule({ path, modules, isNew, isKept: true });
+  return collectDefinitions(file, isNew, () => loadModule({ path, modules, isNew, isKept: true }));
 }
 
 /**
- * Runs the files that a scenario names in `use`, so that their kinds, programs, workloads and checkers are known.
+ * Runs the files that a scenario names in `use`, so that its catalog has their definitions.
  *
  * @param raw  The scenario as data, its paths relative to the working directory.
  * @returns The problems of files that are not there.

@@ -9,40 +9,47 @@ export interface PathSetting {
   readonly isPath: (text: string) => boolean;
 }
 
-let findPathSetting: (program: unknown) => PathSetting | undefined = () => undefined;
+/** Programs by name, as a catalog knows them. */
+type Programs = ReadonlyMap<string, { readonly paths?: PathSetting }>;
 
-/** Called by the catalog, which knows the programs. */
-export function setPathSettings(find: typeof findPathSetting): void {
-  findPathSetting = find;
-}
-
-/** Data whose paths start at the working directory already. */
-const done = new WeakSet<object>();
-
-/** Marks data whose paths start at the working directory, so that {@link withRunFrom} leaves them. */
-export function asPlaced<Data extends object>(data: Data): Data {
-  done.add(data);
-  return data;
-}
+/** Data whose paths start at the working directory already, with the folder and the programs by which it was changed. */
+const placed = new WeakMap<object, { readonly folder: string; readonly programs: Programs }>();
 
 /**
- * `use` of a scenario, and `run`, `cwd` and `envFile` of its entries, are paths. In a scenario file they start at that file's folder; in data (`LoadedScenario.input`, results,
- * plans of a sweep) they start at the working directory, as `source.path` does, so that data can be moved from file to file.
+ * `use` of a scenario, `run`, `cwd` and `envFile` of its entries, and some settings of programs are paths. In a scenario file
+ * they start at that file's folder; in data (`LoadedScenario.input`, results, plans of a sweep) they start at the working
+ * directory, as `source.path` does, so that data can be moved from file to file.
+ *
+ * A second call changes only the settings of programs that the first one did not know: a file in `use` may define them.
  */
-export function withRunFrom<Raw>(folder: string, raw: Raw): Raw {
-  if (typeof raw === "object" && raw !== null && done.has(raw)) return raw;
-  return withAllPaths(raw, (path) => (isAbsolute(path) ? path : asWritten(join(folder, path))));
+export function withRunFrom<Raw>(folder: string, raw: Raw, programs: Programs = new Map()): Raw {
+  if (typeof raw !== "object" || raw === null) return raw;
+  const earlier = placed.get(raw);
+  const base = earlier?.folder ?? folder;
+  const change = (path: string): string => (isAbsolute(path) ? path : asWritten(join(base, path)));
+  const added = new Map([...programs].filter(([name]) => earlier?.programs.has(name) !== true));
+  const changed = withSettings(earlier === undefined ? withFiles(raw, change) : raw, added, change);
+  const copy = Array.isArray(changed) ? changed : { ...changed };
+  placed.set(copy, { folder: base, programs: new Map([...(earlier?.programs ?? []), ...added]) });
+  return copy;
 }
 
 /** The opposite: data that is to be written into a file of this folder. */
-export function withRunFor<Raw>(folder: string, raw: Raw): Raw {
-  return withAllPaths(raw, (path) => (isAbsolute(path) ? path : asWritten(relative(resolve(folder), resolve(path)))));
+export function withRunFor<Raw>(folder: string, raw: Raw, programs: Programs): Raw {
+  const change = (path: string): string =>
+    isAbsolute(path) ? path : asWritten(relative(resolve(folder), resolve(path)));
+  return withSettings(withFiles(raw, change), programs, change);
 }
 
 export { runFile };
 
-function withAllPaths<Raw>(raw: Raw, change: (path: string) => string): Raw {
-  const changed = withPaths(raw, change);
+type Change = (path: string) => string;
+
+function withFiles<Raw>(raw: Raw, change: Change): Raw {
+  const inValue = (value: unknown): unknown => changePaths(value, (text) => text !== "", change);
+  const changed = withEntries(withValues(raw, ["use"], inValue), (entry) =>
+    valueAt(entry, ["run"]) === undefined ? entry : withValues(entry, ["run", "cwd", "envFile"], inValue),
+  );
   const { faults } = (raw ?? {}) as { readonly faults?: unknown };
   if (!Array.isArray(faults) || !faults.some(hasRun)) return changed;
   return {
@@ -86,21 +93,23 @@ function asWritten(path: string): string {
   return written.startsWith("../") || isAbsolute(path) ? written : `./${written}`;
 }
 
-function withPaths<Raw>(raw: Raw, change: (path: string) => string): Raw {
-  const changed = (value: unknown, isPath = (text: string): boolean => text !== ""): unknown => {
-    if (Array.isArray(value)) return value.map((one) => changed(one, isPath));
-    return typeof value === "string" && isPath(value) ? change(value) : value;
-  };
-  const inEntry = (entry: unknown): unknown => {
-    if (valueAt(entry, ["run"]) !== undefined) return withValues(entry, ["run", "cwd", "envFile"], changed);
-    const setting = findPathSetting(valueAt(entry, ["program"]));
-    if (setting === undefined) return entry;
+function withSettings<Raw>(raw: Raw, programs: Programs, change: Change): Raw {
+  return withEntries(raw, (entry) => {
+    const setting = programs.get(valueAt(entry, ["program"]) as string)?.paths;
+    if (setting === undefined || valueAt(entry, ["run"]) !== undefined) return entry;
     return withValues(entry, ["config"], (config) =>
-      withValues(config, setting.keys, (value) => changed(value, setting.isPath)),
+      withValues(config, setting.keys, (value) => changePaths(value, setting.isPath, change)),
     );
-  };
-  const inList = (list: unknown): unknown => (Array.isArray(list) ? list.map(inEntry) : list);
-  return withValues(withValues(raw, ["use"], changed), ["nodes", "workload", "finally"], inList);
+  });
+}
+
+function changePaths(value: unknown, isPath: PathSetting["isPath"], change: Change): unknown {
+  if (Array.isArray(value)) return value.map((one) => changePaths(one, isPath, change));
+  return typeof value === "string" && isPath(value) ? change(value) : value;
+}
+
+function withEntries<Raw>(raw: Raw, change: (entry: unknown) => unknown): Raw {
+  return withValues(raw, ["nodes", "workload", "finally"], (list) => (Array.isArray(list) ? list.map(change) : list));
 }
 
 /** A copy with other values for those of these keys that it has. */

@@ -1,4 +1,4 @@
-import type { NamedCode } from "./registry.ts";
+import type { NamedCode } from "./definitions.ts";
 import type { NodeStates } from "../../trace/state-table.ts";
 
 /** A node and the states it is in now, as a predicate sees it: `{ id: "n1", role: "leader" }`. */

@@ -1,4 +1,4 @@
-import { findKind, type FaultSpec } from "../../sim/faults/registry.ts";
+import type { FaultSpec, FaultKinds } from "../../sim/faults/registry.ts";
 
 /** Roles a fault's targets may name, for suggestions; `random(k)` and `program(NAME)` are more. */
 export const ROLE_NAMES = ["leader", "any-follower", "followers", "minority", "majority", "all", "rest"] as const;
@@ -31,6 +31,6 @@ export function parseMoment(text: string): { readonly fault: string; readonly ph
 }
 
 /** The groups of targets of a fault, as written: names and roles. */
-export function targetsOf(fault: FaultSpec): readonly (readonly string[])[] {
-  return findKind(fault).groups(fault);
+export function targetsOf(fault: FaultSpec, kinds: FaultKinds): readonly (readonly string[])[] {
+  return kinds.of(fault).groups(fault);
 }

@@ -18,7 +18,7 @@ export function checkUpgrades(scenario: Scenario, runsFile: (program: string) =>
   return scenario.faults.flatMap((fault, i): Problem[] => {
     if ((fault.kind !== "restart" && fault.kind !== "rolling-restart") || !isUpgrade(fault)) return [];
     const missing = fault.run === undefined ? [] : missingFile(fault.run, ["faults", i, "run"]);
-    const targets = targetsOf(fault).flat();
+    const targets = targetsOf(fault, scenario.catalog.faultKinds).flat();
     const hit = others.find(({ id, group }) =>
       targets.some((target) =>
         target.startsWith("program(")

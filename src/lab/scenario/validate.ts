@@ -6,7 +6,8 @@ import { checkProgramConfig } from "./check-program-config.ts";
 import { checkStates, isDoubt, type KnownStates, type StateSource } from "./check-states.ts";
 import { explainIssues } from "./explain.ts";
 import {
-  currentScenarioSchema,
+  findScenarioSchema,
+  type Catalog,
   type LoadedScenario,
   type Scenario,
   type ScenarioInput,
@@ -20,7 +21,8 @@ import { checkRefusals, type RefusedFaults } from "./check-refusals.ts";
 import { missingFile, missingPaths, type PathSetting } from "./run-files.ts";
 import { checkName } from "./unknown-name.ts";
 import { checkVariations } from "./variation.ts";
-import { carriedCode, codeOf, withCarried, type NamedCode } from "./registry.ts";
+import { listCarried } from "./carried-code.ts";
+import type { Definition, ProjectCode } from "./definitions.ts";
 import { resolveNodes, wantedDevices } from "./nodes.ts";
 import { checkFields, checkStack, type KnownFields } from "./check-stack.ts";
 import { timeLimit } from "./timeline.ts";
@@ -92,11 +94,14 @@ export interface KnownNames {
   readonly devices?: readonly { readonly id: string; readonly program: KnownCode & { readonly name: string } }[];
 }
 
+declare module "./model.ts" {
+  interface Catalog {
+    readonly names: KnownNames;
+  }
+}
+
 /** Adds a project's code to the known names; it hides built-in code of its name. */
-export function withCode(
-  known: KnownNames,
-  code: (kind: "program" | "workload" | "checker") => ReadonlyMap<string, NamedCode>,
-): KnownNames {
+export function withCode(known: KnownNames, code: ProjectCode): KnownNames {
   const add = <Facts>(
     to: ReadonlyMap<string, Facts>,
     from: ReadonlyMap<string, object>,
@@ -104,11 +109,18 @@ export function withCode(
   ) => new Map([...to, ...[...from].map(([name, one]) => [name, facts(one)] as const)]);
   return {
     ...known,
-    programs: add(known.programs, code("program"), knownCode),
-    workloads: add(known.workloads, code("workload"), knownCode),
+    programs: add(known.programs, code.program, knownCode),
+    workloads: add(known.workloads, code.workload, knownCode),
     // A project's rule may ask for a bound without having declared it.
-    checks: add(known.checks, code("checker"), (one) => boundKind(one) ?? "any"),
+    checks: add(known.checks, code.checker, (one) => boundKind(one) ?? "any"),
   };
+}
+
+function withDefinitions(catalog: Catalog, definitions: readonly Definition[]): Catalog {
+  if (definitions.length === 0) return catalog;
+  const code = { ...catalog.code };
+  for (const { kind, name, code: one } of definitions) code[kind] = new Map([...code[kind], [name, one]]);
+  return { ...catalog, code, names: withCode(catalog.names, code) };
 }
 
 /** The keys that the known workloads and kinds of `finally` define, each optional. */
@@ -142,11 +154,12 @@ export type Checked =
  *
  * @param from  `file`: people wrote it, and each time has its unit. `code` (default): a bound may be a number of µs.
  */
-export function checkScenario(raw: unknown, names: KnownNames, from: "file" | "code" = "code"): Checked {
-  const known = withCode(names, (kind) => carriedCode(raw, kind));
+export function checkScenario(raw: unknown, given: Catalog, from: "file" | "code" = "code"): Checked {
+  const catalog = withDefinitions(given, listCarried(raw));
+  const known = catalog.names;
   const named = withFaultIds(raw);
   const input = from === "file" ? named : withBoundsInText(named, (name) => known.checks.get(name));
-  const schema = currentScenarioSchema(packKeys(known));
+  const schema = findScenarioSchema(catalog.faultKinds, packKeys(known));
   // Compiling a parser for each object costs more than one parse saves.
   const parsed = schema.safeParse(input, { jitless: true });
   if (!parsed.success) {
@@ -158,11 +171,11 @@ export function checkScenario(raw: unknown, names: KnownNames, from: "file" | "c
     (run ?? until) !== undefined || known.workloads.get(kind)?.hostOf !== undefined || !known.workloads.has(kind);
   const hasEnd = duration !== undefined || finals.length > 0 || (workload.length > 0 && workload.every(endsItself));
   if (!hasEnd) return { loaded: undefined, problems: [NO_END] };
-  const timed = { ...parsed.data, duration: duration ?? timeLimit(parsed.data), isOpenEnded: duration === undefined };
-  const scenario = withCarried(timed, raw);
+  const isOpenEnded = duration === undefined;
+  const scenario = { ...parsed.data, duration: duration ?? timeLimit(parsed.data), isOpenEnded, catalog };
   const tooLarge = checkSize(scenario);
   if (tooLarge !== undefined) return { loaded: undefined, problems: [tooLarge] };
-  const states = checkStates(scenario, stateSources(scenario, known));
+  const states = checkStates(scenario, stateSources(scenario));
   const devices = wantedDevices(scenario, known.devices ?? []).map(({ id }) => id);
   const problems = [
     ...checkNames(scenario, input as ScenarioInput, known),
@@ -173,7 +186,7 @@ export function checkScenario(raw: unknown, names: KnownNames, from: "file" | "c
     ...states.filter((problem) => !isDoubt(problem)),
   ];
   if (problems.length === 0)
-    problems.push(...checkVariations(input as ScenarioInput, (one) => checkScenario(one, known, from).problems));
+    problems.push(...checkVariations(input as ScenarioInput, (one) => checkScenario(one, catalog, from).problems));
   if (problems.length > 0) return { loaded: undefined, problems };
   const warnings = [
     ...unreachableRates(scenario, (kind) => known.workloads.get(kind)?.waits === true),
@@ -213,7 +226,8 @@ function withFaultIds(raw: unknown): unknown {
 }
 
 /** The states that each entry of a scenario is known to record. */
-export function stateSources(scenario: Scenario, { programs, workloads, devices = [] }: KnownNames): StateSource[] {
+export function stateSources(scenario: Scenario): StateSource[] {
+  const { programs, workloads, devices = [] } = scenario.catalog.names;
   const list = resolveNodes(scenario);
   return [
     ...list.groups.map(({ spec: { program, run, observe = {} }, ids }) => {
@@ -263,9 +277,9 @@ function checkNames(scenario: Scenario, input: ScenarioInput, known: KnownNames)
       ...configOf(workloads.get(kind), config, ["workload", i, "config"]),
     ]),
     ...scenario.sometimes.flatMap((entry, i) =>
-      typeof entry === "string" ? checkName("probe", entry, codeOf(scenario, "probe").keys(), ["sometimes", i]) : [],
+      typeof entry === "string" ? checkName("probe", entry, scenario.catalog.code.probe.keys(), ["sometimes", i]) : [],
     ),
-    ...checkUpgrades(scenario, (name) => "file" in (codeOf(scenario, "program").get(name) ?? {})),
+    ...checkUpgrades(scenario, (name) => "file" in (scenario.catalog.code.program.get(name) ?? {})),
     ...checkEntries(input.checks, checks),
   ];
 }

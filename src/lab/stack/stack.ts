@@ -7,7 +7,7 @@ import { formatDuration } from "../../trace/units.ts";
 import { stateRulesIn } from "../scenario/check-states.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { endsWithWorkloads, workloadsEnd } from "../scenario/timeline.ts";
-import { Finale, type FinalCheck } from "./finale.ts";
+import { Finale, type FinalCheck } from "./final-checks.ts";
 import { StartOrder, type StartRule } from "./start-order.ts";
 import { Supervisor, type RestartPolicy } from "./supervisor.ts";
 import { WorkloadEnds, type ClientEnd } from "./workload-ends.ts";

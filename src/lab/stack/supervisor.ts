@@ -1,6 +1,5 @@
 import type { Cluster } from "../../sim/cluster.ts";
 import type { FaultRun } from "../../sim/faults/schedule.ts";
-import { faultKind } from "../../sim/faults/registry.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import { isCleanExit, isOwnEnd, isProcessRecord, isStart } from "../../trace/process-ends.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
@@ -41,19 +40,9 @@ export class Supervisor implements TraceListener {
     const attempt = (): void => {
       if (node.incarnation !== incarnation) return;
       this.#cluster.trace.cause = record.id;
-      if (this.#isHeldDown(node.id)) this.#cluster.at(this.#cluster.kernel.now + DELAY_FIRST, attempt);
+      if (this.#faults().keepsDown(node.id)) this.#cluster.at(this.#cluster.kernel.now + DELAY_FIRST, attempt);
       else this.#cluster.restart(node.id);
     };
     this.#cluster.at(record.time + own.delay, attempt);
-  }
-
-  /** True while a fault keeps the node down, such as a power loss that began during the delay. */
-  #isHeldDown(id: string): boolean {
-    return this.#faults()
-      .outcomes()
-      .some(
-        ({ kind, groups: [nodes = []], stoppedAt }) =>
-          stoppedAt < 0 && nodes.includes(id) && faultKind(kind)?.takesDown,
-      );
   }
 }

@@ -1,5 +1,5 @@
 import { Rng } from "../kernel/rng.ts";
-import { findKind, type FaultSpec, createFaultSchema, knownFaultKinds } from "./registry.ts";
+import { ENGINE_FAULTS, faultSchema, type FaultKinds, type FaultSpec } from "./registry.ts";
 import { formatConnectivity, connectivityMatrix } from "./shapes.ts";
 import { resolveTargets, type NodeId, type TargetNode, type TargetWorld } from "./targets.ts";
 
@@ -23,8 +23,12 @@ export interface Connectivity {
  *
  * @returns `undefined` for faults that are no partition, and for shapes that need more nodes.
  */
-export function describeConnectivity(fault: FaultSpec, nodes: readonly ExampleNode[]): Connectivity | undefined {
-  const shape = findKind(fault).cuts?.(fault);
+export function describeConnectivity(
+  fault: FaultSpec,
+  nodes: readonly ExampleNode[],
+  kinds: FaultKinds = ENGINE_FAULTS,
+): Connectivity | undefined {
+  const shape = kinds.of(fault).cuts?.(fault);
   if (shape === undefined) return undefined;
   const targets = resolveTargets(shape.groups, exampleWorld(nodes), new Rng("example").stream("faults"));
   if (targets === undefined) return undefined;
@@ -36,7 +40,7 @@ export function describeConnectivity(fault: FaultSpec, nodes: readonly ExampleNo
 /** The matrix of a fault as it is written, in a cluster of n1 … n5; for the reference. */
 export function exampleConnectivity(written: unknown): string | undefined {
   const nodes = ["n1", "n2", "n3", "n4", "n5"].map((id) => ({ id, program: "" }));
-  return describeConnectivity(createFaultSchema(knownFaultKinds()).parse(written), nodes)?.matrix;
+  return describeConnectivity(faultSchema.parse(written), nodes)?.matrix;
 }
 
 function exampleWorld(nodes: readonly ExampleNode[]): TargetWorld {

@@ -27,39 +27,45 @@ const LATER = Object.values(own).filter((kind) => !FIRST.includes(kind));
 export type FaultSpec = z.output<AnyOwn["schema"]>;
 export type FaultText = z.input<AnyOwn["schema"]>;
 
-type AnyKind = FaultKind<never>;
-let builtIn = [...FIRST, ...LATER] as unknown as readonly AnyKind[];
-/** Kinds that projects define, by their names, each with its file. */
-const defined = new Map<string, { readonly kind: AnyKind; readonly place: string }>();
+export type AnyKind = FaultKind<never>;
 
-/** Adds the kinds of the built-in packs. */
-export function setPackFaults(kinds: readonly Pick<AnyKind, "kind">[]): void {
-  builtIn = [...FIRST, ...kinds, ...LATER] as unknown as readonly AnyKind[];
+/** The kinds of faults that a scenario can name. */
+export class FaultKinds {
+  /** The package's own kinds, in the order in which seeds generate them. */
+  readonly builtIn: readonly AnyKind[];
+  /** The package's own kinds first. A project's kind hides a built-in one of its name. */
+  readonly all: readonly AnyKind[];
+  readonly #byName: ReadonlyMap<string, AnyKind>;
+
+  constructor({ ofPacks = [], ofProject = [] }: Partial<Record<"ofPacks" | "ofProject", readonly object[]>> = {}) {
+    const added = ofProject as readonly AnyKind[];
+    this.builtIn = [...FIRST, ...ofPacks, ...LATER] as readonly AnyKind[];
+    this.all = [...this.builtIn.filter(({ kind }) => !added.some((one) => one.kind === kind)), ...added];
+    this.#byName = new Map(this.all.map((one) => [one.kind, one]));
+  }
+
+  find(name: string): AnyKind | undefined {
+    return this.#byName.get(name);
+  }
+
+  /** The kind of a parsed fault, ready to take it. */
+  of<Spec extends CommonSpec>(spec: Spec): FaultKind<Spec> {
+    return this.find(spec.kind) as unknown as FaultKind<Spec>;
+  }
+
+  /** A parsed fault as it would be written, defaults included; its schema reads it back as it was. */
+  write(spec: FaultSpec): Plain {
+    return JSON.parse(JSON.stringify(z.encode(this.of(spec).schema, spec))) as Plain;
+  }
+
+  /** Faults that cannot both be meant, and faults that cannot be meant at all. Paths start at the list. */
+  findContradictions(faults: readonly FaultSpec[]): Contradiction[] {
+    return listContradictions(faults.map((spec) => ({ spec, kind: this.find(spec.kind) as AnyKind })));
+  }
 }
 
-/** The package's own kinds, in the order in which seeds generate them. */
-export function builtInFaultKinds(): readonly AnyKind[] {
-  return builtIn;
-}
-
-/**
- * Registers a kind for scenarios of this process. A file that is loaded again replaces its own kinds. A project's kind
- * hides a built-in one of its name that is newer than version 0.2.
- *
- * @param place  File that defines it.
- * @returns false if the package or another file has a kind with this name.
- */
-export function addFaultKind(kind: AnyKind, place: string): boolean {
-  const isReserved = builtIn.some((one) => one.kind === kind.kind && one.since === undefined);
-  if (isReserved || (defined.get(kind.kind)?.place ?? place) !== place) return false;
-  defined.set(kind.kind, { kind, place });
-  return true;
-}
-
-/** Every kind that is known now: the package's own first. */
-export function knownFaultKinds(): readonly AnyKind[] {
-  return [...builtIn.filter(({ kind }) => !defined.has(kind)), ...[...defined.values()].map(({ kind }) => kind)];
-}
+/** The kinds that act on any program. */
+export const ENGINE_FAULTS = new FaultKinds();
 
 /** A fault of one of these kinds as plain data: durations in text outside, in integer µs inside; roles stay names. */
 export function createFaultSchema(all: readonly AnyKind[]): z.ZodType<FaultSpec, FaultText> {
@@ -67,27 +73,7 @@ export function createFaultSchema(all: readonly AnyKind[]): z.ZodType<FaultSpec,
   return z.discriminatedUnion("kind", schemas);
 }
 
-/** {@link createFaultSchema} the kinds that act on any program. */
-export const faultSchema = createFaultSchema(knownFaultKinds());
-
-/** The kind of a parsed fault, ready to take it. */
-export function findKind<Spec extends CommonSpec>(spec: Spec): FaultKind<Spec> {
-  return faultKind(spec.kind) as unknown as FaultKind<Spec>;
-}
-
-export function faultKind(name: string): AnyKind | undefined {
-  return defined.get(name)?.kind ?? builtIn.find(({ kind }) => kind === name);
-}
-
-/** A parsed fault as it would be written, defaults included; its schema reads it back as it was. */
-export function writeFault(spec: FaultSpec): Plain {
-  return JSON.parse(JSON.stringify(z.encode(findKind(spec).schema, spec))) as Plain;
-}
-
-/** Faults that cannot both be meant, and faults that cannot be meant at all. Paths start at the list. */
-export function findContradictions(faults: readonly FaultSpec[]): Contradiction[] {
-  return listContradictions(faults.map((spec) => ({ spec, kind: findKind(spec) as unknown as AnyKind })));
-}
+export const faultSchema = createFaultSchema(ENGINE_FAULTS.all);
 
 /** The faults, each with an id: its own, or its kind, numbered from the second on. */
 export function withFaultIds(faults: readonly FaultSpec[]): readonly (FaultSpec & { readonly id: string })[] {

@@ -5,7 +5,7 @@ import type { FaultOutcome } from "../../trace/result.ts";
 import type { Cluster } from "../cluster.ts";
 import type { RngStream } from "../kernel/rng.ts";
 import { fixedEnd, startRange, type Contradiction, type Ends, type FaultContext, type FaultKind } from "./fault.ts";
-import { findContradictions, findKind, withFaultIds, writeFault, type FaultSpec } from "./registry.ts";
+import { ENGINE_FAULTS, withFaultIds, type FaultKinds, type FaultSpec } from "./registry.ts";
 import { isRole, resolveTargets, type NodeId, type ResolvedTargets } from "./targets.ts";
 import { isAtCall, isTriggered, type Trigger, type When } from "./trigger.ts";
 import { awaitState, StepTriggers, type CallOptions } from "./triggers.ts";
@@ -31,6 +31,8 @@ export interface FaultRun {
   outcomes(): FaultOutcome[];
   /** True if no fault is still due at a time, or on its way to an end of its own. */
   areOver(): boolean;
+  /** True while a fault keeps the node down, such as a power loss. */
+  keepsDown(node: string): boolean;
   /** Heals everything at this moment: ends what is active, and nothing starts any more. */
   stopAll(): void;
   /** Shows each step of every process to an observer. Call it before the run starts. */
@@ -47,14 +49,15 @@ export interface FaultRun {
 export function scheduleFaults(options: {
   cluster: Cluster;
   faults: readonly FaultSpec[];
+  kinds?: FaultKinds;
   calls?: CallOptions;
 }): FaultRun {
-  const { cluster, faults } = options;
-  const contradictions = findContradictions(faults);
+  const { cluster, faults, kinds = ENGINE_FAULTS } = options;
+  const contradictions = kinds.findContradictions(faults);
   if (contradictions.length > 0) throw new FaultError("FAULT_CONTRADICTION", contradictions);
-  const strangers = findStrangers(cluster, faults);
+  const strangers = findStrangers(cluster, faults, kinds);
   if (strangers.length > 0) throw new FaultError("FAULT_UNKNOWN_NODE", strangers);
-  const active = withFaultIds(faults).map((spec) => new ActiveFault({ cluster, spec, kind: findKind(spec) }));
+  const active = withFaultIds(faults).map((spec) => new ActiveFault({ cluster, spec, kinds }));
   let triggers: StepTriggers | undefined;
   const calls = (): StepTriggers =>
     (triggers ??= new StepTriggers(cluster, options.calls ?? { decoders: [], names: (id) => [id] }));
@@ -66,12 +69,17 @@ export function scheduleFaults(options: {
         if (!isStopped) observer(step);
       }),
     add: (spec) => {
-      const fault = new ActiveFault({ cluster, spec, kind: findKind(spec) });
+      const fault = new ActiveFault({ cluster, spec, kinds });
       active.push(fault);
       fault.schedule(calls, true);
     },
     outcomes: () => active.map((fault) => fault.outcome()),
     areOver: () => active.every((fault) => fault.isOver),
+    keepsDown: (node) =>
+      active.some(
+        (fault) =>
+          fault.outcome().stoppedAt < 0 && fault.nodes.includes(node as NodeId) && kinds.of(fault.spec).takesDown,
+      ),
     stopAll: () => {
       isStopped = true;
       for (const fault of active) fault.stop();
@@ -79,10 +87,10 @@ export function scheduleFaults(options: {
   };
 }
 
-function findStrangers(cluster: Cluster, faults: readonly FaultSpec[]): Contradiction[] {
+function findStrangers(cluster: Cluster, faults: readonly FaultSpec[], kinds: FaultKinds): Contradiction[] {
   const known = [...cluster.nodes.map((node) => node.id), ...cluster.groups.keys()];
   return faults.flatMap((spec, i) =>
-    [...new Set(findKind(spec).groups(spec).flat())]
+    [...new Set(kinds.of(spec).groups(spec).flat())]
       .filter((target) => !isRole(target) && !known.includes(target))
       .map((target) => ({
         path: [i],
@@ -98,7 +106,7 @@ const RETRY: Micros = 10_000;
 export interface ActiveFaultOptions {
   readonly cluster: Cluster;
   readonly spec: FaultSpec & { readonly id: string };
-  readonly kind: FaultKind<FaultSpec>;
+  readonly kinds: FaultKinds;
 }
 
 /** One fault of one run, from its timetable to its outcome. Writes its records; everything it does has one of them as its cause. */
@@ -125,8 +133,8 @@ export class ActiveFault implements FaultContext<FaultSpec> {
     this.spec = options.spec;
     this.cluster = options.cluster;
     this.random = options.cluster.rng.stream(`faults/${this.id}`);
-    this.#kind = options.kind;
-    this.#written = writeFault(options.spec);
+    this.#kind = options.kinds.of<FaultSpec>(options.spec);
+    this.#written = options.kinds.write(options.spec);
   }
 
   get groups(): readonly (readonly NodeId[])[] {

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { interpolate } from "../../../src/cli/init/compose/variables.ts";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
-import { runScenario } from "../../../src/lab/run/run-scenario.ts";
+import { runScenario } from "../../../src/lab/plan/run-scenario.ts";
 import { faultlineInProcess } from "../../e2e/in-process.ts";
 import { testFolder } from "../../e2e/run-cli.ts";
 import { PROJECTS } from "./compose-projects.ts";

@@ -9,7 +9,7 @@ import { completePackage, newPackage } from "../../../src/cli/init/package-file.
 import { TEMPLATES } from "../../../src/cli/init/templates.ts";
 import { loadScenarios } from "../../../src/cli/scenario-files.ts";
 import { loadConfig } from "../../../src/cli/config/load-config.ts";
-import { toolVersion } from "../../../src/lab/run/run-scenario.ts";
+import { toolVersion } from "../../../src/lab/run/tool-version.ts";
 
 let root: string;
 beforeEach(() => {

@@ -17,9 +17,9 @@ import { FleetExecutor } from "../../../src/integrations/bullmq/fleet-executor.t
 import { orderOf, unitIdOf, type BatchJob } from "../../../src/integrations/bullmq/sweep-order.ts";
 import type { QueueEvent, BatchAnswer } from "../../../src/integrations/bullmq/batch-queue.ts";
 import { BatchRunner } from "../../../src/integrations/bullmq/batch-runner.ts";
-import { toolVersion } from "../../../src/lab/run/run-scenario.ts";
+import { toolVersion } from "../../../src/lab/run/tool-version.ts";
 import { RedisServer } from "../../contract/redis-server.ts";
-import { somePart, somePlan } from "../../lab/explore/some-parts.ts";
+import { somePart, somePlan } from "../../lab/search/some-parts.ts";
 
 const plan = somePlan("1..40");
 const unit = { from: 0, to: 10 };

@@ -1,5 +1,5 @@
 import { defineInvariant } from "../../../src/lab/checkers/define-invariant.ts";
-import { at, defineScenario } from "../../../src/lab/scenario/dsl.ts";
+import { at, defineScenario } from "../../../src/lab/catalog/define-scenario.ts";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
 import { partition } from "../../../src/sim/faults/kinds.ts";
 import { defineProgram, every } from "../../../src/system/programs/define-program.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { knownDecoders } from "../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
 import type { CallRequest } from "../../../src/trace/calls/call.ts";
 import { Conversation } from "../../../src/trace/calls/conversation.ts";
 import { createCallMatcher, parseCallPattern } from "../../../src/trace/calls/pattern.ts";
@@ -13,12 +13,12 @@ const encode = (...commands: string[]): string =>
 const cut = (text: string, size: number): string[] => text.match(new RegExp(`.{1,${size}}`, "gs")) ?? [];
 
 function readRequests(data: string): readonly CallRequest[] {
-  return new Conversation(knownDecoders(), 80).readRequests(data);
+  return new Conversation(createCatalog().decoders, 80).readRequests(data);
 }
 
 describe.each([1, 5, 10_000])("calls in pieces of %i bytes", (size) => {
   function converse(requests: string, answers: string): string[] {
-    const conversation = new Conversation(knownDecoders(), 80);
+    const conversation = new Conversation(createCatalog().decoders, 80);
     for (const piece of cut(requests, size)) conversation.readRequests(piece);
     return cut(answers, size)
       .flatMap((piece) => conversation.readAnswers(piece))

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { knownCheckers } from "../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
 import { defineChecker } from "../../../src/lab/checkers/checker.ts";
 import { CheckerSet, UnknownCheckerError } from "../../../src/lab/checkers/checker-set.ts";
 import type { RunFacts } from "../../../src/lab/checkers/facts.ts";
@@ -100,7 +100,8 @@ describe("verdicts", () => {
 
 describe("names", () => {
   it("refuses an unknown name and tells the nearest", () => {
-    const make = (): unknown => new CheckerSet({ run: RUN, checks: ["single-primry"], catalogue: knownCheckers() });
+    const make = (): unknown =>
+      new CheckerSet({ run: RUN, checks: ["single-primry"], catalogue: createCatalog().checkers });
     expect(make).toThrow(UnknownCheckerError);
     expect(make).toThrow('unknown checker "single-primry". Did you mean "single-primary"?');
   });
@@ -111,14 +112,14 @@ describe("names", () => {
   });
 
   it("has a name, a number, a title and a rule for every checker, each once", () => {
-    expect(new Set(knownCheckers().map((checker) => checker.name)).size).toBe(knownCheckers().length);
-    for (const checker of knownCheckers()) {
+    expect(new Set(createCatalog().checkers.map((checker) => checker.name)).size).toBe(createCatalog().checkers.length);
+    for (const checker of createCatalog().checkers) {
       expect(checker.name).toMatch(/^[a-z]+(-[a-z]+)*$/);
       expect(checker.title.length).toBeLessThan(40);
       expect(checker.rule).toMatch(/^[A-Z].*\.$/);
     }
-    const numbers = knownCheckers()
-      .map((checker) => checker.invariant)
+    const numbers = createCatalog()
+      .checkers.map((checker) => checker.invariant)
       .filter((number) => number !== "");
     expect(numbers.join(" ")).toBe(
       "I01 I02 I03 I04 I05 I06 I07 I08 I09 I10 I11 I12 I13 I14 I15 I16 I17 I18 I19 I20 I21 I22 I23 I24 I25 I26 I27 I28 I29 I30 I31 I32 I33 I34 I35 I36 I37 I38 I39 I41 I42 I43 I44 I45 I46 I47 I48 I49 I50 I51 I52",
@@ -135,7 +136,7 @@ it("gives the same verdicts offline as online", () => {
   scene.commit("n1", 1, 1);
   scene.at(900).heartbeat("n3", "n2", 1);
   const online = scene.verdicts(2_000);
-  const offline = new CheckerSet({ run: scene.facts, checks: "all", catalogue: knownCheckers() });
+  const offline = new CheckerSet({ run: scene.facts, checks: "all", catalogue: createCatalog().checkers });
   replayTrace(scene.trace.trace as Trace, offline.listeners);
   expect(offline.finish(2_000_000)).toEqual(online);
   expect(online.filter((verdict) => verdict.verdict === "violated").map((verdict) => verdict.checker)).toEqual([

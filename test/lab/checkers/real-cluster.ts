@@ -1,4 +1,4 @@
-import { knownCheckers } from "../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
 import { CheckerSet } from "../../../src/lab/checkers/checker-set.ts";
 import { kvClient, type KvClientConfig } from "../../../src/packs/ha/workloads/kv.ts";
 import { Cluster } from "../../../src/sim/cluster.ts";
@@ -59,7 +59,7 @@ export async function runReal(options: {
   });
   const checkers = new CheckerSet({
     checks: options.checks ?? "all",
-    catalogue: knownCheckers(),
+    catalogue: createCatalog().checkers,
     run: {
       nodes: [
         ...ids.map((id) => ({

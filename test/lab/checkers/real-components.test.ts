@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { knownCheckers } from "../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
 import { CheckerSet } from "../../../src/lab/checkers/checker-set.ts";
 import { CircuitBreaker } from "../../../src/system/components/circuit-breaker/circuit-breaker.ts";
 import { HlcClock } from "../../../src/system/components/hlc/hlc-clock.ts";
@@ -17,7 +17,7 @@ const IDS = ["n1", "n2", "n3"] as const;
 function judge(world: TestWorld, checks: readonly string[], endMs: number): Verdict[] {
   const nodes = IDS.map((id) => ({ id, program: "test", role: "node" as const, config: {} }));
   const run = { nodes, faults: [], endTime: endMs * 1_000, bounds: {} };
-  const set = new CheckerSet({ run, checks, catalogue: knownCheckers() });
+  const set = new CheckerSet({ run, checks, catalogue: createCatalog().checkers });
   replayTrace(world.cluster.trace.trace as Trace, set.listeners);
   return set.finish(endMs * 1_000);
 }

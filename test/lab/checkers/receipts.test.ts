@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { FaultFacts, RunFacts } from "../../../src/lab/checkers/facts.ts";
-import { knownCheckers } from "../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
 import { CheckerSet } from "../../../src/lab/checkers/checker-set.ts";
 import type { Message, Plain } from "../../../src/trace/plain.ts";
 import type { RecordId } from "../../../src/trace/record.ts";
@@ -41,7 +41,7 @@ class ReceiptScene {
       bounds: options.bounds ?? {},
       ...(options.network === undefined ? {} : { network: options.network }),
     };
-    this.#checkers = new CheckerSet({ run, checks: [check], catalogue: knownCheckers() });
+    this.#checkers = new CheckerSet({ run, checks: [check], catalogue: createCatalog().checkers });
     this.trace = new TraceWriter({ keep: false, listeners: this.#checkers.listeners });
     for (const { id } of nodes) this.process(id, "up", "start");
     this.ofd("success");

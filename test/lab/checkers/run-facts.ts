@@ -1,11 +1,11 @@
 import type { FaultFacts } from "../../../src/lab/checkers/facts.ts";
 import { faultFacts } from "../../../src/lab/run/checks.ts";
-import { faultKind } from "../../../src/sim/faults/registry.ts";
 import type { Program } from "../../../src/system/ports/node.ts";
 import { haNode } from "../../../src/system/programs/ha-node/ha-node.ts";
 import { posAdapter } from "../../../src/system/programs/pos-adapter/pos-adapter.ts";
 import { rywProxy } from "../../../src/system/programs/ryw-proxy/ryw-proxy.ts";
 import type { Plain } from "../../../src/trace/plain.ts";
+import { BUILT_IN_FAULTS, createCatalog } from "../../../src/lab/catalog/catalog.ts";
 
 const PROGRAMS: readonly Program<never>[] = [haNode, rywProxy, posAdapter];
 
@@ -17,9 +17,9 @@ export function storedConfig(program: string, config: Plain): Plain {
 
 /** The facts about a fault that checkers get; hand-written runs may omit its fields. */
 export function factsOf(id: string, kind: string, written: object = {}): FaultFacts {
-  const known = faultKind(kind);
+  const known = BUILT_IN_FAULTS.find(kind);
   const parsed = known?.schema.safeParse({ kind, id, at: "1s", ...written });
-  if (parsed?.success === true) return faultFacts(parsed.data);
+  if (parsed?.success === true) return faultFacts(parsed.data, createCatalog());
   return {
     ...{ id, kind, spec: {} },
     ...(known === undefined ? {} : { family: known.family, disturbs: known.disturbs({} as never) }),

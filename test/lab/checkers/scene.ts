@@ -1,4 +1,4 @@
-import { knownCheckers } from "../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
 import type { Checker } from "../../../src/lab/checkers/checker.ts";
 import { CheckerSet } from "../../../src/lab/checkers/checker-set.ts";
 import type { FaultFacts, RunFacts } from "../../../src/lab/checkers/facts.ts";
@@ -43,7 +43,7 @@ export class Scene {
       nodes: [...members, { id: "c1", program: "kv-client", role: "client", config: {} }],
       faults: this.#faults,
       // Every rule gets a verdict.
-      records: knownCheckers().flatMap(({ needs = [] }) => needs),
+      records: createCatalog().checkers.flatMap(({ needs = [] }) => needs),
       endTime: 60_000_000,
       bounds: options.bounds ?? {},
       ...(options.network === undefined ? {} : { network: options.network }),
@@ -52,7 +52,7 @@ export class Scene {
     this.#checkers = new CheckerSet({
       run: this.facts,
       checks: names,
-      catalogue: [...knownCheckers(), ...(options.rules ?? [])],
+      catalogue: [...createCatalog().checkers, ...(options.rules ?? [])],
       isKept: options.keep ?? false,
     });
     this.trace = new TraceWriter({ keep: options.keep ?? false, listeners: this.#checkers.listeners });

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { expect } from "vitest";
-import { buildRequestLog, type RequestLog, type RequestStep } from "../../../src/lab/report/requests/request-log.ts";
-import { runScenario } from "../../../src/lab/run/run-scenario.ts";
+import { buildRequestLog, type RequestLog, type RequestStep } from "../../../src/lab/calls/request-log.ts";
+import { runScenario } from "../../../src/lab/plan/run-scenario.ts";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
 
 export const fixture = (name: string): string => join(import.meta.dirname, "fixtures", name);
@@ -23,7 +23,7 @@ export async function explain(scenario: object) {
   const origins = trace!.origins!;
   const readLine = ({ stack: [top] }: Pick<RequestStep, "stack">) =>
     top && origins.sources[top.file]!.split("\n")[top.line - 1]!;
-  return { result, origins, readLine, log: buildRequestLog(trace!, origins) };
+  return { result, origins, readLine, log: buildRequestLog({ result, trace: trace! }) };
 }
 
 export function describeStep(step: RequestStep): string {

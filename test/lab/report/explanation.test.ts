@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { formatExplanation } from "../../../src/cli/explanation-lines.ts";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
-import { explainRun } from "../../../src/lab/explore/explain-run.ts";
-import { createWrapperFilter, findMainFile, findPlace } from "../../../src/lab/report/requests/places.ts";
-import { loadedOf, runScenario } from "../../../src/lab/run/run-scenario.ts";
+import { explainRun } from "../../../src/lab/search/explain-run.ts";
+import { createWrapperFilter, findMainFile, findPlace } from "../../../src/lab/calls/places.ts";
+import { loadedOf, runScenario } from "../../../src/lab/plan/run-scenario.ts";
 import type { FaultInput } from "../../../src/lab/scenario/model.ts";
 import type { Row } from "../../../src/trace/explanation.ts";
 

@@ -10,7 +10,7 @@ import { writeDiff } from "../../../src/lab/report/diff/html-diff.ts";
 import { otlpTraces } from "../../../src/lab/report/exports/otlp-traces.ts";
 import { buildPageContent } from "../../../src/lab/report/model/page-content.ts";
 import { requestsHtml } from "../../../src/lab/report/page/requests-html.ts";
-import { buildRequestLog } from "../../../src/lab/report/requests/request-log.ts";
+import { buildRequestLog } from "../../../src/lab/calls/request-log.ts";
 import { RequestIndex } from "../../../src/lab/report/viewer/request-index.ts";
 import { writeRun } from "../../../src/lab/run/write-run.ts";
 import { decodeTrace, encodeTrace } from "../../../src/trace/codec.ts";
@@ -108,7 +108,7 @@ describe("the page of a service", () => {
   });
 
   it("stops at a limit of steps, but still has the answers of the calls before it", () => {
-    const { calls, points, cutAt } = buildRequestLog(run.trace, undefined, 20);
+    const { calls, points, cutAt } = buildRequestLog(run, 20);
     expect(calls.length + points.length).toBe(20);
     expect(calls.filter(({ call, time }) => call.returned === undefined || time > cutAt!)).toEqual([]);
     const { table } = buildPageContent(run.result, run.trace, { isBare: false }).requests!;

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
-import { explainRun } from "../../../src/lab/explore/explain-run.ts";
-import { runScenario } from "../../../src/lab/run/run-scenario.ts";
+import { explainRun } from "../../../src/lab/search/explain-run.ts";
+import { runScenario } from "../../../src/lab/plan/run-scenario.ts";
 import type { RunResult } from "../../../src/trace/result.ts";
 import type { Trace } from "../../../src/trace/trace.ts";
 

@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { checkUp, installSandbox, type Leak } from "../../../src/lab/run/checkup.ts";
-import { knownNames } from "../../../src/lab/catalog/known-names.ts";
+import { checkUp, installSandbox, type Leak } from "../../../src/lab/search/checkup.ts";
 import { loadScenarioFile } from "../../../src/lab/scenario/load.ts";
+import { findCatalog } from "../../../src/lab/catalog/catalog.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-leaks-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -33,7 +33,7 @@ async function leaksOf(name: string, leak: string, head = ""): Promise<readonly 
   try {
     const [loaded] = await loadScenarioFile({
       path,
-      known: () => Promise.resolve(knownNames()),
+      findCatalog,
       packageModule: () => import("../../../src/index.ts"),
     });
     return (await checkUp(loaded!, { seed: "1" })).leaks;

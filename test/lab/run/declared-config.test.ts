@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
 import { defineChecker } from "../../../src/lab/checkers/checker.ts";
-import { knownNames } from "../../../src/lab/catalog/known-names.ts";
-import { runScenario } from "../../../src/lab/run/run-scenario.ts";
+import { runScenario } from "../../../src/lab/plan/run-scenario.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
 import type { Program } from "../../../src/system/ports/node.ts";
 import { defineProgram } from "../../../src/system/programs/define-program.ts";
 import { registerProgram, registerWorkload, registerChecker } from "../../../src/lab/catalog/register.ts";
+import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
 
 const started: unknown[] = [];
 registerProgram(
@@ -39,7 +39,7 @@ const scenario = (config: Record<string, unknown>, program = "ticker", rest = {}
 });
 
 const codes = (raw: unknown, from?: "file") =>
-  checkScenario(raw, knownNames(), from).problems.map(({ code, path }) => `${code} ${path.join(".")}`);
+  checkScenario(raw, createCatalog(), from).problems.map(({ code, path }) => `${code} ${path.join(".")}`);
 
 describe("the settings that a program declares", () => {
   it("reach it with their defaults, whatever the scenario wrote", async () => {
@@ -57,7 +57,7 @@ describe("the settings that a program declares", () => {
   });
 
   it("are text where the program wants text, even if they read as a duration", () => {
-    const { problems } = checkScenario(scenario({ label: "5s" }, "labelled"), knownNames());
+    const { problems } = checkScenario(scenario({ label: "5s" }, "labelled"), createCatalog());
     expect(problems.map(({ message, expected, got }) => [message, expected, got])).toEqual([
       [
         '"label" of "nodes[0].config" is a duration, which would reach the program as "labelMs".',
@@ -106,7 +106,7 @@ describe("the bound of a checker", () => {
 
   it("has its unit in a file, and may be a number of µs in code, which is stored with its unit", () => {
     expect(codes(bound("leader-exists", 10), "file")).toEqual(["SCENARIO_DURATION checks.0.leader-exists.bound"]);
-    const { loaded } = checkScenario(bound("leader-exists", 8_000_000), knownNames());
+    const { loaded } = checkScenario(bound("leader-exists", 8_000_000), createCatalog());
     expect(loaded?.input.checks).toEqual([{ "leader-exists": { bound: "8s" } }]);
     expect(loaded?.scenario.checks).toEqual([{ "leader-exists": { bound: 8_000_000 } }]);
   });

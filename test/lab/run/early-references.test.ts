@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { knownNames } from "../../../src/lab/catalog/known-names.ts";
-import { runScenario } from "../../../src/lab/run/run-scenario.ts";
+import { runScenario } from "../../../src/lab/plan/run-scenario.ts";
 import { loadScenarioFile } from "../../../src/lab/scenario/load.ts";
+import { findCatalog } from "../../../src/lab/catalog/catalog.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-early-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -26,7 +26,7 @@ it("gives a node its own clock and dice also where the file took them for later 
   const before = Date.now;
   const [loaded] = await loadScenarioFile({
     path,
-    known: () => Promise.resolve(knownNames()),
+    findCatalog,
     packageModule: () => import("../../../src/index.ts"),
   });
   expect(Date.now).toBe(before);

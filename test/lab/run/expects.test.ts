@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { TraceWriter } from "../../../src/trace/trace-writer.ts";
-import { ExpectJudge } from "../../../src/lab/run/expects.ts";
+import { ExpectJudge } from "../../../src/lab/run/state-expectations.ts";
 import type { ExpectSpec } from "../../../src/lab/scenario/model.ts";
 
 const SECOND = 1_000_000;

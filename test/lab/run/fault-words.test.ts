@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { beginning, ending } from "../../../src/lab/run/story.ts";
 import type { RecordedFault } from "../../../src/sim/faults/words.ts";
 import { FAULT_KINDS } from "../../sim/faults/built-in.ts";
+import { BUILT_IN_FAULTS } from "../../../src/lab/catalog/catalog.ts";
 
 const told = (kind: string, groups: readonly (readonly string[])[], spec: object = {}): RecordedFault => ({
   id: "f",
@@ -104,13 +105,15 @@ describe("words for faults", () => {
       "The name n3 is resolved as before.",
     ],
   ])("tell how %o begins and ends", (fault, begins, ends) => {
-    expect([beginning(fault), ending(fault)]).toEqual([begins, ends]);
+    expect([beginning(fault, BUILT_IN_FAULTS), ending(fault, BUILT_IN_FAULTS)]).toEqual([begins, ends]);
   });
 
   it("has sentences of its own for every kind of the package", () => {
     const general = FAULT_KINDS.filter(({ kind }) => {
       const fault = told(kind, [["n1"], ["n2"]]);
-      return [beginning(fault), ending(fault)].some((text) => text.startsWith("The fault f"));
+      return [beginning(fault, BUILT_IN_FAULTS), ending(fault, BUILT_IN_FAULTS)].some((text) =>
+        text.startsWith("The fault f"),
+      );
     });
     expect(general.map(({ kind }) => kind)).toEqual([]);
   });

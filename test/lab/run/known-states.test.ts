@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { knownNames } from "../../../src/lab/catalog/known-names.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
 import { defineProgram } from "../../../src/system/programs/define-program.ts";
 import { registerProgram } from "../../../src/lab/catalog/register.ts";
+import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
 
 registerProgram(defineProgram("moody", ({ observer }) => observer.state("mood", "Good")));
 
@@ -15,7 +15,7 @@ const NODES = [
 /** What is wrong with the states that a scenario waits for: the text, and what was most likely meant. */
 function complaints(state: object, { node = "n1", nodes = NODES, rest = {} } = {}): string[] {
   const expect = [{ node, state, never: true }];
-  const { problems } = checkScenario({ name: "states", nodes, duration: "1s", expect, ...rest }, knownNames());
+  const { problems } = checkScenario({ name: "states", nodes, duration: "1s", expect, ...rest }, createCatalog());
   return problems.map(({ code, path, got = "", nearest = "–" }) => `${code} ${path.join(".")} ${got} ${nearest}`);
 }
 

@@ -1,11 +1,11 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { consoleReport } from "../../../src/cli/console-report.ts";
-import { lineProbes } from "../../../src/lab/explore/sweep/probes.ts";
-import { knownNames } from "../../../src/lab/catalog/known-names.ts";
+import { lineProbes } from "../../../src/lab/search/sweep/probes.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
 import { at, defineScenario, hosted, partition, pause, runScenario, type ScenarioInput } from "../../../src/index.ts";
 import { programFiles } from "../../sim/node/loader/hosted-world.ts";
+import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
 
 /** Grants one lock for 1.5 s at a time, over TCP. */
 const LOCK = `
@@ -107,7 +107,7 @@ describe("an everyday program whose lines are observed", () => {
   });
 
   it("has a probe for each pattern, so that a sweep says which of them no line ever matched", () => {
-    const { loaded } = checkScenario(scenario(), knownNames());
+    const { loaded } = checkScenario(scenario(), createCatalog());
     expect(lineProbes(loaded!.scenario).map(({ name }) => name)).toEqual([
       "a line that matches lock=held",
       "a line that matches lock=free",
@@ -117,7 +117,7 @@ describe("an everyday program whose lines are observed", () => {
 
 describe("states that patterns give", () => {
   const check = (rule: object, nodes = scenario().nodes) =>
-    checkScenario({ ...scenario(), nodes, checks: [{ never: rule }] }, knownNames());
+    checkScenario({ ...scenario(), nodes, checks: [{ never: rule }] }, createCatalog());
 
   it("are known to rules before the run", () => {
     expect(check({ lock: "Held" }).problems).toMatchObject([{ code: "SCENARIO_UNKNOWN_STATE", nearest: "held" }]);

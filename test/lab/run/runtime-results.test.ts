@@ -2,9 +2,9 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { findInLine } from "../../../src/cli/init/start-file.ts";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
-import { adviceFor } from "../../../src/lab/explore/doctor-advice.ts";
-import { checkUp } from "../../../src/lab/run/checkup.ts";
-import { runScenario } from "../../../src/lab/run/run-scenario.ts";
+import { adviceFor } from "../../../src/lab/search/doctor-advice.ts";
+import { checkUp } from "../../../src/lab/search/checkup.ts";
+import { runScenario } from "../../../src/lab/plan/run-scenario.ts";
 import { programFiles } from "../../sim/node/loader/hosted-world.ts";
 import { RUNTIME_CASES } from "../../sim/node/loader/runtime-cases.ts";
 

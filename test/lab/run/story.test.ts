@@ -3,6 +3,7 @@ import { TraceWriter } from "../../../src/trace/trace-writer.ts";
 import { LeaderStory } from "../../../src/packs/ha/story/story.ts";
 import { StoryLog } from "../../../src/lab/pack/story-log.ts";
 import { Story } from "../../../src/lab/run/story.ts";
+import { BUILT_IN_FAULTS } from "../../../src/lab/catalog/catalog.ts";
 
 const SECOND = 1_000_000;
 
@@ -12,7 +13,7 @@ function tell(
   options: { end?: number; lease?: number; limits?: ReadonlyMap<string, number> } = {},
 ): string[] {
   const thread = new StoryLog(options);
-  const story = new Story(thread, [new LeaderStory(thread, options.lease)]);
+  const story = new Story(thread, [new LeaderStory(thread, options.lease)], { finals: [], kinds: BUILT_IN_FAULTS });
   const trace = new TraceWriter({ keep: false, listeners: story.listeners });
   write((seconds) => {
     trace.time = Math.floor(seconds * SECOND);

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
-import { knownNames } from "../../../src/lab/catalog/known-names.ts";
-import { runScenario } from "../../../src/lab/run/run-scenario.ts";
+import { runScenario } from "../../../src/lab/plan/run-scenario.ts";
 import type { ClientConfig } from "../../../src/lab/pack/workload.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
 import { defineProgram } from "../../../src/system/programs/define-program.ts";
 import { registerWorkload } from "../../../src/lab/catalog/register.ts";
+import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
 
 const scenario = (kind: string, config: Readonly<Record<string, unknown>>) => ({
   name: "options",
@@ -14,7 +14,7 @@ const scenario = (kind: string, config: Readonly<Record<string, unknown>>) => ({
   duration: "1s",
 });
 const problems = (kind: string, config: Readonly<Record<string, unknown>>): string[] =>
-  checkScenario(scenario(kind, config), knownNames(), "file").problems.map(
+  checkScenario(scenario(kind, config), createCatalog(), "file").problems.map(
     ({ code, path }) => `${code} ${path.join(".")}`,
   );
 

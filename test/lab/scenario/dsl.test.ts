@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Program } from "../../../src/system/ports/node.ts";
 import * as faultline from "../../../src/index.ts";
-import { at, defineScenario } from "../../../src/lab/scenario/dsl.ts";
+import { at, defineScenario } from "../../../src/lab/catalog/define-scenario.ts";
 import { ScenarioError } from "../../../src/lab/scenario/problems.ts";
 import { scenarioSchema } from "../../../src/lab/scenario/model.ts";
 import { crash, flap, partition, skew } from "../../../src/sim/faults/kinds.ts";

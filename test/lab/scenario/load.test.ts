@@ -6,6 +6,7 @@ import { loadScenarioFile } from "../../../src/lab/scenario/load.ts";
 import { ScenarioError } from "../../../src/lab/scenario/problems.ts";
 import type { KnownNames } from "../../../src/lab/scenario/validate.ts";
 import { z } from "zod";
+import { findCatalog } from "../../../src/lab/catalog/catalog.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-load-"));
 afterAll(() => {
@@ -41,7 +42,11 @@ const known: KnownNames = {
 function load(text: string, file = "t.yaml") {
   const path = join(folder, file);
   writeFileSync(path, text);
-  return loadScenarioFile({ path, known: () => Promise.resolve(known), packageModule: () => Promise.resolve({}) });
+  return loadScenarioFile({
+    path,
+    findCatalog: (raw, source) => ({ ...findCatalog(raw, source), names: known }),
+    packageModule: () => Promise.resolve({}),
+  });
 }
 
 /** The problems of a text, as `CODE nearest @ line what stands there`. */
@@ -82,7 +87,7 @@ describe("loading a scenario file", () => {
   it("reads back what it stored", async () => {
     const [loaded] = await load(GOOD);
     const [again] = await load(JSON.stringify(loaded?.input), "t.json");
-    expect(again?.scenario).toEqual(loaded?.scenario);
+    expect({ ...again?.scenario, catalog: undefined }).toEqual({ ...loaded?.scenario, catalog: undefined });
   });
 
   it.each([
@@ -232,7 +237,7 @@ describe("loading a scenario file", () => {
   it("tells of a file that is missing, and of one of no known type", async () => {
     const missing = loadScenarioFile({
       path: join(folder, "nope.yaml"),
-      known: () => Promise.resolve(known),
+      findCatalog: (raw, source) => ({ ...findCatalog(raw, source), names: known }),
       packageModule: () => Promise.resolve({}),
     });
     await expect(missing).rejects.toThrow("nope.yaml:1:1 SCENARIO_NOT_FOUND");
@@ -258,7 +263,11 @@ describe("loading a scenario file", () => {
     const input = { name: "uses", use: ["./used.mjs"], nodes: [{ program: "ha-node" }], duration: "1s" };
     writeFileSync(code, `export default ${JSON.stringify(input)};\n`);
     for (const path of [yaml, code]) {
-      await loadScenarioFile({ path, packageModule, known: () => Promise.resolve(known) });
+      await loadScenarioFile({
+        path,
+        packageModule,
+        findCatalog: (raw, source) => ({ ...findCatalog(raw, source), names: known }),
+      });
       expect(uses.runs, path).toBe(1);
     }
     await expect(load(`use: [./nowhere.mjs]\n${GOOD}`)).rejects.toThrow("t.yaml:1:7 SCENARIO_RUN_FILE");

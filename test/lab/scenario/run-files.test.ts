@@ -15,9 +15,9 @@ describe("the file that nodes run", () => {
     [resolve("worker.js"), resolve("worker.js")],
   ])("is named from the scenario's folder in a file, and from the working directory in data: %s", (inFile, inData) => {
     expect(withRunFrom("scenarios", scenario(inFile, "."))).toEqual(scenario(inData, "./scenarios"));
-    expect(withRunFor("scenarios", scenario(inData))).toEqual(scenario(inFile));
+    expect(withRunFor("scenarios", scenario(inData), new Map())).toEqual(scenario(inFile));
     const elsewhere = join("reports", "shrunk");
-    expect(withRunFrom(elsewhere, withRunFor(elsewhere, scenario(inData)))).toEqual(scenario(inData));
+    expect(withRunFrom(elsewhere, withRunFor(elsewhere, scenario(inData), new Map()))).toEqual(scenario(inData));
   });
 
   it("leaves alone what is no scenario, and what is not right in one", () => {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { knownNames } from "../../../src/lab/catalog/known-names.ts";
 import { readYaml } from "../../../src/lab/scenario/load-yaml.ts";
 import { verdictsOf } from "../../../src/lab/scenario/check-schema.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
+import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
 
 const BASE = `name: rules
 nodes: [{ program: ha-node, count: 3 }]
@@ -11,7 +11,7 @@ duration: 9s
 `;
 
 function check(entry: string) {
-  return checkScenario(readYaml(`${BASE}checks:\n  - ${entry}\n`).value, knownNames(), "file");
+  return checkScenario(readYaml(`${BASE}checks:\n  - ${entry}\n`).value, createCatalog(), "file");
 }
 
 /** What is wrong with an entry of `checks`: code, place and what was most likely meant. */

@@ -1,8 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { readYaml } from "../../../src/lab/scenario/load-yaml.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
+import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
 
-const known = { programs: new Map([["p", {}]]), workloads: new Map([["kv", { waits: true }]]), checks: new Map() };
+const names = { programs: new Map([["p", {}]]), workloads: new Map([["kv", { waits: true }]]), checks: new Map() };
+const known = { ...createCatalog(), names };
 
 function check(text: string) {
   return checkScenario(readYaml(`name: typed\nnodes: [{ program: p }]\nduration: 9s\n${text}`).value, known, "file");

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
-import { ScenarioSearch } from "../../../src/lab/explore/search/search-run.ts";
-import { shrink } from "../../../src/lab/explore/shrink.ts";
-import { surveyScenario } from "../../../src/lab/run/run-scenario.ts";
+import { ScenarioSearch } from "../../../src/lab/search/sites/search-run.ts";
+import { shrink } from "../../../src/lab/search/shrink/shrink.ts";
+import { surveyScenario } from "../../../src/lab/plan/run-scenario.ts";
 import type { FaultInput, ScenarioInput } from "../../../src/lab/scenario/model.ts";
 
 it("lets writes overtake the calls whose ids another call writes, and no session look-up", async () => {

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { listCoverage } from "../../../src/lab/explore/search/coverage.ts";
-import { findObstacle, ScenarioSearch } from "../../../src/lab/explore/search/search-run.ts";
-import { searchPlans } from "../../../src/lab/explore/search-plans.ts";
-import { mergeSweeps } from "../../../src/lab/explore/sweep/merge.ts";
-import { exitCodeOfSweep, sweepJson } from "../../../src/lab/explore/sweep/result.ts";
-import { sweep } from "../../../src/lab/explore/sweep/sweep.ts";
-import { runScenario, surveyScenario } from "../../../src/lab/run/run-scenario.ts";
+import { listCoverage } from "../../../src/lab/search/sites/coverage.ts";
+import { findObstacle, ScenarioSearch } from "../../../src/lab/search/sites/search-run.ts";
+import { searchPlans } from "../../../src/lab/search/search-plans.ts";
+import { mergeSweeps } from "../../../src/lab/search/sweep/merge.ts";
+import { exitCodeOfSweep, sweepJson } from "../../../src/lab/search/sweep/result.ts";
+import { sweep } from "../../../src/lab/search/sweep/sweep.ts";
+import { runScenario, surveyScenario } from "../../../src/lab/plan/run-scenario.ts";
 import { FAMILIES } from "../../../src/lab/scenario/explore-schema.ts";
 import { createProject, ONCE, ORDERS, PAY, shop } from "./services.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { runScenario } from "../../../src/lab/run/run-scenario.ts";
+import { runScenario } from "../../../src/lab/plan/run-scenario.ts";
 import { project } from "../stack/project.ts";
 
 const { load, run } = project({

@@ -1,6 +1,6 @@
 import { join } from "node:path";
-import { knownDecoders } from "../../../src/lab/catalog/catalog.ts";
-import { runScenario } from "../../../src/lab/run/run-scenario.ts";
+import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { runScenario } from "../../../src/lab/plan/run-scenario.ts";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
 import type { Call } from "../../../src/trace/calls/call.ts";
 import { CallTracker } from "../../../src/trace/calls/tracker.ts";
@@ -39,7 +39,7 @@ export async function runWithDatabase(setup: Setup) {
   let calls: Call[] = [];
   // A run that a busy machine starves begins again.
   const listeners = (): CallTracker[] => {
-    const tracker = new CallTracker(knownDecoders());
+    const tracker = new CallTracker(createCatalog().decoders);
     calls = [];
     tracker.listen((call, phase) => phase === "sent" && calls.push(call));
     return [tracker];

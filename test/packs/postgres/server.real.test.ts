@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
 import { decodeRecord } from "../../../src/trace/decoder.ts";
-import { knownDecoders } from "../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
 import { testFolder } from "../../e2e/run-cli.ts";
 import { runWithDatabase, TABLE } from "./database.ts";
 
@@ -129,7 +129,7 @@ describe("calls", () => {
       "db answers app with 22012 (division by zero): SELECT 1 / 0",
       "app exits.",
     ]);
-    const onPage = [...trace].map((record) => decodeRecord(knownDecoders(), trace, record)?.text);
+    const onPage = [...trace].map((record) => decodeRecord(createCatalog().decoders, trace, record)?.text);
     expect(onPage).toEqual(
       expect.arrayContaining([update?.request.operation, "→ UPDATE 1: (1, 5)", "→ 22012 division by zero"]),
     );

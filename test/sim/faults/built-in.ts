@@ -1,6 +1,6 @@
-import "../../../src/lab/catalog/catalog.ts";
-import { builtInFaultKinds, createFaultSchema } from "../../../src/sim/faults/registry.ts";
+import { BUILT_IN_FAULTS } from "../../../src/lab/catalog/catalog.ts";
+import { createFaultSchema } from "../../../src/sim/faults/registry.ts";
 
 /** The kinds of the engine and of the built-in packs. */
-export const FAULT_KINDS = builtInFaultKinds();
+export const FAULT_KINDS = BUILT_IN_FAULTS.all;
 export const faultSchema = createFaultSchema(FAULT_KINDS);

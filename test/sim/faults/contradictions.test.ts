@@ -1,9 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { findContradictions, type FaultText } from "../../../src/sim/faults/registry.ts";
+import type { FaultText } from "../../../src/sim/faults/registry.ts";
 import { faultSchema } from "./built-in.ts";
+import { BUILT_IN_FAULTS } from "../../../src/lab/catalog/catalog.ts";
 
 const found = (...faults: FaultText[]): string[] =>
-  findContradictions(faults.map((fault) => faultSchema.parse(fault))).map(
+  BUILT_IN_FAULTS.findContradictions(faults.map((fault) => faultSchema.parse(fault))).map(
     ({ path, message }) => `${path.join(".")}: ${message}`,
   );
 
@@ -176,6 +177,6 @@ describe("contradictions", () => {
 
   it("says what was expected instead", () => {
     const faults = [crash("n1", "5s", { for: "20s" }), crash("n1", "10s")].map((fault) => faultSchema.parse(fault));
-    expect(findContradictions(faults)[0]?.expected).toBe("a start at 25s or later, or another node");
+    expect(BUILT_IN_FAULTS.findContradictions(faults)[0]?.expected).toBe("a start at 25s or later, or another node");
   });
 });

@@ -4,6 +4,7 @@ import type { NodeId } from "../../../src/system/ports/node.ts";
 import type { FaultOutcome } from "../../../src/trace/result.ts";
 import { TestWorld, type Body, type WorldOptions } from "../world.ts";
 import { faultSchema } from "./built-in.ts";
+import { BUILT_IN_FAULTS } from "../../../src/lab/catalog/catalog.ts";
 
 export const id = (name: string): NodeId => name as NodeId;
 
@@ -33,7 +34,11 @@ export class FaultWorld extends TestWorld {
 
   constructor(bodies: Readonly<Record<string, Body>>, faults: readonly FaultText[], options: WorldOptions = {}) {
     super(bodies, options);
-    this.faults = scheduleFaults({ cluster: this.cluster, faults: faults.map((fault) => faultSchema.parse(fault)) });
+    this.faults = scheduleFaults({
+      cluster: this.cluster,
+      faults: faults.map((fault) => faultSchema.parse(fault)),
+      kinds: BUILT_IN_FAULTS,
+    });
   }
 
   get outcome(): FaultOutcome {

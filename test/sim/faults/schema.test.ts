@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
-import { withFaultIds, writeFault, type FaultText } from "../../../src/sim/faults/registry.ts";
+import { withFaultIds, type FaultText } from "../../../src/sim/faults/registry.ts";
 import { faultSchema, FAULT_KINDS } from "./built-in.ts";
+import { BUILT_IN_FAULTS } from "../../../src/lab/catalog/catalog.ts";
 
 /** One of each kind and shape, in every spelling. */
 const ALL: FaultText[] = [
@@ -102,10 +103,10 @@ describe("the schema of faults", () => {
 
   it.each(ALL.map((fault) => [JSON.stringify(fault), fault] as const))("reads back what it wrote: %s", (_, fault) => {
     const spec = faultSchema.parse(fault);
-    const written = writeFault(spec);
+    const written = BUILT_IN_FAULTS.write(spec);
     expect(written).toMatchObject({ kind: fault.kind, ...(fault.at ? { at: fault.at } : { when: fault.when }) });
     expect(faultSchema.parse(written)).toEqual(spec);
-    expect(writeFault(faultSchema.parse(written))).toEqual(written);
+    expect(BUILT_IN_FAULTS.write(faultSchema.parse(written))).toEqual(written);
   });
 
   it("holds times in µs and shares in parts per million inside", () => {

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { findContradictions } from "../../../src/sim/faults/registry.ts";
 import { FailStopError } from "../../../src/system/ports/errors.ts";
 import type { NodeEnv } from "../../../src/system/ports/node.ts";
 import type { Body } from "../world.ts";
 import { FaultWorld, id, nodes } from "./fault-world.ts";
 import { faultSchema } from "./built-in.ts";
+import { BUILT_IN_FAULTS } from "../../../src/lab/catalog/catalog.ts";
 
 const text = new TextEncoder();
 const read = (bytes: Uint8Array | undefined): string => new TextDecoder().decode(bytes);
@@ -101,7 +101,7 @@ describe("shared-disk", () => {
 
   it("is refused when it gives a node its own disk", () => {
     const faults = [faultSchema.parse({ ...shared, node: "n1" })];
-    expect(findContradictions(faults).map(({ path, message }) => [path, message])).toEqual([
+    expect(BUILT_IN_FAULTS.findContradictions(faults).map(({ path, message }) => [path, message])).toEqual([
       [[0, "of"], 'Node "n1" cannot share its own disk.'],
     ]);
   });

@@ -1,4 +1,4 @@
-import { knownCheckers } from "../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
 import { CheckerSet } from "../../../src/lab/checkers/checker-set.ts";
 import { Cluster } from "../../../src/sim/cluster.ts";
 import { Kernel } from "../../../src/sim/kernel/kernel.ts";
@@ -42,7 +42,7 @@ export class LockWorld {
     const names = ["redis", ...Object.keys(bodies)];
     this.#checkers = new CheckerSet({
       checks: CHECKS,
-      catalogue: knownCheckers(),
+      catalogue: createCatalog().checkers,
       run: {
         nodes: names.map((id) => ({ id, program: id === "redis" ? "redis" : "holder", role: "node", config: {} })),
         faults: [],

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { knownCheckers } from "../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
 import { CheckerSet } from "../../../src/lab/checkers/checker-set.ts";
 import type { Message } from "../../../src/system/ports/transport.ts";
 import { raftWorld, type RaftWorld } from "./raft-world.ts";
@@ -35,7 +35,7 @@ describe("a leader whose entries arrive nowhere", () => {
   it("leads on where the others are no quorum without it, and a rule tells that nothing is committed", async () => {
     const nodes = ["n1", "n2", "n3"].map((id) => ({ id, program: "ha-node", role: "node" as const, config: {} }));
     const run = { nodes, faults: [], endTime: 20_000_000, bounds: {} };
-    const rules = new CheckerSet({ run, checks: ["quorum-commits"], catalogue: knownCheckers() });
+    const rules = new CheckerSet({ run, checks: ["quorum-commits"], catalogue: createCatalog().checkers });
     const { world, old } = await stuckGroup(1, rules.listeners);
     await world.advance(10_000);
     expect(world.leader().id).toBe(old);

@@ -1,7 +1,7 @@
 // Whatever happens to a group, and whatever an operator does to it meanwhile: it stays safe, and comes back when it is let be.
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { knownCheckers } from "../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
 import { CheckerSet } from "../../../src/lab/checkers/checker-set.ts";
 import type { GroupChange } from "../../../src/system/components/raft/group-config.ts";
 import { nodeId } from "../../../src/system/ports/node.ts";
@@ -74,7 +74,7 @@ class Chaos {
         nodes: IDS.map((id) => ({ id, program: "ha-node", role: "node" as const, config: { ...group } })),
         ...{ faults: [], endTime: 600_000_000, bounds: {} },
       },
-      ...{ checks: SAFETY, catalogue: knownCheckers() },
+      ...{ checks: SAFETY, catalogue: createCatalog().checkers },
     });
     this.world = raftWorld({ nodes: NODES, seed, group, snapshotEntries, listeners: this.#checkers.listeners });
   }

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { knownCheckers } from "../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
 import { CheckerSet } from "../../../src/lab/checkers/checker-set.ts";
 import type { Acquisition, HeldLock } from "../../../src/system/components/lock/lock-port.ts";
 import { LockTable } from "../../../src/system/components/raft/lock-table.ts";
@@ -46,7 +46,7 @@ class LockGroup extends TestWorld {
     this.members = members;
     this.#checkers = new CheckerSet({
       checks: CHECKS,
-      catalogue: knownCheckers(),
+      catalogue: createCatalog().checkers,
       run: {
         nodes: IDS.map((id) => ({ id, program: "member", role: "node", config: {} })),
         faults: [],

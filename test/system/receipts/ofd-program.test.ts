@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { knownCheckers } from "../../../src/lab/catalog/catalog.ts";
+import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
 import { CheckerSet } from "../../../src/lab/checkers/checker-set.ts";
 import { HlcClock } from "../../../src/system/components/hlc/hlc-clock.ts";
 import { encodeStamp } from "../../../src/system/components/hlc/stamp.ts";
@@ -79,7 +79,7 @@ function world(seed: string, network: Partial<NetworkConfig>, aheadUs = 5_000_00
 function judge(one: TestWorld, checks: readonly string[]): Verdict[] {
   const nodes = ["ofd1", "n1"].map((name) => ({ id: name, program: "mine", role: "node" as const, config: {} }));
   const run = { nodes, faults: [], endTime: 120_000_000, bounds: {} };
-  const set = new CheckerSet({ run, checks, catalogue: knownCheckers() });
+  const set = new CheckerSet({ run, checks, catalogue: createCatalog().checkers });
   replayTrace(one.cluster.trace.trace as Trace, set.listeners);
   return set.finish(120_000_000);
 }

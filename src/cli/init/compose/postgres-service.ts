@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join, posix, relative, resolve } from "node:path";
-import { packPrograms } from "../../../lab/catalog/catalog.ts";
+import { createCatalog } from "../../../lab/catalog/catalog.ts";
 import { readEnvFile } from "../../../lab/scenario/env-file.ts";
 import { splitCommands } from "../shell-words.ts";
 import type { NodeDraft } from "../stack-draft.ts";
@@ -53,7 +53,7 @@ export function readPostgresService(service: Service, image: ReturnType<typeof r
 }
 
 function isAccepted(settings: object): boolean {
-  const program = packPrograms().find(({ name }) => name === "postgres");
+  const program = createCatalog().programs.find(({ name }) => name === "postgres");
   return program?.config?.safeParse({ settings }).success === true;
 }
 

@@ -1,7 +1,7 @@
 import { defineChecker } from "../checker.ts";
 import { textOf } from "../views/fields.ts";
 
-/** Reads the results that `lab/stack/finale.ts` records, one for each entry. */
+/** Reads the results that `lab/stack/final-checks.ts` records, one for each entry. */
 export const finallyHolds = defineChecker("finally", {
   title: "The final checks pass",
   rule: "After all workloads and faults have ended, each entry of finally passes.",

@@ -11,6 +11,8 @@ import { recordWords } from "../model/fold-why.ts";
 import type { ReportModel } from "../model/model.ts";
 import { recordText } from "../text-trace.ts";
 import { shorten, whoWords } from "../words.ts";
+import { findRunCatalog } from "../../catalog/catalog.ts";
+import type { Decoder } from "../../../trace/decoder.ts";
 
 /** Rows a list has of one mark and group. */
 const LISTED_MAX = 60;
@@ -44,7 +46,7 @@ export function buildDiff(
   ] as const;
   const runs = [withLonely(models[0], models[1], "A"), withLonely(models[1], models[0], "B")] as const;
   const match = matchRuns(first.trace, second.trace, record);
-  const parting = [findDivergence(first.trace, record), findDivergence(second.trace, record)] as const;
+  const parting = [findDivergence(first, record), findDivergence(second, record)] as const;
   const time = Math.min(...parting.map((one) => one?.time ?? Infinity));
   const span = Math.max(1, runs[0].window.to - runs[0].window.from);
   return {
@@ -57,7 +59,7 @@ export function buildDiff(
     because: becauseOf(facts),
     story: mergeStories(runs[0].story, runs[1].story),
     counts: match.counts,
-    rows: rowsOf(first.trace, second.trace, match),
+    rows: rowsOf(first.trace, second.trace, match, findRunCatalog(first.result).decoders),
     total: match.differences.length,
     marks: [marksOf(first.trace, runs[0], match, "first"), marksOf(second.trace, runs[1], match, "second")],
     window: { from: time - Math.round(span / 3), to: time + span - Math.round(span / 3) },
@@ -73,16 +75,20 @@ function withLonely(model: ReportModel, other: ReportModel, name: "A" | "B"): Re
   return { ...model, nodes };
 }
 
-function findDivergence(trace: Trace, id: RecordId): DivergentRecord | undefined {
+function findDivergence(
+  { result, trace }: { readonly result: RunResult; readonly trace: Trace },
+  id: RecordId,
+): DivergentRecord | undefined {
+  const { decoders } = findRunCatalog(result);
   if (id >= trace.count) return undefined;
   const causes: DiffRecord[] = [];
   for (let cause = trace.record(id).cause; cause >= 0 && causes.length < CAUSES_MAX; cause = trace.record(cause).cause)
-    causes.push(inWords(trace, cause));
-  return { ...inWords(trace, id), causes, whole: shorten(recordText(trace.record(id)), WHOLE_MAX) };
+    causes.push(inWords(trace, cause, decoders));
+  return { ...inWords(trace, id, decoders), causes, whole: shorten(recordText(trace.record(id)), WHOLE_MAX) };
 }
 
-function inWords(trace: Trace, id: RecordId): DiffRecord {
-  const words = recordWords(trace, id);
+function inWords(trace: Trace, id: RecordId, decoders: readonly Decoder[]): DiffRecord {
+  const words = recordWords(trace, id, decoders);
   return { record: id, time: trace.time(id), who: whoWords({ kind: kindName(trace, id), ...words }), text: words.text };
 }
 
@@ -107,7 +113,7 @@ function groupOf(trace: Trace, id: RecordId): DiffGroup {
 }
 
 /** The first of each mark and group, so that what is common hides nothing that is rare. */
-function rowsOf(first: Trace, second: Trace, { differences }: RunMatch): DiffRow[] {
+function rowsOf(first: Trace, second: Trace, { differences }: RunMatch, decoders: readonly Decoder[]): DiffRow[] {
   const listed = new Map<string, number>();
   const rows: DiffRow[] = [];
   for (const one of differences) {
@@ -117,15 +123,20 @@ function rowsOf(first: Trace, second: Trace, { differences }: RunMatch): DiffRow
     const count = listed.get(place) ?? 0;
     if (count >= LISTED_MAX) continue;
     listed.set(place, count + 1);
-    rows.push({ mark: one.mark, group, ...detailOf(first, second, one) });
+    rows.push({ mark: one.mark, group, ...detailOf(first, second, one, decoders) });
   }
   return rows;
 }
 
-function detailOf(first: Trace, second: Trace, { first: a, second: b }: Difference): Omit<DiffRow, "mark" | "group"> {
-  const record = a >= 0 ? inWords(first, a) : inWords(second, b);
+function detailOf(
+  first: Trace,
+  second: Trace,
+  { first: a, second: b }: Difference,
+  decoders: readonly Decoder[],
+): Omit<DiffRow, "mark" | "group"> {
+  const record = a >= 0 ? inWords(first, a, decoders) : inWords(second, b, decoders);
   if (a < 0 || b < 0) return { record, by: 0, other: "" };
-  const other = inWords(second, b);
+  const other = inWords(second, b, decoders);
   return { record, by: other.time - record.time, other: other.text === record.text ? "" : other.text };
 }
 

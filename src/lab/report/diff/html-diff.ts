@@ -18,7 +18,7 @@ import { barHtml, helpHtml, keysHtml, pageHtml, searchHtml, stageHtml, subjectHt
 import { MONO } from "../page/palette.ts";
 import { momentWords, stateTableHtml } from "../page/state-table.ts";
 import { formatCount, plural } from "../words.ts";
-import { buildRequestLog } from "../requests/request-log.ts";
+import { buildRequestLog } from "../../calls/request-log.ts";
 import { findSecrets } from "../../secrets/find-secrets.ts";
 import { maskTexts, Secrets } from "../../../trace/secrets/secrets.ts";
 import { writeWhole } from "../write-whole.ts";
@@ -124,7 +124,8 @@ export async function writeDiff(
   difference: { readonly record: number; readonly facts: readonly DiffFact[] },
 ): Promise<string> {
   const secrets = new Secrets();
-  for (const { result, trace } of [runs.first, runs.second]) findSecrets(result, buildRequestLog(trace), secrets);
+  for (const { result, trace } of [runs.first, runs.second])
+    findSecrets(result, buildRequestLog({ result, trace }), secrets);
   const page = renderDiffHtml(maskTexts(buildDiff(runs.first, runs.second, difference), secrets.mask));
   await mkdir(directory, { recursive: true });
   const path = join(directory, "diff.html");

@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import type { Call } from "../../../trace/calls/call.ts";
 import type { Micros } from "../../../trace/record.ts";
 import type { RunResult } from "../../../trace/result.ts";
-import { buildRequestLog } from "../requests/request-log.ts";
+import { buildRequestLog } from "../../calls/request-log.ts";
 import { findSecrets } from "../../secrets/find-secrets.ts";
 import type { Secrets } from "../../../trace/secrets/secrets.ts";
 import { buildSpans, type Span } from "../requests/spans.ts";
@@ -33,7 +33,7 @@ export const otlpTraces: ExportFormat = {
   extension: "otlp.json",
   about: "the requests as OpenTelemetry traces, for Jaeger",
   *pieces(result, trace, { from, to }, disclosure = { isBare: false }) {
-    const log = buildRequestLog(trace, trace.origins, Infinity);
+    const log = buildRequestLog({ result, trace }, Infinity);
     const writer = new SpanWriter(result, findSecrets(result, log));
     for (const [i, root] of buildSpans(result, log, disclosure).entries())
       if (root.start >= from && root.start <= to) writer.addTrace(root, i);

@@ -14,8 +14,9 @@ import { findOrigin } from "./origin.ts";
 import { byNumberedName, faultWindows, laneOrder, LinkFold } from "./partitions.ts";
 import { bandsOf } from "./state-at.ts";
 import { foldWriters } from "./write-row.ts";
-import { knownPacks } from "../../catalog/catalog.ts";
+import { findRunCatalog } from "../../catalog/catalog.ts";
 import { Column, Kind, KIND_MASK } from "../../../trace/column.ts";
+import type { Pack } from "../../pack/pack.ts";
 
 /** Findings around which messages are kept when there is no room for all. */
 const MOMENTS_MAX = 20;
@@ -29,11 +30,12 @@ export interface ModelOptions {
 
 /** Folds a run into what its report shows. Pure: equal runs give equal models. */
 export function buildModel(result: RunResult, trace: Trace, options: ModelOptions = {}): ReportModel {
+  const { packs, decoders } = findRunCatalog(result);
   const own = laneOrder(result);
   const nodeIds =
     options.together === undefined ? own : laneOrder(...options.together).filter((id) => own.includes(id));
   const points = new PointFold(new Map(nodeIds.map((id, lane) => [id, lane])));
-  const { states, operations, links } = foldRecords(trace, points);
+  const { states, operations, links } = foldRecords(trace, points, packs);
   const clientIds = clientOrder(result, nodeIds, operations.callers());
   const names = [...nodeIds, ...clientIds];
   const endTime = result.endTime;
@@ -62,6 +64,8 @@ export function buildModel(result: RunResult, trace: Trace, options: ModelOption
   const firstViolation = described.findings[0]?.time;
   const { messages, messageTypes, dropCauses, droppedAt, left } = foldMessages(trace, {
     names: new Map(names.map((name, index) => [name, index])),
+    decoders,
+    bareProtocols: packs.flatMap(({ page }) => page?.bareProtocols ?? []),
     nodeCount: nodes.length,
     endTime,
     mainRecords,
@@ -108,6 +112,7 @@ export function buildModel(result: RunResult, trace: Trace, options: ModelOption
 function foldRecords(
   trace: Trace,
   points: PointFold,
+  packs: readonly Pack[],
 ): {
   states: Map<string, NodeStates>;
   operations: OperationFold;
@@ -121,7 +126,7 @@ function foldRecords(
   };
   const operations = new OperationFold();
   const links = new LinkFold();
-  const commitPoints = knownPacks().map(({ page }) => page?.commitPoint);
+  const commitPoints = packs.map(({ page }) => page?.commitPoint);
   for (let id = 0; id < trace.count; id++) {
     const kind = trace.cell(id, Column.head) & KIND_MASK;
     // Messages and timers are most of a trace and are read by column elsewhere.

@@ -8,6 +8,8 @@ import { foldWhy } from "./fold-why.ts";
 import type { ReportModel } from "./model.ts";
 import type { Fact, Finding, Rule, StoryItem } from "./told-model.ts";
 import { formatCount } from "../words.ts";
+import { findRunCatalog } from "../../catalog/catalog.ts";
+import type { Decoder } from "../../../trace/decoder.ts";
 
 /** More broken rules than this stay out of the story; all of them are findings. */
 const STORY_VIOLATIONS_MAX = 3;
@@ -73,7 +75,7 @@ function findingsOf(result: RunResult, names: readonly string[], trace: Trace): 
         ...finding,
         ...(stack === undefined ? {} : { stack }),
         ...(lines === undefined ? {} : { lines }),
-        ...whyOf(trace, violation),
+        ...whyOf(trace, violation, findRunCatalog(result).decoders),
       },
     ];
   });
@@ -97,9 +99,9 @@ function findingsOf(result: RunResult, names: readonly string[], trace: Trace): 
 }
 
 /** Why, where the record is one of this trace: a deadline may have none. */
-function whyOf(trace: Trace, violation: Violation): Pick<Finding, "why"> {
+function whyOf(trace: Trace, violation: Violation, decoders: readonly Decoder[]): Pick<Finding, "why"> {
   if (violation.record >= trace.count || trace.count === 0) return {};
-  const why = foldWhy(trace, violation);
+  const why = foldWhy(trace, violation, decoders);
   return why.steps.length === 0 ? {} : { why };
 }
 

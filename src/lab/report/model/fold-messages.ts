@@ -1,11 +1,10 @@
 import type { Micros, RecordId } from "../../../trace/record.ts";
-import { decodeMessage, type DecodedMessage } from "../../../trace/decoder.ts";
+import { decodeMessage, type DecodedMessage, type Decoder } from "../../../trace/decoder.ts";
 import type { Trace } from "../../../trace/trace.ts";
 import { TextList } from "../packed/columns.ts";
 import type { DropCause, LeftOut, Messages, MessageType } from "./model.ts";
 import { findOrigin } from "./origin.ts";
 import { dropWords, messageTone, messageWords } from "../words.ts";
-import { knownDecoders, knownPacks } from "../../catalog/catalog.ts";
 import { Column, Kind, KIND_MASK } from "../../../trace/column.ts";
 
 /** Fate of a message that was still on its way when the run ended. */
@@ -26,6 +25,9 @@ export interface MessageFold {
 }
 
 export interface MessageFoldOptions {
+  readonly decoders: readonly Decoder[];
+  /** Protocols whose names the types of their messages leave out. */
+  readonly bareProtocols: readonly string[];
   /** Lanes by name; messages of nodes without a lane are left out. */
   readonly names: ReadonlyMap<string, number>;
   /** Number of nodes; messages from or to other senders belong to clients. */
@@ -134,7 +136,7 @@ function columns(
     record: new Int32Array(size),
     cause: new Int32Array(size),
   };
-  const types = new TypeTable(trace);
+  const types = new TypeTable(trace, options.decoders);
   for (let index = 0; index < size; index++) {
     const row = rows[index] as number;
     const sent = copies.sent[row] as number;
@@ -151,13 +153,7 @@ function columns(
     out.cause[index] = findOrigin(trace, sent);
   }
   const messageTypes = types.rows.map(({ name, decoded, isClient, count }): MessageType => {
-    const words =
-      decoded === undefined
-        ? messageWords(
-            name,
-            knownPacks().flatMap(({ page }) => page?.bareProtocols ?? []),
-          )
-        : decodedWords(decoded);
+    const words = decoded === undefined ? messageWords(name, options.bareProtocols) : decodedWords(decoded);
     return { name, ...words, tone: isClient ? "client" : messageTone(name), count };
   });
   const shown = lanesShown(trace, copies, lanes);
@@ -212,12 +208,14 @@ const DECODED_MAX = 256;
 class TypeTable {
   readonly rows: TypeRow[] = [];
   readonly #trace: Trace;
+  readonly #decoders: readonly Decoder[];
   readonly #places = new Map<number, number>();
   /** Places by what was said; absent for a type that is no connection's. */
   readonly #said = new Map<number, Map<string, number>>();
 
-  constructor(trace: Trace) {
+  constructor(trace: Trace, decoders: readonly Decoder[]) {
     this.#trace = trace;
+    this.#decoders = decoders;
   }
 
   index(sent: RecordId, isClient: boolean): number {
@@ -232,7 +230,7 @@ class TypeTable {
   #first(sent: RecordId, key: number, isClient: boolean): number {
     const record = this.#trace.record(sent);
     const name = this.#trace.strings[key >> 1] ?? "";
-    const decoded = record.kind === "sent" ? decodeMessage(knownDecoders(), name, record.message) : undefined;
+    const decoded = record.kind === "sent" ? decodeMessage(this.#decoders, name, record.message) : undefined;
     if (decoded === undefined) {
       const place = this.rows.push({ name, isClient, count: 1 }) - 1;
       this.#places.set(key, place);

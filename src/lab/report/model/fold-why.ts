@@ -1,6 +1,6 @@
-import type { Fields, Plain } from "../../../trace/plain.ts";
-import type { RecordId, TraceRecord } from "../../../trace/record.ts";
-import { decodeRecord, decodeMessage, type DecodedMessage } from "../../../trace/decoder.ts";
+import type { Fields } from "../../../trace/plain.ts";
+import type { RecordId, TraceRecord, DeliveredRecord, SentRecord } from "../../../trace/record.ts";
+import { decodeRecord, decodeMessage, type DecodedMessage, type Decoder } from "../../../trace/decoder.ts";
 import type { Trace } from "../../../trace/trace.ts";
 import { formatSeconds } from "../../../trace/units.ts";
 import type { Violation } from "../../../trace/verdict.ts";
@@ -8,7 +8,6 @@ import { whySlice } from "../../../trace/why/slice.ts";
 import type { WhyRecord, WhyRole } from "../../../trace/why/why-slice.ts";
 import type { Why, WhyStep } from "./told-model.ts";
 import { shorten } from "../words.ts";
-import { knownDecoders } from "../../catalog/catalog.ts";
 
 /** Steps a reader takes in at once; the others are behind one line. */
 const SHOWN_MAX = 12;
@@ -16,7 +15,7 @@ const TEXT_MAX = 90;
 const ROLE_ORDER: Readonly<Record<WhyRole, number>> = { decisive: 0, missing: 1, fault: 2, cause: 3 };
 
 /** Why a rule was broken, as steps in the order of the run. */
-export function foldWhy(trace: Trace, violation: Violation): Why {
+export function foldWhy(trace: Trace, violation: Violation, decoders: readonly Decoder[]): Why {
   const slice = whySlice(trace, violation);
   const shown = new Set(weightiest(slice.records, violation.record).map(({ index }) => index));
   const places = new Map(slice.records.map(({ index }, place) => [index, place]));
@@ -27,7 +26,7 @@ export function foldWhy(trace: Trace, violation: Violation): Why {
       time: record.time,
       kind: record.kind,
       ...placeOf(record),
-      text: shorten(textOf(trace, record), TEXT_MAX),
+      text: shorten(textOf(trace, record, decoders), TEXT_MAX),
       because,
       explains: places.get(explains) ?? -1,
       isShown: shown.has(index),
@@ -44,9 +43,13 @@ function weightiest(records: readonly WhyRecord[], violating: number): readonly 
 }
 
 /** A record in words: where, with whom, and what. */
-export function recordWords(trace: Trace, id: RecordId): Pick<WhyStep, "node" | "other" | "text"> {
+export function recordWords(
+  trace: Trace,
+  id: RecordId,
+  decoders: readonly Decoder[],
+): Pick<WhyStep, "node" | "other" | "text"> {
   const record = trace.record(id);
-  return { ...placeOf(record), text: shorten(textOf(trace, record), TEXT_MAX) };
+  return { ...placeOf(record), text: shorten(textOf(trace, record, decoders), TEXT_MAX) };
 }
 
 function placeOf(record: TraceRecord): Pick<WhyStep, "node" | "other"> {
@@ -62,14 +65,14 @@ function placeOf(record: TraceRecord): Pick<WhyStep, "node" | "other"> {
   }
 }
 
-function textOf(trace: Trace, record: TraceRecord): string {
+function textOf(trace: Trace, record: TraceRecord, decoders: readonly Decoder[]): string {
   switch (record.kind) {
     case "sent":
-      return `sends ${messageText(record.type, record.message)}`;
+      return `sends ${messageText(record, decoders)}`;
     case "delivered":
-      return `gets ${messageText(record.type, record.message, formatSeconds(record.time - trace.time(record.sent)))}`;
+      return `gets ${messageText(record, decoders, formatSeconds(record.time - trace.time(record.sent)))}`;
     case "dropped":
-      return `${lostText(decodeRecord(knownDecoders(), trace, record), record)}: ${record.fault === "" ? record.reason : `${record.reason}, by ${record.fault}`}`;
+      return `${lostText(decodeRecord(decoders, trace, record), record)}: ${record.fault === "" ? record.reason : `${record.reason}, by ${record.fault}`}`;
     case "duplicated":
       return `is sent ${record.type} once more`;
     case "state":
@@ -88,9 +91,13 @@ function textOf(trace: Trace, record: TraceRecord): string {
 }
 
 /** Describes a message: a request in its own protocol, or a type with fields. */
-function messageText(type: string, message: Readonly<Record<string, Plain>>, after = ""): string {
+function messageText(
+  { type, message }: SentRecord | DeliveredRecord,
+  decoders: readonly Decoder[],
+  after = "",
+): string {
   const delay = after === "" ? "" : ` after ${after}`;
-  const decoded = decodeMessage(knownDecoders(), type, message);
+  const decoded = decodeMessage(decoders, type, message);
   return decoded === undefined ? `${type}${delay}${fieldsText(message)}` : `${decoded.text}${delay}`;
 }
 

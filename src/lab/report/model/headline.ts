@@ -3,14 +3,17 @@ import type { RunResult } from "../../../trace/result.ts";
 import { formatSeconds } from "../../../trace/units.ts";
 import { formatCount, listWords, plural, sentence, shorten } from "../words.ts";
 import type { Headline, HeadlineFacts } from "../../pack/page.ts";
-import { knownPacks } from "../../catalog/catalog.ts";
+import { findRunCatalog } from "../../catalog/catalog.ts";
 
 /** The verdict in a few words, and why, in one or two sentences. */
 export function createHeadline(
   result: RunResult,
   facts: HeadlineFacts,
 ): { readonly headline: string; readonly lede: string } {
-  const own: Headline = knownPacks().reduce((all, { page }) => ({ ...all, ...page?.headline?.(result, facts) }), {});
+  const own: Headline = findRunCatalog(result).packs.reduce(
+    (all, { page }) => ({ ...all, ...page?.headline?.(result, facts) }),
+    {},
+  );
   switch (result.outcome) {
     case "holds":
       return hasJudged(result)

@@ -2,10 +2,10 @@
 import type { Explanation } from "../../../trace/explanation.ts";
 import type { RunResult } from "../../../trace/result.ts";
 import type { Trace } from "../../../trace/trace.ts";
-import { explainViolation } from "../explain/explain.ts";
+import { explainViolation } from "../../calls/explain/explain.ts";
 import { foldRequests, type FoldedRequests } from "../requests/fold-requests.ts";
 import { maskSource, type Disclosure } from "../../../trace/secrets/masks.ts";
-import { buildRequestLog, type RequestLog } from "../requests/request-log.ts";
+import { buildRequestLog, type RequestLog } from "../../calls/request-log.ts";
 import { findSecrets } from "../../secrets/find-secrets.ts";
 import { maskTexts, type Secrets } from "../../../trace/secrets/secrets.ts";
 import { buildSpans } from "../requests/spans.ts";
@@ -24,7 +24,7 @@ export interface PageContent {
 }
 
 export function buildPageContent(result: RunResult, trace: Trace, disclosure: Disclosure): PageContent {
-  const log = buildRequestLog(trace, trace.origins);
+  const log = buildRequestLog({ result, trace });
   const secrets = findSecrets(result, log);
   const whole = buildModel(result, trace);
   const told = disclosure.isBare ? explainBarely(result, trace, log) : result.explanation;

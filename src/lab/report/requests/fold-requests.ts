@@ -3,12 +3,12 @@ import { visibleText } from "../../../trace/visible-text.ts";
 import type { FaultWindow } from "../model/model.ts";
 import { TextList } from "../packed/columns.ts";
 import type { Disclosure } from "../../../trace/secrets/masks.ts";
-import type { Request, RequestLog } from "./request-log.ts";
+import type { Request, RequestLog } from "../../calls/request-log.ts";
 import { SPAN_TYPES, type LineColumns, type RequestColumns, type RequestTable } from "./request-table.ts";
 import type { SpanColumns, SpanDetails } from "./request-table.ts";
 import type { Secrets } from "../../../trace/secrets/secrets.ts";
 import { isPrinted, type Span } from "./spans.ts";
-import { describeDetails, describePoint } from "./step-text.ts";
+import { describeDetails, describePoint } from "../../calls/step-text.ts";
 
 /** Characters of headers and bodies in a page. Beyond them, only requests that failed or are in the finding keep theirs. */
 const DETAILS_MAX = 10_000_000;

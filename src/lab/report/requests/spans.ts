@@ -4,9 +4,9 @@ import type { SourceLine } from "../../../trace/origins.ts";
 import type { Micros, RecordId } from "../../../trace/record.ts";
 import type { RunResult } from "../../../trace/result.ts";
 import type { Disclosure } from "../../../trace/secrets/masks.ts";
-import { findMainFile, findPlace } from "./places.ts";
-import type { CallStep, PointStep, Request, RequestLog } from "./request-log.ts";
-import { describeAnswer, describeCall, describePoint } from "./step-text.ts";
+import { findMainFile, findPlace } from "../../calls/places.ts";
+import type { CallStep, PointStep, Request, RequestLog } from "../../calls/request-log.ts";
+import { describeAnswer, describeCall, describePoint } from "../../calls/step-text.ts";
 
 /** Services that call each other without end would nest without end. A deeper call starts a tree of its own. */
 const DEPTH_MAX = 12;

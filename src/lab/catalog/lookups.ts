@@ -1,0 +1,67 @@
+// The meaning of a scenario's names in its catalog.
+import { adaptChecker, type Checker as ProjectChecker } from "../../packs/compat.ts";
+import { joinSoftware } from "../../trace/result.ts";
+import type { Checker } from "../checkers/checker.ts";
+import type { AnyProgram, LoadContext, ProgramDefinition } from "../pack/program.ts";
+import type { Workload } from "../pack/workload.ts";
+import type { Scenario } from "../scenario/model.ts";
+
+/** Names of the rules that a scenario lists, `all` included. */
+export function listedRules({ checks }: Scenario): string[] {
+  return [checks].flat().flatMap((entry) => {
+    if (typeof entry === "string") return entry;
+    return Object.entries(entry).map(([name, given]) => ("name" in given ? given.name : name));
+  });
+}
+
+/** The project's rules that a scenario lists. */
+export function projectCheckers(scenario: Scenario): Checker[] {
+  const names = listedRules(scenario);
+  const all = [...scenario.catalog.code.checker.values()] as ProjectChecker[];
+  return all.filter(({ name }) => names.includes(name)).map(adaptChecker);
+}
+
+/** The definition of a pack's program, unless the project has a program of that name. */
+export function findDefinition(scenario: Scenario, name: string): ProgramDefinition | undefined {
+  return scenario.catalog.code.program.has(name)
+    ? undefined
+    : scenario.catalog.programs.find((one) => one.name === name);
+}
+
+/** Loads the program that a scenario names. */
+export async function loadProgram(scenario: Scenario, name: string, context: LoadContext): Promise<AnyProgram> {
+  const program = (await findDefinition(scenario, name)?.load(context)) ?? scenario.catalog.code.program.get(name);
+  if (program === undefined) throw new RangeError(`Unknown program "${name}".`);
+  return program as AnyProgram;
+}
+
+/** The installed software that a group runs, such as `PostgreSQL 15.18`. */
+export async function findSoftware(scenario: Scenario, group: Scenario["nodes"][number]): Promise<string | undefined> {
+  return group.run === undefined ? findDefinition(scenario, group.program)?.findSoftware?.(group.config) : undefined;
+}
+
+/** The installed software of all groups in one text, which is empty for none. The digests of a scenario depend on it. */
+export async function describeSoftware(scenario: Scenario): Promise<string> {
+  return joinSoftware(await Promise.all(scenario.nodes.map((group) => findSoftware(scenario, group))));
+}
+
+export function findWorkload(scenario: Scenario, name: string): Workload {
+  const found = scenario.catalog.code.workload.get(name) ?? scenario.catalog.workloads.find((one) => one.name === name);
+  if (found === undefined) throw new RangeError(`Unknown workload "${name}".`);
+  return found as Workload;
+}
+
+/** True if a scenario names a program, workload or rule that the project defines in code. */
+export function namesProjectCode(scenario: Scenario): boolean {
+  return (
+    scenario.nodes.some(({ program }) => scenario.catalog.code.program.has(program)) ||
+    scenario.workload.some(({ kind }) => scenario.catalog.code.workload.has(kind)) ||
+    listedRules(scenario).some((name) => scenario.catalog.code.checker.has(name))
+  );
+}
+
+/** True if code from outside this package takes part in the runs of a scenario. */
+export function runsProjectCode(scenario: Scenario): boolean {
+  const runsFile = [...scenario.nodes, ...scenario.workload, ...scenario.finally].some(({ run }) => run !== undefined);
+  return runsFile || namesProjectCode(scenario) || scenario.catalog.code.pack.size > 0;
+}

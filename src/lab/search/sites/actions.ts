@@ -1,0 +1,128 @@
+import type { Phase } from "../../../sim/faults/trigger.ts";
+import type { StepType } from "../../../trace/calls/step.ts";
+import type { Plain } from "../../../trace/plain.ts";
+import type { Part } from "../../plan/fault-permissions.ts";
+import type { Family } from "../../scenario/explore-schema.ts";
+
+/** Values that a run draws for one fault. */
+export interface Strength {
+  /** A duration, which may outlast a timer of the program. */
+  readonly length: string;
+  /** Down time of a process. */
+  readonly down: string;
+  /** A signed duration. */
+  readonly offset: string;
+}
+
+/** One way to hit a step. */
+export interface Action {
+  readonly name: string;
+  readonly family: Family;
+  readonly kind: string;
+  readonly phase: Phase;
+  readonly types: readonly StepType[];
+  /** The end that it acts on; `link` for the connection or link between the two. */
+  readonly target: "caller" | "callee" | "link";
+  /** Permission that it needs of its target, or of both ends of a link. */
+  readonly needs: keyof Part & `may${string}`;
+  /** The fault's fields beside its kind, start and target. */
+  readonly fields: (strength: Strength) => Readonly<Record<string, Plain>>;
+}
+
+type Shape = Omit<Action, "name" | "phase" | "target" | "types">;
+
+const lasting: Action["fields"] = ({ length }) => ({ for: length });
+const down: Action["fields"] = (strength) => ({ for: strength.down });
+
+const HOLD: Shape = { family: "delays", kind: "hold", needs: "mayDelay", fields: lasting };
+const OVERTAKE: Shape = { ...HOLD, fields: ({ length }) => ({ until: "overtaken", for: length }) };
+const STICK: Shape = { family: "delays", kind: "disk-stuck", needs: "mayStall", fields: lasting };
+const RESET: Shape = { family: "losses", kind: "reset", needs: "mayReset", fields: () => ({}) };
+const DROP: Shape = { family: "losses", kind: "blackhole", needs: "mayReset", fields: down };
+const PAUSE: Shape = { family: "pauses", kind: "pause", needs: "mayStall", fields: lasting };
+const CUT: Shape = {
+  family: "partitions",
+  kind: "partition",
+  needs: "mayStall",
+  fields: ({ length }) => ({ shape: "links", links: [["caller", "callee"]], both: true, for: length }),
+};
+const ISOLATE: Shape = { ...CUT, fields: ({ length }) => ({ shape: "isolate", for: length }) };
+const SKEW: Shape = {
+  family: "clocks",
+  kind: "skew",
+  needs: "mayStepClock",
+  fields: ({ offset, length }) => ({ offset, for: length }),
+};
+const DEPLOY: Shape = {
+  family: "deployments",
+  kind: "restart",
+  needs: "mayEnd",
+  fields: (strength) => ({ how: "stop", down: strength.down }),
+};
+const KILL: Shape = { family: "kills", kind: "kill", needs: "mayEnd", fields: down };
+const CRASH: Shape = { family: "power-loss", kind: "crash", needs: "mayEnd", fields: down };
+
+const ON_WIRE: readonly StepType[] = ["call", "write"];
+const SENT: readonly StepType[] = [...ON_WIRE, "message"];
+const CODE: readonly StepType[] = [...SENT, "disk"];
+const ANY: readonly StepType[] = [...CODE, "state"];
+
+const TABLE: readonly (readonly [string, Shape, Phase, Action["target"], readonly StepType[]])[] = [
+  ["delay request", HOLD, "before", "link", SENT],
+  ["delay answer", HOLD, "after", "link", ["call"]],
+  ["let request be overtaken", OVERTAKE, "before", "link", ["call"]],
+  ["let answer be overtaken", OVERTAKE, "after", "link", ["call"]],
+  ["delay disk", STICK, "before", "caller", ["disk"]],
+  ["lose request", RESET, "before", "link", ON_WIRE],
+  ["lose answer", RESET, "after", "link", ON_WIRE],
+  ["lose message", DROP, "before", "link", ["message"]],
+  ["pause caller before", PAUSE, "before", "caller", CODE],
+  ["pause caller after", PAUSE, "after", "caller", ["call", "state"]],
+  ["pause callee", PAUSE, "before", "callee", SENT],
+  ["cut link", CUT, "before", "link", SENT],
+  ["isolate caller", ISOLATE, "after", "caller", [...SENT, "state"]],
+  ["isolate callee", ISOLATE, "before", "callee", SENT],
+  ["step caller's clock", SKEW, "before", "caller", ANY],
+  ["step callee's clock", SKEW, "before", "callee", SENT],
+  ["deploy caller", DEPLOY, "before", "caller", ANY],
+  ["deploy callee", DEPLOY, "after", "callee", SENT],
+  ["kill caller before", KILL, "before", "caller", CODE],
+  ["kill caller after", KILL, "after", "caller", ANY],
+  ["kill callee", KILL, "after", "callee", SENT],
+  ["cut callee's power", CRASH, "answered", "callee", ["call"]],
+  ["cut caller's power before", CRASH, "before", "caller", ["disk"]],
+  ["cut caller's power after", CRASH, "after", "caller", ["write", "message", "disk", "state"]],
+];
+
+export const ACTIONS: readonly Action[] = TABLE.map(([name, shape, phase, target, types]) => ({
+  name,
+  ...shape,
+  phase,
+  target,
+  types,
+}));
+
+export interface Ends {
+  readonly type: StepType;
+  readonly caller: Part;
+  readonly callee: Part;
+}
+
+/** True if an action can hit such a step, and is fair to both its ends. */
+export function isFair({ types, target, needs, kind }: Action, { type, caller, callee }: Ends): boolean {
+  if (!types.includes(type) || !caller.mayDelay || !callee.mayDelay) return false;
+  if (target === "link") return caller[needs] && callee[needs];
+  const part = target === "caller" ? caller : callee;
+  // Isolation cuts links between members only.
+  const actsOnLink = kind !== "partition" || (caller.group.length > 0 && callee.group.length > 0);
+  return part[needs] && actsOnLink && !part.refuses.includes(kind);
+}
+
+/** True if the target cannot work while the fault lasts. */
+export function takesOut({ target, kind }: Action): boolean {
+  return target !== "link" && kind !== "skew";
+}
+
+export function isOvertaking({ name }: Action): boolean {
+  return name.endsWith("overtaken");
+}

@@ -1,0 +1,134 @@
+// One run of a search. It depends only on its seed and on the survey.
+import { Rng } from "../../../sim/kernel/rng.ts";
+import { formatDuration } from "../../../trace/units.ts";
+import type { Budget } from "../../plan/budget.ts";
+import { isServiceStack } from "../../plan/fault-permissions.ts";
+import { recheck, undrawn, withoutWrittenFaults } from "../../plan/generate-plan.ts";
+import { withTimeToSettle } from "../../plan/settling.ts";
+import type { Survey } from "../../plan/survey.ts";
+import type { Surveyed } from "../../plan/run-scenario.ts";
+import { runScenario } from "../../plan/run-scenario.ts";
+import type { FinishedRun, RunOptions } from "../../run/run-once.ts";
+import type { Family } from "../../scenario/explore-schema.ts";
+import type { LoadedScenario } from "../../scenario/model.ts";
+import type { Problem } from "../../scenario/problems.ts";
+import { findReason } from "../failure.ts";
+import { pickTurn } from "./families.ts";
+import { Injector, type Hit } from "./injector.ts";
+import { drawRecipe, findOutage, type Recipe } from "./run-strategy.ts";
+import { Limits, SearchSpace } from "./search-space.ts";
+
+export interface SearchedRun extends FinishedRun {
+  readonly family: Family;
+  /** The generated faults that started. */
+  readonly hits: readonly Hit[];
+  /** Returns the run as an ordinary scenario, which gives the same digest at the same seed. */
+  readonly written: () => LoadedScenario;
+}
+
+/** The reason why a scenario cannot be searched, if there is one. */
+export function findObstacle(
+  loaded: LoadedScenario,
+  { survey, result }: Surveyed,
+): (Omit<Problem, "path"> & { readonly expected: string }) | undefined {
+  const { name, plan } = loaded.scenario;
+  // The survey has none of the variations, and one of them may supply what it lacks.
+  const isLeftToRuns = result.exitCode === 3 && plan?.vary !== undefined;
+  if (result.exitCode !== 0 && result.outcome !== "violated" && !isLeftToRuns) {
+    const message = `${name} is not decided even without generated faults: ${findReason(result).message}`;
+    return { code: "EXPLORE_UNDECIDED", message, expected: "a scenario that passes with faultline run" };
+  }
+  // A failure without faults is a finding.
+  if (result.exitCode !== 0 || plan !== undefined || new ScenarioSearch(loaded, survey).space.aims.length > 0)
+    return undefined;
+  if (survey.sites.length > 0) {
+    const message = `No family of faults is left that can act on the calls of ${name}.`;
+    return { code: "EXPLORE_NO_SITES", message, expected: "fewer entries under explore.without and explore.spare" };
+  }
+  const message = `${name} has no site for a fault: its programs made no call, sent no message and wrote no file.`;
+  const expected =
+    "a workload that sends requests, such as { kind: http, target: http://api:3000, steps: [{ request: GET / }] }";
+  return { code: "EXPLORE_NO_SITES", message, expected };
+}
+
+/** The search of one scenario. */
+export class ScenarioSearch {
+  readonly space: SearchSpace;
+  readonly #template: LoadedScenario;
+  readonly #budget: Budget | undefined;
+
+  /** @param budget  Replaces the budget of the scenario's plan. */
+  constructor(loaded: LoadedScenario, survey: Survey, budget?: Budget) {
+    this.#template = withoutWrittenFaults(loaded);
+    this.#budget = budget;
+    this.space = new SearchSpace(this.#template.scenario, survey);
+  }
+
+  async run(options: Omit<RunOptions, "steer">): Promise<SearchedRun> {
+    const { space } = this;
+    const { seed } = options;
+    const { family: due, ordinal } = pickTurn(seed, space.families);
+    const rng = new Rng(seed);
+    const { base, limits, hasPlan } = await this.#drawBase(due, seed);
+    // A plan's own faults are of all families.
+    const family = hasPlan ? "mixed" : due;
+    const recipe = drawRecipe(space, { family, ordinal, random: rng.open("search/recipe"), hasPlan });
+    const loaded = this.#prepare(base, recipe);
+    let injector: Injector | undefined;
+    const run = await runScenario(loaded, {
+      ...options,
+      ...(recipe.actions.length > 0 && {
+        steer: (steering) => {
+          const random = rng.open("search/steps");
+          injector = new Injector(steering, { scenario: loaded.scenario, space, limits, recipe, random });
+        },
+      }),
+    });
+    const started = new Set(run.result.faults.flatMap(({ id, startedAt }) => (startedAt < 0 ? [] : id)));
+    const hits = injector?.hits.filter(({ fault }) => started.has(fault.id)) ?? [];
+    const faults = [...(loaded.input.faults ?? []), ...hits.map(({ fault }) => fault)];
+    return { ...run, family, hits, written: () => recheck(loaded, { ...loaded.input, faults }) };
+  }
+
+  /** A cluster with a plan has its faults in every run. Otherwise only the family `mixed` has faults at random times. */
+  async #drawBase(family: Family, seed: string): Promise<{ base: LoadedScenario; limits: Limits; hasPlan: boolean }> {
+    const { survey } = this.space;
+    const template = this.#template;
+    const { plan, explore } = template.scenario;
+    const isStack = isServiceStack(template.scenario, survey);
+    const isPlanned =
+      plan === undefined ? !isStack && explore === undefined && family === "mixed" : !isStack || family === "mixed";
+    if (plan === undefined && !isPlanned)
+      return { base: template, limits: new Limits(template.scenario, survey), hasPlan: false };
+    const [{ drawPlan }, { varied }] = await Promise.all([
+      import("../../plan/random-plan.ts"),
+      import("../../plan/variation.ts"),
+    ]);
+    const own = varied(template, seed);
+    const base = isPlanned ? drawPlan(own, seed, this.#budget, survey) : undrawn(own);
+    return { base, limits: new Limits(own.scenario, survey), hasPlan: isPlanned };
+  }
+
+  #prepare(base: LoadedScenario, recipe: Recipe): LoadedScenario {
+    const { survey } = this.space;
+    const { family, long, isLongKnown, actions, healedBy } = recipe;
+    const endsProcesses = actions.some(({ needs }) => needs === "mayEnd");
+    // Clients go on while a long pause lasts, and for a while after the last restart.
+    const afterRestart = endsProcesses
+      ? Math.min(1_000_000, Math.ceil((survey.window[1] - survey.window[0]) / 400_000) * 100_000)
+      : 0;
+    const input = withTimeToSettle(base, survey, {
+      outage: findOutage(recipe),
+      endsProcesses,
+      overrun: survey.healedBy === undefined ? 0 : healedBy - survey.healedBy,
+      moreLoad: survey.isHealingFixed ? 0 : family === "pauses" && isLongKnown ? long : afterRestart,
+    });
+    if (!survey.outlastsClients || actions.length === 0) return recheck(base, input);
+    const [from, to] = survey.window;
+    const window: [string, string] = [
+      formatDuration(from - (from % 1_000)),
+      formatDuration(Math.ceil(to / 100_000) * 100_000),
+    ];
+    return recheck(base, { ...input, explore: { ...input.explore, window } });
+  }
+}
