@@ -6,6 +6,10 @@ export type { Observer, OperationCall, Outcome } from "./system/ports/observer.t
 export type { Random } from "./system/ports/random.ts";
 export type { Timer, Timers } from "./system/ports/timers.ts";
 export type { Fields, Message, MessageHandler, Plain, Transport } from "./system/ports/transport.ts";
+export type { Machine } from "./system/ports/machine.ts";
+export type { TcpConnection, TcpListener, TcpListenOptions } from "./system/ports/tcp.ts";
+export { SocketReader } from "./system/ports/socket-reader.ts";
+export type { SocketHandlers, SocketReaderOptions } from "./system/ports/socket-reader.ts";
 export { nodeId } from "./system/ports/node.ts";
 export { DiskError, FailStopError, FaultlineError } from "./system/ports/errors.ts";
 export { defineProgram, every } from "./system/programs/define-program.ts";

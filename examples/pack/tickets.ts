@@ -4,6 +4,7 @@ import {
   definePack,
   defineProgram,
   orderNodes,
+  SocketReader,
   type CallReader,
   type CallRequest,
   type Message,
@@ -20,14 +21,16 @@ const server = defineProgram("ticket-server", ({ machine, observer }: NodeEnv) =
     onReady() {
       const connection = listener?.accept();
       if (connection === undefined) return;
-      connection.wantsData = true;
-      connection.onReady = () => {
-        for (const _ of connection.read(4_096).matchAll(/NEXT\n/g)) {
-          if (!isStuck) last++;
-          observer.point("ticket.issue", { number: last });
-          connection.write(`TICKET ${last}\n`);
-        }
-      };
+      new SocketReader(connection, {
+        onData(bytes) {
+          for (const _ of bytes.matchAll(/NEXT\n/g)) {
+            if (!isStuck) last++;
+            observer.point("ticket.issue", { number: last });
+            connection.write(`TICKET ${last}\n`);
+          }
+        },
+        onEnd: () => connection.close(),
+      });
     },
   });
   return { control: (order: Message) => void (isStuck = order["stuck"] === true) };

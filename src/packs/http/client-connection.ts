@@ -1,5 +1,6 @@
 // The client's side of HTTP/1.1 on simulated TCP, with or without simulated TLS. One request at a time.
 import type { Connection } from "../../sim/tcp/connection.ts";
+import { SocketReader } from "../../system/ports/socket-reader.ts";
 import { encodeHello, readHello } from "../../system/ports/tls-hello.ts";
 import type { NodeEnv } from "../../system/ports/node.ts";
 import type { Timer } from "../../system/ports/timers.ts";
@@ -35,6 +36,7 @@ export class ClientConnection {
   usedAtMs: number;
   readonly #env: NodeEnv;
   readonly #socket: Connection;
+  readonly #reader: SocketReader;
   readonly #parser = new ResponseParser();
   #receiver: Receiver | undefined;
   #head: ResponseHead | undefined;
@@ -57,8 +59,12 @@ export class ClientConnection {
       this.#hello = encodeHello({ from: "client", servername, alpn: ["http/1.1"] });
       this.#serverHello = "";
     }
-    socket.onReady = () => this.#onReady();
-    socket.wantsData = true;
+    this.#reader = new SocketReader(socket, {
+      onConnect: () => this.#writePending(),
+      onData: (data) => this.#onData(data),
+      onEnd: () => this.#onEnd(),
+      onFailure: () => this.#onEnd(),
+    });
   }
 
   /** True if it can carry another request now. */
@@ -94,14 +100,9 @@ export class ClientConnection {
     this.#socket.write(data);
   }
 
-  #onReady(): void {
-    const socket = this.#socket;
-    let data = socket.read(Infinity);
-    // An idle connection only becomes ready when the server gives it up.
-    if (this.#receiver === undefined) {
-      if (data !== "" || socket.isAtEnd || socket.failure !== undefined) this.close();
-      return;
-    }
+  #onData(data: string): void {
+    // An idle connection only receives something when the server gives it up.
+    if (this.#receiver === undefined) return this.close();
     if (this.#serverHello !== undefined) {
       const read = readHello((this.#serverHello += data));
       if (read !== undefined && read.hello === undefined) return this.#fail("the server does not speak TLS", false);
@@ -110,7 +111,12 @@ export class ClientConnection {
     }
     this.#writePending();
     this.#parser.push(data);
-    if (socket.isAtEnd) this.#parser.close();
+    this.#deliver();
+  }
+
+  #onEnd(): void {
+    if (this.#receiver === undefined) return this.close();
+    if (this.#socket.isAtEnd) this.#parser.close();
     if (this.#deliver()) this.#checkEnd();
   }
 
@@ -135,14 +141,12 @@ export class ClientConnection {
   }
 
   #end(head: ResponseHead, receiver: Receiver): void {
-    const socket = this.#socket;
     const [, seconds] = /\btimeout=(\d+)/.exec(getHeader(head, "keep-alive") ?? "") ?? [];
     this.#idleMsMax = seconds === undefined ? Infinity : Number(seconds) * 1_000 - KEEP_ALIVE_MARGIN_MS;
     this.usedAtMs = this.#env.clock.monotonic();
     this.#receiver = this.#head = undefined;
-    const isClean = this.#parser.takeRest() === "" && socket.bytesAcknowledged >= this.#bytesWritten;
-    if (!head.keepAlive || head.status === 101 || !isClean || socket.isAtEnd || socket.failure !== undefined)
-      this.close();
+    const isClean = this.#parser.takeRest() === "" && this.#socket.bytesAcknowledged >= this.#bytesWritten;
+    if (!head.keepAlive || head.status === 101 || !isClean || this.#reader.isOver) this.close();
     receiver.onEnd();
   }
 
@@ -152,7 +156,6 @@ export class ClientConnection {
    */
   #checkEnd(): void {
     const { failure, isAtEnd, bytesAcknowledged } = this.#socket;
-    if (failure === undefined && !isAtEnd) return;
     if (this.#requestAt < 0) this.#fail(failure ?? CLOSED, false);
     else if (!isAtEnd || bytesAcknowledged > this.#requestAt) this.#fail(isAtEnd ? CLOSED : (failure ?? CLOSED), true);
     else if (failure !== undefined) this.#fail(CLOSED, failure === "ETIMEDOUT");

@@ -1,5 +1,6 @@
 // The server's side of HTTP/1.1 on simulated TCP, with or without simulated TLS.
 import type { Connection } from "../../sim/tcp/connection.ts";
+import { SocketReader } from "../../system/ports/socket-reader.ts";
 import { OptionalTls } from "../../system/ports/tls-hello.ts";
 import type { NodeEnv } from "../../system/ports/node.ts";
 import { getHeader, RequestParser, type RequestHead } from "./parser.ts";
@@ -25,7 +26,7 @@ export function serveHttp(env: NodeEnv, ports: readonly number[], handler: Handl
   for (const port of new Set(ports)) {
     const onReady = (): void => {
       const socket = typeof listener === "string" ? undefined : listener.accept();
-      if (socket !== undefined) new ServerConnection(socket, handler).start();
+      if (socket !== undefined) new ServerConnection(socket, handler);
     };
     const listener = openTcp(env).listen({ port, backlog: BACKLOG, onReady });
   }
@@ -37,6 +38,7 @@ export class ServerConnection {
   /** Called if the client hangs up before the current request is finished. */
   onAbort: (() => void) | undefined;
   readonly #handler: Handler;
+  readonly #reader: SocketReader;
   readonly #parser = new RequestParser();
   readonly #tls: OptionalTls;
   #arriving: { head: RequestHead; body: string } | undefined;
@@ -47,11 +49,16 @@ export class ServerConnection {
     this.socket = socket;
     this.#tls = new OptionalTls(socket, ["http/1.1"]);
     this.#handler = handler;
-  }
-
-  start(): void {
-    this.socket.onReady = () => this.#read();
-    this.socket.wantsData = true;
+    this.#reader = new SocketReader(socket, {
+      onData: (data) => {
+        this.#parser.push(this.#tls.receive(data));
+        this.#dispatch();
+      },
+      onEnd: () => {
+        this.#close();
+        this.onAbort?.();
+      },
+    });
   }
 
   respond({ status, headers, body }: Response): void {
@@ -75,7 +82,7 @@ export class ServerConnection {
   reset(): void {
     if (!this.isOpen) return;
     this.isOpen = false;
-    this.socket.onReady = undefined;
+    this.#reader.detach();
     this.socket.flush();
     this.socket.reset();
   }
@@ -83,20 +90,12 @@ export class ServerConnection {
   /** Leaves the socket to the caller after an upgrade. @returns the bytes that followed the request. */
   detach(): string {
     this.isOpen = false;
+    this.#reader.detach();
     return this.#parser.takeRest();
   }
 
   get isSecure(): boolean {
     return this.#tls.isSecure;
-  }
-
-  #read(): void {
-    const { socket } = this;
-    this.#parser.push(this.#tls.receive(socket.read(Infinity)));
-    this.#dispatch();
-    if (!this.isOpen || (!socket.isAtEnd && socket.failure === undefined)) return;
-    this.#close();
-    this.onAbort?.();
   }
 
   #dispatch(): void {

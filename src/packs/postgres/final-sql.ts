@@ -1,7 +1,7 @@
 // The `sql` entry of `finally`.
-import { tcp } from "../../sim/tcp/tcp-stack.ts";
 import { assert } from "../../system/ports/errors.ts";
 import type { NodeEnv, NodeId } from "../../system/ports/node.ts";
+import { SocketReader } from "../../system/ports/socket-reader.ts";
 import { truncate } from "../../trace/decoder.ts";
 import type { Plain } from "../../trace/plain.ts";
 import { DEFAULT_PORT, findAccount, type PostgresConfig } from "./config.ts";
@@ -19,31 +19,34 @@ export interface FinalSqlConfig {
 }
 
 export function sendFinalSql({ machine, observer, timers }: NodeEnv, { fields, server }: FinalSqlConfig): void {
-  assert(machine !== undefined, "an entry of finally runs on a simulated machine");
-  const socket = machine.service(tcp).connect(server.id, server.config.port ?? DEFAULT_PORT);
+  assert(machine?.connect !== undefined, "an entry of finally runs on a simulated machine");
+  const socket = machine.connect(server.id, server.config.port ?? DEFAULT_PORT);
   assert(typeof socket !== "string", "a new machine has a free port");
   const account = findAccount(server.config);
   const session = new SimpleSession({ ...account, database: fields.database ?? account.database });
-  const timer = timers.create("sql", () => {
-    session.close(`no answer within ${TIMEOUT_MS / 1_000} s; an open transaction may hold a lock`);
-    finish();
-  });
-  const finish = (): void => {
+  const timer = timers.create("sql", () =>
+    finish(`no answer within ${TIMEOUT_MS / 1_000} s; an open transaction may hold a lock`),
+  );
+  const finish = (reason?: string): void => {
+    session.close(reason);
     timer.cancel();
     socket.close();
     observer.point("finally.result", judgeResult(session.result, fields.equals));
   };
-  session.query(fields.sql);
-  timer.arm(TIMEOUT_MS);
-  socket.wantsData = true;
-  socket.onReady = () => {
-    session.write(socket.read(Infinity));
-    if (socket.failure !== undefined) session.close(`${socket.failure} from ${server.id}`);
-    else if (socket.isAtEnd) session.close();
+  const exchange = (bytes = ""): void => {
+    session.write(bytes);
     if (session.isIdle) return finish();
-    const unsent = socket.state === "ESTABLISHED" ? session.read(Infinity) : "";
+    const unsent = session.read(Infinity);
     if (unsent !== "") socket.write(unsent);
   };
+  session.query(fields.sql);
+  timer.arm(TIMEOUT_MS);
+  new SocketReader(socket, {
+    onConnect: exchange,
+    onData: exchange,
+    onEnd: finish,
+    onFailure: (errno) => finish(`${errno} from ${server.id}`),
+  });
 }
 
 /** Without `equals`, a statement passes unless it fails. */

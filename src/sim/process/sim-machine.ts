@@ -222,6 +222,7 @@ export function machinePort(index: number, machineOf: () => SimMachine, world: M
   return {
     service,
     listen: (options) => service(tcp).listen(options),
+    connect: (peer, port) => service(tcp).connect(peer, port),
     resolve: (name) => network.resolve(index, name),
     resolveAll: (name) =>
       hostNames.lookUp(network.ids[index] as NodeId, name).flatMap((id) => network.resolve(index, id) ?? []),

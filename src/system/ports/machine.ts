@@ -1,7 +1,7 @@
 import type { Clock } from "./clock.ts";
 import type { NodeId } from "./node-id.ts";
 import type { Random } from "./random.ts";
-import type { TcpListener, TcpListenOptions } from "./tcp.ts";
+import type { TcpConnection, TcpListener, TcpListenOptions } from "./tcp.ts";
 import type { Timers } from "./timers.ts";
 import type { Message } from "./transport.ts";
 
@@ -47,6 +47,8 @@ export interface Machine {
   service<Service extends MachineService>(definition: ServiceDefinition<Service>): Service;
   /** Opens a TCP port. Absent on a machine without TCP. */
   listen?(options: TcpListenOptions): TcpListener | "EADDRINUSE";
+  /** Begins a TCP connection, whose result a `SocketReader` reports. Absent on a machine without TCP. */
+  connect?(peer: NodeId, port: number): TcpConnection | "EADDRINUSE" | "EADDRNOTAVAIL";
   /** The machine to which a name leads now, as this one looks it up; none for a name that cannot be resolved. */
   resolve(name: string): NodeId | undefined;
   /** The machines behind a node's name, a group's or an alias, in an order of the seed. */

@@ -1,6 +1,6 @@
 import type { NodeId } from "./node-id.ts";
 
-/** The server's end of a TCP connection. Bytes are Latin-1 strings, one character for each byte. */
+/** One end of a TCP connection, which a `SocketReader` reads. Bytes are Latin-1 strings, one character for each byte. */
 export interface TcpConnection {
   readonly peer: NodeId;
   readonly peerPort: number;

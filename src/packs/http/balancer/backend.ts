@@ -1,5 +1,6 @@
 // One server behind the balancer: its health as the balancer knows it, and the kept connections to it.
 import type { NodeEnv, NodeId } from "../../../system/ports/node.ts";
+import { SocketReader } from "../../../system/ports/socket-reader.ts";
 import { ClientConnection } from "../client-connection.ts";
 import { formatHead, openTcp } from "../wire.ts";
 import type { BalancerConfig } from "./config.ts";
@@ -67,7 +68,7 @@ export class Backend {
     this.#checkTimeout.arm(CHECK_TIMEOUT_MS);
     if (health === undefined) {
       this.#check = socket;
-      socket.onReady = () => this.#endCheck(socket.failure ?? "");
+      new SocketReader(socket, { onConnect: () => this.#endCheck(""), onFailure: (errno) => this.#endCheck(errno) });
       return;
     }
     const connection = (this.#check = new ClientConnection(this.#env, socket));

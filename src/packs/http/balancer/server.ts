@@ -2,6 +2,7 @@
 import type { Connection } from "../../../sim/tcp/connection.ts";
 import { Hosts } from "../../../sim/tcp/hosts.ts";
 import type { NodeEnv, Program } from "../../../system/ports/node.ts";
+import { SocketReader } from "../../../system/ports/socket-reader.ts";
 import type { Timer } from "../../../system/ports/timers.ts";
 import { byCodeUnit } from "../../../trace/plain.ts";
 import { CLOSED, type ClientConnection, type NoAnswer } from "../client-connection.ts";
@@ -164,14 +165,13 @@ function tunnel(a: Connection, b: Connection): void {
   for (const [from, to] of [
     [a, b],
     [b, a],
-  ] as const) {
-    from.onReady = () => {
-      to.write(from.read(Infinity));
-      if (from.failure !== undefined) {
+  ] as const)
+    new SocketReader(from, {
+      onData: (data) => to.write(data),
+      onEnd: () => to.shutdown(),
+      onFailure: () => {
         to.flush();
         to.reset();
-      } else if (from.isAtEnd) to.shutdown();
-    };
-    from.wantsData = true;
-  }
+      },
+    });
 }

@@ -1,4 +1,5 @@
 import type { Connection } from "../../../sim/tcp/connection.ts";
+import { SocketReader } from "../../../system/ports/socket-reader.ts";
 import { encodeHello, readHello } from "../../../system/ports/tls-hello.ts";
 import { GSS_REQUEST, SSL_REQUEST } from "../protocol/messages.ts";
 import type { Client } from "./scheduler.ts";
@@ -8,32 +9,34 @@ export interface LinkOptions {
   readonly remote: Client["remote"];
   /** Starts a delay before the backend reads what has arrived, if a fault asks for one. @returns false for none. */
   readonly delay: (onEnd: () => void) => boolean;
+  /** The backend may be able to go on. */
+  readonly onReady: () => void;
 }
 
 /** A simulated TCP connection as the client of a backend. It ends the simulated TLS, of which the server knows nothing. */
 export class ClientLink implements Client {
   readonly socket: Connection;
   readonly remote: Client["remote"];
+  readonly #reader: SocketReader;
   readonly #delay: LinkOptions["delay"];
   /** The first bytes, until the startup message begins. */
   #opening: string | undefined = "";
   /** `waiting` while a delay lasts; `served` from its end until the backend answers. */
   #request: "none" | "waiting" | "served" = "served";
 
-  constructor({ socket, remote, delay }: LinkOptions) {
+  constructor({ socket, remote, delay, onReady }: LinkOptions) {
     this.socket = socket;
     this.remote = remote;
     this.#delay = delay;
+    this.#reader = new SocketReader(socket, { onReadable: onReady });
   }
 
   read(bytesMax: number): string | undefined {
-    const { socket } = this;
-    if (!socket.isReadable) return socket.failure === undefined ? "" : undefined;
+    if (!this.socket.isReadable) return this.#reader.isOver ? undefined : "";
     if (this.#request === "none") this.#request = this.#delay(() => (this.#request = "served")) ? "waiting" : "served";
     if (this.#request === "waiting") return "";
-    const bytes = socket.read(bytesMax - (this.#opening?.length ?? 0));
-    if (bytes === "") return socket.isAtEnd || socket.failure !== undefined ? undefined : "";
-    if (this.#opening === undefined) return bytes;
+    const bytes = this.#reader.read(bytesMax - (this.#opening?.length ?? 0));
+    if (bytes === undefined || bytes === "" || this.#opening === undefined) return bytes;
     const startup = this.#negotiate(this.#opening + bytes);
     return startup === "" ? this.read(bytesMax) : startup;
   }

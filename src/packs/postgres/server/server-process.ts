@@ -123,9 +123,8 @@ export class ServerProcess implements RunningProgram {
     const address = dotted.split(".").reduce((sum, part) => sum * 256 + Number(part), 0);
     // The entries of `finally` are the operator, who needs no password.
     const remote = isFinalId(socket.peer) ? undefined : { address, port: socket.peerPort };
-    this.#scheduler.connect(new ClientLink({ socket, remote, delay: (onEnd) => this.#delay(socket, onEnd) }));
-    socket.onReady = () => this.#settle();
-    socket.wantsData = true;
+    const delay = (onEnd: () => void): boolean => this.#delay(socket, onEnd);
+    this.#scheduler.connect(new ClientLink({ socket, remote, delay, onReady: () => this.#settle() }));
     this.#settle();
   }
 

@@ -73,14 +73,13 @@ export class TcpFrontEnd {
     const wire = new TcpWire(this.#env, this.#mode, connection);
     const session = new Session(this.#engine, connection.peer, wire);
     const tls = new OptionalTls(connection);
-    connection.onReady = () => {
-      wire.drain();
-      const bytes = tls.receive(connection.read(READ_MAX));
-      if (bytes !== "") session.receive(bytes);
-      else if (connection.isAtEnd || connection.failure !== undefined) session.close();
-      // Remaining data is handled in its own event.
-      if (connection.isReadable) connection.wake();
-    };
-    connection.wantsData = true;
+    wire.start({
+      bytesMax: READ_MAX,
+      onData: (data) => {
+        const bytes = tls.receive(data);
+        if (bytes !== "") session.receive(bytes);
+      },
+      onEnd: () => session.close(),
+    });
   }
 }

@@ -1,4 +1,5 @@
 import type { NodeEnv } from "../../../ports/node.ts";
+import { SocketReader, type SocketReaderOptions } from "../../../ports/socket-reader.ts";
 import type { TcpConnection } from "../../../ports/tcp.ts";
 import type { Wire } from "../engine/session.ts";
 import type { ServerMode } from "./server-mode.ts";
@@ -24,6 +25,7 @@ export class TcpWire implements Wire {
   #unsent: string[] = [];
   #next = 0;
   readonly #timer;
+  #reader: SocketReader | undefined;
 
   constructor(env: NodeEnv, mode: ServerMode, connection: TcpConnection) {
     this.port = connection.peerPort;
@@ -31,6 +33,11 @@ export class TcpWire implements Wire {
     this.#mode = mode;
     this.#connection = connection;
     this.#timer = env.timers.create("slow answer", () => this.#flushDue());
+  }
+
+  /** Begins to read the connection. */
+  start(options: SocketReaderOptions): void {
+    this.#reader = new SocketReader(this.#connection, { ...options, onDrain: () => this.#drain() });
   }
 
   write(bytes: string): void {
@@ -46,7 +53,7 @@ export class TcpWire implements Wire {
   }
 
   /** Fills the socket's send buffer. */
-  drain(): void {
+  #drain(): void {
     while (this.unsentBytes > 0 && this.#connection.isWritable) {
       const bytes = this.#unsent[this.#next] ?? "";
       this.#connection.write(bytes.slice(0, WRITE_MAX));
@@ -58,7 +65,7 @@ export class TcpWire implements Wire {
       this.#unsent = this.#unsent.slice(this.#next);
       this.#next = 0;
     }
-    this.#connection.wantsWritable = this.unsentBytes > 0;
+    if (this.unsentBytes > 0) this.#reader?.awaitDrain();
   }
 
   /** Delayed replies are lost. */
@@ -74,7 +81,7 @@ export class TcpWire implements Wire {
   #send(bytes: string): void {
     this.#unsent.push(bytes);
     this.unsentBytes += bytes.length;
-    this.drain();
+    this.#drain();
   }
 
   #flushDue(): void {
