@@ -11,6 +11,7 @@ import { withPalette } from "./png-palette.mjs";
 const SEED = "7";
 /** Scenario of each sample; the name of its file is the name of its folder. */
 const SCENARIOS = [
+  "scenarios/examples/five-components.yaml",
   "examples/checkout/restarted.yaml",
   "examples/job-worker/one-worker.yaml",
   "scenarios/examples/split-2-3.yaml",
@@ -22,12 +23,9 @@ const SCENARIOS = [
 ];
 /** They break a rule, and are there for that. */
 const FAILING = ["restarted", "one-worker", "promoted-at-once"];
-const PICTURES = [
-  { file: "timeline.png", width: 1_400, colorScheme: "light" },
-  { file: "timeline-dark.png", width: 1_400, colorScheme: "dark" },
-  { file: "timeline-800.png", width: 800, colorScheme: "light" },
-  { file: "timeline-800-dark.png", width: 800, colorScheme: "dark" },
-];
+const PICTURE_WIDTH = 1_400;
+/** The chart of a run with several components is photographed on a narrow page, so that a README shows its words at full size. */
+const CHART_PAGE_WIDTH = 1_000;
 /** A README is read over the network. */
 const PICTURE_BYTES_MAX = 400_000;
 
@@ -58,23 +56,29 @@ async function sample(name, scenario) {
   mkdirSync(folder, { recursive: true });
   for (const file of ["result.json", "timeline.html", "overview.svg"])
     copyFileSync(join(reports, `${name}-${SEED}`, file), join(folder, file));
-  for (const { file, ...look } of PICTURES) {
-    const picture = join(folder, file);
-    writeFileSync(picture, withPalette(await photograph(join(folder, "timeline.html"), look)));
-    const { size } = statSync(picture);
-    if (size > PICTURE_BYTES_MAX) throw new Error(`${picture} has ${size} bytes, more than ${PICTURE_BYTES_MAX}.`);
-  }
+  const picture = join(folder, "timeline.png");
+  writeFileSync(picture, withPalette(await photograph(join(folder, "timeline.html"), name === "five-components")));
+  const { size } = statSync(picture);
+  if (size > PICTURE_BYTES_MAX) throw new Error(`${picture} has ${size} bytes, more than ${PICTURE_BYTES_MAX}.`);
   if (readFileSync(join(folder, "timeline.html"), "utf8").includes(reports))
     throw new Error(`${name} names ${reports}.`);
 }
 
-/** The page as it opens, from its top to the end of its explanation, or else of its timeline. */
-async function photograph(page, { width, colorScheme }) {
-  const view = await browser.newPage({ viewport: { width, height: 1_000 }, colorScheme, reducedMotion: "reduce" });
+/** The page as it opens, from its top to the end of its chart, its explanation, or else its timeline. */
+async function photograph(page, isChart) {
+  const width = isChart ? CHART_PAGE_WIDTH : PICTURE_WIDTH;
+  const view = await browser.newPage({
+    viewport: { width, height: 1_000 },
+    deviceScaleFactor: PICTURE_WIDTH / width,
+    reducedMotion: "reduce",
+  });
   try {
     await view.goto(pathToFileURL(page).href);
     await view.waitForSelector("html[data-ready]", { state: "attached" });
-    const { y, height } = await view.locator(".race, #main").first().boundingBox();
+    const { y, height } = await view
+      .locator(isChart ? "#glance" : ".race, #main")
+      .first()
+      .boundingBox();
     return await view.screenshot({ fullPage: true, clip: { x: 0, y: 0, width, height: Math.ceil(y + height) + 12 } });
   } finally {
     await view.close();

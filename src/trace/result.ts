@@ -67,6 +67,8 @@ export interface StoryLine {
   /** The limit that applies, in grey after the text; `""` for none. */
   readonly limit: string;
   readonly record: RecordId;
+  /** The component that reacts in this line, such as `Write fencer`; absent in most lines. */
+  readonly component?: string;
 }
 
 /** One figure about a run, counted from records. No rule judges it. */

@@ -27,14 +27,9 @@ describe.each(names)("the sample report %s", (name) => {
     expect(readFileSync(`${folder}/overview.svg`, "utf8")).toContain("<svg");
   });
 
-  it.each([
-    ["timeline.png", 1_400],
-    ["timeline-dark.png", 1_400],
-    ["timeline-800.png", 800],
-    ["timeline-800-dark.png", 800],
-  ])("has the picture %s, %d px wide, that a page can carry", (file, width) => {
-    const picture = readFileSync(`${folder}/${file}`);
-    expect(picture.readUInt32BE(16)).toBe(width);
+  it("has a picture, 1400 px wide, that a page can carry", () => {
+    const picture = readFileSync(`${folder}/timeline.png`);
+    expect(picture.readUInt32BE(16)).toBe(1_400);
     expect(picture.length).toBeLessThan(400_000);
   });
 });

@@ -8,10 +8,19 @@ import type { Column } from "../report/packed/columns.ts";
 export interface PackPage {
   /** The first sentences; `undefined` for a run about which the pack knows nothing. */
   readonly headline?: (result: RunResult, facts: HeadlineFacts) => Headline | undefined;
+  /** Components whose reactions the page shows under its headline. */
+  readonly components?: readonly ComponentRow[];
   /** Name of the point whose field `index` is a node's commit index. */
   readonly commitPoint?: string;
   /** Protocols whose messages are labelled without their prefix. */
   readonly bareProtocols?: readonly string[];
+}
+
+/** A component in the chart of a page. It has a row if a line of the story has its name as `component`. */
+export interface ComponentRow {
+  readonly name: string;
+  /** The state that is drawn, with the words for each value that is shown. Without it, the row shows wrong wall clocks. */
+  readonly state?: { readonly key: string; readonly words: Readonly<Record<string, string>> };
 }
 
 export interface HeadlineFacts {

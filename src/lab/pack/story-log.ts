@@ -14,6 +14,8 @@ export interface Line {
   readonly weight: number;
   /** True if it stays although it precedes the first fault. */
   readonly isKept: boolean;
+  /** The component that reacts in it, by the name of its row on the page. */
+  readonly component: string | undefined;
 }
 
 /** A fault of the run. */
@@ -70,12 +72,13 @@ export class StoryLog {
       readonly since?: Micros;
       readonly weight?: number;
       readonly isKept?: boolean;
+      readonly component?: string | undefined;
     } = {},
   ): Line {
     const { current } = this;
     const anchor = current === undefined || current.stoppedAt >= 0 ? -1 : time - current.startedAt;
-    const { limit = "", since = anchor, weight = 0, isKept = false } = options;
-    const line = { time, since, text, limit, record: id, weight, isKept };
+    const { limit = "", since = anchor, weight = 0, isKept = false, component } = options;
+    const line = { time, since, text, limit, record: id, weight, isKept, component };
     this.#lines.push(line);
     return line;
   }
@@ -118,6 +121,13 @@ export class StoryLog {
     }
     return kept
       .toSorted((a, b) => a.time - b.time)
-      .map(({ time, since, text, limit, record }) => ({ time, since, text, limit, record }));
+      .map(({ time, since, text, limit, record, component }) => ({
+        time,
+        since,
+        text,
+        limit,
+        record,
+        ...(component === undefined ? {} : { component }),
+      }));
   }
 }

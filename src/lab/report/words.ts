@@ -49,7 +49,8 @@ const QUIET: Readonly<Record<string, readonly string[]>> = {
 export function mainLook(key: string, value: string, fields: Fields): StateLook {
   const tone = TONES[value] ?? "plain";
   const letter = (value.charAt(0) || "–").toUpperCase();
-  return { tone, letter, words: key === "role" ? roleWords(value, fields) : value.replaceAll("_", " "), isShown: true };
+  const own = key.includes(">") ? subWords(key, value, fields) : value.replaceAll("_", " ");
+  return { tone, letter, words: key === "role" ? roleWords(value, fields) : own, isShown: true };
 }
 
 function roleWords(value: string, fields: Fields): string {
@@ -62,7 +63,7 @@ function roleWords(value: string, fields: Fields): string {
 
 /** Looks of a state on a sub-band. */
 export function subLook(key: string, value: string, fields: Fields): StateLook {
-  const isShown = !(QUIET[key] ?? []).includes(value);
+  const isShown = !(QUIET[key.split(">", 1).join("")] ?? []).includes(value);
   const words = subWords(key, value, fields);
   const tone: Tone = key === "writable" ? "access" : key === "fence" && isShown ? "fence" : "plain";
   return { tone, letter: "", words, isShown };
@@ -77,7 +78,7 @@ function subWords(key: string, value: string, fields: Fields): string {
   if (key === "coordinator") return text;
   if (key === "lock" || key === "breaker")
     return fields["token"] === undefined ? `${key} ${text}` : `${key} ${text}, token ${String(fields["token"])}`;
-  return `${key} ${text}`;
+  return `${key.replace(">", " ")} ${text}`;
 }
 
 /** A message type in words, hyphens as spaces; for the bare protocols without their prefix. */

@@ -9,6 +9,7 @@ import { firstDatabase, leaderIncidents, leaseStores } from "./incidents.ts";
 import { ISOLATION_DEVICE, IsolationSwitch } from "./isolation.ts";
 import * as rules from "./rules.ts";
 import { CAVEATS } from "./caveats.ts";
+import { DETECTOR, FENCER } from "./components.ts";
 import { writersHeadline } from "./headline.ts";
 
 /** High availability: replicated databases with one leader. */
@@ -18,7 +19,12 @@ export const ha: Pack = {
   workloads: [kv, sessions],
   checkers: Object.values(rules),
   caveats: CAVEATS,
-  page: { headline: writersHeadline, commitPoint: "raft.commit", bareProtocols: ["raft"] },
+  page: {
+    headline: writersHeadline,
+    components: [DETECTOR, FENCER],
+    commitPoint: "raft.commit",
+    bareProtocols: ["raft"],
+  },
   probes: [
     onState("a node led", "role", "leader"),
     onState("a node was fenced", "fence", "fenced"),

@@ -28,7 +28,10 @@ export const receipts: Pack = {
     const hasOneBuffer = nodes.some(
       ({ config }) => (config as { readonly buffer?: unknown } | null)?.buffer === "replicated",
     );
-    return new (await import("./story/story.ts")).ReceiptStory({ hasOneBuffer });
+    const involved = nodes
+      .filter(({ program }) => ["pos-adapter", "redis", "ofd"].includes(program))
+      .map(({ id }) => id);
+    return new (await import("./story/story.ts")).ReceiptStory({ hasOneBuffer, involved });
   },
   page: { headline: allArrived },
 };
@@ -37,8 +40,7 @@ export const receipts: Pack = {
 function allArrived({ summary }: RunResult): Headline | undefined {
   const value = (name: string): string | undefined => summary.find((row) => row.name === name)?.value;
   const created = value("receipts created");
-  const received = value("OFD received");
-  if (created === undefined || received === undefined) return undefined;
+  if (created === undefined) return undefined;
   if (value("receipts synced") !== created || value("duplicates") !== "0") return undefined;
-  return { opening: `All ${created} receipts reached the OFD, none twice: ${received}.` };
+  return { opening: `All ${created} receipts reached the OFD, none twice.` };
 }

@@ -62,7 +62,7 @@ export const flap = defineFault({
   disturbs: "nobody",
   begins: (fault) => {
     const sentence = beginningOfShape(fault, fault.spec["shape"]);
-    return `Again and again: ${/^(The|Each|Links) /.test(sentence) ? sentence.charAt(0).toLowerCase() + sentence.slice(1) : sentence}`;
+    return `The network flaps. Again and again, ${/^(The|Each|Links) /.test(sentence) ? sentence.charAt(0).toLowerCase() + sentence.slice(1) : sentence}`;
   },
   ends: () => "The network stops flapping.",
   draws: {

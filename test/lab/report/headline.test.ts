@@ -42,7 +42,7 @@ describe("the sentence under the headline of a run of receipts", () => {
       row("OFD received", "10 in 11 attempts"),
     ];
     expect(ledeOf(...arrived, row("duplicates", "0"))).toMatch(
-      /^All 10 receipts reached the OFD, none twice: 10 in 11 attempts\. \d+ rules judged/,
+      /^All 10 receipts reached the OFD, none twice\. \d+ rules judged/,
     );
     expect(ledeOf(...arrived, row("duplicates", "1"))).toMatch(/^\d+ rules judged/);
   });

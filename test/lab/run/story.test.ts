@@ -81,7 +81,7 @@ describe("the story of a run", () => {
     expect(lines).toEqual([
       "10 The network splits: n1 n2 on one side, n3 n4 n5 on the other. n1 leads term 1.",
       "10.225 +0.225 n1 stops taking writes: a majority has not answered for one lease. (limit 0.225 s)",
-      "10.25 +0.25 n1 notices that it leads without a quorum.",
+      "10.25 +0.25 n1's split-brain detector fires: it leads without a quorum.",
       "10.26 +0.26 n1 fences itself and steps down to follower. (limit 1.000 s)",
       "11.362 +1.362 n3 is elected leader of term 2 by n3, n4 and n5.",
       "11.49 +1.49 n3 acknowledges its first write. Clients had waited 1.508 s for one.",

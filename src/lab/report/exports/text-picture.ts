@@ -77,13 +77,13 @@ function picture(model: ReportModel, scale: Scale): string[] {
     rows.push(row(fault.id, cells, fault.kind));
   }
   for (const lane of model.nodes) rows.push(row(lane.id, laneCells(lane, scale, letters), lane.note));
-  if (model.writers !== undefined) {
+  for (const { label, spans } of model.writeRows) {
     const cells = blank();
     for (const isDouble of [false, true])
-      for (const { from, to, writers } of model.writers)
+      for (const { from, to, writers } of spans)
         if (scale.isInside(from, to) && (isDouble ? writers.length > 1 : writers.length === 0))
           cells.fill(isDouble ? "!" : "-", scale.column(from), scale.column(to) + 1);
-    rows.push(row("writers", cells, ""));
+    rows.push(row(model.writeRows.length > 1 ? label : "writers", cells, ""));
     if (cells.includes("-")) letters.set("-", "nobody may write");
     if (cells.includes("!")) letters.set("!", "two may write");
   }

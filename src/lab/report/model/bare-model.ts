@@ -11,6 +11,7 @@ export function stripModel(model: ReportModel): ReportModel {
     lede: outcome === "holds" ? model.lede : "This page omits source code, bodies and parameters.",
     figures: model.figures.map((figure) => ({ ...figure, name: figure.name.replace(/\?\S*/, "") })),
     story: [],
+    glance: undefined,
     notes: [],
     findings: findings.map(({ checker, title, rule, time, nodes, record }) => {
       return { checker, title, rule, time, nodes, record, message: title, expected: "", observed: "" };

@@ -1,3 +1,4 @@
+import { groupByCluster } from "../../../trace/clusters.ts";
 import type { Micros } from "../../../trace/record.ts";
 import type { RunResult } from "../../../trace/result.ts";
 import type { Trace } from "../../../trace/trace.ts";
@@ -8,13 +9,14 @@ import { foldEffects, OperationFold } from "./fold-operations.ts";
 import { PointFold } from "./fold-points.ts";
 import { foldStamps } from "./fold-stamps.ts";
 import { arrangeRows, NodeStates } from "./fold-states.ts";
+import { foldGlance } from "./glance.ts";
 import { createHeadline } from "./headline.ts";
 import type { ClientLane, Histogram, NodeLane, ReportModel } from "./model.ts";
 import { findOrigin } from "./origin.ts";
 import { byNumberedName, faultWindows, laneOrder, LinkFold } from "./partitions.ts";
 import { bandsOf } from "./state-at.ts";
-import { foldWriters } from "./write-row.ts";
 import { findRunCatalog } from "../../catalog/catalog.ts";
+import { findMainRow, foldWriteRows } from "./write-row.ts";
 import { Column, Kind, KIND_MASK } from "../../../trace/column.ts";
 import type { Pack } from "../../pack/pack.ts";
 
@@ -57,8 +59,10 @@ export function buildModel(result: RunResult, trace: Trace, options: ModelOption
     commit: fold.commit,
   }));
   const firstFault = faults.length === 0 ? undefined : Math.min(...faults.map((fault) => fault.from));
-  const nodes = withNotes(bare, firstFault);
-  const writers = foldWriters(nodes, endTime);
+  const clusters = new Map([...groupByCluster(result.nodes)].map(([name, all]) => [name, all.map(({ id }) => id)]));
+  const nodes = [...clusters.values()].reduce((lanes, ids) => withNotes(lanes, ids, firstFault), bare);
+  const writeRows = foldWriteRows(nodes, clusters, endTime);
+  const writers = findMainRow(writeRows, firstFault)?.spans;
   const mainRecords = folds.flatMap((fold) => fold.mainRecords);
   const described = describeRun(result, names, trace);
   const firstViolation = described.findings[0]?.time;
@@ -80,7 +84,7 @@ export function buildModel(result: RunResult, trace: Trace, options: ModelOption
     timeout: electionTimeout(result, { messages, messageTypes }),
     hasWriters: writers !== undefined,
   });
-  return {
+  const model: ReportModel = {
     scenario: result.scenarioName,
     seed: result.seed,
     outcome: result.outcome,
@@ -96,6 +100,7 @@ export function buildModel(result: RunResult, trace: Trace, options: ModelOption
     effects: foldEffects(result.verdicts, clients),
     faults,
     partitions,
+    writeRows,
     writers,
     messageTypes,
     dropCauses,
@@ -107,6 +112,9 @@ export function buildModel(result: RunResult, trace: Trace, options: ModelOption
     acknowledgedPerSecond: histogram(acknowledged, endTime),
     droppedPerSecond: histogram(droppedAt, endTime),
   };
+  const components = packs.flatMap(({ page }) => page?.components ?? []);
+  const glance = foldGlance(result, model, components);
+  return glance.length === 0 ? model : { ...model, glance };
 }
 
 function foldRecords(
@@ -150,12 +158,12 @@ function clientOrder(result: RunResult, nodeIds: readonly string[], callers: Rea
   return [...clients].sort(byNumberedName);
 }
 
-/** Names the leader before the first fault and the first other one after it. */
-function withNotes(nodes: readonly NodeLane[], firstFault: Micros | undefined): NodeLane[] {
+/** Names the leader of a cluster before the first fault and the first other one after it. */
+function withNotes(nodes: readonly NodeLane[], ids: readonly string[], firstFault: Micros | undefined): NodeLane[] {
   if (firstFault === undefined) return [...nodes];
   const leads = nodes.flatMap((lane, index) =>
     bandsOf(lane)
-      .filter((band) => band.tone === "leader")
+      .filter((band) => band.tone === "leader" && ids.includes(lane.id))
       .map((band) => ({ index, band })),
   );
   const old = leads.find(({ band }) => band.from <= firstFault && band.to > firstFault);
@@ -164,7 +172,7 @@ function withNotes(nodes: readonly NodeLane[], firstFault: Micros | undefined): 
     .sort((a, b) => a.band.from - b.band.from)[0];
   return nodes.map((lane, index) => {
     const note = index === old?.index && next !== undefined ? "old leader" : index === next?.index ? "new leader" : "";
-    return { ...lane, note };
+    return note === "" ? lane : { ...lane, note };
   });
 }
 

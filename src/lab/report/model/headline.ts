@@ -17,7 +17,7 @@ export function createHeadline(
   switch (result.outcome) {
     case "holds":
       return hasJudged(result)
-        ? { headline: own.headline ?? "Every rule held", lede: own.lede ?? heldLede(result, own) }
+        ? { headline: own.headline ?? "Every rule held", lede: heldLede(result, own) }
         : {
             headline: "Nothing was judged",
             lede: "No rule had anything to judge in this run, and nothing was expected.",
@@ -90,7 +90,8 @@ function violatedHeadline(result: RunResult, own: Headline): { readonly headline
   };
 }
 
-function heldLede({ verdicts }: RunResult, { opening }: Headline): string {
+function heldLede({ verdicts }: RunResult, { opening, lede }: Headline): string {
+  if (lede !== undefined) return opening === undefined ? lede : `${lede} ${opening}`;
   const held = verdicts.filter((verdict) => verdict.verdict === "holds");
   const judged = held.reduce((sum, verdict) => sum + verdict.judged, 0);
   const usual = `${plural(held.length, "rule")} judged ${formatCount(judged)} records and found nothing wrong.`;

@@ -2,7 +2,7 @@ import type { Micros, RecordId } from "../../../trace/record.ts";
 import type { Outcome, SummaryRow } from "../../../trace/result.ts";
 import type { Column } from "../packed/columns.ts";
 import type { Lull } from "../page/axis.ts";
-import type { Fact, Finding, Rule, StoryItem } from "./told-model.ts";
+import type { Fact, Finding, GlanceRow, Rule, StoryItem } from "./told-model.ts";
 
 /** Index into {@link ReportModel.names}: nodes first, in lane order, then clients. */
 export type NameIndex = number;
@@ -207,6 +207,13 @@ export interface WriteSpan {
   readonly writers: readonly NameIndex[];
 }
 
+/** The writers of one cluster. */
+export interface WriteRow {
+  /** `may write`, with the name of the cluster if the run has several rows. */
+  readonly label: string;
+  readonly spans: readonly WriteSpan[];
+}
+
 export interface Histogram {
   /** Width of a bucket, µs. */
   readonly bucket: Micros;
@@ -231,6 +238,8 @@ export interface ReportModel {
   readonly figures: readonly SummaryRow[];
   readonly replay: string;
   readonly story: readonly StoryItem[];
+  /** Faults and the reactions of components; absent unless several components reacted. */
+  readonly glance?: readonly GlanceRow[] | undefined;
   readonly findings: readonly Finding[];
   readonly rules: readonly Rule[];
   /** The notes of the result; absent if it has none. */
@@ -249,7 +258,9 @@ export interface ReportModel {
   readonly effects: readonly EffectLine[];
   readonly faults: readonly FaultWindow[];
   readonly partitions: readonly Partition[];
-  /** `undefined` when no program says who may write. */
+  /** One for each cluster whose program says who may write. */
+  readonly writeRows: readonly WriteRow[];
+  /** The spans of the row that the headline is about; `undefined` without a row. */
   readonly writers: readonly WriteSpan[] | undefined;
   readonly messageTypes: readonly MessageType[];
   readonly dropCauses: readonly DropCause[];

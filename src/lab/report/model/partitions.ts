@@ -1,3 +1,4 @@
+import { groupByCluster } from "../../../trace/clusters.ts";
 import { byCodeUnit } from "../../../trace/plain.ts";
 import type { Micros, StateRecord } from "../../../trace/record.ts";
 import type { FaultOutcome, RunResult } from "../../../trace/result.ts";
@@ -142,14 +143,18 @@ function faultWords(fault: FaultOutcome, nodes: readonly string[]): string {
 }
 
 /**
- * Nodes by group of the first partition that divides them, then by name, numbers in names by size.
+ * Nodes by cluster, if there are several. Then by group of the first partition that divides them, then by name, numbers in names by size.
  *
  * @param results  A run, or several that are to have their lanes in one order: the partition is that of the first run that has one.
  */
 export function laneOrder(...results: readonly RunResult[]): string[] {
   const rankIn = results.map(ranks).find((rank) => rank !== undefined) ?? ((): number => 0);
   const ids = [...new Set(results.flatMap(nodesOf))];
-  return ids.sort((a, b) => rankIn(a) - rankIn(b) || byNumberedName(a, b));
+  const clusters = [...groupByCluster(results[0]?.nodes ?? []).values()];
+  const isSeveral = clusters.filter(({ length }) => length > 1).length > 1;
+  const places = new Map(clusters.flatMap((nodes, place) => nodes.map(({ id }) => [id, isSeveral ? place : 0])));
+  const placeOf = (id: string): number => places.get(id) ?? (isSeveral ? clusters.length : 0);
+  return ids.sort((a, b) => placeOf(a) - placeOf(b) || rankIn(a) - rankIn(b) || byNumberedName(a, b));
 }
 
 function nodesOf({ nodes }: RunResult): string[] {

@@ -1,5 +1,29 @@
 import type { Micros } from "../../../trace/record.ts";
-import type { NodeLane, WriteSpan } from "./model.ts";
+import { shorten } from "../words.ts";
+import type { NodeLane, WriteRow, WriteSpan } from "./model.ts";
+
+/** @param clusters  The ids of each cluster's nodes, by its name. */
+export function foldWriteRows(
+  nodes: readonly NodeLane[],
+  clusters: ReadonlyMap<string, readonly string[]>,
+  endTime: Micros,
+): WriteRow[] {
+  const rows = [...clusters].flatMap(([name, ids]) => {
+    const own = nodes.map((lane) => (ids.includes(lane.id) ? lane : { ...lane, states: [] }));
+    const spans = foldWriters(own, endTime);
+    return spans === undefined ? [] : { label: `${shorten(name, 10)} writer`, spans };
+  });
+  return rows.length === 1 ? rows.map((row) => ({ ...row, label: "may write" })) : rows;
+}
+
+/** The row with most to tell: two writers at once, else a time without one after the first fault, else the first. */
+export function findMainRow(rows: readonly WriteRow[], firstFault: Micros = Infinity): WriteRow | undefined {
+  return (
+    rows.find(({ spans }) => writeOverlaps(spans).length > 0) ??
+    rows.find(({ spans }) => writeGaps(spans).some(({ from }) => from >= firstFault)) ??
+    rows[0]
+  );
+}
 
 /**
  * Writers over the whole run, from the nodes' `writable` states.

@@ -1,6 +1,7 @@
 import type { Explanation } from "../../../trace/explanation.ts";
 import { formatSeconds } from "../../../trace/units.ts";
 import { escapeHtml } from "./escape.ts";
+import { glanceHtml } from "./glance-html.ts";
 import { subjectHtml } from "./html-page.ts";
 import type { ReportModel } from "../model/model.ts";
 import type { Finding, Rule, StoryItem, Why, WhyStep } from "../model/told-model.ts";
@@ -27,13 +28,15 @@ const STORY_LINES_MAX = 12;
 
 /** Shows the subject, verdict, summary and story, with facts and the replay command beside them. */
 export function topHtml(model: ReportModel): string {
-  const mark = outcomeMark(model.outcome);
-  return `${subjectHtml([model.scenario, `seed ${model.seed}`], model.about)}
-<div class="top"><div>
-<h1>${mark}<span>${escapeHtml(model.headline)}</span></h1>
-<p class="lede">${escapeHtml(model.lede)}</p>
-${storyHtml(model)}${figuresHtml(model)}
+  const { glance } = model;
+  const subject = subjectHtml([model.scenario, `seed ${model.seed}`], model.about);
+  const verdict = `${outcomeMark(model.outcome)}<span>${escapeHtml(model.headline)}</span></h1>
+<p class="lede">${escapeHtml(model.lede)}</p>`;
+  const rest = `${storyHtml(model)}${figuresHtml(model)}
 </div><aside>${factsHtml(model)}${replayBoxHtml(model)}</aside></div>`;
+  return glance === undefined
+    ? `${subject}\n<div class="top"><div>\n<h1>${verdict}\n${rest}`
+    : `${subject}\n<h1 class="title">${verdict}\n${glanceHtml(glance, model.endTime)}\n<div class="top glanced"><div>${rest}`;
 }
 
 function factsHtml({ facts }: ReportModel): string {

@@ -1,6 +1,7 @@
 import type { Explanation } from "../../../trace/explanation.ts";
 import { formatSeconds } from "../../../trace/units.ts";
 import { escapeHtml } from "./escape.ts";
+import { GLANCE_STYLE } from "./glance-html.ts";
 import { explainedTopHtml, findingsHtml, restHtml, topHtml } from "./html-parts.ts";
 import { barHtml, helpHtml, keysHtml, pageHtml, searchHtml, stageHtml, type SearchExamples } from "./html-page.ts";
 import type { ReportModel } from "../model/model.ts";
@@ -99,7 +100,10 @@ ${picture}</section>`,
   return pageHtml({
     title: `${explanation?.title ?? model.headline} · ${model.scenario} · seed ${model.seed}`,
     body: `<main>\n${parts.filter(Boolean).join("\n")}\n</main>\n${helpHtml(KEYS, MARKS)}`,
-    style: (explanation ? RACE_STYLE : "") + ((requests ?? explanation) ? REQUESTS_STYLE : ""),
+    style:
+      (model.glance ? GLANCE_STYLE : "") +
+      (explanation ? RACE_STYLE : "") +
+      ((requests ?? explanation) ? REQUESTS_STYLE : ""),
     model: explanation === undefined ? model : { ...model, story: listNumberedSteps(explanation) },
     blocks: { "request-data": requests?.table, details: requests?.details },
   });

@@ -105,7 +105,11 @@ function writerCell(run: ReportModel, lane: NodeLane, at: number): Cell {
   const band = bandAt(lane, "writable", at);
   if (band === undefined) return { text: "–" };
   const mayWrite = band.value === "yes";
-  return { text: mayWrite ? "yes" : "no", isBad: mayWrite && writersAt(run, at).length > 1 };
+  const own = run.names.indexOf(lane.id);
+  const isShared = run.writeRows.some(({ spans }) =>
+    spans.some(({ from, to, writers }) => from <= at && at < to && writers.length > 1 && writers.includes(own)),
+  );
+  return { text: mayWrite ? "yes" : "no", isBad: isShared };
 }
 
 function stateText(lane: NodeLane, key: string, at: number): string {
@@ -124,8 +128,10 @@ function clockCell(_: ReportModel, { clock }: NodeLane, at: number): Cell {
   return { text: signedMillis(stepAt(clock, at, 0)) };
 }
 
-function writersAt({ writers = [], names }: ReportModel, at: number): string[] {
-  return (writers.find(({ from, to }) => from <= at && at < to)?.writers ?? []).map((writer) => names[writer] ?? "");
+function writersAt({ writeRows, names }: ReportModel, at: number): string[] {
+  return writeRows
+    .flatMap(({ spans }) => spans.find(({ from, to }) => from <= at && at < to)?.writers ?? [])
+    .map((writer) => names[writer] ?? "");
 }
 
 /** Names the possible writers at a moment; `""` if no program records them. */

@@ -39,7 +39,7 @@ export class OverviewThread {
 
 /** A whole model also has every message, which the thread would copy. */
 function drawnPartOf(model: OverviewModel): OverviewModel {
-  const { endTime, window, names, nodes, faults, partitions, writers, findings } = model;
+  const { endTime, window, names, nodes, faults, partitions, writeRows, findings } = model;
   const { acknowledgedPerSecond, droppedPerSecond, latency, lull } = model;
   return {
     endTime,
@@ -48,7 +48,7 @@ function drawnPartOf(model: OverviewModel): OverviewModel {
     nodes,
     faults,
     partitions,
-    writers,
+    writeRows,
     findings,
     acknowledgedPerSecond,
     droppedPerSecond,

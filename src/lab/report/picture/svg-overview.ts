@@ -2,7 +2,7 @@ import { formatSeconds } from "../../../trace/units.ts";
 import { OVERVIEW, RunScale, tickLabel, ticksBy, tickStep } from "../page/axis.ts";
 import { coarseBands, type OverviewBand } from "./coarse-bands.ts";
 import type { Latency } from "../model/fold-latency.ts";
-import type { Histogram, ReportModel } from "../model/model.ts";
+import type { Histogram, ReportModel, WriteRow } from "../model/model.ts";
 import { hasChanged } from "../model/state-at.ts";
 import { drawLatency, measureLatency } from "./svg-latency.ts";
 import { paletteClasses, SANS, TONE_INKS, type Ink } from "../page/palette.ts";
@@ -21,7 +21,7 @@ export type OverviewModel = Pick<
   | "nodes"
   | "faults"
   | "partitions"
-  | "writers"
+  | "writeRows"
   | "findings"
   | "acknowledgedPerSecond"
   | "droppedPerSecond"
@@ -33,6 +33,7 @@ export const OVERVIEW_MARKS_MAX = 2_000;
 const BANDS_MAX = 500;
 const PITCH = 17;
 const BAND = 12;
+const WRITE_PITCH = 29;
 const GAP = 10;
 const COUNT_PITCH = 27;
 const CALLS_MAX = 3;
@@ -68,7 +69,7 @@ interface Layout {
 
 function layoutOf(model: OverviewModel, faultRows: number): Layout {
   const writeTop = 16 + faultRows * 15;
-  const top = model.writers === undefined ? writeTop + 6 : writeTop + 29;
+  const top = writeTop + Math.max(6, model.writeRows.length * WRITE_PITCH);
   let y = top;
   const lanes = model.nodes.map((lane, index) => {
     const previous = model.nodes[index - 1];
@@ -86,7 +87,7 @@ function listCounts(model: OverviewModel): (readonly [name: string, counts: Hist
     ["writes acked per s", model.acknowledgedPerSecond, 20, "ok"],
     ["messages dropped", model.droppedPerSecond, 18, "ink3"],
   ] as const;
-  return rows.filter(([, { counts }]) => model.writers !== undefined || counts.some((count) => count > 0));
+  return rows.filter(([, { counts }]) => model.writeRows.length > 0 || counts.some((count) => count > 0));
 }
 
 /** A chip at most this far to the right would stand on words, px. */
@@ -110,7 +111,7 @@ class Overview {
       drawLatency(this.#pen, latency, { top: this.#layout.latency, x: (time) => this.#x(time), faults });
     this.#sides();
     this.#faults();
-    this.#writers();
+    this.#model.writeRows.forEach((row, index) => this.#writers(row, this.#layout.writeTop + index * WRITE_PITCH));
     this.#lanes();
     this.#chips();
     this.#bars();
@@ -160,7 +161,13 @@ class Overview {
       this.#pen.path(`M${num(a)} ${num(y + 4)}V${num(y)}H${num(b)}V${num(y + 4)}`, "ink", 1.1);
       this.#pen.path([a, b].map((x) => `M${num(x)} ${num(y + 6)}V${num(bottom)}`).join(""), "ink3", 0.8, "1 3");
       const isCut = this.#model.partitions.some((partition) => partition.fault === fault.id);
-      const name = isCut ? "network cut" : fault.id === fault.kind ? fault.id : `${fault.id}: ${fault.kind}`;
+      const name = isCut
+        ? fault.kind === "flap"
+          ? "network flaps"
+          : "network cut"
+        : fault.id === fault.kind
+          ? fault.id
+          : `${fault.id}: ${fault.kind}`;
       const text = shorten(`${name}, ${shortSeconds(fault.from)} to ${shortSeconds(fault.to)}`, 60);
       const width = text.length * 6.3 + 12;
       const isInside = b - a > width + 16;
@@ -183,11 +190,9 @@ class Overview {
     }
   }
 
-  #writers(): void {
-    const { writers, names, window, faults } = this.#model;
-    if (writers === undefined) return;
-    const y = this.#layout.writeTop;
-    this.#pen.text(OVERVIEW.gutter - 14, y + 12.5, "may write", "ink", { size: 12, weight: 650, anchor: "end" });
+  #writers({ label, spans: writers }: WriteRow, y: number): void {
+    const { names, window, faults } = this.#model;
+    this.#pen.text(OVERVIEW.gutter - 14, y + 12.5, label, "ink", { size: 12, weight: 650, anchor: "end" });
     const single = writers.filter((span) => span.writers.length === 1);
     const boxes = single
       .map((span) => ({ a: this.#x(span.from), b: this.#x(span.to) }))

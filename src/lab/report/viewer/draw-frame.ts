@@ -4,7 +4,8 @@ import type { ReportModel } from "../model/model.ts";
 import type { StoryItem } from "../model/told-model.ts";
 import { groupLetter } from "../words.ts";
 import { writeGaps, writeOverlaps } from "../model/write-row.ts";
-import { GUTTER, RIGHT, spanAt, xAt, type Layout, type View } from "./layout.ts";
+import type { WriteRow } from "../model/model.ts";
+import { WRITE_PITCH, GUTTER, RIGHT, spanAt, xAt, type Layout, type View } from "./layout.ts";
 import type { MessageIndex } from "./message-index.ts";
 import type { Surface } from "./surface.ts";
 
@@ -113,12 +114,17 @@ export function drawDiscs(surface: Surface, scene: Scene): void {
   }
 }
 
-/** The row that answers who may write, with the length of every gap and overlap there is room for. */
-export function drawWriters(surface: Surface, { model, layout, view }: Scene): void {
-  const { writers, names } = model;
-  if (writers === undefined) return;
-  const y = layout.writers;
-  surface.text(GUTTER - 14, y + 14, "may write", { size: 12, weight: 650, ink: "ink", align: "right" });
+/** The rows that answer who may write, one for each cluster. */
+export function drawWriters(surface: Surface, scene: Scene): void {
+  scene.model.writeRows.forEach((row, index) => {
+    drawWriteRow(surface, scene, { ...row, y: scene.layout.writers + index * WRITE_PITCH });
+  });
+}
+
+/** The writers of one cluster, with the length of every gap and overlap there is room for. */
+function drawWriteRow(surface: Surface, { model: { names }, view }: Scene, row: WriteRow & { y: number }): void {
+  const { label, spans: writers, y } = row;
+  surface.text(GUTTER - 14, y + 14, label, { size: 12, weight: 650, ink: "ink", align: "right" });
   const overlaps = writeOverlaps(writers);
   for (const span of writers) {
     const place = spanAt(view, span.from, span.to);

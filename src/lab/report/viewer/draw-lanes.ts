@@ -192,7 +192,7 @@ export function drawClocks(surface: Surface, { model, layout, view }: Scene): vo
 
 /** Bands that contradict each other where two may write. */
 export function drawContradictions(surface: Surface, { model, layout, view }: Scene): void {
-  for (const span of model.writers ?? []) {
+  for (const span of model.writeRows.flatMap(({ spans }) => spans)) {
     if (span.writers.length < 2) continue;
     for (const writer of span.writers) {
       const place = spanAt(view, span.from, span.to, writer);

@@ -4,6 +4,7 @@ export const GUTTER = 128;
 export const RIGHT = 4;
 export const ROLE_HEIGHT = 20;
 export const SUB_HEIGHT = 14.5;
+export const WRITE_PITCH = 32;
 const SUB_PITCH = 16;
 const LANE_PITCH = 78;
 const LANE_PITCH_MIN = 46;
@@ -42,7 +43,7 @@ export function layOut(model: ReportModel): Layout {
   const faults = 58;
   const faultPitch = 20;
   const writers = faults + faultRows * faultPitch + 8;
-  let y = writers + (model.writers === undefined ? 4 : 36);
+  let y = writers + 4 + model.writeRows.length * WRITE_PITCH;
   const spare = Math.max(0, model.nodes.length - ROOMY_LANES) * 4;
   const pitch = Math.max(LANE_PITCH_MIN, LANE_PITCH - spare);
   const lanes = model.nodes.map((lane, index) => {

@@ -54,7 +54,8 @@ export function runPage(model: ReportModel, requests?: RequestTable): ViewedPage
 }
 
 /** Moments at which something changed: where the arrow keys stop. */
-function stopsOf({ nodes, faults, writers = [] }: ReportModel): Float64Array {
+function stopsOf({ nodes, faults, writeRows }: ReportModel): Float64Array {
+  const writers = writeRows.flatMap(({ spans }) => spans);
   const stops = new Set([...faults.flatMap(({ from, to }) => [from, to]), ...writers.map(({ from }) => from)]);
   for (const { states, process } of nodes) {
     for (const { bands } of states) for (const band of bands) if (band.isShown) stops.add(band.from);

@@ -10,6 +10,7 @@ import { formatDuration, formatSeconds } from "../../../trace/units.ts";
 import { list } from "../../../sim/faults/words.ts";
 import type { Chapter, Narrator } from "../../../lab/pack/pack.ts";
 import type { Incident, Line, StoryLog } from "../../../lab/pack/story-log.ts";
+import { DETECTOR, FENCER } from "../components.ts";
 import { SIDE_EVENT_TRIGGERS, SideEvents } from "./side-events.ts";
 import { FirstWrites } from "./first-writes.ts";
 import { notBack, Returns } from "./returns.ts";
@@ -209,7 +210,8 @@ export class LeaderStory implements Narrator {
 
   #fall(outcome: Outcome, record: StateRecord, fall: { isFenced: boolean; to: string }): void {
     const limit = fall.isFenced ? this.#log.limitOf("fence=fenced") : this.#log.limitOf(`role=${fall.to}`);
-    const line = this.#log.add(record, fallText(record.node, fall), { limit, weight: 2 });
+    const component = fall.isFenced ? FENCER.name : undefined;
+    const line = this.#log.add(record, fallText(record.node, fall), { limit, weight: 2, component });
     outcome.falls.set(record.node, { ...fall, line });
   }
 
@@ -218,8 +220,8 @@ export class LeaderStory implements Narrator {
     // Every node may see two leaders; the story is about the wrong one.
     if (this.#current === undefined || this.#roster.of(record.node).role !== "leader") return;
     if (reason === "dual-leader" && record.fields["node"] !== record.node) return;
-    const text = `${record.node} notices that it ${DETECTIONS[String(reason)] ?? String(reason)}.`;
-    this.#log.addFew(`${record.node} detects`, record, text, { weight: 3 });
+    const text = `${record.node}'s split-brain detector fires: it ${DETECTIONS[String(reason)] ?? String(reason)}.`;
+    this.#log.addFew(`${record.node} detects`, record, text, { weight: 3, component: DETECTOR.name });
   }
 
   #fenced(record: StateRecord): void {

@@ -1,3 +1,4 @@
+import { plural } from "../../../lab/report/words.ts";
 import type { PointRecord, StateRecord } from "../../../trace/record.ts";
 
 interface Reported {
@@ -38,8 +39,8 @@ export class BreakerTale {
     const { failureThreshold, successThreshold } = reported;
     switch (reason) {
       case "failures":
-        reported.path += ` → open (${failureThreshold} failures)`;
-        return `${node}'s breaker opens after ${failureThreshold} failed calls in a row.`;
+        reported.path += ` → open (${plural(failureThreshold, "failure")})`;
+        return `${node}'s breaker opens after ${failureThreshold === 1 ? "a failed call" : `${failureThreshold} failed calls in a row`}.`;
       case "recovery-timeout":
         reported.path += " → half-open";
         return `${node}'s breaker is half-open: the next call is a probe.`;
@@ -47,8 +48,8 @@ export class BreakerTale {
         reported.path += " → open (probe failed)";
         return `${node}'s breaker opens again: the probe failed.`;
       case "recovered":
-        reported.path += ` → closed (${successThreshold} successes)`;
-        return `${node}'s breaker closes after ${successThreshold} successes.`;
+        reported.path += ` → closed (${plural(successThreshold, "success", "successes")})`;
+        return `${node}'s breaker closes after ${plural(successThreshold, "success", "successes")}.`;
       default:
         reported.path += ` → ${value} (by hand)`;
         return `${node}'s breaker is set ${value} by hand.`;

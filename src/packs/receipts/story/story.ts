@@ -2,7 +2,8 @@ import type { Micros, PointRecord, RecordId, StateRecord, TraceRecord } from "..
 import { formatDuration } from "../../../trace/units.ts";
 import { list } from "../../../sim/faults/words.ts";
 import type { Chapter, Narrator } from "../../../lab/pack/pack.ts";
-import { StoryLog, type Line } from "../../../lab/pack/story-log.ts";
+import { StoryLog, type Incident, type Line } from "../../../lab/pack/story-log.ts";
+import { BREAKER } from "../../breakers/pack.ts";
 import { BreakerTale } from "./breakers.ts";
 import { ReceiptCounts, summarize } from "./summary.ts";
 
@@ -24,6 +25,7 @@ interface Together {
  */
 export class ReceiptStory implements Narrator {
   readonly #hasOneBuffer: boolean;
+  readonly #involved: readonly string[];
   readonly triggers = [
     "point:receipt.create",
     "point:ofd.attempt",
@@ -51,12 +53,25 @@ export class ReceiptStory implements Narrator {
   readonly #tills = new Map<string, string>();
   #together: Together | undefined;
   #sender = "";
+  /** Adapters take turns all the time. After its first, an adapter's turn is told only if something has happened since. */
+  #isNews = false;
+  readonly #senders = new Set<string>();
   #lastAccept: { readonly time: Micros; readonly id: RecordId } = { time: 0, id: -1 };
   #lastGivenUp = this.#lastAccept;
 
-  /** @param options.hasOneBuffer Whether each adapter sends what all of them hold; else its own receipts alone. */
-  constructor(options: { readonly hasOneBuffer: boolean }) {
+  /**
+   * @param options.hasOneBuffer  Whether each adapter sends what all of them hold; else its own receipts alone.
+   * @param options.involved      The adapters and their servers.
+   */
+  constructor(options: { readonly hasOneBuffer: boolean; readonly involved?: readonly string[] }) {
+    this.#involved = options.involved ?? [];
     this.#hasOneBuffer = options.hasOneBuffer;
+  }
+
+  begins({ fault }: Incident): string {
+    const hit = fault.groups.flat();
+    this.#isNews ||= hit.length === 0 || hit.some((id) => this.#involved.includes(id));
+    return "";
   }
 
   on(record: TraceRecord): void {
@@ -66,7 +81,10 @@ export class ReceiptStory implements Narrator {
 
   #state(record: StateRecord): void {
     const text = record.key.startsWith("lock>") ? this.#lock(record) : this.#breakers.changed(record);
-    if (text !== "") this.#log.add(record, text, { weight: record.key.startsWith("lock>") ? 0 : 1 });
+    if (text === "") return;
+    this.#isNews = true;
+    const component = record.value === "open" ? BREAKER : undefined;
+    this.#log.add(record, text, { weight: record.key.startsWith("lock>") ? 0 : 1, component });
   }
 
   #lock({ node, value, fields }: StateRecord): string {
@@ -144,7 +162,10 @@ export class ReceiptStory implements Narrator {
     const isNewer = BigInt(String(fencing)) >= BigInt(this.#sender.split(" ")[1] ?? "0");
     if (!isNewer || sender === this.#sender) return;
     this.#sender = sender;
-    if (!isOther || !this.#log.room(`${String(by)} sends`)) return;
+    const isTold = this.#senders.has(String(by)) && !this.#isNews;
+    if (!isOther || isTold || !this.#log.room(`${String(by)} sends`)) return;
+    this.#senders.add(String(by));
+    this.#isNews = false;
     const left = this.#waitingFor(String(by), String(key));
     const waiting = left === 1 ? "the one receipt that waits" : `the ${left} receipts that wait`;
     this.#log.add(
@@ -191,6 +212,7 @@ export class ReceiptStory implements Narrator {
   #manualSync(record: PointRecord): void {
     const { node, time } = record;
     this.#counts.manualSyncs++;
+    this.#isNews = true;
     let together = this.#together;
     if (together === undefined || time - together.line.time > TOGETHER) {
       const line = this.#log.add(record, "", { weight: 2 });
