@@ -11,6 +11,8 @@ export interface ClientConfig {
   /** Its place among the clients of this workload, from 0. */
   readonly client: number;
   readonly clients: number;
+  /** Name of the workload's first client, by which its clients find the state that they share. Only with `fields`. */
+  readonly firstClient?: string;
   /** The nodes it talks to, in order. */
   readonly nodes: readonly string[];
   /** `any`, `leader`, `all`, or a node. */
@@ -51,6 +53,13 @@ export interface Workload {
   readonly settling?: { readonly key: string; readonly usual: number };
   /** True if each client records the state `workload=done` at its end, which may come after `untilMs`. */
   readonly reportsEnd?: boolean;
+  /**
+   * True if, with these fields, the first client prepares the others' work between its states `workload=setup` and
+   * `workload=running`. The others start then, `from` and `until` count from then, and generated faults spare the time before.
+   */
+  readonly hasSetup?: (fields: Readonly<Record<string, unknown>>) => boolean;
+  /** True if, with these fields, each client ends after an amount of work, so that `until` has no default. Needs `reportsEnd`. */
+  readonly endsItself?: (fields: Readonly<Record<string, unknown>>) => boolean;
   /** True if its clients begin nothing before their last operation is answered. */
   readonly waits?: boolean;
 }

@@ -39,6 +39,8 @@ export class Surveyor {
   readonly #writes = new Map<string, number>();
   readonly #oneOffs = new Set<string>();
   readonly #leaders = new Set<string>();
+  /** Clients that are in the setup of their workload. */
+  readonly #preparing = new Set<string>();
   #startedAt: Micros = 0;
 
   constructor(scenario: Scenario, { cluster, faults }: Steering) {
@@ -49,6 +51,7 @@ export class Surveyor {
     this.#clients = new Map(workloads.flatMap(({ spec, ids }) => ids.map((id) => [id, spec.run !== undefined])));
     faults.observe((step) => this.#onStep(step, cluster.kernel.now));
     cluster.trace.listen({ triggers: ["state:process"], on: (record) => this.#onProcess(record) });
+    cluster.trace.listen({ triggers: ["state:workload"], on: (record) => this.#onWorkload(record) });
     for (const id of memberIds) {
       const node = cluster.node(id);
       node.onTimer = (_name, delayMs) => this.#noteDuration(delayMs);
@@ -95,7 +98,7 @@ export class Surveyor {
     }
     if (request?.isHandshake === true || !this.#isKnown(from) || !this.#isKnown(to)) return;
     if (from === to && (isScript !== undefined || (type !== "disk" && type !== "state"))) return;
-    if (isScript !== undefined)
+    if (isScript !== undefined && !this.#preparing.has(from))
       this.#actions.push({ time, isScript, isChange: request !== undefined && request.isRead !== true });
     if (type === "disk") this.#note(from, "disk", time);
     for (const lifetimeMs of request?.lifetimesMs ?? []) this.#noteDuration(lifetimeMs);
@@ -113,6 +116,13 @@ export class Surveyor {
       if (seen.subjects.size < SUBJECTS_MAX) seen.subjects.add(subject);
       if (request?.isRead !== true) this.#writes.set(subject, (this.#writes.get(subject) ?? 0) + 1);
     }
+  }
+
+  #onWorkload(record: TraceRecord): void {
+    if (record.kind !== "state") return;
+    if (record.value === "setup") this.#preparing.add(record.node);
+    // Faults begin after the last setup, also for the clients of other workloads.
+    else if (this.#preparing.delete(record.node)) this.#actions.length = 0;
   }
 
   #onProcess(record: TraceRecord): void {

@@ -100,7 +100,9 @@ class MachineList implements Machines {
     const workload = findWorkload(this.#scenario, spec.kind);
     const host = workload.hostOf?.(spec.target);
     const after = this.#members([...(spec.after ?? []), ...(host === undefined ? [] : [host])]);
-    const until = workloadUntil(this.#scenario, spec);
+    const until = workloadUntil(this.#scenario, spec, workload.endsItself?.(spec.fields));
+    const firstClient = ids[0] as string;
+    const preparing = workload.hasSetup?.(spec.fields) === true ? [firstClient] : [];
     (ids as readonly NodeId[]).forEach((id, client) => {
       const own: ClientConfig = {
         client,
@@ -111,10 +113,10 @@ class MachineList implements Machines {
         fromMs: Math.floor(spec.from / 1_000),
         untilMs: Math.floor(until / 1_000),
         ...(workload.history === undefined ? {} : { history: workload.history }),
-        ...(workload.fields === undefined ? {} : { fields: workload.fields.parse(spec.fields) as Config }),
+        ...(workload.fields === undefined ? {} : { firstClient, fields: workload.fields.parse(spec.fields) as Config }),
       };
       this.#addClient(id, workload.program, { ...programConfig(spec.config), ...own });
-      this.starts.push({ id, after, delay: 0, ready: "listens" });
+      this.starts.push({ id, after: client === 0 ? after : [...after, ...preparing], delay: 0, ready: "prepared" });
       this.clients.push({ id, isScript: false, reportsEnd: workload.reportsEnd === true, until });
     });
     return Promise.resolve();

@@ -19,10 +19,14 @@ export function endsWithWorkloads({ isOpenEnded, finally: finals }: Scenario): b
   return isOpenEnded || finals.length > 0;
 }
 
-/** End of a workload's clients, counted from their start. */
-export function workloadUntil(scenario: Scenario, { until }: WorkloadSpec): Micros {
+/**
+ * End of a workload's clients, counted from their start.
+ *
+ * @param endsItself  True if they end after an amount of work, which the run waits for if it can.
+ */
+export function workloadUntil(scenario: Scenario, { until }: WorkloadSpec, endsItself = false): Micros {
   if (until !== undefined) return until;
-  if (endsWithWorkloads(scenario)) return UNTIL;
+  if (endsWithWorkloads(scenario)) return endsItself ? scenario.duration : UNTIL;
   // Clients rest at the end, so that their writes can reach every node before the run is judged.
   return scenario.duration >= 10 * SECOND ? scenario.duration - 2 * SECOND : scenario.duration;
 }

@@ -11,7 +11,7 @@ export interface Rate {
   readonly per: Micros;
 }
 
-const RATE = /^(\d+)\s*\/\s*(ms|s|min|m|h)$/;
+const RATE = /^(\d+(?:\.\d{1,3})?)\s*\/\s*(ms|s|min|m|h)$/;
 
 /** `50/s`. */
 export const rateSchema = z
@@ -19,9 +19,11 @@ export const rateSchema = z
   .meta({ pattern: RATE.source, description: "A rate with a unit: 50/s, 6/min." })
   .transform((text, context): Rate => {
     const match = RATE.exec(text.trim());
-    const count = Number(match?.[1] ?? 0);
-    const per = match === null ? undefined : parseDuration(`1${match[2] as string}`);
-    if (per !== undefined && count > 0 && count <= 1_000_000) return { count, per };
+    // `0.5/s` is 5 in 10 s.
+    const [whole = "0", fraction = ""] = match?.[1]?.split(".") ?? [];
+    const count = Number(whole + fraction);
+    const per = match === null ? undefined : parseDuration(`1${"0".repeat(fraction.length)}${match[2] as string}`);
+    if (per !== undefined && count > 0 && Number(match?.[1]) <= 1_000_000) return { count, per };
     context.addIssue({ code: "custom", message: RATE_TEXT, params: { code: "SCENARIO_RATE" } });
     return z.NEVER;
   });

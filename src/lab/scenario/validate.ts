@@ -303,7 +303,7 @@ export function unreachableRates(scenario: Scenario, waits: (kind: string) => bo
     const between = isWaiting ? roundTrip : STEP;
     if (rate.count * between <= clients * rate.per) return [];
     const most = String(Math.floor((clients * 1_000_000) / between));
-    const asked = `${String(rate.count)}/${formatDuration(rate.per).replace(/^1/, "")}`;
+    const asked = `${String(rate.count)}/${formatDuration(rate.per).replace(/^1(?=[a-z])/, "")}`;
     const why = isWaiting ? "waits for its answers, which take" : "starts one operation in";
     return [
       `The workload "${kind}" has a rate of ${asked}, but its clients reach at most ${most}/s. Each ${why} ${formatDuration(between)}. ` +

@@ -12,8 +12,8 @@ export interface StartRule {
   readonly after: readonly string[];
   /** Time between that moment and its start. */
   readonly delay: Micros;
-  /** `listens` also includes an exit with code 0. */
-  readonly ready: "listens" | { readonly line: string } | { readonly after: Micros };
+  /** `listens` also includes an exit with code 0. A client is `prepared` with its state `workload=running`. */
+  readonly ready: "listens" | "prepared" | { readonly line: string } | { readonly after: Micros };
 }
 
 /** Starts each node for the first time when those before it are ready. A node that was ready once stays so. */
@@ -34,7 +34,7 @@ export class StartOrder implements TraceListener {
     const awaited = new Set(rules.flatMap(({ after }) => after));
     for (const id of awaited) cluster.node(id).isAwaited = true;
     this.#unready = new Map(rules.filter(({ id }) => awaited.has(id)).map((rule) => [rule.id, rule]));
-    this.triggers = awaited.size === 0 ? [] : ["state:process", "point:stdout", "point:stderr"];
+    this.triggers = awaited.size === 0 ? [] : ["state:process", "state:workload", "point:stdout", "point:stderr"];
     cluster.onListen = (id) => {
       if (this.#unready.get(id)?.ready === "listens") this.#becomeReady(id);
     };
@@ -57,6 +57,8 @@ export class StartOrder implements TraceListener {
     if (record.kind === "point") {
       if (typeof ready === "object" && "line" in ready && matchesLine(ready.line, String(record.fields["text"])))
         this.#becomeReady(node);
+    } else if (record.kind === "state" && record.key === "workload") {
+      if (ready === "prepared" && record.value === "running") this.#becomeReady(node);
     } else if (isProcessRecord(record)) {
       if (record.value === "down") this.#ends.set(node, record);
       if (ready === "listens" && isCleanExit(record)) this.#becomeReady(node);

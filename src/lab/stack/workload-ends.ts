@@ -42,7 +42,8 @@ export class WorkloadEnds implements TraceListener {
     const isDone = (client: Progress): boolean => {
       const { startedAt = Infinity, until = Infinity, isDown, open } = client;
       if (client.isScript) return isDown;
-      const isBusy = !isDown && (client.reportsEnd === true ? !client.hasReported : open > 0);
+      if (client.hasReported) return true;
+      const isBusy = !isDown && (client.reportsEnd === true || open > 0);
       return now >= startedAt + until + (isBusy ? ANSWER_WAIT : 0);
     };
     return [...this.#clients.values()].filter((client) => !isDone(client)).map(({ id }) => id);
@@ -53,8 +54,11 @@ export class WorkloadEnds implements TraceListener {
     if (client === undefined) return;
     if (record.kind === "invoke") client.open++;
     else if (record.kind === "complete") client.open--;
-    else if (record.kind === "state" && record.key === "workload") client.hasReported = record.value === "done";
-    else if (isProcessRecord(record)) {
+    else if (record.kind === "state" && record.key === "workload") {
+      client.hasReported = client.reportsEnd === true && record.value === "done";
+      if (record.value === "setup") client.startedAt = undefined;
+      if (record.value === "running") client.startedAt = record.time;
+    } else if (isProcessRecord(record)) {
       client.isDown = record.value === "down";
       if (!isStart(record)) return;
       client.startedAt = record.time;

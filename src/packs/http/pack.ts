@@ -3,6 +3,7 @@ import { httpDecoder } from "./decoder.ts";
 import { httpStub, loadBalancer } from "./programs.ts";
 import { stubErrors, stubNoAnswer, stubRateLimit, stubSlow } from "./stub/faults.ts";
 import { finalRequest, httpWorkload } from "./workload/definition.ts";
+import { SHORTFALL_POINT } from "./workload/shortfall.ts";
 
 const NARRATED = ["http-client", httpStub.name, loadBalancer.name];
 
@@ -16,6 +17,7 @@ export const http: Pack = {
   decoders: [httpDecoder],
   drivers: async () => (await import("./drivers.ts")).HTTP_DRIVERS,
   notes: {
+    [SHORTFALL_POINT]: ({ fields }) => String(fields["text"]),
     "stub.unknown-route": ({ node, fields }) =>
       `${node} has no route ${String(fields["route"])}, and answered with 404. Add it to its "routes".`,
   },

@@ -100,6 +100,12 @@ export function createUuid(random: Random): string {
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-${variant}${hex.slice(17, 20)}-${hex.slice(20)}`;
 }
 
+/** Names of the placeholders anywhere in a value. */
+export function listPlaceholders(value: Plain | undefined): string[] {
+  if (typeof value === "string") return [...value.matchAll(PLACEHOLDER)].flatMap(([, , name]) => name ?? []);
+  return typeof value === "object" && value !== null ? Object.values(value).flatMap(listPlaceholders) : [];
+}
+
 /** True if a value has a random part. */
 export function hasGenerator(value: Plain): boolean {
   if (isList(value)) return value.some(hasGenerator);

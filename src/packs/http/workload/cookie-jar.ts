@@ -1,5 +1,4 @@
 // Cookies of one client (RFC 6265, §5): Domain, Path, Secure, Max-Age and Expires.
-import type { Clock } from "../../../system/ports/clock.ts";
 import type { HeaderList } from "../wire.ts";
 
 interface Cookie {
@@ -13,22 +12,22 @@ interface Cookie {
 }
 
 export class CookieJar {
-  readonly #clock: Clock;
   readonly #cookies = new Map<string, Cookie>();
 
-  constructor(clock: Clock) {
-    this.#clock = clock;
+  copy(): CookieJar {
+    const copy = new CookieJar();
+    for (const [key, cookie] of this.#cookies) copy.#cookies.set(key, cookie);
+    return copy;
   }
 
   /** Stores the cookies of a response to this URL. */
-  store(url: URL, headers: HeaderList): void {
-    for (const [name, value] of headers) if (name === "set-cookie") this.#set(url, value);
+  store(url: URL, headers: HeaderList, now: number): void {
+    for (const [name, value] of headers) if (name === "set-cookie") this.#set(url, value, now);
   }
 
   /** Returns the value of the `Cookie` header for this URL; empty without cookies. */
-  format({ hostname, pathname, protocol }: URL): string {
+  format({ hostname, pathname, protocol }: URL, now: number): string {
     if (this.#cookies.size === 0) return "";
-    const now = this.#clock.wall();
     return [...this.#cookies.values()]
       .filter(({ expiresAt, isSecure }) => expiresAt > now && (!isSecure || protocol === "https:"))
       .filter(({ domain, isHostOnly }) => (isHostOnly ? hostname === domain : isInDomain(hostname, domain)))
@@ -38,7 +37,7 @@ export class CookieJar {
       .join("; ");
   }
 
-  #set({ hostname, pathname }: URL, line: string): void {
+  #set({ hostname, pathname }: URL, line: string, now: number): void {
     const [[name, value] = ["", ""], ...rest] = line.split(";").map(splitPair);
     const attributes = new Map(rest.map(([key, text]) => [key.toLowerCase(), text]));
     const given = attributes.get("domain")?.replace(/^\./, "").toLowerCase() ?? "";
@@ -47,7 +46,6 @@ export class CookieJar {
     const own = attributes.get("path") ?? "";
     const path = own.startsWith("/") ? own : pathname.slice(0, pathname.lastIndexOf("/")) || "/";
     const maxAge = attributes.get("max-age") ?? "";
-    const now = this.#clock.wall();
     const end = /^-?\d+$/.test(maxAge) ? now + Number(maxAge) * 1_000 : parseExpires(attributes.get("expires") ?? "");
     const key = `${domain} ${path} ${name}`;
     const cookie = { pair: `${name}=${value}`, domain, isHostOnly: given === "", path };

@@ -2,8 +2,9 @@ import type { FinalKind } from "../../../lab/pack/pack.ts";
 import { noConfig } from "../../../lab/pack/program.ts";
 import type { Workload } from "../../../lab/pack/workload.ts";
 import type { Program } from "../../../system/ports/node.ts";
-import { HttpClient, SETTLE_MS, type HttpClientConfig } from "./client.ts";
+import { startClient, type HttpClientConfig } from "./client.ts";
 import { sendFinalRequest, type FinalRequestConfig } from "./final-request.ts";
+import { SETTLE_MS } from "./step-verdicts.ts";
 import { finalFields, findHosts, workloadFields, type Step } from "./steps.ts";
 import { parseHttpUrl } from "./user-agent.ts";
 
@@ -11,7 +12,7 @@ const client: Program<HttpClientConfig> = {
   name: "http-client",
   ambient: "refuse",
   start(env, config) {
-    new HttpClient(env, config).start();
+    startClient(env, config);
     return {};
   },
 };
@@ -33,8 +34,12 @@ export const httpWorkload: Workload = {
   history: "register",
   hostOf: (target) => parseHttpUrl(target)?.hostname,
   states: { request: ["ok", "failed"] },
-  hostsIn: ({ steps }) =>
-    (steps as readonly Step[]).flatMap(({ request }, i) => findHosts(request, ["steps", i, "request"])),
+  hostsIn: (fields) =>
+    ["setup", "steps"].flatMap((key) =>
+      ((fields[key] ?? []) as readonly Step[]).flatMap(({ request }, i) => findHosts(request, [key, i, "request"])),
+    ),
+  hasSetup: ({ setup }) => setup !== undefined,
+  endsItself: ({ rounds }) => rounds !== undefined,
   settling: { key: "settle", usual: SETTLE_MS * 1_000 },
   reportsEnd: true,
   waits: true,

@@ -3,6 +3,7 @@ import type { NodeEnv } from "../../../system/ports/node.ts";
 import type { Plain } from "../../../trace/plain.ts";
 import type { Content } from "../content.ts";
 import { createUuid, isObject, sortedEntries, toCanonicalText } from "../values.ts";
+import { CookieJar } from "./cookie-jar.ts";
 import { describeExpected, describeRequest, describeResult, fillRequest, isExpected, Requester } from "./request.ts";
 import { isPartPath, type RequestSpec } from "./steps.ts";
 import { parseHttpUrl, type Result } from "./user-agent.ts";
@@ -24,17 +25,20 @@ export function sendFinalRequest(env: NodeEnv, { fields: spec, target }: FinalRe
     return;
   }
   const requester = new Requester(env, 0);
-  requester.send(spec, request, {
-    onStart: () => undefined,
-    onResult: (result, _attempt, isLast) => {
-      if (!isLast) return;
-      requester.close();
-      const expected = findUnmet(spec, result);
-      const got = `${describeRequest(request)} got ${describeResult(result)}`;
-      const message = expected === undefined ? got : `${got}; expected ${expected}`;
-      env.observer.point("finally.result", { holds: expected === undefined, message });
+  requester.send(
+    { spec, request, cookies: new CookieJar() },
+    {
+      onStart: () => undefined,
+      onResult: (result, _attempt, isLast) => {
+        if (!isLast) return;
+        requester.close();
+        const expected = findUnmet(spec, result);
+        const got = `${describeRequest(request)} got ${describeResult(result)}`;
+        const message = expected === undefined ? got : `${got}; expected ${expected}`;
+        env.observer.point("finally.result", { holds: expected === undefined, message });
+      },
     },
-  });
+  );
 }
 
 /** @returns the expectation that the result does not meet. */

@@ -25,8 +25,8 @@ export function markAsRetry(call: OperationCall): OperationCall {
   return isObject(call.value) ? { ...call, value: { ...call.value, isRetry: true } } : call;
 }
 
-/** True if the status lets the round continue. */
-export function isSuccess(step: Step, status: number): boolean {
+/** True if the answer lets the round continue. */
+export function isSuccess(step: Step, { status }: Content): boolean {
   if (step.expect !== undefined) return isExpected(step, status);
   return status < 400 || (step.as?.read !== undefined && isAbsent(status));
 }
@@ -48,7 +48,7 @@ export class OperationJudge {
     const { answer } = result;
     if (as === undefined) {
       if (answer === undefined) return { outcome: result.mayHaveArrived ? "info" : "fail" };
-      return { outcome: isSuccess(this.#step, answer.status) ? "ok" : answer.status >= 500 ? "info" : "fail" };
+      return { outcome: isSuccess(this.#step, answer) ? "ok" : answer.status >= 500 ? "info" : "fail" };
     }
     if (answer === undefined || answer.status >= 500 || answer.status === 408) return { outcome: "info" };
     if (as.write === undefined) return this.#judgeRead(answer, toText(as.value));

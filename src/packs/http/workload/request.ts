@@ -4,11 +4,18 @@ import type { Timer } from "../../../system/ports/timers.ts";
 import type { Plain } from "../../../trace/plain.ts";
 import { parseDuration } from "../../../trace/units.ts";
 import { fillHeaders, fillText, fillValue, type Scope } from "../values.ts";
+import type { CookieJar } from "./cookie-jar.ts";
 import { splitRequest, type RequestSpec } from "./steps.ts";
 import { parseHttpUrl, UserAgent, type OutgoingRequest, type Result } from "./user-agent.ts";
 
 export interface FilledRequest extends OutgoingRequest {
   readonly json: Plain | undefined;
+}
+
+export interface Sending {
+  readonly spec: RequestSpec;
+  readonly request: OutgoingRequest;
+  readonly cookies: CookieJar;
 }
 
 export interface AttemptListener {
@@ -78,13 +85,14 @@ export class Requester {
     this.#backoff = env.timers.create("retry", () => this.#retry?.());
   }
 
-  send(spec: RequestSpec, request: OutgoingRequest, listener: AttemptListener, attempt = 1): void {
+  send(sending: Sending, listener: AttemptListener, attempt = 1): void {
+    const { spec, request, cookies } = sending;
     const timeoutMs = parseMilliseconds(spec.timeout, TIMEOUT_MS);
     listener.onStart(attempt);
-    this.#agent.fetch(request, { timeoutMs, isFinal: (status) => isExpected(spec, status) }, (result) => {
+    this.#agent.fetch(request, { timeoutMs, cookies, isFinal: (status) => isExpected(spec, status) }, (result) => {
       const isLast = attempt > (spec.retries ?? 0) || !isUnavailable(spec, result);
       if (!isLast) {
-        this.#retry = () => this.send(spec, request, listener, attempt + 1);
+        this.#retry = () => this.send(sending, listener, attempt + 1);
         this.#backoff.arm(Math.min(BACKOFF_MS.max, BACKOFF_MS.first << Math.min(attempt - 1, 16)));
       }
       listener.onResult(result, attempt, isLast);

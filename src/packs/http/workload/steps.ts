@@ -17,10 +17,12 @@ import {
   type Path,
   type Report,
 } from "../values.ts";
+import { listKeptNames } from "./step-names.ts";
 import { parseHttpUrl } from "./user-agent.ts";
 
 export const METHODS = ["GET", "POST", "PUT", "PATCH", "DELETE", "HEAD", "OPTIONS"];
 const BUILT_IN_NAMES = ["client", "n", "uuid", "key"];
+const SETUP_NAMES = ["uuid", "key"];
 const REQUEST_TEXT = 'a method and a path, such as "POST /orders"';
 const STATUS_TEXT = "a status, such as 201 or 2xx, or a list of them";
 
@@ -63,6 +65,11 @@ const historySchema = z.strictObject(
 const stepSchema = z.strictObject(
   {
     ...requestFields,
+    user: z
+      .string({ error: "a name, such as ann" })
+      .min(1)
+      .optional()
+      .describe("Sends and stores the cookies of this user, apart from those of other steps."),
     keep: z
       .record(z.string().regex(/^[A-Za-z_][\w-]*$/, { error: "a name, such as order" }), valueSchema)
       .optional()
@@ -77,16 +84,27 @@ const stepSchema = z.strictObject(
 export type RequestSpec = z.infer<z.ZodObject<typeof requestFields>>;
 export type Step = z.infer<typeof stepSchema>;
 
-export const workloadFields = z.strictObject({
-  steps: z
-    .array(stepSchema, { error: "a list of steps, such as [{ request: GET /health }]" })
-    .min(1)
-    .superRefine((steps, context) => validateSteps(steps, reportTo(context)))
-    .describe("Requests of one round, in order."),
-  settle: durationText()
-    .optional()
-    .describe("Time after a fault in which `expect` still ignores a 5xx or a missing answer. Default 5s."),
-});
+const stepsSchema = z.array(stepSchema, { error: "a list of steps, such as [{ request: GET /health }]" }).min(1);
+
+export const workloadFields = z
+  .strictObject({
+    setup: stepsSchema
+      .optional()
+      .describe("Requests that are sent once, before any round. All clients get their kept names and their cookies."),
+    steps: stepsSchema.describe("Requests of one round, in order."),
+    rounds: z.int().min(1).max(1_000_000).optional().describe("Number of rounds after which each client ends."),
+    settle: durationText()
+      .optional()
+      .describe("Time after a fault in which `expect` still ignores a 5xx or a missing answer. Default 5s."),
+  })
+  .superRefine(({ setup = [], steps }, context) => {
+    const report = reportTo(context);
+    validateSteps(setup, SETUP_NAMES, (path, expected) => report(["setup", ...path], expected));
+    const names = [...new Set([...BUILT_IN_NAMES, ...listKeptNames(setup)])];
+    validateSteps(steps, names, (path, expected) => report(["steps", ...path], expected));
+  });
+
+export type WorkloadFields = z.infer<typeof workloadFields>;
 
 export const finalFields = z
   .strictObject({
@@ -120,8 +138,8 @@ export function findHosts(request: unknown, path: Path): NamedHost[] {
   return host === undefined || host.includes("{") ? [] : [{ path, host }];
 }
 
-function validateSteps(steps: readonly Step[], reportAll: Report): void {
-  const list = [...BUILT_IN_NAMES];
+function validateSteps(steps: readonly Step[], known: readonly string[], reportAll: Report): void {
+  const list = [...known];
   steps.forEach((step, i) => {
     const report: Report = (path, expected) => reportAll([i, ...path], expected);
     const kept = Object.entries(step.keep ?? {});
@@ -135,6 +153,7 @@ function validateSteps(steps: readonly Step[], reportAll: Report): void {
     };
     add(drawn);
     validateRequest(step, { list }, report);
+    validateValue(step.user, ["user"], { list }, report);
     validateHistory(step, { list }, report);
     add(kept);
   });

@@ -7,7 +7,7 @@ import { ClientConnection, CLOSED, type NoAnswer } from "../client-connection.ts
 import { Content } from "../content.ts";
 import { getHeader, type ResponseHead } from "../parser.ts";
 import { encodeUtf8, formatHead, openTcp, requireMachine, type HeaderList } from "../wire.ts";
-import { CookieJar } from "./cookie-jar.ts";
+import type { CookieJar } from "./cookie-jar.ts";
 
 export interface OutgoingRequest {
   readonly method: string;
@@ -19,6 +19,7 @@ export interface OutgoingRequest {
 
 export interface FetchOptions {
   readonly timeoutMs: number;
+  readonly cookies: CookieJar;
   /** True for a status that is the answer, although it redirects. */
   readonly isFinal: (status: number) => boolean;
 }
@@ -44,7 +45,6 @@ const REDIRECTS = [301, 302, 303, 307, 308];
 /** Makes one request at a time. */
 export class UserAgent {
   readonly #env: NodeEnv;
-  readonly #cookies: CookieJar;
   readonly #kept = new Map<string, ClientConnection>();
   readonly #deadline: Timer;
   /** Delivers a failure that needs no network in a separate event. */
@@ -57,7 +57,6 @@ export class UserAgent {
   constructor(env: NodeEnv, turn: number) {
     this.#env = env;
     this.#turn = turn;
-    this.#cookies = new CookieJar(env.clock);
     this.#failure = env.timers.create("request failure", () =>
       this.#end({ error: this.#error, mayHaveArrived: false }),
     );
@@ -68,10 +67,10 @@ export class UserAgent {
     });
   }
 
-  fetch(request: OutgoingRequest, { timeoutMs, isFinal }: FetchOptions, onResult: (result: Result) => void): void {
+  fetch(request: OutgoingRequest, options: FetchOptions, onResult: (result: Result) => void): void {
     const startedAtMs = this.#env.clock.monotonic();
-    this.#fetch = { timeoutMs, isFinal, onResult, startedAtMs, idleMs: 0, redirects: 0 };
-    this.#deadline.arm(timeoutMs);
+    this.#fetch = { ...options, onResult, startedAtMs, idleMs: 0, redirects: 0 };
+    this.#deadline.arm(options.timeoutMs);
     this.#send(this.#fetch, request, 0);
   }
 
@@ -95,10 +94,10 @@ export class UserAgent {
     fetch.connection = connection;
     let head: ResponseHead;
     let body = "";
-    connection.send(method, this.#format(request), {
+    connection.send(method, this.#format(request, fetch.cookies), {
       onHead: (received) => {
         head = received;
-        this.#cookies.store(url, head.headers);
+        fetch.cookies.store(url, head.headers, this.#env.clock.wall());
       },
       onBody: (data) => {
         body += data;
@@ -129,7 +128,7 @@ export class UserAgent {
     return connection;
   }
 
-  #format({ method, url, headers, body }: OutgoingRequest): string {
+  #format({ method, url, headers, body }: OutgoingRequest, jar: CookieJar): string {
     const all = new Map([
       ["host", url.host],
       ["user-agent", "faultline"],
@@ -137,7 +136,7 @@ export class UserAgent {
     ]);
     if (url.username !== "") all.set("authorization", formatBasicAuth(url));
     for (const [name, value] of headers) all.set(name, encodeUtf8(value));
-    const cookies = [all.get("cookie") ?? "", this.#cookies.format(url)].filter((text) => text !== "");
+    const cookies = [all.get("cookie") ?? "", jar.format(url, this.#env.clock.wall())].filter((text) => text !== "");
     if (cookies.length > 0) all.set("cookie", cookies.join("; "));
     const bytes = encodeUtf8(body ?? "");
     if (body !== undefined || /^(POST|PUT|PATCH)$/.test(method)) all.set("content-length", `${bytes.length}`);

@@ -1,0 +1,38 @@
+// A note for a workload that sent fewer requests than its scenario asks for.
+import type { ClientConfig } from "../../../lab/pack/workload.ts";
+import type { NodeEnv } from "../../../system/ports/node.ts";
+import { formatDuration } from "../../../trace/units.ts";
+import type { WorkloadFields } from "./steps.ts";
+import type { Team } from "./team.ts";
+
+export const SHORTFALL_POINT = "client.shortfall";
+/** Share of the rounds that may be missed without a note. */
+const TOLERANCE = 0.1;
+
+type Config = Omit<ClientConfig, "fields"> & { readonly fields: WorkloadFields };
+
+export function reportShortfall({ observer }: NodeEnv, config: Config, ended: Team["ended"]): void {
+  const { clients, intervalMs, target, fields } = config;
+  const { rounds, missedRounds, unsentRounds, busyMs } = ended;
+  const report = (text: string): void =>
+    observer.point(SHORTFALL_POINT, { text: `The workload for ${target} ${text}` });
+  if (unsentRounds > 0) {
+    const asked = (fields.rounds ?? 0) * clients;
+    report(
+      `ended after ${asked - unsentRounds} of its ${asked} rounds. Give it a later "until", or a longer "duration".`,
+    );
+  }
+  if (missedRounds < Math.max(1, TOLERANCE * (rounds + missedRounds))) return;
+  const roundMs = Math.round(busyMs / rounds);
+  const asked = (clients * 1_000) / intervalMs;
+  const reached = (asked * rounds) / (rounds + missedRounds);
+  const needed = Math.max(clients + 1, Math.ceil((roundMs * clients) / (intervalMs * fields.steps.length)));
+  report(
+    `reached ${formatRate(reached)} of its rate of ${formatRate(asked)}. A client waits for its answers, and a round took ` +
+      `${formatDuration(roundMs * 1_000)} on average. Use "clients: ${needed}", or a lower rate.`,
+  );
+}
+
+function formatRate(perSecond: number): string {
+  return `${Number(perSecond.toPrecision(perSecond < 10 ? 2 : 3))}/s`;
+}

@@ -1,0 +1,115 @@
+// Runs one step: builds its request, sends it, records each attempt as an operation, and keeps values of the answer.
+// The caller chooses the steps and their order, and decides what a failure means.
+import type { NodeEnv } from "../../../system/ports/node.ts";
+import type { Plain } from "../../../trace/plain.ts";
+import { isPath, type Content } from "../content.ts";
+import { createUuid, fillText, fillValue, sortedEntries, type Scope } from "../values.ts";
+import { createCall, describeMissingPath, isSuccess, markAsRetry, OperationJudge } from "./operations.ts";
+import { describeResult, fillRequest, Requester, type FilledRequest } from "./request.ts";
+import type { KeptNames, Users } from "./session.ts";
+import type { Step } from "./steps.ts";
+import type { Result } from "./user-agent.ts";
+
+/** A request after its last attempt. */
+export interface Exchange {
+  readonly request: FilledRequest;
+  readonly result: Result;
+  readonly attempts: number;
+  /** Time since its first attempt, or since the earlier use of its connection. */
+  readonly exposedMs: number;
+}
+
+export type StepEnd =
+  /** `missedValue` describes an answer without the value that `as` reads. */
+  | { readonly type: "succeeded"; readonly exchange: Exchange; readonly missedValue: string | undefined }
+  /** It got no answer, or another status than it needs. */
+  | { readonly type: "failed"; readonly exchange: Exchange; readonly reason: string }
+  /** Its URL is none, or its answer lacks a value to keep. */
+  | { readonly type: "unusable"; readonly reason: string };
+
+export interface StepContext {
+  readonly names: KeptNames;
+  readonly users: Users;
+}
+
+/** Runs one step at a time, on connections of its own. */
+export class StepRunner {
+  /** True once any attempt got further than a refused connection. */
+  hasConnected = false;
+  readonly #env: NodeEnv;
+  readonly #target: URL | undefined;
+  readonly #requester: Requester;
+  readonly #judges = new Map<Step, OperationJudge>();
+
+  /** @param turn  Index of the node of a group that its first connection goes to. */
+  constructor(env: NodeEnv, target: URL | undefined, turn: number) {
+    this.#env = env;
+    this.#target = target;
+    this.#requester = new Requester(env, turn);
+  }
+
+  run(step: Step, { names, users }: StepContext, onEnd: (end: StepEnd) => void): void {
+    const { observer, clock } = this.#env;
+    const scope = createScope(this.#env, names);
+    const drawn = sortedEntries(step.keep ?? {}).filter(([, value]) => !isPath(value));
+    for (const [name, value] of drawn.map(([key, part]) => [key, fillValue(part, scope)] as const))
+      names.set(name, value);
+    const request = fillRequest(step, this.#target, scope);
+    if (typeof request === "string")
+      return onEnd({ type: "unusable", reason: `${JSON.stringify(request)} is no HTTP URL` });
+    const judge = this.#judges.get(step) ?? new OperationJudge(step);
+    this.#judges.set(step, judge);
+    const call = createCall(step, request, scope);
+    const cookies = users.findCookies(fillText(step.user ?? "", scope));
+    const startedAtMs = clock.monotonic();
+    let operation = 0;
+    let idleMs = 0;
+    this.#requester.send(
+      { spec: step, request, cookies },
+      {
+        onStart: (attempt) => {
+          operation = observer.invoke(attempt === 1 ? call : markAsRetry(call));
+        },
+        onResult: (result, attempts, isLast) => {
+          const { outcome, value } = judge.judge(result);
+          const { answer } = result;
+          const end = answer === undefined ? { error: result.error } : { status: answer.status };
+          const facts = { request: step.request, latencyMs: result.latencyMs, ...end };
+          observer.complete(operation, outcome, value === undefined ? facts : { ...facts, value });
+          idleMs = Math.max(idleMs, result.idleMs);
+          this.hasConnected ||= answer !== undefined || result.error !== "ECONNREFUSED";
+          if (!isLast) return;
+          const exchange = { request, result, attempts, exposedMs: clock.monotonic() - startedAtMs + idleMs };
+          if (answer === undefined || !isSuccess(step, answer))
+            return onEnd({ type: "failed", exchange, reason: `the last request got ${describeResult(result)}` });
+          const reason = keepValues(step, answer, names);
+          if (reason !== undefined) onEnd({ type: "unusable", reason });
+          else onEnd({ type: "succeeded", exchange, missedValue: judge.missedValue });
+        },
+      },
+    );
+  }
+
+  close(): void {
+    this.#requester.close();
+  }
+}
+
+/** `{uuid}` is new in each step, and the same in its attempts. */
+export function createScope({ random }: NodeEnv, names: KeptNames): Scope {
+  let uuid: string | undefined;
+  const lookUp = (name: string): Plain | undefined =>
+    name === "uuid" && !names.has(name) ? (uuid ??= createUuid(random)) : names.get(name);
+  return { random, lookUp };
+}
+
+/** @returns the description of an answer that lacks one of the paths. */
+function keepValues(step: Step, answer: Content, names: KeptNames): string | undefined {
+  for (const [name, path] of sortedEntries(step.keep ?? {})) {
+    if (!isPath(path)) continue;
+    const value = answer.select(path);
+    if (value === undefined) return describeMissingPath(answer, path);
+    names.set(name, value);
+  }
+  return undefined;
+}

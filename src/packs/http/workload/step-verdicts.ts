@@ -1,0 +1,103 @@
+// Turns the ends of a client's steps into records for the rules: violations, and reasons why the run proves nothing.
+import type { NodeEnv } from "../../../system/ports/node.ts";
+import { formatDuration } from "../../../trace/units.ts";
+import { requireMachine } from "../wire.ts";
+import { describeExpected, describeRequest, describeResult, isUnavailable } from "./request.ts";
+import type { Exchange, StepEnd } from "./step-runner.ts";
+import type { Step } from "./steps.ts";
+
+export const SETTLE_MS = 5_000;
+/** A step that still fails this long after the faults must succeed again before the run ends. */
+const AFTERMATH_MS = 1_000;
+
+interface StepState {
+  hasSucceeded: boolean;
+  /** Why the run proves nothing about this step; empty if it does. */
+  doubt: string;
+}
+
+export interface VerdictOptions {
+  /** Name that all clients with these steps share. One of them without a doubt settles it for all. */
+  readonly name: string;
+  readonly steps: readonly Step[];
+  readonly settleMs: number;
+}
+
+export class StepVerdicts {
+  readonly #env: NodeEnv;
+  readonly #options: VerdictOptions;
+  readonly #states: ReadonlyMap<Step, StepState>;
+
+  constructor(env: NodeEnv, options: VerdictOptions) {
+    this.#env = env;
+    this.#options = options;
+    const doubt = ({ request }: Step): string =>
+      `the step "${request}" never succeeded: the run ended before its answer`;
+    this.#states = new Map(options.steps.map((step) => [step, { hasSucceeded: false, doubt: doubt(step) }]));
+    this.#reportDoubt();
+  }
+
+  /**
+   * A node is ready with its first port, which may be another one. Refusals before a client's first connection are
+   * therefore no failure.
+   *
+   * @returns true if the step only came too early.
+   */
+  excuseEarlyRefusal(step: Step, end: StepEnd): boolean {
+    if (end.type !== "failed" || requireMachine(this.#env).isDisturbed(end.exchange.exposedMs)) return false;
+    this.#stateOf(step).doubt =
+      `the step "${step.request}" never succeeded: ${end.exchange.request.url.host} refuses connections. Check the port, and that the server listens on 0.0.0.0`;
+    this.#reportDoubt();
+    return true;
+  }
+
+  judge(step: Step, end: StepEnd): void {
+    const { observer } = this.#env;
+    const state = this.#stateOf(step);
+    if (end.type === "succeeded") {
+      if (step.expect !== undefined) observer.point("client.expected");
+      state.hasSucceeded = true;
+      state.doubt =
+        end.missedValue === undefined ? "" : `the step "${step.request}" never read a value: ${end.missedValue}`;
+      this.#reportDoubt();
+      observer.state("request", "ok");
+      return;
+    }
+    if (end.type === "failed") this.#judgeFailure(step, end.exchange);
+    if (!state.hasSucceeded) state.doubt = `the step "${step.request}" never succeeded: ${end.reason}`;
+    this.#reportDoubt();
+    observer.state("request", "failed", { step: step.request, reason: end.reason });
+  }
+
+  #judgeFailure(step: Step, { request, result, attempts, exposedMs }: Exchange): void {
+    if (step.expect === undefined) return;
+    const state = this.#stateOf(step);
+    const machine = requireMachine(this.#env);
+    const { settleMs } = this.#options;
+    const isOutage = isUnavailable(step, result);
+    if (isOutage && machine.isDisturbed(exposedMs + settleMs)) {
+      if (state.hasSucceeded && !machine.isDisturbed(exposedMs + AFTERMATH_MS))
+        state.doubt = `the step "${step.request}" did not succeed again after the faults: the last request got ${describeResult(result)}. Let the workload run longer`;
+      return;
+    }
+    const attempt = attempts > 1 ? ` at attempt ${attempts}` : "";
+    const calm = isOutage
+      ? ` No fault acted during the request or in the ${formatDuration(settleMs * 1_000)} before it.`
+      : "";
+    const message = `${describeRequest(request)} got ${describeResult(result)}${attempt}; expected ${describeExpected(step)}.${calm}`;
+    this.#env.observer.point("client.violation", {
+      message,
+      expected: describeExpected(step),
+      observed: describeResult(result),
+    });
+  }
+
+  #stateOf(step: Step): StepState {
+    return this.#states.get(step) as StepState;
+  }
+
+  #reportDoubt(): void {
+    const doubt = [...this.#states.values()].find((state) => state.doubt !== "")?.doubt ?? "";
+    this.#env.observer.state(`undecided>${this.#options.name}`, doubt);
+  }
+}

@@ -1,0 +1,24 @@
+// The state that the clients of one workload share in a run, outside their machines.
+import type { NodeEnv } from "../../../system/ports/node.ts";
+import { requireMachine } from "../wire.ts";
+import type { Prepared } from "./session.ts";
+
+export interface Team {
+  /** Absent until the steps of `setup` have ended. */
+  setup?: Prepared | "failed";
+  /** Sums over the clients that have ended. */
+  readonly ended: { clients: number; rounds: number; missedRounds: number; busyMs: number; unsentRounds: number };
+}
+
+const TEAMS = new WeakMap<object, Map<string, Team>>();
+
+/** @param firstClient  Name of the workload's first client. */
+export function findTeam(env: NodeEnv, firstClient: string): Team {
+  const cluster = requireMachine(env).names;
+  const teams = TEAMS.get(cluster) ?? new Map<string, Team>();
+  const team = teams.get(firstClient) ?? {
+    ended: { clients: 0, rounds: 0, missedRounds: 0, busyMs: 0, unsentRounds: 0 },
+  };
+  TEAMS.set(cluster, teams.set(firstClient, team));
+  return team;
+}
