@@ -64,3 +64,8 @@ export interface NodeWorld {
   /** Creates the shims of a process. */
   readonly shims?: ((env: NodeEnv) => Shims) | undefined;
 }
+
+/** Schedules simulator work, with the current cause. */
+export function defer({ kernel, workHandler }: NodeWorld, work: (cause: RecordId) => void, delay: Micros = 0): void {
+  kernel.schedule(kernel.now + delay, workHandler, 0, kernel.trace.cause, work);
+}

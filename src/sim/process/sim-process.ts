@@ -1,0 +1,125 @@
+import { FailStopError, ProcessExit } from "../../system/ports/errors.ts";
+import type { NodeId, RunningProgram } from "../../system/ports/node.ts";
+import type { Message } from "../../system/ports/transport.ts";
+import type { Micros, RecordId } from "../../trace/record.ts";
+import type { ExecutionContext } from "../kernel/kernel.ts";
+import { EscapeError } from "../node/patches/calls.ts";
+import type { Cpu } from "./cpu.ts";
+import type { Incarnation } from "./incarnation.ts";
+import { defer, type NodeWorld } from "./node-world.ts";
+
+export type EndReason = "crash" | "kill" | "stop" | "uncaught" | "fail-stop" | "exit" | "watchdog";
+
+/** Recorded reason of an end: the error, or the process's exit code. */
+export interface EndFields {
+  readonly error?: string;
+  readonly code?: number;
+  readonly signal?: "SIGTERM" | "SIGKILL";
+  /** True for the exit of a server. */
+  readonly listened?: boolean;
+}
+
+export interface SimProcessOptions {
+  readonly world: NodeWorld;
+  readonly node: Cpu & ExecutionContext & { readonly id: NodeId; inTurn(effect: () => void): void };
+  readonly incarnation: Incarnation;
+  /** Ends the process. @returns the record of its end. */
+  readonly end: (reason: EndReason, fields?: EndFields) => RecordId;
+}
+
+/** The program of one incarnation. It receives signals and admin commands, and its uncaught errors end the process. */
+export class SimProcess {
+  /** Absent until the program's `start` has returned, and after its end. */
+  running: RunningProgram | undefined;
+  hasListened = false;
+  /** Callers of {@link SimProcess.terminate} that wait for the end. */
+  readonly terminators: ((isKilled: boolean) => void)[] = [];
+  readonly #options: SimProcessOptions;
+
+  constructor(options: SimProcessOptions) {
+    this.#options = options;
+  }
+
+  /** Calls the program's `stop`, then ends the process. */
+  stop(): void {
+    const { world, node, incarnation } = this.#options;
+    defer(world, (cause) => {
+      if (!incarnation.isOpen || node.state !== "up") return;
+      world.kernel.enter(node, cause, () => this.running?.stop?.());
+      // A separate event lets the microtasks of `stop` drain first.
+      this.#stopLater({});
+    });
+  }
+
+  /** Sends SIGTERM, and SIGKILL after `grace`. */
+  terminate(grace: Micros, onEnded: (isKilled: boolean) => void): void {
+    this.terminators.push(onEnded);
+    this.#send(() => {
+      const { running } = this;
+      if (running?.terminate === undefined) {
+        running?.stop?.();
+        this.#stopLater({ code: 0 });
+      } else if (!running.terminate()) this.#stopNow({ signal: "SIGTERM" });
+    });
+    this.#stopLater({ signal: "SIGKILL" }, grace);
+  }
+
+  /** @returns true if the program accepts commands. */
+  control(command: Message): boolean {
+    if (this.running?.control === undefined) return false;
+    this.#send(() => this.running?.control?.(command));
+    return true;
+  }
+
+  onError(error: unknown, isRejection: boolean): void {
+    // The kernel already fails the run for a non-deterministic call, even if the program catches the error.
+    if (error instanceof EscapeError || this.#hasEnded()) return;
+    const { world, node, end } = this.#options;
+    if (error instanceof FailStopError) return this.#endInTurn(() => end("fail-stop", { error: error.message }));
+    if (error instanceof ProcessExit) {
+      const fields = { code: error.exitCode, ...(this.hasListened && { listened: true }) };
+      return this.#endInTurn(() => end("exit", fields));
+    }
+    try {
+      if (this.running?.caught?.(error, isRejection) === true || this.#hasEnded()) return;
+    } catch (thrown) {
+      // The program's own handler threw or exited. It gets no second call.
+      this.running = undefined;
+      return this.onError(thrown, false);
+    }
+    const known = error instanceof Error ? error : new Error(String(error));
+    const record = world.kernel.trace.cause;
+    const text = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
+    this.#endInTurn(() => {
+      const ended = end("uncaught", { error: text });
+      world.errors.push({ node: node.id, time: world.kernel.now, error: known, isRejection, record, ended });
+    });
+  }
+
+  /** Runs program code in a separate event; late if the process is paused. */
+  #send(work: () => void): void {
+    const { world, node, incarnation } = this.#options;
+    defer(world, (cause) => {
+      if (incarnation.isOpen) node.take({ run: () => world.kernel.enter(node, cause, work) });
+    });
+  }
+
+  #stopNow(fields: EndFields): void {
+    if (this.#options.incarnation.isOpen) this.#options.end("stop", fields);
+  }
+
+  #stopLater(fields: EndFields, delay: Micros = 0): void {
+    defer(this.#options.world, () => this.#stopNow(fields), delay);
+  }
+
+  /** Ends the process by its own doing, after the effects of its earlier code. */
+  #endInTurn(end: () => void): void {
+    this.#options.incarnation.isEnding = true;
+    this.#options.node.inTurn(end);
+  }
+
+  #hasEnded(): boolean {
+    const { node, incarnation } = this.#options;
+    return node.state === "down" || incarnation.isEnding;
+  }
+}
