@@ -16,6 +16,7 @@ COPY --from=build /build/package.json ./
 COPY --from=build /build/node_modules ./node_modules
 COPY --from=build /build/dist ./dist
 COPY schema ./schema
+COPY native ./native
 COPY vendor ./vendor
 COPY scenarios ./scenarios
 COPY examples ./examples

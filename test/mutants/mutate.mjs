@@ -28,7 +28,7 @@ export async function buildWithBug(mutant) {
   const sources = mutateSources(mutant);
   const directory = mkdtempSync(join(tmpdir(), `faultline-mutant-${mutant.id}-`));
   await build(join(directory, "dist"), sources);
-  for (const name of ["package.json", "scenarios", "vendor"])
+  for (const name of ["package.json", "scenarios", "native", "vendor"])
     cpSync(join(root, name), join(directory, name), { recursive: true });
   symlinkSync(join(root, "node_modules"), join(directory, "node_modules"));
   return { directory, remove: () => rmSync(directory, { recursive: true, force: true }) };

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 
-/** Redis's own Lua, built by `vendor/redis-lua/build.sh`. Read when this file is loaded, since a program that runs may read no files. */
+/** Redis's own Lua, built by `native/redis-lua/build.sh`. Read when this file is loaded, since a program that runs may read no files. */
 const BYTES = readFileSync(new URL("../../../vendor/redis-lua/lua.wasm", import.meta.url));
 
 /** The part of Node's `WebAssembly` that is used here: its types come with those of browsers only. */

@@ -35,7 +35,7 @@ const listProcesses = (inside: string): string[] =>
   );
 
 it("the library compiles without a warning", () => {
-  const flags = ["-O2", "-Wall", "-Wextra", "-Werror", "-fsyntax-only", "vendor/postgres/lockstep.c"];
+  const flags = ["-O2", "-Wall", "-Wextra", "-Werror", "-fsyntax-only", "native/postgres/lockstep.c"];
   expect(spawnSync("cc", flags, { encoding: "utf8" })).toMatchObject({ status: 0, stderr: "" });
 });
 

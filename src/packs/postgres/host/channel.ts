@@ -1,4 +1,4 @@
-// The simulator's half of the protocol in vendor/postgres/lockstep.c, whose numbers and layouts these are.
+// The simulator's half of the protocol in native/postgres/lockstep.c, whose numbers and layouts these are.
 import { closeSync, openSync, readSync, unlinkSync, writeSync } from "node:fs";
 import { onRealMachine } from "../../../sim/real-processes.ts";
 

@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { createAtomically, findCacheFolder, sha256 } from "./cache.ts";
 import { createSetupError } from "./setup-error.ts";
 
-const SOURCE = fileURLToPath(new URL("../../../../vendor/postgres/lockstep.c", import.meta.url));
+const SOURCE = fileURLToPath(new URL("../../../../native/postgres/lockstep.c", import.meta.url));
 /** The folder in which a packed package carries the library. */
 const PACKED_FOLDER = fileURLToPath(new URL("../../../../dist/native", import.meta.url));
 

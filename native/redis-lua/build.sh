@@ -1,8 +1,9 @@
 #!/bin/sh
-# Builds lua.wasm from the sources of Redis: sh build.sh REDIS_SOURCE_FOLDER
+# Builds vendor/redis-lua/lua.wasm from the sources of Redis: sh build.sh REDIS_SOURCE_FOLDER
 # Needs, on Debian 12: apt-get install clang-14 lld-14 wasi-libc libclang-rt-14-dev-wasm32
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
+out="$here/../../vendor/redis-lua/lua.wasm"
 work=$(mktemp -d)
 trap 'rm -r "$work"' EXIT
 cp "$1"/deps/lua/src/*.[ch] "$work"
@@ -43,5 +44,5 @@ clang-14 --target=wasm32-wasi --sysroot=/usr -Os -flto -w -DNDEBUG -DENABLE_CJSO
   $(for name in $sources; do echo "$name.c"; done) "$here/host.c" \
   -nostartfiles -Wl,--no-entry,--strip-all,--stack-first,-z,stack-size=524288,--max-memory=268435456 \
   -Wl,--export=__stack_pointer,--export-table $(for name in $exports; do echo "-Wl,--export=$name"; done) \
-  -o "$here/lua.wasm"
-ls -l "$here/lua.wasm"
+  -o "$out"
+ls -l "$out"
