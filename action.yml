@@ -35,6 +35,9 @@ inputs:
   artifact:
     description: Name of the artifact that the reports are kept as. auto names it after the job, and numbers jobs of a matrix and further uses; nothing is kept when it is empty.
     default: auto
+  upload-unmasked:
+    description: true also uploads trace.bin and the scenarios of findings, which contain the secrets of a run.
+    default: "false"
   working-directory:
     description: Where the project is.
     default: .
@@ -96,7 +99,19 @@ runs:
         npx --no-install faultline "${args[@]}" || code=$?
         echo "exit-code=$code" >> "$GITHUB_OUTPUT"
         exit "$code"
-    - if: ${{ always() && steps.run.outputs.artifact != '' }}
+    - if: ${{ always() && steps.run.outputs.artifact != '' && inputs.upload-unmasked != 'true' }}
+      uses: actions/upload-artifact@v4
+      with:
+        name: ${{ steps.run.outputs.artifact }}
+        # The files that are left out keep the secrets of a run.
+        path: |
+          ${{ inputs.working-directory }}/${{ inputs.reports }}
+          !${{ inputs.working-directory }}/${{ inputs.reports }}/**/trace.bin
+          !${{ inputs.working-directory }}/${{ inputs.reports }}/**/*.yaml
+          !${{ inputs.working-directory }}/${{ inputs.reports }}/**/*.ts
+          !${{ inputs.working-directory }}/${{ inputs.reports }}/**/*.tmp
+        if-no-files-found: ignore
+    - if: ${{ always() && steps.run.outputs.artifact != '' && inputs.upload-unmasked == 'true' }}
       uses: actions/upload-artifact@v4
       with:
         name: ${{ steps.run.outputs.artifact }}

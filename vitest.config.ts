@@ -12,6 +12,8 @@ const REAL = [
   "test/docs/testing-page.test.ts",
   // The action and its shell script, each call a process.
   "test/docs/ci.test.ts",
+  // Every command, on a service with PostgreSQL.
+  "test/lab/secrets/upload.test.ts",
   // Every command of the pages, each a process.
   "test/docs/commands.test.ts",
   // Programs of the pages, compiled and run.

@@ -34,7 +34,7 @@ const LUA = "system/lua";
 const DIGESTS = "system/programs/redis/digests.ts";
 const SYSTEM = [PORTS, ...COMPONENTS, LUA, "system/programs", "system/programs/protocols"];
 const HISTORY = "history";
-const LAB_BELOW_RUN = ["lab/scenario", "lab/pack", "lab/checkers", "lab/report", "lab/catalog"];
+const LAB_BELOW_RUN = ["lab/scenario", "lab/pack", "lab/checkers", "lab/report", "lab/catalog", "lab/secrets"];
 
 /** Each pack, and the packs on whose records its rules depend. */
 const PACKS: Readonly<Record<string, readonly string[]>> = {
@@ -90,7 +90,7 @@ export const ROOMS: readonly Room[] = [
   // The lab: breaks that world and judges what happens.
   { room: HISTORY, mayImport: [], packages: [] },
   { room: "lab/checkers", mayImport: [TRACE, HISTORY], packages: [] },
-  { room: "lab/secrets", mayImport: [TRACE] },
+  { room: "lab/secrets", mayImport: [TRACE, "lab/catalog", "lab/scenario"] },
   { room: "lab/report", mayImport: [TRACE, "lab/secrets", "lab/pack", "lab/catalog", "lab/calls"] },
   { room: "lab/calls", mayImport: [TRACE, "lab/secrets", "lab/catalog"] },
   { room: "lab/scenario", mayImport: [KERNEL, PATCHES, "sim/faults", LOADER, TRACE] },
@@ -111,13 +111,17 @@ export const ROOMS: readonly Room[] = [
       "packs/compat.ts",
     ],
   },
-  { room: "lab/plan", mayImport: ["lab/run", "lab/catalog", "lab/pack", "lab/scenario", "sim/faults", KERNEL, TRACE] },
+  {
+    room: "lab/plan",
+    mayImport: ["lab/secrets", "lab/run", "lab/catalog", "lab/pack", "lab/scenario", "sim/faults", KERNEL, TRACE],
+  },
   { room: "lab/stack", mayImport: [PORTS, TRACE, "sim", "sim/faults", LOADER, "lab/scenario", "lab/checkers"] },
   { room: "lab/run", mayImport: [PORTS, TRACE, ...SIM, "sim/faults", ...LAB_BELOW_RUN, "lab/stack"] },
   {
     room: "lab/search",
     mayImport: [
       "lab/run",
+      "lab/secrets",
       "lab/plan",
       "lab/catalog",
       "lab/pack",

@@ -10,6 +10,7 @@ import type { RunResult } from "../trace/result.ts";
 import type { Trace } from "../trace/trace.ts";
 import { formatSeconds } from "../trace/units.ts";
 import type { Verdict } from "../trace/verdict.ts";
+import { maskRun } from "../lab/secrets/find-secrets.ts";
 import { formatExplanation } from "./explanation-lines.ts";
 import { formatPrinted } from "./failure-lines.ts";
 import { pc } from "./output.ts";
@@ -24,7 +25,8 @@ interface ConsoleReport {
 }
 
 /** Formats a run for the console: story, expectations, rules, and the command that repeats it. */
-export function consoleReport(report: ConsoleReport): string {
+export function consoleReport(given: ConsoleReport): string {
+  const report = maskRun(given);
   const { result } = report;
   const sections = [
     head(result),
@@ -109,7 +111,8 @@ function rules(result: RunResult): string[] {
 }
 
 /** Errors, notes and violations of a run. */
-export function formatProblems(report: ConsoleReport): string[] {
+export function formatProblems(given: ConsoleReport): string[] {
+  const report = maskRun(given);
   const { result, trace } = report;
   const lines: string[] = [];
   if (result.error !== undefined) {
@@ -133,8 +136,7 @@ export function formatProblems(report: ConsoleReport): string[] {
     if (error === undefined) lines.push(`  expected ${violation.expected}`, `  observed ${violation.observed}`);
     else lines.push(...stackLines(error.stack));
     lines.push(...formatPrinted(violation).map((line) => `  ${line}`));
-    if (trace !== undefined && explanation === undefined)
-      lines.push(...whyLines(trace, violation, findRunCatalog(result).decoders));
+    if (trace !== undefined && explanation === undefined) lines.push(...whyLines(result, trace, violation));
     lines.push(...seeLines(report, violation));
   }
   for (const fault of result.faults)

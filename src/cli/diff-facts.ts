@@ -2,6 +2,7 @@ import { canonicalJson } from "../trace/plain.ts";
 import { ABSENT, type DiffFact } from "../lab/report/diff/diff-model.ts";
 import type { Plain } from "../trace/plain.ts";
 import type { RunResult } from "../trace/result.ts";
+import { hashWholeScenario } from "../lab/secrets/mask-result.ts";
 
 /** Limit on the differences of two scenarios that are listed. */
 const PLACES_MAX = 12;
@@ -14,9 +15,12 @@ export function diffFacts(a: RunResult, b: RunResult): DiffFact[] {
 }
 
 function givenFacts(a: RunResult, b: RunResult): DiffFact[] {
+  const [first = "", second = ""] = [a, b].map((result) => hashWholeScenario(result).slice(0, 12));
+  const places =
+    a.scenarioName === b.scenarioName && first !== second ? scenarioFacts(a.scenario, b.scenario) : undefined;
   return [
     ...differing("scenario", a.scenarioName, b.scenarioName),
-    ...(a.scenarioName === b.scenarioName ? scenarioFacts(a.scenario, b.scenario) : []),
+    ...(places?.length === 0 ? differing("hash of the scenario with its secrets", first, second) : (places ?? [])),
     ...differing("seed", a.seed, b.seed),
     ...differing("version", a.tool.version, b.tool.version),
   ];

@@ -4,6 +4,9 @@ import type { DiffFact } from "../lab/report/diff/diff-model.ts";
 import { writeDiff } from "../lab/report/diff/html-diff.ts";
 import { canonicalJson } from "../trace/plain.ts";
 import { RESULT_VERSION, type RunResult } from "../trace/result.ts";
+import { createMask } from "../lab/secrets/find-secrets.ts";
+import { maskTexts } from "../trace/secrets/secrets.ts";
+import { hashWholeScenario } from "../lab/secrets/mask-result.ts";
 import { settingsFor } from "./config/settings.ts";
 import { diffFacts } from "./diff-facts.ts";
 import type { FlagsOf, DIFF } from "./flags.ts";
@@ -19,7 +22,7 @@ export async function run(flags: FlagsOf<typeof DIFF>): Promise<number> {
   const { report, reports } = await settingsFor(flags);
   const first = readStored(flags.first);
   const second = readStored(flags.second);
-  const { isSame, divergence, contradiction } = compareRuns(first, second);
+  const { isSame, divergence, contradiction } = maskTexts(compareRuns(first, second), createMask(first, second));
   const facts = diffFacts(first.result, second.result);
   const lines = facts.map(({ name, first: was, second: is }) => `${name}: ${pc.red(was)} → ${pc.green(is)}`);
   if (divergence !== undefined)
@@ -91,6 +94,6 @@ function nameOf(path: string): string {
 
 /** True if both results should be of the same run. */
 function areTwins(a: RunResult, b: RunResult): boolean {
-  const key = ({ scenario, seed, tool }: RunResult): string => canonicalJson({ scenario, seed, tool });
+  const key = (result: RunResult): string => canonicalJson([hashWholeScenario(result), result.seed, result.tool]);
   return key(a) === key(b);
 }

@@ -123,6 +123,8 @@ async function write(
       : await shrunkText(input, { codeFile, folder });
   await writing(path, () => writeWhole(path, text));
   const result = { ...run.result, source: { path, sha256: createHash("sha256").update(text).digest("hex") } };
-  const { directory } = await writing(folder, () => writeRun(folder, result, run.trace, { isBare }));
+  const { directory } = await writing(folder, () =>
+    writeRun(folder, result, run.trace, { isBare, shrunkFrom: source?.path }),
+  );
   return { files: { scenario: path, folder: directory }, run: { ...run, result } };
 }

@@ -7,6 +7,8 @@ import { runScenario } from "../lab/plan/run-scenario.ts";
 import { asNonDeterministic, type Verification } from "../lab/run/verify.ts";
 import { placeOfRun, writeRun } from "../lab/run/write-run.ts";
 import { joinSoftware } from "../trace/result.ts";
+import { createMask, maskRun } from "../lab/secrets/find-secrets.ts";
+import { maskTexts } from "../trace/secrets/secrets.ts";
 import { settingsFor } from "./config/settings.ts";
 import { consoleReport } from "./console-report.ts";
 import type { FlagsOf, REPLAY } from "./flags.ts";
@@ -27,7 +29,10 @@ export async function run(flags: FlagsOf<typeof REPLAY>): Promise<number> {
     isForPage: report,
   });
   const reference = await referenceOf(stored);
-  const comparison = compareRuns(reference, { result, trace });
+  const comparison = maskTexts(
+    compareRuns(reference, { result, trace }),
+    createMask({ result, trace }, { result, trace: reference.trace }),
+  );
   const { isSame, divergence } = comparison;
   const secondDigest = reference.result.digest;
   const verification: Verification = {
@@ -55,7 +60,8 @@ export async function run(flags: FlagsOf<typeof REPLAY>): Promise<number> {
   const { found } = loaded.input;
   if (found !== undefined && trace !== undefined && isSame)
     people.write(`${foundText(found, fingerprintOf(result, trace))}\n`);
-  if (flags.json) stdout.write(`${JSON.stringify({ ...comparison, result: judged })}\n`);
+  if (flags.json)
+    stdout.write(`${JSON.stringify({ ...comparison, result: maskRun({ result: judged, trace }).result })}\n`);
   if (report) await writing(reports, () => writeRun(reports, judged, trace, { isBare: settings.bare }));
   return judged.exitCode;
 }

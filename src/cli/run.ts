@@ -7,6 +7,8 @@ import type { TraceListener } from "../trace/listeners.ts";
 import type { RunResult } from "../trace/result.ts";
 import type { Trace } from "../trace/trace.ts";
 import { formatSeconds } from "../trace/units.ts";
+import { findScenarioSecrets } from "../lab/secrets/scenario-secrets.ts";
+import { SecretWatcher } from "../lab/secrets/secret-watcher.ts";
 import { pathsOf, settingsFor, type VerbSettings } from "./config/settings.ts";
 import type { FlagsOf, RUN } from "./flags.ts";
 import { onSignals } from "./ending.ts";
@@ -115,14 +117,7 @@ async function runOne({ loaded, seed }: PlannedRun, { reporters, folder, ...args
       line.update(() => `${name} seed ${seed}: ${formatSeconds(now)} of ${formatSeconds(duration)}`);
     };
     const keptMax = args.verify ? Infinity : REPORT_MAX;
-    const listeners =
-      (args.logs ?? isOneProgram(loaded))
-        ? () => [
-            printedLines((text) => {
-              line.say(text);
-            }),
-          ]
-        : [];
+    const listeners = (args.logs ?? isOneProgram(loaded)) ? () => printedLines(loaded, (text) => line.say(text)) : [];
     ({ result, trace } = await runScenario(loaded, {
       seed,
       keepTrace,
@@ -166,14 +161,16 @@ function isOneProgram({ input, source }: LoadedScenario): boolean {
 }
 
 /** Shows what programs print, line by line, with the virtual time and the node. */
-function printedLines(say: (line: string) => void): TraceListener {
-  return {
+function printedLines({ input, scenario }: LoadedScenario, say: (line: string) => void): TraceListener[] {
+  const watcher = new SecretWatcher(findScenarioSecrets(input), scenario.catalog.decoders);
+  const printer: TraceListener = {
     triggers: ["point:stdout", "point:stderr"],
     on(record) {
       if (record.kind !== "point" || record.origin !== "program") return;
-      const { text = "" } = record.fields;
-      const line = record.name === "stderr" ? pc.yellow(String(text)) : String(text);
+      const text = watcher.flush().maskValues(String(record.fields["text"] ?? ""));
+      const line = record.name === "stderr" ? pc.yellow(text) : text;
       say(`${pc.dim(`${formatSeconds(record.time).padStart(11)}  ${record.node}`)}  ${line}`);
     },
   };
+  return [...watcher.listeners, printer];
 }

@@ -2,6 +2,7 @@ import { generatePlan } from "../lab/plan/run-scenario.ts";
 import { verdictsOf } from "../lab/scenario/check-schema.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { describeConnectivity } from "../sim/faults/connectivity.ts";
+import { maskScenario } from "../lab/secrets/scenario-secrets.ts";
 import { pathsOf, settingsFor } from "./config/settings.ts";
 import type { FlagsOf, SHOW } from "./flags.ts";
 import { forPeople, pc, stdout } from "./output.ts";
@@ -13,10 +14,14 @@ export async function run(flags: FlagsOf<typeof SHOW>): Promise<number> {
   const settings = await settingsFor(flags);
   const shown: LoadedScenario[] = [];
   for (const loaded of await loadScenarios(pathsOf(flags.paths, settings)))
-    shown.push(await generatePlan(loaded, settings.seed));
+    shown.push(withoutSecrets(await generatePlan(loaded, settings.seed)));
   forPeople(flags.json).write(shown.map(scenarioText).join("\n"));
   if (flags.json) for (const { input } of shown) stdout.write(`${JSON.stringify(input)}\n`);
   return 0;
+}
+
+function withoutSecrets(loaded: LoadedScenario): LoadedScenario {
+  return { ...loaded, input: maskScenario(loaded.input) };
 }
 
 /** Describes a scenario with its drawn faults. */

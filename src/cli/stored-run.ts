@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, statSync } from "node:fs";
-import { basename, dirname, extname, join } from "node:path";
+import { basename, dirname, extname, join, relative } from "node:path";
 import { generatePlan } from "../lab/plan/run-scenario.ts";
 import { toolVersion } from "../lab/run/tool-version.ts";
 import { fileKind } from "../lab/scenario/load-kinds.ts";
@@ -12,6 +12,10 @@ import { decodeTrace, TraceFormatError } from "../trace/codec.ts";
 import { ORIGINS_VERSION, type Origins } from "../trace/origins.ts";
 import { RESULT_VERSION, type RunResult } from "../trace/result.ts";
 import type { Trace } from "../trace/trace.ts";
+import { maskRun } from "../lab/secrets/find-secrets.ts";
+import { listEnvFiles } from "../lab/secrets/scenario-secrets.ts";
+import { findWholeScenario } from "../lab/secrets/whole-scenario.ts";
+import { pc, stderr } from "./output.ts";
 import { loadFile, runUsedFiles } from "./scenario-files.ts";
 import { findRunCatalog } from "../lab/catalog/catalog.ts";
 
@@ -66,6 +70,7 @@ function codeFileOf(path: string | undefined): { readonly codeFile?: string } {
 
 /**
  * Reads a stored result with the records beside it, as data: nothing is asked of the version or the code that made it.
+ * The result is masked, also if an earlier version stored it whole.
  *
  * @param path  A `result.json`, or the folder that holds it.
  * @throws {ScenarioError} `RESULT_FILE` when it is none.
@@ -74,7 +79,15 @@ export function readStored(path: string): { readonly result: RunResult; readonly
   const file = storedFile(path, "a result.json, or its folder");
   const result = readResult(file);
   if (result === undefined) throw refusal("RESULT_FILE", file, "The file is not the result of a run.", "a result.json");
-  return { result, trace: readTrace(file) };
+  const trace = readTrace(file);
+  const stale = listEnvFiles(result.scenario).filter(
+    (one) => hashOf(one) !== result.files?.[relative(".", one).replaceAll("\\", "/")],
+  );
+  if (trace !== undefined && stale.length > 0)
+    stderr.write(
+      `${pc.yellow("!")} ${[...new Set(stale)].join(", ")} is missing here or has changed since the run, so its values may not be masked.\n`,
+    );
+  return maskRun({ result, trace });
 }
 
 function storedFile(path: string, expected: string): string {
@@ -160,10 +173,13 @@ async function loadResult(file: string, result: RunResult): Promise<StoredRun> {
   if (changed !== undefined)
     throw refusal("RESULT_CODE", file, `${changed[0]} has changed since the result was written.`, "unchanged code");
   await runUsedFiles(result.scenario);
-  const checked = checkScenario(result.scenario, findRunCatalog(result));
+  const trace = readTrace(file);
+  const checked = checkScenario(
+    await findWholeScenario({ result, trace }, { file, load: loadFile }),
+    findRunCatalog(result),
+  );
   if (checked.loaded === undefined) throw new ScenarioError(checked.problems.map((problem) => ({ ...problem, file })));
   const loaded = source === undefined ? checked.loaded : { ...checked.loaded, source };
-  const trace = readTrace(file);
   return { loaded, seed: result.seed, result, ...(trace === undefined ? {} : { trace }), ...code };
 }
 

@@ -1,7 +1,10 @@
+import { findRunCatalog } from "../lab/catalog/catalog.ts";
+import { findSecrets } from "../lab/secrets/find-secrets.ts";
 import { pc } from "./output.ts";
 import { recordText } from "../lab/report/text-trace.ts";
 import type { TraceRecord } from "../trace/record.ts";
-import { decodeRecord, type Decoder } from "../trace/decoder.ts";
+import { decodeRecord, truncate, type Decoder } from "../trace/decoder.ts";
+import type { RunResult } from "../trace/result.ts";
 import type { Trace } from "../trace/trace.ts";
 import { formatSeconds } from "../trace/units.ts";
 import type { Violation } from "../trace/verdict.ts";
@@ -13,7 +16,9 @@ const SHOWN: Readonly<Record<WhyRole, number>> = { fault: 2, missing: 2, decisiv
 const TEXT_MAX = 72;
 
 /** Why a rule was broken, in a few lines: the faults, the last messages that were missing, and what decided. */
-export function whyLines(trace: Trace, violation: Violation, decoders: readonly Decoder[]): string[] {
+export function whyLines(result: RunResult, trace: Trace, violation: Violation): string[] {
+  const { decoders } = findRunCatalog(result);
+  const { maskValues } = findSecrets({ result, trace });
   const slice = whySlice(trace, violation);
   const records = withoutPast(trace, slice).filter(({ index }) => !isEndOfEventLoop(trace.record(index)));
   const told = (Object.keys(SHOWN) as WhyRole[])
@@ -27,7 +32,7 @@ export function whyLines(trace: Trace, violation: Violation, decoders: readonly 
   const format = (label: string, list: readonly WhyRecord[]): string[] =>
     list.map(
       ({ index, because }, i) =>
-        `  ${(i === 0 ? label : "").padEnd(7)}  ${formatSeconds(trace.time(index))}  ${textOf(trace, index, decoders)}  ${pc.dim(because)}`,
+        `  ${(i === 0 ? label : "").padEnd(7)}  ${formatSeconds(trace.time(index))}  ${truncate(maskValues(textOf(trace, index, decoders)), TEXT_MAX)}  ${pc.dim(maskValues(because))}`,
     );
   const lines = [
     ...format("context", told.filter(isContext)),
@@ -84,6 +89,5 @@ function textOf(trace: Trace, index: number, decoders: readonly Decoder[]): stri
     return typeof kind === "string" ? `fault ${record.fault} (${kind})` : `fault ${record.fault} ${record.phase}`;
   }
   // The time stands before it already.
-  const text = decodedText(trace, record, decoders) ?? recordText(record).replace(/^\S+ /, "");
-  return text.length <= TEXT_MAX ? text : `${text.slice(0, TEXT_MAX - 1)}…`;
+  return decodedText(trace, record, decoders) ?? recordText(record).replace(/^\S+ /, "");
 }

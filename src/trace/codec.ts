@@ -1,6 +1,6 @@
 import { gunzipSync, gzipSync } from "node:zlib";
 import { Column, RECORD_WIDTH } from "./column.ts";
-import { Trace, type Body } from "./trace.ts";
+import { Trace, type Body, type Withheld } from "./trace.ts";
 
 const MAGIC = "FAULTLINE-TRACE";
 /** Version of the stored format; readers reject unknown versions. */
@@ -12,6 +12,7 @@ interface Header {
   readonly count: number;
   readonly strings: readonly string[];
   readonly bodies: readonly Body[];
+  readonly withheld?: Withheld | undefined;
 }
 
 /** Error for bytes that are not a valid trace. */
@@ -23,11 +24,11 @@ export class TraceFormatError extends Error {
  * Encodes a trace: gzip of a 4-byte length, a JSON header (strings, distinct bodies), then one little-endian int32 column after
  * another. Equal traces give equal decoded bytes everywhere; the gzip bytes themselves may differ between zlib builds.
  */
-export function encodeTrace(trace: Trace): Uint8Array {
+export function encodeTrace(trace: Trace, withheld = trace.withheld): Uint8Array {
   const { count, strings } = trace;
   const { texts, indexes } = distinctBodies(trace.bodies);
   // The bodies are JSON already.
-  const start = JSON.stringify({ magic: MAGIC, version: TRACE_VERSION, count, strings } satisfies Omit<
+  const start = JSON.stringify({ magic: MAGIC, version: TRACE_VERSION, count, strings, withheld } satisfies Omit<
     Header,
     "bodies"
   >);
@@ -82,6 +83,7 @@ export function decodeTrace(bytes: Uint8Array): Trace {
     throw new TraceFormatError(`The trace says it holds ${header.count} records, but its length is another.`);
   }
   const trace = new Trace();
+  if (header.withheld !== undefined) trace.withheld = header.withheld;
   // No spread: a call takes only about 120,000 arguments.
   trace.strings.length = 0;
   for (const text of header.strings) trace.strings.push(text);

@@ -90,6 +90,13 @@ export interface RunResult {
   readonly nodeVersion: string;
   /** The scenario after defaults, as JSON. */
   readonly scenario: Plain;
+  /** Set if `scenario` has masks in place of secrets, as in `result.json`. The whole scenario is then in `trace.bin`. */
+  readonly masked?: {
+    /** Of the whole scenario. */
+    readonly sha256: string;
+    /** The scenario file in which the secrets are written, by its path from the working directory. */
+    readonly from?: string;
+  };
   readonly scenarioName: string;
   /** Where it came from; `path` is relative to the working directory. */
   readonly source?: {

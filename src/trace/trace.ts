@@ -19,6 +19,14 @@ export type NameId = number;
 /** Types of a stored body: a message, fields, or an operation's value. */
 export type Body = Plain;
 
+/** The secrets that are masked in the other files of a stored run, and that a replay or a new report needs. */
+export interface Withheld {
+  /** The whole scenario, if that of the result is masked. */
+  readonly scenario?: Plain | undefined;
+  /** The keys in the source files of the origins. */
+  readonly keys?: readonly string[];
+}
+
 /** The stored records of one run, as integer columns; see {@link Column}. */
 export class Trace {
   readonly chunks: Int32Array[] = [];
@@ -27,6 +35,8 @@ export class Trace {
   count = 0;
   /** The request and the line of code behind each step, after an explaining run. They are no records. */
   origins?: Origins;
+  /** Of a stored run. */
+  withheld?: Withheld;
 
   /** Reads one {@link Column} of a record. */
   cell(id: RecordId, column: number): number {

@@ -83,7 +83,13 @@ jobs:
         uses: actions/upload-artifact@v4
         with:
           name: faultline
-          path: reports
+          # These files keep the secrets of a run, so they stay here.
+          path: |
+            reports
+            !reports/**/trace.bin
+            !reports/**/*.yaml
+            !reports/**/*.ts
+            !reports/**/*.tmp
           if-no-files-found: ignore
 `;
 

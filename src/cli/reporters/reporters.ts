@@ -1,6 +1,7 @@
 import { appendFile } from "node:fs/promises";
 import { writeWhole } from "../../lab/report/write-whole.ts";
 import { writing } from "../reports-folder.ts";
+import { maskRun } from "../../lab/secrets/find-secrets.ts";
 import { isForPrograms, type ReporterChoice, type ReporterName } from "./names.ts";
 import type { ReportedRun, Reporter, RunsEnd } from "./reporter.ts";
 
@@ -62,7 +63,8 @@ export class Reporters {
     return new Reporters(await Promise.all((hasStory ? names : ["default" as const, ...names]).map(open)), env);
   }
 
-  run(run: ReportedRun): void {
+  run(given: ReportedRun): void {
+    const run = maskRun(given);
     for (const channel of this.#channels) channel.write(channel.reporter.run(run));
   }
 

@@ -7,7 +7,7 @@ import type { FinishedRun } from "../../lab/run/run-once.ts";
 import { findError } from "../../trace/findings.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { formatSeconds } from "../../trace/units.ts";
-import { findRunCatalog } from "../../lab/catalog/catalog.ts";
+import { createMask, maskRun } from "../../lab/secrets/find-secrets.ts";
 
 export interface FailureNotes {
   /** Instead of what the run says of itself. */
@@ -25,7 +25,7 @@ export class ScenarioFailure extends Error {
   readonly #run: FinishedRun;
 
   constructor(run: FinishedRun, notes: FailureNotes = {}) {
-    super(messageOf(run, notes));
+    super(createMask(run)(messageOf(run, notes)));
     this.#run = run;
   }
 
@@ -45,7 +45,8 @@ function messageOf(run: FinishedRun, { title, place, foot = [] }: FailureNotes):
 const VIOLATIONS_MAX = 3;
 
 /** Formats a failed run: the broken rule, its causes, and the story up to it. No colours: it also goes to files. */
-export function failureText(run: FinishedRun): string {
+export function failureText(given: FinishedRun): string {
+  const run = maskRun(given);
   const { explanation } = run.result;
   const parts =
     explanation === undefined
@@ -94,7 +95,7 @@ function reasonLines({ result, trace }: FinishedRun): string[] {
       ...(findError(result, violation)?.stack ?? []).map((frame) => `    ${frame}`),
       ...formatPrinted(violation).map((line) => `  ${line}`),
       // The rules broken after the first one mostly follow from it.
-      ...(trace === undefined || i > 0 ? [] : whyLines(trace, violation, findRunCatalog(result).decoders)),
+      ...(trace === undefined || i > 0 ? [] : whyLines(result, trace, violation)),
     ]);
   if (broken.length > VIOLATIONS_MAX) lines.push(`  and ${String(broken.length - VIOLATIONS_MAX)} more rules`);
   for (const { text, held, reason } of result.expects)

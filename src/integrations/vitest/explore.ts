@@ -16,6 +16,8 @@ import type { SimTestBody } from "../tests/sim-test.ts";
 import { beginningOf, reportsOf, type Beginning } from "../tests/settings.ts";
 import { namesProjectCode } from "../../lab/catalog/lookups.ts";
 import { findCatalog } from "../../lab/catalog/catalog.ts";
+import { findSecrets } from "../../lab/secrets/find-secrets.ts";
+import { maskScenario } from "../../lab/secrets/scenario-secrets.ts";
 
 export interface ExploreOptions extends Pick<SearchOptions, "runs" | "shrinkRuns"> {
   /** Scenario whose faults are drawn: by its `plan`, if it has one; otherwise drawn faults replace its own. */
@@ -97,7 +99,7 @@ async function fail({ found, runs, template, options, beginning, test: running }
   const { run, seed, path, input } = found;
   const { name } = input;
   const codeFile = codeFileOf(template);
-  const yaml = scenarioYaml(input);
+  const yaml = scenarioYaml(maskScenario(input, findSecrets(run)));
   const reports = reportsOf(options.reports, process.env);
   const foot: string[] = [];
   if (reports !== undefined) {

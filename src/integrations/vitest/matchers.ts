@@ -4,6 +4,8 @@ import type { ScenarioInput } from "../../lab/scenario/model.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { failureText, failureTitle } from "../tests/scenario-failure.ts";
 import { finishedRun, verdictOf, verdictText } from "../tests/judged-run.ts";
+import { createMask } from "../../lab/secrets/find-secrets.ts";
+import { maskTexts } from "../../trace/secrets/secrets.ts";
 
 export interface Matched {
   readonly pass: boolean;
@@ -53,7 +55,7 @@ export const matchers = {
     const first = finishedRun(received);
     const { result } = first;
     const second = await runAlone(result.scenario as unknown as ScenarioInput, { seed: result.seed, keepTrace: true });
-    const { isSame, divergence } = compareRuns(first, second);
+    const { isSame, divergence } = maskTexts(compareRuns(first, second), createMask(first, second));
     const digests = `digest ${result.digest}, then ${second.result.digest}`;
     return {
       pass: isSame,

@@ -140,7 +140,7 @@ function linkServers(
     let at = next.get(key) ?? 0;
     // Calls that never reached a handler are skipped: a later one is there, and this one has another operation or was lost.
     const isSkipped = ({ call }: CallStep): boolean =>
-      !call.request.operation.startsWith(request.name.replace(/…$/, "")) || call.received === undefined;
+      !call.request.operation.startsWith(request.name.replace(/…$|•••.*/s, "")) || call.received === undefined;
     while ((steps[at + 1]?.record ?? Infinity) <= record && isSkipped(steps[at] as CallStep)) at++;
     const inbound = steps[at];
     if (inbound === undefined || inbound.record > record) continue;

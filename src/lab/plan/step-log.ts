@@ -1,6 +1,10 @@
 import { createStepMatcher, parseCallPattern, type NodeNames } from "../../trace/calls/pattern.ts";
 import type { Step } from "../../trace/calls/step.ts";
 import type { Micros } from "../../trace/record.ts";
+import type { Secrets } from "../../trace/secrets/secrets.ts";
+import { createNodeNames } from "../scenario/check-calls.ts";
+import type { Scenario } from "../scenario/model.ts";
+import { findScenarioSecrets } from "../secrets/scenario-secrets.ts";
 
 /** Steps count as a part of a process's start for so long. */
 const STARTING: Micros = 1_000_000;
@@ -23,14 +27,16 @@ export interface Visit {
 /** Names the site of each step of a run, and counts steps as the patterns of faults do. Its cost for a step is constant. */
 export class StepLog {
   readonly #names: NodeNames;
+  readonly #secrets: Secrets;
   /** By sender, receiver and kind. */
   readonly #tallies = new Map<string, Map<string, Map<string, Tally>>>();
   readonly #all: Tally[] = [];
   readonly #requests = new Set<string>();
   readonly #restartedAt = new Map<string, Micros>();
 
-  constructor(names: NodeNames) {
-    this.#names = names;
+  constructor(scenario: Scenario) {
+    this.#names = createNodeNames(scenario);
+    this.#secrets = findScenarioSecrets({ ...scenario, catalog: undefined });
   }
 
   noteRestart(node: string, time: Micros): void {
@@ -74,7 +80,9 @@ export class StepLog {
     let tally = byKind.get(kind);
     if (tally !== undefined) return tally;
     const group = (node: string): string => this.#names(node)[1] ?? node;
-    const site = from === to ? `${group(to)} ${kind}` : `${group(from)} -> ${group(to)} ${kind}`;
+    // Sites and the faults at them are stored, so a wildcard stands for a secret.
+    const shown = this.#secrets.replace(kind, () => "*");
+    const site = from === to ? `${group(to)} ${shown}` : `${group(from)} -> ${group(to)} ${shown}`;
     tally = { site, step: { type, from, to, kind, operation: kind }, count: 0, operations: [] };
     byKind.set(kind, tally);
     this.#all.push(tally);

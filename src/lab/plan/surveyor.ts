@@ -3,7 +3,6 @@ import { isCleanExit, isProcessRecord, isStart } from "../../trace/process-ends.
 import type { Micros, TraceRecord } from "../../trace/record.ts";
 import { StepLog } from "./step-log.ts";
 import type { Activity, NodeSurvey, Site, Survey } from "./survey.ts";
-import { createNodeNames } from "../scenario/check-calls.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { resolveNodes } from "../scenario/nodes.ts";
 import type { Steering } from "../run/assemble.ts";
@@ -46,7 +45,7 @@ export class Surveyor {
   constructor(scenario: Scenario, { cluster, faults }: Steering) {
     const { workloads, memberIds } = resolveNodes(scenario);
     this.#scenario = scenario;
-    this.#log = new StepLog(createNodeNames(scenario));
+    this.#log = new StepLog(scenario);
     this.#members = new Set(memberIds);
     this.#clients = new Map(workloads.flatMap(({ spec, ids }) => ids.map((id) => [id, spec.run !== undefined])));
     faults.observe((step) => this.#onStep(step, cluster.kernel.now));

@@ -7,6 +7,8 @@ import type { TraceListener } from "../../trace/listeners.ts";
 import type { Trace } from "../../trace/trace.ts";
 import type { LoadedScenario } from "../scenario/model.ts";
 import { ScenarioError } from "../scenario/problems.ts";
+import { maskFindings } from "../secrets/mask-result.ts";
+import { findScenarioSecrets } from "../secrets/scenario-secrets.ts";
 import { assemble, type AssembledRun, type AssembleOptions } from "./assemble.ts";
 import { runsProjectCode } from "../catalog/lookups.ts";
 import type { MemoryGuard } from "./memory-guard.ts";
@@ -126,12 +128,13 @@ async function attemptRun(
   }
   const wallMs = Date.now() - startedAt.getTime();
   const signalExit = options.signal?.aborted === true ? Number(options.signal.reason) : undefined;
-  const result = finish(assembled, loaded, {
+  const whole = finish(assembled, loaded, {
     seed: options.seed,
     error,
     signalExit,
     timing: { startedAt: startedAt.toISOString(), wallMs },
   });
+  const result = maskFindings(whole, findScenarioSecrets(loaded.input));
   const { trace } = assembled.trace;
   if (trace !== undefined && assembled.origins !== undefined) trace.origins = assembled.origins.finish(result);
   return { finished: { result, ...(trace === undefined ? {} : { trace }) }, errors: assembled.cluster.errors };

@@ -4,6 +4,9 @@ import { encodeTrace } from "../../trace/codec.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { writeWhole } from "../report/write-whole.ts";
+import { findSecrets, listSourceKeys } from "../secrets/find-secrets.ts";
+import { maskOrigins } from "../secrets/mask-records.ts";
+import { maskResult } from "../secrets/mask-result.ts";
 
 export interface WrittenRun {
   readonly directory: string;
@@ -26,22 +29,36 @@ export function placeOfRun(
   return hasTrace ? { directory, html: join(directory, "timeline.html") } : { directory };
 }
 
-/** Writes result, records and timeline of a run to `<reports>/<scenario>-<seed>/`; each file appears whole or not at all. */
+interface WriteOptions {
+  readonly name?: string | undefined;
+  readonly isBare?: boolean;
+  /** The file that the scenario was shrunk from, in which `replay` finds its secrets. */
+  readonly shrunkFrom?: string | undefined;
+}
+
+/**
+ * Writes result, records and timeline of a run to `<reports>/<scenario>-<seed>/`; each file appears whole or not at all. Only
+ * `trace.bin` has the run's secrets.
+ */
 export async function writeRun(
   reports: string,
-  result: RunResult,
+  whole: RunResult,
   trace: Trace | undefined,
-  { name, isBare = false }: { readonly name?: string | undefined; readonly isBare?: boolean } = {},
+  { name, isBare = false, shrunkFrom }: WriteOptions = {},
 ): Promise<WrittenRun> {
+  const secrets = findSecrets({ result: whole, trace });
+  const result = maskResult(whole, secrets, shrunkFrom);
   const { directory } = placeOfRun(reports, result, trace !== undefined, name);
   await mkdir(directory, { recursive: true });
   await writeWhole(join(directory, "result.json"), `${JSON.stringify(result, undefined, 2)}\n`);
   if (trace === undefined) return { directory };
-  await writeWhole(join(directory, "trace.bin"), encodeTrace(trace));
+  const [scenario, keys] = [result.masked && whole.scenario, listSourceKeys(trace)];
+  const withheld = scenario === undefined && keys.length === 0 ? undefined : { scenario, keys };
+  await writeWhole(join(directory, "trace.bin"), encodeTrace(trace, withheld));
   const origins = join(directory, "origins.json");
   await (trace.origins === undefined
     ? rm(origins, { force: true })
-    : writeWhole(origins, JSON.stringify(trace.origins)));
+    : writeWhole(origins, JSON.stringify(maskOrigins(trace.origins, secrets))));
   const { writeReport } = await import("../report/write-report.ts");
   const { html } = await writeReport(directory, result, trace, { isBare });
   return { directory, html };

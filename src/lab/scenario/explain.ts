@@ -2,6 +2,8 @@ import { inspect } from "node:util";
 import type { z } from "zod";
 import { nearestDuration } from "../../sim/faults/units.ts";
 import { nearest } from "../../trace/nearest.ts";
+import { isSecretName, MASK, maskSecrets } from "../../trace/secrets/masks.ts";
+import { isSecretVariable } from "../../trace/secrets/variables.ts";
 import { pathText, valueAt, type Path, type Problem } from "./problems.ts";
 import { alternativesAt, fieldsAt } from "./schema-walk.ts";
 
@@ -24,7 +26,7 @@ function explainIssue(issue: Issue, base: Path, explained: Required<Explained>):
   const path: Path = [...base, ...issue.path.map((part) => (typeof part === "symbol" ? String(part) : part))];
   const value = valueAt(input, path);
   const name = nameOf(path);
-  const got = show(value);
+  const got = showAt(path, value);
   const near = (known: readonly string[]): string | undefined =>
     typeof value === "string" ? nearest(value, known) : undefined;
   switch (issue.code) {
@@ -116,7 +118,7 @@ function explainUnion(
   const best = branches.toSorted((a, b) => score(b) - score(a) || a.length - b.length)[0];
   if (best === undefined || (typeof value !== "object" && !issue.message.startsWith("Invalid input"))) {
     const message = `${nameOf(path)} is invalid.`;
-    return [{ code: "SCENARIO_TYPE", path, message, expected: alternatives(), got: show(value) }];
+    return [{ code: "SCENARIO_TYPE", path, message, expected: alternatives(), got: showAt(path, value) }];
   }
   return best.flatMap((found) => explainIssue(found, path, explained));
 }
@@ -157,6 +159,13 @@ export function oneOf(names: readonly string[]): string {
   if (names.length === 0) return "nothing here";
   if (names.length === 1) return names[0] as string;
   return `one of ${names.join(", ")}`;
+}
+
+/** A message does not repeat a secret. */
+function showAt(path: Path, value: unknown): string {
+  const name = String(path.at(-1));
+  const isSecret = path.includes("env") ? isSecretVariable(name) : isSecretName(name);
+  return isSecret && value !== undefined && value !== null && value !== "" ? MASK : maskSecrets(show(value));
 }
 
 export function show(value: unknown): string {

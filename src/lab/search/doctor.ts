@@ -1,3 +1,6 @@
+import { createMask } from "../secrets/find-secrets.ts";
+import { findScenarioSecrets } from "../secrets/scenario-secrets.ts";
+import { maskTexts } from "../../trace/secrets/secrets.ts";
 import { checkUp, eventText, WriterOf, type Leak } from "./checkup.ts";
 import type { FinishedRun } from "../run/run-once.ts";
 import { runScenario } from "../plan/run-scenario.ts";
@@ -82,11 +85,13 @@ class Doctor {
   readonly #options: DoctorOptions;
   readonly #checks: Check[] = [];
   readonly #partings: DivergenceReport[] = [];
+  #mask: (text: string) => string;
 
   constructor(loaded: LoadedScenario, path: string, options: DoctorOptions) {
     this.#loaded = loaded;
     this.#path = path;
     this.#options = options;
+    this.#mask = findScenarioSecrets(loaded.input).maskValues;
   }
 
   async examine(): Promise<Examination> {
@@ -102,12 +107,14 @@ class Doctor {
     const { scenario } = this.#loaded;
     const { seed } = this.#options;
     const [checks, partings] = [this.#checks, this.#partings];
-    return { scenario: scenario.name, path: this.#path, seed, digest, events, checks, leaks, partings };
+    const shown = maskTexts({ leaks, partings }, (text) => this.#mask(text));
+    return { scenario: scenario.name, path: this.#path, seed, digest, events, checks, ...shown };
   }
 
   async #compare(): Promise<void> {
     const own = await this.#run();
     const trace = own.trace as Trace;
+    this.#mask = createMask(own);
     const first: Other = { digest: own.result.digest, trace };
     await this.#check("same process", first, async (writer) => {
       const { result, trace: second } = await this.#run(writer);
@@ -211,7 +218,7 @@ class Doctor {
   }
 
   #report(name: Check["name"], outcome: Check["outcome"], note: string): void {
-    const check: Check = { name, outcome, note };
+    const check: Check = { name, outcome, note: this.#mask(note) };
     this.#checks.push(check);
     this.#options.onCheck?.(check);
   }

@@ -5,6 +5,8 @@ import type { Trace } from "../../trace/trace.ts";
 import type { Verdict, Violation } from "../../trace/verdict.ts";
 import { findTrigger } from "../../trace/why/causal-chain.ts";
 import type { Family } from "../scenario/explore-schema.ts";
+import { fitsMasked, MASK } from "../../trace/secrets/masks.ts";
+import { createMask } from "../secrets/find-secrets.ts";
 import type { RunNumber } from "./sweep/plan.ts";
 
 /** Stored facts about a failed run. */
@@ -40,6 +42,12 @@ export function createFailure(place: RunNumber, result: RunResult, fingerprint: 
     records: result.counts.records,
     digest: result.digest,
   };
+}
+
+/** Masks the secrets in messages that only the records of their run identify. */
+export function maskFailures(failures: readonly Failure[], run: { result: RunResult; trace: Trace }): Failure[] {
+  const mask = createMask(run);
+  return failures.map((failure) => ({ ...failure, message: mask(failure.message) }));
 }
 
 interface Reason {
@@ -143,9 +151,10 @@ function isDisturbed({ faults }: RunResult, before: Micros): boolean {
 
 /**
  * True if a stored fingerprint names this failure. Fingerprints of release e06ae3f contain counts (`…: 2 of 10 did`),
- * and do not say if a fault was active.
+ * and do not say if a fault was active. Those up to release 51cd305 contain the secrets of an expectation.
  */
 export function isSameSignature(kept: string, now: string): boolean {
+  if (now.includes(MASK) && fitsMasked(now, kept)) return true;
   return kept === now || kept.replace(/: \d+ of \d+ did$/, "") === now.replace(/:undisturbed$/, "");
 }
 

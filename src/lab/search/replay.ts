@@ -4,6 +4,7 @@ import { runScenario } from "../plan/run-scenario.ts";
 import type { FinishedRun } from "../run/run-once.ts";
 import { firstDivergence, type Divergence } from "../run/verify.ts";
 import type { ScenarioInput } from "../scenario/model.ts";
+import { findWholeScenario } from "../secrets/whole-scenario.ts";
 
 /** The result of a run, and its records if they were kept. */
 export interface RecordedRun {
@@ -42,10 +43,11 @@ export interface Replayed extends Comparison {
  * Replays a run from its result, and compares the two: by digest, and record by record if the first one's records are
  * given.
  *
- * @throws {ScenarioError} when the result names code that this process does not know.
+ * @throws {ScenarioError} when the result names code that this process does not know, or its secrets are not at hand.
  */
 export async function replayRun(first: RecordedRun & { readonly result: RunResult }): Promise<Replayed> {
-  const { scenario, seed } = first.result;
+  const { seed } = first.result;
+  const scenario = await findWholeScenario(first);
   const run = await runScenario(scenario as unknown as ScenarioInput, { seed, keepTrace: true });
   return { ...compareRuns(first, run), run };
 }

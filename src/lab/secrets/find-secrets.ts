@@ -1,35 +1,55 @@
-import type { Call } from "../../trace/calls/call.ts";
-import type { Plain } from "../../trace/plain.ts";
-import type { PointRecord } from "../../trace/record.ts";
+// The secrets of a run. Everything that shows a run to people or writes it gets it from `maskRun`.
+import { replayTrace } from "../../trace/listeners.ts";
 import type { RunResult } from "../../trace/result.ts";
-import { isSecretName } from "../../trace/secrets/masks.ts";
-import { Secrets } from "../../trace/secrets/secrets.ts";
+import type { Secrets } from "../../trace/secrets/secrets.ts";
+import type { Trace } from "../../trace/trace.ts";
+import { findRunCatalog } from "../catalog/catalog.ts";
+import { isSettingName, maskSource } from "../../trace/secrets/masks.ts";
+import { looksLikeKey } from "../../trace/secrets/spelling-index.ts";
+import { maskResult } from "./mask-result.ts";
+import { findScenarioSecrets } from "./scenario-secrets.ts";
+import { SecretWatcher } from "./secret-watcher.ts";
 
-interface Steps {
-  readonly calls: readonly { readonly call: Call }[];
-  readonly points: readonly { readonly point: PointRecord }[];
+interface Run {
+  readonly result: RunResult;
+  readonly trace?: Trace | undefined;
 }
 
-/** Collects the secrets in a run's scenario, calls and printed lines. */
-export function findSecrets(result: RunResult, log: Steps, secrets = new Secrets()): Secrets {
-  learnData(secrets, result.scenario, "");
-  for (const { call } of log.calls) learnCall(secrets, call);
-  for (const { point } of log.points) secrets.learn(String(point.fields["text"] ?? ""));
-  return secrets;
+/** The console, the page and the files of a run share one pass over its records. */
+const found = new WeakMap<Trace, Secrets>();
+
+/** Returns a run with a result that may be shown. Text that is made from its records still needs {@link findSecrets}. */
+export function maskRun<Given extends Run>(run: Given): Given {
+  return { ...run, result: maskResult(run.result, findSecrets(run)) };
 }
 
-function learnData(secrets: Secrets, data: Plain | undefined, name: string): void {
-  if (typeof data === "string") {
-    if (isSecretName(name)) secrets.add(data);
-    secrets.learn(data);
-  } else if (typeof data === "object" && data !== null)
-    for (const [key, value] of Object.entries(data)) learnData(secrets, value, key);
+/** Collects the secrets in a run's scenario and files of `envFile`, and with its records those in calls, printed lines and code. */
+export function findSecrets({ result, trace }: Run): Secrets {
+  const known = trace && found.get(trace);
+  if (known !== undefined) return known;
+  const secrets = findScenarioSecrets(trace?.withheld?.scenario ?? result.scenario);
+  if (trace === undefined) return secrets;
+  found.set(trace, secrets);
+  for (const key of listSourceKeys(trace)) secrets.add(key);
+  if (!trace.strings.some((text) => text === "tcp.data" || text === "stdout" || text === "stderr")) return secrets;
+  const watcher = new SecretWatcher(secrets, findRunCatalog(result).decoders);
+  replayTrace(trace, watcher.listeners);
+  return watcher.flush();
 }
 
-function learnCall(secrets: Secrets, { request, answered }: Call): void {
-  secrets.learn(request.summary ?? request.operation);
-  learnData(secrets, request.details, "");
-  learnData(secrets, answered?.details, "");
-  for (const { name, value } of request.findSecrets?.(answered) ?? [])
-    if (name === undefined || isSecretName(name)) secrets.add(value);
+/** The keys that a run's source files assign to the names of secrets. */
+export function listSourceKeys({ origins, withheld }: Trace): string[] {
+  const keys = [...(withheld?.keys ?? [])];
+  for (const line of Object.values(origins?.sources ?? {}).flatMap((code) => code.split("\n")))
+    maskSource(line, (value, before) => {
+      if (looksLikeKey(value) && !/[\s$]/.test(value) && !isSettingName(before.replace(/\W+$/, ""))) keys.push(value);
+      return true;
+    });
+  return keys;
+}
+
+/** Masks the known secrets of all these runs. */
+export function createMask(...runs: readonly Run[]): (text: string) => string {
+  const all = runs.map(findSecrets);
+  return (text) => all.reduce((masked, secrets) => secrets.maskValues(masked), text);
 }

@@ -13,6 +13,8 @@ const QUOTED = String.raw`"(?:[^"\\]|\\.)*"?|'(?:[^'\\]|\\.|'')*'?`;
 const HEADER = "authorization|cookie|api-key|-token|-secret";
 
 const SECRET_NAME = new RegExp(`${WORDS}|(?:^|_)pass$`, "i");
+const SETTING_NAME =
+  /[_-](ttl|prefix|file|path|dir|name|header|rounds|length|enabled|required|expir\w*|algorithm|ms|seconds|type|status|at|count|limit|timeout|mode|ur[li]|endpoint|host|domain|issuer|audience|(?<!key_|secret_)id)$/i;
 const HINT = new RegExp(`${WORDS}|://|Bearer |Basic `, "i");
 
 /** Each pattern has two groups: the text before a secret, and the secret. These are safe in source code, too. */
@@ -30,27 +32,35 @@ const PATTERNS = [
   new RegExp(String.raw`(\b${NAME}(?:=| = )|(?:${PASSWORD}): |\brequirepass )(?!\$\d)([^\s&;,)"'\x60]+)`, "gi"),
 ];
 
+/** True for a field, a column or a key whose value is a secret. */
 export function isSecretName(name: string): boolean {
-  return SECRET_NAME.test(name);
+  return SECRET_NAME.test(name) && !isSettingName(name);
 }
 
-/** Masks values by the name before them, in headers, JSON, forms, SQL and URLs. @param onSecret  Receives each value. */
-export function maskSecrets(text: string, onSecret?: (value: string) => void): string {
+/** True for a name that describes a secret or its use, such as `TOKEN_TTL`, `token_type` or `passwordChangedAt`. */
+export function isSettingName(name: string): boolean {
+  return SETTING_NAME.test(name.replace(/([a-z])([A-Z])/g, "$1_$2"));
+}
+
+/** Receives a value and the text before it. @returns true to mask the value. */
+type SecretListener = (value: string, before: string) => boolean;
+
+/** Masks values by the name before them, in headers, JSON, forms, SQL and URLs. */
+export function maskSecrets(text: string, onSecret?: SecretListener): string {
   return maskMatches(text, PATTERNS, onSecret);
 }
 
 /** Masks only literals, so that `token = sign(user)` stays readable. */
-export function maskSource(line: string): string {
-  return maskMatches(line, LITERALS);
+export function maskSource(line: string, onSecret?: SecretListener): string {
+  return maskMatches(line, LITERALS, onSecret);
 }
 
-function maskMatches(text: string, patterns: readonly RegExp[], onSecret?: (value: string) => void): string {
+function maskMatches(text: string, patterns: readonly RegExp[], onSecret?: SecretListener): string {
   if (!HINT.test(text)) return text;
   const mask = (whole: string, before: string, secret: string): string => {
     const quote = /^["']/.exec(secret)?.[0] ?? "";
     const value = quote === "" ? secret : secret.slice(1, secret.endsWith(quote) ? -1 : undefined);
-    if (value === "" || isPlainToken(before, value)) return whole;
-    onSecret?.(value);
+    if (value === "" || isPlainToken(before, value) || onSecret?.(value, before) === false) return whole;
     return `${before}${quote}${MASK}${quote}`;
   };
   return patterns.reduce((masked, pattern) => masked.replace(pattern, mask), text);
@@ -59,4 +69,18 @@ function maskMatches(text: string, patterns: readonly RegExp[], onSecret?: (valu
 /** A fencing token, a lock's owner or a count of tokens explains a run, and opens nothing. */
 function isPlainToken(name: string, value: string): boolean {
   return /^\W*(fenc\w+?|max_?|rate_?)?tokens?\W*$/i.test(name) && /^(.{1,7}|[\d.]{1,16})$/.test(value);
+}
+
+/** True if masks can have made one text from the other. */
+export function fitsMasked(masked: string, original: string): boolean {
+  const [first = "", ...parts] = masked.split(/•{3,}/);
+  const last = parts.pop();
+  if (last === undefined) return masked === original;
+  let at = first.length;
+  for (const part of parts) {
+    at = original.indexOf(part, at);
+    if (at < 0) return false;
+    at += part.length;
+  }
+  return original.startsWith(first) && original.slice(at).endsWith(last);
 }

@@ -1,87 +1,162 @@
-// The secrets of one run, by value. A password that a header or the scenario names is also masked where nothing names it,
-// as in a printed line or a parameter.
-import { MASK, maskSecrets } from "./masks.ts";
+// The secrets of one run, by value. A password that a variable, a call or the scenario names is also masked where nothing names
+// it, as in a printed line or a parameter.
+import { listBase64, listSpellings, unescapeOnce } from "./encodings.ts";
+import { isSettingName, MASK, maskSecrets } from "./masks.ts";
+import { LENGTH_MIN, looksLikeKey, PART_MIN, SpellingIndex, type Range } from "./spelling-index.ts";
 
-/** A shorter value occurs by chance, so it is masked only after its name. */
-const LENGTH_MIN = 6;
-/** Default passwords and words of error messages. Masks in their place would hide ordinary text. */
-const COMMON = /^(postgres(ql)?|password|secret|default|example|undefined|required|invalid|expired|missing)$/i;
+/** Default passwords, placeholders and words of reports. They open nothing, and masks in their place would hide ordinary text. */
+const COMMON = new RegExp(
+  `^(${[
+    "root|admin|guest|user|app|api|db|dev(elopment)?|test(ing)?|local(host)?|docker",
+    "pass(word)?|secret|token|not-a-secret|changeme|default|example|dummy|production|staging|faultline|bearer",
+    "true|false|yes|no|on|off|none|null|undefined|[01]|(en|dis)abled|required|invalid|expired|missing|unknown|redacted",
+    "database|server|service|client|worker|leader|primary|replica|master|request|timeout|connect(ion)?|failed|public",
+  ].join("|")})$`,
+  "i",
+);
+/** A value that can be a part of another word or number. */
+const WORD = /^([A-Za-z][a-z]{0,14}|[A-Z]{1,15}|\d{1,11})$/;
+/** Limit on the values whose other spellings are masked too. A long run can have a session for each request. */
+const ENCODED_MAX = 2_000;
+/** Limit on the length of a value whose ends are masked without its start. */
+const SPLIT_MAX = 200;
+/** Levels of escapes, as in a URL in JSON that a logger prints as JSON. */
+const ESCAPES_MAX = 3;
+
+/** True for a value that is no secret even under the name of one. */
+function isCommonValue(value: string): boolean {
+  return value === "" || COMMON.test(value);
+}
 
 export class Secrets {
+  readonly #index = new SpellingIndex();
   readonly #values = new Set<string>();
-  /** The lengths of the values, by a hash of their first characters. */
-  readonly #lengths = new Map<number, Set<number>>();
-  #sorted: string[] | undefined;
+  readonly #names = new Set<string>();
+  /** Declared values that are too short for the index, and patterns for them after the names of their variables. */
+  readonly #short = new Map<string, RegExp[]>();
 
-  add(value: string): void {
-    if (value.length < LENGTH_MIN || this.#values.has(value) || COMMON.test(value) || value.includes(MASK)) return;
-    const head = hashHead(value, 0);
+  get isEmpty(): boolean {
+    return this.#index.isEmpty && this.#short.size === 0;
+  }
+
+  /** Keeps a name readable that also serves as a password, such as that of a database. Call it before {@link add}. */
+  allow(name: string): void {
+    this.#names.add(name);
+  }
+
+  isAllowed(value: string): boolean {
+    return this.#names.has(value) || isCommonValue(value);
+  }
+
+  add(given: string): void {
+    // The value may have been cut for display.
+    const value = given.replace(/…$/, "");
+    if (value.length < LENGTH_MIN || this.#values.has(value) || this.isAllowed(value) || value.includes(MASK)) return;
     this.#values.add(value);
-    this.#lengths.set(head, (this.#lengths.get(head) ?? new Set<number>()).add(value.length));
-    this.#sorted = undefined;
+    const reach = WORD.test(value) ? "word" : "exact";
+    this.#index.add(value, reach);
+    if (this.#values.size > ENCODED_MAX) return;
+    for (const spelling of listSpellings(value)) this.#index.add(spelling, "exact");
+    for (const spelling of listBase64(value)) this.#index.add(spelling, "base64");
+  }
+
+  /** Adds the secret of a variable. A short one is masked after its name, and a long one also if its start is cut off. */
+  declare(name: string, value: string): void {
+    if (this.isAllowed(value) || value.includes(MASK)) return;
+    if (value.length < LENGTH_MIN) {
+      const pattern = String.raw`(?<=\b${escapeRegExp(name)}\W{1,6})${escapeRegExp(value)}(?![A-Za-z\d])`;
+      this.#short.set(value, [...(this.#short.get(value) ?? []), new RegExp(pattern, "g")]);
+    }
+    this.add(value);
+    for (let at = 1; value.length <= SPLIT_MAX && at <= value.length - PART_MIN; at++)
+      if (looksLikeKey(value.slice(at, at + PART_MIN))) this.#index.add(value.slice(at), "exact");
   }
 
   /** Adds the values that a text names as secrets. */
   learn(text: string): void {
-    maskSecrets(text, (value) => {
-      const cookies = [...value.matchAll(/(?:^|; )(?!expires|path|domain|max-age|samesite)[\w.-]+=([^;]+)/gi)];
-      for (const one of [value, ...cookies.map(([, own = ""]) => own)]) this.add(one);
-      if (value.includes("%")) this.add(new URLSearchParams(`v=${value}`).get("v") ?? "");
+    maskSecrets(text, (value, before) => {
+      // A sentence follows a name, as in "password: too short".
+      const isProse = /\w: $/.test(before) && /^[A-Z]?[a-z ]*[.!]?$/.test(value);
+      const isScheme = WORD.test(value) && text.includes(`${value}://`);
+      if (!isProse && !isScheme && !isSettingName(before.replace(/\W+$/, ""))) this.addCredentials(value);
+      return true;
     });
-    for (const [, pair = ""] of text.matchAll(/\bBasic ([\w+/]{8,}=*)/g))
-      this.add(/:(.*)/.exec(Buffer.from(pair, "base64").toString())?.[1] ?? "");
   }
 
-  /** Masks secrets by name and by value. */
+  /** Adds a value with its parts: the key after a scheme, the password in it, or the values of `a=b; c=d`. */
+  addCredentials(value: string): void {
+    this.add(value);
+    for (const [, own = ""] of value.matchAll(/(?:^|; )(?!expires|path|domain|max-age|samesite)[\w.-]+=([^;]+)/gi))
+      if (!WORD.test(own)) this.add(own);
+    if (/[%+]/.test(value)) this.add(new URLSearchParams(`v=${value}`).get("v") ?? "");
+    const key = /^(?:\w+ )?([\w.~+/-]{8,}=*)$/.exec(value)?.[1];
+    if (key === undefined || !looksLikeKey(key)) return;
+    this.add(key);
+    const [, user = "", password = ""] = /^([ -9;-~]*):([ -~]*)$/.exec(Buffer.from(key, "base64").toString()) ?? [];
+    this.add(password === "" ? user : password);
+  }
+
+  /** Masks secrets by value, and any value after the name of a secret. */
   readonly mask = (text: string): string => maskSecrets(this.maskValues(text));
 
-  maskValues(text: string): string {
-    if (this.#values.size === 0) return text;
-    let masked = "";
-    let done = 0;
-    for (let at = 0; at <= text.length - LENGTH_MIN; at++) {
-      const length = this.#matchAt(text, at);
-      if (length === 0) continue;
-      masked += text.slice(done, at) + MASK;
-      done = at + length;
-      at = done - 1;
+  /** Masks the known secrets and nothing else. */
+  readonly maskValues = (text: string): string => {
+    const masked = this.replace(text, () => MASK);
+    if (this.#short.size === 0) return masked;
+    const named = [...this.#short.values()].flat().reduce((rest, pattern) => rest.replace(pattern, MASK), masked);
+    return maskSecrets(named, (value) => this.#short.has(value));
+  };
+
+  /** Replaces each secret of six or more characters. */
+  replace(text: string, replacement: (secret: string) => string): string {
+    if (this.#index.isEmpty) return text;
+    let [masked, done] = ["", 0];
+    for (const [from, to] of joinRanges(this.#find(text, ESCAPES_MAX))) {
+      masked += text.slice(done, from) + replacement(text.slice(from, to));
+      done = to;
     }
     return masked + text.slice(done);
   }
 
-  /** The length of the secret at an index, or of its start if the text was cut inside it; else 0. */
-  #matchAt(text: string, at: number): number {
-    const lengths = this.#lengths.get(hashHead(text, at));
-    if (lengths === undefined) return 0;
-    const cut = text.indexOf("…", at + LENGTH_MIN);
-    if (cut >= 0 && this.#hasPrefix(text.slice(at, cut))) return cut - at;
-    const fitting = [...lengths].filter((n) => at + n <= text.length && this.#values.has(text.slice(at, at + n)));
-    return Math.max(0, ...fitting);
-  }
-
-  #hasPrefix(prefix: string): boolean {
-    const sorted = (this.#sorted ??= [...this.#values].sort());
-    let low = 0;
-    for (let high = sorted.length; low < high;) {
-      const middle = (low + high) >> 1;
-      if ((sorted[middle] as string) < prefix) low = middle + 1;
-      else high = middle;
-    }
-    return sorted[low]?.startsWith(prefix) === true;
+  #find(text: string, levels: number): Range[] {
+    const found = this.#index.findAll(text);
+    const plain = levels === 0 ? undefined : unescapeOnce(text);
+    if (plain === undefined) return found;
+    const { sources } = plain;
+    return found.concat(
+      this.#find(plain.text, levels - 1).map(([from, to]) => [sources[from] as number, sources[to] as number]),
+    );
   }
 }
 
-function hashHead(text: string, at: number): number {
-  let hash = 0;
-  for (let i = at; i < at + LENGTH_MIN; i++) hash = (hash * 31 + text.charCodeAt(i)) & 0xfffffff;
-  return hash;
+function joinRanges(ranges: Range[]): Range[] {
+  const joined: Range[] = [];
+  for (const [from, to] of ranges.sort((a, b) => a[0] - b[0])) {
+    const last = joined.at(-1);
+    if (last === undefined || last[1] < from) joined.push([from, to]);
+    else joined[joined.length - 1] = [last[0], Math.max(last[1], to)];
+  }
+  return joined;
 }
 
-/** Applies a mask to every text in plain data. Columns of numbers stay as they are. */
+function escapeRegExp(text: string): string {
+  return text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
+}
+
+/** Applies a mask to every text in plain data, also to keys. Columns of numbers stay as they are. */
 export function maskTexts<Data>(data: Data, mask: (text: string) => string): Data {
   if (typeof data === "string") return mask(data) as Data;
   if (typeof data !== "object" || data === null || ArrayBuffer.isView(data)) return data;
   if (Array.isArray(data))
-    return (typeof data[0] === "number" ? data : data.map((item: unknown) => maskTexts(item, mask))) as Data;
-  return Object.fromEntries(Object.entries(data).map(([key, value]) => [key, maskTexts(value, mask)])) as Data;
+    return (
+      data.every((item) => typeof item === "number") ? data : data.map((item: unknown) => maskTexts(item, mask))
+    ) as Data;
+  return Object.fromEntries(
+    Object.entries(data).map(([key, value]) => [maskKey(key, mask), maskTexts(value, mask)]),
+  ) as Data;
+}
+
+/** A plain word is the name of a field, even if a password equals it. */
+export function maskKey(key: string, mask: (text: string) => string): string {
+  return WORD.test(key) ? key : mask(key);
 }

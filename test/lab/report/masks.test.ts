@@ -1,9 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { RunScale } from "../../../src/lab/report/page/axis.ts";
 import { maskSecrets, maskSource } from "../../../src/trace/secrets/masks.ts";
-import { findSecrets } from "../../../src/lab/secrets/find-secrets.ts";
-import { Secrets } from "../../../src/trace/secrets/secrets.ts";
-import { Statement } from "../../../src/packs/postgres/protocol/statement.ts";
 import { respDecoder } from "../../../src/packs/redis/decoder.ts";
 
 describe("masks by name", () => {
@@ -43,27 +40,6 @@ describe("masks by name", () => {
       expect(respDecoder.describe(data)?.text).toMatch(/auth •••$/i);
     },
   );
-});
-
-describe("masks by value", () => {
-  it("finds a known secret anywhere, also cut short, but not a default password", () => {
-    const secrets = new Secrets();
-    secrets.learn(`redis://:p%40ssword1@cache postgres://a:postgres@db\nauthorization: Basic ${btoa("me:swordfish")}`);
-    expect(secrets.mask("xp@ssword1x swordf… swordfi postgres")).toBe("x•••x •••… swordfi postgres");
-  });
-
-  it("learns the values of secret columns", () => {
-    const request = new Statement(
-      `INSERT INTO users (name, at, "password") VALUES ('a, b', now(), 'written-1'), ($1, now(), $2)`,
-      ["someone", "written-3"],
-    );
-    const answered = { details: { columns: ["name", "api_key"], rows: [["someone", "selected-2"]] } };
-    const secrets = findSecrets(
-      { scenario: null } as never,
-      { calls: [{ call: { request, answered } }], points: [] } as never,
-    );
-    expect(secrets.mask("written-1 selected-2 written-3 someone")).toBe("••• ••• ••• someone");
-  });
 });
 
 it("gives a lull a tenth of the whole run's width", () => {

@@ -1,6 +1,7 @@
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { formatSeconds } from "../../../trace/units.ts";
+import { maskSecrets } from "../../../trace/secrets/masks.ts";
 import { buildDiff, type DiffRun } from "./build-diff.ts";
 import type { DiffFact, DiffModel } from "./diff-model.ts";
 import { escapeHtml } from "../page/escape.ts";
@@ -18,9 +19,8 @@ import { barHtml, helpHtml, keysHtml, pageHtml, searchHtml, stageHtml, subjectHt
 import { MONO } from "../page/palette.ts";
 import { momentWords, stateTableHtml } from "../page/state-table.ts";
 import { formatCount, plural } from "../words.ts";
-import { buildRequestLog } from "../../calls/request-log.ts";
-import { findSecrets } from "../../secrets/find-secrets.ts";
-import { maskTexts, Secrets } from "../../../trace/secrets/secrets.ts";
+import { createMask } from "../../secrets/find-secrets.ts";
+import { maskTexts } from "../../../trace/secrets/secrets.ts";
 import { writeWhole } from "../write-whole.ts";
 
 const STYLE = `
@@ -123,10 +123,10 @@ export async function writeDiff(
   runs: { readonly first: DiffRun; readonly second: DiffRun },
   difference: { readonly record: number; readonly facts: readonly DiffFact[] },
 ): Promise<string> {
-  const secrets = new Secrets();
-  for (const { result, trace } of [runs.first, runs.second])
-    findSecrets(result, buildRequestLog({ result, trace }), secrets);
-  const page = renderDiffHtml(maskTexts(buildDiff(runs.first, runs.second, difference), secrets.mask));
+  const maskValues = createMask(runs.first, runs.second);
+  const page = renderDiffHtml(
+    maskTexts(buildDiff(runs.first, runs.second, difference), (text) => maskSecrets(maskValues(text))),
+  );
   await mkdir(directory, { recursive: true });
   const path = join(directory, "diff.html");
   await writeWhole(path, page);

@@ -1,5 +1,8 @@
 import type { Trace } from "../../../trace/trace.ts";
 import { buildPageContent } from "../model/page-content.ts";
+import { findSecrets } from "../../secrets/find-secrets.ts";
+import { maskTrace } from "../../secrets/mask-records.ts";
+import { maskResult } from "../../secrets/mask-result.ts";
 import { chromeTrace } from "./chrome-trace.ts";
 import type { ExportFormat, ExportSlice } from "./export-format.ts";
 import { otlpTraces } from "./otlp-traces.ts";
@@ -36,5 +39,20 @@ function* lines(trace: Trace, { from, to }: ExportSlice): Iterable<string> {
   }
 }
 
+/** Gives a format that copies records their masked copy. */
+function withMaskedRecords(format: ExportFormat): ExportFormat {
+  return {
+    ...format,
+    pieces(result, trace, slice) {
+      const secrets = findSecrets({ result, trace });
+      return format.pieces(maskResult(result, secrets), maskTrace(trace, secrets), slice);
+    },
+  };
+}
+
 /** Every format a run can be written in for other tools, in the order they are listed to people. */
-export const EXPORT_FORMATS: readonly ExportFormat[] = [textTimeline, chromeTrace, shivizLog, ndjson, otlpTraces];
+export const EXPORT_FORMATS: readonly ExportFormat[] = [
+  textTimeline,
+  ...[chromeTrace, shivizLog, ndjson].map(withMaskedRecords),
+  otlpTraces,
+];

@@ -34,7 +34,7 @@ export const otlpTraces: ExportFormat = {
   about: "the requests as OpenTelemetry traces, for Jaeger",
   *pieces(result, trace, { from, to }, disclosure = { isBare: false }) {
     const log = buildRequestLog({ result, trace }, Infinity);
-    const writer = new SpanWriter(result, findSecrets(result, log));
+    const writer = new SpanWriter(result, findSecrets({ result, trace }));
     for (const [i, root] of buildSpans(result, log, disclosure).entries())
       if (root.start >= from && root.start <= to) writer.addTrace(root, i);
     yield* writer.pieces();

@@ -25,7 +25,7 @@ export interface PageContent {
 
 export function buildPageContent(result: RunResult, trace: Trace, disclosure: Disclosure): PageContent {
   const log = buildRequestLog({ result, trace });
-  const secrets = findSecrets(result, log);
+  const secrets = findSecrets({ result, trace });
   const whole = buildModel(result, trace);
   const told = disclosure.isBare ? explainBarely(result, trace, log) : result.explanation;
   const roots = buildSpans(result, log, disclosure);

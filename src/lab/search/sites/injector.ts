@@ -7,7 +7,6 @@ import { isProcessRecord, isStart } from "../../../trace/process-ends.ts";
 import type { Micros } from "../../../trace/record.ts";
 import { StepLog } from "../../plan/step-log.ts";
 import type { Steering } from "../../run/assemble.ts";
-import { createNodeNames } from "../../scenario/check-calls.ts";
 import type { FaultInput, Scenario } from "../../scenario/model.ts";
 import { takesOut, type Action } from "./actions.ts";
 import { drawStrength, pick, type Recipe } from "./run-strategy.ts";
@@ -64,7 +63,7 @@ export class Injector {
     const { scenario } = options;
     this.#options = options;
     this.#run = run;
-    this.#log = new StepLog(createNodeNames(scenario));
+    this.#log = new StepLog(scenario);
     this.#ids = new Set(scenario.faults.map(({ id, kind }) => id ?? kind));
     run.faults.observe((step) => this.#onStep(step));
     run.cluster.trace.listen({

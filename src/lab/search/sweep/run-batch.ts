@@ -5,7 +5,7 @@ import type { LoadedScenario } from "../../scenario/model.ts";
 import { undrawn } from "../../plan/generate-plan.ts";
 import type { Survey } from "../../plan/survey.ts";
 import type { ScenarioSearch } from "../sites/search-run.ts";
-import { createFailure, fingerprintOf, type Failure } from "../failure.ts";
+import { createFailure, fingerprintOf, maskFailures, type Failure } from "../failure.ts";
 import { countUndecided, isFinding, listFailures } from "../signatures.ts";
 import { RunIndex, type RunNumber, type RunRange, type SweepPlan } from "./plan.ts";
 import { ProbeSet } from "./probes.ts";
@@ -150,7 +150,7 @@ async function sweepSeed(
   return {
     result,
     probes: latest(),
-    failures: fingerprint === undefined ? [] : [createFailure(0, result, fingerprint)],
+    failures: fingerprint === undefined ? [] : maskFailures([createFailure(0, result, fingerprint)], { result, trace }),
   };
 }
 
@@ -186,7 +186,8 @@ async function searchSeed(
   if (trace === undefined || isOver()) return undefined;
   const { result, fingerprint } = ofTwo(first, second, () => "");
   if (fingerprint === undefined) return done(result, []);
-  return done(result, fingerprint === "" ? listFailures(result, trace) : [createFailure(0, result, fingerprint)]);
+  const failures = fingerprint === "" ? listFailures(result, trace) : [createFailure(0, result, fingerprint)];
+  return done(result, maskFailures(failures, { result, trace }));
 }
 
 const searches = new WeakMap<SweepSource, ScenarioSearch[]>();

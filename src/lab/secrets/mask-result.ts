@@ -1,0 +1,45 @@
+import { createHash } from "node:crypto";
+import { canonicalJson } from "../../trace/plain.ts";
+import type { RunResult } from "../../trace/result.ts";
+import { maskKey, maskTexts, type Secrets } from "../../trace/secrets/secrets.ts";
+import { maskScenario } from "./scenario-secrets.ts";
+
+/** Fields whose texts are names that programs compare. A password that equals such a name must not change them. */
+const NAMES = new Set(["id", "kind", "node", "role", "program", "checker", "verdict", "code", "file", "type"]);
+/** Fields with the data of users, whose keys mean nothing to us. */
+const USER_DATA = new Set(["facts", "spec"]);
+
+/** Masks everything that a run found. Its scenario stays whole, so that the result can run again. */
+export function maskFindings(result: RunResult, secrets: Secrets): RunResult {
+  if (secrets.isEmpty) return result;
+  const { tool, nodeVersion, scenario, scenarioName, source, masked, seed, files, digest, outcome, timing, ...found } =
+    result;
+  const mask = (data: unknown, key: string): unknown => {
+    if (key === "config") return maskScenario(data, secrets);
+    if (USER_DATA.has(key)) return maskTexts(data, secrets.maskValues);
+    if (typeof data === "string") return NAMES.has(key) ? maskKey(data, secrets.maskValues) : secrets.maskValues(data);
+    if (typeof data !== "object" || data === null) return data;
+    if (Array.isArray(data)) return data.map((item) => mask(item, key));
+    return Object.fromEntries(Object.entries(data).map(([name, value]) => [name, mask(value, name)]));
+  };
+  return { ...result, ...(mask(found, "") as typeof found) };
+}
+
+/**
+ * Masks a whole result, for a file or a stream.
+ *
+ * @param from  The file in which the secrets of its scenario are written.
+ */
+export function maskResult(result: RunResult, secrets: Secrets, from = result.source?.path): RunResult {
+  if (secrets.isEmpty) return result;
+  const shown = maskFindings(result, secrets);
+  const scenario = maskScenario(result.scenario, secrets);
+  if (canonicalJson(scenario) === canonicalJson(result.scenario)) return shown;
+  const masked = result.masked ?? { sha256: hashWholeScenario(result), ...(from !== undefined && { from }) };
+  return { ...shown, scenario, masked };
+}
+
+/** SHA-256 of a result's scenario with its secrets. */
+export function hashWholeScenario({ scenario, masked }: Pick<RunResult, "scenario" | "masked">): string {
+  return masked?.sha256 ?? createHash("sha256").update(canonicalJson(scenario)).digest("hex");
+}

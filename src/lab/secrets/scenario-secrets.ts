@@ -1,0 +1,101 @@
+// The secrets that are known before a run: those in its scenario and in the files of `envFile`.
+import { maskSecrets, isSecretName, MASK } from "../../trace/secrets/masks.ts";
+import { maskKey, Secrets } from "../../trace/secrets/secrets.ts";
+import { looksLikeKey } from "../../trace/secrets/spelling-index.ts";
+import { findVariableSecrets } from "../../trace/secrets/variables.ts";
+import { readEnvFile } from "../scenario/env-file.ts";
+import { ScenarioError } from "../scenario/problems.ts";
+
+/** A text or number in a scenario, with its key and the key of the object around it. */
+interface Entry {
+  readonly name: string;
+  readonly value: string;
+  readonly parent: string;
+}
+
+/** Keys and variables whose values appear in ordinary output. */
+const PUBLIC_NAME = /(^|_|PG)(name|user(name)?|database|db|alias(es)?|program|run|host)$/i;
+const URL_NAMES = /\b([a-z]+):\/\/([^\s:/@]*):\S+@([^\s:/]*)[:\d]*\/?([\w-]*)/;
+const NAME_MAX = 20;
+
+/** Collects the secrets of a scenario. A file of `envFile` that cannot be read adds none. */
+export function findScenarioSecrets(scenario: unknown, secrets = new Secrets()): Secrets {
+  const entries = listEntries(scenario).flatMap((entry) =>
+    entry.name === "envFile" ? readEntries(entry.value) : entry,
+  );
+  for (const { name, value } of entries) {
+    const names = PUBLIC_NAME.test(name)
+      ? [value, ...value.split(/[^A-Za-z]+/)]
+      : (URL_NAMES.exec(value)?.slice(1) ?? []);
+    // A value that repeats a word of its variable's name is a default.
+    if (name.toLowerCase().split("_").includes(value)) names.push(value);
+    for (const one of names) if (one.length <= NAME_MAX && !looksLikeKey(one)) secrets.allow(one);
+  }
+  for (const entry of entries) {
+    for (const secret of findOwnSecrets(entry)) secrets.declare(entry.name, secret);
+    if (isTemplate(entry)) continue;
+    if (entry.parent !== "env" && isSecretName(entry.name)) secrets.addCredentials(entry.value);
+    secrets.learn(entry.value);
+  }
+  return secrets;
+}
+
+/** The files of `envFile` in a scenario, by their paths from the working directory. */
+export function listEnvFiles(scenario: unknown): string[] {
+  return listEntries(scenario).flatMap(({ name, value }) => (name === "envFile" ? value : []));
+}
+
+/** Returns a scenario without its secrets. The values that {@link findScenarioSecrets} finds by name go at any length. */
+export function maskScenario<Data>(scenario: Data, secrets = findScenarioSecrets(scenario)): Data {
+  const mask = (data: unknown, name: string, parent: string): unknown => {
+    if (Array.isArray(data)) return data.map((item) => mask(item, name, parent));
+    if (typeof data === "object" && data !== null) {
+      const masked = new Map<string, unknown>();
+      for (const [key, value] of Object.entries(data)) {
+        let shown = maskKey(key, secrets.maskValues);
+        while (masked.has(shown)) shown = shown.replace(MASK, `${MASK}•`);
+        masked.set(shown, mask(value, key, name));
+      }
+      return Object.fromEntries(masked);
+    }
+    if (typeof data !== "string" && typeof data !== "number") return data;
+    const value = String(data);
+    if (!secrets.isAllowed(value) && findOwnSecrets({ name, value, parent }).includes(value)) return MASK;
+    return typeof data === "string" ? secrets.maskValues(data) : data;
+  };
+  return secrets.isEmpty ? scenario : (mask(scenario, "", "") as Data);
+}
+
+function findOwnSecrets(entry: Entry): string[] {
+  const { name, value, parent } = entry;
+  if (parent === "env") return findVariableSecrets(name, value);
+  if (isTemplate(entry)) return [];
+  const inUrls: string[] = [];
+  if (value.includes("://")) maskSecrets(value, (secret) => inUrls.push(secret) > 0);
+  return /pass(word)?$/i.test(name) && isSecretName(name) ? [value] : inUrls;
+}
+
+/** True if the value says where a secret will come from, as `Bearer {token}` and `keep: { token: json.token }` do. */
+function isTemplate({ value, parent }: Entry): boolean {
+  return parent === "keep" || /\{[\w.]+\}/.test(value);
+}
+
+function listEntries(data: unknown, name = "", parent = "", entries: Entry[] = []): Entry[] {
+  if (typeof data === "string") {
+    const [, key, value = ""] = (name === "env" && /^([^=]+)=(.*)/s.exec(data)) || [];
+    entries.push(key === undefined ? { name, value: data, parent } : { name: key, value, parent: name });
+  } else if (typeof data === "number" && parent === "env") entries.push({ name, value: String(data), parent });
+  else if (Array.isArray(data)) for (const item of data) listEntries(item, name, parent, entries);
+  else if (typeof data === "object" && data !== null)
+    for (const [key, value] of Object.entries(data)) listEntries(value, key, name, entries);
+  return entries;
+}
+
+function readEntries(path: string): Entry[] {
+  try {
+    return Object.entries(readEnvFile(path)).map(([name, value]) => ({ name, value, parent: "env" }));
+  } catch (error) {
+    if (error instanceof ScenarioError) return [];
+    throw error;
+  }
+}

@@ -1,0 +1,163 @@
+import { inspect } from "node:util";
+import { describe, expect, it } from "vitest";
+import { isSameSignature } from "../../../src/lab/search/failure.ts";
+import { restoreScenario } from "../../../src/lab/secrets/restore-scenario.ts";
+import { findScenarioSecrets, maskScenario } from "../../../src/lab/secrets/scenario-secrets.ts";
+import { Statement } from "../../../src/packs/postgres/protocol/statement.ts";
+import { RespCallReader } from "../../../src/packs/redis/call-reader.ts";
+import { Secrets } from "../../../src/trace/secrets/secrets.ts";
+import { findVariableSecrets } from "../../../src/trace/secrets/variables.ts";
+
+const maskWith = (env: object, text: string): string =>
+  findScenarioSecrets({ name: "ticket-shop", nodes: [{ name: "api", env }] }).maskValues(text);
+
+describe("the secrets of a variable", () => {
+  it.each([
+    ["MAIL_KEY", "abcdefg", "abcdefg"],
+    ["PGPASSWORD", "12345678", "12345678"],
+    ["REDIS_AUTH", "open sesame", "open sesame"],
+    ["API_KEYS", "first1Key,second2Key", "second2Key"],
+    ["DATABASE_URL", "postgres://app:p%40ss%2Fw@db/app", "p@ss/w"],
+    ["SENTRY_DSN", "https://abc123def456@sentry/7", "abc123def456"],
+    ["HOOK", "https://chat/api/7/made0up1made2up3made4up5", "made0up1made2up3made4up5"],
+    ["MAPS", "https://maps/find?q=a&key=abc-def", "abc-def"],
+    ["STRIPE", "sk_test_madeup", "sk_test_madeup"],
+  ])("include that of %s=%s", (name, value, secret) => expect(findVariableSecrets(name, value)).toContain(secret));
+
+  it.each([
+    ["TOKEN_TTL", "900000"],
+    ["MAX_TOKENS_PER_USER", "100000"],
+    ["LOCK_KEY", "lock:report"],
+    ["BYPASS", "checkout"],
+    ["PWD", "/srv/tickets"],
+    ["WEBHOOK_URL", "http://api:3000/webhooks/stripe"],
+    ["TOKEN_URL", "http://auth/oauth2/token"],
+    ["QUEUE", "customer_orders_v2_replica_1"],
+  ])("are none in %s=%s", (name, value) => expect(findVariableSecrets(name, value).join("")).toBe(""));
+});
+
+describe("a known secret", () => {
+  const secret = "Tq7/x+\"z' é&<9\\Lm2Vb8Rw";
+  const json = (text: string): string => JSON.stringify(text).slice(1, -1);
+  const encode = (text: string, as: BufferEncoding): string => Buffer.from(text).toString(as);
+
+  it.each<[string, string]>([
+    ["a URL", encodeURIComponent(secret)],
+    ["a path", encodeURI(secret).replace(/%../g, (escape) => escape.toLowerCase())],
+    ["a form", new URLSearchParams({ a: secret }).toString().slice(2)],
+    ["JSON", json(secret).replace("é", "\\u00e9").replace("/", "\\/")],
+    ["JSON in JSON", json(json(secret))],
+    ["JSON in a URL", encodeURIComponent(json(secret))],
+    ["HTML", secret.replace(/[&<"']/g, (one) => `&#${one.charCodeAt(0)};`)],
+    ["SQL", secret.replace("'", "''")],
+    ["bytes", encode(secret, "latin1")],
+    ["the output of inspect", inspect(secret).slice(1, -1)],
+    ["hex", encode(secret, "hex")],
+    ["capital hex", encode(secret, "hex").toUpperCase()],
+    ...["", "a:", "me:", "app:"].map((user): [string, string] => [
+      `base64 of ${user}`,
+      encode(user + secret, "base64"),
+    ]),
+    ["base64url", encode(secret, "base64url")],
+    ["a text that a program cut", secret.slice(0, 14)],
+    ["its last characters", secret.slice(-13)],
+  ])("is masked in %s", (_, text) => expect(maskWith({ A_SECRET: secret }, `(${text})`)).toBe("(•••)"));
+
+  it("is masked wherever a limit cuts it", () => {
+    for (const text of [secret, encodeURIComponent(secret), encode(secret, "hex")])
+      for (let length = 14; length < text.length; length++)
+        expect(maskWith({ A_SECRET: secret }, `${text.slice(0, length)}…`)).toMatch(/^•••.{0,6}…$/);
+    expect(maskWith({ A_SECRET: "swordfish" }, "swordf… swordfi")).toBe("•••… swordfi");
+  });
+
+  it("is masked where it overlaps another", () => {
+    expect(maskWith({ A_KEY: "first1shared", B_KEY: "shared2second" }, "first1shared2second")).toBe("•••");
+  });
+});
+
+describe("ordinary text", () => {
+  it.each([
+    [{ POSTGRES_PASSWORD: "postgres" }, "1 × postgres, postgres://db"],
+    [{ JWT_SECRET: "not-a-secret", PASSWORD: "test" }, "not-a-secret: a test failed"],
+    [{ DB_PASSWORD: "ticket" }, "ticket-shop sold a ticket"],
+    [{ DATABASE_URL: "postgres://orders:orders@db/orders" }, "INSERT INTO orders"],
+    [{ PASSWORD: "pay" }, "POST /pay"],
+    [{ PASSWORD: "charge" }, "POST /charges recharge"],
+    [{ PIN: "123456" }, "at 91234567 µs"],
+  ])("stays with %j", (env, text) => expect(maskWith(env, text)).toBe(text));
+
+  it("loses a short secret only after a name", () => {
+    expect(maskWith({ MAIL_KEY: "pay" }, "pay MAIL_KEY=pay password=pay ://a:pay@b")).toBe(
+      "pay MAIL_KEY=••• password=••• ://a:•••@b",
+    );
+  });
+
+  it("teaches no secrets", () => {
+    const secrets = new Secrets();
+    secrets.learn('password: incorrect {"token_type":"opaque","passwordChangedAt":"2024-01-01"}');
+    expect(secrets.isEmpty).toBe(true);
+  });
+});
+
+it("learns the secrets that a text names", () => {
+  const secrets = new Secrets();
+  secrets.learn(`redis://:p%40ssword1@cache postgres://a:postgres@db\nauthorization: Basic ${btoa("me:swordfish")}`);
+  expect(secrets.mask("xp@ssword1x swordfish postgres")).toBe("x•••x ••• postgres");
+});
+
+describe("a decoder", () => {
+  it("of PostgreSQL names each value by its column", () => {
+    const sql = `insert into t (a, at, "b") values ('x, y', now(), crypt($1)), ($2, 1, 'it''s') on conflict (a) do update set c = $2`;
+    const found = new Statement(sql, ["one", "two"]).findSecrets({ details: { columns: ["d"], rows: [["three"]] } });
+    expect(found.map(({ name, value }) => `${name}=${value}`)).toEqual(
+      "c=two|a=x, y|b=one|a=two|b=it's|d=three".split("|"),
+    );
+  });
+
+  it.each([
+    ["AUTH app s", [{ value: "s" }]],
+    ["HELLO 3 AUTH app s SETNAME a", [{ value: "s" }]],
+    ["ACL SETUSER app on >s ~*", [{ value: "s" }]],
+    ["CONFIG SET requirepass s", [{ name: "requirepass", value: "s" }]],
+    ["HSET user:1 password s", [{ name: "password", value: "s" }]],
+    ["SET a b", []],
+  ])("of Redis reads %s", (line, found) => {
+    expect(new RespCallReader().readRequests(`${line}\r\n`)[0]?.findSecrets?.()).toEqual(found);
+  });
+});
+
+describe("a scenario", () => {
+  const client = (token: string): object => ({
+    steps: [{ request: `GET /${token.length}`, headers: { Authorization: `Bearer ${token}` } }],
+  });
+  const original = {
+    nodes: [
+      { env: { PIN: 1234, A_KEY: "first1Key", B_KEY: "second2Key", PORT: 3000 } },
+      { env: ["C_TOKEN=abc", "POSTGRES_PASSWORD=postgres"] },
+      { config: { password: "xy", routes: { "GET /first1Key": 1, "GET /second2Key": 2 } } },
+    ],
+    workload: [client("client1Token"), client("other2ClientToken")],
+  };
+
+  it("is masked, and restored from its file", () => {
+    const masked = maskScenario(original);
+    expect(JSON.stringify(masked)).not.toMatch(/1234|\dKey|abc|xy|\d\w*Token/);
+    expect(JSON.stringify(masked)).toContain("POSTGRES_PASSWORD=postgres");
+    expect(restoreScenario(masked, original)).toEqual(original);
+  });
+
+  it("is restored after a shrink", () => {
+    const shrunk = { ...original, workload: [{ ...original.workload[1], clients: 1 }], faults: [{ kind: "crash" }] };
+    expect(restoreScenario(maskScenario(shrunk), original)).toEqual(shrunk);
+  });
+
+  it("keeps the names of values that a client reads from a response", () => {
+    const steps = [{ keep: { token: "json.token" } }, { headers: { Authorization: "Bearer {token}" } }];
+    expect(findScenarioSecrets({ workload: [{ steps }] }).isEmpty).toBe(true);
+  });
+});
+
+it("recognises a kept failure whose signature was stored with its secret", () => {
+  expect(isSameSignature("expect:key=first1Key", "expect:key=•••")).toBe(true);
+  expect(isSameSignature("expect:other=first1Key", "expect:key=•••")).toBe(false);
+});
