@@ -20,7 +20,6 @@ COPY native ./native
 COPY vendor ./vendor
 COPY scenarios ./scenarios
 COPY examples ./examples
-COPY docs/examples ./docs/examples
 COPY LICENSE ./
 # Reports go to /project, a folder that is mounted or this one.
 RUN ln -s /opt/faultline/dist/cli/start.js /usr/local/bin/faultline && mkdir /project && chown node:node /project

@@ -44,7 +44,7 @@ inputs:
 
 outputs:
   exit-code:
-    description: Exit code of the command; docs/guides/ci.md has the table.
+    description: Exit code of the command; docs/reference/cli.md has the table.
     value: ${{ steps.run.outputs.exit-code }}
   artifact:
     description: Name of the artifact.

@@ -7,4 +7,12 @@ export function referencePages(parts: {
   readonly known: unknown;
   /** Connectivity matrix of a written fault in a cluster of n1 … n5; `undefined` if it is no partition. */
   readonly describeConnectivity: (written: unknown) => string | undefined;
+  /** The built-in packs, by which the rules are grouped. */
+  readonly packs?: unknown;
+}): Readonly<Record<string, string>>;
+
+/** The page about the command line as text, by path. */
+export function cliPage(parts: {
+  readonly VERB_GROUPS: unknown;
+  readonly EXIT_CODES: unknown;
 }): Readonly<Record<string, string>>;

@@ -82,12 +82,12 @@ export const RUN = table({
   reporter: {
     type: "string",
     requiresArg: true,
-    describe: "default, dot, github, json, jsonl, junit; separated by commas",
+    describe: "output formats, separated by commas: default, dot, github, json, jsonl, junit",
   },
   "output-file": OUTPUT_FILE,
   json: JSON_RESULT,
   verify: { type: "boolean", describe: "repeat each run in another process and compare all records" },
-  logs: { type: "boolean", describe: "print the output of programs to stderr [only for a single program's file]" },
+  logs: { type: "boolean", describe: "print the output of programs to stderr [on if the path is a program]" },
   report: REPORT,
   reports: REPORTS,
   bare: BARE,
@@ -111,7 +111,7 @@ const SUMMARY_FLAGS = {
     type: "string",
     default: "default",
     requiresArg: true,
-    describe: "default, github, json, jsonl, junit; separated by commas",
+    describe: "output formats, separated by commas: default, github, json, jsonl, junit",
   },
   "output-file": OUTPUT_FILE,
   json: JSON_RESULT,
@@ -127,7 +127,7 @@ export const SWEEP = table({
   },
   plans: {
     choices: ["scenario", "written", "random"] as const,
-    describe: "faults: random for all scenarios, written for none, or scenario for those with a plan [scenario]",
+    describe: "add random faults to all scenarios (random), to none (written), or to those with a plan [scenario]",
   },
   checks: CHECKS,
   shard: {
@@ -166,7 +166,7 @@ export const EXPLORE = table({
     requiresArg: true,
     conflicts: "shard",
     coerce: (given: unknown): number => parseRealTime("--for", String(given), { min: 1, max: 86_400_000 }),
-    describe: "search for this real time, such as 5m",
+    describe: "keep searching for this long, such as 5m",
   },
   seeds: { ...SWEEP.seeds, describe: "instead of --runs: ranges and seeds, such as 101..200" },
 });
@@ -184,7 +184,7 @@ export const SHOW = table({
 
 export const MERGE = table({
   paths: { type: "string", array: true, demandOption: true, describe: "results of shards, or their folders" },
-  out: { type: "string", requiresArg: true, describe: "output file of the merged result" },
+  out: { type: "string", requiresArg: true, describe: "file for the merged result" },
   ...SUMMARY_FLAGS,
 });
 
@@ -192,7 +192,7 @@ export const MERGE = table({
 const REPEATED = {
   path: { type: "string", demandOption: true, describe: "a result.json, its folder, or a scenario" },
   config: CONFIG,
-  seed: { ...SEED, describe: "seed of a scenario without its own" },
+  seed: { ...SEED, describe: "seed to use if the scenario file records none" },
 } as const;
 
 export const REPLAY = table({
@@ -227,13 +227,13 @@ export const CORPUS = table({
   update: {
     type: "boolean",
     default: false,
-    describe: "update the version in the files of reproduced open failures",
+    describe: "write the current version into the cases that still fail as recorded",
   },
 });
 
 export const DIFF = table({
   first: { type: "string", demandOption: true, describe: "a result.json, or its folder" },
-  second: { type: "string", demandOption: true, describe: "another" },
+  second: { type: "string", demandOption: true, describe: "the run to compare it with" },
   config: CONFIG,
   out: { type: "string", requiresArg: true, describe: "folder for the page [a subfolder of reports/diff]" },
   report: { ...REPORT, describe: "write a page of both runs; --no-report writes nothing [true]" },
@@ -299,7 +299,7 @@ const NODE_SETTINGS = {
   type: "string",
   requiresArg: true,
   conflicts: "data",
-  describe: "settings file of the node [the LITEFS_ variables alone]",
+  describe: "settings file of the node; without it, only the LITEFS_ variables are read",
 } as const;
 
 export const BACKUP = table({

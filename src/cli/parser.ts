@@ -1,10 +1,9 @@
 import { readFileSync } from "node:fs";
 import yargs, { type Argv, type PositionalOptions } from "yargs";
+import { EXAMPLES, formatHelp } from "./help.ts";
+import { stdout } from "./output.ts";
 import { checkFlags, UsageError, usageWords, type KnownOptions } from "./usage.ts";
 import { VERBS, type Command } from "./verbs.ts";
-
-const EPILOGUE =
-  "Exit codes: 0 all rules hold, 1 violation, 2 usage or scenario error, 3 inconclusive, 4 non-determinism, 5 inert fault, 70 internal error, 130 and 143 interrupted.";
 
 /**
  * Parses any command line.
@@ -13,6 +12,10 @@ const EPILOGUE =
  * @throws {UsageError}
  */
 export async function parseWithYargs(args: readonly string[]): Promise<Command | undefined> {
+  if (args.some((arg) => arg === "--help" || arg === "-h") && !args.some(isVerb)) {
+    stdout.write(formatHelp());
+    return undefined;
+  }
   let command: Command | undefined;
   const bare = yargs([...args])
     .scriptName("faultline")
@@ -29,10 +32,6 @@ export async function parseWithYargs(args: readonly string[]): Promise<Command |
     .recommendCommands()
     .alias("help", "h")
     .version(readOwnVersion())
-    .example("$0 run scenarios/examples/split-2-3.yaml --seed 7", "run one scenario with one seed, and write a report")
-    .example("$0 run scenarios --no-report", "run every scenario of a folder, without reports")
-    .example("$0 validate my.yaml", "list the errors of a scenario file")
-    .epilogue(EPILOGUE)
     .wrap(process.stdout.columns > 0 ? Math.min(120, process.stdout.columns) : 100)
     .exitProcess(false)
     .fail((message: string | null, error: Error | undefined, usage: object) => {
@@ -53,12 +52,22 @@ export function addVerbs(parser: Argv, onCommand: (command: Command) => void): A
         for (const [name, option] of Object.entries(options))
           if (new RegExp(`[<[]${name}\\b`).test(usage)) command.positional(name, option as PositionalOptions);
           else command.option(name, option);
+        for (const [example, purpose] of EXAMPLES)
+          if (firstWord(example) === firstWord(usage)) command.example(`$0 ${example}`, purpose);
         return command;
       },
       (values) => onCommand({ verb, values }),
     );
   }
   return parser.completion("completion", "print a shell script that completes commands and options");
+}
+
+function isVerb(word: string): boolean {
+  return VERBS.some(([usage]) => firstWord(usage) === word);
+}
+
+function firstWord(text: string): string {
+  return text.split(" ")[0] ?? "";
 }
 
 /** Options of the verb that was read; the types of yargs omit this method. */

@@ -16,67 +16,109 @@ export interface Command {
   readonly values: Values;
 }
 
-/** Each verb with its arguments, description and flags, and the file whose `run` does it. */
-export const VERBS: readonly Verb[] = [
-  ["run [paths..]", "run scenarios and check their rules", flags.RUN, loadRun],
-  ["sweep [paths..]", "run scenarios with many seeds, on all processors", flags.SWEEP, () => import("./sweep.ts")],
-  [
-    "explore [paths..]",
-    "search for faults that break scenarios, and shrink what it finds",
-    flags.EXPLORE,
-    () => import("./explore.ts"),
-  ],
-  ["list [paths..]", "list scenarios", flags.LIST, () => import("./list.ts")],
-  ["validate [paths..]", "check scenarios without running them", flags.VALIDATE, () => import("./validate.ts")],
-  [
-    "show [paths..]",
-    "print the cluster, faults and cut links of scenarios, without running them",
-    flags.SHOW,
-    () => import("./show.ts"),
-  ],
-  ["merge <paths..>", "merge the results of a sweep's shards", flags.MERGE, () => import("./merge.ts")],
-  ["replay <path>", "repeat a stored run and compare the two", flags.REPLAY, () => import("./replay.ts")],
-  ["shrink <path>", "reduce a failure to a small scenario", flags.SHRINK, () => import("./shrink.ts")],
-  [
-    "corpus [paths..]",
-    "run all kept failures: open ones must still fail in the same way, fixed ones must pass",
-    flags.CORPUS,
-    () => import("./corpus.ts"),
-  ],
-  ["diff <first> <second>", "show the first difference between two stored runs", flags.DIFF, () => import("./diff.ts")],
-  [
-    "report <path>",
-    "write timeline, picture and exports of a stored run, without repeating it",
-    flags.REPORT_OF_RUN,
-    () => import("./report.ts"),
-  ],
-  ["worker", "run parts of the sweeps in a fleet's queue", flags.WORKER, () => import("./worker.ts")],
-  [
-    "doctor <paths..>",
-    "find the causes of runs that depend on more than their seed",
-    flags.DOCTOR,
-    () => import("./doctor.ts"),
-  ],
-  [
-    "init [folder]",
-    "create a scenario, a test, a config file and a CI workflow",
-    flags.INIT,
-    () => import("./init/init.ts"),
-  ],
-  [
-    "backup <file>",
-    "write the replicated database of a running node to a file",
-    flags.BACKUP,
-    () => import("./backup.ts"),
-  ],
-  [
-    "restore <file>",
-    "set a replicated database to a file, on a stopped node",
-    flags.RESTORE,
-    () => import("./restore.ts"),
-  ],
-  ["schema [files..]", "write the JSON Schema of scenario files", flags.SCHEMA, () => import("./schema.ts")],
+/** The verbs in the groups of the help. Each has its arguments, description and flags, and the file whose `run` does it. */
+export const VERB_GROUPS: readonly { readonly title: string; readonly verbs: readonly Verb[] }[] = [
+  {
+    title: "Start",
+    verbs: [
+      [
+        "init [folder]",
+        "write a first scenario, a test, a config file and a CI workflow",
+        flags.INIT,
+        () => import("./init/init.ts"),
+      ],
+      ["run [paths..]", "run scenarios once, check their rules, and write timelines", flags.RUN, loadRun],
+      [
+        "explore [paths..]",
+        "search for faults that break scenarios, and shrink the failures",
+        flags.EXPLORE,
+        () => import("./explore.ts"),
+      ],
+      ["list [paths..]", "list the scenarios of a folder", flags.LIST, () => import("./list.ts")],
+      [
+        "validate [paths..]",
+        "find errors in scenarios without running them",
+        flags.VALIDATE,
+        () => import("./validate.ts"),
+      ],
+      [
+        "schema [files..]",
+        "print the JSON Schema of scenario files, for editors",
+        flags.SCHEMA,
+        () => import("./schema.ts"),
+      ],
+    ],
+  },
+  {
+    title: "Investigate",
+    verbs: [
+      [
+        "replay <path>",
+        "repeat a stored run, and check that it is the same",
+        flags.REPLAY,
+        () => import("./replay.ts"),
+      ],
+      ["shrink <path>", "reduce a failure to the faults that it needs", flags.SHRINK, () => import("./shrink.ts")],
+      ["show [paths..]", "print the nodes, faults and cut links of scenarios", flags.SHOW, () => import("./show.ts")],
+      [
+        "report <path>",
+        "write the timeline of a stored run again, or export the run",
+        flags.REPORT_OF_RUN,
+        () => import("./report.ts"),
+      ],
+      [
+        "diff <first> <second>",
+        "show the first difference between two stored runs",
+        flags.DIFF,
+        () => import("./diff.ts"),
+      ],
+      [
+        "doctor <paths..>",
+        "find out why two runs with the same seed differ",
+        flags.DOCTOR,
+        () => import("./doctor.ts"),
+      ],
+    ],
+  },
+  {
+    title: "Scale",
+    verbs: [
+      ["sweep [paths..]", "run scenarios with many seeds, on all processors", flags.SWEEP, () => import("./sweep.ts")],
+      [
+        "corpus [paths..]",
+        "run the regression cases that shrink --keep has saved",
+        flags.CORPUS,
+        () => import("./corpus.ts"),
+      ],
+      [
+        "merge <paths..>",
+        "join the shards of a sweep that ran on several machines",
+        flags.MERGE,
+        () => import("./merge.ts"),
+      ],
+      ["worker", "take work for sweeps from a queue in Redis", flags.WORKER, () => import("./worker.ts")],
+    ],
+  },
+  {
+    title: "Database",
+    verbs: [
+      [
+        "backup <file>",
+        "copy the replicated database of a running node to a file",
+        flags.BACKUP,
+        () => import("./backup.ts"),
+      ],
+      [
+        "restore <file>",
+        "replace the replicated database of a stopped node with a file",
+        flags.RESTORE,
+        () => import("./restore.ts"),
+      ],
+    ],
+  },
 ];
+
+export const VERBS: readonly Verb[] = VERB_GROUPS.flatMap(({ verbs }) => verbs);
 
 /** The modules of a report load on another processor, while this one loads those of the run. */
 async function loadRun({ report, watch }: Values): Promise<typeof import("./run.ts")> {

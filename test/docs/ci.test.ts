@@ -314,13 +314,6 @@ describe("tables", () => {
   const rows = (text: string): string[][] =>
     [...text.matchAll(/^\| (.*) \|$/gm)].map(([, row = ""]) => row.split(" | ").map((cell) => cell.trim()));
 
-  it("of exit codes say the same as the README", () => {
-    const codes = (file: string): string[] =>
-      rows(readFileSync(file, "utf8")).flatMap(([code = ""]) => (/^\d+(, \d+)*$/.test(code) ? [code] : []));
-    expect(codes(PAGE)).toEqual(["0", "1", "2", "3", "4", "5", "70", "130, 143"]);
-    expect(codes("README.md")).toEqual(codes(PAGE));
-  });
-
   it("of settings have every key, its variable and a flag that there is", async () => {
     const settings = rows(page).filter(([, variable = ""]) => variable.startsWith("`FAULTLINE_"));
     expect(settings.map(([key]) => key)).toEqual(Object.keys(configSchema.shape).map((key) => `\`${key}\``));

@@ -22,7 +22,8 @@ describe("commands", () => {
     for (const { args, exit, line } of commandsOf(snippet)) {
       // A new project is begun in test/e2e/init-install.test.ts, and not among the files of the pages.
       if (args[0] === "init") continue;
-      const { code, stdout, stderr } = faultline(folder, args);
+      // With CI set, `--open` starts no browser.
+      const { code, stdout, stderr } = faultline(folder, args, { CI: "true" });
       output = `${stdout}\n${stderr}`;
       expect(code, `${line}\n${output}`).toBe(exit);
     }

@@ -1,6 +1,8 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { referencePages } from "../../scripts/build-docs.mjs";
+import { cliPage, referencePages } from "../../scripts/build-docs.mjs";
+import { EXIT_CODES } from "../../src/cli/help.ts";
+import { VERB_GROUPS } from "../../src/cli/verbs.ts";
 import { buildCatalog } from "../../src/lab/catalog/catalog.ts";
 import { scenarioSchemaOf } from "../../src/lab/scenario/model.ts";
 import { shapeSchema } from "../../src/sim/faults/partition.ts";
@@ -18,7 +20,9 @@ const pages = referencePages({
   scenarioSchema,
   checkers: catalog.checkers,
   describeConnectivity: exampleConnectivity,
+  packs: PACKS,
 });
+Object.assign(pages, cliPage({ VERB_GROUPS, EXIT_CODES }));
 
 describe("the reference", () => {
   it.each(Object.keys(pages))("%s is what the code says now (node scripts/build-docs.mjs writes it)", (path) => {
@@ -39,6 +43,12 @@ describe("the reference", () => {
         .matchAll(/^\| .*\| +\|$/gm),
     ];
     expect(empty.map(([row]) => row)).toEqual([]);
+  });
+
+  it("lists every rule, and has no gap left in a template", () => {
+    const text = Object.values(pages).join("\n");
+    expect(text.match(/\{\{.*\}\}/g)).toBeNull();
+    for (const { name } of catalog.checkers) expect(text).toContain(`| \`${name}\` | `);
   });
 
   it("prints who hears whom for every shape of partition", () => {

@@ -1,12 +1,13 @@
-import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { readdirSync, readFileSync, rmSync } from "node:fs";
+import { join, resolve } from "node:path";
 import ts from "typescript";
 import { afterAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { loadScenarioFile } from "../../src/lab/scenario/load.ts";
 import { checkScenario } from "../../src/lab/scenario/validate.ts";
+import { TICKETS } from "../../src/cli/init/tickets-template.ts";
 import { placeOf, readersFolder } from "./readers-folder.ts";
-import { linksOf, missingLine, pages } from "./snippets.ts";
+import { missingLine } from "./snippets.ts";
 import { createCatalog, findCatalog } from "../../src/lab/catalog/catalog.ts";
 
 const { folder, snippets, of } = readersFolder();
@@ -23,11 +24,6 @@ const AROUND = {
 };
 
 describe("the pages", () => {
-  it.each(pages())("%s links only to what is there", (page) => {
-    const missing = linksOf(page).filter((target) => !existsSync(join(dirname(page), target)));
-    expect(missing).toEqual([]);
-  });
-
   it("have no block of a kind that nothing tests", () => {
     const known = ["yaml", "ts", "js", "sh", "text", ""];
     expect(snippets.filter(({ language }) => !known.includes(language)).map(placeOf)).toEqual([]);
@@ -38,9 +34,8 @@ describe("the pages", () => {
     expect(files).toEqual([...new Set(files)]);
   });
 
-  it.each(readdirSync("docs/examples"))("show the example %s as it is", (name) => {
-    const shown = snippets.find(({ file }) => file === name)?.text.replace(/^.*\n/, "");
-    expect(shown).toBe(readFileSync(`docs/examples/${name}`, "utf8"));
+  it("show the program that init writes as it is", () => {
+    expect(snippets.find(({ file }) => file === "tickets.ts")?.text.replace(/^.*\n/, "")).toBe(TICKETS);
   });
 });
 

@@ -52,15 +52,6 @@ export function commandsOf(snippet: Snippet): Command[] {
   });
 }
 
-/** Targets of the links of a page that point into the repository, without their anchors. */
-export function linksOf(page: string): string[] {
-  const text = readFileSync(page, "utf8").replace(/^```[\s\S]*?^```$/gm, "");
-  return [...text.matchAll(/\]\(([^)\s]+)\)/g)]
-    .map((match) => match[1] ?? "")
-    .filter((target) => !/^(https?:|#|mailto:)/.test(target))
-    .map((target) => target.replace(/#.*$/, ""));
-}
-
 /** The first line that is not in the output in this order; `…` stands for anything, and one space for any number of them. */
 export function missingLine(output: string, wanted: string): string | undefined {
   const plain = (line: string): string => line.replace(/\s+/g, " ").trim();

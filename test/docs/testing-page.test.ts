@@ -13,7 +13,7 @@ installCopy(folder);
 symlinkSync(resolve("node_modules/vitest"), join(folder, "node_modules/vitest"));
 writeFileSync(join(folder, "package.json"), '{ "type": "module" }\n');
 
-const snippets = ["docs/extend/ports.md", "docs/guides/testing.md"].flatMap(snippetsOf);
+const snippets = ["docs/start/concepts.md", "docs/extend/ports.md", "docs/guides/testing.md"].flatMap(snippetsOf);
 for (const { file, text } of snippets) if (file !== undefined) writeFileSync(join(folder, file), text);
 const onPage = snippets.filter(({ page }) => page === "docs/guides/testing.md");
 const textOf = (name: string): string => onPage.find(({ file }) => file === name)?.text ?? "";

@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { TICKETS } from "./tickets-template.ts";
 
 /** Files of a new project, by their path in it. */
 export interface Template {
@@ -26,9 +26,6 @@ expect:
   - { succeed: 95%, within: 4s, after: outage.stop }
 duration: 15s
 `;
-
-/** A service of one's own: the example of the guide. */
-const SERVICE = readFileSync(new URL("../../../docs/examples/tickets.ts", import.meta.url), "utf8");
 
 const SERVICE_TEST = `import { simTest } from "faultline/vitest";
 
@@ -99,7 +96,7 @@ reports/
 
 /** The example for a project without a service of its own. */
 const EXAMPLES: readonly Template[] = [
-  { path: "scenarios/tickets.ts", text: SERVICE },
+  { path: "scenarios/tickets.ts", text: TICKETS },
   { path: "test/tickets.test.ts", text: SERVICE_TEST },
   { path: "scenarios/leader-crash.yaml", text: SCENARIO },
   { path: "test/leader-crash.test.ts", text: TEST },

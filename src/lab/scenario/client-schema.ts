@@ -22,7 +22,9 @@ const workloadFields = z.strictObject({
     .min(1)
     .optional()
     .meta({ description: "Name of the workload.", offers: "workload" }),
-  run: runSchema.optional().describe("Instead of `kind`: a script. Its exit code and its assertions are a verdict."),
+  run: runSchema
+    .optional()
+    .describe("Instead of `kind`: a script that each client runs. The run fails if the script fails."),
   ...processFields,
   clients: z.int().min(1).max(1_000).optional().describe("Number of clients; default 1."),
   count: z.int().min(1).max(1_000).optional().describe("Another name for `clients`."),
@@ -33,23 +35,34 @@ const workloadFields = z.strictObject({
     .describe("The clients are prefix1 …; default c."),
   after: afterSchema.optional().describe("Groups that must be ready before the clients start."),
   rate: rateSchema.prefault("10/s").describe("Total rate of operations of all clients."),
-  target: z.string().default("any").describe("Target of their requests: any, leader, all, a node, a group, or a URL."),
+  target: z
+    .string()
+    .default("any")
+    .describe(
+      "Receiver of the requests: a URL, a node or a group; leader; any, for a random node each time; or all, to spread the clients over the nodes.",
+    ),
   keys: z.int().min(1).max(1_000_000).optional().describe("Number of keys that the clients share; default 10."),
-  from: durationSchema().prefault("0s").describe("Start of the clients, counted from the time when `after` is met."),
+  from: durationSchema()
+    .prefault("0s")
+    .describe("Time at which the clients start, counted from the moment when the groups in `after` are ready."),
   until: durationSchema({ min: 1 })
     .optional()
     .describe(
-      "End of the clients, counted like `from`. Default: two seconds before `duration`; 20s without one, or with `finally`. A script ends by itself.",
+      "Time at which the clients stop, counted like `from`. The default is two seconds before `duration`, or 20s if the scenario has `finally` or no `duration`. A script runs until it exits.",
     ),
-  config: z.record(z.string(), plainSchema).default({}).describe("Settings of the workload, as those of a program."),
+  config: z.record(z.string(), plainSchema).default({}).describe("Settings of the workload."),
 });
 
 const finalFields = z.strictObject({
-  run: runSchema.optional().describe("A script. Its exit code and last lines are the verdict."),
+  run: runSchema
+    .optional()
+    .describe("A script that passes if it exits with code 0. If it fails, its last lines are shown."),
   ...processFields,
   wait: durationSchema()
     .prefault("30s")
-    .describe("Time between the end of all workloads and faults and this entry, at least."),
+    .describe(
+      "Time for the system to recover: the check runs at least this long after all workloads and faults have ended.",
+    ),
   within: durationSchema({ min: 1 }).optional().describe("Repeats the entry until it passes or this time is over."),
 });
 

@@ -20,15 +20,17 @@ export const exploreSchema = z.strictObject({
       error: "a list that leaves at least one family other than mixed",
     })
     .default([])
-    .describe("Families that are switched off."),
+    .describe("Families of faults that the search does not try."),
   spare: z.array(z.string()).default([]).describe("Nodes and groups that no generated fault acts on."),
   allow: z
     .array(z.enum(["data-loss", "client-resets"]))
     .default([])
-    .describe("data-loss ends stores that then forget; client-resets resets connections of scripts."),
+    .describe(
+      "Permits harsher faults. data-loss also kills stores that lose data when they restart. client-resets also resets the connections of client scripts.",
+    ),
   settle: durationSchema()
     .optional()
-    .describe("Time that is added to each `wait` of `finally`, and to a run without `duration`."),
+    .describe("Extra time for recovery. It is added to each `wait` of `finally`, and to a run without `duration`."),
   window: windowSchema
     .optional()
     .describe("Time in which faults start; `finally` waits for its end. Default: while clients are active."),

@@ -10,9 +10,13 @@ export const limitsSchema = z
     cpuPerEvent: durationSchema({ min: 1_000 })
       .refine((micros) => micros <= CPU_MAX, { error: "at most 1h" })
       .optional()
-      .describe("Real CPU time of one callback with its promises, or of a program's start; default 30s."),
-    events: z.int().min(1).optional().describe("Events of the whole run; default 100 million."),
-    eventsAtOnce: z.int().min(1).optional().describe("Events without any virtual time passing; default 300,000."),
+      .describe("Real CPU time that one callback and its promises, or the start of a program, may take; default 30s."),
+    events: z.int().min(1).optional().describe("Number of events in the whole run; default 100 million."),
+    eventsAtOnce: z
+      .int()
+      .min(1)
+      .optional()
+      .describe("Number of events in a row during which no virtual time passes; default 300,000."),
   })
   .describe("Limits that stop a run that may never end. A run that reaches one is not decided.");
 

@@ -31,7 +31,7 @@ const diskSchema = z.strictObject({
   sync: latencySchema.prefault({ logNormal: { median: "1ms", p99: "6ms" } }).describe("Duration of an fsync."),
   op: latencySchema.prefault({ constant: "20us" }).describe("Duration of all other operations."),
   loseUnsynced: z.boolean().default(true).describe("Lose unsynced data at a power loss."),
-  capacity: z.int().min(1).optional().describe("Bytes a disk holds; without it, any number."),
+  capacity: z.int().min(1).optional().describe("Size of a disk in bytes; default unlimited."),
 });
 
 const DATE = 'a date from 1970 to 2199, such as "2026-03-29" or "2026-03-29T01:59:00+01:00"';
@@ -52,13 +52,15 @@ const expectSchema = z.strictObject({
   node: z
     .string({ error: 'a node, such as n1, or the target of a fault, such as "cut.leader"' })
     .optional()
-    .describe("One node: its name, or `<fault>.<role>`."),
-  "some-of": whoSchema.optional().describe("At least one of these; `not cut.leader` is every other node."),
-  "all-of": whoSchema.optional().describe("All of these at one moment."),
+    .describe("The node that must reach the state: its name, or a target of a fault, such as `cut.leader`."),
+  "some-of": whoSchema.optional().describe("At least one of these nodes must reach the state."),
+  "all-of": whoSchema.optional().describe("All of these nodes must be in the state at the same moment."),
   state: z
     .record(z.string(), stateValuesSchema)
     .optional()
-    .describe("Keys and values that hold at the same moment; `{cut.leader}` stands for the node's name, also in keys."),
+    .describe(
+      "States and their values, which must be true at the same moment. In both, `{cut.leader}` stands for the name of that node.",
+    ),
   succeed: shareSchema()
     .optional()
     .describe("Instead of a state: share of the operations started in the window that succeed."),
@@ -68,7 +70,7 @@ const expectSchema = z.strictObject({
     .optional()
     .describe("Start of the window: `<fault>.start` or `<fault>.stop`."),
   by: durationSchema({ min: 1 }).optional().describe("Absolute end of the window, in virtual time."),
-  lasting: durationSchema({ min: 1 }).optional().describe("Minimum duration."),
+  lasting: durationSchema({ min: 1 }).optional().describe("The state must last at least this long."),
   never: z.boolean().default(false).describe("Expect that the event does not happen in the window."),
 });
 
@@ -77,9 +79,9 @@ const foundSchema = z.strictObject({
     .string({ error: "a seed" })
     .regex(/^[0-9A-Za-z][0-9A-Za-z._-]{0,63}$/, { error: 'a seed in quotes, such as "7"' })
     .describe("The seed at which it fails."),
-  fingerprint: z.string().min(1).describe("Fingerprint of its failure."),
+  fingerprint: z.string().min(1).describe("A short name for the way in which it fails."),
   version: z.string().min(1).describe("The version that last reproduced it."),
-  fixedBy: z.string().optional().describe("Reason why it passes now."),
+  fixedBy: z.string().optional().describe("The change that fixed the failure. With this key, the scenario must pass."),
 });
 
 function faultsField(one: typeof faultSchema) {
@@ -87,7 +89,7 @@ function faultsField(one: typeof faultSchema) {
 }
 
 function workloadField(packKeys: z.ZodRawShape) {
-  return z.array(createWorkloadSchema(packKeys)).default([]).describe("Operations of clients.");
+  return z.array(createWorkloadSchema(packKeys)).default([]).describe("The clients, and the requests that they send.");
 }
 
 function finallyField(packKeys: z.ZodRawShape) {
@@ -98,7 +100,9 @@ function finallyField(packKeys: z.ZodRawShape) {
 }
 
 function planField(plan: typeof planSchema) {
-  return plan.optional().describe("Random faults, drawn from the seed before the run; `plan: {}` uses all defaults.");
+  return plan
+    .optional()
+    .describe("Adds random faults, which are generated from the seed before the run; `plan: {}` uses all defaults.");
 }
 
 /** The one model of both spellings, with the faults that act on any program. */
@@ -109,15 +113,13 @@ export const scenarioSchema = z
       .string({ error: "a name" })
       .regex(SCENARIO_NAME, { error: "lower-case letters, digits and dashes" })
       .describe("Name of the scenario, and of its file."),
-    about: z.string().default("").describe("One or two sentences for people."),
+    about: z.string().default("").describe("A sentence or two that say what the scenario tests."),
     source: z.string().optional().describe("Origin of the scenario: an incident, an issue, a paper."),
     use: z
       .array(z.string().min(1), { error: "a list of files, such as [./faults.ts]" })
       .min(1)
       .optional()
-      .describe(
-        "Code files that define fault kinds, programs, workloads or checkers of the scenario; relative to this file.",
-      ),
+      .describe("Code files with your own faults, programs, workloads or rules, relative to this file."),
     nodes: z.array(nodeGroupSchema).min(1).describe("The cluster, in groups of equal nodes."),
     workload: workloadField({}),
     finally: finallyField({}),
@@ -125,16 +127,20 @@ export const scenarioSchema = z
     disk: diskSchema.prefault({}).describe("Default behaviour of all disks."),
     faults: faultsField(faultSchema),
     plan: planField(planSchema),
-    explore: exploreSchema.optional().describe("Limits of `faultline explore`. With this key, written faults stay."),
+    explore: exploreSchema
+      .optional()
+      .describe(
+        "Limits the faults that `faultline explore` tries. With this key, the search also keeps the faults that you wrote.",
+      ),
     checks: z
       .union([z.literal("all"), z.array(checkSchema)], { error: '"all", or a list of checkers' })
       .default("all")
-      .describe("Rules to judge: all, or a list."),
+      .describe("The rules that must hold: all, or a list."),
     allowErrors: z
       .union([z.boolean(), z.array(z.string().min(1)).min(1)], { error: "true, or a list of texts" })
       .default(false)
       .describe(
-        "Permitted uncaught errors and exit codes of programs: true for all, or texts that their messages contain. Others fail the run.",
+        "Uncaught errors and failed exits that do not fail the run: true for all, or a list of texts that their messages contain.",
       ),
     expect: z.array(expectSchema).default([]).describe("Expected events with their time limits."),
     sometimes: z
@@ -146,13 +152,15 @@ export const scenarioSchema = z
       .describe(
         "Virtual time after which the run ends. Optional with `finally`, or with workloads that end by themselves: the run then ends after them.",
       ),
-    date: dateSchema.optional().describe("Wall time at the start; default 2026-01-01T00:00:00Z."),
+    date: dateSchema.optional().describe("Date and time at which the clocks start; default 2026-01-01T00:00:00Z."),
     limits: limitsSchema.optional(),
-    found: foundSchema.optional().describe("Origin of a shrunk failure; without effect on runs."),
+    found: foundSchema
+      .optional()
+      .describe("Records the failure that this scenario was shrunk from. It has no effect on a run."),
     drawn: z
       .record(z.string(), plainSchema)
       .optional()
-      .describe("Values that the seed selected for a plan with `vary`; without effect on runs."),
+      .describe("Records the values that the seed chose for `plan.vary`. It has no effect on a run."),
   })
   .meta({
     title: "Faultline scenario",

@@ -37,7 +37,9 @@ const readySchema = z
 const groupSchema = z.strictObject({
   name: hostName
     .optional()
-    .describe("Host name. One node has exactly this name. Several are name1, name2 …, and the name means all of them."),
+    .describe(
+      "Host name. A single node has exactly this name. Several nodes become name1, name2 …, and the name then stands for the group.",
+    ),
   program: z
     .string({ error: programText })
     .min(1)
@@ -68,18 +70,18 @@ const groupSchema = z.strictObject({
   ready: readySchema
     .optional()
     .describe(
-      "A pattern for a printed line, or a duration. Default: when the node listens on a port or has ended with code 0.",
+      "Defines when the node is ready: a pattern for a line that it prints, or a duration. Default: when it listens on a port or has exited with code 0.",
     ),
   restart: z
     .enum(["no", "on-failure", "always", "and-report"])
     .optional()
     .describe(
-      "Supervisor for a process that ends by itself; default no. and-report is on-failure, but each failure counts.",
+      "Starts a process again after it has ended by itself; default no. and-report restarts it like on-failure, but the failure still fails the run.",
     ),
   config: z
     .record(z.string(), plainSchema)
     .default({})
-    .describe("Settings of the program; a duration `x: 300ms` reaches it as `xMs: 300`."),
+    .describe("Settings of the program. It receives a duration such as `lease: 300ms` as `leaseMs: 300`."),
   clock: z
     .strictObject({
       offset: durationSchema({ min: -366 * 86_400_000_000 })
@@ -88,7 +90,7 @@ const groupSchema = z.strictObject({
       ppm: z.int().min(-100_000).max(100_000).optional().describe("Gain of the clock, parts per million."),
     })
     .optional()
-    .describe("Clocks of these nodes from the start."),
+    .describe("Makes the clocks of these nodes wrong from the start, by an offset or by a drift in parts per million."),
 });
 
 /** A group with the name of what it runs: a program's, or its file's. */

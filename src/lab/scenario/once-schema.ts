@@ -3,7 +3,8 @@ import { callPatternSchema } from "../../sim/faults/trigger.ts";
 import type { OnceRule } from "../../trace/calls/once-rule.ts";
 
 export const AT_MOST_ONCE = "at-most-once";
-export const ONCE_ABOUT = "No two effects have the same key: calls that match a pattern, or printed lines.";
+export const ONCE_ABOUT =
+  "A call or a printed line happens at most once for each key, such as one charge for each order.";
 export const ONCE_SUBJECT = "call or line, such as { call: pay POST /charges, by: json.order }";
 
 /** The rule as it is written. */
@@ -16,7 +17,7 @@ export interface OnceRuleInput {
 const part = z.string().min(1);
 
 export const onceFields = {
-  call: callPatternSchema.optional().describe("Calls that have the effect: [FROM ->] TO OPERATION."),
+  call: callPatternSchema.optional().describe("Pattern for the calls to count: [FROM ->] TO OPERATION."),
   line: z
     .string({ error: "a regular expression" })
     .superRefine((source, context) => {
@@ -24,11 +25,11 @@ export const onceFields = {
       if (message !== undefined) context.addIssue({ code: "custom", message });
     })
     .optional()
-    .describe("Regular expression for printed lines that report the effect; its groups are the key."),
+    .describe("Regular expression for the printed lines to count; its groups are the key."),
   by: z
     .union([part, z.array(part).min(1)], { error: "a part of the request, such as json.order, or a list of parts" })
     .optional()
-    .describe("Parts of a call's request that are its key; default the whole request."),
+    .describe("Parts of the request that form the key, such as json.order; default the whole request."),
 };
 
 export function readOnceRule(

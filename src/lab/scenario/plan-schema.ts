@@ -68,34 +68,38 @@ export const planSchema = z.strictObject({
     .min(1)
     .optional()
     .describe(
-      `Targets of its faults, one node at a time: nodes, ${SINGLE_ROLES.join(", ")}; default these roles, and sides of the cluster.`,
+      `Targets for the faults, each a single node: a name, or one of ${SINGLE_ROLES.join(", ")}. By default, faults hit these roles and whole sides of the cluster.`,
     ),
-  count: countSchema(1).prefault("1..10").describe("Number of faults before the budget is applied: 3, or 1..5."),
+  count: countSchema(1)
+    .prefault("1..10")
+    .describe("Number of faults, such as 3 or 1..5. Those that exceed `budget` are then dropped."),
   incidents: countSchema(0)
     .optional()
     .describe(
-      "Number of additional incidents: a leadership transfer, a replaced member, a lost disk, two leaders lost in a row, a restarted lock server, a power loss of every node; default none.",
+      "Number of incidents to add; default none. An incident is a leadership transfer, a replaced member, a lost disk, two leaders lost in a row, a restarted lock server, or a power loss of every node.",
     ),
   window: windowSchema
     .optional()
     .describe(
-      "Time window of the faults. Default: from 2s, or while clients are active, until a third of the run, at most 20s, is left.",
+      "Time in which the faults happen. By default they start at 2s, or while clients are active. They leave the last third of the run, at most 20s, for recovery.",
     ),
   stragglers: z
     .boolean()
     .optional()
-    .describe("After the window, keep a minority away while the quorum recovers. Default: true unless window is set."),
+    .describe(
+      "Lets a minority stay cut off after the other faults end, so that the majority must recover before it returns. Default: true unless window is set.",
+    ),
   budget: z
     .enum(BUDGETS)
     .default("quorum-returns")
     .describe(
-      "Limit for simultaneous damage. minority-down keeps a majority of nodes up; quorum-returns also restores the quorum for 10s in every 30s; none sets no limit.",
+      "Limits the damage at any one time. minority-down keeps a majority of the nodes running. quorum-returns also keeps a majority connected for 10s in every 30s. none sets no limit.",
     ),
   vary: z
     .record(z.string(), choicesSchema)
     .optional()
     .describe(
-      "Values of the scenario that each seed draws, by path: nodes[0].count: 3..7, or network.loss: [0%, 1%]. An object is merged into the settings there; null removes a setting.",
+      "Values of the scenario that vary by seed, each a path with a range or a list: `nodes[0].count: 3..7`, or `network.loss: [0%, 1%]`. A chosen object is merged into the settings at its path, and null removes a setting.",
     ),
 });
 

@@ -13,9 +13,17 @@ const writtenSchema = z
       .record(z.string(), stateValuesSchema)
       .optional()
       .describe("Simultaneous states of one node: keys and values."),
-    point: z.string().min(1).optional().describe("A point that a program records."),
-    fields: z.record(z.string(), stateValuesSchema).optional().describe("Fields that the point has."),
-    complete: z.enum(["ok", "fail", "info"]).optional().describe("End of an operation; info: its effect is unknown."),
+    point: z.string().min(1).optional().describe("Instead of a state: the name of an event that a program records."),
+    fields: z
+      .record(z.string(), stateValuesSchema)
+      .optional()
+      .describe("Values that the fields of that event must have."),
+    complete: z
+      .enum(["ok", "fail", "info"])
+      .optional()
+      .describe(
+        "Instead of a state: a client's operation ends with this outcome. info means that its effect is unknown.",
+      ),
   })
   .superRefine((written, context) => {
     const given = [written.state, written.point, written.complete].filter((part) => part !== undefined).length;

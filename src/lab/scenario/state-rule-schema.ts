@@ -55,20 +55,22 @@ const A_STATE = "a state, such as { lock: held }";
 
 /** Words allowed beside states, in the order of a rule's name. */
 const WORDS = {
-  of: whoSchema.describe("The nodes of which at most one may be in it; default every node."),
-  node: z.string({ error: "a node" }).describe("The node it is about; default every node that records the state."),
-  "some-of": whoSchema.describe("At least one of these nodes."),
-  "all-of": whoSchema.describe("All of these nodes, at one moment."),
-  within: durationSchema({ min: 1 }).describe("Time limit."),
-  after: beginning.describe(`Event that starts the time, whenever it happens: ${BEGINNING}.`),
+  of: whoSchema.describe("The nodes among which at most one may be in the state; default all nodes."),
+  node: z.string({ error: "a node" }).describe("The one node to check; default every node that records the state."),
+  "some-of": whoSchema.describe("At least one of these nodes is in the state."),
+  "all-of": whoSchema.describe("All of these nodes are in the state at the same moment."),
+  within: durationSchema({ min: 1 }).describe("Time limit for reaching the state."),
+  after: beginning.describe(`Event that starts the time limit: ${BEGINNING}.`),
   fresh: stateValuesSchema.describe(
-    "With `true` and `after`, a state from before that event does not count: it must be printed or recorded again.",
+    "With `after`: a state that was reached before the event does not count, and must be printed or recorded again.",
   ),
-  lasting: durationSchema({ min: 1 }).describe("Minimum duration of a violation."),
+  lasting: durationSchema({ min: 1 }).describe("Tolerates violations that are shorter than this."),
   survives: z
     .enum(["kill", "crash"])
-    .describe("Lifetime of the state: beyond the end of its process (kill), or also beyond a power loss (crash)."),
-  state: z.record(z.string(), stateValuesSchema).describe("States whose keys are words of the rule."),
+    .describe("Keeps the state after its process has ended (kill), or also after a power loss (crash)."),
+  state: z
+    .record(z.string(), stateValuesSchema)
+    .describe("States whose names would be mistaken for one of these options."),
 };
 type Word = keyof typeof WORDS;
 /** Keys that are no states. */
@@ -82,16 +84,17 @@ export const STATE_RULES = {
     words: ["of", "lasting", "survives", "state"],
   },
   always: {
-    about: "Every node that records this state, or the nodes that are named, is in it at all times.",
+    about:
+      "Every node that records this state is in it at all times. With `node`, `some-of` or `all-of`, only those nodes count.",
     words: ["node", "some-of", "all-of", "survives", "state"],
   },
   eventually: {
     about:
-      "Whenever no node is in this state, one is before the time is over; with `after`, each time that this happens.",
+      "Whenever no node is in this state, some node enters it within the time limit. With `after`, the time limit starts at each such event instead.",
     words: ["within", "after", "fresh", "node", "some-of", "all-of", "survives", "state"],
   },
   never: {
-    about: "No node, or none of those that are named, is ever in this state.",
+    about: "No node is ever in this state. With `node`, `some-of` or `all-of`, only those nodes count.",
     words: ["node", "some-of", "all-of", "lasting", "survives", "state"],
   },
 } as const satisfies Readonly<Record<string, { readonly about: string; readonly words: readonly Word[] }>>;

@@ -5,12 +5,12 @@ const name = z.string().regex(/^[^\0]{1,63}$/, { error: "a name of 1 to 63 chara
 const INIT = "a file, a folder or SQL, or a list of them";
 
 export const postgresConfig = z.strictObject({
-  user: name.optional().describe("A superuser beside postgres."),
+  user: name.optional().describe("Name of a superuser to create, in addition to postgres."),
   password: z
     .union([z.string(), z.int()], { error: "a text" })
     .optional()
-    .describe("Of `user`; without it, any password works."),
-  database: name.optional().describe("Owned by `user`; default the user's name."),
+    .describe("Password of `user`. Without it, any password works."),
+  database: name.optional().describe("Name of a database to create, owned by `user`; default the user's name."),
   port: z.int().min(1).max(65_535).optional().describe("Its port; default 5432."),
   init: z
     .union([z.string().min(1), z.array(z.string().min(1))], { error: INIT })
@@ -29,7 +29,7 @@ export const postgresConfig = z.strictObject({
       }
     })
     .optional()
-    .describe("Lines of postgresql.conf."),
+    .describe("Settings for postgresql.conf."),
   bin: z.string().min(1).optional().describe("The folder of the server's programs."),
 });
 

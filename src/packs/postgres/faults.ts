@@ -7,7 +7,8 @@ export const postgresTerminate = defineFault({
   kind: "postgres-terminate",
   since: "0.3",
   family: "services",
-  about: "Ends a random connection, or that of its call, as `pg_terminate_backend` does.",
+  about:
+    "Ends a random connection, as `pg_terminate_backend` does. If the fault starts at a call, it ends the connection of that call.",
   touches: "A connection that was open.",
   examples: ["{ kind: postgres-terminate, at: 5s }"],
   on: { program: "postgres" },

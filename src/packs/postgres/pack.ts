@@ -43,7 +43,7 @@ export const finalSqlFields = z.strictObject({
   sql: z.string().min(1).describe("A query for a node with the program postgres."),
   node: z.string().optional().describe("The node for `sql`; default the only one."),
   database: z.string().optional().describe("The database for `sql`; default that of the node."),
-  equals: plainSchema.optional().describe("For `sql`: a value, a row, or a list of rows."),
+  equals: plainSchema.optional().describe("For `sql`: the expected value, row, or list of rows."),
 });
 
 const finalClient: Program<FinalSqlConfig> = {

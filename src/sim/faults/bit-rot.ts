@@ -10,8 +10,8 @@ export const bitRot = defineFault({
   touches: "An inverted bit.",
   examples: ["{ kind: bit-rot, node: n2, path: data/log, bits: 3, at: 10s }"],
   fields: {
-    bits: z.int().min(1).max(1_000_000).default(1).describe("Number of draws on each node."),
-    path: z.string().min(1).optional().describe("The file, as data/log; without it, all of them."),
+    bits: z.int().min(1).max(1_000_000).default(1).describe("Number of random bits to invert on each node."),
+    path: z.string().min(1).optional().describe("The file to damage, such as data/log; default all files."),
   },
   endsItself: true,
   mayLeaveDown: true,

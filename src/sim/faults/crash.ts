@@ -5,7 +5,7 @@ export const crash = defineFault({
   kind: "crash",
   family: "processes",
   about:
-    "Cuts the power of nodes. The process ends, and unsynced data is lost. Its end, if it has one, starts them again.",
+    "Cuts the power of nodes. The process ends, and unsynced data is lost. The nodes start again when the fault ends.",
   touches: "A machine that had power.",
   examples: ["{ kind: crash, node: leader, at: [5s, 15s], for: 3s }"],
   outages: "down",

@@ -72,7 +72,7 @@ export function defineFault<const Kind extends string, Schema extends z.ZodType<
  * export const crash = defineFault({
  *   kind: "crash",
  *   family: "processes",
- *   about: "Cuts the power of nodes. The process ends, and unsynced data is lost. Its end, if it has one, starts them again.",
+ *   about: "Cuts the power of nodes. The process ends, and unsynced data is lost. The nodes start again when the fault ends.",
  *   touches: "A machine that had power.",
  *   begins: ({ does }) => `${does("loses", "lose")} power.`,
  *   start: (fault) => takeNodesDown(fault, "crash"),

@@ -6,7 +6,7 @@ export const diskLoseUnsynced = defineFault({
   kind: "disk-lose-unsynced",
   family: "disks",
   about:
-    "Makes every power loss of the nodes delete unsynced data from a random point on, or any part of it with `orderFree`. Its end restores nothing.",
+    "During this fault, a power loss keeps unsynced data up to a random point and deletes the rest. The data stays lost after the fault.",
   touches: "A file or name that lost data at a power loss.",
   examples: [
     "{ kind: disk-lose-unsynced, nodes: [all], at: 10s, for: 1s }",

@@ -5,7 +5,7 @@ export const diskStuck = defineFault({
   kind: "disk-stuck",
   family: "disks",
   about:
-    "Blocks new disk operations, including reads. Their changes are visible, but nothing becomes durable. Its end completes them in order, each after its own latency. Operations that began earlier complete as usual.",
+    "Blocks new disk operations, including reads. Their changes are visible, but nothing becomes durable. When the fault ends, they complete in order, each after its own latency. Operations that began earlier complete as usual.",
   touches: "A delayed disk operation.",
   examples: ["{ kind: disk-stuck, node: leader, at: 10s, for: 5s }"],
   start: (context) => affectDisks(context, { stuck: true }),

@@ -21,7 +21,7 @@ export const dnsStale = defineFault({
       .boolean()
       .default(false)
       .describe(
-        "Let that node accept messages for another name. By default it rejects them, like this package's own transport.",
+        "Lets the wrong node accept messages that were meant for the name. By default it rejects them, as Faultline's TcpTransport does.",
       ),
   },
   check: (spec, context) => {

@@ -15,7 +15,7 @@ export const dnsSlow = defineFault({
   kind: "dns-slow",
   since: "0.3",
   family: "network",
-  about: "Delays the answers to the look-ups that nodes begin while it lasts. Open connections are not affected.",
+  about: "Delays the answers to the nodes' new DNS look-ups. Open connections are not affected.",
   touches: TOUCHES,
   examples: ["{ kind: dns-slow, node: n1, by: 5s, at: 10s, for: 20s }"],
   fields: { by: durationSchema({ min: 1_000 }).describe("Delay of each look-up."), name },
@@ -37,7 +37,7 @@ export const dnsFails = defineFault({
   since: "0.3",
   family: "network",
   about:
-    "Makes the look-ups of nodes fail with EAI_AGAIN, and those of dns.resolve with ESERVFAIL. Open connections are not affected.",
+    "Makes the nodes' DNS look-ups fail with EAI_AGAIN, or with ESERVFAIL for dns.resolve. Open connections are not affected.",
   touches: TOUCHES,
   examples: ["{ kind: dns-fails, node: n1, name: n2, at: 10s, for: 20s }"],
   fields: { name },

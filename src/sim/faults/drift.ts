@@ -6,7 +6,7 @@ export const drift = defineFault({
   kind: "drift",
   family: "clocks",
   about:
-    "Changes the rate of machines' clocks, monotonic and wall. Its end restores the rate; the gained time remains.",
+    "Makes the monotonic and wall clocks run fast or slow. After the fault they run normally again, but keep the time that they gained or lost.",
   touches: "A node that was up at the start or at the end.",
   examples: ["{ kind: drift, node: n3, ppm: 200, at: 5s, for: 30s }"],
   fields: {

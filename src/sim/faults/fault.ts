@@ -32,11 +32,14 @@ export const commonFields = {
     })
     .meta({ id: "FaultStart" })
     .optional()
-    .describe("Start: a time, a range for a random time, or a call."),
-  when: whenSchema.meta({ id: "FaultState" }).optional().describe("Instead of at: the state at which it starts."),
-  for: durationSchema({ min: 1 }).optional().describe("Duration, from its actual start."),
+    .describe("The start: a time, a range from which the seed picks a time, or a call."),
+  when: whenSchema
+    .meta({ id: "FaultState" })
+    .optional()
+    .describe("Instead of `at`: the fault starts when a node enters this state."),
+  for: durationSchema({ min: 1 }).optional().describe("Duration of the fault, counted from its actual start."),
   until: durationSchema({ min: 1 }).optional().describe("The moment at which it ends."),
-  optional: z.boolean().default(false).describe("Permit a fault that touches nothing."),
+  optional: z.boolean().default(false).describe("Lets the run pass even if the fault has no effect."),
 };
 
 /** Common fields of parsed faults; durations and moments in µs. */

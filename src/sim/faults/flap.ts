@@ -28,8 +28,8 @@ export const flap = defineFault({
     shape: shapeSchema.describe("The partition that comes and goes."),
     down: durationRangeSchema.optional().describe("Duration of the cut at the beginning of each cycle."),
     up: durationRangeSchema.optional().describe("Duration without a cut in each cycle."),
-    period: positive.optional().describe("Length of a cycle, with duty instead of down and up."),
-    duty: shareSchema().optional().describe("The share of each period in which it is cut."),
+    period: positive.optional().describe("Length of a cycle. Use it with `duty`, in place of `down` and `up`."),
+    duty: shareSchema().optional().describe("The share of each period in which the links are cut."),
   },
   check: (spec, context) => {
     const hasSpans = spec.down !== undefined && spec.up !== undefined && (spec.period ?? spec.duty) === undefined;

@@ -87,7 +87,7 @@ export const hold = defineFault({
   kind: "hold",
   family: "network",
   about:
-    "Holds messages that are sent while it lasts. They arrive at its end, or when a release names their link, in their order on each link. A link under several holds is free when the last one ends.",
+    "Holds back new messages. They arrive in their original order when the fault ends, or when a `release` names their link. If several holds overlap, the messages wait for the last one.",
   touches: "A delayed message.",
   examples: ["{ kind: hold, node: n2, at: 5s, for: 10s }"],
   on: "links",

@@ -10,7 +10,7 @@ export const idleDrop = defineFault({
   since: "0.3",
   family: "network",
   about:
-    "Forgets TCP connections that were idle for some time, as a NAT or a load balancer does, without a word to either end. A shorter TCP keepalive prevents it. Forgotten connections stay dead after its end.",
+    "Forgets TCP connections that were idle for some time, as a NAT or a load balancer does, without notifying either end. A shorter TCP keepalive prevents it. Forgotten connections stay dead after the fault.",
   touches: "A connection that was idle for that time, unless keepalive saved it.",
   examples: ["{ kind: idle-drop, node: n1, after: 5s, at: 0s }"],
   on: "links",
@@ -19,7 +19,7 @@ export const idleDrop = defineFault({
     how: z
       .enum(["drop", "reset"])
       .default("drop")
-      .describe("Fate of later segments: they vanish, or their sender gets ECONNRESET."),
+      .describe("With drop, later packets vanish. With reset, their sender gets ECONNRESET."),
   },
   start: (fault) => {
     const { after: limit, how } = fault.spec;

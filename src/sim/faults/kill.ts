@@ -4,7 +4,8 @@ import { startAgain, takeNodesDown } from "./outage.ts";
 export const kill = defineFault({
   kind: "kill",
   family: "processes",
-  about: "Kills processes; the machine and its page cache continue. Its end, if it has one, starts them again.",
+  about:
+    "Kills processes with SIGKILL. The machine keeps running, so unsynced data is not lost. The nodes start again when the fault ends.",
   touches: "A process that was running or paused.",
   examples: ["{ kind: kill, nodes: [random(2)], at: 10s, for: 3s }"],
   outages: "down",

@@ -6,7 +6,7 @@ const SECOND = 1_000_000;
 export const leapSecond = defineFault({
   kind: "leap-second",
   family: "clocks",
-  about: "Sets wall clocks back by one second at the leap, so that one second repeats.",
+  about: "Sets wall clocks back by one second, so that this second happens twice.",
   touches: WALL_READ,
   examples: ["{ kind: leap-second, nodes: [all], at: 10s }"],
   start: (context) => offsetWalls(context, -SECOND),

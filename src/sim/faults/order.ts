@@ -5,8 +5,7 @@ import { defineFault } from "./define-fault.ts";
 export const order = defineFault({
   kind: "order",
   family: "services",
-  about:
-    "Sends an operator's order to nodes once. [Programs](programs.md) lists the orders that they accept. It ends at once.",
+  about: "Sends an operator's command, called an order, to the programs of nodes.",
   touches: "A node whose program accepts orders.",
   examples: ["{ kind: order, node: leader, order: { type: cache.clear }, at: 10s }"],
   fields: {

@@ -25,7 +25,7 @@ export const graceSchema = durationSchema({ min: 1 })
   .describe("For a stop: time between SIGTERM and SIGKILL; default 10s.");
 
 /** Describes the values of `how` that take a node down. */
-export const HOW = "crash: power loss; kill: the process alone; stop: SIGTERM, and SIGKILL after `grace`";
+export const HOW = "crash cuts the power, kill sends SIGKILL, and stop sends SIGTERM and then SIGKILL after `grace`";
 
 export interface TakedownOptions {
   readonly how: Takedown | "stop";

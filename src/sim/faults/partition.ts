@@ -9,7 +9,10 @@ import { beginningOfShape, cutLinks, type Shape } from "./shapes.ts";
 import { isRole, parseRole, membersOf, targetSchema, type NodeId, type Target } from "./targets.ts";
 
 const group = z.array(targetSchema).min(1);
-const sides = z.array(group).min(2).describe("The sides; nodes in none of them keep all their links.");
+const sides = z
+  .array(group)
+  .min(2)
+  .describe("The sides of the partition. A node that is on no side keeps all its links.");
 
 const splitFields = { shape: z.literal("split"), groups: sides };
 const isolateFields = { shape: z.literal("isolate"), ...nodeFields };
@@ -17,28 +20,30 @@ const deafFields = { shape: z.literal("deaf"), ...nodeFields };
 const muteFields = { shape: z.literal("mute"), ...nodeFields };
 const oneWayFields = {
   shape: z.literal("one-way"),
-  a: z.union([targetSchema, group]).describe("Receives from b."),
-  b: z.union([targetSchema, group]).describe("Does not receive from a."),
+  a: z.union([targetSchema, group]).describe("These nodes still receive messages from b."),
+  b: z.union([targetSchema, group]).describe("These nodes receive no messages from a."),
 };
 const bridgeFields = {
   shape: z.literal("bridge"),
   groups: sides,
-  bridge: z.union([targetSchema, group]).describe("Reaches all sides, in both directions."),
+  bridge: z.union([targetSchema, group]).describe("These nodes stay connected to all sides."),
 };
 const ringFields = {
   shape: z.literal("majorities-ring"),
   nodes: group
     .default(["all"])
-    .describe("The nodes in a ring; each reaches the majority around it, and no two reach the same one."),
+    .describe(
+      "The nodes, arranged in a ring. Each reaches a majority made of its neighbours, and no two reach the same majority.",
+    ),
 };
 const hubLossFields = {
   shape: z.literal("hub-loss"),
   hub: z
     .union([targetSchema, group])
-    .describe("The nodes through which all others reached each other. They receive no messages now."),
+    .describe("The nodes that connect the sites. They are cut off, so the sites also lose each other."),
   groups: sides
     .optional()
-    .describe("The sites, each of which stays connected inside; default every other node for itself."),
+    .describe("The sites. Nodes within a site stay connected. By default, every node is a site of its own."),
 };
 const halvesFields = { shape: z.literal("random-halves") };
 const chainFields = {

@@ -6,7 +6,7 @@ export const queueLimit = defineFault({
   kind: "queue-limit",
   family: "network",
   about:
-    "Limits the number of messages in transit on a link, and drops further ones. Combine it with `bandwidth`, `delay` or `hold`. Copies do not count.",
+    "Limits the number of messages in transit on a link, and drops further ones. Combine it with `bandwidth`, `delay` or `hold`. Duplicates do not count.",
   touches: "A dropped message.",
   examples: [
     "{ kind: queue-limit, node: leader, messages: 20, at: 5s, for: 10s }",
@@ -18,7 +18,7 @@ export const queueLimit = defineFault({
       .int({ error: "an integer from 1" })
       .min(1)
       .max(1_000_000)
-      .describe("Limit for each link, without messages sent before its start."),
+      .describe("Limit for each link. Messages that were sent before the fault do not count."),
   },
   start: (fault) => affectLinks(fault, { queueMax: fault.spec.messages }),
   begins: ({ ofWhom, field }) => `Of messages ${ofWhom} only ${field("messages")} fit on a link at once.`,

@@ -6,7 +6,7 @@ import { linksOf } from "./links.ts";
 export const release = defineFault({
   kind: "release",
   family: "network",
-  about: "Ends every hold on its links, and delivers the held messages. A hold ends with its last link.",
+  about: "Frees its links from every hold, and delivers the held messages. A hold ends when all its links are freed.",
   touches: "A link that was freed of a hold.",
   examples: [
     "{ kind: hold, nodes: [n2, n3], at: 5s, for: 10s }",

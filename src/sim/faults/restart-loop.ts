@@ -8,7 +8,7 @@ export const restartLoop = defineFault({
   kind: "restart-loop",
   family: "processes",
   about:
-    "Takes nodes down soon after each start, repeatedly, starting with a stop. Its end starts them, and they stay up.",
+    "Takes nodes down at once, and again soon after each start, as in a crash loop. When the fault ends, they start and stay up.",
   touches: "A node that was taken down.",
   examples: ["{ kind: restart-loop, node: any-follower, up: { min: 200ms, max: 1s }, down: 500ms, at: 10s, for: 15s }"],
   fields: {

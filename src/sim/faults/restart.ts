@@ -10,7 +10,7 @@ export const restart = defineFault({
   kind: "restart",
   family: "processes",
   about:
-    "Takes nodes down and starts them again after a time, or starts nodes that are down. With `run` or `env` they return as another version. It ends with the start. A program that ended with code 0 runs again, unless an `after` names it.",
+    "Takes nodes down and starts them again after a time, or starts nodes that are down. With `run` or `env` they return as another version. A program that had exited with code 0 runs again too, unless other nodes wait for it with `after`.",
   touches: "A node that was taken down, or with `how: start` one that was started.",
   examples: [
     "{ kind: restart, node: any-follower, how: kill, down: 500ms, at: 10s }",
@@ -21,10 +21,10 @@ export const restart = defineFault({
     how: z
       .enum(["crash", "kill", "stop", "start"])
       .default("crash")
-      .describe(`${HOW}; start: starts what an earlier fault left down.`),
+      .describe(`${HOW}; start only starts nodes that an earlier fault left down.`),
     down: durationSchema({ min: 1 })
       .optional()
-      .describe("Down time, from the end of the last process; not with start."),
+      .describe("Time for which the nodes stay down, counted from the end of the last process. Not with `how: start`."),
     grace: graceSchema,
     ...upgradeFields,
   },

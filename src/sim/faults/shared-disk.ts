@@ -8,7 +8,7 @@ export const sharedDisk = defineFault({
   kind: "shared-disk",
   family: "disks",
   about:
-    "Restarts nodes with the disk of another running node, like two containers with one volume. Both use the same files, page cache and syncs. Its end restarts all of them with their own unchanged disks.",
+    "Restarts nodes with the disk of another running node, like two containers with one volume. Both use the same files, page cache and syncs. When the fault ends, all of them restart with their own, unchanged disks.",
   touches: "A node that was given another's disk.",
   examples: ["{ kind: shared-disk, node: any-follower, of: leader, at: 10s, for: 5s }"],
   fields: { of: targetSchema.describe("The node whose disk they get.") },

@@ -9,7 +9,7 @@ export const slow = defineFault({
   kind: "slow",
   family: "processes",
   about:
-    "Slows CPUs by a factor: messages, timers and completions wait for each other. Clocks are unaffected. At its end, waiting events are handled at once, in order.",
+    "Slows CPUs, so that messages, timers and finished I/O queue up. Clocks are unaffected. When the fault ends, the queued events are handled at once, in order.",
   touches: "An event that waited for the CPU.",
   examples: ["{ kind: slow, node: leader, factor: 200, at: 10s, for: 10s }"],
   fields: {
@@ -17,7 +17,7 @@ export const slow = defineFault({
       .int({ error: "an integer from 2" })
       .min(2)
       .max(1_000_000)
-      .describe("Factor for the time of each event: 1000 makes it 50 ms."),
+      .describe("Multiplies `handling`. With 1000 and its default, each event takes 50 ms."),
     handling: durationSchema({ min: 1 }).optional().describe("Time of an event on a healthy CPU; default 50us."),
   },
   start: ({ cluster, nodes, spec, touch }) => {

@@ -8,7 +8,7 @@ export const smear = defineFault({
   kind: "smear",
   family: "clocks",
   about:
-    "Lets wall clocks gain or lose a time evenly, like a time service that smears a leap second. Afterwards the offset remains. Its end removes it.",
+    "Moves wall clocks gradually to an offset, like a time service that smears a leap second. The offset then remains until the fault ends.",
   touches: WALL_READ,
   examples: ["{ kind: smear, nodes: [all], by: -1s, over: 20s, at: 5s, for: 40s }"],
   fields: {

@@ -7,7 +7,7 @@ export const stop = defineFault({
   since: "0.3",
   family: "processes",
   about:
-    "Sends SIGTERM to processes, and SIGKILL to those that still run after `grace`. Its end, if it has one, starts each again once it has ended.",
+    "Sends SIGTERM to processes, and SIGKILL to those that still run after `grace`. When the fault ends, each starts again as soon as it has exited.",
   touches: "A process that was running or paused.",
   examples: ["{ kind: stop, node: n1, grace: 5s, at: 10s, for: 8s }"],
   fields: { grace: graceSchema },

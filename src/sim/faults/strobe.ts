@@ -9,7 +9,7 @@ export const strobe = defineFault({
   touches: WALL_READ,
   examples: ["{ kind: strobe, node: leader, offset: +2s, every: 100ms, at: 5s, for: 10s }"],
   fields: {
-    offset: durationSchema({ min: -YEAR }).describe("Offset of the clocks every other time; negative for slow ones."),
+    offset: durationSchema({ min: -YEAR }).describe("The offset to which the clocks jump; negative sets them back."),
     every: durationSchema({ min: 1_000 }).describe("Time between two steps, from 1ms."),
   },
   start: (fault) => {

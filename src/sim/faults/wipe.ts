@@ -5,7 +5,7 @@ export const wipe = defineFault({
   kind: "wipe",
   family: "processes",
   about:
-    "Cuts the power of nodes and replaces their disks by empty ones. Its end, if it has one, starts them again with the same ids and no memory. A group member also loses its promises, so a safe replacement needs a change of membership.",
+    "Cuts the power of nodes and replaces their disks by empty ones. When the fault ends, they start again with the same names and no data. A Raft member also forgets its votes, so it is only safe to replace it by a change of membership.",
   touches: "A machine that had power, or a file on its disk.",
   examples: ["{ kind: wipe, node: any-follower, at: 10s, for: 5s }"],
   outages: "down",

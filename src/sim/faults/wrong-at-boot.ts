@@ -6,7 +6,7 @@ export const wrongAtBoot = defineFault({
   kind: "wrong-at-boot",
   family: "clocks",
   about:
-    "Gives wall clocks a wrong time at each boot of their machines, as without a battery, until a time service corrects them. A restarted process on a running machine is no boot. Its end corrects the clocks, and later boots are right.",
+    "Gives a machine's wall clock a wrong time at each boot, as if its battery were empty, until a time service corrects it. Restarting only the process has no such effect. The end of the fault also corrects the clock.",
   touches: WALL_READ,
   examples: [
     "{ kind: wrong-at-boot, node: n2, offset: -1h, corrected: 10s, at: 1s }",

@@ -12,7 +12,7 @@ export interface HealthStatus {
   readonly reason?: string;
 }
 
-/** Strategy for a node that led without a quorum. */
+/** Action of a leader that has lost its quorum: become a replica, also roll back its unreplicated writes, or shut down. */
 export type ConflictResolutionStrategy = "rollback_to_checkpoint" | "force_replica" | "shutdown_safe";
 
 /** Detects that this node leads, or could write, although the cluster has gone on without it. */

@@ -9,7 +9,7 @@ import { handlersView, PROMPT, type Handled, type Handlers } from "./handlers-vi
 
 export const requestsEnd = defineChecker("requests-end", {
   title: "Every HTTP request is answered",
-  rule: "An HTTP handler of a living process ends its response within the bound (30s) after the faults, unless it streams.",
+  rule: "An HTTP handler answers within the bound (30s) after the faults have ended, unless its process dies or it streams the response.",
   needs: ["point:request.begin"],
   triggers: [],
   unexercised: "no HTTP handler of a Node.js process ended a request",

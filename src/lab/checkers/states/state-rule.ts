@@ -26,7 +26,7 @@ export interface StateRule {
    * Nodes that the rule means, and if each of them must satisfy it; absent for all nodes that record these states.
    */
   readonly who?: { readonly how: "some" | "all"; readonly nodes: readonly string[] };
-  /** Minimum duration of a violation. */
+  /** Tolerates violations that are shorter than this. */
   readonly lasting?: Micros;
   /** Time limit. */
   readonly within?: Micros;

@@ -11,7 +11,7 @@ export const breakerEdges = defineChecker("breaker-edges", {
   invariant: "I26",
   unexercised: "no breaker used",
   title: "Breakers take only legal edges",
-  rule: "A breaker changes only from closed to open, from open to half-open, and from there to either, unless an operator changes it.",
+  rule: "A breaker changes only from closed to open, from open to half-open, and from half-open to closed or open, unless an operator changes it.",
   needs: BREAKER_RECORDS,
   triggers: ["state:breaker", "state:breaker>*"],
   create(context) {

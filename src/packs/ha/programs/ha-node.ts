@@ -13,14 +13,24 @@ import { DATABASE } from "../rule.ts";
 export const haNodeSchema = z.strictObject({
   electionTimeoutMs: ms().optional().describe("Minimum election timeout ET. Default 300ms."),
   heartbeatMs: ms().optional().describe("Heartbeat interval. Default 50ms."),
-  leaseMs: ms().optional().describe("Leader lease. Default 0.75·ET."),
-  pollMs: ms().optional().describe("Poll period of the split-brain coordinator. Default 100ms."),
+  leaseMs: ms()
+    .optional()
+    .describe("Time for which a leader may write after a majority last answered it. Default 0.75·ET."),
+  pollMs: ms().optional().describe("Interval at which the node checks for a split-brain. Default 100ms."),
   leases: z
     .enum(["strict", "off"])
     .optional()
-    .describe("strict (default): writes require a valid lease. off: writes require only the marker."),
-  isolation: z.boolean().optional().describe("Use a device that can isolate hosts. Default false."),
-  detector: z.enum(["fixed", "adaptive", "phi"]).optional().describe("Estimator for failed peers. Default fixed."),
+    .describe(
+      "strict (default): a write needs a valid lease. off: a write only needs the file that marks the node as primary.",
+    ),
+  isolation: z
+    .boolean()
+    .optional()
+    .describe("Cuts an old leader off the network with an `isolation-device`. Default false."),
+  detector: z
+    .enum(["fixed", "adaptive", "phi"])
+    .optional()
+    .describe("Method by which the failure detector decides that a peer is down. Default fixed."),
   batchMax: count().max(1_024).optional().describe("Maximum number of log entries in one append message. Default 64."),
   snapshotEntries: count()
     .optional()
@@ -49,12 +59,16 @@ export const haNodeSchema = z.strictObject({
   promotion: z
     .enum(["wait-out", "isolate", "immediate"])
     .optional()
-    .describe("Condition for writes at a new primary, with `durability: async`. Default wait-out."),
+    .describe(
+      "With `durability: async`, a new primary writes after the old one's lease is over (wait-out), after isolating it (isolate), or at once (immediate). Default wait-out.",
+    ),
   retentionMs: ms().optional().describe("Time for which transactions are kept for replicas that lag. Default 1h."),
   strategy: z
     .enum(["force_replica", "rollback_to_checkpoint", "shutdown_safe"])
     .optional()
-    .describe("Strategy for a node that led without a quorum. Default force_replica."),
+    .describe(
+      "Action of a leader that has lost its quorum: become a replica, also roll back its unreplicated writes, or shut down. Default force_replica.",
+    ),
   watchdogMs: ms()
     .optional()
     .describe("Time without a quorum after which the process of a leader is ended. Default never."),
@@ -66,7 +80,9 @@ export const haNodeSchema = z.strictObject({
     .boolean()
     .optional()
     .describe("Transfer leadership from an unhealthy leader before it steps down. Default true."),
-  clockOffsetMaxMs: ms().optional().describe("Clock offset above which a node is degraded. Default unlimited."),
+  clockOffsetMaxMs: ms()
+    .optional()
+    .describe("Clock offset above which a node reports its health as degraded. Default unlimited."),
   transferOnClockOffset: z
     .boolean()
     .optional()
@@ -74,13 +90,13 @@ export const haNodeSchema = z.strictObject({
   reads: z
     .enum(["lease", "read-index"])
     .optional()
-    .describe("Confirmation of reads at a leader: its lease (default), or a round to a quorum."),
+    .describe("Before it answers a read, a leader checks its lease (default), or with read-index asks a quorum."),
   halt: z
     .strictObject({
       ttlMs: ms()
         .optional()
         .describe(
-          "Duration of the halt lock with which replicas accept writes, with `durability: async`. Default 30s.",
+          "Duration of the halt lock. With `durability: async`, a replica takes this lock from the primary in order to write itself. Default 30s.",
         ),
       acquireTimeoutMs: ms().optional().describe("Time limit for a write that waits for the lock. Default 10s."),
       sweepMs: ms().optional().describe("Interval at which the primary removes expired locks. Default 5s."),

@@ -43,7 +43,7 @@ interface Resolution {
 export const coordinatorEdges = defineClusterRule("coordinator-edges", {
   invariant: "I16",
   title: "Split-brain is resolved in order",
-  rule: "The coordinator changes state along legal edges, fences before it demotes, and is healthy again only after 2·ET with a quorum on the leader's chain.",
+  rule: "The split-brain coordinator makes only permitted changes of state, and fences a node before it demotes it. It is healthy again only after two election timeouts with a quorum and with the leader's data.",
   triggers: [
     "state:coordinator",
     "state:fence",

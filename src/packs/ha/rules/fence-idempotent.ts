@@ -15,7 +15,7 @@ export const fenceIdempotent = defineClusterRule("fence-idempotent", {
   invariant: "I14",
   unexercised: "no marker was written",
   title: "Fence markers never contradict",
-  rule: "Fencing again changes nothing, and .primary.blocked is never valid beside .primary and removed only when a fresh one exists.",
+  rule: "Fencing a node twice changes nothing. Its marker files .primary and .primary.blocked are never both valid, and the second is only removed once a new .primary exists.",
   triggers: [
     "point:disk.rename",
     "point:disk.remove",

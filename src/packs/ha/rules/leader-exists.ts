@@ -32,7 +32,7 @@ export function networkPrecondition({ network }: RunFacts, cluster: Cluster): st
 export const leaderExists = defineClusterRule("leader-exists", {
   invariant: "I41",
   title: "A connected quorum has a leader",
-  rule: "A leader exists within 10·ET after some quorum is mutually connected and stable.",
+  rule: "Once a majority of the nodes is running and can reach each other, there is a leader within ten election timeouts.",
   takesBound: true,
   triggers: ["state:role", "point:raft.config", "point:disk.lost"],
   premises: (run, cluster) =>

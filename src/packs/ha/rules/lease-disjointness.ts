@@ -15,7 +15,7 @@ export const leaseDisjointness = defineClusterRule("lease-disjointness", {
   invariant: "I07",
   unexercised: "no lease was held",
   title: "Leases never overlap",
-  rule: "In true time the valid leases of two nodes never overlap, as long as clock rates stay within rho.",
+  rule: "Two nodes never hold a valid lease at the same time, as long as their clocks run at nearly the same rate (within 1 % by default).",
   needs: [...RAFT, ...DATABASE],
   triggers: ["state:lease", ...LEASE_EXEMPTION_TRIGGERS],
   premises: leasePrecondition,

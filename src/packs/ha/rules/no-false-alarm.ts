@@ -19,7 +19,7 @@ export const noFalseAlarm = defineClusterRule("no-false-alarm", {
   invariant: "I47",
   unexercised: "no leader long enough",
   title: "No false alarms",
-  rule: "Delays up to one heartbeat, 2 % loss or cuts shorter than a lease less 3 heartbeats cause no suspicion, isolation, election or detected split.",
+  rule: "Mild faults cause no suspected peer, isolation, election or detected split. Mild means delays up to one heartbeat, 2 % loss, or cuts that are three heartbeats shorter than a lease.",
   takesBound: "count",
   triggers: [
     "fault",

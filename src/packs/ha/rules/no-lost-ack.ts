@@ -27,7 +27,7 @@ export const noLostAck = defineClusterRule("no-lost-ack", {
   invariant: "I11",
   unexercised: "no write was acknowledged",
   title: "No acknowledged write is lost",
-  rule: "At the end, every acknowledged write is in the newest leader's log and each caught-up store, or with durability: async kept in lost+found.",
+  rule: "At the end, every acknowledged write is in the newest leader's log and in each store that has caught up. With durability: async, it may instead be saved in the folder lost+found.",
   triggers: ["delivered:kv.reply"],
   premises: needsHaNode,
   create: (context) => (context.cluster.isAsync ? new NoSilentLoss(context) : new NoLostAck(context)),

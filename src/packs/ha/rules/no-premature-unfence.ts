@@ -31,7 +31,7 @@ export const noPrematureUnfence = defineClusterRule("no-premature-unfence", {
   invariant: "I15",
   unexercised: "no fence was lifted",
   title: "No early unfence",
-  rule: "A node restores write access only as leader with quorum, lease, an applied entry of its own term, and an epoch above the fence's.",
+  rule: "A fenced node writes again only when it is the leader of a newer epoch, has a quorum and a lease, and has applied an entry of its own term.",
   triggers: [
     "point:fence.restore",
     "point:fence.verified",

@@ -33,7 +33,7 @@ export const proxiedRequestsEnd = defineClusterRule("proxied-requests-end", {
   invariant: "I49",
   unexercised: "no proxy was asked",
   title: "Proxied requests end",
-  rule: "A proxy answers or forwards each request within readTimeout or primaryTimeout (5 s), and answers forwarded ones within upstreamTimeout (30 s) more.",
+  rule: "A proxy answers or forwards each request within readTimeout or primaryTimeout (5 s). It answers a forwarded request within a further upstreamTimeout (30 s).",
   takesBound: true,
   needs: ["sent:http.request"],
   triggers: ["delivered:http.request", "sent:http.request", "sent:http.response", "state:process", "state:clock"],

@@ -18,7 +18,7 @@ import { defineClusterRule, needsElection, type ClusterContext, RAFT } from "../
 export const quorumLegality = defineClusterRule("quorum-legality", {
   invariant: "I06",
   title: "Every quorum is a majority",
-  rule: "Each election, commit and lease has a strict majority, by weight, of the current voters, and of both sides while the configuration changes.",
+  rule: "Each election, commit and lease is backed by more than half of the votes. While the members change, it needs that majority of both the old and the new members.",
   needs: RAFT,
   triggers: [
     "delivered:raft.vote-reply",

@@ -24,7 +24,7 @@ interface Accepted {
 export const singlePrimary = defineClusterRule("single-primary", {
   invariant: "I08",
   title: "At most one node may write",
-  rule: "At every instant at most one node may write; without leases, two may for D_max = 2·ET + poll + fence latency after a split.",
+  rule: "At most one node may write at any moment. With leases off, two may write after a split, for two election timeouts, one poll period and 250 ms.",
   takesBound: true,
   needs: ["state:writable", ...DATABASE],
   triggers: ["state:writable", "point:store.accept", ...LEASE_EXEMPTION_TRIGGERS],

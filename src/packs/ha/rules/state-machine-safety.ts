@@ -11,7 +11,7 @@ import { defineClusterRule, type ClusterContext, RAFT } from "../rule.ts";
 export const stateMachineSafety = defineClusterRule("state-machine-safety", {
   invariant: "I04",
   title: "One command an index, once",
-  rule: "All nodes apply the same commands in order, each index and client command once, and a snapshot contains exactly what was committed.",
+  rule: "All nodes apply the same commands in the same order, and no command twice. A snapshot contains exactly the committed commands.",
   needs: RAFT,
   triggers: ["point:raft.apply", "point:store.commit", "point:raft.snapshot", "point:raft.restore", "state:process"],
   create: (context) => new StateMachineSafety(context),

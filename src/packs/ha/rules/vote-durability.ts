@@ -48,7 +48,7 @@ interface Voter {
 export const voteDurability = defineClusterRule("vote-durability", {
   invariant: "I05",
   title: "Votes and terms last",
-  rule: "Across restarts, a node's term never falls, and it votes for at most one candidate a term, durably before it answers.",
+  rule: "A node's term never decreases, even across restarts. It votes for at most one candidate in a term, and writes its vote to disk before it answers.",
   needs: RAFT,
   triggers: [
     "sent:raft.*",

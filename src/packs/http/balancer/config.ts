@@ -17,7 +17,8 @@ export const balancerConfig = z.strictObject({
     .refine((to) => parseUpstream(to) !== undefined, { error: "a group and its port, such as api:3000" })
     .meta({
       names: "host",
-      description: "Group of the servers, and their port: api:3000. Without a port, `port` or 80.",
+      description:
+        "The group of servers and their port, such as api:3000. Without a port, they are reached at `port`, or at 80.",
     }),
   port: portSchema.optional().describe("Its own port. Default 80, 443 and the port of the servers."),
   health: z
@@ -27,8 +28,12 @@ export const balancerConfig = z.strictObject({
     .describe("Path that must answer GET with a status below 400. Default: the port must accept a connection."),
   intervalMs: ms().optional().describe("Time between two health checks of a server. Default 1s."),
   delayMs: ms(0).optional().describe("Time from a check with a new result until the routing changes. Default 1s."),
-  timeoutMs: ms().optional().describe("Time until the head of a response, after which it answers 504. Default 60s."),
-  retries: count(0).optional().describe("Further servers to try for a request that no server received. Default 0."),
+  timeoutMs: ms()
+    .optional()
+    .describe("Time limit for the headers of a server's response, after which the balancer answers 504. Default 60s."),
+  retries: count(0)
+    .optional()
+    .describe("Number of other servers to try if a request did not reach its server. Default 0."),
 });
 
 export type BalancerConfig = z.infer<typeof balancerConfig>;

@@ -109,7 +109,9 @@ export type WorkloadFields = z.infer<typeof workloadFields>;
 export const finalFields = z
   .strictObject({
     ...requestFields,
-    equals: valueSchema.optional().describe("The whole body, or values by their paths: { json.count: 0 }."),
+    equals: valueSchema
+      .optional()
+      .describe("For `request`: the expected body, or expected values by their paths, such as { json.count: 0 }."),
   })
   .superRefine((entry, context) => {
     const report = reportTo(context);

@@ -8,7 +8,7 @@ export const hlcCausal = defineChecker("hlc-causal", {
   invariant: "I31",
   unexercised: "no hlc used",
   title: "Stamps follow causality",
-  rule: "An event has a larger stamp than all earlier events of its node, and all that its node learned of by stamped messages.",
+  rule: "An event has a larger timestamp than all earlier events of its node, and than all events that the node learned of through timestamped messages.",
   needs: HLC_RECORDS,
   triggers: ["point:hlc"],
   premises: needsHlc,

@@ -33,7 +33,7 @@ export const hlcDrift = defineChecker("hlc-drift", {
   invariant: "I32",
   unexercised: "no hlc used",
   title: "Stamps stay near physical time",
-  rule: "Stamps are at most 3 s ahead of the largest wall reading in their causal past, and only received ones from further ahead are rejected.",
+  rule: "A timestamp is at most 3 s ahead of the latest wall clock time among the events that led to it. A node rejects a received timestamp only if it is too far ahead.",
   needs: HLC_RECORDS,
   triggers: ["point:hlc", "point:hlc.*", "state:clock", "state:process"],
   premises: needsHlc,

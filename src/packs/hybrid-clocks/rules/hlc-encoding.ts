@@ -14,7 +14,7 @@ export const hlcEncoding = defineChecker("hlc-encoding", {
   invariant: "I33",
   unexercised: "no hlc used",
   title: "Texts of stamps sort as stamps",
-  rule: "No stamp is issued twice, and the texts of stamps parse to the same stamps and sort by byte like them.",
+  rule: "No timestamp is issued twice. Written as text, timestamps can be read back unchanged, and sort in the same order.",
   needs: HLC_RECORDS,
   triggers: ["point:hlc"],
   create(context) {

@@ -14,7 +14,7 @@ export const lockOwnership = defineChecker("lock-ownership", {
   invariant: "I24",
   unexercised: "no lock used",
   title: "Hands off other holders' locks",
-  rule: "Only a lock's own token extends or releases it, and an expired lock is never revived. No holder continues after its own deadline.",
+  rule: "Only the holder of a lock can extend or release it, and an expired lock is never revived. No holder continues after its own deadline.",
   needs: LOCK_RECORDS,
   triggers: ["point:lock.extend", "point:lock.release", "state:lock>*", "state:process", "state:clock", "fault"],
   create: (context) => new LockOwnership(context),

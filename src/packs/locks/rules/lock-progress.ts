@@ -28,7 +28,7 @@ export const lockProgress = defineChecker("lock-progress", {
   invariant: "I48",
   unexercised: "no lock used",
   title: "A dead holder's lock comes free",
-  rule: "A grant without an extension ends at most 5 s after its TTL, and a running waiter receives a free lock within 5 s.",
+  rule: "A lock that is not extended becomes free at most 5 s after its TTL. A running node that waits for a free lock gets it within 5 s.",
   takesBound: true,
   needs: LOCK_RECORDS,
   triggers: [

@@ -4,7 +4,7 @@ import { ofdFault, orderOfd } from "./ofd-order.ts";
 export const ofdDuplicateDelivery = defineFault({
   ...ofdFault,
   kind: "ofd-duplicate-delivery",
-  about: "Makes an OFD handle every registration twice at once, like behind a proxy that repeats requests.",
+  about: "Makes an OFD receive every registration twice at once, as if a proxy repeated the request.",
   examples: ["{ kind: ofd-duplicate-delivery, at: 10s, for: 30s }"],
   start: (context) => orderOfd(context, { mode: "duplicate-delivery" }),
   begins: ({ does }) => `${does("handles", "handle")} every registration twice.`,

@@ -8,7 +8,7 @@ export const ofdSlow = defineFault({
   about: "Delays the handling of registrations at an OFD.",
   examples: ["{ kind: ofd-slow, by: 12s, at: 10s, for: 30s }"],
   fields: {
-    by: durationSchema({ min: 1_000 }).describe("Delay in whole milliseconds of its own clock."),
+    by: durationSchema({ min: 1_000 }).describe("The delay, in whole milliseconds on the server's clock."),
   },
   start: (context) => orderOfd(context, { mode: "slow", byMs: Math.ceil(context.spec.by / 1_000) }),
   disturbs: ({ by }) => ({ whom: "its-nodes", answersLateBy: by }),

@@ -4,7 +4,7 @@ import { ofdFault, orderOfd } from "./ofd-order.ts";
 export const ofdTimeoutAfterAccept = defineFault({
   ...ofdFault,
   kind: "ofd-timeout-after-accept",
-  about: "Makes an OFD accept registrations without an answer.",
+  about: "Makes an OFD accept registrations but send no answer.",
   examples: ["{ kind: ofd-timeout-after-accept, at: 10s, for: 30s }"],
   start: (context) => orderOfd(context, { mode: "timeout-after-accept" }),
   begins: ({ does }) => `${does("accepts registrations and answers", "accept registrations and answer")} none.`,

@@ -19,14 +19,18 @@ export const posAdapterConfig = z
     lock: z
       .enum(["redis", "raft"])
       .optional()
-      .describe("Grantor of the sync lock: redis (default), or the group of a replicated buffer."),
+      .describe(
+        "Keeper of the lock that lets one node sync at a time: redis (default), or the Raft group of a replicated buffer.",
+      ),
     lockTtlMs: ms().optional().describe("Duration of the sync lock. Default 30s."),
     lockWaitMs: ms(0).optional().describe("Time limit for a sync that waits for the lock. Default 0s."),
     syncIntervalMs: ms(0).optional().describe("Interval of automatic syncs; 0s for manual syncs only. Default 1s."),
     batchMax: count().max(50).optional().describe("Number of receipts in one batch of a sync. Default 50."),
     retriesMax: count().optional().describe("Failed attempts after which a receipt is abandoned. Default 20."),
     announce: z.boolean().optional().describe("Announce each new receipt to the peers. Default false."),
-    maxOffsetMs: ms().optional().describe("Maximum offset of accepted stamps from the future. Default 10s."),
+    maxOffsetMs: ms()
+      .optional()
+      .describe("Received timestamps that are further ahead of the node's clock are rejected. Default 10s."),
     failureThreshold: count()
       .optional()
       .describe("Number of consecutive failed calls that open the OFD's breaker. Default 5."),

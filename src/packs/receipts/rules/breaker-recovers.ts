@@ -41,7 +41,7 @@ export const breakerRecovers = defineChecker("breaker-recovers", {
   invariant: "I45",
   unexercised: "no breaker had to recover",
   title: "A breaker closes again",
-  rule: "Under steady traffic, a breaker closes within its recovery timeout and 2 call times after the dependency has recovered.",
+  rule: "Once its dependency has recovered, a breaker with steady traffic closes within its recovery timeout plus the time of two calls.",
   takesBound: true,
   needs: BREAKER_RECORDS,
   triggers: [...BREAKER_TRIGGERS, ...OFD_HEALTH_TRIGGERS, "state:clock"],

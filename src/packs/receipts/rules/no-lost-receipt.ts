@@ -25,7 +25,7 @@ export const noLostReceipt = defineChecker("no-lost-receipt", {
   invariant: "I35",
   unexercised: "no receipt was created",
   title: "No receipt is lost",
-  rule: "An acknowledged receipt never disappears, moves along legal edges to synced or failed, and is synced only if the OFD has and keeps it.",
+  rule: "An acknowledged receipt never disappears, and its status changes only in the permitted order. It counts as synced only if the OFD has stored it.",
   needs: RECEIPT_RECORDS,
   triggers: ["point:receipt.*", "state:link>*", "fault"],
   create: (context) => new NoLostReceipt(context),

@@ -19,7 +19,7 @@ export const receiptOrder = defineChecker("receipt-order", {
   invariant: "I36",
   unexercised: "no receipt was accepted",
   title: "Receipts arrive in their order",
-  rule: "The OFD accepts the receipts of one till in the order of their stamps, except abandoned ones.",
+  rule: "The OFD accepts the receipts of one point of sale in the order of their timestamps, except those that were abandoned.",
   needs: RECEIPT_RECORDS,
   triggers: ["point:ofd.accept", "point:ofd.recover"],
   create(context) {

@@ -36,7 +36,7 @@ export const receiptsDrain = defineChecker("receipts-drain", {
   invariant: "I46",
   unexercised: "no receipt waited while all was well",
   title: "What waits is sent",
-  rule: "After OFD, Redis, links and quorum have recovered, every waiting receipt is synced or abandoned within the delays of locks, breakers and pauses.",
+  rule: "Once the OFD, Redis, the network and the quorum have recovered, every waiting receipt is synced or abandoned. Only lock timeouts, open breakers and pauses between retries may delay that.",
   takesBound: true,
   needs: RECEIPT_RECORDS,
   triggers: [

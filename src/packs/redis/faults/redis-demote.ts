@@ -14,7 +14,9 @@ export const redisDemote = defineFault({
     connections: z
       .enum(["all", "open"])
       .default("all")
-      .describe("open: later connections reach a primary, as when a managed service moves its name."),
+      .describe(
+        "With open, only existing connections see a replica. New ones reach a primary, as when a managed service moves its host name.",
+      ),
   },
   start: (context) =>
     orderNodes(context, {

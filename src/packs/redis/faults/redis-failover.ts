@@ -8,14 +8,16 @@ export const redisFailover = defineFault({
   kind: "redis-failover",
   family: "services",
   about:
-    "Ends a Redis server. Connections end, and new ones are refused. Its end starts a replica under the same name, with another run id and without the last writes.",
+    "Takes a Redis server down, so that connections end and new ones are refused. When the fault ends, a replica takes over under the same name, with another run id and without the last writes.",
   touches: "A process that was running or paused.",
   examples: ["{ kind: redis-failover, lose: 1s, at: 10s, for: 3s }"],
   on: { program: "redis" },
   fields: {
     lose: durationSchema()
       .default(1_000_000)
-      .describe("Age of the oldest lost write at its start, in whole milliseconds of the server's clock; at most 1m."),
+      .describe(
+        "Writes from this long before the fault are lost. In whole milliseconds on the server's clock; at most 1m.",
+      ),
   },
   check: ({ lose }, context) => {
     if (lose > LOSE_MAX) context.addIssue({ code: "custom", message: "a duration up to 1m", path: ["lose"] });

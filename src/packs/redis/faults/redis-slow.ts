@@ -6,11 +6,11 @@ export const redisSlow = defineFault({
   kind: "redis-slow",
   family: "services",
   about:
-    "Delays the answers of a Redis server. Commands take effect on arrival. After its end, new answers are immediate, but never overtake earlier ones on a connection.",
+    "Delays the answers of a Redis server. Commands take effect on arrival. After the fault, new answers are immediate, but never overtake earlier ones on the same connection.",
   touches: "A delayed answer.",
   examples: ["{ kind: redis-slow, by: 800ms, at: 10s, for: 20s }"],
   on: { program: "redis" },
-  fields: { by: durationSchema({ min: 1_000 }).describe("Delay in whole milliseconds of its own clock.") },
+  fields: { by: durationSchema({ min: 1_000 }).describe("The delay, in whole milliseconds on the server's clock.") },
   start: (context) => {
     const byMs = Math.ceil(context.spec.by / 1_000);
     return orderNodes(context, {

@@ -31,7 +31,7 @@ export interface SplitBrainCoordinatorOptions {
   readonly failover: FailoverPort;
   readonly clock: Clock;
   readonly observer: Observer;
-  /** Strategy for a node that led without a quorum. Default `force_replica`. */
+  /** Action of a leader that has lost its quorum: become a replica, also roll back its unreplicated writes, or shut down. Default `force_replica`. */
   readonly strategy?: ConflictResolutionStrategy;
   readonly nodeId?: string;
   /** ET: the measure of every wait here. Default 300 ms. */

@@ -31,13 +31,13 @@ export interface HaNodeConfig {
   readonly electionTimeoutMs?: number;
   /** Heartbeat interval HB. Default 50. */
   readonly heartbeatMs?: number;
-  /** Leader lease. Default 0.75·ET. */
+  /** Time for which a leader may write after a majority last answered it. Default 0.75·ET. */
   readonly leaseMs?: number;
   /** Poll period of the coordinator. Default 100. */
   readonly pollMs?: number;
   /** `strict` (default): a write needs a live lease. `off`: as in litefs-py, the marker alone decides. */
   readonly leases?: "strict" | "off";
-  /** Estimator for failed peers. Default `fixed`. */
+  /** Method by which the failure detector decides that a peer is down. Default `fixed`. */
   readonly detector?: DetectorKind;
   /** A device that cuts hosts off, when there is one: a node of the scenario, or one of the `services` of `runLive`. `true`: `isolation`. */
   readonly isolation?: string | boolean;
@@ -71,7 +71,7 @@ export interface HaNodeConfig {
   readonly halt?: HaltConfig;
   /** Puts a guard before the requests. A primary that asks no coordinator (`promotion: immediate`) has none. */
   readonly guard?: GuardedFrontConfig;
-  /** Strategy for a node that led without a quorum. Default `force_replica`. */
+  /** Action of a leader that has lost its quorum: become a replica, also roll back its unreplicated writes, or shut down. Default `force_replica`. */
   readonly strategy?: ConflictResolutionStrategy;
   /** A leader that no quorum has acknowledged for so long is ended by its watchdog, paused or not; 0 (default) for no watchdog. */
   readonly watchdogMs?: number;

@@ -1,10 +1,11 @@
-import { at, crash, defineProgram, defineScenario, every, rpc } from "faultline";
+/** A program on ports with its scenario, which `init` writes into a project without a service. docs/extend/ports.md explains it. */
+export const TICKETS = `import { at, crash, defineProgram, defineScenario, every, rpc } from "faultline";
 
 interface Shop {
   buy(): Promise<number>;
 }
 
-/** The service: sells each ticket once. It counts them in a file, since its memory ends with its process. */
+/** Sells each ticket once. It counts them in a file, because a restart clears its memory. */
 const shop = defineProgram("shop", async (env) => {
   await env.disk.append("sold", new Uint8Array());
   await env.disk.syncDirectory("");
@@ -19,7 +20,7 @@ const shop = defineProgram("shop", async (env) => {
   });
 });
 
-/** Its customer, who protests when a ticket comes twice. */
+/** Buys tickets, and throws if it gets the same one twice. */
 const customer = defineProgram("customer", (env) => {
   const service = rpc<Shop>(env, { timeoutMs: 300 });
   const tickets = new Set<number>();
@@ -27,7 +28,7 @@ const customer = defineProgram("customer", (env) => {
     const answer = await service.call("shop1", "buy");
     env.observer.state("served", answer.ok ? "yes" : "no");
     if (!answer.ok) return;
-    if (tickets.has(answer.value)) throw new Error(`Ticket ${String(answer.value)} was sold twice.`);
+    if (tickets.has(answer.value)) throw new Error(\`Ticket \${String(answer.value)} was sold twice.\`);
     tickets.add(answer.value);
   });
 });
@@ -43,3 +44,4 @@ export default defineScenario({
   expect: [{ node: "customer1", state: { served: "yes" }, within: "500ms", after: "outage.stop" }],
   duration: "5s",
 });
+`;
