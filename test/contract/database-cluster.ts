@@ -1,8 +1,10 @@
 // Nodes of a replicated SQLite database in this process, with the actions of their operator.
-import { copyFileSync, cpSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { copyFileSync, cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { vi } from "vitest";
+import { type TestContext, vi } from "vitest";
+import type { SqlStatement } from "../../src/system/components/replication/sqlite-state-machine.ts";
 import { runLive, type RunLiveOptions } from "../../src/system/live/run-live.ts";
 import { openWasmSqlite } from "../../src/system/live/wasm-sqlite.ts";
 import { restoreNode } from "../../src/system/node/restore.ts";
@@ -11,6 +13,7 @@ import type { NodeEnv } from "../../src/system/ports/node.ts";
 import type { SqlEngine } from "../../src/system/ports/sql-engine.ts";
 import { hostedSqlNode, type SqlNode, type SqlNodeConfig } from "../../src/system/programs/sql-node/sql-node.ts";
 import { freeAddresses } from "./live-process.ts";
+import { RedisServer } from "./redis-server.ts";
 import type { VirtualHost } from "./virtual-host.ts";
 
 // Each node listens for uncaught errors.
@@ -118,14 +121,18 @@ export class DatabaseCluster {
 
   /** Leaves the files as they are at this moment, as `kill -9` does. */
   async kill(...ids: readonly Id[]): Promise<void> {
-    const filter = (path: string): boolean => !/(?:owner|\.lock|\.new|\.next|\.image-\d+)$/.test(path);
+    const filter = (path: string): boolean => !/(?:owner|\.lock|\.new|\.next|\.part|\.image-\d+(?:-\w+)?)$/.test(path);
     const killed = ids.filter((id) => this.#running.has(id));
     if (killed.length === 0) return;
     for (const id of killed)
       for (let attempt = 0; ; attempt++) {
         try {
           rmSync(join(this.folder, `${id}.killed`), { recursive: true, force: true });
-          cpSync(join(this.folder, id), join(this.folder, `${id}.killed`), { recursive: true, filter });
+          cpSync(join(this.folder, id), join(this.folder, `${id}.killed`), {
+            recursive: true,
+            verbatimSymlinks: true,
+            filter,
+          });
           break;
         } catch (error) {
           // A thread may just have renamed a file.
@@ -147,10 +154,7 @@ export class DatabaseCluster {
   }
 
   fill(id: Id, items: readonly string[]): Promise<void> {
-    return this.edit(
-      id,
-      `${SCHEMA}; INSERT INTO orders (item) VALUES ${items.map((item) => `('${item}')`).join(", ")}`,
-    );
+    return this.edit(id, insertItems(items));
   }
 
   wipe(id: Id, what: "file" | "data" | "both"): void {
@@ -172,12 +176,12 @@ export class DatabaseCluster {
     await this.until(() => this.tryWrite(item));
   }
 
-  async tryWrite(item: string): Promise<boolean> {
+  async tryWrite(item: string, more: readonly SqlStatement[] = []): Promise<boolean> {
     const { primary } = this;
     if (primary === undefined) return false;
     const insert = { sql: "INSERT OR IGNORE INTO orders (item) VALUES (?)", parameters: [item] };
     return this.node(primary)
-      .write([{ sql: SCHEMA }, insert])
+      .write([{ sql: SCHEMA }, insert, ...more])
       .then(
         () => true,
         (error: unknown) => {
@@ -241,14 +245,70 @@ export class DatabaseCluster {
   }
 }
 
+export const thrice = <T>(one: T): T[] => [one, one, one];
+
+/** A cluster that ends with its test. */
+export async function create(
+  { onTestFinished }: TestContext,
+  config: SqlNodeConfig,
+  options: Options = {},
+): Promise<DatabaseCluster> {
+  const redis = config.election === "lease" && options.services === undefined ? await RedisServer.start() : undefined;
+  const services = redis && { services: { redis1: `127.0.0.1:${redis.port}` } };
+  const cluster = await DatabaseCluster.create(config, { ...options, ...services });
+  onTestFinished(async () => {
+    await cluster.close();
+    await redis?.stop();
+  });
+  return cluster;
+}
+
+/** A running cluster whose nodes all have the item `a`. */
+export async function running(
+  context: TestContext,
+  config: SqlNodeConfig,
+  options?: Options,
+): Promise<DatabaseCluster> {
+  const cluster = await create(context, config, options);
+  await cluster.start();
+  await cluster.write("a");
+  await cluster.settle();
+  return cluster;
+}
+
+/**
+ * Leaves a database as a killed program does: `first` is in the file, and each of `logged` is a commit in its log.
+ */
+export async function leaveWithLog(path: string, first: string, ...logged: readonly string[]): Promise<void> {
+  const engine = await openWasmSqlite(`${path}.live`);
+  engine.exec(`${first}; PRAGMA wal_checkpoint(TRUNCATE)`);
+  for (const sql of logged) engine.exec(sql);
+  for (const suffix of ["", "-wal"]) copyFileSync(`${path}.live${suffix}`, path + suffix);
+  engine.close();
+  rmSync(`${path}.live`);
+}
+
+/** Writes a closed database in a journal mode: SQLite's default is `delete`. */
+export function writeDatabase(path: string, journal: "delete" | "wal", sql: string): void {
+  const { Database } = createRequire(import.meta.url)("node-sqlite3-wasm") as typeof import("node-sqlite3-wasm");
+  const database = new Database(path);
+  database.exec(`PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = ${journal}; ${sql}`);
+  database.close();
+}
+
+export function insertItems(items: readonly string[]): string {
+  return `${SCHEMA}; INSERT INTO orders (item) VALUES ${items.map((item) => `('${item}')`).join(", ")}`;
+}
+
 function readItems(all: SqlEngine["all"]): string[] {
   if (all("SELECT 1 FROM sqlite_master WHERE name = 'orders'").length === 0) return [];
   return all("SELECT item FROM orders ORDER BY id").map(({ item }) => String(item));
 }
 
-/** The items of a file that no node has open. The file stays as it is. */
+/** The items of a file that no node has open, with its log. The file stays as it is. */
 export async function itemsOfFile(path: string): Promise<string[]> {
-  copyFileSync(path, `${path}.read`);
+  for (const suffix of ["", "-wal"])
+    if (existsSync(path + suffix)) copyFileSync(path + suffix, `${path}.read${suffix}`);
   const engine = await openWasmSqlite(`${path}.read`);
   const items = readItems((sql) => engine.all(sql));
   engine.close();

@@ -1,42 +1,17 @@
 import { copyFileSync, existsSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { describe, it, type TestContext } from "vitest";
+import { describe, it } from "vitest";
 import { backUpNode } from "../../src/system/node/backup.ts";
 import type { NodeEnv } from "../../src/system/ports/node.ts";
 import type { SqlNodeConfig } from "../../src/system/programs/sql-node/sql-node.ts";
-import { DatabaseCluster, IDS, itemsOfFile, MODES, SCHEMA } from "./database-cluster.ts";
+import { create, type DatabaseCluster, IDS, itemsOfFile, MODES, running, SCHEMA, thrice } from "./database-cluster.ts";
 import { RedisServer } from "./redis-server.ts";
 import { engineKinds } from "./sqlite-engines.ts";
 import { VirtualHost } from "./virtual-host.ts";
 
 const LEASE: SqlNodeConfig = { durability: "async", election: "lease", leaseStore: "redis1", leaseTtlMs: 2_000 };
 const EVERY_MODE = Object.entries({ ...MODES, lease: LEASE });
-const thrice = <T>(one: T): T[] => [one, one, one];
-
-async function create(
-  { onTestFinished }: TestContext,
-  config: SqlNodeConfig,
-  options: Parameters<typeof DatabaseCluster.create>[1] = {},
-): Promise<DatabaseCluster> {
-  const redis = config.election === "lease" && options.services === undefined ? await RedisServer.start() : undefined;
-  const services = redis && { services: { redis1: `127.0.0.1:${redis.port}` } };
-  const cluster = await DatabaseCluster.create(config, { ...options, ...services });
-  onTestFinished(async () => {
-    await cluster.close();
-    await redis?.stop();
-  });
-  return cluster;
-}
-
-/** A running cluster whose nodes all have these items. */
-async function running(context: TestContext, config: SqlNodeConfig, items = ["a"]): Promise<DatabaseCluster> {
-  const cluster = await create(context, config);
-  await cluster.start();
-  for (const item of items) await cluster.write(item);
-  await cluster.settle();
-  return cluster;
-}
 
 describe.concurrent("an existing database", () => {
   it.for(EVERY_MODE)("of one node becomes the first state, and a restore sets it back: %s", async ([, config], t) => {
@@ -77,10 +52,10 @@ describe.concurrent("an existing database", () => {
     t.expect(IDS.flatMap((id) => cluster.kept(id))).toEqual([]);
   });
 
-  it("is taken over without a transfer from equal copies in different files", async (t) => {
+  it("is taken over without a transfer from files with the same bytes", async (t) => {
     const cluster = await create(t, MODES.async);
-    for (const id of IDS) await cluster.fill(id, ["old"]);
-    await cluster.edit("n2", "CREATE TABLE gone AS SELECT zeroblob(99999); DROP TABLE gone; ANALYZE");
+    await cluster.fill("n1", ["old"]);
+    for (const id of ["n2", "n3"] as const) copyFileSync(cluster.file("n1"), cluster.file(id));
     await cluster.start();
     await cluster.write("new");
     t.expect(await cluster.settle()).toEqual(thrice(["old", "new"]));
@@ -121,6 +96,44 @@ describe.concurrent("an existing database", () => {
     await cluster.logged(/^n1 warning .* waits for n3/);
     t.expect(cluster.primary).toBeUndefined();
   });
+});
+
+describe("a file with equal rows", () => {
+  const INDEXES = ["by_customer ON sales (customer, total)", "by_status ON sales (status, placed)"];
+  const TRIGGERS = ["a", "b"].map(
+    (name) => `${name} AFTER INSERT ON picks BEGIN INSERT INTO fired VALUES ('${name}'); END`,
+  );
+  const salesOf = (indexes: string[], triggers: string[], last = ""): string =>
+    `CREATE TABLE sales (id INTEGER PRIMARY KEY, customer, status, placed, total);
+    CREATE TABLE picks (sale); CREATE TABLE fired (name);
+    WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 300)
+    INSERT INTO sales SELECT i, i % 100, 'open', i, 1000 - i FROM n;
+    ${indexes.map((one) => `CREATE INDEX ${one};`).join("")} ${triggers.map((one) => `CREATE TRIGGER ${one};`).join("")} ${last}`;
+  const PLAIN = salesOf(INDEXES, TRIGGERS);
+  const VARIANTS = [
+    ["statistics on the founder", salesOf(INDEXES, TRIGGERS, "ANALYZE; PRAGMA user_version = 7"), PLAIN],
+    ["statistics on another node", PLAIN, salesOf(INDEXES, TRIGGERS, "ANALYZE; PRAGMA user_version = 7")],
+    ["a schema in another order", PLAIN, salesOf(INDEXES.toReversed(), TRIGGERS.toReversed())],
+  ] as const;
+
+  it.for(engineKinds.flatMap((kind) => VARIANTS.map(([what, ...files]) => ({ ...kind, what, files }))))(
+    "and $what is replaced by the founder's file: $name",
+    async ({ open, files }, t) => {
+      const cluster = await create(t, MODES.quorum, { open, host: new VirtualHost() });
+      await cluster.edit("n1", files[0]);
+      await cluster.edit("n2", files[1]);
+      await cluster.start();
+      await cluster.settle();
+      const sql = "INSERT INTO picks SELECT id FROM sales WHERE customer = 7 AND status = 'open'";
+      await cluster.until(() => cluster.tryWrite("a", [{ sql }]));
+      await cluster.settle();
+      const query = `SELECT (SELECT group_concat(sale) FROM picks) AS picks,
+        (SELECT group_concat(name) FROM fired) AS fired, user_version FROM pragma_user_version`;
+      t.expect(IDS.map((id) => cluster.node(id).read(query))).toEqual(thrice(cluster.node("n1").read(query)));
+      t.expect(IDS.map((id) => cluster.kept(id).length)).toEqual([0, 1, 0]);
+      t.expect(cluster.logs.join()).not.toContain("differs");
+    },
+  );
 });
 
 describe.concurrent("a file that changed while its node was down", () => {
@@ -171,16 +184,6 @@ describe.concurrent("a file that changed while its node was down", () => {
       await cluster.logged(/older copy.*faultline restore/);
     },
   );
-
-  it("is accepted after VACUUM on the running engine, and refused after a write there", async (t) => {
-    const cluster = await running(t, MODES.static);
-    cluster.engine("n2").exec("VACUUM; ANALYZE");
-    await cluster.stop("n2");
-    await cluster.start("n2");
-    cluster.engine("n3").exec("DELETE FROM orders");
-    t.expect(await cluster.refusal("n3")).toContain("differs from the copy of n");
-    t.expect([...cluster.refusals.keys()]).toEqual(["n3"]);
-  });
 
   it("is refused with another durability", async (t) => {
     const cluster = await running(t, MODES.async);

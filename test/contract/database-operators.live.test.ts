@@ -1,15 +1,46 @@
 // Random actions of an operator on three nodes. `SEQUENCES=1..500` chooses other seeds.
-import { cpSync, renameSync, rmSync } from "node:fs";
+import {
+  copyFileSync,
+  cpSync,
+  existsSync,
+  linkSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+} from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { DatabaseCluster, type Id, IDS, itemsOfFile, MODES } from "./database-cluster.ts";
+import { followLinks } from "../../src/system/live/sqlite-files.ts";
+import {
+  DatabaseCluster,
+  type Id,
+  IDS,
+  insertItems,
+  itemsOfFile,
+  leaveWithLog,
+  MODES,
+  SCHEMA,
+  writeDatabase,
+} from "./database-cluster.ts";
 import { VirtualHost } from "./virtual-host.ts";
 
 const [FIRST = 1, LAST = 30] = process.env["SEQUENCES"]?.split("..").map(Number) ?? [];
 const BY_HAND = "by hand";
 
 const node = fc.constantFrom(...IDS);
+/** The way in which an operator's file comes to a node. */
+const arrival = fc.record({
+  /** `log`: with commits in a log of its own. */
+  form: fc.constantFrom("delete", "wal", "log"),
+  by: fc.constantFrom("move", "move", "copy", "symbolic link", "hard link"),
+  isAnalyzed: fc.boolean(),
+  isReordered: fc.boolean(),
+});
+type Arrival = typeof arrival extends fc.Arbitrary<infer Value> ? Value : never;
 const actions = fc.record({
   kind: fc.constantFrom(
     "back up",
@@ -22,7 +53,12 @@ const actions = fc.record({
     "look",
     "kill",
     "kill all",
+    "move in",
+    "move in",
+    "copy over",
+    "analyze",
   ),
+  arrival,
   node,
   isKilled: fc.boolean(),
   wiped: fc.constantFrom("file", "data", "both"),
@@ -33,6 +69,9 @@ const sequences = fc.record({
   mode: fc.constantFrom("quorum", "quorum", "async", "static"),
   /** Nodes that have rows at the first start. */
   filled: fc.subarray([...IDS]),
+  arrivals: fc.tuple(arrival, arrival, arrival),
+  /** The nodes have run without rows before, and were killed. */
+  hasRun: fc.boolean(),
   areEqual: fc.constantFrom(true, true, false),
   /** Low values make the logs too short for a replay. */
   snapshotEntries: fc.constantFrom(4, 8_192),
@@ -45,22 +84,51 @@ type Action = Sequence["actions"][number];
 class Operator {
   readonly #cluster: DatabaseCluster;
   readonly #sequence: Sequence;
+  readonly #host: VirtualHost;
   readonly #backups: string[] = [];
   #required = new Set<string>();
   /** Writes without an acknowledgement that counts. */
   #possible = new Set<string>();
+  /** The items of each file that the operator has supplied. */
+  readonly #supplied: string[][] = [];
+  /** Files that no node may change, with their bytes. */
+  readonly #untouchable = new Map<string, Buffer>();
   #count = 0;
 
-  constructor(cluster: DatabaseCluster, sequence: Sequence) {
+  constructor(cluster: DatabaseCluster, sequence: Sequence, host: VirtualHost) {
+    this.#host = host;
     this.#cluster = cluster;
     this.#sequence = sequence;
   }
 
   async begin(): Promise<void> {
     const cluster = this.#cluster;
-    const { filled, areEqual } = this.#sequence;
+    const { filled, areEqual, arrivals, hasRun } = this.#sequence;
     const rowsOf = (id: Id): string[] => ["old", areEqual ? "older" : `old of ${id}`];
-    for (const id of filled) await cluster.fill(id, rowsOf(id));
+    if (hasRun) {
+      await cluster.start();
+      await cluster.until(
+        async () =>
+          (await cluster
+            .node(cluster.primary ?? "n1")
+            .write([{ sql: SCHEMA }])
+            .catch(() => 0)) !== 0,
+      );
+      await cluster.settle();
+      await cluster.kill(...IDS);
+    }
+    for (const [i, id] of filled.entries()) {
+      await this.#supply(id, rowsOf(id), arrivals[i]!);
+      if (arrivals[i]!.by !== "hard link") continue;
+      await cluster.start(id);
+      expect(await cluster.refusal(id)).toContain("is a hard link");
+      await cluster.stop(id);
+      cluster.refusals.clear();
+      for (const path of [cluster.file(id), `${cluster.file(id)}-wal`].filter(existsSync)) {
+        copyFileSync(path, `${path}.copy`);
+        renameSync(`${path}.copy`, path);
+      }
+    }
     const [chosen] = filled;
     if (chosen !== undefined) this.#required = new Set(rowsOf(chosen));
     await cluster.start();
@@ -68,7 +136,7 @@ class Operator {
       await cluster.until(() => cluster.refusals.size > 0);
       expect([...cluster.refusals.values()][0]).toMatch(/different databases|differs from/);
       await cluster.stop();
-      for (const id of filled) expect(await itemsOfFile(cluster.file(id))).toEqual(rowsOf(id));
+      for (const id of filled) expect(await itemsOfFile(followLinks(cluster.file(id)))).toEqual(rowsOf(id));
       await cluster.restore(chosen, cluster.file(chosen));
       await cluster.start();
     }
@@ -76,12 +144,16 @@ class Operator {
     await this.#backUp("n2");
   }
 
-  async act({ kind, node, isKilled, wiped, pick }: Action): Promise<void> {
+  async act({ kind, node, isKilled, wiped, pick, arrival }: Action): Promise<void> {
     const cluster = this.#cluster;
     const backup = this.#backups[pick % this.#backups.length]!;
     const end = (...ids: Id[]): Promise<void> => (isKilled ? cluster.kill(...ids) : cluster.stop(...ids));
     if (kind === "back up") await this.#backUp(node);
-    else if (kind === "restore") {
+    else if (kind === "analyze") {
+      // Statistics may order rows differently, but no statement here depends on that.
+      cluster.engine(node).exec(isKilled ? "ANALYZE" : "VACUUM");
+      await this.#host.sleep(15_000);
+    } else if (kind === "restore") {
       await end(...IDS);
       await cluster.restore(node, backup);
       this.#required = new Set(await itemsOfFile(backup));
@@ -109,6 +181,8 @@ class Operator {
       await end(node);
       for (let i = 0; i < pick; i++) await this.#tryWrite(true);
       if (kind === "put back") cluster.putBack(node, backup);
+      else if (kind === "copy over") copyFileSync(backup, cluster.file(node));
+      else if (kind === "move in") await this.#supply(node, [BY_HAND, `moved in ${++this.#count}`], arrival);
       else if (kind === "wipe") cluster.wipe(node, wiped);
       else
         await cluster.edit(
@@ -117,7 +191,52 @@ class Operator {
         );
     }
     await cluster.start(...IDS.slice(pick % 3), ...IDS);
-    await this.#check(kind === "edit" || kind === "put back" ? node : undefined);
+    await this.#check(["edit", "put back", "copy over", "move in"].includes(kind) ? node : undefined);
+  }
+
+  /** Fails unless each supplied file can be read whole: in the cluster, in a kept file, or where it was moved to. */
+  async end(): Promise<void> {
+    const cluster = this.#cluster;
+    expect(cluster.logs.filter((line) => / error /.test(line) && /differ|changed by/.test(line))).toEqual([]);
+    await cluster.stop();
+    const names = readdirSync(cluster.folder, { recursive: true, encoding: "utf8" });
+    const paths = names.filter((name) => /\.db(?:\.kept-\d+)?$/.test(name) && !/backup-|^linked/.test(name));
+    const files: string[][] = [];
+    for (const path of paths.map((name) => followLinks(join(cluster.folder, name))).filter(existsSync))
+      files.push(await itemsOfFile(path));
+    for (const items of this.#supplied) expect(files).toContainEqual(expect.arrayContaining(items));
+    for (const [path, bytes] of this.#untouchable) expect(readFileSync(path).equals(bytes), path).toBe(true);
+  }
+
+  /** Puts a file at a stopped node's path. The log of the former file stays, unless the new one brings its own. */
+  async #supply(id: Id, items: string[], { form, by, isAnalyzed, isReordered }: Arrival): Promise<void> {
+    const target = this.#cluster.file(id);
+    const path = join(this.#cluster.folder, `${by === "hard link" ? "linked" : "supplied"}-${++this.#count}.db`);
+    const indexes = ["CREATE INDEX one ON orders (item, id)", "CREATE INDEX two ON orders (id, item)"];
+    const first = [insertItems(items.slice(0, 1)), ...(isReordered ? indexes.toReversed() : indexes)].join("; ");
+    const second = `${insertItems(items.slice(1))}; ${isAnalyzed ? "ANALYZE" : ""}`;
+    if (form === "log") await leaveWithLog(path, first, second);
+    else writeDatabase(path, form, `${first}; ${second}`);
+    this.#supplied.push(items);
+    const suffixes = form === "log" && by !== "symbolic link" ? ["", "-wal"] : [""];
+    for (const suffix of suffixes) {
+      const [from, to] = [path + suffix, target + suffix];
+      if (by !== "copy") rmSync(to, { force: true });
+      if (by === "hard link") this.#untouchable.set(from, readFileSync(from));
+      const copy = (): void => {
+        copyFileSync(from, followLinks(target) + suffix);
+        rmSync(from);
+      };
+      ({ move: renameSync, copy, "symbolic link": symlinkSync, "hard link": linkSync })[by](from, to);
+    }
+  }
+
+  /** Follows the advice of a refusal. */
+  #moveAway(id: Id): void {
+    const [path, away] = [this.#cluster.file(id), join(this.#cluster.folder, `away-${++this.#count}`)];
+    mkdirSync(away);
+    for (const suffix of ["", "-wal"].filter((one) => existsSync(path + one)))
+      renameSync(path + suffix, join(away, `orders.db${suffix}`));
   }
 
   async #backUp(id: Id): Promise<void> {
@@ -144,9 +263,9 @@ class Operator {
       copies = cluster.running.map((id) => cluster.items(id));
       expect(copies.flat()).not.toContain(BY_HAND);
       for (const [id, refusal] of cluster.refusals) {
-        expect([id, refusal]).toEqual([damaged, expect.stringContaining("move the file away")]);
+        expect([id, refusal]).toEqual([damaged, expect.stringMatching(/move the file away|is a hard link/)]);
         await cluster.stop(id);
-        cluster.wipe(id, "file");
+        this.#moveAway(id);
         await cluster.start(id);
       }
       if (!cluster.isSettled) return false;
@@ -168,14 +287,15 @@ describe("after an operator's actions the copies are equal, and have every write
   const seeds = Array.from({ length: LAST - FIRST + 1 }, (_, i) => FIRST + i);
   it.each(seeds)("seed %d", async (seed) => {
     const sequence = fc.sample(sequences, { seed, numRuns: 1, unbiased: true })[0]!;
+    const host = new VirtualHost();
     const cluster = await DatabaseCluster.create(
       {
         ...MODES[sequence.mode],
         snapshotEntries: sequence.snapshotEntries,
       },
-      { host: new VirtualHost() },
+      { host },
     );
-    const operator = new Operator(cluster, sequence);
+    const operator = new Operator(cluster, sequence, host);
     let done = 0;
     try {
       await operator.begin();
@@ -183,6 +303,7 @@ describe("after an operator's actions the copies are equal, and have every write
         done++;
         await operator.act(action);
       }
+      await operator.end();
     } catch (error) {
       const logs = cluster.logs.join("\n");
       throw new Error(`Action ${done} of ${JSON.stringify(sequence)}: ${String(error)}\n${logs}`, { cause: error });

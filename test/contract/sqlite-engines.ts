@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { betterSqliteEngine, type BetterSqliteLike } from "../../src/system/live/better-sqlite.ts";
 import { openNodeSqlite } from "../../src/system/live/node-sqlite.ts";
+import { followLinks } from "../../src/system/live/sqlite-files.ts";
 import { openWasmSqlite } from "../../src/system/live/wasm-sqlite.ts";
 import type { StoredValue } from "../../src/system/live/sqlite-values.ts";
 import type { SqlEngine } from "../../src/system/ports/sql-engine.ts";
@@ -37,11 +38,13 @@ type Values = Parameters<ReturnType<BetterSqliteLike["prepare"]>["all"]>;
 
 /** The calls of better-sqlite3 that the adapter makes, answered by node-sqlite3-wasm. */
 class Shim implements BetterSqliteLike {
+  readonly name: string;
   readonly #database: import("node-sqlite3-wasm").Database;
 
   constructor(path: string) {
     const { Database } = require("node-sqlite3-wasm") as typeof import("node-sqlite3-wasm");
-    this.#database = new Database(path);
+    this.name = path;
+    this.#database = new Database(followLinks(path));
     // It has no shared memory for a WAL that others may read.
     if (path !== ":memory:") this.#database.exec("PRAGMA locking_mode = EXCLUSIVE");
   }

@@ -1,9 +1,14 @@
+import { existsSync, realpathSync } from "node:fs";
+import { resolve } from "node:path";
 import type { SqlEngine } from "../ports/sql-engine.ts";
 import { sqliteEngine } from "./sqlite-driver.ts";
-import type { SqliteDriver, StoredValue } from "./sqlite-values.ts";
+import { SqliteFiles } from "./sqlite-files.ts";
+import { allOnce, guarded, type SqliteDriver, type StoredValue } from "./sqlite-values.ts";
 
 /** Part of the `Database` of better-sqlite3 that is used. */
 export interface BetterSqliteLike {
+  readonly name?: string;
+  readonly readonly?: boolean;
   exec(sql: string): unknown;
   prepare(sql: string): {
     /** True if it returns rows. */
@@ -29,12 +34,21 @@ type BetterValue = StoredValue | Readonly<Record<string, StoredValue>>;
 /**
  * {@link SqlEngine} on a caller's open better-sqlite3 database, which is put into WAL and `synchronous=FULL`. `close` closes it.
  *
+ * For a replicated database, run no statement before this call: the first one applies any log that lies beside the file.
+ *
  * @throws {SqlError} when it cannot be in WAL mode: one in memory, or one that is only read.
  * @example
  * const engine = betterSqliteEngine(new Database("/var/lib/pos/receipts.db"));
  */
 export function betterSqliteEngine(database: BetterSqliteLike): SqlEngine {
-  return sqliteEngine(betterDriver(database), { isExclusive: false });
+  const driver = betterDriver(database);
+  // This statement does not read the file.
+  const path = String(guarded("open", () => allOnce(driver, "PRAGMA database_list"))[0]?.["file"] ?? "");
+  if (path === "" || database.readonly === true) return sqliteEngine(driver, { isExclusive: false });
+  const named = resolve(database.name ?? path);
+  const files = new SqliteFiles(existsSync(named) && realpathSync(named) === realpathSync(path) ? named : path);
+  guarded("open", () => files.setStraysAside());
+  return sqliteEngine(driver, { isExclusive: false, files });
 }
 
 function betterDriver(database: BetterSqliteLike): SqliteDriver {

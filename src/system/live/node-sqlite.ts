@@ -34,7 +34,7 @@ interface NodeSqlite {
  */
 export async function openNodeSqlite(path: string): Promise<SqlEngine> {
   const { DatabaseSync } = await load();
-  return openOwnFile(path, () => nodeDriver(new DatabaseSync(path), DatabaseSync));
+  return openOwnFile(path, (file) => nodeDriver(new DatabaseSync(file), DatabaseSync));
 }
 
 function nodeDriver(database: NodeDatabase, DatabaseSync: NodeSqlite["DatabaseSync"]): SqliteDriver {

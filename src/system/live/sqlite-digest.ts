@@ -40,6 +40,18 @@ export async function digestDatabase(driver: SqliteDriver): Promise<string> {
   return hash.digest("hex");
 }
 
+/** A hash of each row that a user has stored, with the name of its table. */
+export function* hashRows(driver: SqliteDriver): Generator<string> {
+  for (const { type, name, isStored } of [...rowsOf(driver, OBJECTS)]) {
+    if (type !== "table" || Number(isStored) === 0 || name === "sqlite_sequence") continue;
+    for (const row of rowsOf(driver, selectRows(driver, String(name)))) {
+      const hash = createHash("sha256").update(String(name));
+      for (const bytes of Object.values(row)) hash.update(bytes as Uint8Array);
+      yield hash.digest("base64");
+    }
+  }
+}
+
 function* rowsOf(driver: SqliteDriver, sql: string): Generator<Row> {
   const statement = driver.prepare(sql, false);
   try {

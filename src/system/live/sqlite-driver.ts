@@ -2,17 +2,14 @@ import { copyDatabase } from "../components/replication/sqlite-state-machine.ts"
 import { type SqlEngine, SqlError, type SqlParameter, type SqlRow } from "../ports/sql-engine.ts";
 import { isWord, type SqlToken, sqlTokens, sqlVerb, statementEnd } from "../ports/sql-text.ts";
 import { SqliteClock } from "./sqlite-clock.ts";
+import { SqliteConnection, type SqliteConnectionOptions } from "./sqlite-connection.ts";
 import { SqliteFile } from "./sqlite-file.ts";
-import { plainRow, type SqliteDriver, type SqliteStatement, storedValue, type StoredValue } from "./sqlite-values.ts";
+import { allOnce, guarded, plainRow, type SqliteDriver, storedValue, type StoredValue } from "./sqlite-values.ts";
 
 /** Statements whose texts are remembered. */
 const TEXTS_MAX = 500;
 
-export interface SqliteEngineOptions {
-  /** Prevent all other readers of the file, in this process and others. */
-  readonly isExclusive: boolean;
-  /** Opens the same file again. Absent if the connection is the application's. */
-  readonly connect?: () => SqliteDriver;
+export interface SqliteEngineOptions extends SqliteConnectionOptions {
   /** Runs after the engine has closed. */
   readonly onClosed?: () => void;
 }
@@ -23,45 +20,43 @@ export interface SqliteEngineOptions {
  * @throws {SqlError} if the database does not support WAL mode (one in memory does not). It is closed then.
  */
 export function sqliteEngine(driver: SqliteDriver, options: SqliteEngineOptions): SqlEngine {
-  return new DriverSqlEngine(makeDurable(driver, options), options);
-}
-
-function makeDurable(driver: SqliteDriver, { isExclusive }: SqliteEngineOptions): SqliteDriver {
-  const mode = (sql: string): unknown => guarded(sql, () => allOnce(driver, sql, []))[0]?.["journal_mode"];
-  try {
-    // The order matters: a shared WAL needs shared memory, which not every engine has.
-    if (isExclusive) mode("PRAGMA locking_mode = EXCLUSIVE");
-    const sql = "PRAGMA journal_mode = WAL";
-    const journal = mode(sql);
-    if (journal !== "wal") throw new SqlError(sql, `the journal mode is "${String(journal)}", not WAL`);
-    mode("PRAGMA synchronous = FULL");
-    return driver;
-  } catch (error) {
-    driver.close();
-    throw error;
-  }
+  const connection = new SqliteConnection(driver, options);
+  return new DriverSqlEngine(connection, connection, options.onClosed);
 }
 
 class DriverSqlEngine implements SqlEngine {
-  readonly #options: SqliteEngineOptions;
+  readonly #drivers: Pick<SqliteConnection, "driver" | "reader">;
+  /** Absent in an engine that only lends its methods to a connection of another owner. */
+  readonly #connection: SqliteConnection | undefined;
+  readonly #onClosed: (() => void) | undefined;
   readonly #texts = new Map<string, StatementText>();
-  #driver: SqliteDriver;
   #clock: SqliteClock | undefined;
   #file: SqliteFile | undefined;
   #isInTransaction = false;
+  #isReading = false;
   #isClosed = false;
 
-  constructor(driver: SqliteDriver, options: SqliteEngineOptions) {
-    this.#driver = driver;
-    this.#options = options;
+  constructor(
+    drivers: Pick<SqliteConnection, "driver" | "reader">,
+    connection?: SqliteConnection,
+    onClosed?: () => void,
+  ) {
+    this.#drivers = drivers;
+    this.#connection = connection;
+    this.#onClosed = onClosed;
   }
 
-  get file(): SqliteFile {
-    const { connect } = this.#options;
-    this.#file ??= new SqliteFile(String(this.all("PRAGMA database_list")[0]?.["file"]), {
-      driver: () => this.#do("use the file", () => this.#driver),
-      reconnect: connect && ((work) => this.#reconnect(connect, work)),
-      copyRowsFrom: (other) => copyDatabase({ from: new DriverSqlEngine(other, this.#options), to: this }),
+  get file(): SqliteFile | undefined {
+    const connection = this.#connection;
+    if (connection === undefined) return undefined;
+    this.#file ??= new SqliteFile({
+      connection: () => this.#do("use the file", () => connection),
+      read: (work) => this.#read(work),
+      reconnect: (work) => {
+        this.#closeClock();
+        connection.reconnect(work);
+      },
+      copyRowsFrom: (other) => copyDatabase({ from: new DriverSqlEngine({ driver: other, reader: other }), to: this }),
     });
     return this.#file;
   }
@@ -76,9 +71,7 @@ class DriverSqlEngine implements SqlEngine {
     return this.#do(sql, () => {
       this.#all(sql, parameters);
       // SQLite keeps the last count until the next counted statement.
-      return this.#textOf(sql).isCounted
-        ? Number(allOnce(this.#driver, "SELECT changes() AS rows", [])[0]?.["rows"])
-        : 0;
+      return this.#textOf(sql).isCounted ? Number(allOnce(this.#driver, "SELECT changes() AS rows")[0]?.["rows"]) : 0;
     });
   }
 
@@ -122,34 +115,38 @@ class DriverSqlEngine implements SqlEngine {
     if (this.#isClosed) return;
     this.#isClosed = true;
     try {
-      this.#disconnect();
+      this.#connection?.close();
+      this.#closeClock();
     } finally {
       this.#file?.close();
-      this.#options.onClosed?.();
+      this.#onClosed?.();
     }
   }
 
-  #disconnect(): void {
-    guarded("close", () => {
-      this.#driver.close();
-      this.#clock?.close();
-      this.#clock = undefined;
-    });
+  get #driver(): SqliteDriver {
+    return this.#isReading ? this.#drivers.reader : this.#drivers.driver;
   }
 
-  #reconnect(connect: () => SqliteDriver, work: () => void): void {
-    this.#do("replace the file", () => this.#disconnect());
+  #read<T>(work: () => T): T {
+    const wasReading = this.#isReading;
+    this.#isReading = true;
     try {
-      work();
+      return work();
     } finally {
-      this.#driver = makeDurable(guarded("open", connect), this.#options);
+      this.#isReading = wasReading;
     }
+  }
+
+  #closeClock(): void {
+    guarded("close", () => this.#clock?.close());
+    this.#clock = undefined;
   }
 
   #do<T>(sql: string, work: () => T): T {
     if (this.#isClosed) throw new SqlError(sql, "the database is closed");
     const fixed = fixedPragma(sql);
     if (fixed !== undefined) throw new SqlError(sql, `${fixed} is fixed: what is committed has to be durable`);
+    if (/wal_(?:auto)?checkpoint/i.test(sql)) this.#file?.onForeignCheckpoint();
     return guarded(sql, work);
   }
 
@@ -178,29 +175,6 @@ class DriverSqlEngine implements SqlEngine {
     } catch {
       // Some failures, a full disk for one, end the transaction themselves.
     }
-  }
-}
-
-function allOnce(
-  driver: SqliteDriver,
-  sql: string,
-  values: readonly StoredValue[],
-  isNumbered = false,
-): ReturnType<SqliteStatement["all"]> {
-  const statement = driver.prepare(sql, isNumbered);
-  try {
-    return statement.all(values);
-  } finally {
-    statement.close();
-  }
-}
-
-function guarded<T>(sql: string, work: () => T): T {
-  try {
-    return work();
-  } catch (error) {
-    if (error instanceof SqlError) throw error;
-    throw new SqlError(sql, error instanceof Error ? error.message : String(error), { cause: error });
   }
 }
 

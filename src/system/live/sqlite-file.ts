@@ -1,33 +1,25 @@
-import {
-  closeSync,
-  existsSync,
-  fstatSync,
-  openSync,
-  read,
-  readdirSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
-import { basename, dirname, join } from "node:path";
-import { promisify } from "node:util";
+import { closeSync, existsSync, fstatSync, openSync, renameSync, statSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
+import { FailStopError } from "../ports/errors.ts";
 import { SqlError } from "../ports/sql-engine.ts";
-import type { SqlFile, SqlImage } from "../ports/sql-file.ts";
+import type { FileOwner, FileSeal, SqlFile, SqlImage } from "../ports/sql-file.ts";
+import type { SqliteConnection } from "./sqlite-connection.ts";
 import { digestDatabase } from "./sqlite-digest.ts";
+import { freeKeptPath } from "./sqlite-files.ts";
 import { removeSideFiles, SqliteImage } from "./sqlite-image.ts";
-import { BLOCK_BYTES, PageSum, sumPages, WalReader } from "./sqlite-pages.ts";
-import type { SqliteDriver } from "./sqlite-values.ts";
+import { PageSum, readBlocks, sumPages, WalReader } from "./sqlite-pages.ts";
+import { removeTemporaries, TEMPORARY } from "./sqlite-trial.ts";
+import { allOnce, type SqliteDriver } from "./sqlite-values.ts";
 import { syncFolderNow } from "./sync-folder.ts";
 
-const readAt = promisify(read);
-/** Between the database's name and a number, in the names of temporary images. */
-const TEMPORARY = ".image-";
-
-/** The connection of a {@link SqliteFile}. */
+/** The engine of a {@link SqliteFile}. */
 export interface FileHost {
-  driver(): SqliteDriver;
-  /** Closes the connection, runs `work` and connects again. Absent if the connection is the application's. */
-  readonly reconnect: ((work: () => void) => void) | undefined;
+  /** @throws {SqlError} once the engine is closed. */
+  connection(): SqliteConnection;
+  /** Runs `work`, in which the engine uses the connection's reader. */
+  read<T>(work: () => T): T;
+  /** Closes the connection, runs `work` and connects again. */
+  reconnect(work: () => void): void;
   /** Replaces all tables by those of another database, or of an empty one. */
   copyRowsFrom(other: SqliteDriver): void;
 }
@@ -35,41 +27,69 @@ export interface FileHost {
 /**
  * {@link SqlFile} on this machine.
  *
- * Only checkpoints write to the file of a database in WAL mode. Between two of them it is a consistent image.
+ * Only checkpoints write to the file of a database in WAL mode. Between two of them it is a consistent image, and
+ * any other change of it comes from another program.
  */
 export class SqliteFile implements SqlFile {
   readonly path: string;
   readonly #host: FileHost;
+  /** True if the connection is the application's, and others may use the file too. */
+  readonly #isShared: boolean;
+  #owner: FileOwner | undefined;
   /** Open as long as the connection: closing any descriptor of a file ends this process's POSIX locks on it. */
   #file: number | undefined;
   #wal: number | undefined;
   #sum = new PageSum();
   #log = new WalReader();
-  #copying: Promise<unknown> | undefined;
-  #isCheckpointed = false;
+  /** Checksum of the file without its log, and after each commit that it lacks. */
+  #states: string[] = [];
+  /** Size and times of the file when it last had one of these states. */
+  #stamp = "";
+  /** A copy or a check, during which no checkpoint runs. */
+  #reading: Promise<unknown> | undefined;
+  /** True from the start of a checkpoint until one is complete: the file may be between two states. */
+  #isCheckpointing = false;
+  /** True if the application may have made commits and emptied the log, before this object has read them. */
+  #mayLackCommits = false;
   #images = 0;
   /** Counts the calls of {@link close}, which end a running copy. */
   #closings = 0;
 
-  constructor(path: string, host: FileHost) {
-    this.path = path;
+  constructor(host: FileHost) {
+    this.path = host.connection().files.path;
     this.#host = host;
+    this.#isShared = !host.connection().canReconnect;
+  }
+
+  examine(owner: FileOwner): string | undefined {
+    this.#owner = owner;
+    return this.#host.connection().examine(owner.seal);
+  }
+
+  takeNotes(): readonly string[] {
+    return this.#host.connection().files.notes.splice(0);
+  }
+
+  read<T>(work: () => T): T {
+    return this.#host.read(work);
   }
 
   scan(): readonly string[] {
-    if (this.#file === undefined && this.#images === 0) this.#removeTemporaries();
-    this.#host.driver().exec("PRAGMA wal_autocheckpoint = 0; SELECT count(*) FROM sqlite_master");
-    this.#file ??= openSync(this.path, "r");
-    this.#sum = sumPages(this.#file);
-    this.#log = new WalReader();
-    const checksums = [this.#sum.checksum, ...this.#follow()];
+    const connection = this.#host.connection();
+    if (!connection.isClaimed) return connection.checksums();
+    if (this.#file === undefined && this.#images === 0) removeTemporaries(this.path);
+    connection.driver.exec("PRAGMA wal_autocheckpoint = 0; SELECT count(*) FROM sqlite_master");
+    const checksums = this.#sumAll();
     if (checksums.length === 1) return checksums;
     // SQLite alone knows if the last commit of a killed process is whole.
     this.#runCheckpoint("TRUNCATE");
-    this.#sum = sumPages(this.#file);
-    this.#log = new WalReader();
-    const last = this.checksum();
+    const last = this.#sumAll().at(-1) as string;
     return checksums.includes(last) ? checksums.slice(0, checksums.lastIndexOf(last) + 1) : [last];
+  }
+
+  claim(): void {
+    this.#host.connection().claim();
+    if (this.#file === undefined) this.scan();
   }
 
   checksum(): string {
@@ -77,63 +97,92 @@ export class SqliteFile implements SqlFile {
     return this.#sum.checksum;
   }
 
+  get logSeal(): FileSeal["log"] {
+    return this.#isCheckpointing ? undefined : { salt: this.#log.salt, checksum: this.#states[0] as string };
+  }
   get loggedPages(): number {
-    return this.#isCheckpointed ? 0 : this.#log.frames;
+    return this.#states.length > 1 ? this.#log.frames : 0;
+  }
+  get isTouched(): boolean {
+    return this.#readStamp() !== this.#stamp;
   }
 
   checkpoint(): void {
-    if (this.#copying !== undefined) return;
+    if (this.#reading !== undefined) return;
     this.#follow();
-    if (this.loggedPages > 0) this.#isCheckpointed = this.#runCheckpoint("PASSIVE");
+    if (this.loggedPages > 0 && !this.isTouched) this.#runCheckpoint("PASSIVE");
   }
 
   release(): void {
-    if (this.#file !== undefined) this.#host.driver().exec("PRAGMA wal_autocheckpoint = 1000");
+    if (this.#file === undefined) return;
+    if (this.#mayLackCommits && this.isTouched && !this.#isMoved) this.#sumAll();
+    if (this.#reading === undefined && !this.isTouched) this.#runCheckpoint("TRUNCATE");
+    this.#isCheckpointing = true;
+    this.#owner?.onCheckpoint();
+    this.#host.connection().driver.exec("PRAGMA wal_autocheckpoint = 1000");
   }
 
   digest(): Promise<string> {
-    return digestDatabase(this.#host.driver());
+    return digestDatabase(this.#host.connection().reader);
+  }
+
+  hashBytes(): Promise<string> {
+    return this.#host.connection().files.hash();
+  }
+
+  verify(): Promise<boolean | undefined> | undefined {
+    return this.#reading === undefined ? this.#whileReading(this.#verify()) : undefined;
   }
 
   copy(path?: string): Promise<SqliteImage> | undefined {
-    if (this.#copying !== undefined) return undefined;
+    if (this.#reading !== undefined || this.isTouched) return undefined;
     this.checkpoint();
-    const copying = this.#copy(path, this.#sum.checksum).finally(() => (this.#copying = undefined));
-    this.#copying = copying;
-    return copying;
+    return this.#whileReading(this.#copy(path, this.#file as number, this.#sum.checksum));
   }
 
-  async keep(): Promise<string> {
-    while (this.#copying !== undefined) await this.#copying.catch(() => undefined);
+  async keep(): Promise<string | undefined> {
+    while (this.#reading !== undefined) await this.#reading.catch(() => undefined);
+    if (!existsSync(this.path)) return undefined;
+    this.checkpoint();
     const path = freeKeptPath(this.path);
-    const image = await (this.copy(path) as Promise<SqliteImage>);
-    await image.publish();
+    // Another program may have put a file of its own under the name.
+    const moved = this.#isMoved ? openSync(this.path, "r") : undefined;
+    try {
+      const isWhole = !this.isTouched;
+      const checksum = isWhole ? this.#sum.checksum : undefined;
+      await (await this.#whileReading(this.#copy(path, moved ?? (this.#file as number), checksum))).publish();
+    } finally {
+      if (moved !== undefined) closeSync(moved);
+    }
     return path;
   }
 
   receive(): Promise<SqliteImage> {
     return SqliteImage.create(this.#temporaryPath(), {
       mode: this.#mode,
-      connect: (path) => this.#host.driver().open(path),
+      engine: () => this.#host.connection().reader,
     });
   }
 
   replace(image?: SqlImage): void {
     const source = image as SqliteImage | undefined;
-    const { reconnect } = this.#host;
-    if (reconnect === undefined) this.#copyRows(source);
-    else {
+    if (!this.#isShared) {
       const path = source?.path ?? this.#temporaryPath();
       if (source === undefined) writeFileSync(path, "", { flush: true, mode: this.#mode });
-      reconnect(() => {
+      this.#host.reconnect(() => {
         this.close();
         removeSideFiles(this.path);
         renameSync(path, this.path);
         syncFolderNow(dirname(this.path));
       });
-    }
+    } else this.#copyRows(source);
     void source?.remove();
     this.scan();
+  }
+
+  /** The application has run a checkpoint on the engine. */
+  onForeignCheckpoint(): void {
+    this.#mayLackCommits = true;
   }
 
   /** Call it after the connection has closed. */
@@ -144,7 +193,9 @@ export class SqliteFile implements SqlFile {
   }
 
   #copyRows(source: SqliteImage | undefined): void {
-    const other = source?.connect() ?? this.#host.driver().open(":memory:");
+    if (this.#isMoved)
+      throw new FailStopError(`The database "${this.path}" was moved or deleted while it was open. Restart the node.`);
+    const other = source?.connect() ?? this.#host.connection().driver.open(":memory:");
     try {
       this.#host.copyRowsFrom(other);
     } finally {
@@ -152,18 +203,41 @@ export class SqliteFile implements SqlFile {
     }
   }
 
-  async #copy(path: string | undefined, checksum: string): Promise<SqliteImage> {
-    const [file, closings] = [this.#file as number, this.#closings];
+  #whileReading<T>(work: Promise<T>): Promise<T> {
+    const reading = work.finally(() => (this.#reading = undefined));
+    this.#reading = reading;
+    return reading;
+  }
+
+  async #verify(): Promise<boolean | undefined> {
+    const stamp = this.#readStamp();
+    if (this.#isMoved) return false;
+    const sum = new PageSum();
+    for await (const block of this.#blocks(this.#file as number)) sum.addBlock(block);
+    if (stamp !== this.#readStamp()) return undefined;
+    this.#follow();
+    let isIntact = this.#states.includes(sum.checksum);
+    // Readers on other connections can stop a checkpoint between two states.
+    if (!isIntact && this.loggedPages > 0 && (this.#isCheckpointing || this.#isShared))
+      isIntact = new WalReader().follow(this.#wal as number, sum).at(-1) === this.#sum.checksum;
+    if (isIntact) this.#trust(stamp);
+    else if (this.#mayLackCommits) this.#sumAll();
+    else this.#stamp = "";
+    return this.#stamp !== "";
+  }
+
+  /** @param checksum  `undefined` copies the bytes whatever they are. */
+  async #copy(path: string | undefined, file: number, checksum: string | undefined): Promise<SqliteImage> {
+    const blocks = this.#blocks(file);
     const image = await (path === undefined ? this.receive() : SqliteImage.createFor(path, this.#mode));
     try {
-      const block = Buffer.allocUnsafe(BLOCK_BYTES);
-      for (;;) {
-        if (closings !== this.#closings) throw new SqlError("copy", "the database was closed or replaced");
-        const { bytesRead } = await readAt(file, block, 0, BLOCK_BYTES, image.size);
-        if (bytesRead === 0) break;
-        await image.appendBytes(block.subarray(0, bytesRead));
-      }
-      await image.finish(checksum);
+      for await (const block of blocks) await image.appendBytes(block);
+      if (checksum !== undefined)
+        await image.finish(checksum).catch((error: unknown) => {
+          // Unless a checkpoint has failed, the file is not what it should be.
+          if (this.loggedPages === 0) this.#stamp = "";
+          throw error;
+        });
       return image;
     } catch (error) {
       await image.remove();
@@ -171,47 +245,75 @@ export class SqliteFile implements SqlFile {
     }
   }
 
+  #blocks(file: number): AsyncIterable<Buffer> {
+    const closings = this.#closings;
+    return readBlocks(() => {
+      if (closings !== this.#closings) throw new SqlError("copy", "the database was closed or replaced");
+      return file;
+    });
+  }
+
   /** Copies are as private as the database. */
   get #mode(): number {
     return this.#file === undefined ? 0o600 : fstatSync(this.#file).mode & 0o777;
   }
-
-  #follow(): string[] {
-    if (this.#wal === undefined && existsSync(`${this.path}-wal`)) this.#wal = openSync(`${this.path}-wal`, "r");
-    const checksums = this.#wal === undefined ? [] : this.#log.follow(this.#wal, this.#sum);
-    if (checksums.length > 0) this.#isCheckpointed = false;
-    return checksums;
+  get #isMoved(): boolean {
+    const named = statSync(this.path, { bigint: true, throwIfNoEntry: false });
+    return named?.ino !== fstatSync(this.#file as number, { bigint: true }).ino;
   }
 
-  /** @returns true if the file has every commit. Those that it lacks are still safe in the log. */
-  #runCheckpoint(mode: "PASSIVE" | "TRUNCATE"): boolean {
-    const statement = this.#host.driver().prepare(`PRAGMA wal_checkpoint(${mode})`, false);
-    try {
-      const [{ busy, log, checkpointed } = {}] = statement.all([]);
-      return Number(busy) === 0 && log === checkpointed;
-    } catch {
-      return false;
-    } finally {
-      statement.close();
+  #trust(stamp: string): void {
+    [this.#stamp, this.#mayLackCommits] = [stamp, false];
+  }
+
+  #readStamp(): string {
+    const { ino, size, mtimeNs, ctimeNs } = statSync(this.path, { bigint: true, throwIfNoEntry: false }) ?? {};
+    return [ino, size, mtimeNs, ctimeNs].join();
+  }
+
+  #sumAll(): string[] {
+    this.#file ??= openSync(this.path, "r");
+    const stamp = this.#readStamp();
+    this.#sum = sumPages(this.#file);
+    this.#log = new WalReader();
+    this.#states = [this.#sum.checksum];
+    this.#follow();
+    this.#trust(stamp);
+    return [...this.#states];
+  }
+
+  #follow(): void {
+    if (this.#wal === undefined && existsSync(`${this.path}-wal`)) this.#wal = openSync(`${this.path}-wal`, "r");
+    if (this.#wal === undefined) return;
+    const [{ salt }, { checksum }] = [this.#log, this.#sum];
+    const checksums = this.#log.follow(this.#wal, this.#sum);
+    // SQLite starts the log again only when the file has all of it.
+    if (salt !== this.#log.salt) {
+      [this.#states, this.#isCheckpointing] = [[checksum], false];
+      if (this.#isShared) this.#mayLackCommits = true;
     }
+    for (const one of checksums) this.#states.push(one);
+  }
+
+  /** Commits that the file lacks after a failure are still safe in the log. */
+  #runCheckpoint(mode: "PASSIVE" | "TRUNCATE"): void {
+    this.#isCheckpointing = true;
+    this.#owner?.onCheckpoint();
+    try {
+      const [{ busy, log, checkpointed } = {}] = allOnce(
+        this.#host.connection().driver,
+        `PRAGMA wal_checkpoint(${mode})`,
+      );
+      if (Number(busy) === 0 && log === checkpointed)
+        [this.#states, this.#isCheckpointing] = [[this.#sum.checksum], false];
+    } catch {
+      // The disk may be full.
+    }
+    this.#trust(this.#readStamp());
+    this.#owner?.onCheckpoint();
   }
 
   #temporaryPath(): string {
     return `${this.path}${TEMPORARY}${++this.#images}`;
   }
-
-  /** Removes the images of a killed process. */
-  #removeTemporaries(): void {
-    const [folder, prefix] = [dirname(this.path), basename(this.path) + TEMPORARY];
-    for (const name of readdirSync(folder))
-      if (name.startsWith(prefix) && /^\d+(?:-wal|-shm|\.lock)?$/.test(name.slice(prefix.length)))
-        rmSync(join(folder, name), { force: true, recursive: true });
-  }
-}
-
-/** The first of `PATH.kept-1`, `PATH.kept-2`, … that does not exist. */
-export function freeKeptPath(path: string): string {
-  let number = 1;
-  while (existsSync(`${path}.kept-${number}`)) number++;
-  return `${path}.kept-${number}`;
 }

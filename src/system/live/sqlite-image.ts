@@ -5,8 +5,9 @@ import { dirname } from "node:path";
 import { FaultlineError } from "../ports/errors.ts";
 import type { SqlImage } from "../ports/sql-file.ts";
 import { digestDatabase } from "./sqlite-digest.ts";
-import { BLOCK_BYTES, PageSum } from "./sqlite-pages.ts";
-import type { SqliteDriver } from "./sqlite-values.ts";
+import { followLinks } from "./sqlite-files.ts";
+import { BLOCK_BYTES, HEADER_BYTES, PageSum, readPageSize } from "./sqlite-pages.ts";
+import { connectAlone, type SqliteDriver } from "./sqlite-values.ts";
 import { syncFolder } from "./sync-folder.ts";
 
 /** Bytes 18 and 19 of the header choose the journal. */
@@ -18,29 +19,29 @@ const UNFINISHED = /\.[\da-f]{8}\.part$/;
 export class SqliteImage implements SqlImage {
   readonly path: string;
   readonly #handle: FileHandle;
-  readonly #connect: ((path: string) => SqliteDriver) | undefined;
+  readonly #engine: (() => SqliteDriver) | undefined;
   #size = 0;
   #checksum = "";
 
-  private constructor(path: string, handle: FileHandle, connect?: (path: string) => SqliteDriver) {
+  private constructor(path: string, handle: FileHandle, engine?: () => SqliteDriver) {
     this.path = path;
     this.#handle = handle;
-    this.#connect = connect;
+    this.#engine = engine;
   }
 
-  /** @param options.mode  Permissions of the file. @param options.connect  Opens a file; {@link digest} needs it. */
+  /** @param options.mode  Permissions of the file. @param options.engine  {@link digest} needs it. */
   static async create(
     path: string,
-    options: { readonly mode?: number; readonly connect?: (path: string) => SqliteDriver } = {},
+    options: { readonly mode?: number; readonly engine?: () => SqliteDriver } = {},
   ): Promise<SqliteImage> {
-    return new SqliteImage(path, await open(path, "w+", options.mode), options.connect);
+    return new SqliteImage(path, await open(path, "w+", options.mode), options.engine);
   }
 
   /** Creates an image that {@link publish} moves to `path`. @throws {FaultlineError} `DATABASE_BACKUP` */
   static async createFor(path: string, mode: number): Promise<SqliteImage> {
     // SQLite would apply such a file to the new database.
-    const side = ["-wal", "-journal"].find((suffix) => existsSync(path + suffix));
-    if (side !== undefined) throw notWritten(path, `"${path}${side}" shows that it is in use. Choose another name`);
+    const side = [path, followLinks(path)].flatMap((name) => [`${name}-wal`, `${name}-journal`]).find(existsSync);
+    if (side !== undefined) throw notWritten(path, `"${side}" shows that it is in use. Choose another name`);
     return SqliteImage.create(`${path}.${randomBytes(4).toString("hex")}.part`, { mode }).catch((error: unknown) => {
       throw notWritten(path, (error as Error).message, error);
     });
@@ -98,18 +99,17 @@ export class SqliteImage implements SqlImage {
 
   /** Opens a connection that only reads. The caller closes it. */
   connect(): SqliteDriver {
-    if (this.#connect === undefined) throw new FaultlineError("DATABASE_IMAGE", "This image has no engine.");
-    const driver = this.#connect(this.path);
-    // Not every engine has the shared memory that a WAL needs otherwise.
-    driver.exec("PRAGMA locking_mode = EXCLUSIVE");
-    return driver;
+    if (this.#engine === undefined) throw new FaultlineError("DATABASE_IMAGE", "This image has no engine.");
+    return connectAlone(this.#engine(), this.path);
   }
 
   async publish(): Promise<void> {
     const path = this.path.replace(UNFINISHED, "");
     try {
       // Readers of a file with a rollback journal create no other file beside it.
-      if (this.#size > 0) await this.#handle.write(Buffer.alloc(2, ROLLBACK_JOURNAL), 0, 2, JOURNAL_AT);
+      const { buffer } = await this.#handle.read(Buffer.alloc(HEADER_BYTES), 0, HEADER_BYTES, 0);
+      if (readPageSize(buffer) !== undefined)
+        await this.#handle.write(Buffer.alloc(2, ROLLBACK_JOURNAL), 0, 2, JOURNAL_AT);
       await this.#handle.sync();
       await this.#handle.close();
       await rename(this.path, path);

@@ -3,6 +3,7 @@ import { resolve } from "node:path";
 import { SqlError, type SqlEngine } from "../ports/sql-engine.ts";
 import { takeOwnership } from "./ownership.ts";
 import { sqliteEngine } from "./sqlite-driver.ts";
+import { followLinks, SqliteFiles } from "./sqlite-files.ts";
 import type { SqliteDriver } from "./sqlite-values.ts";
 
 /** Files that this process has open. */
@@ -18,7 +19,7 @@ const open = new Set<string>();
  * @throws {SqlError} if it has an owner, or a lock of an unknown one.
  */
 export function takeSqliteFile(path: string): () => void {
-  const file = resolve(path);
+  const file = followLinks(resolve(path));
   const refuse = (why: string, cause?: unknown): SqlError => new SqlError(`open "${file}"`, why, { cause });
   if (open.has(file)) throw refuse("this process has it open already");
   const giveBack = takeOwnership({
@@ -41,14 +42,18 @@ export function takeSqliteFile(path: string): () => void {
 /**
  * Opens a file for this process alone.
  *
- * @param open  Opens it with one of the packages.
+ * @param open  Opens the file behind any link with one of the packages.
  * @throws {SqlError} if another process has it, or it cannot be opened.
  */
-export function openOwnFile(path: string, open: () => SqliteDriver): SqlEngine {
+export function openOwnFile(path: string, open: (path: string) => SqliteDriver): SqlEngine {
   const release = takeSqliteFile(path);
+  const files = new SqliteFiles(path === ":memory:" ? path : resolve(path));
+  const connect = (): SqliteDriver => open(files.path);
   try {
-    return sqliteEngine(open(), { isExclusive: true, connect: open, onClosed: release });
+    files.setStraysAside();
+    return sqliteEngine(connect(), { isExclusive: true, files, connect, onClosed: release });
   } catch (error) {
+    files.close();
     release();
     throw error instanceof SqlError ? error : new SqlError(`open "${path}"`, String(error), { cause: error });
   }

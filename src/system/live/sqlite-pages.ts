@@ -1,13 +1,16 @@
 // Checksums of a SQLite file, from its pages and its write-ahead log (WAL). https://www.sqlite.org/fileformat2.html
-import { readSync } from "node:fs";
+import { read, readSync } from "node:fs";
+import { promisify } from "node:util";
 import { crc32 } from "../ports/crc32.ts";
 
 /** The header has counters and flags that change without the content, so no checksum includes it. */
 export const HEADER_BYTES = 100;
 /** Bytes read at once: a multiple of every page size. */
 export const BLOCK_BYTES = 1 << 20;
-const WAL_HEADER_BYTES = 32;
-const FRAME_HEADER_BYTES = 24;
+export const WAL_HEADER_BYTES = 32;
+export const FRAME_HEADER_BYTES = 24;
+
+const readAt = promisify(read);
 
 /** @returns `undefined` for bytes that do not begin a SQLite file. */
 export function readPageSize(header: Buffer): number | undefined {
@@ -80,12 +83,30 @@ export function sumPages(file: number): PageSum {
   }
 }
 
+/** Reads a file from its start. A block is valid until the next. @param file  Called before each read. */
+export async function* readBlocks(file: () => number): AsyncGenerator<Buffer> {
+  const block = Buffer.allocUnsafe(BLOCK_BYTES);
+  for (let at = 0; ;) {
+    const { bytesRead } = await readAt(file(), block, 0, BLOCK_BYTES, at);
+    if (bytesRead === 0) return;
+    yield block.subarray(0, bytesRead);
+    at += bytesRead;
+  }
+}
+
+export function formatSalt(salt: bigint): string {
+  return salt.toString(16).padStart(16, "0");
+}
+
 /** Follows the commits of a WAL. Frames of a transaction that was rolled back have no commit, and are overwritten. */
 export class WalReader {
   #salt = 0n;
   /** Frames up to the last commit that was read. */
   #frames = 0;
 
+  get salt(): string {
+    return formatSalt(this.#salt);
+  }
   get frames(): number {
     return this.#frames;
   }

@@ -65,3 +65,35 @@ export interface SqliteDriver {
   open(path: string): SqliteDriver;
   close(): void;
 }
+
+/** Connects to a file that nothing else uses. */
+export function connectAlone(engine: SqliteDriver, path: string): SqliteDriver {
+  const driver = engine.open(path);
+  // Not every engine has the shared memory that a WAL needs otherwise.
+  driver.exec("PRAGMA locking_mode = EXCLUSIVE");
+  return driver;
+}
+
+export function allOnce(
+  driver: SqliteDriver,
+  sql: string,
+  values: readonly StoredValue[] = [],
+  isNumbered = false,
+): ReturnType<SqliteStatement["all"]> {
+  const statement = driver.prepare(sql, isNumbered);
+  try {
+    return statement.all(values);
+  } finally {
+    statement.close();
+  }
+}
+
+/** Turns the errors of a package into a {@link SqlError}. */
+export function guarded<T>(sql: string, work: () => T): T {
+  try {
+    return work();
+  } catch (error) {
+    if (error instanceof SqlError) throw error;
+    throw new SqlError(sql, error instanceof Error ? error.message : String(error), { cause: error });
+  }
+}

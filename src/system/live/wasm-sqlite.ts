@@ -1,7 +1,7 @@
-import { statSync } from "node:fs";
 import { SqlError, type SqlEngine } from "../ports/sql-engine.ts";
 import type * as WasmSqlite from "node-sqlite3-wasm";
 import type { SqliteDriver, StoredValue } from "./sqlite-values.ts";
+import { isHotJournal } from "./sqlite-files.ts";
 import { openOwnFile } from "./sqlite-owner.ts";
 
 /**
@@ -17,14 +17,14 @@ import { openOwnFile } from "./sqlite-owner.ts";
  */
 export async function openWasmSqlite(path: string): Promise<SqlEngine> {
   const { Database } = await load();
-  return openOwnFile(path, () => {
-    const journal = `${path}-journal`;
-    if ((statSync(journal, { throwIfNoEntry: false })?.size ?? 0) > 0)
+  return openOwnFile(path, (file) => {
+    const journal = `${file}-journal`;
+    if (isHotJournal(journal))
       throw new SqlError(
         `open "${path}"`,
         `"${journal}" is a transaction to roll back, which node-sqlite3-wasm does not do; open the file once with another SQLite`,
       );
-    return wasmDriver(new Database(path), Database);
+    return wasmDriver(new Database(file), Database);
   });
 }
 

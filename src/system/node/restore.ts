@@ -1,11 +1,11 @@
-import { chmodSync, existsSync, mkdirSync, realpathSync, renameSync, rmSync, statSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, statSync } from "node:fs";
 import { copyFile, open } from "node:fs/promises";
-import { dirname, join, resolve } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { readStoredPosition } from "../components/replication/sqlite-state-machine.ts";
 import { nodeOf, takeDataDir } from "../live/data-dir.ts";
 import { fsDataFolder } from "../live/fs-data-folder.ts";
 import { openSqlite } from "../live/open-sqlite.ts";
-import { freeKeptPath } from "../live/sqlite-file.ts";
+import { freeKeptPath, SqliteFiles } from "../live/sqlite-files.ts";
 import { removeSideFiles } from "../live/sqlite-image.ts";
 import { takeSqliteFile } from "../live/sqlite-owner.ts";
 import { HEADER_BYTES, readPageSize } from "../live/sqlite-pages.ts";
@@ -13,6 +13,7 @@ import { syncFolder } from "../live/sync-folder.ts";
 import type { DataFolder } from "../ports/data-folder.ts";
 import { FaultlineError } from "../ports/errors.ts";
 import type { SqlEngine } from "../ports/sql-engine.ts";
+import type { FileSeal } from "../ports/sql-file.ts";
 import { readRecord, writeRecord } from "../programs/sql-node/node-record.ts";
 import { readSeal } from "../programs/sql-node/seal.ts";
 import { readPlan } from "./node-plan.ts";
@@ -31,10 +32,12 @@ export interface Restored {
   readonly database: string;
   /** New name of the node's former file; absent if it had none. */
   readonly kept?: string;
+  /** Messages about logs that were not used; absent if there are none. */
+  readonly notes?: readonly string[];
 }
 
-/** Files that hold commits of the database beside them. */
-const LOGS = ["-wal", "-journal"];
+/** Between the database's name and six letters, in the name of the folder in which a file is checked. */
+const STAGE = ".restoring-";
 
 /**
  * Puts a SQLite file in the place of a stopped node's database. When that node starts, the file becomes the state of
@@ -50,20 +53,29 @@ export async function restoreNode(file: string, target: RestoreTarget): Promise<
   await requireDatabase(file);
   mkdirSync(dirname(database), { recursive: true });
   mkdirSync(dataDir, { recursive: true });
-  const staged = `${database}.restore`;
-  const releases: (() => void)[] = [];
+  const [source, former] = [new SqliteFiles(resolve(file)), new SqliteFiles(database)];
+  const releases = [() => source.close(), () => former.close()];
   try {
     const id = nodeOf(dataDir);
     if (id !== undefined) releases.push(takeDataDir(dataDir, id));
     releases.push(takeSqliteFile(database));
     // The file of a running node changes while it is copied.
-    if (existsSync(`${file}.owner`) && resolve(file) !== database) releases.push(takeSqliteFile(file));
-    releases.push(() => remove(staged));
-    const txid = await stage(file, staged, target.openDatabase ?? openSqlite);
+    const isOwn = source.path === former.path;
+    if (existsSync(`${source.path}.owner`) && !isOwn) releases.push(takeSqliteFile(file));
+    const folder = makeStage(former.path);
+    releases.push(() => rmSync(folder, { force: true, recursive: true }));
+    const staged = join(folder, basename(source.path));
+    const stored = readSeal(fsDataFolder(dataDir));
+    const seal = typeof stored === "object" ? stored : undefined;
+    const open = target.openDatabase ?? openSqlite;
+    const { txid, notes } = await stage({ source, staged, seal, open }).catch((error: unknown) => {
+      throw refusal(file, (error as Error).message.replaceAll(staged, source.path), error);
+    });
     const order = orderRestore(fsDataFolder(dataDir), txid);
-    const kept = await swap(staged, database);
+    const kept = await swap(staged, former, seal);
     order();
-    return { database, ...(kept === undefined ? {} : { kept }) };
+    notes.push(...former.notes);
+    return { database, ...(kept === undefined ? {} : { kept }), ...(notes.length === 0 ? {} : { notes }) };
   } finally {
     for (const release of releases.reverse()) release();
   }
@@ -88,30 +100,44 @@ async function requireDatabase(file: string): Promise<void> {
   if (statSync(file).size % pageBytes !== 0) throw refusal(file, "it ends within a page, so it is incomplete");
 }
 
-/** Copies a database with its logs, and reads all of it. @returns the number of its last transaction. */
-async function stage(
-  file: string,
-  staged: string,
-  openDatabase: NonNullable<RestoreTarget["openDatabase"]>,
-): Promise<bigint> {
-  remove(staged);
-  const source = realpathSync(file);
-  for (const suffix of ["", ...LOGS.filter((one) => existsSync(source + one))]) {
-    await copyFile(source + suffix, staged + suffix);
-    chmodSync(staged + suffix, (statSync(source).mode & 0o777) | 0o600);
-  }
+/** Also removes the folders of commands that were killed. */
+function makeStage(database: string): string {
+  const prefix = basename(database) + STAGE;
+  for (const name of readdirSync(dirname(database)))
+    if (name.startsWith(prefix) && name.length === prefix.length + 6)
+      rmSync(join(dirname(database), name), { force: true, recursive: true });
+  return mkdtempSync(database + STAGE);
+}
+
+/** Copies a database with the logs that belong to it, and reads all of it. @returns its last transaction. */
+async function stage(options: {
+  readonly source: SqliteFiles;
+  readonly staged: string;
+  readonly seal: FileSeal | undefined;
+  readonly open: NonNullable<RestoreTarget["openDatabase"]>;
+}): Promise<{ readonly txid: bigint; readonly notes: string[] }> {
+  const { source, staged, seal } = options;
+  const { logs } = source;
+  const suffixes = logs.map((log) => log.slice(log.lastIndexOf("-")));
+  if (new Set(suffixes).size < logs.length) throw new Error(`it has several logs: ${logs.join(", ")}`);
+  source.copyTo(staged);
+  for (const [i, log] of logs.entries()) await copyFile(log, staged + String(suffixes[i]));
+  const files = new SqliteFiles(staged);
+  const judgement = files.judge(seal);
+  files.close();
+  if (judgement.kind === "refused") throw new Error(judgement.reason);
+  const unused = logs.filter((_, i) => !existsSync(staged + String(suffixes[i])));
+  const engine = await options.open(staged);
   try {
-    const engine = await openDatabase(staged);
-    try {
-      await engine.file?.digest();
-      const [check] = engine.all("PRAGMA quick_check(1)");
-      if (check?.["quick_check"] !== "ok") throw new Error(String(check?.["quick_check"]));
-      return readStoredPosition(engine)?.position.txid ?? 0n;
-    } finally {
-      engine.close();
-    }
-  } catch (error) {
-    throw refusal(file, (error as Error).message, error);
+    const reason = engine.file?.examine({ seal, onCheckpoint: () => undefined });
+    if (reason !== undefined) throw new Error(reason);
+    const [check] = engine.all("PRAGMA quick_check(1)");
+    await engine.file?.digest();
+    if (check?.["quick_check"] !== "ok") throw new Error(String(check?.["quick_check"]));
+    const notes = unused.map((log) => `"${log}" does not belong to the restored file, and was not used.`);
+    return { txid: readStoredPosition(engine)?.position.txid ?? 0n, notes };
+  } finally {
+    engine.close();
   }
 }
 
@@ -125,25 +151,25 @@ function orderRestore(folder: DataFolder, fileTxid: bigint): () => void {
   return () => writeRecord(folder, { restore: { atMs, txid } });
 }
 
-/** @returns the new name of the former file. */
-async function swap(staged: string, database: string): Promise<string | undefined> {
+/** A command that dies here leaves every file under some name. @returns the new name of the former file. */
+async function swap(staged: string, former: SqliteFiles, seal: FileSeal | undefined): Promise<string | undefined> {
   const handle = await open(staged, "r+");
   await handle.sync().finally(() => handle.close());
-  const kept = existsSync(database) ? freeKeptPath(database) : undefined;
+  const { path } = former;
+  const kept = existsSync(path) ? freeKeptPath(path) : undefined;
+  // A log that is not proved to be the former file's would damage that at its next use.
+  if (former.judge(seal).kind === "sound") former.gatherWal();
+  else for (const log of former.logs) former.setAside(log);
   if (kept !== undefined)
-    for (const suffix of ["", ...LOGS]) if (existsSync(database + suffix)) renameSync(database + suffix, kept + suffix);
-  removeSideFiles(database);
-  renameSync(staged, database);
-  await syncFolder(dirname(database));
+    for (const suffix of ["", "-wal"]) if (existsSync(path + suffix)) renameSync(path + suffix, kept + suffix);
+  removeSideFiles(path);
+  renameSync(staged, path);
+  await syncFolder(dirname(path));
   return kept;
 }
 
-function remove(staged: string): void {
-  removeSideFiles(staged);
-  for (const suffix of ["", ".lock", ".owner"]) rmSync(staged + suffix, { force: true, recursive: true });
-}
-
 function refusal(file: string, reason: string, cause?: unknown): FaultlineError {
-  const message = `"${file}" cannot be restored: ${reason}. Nothing was changed.`;
+  const end = reason.includes("Nothing was changed.") ? "" : ". Nothing was changed.";
+  const message = `"${file}" cannot be restored: ${reason}${end}`;
   return new FaultlineError("DATABASE_RESTORE", message, { file }, { cause });
 }

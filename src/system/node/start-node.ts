@@ -6,12 +6,14 @@ import type { LiteFSSettings } from "../components/settings/litefs-settings.ts";
 import { type HttpProxy, startHttpProxy } from "../live/http-proxy.ts";
 import { openSqlite } from "../live/open-sqlite.ts";
 import { runLive, type RunLiveOptions } from "../live/run-live.ts";
+import { SqliteFiles } from "../live/sqlite-files.ts";
 import { type FailStopError, LiteFSConfigError } from "../ports/errors.ts";
 import type { Log } from "../ports/log.ts";
 import type { NodeId, RunningProgram } from "../ports/node.ts";
 import { silentObserver } from "../ports/observer.ts";
 import type { SqlEngine } from "../ports/sql-engine.ts";
 import type { Timers } from "../ports/timers.ts";
+import { CopyRefusedError } from "../programs/sql-node/refusals.ts";
 import { hostedSqlNode, type SqlNode, type SqlNodeConfig } from "../programs/sql-node/sql-node.ts";
 import { ClusterNode } from "./cluster-node.ts";
 import { logLines, withStrangerLog } from "./log-lines.ts";
@@ -46,7 +48,8 @@ export interface StartNodeOptions {
  * @param settings  `process.env` (`LITEFS_RAFT_PEERS` and so on), the path of a YAML or JSON file, a dictionary, or a list of them, in which
  *   the last one counts.
  * @throws {LiteFSConfigError} for settings that are wrong, missing, or would have no effect, by name.
- * @throws {CopyRefusedError} for a database file that was edited, or differs from that of the other nodes.
+ * @throws {CopyRefusedError} for a database file that was edited, differs from that of the other nodes, or lies beside
+ *   a log that may be another file's.
  * @example
  * const node = await startNode(process.env, { schema: "CREATE TABLE IF NOT EXISTS orders (item TEXT)" });
  * app.use(expressGuard(node));
@@ -82,7 +85,15 @@ async function start({ settings, plan, options, ends, close }: Start): Promise<C
   const log = options.log ?? logLines(id, (line) => process.stderr.write(line));
   const { mountPath, markerSemantics: semantics, detectSplitBrain, splitBrainCheckInterval } = settings;
   makeMount(mountPath);
-  const engine = await (options.openDatabase ?? openSqlite)(join(mountPath, settings.databaseName));
+  const database = join(mountPath, settings.databaseName);
+  // The application's `openDatabase` may run statements, of which the first applies any log.
+  const files = new SqliteFiles(database);
+  ends.push(() => files.close());
+  files.setStraysAside();
+  for (const note of files.notes) log("warning", note);
+  const { journalRefusal } = files;
+  if (journalRefusal !== undefined) throw new CopyRefusedError(journalRefusal, database);
+  const engine = await (options.openDatabase ?? openSqlite)(database);
   ends.push(() => engine.close());
   const isElected = plan.config.election === "raft";
   const voters = (): readonly string[] => foundersOf(settings.dataPath, Object.keys(peers).sort());

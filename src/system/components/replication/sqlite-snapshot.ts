@@ -66,13 +66,39 @@ export function putSnapshot(engine: SqlEngine, { tables, others, virtuals = [], 
     for (const { name, type } of tablesOf(engine)) if (type === kind) drop("TABLE", name);
   for (const sql of [...tables, ...virtuals]) engine.exec(sql);
   const shadows = new Set(tablesOf(engine).flatMap(({ name, type }) => (type === "shadow" ? [name] : [])));
-  for (const { table, columns, values } of rows) {
-    if (table === "sqlite_sequence" || shadows.has(table)) engine.run(`DELETE FROM ${quote(table)}`);
-    const into = `INSERT INTO ${quote(table)} (${columns.map(quote).join(", ")}) VALUES`;
-    // `all` avoids counting the changed rows.
-    for (const cells of values) engine.all(`${into} (${cells.map(placeOf).join(", ")})`, cells.map(valueOf));
+  for (const one of rows) {
+    if (one.table === "sqlite_sequence" || shadows.has(one.table)) engine.run(`DELETE FROM ${quote(one.table)}`);
+    putRows(engine, one);
   }
   for (const sql of others) engine.exec(sql);
+}
+
+/** Copies what no snapshot has: the application's numbers in the header, and the statistics that choose an index. */
+export function copySettings({ from, to }: { readonly from: SqlEngine; readonly to: SqlEngine }): void {
+  const statistics = (engine: SqlEngine): string[] =>
+    engine.all("SELECT name FROM sqlite_master WHERE name GLOB 'sqlite_stat[14]'").map(({ name }) => String(name));
+  to.transaction(() => {
+    for (const name of ["user_version", "application_id"])
+      to.exec(`PRAGMA ${name} = ${Number(from.all(`PRAGMA ${name}`)[0]?.[name])}`);
+    const tables = statistics(from);
+    if (tables.length + statistics(to).length === 0) return;
+    // This form creates the tables, and reads them. https://www.sqlite.org/lang_analyze.html#fixed_results_of_analyze
+    to.exec("ANALYZE sqlite_master");
+    for (const name of statistics(to)) {
+      to.exec(`DELETE FROM ${name}`);
+      if (!tables.includes(name)) continue;
+      const columns = from.all("SELECT name FROM pragma_table_info(?)", [name]).map((one) => String(one["name"]));
+      const table = { ...SEQUENCE, name, columns: columns.map((column) => ({ name: column, type: "" })) };
+      putRows(to, rowsOf(from, table));
+    }
+    to.exec("ANALYZE sqlite_master");
+  });
+}
+
+function putRows(engine: SqlEngine, { table, columns, values }: TableRows): void {
+  const into = `INSERT INTO ${quote(table)} (${columns.map(quote).join(", ")}) VALUES`;
+  // `all` avoids counting the changed rows.
+  for (const cells of values) engine.all(`${into} (${cells.map(placeOf).join(", ")})`, cells.map(valueOf));
 }
 
 function rowsOf(engine: SqlEngine, { name: table, columns: own, rowid, isRowidColumn }: SqlTable): TableRows {

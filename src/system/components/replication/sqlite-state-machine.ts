@@ -5,7 +5,7 @@ import { formatPosition, parsePosition, START, type Position } from "./position.
 import { parameterRefusal, plainParameter, sqlParameter } from "./sql-parameters.ts";
 import { clockRefusal, isClockWord, SqlRules, type StatementFacts } from "./sql-rules.ts";
 import { POSITION_TABLE, schemaRefusal } from "./sql-tables.ts";
-import { putSnapshot, takeSnapshot, type SqliteSnapshot } from "./sqlite-snapshot.ts";
+import { copySettings, putSnapshot, takeSnapshot, type SqliteSnapshot } from "./sqlite-snapshot.ts";
 import type { StateMachine, Transaction } from "./transaction.ts";
 
 /** One statement and what its parameters are. */
@@ -245,12 +245,13 @@ export function readStoredPosition(engine: SqlEngine): { position: Position; ori
   return row && { position: parsePosition(String(row["position"])), origin: String(row["origin"] ?? "") };
 }
 
-/** Replaces the tables and the position of one database by those of another, in memory. */
+/** Replaces the tables, statistics and position of one database by those of another, in memory. */
 export function copyDatabase({ from, to }: { readonly from: SqlEngine; readonly to: SqlEngine }): void {
   new SqliteStateMachine(to).restore(
     takeSnapshot(from) as unknown as Plain,
     readStoredPosition(from)?.position ?? START,
   );
+  copySettings({ from, to });
 }
 
 /** Why this machine, and not the statement, failed; `undefined` when it was the statement. */

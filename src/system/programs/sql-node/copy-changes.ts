@@ -46,6 +46,7 @@ export class CopyChanges {
       id: [env.random.uint32(), env.random.uint32()].map((word) => word.toString(16).padStart(8, "0")).join(""),
       base: formatPosition(base),
       digest: offer?.digest ?? "",
+      ...(offer && { bytes: offer.bytes }),
       content: offer?.content ?? CONTENT.nothing,
       foundedAtMs: Math.max(env.clock.wall(), restore?.atMs ?? 1),
       restoredAtMs: restore?.atMs ?? 0,
@@ -105,9 +106,10 @@ export class CopyChanges {
   /** Keeps the present file, unless it is empty. A failure discards the image that would replace it. */
   async keepFile(fetched: FetchedImage | undefined, successor: string): Promise<void> {
     const { env, copy } = this.#options;
-    if (copy.content === CONTENT.nothing) return;
     try {
-      const path = await copy.file.keep();
+      // A file that another program has changed may be beyond reading.
+      const path = copy.file.isTouched || copy.content !== CONTENT.nothing ? await copy.file.keep() : undefined;
+      if (path === undefined) return;
       env.log?.("warning", `This node continues with ${successor}. Its former file is kept as "${path}".`, { path });
     } catch (error) {
       await fetched?.image.remove();

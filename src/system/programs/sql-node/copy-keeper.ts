@@ -7,6 +7,7 @@ import { type HaNodeConfig, resolveHaNodeConfig, type ResolvedHaNodeConfig } fro
 import { WaitLog } from "../ha-node/wait-log.ts";
 import { Comparison } from "./comparison.ts";
 import { CopyChanges } from "./copy-changes.ts";
+import { FileWatch } from "./file-watch.ts";
 import { chooseSource, decideStep } from "./founding.ts";
 import { ImageServer, type TakeImage } from "./image-transfer.ts";
 import type { LocalCopy } from "./local-copy.ts";
@@ -20,7 +21,7 @@ import {
   yieldsTo,
 } from "./origin.ts";
 import { type Offer, PeerReports, type Report } from "./peer-reports.ts";
-import { CopyRefusedError, describeVerdict, RESTORE } from "./refusals.ts";
+import { CopyRefusedError, describeVerdict, DIVERGENCE_CAUSES, RESTORE } from "./refusals.ts";
 import { scopeDisk, Session } from "./session.ts";
 import { SessionMachine } from "./session-machine.ts";
 
@@ -32,6 +33,9 @@ const START_MS = 1_000;
 /** Time for which a refusing node still reports, so that the others refuse as well. */
 const LINGER_MS = 1_000;
 const RETRY_MS = 1_000;
+/** Each repair keeps a file, so a cause that lasts would fill the disk. */
+const REPAIRS_PER_HOUR = 5;
+const HOUR_MS = 3_600_000;
 
 export interface CopyKeeperOptions {
   readonly env: NodeEnv;
@@ -62,6 +66,7 @@ export class CopyKeeper {
   readonly #changes: CopyChanges;
   readonly #server: ImageServer;
   readonly #comparison: Comparison;
+  readonly #watch: FileWatch;
   readonly #waitLog: WaitLog;
   readonly #timer: Timer;
   readonly #logged = new Set<string>();
@@ -70,6 +75,9 @@ export class CopyKeeper {
   #offer: Offer | null | undefined = null;
   /** Number of the transaction that a member's file must reach by an image. */
   #neededTxid: bigint | undefined;
+  /** Reason for which the file waits for a verified copy. A `suspect` one is used again if there is none. */
+  #doubt: "suspect" | "changed" | undefined;
+  #repairsAtMs: number[] = [];
   #waitsFor: string | undefined;
   #isWorking = false;
   #isOver = false;
@@ -94,13 +102,8 @@ export class CopyKeeper {
     const disk = scopeDisk(env.disk, () => this.#isOver);
     this.#changes = new CopyChanges({ ...options, env: { ...env, disk }, durability: this.#config.durability });
     this.#server = new ImageServer(env, () => this.takeImage());
-    this.#comparison = new Comparison({
-      ...{ env, copy, reports: this.#reports },
-      onWrong: (peer) => {
-        copy.breakSeal();
-        this.#refuse(`The database "${copy.file.path}" differs from the copy of ${peer}. ${describeVerdict("edited")}`);
-      },
-    });
+    this.#comparison = new Comparison({ env, copy, reports: this.#reports, onWrong: (peer) => this.#onDiverged(peer) });
+    this.#watch = new FileWatch(env, copy, () => this.#onFileChanged());
     this.#waitLog = new WaitLog(env, () => this.#waitsFor);
     this.#timer = env.timers.create("copy", () => this.#tick());
     this.#timer.arm(0);
@@ -170,7 +173,10 @@ export class CopyKeeper {
     const copy = this.#copy;
     const { record, verdict, found, file } = copy;
     const { durability } = this.#config;
-    if (record.origin === undefined || verdict === undefined) {
+    this.#logNotes();
+    if (verdict === "suspect") this.#doubt = "suspect";
+    if (copy.refusal !== undefined) this.#refuse(copy.refusal);
+    else if (record.origin === undefined || verdict === undefined) {
       if (found.content !== CONTENT.nothing && record.isJoining !== true) this.#readOffer();
     } else if (verdict === "edited" || verdict === "foreign")
       this.#refuse(`The database "${file.path}" is not as this node left it. ${describeVerdict(verdict)}`);
@@ -187,7 +193,8 @@ export class CopyKeeper {
 
   #acceptFile(origin: Origin, isInDoubt: boolean): void {
     const copy = this.#copy;
-    copy.scan();
+    copy.file.claim();
+    this.#doubt = undefined;
     if (isInDoubt) copy.update({ origin, isUnverified: true, isWritten: true });
     copy.accept(copy.position, origin.id);
   }
@@ -196,9 +203,9 @@ export class CopyKeeper {
     const { file, found } = this.#copy;
     this.#offer = undefined;
     this.#isWorking = true;
-    file.digest().then(
-      (digest) => {
-        this.#offer = { digest, content: found.content, formerOrigin: found.stored?.origin ?? null };
+    Promise.all([file.digest(), file.hashBytes()]).then(
+      ([digest, bytes]) => {
+        this.#offer = { digest, bytes, content: found.content, formerOrigin: found.stored?.origin ?? null };
         this.#isWorking = false;
       },
       (error: unknown) => this.#refuse(`The database "${file.path}" cannot be taken over. ${String(error)}`),
@@ -218,8 +225,10 @@ export class CopyKeeper {
     if (!isSlow || this.#isOver) return;
     this.#server.tick();
     this.#waitLog.tick();
+    this.#logNotes();
     if (this.#running === undefined) return;
     this.#copy.tick();
+    this.#watch.tick();
     this.#comparison.tick(this.#running.session.facts.isPrimary);
   }
 
@@ -280,7 +289,7 @@ export class CopyKeeper {
       ];
       if (yieldsTo(own, rival)) {
         this.#endSession();
-        this.#neededTxid = undefined;
+        this.#neededTxid = this.#doubt = undefined;
         this.#offer = null;
         copy.save({ isJoining: true });
         const why = isRestoredOver(origin, other.restoredAtMs) ? "was restored" : "has the cluster's database";
@@ -300,32 +309,66 @@ export class CopyKeeper {
     const copy = this.#copy;
     const { silent, earlier } = this.#reports;
     const needed = this.#neededTxid ?? baseOf(origin).txid;
-    const isSuspect = copy.verdict === "suspect" && !copy.isSealed;
-    const members = peers.filter(([, one]) => one.origin?.id === origin.id && !(isSuspect && one.isUnverified));
+    const doubt = this.#doubt;
+    const members = peers.filter(
+      ([, one]) => one.origin?.id === origin.id && !(doubt === "suspect" && one.isUnverified),
+    );
     const source = chooseSource(members.filter(([, { txid }]) => BigInt(txid ?? -1) >= needed));
     // An earlier release may have begun with rows, which no log has.
     const canReplay = needed === 0n && (origin.id !== "" || copy.content === CONTENT.nothing || earlier.length > 0);
     this.#waitsFor = `The log of this node cannot continue its database, and it waits for the copy of another node.`;
     if (source !== undefined) this.#work(source.id, () => this.#changes.rebuild(origin, source.id));
     else if (silent.length > 0 && !this.#isGraceOver) return;
-    else if (isSuspect) this.#acceptFile(origin, true);
-    else if (canReplay) this.#work(undefined, () => this.#changes.rebuild(origin, undefined));
-    else if (silent.length === 0 && this.#isGraceOver)
+    else if (doubt === "suspect") this.#acceptFile(origin, true);
+    else if (canReplay && doubt === undefined) this.#work(undefined, () => this.#changes.rebuild(origin, undefined));
+    else if (silent.length === 0 && this.#isGraceOver) {
+      const fault = doubt === undefined ? "does not fit the log of this node" : "was changed by another program";
       this.#refuse(
-        `The database "${copy.file.path}" does not fit the log of this node, and no other node has a newer copy. Put the right file back, or ${RESTORE}`,
+        `The database "${copy.file.path}" ${fault}, and no other node has a newer copy. Put the right file back, or ${RESTORE}`,
         LINGER_MS,
       );
+    }
+  }
+
+  #onDiverged(peer: NodeId): void {
+    const nowMs = this.#env.clock.monotonic();
+    const difference = `The database "${this.#copy.file.path}" differs from the copy of ${peer} at the same position`;
+    this.#repairsAtMs = this.#repairsAtMs.filter((atMs) => nowMs - atMs < HOUR_MS);
+    if (this.#repairsAtMs.length >= REPAIRS_PER_HOUR) {
+      this.#logOnce(`${difference} again, and the next repair waits for up to an hour. ${DIVERGENCE_CAUSES}`);
+      return;
+    }
+    this.#repairsAtMs.push(nowMs);
+    this.#distrust("suspect", `${difference}. This node keeps its file and takes a new copy. ${DIVERGENCE_CAUSES}`);
+  }
+
+  #onFileChanged(): void {
+    const change = `The database "${this.#copy.file.path}" was changed by another program, or by a fault of the disk.`;
+    this.#distrust("changed", `${change} This node keeps its file and takes a new copy.`);
+  }
+
+  /** Stops serving the file, until {@link #seekFile} has replaced it. */
+  #distrust(doubt: "suspect" | "changed", message: string): void {
+    if (this.#isOver || this.#running === undefined) return;
+    this.#env.log?.("error", message, { path: this.#copy.file.path });
+    this.#endSession();
+    this.#copy.distrust();
+    this.#comparison.reset();
+    this.#doubt = doubt;
   }
 
   /** Runs a step of {@link CopyChanges}, and repeats the decision if it fails. */
   #work(source: NodeId | undefined, step: () => Promise<void>): void {
     this.#isWorking = true;
     this.#waitsFor = source && `This node is receiving the database of ${source}.`;
-    this.#copy.scan();
-    step().then(
+    const work = async (): Promise<void> => {
+      this.#copy.file.claim();
+      await step();
+    };
+    work().then(
       () => {
         this.#isWorking = false;
-        this.#neededTxid = undefined;
+        this.#neededTxid = this.#doubt = undefined;
         this.#offer = null;
         this.#comparison.reset();
         const { origin } = this;
@@ -387,6 +430,10 @@ export class CopyKeeper {
     this.#logOnce(`This node could not put its database in place, and tries again. ${reason}`);
   }
 
+  #logNotes(): void {
+    for (const note of this.#copy.file.takeNotes()) this.#env.log?.("warning", note);
+  }
+
   #logOnce(message: string): void {
     if (!this.#logged.has(message)) this.#env.log?.("error", message);
     this.#logged.add(message);
@@ -414,7 +461,7 @@ export class CopyKeeper {
       voters: (isLeader ? this.session.facts.voters : undefined) ?? null,
       session: this.session?.id ?? null,
       txid: isMember && this.isReadable ? String(position.txid) : null,
-      compared: this.#comparison.result,
+      ...this.#comparison.facts,
     };
   }
 }

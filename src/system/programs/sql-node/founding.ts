@@ -19,7 +19,7 @@ export interface Situation {
 export interface Join {
   readonly action: "join";
   readonly origin: Origin;
-  /** Node whose image is needed; absent if this node's file is the first state. */
+  /** Node whose image is needed; absent if this node's file has the bytes of the first state. */
   readonly source?: NodeId;
   readonly hasLostDisk: boolean;
   readonly isCatchingUp: boolean;
@@ -97,7 +97,8 @@ function decideJoin(situation: Situation, cluster: Cluster): Step {
   const isCatchingUp = source.txid > baseOf(origin).txid;
   // Without a majority of the others, no leader could admit it as a new voter.
   const hasLostDisk = !isAdded && (hasLeader || (isWritten && hasMajority));
-  const needsImage = !isFirstState || (own.offer === null && isCatchingUp);
+  // Equal rows are not enough: statistics, and the order of indexes and triggers, change what a statement does.
+  const needsImage = !isFirstState || (own.offer === null ? isCatchingUp : own.offer.bytes !== origin.bytes);
   return { action: "join", origin, hasLostDisk, isCatchingUp, ...(needsImage ? { source: source.id } : {}) };
 }
 

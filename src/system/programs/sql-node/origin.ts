@@ -12,6 +12,8 @@ export interface Origin {
   readonly base: string;
   /** Digest of the first state; `""` for an empty database. */
   readonly digest: string;
+  /** Hash of the founder's file. Absent for an empty database, and if release 0.3.0 founded the cluster. */
+  readonly bytes?: string;
   readonly content: Content;
   /** Wall times. `restoredAtMs` is that of the operator's restore, and 0 without one. */
   readonly foundedAtMs: number;

@@ -5,6 +5,8 @@ import type { Content, Origin } from "./origin.ts";
 /** A database that a node without a history brings along. */
 export interface Offer {
   readonly digest: string;
+  /** Hash of the file. */
+  readonly bytes: string;
   readonly content: Content;
   /** Origin of the history that the file was part of; `null` for none. */
   readonly formerOrigin: string | null;
@@ -29,6 +31,8 @@ export interface Report {
   readonly session: number | null;
   /** Number of the last transaction in the file; `null` while the node has no valid file. */
   readonly txid: string | null;
+  /** Position and checksum of the file; `null` without a valid one. Release 0.3.0 does not send it. */
+  readonly pages?: { readonly position: string; readonly checksum: string } | null;
   /** Result of the last comparison. */
   readonly compared: { readonly round: number; readonly digest: string } | null;
 }

@@ -11,6 +11,9 @@ export class CopyRefusedError extends FailStopError {
 /** The end of a sentence. */
 export const RESTORE = "stop all nodes, run `faultline restore FILE` on one of them, and start them.";
 
+export const DIVERGENCE_CAUSES =
+  "Check that nothing but `write` changes the rows, and that all nodes have the same engine and functions.";
+
 const WAYS_OUT = `To take the cluster's data, move the file away and start the node. To give all nodes this file, ${RESTORE}`;
 
 /** Explains a file that differs from its seal, with the next step. */

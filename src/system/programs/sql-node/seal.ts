@@ -1,21 +1,32 @@
 import { formatPosition, parsePosition, type Position } from "../../components/replication/position.ts";
 import type { DataFolder } from "../../ports/data-folder.ts";
+import type { FileSeal } from "../../ports/sql-file.ts";
 import { CONTENT, type Content } from "./origin.ts";
 
 export const SEAL = "seal";
 /** In place of a seal while the file is being replaced. */
 export const REPLACING = "replacing\n";
 
-/** Position and checksum of the database file after the node's last commit. Every seal has the same length. */
-export function formatSeal(position: Position, checksum: string): string {
-  return `${formatPosition(position)} ${checksum}\n`;
+/** The state of the database file after the node's last commit. */
+export interface Seal extends FileSeal {
+  readonly position: Position;
 }
 
-export function readSeal(folder: DataFolder): { position: Position; checksum: string } | "replacing" | undefined {
+const NO_LOG = `${"-".repeat(16)} ${"-".repeat(24)}`;
+
+/** Every seal has the same length. Release 0.3.0 reads and writes only its first line. */
+export function formatSeal({ position, checksum, log }: Seal): string {
+  return `${formatPosition(position)} ${checksum}\n${log === undefined ? NO_LOG : `${log.salt} ${log.checksum}`}\n`;
+}
+
+export function readSeal(folder: DataFolder): Seal | "replacing" | undefined {
   const text = folder.read(SEAL) ?? "";
   if (text.startsWith(REPLACING)) return "replacing";
   const [, position, checksum] = /^([\da-f]{16}\/[\da-f]{16}) ([\da-f]{24})\n/.exec(text) ?? [];
-  return position === undefined || checksum === undefined ? undefined : { position: parsePosition(position), checksum };
+  if (position === undefined || checksum === undefined) return undefined;
+  const [, salt, base] = /\n([\da-f]{16}) ([\da-f]{24})\n/.exec(text) ?? [];
+  const log = salt === undefined || base === undefined ? undefined : { salt, checksum: base };
+  return { position: parsePosition(position), checksum, log };
 }
 
 /** A database file, as a node finds it at its start. */

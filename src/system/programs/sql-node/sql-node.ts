@@ -128,12 +128,16 @@ export class SqlNode implements ProxyNode {
   read(sql: string, parameters: readonly SqlParameter[] = []): readonly SqlRow[] {
     const engine = this.#engine;
     if (!this.#copy.isReadable) throw this.#noCopy();
-    engine.exec("PRAGMA query_only = ON");
-    try {
-      return engine.all(sql, parameters);
-    } finally {
-      engine.exec("PRAGMA query_only = OFF");
-    }
+    const query = (): readonly SqlRow[] => {
+      engine.exec("PRAGMA query_only = ON");
+      try {
+        return engine.all(sql, parameters);
+      } finally {
+        engine.exec("PRAGMA query_only = OFF");
+      }
+    };
+    // A read does not claim a file that the node may still refuse.
+    return this.#copy instanceof CopyKeeper && engine.file !== undefined ? engine.file.read(query) : query();
   }
 
   /**
