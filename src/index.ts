@@ -111,7 +111,8 @@ export { sweep, sweepScenario, SweepCutError } from "./lab/search/sweep/sweep.ts
 export type { SweepOptions, SweepScenarioOptions, SweepWork } from "./lab/search/sweep/sweep.ts";
 export type { SweepResult } from "./lab/search/sweep/result.ts";
 export { fingerprintOf } from "./lab/search/failure.ts";
-export type { Failure, FailureGroup } from "./lab/search/failure.ts";
+export type { Failure } from "./lab/search/failure.ts";
+export type { FailureGroup } from "./lab/search/groups.ts";
 export { searchPlans } from "./lab/search/search-plans.ts";
 export type { FoundPlan, Search, SearchOptions } from "./lab/search/search-plans.ts";
 export { shrinkScenario } from "./lab/search/shrink/shrink-scenario.ts";

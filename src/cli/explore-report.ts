@@ -1,12 +1,17 @@
 import type { Failure } from "../lab/search/failure.ts";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import type { FailureGroup } from "../lab/search/failure.ts";
 import { isMostlyUndecided, isReached, listCoverage, type SiteCoverage } from "../lab/search/sites/coverage.ts";
 import { FAMILY_WORDS } from "../lab/search/sites/families.ts";
-import { listMildestFirst } from "../lab/search/signatures.ts";
+import { listMildestFirst } from "../lab/search/findings.ts";
 import type { SweptScenario } from "../lab/search/sweep/plan.ts";
-import { countFailedRuns, runsIn } from "../lab/search/sweep/result.ts";
+import {
+  countFailedRuns,
+  runsIn,
+  countUndecidedRuns,
+  findQuickest,
+  groupUndecided,
+} from "../lab/search/sweep/result.ts";
 import { sortRows, type RunStatistics } from "../lab/search/sweep/statistics.ts";
 import { formatCount, plural } from "../lab/report/words.ts";
 import { FAMILIES, type Family } from "../lab/scenario/explore-schema.ts";
@@ -15,25 +20,30 @@ import { formatSeconds } from "../trace/units.ts";
 import { formatProblems } from "./console-report.ts";
 import type { WrittenFinding } from "./explore-findings.ts";
 import { pc } from "./output.ts";
-import { formatRules, replayOf, type ReportedSweep } from "./sweep-report.ts";
+import { formatRules, replayOf, type ReportedSweep, describeUndecided } from "./sweep-report.ts";
+import { SURVEY_SEED } from "../lab/plan/survey.ts";
+import type { FailureGroup } from "../lab/search/groups.ts";
 
 const SITES_SHOWN = 25;
 const SITE_WIDTH = 52;
 const GROUPS_SHOWN = 10;
+const REASONS_SHOWN = 5;
 /** Rules that every stack has. They know nothing of its data. */
 const GENERIC_RULES = ["no-uncaught-exception", "no-failed-exit", "requests-end", "recovers"];
 
 /** Formats a search for the console: its findings, or else what it covered. */
 export function exploreReport(report: ReportedSweep): string {
-  const { plan, tallies, groups } = report.result;
+  const { plan, tallies } = report.result;
+  const groups = report.result.groups.filter(({ isSecondary }) => isSecondary !== true);
   const sections = [
     ...plan.scenarios.flatMap((scenario, i) => {
       const tally = tallies[i];
       if (tally === undefined || tally.runs === 0) return [];
-      const head = [formatHead(scenario, tally), ...formatRules(tally), ...formatUndecided(tally)];
+      const head = [formatHead(scenario, tally), ...formatRules(tally), ...formatUndecided(report, i)];
       return groups.length > 0 ? [head] : [head, formatCoverage(listCoverage(scenario, tally)), formatAdvice(tally)];
     }),
     ...groups.slice(0, GROUPS_SHOWN).map((group, i) => formatFinding(report, group, i + 1)),
+    formatSecondary(report),
     formatFoot(report),
   ];
   return `${sections.flatMap((lines) => (lines.length === 0 ? [] : lines.join("\n"))).join("\n\n")}\n`;
@@ -46,11 +56,27 @@ function formatHead({ name, survey }: SweptScenario, { runs, sites = {} }: RunSt
   return `${pc.bold(name)}  ${plural(runs, "run")}  ${pc.dim(facts)}`;
 }
 
-function formatUndecided({ undecided = {} }: RunStatistics): string[] {
-  return sortRows(undecided)
-    .sort((a, b) => b[1] - a[1])
-    .slice(0, 3)
-    .map(([reason, runs]) => `  ${pc.yellow("?")} ${plural(runs, "run")} not decided: ${reason}`);
+function formatUndecided(report: ReportedSweep, scenario: number): string[] {
+  const groups = groupUndecided(report.result, scenario);
+  const more = groups.slice(REASONS_SHOWN).reduce((sum, { count }) => sum + count, 0);
+  return [
+    ...groups.slice(0, REASONS_SHOWN).flatMap((group) => {
+      const [reason, ...details] = describeUndecided(report, group);
+      return [`  ${pc.yellow("?")} ${reason ?? ""}`, ...details.map((line) => `    ${line}`)];
+    }),
+    ...(more === 0 ? [] : [pc.dim(`  … ${plural(more, "more run")} not decided; the report lists them`)]),
+  ];
+}
+
+/** Rules that only broke after the rule of a finding. */
+function formatSecondary(report: ReportedSweep): string[] {
+  return report.result.groups
+    .filter(({ isSecondary }) => isSecondary === true)
+    .flatMap((group) => [
+      `${pc.red("✗")} ${pc.bold(group.what[0] ?? "")} was violated too  ${pc.dim(`in ${plural(group.count, "run")}, first seed ${group.first}`)}`,
+      `  ${group.message}`,
+      `  replay   ${replayOf({ result: report.result }, findQuickest(report.result, group))}`,
+    ]);
 }
 
 /** A cell has the actions that were tried, of those that are possible. */
@@ -110,8 +136,13 @@ function formatFinding(report: ReportedSweep, group: FailureGroup, number: numbe
   const failure = finding?.failure ?? mildest;
   const family = FAMILY_WORDS[finding?.family ?? failure.family ?? "mixed"];
   const title = `${pc.red("✗")} ${pc.bold(`Finding ${number}: ${failure.what[0] ?? group.fingerprint}`)}`;
+  const isCalm = (finding?.family ?? failure.family) === "no-faults";
+  const seen =
+    group.first === SURVEY_SEED && group.count === 1
+      ? ""
+      : `  ${pc.dim(`in ${plural(group.count, "run")}, shown at seed ${failure.seed}`)}`;
   return [
-    `${title}  with ${family}  ${pc.dim(`in ${plural(group.count, "run")}, first seed ${group.first}`)}`,
+    `${title}  ${isCalm ? "without any fault" : `with ${family}`}${seen}`,
     ...(finding === undefined ? [`  ${failure.message}`] : formatShrunk(finding)),
     `  replay   ${replayOf(report, failure)}`,
   ];
@@ -123,10 +154,10 @@ function formatShrunk({ input, run, files, faultsBefore, runs, isMinimal }: Writ
   );
   const html = files && join(files.folder, "timeline.html");
   const change = faultsBefore === 0 ? "" : ` from ${faultsBefore} to ${plural(faults.length, "fault")}`;
-  const shrunk = `shrunk${change} in ${plural(runs, "run")}${isMinimal ? "" : ", not to the end"}`;
+  const shrunk = `shrunk${change} in ${plural(runs, "run")}${isMinimal ? "" : ", and may shrink further"}`;
   return [
     ...faults.map((fault) => `  - ${fault}`),
-    pc.dim(`  ${shrunk}`),
+    ...(runs === 0 ? [] : [pc.dim(`  ${shrunk}`)]),
     "",
     ...formatProblems(run).map((line) => `  ${line}`),
     "",
@@ -136,14 +167,17 @@ function formatShrunk({ input, run, files, faultsBefore, runs, isMinimal }: Writ
 
 function formatFoot({ result, timing, exitCode, page, writtenTo, isTimed }: ReportedSweep): string[] {
   const runs = runsIn(result);
-  const { length } = result.groups;
-  const mark = length > 0 ? pc.red("✗") : exitCode === 0 ? pc.green("✓") : pc.yellow("?");
+  const { length } = result.groups.filter(({ isSecondary }) => isSecondary !== true);
+  const open = countUndecidedRuns(result);
+  const passed = runs - open - countFailedRuns(result);
+  const split = open === 0 ? "" : `: ${formatCount(passed)} passed, ${formatCount(open)} not decided`;
+  const mark = length > 0 ? pc.red("✗") : exitCode === 0 && open === 0 ? pc.green("✓") : pc.yellow("?");
   const what =
     length === 0 ? "no finding" : `${plural(length, "finding")} in ${formatCount(countFailedRuns(result))} of them`;
   const time = timing === undefined ? "" : `  ${pc.dim(`${(timing.wallMs / 1_000).toFixed(1)} s`)}`;
   const isShort = runs < result.total && result.shard === undefined && isTimed !== true;
   return [
-    `${mark} ${pc.bold(`${plural(runs, "run")}, ${what}`)}${time}`,
+    `${mark} ${pc.bold(`${plural(runs, "run")}, ${what}${split}`)}${time}`,
     ...(isShort ? [`  ${formatCount(result.total - runs)} of ${formatCount(result.total)} did not run`] : []),
     ...(result.shard === undefined ? [] : [`  shard ${result.shard} of ${plural(result.total, "run")}`]),
     ...(writtenTo === undefined ? [] : [`  result ${writtenTo}`]),

@@ -1,22 +1,13 @@
-import { join } from "node:path";
 import { findObstacle } from "../lab/search/sites/search-run.ts";
-import { exitCodeOfSweep } from "../lab/search/sweep/result.ts";
 import { withoutWrittenFaults } from "../lab/plan/generate-plan.ts";
 import { SURVEY_SEED } from "../lab/plan/survey.ts";
-import { worstExitCode } from "../lab/run/outcome.ts";
 import { surveyScenario } from "../lab/plan/run-scenario.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
-import { pathsOf, settingsFor } from "./config/settings.ts";
 import { consoleReport } from "./console-report.ts";
 import { writeFindings } from "./explore-findings.ts";
 import type { EXPLORE, FlagsOf } from "./flags.ts";
-import { lastFailedSweep } from "./last-failed.ts";
-import { OUTPUT, pc, stderr } from "./output.ts";
-import { prepareFiles, reporterChoice, SWEEP_REPORTERS, withJson } from "./reporters/names.ts";
-import { reportSweep } from "./reporters/sweep-reporters.ts";
-import { loadScenarios } from "./scenario-files.ts";
-import { writeSweep } from "./sweep-files.ts";
-import { checkCoverageFlags, folderName, runSweep } from "./sweep.ts";
+import { pc, stderr } from "./output.ts";
+import { runMany } from "./many-runs.ts";
 
 const RUNS = 100;
 /** Runs of a scenario that fails without faults: that failure hides what faults would show. */
@@ -25,51 +16,17 @@ const RUNS_OF_BROKEN = 10;
 const RUNS_MAX = 1_000_000;
 
 /** Searches scenarios for faults that break them, and shrinks what it finds. */
-export async function run(flags: FlagsOf<typeof EXPLORE>): Promise<number> {
-  const settings = await settingsFor({ ...flags, reporter: undefined, "output-file": undefined });
-  const { shard, resume, for: limitMs, "last-failed": isRepeat, "require-coverage": isCoverageRequired } = flags;
-  const paths = pathsOf(flags.paths, settings, isRepeat);
-  const choice = reporterChoice(withJson(flags.reporter, flags.json), flags["output-file"], SWEEP_REPORTERS);
-  checkCoverageFlags(flags);
-  const { checks, report, reports } = settings;
-  const last = isRepeat ? await lastFailedSweep(reports, paths, checks) : undefined;
-  if (isRepeat && last === undefined) {
-    stderr.write("Nothing to run: everything passed last time.\n");
-    return 0;
-  }
-  const scenarios = last?.scenarios ?? (await loadScenarios(paths, checks));
-  await prepareFiles(choice);
-  const startedAt = new Date().toISOString();
-  const refusal = await surveyAll(scenarios);
-  if (refusal !== 0) return refusal;
-  const seeds = last?.seeds ?? flags.seeds ?? (await chooseSeeds(scenarios, flags.runs, limitMs !== undefined));
-  const directory = join(reports, folderName("explore", scenarios, { shard, isRepeat }));
-  const ended = await runSweep(
-    { scenarios, seeds, plans: "search" },
-    { ...settings, shard, resume, directory, limitMs },
-  );
-  const { result, timing, cutBy = 0 } = ended;
-  const exitCode = worstExitCode([exitCodeOfSweep(result, isCoverageRequired), cutBy]);
-  const findings =
-    cutBy === 0
-      ? await writeFindings(result, scenarios, report ? { folder: directory, isBare: settings.bare } : undefined)
-      : [];
-  const searched = {
-    result,
-    timing,
-    exitCode,
-    isCoverageRequired,
-    startedAt,
-    findings,
-    isTimed: limitMs !== undefined,
-  };
-  const files = { directory, reports, scenarios, isBare: settings.bare, isCut: cutBy !== 0 };
-  await reportSweep(report ? await writeSweep(searched, files) : searched, {
-    choice,
-    streams: OUTPUT,
-    env: process.env,
+export function run(flags: FlagsOf<typeof EXPLORE>): Promise<number> {
+  return runMany("explore", flags, {
+    limitMs: flags.for,
+    writeFindings,
+    async choose(scenarios, _settings, last) {
+      const refusal = await surveyAll(scenarios);
+      if (refusal !== 0) return refusal;
+      const seeds = last?.seeds ?? flags.seeds ?? (await chooseSeeds(scenarios, flags.runs, flags.for !== undefined));
+      return { scenarios, seeds, plans: "search" };
+    },
   });
-  return exitCode;
 }
 
 /** A survey that failed is a finding, so its seed comes first. */

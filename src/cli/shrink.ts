@@ -1,12 +1,10 @@
 import { basename, dirname, extname, join } from "node:path";
 import { CORPUS_FOLDER } from "../lab/search/corpus.ts";
 import { fingerprintOf, findReason } from "../lab/search/failure.ts";
-import { shrinkRun } from "../lab/search/shrink/shrink-scenario.ts";
 import type { ShrinkStep } from "../lab/search/shrink/shrink.ts";
-import { shrunkName, shrunkText } from "../lab/search/shrink/shrunk-file.ts";
+import { shrunkName, findExtension } from "../lab/search/shrink/shrunk-file.ts";
 import { runElsewhere } from "../lab/run/elsewhere.ts";
 import { runScenario } from "../lab/plan/run-scenario.ts";
-import { writeWhole } from "../lab/report/write-whole.ts";
 import { SCENARIO_NAME } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { commandLine, shellWord } from "../trace/replay-line.ts";
@@ -18,21 +16,18 @@ import { TASK_PROCESS } from "./package-files.ts";
 import { makeFolder, writing } from "./reports-folder.ts";
 import { loadFile } from "./scenario-files.ts";
 import { loadStoredRun } from "./stored-run.ts";
+import { writeScenario } from "../lab/search/shrink/write-finding.ts";
+import { shrinkFailure } from "../lab/search/shrink/finding.ts";
+import { judgeEveryExit } from "../lab/search/judges.ts";
 
 /** Makes a failure small and writes it as a scenario. Exits with 0 if that fails in the same way elsewhere. */
 export async function run(flags: FlagsOf<typeof SHRINK>): Promise<number> {
   const { reports } = await settingsFor({ ...flags, seed: undefined });
-  const { loaded, seed, codeFile } = await loadStoredRun(flags.path, flags.seed);
-  const { result, trace } = await runScenario(loaded, { seed, keepTrace: true });
-  if (result.exitCode === 0 || trace === undefined)
-    throw new ScenarioError({
-      code: "SHRINK",
-      file: flags.path,
-      message: `It passes at seed ${seed}.`,
-      expected: "a scenario and a seed at which it fails, or the result of a failed run",
-    });
+  const { loaded, seed } = await loadStoredRun(flags.path, flags.seed);
+  const { result } = await runScenario(loaded, { seed });
+  if (result.exitCode === 0) throw passes(flags.path, seed);
   const what = findReason(result).what[0] ?? "";
-  const extension = codeFile === undefined ? ".yaml" : ".ts";
+  const extension = findExtension(loaded);
   const folder = flags.keep ? CORPUS_FOLDER : reports;
   const out = flags.out ?? join(folder, `${shrunkName(loaded.scenario.name, seed, what)}${extension}`);
   const name = nameOf(out, extension);
@@ -41,10 +36,18 @@ export async function run(flags: FlagsOf<typeof SHRINK>): Promise<number> {
   const { signal } = interruption;
   const startedAt = Date.now();
   try {
-    const shrunk = await shrinkRun({ result, trace }, { runs: flags.runs, signal, onStep }, name);
-    const { scenario, fingerprint, runs, isMinimal } = shrunk;
-    const text = await shrunkText(scenario, { codeFile, folder: dirname(out) });
-    await writing(out, () => writeWhole(out, text));
+    const finding = await shrinkFailure(loaded, {
+      seed,
+      judge: judgeEveryExit,
+      name,
+      runs: flags.runs,
+      signal,
+      onStep,
+    });
+    if (finding === undefined) throw passes(flags.path, seed);
+    const { input: scenario, runs, isMinimal } = finding;
+    const { fingerprint } = scenario.found;
+    await writing(out, () => writeScenario(out, scenario, loaded));
     const before = loaded.scenario.faults.length;
     const after = scenario.faults?.length ?? 0;
     const seconds = ((Date.now() - startedAt) / 1_000).toFixed(1);
@@ -63,6 +66,11 @@ export async function run(flags: FlagsOf<typeof SHRINK>): Promise<number> {
   } finally {
     interruption.release();
   }
+}
+
+function passes(file: string, seed: string): ScenarioError {
+  const expected = "a scenario and a seed at which it fails, or the result of a failed run";
+  return new ScenarioError({ code: "SHRINK", file, message: `It passes at seed ${seed}.`, expected });
 }
 
 function onStep({ runs, faults, what }: ShrinkStep): void {

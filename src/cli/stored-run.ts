@@ -3,7 +3,6 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, extname, join, relative } from "node:path";
 import { generatePlan } from "../lab/plan/run-scenario.ts";
 import { toolVersion } from "../lab/run/tool-version.ts";
-import { fileKind } from "../lab/scenario/load-kinds.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { nearest } from "../trace/nearest.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
@@ -18,6 +17,7 @@ import { findWholeScenario } from "../lab/secrets/whole-scenario.ts";
 import { pc, stderr } from "./output.ts";
 import { loadFile, runUsedFiles } from "./scenario-files.ts";
 import { findRunCatalog } from "../lab/catalog/catalog.ts";
+import { findScenarioCode } from "../lab/search/shrink/shrunk-file.ts";
 
 /** The seed of a run that names none. */
 const SEED = "1";
@@ -29,8 +29,6 @@ export interface StoredRun {
   /** Stored result; absent for a scenario and a seed. */
   readonly result?: RunResult;
   readonly trace?: Trace;
-  /** The file whose code the scenario names. */
-  readonly codeFile?: string;
 }
 
 /**
@@ -61,11 +59,7 @@ export async function loadStoredRun(path: string, seed: string | undefined): Pro
       "a file with one scenario, or a result.json",
     );
   const own = seed ?? loaded.input.found?.seed ?? SEED;
-  return { loaded: await generatePlan(loaded, own), seed: own, ...codeFileOf(loaded.source?.path) };
-}
-
-function codeFileOf(path: string | undefined): { readonly codeFile?: string } {
-  return path !== undefined && fileKind(path) === "code" ? { codeFile: path } : {};
+  return { loaded: await generatePlan(loaded, own), seed: own };
 }
 
 /**
@@ -158,16 +152,11 @@ async function loadResult(file: string, result: RunResult): Promise<StoredRun> {
     const message = `The result was written by version ${tool.version} (format ${String(schema)}). This is version ${toolVersion()} (format ${String(RESULT_VERSION)}).`;
     throw refusal("RESULT_VERSION", file, message, "the version that wrote the result, or a later one");
   }
-  const code = codeFileOf(source?.path);
-  if (code.codeFile !== undefined) {
-    const [now] = await loadFile(code.codeFile);
+  const codeFile = findScenarioCode(result);
+  if (codeFile !== undefined) {
+    const [now] = await loadFile(codeFile);
     if (now?.source?.sha256 !== source?.sha256)
-      throw refusal(
-        "RESULT_CODE",
-        file,
-        `${code.codeFile} has changed since the result was written.`,
-        "unchanged code",
-      );
+      throw refusal("RESULT_CODE", file, `${codeFile} has changed since the result was written.`, "unchanged code");
   }
   const changed = Object.entries(result.files ?? {}).find(([path, sha256]) => hashOf(path) !== sha256);
   if (changed !== undefined)
@@ -180,7 +169,7 @@ async function loadResult(file: string, result: RunResult): Promise<StoredRun> {
   );
   if (checked.loaded === undefined) throw new ScenarioError(checked.problems.map((problem) => ({ ...problem, file })));
   const loaded = source === undefined ? checked.loaded : { ...checked.loaded, source };
-  return { loaded, seed: result.seed, result, ...(trace === undefined ? {} : { trace }), ...code };
+  return { loaded, seed: result.seed, result, ...(trace === undefined ? {} : { trace }) };
 }
 
 /** A run of an earlier version can be repeated: the comparison shows whether it is still the same. */

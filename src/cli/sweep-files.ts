@@ -3,8 +3,7 @@ import { join } from "node:path";
 import { explainRun } from "../lab/search/explain-run.ts";
 import type { Failure } from "../lab/search/failure.ts";
 import { isWhole, findQuickest, scenarioAt, sweepJson } from "../lab/search/sweep/result.ts";
-import { resolveScenario } from "../lab/search/sweep/run-batch.ts";
-import { runScenario } from "../lab/plan/run-scenario.ts";
+import { findStrategy } from "../lab/search/sweep/run-batch.ts";
 import { writeWhole } from "../lab/report/write-whole.ts";
 import { writeRun } from "../lab/run/write-run.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
@@ -40,7 +39,7 @@ export async function writeSweep(told: ReportedSweep, files: SweepFiles): Promis
   const writtenTo = join(directory, "sweep.json");
   await writing(writtenTo, () => writeWhole(writtenTo, sweepJson(result)));
   const names = folderNames(scenarios);
-  const quickest = result.groups.slice(0, WRITTEN_RUNS).map((group) => findQuickest(result, group));
+  const quickest = [...new Set(result.groups.slice(0, WRITTEN_RUNS).map((group) => findQuickest(result, group)))];
   // A search has written its own, shrunk runs.
   const shown = isCut || told.findings !== undefined ? [] : quickest;
   if (!isCut) {
@@ -51,8 +50,8 @@ export async function writeSweep(told: ReportedSweep, files: SweepFiles): Promis
     // The quickest run of each failure signature, as `run` writes it.
     for (const { seed, place } of shown) {
       const scenario = scenarioAt(result, { place });
-      const loaded = await resolveScenario({ plan: result.plan, scenarios }, scenario, seed);
-      const { result: failed, trace } = await explainRun(await runScenario(loaded, { seed, keepTrace: true }));
+      const strategy = await findStrategy({ plan: result.plan, scenarios }, scenario);
+      const { result: failed, trace } = await explainRun(await strategy.run({ seed, keepTrace: true }));
       await writing(directory, () => writeRun(directory, failed, trace, { name: names[scenario], isBare }));
     }
     const { plans } = result.plan;

@@ -2,7 +2,14 @@ import type { Failure } from "../lab/search/failure.ts";
 import { parseSeeds } from "../lab/search/seeds.ts";
 import { listCoverage } from "../lab/search/sites/coverage.ts";
 import { RunIndex, type SweptScenario } from "../lab/search/sweep/plan.ts";
-import { countFailedRuns, findQuickest, runsIn, scenarioAt, type SweepResult } from "../lab/search/sweep/result.ts";
+import {
+  countFailedRuns,
+  findQuickest,
+  runsIn,
+  scenarioAt,
+  type SweepResult,
+  groupUndecided,
+} from "../lab/search/sweep/result.ts";
 import { sortRows, type RunStatistics } from "../lab/search/sweep/statistics.ts";
 import {
   CELLS_MAX,
@@ -52,6 +59,14 @@ export function sweepPageModel(result: SweepResult, options: SweepPageOptions): 
     planned,
     failed: countFailedRuns(result),
     ways,
+    undecided: plan.scenarios.flatMap((_, index) =>
+      groupUndecided(result, index).map(({ reason, count, runs }) => ({
+        reason,
+        count,
+        seeds: runs.map(({ seed }) => seed),
+        replay: runs[0] === undefined ? "" : options.replayOf(runs[0]),
+      })),
+    ),
     rows: plan.scenarios.map(({ name }, index): RunsRow => {
       const tally = result.tallies[index];
       const cells = cellsOf(result, index, { perScenario, wayOf, hrefOf: options.hrefOf });
@@ -85,6 +100,11 @@ function cellsOf(result: SweepResult, scenario: number, options: CellOptions): R
     const cell = Math.floor(places.findSeedIndex(failure.place) / size);
     if (places.resolveScenario(failure.place) === scenario) failed.set(cell, [...(failed.get(cell) ?? []), failure]);
   }
+  const undecided = new Map<number, number>();
+  for (const { place } of result.undecided ?? []) {
+    const cell = Math.floor(places.findSeedIndex(place) / size);
+    if (places.resolveScenario(place) === scenario) undecided.set(cell, (undecided.get(cell) ?? 0) + 1);
+  }
   const cells: RunsCell[] = [];
   for (let from = 0; from < perScenario; from += size) {
     const to = Math.min(perScenario, from + size);
@@ -101,6 +121,7 @@ function cellsOf(result: SweepResult, scenario: number, options: CellOptions): R
       seeds: to - from === 1 ? seeds.at(from) : `${seeds.at(from)} to ${seeds.at(to - 1)}`,
       runs,
       failed: countFailedRuns({ failures: inside }),
+      ...(undecided.has(cells.length) && { undecided: undecided.get(cells.length) ?? 0 }),
       way: shown === undefined ? (runs === 0 ? -2 : -1) : (wayOf.get(shown.fingerprint) ?? 0),
       ...(href === undefined ? {} : { href }),
     });

@@ -1,5 +1,5 @@
 import type { Failure } from "../lab/search/failure.ts";
-import { findQuickest, runsIn, scenarioAt, type SweepResult } from "../lab/search/sweep/result.ts";
+import { findQuickest, runsIn, scenarioAt, type SweepResult, type UndecidedGroup } from "../lab/search/sweep/result.ts";
 import { sortRows, type RunStatistics } from "../lab/search/sweep/statistics.ts";
 import { formatCount, plural } from "../lab/report/words.ts";
 import { ALWAYS_JUDGED } from "../trace/findings.ts";
@@ -55,6 +55,15 @@ export function replayOf(
 }
 
 const GROUPS_SHOWN = 10;
+const SEEDS_SHOWN = 12;
+
+/** The reason of undecided runs, their seeds, and the command that repeats the first. */
+export function describeUndecided({ result }: ReportedSweep, { reason, count, runs }: UndecidedGroup): string[] {
+  const seeds = runs.slice(0, SEEDS_SHOWN).map(({ seed }) => seed);
+  const listed = `${count === 1 ? "seed " : "seeds"}  ${seeds.join(", ")}${count > SEEDS_SHOWN ? ", …" : ""}`;
+  const details = runs[0] === undefined ? [] : [listed, `replay ${replayOf({ result }, runs[0])}`];
+  return [`${plural(count, "run")} not decided: ${reason}`, ...details];
+}
 
 /** Formats a sweep for the console: failures, the commands that repeat them, and missing coverage. */
 export function sweepReport(report: ReportedSweep): string {
@@ -136,7 +145,7 @@ function failures(told: ReportedSweep): string[] {
   const lines: string[] = [];
   for (const group of result.groups.slice(0, GROUPS_SHOWN)) {
     lines.push(
-      `${pc.red("✗")} ${pc.bold(group.what[0] ?? group.fingerprint)}  ${plural(group.count, "run")}, first seed ${group.first}, quickest ${group.quickest}  ${pc.dim(group.fingerprint)}`,
+      `${pc.red("✗")} ${pc.bold(group.what[0] ?? group.fingerprint)}  ${plural(group.count, "run")}, first seed ${group.first}, quickest ${group.quickest}  ${pc.dim(group.isSecondary ? "after another rule had broken" : group.fingerprint)}`,
       `  ${group.message}`,
       `  replay ${replayOf(told, findQuickest(result, group))}`,
     );
@@ -154,7 +163,10 @@ function foot({ result, timing, writtenTo, page }: ReportedSweep): string[] {
       ? ""
       : `  ${pc.dim(`${(timing.wallMs / 1_000).toFixed(1)} s, ${((timing.done * 1_000) / timing.wallMs).toFixed(1)} runs/s`)}`;
   const passed = hasJudged(result) ? "every run passed" : "nothing was judged";
-  const what = failed === 0 ? passed : `${formatCount(failed)} failed in ${plural(result.groups.length, "way")}`;
+  const what =
+    failed === 0
+      ? passed
+      : `${formatCount(failed)} failed in ${plural(result.groups.filter((group) => !group.isSecondary).length, "way")}`;
   const lines = [`${mark} ${pc.bold(`${plural(runs, "run")}, ${what}`)}${rate}`];
   const intended = result.total;
   if (runs < intended && result.shard === undefined)

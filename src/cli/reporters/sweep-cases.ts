@@ -1,8 +1,9 @@
-import type { FailureGroup } from "../../lab/search/failure.ts";
-import { findQuickest, scenarioAt } from "../../lab/search/sweep/result.ts";
+import { findQuickest, scenarioAt, groupUndecided } from "../../lab/search/sweep/result.ts";
 import { EMPTY_STATISTICS, sortRows, type RunStatistics } from "../../lab/search/sweep/statistics.ts";
-import { replayOf, type ReportedSweep } from "../sweep-report.ts";
+import { replayOf, type ReportedSweep, describeUndecided } from "../sweep-report.ts";
 import { CASE_NAMES, PASSED, type Case, type Suite } from "./cases.ts";
+import { isMostlyUndecided } from "../../lab/search/sites/coverage.ts";
+import { isInGroup, type FailureGroup } from "../../lab/search/groups.ts";
 
 /** One suite for each scenario of a sweep. */
 export function createSweepSuites(told: ReportedSweep): Suite[] {
@@ -45,11 +46,22 @@ function sweepCases(told: ReportedSweep, scenario: number): Case[] {
   const required = told.isCoverageRequired;
   return [
     endCase(tally, ways),
+    ...undecidedCases(told, scenario),
     ...checkers,
     ...expects,
     ...sortRows(tally.faults).map(([name, row]) => faultCase(name, row, { ways, required })),
     ...sortRows(tally.sometimes).map(([name, runs]) => sometimesCase(name, runs, required)),
   ];
+}
+
+function undecidedCases(told: ReportedSweep, scenario: number): Case[] {
+  const groups = groupUndecided(told.result, scenario);
+  const count = groups.reduce((sum, group) => sum + group.count, 0);
+  const details = groups.flatMap((group) => describeUndecided(told, group));
+  const message = details.join("\n");
+  const name = "every run is decided";
+  const state = isMostlyUndecided(told.result.tallies[scenario] ?? EMPTY_STATISTICS) ? "error" : "skipped";
+  return count === 0 ? [] : [{ name, path: [], state, kind: "inconclusive", message, details: [] }];
 }
 
 function endCase({ outcomes }: RunStatistics, ways: Ways): Case {
@@ -113,8 +125,7 @@ class Ways {
   constructor(told: ReportedSweep, scenario: number) {
     const { groups, failures } = told.result;
     const own = failures.filter((failure) => scenarioAt(told.result, failure) === scenario);
-    const fingerprints = new Set(own.map(({ fingerprint }) => fingerprint));
-    this.#groups = groups.filter(({ fingerprint }) => fingerprints.has(fingerprint));
+    this.#groups = groups.filter(({ fingerprint }) => own.some((failure) => isInGroup(failure, fingerprint)));
     this.#told = told;
   }
 

@@ -1,7 +1,15 @@
 import { appendFile } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
 import type { Failure } from "../../lab/search/failure.ts";
-import { countFailedRuns, findQuickest, runsIn, scenarioAt, uncovered } from "../../lab/search/sweep/result.ts";
+import {
+  countFailedRuns,
+  findQuickest,
+  runsIn,
+  scenarioAt,
+  uncovered,
+  countUndecidedRuns,
+  groupUndecided,
+} from "../../lab/search/sweep/result.ts";
 import { runsPage } from "../../lab/report/page/runs-page.ts";
 import { writeWhole } from "../../lab/report/write-whole.ts";
 import { exploreReport } from "../explore-report.ts";
@@ -73,7 +81,13 @@ export function sweepHtml(told: ReportedSweep, from: string, isBare = false): st
   };
   const model = sweepPageModel(told.result, { replayOf: (failure) => replayOf(told, failure), hrefOf });
   return runsPage(
-    isBare ? { ...model, ways: model.ways.map((way) => ({ ...way, message: way.what.join(", ") })) } : model,
+    isBare
+      ? {
+          ...model,
+          ways: model.ways.map((way) => ({ ...way, message: way.what.join(", ") })),
+          undecided: model.undecided?.map((one) => ({ ...one, reason: "The reason is left out." })) ?? [],
+        }
+      : model,
   );
 }
 
@@ -90,6 +104,16 @@ export function sweepJsonl(told: ReportedSweep): string {
     const scenario = plan.scenarios[scenarioAt(result, failure)]?.name;
     lines.push({ type: "failure", scenario, ...rest, replay: replayOf(told, failure) });
   }
+  for (const run of result.undecided ?? []) {
+    const scenario = plan.scenarios[scenarioAt(result, run)]?.name;
+    lines.push({
+      type: "undecided",
+      scenario,
+      seed: run.seed,
+      message: run.message,
+      replay: replayOf({ result }, run),
+    });
+  }
   for (const group of groups) lines.push({ type: "way", ...group });
   for (const missing of uncovered(result)) lines.push({ type: "uncovered", ...missing });
   lines.push({ type: "end", runs: runsIn(result), planned: total, failed: countFailedRuns(result), exitCode });
@@ -105,7 +129,8 @@ export function sweepJunit(told: ReportedSweep): string {
 function sweepSummary(told: ReportedSweep): string {
   const { result } = told;
   const runs = runsIn(result);
-  const head = `## Faultline: ${String(runs - countFailedRuns(result))} of ${String(runs)} runs passed\n\n`;
+  const undecided = countUndecidedRuns(result);
+  const head = `## Faultline: ${runs - countFailedRuns(result) - undecided} of ${runs} runs passed${undecided === 0 ? "" : `, ${undecided} not decided`}\n\n`;
   const open = result.total - runs;
   const notRun = open === 0 ? "" : `${String(open)} of ${String(result.total)} are not in here.\n\n`;
   const rows = result.groups.map((group) =>
@@ -114,6 +139,13 @@ function sweepSummary(told: ReportedSweep): string {
       replayOf(told, findQuickest(result, group)),
     ),
   );
+  for (const {
+    reason,
+    count,
+    runs: [first],
+  } of result.plan.scenarios.flatMap((_, i) => groupUndecided(result, i)))
+    if (first !== undefined)
+      rows.push(formatRow(["not decided", String(count), first.seed, reason], replayOf({ result }, first)));
   const table =
     rows.length === 0
       ? ""

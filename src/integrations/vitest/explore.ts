@@ -1,11 +1,8 @@
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { inspect } from "node:util";
 import { test } from "vitest";
-import { scenarioYaml } from "../../lab/search/shrink/scenario-yaml.ts";
+import { scenarioYaml, writeScenario } from "../../lab/search/shrink/write-finding.ts";
 import { searchPlans, type Search, type SearchOptions } from "../../lab/search/search-plans.ts";
-import { withRunFor } from "../../lab/scenario/run-files.ts";
-import { shrunkText } from "../../lab/search/shrink/shrunk-file.ts";
-import { writeWhole } from "../../lab/report/write-whole.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { shellWord } from "../../trace/replay-line.ts";
 import { addNotes, declareTest, optionsOf, type Declare, type RunningTest } from "../tests/declare-test.ts";
@@ -15,7 +12,7 @@ import { loadSource, type ScenarioSource } from "../tests/scenario-source.ts";
 import type { SimTestBody } from "../tests/sim-test.ts";
 import { beginningOf, reportsOf, type Beginning } from "../tests/settings.ts";
 import { namesProjectCode } from "../../lab/catalog/lookups.ts";
-import { findCatalog } from "../../lab/catalog/catalog.ts";
+import { findExtension, findScenarioCode } from "../../lab/search/shrink/shrunk-file.ts";
 import { findSecrets } from "../../lab/secrets/find-secrets.ts";
 import { maskScenario } from "../../lab/secrets/scenario-secrets.ts";
 
@@ -80,6 +77,10 @@ function declaring(
         });
         if (search.found !== undefined)
           await fail({ found: search.found, runs: search.runs, template, options, beginning, test: running });
+        for (const { seed, path, reason } of search.undecided ?? [])
+          console.warn(
+            `Seed ${seed} was not decided: ${reason}\n  again with FAULTLINE_EXPLORE=${beginning.seed}:${path}`,
+          );
       },
     });
   };
@@ -98,23 +99,18 @@ interface Failed {
 async function fail({ found, runs, template, options, beginning, test: running }: Failed): Promise<never> {
   const { run, seed, path, input } = found;
   const { name } = input;
-  const codeFile = codeFileOf(template);
+  const codeFile = findScenarioCode(template);
   const yaml = scenarioYaml(maskScenario(input, findSecrets(run)));
   const reports = reportsOf(options.reports, process.env);
   const foot: string[] = [];
   if (reports !== undefined) {
-    const file = join(reports, `${name}${codeFile === undefined ? ".yaml" : ".ts"}`);
-    const writeScenario = async (): Promise<string> => {
-      const folder = dirname(file);
-      const text =
-        codeFile === undefined
-          ? scenarioYaml(withRunFor(folder, input, findCatalog(input).names.programs))
-          : await shrunkText(input, { codeFile, folder });
-      await writeWhole(file, text);
-      return file;
-    };
+    const file = join(reports, name + findExtension(template));
     foot.push(await reportLine("report    ", reports, () => writtenRun(reports, run)));
-    const written = await reportLine("scenario  ", reports, writeScenario);
+    const written = await reportLine(
+      "scenario  ",
+      reports,
+      async () => (await writeScenario(file, input, template)).path,
+    );
     foot.push(written);
     // Code that a test file registers is known to that file alone.
     const isForAll = codeFile !== undefined || !namesProjectCode(template.scenario);
@@ -141,8 +137,4 @@ async function fail({ found, runs, template, options, beginning, test: running }
 
 function times(count: number): string {
   return count === 1 ? "once" : `${count} times`;
-}
-
-function codeFileOf({ source }: LoadedScenario): string | undefined {
-  return source !== undefined && /\.[mc]?[jt]s$/.test(source.path) ? source.path : undefined;
 }

@@ -6,7 +6,6 @@ import type { Verdict, Violation } from "../../trace/verdict.ts";
 import { findTrigger } from "../../trace/why/causal-chain.ts";
 import type { Family } from "../scenario/explore-schema.ts";
 import { fitsMasked, MASK } from "../../trace/secrets/masks.ts";
-import { createMask } from "../secrets/find-secrets.ts";
 import type { RunNumber } from "./sweep/plan.ts";
 
 /** Stored facts about a failed run. */
@@ -26,12 +25,13 @@ export interface Failure {
   readonly digest: string;
   /** In a search: the family of its run. */
   readonly family?: Family;
+  /** Violated rules other than the one that its fingerprint names. */
+  readonly also?: readonly { readonly rule: string; readonly message: string }[];
 }
 
-export function createFailure(place: RunNumber, result: RunResult, fingerprint: string): Failure {
+export function createFailure(result: RunResult, fingerprint: string): Omit<Failure, "place"> {
   const { what, message, time } = findReason(result);
   return {
-    place,
     seed: result.seed,
     outcome: result.outcome,
     exitCode: result.exitCode,
@@ -42,12 +42,6 @@ export function createFailure(place: RunNumber, result: RunResult, fingerprint: 
     records: result.counts.records,
     digest: result.digest,
   };
-}
-
-/** Masks the secrets in messages that only the records of their run identify. */
-export function maskFailures(failures: readonly Failure[], run: { result: RunResult; trace: Trace }): Failure[] {
-  const mask = createMask(run);
-  return failures.map((failure) => ({ ...failure, message: mask(failure.message) }));
 }
 
 interface Reason {
@@ -112,7 +106,7 @@ export function writtenExpect(text: string): string {
  */
 export function fingerprintOf(result: RunResult, records: Trace): string {
   if (result.error !== undefined) return `error:${result.error.code}`;
-  const [first] = brokenRules(result, records);
+  const [first] = listBrokenRules(result, records);
   if (first !== undefined) return `${ruleOf(first.verdict)}:${shapeOf(first, records)}`;
   const missed = result.expects.find(({ held, undecided }) => !held && undecided !== true);
   if (missed !== undefined)
@@ -166,7 +160,7 @@ interface BrokenRule {
 }
 
 /** The rules a run broke, the one its fingerprint names first. */
-function brokenRules(result: RunResult, records: Trace): BrokenRule[] {
+export function listBrokenRules(result: RunResult, records: Trace): BrokenRule[] {
   return result.verdicts
     .flatMap((verdict) => {
       const { violation } = verdict;
@@ -204,36 +198,4 @@ function withoutNodes(text: string, { nodes }: RunResult): string {
 function inertKinds({ faults }: RunResult): string {
   const inert = faults.filter(({ touched, optional }) => touched === 0 && !optional);
   return [...new Set(inert.map(({ kind }) => kind))].sort().join("+");
-}
-
-/** Failures of one fingerprint. */
-export interface FailureGroup {
-  readonly fingerprint: string;
-  readonly count: number;
-  readonly what: readonly string[];
-  readonly message: string;
-  /** The first failing seed in the order of the sweep. */
-  readonly first: string;
-  /** The seed whose run has the fewest records: the quickest to look at. */
-  readonly quickest: string;
-}
-
-/** Failures by fingerprint, the most frequent first. */
-export function groupFailures(failures: readonly Failure[]): FailureGroup[] {
-  const groups = new Map<string, Failure[]>();
-  for (const failure of failures) {
-    const group = groups.get(failure.fingerprint);
-    if (group === undefined) groups.set(failure.fingerprint, [failure]);
-    else group.push(failure);
-  }
-  return [...groups]
-    .map(([fingerprint, members]) => {
-      const first = members.reduce((a, b) => (b.place < a.place ? b : a));
-      const quickest = members.reduce((a, b) =>
-        b.records < a.records || (b.records === a.records && b.place < a.place) ? b : a,
-      );
-      const { what, message } = quickest;
-      return { fingerprint, count: members.length, what, message, first: first.seed, quickest: quickest.seed };
-    })
-    .sort((a, b) => b.count - a.count || (a.fingerprint < b.fingerprint ? -1 : 1));
 }

@@ -1,13 +1,13 @@
 import { hashText } from "../../trace/hash.ts";
 import type { Budget } from "../plan/budget.ts";
-import type { Survey } from "../plan/survey.ts";
 import { loadedOf, surveyScenario } from "../plan/run-scenario.ts";
 import type { FinishedRun } from "../run/run-once.ts";
 import type { LoadedScenario, ScenarioInput } from "../scenario/model.ts";
 import { ScenarioError } from "../scenario/problems.ts";
-import { findReason, fingerprintOf } from "./failure.ts";
-import { alone, runAlone } from "./run-alone.ts";
-import type { Attempt } from "./shrink/shrink.ts";
+import type { Failure } from "./failure.ts";
+import { alone } from "./run-alone.ts";
+import { sweep } from "./sweep/sweep.ts";
+import { runsIn } from "./sweep/result.ts";
 
 export interface SearchOptions {
   /** The same seed gives the same runs. Any integer of 32 bits. */
@@ -41,6 +41,8 @@ export interface FoundPlan {
 export interface Search {
   /** Number of plans that ran, without shrinking attempts. */
   readonly runs: number;
+  /** Runs that a generated fault left undecided, each with the `path` that repeats it. Absent if there are none. */
+  readonly undecided?: readonly { readonly seed: string; readonly path: string; readonly reason: string }[];
   /** Absent when every plan held. */
   readonly found?: FoundPlan & {
     /** With the seed of the search, it leads to this very run. */
@@ -59,83 +61,51 @@ const RUNS = 100;
  * most runs prove nothing.
  */
 export async function searchPlans(scenario: LoadedScenario | ScenarioInput, options: SearchOptions): Promise<Search> {
-  const { ScenarioSearch, findObstacle } = await import("./sites/search-run.ts");
-  const { isFinding } = await import("./signatures.ts");
+  const [{ findObstacle }, { createFinding }] = await Promise.all([
+    import("./sites/search-run.ts"),
+    import("./findings.ts"),
+  ]);
   const template = loadedOf(scenario);
-  const { runs = RUNS, signal, judge, budget } = options;
-  if (isAborted(signal)) return { runs: 0 };
-  const surveyed = await alone(() => surveyScenario(template));
-  const search = new ScenarioSearch(template, surveyed.survey, budget);
-  const obstacle = findObstacle(template, surveyed);
+  const { runs: wanted = RUNS, shrinkRuns, signal, judge: assert, budget } = options;
+  if (signal?.aborted === true || wanted < 1) return { runs: 0 };
+  const obstacle = findObstacle(template, await alone(() => surveyScenario(template)));
   if (obstacle !== undefined) throw new ScenarioError(obstacle);
   const first = Number.parseInt(options.path ?? "0", 10) || 0;
-  const undecided: string[] = [];
-  let ran = 0;
-  for (; ran < runs && !isAborted(signal); ran++) {
-    const seed = nameSeed(options.seed, first + ran);
-    const { result, trace, written } = await alone(() => search.run({ seed, keepTrace: judge !== undefined }));
-    const thrown =
-      result.exitCode === 0 && trace !== undefined ? await thrownBy({ result, trace }, options) : undefined;
-    if (isFinding(result) || thrown !== undefined) {
-      const found = await reduce(written(), { template, survey: surveyed.survey, seed }, options);
-      return { runs: ran + 1, found: { ...found, path: String(first + ran) } };
-    }
-    if (result.exitCode !== 0) undecided.push(findReason(result).message);
+  const seeds = Array.from({ length: wanted }, (_, i) => nameSeed(options.seed, first + i)).join();
+  const local = { budget, assert };
+  const result = await sweep([template], { seeds, plans: "search", bail: 1, local, ...(signal && { signal }) });
+  const runs = runsIn(result);
+  const pathOf = ({ place }: Failure): string => String(first + place);
+  const open = result.undecided?.map((run) => ({ seed: run.seed, path: pathOf(run), reason: run.message }));
+  const counts = { runs, ...(open && { undecided: open }) };
+  // Of a crash and a broken rule, the rule says more.
+  const failure = result.failures.at(-1);
+  if (failure === undefined) {
+    if (open === undefined || 2 * open.length <= runs) return counts;
+    const message = `${open.length} of ${runs} runs were not decided. The first: ${open[0]?.reason ?? ""}`;
+    throw new ScenarioError({
+      code: "EXPLORE_UNDECIDED",
+      message,
+      expected: "clients that retry and outlast the faults",
+    });
   }
-  if (2 * undecided.length <= ran) return { runs: ran };
-  const message = `${undecided.length} of ${ran} runs were not decided. The first: ${undecided[0] ?? ""}`;
-  throw new ScenarioError({
-    code: "EXPLORE_UNDECIDED",
-    message,
-    expected: "clients that retry and outlast the faults",
-  });
-}
-
-function isAborted(signal: AbortSignal | undefined): boolean {
-  return signal?.aborted === true;
+  const source = { plan: result.plan, scenarios: [template], local };
+  const finding = await createFinding(failure.fingerprint, { source, result, runs: shrinkRuns, signal });
+  if (finding === undefined) {
+    const message = `The failure of seed ${failure.seed} did not occur again: ${failure.message}`;
+    throw new ScenarioError({
+      code: "EXPLORE_UNDECIDED",
+      message,
+      expected: "a deterministic run; see faultline doctor",
+    });
+  }
+  const { input, run, shrinks, thrown } = finding;
+  const { seed, fingerprint } = input.found;
+  const found = { input, seed, run, fingerprint, shrinks, path: pathOf(failure) };
+  return { ...counts, found: thrown === undefined ? found : { ...found, thrown: thrown.error } };
 }
 
 /** The seed of a run: its last number counts the runs, and so selects the family. */
 function nameSeed(seed: number, index: number): string {
   return `${(hashText(`search/${seed}`)[0] >>> 0) % 1_000_000}-${index + 1}`;
-}
-
-async function reduce(
-  written: LoadedScenario,
-  { template, survey, seed }: { template: LoadedScenario; survey: Survey; seed: string },
-  options: SearchOptions,
-): Promise<FoundPlan & { readonly shrinks: number }> {
-  const { reduceFailure } = await import("./shrink/finding.ts");
-  const { identifyLike, listFailures } = await import("./signatures.ts");
-  const original = (await runAlone(written, { seed, keepTrace: true })) as Required<FinishedRun>;
-  const isJudged = original.result.exitCode === 0;
-  const signature = isJudged ? "" : (listFailures(original.result, original.trace).at(-1)?.fingerprint ?? "");
-  const identify = async (run: Required<FinishedRun>): Promise<Attempt | undefined> => {
-    if (!isJudged) return identifyLike(signature, run);
-    const thrown = run.result.exitCode === 0 ? await thrownBy(run, options) : undefined;
-    return thrown && { fingerprint: nameThrown(thrown.error), time: run.result.endTime };
-  };
-  const { shrinkRuns: runsMax, signal } = options;
-  const { input, run, shrinks } = await reduceFailure(written, { template, survey, seed, identify, runsMax, signal });
-  const thrown = isJudged ? await thrownBy(run, options) : undefined;
-  if (thrown === undefined) return { input, seed, run, shrinks, fingerprint: fingerprintOf(run.result, run.trace) };
-  const fingerprint = nameThrown(thrown.error);
-  const found = input.found && { found: { ...input.found, fingerprint } };
-  return { input: { ...input, ...found }, seed, run, shrinks, fingerprint, thrown: thrown.error };
-}
-
-function nameThrown(error: unknown): string {
-  return `judge:${error instanceof Error ? error.name : typeof error}`;
-}
-
-async function thrownBy(
-  run: Required<FinishedRun>,
-  { judge }: SearchOptions,
-): Promise<{ readonly error: unknown } | undefined> {
-  try {
-    await judge?.({ ...run, seed: run.result.seed });
-    return undefined;
-  } catch (error) {
-    return { error };
-  }
 }

@@ -1,11 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { shrink, type Attempt } from "../../../src/lab/search/shrink/shrink.ts";
-import { asFound, shrunkName, shrunkText } from "../../../src/lab/search/shrink/shrunk-file.ts";
+import { asFound, shrunkName } from "../../../src/lab/search/shrink/shrunk-file.ts";
 import { readYaml } from "../../../src/lab/scenario/load-yaml.ts";
 import type { FaultInput, ScenarioInput } from "../../../src/lab/scenario/model.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
 import { parseDuration } from "../../../src/trace/units.ts";
 import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { scenarioYaml } from "../../../src/lab/search/shrink/write-finding.ts";
 
 const crash = (id: string, at: string): FaultInput => ({ id, kind: "crash", node: "n1", at, for: "900ms" });
 const input: ScenarioInput = {
@@ -104,10 +105,10 @@ describe("the file of a shrunk scenario", () => {
   const found = { seed: "17", fingerprint: "I08:sent:delivered", version: "0.1.0" };
   const name = shrunkName("split-2-3", "A.7", "election-safety");
 
-  it("is a scenario of its own that says where it was found, and reads back as it was", async () => {
+  it("is a scenario of its own that says where it was found, and reads back as it was", () => {
     expect(name).toBe("split-2-3-seed-a-7-election-safety");
     const shrunk = asFound(input, name, found);
-    const text = await shrunkText(shrunk, { folder: "scenarios/corpus" });
+    const text = scenarioYaml(shrunk);
     expect(readYaml(text).value).toEqual(shrunk);
     const { loaded, problems } = checkScenario(readYaml(text).value, createCatalog());
     expect(problems).toEqual([]);

@@ -1,5 +1,6 @@
 import { beforeAll, describe, expect, it } from "vitest";
-import { ofTwo } from "../../../src/lab/search/sweep/run-batch.ts";
+import { judgeEveryExit, reconcile } from "../../../src/lab/search/judges.ts";
+import type { Trace } from "../../../src/trace/trace.ts";
 import { runScenario } from "../../../src/lab/plan/run-scenario.ts";
 import type { RunResult } from "../../../src/trace/result.ts";
 
@@ -11,7 +12,6 @@ describe("two runs of one seed", () => {
     held = (await runScenario(scenario, { seed: "a" })).result;
     failed = { ...held, outcome: "violated", exitCode: 1 };
   });
-  const print = (): string => "f1";
   const starved = (result: RunResult): RunResult => ({
     ...result,
     digest: "0".repeat(16),
@@ -21,17 +21,21 @@ describe("two runs of one seed", () => {
   });
 
   it("are the failure when they are equal", () => {
-    expect(ofTwo(failed, failed, print)).toEqual({ result: failed, fingerprint: "f1" });
+    expect(reconcile(failed, failed)).toBe(failed);
   });
 
-  it("are not deterministic when they differ", () => {
+  it("are not deterministic when they differ", async () => {
     const other = { ...held, digest: "1".repeat(16) };
-    expect(ofTwo(failed, other, print)).toMatchObject({ fingerprint: "non-deterministic", result: { exitCode: 4 } });
+    const rerun = () => Promise.resolve({ result: other, trace: {} as Trace });
+    expect(await judgeEveryExit.judge({ result: failed, written: () => undefined as never }, rerun)).toMatchObject({
+      result: { exitCode: 4 },
+      failures: [{ failure: { fingerprint: "non-deterministic" } }],
+    });
   });
 
   it("are the second alone when the machine has starved the first", () => {
-    expect(ofTwo(starved(held), held, print)).toEqual({ result: held });
-    expect(ofTwo(starved(held), failed, print)).toEqual({ result: failed, fingerprint: "f1" });
-    expect(ofTwo(failed, starved(held), print).result.outcome).toBe("inconclusive");
+    expect(reconcile(starved(held), held)).toBe(held);
+    expect(reconcile(starved(held), failed)).toBe(failed);
+    expect(reconcile(failed, starved(held))?.outcome).toBe("inconclusive");
   });
 });

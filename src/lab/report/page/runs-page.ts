@@ -10,6 +10,7 @@ export interface RunsCell {
   readonly seeds: string;
   readonly runs: number;
   readonly failed: number;
+  readonly undecided?: number;
   /** Index into {@link RunsPageModel.ways} of the first that did not; −1 when all passed, −2 when none ran. */
   readonly way: number;
   /** The timeline, relative to the page; absent where none was written. */
@@ -51,6 +52,17 @@ export interface FailureWay {
   readonly fingerprint: string;
   readonly replay: string;
   readonly href?: string;
+  /** True for a rule that only broke after another one. */
+  readonly isSecondary?: boolean;
+}
+
+/** Runs that neither passed nor failed, for one reason. */
+export interface UndecidedRuns {
+  readonly reason: string;
+  readonly count: number;
+  readonly seeds: readonly string[];
+  /** The command that repeats the first. */
+  readonly replay: string;
 }
 
 /** Everything a page about many runs shows. Plain data without wall times: equal runs give equal pages. */
@@ -67,6 +79,7 @@ export interface RunsPageModel {
   readonly rows: readonly RunsRow[];
   /** The most frequent first. */
   readonly ways: readonly FailureWay[];
+  readonly undecided?: readonly UndecidedRuns[];
   readonly coverage: readonly Coverage[];
 }
 
@@ -85,6 +98,7 @@ const STYLE = `
 .cell{fill:var(--fol)}
 .cell.none{fill:none;stroke:var(--rule2);stroke-dasharray:2 2}
 .cell.way{fill:var(--bad)}
+.cell.open{fill:var(--ink2)}
 .grid text{font:700 11px sans-serif;fill:var(--bg);text-anchor:middle}
 .grid a:focus-visible rect{stroke:var(--lead);stroke-width:2}
 .card code{display:block;margin-top:8px;white-space:pre-wrap;overflow-wrap:anywhere;font-size:12px;color:var(--ink2)}
@@ -108,23 +122,27 @@ export function runsPage(whole: RunsPageModel): string {
   const body = `${subjectHtml([model.subject, `seeds ${model.seeds}`], model.version)}
 <h1 class="title">${escapeHtml(title)}</h1>
 <p class="lede">${escapeHtml(ledeOf(model))}</p>
-${waysHtml(model)}
+${waysHtml(model)}${undecidedHtml(model)}
 <section class="sec" id="runs"><header><h2>Every run</h2><p>${escapeHtml(cellWords(model))}</p></header>
 <div class="grid">${model.rows.map((row) => rowHtml(row)).join("\n")}</div></section>
 ${coverageHtml(model)}`;
   return pageHtml({ title: `${title} · ${model.subject}`, style: STYLE, body });
 }
 
-function titleOf({ runs, failed, ways }: RunsPageModel): string {
+function titleOf({ runs, failed, ways: all, undecided = [] }: RunsPageModel): string {
+  const ways = all.filter(({ isSecondary }) => isSecondary !== true);
+  const open = undecided.reduce((sum, { count }) => sum + count, 0);
   if (runs === 0) return "Nothing ran";
+  if (failed === 0 && open > 0) return `${plural(runs - open, "run")} passed, ${formatCount(open)} not decided`;
   if (failed === 0) return runs === 1 ? "The run passed" : `All ${plural(runs, "run")} passed`;
-  return `${formatCount(failed)} of ${plural(runs, "run")} failed, in ${ways.length === 1 ? "one way" : `${formatCount(ways.length)} ways`}`;
+  return `${formatCount(failed)} of ${plural(runs, "run")} failed, in ${ways.length === 1 ? "one way" : `${formatCount(ways.length)} ways`}${open > 0 ? `; ${formatCount(open)} not decided` : ""}`;
 }
 
-function ledeOf({ coverage, runs, planned, ways }: RunsPageModel): string {
+function ledeOf({ coverage, runs, planned, ways, undecided = [] }: RunsPageModel): string {
   const never = coverage.flatMap(({ rows }) => rows.filter(({ state }) => state === "never"));
   const parts = [
     ways[0] === undefined ? "" : sentence(ways[0].message),
+    undecided.length === 0 ? "" : "A run that is not decided proves nothing: a fault kept a rule from being checked.",
     runs < planned ? `${formatCount(planned - runs)} of ${formatCount(planned)} planned runs did not run.` : "",
     never.length === 0
       ? ""
@@ -147,6 +165,17 @@ function waysHtml({ ways }: RunsPageModel): string {
   return `<section class="sec" id="ways"><header><h2>Ways to fail</h2><p>Failures of one cause are one way.</p></header>\n${cards.join("\n")}</section>`;
 }
 
+function undecidedHtml({ undecided = [] }: RunsPageModel): string {
+  if (undecided.length === 0) return "";
+  const cards = undecided.map(
+    ({ reason, count, seeds, replay }) =>
+      `<div class="card"><h3><span class="tag plain">?</span>${escapeHtml(sentence(reason))}</h3>
+<dl><dt>${plural(count, "run")}</dt><dd>${count === 1 ? "seed" : "seeds"} ${escapeHtml(seeds.join(", "))}</dd></dl>
+<code>${escapeHtml(replay)}</code></div>`,
+  );
+  return `<section class="sec" id="undecided"><header><h2>Not decided</h2></header>\n${cards.join("\n")}</section>`;
+}
+
 function cellWords({ rows }: RunsPageModel): string {
   const most = Math.max(0, ...rows.flatMap(({ cells }) => cells.map(({ runs }) => runs)));
   const each = most > 1 ? `A cell stands for up to ${formatCount(most)} runs` : "A cell is a run";
@@ -165,19 +194,23 @@ function rowHtml({ scenario, runs, failed, cells }: RunsRow): string {
 function cellHtml(cell: RunsCell, index: number): string {
   const x = (index % CELLS_PER_LINE) * (CELL + GAP);
   const y = Math.floor(index / CELLS_PER_LINE) * (CELL + GAP);
+  const isOpen = cell.failed === 0 && cell.undecided !== undefined;
   const words =
     cell.way === -2
       ? "did not run"
       : cell.failed === 0
-        ? "passed"
+        ? isOpen
+          ? `${cell.runs === 1 ? "" : `${formatCount(cell.undecided ?? 0)} of ${formatCount(cell.runs)} `}not decided`
+          : "passed"
         : `${cell.runs === 1 ? "failed" : `${formatCount(cell.failed)} of ${formatCount(cell.runs)} failed`}, way ${groupLetter(cell.way)}`;
-  const style = cell.way === -2 ? " none" : cell.way >= 0 ? " way" : "";
+  const style = cell.way === -2 ? " none" : cell.way >= 0 ? " way" : isOpen ? " open" : "";
   const inset = cell.way === -2 ? 0.5 : 0;
   const side = String(CELL - 2 * inset);
   const box = `<rect class="cell${style}" x="${x + inset}" y="${y + inset}" width="${side}" height="${side}" rx="2"/>`;
-  const letter = cell.way < 0 ? "" : `<text x="${x + CELL / 2}" y="${y + CELL - 4.5}">${groupLetter(cell.way)}</text>`;
+  const mark = isOpen ? "?" : cell.way < 0 ? "" : groupLetter(cell.way);
+  const letter = mark === "" ? "" : `<text x="${x + CELL / 2}" y="${y + CELL - 4.5}">${mark}</text>`;
   const title = `<title>${escapeHtml(`seed ${cell.seeds}: ${words}`)}</title>`;
-  const target = cell.href ?? (cell.way >= 0 ? `#way-${cell.way}` : undefined);
+  const target = cell.href ?? (cell.way >= 0 ? `#way-${cell.way}` : isOpen ? "#undecided" : undefined);
   return target === undefined
     ? `<g>${title}${box}${letter}</g>`
     : `<a href="${escapeHtml(target)}">${title}${box}${letter}</a>`;

@@ -1,93 +1,129 @@
 import type { RunResult } from "../../../trace/result.ts";
 import { isServiceStack } from "../../plan/fault-permissions.ts";
-import { isStartOrder } from "../../plan/generate-plan.ts";
 import { measureDisruption, withTimeToSettle } from "../../plan/settling.ts";
 import type { Survey } from "../../plan/survey.ts";
 import { toolVersion } from "../../run/tool-version.ts";
 import type { FinishedRun } from "../../run/run-once.ts";
-import type { Family } from "../../scenario/explore-schema.ts";
 import type { LoadedScenario, ScenarioInput } from "../../scenario/model.ts";
 import { checkScenario } from "../../scenario/validate.ts";
-import { explainRun } from "../explain-run.ts";
-import { findReason, fingerprintOf } from "../failure.ts";
-import { runAlone } from "../run-alone.ts";
+import { fingerprintOf } from "../failure.ts";
 import { shrink, type Attempt, type ShrinkStep } from "./shrink.ts";
-import { asFound, shrunkName } from "./shrunk-file.ts";
-import { findFamily } from "../sites/families.ts";
+import { asFound, shrunkName, type Found } from "./shrunk-file.ts";
+import { createRerun, type Judge, type JudgedFailure, type Rerun } from "../trial.ts";
 
-/** A failure of a search, reduced to an ordinary scenario. */
+/** A failure, reduced to an ordinary scenario. */
 export interface Finding {
   /** Its `found` has the seed and the fingerprint. */
-  readonly input: ScenarioInput;
+  readonly input: ScenarioInput & { readonly found: Found };
   readonly run: Required<FinishedRun>;
-  /** The family of the faults that remain. */
-  readonly family: Family;
+  /** What a test's own judge threw for this run. */
+  readonly thrown?: JudgedFailure["thrown"];
   readonly faultsBefore: number;
   readonly runs: number;
   /** Number of smaller scenarios that failed in the same way. */
   readonly shrinks: number;
+  /** True if no fault can be removed; false if the run limit was reached or the user interrupted. */
   readonly isMinimal: boolean;
 }
 
-export interface FindingOptions {
-  /** The scenario that was searched. */
-  readonly template: LoadedScenario;
-  readonly survey: Survey;
-  readonly seed: string;
-  /** Names the failure of a run; `undefined` if it does not show the one that is to be kept. */
-  readonly identify: (run: Required<FinishedRun>) => Promise<Attempt | undefined>;
-  readonly runsMax?: number | undefined;
+export interface ShrinkLimits {
+  /** Runs at most; default 500. */
+  readonly runs?: number | undefined;
+  /** Ends the shrinking, with the smallest scenario so far. */
   readonly signal?: AbortSignal | undefined;
+  /** Called for each candidate that fails as the original did. */
   readonly onStep?: ((step: ShrinkStep) => void) | undefined;
 }
 
-/** Shrinks a failed run: its faults first, then its clients and requests. A stack keeps its nodes, which a fix may need. */
-export async function reduceFailure(written: LoadedScenario, options: FindingOptions): Promise<Finding> {
-  const { template, survey, seed, identify, runsMax = 200, signal, onStep } = options;
-  const run = async (input: ScenarioInput): Promise<Required<FinishedRun> | undefined> => {
+interface FindingOptions extends ShrinkLimits {
+  readonly seed: string;
+  readonly judge: Judge;
+  /** The failure to keep; default the last one of the run. */
+  readonly signature?: string | undefined;
+  /** Default: the scenario, the seed and the rule. */
+  readonly name?: string | undefined;
+  /** For a run of a search: the scenario that was searched. */
+  readonly searched?: Searched | undefined;
+}
+
+interface Searched {
+  readonly template: LoadedScenario;
+  readonly survey: Survey;
+}
+
+/**
+ * Shrinks a failed run: its faults first, then its clients and requests. A searched stack keeps its nodes, which a fix may need.
+ *
+ * @returns `undefined` if the scenario does not fail so.
+ */
+export async function shrinkFailure(written: LoadedScenario, options: FindingOptions): Promise<Finding | undefined> {
+  const { seed, judge, searched, runs: runsMax, signal, onStep } = options;
+  const run = async (input: ScenarioInput, stop?: AbortSignal): Promise<Judged | undefined> => {
     const { loaded } = checkScenario(input, written.scenario.catalog);
-    if (loaded === undefined) return undefined;
-    const { result, trace } = await runAlone(loaded, { seed, keepTrace: true });
-    return trace && { result, trace };
+    return loaded && runJudged(loaded, judge, createRerun(seed, stop));
   };
-  const attempt = async (input: ScenarioInput): Promise<Attempt | "passes" | "invalid"> => {
-    const ran = await run(input);
-    return ran === undefined ? "invalid" : ((await identify(ran)) ?? "passes");
-  };
-  const target = await attempt(written.input);
-  if (typeof target === "string") throw new Error(`The failure of seed ${seed} did not occur again.`);
+  const original = await runJudged(written, judge, createRerun(seed));
+  const signature = options.signature ?? original.failures.at(-1)?.failure.fingerprint;
+  const select = (judged: Judged | undefined): JudgedFailure | undefined =>
+    judged?.failures.find(({ failure }) => failure.fingerprint === signature);
+  const target = select(original);
+  if (target === undefined) return undefined;
   let shrinks = 0;
   const shrunk = await shrink({
     input: written.input,
-    target,
-    attempt,
-    runsMax,
-    sites: survey.sites.map(({ name }) => name),
-    keepsNodes: isServiceStack(template.scenario, survey),
+    target: toAttempt(target),
+    async attempt(input) {
+      const judged = await run(input, signal);
+      const same = signal?.aborted === true ? undefined : select(judged);
+      return judged === undefined ? "invalid" : same === undefined ? "passes" : toAttempt(same);
+    },
+    ...(runsMax !== undefined && { runsMax }),
+    ...(searched && {
+      sites: searched.survey.sites.map(({ name }) => name),
+      keepsNodes: isServiceStack(searched.template.scenario, searched.survey),
+    }),
     ...(signal && { signal }),
     onStep: (step) => {
       shrinks++;
       onStep?.(step);
     },
   });
-  const small = (await run(shrunk.input)) as Required<FinishedRun>;
-  const strict = withRequiredFaults(shrunk.input, small.result);
-  const tidy = withOwnSettings(strict, small.result, options);
-  const outcome = await attempt(tidy);
-  const input = typeof outcome === "object" && outcome.fingerprint === target.fingerprint ? tidy : strict;
-  const name = shrunkName(template.scenario.name, seed, findReason(small.result).what[0] ?? "judged");
+  let { input } = shrunk;
+  if (searched !== undefined) {
+    const { result } = ((await run(input)) as Judged).run;
+    const strict = withRequiredFaults(input, result);
+    const tidy = withOwnSettings(strict, result, searched);
+    input = select(await run(tidy))?.identity === target.identity ? tidy : strict;
+  }
+  const name = options.name ?? shrunkName(written.scenario.name, seed, target.failure.what[0] ?? "");
   const found = { seed, fingerprint: "-", version: toolVersion() };
-  const last = (await run(asFound(input, name, found))) as Required<FinishedRun>;
-  const kept = asFound(input, name, { ...found, fingerprint: fingerprintOf(last.result, last.trace) });
+  const last = (await run(asFound(input, name, found))) as Judged;
+  const { thrown, identity } = select(last) ?? target;
+  const { result, trace } = last.run;
+  const kept = asFound(input, name, { ...found, fingerprint: thrown ? identity : fingerprintOf(result, trace) });
   return {
     input: kept,
-    run: await explainRun({ ...last, result: { ...last.result, scenario: kept as RunResult["scenario"] } }),
-    family: findFamily((kept.faults ?? []).filter((fault) => !isStartOrder(fault))),
+    run: { result: { ...result, scenario: kept as RunResult["scenario"] }, trace },
+    ...(thrown && { thrown }),
     faultsBefore: written.scenario.faults.length,
     runs: shrunk.runs,
     shrinks,
     isMinimal: shrunk.isMinimal,
   };
+}
+
+interface Judged {
+  readonly run: Required<FinishedRun>;
+  readonly failures: readonly JudgedFailure[];
+}
+
+async function runJudged(loaded: LoadedScenario, judge: Judge, rerun: Rerun): Promise<Judged> {
+  const run = await rerun(loaded);
+  return { run, failures: (await judge.judge({ ...run, written: () => loaded }, rerun)).failures };
+}
+
+function toAttempt({ identity, failure }: JudgedFailure): Attempt {
+  return { fingerprint: identity, time: failure.time };
 }
 
 /** A kept fault that no longer acts must be noticed. */
@@ -100,7 +136,7 @@ function withRequiredFaults(input: ScenarioInput, { faults: outcomes }: RunResul
 }
 
 /** Takes back what the search changed for faults that are gone. */
-function withOwnSettings(input: ScenarioInput, result: RunResult, { template, survey }: FindingOptions): ScenarioInput {
+function withOwnSettings(input: ScenarioInput, result: RunResult, { template, survey }: Searched): ScenarioInput {
   if (!isServiceStack(template.scenario, survey) || template.input.plan?.vary !== undefined) return input;
   const own = withTimeToSettle(template, survey, measureDisruption(input.faults ?? [], template.scenario.catalog));
   const hasCrashed =

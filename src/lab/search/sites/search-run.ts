@@ -7,8 +7,7 @@ import { recheck, undrawn, withoutWrittenFaults } from "../../plan/generate-plan
 import { withTimeToSettle } from "../../plan/settling.ts";
 import type { Survey } from "../../plan/survey.ts";
 import type { Surveyed } from "../../plan/run-scenario.ts";
-import { runScenario } from "../../plan/run-scenario.ts";
-import type { FinishedRun, RunOptions } from "../../run/run-once.ts";
+import { runOnce } from "../../run/run-once.ts";
 import type { Family } from "../../scenario/explore-schema.ts";
 import type { LoadedScenario } from "../../scenario/model.ts";
 import type { Problem } from "../../scenario/problems.ts";
@@ -17,13 +16,12 @@ import { pickTurn } from "./families.ts";
 import { Injector, type Hit } from "./injector.ts";
 import { drawRecipe, findOutage, type Recipe } from "./run-strategy.ts";
 import { Limits, SearchSpace } from "./search-space.ts";
+import type { Strategy, Trial, TrialOptions } from "../trial.ts";
 
-export interface SearchedRun extends FinishedRun {
+export interface SearchedRun extends Trial {
   readonly family: Family;
   /** The generated faults that started. */
   readonly hits: readonly Hit[];
-  /** Returns the run as an ordinary scenario, which gives the same digest at the same seed. */
-  readonly written: () => LoadedScenario;
 }
 
 /** The reason why a scenario cannot be searched, if there is one. */
@@ -52,7 +50,7 @@ export function findObstacle(
 }
 
 /** The search of one scenario. */
-export class ScenarioSearch {
+export class ScenarioSearch implements Strategy {
   readonly space: SearchSpace;
   readonly #template: LoadedScenario;
   readonly #budget: Budget | undefined;
@@ -64,7 +62,7 @@ export class ScenarioSearch {
     this.space = new SearchSpace(this.#template.scenario, survey);
   }
 
-  async run(options: Omit<RunOptions, "steer">): Promise<SearchedRun> {
+  async run(options: TrialOptions): Promise<SearchedRun> {
     const { space } = this;
     const { seed } = options;
     const { family: due, ordinal } = pickTurn(seed, space.families);
@@ -75,7 +73,7 @@ export class ScenarioSearch {
     const recipe = drawRecipe(space, { family, ordinal, random: rng.open("search/recipe"), hasPlan });
     const loaded = this.#prepare(base, recipe);
     let injector: Injector | undefined;
-    const run = await runScenario(loaded, {
+    const run = await runOnce(loaded, {
       ...options,
       ...(recipe.actions.length > 0 && {
         steer: (steering) => {

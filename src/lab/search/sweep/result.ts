@@ -2,10 +2,11 @@ import { canonicalJson, type Plain } from "../../../trace/plain.ts";
 import { worstExitCode } from "../../run/outcome.ts";
 import { toolVersion } from "../../run/tool-version.ts";
 import { ScenarioError } from "../../scenario/problems.ts";
-import { groupFailures, type Failure, type FailureGroup } from "../failure.ts";
+import type { Failure } from "../failure.ts";
 import { isMostlyUndecided, isReached, listCoverage } from "../sites/coverage.ts";
 import { countRuns, findGaps, joinRanges, RunIndex, selectShard, type RunRange, type SweepPlan } from "./plan.ts";
 import { EMPTY_STATISTICS, sortRows, sumOutcomes, type Outcomes, type RunStatistics } from "./statistics.ts";
+import { groupFailures, isInGroup, type FailureGroup } from "../groups.ts";
 
 /** Version of `sweep.json`. */
 const SWEEP_VERSION = 1;
@@ -29,6 +30,8 @@ export interface SweepResult {
   readonly tallies: readonly RunStatistics[];
   readonly failures: readonly Failure[];
   readonly groups: readonly FailureGroup[];
+  /** In a search: the runs that a generated fault left undecided, each with its reason as its fingerprint. */
+  readonly undecided?: readonly Failure[];
 }
 
 export function createSweepResult(
@@ -36,7 +39,7 @@ export function createSweepResult(
   outcomes: readonly Outcomes[],
   options: { readonly spans: readonly RunRange[]; readonly shard?: string | undefined },
 ): SweepResult {
-  const { tallies, failures } = sumOutcomes(outcomes);
+  const { tallies, failures, undecided } = sumOutcomes(outcomes);
   return {
     schema: SWEEP_VERSION,
     kind: "sweep",
@@ -48,6 +51,7 @@ export function createSweepResult(
     tallies: plan.scenarios.map((_, i) => tallies[i] ?? EMPTY_STATISTICS),
     failures,
     groups: groupFailures(failures),
+    ...(undecided && { undecided }),
   };
 }
 
@@ -81,7 +85,31 @@ export function scenarioAt({ plan, total }: SweepResult, { place }: Pick<Failure
 
 /** The quickest run of a failure signature. */
 export function findQuickest({ failures }: SweepResult, { quickest, fingerprint }: FailureGroup): Failure {
-  return failures.find((one) => one.seed === quickest && one.fingerprint === fingerprint) as Failure;
+  return failures.find((one) => one.seed === quickest && isInGroup(one, fingerprint)) as Failure;
+}
+
+/** Number of a search's runs that neither passed nor failed. */
+export function countUndecidedRuns({ tallies }: SweepResult): number {
+  return tallies.flatMap(({ undecided = {} }) => Object.values(undecided)).reduce((sum, runs) => sum + runs, 0);
+}
+
+/** Runs of one scenario that were not decided for one reason. */
+export interface UndecidedGroup {
+  readonly reason: string;
+  readonly count: number;
+  /** Empty in the results of version 0.3. */
+  readonly runs: readonly Failure[];
+}
+
+/** @param scenario  Its index in the plan. @returns the most frequent reason first. */
+export function groupUndecided(result: SweepResult, scenario: number): UndecidedGroup[] {
+  const own = result.undecided?.filter((run) => scenarioAt(result, run) === scenario) ?? [];
+  return sortRows(result.tallies[scenario]?.undecided ?? {})
+    .map(([reason, count]) => {
+      const runs = own.filter(({ fingerprint }) => fingerprint === reason);
+      return { reason: runs[0]?.message ?? reason, count, runs };
+    })
+    .sort((a, b) => b.count - a.count);
 }
 
 /** Something that a scenario of a sweep asks for and that none of its runs did. */

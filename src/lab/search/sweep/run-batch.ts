@@ -1,21 +1,23 @@
 import type { RunResult } from "../../../trace/result.ts";
-import { regeneratePlan, runScenario } from "../../plan/run-scenario.ts";
-import { asNonDeterministic } from "../../run/verify.ts";
 import type { LoadedScenario } from "../../scenario/model.ts";
-import { undrawn } from "../../plan/generate-plan.ts";
-import type { Survey } from "../../plan/survey.ts";
-import type { ScenarioSearch } from "../sites/search-run.ts";
-import { createFailure, fingerprintOf, maskFailures, type Failure } from "../failure.ts";
-import { countUndecided, isFinding, listFailures } from "../signatures.ts";
+import type { Failure } from "../failure.ts";
+import { describeUndecided } from "../signatures.ts";
 import { RunIndex, type RunNumber, type RunRange, type SweepPlan } from "./plan.ts";
 import { ProbeSet } from "./probes.ts";
 import { sumOutcomes, countRun, type Outcomes, type BatchResult, type RunStatistics } from "./statistics.ts";
+import type { Budget } from "../../plan/budget.ts";
+import { judgeEveryExit, judgeViolations, withAssertion, type Assertion } from "../judges.ts";
+import { alone } from "../run-alone.ts";
+import { createStrategy } from "../strategies.ts";
+import { createRerun, type Judge, type Strategy, type Trial } from "../trial.ts";
 
 /** Plan and scenarios of a sweep, in the process that runs them. */
 export interface SweepSource {
   readonly plan: SweepPlan;
   /** In the plan's order. */
   readonly scenarios: readonly LoadedScenario[];
+  /** @internal Settings of a search in a test, which only this process can run. */
+  readonly local?: { readonly budget?: Budget | undefined; readonly assert?: Assertion | undefined } | undefined;
 }
 
 interface BatchOptions {
@@ -51,171 +53,80 @@ export async function runBatch(source: SweepSource, unit: RunRange, options: Bat
   for (; place < unit.to && !signal.aborted; place++) {
     options.onStart?.(place);
     const scenario = places.resolveScenario(place);
-    const seed = places.seedOf(place);
-    const strict = place % STRICT_EVERY === 0;
-    const run = await (source.plan.plans === "search" ? searchSeed : sweepSeed)(source, scenario, {
-      seed,
-      strict,
-      signal,
-    });
+    const run = await runSeed(source, { scenario, place, seed: places.seedOf(place), signal });
     if (run === undefined) break;
-    const { result, probes } = run;
-    const failures = run.failures.map((failure) => ({ ...failure, place }));
-    const tally = countRun({
-      place,
-      result,
-      probes: probes.happened(),
-      sometimes: probes.ownHappened(),
-      written: writtenFaults(source, scenario),
-    });
-    outcomes.push({ tallies: { [scenario]: { ...tally, ...run.coverage } }, failures });
-    const found = failures.map(({ fingerprint }) => fingerprint);
-    const search = run.coverage && {
-      sites: Object.keys(run.coverage.sites).map((site) => `${scenario} ${site}`),
-      found,
-    };
-    options.onRun?.({ place, exitCode: result.exitCode, what: failures[0]?.what[0] ?? "", ...search });
+    outcomes.push(run.outcomes);
+    options.onRun?.(run.event);
   }
   return { from: unit.from, to: place, ...sumOutcomes(outcomes) };
 }
 
-/** The scenario a seed of a sweep runs. */
-export async function resolveScenario(source: SweepSource, index: number, seed: string): Promise<LoadedScenario> {
-  const loaded = source.scenarios[index];
-  if (loaded === undefined) throw new RangeError(`The sweep has no scenario ${index}.`);
-  if (source.plan.plans === "search") return (await (await findSearch(source, index)).run({ seed })).written();
-  return isDrawn(source, loaded) ? regeneratePlan(loaded, seed) : undrawn(loaded);
-}
-
-function isDrawn({ plan: { plans } }: SweepSource, { scenario }: LoadedScenario): boolean {
-  return plans === "random" || plans === "search" || (plans === "scenario" && scenario.plan !== undefined);
-}
-
-/** Names of the faults that every run of a scenario has; `undefined` where all are its own. */
-function writtenFaults(source: SweepSource, index: number): ReadonlySet<string> | undefined {
-  const loaded = source.scenarios[index];
-  if (loaded === undefined || !isDrawn(source, loaded)) return undefined;
-  const { plan, faults } = loaded.scenario;
-  return new Set(plan === undefined ? [] : faults.map(({ id, kind }) => id ?? kind));
-}
-
-interface JudgedRun {
-  readonly result: RunResult;
-  /** Of a run that did not pass. */
-  readonly fingerprint?: string;
-}
-
 interface SeedOptions {
+  /** Its index in the plan. */
+  readonly scenario: number;
+  readonly place: RunNumber;
   readonly seed: string;
-  readonly strict: boolean;
   readonly signal: AbortSignal;
 }
 
-interface SeedRun {
-  readonly result: RunResult;
-  readonly probes: ProbeSet;
-  readonly failures: readonly Omit<Failure, "place">[];
-  readonly coverage?: Required<Pick<RunStatistics, "families" | "sites" | "undecided">>;
-}
-
-/** Probes for each attempt of a run; `latest` returns those of the last one. */
-function watchProbes({ scenario }: LoadedScenario): { listeners: () => ProbeSet["listeners"]; latest: () => ProbeSet } {
-  let probes = new ProbeSet(scenario);
-  const listeners = (): ProbeSet["listeners"] => {
-    probes = new ProbeSet(scenario);
-    return probes.listeners;
-  };
-  return { listeners, latest: () => probes };
-}
-
-/**
- * Runs without records. A failed run is repeated with them, which also checks its determinism.
- *
- * @returns `undefined` if it was aborted.
- */
-async function sweepSeed(
+/** One turn of the loop: run, judge and count. @returns `undefined` if it was aborted. */
+async function runSeed(
   source: SweepSource,
-  index: number,
-  { strict, ...options }: SeedOptions,
-): Promise<SeedRun | undefined> {
-  const loaded = await resolveScenario(source, index, options.seed);
-  const isOver = (): boolean => options.signal.aborted;
-  const { listeners, latest } = watchProbes(loaded);
-  const { result: first } = await runScenario(loaded, { ...options, strict, listeners });
+  { scenario, place, seed, signal }: SeedOptions,
+): Promise<{ readonly outcomes: Outcomes; readonly event: RunEvent } | undefined> {
+  const strategy = await findStrategy(source, scenario);
+  const judge = createJudge(source);
+  const isOver = (): boolean => signal.aborted;
+  let probes: ProbeSet | undefined;
+  // A starved run starts again, with new probes.
+  const listeners = (): ProbeSet["listeners"] =>
+    (probes = new ProbeSet((source.scenarios[scenario] as LoadedScenario).scenario)).listeners;
+  const [strict, keepTrace] = [place % STRICT_EVERY === 0, judge.readsAllRecords === true];
+  const trial = await alone(() => strategy.run({ seed, signal, strict, keepTrace, listeners }));
   if (isOver()) return undefined;
-  if (first.exitCode === 0) return { result: first, probes: latest(), failures: [] };
-  const { result: second, trace } = await runScenario(loaded, { ...options, keepTrace: true });
-  if (trace === undefined || isOver()) return undefined;
-  const { result, fingerprint } = ofTwo(first, second, () => fingerprintOf(second, trace));
+  const { result, failures: judged } = await judge.judge(trial, createRerun(seed, signal));
+  if (isOver()) return undefined;
+  const { family } = trial;
+  const failures = judged.map(({ failure }) => ({ place, ...failure, ...(family && { family }) }));
+  const undecided = failures.length > 0 || result.exitCode === 0 ? [] : [{ place, ...describeUndecided(result) }];
+  const counted = { probes: probes?.happened() ?? {}, sometimes: probes?.ownHappened() ?? {} };
+  const tally = countRun({ place, result, ...counted, written: strategy.writtenFaults });
+  const coverage = family && countCoverage(trial, result, undecided);
+  const search = coverage && {
+    sites: Object.keys(coverage.sites).map((site) => `${scenario} ${site}`),
+    found: failures.map(({ fingerprint }) => fingerprint),
+  };
   return {
-    result,
-    probes: latest(),
-    failures: fingerprint === undefined ? [] : maskFailures([createFailure(0, result, fingerprint)], { result, trace }),
+    outcomes: { tallies: { [scenario]: { ...tally, ...coverage } }, failures, undecided },
+    event: { place, exitCode: result.exitCode, what: failures[0]?.what[0] ?? "", ...search },
   };
 }
 
-/** Like {@link sweepSeed}; the repetition has the faults as a list. A run that a fault left undecided is no failure. */
-async function searchSeed(
-  source: SweepSource,
-  index: number,
-  { strict, ...options }: SeedOptions,
-): Promise<SeedRun | undefined> {
-  const isOver = (): boolean => options.signal.aborted;
-  const { listeners, latest } = watchProbes(source.scenarios[index] as LoadedScenario);
-  const {
-    result: first,
-    family,
-    hits,
-    written,
-  } = await (await findSearch(source, index)).run({ ...options, strict, listeners });
-  if (isOver()) return undefined;
+function countCoverage(
+  { family = "mixed", hits = [] }: Trial,
+  { outcome }: RunResult,
+  undecided: readonly Failure[],
+): Required<Pick<RunStatistics, "families" | "sites" | "undecided">> {
   const sites: Record<string, Record<string, number>> = {};
   for (const { site, action } of hits) (sites[site] ??= {})[action.name] = (sites[site][action.name] ?? 0) + 1;
-  const done = (result: RunResult, failures: SeedRun["failures"]): SeedRun => ({
-    result,
-    probes: latest(),
-    failures: failures.map((failure) => ({ ...failure, family })),
-    coverage: {
-      sites,
-      families: { [family]: { [result.outcome]: 1 } },
-      undecided: failures.length > 0 ? {} : countUndecided(result),
-    },
-  });
-  if (!isFinding(first)) return done(first, []);
-  const { result: second, trace } = await runScenario(written(), { ...options, keepTrace: true });
-  if (trace === undefined || isOver()) return undefined;
-  const { result, fingerprint } = ofTwo(first, second, () => "");
-  if (fingerprint === undefined) return done(result, []);
-  const failures = fingerprint === "" ? listFailures(result, trace) : [createFailure(0, result, fingerprint)];
-  return done(result, maskFailures(failures, { result, trace }));
+  const reasons = Object.fromEntries(undecided.map(({ fingerprint }) => [fingerprint, 1]));
+  return { sites, families: { [family]: { [outcome]: 1 } }, undecided: reasons };
 }
 
-const searches = new WeakMap<SweepSource, ScenarioSearch[]>();
-
-async function findSearch(source: SweepSource, index: number): Promise<ScenarioSearch> {
-  const { ScenarioSearch } = await import("../sites/search-run.ts");
-  const known = searches.get(source) ?? [];
-  searches.set(source, known);
-  return (known[index] ??= new ScenarioSearch(
-    source.scenarios[index] as LoadedScenario,
-    source.plan.scenarios[index]?.survey as Survey,
-  ));
+export function createJudge({ plan, local }: SweepSource): Judge {
+  const judge = plan.plans === "search" ? judgeViolations : judgeEveryExit;
+  return local?.assert === undefined ? judge : withAssertion(judge, local.assert);
 }
 
-/**
- * Combines two runs of one seed.
- *
- * @param first  Failed run without records.
- * @param second  Run with records; messages are frozen.
- * @param fingerprint  Of the second run.
- */
-export function ofTwo(first: RunResult, second: RunResult, fingerprint: () => string): JudgedRun {
-  if (second.digest === first.digest) return { result: first, fingerprint: fingerprint() };
-  // A starved run is incomplete, and proves nothing.
-  if (first.error?.code === "STARVED" && second.exitCode === 0) return { result: second };
-  // A message that was changed after it was sent is an error where messages are frozen.
-  if (second.error !== undefined || first.error?.code === "STARVED")
-    return { result: second, fingerprint: fingerprint() };
-  const differing = asNonDeterministic(first, { holds: false, secondDigest: second.digest });
-  return { result: differing, fingerprint: "non-deterministic" };
+const strategies = new WeakMap<SweepSource, Promise<Strategy>[]>();
+
+/** @param index  Of the scenario in the plan. */
+export function findStrategy(source: SweepSource, index: number): Promise<Strategy> {
+  const { plan, scenarios, local } = source;
+  const loaded = scenarios[index];
+  if (loaded === undefined) throw new RangeError(`The sweep has no scenario ${index}.`);
+  const known = strategies.get(source) ?? [];
+  strategies.set(source, known);
+  const { survey } = plan.scenarios[index] ?? {};
+  return (known[index] ??= createStrategy(loaded, { plans: plan.plans, survey, budget: local?.budget }));
 }

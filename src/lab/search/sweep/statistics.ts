@@ -43,6 +43,8 @@ export interface Outcomes {
   readonly tallies: Readonly<Record<number, RunStatistics>>;
   /** In order of run numbers. */
   readonly failures: readonly Failure[];
+  /** In a search: the runs that a generated fault left undecided, each with its reason as its fingerprint. */
+  readonly undecided?: readonly Failure[];
 }
 
 /** Statistics of a batch, or of its finished part. */
@@ -54,7 +56,13 @@ export function sumOutcomes(all: readonly Outcomes[]): Outcomes {
   for (const one of all)
     for (const [scenario, tally] of Object.entries(one.tallies))
       tallies[Number(scenario)] = addStatistics(tallies[Number(scenario)] ?? EMPTY_STATISTICS, tally);
-  return { tallies, failures: all.flatMap(({ failures }) => failures).sort((a, b) => a.place - b.place) };
+  const inOrder = (runs: readonly Failure[]): Failure[] => runs.toSorted((a, b) => a.place - b.place);
+  const undecided = inOrder(all.flatMap((one) => one.undecided ?? []));
+  return {
+    tallies,
+    failures: inOrder(all.flatMap(({ failures }) => failures)),
+    ...(undecided.length > 0 && { undecided }),
+  };
 }
 
 export const EMPTY_STATISTICS: RunStatistics = {

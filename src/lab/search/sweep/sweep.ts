@@ -16,6 +16,7 @@ import {
 import { createSweepResult, type SweepResult } from "./result.ts";
 import type { RunEvent, SweepSource } from "./run-batch.ts";
 import type { BatchResult } from "./statistics.ts";
+import { alone } from "../run-alone.ts";
 
 export interface SweepScenarioOptions {
   /** `"1..200"`, `"7,nightly-3"`. */
@@ -36,7 +37,7 @@ export interface SweepWork extends SweepSource {
   readonly isResumed: boolean;
 }
 
-export interface SweepOptions extends SweepScenarioOptions {
+export interface SweepOptions extends SweepScenarioOptions, Pick<SweepSource, "local"> {
   /** Runs one part of several, as `2/4`; `faultline merge` makes the whole of all of them. */
   readonly shard?: string | undefined;
   /** File that logs finished batches, so that an interrupted sweep can resume. It remains after the sweep. */
@@ -74,14 +75,14 @@ export async function sweep(
   options: SweepOptions,
 ): Promise<SweepResult> {
   const loaded = scenarios.map(loadedOf);
-  const { seeds, plans = "written", shard, journal: path } = options;
+  const { seeds, plans = "written", shard, journal: path, local } = options;
   const searches = plans === "search" ? await prepareSearches(loaded) : [];
   const plan = await withSoftware(createSweepPlan(loaded, { seeds, plans }, searches), loaded);
   const { total } = new RunIndex(plan);
   const earlier = options.resume === true && path !== undefined ? Journal.resume(path, plan) : undefined;
   const parts = [...(earlier?.parts ?? [])];
   const open = findGaps(selectShard(total, shard), parts);
-  const work: SweepWork = { plan, scenarios: loaded, open, isResumed: earlier !== undefined };
+  const work: SweepWork = { plan, scenarios: loaded, open, isResumed: earlier !== undefined, ...(local && { local }) };
   const executor = await (options.executor ?? inProcess)(work);
   let lost: WorkerLostError | undefined;
   try {
@@ -108,7 +109,7 @@ async function prepareSearches(
   const { ScenarioSearch } = await import("../sites/search-run.ts");
   const searches = [];
   for (const loaded of scenarios) {
-    const { survey } = await surveyScenario(loaded);
+    const { survey } = await alone(() => surveyScenario(loaded));
     searches.push({ survey, aims: new ScenarioSearch(loaded, survey).space.groupSites() });
   }
   return searches;

@@ -1,0 +1,56 @@
+import type { Failure } from "./failure.ts";
+
+/** Failures of one fingerprint. */
+export interface FailureGroup {
+  readonly fingerprint: string;
+  readonly count: number;
+  readonly what: readonly string[];
+  readonly message: string;
+  /** The first failing seed in the order of the sweep. */
+  readonly first: string;
+  /** The seed whose run has the fewest records: the quickest to look at. */
+  readonly quickest: string;
+  /** True for a rule that was only ever violated after another one, so that its runs are in other groups too. */
+  readonly isSecondary?: true;
+}
+
+/** Failures by fingerprint, the most frequent first. A secondary group follows for each violated rule that leads no group. */
+export function groupFailures(failures: readonly Failure[]): FailureGroup[] {
+  const leading = new Set(
+    failures.flatMap(({ what, also = [] }) => what.filter((name) => also.every(({ rule }) => rule !== name))),
+  );
+  const secondary = failures.flatMap((failure) =>
+    (failure.also ?? [])
+      .filter(({ rule }) => !leading.has(rule))
+      .map(({ rule, message }) => ({ ...failure, fingerprint: nameSecondary(rule), what: [rule], message })),
+  );
+  return [...collect(failures), ...collect(secondary).map((group) => ({ ...group, isSecondary: true as const }))];
+}
+
+/** True if a failure belongs to the group with this fingerprint. */
+export function isInGroup({ fingerprint: own, also = [] }: Failure, fingerprint: string): boolean {
+  return own === fingerprint || also.some(({ rule }) => nameSecondary(rule) === fingerprint);
+}
+
+function nameSecondary(rule: string): string {
+  return `${rule}:secondary`;
+}
+
+function collect(failures: readonly Failure[]): FailureGroup[] {
+  const groups = new Map<string, Failure[]>();
+  for (const failure of failures) {
+    const group = groups.get(failure.fingerprint);
+    if (group === undefined) groups.set(failure.fingerprint, [failure]);
+    else group.push(failure);
+  }
+  return [...groups]
+    .map(([fingerprint, members]) => {
+      const first = members.reduce((a, b) => (b.place < a.place ? b : a));
+      const quickest = members.reduce((a, b) =>
+        b.records < a.records || (b.records === a.records && b.place < a.place) ? b : a,
+      );
+      const { what, message } = quickest;
+      return { fingerprint, count: members.length, what, message, first: first.seed, quickest: quickest.seed };
+    })
+    .sort((a, b) => b.count - a.count || (a.fingerprint < b.fingerprint ? -1 : 1));
+}
