@@ -70,6 +70,9 @@ export { definePack, registerChecker, registerProgram, registerWorkload } from "
 export type { PackDefinition } from "./lab/catalog/register.ts";
 export type { Caveat, Pack } from "./lab/pack/pack.ts";
 export type { ProgramDefinition as PackProgram } from "./lab/pack/program.ts";
+export type { Driver, Mark, Tracer } from "./sim/drivers.ts";
+export { readPath, wrapMethod } from "./sim/drivers.ts";
+export type { FaultAction } from "./sim/faults/actions.ts";
 export type { Call, CallAnswer, CallPhase, CallReader, CallRequest } from "./trace/calls/call.ts";
 export { callsView } from "./lab/checkers/calls/calls-view.ts";
 export type { DecodedMessage, Decoder } from "./trace/decoder.ts";

@@ -72,13 +72,26 @@ export function findCycle(files: ReadonlyMap<string, string>): string[] {
 }
 
 /** The texts in a source file: every string, and the fixed parts of templates. */
-export function textsOf(text: string): string[] {
+export function textsOf(text: string, hasPatterns = false): string[] {
   const found: string[] = [];
   const visit = (node: ts.Node): void => {
+    if (hasPatterns && ts.isRegularExpressionLiteral(node)) found.push(node.text);
     if (ts.isStringLiteralLike(node) || ts.isTemplateHead(node) || ts.isTemplateMiddleOrTemplateTail(node))
       found.push(node.text);
     ts.forEachChild(node, visit);
   };
   visit(ts.createSourceFile("file.ts", text, ts.ScriptTarget.Latest));
   return found;
+}
+
+/** The names that a file imports or exports from other files of ours, each with that file. A namespace has the name `*`. */
+export function namesFrom(file: string, text: string): { name: string; from: string }[] {
+  return [...text.matchAll(/(?:import|export) (?:type )?(\{[^}]*\}|\* as \w+) from "(\.[^"]*)"/g)].flatMap(
+    ([, list, path]) => {
+      const names = list!.startsWith("*")
+        ? ["*"]
+        : [...list!.matchAll(/[{,]\s*(?:type )?(\w+)/g)].map(([, name]) => name!);
+      return names.map((name) => ({ name, from: posix.join(posix.dirname(file), path!) }));
+    },
+  );
 }

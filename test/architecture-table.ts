@@ -148,6 +148,7 @@ export const ROOMS: readonly Room[] = [
   { room: "integrations", mayImport: ["*"] },
   { room: "cli", mayImport: ["*"] },
   { room: "index.ts", mayImport: ["*"] },
+  { room: "pack", mayImport: ["*"] },
 ];
 
 /** Files that are a room of their own wherever they stand: what goes over the wire, which clients must know. */

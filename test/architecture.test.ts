@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { findCycle, forbiddenImports, importsOf, roomOf, textsOf } from "./architecture-check.ts";
+import { findCycle, forbiddenImports, importsOf, namesFrom, roomOf, textsOf } from "./architecture-check.ts";
 import { ROOMS } from "./architecture-table.ts";
 import { PACKS } from "../src/packs/list.ts";
 
@@ -63,6 +63,51 @@ describe("the engine", () => {
       .filter(([file]) => !file.startsWith("packs/"))
       .flatMap(([, text]) => importsOf(text).flatMap((path) => /\/packs\/(.*)/.exec(path)?.[1] ?? []));
     expect([...new Set(imports)].sort()).toEqual(["compat.ts", "list.ts"]);
+  });
+});
+
+describe("the lab", () => {
+  const methods = "GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS";
+  const commands = "SET(?:NX|EX)?|DEL|INCR\\w*|[LR]PUSH|XADD|EVAL\\w*|WATCH|MULTI|EXEC|Lua";
+  const sql = "SELECT|INSERT|UPDATE|BEGIN|COMMIT|ROLLBACK|SAVEPOINT|CONFLICT|SQL|sqlstate";
+  const isProtocol = new RegExp(`\\b(${methods}|${commands}|${sql})\\b|^(http|resp)$`);
+  // An error message may show a scenario's line as an example.
+  const withoutExample = (text: string): string => text.replace(/such as .*/s, "");
+  const naming = (files: ReadonlyMap<string, string>): string[] =>
+    [...files]
+      .filter(([file]) => file.startsWith("lab/"))
+      .flatMap(([file, text]) =>
+        textsOf(text, true).flatMap((one) => (isProtocol.test(withoutExample(one)) ? `${file}: ${one}` : [])),
+      );
+
+  it("names no HTTP method, Redis command or SQL", () => {
+    expect(naming(sources())).toEqual([]);
+  });
+
+  it.each([
+    'op.startsWith("GET ")',
+    "/^(XADD|INCR\\w*) /.test(op)",
+    "`Read with FOR UPDATE ${x}`",
+    'protocol === "http"',
+  ])("would be caught at %s", (code) => expect(naming(plant({ "lab/calls/x.ts": code }))).toHaveLength(1));
+
+  it("keeps a run from importing the generators of faults", () => {
+    expect(forbiddenImports(plant({ "lab/run/x.ts": 'import "../plan/survey.ts";' }))).toHaveLength(1);
+  });
+});
+
+describe("the built-in packs", () => {
+  it("import nothing of the engine that `faultline` or `faultline/pack` does not export", () => {
+    const files = sources();
+    const exported = ["index.ts", "pack/index.ts"].flatMap((file) => namesFrom(file, files.get(file)!));
+    const hidden = [...files]
+      .filter(([file]) => /^packs\/[^/]+\//.test(file))
+      .flatMap(([file, text]) => namesFrom(file, text))
+      .filter(({ from }) => /^(lab|sim|trace|history|system\/ports)\//.test(from))
+      .filter(
+        ({ name, from }) => !exported.some((one) => one.name === name || (one.name === "*" && one.from === from)),
+      );
+    expect([...new Set(hidden.map(({ name, from }) => `${name} of ${from}`))]).toEqual([]);
   });
 });
 

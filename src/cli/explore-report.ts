@@ -14,7 +14,6 @@ import {
 } from "../lab/search/sweep/result.ts";
 import { sortRows, type RunStatistics } from "../lab/search/sweep/statistics.ts";
 import { formatCount, plural } from "../lab/report/words.ts";
-import { FAMILIES, type Family } from "../lab/scenario/explore-schema.ts";
 import { truncate } from "../trace/decoder.ts";
 import { formatSeconds } from "../trace/units.ts";
 import { formatProblems } from "./console-report.ts";
@@ -23,6 +22,7 @@ import { pc } from "./output.ts";
 import { formatRules, replayOf, type ReportedSweep, describeUndecided } from "./sweep-report.ts";
 import { SURVEY_SEED } from "../lab/plan/survey.ts";
 import type { FailureGroup } from "../lab/search/groups.ts";
+import { SEARCH_FAMILIES, type SearchFamily } from "../sim/faults/actions.ts";
 
 const SITES_SHOWN = 25;
 const SITE_WIDTH = 52;
@@ -81,13 +81,13 @@ function formatSecondary(report: ReportedSweep): string[] {
 
 /** A cell has the actions that were tried, of those that are possible. */
 function formatCoverage(rows: readonly SiteCoverage[]): string[] {
-  const families = FAMILIES.filter((family) =>
+  const families = SEARCH_FAMILIES.filter((family) =>
     rows.some(({ actions }) => actions.some((one) => one.family === family)),
   );
   const shown = rows.filter(isReached).slice(0, SITES_SHOWN);
   const label = ({ site, isNew }: SiteCoverage): string => `${truncate(site, SITE_WIDTH)}${isNew ? " (new)" : ""}`;
   const width = Math.max("actions tried".length, ...shown.map((row) => label(row).length));
-  const cell = ({ actions }: SiteCoverage, family: Family): string => {
+  const cell = ({ actions }: SiteCoverage, family: SearchFamily): string => {
     const own = actions.filter((action) => action.family === family);
     const tried = own.filter(({ faults }) => faults > 0).length;
     const text = (own.length === 0 ? "–" : `${tried}/${own.length}`).padStart(family.length);

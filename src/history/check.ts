@@ -89,7 +89,7 @@ function split<Op, State>(
   return [...parts.values()];
 }
 
-interface Turn<Op, State> {
+interface SearchSlice<Op, State> {
   readonly partition: Partition<Op, State>;
   search?: Search<Op, State>;
 }
@@ -105,10 +105,10 @@ function searchAll<Op, State>(
 ): Pick<LinearizabilityResult, "verdict" | "layer" | "steps" | "counterexample" | "reason"> {
   const layer = "search";
   let { steps } = budget;
-  let turns: Turn<Op, State>[] = partitions.map((partition) => ({ partition }));
+  let turns: SearchSlice<Op, State>[] = partitions.map((partition) => ({ partition }));
   const room = { ints: CACHE_INTS_MAX };
   for (let round = FIRST_ROUND; turns.length > 0; round *= GROWTH) {
-    const undecided: Turn<Op, State>[] = [];
+    const undecided: SearchSlice<Op, State>[] = [];
     for (const turn of turns) {
       const search = (turn.search ??= turn.partition.search(room));
       const left = budget.stepsMax - steps;
@@ -129,7 +129,7 @@ function searchAll<Op, State>(
   return { verdict: "ok", layer, steps };
 }
 
-function reasonOf(turns: readonly Turn<unknown, unknown>[], stepsMax: number): string {
+function reasonOf(turns: readonly SearchSlice<unknown, unknown>[], stepsMax: number): string {
   const names = turns.map(({ partition }) => partition.name).filter((name) => name !== "");
   const where = names.length === 0 ? "" : ` of ${names.slice(0, 5).join(", ")}${names.length > 5 ? ", …" : ""}`;
   return `undecided after ${stepsMax} steps: neither an order${where} was found nor all were tried`;

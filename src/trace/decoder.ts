@@ -1,4 +1,4 @@
-import type { CallReader } from "./calls/call.ts";
+import type { CallReader, Protocol } from "./calls/call.ts";
 import type { Plain } from "./plain.ts";
 import type { TraceRecord } from "./record.ts";
 import type { Trace } from "./trace.ts";
@@ -13,7 +13,7 @@ export interface DecodedMessage {
 }
 
 /** Reads one application protocol on TCP connections. */
-export interface Decoder {
+export interface Decoder extends Protocol {
   /** Name of the protocol. */
   readonly protocol: string;
   /**

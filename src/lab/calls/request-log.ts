@@ -1,8 +1,8 @@
 // The requests of a run with their steps, across services. The console, the page and the exports all read this.
-import type { Call } from "../../trace/calls/call.ts";
+import { type Call, nameCall, nameConnection } from "../../trace/calls/call.ts";
 import { CallTracker } from "../../trace/calls/tracker.ts";
 import { replayTrace } from "../../trace/listeners.ts";
-import type { CallOrigin, SourceLine, Task } from "../../trace/origins.ts";
+import type { SourceLine, Task } from "../../trace/origins.ts";
 import type { Micros, PointRecord, RecordId } from "../../trace/record.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { findRunCatalog } from "../catalog/catalog.ts";
@@ -72,9 +72,7 @@ export function buildRequestLog(
   const requests = (origins?.tasks ?? []).map(({ caller: _, ...task }): OpenRequest => ({ ...task, steps: [] }));
   const findRequest = (task: number | undefined): OpenRequest | undefined =>
     task === undefined ? undefined : requests[task];
-  const callOrigins = new Map(
-    origins?.calls.map((one): [string, CallOrigin] => [`${nameConnection(one)} ${one.index}`, one]),
-  );
+  const callOrigins = new Map(origins?.calls.map((one) => [nameCall(one), one]));
   const pointOrigins = new Map(origins?.points.map((one) => [one.record, one]));
   const byConnection = new Map<string, Open<CallStep>[]>();
   const calls: CallStep[] = [];
@@ -89,7 +87,7 @@ export function buildRequestLog(
     if (phase !== "sent" || isFull(call.sent.time)) return;
     const key = nameConnection(call);
     const earlier = byConnection.get(key) ?? [];
-    const { task, stack = [], issuedAt } = callOrigins.get(`${key} ${earlier.length}`) ?? {};
+    const { task, stack = [], issuedAt } = callOrigins.get(call.id) ?? {};
     const request = findRequest(task);
     const step: CallStep = { type: "call", ...call.sent, node: call.from, call, request, stack, issuedAt };
     if (earlier.push(step) === 1) byConnection.set(key, earlier);
@@ -148,16 +146,4 @@ function linkServers(
     request.inbound = inbound;
     inbound.served = request;
   }
-}
-
-function nameConnection({
-  from,
-  port,
-  to,
-}: {
-  readonly from: string;
-  readonly port: number;
-  readonly to: string;
-}): string {
-  return `${from} ${port} ${to}`;
 }

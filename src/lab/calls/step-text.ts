@@ -19,7 +19,7 @@ export function describeBody({ request }: Call, { isBare }: Disclosure): string 
 /** The outcome as the caller saw it, or why it saw none. */
 export function describeAnswer({ answered, returned, received }: Call, { isBare }: Disclosure): string {
   if (answered === undefined) return received === undefined ? "never arrived" : "no answer";
-  const text = isBare && !/^\d{3}\b/.test(answered.text) ? answered.outcome : clean(answered.text);
+  const text = isBare ? (answered.kind ?? answered.outcome) : clean(answered.text);
   return returned === undefined ? `${text}, never received` : text;
 }
 

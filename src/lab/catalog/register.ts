@@ -9,6 +9,7 @@ import { explainIssues } from "../scenario/explain.ts";
 import { ScenarioError } from "../scenario/problems.ts";
 import { knownCode } from "../scenario/validate.ts";
 import { define } from "../scenario/definitions.ts";
+import type { Decoder } from "../../trace/decoder.ts";
 
 /** Makes a program known to scenarios under its name, and returns it. */
 export function registerProgram<Config>(program: Program<Config>): Program<Config> {
@@ -29,10 +30,12 @@ export function registerChecker(checker: Checker): Checker {
 }
 
 /** A pack as a project writes it. */
-export interface PackDefinition extends Omit<Pack, "programs" | "checkers"> {
+export interface PackDefinition extends Omit<Pack, "programs" | "checkers" | "decoders"> {
   /** Programs themselves, or definitions that also declare settings, states and records. */
   readonly programs?: readonly (AnyProgram | ProgramDefinition)[];
   readonly checkers?: readonly Checker[];
+  /** Without `describe`, the timeline shows the size of each segment. */
+  readonly decoders?: readonly (Omit<Decoder, "describe"> & Partial<Pick<Decoder, "describe">>)[];
 }
 
 /**
@@ -44,10 +47,19 @@ export interface PackDefinition extends Omit<Pack, "programs" | "checkers"> {
  */
 export function definePack(definition: PackDefinition): Pack {
   validate(definition);
-  const { programs = [], checkers = [] } = definition;
-  const pack = { ...definition, programs: programs.map(toDefinition), checkers: checkers.map(adaptChecker) };
+  const { programs = [], checkers = [], decoders = [] } = definition;
+  const pack = {
+    ...definition,
+    programs: programs.map(toDefinition),
+    checkers: checkers.map(adaptChecker),
+    decoders: decoders.map(toDecoder),
+  };
   define({ kind: "pack", name: pack.name, code: pack, origin: pack.name });
   return pack;
+}
+
+function toDecoder(decoder: NonNullable<PackDefinition["decoders"]>[number]): Decoder {
+  return decoder.describe === undefined ? { ...decoder, describe: () => undefined } : (decoder as Decoder);
 }
 
 function toDefinition(program: AnyProgram | ProgramDefinition): ProgramDefinition {
@@ -59,6 +71,7 @@ function toDefinition(program: AnyProgram | ProgramDefinition): ProgramDefinitio
 function validate(input: unknown): void {
   const any = z.unknown().optional();
   const named = z.array(z.looseObject({ name: z.string().min(1) })).optional();
+  const code = z.custom((value) => typeof value === "function", { error: "a function" }).optional();
   const list = z.array(z.unknown()).optional();
   const schema = z.strictObject({
     ...{ name: z.string().min(1), programs: named, workloads: named, checkers: named, probes: named },
@@ -71,9 +84,11 @@ function validate(input: unknown): void {
       story: any,
       draws: any,
       device: any,
-      drivers: any,
+      drivers: code,
     },
-    decoders: z.array(z.looseObject({ protocol: z.string().min(1) })).optional(),
+    decoders: z
+      .array(z.looseObject({ protocol: z.string().min(1), describe: code, readCalls: code, readValue: code }))
+      .optional(),
   });
   const { error } = schema.safeParse(input);
   if (error === undefined) return;

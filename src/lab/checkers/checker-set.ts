@@ -3,7 +3,7 @@ import type { TraceListener } from "../../trace/listeners.ts";
 import type { Verdict } from "../../trace/verdict.ts";
 import type { Checker } from "./checker.ts";
 import type { RunFacts } from "./facts.ts";
-import { Views } from "./views/views.ts";
+import { Views, type View } from "./views/views.ts";
 import { nearest } from "../../trace/nearest.ts";
 import { CheckerRun } from "./checker-run.ts";
 import { Needs } from "./needs.ts";
@@ -65,9 +65,12 @@ export class CheckerSet {
     catalogue: readonly Checker[];
     always?: readonly Checker[];
     isKept?: boolean;
+    /** Views of the whole run that the caller will {@link read}. */
+    views?: readonly View<TraceListener>[];
   }) {
     const { run, checks, catalogue, always = [], isKept = false } = options;
     this.#whole = { scope: WHOLE_RUN, views: new Views(run), runs: [] };
+    for (const view of options.views ?? []) this.read(view);
     const names = checks === "all" ? [checks] : checks;
     const named = names.filter((name) => name !== "all").map((name) => find(name, catalogue));
     const isAll = names.includes("all");
@@ -94,6 +97,10 @@ export class CheckerSet {
       return panels.length === 1 ? own : narrowListeners(own, scope);
     });
     this.listeners = panels.length === 1 ? listeners : [ALL_MEMBERS, ...listeners];
+  }
+
+  read<Fold extends TraceListener>(view: View<Fold>): Fold {
+    return this.#whole.views.of(view);
   }
 
   #findPanels({ scopes }: Checker): readonly Panel[] {

@@ -4,7 +4,7 @@ import { resolveNodes, type NodeGroup } from "../scenario/nodes.ts";
 import type { NodeSurvey, Survey } from "./survey.ts";
 
 /** The generated faults that are fair to a machine. */
-export interface Part {
+export interface FaultPermissions {
   /** The nodes that replace each other; empty for a client. */
   readonly group: readonly string[];
   /** Its calls may be delayed. */
@@ -16,11 +16,13 @@ export interface Part {
   /** Its process may end. */
   readonly mayEnd: boolean;
   readonly mayStepClock: boolean;
+  /** The program of a pack that it runs. */
+  readonly program?: string | undefined;
   /** Kinds of faults that cannot act on it. */
   readonly refuses: readonly string[];
 }
 
-const UNTOUCHED: Part = {
+const UNTOUCHED: FaultPermissions = {
   group: [],
   mayDelay: false,
   mayReset: false,
@@ -30,19 +32,19 @@ const UNTOUCHED: Part = {
   refuses: [],
 };
 
-/** Returns the part of each machine. Devices, one-off nodes and the entries of `finally` are never touched. */
-export type Cast = (node: string) => Part;
+/** Returns the permissions of each machine. Devices, one-off nodes and the entries of `finally` are never touched. */
+export type FindPermissions = (node: string) => FaultPermissions;
 
-export function createCast(scenario: Scenario, survey: Survey): Cast {
+export function createPermissions(scenario: Scenario, survey: Survey): FindPermissions {
   const { allow = [], spare = [] } = scenario.explore ?? {};
   const list = resolveNodes(scenario);
   const spared = new Set(spare.flatMap((name) => list.findMembers(name)));
   const stores = findStores(scenario);
   const seen = new Map<string, NodeSurvey>(survey.nodes.map((node) => [node.id, node]));
-  const parts = new Map<string, Part>();
+  const permissions = new Map<string, FaultPermissions>();
   for (const { spec, ids } of list.workloads) {
     const mayReset = spec.run === undefined || allow.includes("client-resets");
-    for (const id of ids) parts.set(id, { ...UNTOUCHED, mayDelay: true, mayReset });
+    for (const id of ids) permissions.set(id, { ...UNTOUCHED, mayDelay: true, mayReset });
   }
   for (const { spec, ids } of list.groups) {
     const definition = spec.run === undefined ? findDefinition(scenario, spec.program) : undefined;
@@ -55,10 +57,19 @@ export function createCast(scenario: Scenario, survey: Survey): Cast {
       const mayEnd = mayStall && atEnd !== "is-outside" && (!forgets || allow.includes("data-loss"));
       const refuses = definition?.refuses?.kinds ?? [];
       const mayStepClock = mayEnd && (gaps === undefined || gaps.clock !== undefined);
-      parts.set(id, { group: ids, mayDelay: true, mayReset: true, mayStall, mayEnd, mayStepClock, refuses });
+      permissions.set(id, {
+        group: ids,
+        mayDelay: true,
+        mayReset: true,
+        mayStall,
+        mayEnd,
+        mayStepClock,
+        refuses,
+        program: spec.program,
+      });
     }
   }
-  return (node) => parts.get(node) ?? UNTOUCHED;
+  return (node) => permissions.get(node) ?? UNTOUCHED;
 }
 
 /** True if the nodes of a group run a file of Node.js. */

@@ -7,7 +7,7 @@ import { formatDuration } from "../../trace/units.ts";
 import type { Draft } from "../pack/incident.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { resolveNodes } from "../scenario/nodes.ts";
-import { createCast, type Cast } from "./fault-permissions.ts";
+import { createPermissions, type FindPermissions } from "./fault-permissions.ts";
 import { drawing, findGeneratedKind } from "./generated-kinds.ts";
 import { retarget } from "./retarget.ts";
 import type { NodeSurvey, Survey } from "./survey.ts";
@@ -42,9 +42,9 @@ export function servicePlanArbitrary(
   const from = Math.ceil(survey.window[0] / MS) * MS;
   const to = Math.max(from + MS, Math.floor(Math.min(survey.window[1], survey.healedBy ?? Infinity) / MS) * MS);
   const all = kinds ?? CERTAIN.flatMap((name) => findGeneratedKind(name, scenario.catalog.faultKinds) ?? []);
-  const cast = createCast(scenario, survey);
+  const findPermissions = createPermissions(scenario, survey);
   const certain = all
-    .map((kind) => listChoices(kind, { scenario, survey, cast }))
+    .map((kind) => listChoices(kind, { scenario, survey, findPermissions }))
     .filter((choices) => choices.length > 0);
   // A plan whose kinds can act nowhere still gets them; the table of its sweep shows that they touched nothing.
   const targets = scenario.plan?.targets ?? ["random(1)"];
@@ -100,7 +100,7 @@ function draftArbitrary({ kind, target, lengthMin }: Choice, from: Micros, to: M
 
 function listChoices(
   kind: GeneratedKind,
-  { scenario, survey, cast }: { scenario: Scenario; survey: Survey; cast: Cast },
+  { scenario, survey, findPermissions }: { scenario: Scenario; survey: Survey; findPermissions: FindPermissions },
 ): Choice[] {
   const { family, program } = scenario.catalog.faultKinds.find(kind.kind) ?? {};
   if (program !== undefined) return [{ kind, target: undefined, lengthMin: 1_000 * MS }];
@@ -109,7 +109,7 @@ function listChoices(
   const pool = survey.nodes.filter(({ id }) => named.includes(id) || targets.includes("random(1)"));
   const roles = survey.hasLeader ? targets.filter((target) => isRole(target) && target !== "random(1)") : [];
   const usable = survey.nodes.flatMap((node) => {
-    const { mayStall, mayEnd, refuses } = cast(node.id);
+    const { mayStall, mayEnd, refuses } = findPermissions(node.id);
     const isFair = named.includes(node.id) || (kind.breaksPromises === true ? mayEnd : mayStall);
     const lengthMin = findLengthMin(kind.kind, family, node);
     return isFair && !refuses.includes(kind.kind) && lengthMin !== undefined ? [{ node, lengthMin }] : [];

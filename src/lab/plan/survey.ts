@@ -9,6 +9,7 @@ export interface Site {
   /** Its pattern: `api -> cache SET order:*`. */
   readonly name: string;
   readonly type: StepType;
+  readonly protocol?: string | undefined;
   /** The nodes of its first step. */
   readonly from: string;
   readonly to: string;

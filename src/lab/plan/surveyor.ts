@@ -70,6 +70,7 @@ export class Surveyor {
       const site = {
         name,
         type: step.type,
+        ...(step.protocol !== undefined && { protocol: step.protocol }),
         from: step.from,
         to: step.to,
         ...(isContested && ({ contested: access } as const)),

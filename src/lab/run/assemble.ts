@@ -25,6 +25,7 @@ import { resolveNodes } from "../scenario/nodes.ts";
 import { loadMachines } from "./machines.ts";
 import { Stack } from "../stack/stack.ts";
 import { createNodeNames } from "../scenario/check-calls.ts";
+import { callsView } from "../checkers/calls/calls-view.ts";
 
 export interface AssembleOptions extends Omit<KernelOptions, "trace"> {
   readonly seed: string;
@@ -79,7 +80,11 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
   const list = resolveNodes(scenario);
   const facts = scenario.faults.map((fault) => faultFacts(fault, catalog));
   const request = checkerRequest(scenario, machines, { faults: facts, mayAddFaults: options.steer !== undefined });
-  const checkers = new CheckerSet({ ...request, isKept: options.keepTrace ?? false });
+  const checkers = new CheckerSet({
+    ...request,
+    isKept: options.keepTrace ?? false,
+    views: options.notesOrigins === true ? [callsView] : [],
+  });
   const expects = new Expectations(scenario.expect, list, declaredStateKeys(scenario));
   const story = await createStory(scenario, nodes, list.finalIds);
   const outcomes = new OutcomeCounter();
@@ -99,7 +104,7 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
   checkers.onDone = () => {
     trace.reroute();
   };
-  const origins = options.notesOrigins === true ? await createOriginLog(trace, catalog) : undefined;
+  const origins = options.notesOrigins === true ? await createOriginLog(trace, catalog, checkers) : undefined;
   const shims = await shimsFor(specs, options, origins);
   const kernel = new Kernel({ ...toKernelLimits(scenario.limits), ...options, trace });
   const { network, disk } = scenario;
@@ -175,8 +180,12 @@ async function shimsFor(
   };
 }
 
-async function createOriginLog(trace: TraceWriter, { packs, decoders }: Catalog): Promise<OriginLog> {
+async function createOriginLog(
+  trace: TraceWriter,
+  { packs, decoders }: Catalog,
+  checkers: CheckerSet,
+): Promise<OriginLog> {
   const { OriginLog } = await import("./origins/origin-log.ts");
   const drivers = await Promise.all(packs.flatMap(({ drivers }) => drivers?.() ?? []));
-  return new OriginLog(trace, decoders, drivers.flat());
+  return new OriginLog(trace, { tracker: checkers.read(callsView), decoders, drivers: drivers.flat() });
 }

@@ -1,12 +1,6 @@
 import { z } from "zod";
 import { durationSchema } from "../../sim/faults/units.ts";
-
-/** The families of faults that a search tries, from mild to harsh. */
-export const FAMILIES = [
-  ...["no-faults", "delays", "losses", "pauses", "partitions"],
-  ...["clocks", "deployments", "kills", "power-loss", "mixed"],
-] as const;
-export type Family = (typeof FAMILIES)[number];
+import { SEARCH_FAMILIES } from "../../sim/faults/actions.ts";
 
 export const windowSchema = z.tuple([durationSchema(), durationSchema({ min: 1 })], {
   error: 'two times, such as ["2s", "40s"]',
@@ -15,8 +9,8 @@ export const windowSchema = z.tuple([durationSchema(), durationSchema({ min: 1 }
 /** Limits of the faults that `faultline explore` generates. */
 export const exploreSchema = z.strictObject({
   without: z
-    .array(z.enum(FAMILIES))
-    .refine((off) => FAMILIES.some((family) => family !== "mixed" && !off.includes(family)), {
+    .array(z.enum(SEARCH_FAMILIES))
+    .refine((off) => SEARCH_FAMILIES.some((family) => family !== "mixed" && !off.includes(family)), {
       error: "a list that leaves at least one family other than mixed",
     })
     .default([])

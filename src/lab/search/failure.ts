@@ -4,9 +4,9 @@ import type { Outcome, RunResult } from "../../trace/result.ts";
 import type { Trace } from "../../trace/trace.ts";
 import type { Verdict, Violation } from "../../trace/verdict.ts";
 import { findTrigger } from "../../trace/why/causal-chain.ts";
-import type { Family } from "../scenario/explore-schema.ts";
 import { fitsMasked, MASK } from "../../trace/secrets/masks.ts";
 import type { RunNumber } from "./sweep/plan.ts";
+import type { SearchFamily } from "../../sim/faults/actions.ts";
 
 /** Stored facts about a failed run. */
 export interface Failure {
@@ -24,7 +24,7 @@ export interface Failure {
   readonly records: number;
   readonly digest: string;
   /** In a search: the family of its run. */
-  readonly family?: Family;
+  readonly family?: SearchFamily;
   /** Violated rules other than the one that its fingerprint names. */
   readonly also?: readonly { readonly rule: string; readonly message: string }[];
 }

@@ -2,7 +2,6 @@
 import type { RunResult } from "../../trace/result.ts";
 import { isStartOrder } from "../plan/generate-plan.ts";
 import type { Survey } from "../plan/survey.ts";
-import type { Family } from "../scenario/explore-schema.ts";
 import type { LoadedScenario } from "../scenario/model.ts";
 import { explainRun } from "./explain-run.ts";
 import type { Failure } from "./failure.ts";
@@ -12,6 +11,7 @@ import { shrinkFailure, type Finding, type ShrinkLimits } from "./shrink/finding
 import { compareFamilies, findFamily } from "./sites/families.ts";
 import { scenarioAt, type SweepResult } from "./sweep/result.ts";
 import { createJudge, findStrategy, type SweepSource } from "./sweep/run-batch.ts";
+import type { SearchFamily } from "../../sim/faults/actions.ts";
 
 const SHRINK_RUNS = 200;
 /** A run that keeps more faults than these failed by a coincidence, so other runs of its signature are shrunk too. */
@@ -23,7 +23,7 @@ export interface SearchFinding extends Finding {
   readonly failure: Failure;
   readonly template: LoadedScenario;
   /** The family of the faults that remain. */
-  readonly family: Family;
+  readonly family: SearchFamily;
 }
 
 /** The signatures that can be shrunk. Two runs that differ have no failure to keep. */
@@ -77,5 +77,5 @@ async function shrinkRun(failure: Failure, options: FindingOptions): Promise<Sea
   const judge = createJudge(source);
   const finding = await shrinkFailure(written(), { seed, judge, signature, searched, runs, signal, onStep });
   const faults = finding?.input.faults?.filter((fault) => !isStartOrder(fault)) ?? [];
-  return finding && { ...finding, failure, template, family: findFamily(faults) };
+  return finding && { ...finding, failure, template, family: findFamily(faults, template.scenario.catalog.faultKinds) };
 }

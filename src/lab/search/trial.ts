@@ -2,17 +2,17 @@
 // shrinker differ only in these two.
 import type { RunResult } from "../../trace/result.ts";
 import type { FinishedRun, RunOptions } from "../run/run-once.ts";
-import type { Family } from "../scenario/explore-schema.ts";
 import type { LoadedScenario } from "../scenario/model.ts";
 import type { Failure } from "./failure.ts";
 import { runAlone } from "./run-alone.ts";
+import type { SearchFamily } from "../../sim/faults/actions.ts";
 
 /** A run that a strategy made. */
 export interface Trial extends FinishedRun {
   /** Returns the run as an ordinary scenario, which gives the same digest at the same seed. */
   readonly written: () => LoadedScenario;
   /** In a search: the family of the run, and the generated faults that started. */
-  readonly family?: Family;
+  readonly family?: SearchFamily;
   readonly hits?: readonly { readonly site: string; readonly action: { readonly name: string } }[];
 }
 

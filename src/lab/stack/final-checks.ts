@@ -17,7 +17,7 @@ export interface FinalCheck {
 }
 
 /** Runs the entries of `finally` in order, and records one point `finally.verdict` for each. */
-export class Finale implements TraceListener {
+export class FinalChecks implements TraceListener {
   readonly triggers = ["state:process", "point:finally.result"];
   readonly #cluster: Cluster;
   readonly #output: LastLines;

@@ -7,7 +7,7 @@ import { formatDuration } from "../../trace/units.ts";
 import { stateRulesIn } from "../scenario/check-states.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { endsWithWorkloads, workloadsEnd } from "../scenario/timeline.ts";
-import { Finale, type FinalCheck } from "./final-checks.ts";
+import { FinalChecks, type FinalCheck } from "./final-checks.ts";
 import { StartOrder, type StartRule } from "./start-order.ts";
 import { Supervisor, type RestartPolicy } from "./supervisor.ts";
 import { WorkloadEnds, type ClientEnd } from "./workload-ends.ts";
@@ -35,7 +35,7 @@ export class Stack {
   readonly #order: StartOrder;
   readonly #supervisor: Supervisor;
   readonly #workloads: WorkloadEnds;
-  readonly #finale: Finale;
+  readonly #finalChecks: FinalChecks;
   /** Time at which workloads and faults had ended. */
   #settledAt: Micros | undefined;
 
@@ -51,10 +51,11 @@ export class Stack {
     this.#order = new StartOrder(cluster, plan.starts, this.#output);
     this.#supervisor = new Supervisor(cluster, plan.restarts, () => this.#faults);
     this.#workloads = new WorkloadEnds(cluster, plan.clients);
-    this.#finale = new Finale(cluster, plan.finals, this.#output);
+    this.#finalChecks = new FinalChecks(cluster, plan.finals, this.#output);
     const hasEnd = endsWithWorkloads(scenario);
     const followsClients = hasEnd || plan.clients.some(({ isScript }) => isScript);
-    for (const listener of [this.#output, this.#order, this.#supervisor, this.#finale]) cluster.trace.listen(listener);
+    for (const listener of [this.#output, this.#order, this.#supervisor, this.#finalChecks])
+      cluster.trace.listen(listener);
     if (followsClients) cluster.trace.listen(this.#workloads);
     this.#order.startDue();
     this.#faults = options.scheduleFaults();
@@ -71,7 +72,7 @@ export class Stack {
     const { isOpenEnded, duration } = this.#scenario;
     if (waits.length > 0 || !endsWithWorkloads(this.#scenario)) return waits;
     const limit = `${isOpenEnded ? "the limit of a run without duration" : "duration"}, ${formatDuration(duration)}`;
-    const { running } = this.#finale;
+    const { running } = this.#finalChecks;
     if (running !== undefined)
       return [`The final check ${running.label} had not ended at ${limit}. ${this.#output.quote(running.id)}`];
     const [client] = this.#settledAt === undefined ? this.#workloads.unfinished(duration) : [];
@@ -83,7 +84,7 @@ export class Stack {
   readonly #poll = (): void => {
     const { kernel } = this.#cluster;
     if (this.#settledAt === undefined && this.#isQuiet(kernel.now)) this.#settle(kernel.now);
-    const isOver = this.#finale.isDone && kernel.now > (this.#settledAt ?? Infinity) + this.#recovery;
+    const isOver = this.#finalChecks.isDone && kernel.now > (this.#settledAt ?? Infinity) + this.#recovery;
     if (!isOver && !this.#isStuck()) this.#cluster.at(kernel.now + POLL, this.#poll);
     else if (this.#scenario.isOpenEnded) kernel.stop();
   };
@@ -106,7 +107,7 @@ export class Stack {
       if (role === "node" && process?.value === "down" && ENDS_BY_FAULTS.includes(process.fields["reason"]))
         cluster.restart(id);
     }
-    this.#finale.begin();
+    this.#finalChecks.begin();
   }
 
   /** True if a node that others wait for has ended, and nothing will start it again. */

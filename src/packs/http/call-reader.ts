@@ -37,6 +37,10 @@ class HttpRequest implements CallRequest {
     return ["GET", "HEAD", "OPTIONS"].includes(this.#head.method);
   }
 
+  get change(): CallRequest["change"] {
+    return this.#head.method === "POST" ? "adds" : undefined;
+  }
+
   get assigns(): CallRequest["assigns"] {
     const isBlind = this.#head.method === "PUT" && getHeader(this.#head, "if-match") === undefined;
     return isBlind ? { name: "body", value: this.field("body") ?? "" } : undefined;
@@ -145,7 +149,8 @@ export class HttpCallReader implements CallReader {
       this.#body = "";
       const request = this.#unanswered.shift();
       if (request === undefined) continue;
-      found.push({ request, text: `${status} ${reason}`.trimEnd(), outcome: classifyStatus(status), details });
+      const text = `${status} ${reason}`.trimEnd();
+      found.push({ request, text, kind: text, outcome: classifyStatus(status), details });
       this.#isUpgraded = status === 101 || (status < 300 && request.operation.startsWith("CONNECT "));
       if (this.#isUpgraded) break;
     }

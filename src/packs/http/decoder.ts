@@ -9,6 +9,16 @@ export const httpDecoder: Decoder = {
   protocol: "http",
   describe: describeHead,
   readCalls: (opening) => (OPENING.test(opening) ? new HttpCallReader() : undefined),
+  isForServices: true,
+  remedies: {
+    "lost-update": "Make the write conditional: send the `ETag` of the read as `If-Match`, and read again after a 412.",
+    "check-then-act": "Let the server decide in one step, with `If-Match` or `If-None-Match`.",
+  },
+  describeSpan(text, answer) {
+    const [, method, path, query] = /^(\S+) ([^?]*)(?:\?(.*))?/.exec(text) ?? [];
+    const status = answer === undefined ? undefined : Number.parseInt(answer);
+    return { "http.request.method": method, "url.path": path, "url.query": query, "http.response.status_code": status };
+  },
 };
 
 function describeHead(data: string): DecodedMessage | undefined {

@@ -14,6 +14,7 @@ const SCRIPT = /^(EVAL|EVALSHA|FCALL)(_RO)?$/;
 /** Commands that did nothing if they answer nil or 0. */
 const CONDITIONAL =
   /^(SET|[HM]?SETNX|RENAMENX|S(ADD|REM|MOVE|POP)|[HZX]?DEL|UNLINK|[LZ]REM|XACK|GETDEL|P?EXPIRE(AT)?|B?[LR]POP|B?RPOPLPUSH|B?LMOVE|[LR]PUSHX|EXEC)$/;
+const ADDING = /^([LR]PUSH|XADD|[HZ]?INCR\w*|DECR\w*)$/;
 const HANDSHAKE = /^(HELLO|AUTH|CLIENT|INFO|SELECT|READONLY|COMMAND|CONFIG|SCRIPT|PING|QUIT|MULTI)$/;
 const READ =
   /^([HM]?GET|HMGET|HGETALL|H?EXISTS|P?TTL|TYPE|KEYS|[HSZ]?SCAN|H(KEYS|VALS)|(STR|[HLX])LEN|L(INDEX|RANGE|POS)|S(MEMBERS|M?ISMEMBER|CARD)|Z(CARD|COUNT|SCORE|(REV)?RAN(K|GE.*))|X(REV)?RANGE|XREAD|\w+_RO|(UN)?WATCH)$/;
@@ -77,6 +78,10 @@ class Command implements CallRequest {
 
   #format(words: readonly string[]): string {
     return words.map((word) => truncate(decodeUtf8(word), WORD_MAX)).join(" ");
+  }
+
+  get change(): CallRequest["change"] {
+    return ADDING.test(this.name) ? "adds" : this.name === "DEL" || this.name === "UNLINK" ? "removes" : undefined;
   }
 
   get isHandshake(): boolean {

@@ -12,6 +12,11 @@ export const respDecoder: Decoder = {
     /^\*\d+\r\n\$/.test(opening) || (port === 6379 && /^[a-z].*\r?\n/i.test(opening))
       ? new RespCallReader()
       : undefined,
+  remedies: {
+    "lost-update": "Read and write in one step: a Lua script, `WATCH`, or a command such as `INCRBY` or `SET … NX`.",
+    "check-then-act": "Check and write in one step: `SET … NX`, or a Lua script that also checks the lock.",
+  },
+  readValue: ({ text }) => (text === "nil" ? null : text.startsWith("list of ") ? undefined : text),
 };
 
 /** A command as clients send it: a list of texts, each with its length. */

@@ -80,7 +80,15 @@ export class ConnectionSteps {
     let cut: number | undefined;
     for (const request of requests) {
       const { operation, kind } = request;
-      const step: Step = { type: "call", from: barrier.env.id, to: connection.peer, operation, kind, request };
+      const step: Step = {
+        type: "call",
+        from: barrier.env.id,
+        to: connection.peer,
+        operation,
+        kind,
+        request,
+        protocol: exchange.conversation.decoder?.protocol,
+      };
       const faults = this.#match(step, { connection, index: exchange.count++ });
       exchange.open.set(request, { step, faults, overtaken: this.#listOvertaken(request, exchange) });
       if (this.#start(writer, step, faults, "before")) cut ??= request.offset ?? 0;

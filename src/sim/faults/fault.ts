@@ -18,6 +18,7 @@ import { targetSchema, type NodeId, type Target } from "./targets.ts";
 import { atCallSchema, isAtCall, isTriggered, whenSchema, type AtCall, type Trigger } from "./trigger.ts";
 import { durationSchema } from "./units.ts";
 import type { FaultNarration } from "./words.ts";
+import type { FaultAction } from "./actions.ts";
 
 export const commonFields = {
   id: z
@@ -160,6 +161,8 @@ export interface FaultDefinition<Spec> {
   ends?(fault: FaultNarration): string;
   /** Generator for random plans, or the reason why there is none. */
   readonly draws?: Draws | string;
+  /** The ways in which `explore` tries it at calls. */
+  readonly actions?: readonly FaultAction[];
   /** Takes effect at this moment. @returns its ends, if there is anything to undo; calling one twice is the same as once. */
   start(context: FaultContext<Spec>): Ends;
 }

@@ -26,6 +26,11 @@ export interface CallRequest {
   readonly summary?: string;
   /** The value that it sets, whatever was there before. Absent for a relative or conditional change. */
   readonly assigns?: { readonly name: string; readonly value: string } | undefined;
+  /**
+   * `creates`: it makes a new row or document. `adds`: it has another effect each time, as an increment does. `removes`: it
+   * deletes its subject, and so counts as a change even where there was nothing to delete.
+   */
+  readonly change?: "creates" | "adds" | "removes" | undefined;
   /** True if it changes nothing. */
   readonly isRead?: boolean;
   /** The key, table or route that it is about, without ids; and the ids that it names. */
@@ -57,6 +62,8 @@ export interface CallAnswer {
   readonly request: CallRequest;
   /** A few words: `201 Created`, `nil`. */
   readonly text: string;
+  /** The answer without any data, for a page that omits data; default its outcome. */
+  readonly kind?: string;
   /** `ok`: the server did it. `rejected`: a working server did nothing, as with 404. `failed`: the server could not, as with 503. */
   readonly outcome: "ok" | "rejected" | "failed";
   /**
@@ -82,7 +89,12 @@ export interface CallEvent {
 
 /** A call as far as the records show it. Its optional parts appear as the run goes on. */
 export interface Call {
+  /** Unique in its run: see {@link nameCall}. */
+  readonly id: string;
+  /** Its number among the calls from this port to this node, from 0. */
+  readonly index: number;
   readonly protocol: string;
+  readonly decoder: Protocol;
   readonly from: string;
   readonly to: string;
   /** The caller's port, which identifies the connection. */
@@ -105,6 +117,38 @@ export interface Call {
   readonly commits?: readonly Call[];
   /** The server's own statement on whether the call had an effect. */
   readonly effect?: CallEvent & { readonly hasHappened: boolean };
+}
+
+export type CallEnds = Pick<Call, "from" | "port" | "to">;
+
+export function nameConnection({ from, port, to }: CallEnds): string {
+  return `${from} ${port} ${to}`;
+}
+
+export function nameCall(call: CallEnds & Pick<Call, "index">): string {
+  return `${nameConnection(call)} ${call.index}`;
+}
+
+/** The patterns of an explanation that a protocol can have a remedy for. */
+export type PatternName = "lost-update" | "check-then-insert" | "check-then-act" | "effect-twice";
+
+/** The facts and words of a protocol that explanations and reports use. Where one is absent, they say nothing. */
+export interface Protocol {
+  /** True if a program handles each call as a request of its own, and may make calls for it. */
+  readonly isForServices?: boolean;
+  /** Advice in one sentence; backticks mark code. */
+  readonly remedies?: Readonly<Partial<Record<PatternName, string>>>;
+  /**
+   * Returns the value that a read found for the field that a write assigns, in the row or key with this id.
+   *
+   * @returns `null` if the row or key was absent, and `undefined` if the answer does not show it.
+   */
+  readValue?(
+    answer: Omit<CallAnswer, "request">,
+    wanted: { readonly name: string | undefined; readonly id: string },
+  ): string | null | undefined;
+  /** Attributes of a call for OpenTelemetry; default those of a database. @param text  The call, with secrets masked. */
+  describeSpan?(text: string, answer: string | undefined): Readonly<Record<string, string | number | undefined>>;
 }
 
 /** The part of a {@link Call} that has just appeared. */

@@ -9,8 +9,8 @@ const NOTHING: readonly never[] = [];
 
 /** The bytes of one connection as requests and answers. The client's first bytes select the decoder. */
 export class Conversation {
-  /** Empty until a decoder has recognised the connection. */
-  protocol = "";
+  /** The decoder that has recognised the connection. */
+  decoder: Decoder | undefined;
   readonly #decoders: readonly Decoder[];
   readonly #port: number;
   #reader: CallReader | undefined;
@@ -43,7 +43,7 @@ export class Conversation {
       if (reader === undefined) continue;
       this.#reader = reader;
       this.#opening = "";
-      this.protocol = decoder.protocol;
+      this.decoder = decoder;
       return earlier === ""
         ? reader.readRequests(data)
         : [...reader.readRequests(earlier), ...reader.readRequests(data)];

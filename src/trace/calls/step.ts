@@ -20,6 +20,8 @@ export interface Step {
   /** The operation without ids and values. */
   readonly kind: string;
   readonly request?: CallRequest;
+  /** Of a call: the name of its decoder. */
+  readonly protocol?: string | undefined;
 }
 
 /** The type of step that a pattern's operation names with its first word. */

@@ -1,7 +1,7 @@
 import type { Decoder } from "../decoder.ts";
 import type { TraceListener } from "../listeners.ts";
 import type { DeliveredRecord, PointRecord, SentRecord, TraceRecord } from "../record.ts";
-import type { Call, CallEvent, CallPhase, CallRequest } from "./call.ts";
+import { type Call, type CallEvent, type CallPhase, type CallRequest, nameConnection } from "./call.ts";
 import { Conversation } from "./conversation.ts";
 import { classifyStatus } from "./http-status.ts";
 
@@ -60,6 +60,7 @@ class Stream {
 }
 
 interface Connection {
+  readonly name: string;
   readonly from: string;
   readonly to: string;
   readonly port: number;
@@ -90,6 +91,8 @@ export class CallTracker implements TraceListener {
   readonly #decoders: readonly Decoder[];
   /** By the caller's port, which few connections share. */
   readonly #connections = new Map<number, Connection[]>();
+  /** Number of calls by the name of their connection. A restarted process uses its ports again. */
+  readonly #counts = new Map<string, number>();
   readonly #tentative = new WeakMap<CallRequest, OpenCall>();
   readonly #listeners: ((call: Call, phase: CallPhase) => void)[] = [];
 
@@ -159,7 +162,7 @@ export class CallTracker implements TraceListener {
       const [call] = waiting;
       if (call === undefined) return;
       const status = Number(fields["status"]);
-      call.answered = { ...event, text: `${status}`, outcome: classifyStatus(status) };
+      call.answered = { ...event, text: `${status}`, kind: `${status}`, outcome: classifyStatus(status) };
       this.#emit(call, "answered");
     } else if (name === "call.waits") {
       const [call] = waiting;
@@ -178,6 +181,7 @@ export class CallTracker implements TraceListener {
   #open(from: string, to: string, { sport: port, dport: serverPort }: Segment): void {
     this.#forget(from, port, to);
     const connection: Connection = {
+      name: nameConnection({ from, port, to }),
       from,
       to,
       port,
@@ -205,10 +209,13 @@ export class CallTracker implements TraceListener {
   }
 
   #readRequests(connection: Connection, segment: Segment, sent: CallEvent): void {
-    const { from, to, port, conversation, requests, partial } = connection;
-    const calls = conversation
-      .readRequests(requests.send(segment))
-      .map((request): OpenCall => ({ protocol: conversation.protocol, from, to, port, request, sent }));
+    const { name, from, to, port, conversation, requests, partial } = connection;
+    const calls = conversation.readRequests(requests.send(segment)).map((request): OpenCall => {
+      const decoder = conversation.decoder as Decoder;
+      const index = this.#counts.get(name) ?? 0;
+      this.#counts.set(name, index + 1);
+      return { id: `${name} ${index}`, index, protocol: decoder.protocol, decoder, from, to, port, request, sent };
+    });
     connection.partial = undefined;
     for (const call of partial === undefined ? calls : [partial, ...calls]) {
       if (call.request.isPartial === true) connection.partial = call;

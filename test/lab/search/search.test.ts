@@ -6,8 +6,8 @@ import { mergeSweeps } from "../../../src/lab/search/sweep/merge.ts";
 import { exitCodeOfSweep, sweepJson } from "../../../src/lab/search/sweep/result.ts";
 import { sweep } from "../../../src/lab/search/sweep/sweep.ts";
 import { runScenario, surveyScenario } from "../../../src/lab/plan/run-scenario.ts";
-import { FAMILIES } from "../../../src/lab/scenario/explore-schema.ts";
 import { createProject, ONCE, ORDERS, PAY, shop } from "./services.ts";
+import { SEARCH_FAMILIES } from "../../../src/sim/faults/actions.ts";
 
 const { load } = createProject();
 
@@ -35,7 +35,7 @@ describe("a search", () => {
 
   it("takes the families from mild to harsh, and each run repeats from its list of faults", async () => {
     const runs = await runsOf(shop("{ KEY: 1 }"), 10);
-    expect(runs.map(({ family }) => family)).toEqual(FAMILIES);
+    expect(runs.map(({ family }) => family)).toEqual(SEARCH_FAMILIES);
     expect(runs.filter(({ hits }) => hits.length > 0).length).toBeGreaterThanOrEqual(8);
     for (const { result, written } of runs) {
       expect(result.outcome).toBe("holds");
@@ -102,7 +102,7 @@ describe("the faults of a search", () => {
     workload: [{ run: ./buyer.mjs, after: api }]
     finally: [{ run: ./buyer.mjs }]`;
   const aimsOf = async (yaml: string) =>
-    (await searchOf(yaml)).space.aims.map(({ site, action }) => `${action.name}: ${site.name}`);
+    (await searchOf(yaml)).space.targets.map(({ site, action }) => `${action.name}: ${site.name}`);
 
   it("spare clients, their connections, one-off nodes, stubs and a store's data", async () => {
     const aims = await aimsOf(STACK);
@@ -123,7 +123,7 @@ describe("the faults of a search", () => {
   });
 
   it("outlast a lease of 30 s, and leave more time to settle after that", async () => {
-    const off = FAMILIES.filter((family) => family !== "pauses").join(", ");
+    const off = SEARCH_FAMILIES.filter((family) => family !== "pauses").join(", ");
     const runs = await runsOf(`${STACK}\n    explore: { without: [${off}] }`, 8);
     const long = runs.find(({ result }) => result.faults.some((fault) => fault.stoppedAt - fault.startedAt === 37e6));
     expect(long?.written().scenario.explore?.settle).toBe(74e6);

@@ -1,4 +1,7 @@
-import { describe, expect, it } from "vitest";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { shrink, type Attempt } from "../../../src/lab/search/shrink/shrink.ts";
 import { asFound, shrunkName } from "../../../src/lab/search/shrink/shrunk-file.ts";
 import { readYaml } from "../../../src/lab/scenario/load-yaml.ts";
@@ -6,7 +9,7 @@ import type { FaultInput, ScenarioInput } from "../../../src/lab/scenario/model.
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
 import { parseDuration } from "../../../src/trace/units.ts";
 import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
-import { scenarioYaml } from "../../../src/lab/search/shrink/write-finding.ts";
+import { scenarioYaml, writeScenario } from "../../../src/lab/search/shrink/write-finding.ts";
 
 const crash = (id: string, at: string): FaultInput => ({ id, kind: "crash", node: "n1", at, for: "900ms" });
 const input: ScenarioInput = {
@@ -117,9 +120,17 @@ describe("the file of a shrunk scenario", () => {
   });
 
   it("runs the code first whose names it uses", async () => {
-    const options = { folder: "scenarios/corpus", codeFile: "scenarios/own.ts" };
-    expect(await shrunkText(asFound(input, name, found), options)).toContain('import "../own.ts";\n\nexport default {');
-    expect(await shrunkText(input, { folder: ".", codeFile: "own.ts" })).toContain('import "./own.ts";');
+    const folder = mkdtempSync(join(tmpdir(), "faultline-shrunk-"));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    mkdirSync(join(folder, "corpus"));
+    const origin = {
+      ...checkScenario(input, createCatalog()).loaded!,
+      source: { path: join(folder, "own.ts"), sha256: "" },
+    };
+    const written = async (path: string) =>
+      readFileSync((await writeScenario(join(folder, path), input, origin)).path, "utf8");
+    expect(await written("corpus/found.ts")).toContain('import "../own.ts";\n\nexport default {');
+    expect(await written("found.ts")).toContain('import "./own.ts";');
   });
 
   it("has a name that scenarios may have, however long its parts are", () => {

@@ -14,7 +14,7 @@ export function chooseRequests(
   race: Race | undefined,
   repetition: Repetition | undefined,
 ): Request[] {
-  const { requests, blows, namedSteps, violation } = evidence;
+  const { requests, hits, namedSteps, violation } = evidence;
   const all = new Set(requests);
   const chosen = new Set<Request>();
   const add = (candidates: readonly (Request | undefined)[], most = COLUMNS_MAX): void => {
@@ -32,7 +32,7 @@ export function chooseRequests(
         .map((step) => (step.type === "call" && !all.has(step.request as Request) ? step.served : step.request))
         .reverse(),
     );
-  if (!hasPattern || blows.length <= COLUMNS_MAX) add(blows.toReversed().flatMap((blow) => blow.requests.slice(0, 1)));
+  if (!hasPattern || hits.length <= COLUMNS_MAX) add(hits.toReversed().flatMap((hit) => hit.requests.slice(0, 1)));
   if (hasPattern) return sortByTime(chosen);
   const named = requests.filter((one) => one.time <= violation.time && !isInner(one) && namesWord(one, evidence));
   add(named.filter(isChanging));

@@ -8,7 +8,7 @@ import type { Verdict, Violation } from "../../../trace/verdict.ts";
 import type { CallStep, Request, RequestLog, RequestStep } from "../request-log.ts";
 
 /** A fault that acted, and the step and request that it met. */
-export interface Blow {
+export interface FaultHit {
   readonly fault: FaultOutcome;
   /** Its line in the story, without the call. */
   readonly sentence: string;
@@ -29,11 +29,11 @@ export interface Evidence {
   readonly namedSteps: readonly RequestStep[];
   /** Ids and values in the violation's own words. */
   readonly words: ReadonlySet<string>;
-  readonly blows: readonly Blow[];
+  readonly hits: readonly FaultHit[];
 }
 
 /** Faults beyond these are weather: a run that was not shrunk. */
-const BLOWS_MAX = 12;
+const HITS_MAX = 12;
 
 /** @returns `undefined` for a run that broke no rule. */
 export function gatherEvidence(result: RunResult, log: RequestLog, origins: Origins): Evidence | undefined {
@@ -50,8 +50,8 @@ export function gatherEvidence(result: RunResult, log: RequestLog, origins: Orig
     ...log.points.filter(({ record }) => records.has(record)),
   ].sort((a, b) => a.record - b.record);
   const acted = result.faults.filter(({ touched, startedAt }) => touched > 0 && startedAt <= violation.time);
-  const blows = acted.slice(-BLOWS_MAX).map((fault) => describeBlow(fault, { result, log, origins, members }));
-  return { verdict, violation, log, requests, namedSteps, words: listWords(result, violation), blows };
+  const hits = acted.slice(-HITS_MAX).map((fault) => describeHit(fault, { result, log, origins, members }));
+  return { verdict, violation, log, requests, namedSteps, words: listWords(result, violation), hits };
 }
 
 /** A broken rule about data says more than the crash beside it. */
@@ -81,7 +81,7 @@ interface Run {
   readonly members: ReadonlySet<string>;
 }
 
-function describeBlow(fault: FaultOutcome, { result, log, origins, members }: Run): Blow {
+function describeHit(fault: FaultOutcome, { result, log, origins, members }: Run): FaultHit {
   const origin = origins.faults.find((one) => one.fault === fault.id);
   const own = origin?.task === undefined ? undefined : log.requests[origin.task];
   const call =

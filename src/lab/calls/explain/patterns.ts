@@ -33,14 +33,14 @@ export function findEffect({ request, effect, answered, commit }: Call): CallEve
 /** The race that bears most on the violation. Programs also overwrite values on purpose, so one without a link does not count. */
 export function findRace(evidence: Evidence): Race | undefined {
   const races = listRaces(evidence.requests);
-  const isOnlyKind = new Set(races.map(({ name }) => name)).size === 1 && evidence.blows.length === 0;
+  const isOnlyKind = new Set(races.map(({ name }) => name)).size === 1 && evidence.hits.length === 0;
   const named = new Set(evidence.namedSteps.map(findOwner));
-  const hit = new Set(evidence.blows.flatMap(({ requests }) => requests));
+  const struck = new Set(evidence.hits.flatMap(({ requests }) => requests));
   const score = ({ write, between, name, id, otherRead }: Race): number => {
     const both = [write.request, between.request] as Request[];
     const links =
       4 * both.filter((one) => named.has(one)).length +
-      3 * Number(both.some((one) => hit.has(one))) +
+      3 * Number(both.some((one) => struck.has(one))) +
       2 * Number(evidence.words.has(id) || evidence.violation.message.split(/[^\w.]+/).includes(name)) +
       Number(isOnlyKind && named.size === 0);
     return links === 0 ? 0 : 2 * links + Number(otherRead !== undefined);
@@ -88,9 +88,9 @@ function appliedAt({ call }: CallStep): number {
 }
 
 function findRaceOf(write: CallStep, earlier: readonly CallStep[]): Race | undefined {
-  const { subject, assigns, operation } = write.call.request;
+  const { subject, assigns, change } = write.call.request;
   // A relative or conditional change sees what is there.
-  if (assigns === undefined && !operation.startsWith("INSERT ")) return undefined;
+  if (assigns === undefined && change !== "creates") return undefined;
   const read = findRead(write);
   if (read === undefined || subject === undefined) return undefined;
   // A read that waited for a lock sees the row as it is at its answer; any other as it was on arrival.
@@ -98,9 +98,7 @@ function findRaceOf(write: CallStep, earlier: readonly CallStep[]): Race | undef
   const between = earlier.findLast((other) => {
     const effect =
       findEffect(other.call) ??
-      (other.call.request.assigns === undefined &&
-      other.call.request.isTentative !== true &&
-      other.call.request.operation.startsWith("DEL ")
+      (other.call.request.isTentative !== true && other.call.request.change === "removes"
         ? other.call.answered
         : undefined);
     return other.request !== write.request && effect !== undefined && effect.record > seenAt;
@@ -138,7 +136,7 @@ export function findRepetition(evidence: Evidence): Repetition | undefined {
     .sort((a, b) => a.record - b.record)) {
     const { to, request } = step.call;
     const isAdding =
-      /^(POST|INSERT|[LR]PUSH|XADD|INCR\w*|DECR\w*) /.test(request.operation) && request.idempotencyKey === undefined;
+      (request.change === "adds" || request.change === "creates") && request.idempotencyKey === undefined;
     if (!isAdding || findEffect(step.call) === undefined || !callNamesWord(step, words)) continue;
     const key = `${to} ${request.field?.("") ?? request.operation}`;
     const earlier = seen.get(key);
@@ -148,24 +146,10 @@ export function findRepetition(evidence: Evidence): Repetition | undefined {
   return undefined;
 }
 
-/** The value that a read returned for a race's subject, if its answer shows it. */
-export function findReadValue({ call: { answered } }: CallStep, { write, id }: Race): string | undefined {
-  const { rows, columns, rowCount } = (answered?.details ?? {}) as {
-    rows?: string[][];
-    columns?: string[];
-    rowCount?: number;
-  };
-  if (rowCount === 0) return "no row";
-  if (rowCount === undefined)
-    return answered?.text.startsWith("list of ") === true || /^\d{3} [A-Z]/.test(answered?.text ?? "")
-      ? undefined
-      : answered?.text;
-  const index =
-    columns?.findIndex(
-      (column) =>
-        column.split(/[._]/).at(-1) === write.call.request.assigns?.name || column === write.call.request.assigns?.name,
-    ) ?? -1;
-  const matching = rows?.filter((row) => row.some((value, i) => i !== index && value === id)) ?? [];
-  const row = rowCount === 1 ? rows?.[0] : matching.length === 1 ? matching[0] : undefined;
-  return row?.[index];
+/** The value that a read returned for a race's subject, if its answer shows it; `null` if the subject was absent. */
+export function findReadValue(
+  { call: { answered, decoder } }: CallStep,
+  { write, id }: Race,
+): string | null | undefined {
+  return answered && decoder.readValue?.(answered, { name: write.call.request.assigns?.name, id });
 }

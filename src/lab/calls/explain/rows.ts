@@ -7,7 +7,7 @@ import { maskSecrets } from "../../../trace/secrets/masks.ts";
 import { findMainFile, findPlace } from "../places.ts";
 import type { CallStep, Request, RequestStep } from "../request-log.ts";
 import { describeAnswer, describeCall, describePoint } from "../step-text.ts";
-import { callNamesWord, type Blow, type Evidence } from "./evidence.ts";
+import { callNamesWord, type FaultHit, type Evidence } from "./evidence.ts";
 
 /** More rows than these fold their routine steps. */
 const ROWS_MAX = 18;
@@ -25,7 +25,7 @@ export class RowList {
   constructor(requests: readonly Request[], evidence: Evidence, disclosure: Disclosure) {
     this.#requests = requests;
     this.#disclosure = disclosure;
-    const origins = evidence.blows.flatMap(({ origin }) => origin ?? []);
+    const origins = evidence.hits.flatMap(({ origin }) => origin ?? []);
     // One request may end before its second step, so all of its name decide.
     this.#mainFiles = requests.map(({ kind, node, steps }) => {
       const alike = evidence.requests.filter(
@@ -41,7 +41,7 @@ export class RowList {
       for (const step of request.steps) this.#addStep(step, column, evidence);
       this.#addEnd(request, column);
     }
-    for (const blow of evidence.blows) this.#addBlow(blow, evidence);
+    for (const hit of evidence.hits) this.#addHit(hit, evidence);
     this.rows.sort((a, b) => a.time - b.time || a.record - b.record);
   }
 
@@ -86,7 +86,7 @@ export class RowList {
     }
     const { call } = step;
     if (call.request.isHandshake === true) return;
-    const target = call.protocol === "http" ? `${call.to}: ` : "";
+    const target = call.decoder.isForServices === true ? `${call.to}: ` : "";
     const text = `${target}${describeCall(call, this.#disclosure)}`;
     const answer = describeAnswer(call, this.#disclosure);
     const { waited, answered, received = call.sent } = call;
@@ -95,7 +95,7 @@ export class RowList {
       this.rows.push({
         ...common,
         type: "call",
-        ...pickEvent(call.effect ?? (call.protocol === "http" ? received : (answered ?? received))),
+        ...pickEvent(call.effect ?? (call.decoder.isForServices === true ? received : (answered ?? received))),
         text,
         answer,
         isKey,
@@ -126,9 +126,9 @@ export class RowList {
     this.rows.push({ type: "end", column, ...pickEvent(event), text, answer: answered === undefined ? "" : fate });
   }
 
-  #addBlow({ fault, sentence, record, origin, call, requests }: Blow, { log, blows }: Evidence): void {
+  #addHit({ fault, sentence, record, origin, call, requests }: FaultHit, { log, hits }: Evidence): void {
     const column = this.#requests.findIndex((one) => requests.includes(one));
-    if (column < 0 && blows.length > 3) return;
+    if (column < 0 && hits.length > 3) return;
     const { startedAt: time, stoppedAt } = fault;
     const length = stoppedAt > time ? `for ${formatLength(stoppedAt - time)}` : "";
     const isOwn = origin !== undefined && column >= 0 && log.requests[origin.task ?? -1] === this.#requests[column];

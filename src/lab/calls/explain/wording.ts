@@ -7,6 +7,7 @@ import type { CallStep, Request, RequestStep } from "../request-log.ts";
 import { listCalls, type Evidence } from "./evidence.ts";
 import { findOwner, findReadValue, type Race, type Repetition } from "./patterns.ts";
 import type { RowList } from "./rows.ts";
+import type { PatternName } from "../../../trace/calls/call.ts";
 
 type Wording = Pick<Explanation, "pattern" | "title" | "lede" | "contested" | "remedy">;
 
@@ -17,6 +18,7 @@ export interface Scene {
 }
 
 const VALUE_MAX = 24;
+const ABSENT = "absent";
 
 /** ` at transfer.js:14`, or nothing. */
 function at(row: Pick<Row, "place"> | undefined): string {
@@ -31,7 +33,10 @@ function markRace(race: Race, { list, disclosure }: Scene): Required<Pick<Wordin
       ? undefined
       : truncate(maskSecrets(`${race.name}=${value}`).slice(race.name.length + 1), VALUE_MAX);
   const [loser, winner] = [list.letterOf(between.request), list.letterOf(write.request)];
-  const [seen, otherSeen] = [read, otherRead].map((step) => show(step && findReadValue(step, race)));
+  const [seen, otherSeen] = [read, otherRead].map((step) => {
+    const value = step && findReadValue(step, race);
+    return value === null ? ABSENT : show(value);
+  });
   const [lost, last] = [between, write].map(({ call }) => show(call.request.assigns?.value));
   for (const [step, value] of [
     [otherRead, otherSeen],
@@ -46,8 +51,7 @@ function markRace(race: Race, { list, disclosure }: Scene): Required<Pick<Wordin
     ? race.name
     : (write.call.request.field?.("key") ?? (race.id === "" ? race.name : `${subject?.name ?? ""} ${race.id}`));
   const name = isColumn ? assigns.name : key;
-  const what =
-    seen === undefined ? name : seen === "nil" || seen === "no row" ? `that ${key} was absent` : `${name} ${seen}`;
+  const what = seen === undefined ? name : seen === ABSENT ? `that ${key} was absent` : `${name} ${seen}`;
   const isBoth = otherRead !== undefined && otherSeen === seen;
   const reads = isBoth
     ? `Requests {${[loser, winner].sort().join("} and {")}} both read ${what}${at(list.find(read))}.`
@@ -84,17 +88,17 @@ export function wordRace(race: Race, scene: Scene): Wording {
   const { write, between } = race;
   const marked = markRace(race, scene);
   Object.assign(list.find(write) ?? {}, { isBad: true });
-  const isSql = write.call.request.details?.["text"] !== undefined;
   const route = nameRoute(write.request as Request);
   if (write.call.request.assigns === undefined && between.call.request.kind === write.call.request.kind) {
-    const remedy = "Let the database decide: a unique constraint, with `ON CONFLICT`.";
-    return { ...marked, pattern: "effect-twice", title: `${route} added a row twice`, remedy };
+    return {
+      ...marked,
+      pattern: "effect-twice",
+      title: `${route} added a row twice`,
+      ...findRemedy(write, "check-then-insert"),
+    };
   }
   if (between.call.request.assigns === undefined) return { ...marked, title: nameViolation(scene.evidence) };
-  const remedy = isSql
-    ? "Read with `FOR UPDATE`, or change the value in one statement: `SET x = x - $1`."
-    : "Read and write in one step: a Lua script, `WATCH`, or a condition such as `NX` or `If-Match`.";
-  return { ...marked, pattern: "lost-update", title: `Lost update in ${route}`, remedy };
+  return { ...marked, pattern: "lost-update", title: `Lost update in ${route}`, ...findRemedy(write, "lost-update") };
 }
 
 export function wordRepetition({ first, second }: Repetition, race: Race | undefined, scene: Scene): Wording {
@@ -121,10 +125,8 @@ export function wordRepetition({ first, second }: Repetition, race: Race | undef
     second.type === "call"
       ? `${second.call.request.kind} took effect twice${subject}`
       : `"${truncate(list.find(second)?.text ?? "a line", 50)}" happened twice`;
-  if (marked !== undefined) {
-    const remedy =
-      "Check and write in one step: `SET … NX`, a Lua script that also checks the lock, or a unique constraint.";
-    return { ...marked, pattern: "effect-twice", title, remedy };
+  if (marked !== undefined && race !== undefined) {
+    return { ...marked, pattern: "effect-twice", title, ...findRemedy(race.write, "check-then-act") };
   }
   const doing = second.type === "call" ? "made the call" : "printed it";
   const again =
@@ -137,12 +139,19 @@ export function wordRepetition({ first, second }: Repetition, race: Race | undef
     title,
     lede: [
       `${one === "" ? first.node : `{${one}}`} ${doing}${at(list.find(first))}${unheard}.`,
-      ...describeBlows(scene),
+      ...describeHits(scene),
       `${again}${at(list.find(second))}.`,
     ],
     contested: { name: "effects", of: subject.slice(" for ".length) },
     remedy: "Give all attempts one idempotency key, and let the receiver refuse the second.",
+    ...findRemedy(second, "effect-twice"),
   };
+}
+
+/** The advice of the step's protocol, if it has any. */
+function findRemedy(step: RequestStep, pattern: PatternName): Pick<Wording, "remedy"> {
+  const remedy = step.type === "call" ? step.call.decoder.remedies?.[pattern] : undefined;
+  return remedy === undefined ? {} : { remedy };
 }
 
 /** Without a pattern, the lede says where the faults fell. */
@@ -150,11 +159,11 @@ export function wordPlainly(scene: Scene): Wording {
   const { list, evidence } = scene;
   const last = list.find(evidence.namedSteps.at(-1)) ?? list.rows.findLast(({ type }) => type === "unsent");
   if (last !== undefined) last.isBad = true;
-  return { title: nameViolation(evidence), lede: describeBlows(scene) };
+  return { title: nameViolation(evidence), lede: describeHits(scene) };
 }
 
-function describeBlows({ list, evidence }: Scene): string[] {
-  const sentences = evidence.blows
+function describeHits({ list, evidence }: Scene): string[] {
+  const sentences = evidence.hits
     .toSorted((a, b) => a.record - b.record)
     .slice(-3)
     .flatMap(({ sentence, record, origin, requests }) => {

@@ -150,18 +150,13 @@ class SpanWriter {
 }
 
 /** In the names of OpenTelemetry's semantic conventions, where they have one. */
-function describeCall({ text, answer }: Span, { protocol, answered, waited }: Call): Attributes {
+function describeCall({ text, answer }: Span, { protocol, decoder, answered, waited }: Call): Attributes {
   const own = { "faultline.answer": answer, "faultline.waited_for": waited?.lock };
-  if (protocol !== "http") return { "network.protocol.name": protocol, "db.query.text": text, ...own };
-  const [, method, path, query] = /^(\S+) ([^?]*)(?:\?(.*))?/.exec(text) ?? [];
-  const status = answered && Number.parseInt(answered.text);
-  return {
-    "http.request.method": method,
-    "url.path": path,
-    "url.query": query,
-    "http.response.status_code": status,
-    ...own,
+  const named = decoder.describeSpan?.(text, answered?.text) ?? {
+    "network.protocol.name": protocol,
+    "db.query.text": text,
   };
+  return { ...named, ...own };
 }
 
 function describePlace(place: Span["place"]): Attributes {

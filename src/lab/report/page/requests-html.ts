@@ -33,7 +33,7 @@ export function requestsHtml({ requests, spans, cutAt }: RequestTable, isBare: b
   const axis = '<i id="fall-from"></i><i id="fall-to"></i>';
   const hint = isBare ? "" : '<p class="note" id="fall-hint">Select a step for its headers, body or rows.</p>';
   return `<section class="sec" id="requests"><header><h2>All requests</h2><p>${about}${describeCut(cutAt)}</p></header>${NO_SCRIPT}
-<div class="tools"><input id="request-filter" type="search" autocomplete="off" spellcheck="false" aria-label="Filter the requests" placeholder="Filter by path, SQL, key, status or file">
+<div class="tools"><input id="request-filter" type="search" autocomplete="off" spellcheck="false" aria-label="Filter the requests" placeholder="Filter by path, query, key, status or file">
 <div role="group" aria-label="Groups of requests"><button type="button" data-group="0" aria-pressed="true">all ${formatCount(count)}</button>${groups.join("")}<span id="request-count" role="status"></span></div></div>
 <div class="panes"><div class="list">${headHtml(["", "time, s", "request", "node", "answer", "took"])}${listHtml("request-rows", "Requests")}</div>
 <div class="fall">${headHtml(["", hasSteps ? "what it did, across services" : "request", "answer", hasSteps ? "issued at" : "", axis])}${listHtml("fall-rows", "Steps of the selected request")}${hint}<pre id="fall-details" tabindex="0" role="region" aria-label="Details of the selected step" hidden></pre></div></div></section>`;

@@ -38,7 +38,8 @@ export function buildSpans(result: RunResult, log: RequestLog, disclosure: Discl
   // A script that sends many requests is no request itself.
   const unowned = log.calls.filter(
     ({ request, call }) =>
-      call.protocol === "http" && (request === undefined || request.kind === "start" || clients.has(call.from)),
+      call.decoder.isForServices === true &&
+      (request === undefined || request.kind === "start" || clients.has(call.from)),
   );
   const isKnown = ({ node, request, served }: CallStep): boolean =>
     clients.has(node) || (request ?? served) !== undefined;
@@ -90,7 +91,8 @@ class SpanBuilder {
     if (request !== step.served) this.#rootCalls.add(step);
     const { returned, lost } = call;
     // A caller that closes with its last request still reads the answer. One that closes later has given up.
-    const isLate = returned !== undefined && lost?.by === "caller" && lost.time > time && call.protocol === "http";
+    const isLate =
+      returned !== undefined && lost?.by === "caller" && lost.time > time && call.decoder.isForServices === true;
     const arrival = isLate ? undefined : returned;
     return {
       type: "call",

@@ -3,7 +3,7 @@
 import type { Driver } from "../../../sim/drivers.ts";
 import type { CallPlace } from "../../../sim/faults/trigger.ts";
 import type { Step } from "../../../trace/calls/step.ts";
-import { CallTracker } from "../../../trace/calls/tracker.ts";
+import type { CallTracker } from "../../../trace/calls/tracker.ts";
 import type { Decoder } from "../../../trace/decoder.ts";
 import { ORIGINS_VERSION, type Origin, type Origins, type Task } from "../../../trace/origins.ts";
 import type { PointRecord, RecordId } from "../../../trace/record.ts";
@@ -11,7 +11,6 @@ import type { RunResult } from "../../../trace/result.ts";
 import type { TraceWriter } from "../../../trace/trace-writer.ts";
 import { CodeWatcher } from "./code-watcher.ts";
 import type { Note } from "./scope.ts";
-import { nameConnection } from "./socket-notes.ts";
 
 type Noted<Key extends "calls" | "points" | "faults"> = readonly [
   Note | undefined,
@@ -19,6 +18,13 @@ type Noted<Key extends "calls" | "points" | "faults"> = readonly [
 ];
 
 const POINTS = ["stdout", "stderr", "disk.write", "disk.rename", "disk.remove", "disk.sync"];
+
+interface OriginOptions {
+  /** The one that the rules of the run read. */
+  readonly tracker: CallTracker;
+  readonly decoders: readonly Decoder[];
+  readonly drivers: readonly Driver[];
+}
 
 /** Collects the origins of one run. */
 export class OriginLog {
@@ -29,20 +35,15 @@ export class OriginLog {
   /** The latest sync that completed outside the code of its process. */
   #sync: RecordId | undefined;
 
-  constructor(trace: TraceWriter, decoders: readonly Decoder[], drivers: readonly Driver[]) {
+  constructor(trace: TraceWriter, { tracker, decoders, drivers }: OriginOptions) {
     this.watcher = new CodeWatcher(trace, decoders, drivers);
-    const tracker = new CallTracker(decoders);
-    const counts = new Map<string, number>();
     tracker.listen((call, phase) => {
       if (phase !== "sent") return;
-      const { from, port, to, sent } = call;
-      const index = counts.get(nameConnection(call)) ?? 0;
-      counts.set(nameConnection(call), index + 1);
+      const { from, port, to, index, sent } = call;
       const note = this.watcher.sockets.take(call);
       if (isKnown(note))
         this.#calls.push([note, { from, port, to, index, ...(note.time < sent.time && { issuedAt: note.time }) }]);
     });
-    trace.listen(tracker);
     trace.listen({ triggers: POINTS.map((name) => `point:${name}`), on: (point: PointRecord) => this.#onPoint(point) });
     this.watcher.onJob = (note) => {
       if (this.#sync !== trace.cause) return;

@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import { SecureSocket } from "../../../sim/node/api/tls/secure-socket.ts";
 import type { Connection } from "../../../sim/tcp/connection.ts";
-import type { Call } from "../../../trace/calls/call.ts";
+import { type Call, nameConnection } from "../../../trace/calls/call.ts";
 import { Conversation } from "../../../trace/calls/conversation.ts";
 import type { Decoder } from "../../../trace/decoder.ts";
 import type { Note } from "./scope.ts";
@@ -109,10 +109,6 @@ export class SocketNotes {
 function findNote(written: Written | undefined, index: number, operation: string): Note | undefined {
   const call = written?.calls[index];
   return call?.operation === operation ? call.note : undefined;
-}
-
-export function nameConnection({ from, port, to }: Pick<Call, "from" | "port" | "to">): string {
-  return `${from} ${port} ${to}`;
 }
 
 function toBytes(chunk: string | Uint8Array, encoding?: unknown): string {

@@ -1,35 +1,31 @@
 import type { Phase } from "../../../sim/faults/trigger.ts";
 import type { StepType } from "../../../trace/calls/step.ts";
 import type { Plain } from "../../../trace/plain.ts";
-import type { Part } from "../../plan/fault-permissions.ts";
-import type { Family } from "../../scenario/explore-schema.ts";
-
-/** Values that a run draws for one fault. */
-export interface Strength {
-  /** A duration, which may outlast a timer of the program. */
-  readonly length: string;
-  /** Down time of a process. */
-  readonly down: string;
-  /** A signed duration. */
-  readonly offset: string;
-}
+import type { FaultPermissions } from "../../plan/fault-permissions.ts";
+import type { SearchFamily, FaultAction, Strength } from "../../../sim/faults/actions.ts";
+import type { AnyKind, FaultKinds } from "../../../sim/faults/registry.ts";
 
 /** One way to hit a step. */
 export interface Action {
   readonly name: string;
-  readonly family: Family;
+  readonly family: SearchFamily;
   readonly kind: string;
   readonly phase: Phase;
   readonly types: readonly StepType[];
   /** The end that it acts on; `link` for the connection or link between the two. */
   readonly target: "caller" | "callee" | "link";
   /** Permission that it needs of its target, or of both ends of a link. */
-  readonly needs: keyof Part & `may${string}`;
+  readonly needs: keyof FaultPermissions & `may${string}`;
   /** The fault's fields beside its kind, start and target. */
   readonly fields: (strength: Strength) => Readonly<Record<string, Plain>>;
+  /** True if the target cannot work while the fault lasts. */
+  readonly takesOut: boolean;
+  /** Limits on the calls and on the targets that it applies to. */
+  readonly protocol?: string | undefined;
+  readonly program?: string | undefined;
 }
 
-type Shape = Omit<Action, "name" | "phase" | "target" | "types">;
+type Shape = Omit<Action, "name" | "phase" | "target" | "types" | "takesOut">;
 
 const lasting: Action["fields"] = ({ length }) => ({ for: length });
 const down: Action["fields"] = (strength) => ({ for: strength.down });
@@ -94,33 +90,51 @@ const TABLE: readonly (readonly [string, Shape, Phase, Action["target"], readonl
   ["cut caller's power after", CRASH, "after", "caller", ["write", "message", "disk", "state"]],
 ];
 
-export const ACTIONS: readonly Action[] = TABLE.map(([name, shape, phase, target, types]) => ({
+/** The actions of the faults that act on any program. Stored seeds depend on their order. */
+export const ENGINE_ACTIONS: readonly Action[] = TABLE.map(([name, shape, phase, target, types]) => ({
   name,
   ...shape,
   phase,
   target,
   types,
+  takesOut: target !== "link" && shape.family !== "clocks",
 }));
+
+const NEEDS: Readonly<Record<FaultAction["family"], Action["needs"]>> = {
+  ...{ delays: "mayDelay", losses: "mayReset", errors: "mayStall", pauses: "mayStall", partitions: "mayStall" },
+  ...{ clocks: "mayStepClock", deployments: "mayEnd", kills: "mayEnd", "power-loss": "mayEnd" },
+};
+
+/** The actions of the engine, and those that the definitions of kinds declare. */
+export function listActions({ all }: FaultKinds): Action[] {
+  return [...ENGINE_ACTIONS, ...all.flatMap((kind) => kind.actions?.map((one) => toAction(kind, one)) ?? [])];
+}
+
+function toAction({ kind, program, endsItself }: AnyKind, declared: FaultAction): Action {
+  const { family, phase = "before", target = "callee", fields = endsItself ? () => ({}) : lasting } = declared;
+  const needs = NEEDS[family];
+  const takesOut = target !== "link" && (needs === "mayEnd" || family === "pauses" || family === "partitions");
+  return { ...declared, kind, program, phase, target, fields, needs, takesOut, types: ["call"] };
+}
 
 export interface Ends {
   readonly type: StepType;
-  readonly caller: Part;
-  readonly callee: Part;
+  readonly protocol?: string | undefined;
+  readonly caller: FaultPermissions;
+  readonly callee: FaultPermissions;
 }
 
 /** True if an action can hit such a step, and is fair to both its ends. */
-export function isFair({ types, target, needs, kind }: Action, { type, caller, callee }: Ends): boolean {
+export function isFair(action: Action, { type, protocol, caller, callee }: Ends): boolean {
+  const { types, target, needs, kind, program } = action;
+  if ((action.protocol ?? protocol) !== protocol) return false;
+  if (program !== undefined && (target === "caller" ? caller : callee).program !== program) return false;
   if (!types.includes(type) || !caller.mayDelay || !callee.mayDelay) return false;
   if (target === "link") return caller[needs] && callee[needs];
   const part = target === "caller" ? caller : callee;
   // Isolation cuts links between members only.
   const actsOnLink = kind !== "partition" || (caller.group.length > 0 && callee.group.length > 0);
   return part[needs] && actsOnLink && !part.refuses.includes(kind);
-}
-
-/** True if the target cannot work while the fault lasts. */
-export function takesOut({ target, kind }: Action): boolean {
-  return target !== "link" && kind !== "skew";
 }
 
 export function isOvertaking({ name }: Action): boolean {

@@ -1,20 +1,23 @@
-import type { Family } from "../../scenario/explore-schema.ts";
 import type { SweptScenario } from "../sweep/plan.ts";
 import type { RunStatistics } from "../sweep/statistics.ts";
-import { ACTIONS } from "./actions.ts";
+import { ENGINE_ACTIONS } from "./actions.ts";
+import type { SearchFamily } from "../../../sim/faults/actions.ts";
 
 export interface SiteCoverage {
   readonly site: string;
   /** True if only a fault, or another seed, led to it. */
   readonly isNew: boolean;
-  readonly actions: readonly { readonly name: string; readonly family: Family; readonly faults: number }[];
+  readonly actions: readonly { readonly name: string; readonly family: SearchFamily; readonly faults: number }[];
 }
 
 /** For each site, the actions that could hit it, and how often each did. */
-export function listCoverage({ aims = [] }: SweptScenario, { sites = {} }: RunStatistics): SiteCoverage[] {
+export function listCoverage(
+  { aims = [], ownActions = [] }: SweptScenario,
+  { sites = {} }: RunStatistics,
+): SiteCoverage[] {
   const describe = (site: string, possible: readonly string[], isNew: boolean): SiteCoverage => {
     const hits = Object.hasOwn(sites, site) ? (sites[site] ?? {}) : {};
-    const actions = ACTIONS.filter(({ name }) => possible.includes(name) || name in hits);
+    const actions = [...ENGINE_ACTIONS, ...ownActions].filter(({ name }) => possible.includes(name) || name in hits);
     return { site, isNew, actions: actions.map(({ name, family }) => ({ name, family, faults: hits[name] ?? 0 })) };
   };
   const known = aims.flatMap(({ actions, sites: names }) => names.map((site) => describe(site, actions, false)));

@@ -1,19 +1,21 @@
 import { hashText } from "../../../trace/hash.ts";
 import { SURVEY_SEED } from "../../plan/survey.ts";
-import { FAMILIES, type Family } from "../../scenario/explore-schema.ts";
 import type { FaultInput } from "../../scenario/model.ts";
+import { SEARCH_FAMILIES, type SearchFamily } from "../../../sim/faults/actions.ts";
+import type { FaultKinds } from "../../../sim/faults/registry.ts";
 
 /** Seeds 1, 2, … take these families in turn: each once from mild to harsh, then those that find most. */
-const ROUND: readonly Family[] = [
-  ...FAMILIES,
+const ROUND: readonly SearchFamily[] = [
+  ...SEARCH_FAMILIES,
   ...(["delays", "losses", "kills", "mixed", "delays", "pauses", "kills", "mixed"] as const),
   ...(["no-faults", "delays", "losses", "kills", "mixed"] as const),
 ];
 
-export const FAMILY_WORDS: Readonly<Record<Family, string>> = {
+export const FAMILY_WORDS: Readonly<Record<SearchFamily, string>> = {
   "no-faults": "no fault",
   delays: "delays",
   losses: "lost requests and answers",
+  errors: "errors of other services",
   pauses: "pauses",
   partitions: "partitions",
   clocks: "clock steps",
@@ -23,30 +25,30 @@ export const FAMILY_WORDS: Readonly<Record<Family, string>> = {
   mixed: "several kinds of faults together",
 };
 
-export interface Turn {
-  readonly family: Family;
+export interface FamilyRun {
+  readonly family: SearchFamily;
   /** Rises by one with each run of this family. */
   readonly ordinal: number;
 }
 
 /** The family of a seed, by the number at its end. */
-export function pickTurn(seed: string, available: readonly Family[]): Turn {
+export function pickFamily(seed: string, available: readonly SearchFamily[]): FamilyRun {
   if (seed === SURVEY_SEED) return { family: "no-faults", ordinal: 0 };
   const round = ROUND.filter((family) => available.includes(family));
   const [, prefix = seed, digits] = /^(.*?)(\d{1,15})$/.exec(seed) ?? [];
   const start = prefix === "" ? 0 : (hashText(`search/${prefix}`)[0] >>> 0) % 10_000;
   const index = digits === undefined ? start : Number(digits) + round.length - 1;
   const family = round[index % round.length] ?? "no-faults";
-  const count = (families: readonly Family[]): number => families.filter((one) => one === family).length;
+  const count = (families: readonly SearchFamily[]): number => families.filter((one) => one === family).length;
   const ordinal = Math.floor(index / round.length) * count(round) + count(round.slice(0, index % round.length));
   return { family, ordinal: start + ordinal };
 }
 
-export function compareFamilies(first: Family, second: Family): number {
-  return FAMILIES.indexOf(first) - FAMILIES.indexOf(second);
+export function compareFamilies(first: SearchFamily, second: SearchFamily): number {
+  return SEARCH_FAMILIES.indexOf(first) - SEARCH_FAMILIES.indexOf(second);
 }
 
-const KINDS: Readonly<Record<string, Family>> = {
+const KINDS: Readonly<Record<string, SearchFamily>> = {
   hold: "delays",
   delay: "delays",
   jitter: "delays",
@@ -67,7 +69,14 @@ const KINDS: Readonly<Record<string, Family>> = {
 };
 
 /** The family that has all these faults. */
-export function findFamily(faults: readonly FaultInput[]): Family {
-  const families = new Set(faults.map((fault) => KINDS["how" in fault ? String(fault.how) : fault.kind] ?? "mixed"));
+export function findFamily(faults: readonly FaultInput[], kinds: FaultKinds): SearchFamily {
+  const families = new Set(
+    faults.map(
+      (fault) =>
+        KINDS["how" in fault ? String(fault.how) : fault.kind] ??
+        kinds.find(fault.kind)?.actions?.[0]?.family ??
+        "mixed",
+    ),
+  );
   return families.size > 1 ? "mixed" : ([...families][0] ?? "no-faults");
 }

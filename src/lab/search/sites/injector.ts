@@ -1,5 +1,5 @@
-// Decides during a run which steps to hit. It hits the steps that the run aims at, and chases those that only a fault brings
-// about: retries and recoveries. Each fault becomes an ordinary one at a call, so that the run can be repeated from its list.
+// Decides during a run which steps to hit. It hits the planned steps, and adds follow-up faults at those that only a
+// fault brings about: retries and recoveries. Each fault becomes an ordinary one at a call, so that the run can be repeated from its list.
 import type { FaultSpec } from "../../../sim/faults/registry.ts";
 import type { RngStream } from "../../../sim/kernel/rng.ts";
 import type { Step } from "../../../trace/calls/step.ts";
@@ -8,17 +8,17 @@ import type { Micros } from "../../../trace/record.ts";
 import { StepLog } from "../../plan/step-log.ts";
 import type { Steering } from "../../run/assemble.ts";
 import type { FaultInput, Scenario } from "../../scenario/model.ts";
-import { takesOut, type Action } from "./actions.ts";
-import { drawStrength, pick, type Recipe } from "./run-strategy.ts";
+import type { Action } from "./actions.ts";
+import { drawStrength, pick, type RunStrategy } from "./run-strategy.ts";
 import type { Limits, SearchSpace } from "./search-space.ts";
 
-/** Chance that a chase repeats the last action: a kill in the recovery from a kill, or a retry that is lost too. */
-const ECHO_PPM = 750_000;
+/** Chance that a follow-up fault repeats the last action: a kill in the recovery from a kill, or a retry that is lost too. */
+const REPEAT_ACTION_PPM = 750_000;
 /** A site that repeats within this time belongs to one burst, such as an election. */
 const BURST: Micros = 300_000;
-/** Steps of a burst that may be chased. */
+/** Steps of a burst that may get a follow-up fault. */
 const BURST_STEPS = 3;
-const SITE_CHASES = 3;
+const SITE_FOLLOW_UPS = 3;
 
 /** A generated fault. */
 export interface Hit {
@@ -31,7 +31,7 @@ interface InjectorOptions {
   readonly scenario: Scenario;
   readonly space: SearchSpace;
   readonly limits: Limits;
-  readonly recipe: Recipe;
+  readonly strategy: RunStrategy;
   readonly random: RngStream;
 }
 
@@ -39,12 +39,12 @@ interface SiteState {
   /** Its steps in the window. */
   count: number;
   lastAt: Micros;
-  /** Steps of the current burst that were candidates for a chase. */
+  /** Steps of the current burst that were candidates for a follow-up fault. */
   burst: number;
   /** True if its last step was hit, so that the next one may be a retry. */
   wasHit: boolean;
-  /** Chases that it may still get. */
-  chasesLeft: number;
+  /** Follow-up faults that it may still get. */
+  followUpsLeft: number;
 }
 
 export class Injector {
@@ -56,7 +56,7 @@ export class Injector {
   readonly #ids: Set<string>;
   /** The end of each node's last generated outage. */
   readonly #outUntil = new Map<string, Micros>();
-  #chases = 0;
+  #followUps = 0;
   #isDisturbed = false;
 
   constructor(run: Steering, options: InjectorOptions) {
@@ -77,46 +77,48 @@ export class Injector {
   }
 
   #onStep(step: Step): void {
-    const { space, recipe, random } = this.#options;
+    const { space, strategy, random } = this.#options;
     const { now } = this.#run.cluster.kernel;
     const { site, marks } = this.#log.note(step, now);
-    if (now < recipe.window[0] || now >= recipe.window[1] || step.request?.isHandshake === true) return;
+    if (now < strategy.window[0] || now >= strategy.window[1] || step.request?.isHandshake === true) return;
     let state = this.#sites.get(site);
     if (state === undefined) {
-      const chasesLeft = random.chance(recipe.chasedSitesPpm) ? SITE_CHASES : 0;
-      this.#sites.set(site, (state = { count: 0, lastAt: now, burst: 0, wasHit: false, chasesLeft }));
+      const followUpsLeft = random.chance(strategy.followedSitesPpm) ? SITE_FOLLOW_UPS : 0;
+      this.#sites.set(site, (state = { count: 0, lastAt: now, burst: 0, wasHit: false, followUpsLeft }));
     }
     if (now - state.lastAt > BURST) state.burst = 0;
     state.lastAt = now;
     state.count++;
-    const aimed = recipe.aims.get(site)?.get(state.count);
+    const planned = strategy.targets.get(site)?.get(state.count);
     const isUnusual = this.#isDisturbed && ((state.wasHit && step.type === "call") || !space.isUsual(site, marks));
-    state.wasHit = aimed !== undefined && this.#hit(step, site, aimed);
-    if (state.wasHit || !isUnusual || state.chasesLeft === 0 || ++state.burst > BURST_STEPS) return;
-    state.wasHit = this.#chase(step, site);
-    if (state.wasHit) state.chasesLeft--;
+    state.wasHit = planned !== undefined && this.#hit(step, site, planned);
+    if (state.wasHit || !isUnusual || state.followUpsLeft === 0 || ++state.burst > BURST_STEPS) return;
+    state.wasHit = this.#followUp(step, site);
+    if (state.wasHit) state.followUpsLeft--;
   }
 
-  #chase(step: Step, site: string): boolean {
-    const { recipe, random, limits } = this.#options;
-    if (this.#chases >= recipe.chasesMax || !random.chance(recipe.chasePpm)) return false;
-    const actions = recipe.actions.filter((action) => limits.allows(action, step));
+  #followUp(step: Step, site: string): boolean {
+    const { strategy, random, limits } = this.#options;
+    if (this.#followUps >= strategy.followUpsMax || !random.chance(strategy.followUpPpm)) return false;
+    const actions = strategy.actions.filter((action) => limits.allows(action, step));
     const last = this.hits.at(-1)?.action;
-    const isEcho = last !== undefined && actions.includes(last) && random.chance(ECHO_PPM);
-    if (actions.length === 0 || !this.#hit(step, site, isEcho ? last : pick(random, actions))) return false;
-    this.#chases++;
+    const isRepeat = last !== undefined && actions.includes(last) && random.chance(REPEAT_ACTION_PPM);
+    if (actions.length === 0 || !this.#hit(step, site, isRepeat ? last : pick(random, actions))) return false;
+    this.#followUps++;
     return true;
   }
 
   #hit(step: Step, site: string, action: Action): boolean {
-    const { recipe, random, limits } = this.#options;
+    const { strategy, random, limits } = this.#options;
     const { now } = this.#run.cluster.kernel;
     const node = action.target === "callee" ? step.to : step.from;
-    if (!limits.allows(action, step) || (takesOut(action) && !this.#mayTakeOut(node, now))) return false;
+    if (!limits.allows(action, step) || (action.takesOut && !this.#mayTakeOut(node, now))) return false;
     const nth = this.#log.findNth(site, step);
-    const { strength, lasts } = drawStrength(recipe, action, { random, now, isFirst: this.hits.length === 0 });
+    const { strength, lasts } = drawStrength(strategy, action, { random, now, isFirst: this.hits.length === 0 });
     if (nth === undefined || lasts <= 0) return false;
-    const target = action.target === "callee" || (action.target === "caller" && action.kind === "partition");
+    const target =
+      action.target === "callee" ||
+      (action.target === "caller" && (action.kind === "partition" || action.program !== undefined));
     const fault = {
       id: this.#nameFault(action.kind),
       kind: action.kind,
@@ -130,7 +132,7 @@ export class Injector {
         .of(fault as unknown as FaultSpec)
         .schema.parse(fault, { jitless: true }) as FaultSpec & Hit["fault"],
     );
-    if (takesOut(action)) this.#outUntil.set(node, now + lasts);
+    if (action.takesOut) this.#outUntil.set(node, now + lasts);
     this.hits.push({ site, action, fault });
     return true;
   }
@@ -139,7 +141,7 @@ export class Injector {
   #mayTakeOut(node: string, now: Micros): boolean {
     const { cluster } = this.#run;
     const isOut = (id: string): boolean => cluster.node(id).state !== "up" || (this.#outUntil.get(id) ?? 0) > now;
-    const { group } = this.#options.limits.cast(node);
+    const { group } = this.#options.limits.findPermissions(node);
     return !isOut(node) && group.filter(isOut).length < Math.max(1, Math.floor((group.length - 1) / 2));
   }
 

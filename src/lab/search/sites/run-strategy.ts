@@ -1,10 +1,10 @@
 import type { RngStream } from "../../../sim/kernel/rng.ts";
 import type { Micros } from "../../../trace/record.ts";
 import { formatDuration } from "../../../trace/units.ts";
-import type { Family } from "../../scenario/explore-schema.ts";
-import { ACTIONS, isOvertaking, type Action, type Strength } from "./actions.ts";
-import type { Turn } from "./families.ts";
-import type { Aim, SearchSpace } from "./search-space.ts";
+import { isOvertaking, type Action } from "./actions.ts";
+import type { FamilyRun } from "./families.ts";
+import type { FaultTarget, SearchSpace } from "./search-space.ts";
+import type { SearchFamily, Strength } from "../../../sim/faults/actions.ts";
 
 const MS = 1_000;
 const SECOND = 1_000_000;
@@ -14,30 +14,46 @@ const DOWN = [50, 100, 300, 300, 1_000].map((ms) => ms * MS);
 /** Usual lengths of leases, which a program may keep in a column or in a comparison, without any timer. */
 const LEASES = [5, 10, 30, 60].map((seconds) => seconds * SECOND);
 /** Longest timer that a family outlasts. A connection that is held for longer is lost. */
-const LONG_MAX: Partial<Record<Family, Micros>> = {
+const LONG_MAX: Partial<Record<SearchFamily, Micros>> = {
   delays: 10 * SECOND,
   pauses: 120 * SECOND,
   partitions: 30 * SECOND,
   clocks: 120 * SECOND,
   mixed: 10 * SECOND,
 };
-const AIMS_MAX = 12;
-const CHASES_MAX = 6;
+/** The probabilities of the search, in parts per million. */
+const PPM = {
+  /** A run has a fault that outlasts a timer; in the family of pauses, and in the others. */
+  longPause: 666_666,
+  longRun: 250_000,
+  /** That timer is one of the program, and not a usual lease. */
+  ownTimer: 666_666,
+  /** In such a run, a fault after the first one is long too. */
+  laterLongFault: 250_000,
+  /** A retry or a step of a recovery gets a follow-up fault. */
+  followUp: 333_333,
+  followUpWithPlan: 500_000,
+  /** With a plan, the steps of a site are candidates for follow-up faults. */
+  followedSitesWithPlan: 250_000,
+  clockForward: 500_000,
+} as const;
+const TARGETS_MAX = 12;
+const FOLLOW_UPS_MAX = 6;
 const RACE_STEPS = 6;
 /** Time that one fault and its recovery take, for the number of faults in a window. */
 const ROOM: Micros = 500 * MS;
 
 /** The choices of one run that precede it. */
-export interface Recipe {
-  readonly family: Family;
-  /** The actions of its chases. */
+export interface RunStrategy {
+  readonly family: SearchFamily;
+  /** The actions of its follow-up faults. */
   readonly actions: readonly Action[];
   /** By site, and by the number of the step in the window. */
-  readonly aims: ReadonlyMap<string, ReadonlyMap<number, Action>>;
-  readonly chasesMax: number;
-  /** Chance that a candidate step is chased, and the share of the sites whose steps are candidates. */
-  readonly chasePpm: number;
-  readonly chasedSitesPpm: number;
+  readonly targets: ReadonlyMap<string, ReadonlyMap<number, Action>>;
+  readonly followUpsMax: number;
+  /** Chance that a candidate step gets a follow-up fault, and the share of the sites whose steps are candidates. */
+  readonly followUpPpm: number;
+  readonly followedSitesPpm: number;
   readonly window: readonly [Micros, Micros];
   readonly healedBy: Micros;
   /** Length of its first fault, which outlasts a timer; 0 in a run with short faults. */
@@ -46,45 +62,51 @@ export interface Recipe {
   readonly isLongKnown: boolean;
 }
 
-interface RecipeOptions extends Turn {
+interface RunStrategyOptions extends FamilyRun {
   readonly random: RngStream;
   /** True if the run also has the faults of a plan, so that few are added. */
   readonly hasPlan: boolean;
 }
 
-export function drawRecipe(space: SearchSpace, { family, ordinal, random, hasPlan }: RecipeOptions): Recipe {
+export function drawRunStrategy(
+  space: SearchSpace,
+  { family, ordinal, random, hasPlan }: RunStrategyOptions,
+): RunStrategy {
   const { window, healedBy = Infinity, isHealingFixed, durations } = space.survey;
   const hasRaces = space.races.length > 0 && !hasPlan && (family === "delays" || family === "mixed");
   const turn = hasRaces ? Math.floor(ordinal / 2) : ordinal;
   if (hasRaces && ordinal % 2 === 1) return drawRace(space, { family, ordinal: turn, random, hasPlan });
   const families = listFamilies(space, family, random);
   const timers = durations.filter((duration) => duration <= (LONG_MAX[family] ?? 0));
-  const isLong = LONG_MAX[family] !== undefined && random.chance(family === "pauses" ? 666_666 : 250_000);
-  const isLongKnown = timers.length > 0 && (family === "delays" || family === "mixed" || random.chance(666_666));
+  const isLong = LONG_MAX[family] !== undefined && random.chance(family === "pauses" ? PPM.longPause : PPM.longRun);
+  const isLongKnown = timers.length > 0 && (family === "delays" || family === "mixed" || random.chance(PPM.ownTimer));
   // Of two timers the longer one, since a fault that outlasts it outlasts both.
   const timer = isLongKnown
     ? Math.max(pick(random, timers), pick(random, timers))
     : Math.min(pick(random, LEASES), LONG_MAX[family] ?? 0);
   const long = isLong ? roundUp(timer * 1.2 + 200 * MS) : 0;
-  const room = Math.min(AIMS_MAX, Math.max(3, Math.floor((window[1] - window[0]) / ROOM)));
+  const room = Math.min(TARGETS_MAX, Math.max(3, Math.floor((window[1] - window[0]) / ROOM)));
   const least = hasPlan ? 1 : Math.max(1, Math.floor(room / 4));
   const count = random.integer(least, hasPlan ? 4 : room);
-  const aims = new Map<string, Map<number, Action>>();
+  const targets = new Map<string, Map<number, Action>>();
   for (let i = 0; i < count && families.length > 0; i++) {
-    const all = space.listAims(pick(random, families));
-    // The runs of a family walk through its aims, so that none stays untried. Random ones add new combinations.
+    const all = space.listTargets(pick(random, families));
+    // The runs of a family walk through its targets, so that none stays untried. Random ones add new combinations.
     const { site, action } =
-      i < least && family !== "mixed" ? (all[(turn * least + i) % all.length] as Aim) : pick(random, all);
-    aims.set(site.name, (aims.get(site.name) ?? new Map<number, Action>()).set(random.integer(1, site.count), action));
+      i < least && family !== "mixed" ? (all[(turn * least + i) % all.length] as FaultTarget) : pick(random, all);
+    targets.set(
+      site.name,
+      (targets.get(site.name) ?? new Map<number, Action>()).set(random.integer(1, site.count), action),
+    );
   }
   return {
     family,
-    actions: ACTIONS.filter((action) => families.includes(action.family)),
-    aims,
-    chasesMax: CHASES_MAX,
-    // A plan's faults lead to many new sites. If all were chased, the first would leave nothing for the rare ones.
-    chasePpm: hasPlan ? 500_000 : 333_333,
-    chasedSitesPpm: hasPlan ? 250_000 : 1_000_000,
+    actions: space.actions.filter((action) => families.includes(action.family)),
+    targets,
+    followUpsMax: FOLLOW_UPS_MAX,
+    // A plan's faults lead to many new sites. If all got follow-up faults, the first would leave nothing for the rare ones.
+    followUpPpm: hasPlan ? PPM.followUpWithPlan : PPM.followUp,
+    followedSitesPpm: hasPlan ? PPM.followedSitesWithPlan : 1_000_000,
     window,
     healedBy: isHealingFixed ? healedBy : healedBy + long,
     long,
@@ -93,27 +115,27 @@ export function drawRecipe(space: SearchSpace, { family, ordinal, random, hasPla
 }
 
 /** Holds the calls of two contested sites, and nothing else: other faults would stall the very requests that should overtake. */
-function drawRace({ races, survey }: SearchSpace, { family, ordinal, random }: RecipeOptions): Recipe {
-  const chosen = [races[ordinal % races.length] as Aim, pick(random, races)];
-  const drawSteps = ({ site, action }: Aim): Map<number, Action> =>
+function drawRace({ races, survey }: SearchSpace, { family, ordinal, random }: RunStrategyOptions): RunStrategy {
+  const chosen = [races[ordinal % races.length] as FaultTarget, pick(random, races)];
+  const drawSteps = ({ site, action }: FaultTarget): Map<number, Action> =>
     new Map(Array.from({ length: RACE_STEPS }, () => [random.integer(1, site.count), action]));
   return {
     family,
     actions: chosen.map(({ action }) => action),
-    aims: new Map(chosen.map((aim) => [aim.site.name, drawSteps(aim)])),
-    ...{ chasesMax: 0, chasePpm: 0, chasedSitesPpm: 0, long: 0, isLongKnown: false },
+    targets: new Map(chosen.map((target) => [target.site.name, drawSteps(target)])),
+    ...{ followUpsMax: 0, followUpPpm: 0, followedSitesPpm: 0, long: 0, isLongKnown: false },
     window: survey.window,
     healedBy: survey.healedBy ?? Infinity,
   };
 }
 
 /** The families whose actions a run takes: its own, or two or three of the others. */
-function listFamilies(space: SearchSpace, family: Family, random: RngStream): Family[] {
-  const usable = space.families.filter((one) => space.listAims(one).length > 0);
+function listFamilies(space: SearchSpace, family: SearchFamily, random: RngStream): SearchFamily[] {
+  const usable = space.families.filter((one) => space.listTargets(one).length > 0);
   if (family !== "mixed") return usable.filter((one) => one === family);
   // Delays, losses and kills meet most often in one bug.
   const weighted = [...usable, ...usable.filter((one) => one === "delays" || one === "losses" || one === "kills")];
-  const chosen = new Set<Family>();
+  const chosen = new Set<SearchFamily>();
   const wanted = Math.min(usable.length, random.integer(2, 3));
   while (chosen.size < wanted) chosen.add(pick(random, weighted));
   return [...chosen];
@@ -121,13 +143,14 @@ function listFamilies(space: SearchSpace, family: Family, random: RngStream): Fa
 
 /** Draws the lengths of one fault, which ends when everything heals at the latest. `lasts` is its time. */
 export function drawStrength(
-  { long, healedBy, window }: Recipe,
+  { long, healedBy, window }: RunStrategy,
   action: Action,
   { random, now, isFirst }: { readonly random: RngStream; readonly now: Micros; readonly isFirst: boolean },
 ): { readonly strength: Strength; readonly lasts: Micros } {
   const left = Math.floor((healedBy - now) / MS) * MS;
   const isOvertaken = isOvertaking(action);
-  const drawn = long > 0 && (isFirst || random.chance(250_000)) ? long : isOvertaken ? SHORT_MAX : pick(random, SHORT);
+  const drawn =
+    long > 0 && (isFirst || random.chance(PPM.laterLongFault)) ? long : isOvertaken ? SHORT_MAX : pick(random, SHORT);
   const length = Math.min(left, action.kind === "skew" ? SHORT_MAX : drawn);
   // Damage shows only in the requests after it.
   const down = Math.min(
@@ -137,14 +160,14 @@ export function drawStrength(
       DOWN.filter((one, i) => i < 2 || one <= (window[1] - window[0]) / 8),
     ),
   );
-  const offset = `${random.chance(500_000) ? "+" : "-"}${formatDuration(Math.max(drawn, SECOND))}`;
+  const offset = `${random.chance(PPM.clockForward) ? "+" : "-"}${formatDuration(Math.max(drawn, SECOND))}`;
   const strength = { length: formatDuration(Math.max(MS, length)), down: formatDuration(Math.max(MS, down)), offset };
   const isDown = action.needs === "mayEnd";
   return { strength, lasts: isDown ? down : length };
 }
 
-/** The longest time for which the faults of a recipe keep anything from working. */
-export function findOutage({ long, actions }: Recipe): Micros {
+/** The longest time for which the faults of a strategy keep anything from working. */
+export function findOutage({ long, actions }: RunStrategy): Micros {
   return actions.length === 0 ? 0 : Math.max(long, SHORT_MAX);
 }
 

@@ -8,18 +8,18 @@ import { withTimeToSettle } from "../../plan/settling.ts";
 import type { Survey } from "../../plan/survey.ts";
 import type { Surveyed } from "../../plan/run-scenario.ts";
 import { runOnce } from "../../run/run-once.ts";
-import type { Family } from "../../scenario/explore-schema.ts";
 import type { LoadedScenario } from "../../scenario/model.ts";
 import type { Problem } from "../../scenario/problems.ts";
 import { findReason } from "../failure.ts";
-import { pickTurn } from "./families.ts";
+import { pickFamily } from "./families.ts";
 import { Injector, type Hit } from "./injector.ts";
-import { drawRecipe, findOutage, type Recipe } from "./run-strategy.ts";
+import { drawRunStrategy, findOutage, type RunStrategy } from "./run-strategy.ts";
 import { Limits, SearchSpace } from "./search-space.ts";
 import type { Strategy, Trial, TrialOptions } from "../trial.ts";
+import type { SearchFamily } from "../../../sim/faults/actions.ts";
 
 export interface SearchedRun extends Trial {
-  readonly family: Family;
+  readonly family: SearchFamily;
   /** The generated faults that started. */
   readonly hits: readonly Hit[];
 }
@@ -37,7 +37,7 @@ export function findObstacle(
     return { code: "EXPLORE_UNDECIDED", message, expected: "a scenario that passes with faultline run" };
   }
   // A failure without faults is a finding.
-  if (result.exitCode !== 0 || plan !== undefined || new ScenarioSearch(loaded, survey).space.aims.length > 0)
+  if (result.exitCode !== 0 || plan !== undefined || new ScenarioSearch(loaded, survey).space.targets.length > 0)
     return undefined;
   if (survey.sites.length > 0) {
     const message = `No family of faults is left that can act on the calls of ${name}.`;
@@ -65,20 +65,20 @@ export class ScenarioSearch implements Strategy {
   async run(options: TrialOptions): Promise<SearchedRun> {
     const { space } = this;
     const { seed } = options;
-    const { family: due, ordinal } = pickTurn(seed, space.families);
+    const { family: due, ordinal } = pickFamily(seed, space.families);
     const rng = new Rng(seed);
     const { base, limits, hasPlan } = await this.#drawBase(due, seed);
     // A plan's own faults are of all families.
     const family = hasPlan ? "mixed" : due;
-    const recipe = drawRecipe(space, { family, ordinal, random: rng.open("search/recipe"), hasPlan });
-    const loaded = this.#prepare(base, recipe);
+    const strategy = drawRunStrategy(space, { family, ordinal, random: rng.open("search/recipe"), hasPlan });
+    const loaded = this.#prepare(base, strategy);
     let injector: Injector | undefined;
     const run = await runOnce(loaded, {
       ...options,
-      ...(recipe.actions.length > 0 && {
+      ...(strategy.actions.length > 0 && {
         steer: (steering) => {
           const random = rng.open("search/steps");
-          injector = new Injector(steering, { scenario: loaded.scenario, space, limits, recipe, random });
+          injector = new Injector(steering, { scenario: loaded.scenario, space, limits, strategy, random });
         },
       }),
     });
@@ -89,7 +89,10 @@ export class ScenarioSearch implements Strategy {
   }
 
   /** A cluster with a plan has its faults in every run. Otherwise only the family `mixed` has faults at random times. */
-  async #drawBase(family: Family, seed: string): Promise<{ base: LoadedScenario; limits: Limits; hasPlan: boolean }> {
+  async #drawBase(
+    family: SearchFamily,
+    seed: string,
+  ): Promise<{ base: LoadedScenario; limits: Limits; hasPlan: boolean }> {
     const { survey } = this.space;
     const template = this.#template;
     const { plan, explore } = template.scenario;
@@ -107,16 +110,16 @@ export class ScenarioSearch implements Strategy {
     return { base, limits: new Limits(own.scenario, survey), hasPlan: isPlanned };
   }
 
-  #prepare(base: LoadedScenario, recipe: Recipe): LoadedScenario {
+  #prepare(base: LoadedScenario, strategy: RunStrategy): LoadedScenario {
     const { survey } = this.space;
-    const { family, long, isLongKnown, actions, healedBy } = recipe;
+    const { family, long, isLongKnown, actions, healedBy } = strategy;
     const endsProcesses = actions.some(({ needs }) => needs === "mayEnd");
     // Clients go on while a long pause lasts, and for a while after the last restart.
     const afterRestart = endsProcesses
       ? Math.min(1_000_000, Math.ceil((survey.window[1] - survey.window[0]) / 400_000) * 100_000)
       : 0;
     const input = withTimeToSettle(base, survey, {
-      outage: findOutage(recipe),
+      outage: findOutage(strategy),
       endsProcesses,
       overrun: survey.healedBy === undefined ? 0 : healedBy - survey.healedBy,
       moreLoad: survey.isHealingFixed ? 0 : family === "pauses" && isLongKnown ? long : afterRestart,

@@ -1,15 +1,16 @@
 import { parseRole } from "../../../sim/faults/targets.ts";
 import { hashText } from "../../../trace/hash.ts";
-import { createCast, type Cast } from "../../plan/fault-permissions.ts";
+import { createPermissions, type FindPermissions } from "../../plan/fault-permissions.ts";
 import type { Site, Survey } from "../../plan/survey.ts";
-import { FAMILIES, type Family } from "../../scenario/explore-schema.ts";
 import type { Scenario } from "../../scenario/model.ts";
 import { resolveNodes } from "../../scenario/nodes.ts";
-import { ACTIONS, isFair, isOvertaking, type Action } from "./actions.ts";
+import { isFair, isOvertaking, type Action, ENGINE_ACTIONS, listActions } from "./actions.ts";
+import { SEARCH_FAMILIES, type SearchFamily } from "../../../sim/faults/actions.ts";
+import type { SweptScenario } from "../sweep/plan.ts";
 
 const RACE_PHASES = { read: "after", write: "before" };
 
-export interface Aim {
+export interface FaultTarget {
   readonly site: Site;
   readonly action: Action;
 }
@@ -17,53 +18,62 @@ export interface Aim {
 /** The faults that a search may generate for a scenario. Runs share it, so that none pays for the number of sites. */
 export class SearchSpace {
   readonly survey: Survey;
+  readonly actions: readonly Action[];
   /** Those that are switched on and have an action on some site; `no-faults` needs none. */
-  readonly families: readonly Family[];
-  readonly aims: readonly Aim[];
-  /** The aims that let a write overtake a contested call: the answer of a read, or the request of a write. */
-  readonly races: readonly Aim[];
-  readonly #byFamily: ReadonlyMap<Family, readonly Aim[]>;
+  readonly families: readonly SearchFamily[];
+  readonly targets: readonly FaultTarget[];
+  /** The targets that let a write overtake a contested call: the answer of a read, or the request of a write. */
+  readonly races: readonly FaultTarget[];
+  readonly #byFamily: ReadonlyMap<SearchFamily, readonly FaultTarget[]>;
   readonly #marks: ReadonlyMap<string, readonly string[]>;
 
   constructor(scenario: Scenario, survey: Survey) {
     const limits = new Limits(scenario, survey);
     const off = scenario.explore?.without ?? [];
     this.survey = survey;
-    this.aims = survey.sites.flatMap((site) =>
-      ACTIONS.filter((action) => limits.allows(action, site)).map((action) => ({ site, action })),
+    this.actions = listActions(scenario.catalog.faultKinds);
+    this.targets = survey.sites.flatMap((site) =>
+      this.actions.filter((action) => limits.allows(action, site)).map((action) => ({ site, action })),
     );
-    const ranked = this.aims.map((aim) => ({ aim, rank: hashText(`${aim.action.name} ${aim.site.name}`)[0] }));
-    const shuffled = ranked.sort((a, b) => a.rank - b.rank).map(({ aim }) => aim);
+    const ranked = this.targets.map((target) => ({
+      target,
+      rank: hashText(`${target.action.name} ${target.site.name}`)[0],
+    }));
+    const shuffled = ranked.sort((a, b) => a.rank - b.rank).map(({ target }) => target);
     this.#byFamily = new Map(
-      FAMILIES.map((family) => [family, shuffled.filter(({ action }) => action.family === family)]),
+      SEARCH_FAMILIES.map((family) => [family, shuffled.filter(({ action }) => action.family === family)]),
     );
     this.races = shuffled.filter(
       ({ site: { contested }, action }) =>
         isOvertaking(action) && contested !== undefined && action.phase === RACE_PHASES[contested],
     );
-    const single = FAMILIES.filter((family) => this.listAims(family).length > 0);
-    const has = (family: Family): boolean =>
+    const single = SEARCH_FAMILIES.filter((family) => this.listTargets(family).length > 0);
+    const has = (family: SearchFamily): boolean =>
       family === "mixed"
         ? single.length > 1 || scenario.plan !== undefined
         : family === "no-faults" || single.includes(family);
-    this.families = FAMILIES.filter((family) => !off.includes(family) && has(family));
+    this.families = SEARCH_FAMILIES.filter((family) => !off.includes(family) && has(family));
     this.#marks = new Map(survey.sites.map(({ name, marks }) => [name, marks]));
   }
 
-  listAims(family: Family): readonly Aim[] {
+  listTargets(family: SearchFamily): readonly FaultTarget[] {
     return this.#byFamily.get(family) ?? [];
   }
 
-  /** The sites, grouped by the actions that can hit them. */
-  groupSites(): { readonly actions: readonly string[]; readonly sites: readonly string[] }[] {
+  /** The facts that the plan of a search keeps. */
+  describe(): Pick<SweptScenario, "survey" | "aims" | "ownActions"> {
     const bySite = new Map<string, string[]>();
-    for (const { site, action } of this.aims) bySite.set(site.name, [...(bySite.get(site.name) ?? []), action.name]);
+    for (const { site, action } of this.targets) bySite.set(site.name, [...(bySite.get(site.name) ?? []), action.name]);
     const groups = new Map<string, { actions: string[]; sites: string[] }>();
     for (const [site, actions] of bySite) {
       const key = actions.join();
       if (groups.get(key)?.sites.push(site) === undefined) groups.set(key, { actions, sites: [site] });
     }
-    return [...groups.values()];
+    const own = this.actions.filter(
+      (action) => !ENGINE_ACTIONS.includes(action) && this.targets.some((one) => one.action === action),
+    );
+    const ownActions = own.map(({ name, family }) => ({ name, family }));
+    return { survey: this.survey, aims: [...groups.values()], ...(own.length > 0 && { ownActions }) };
   }
 
   /** True if the run without faults had a step of this site with these marks. */
@@ -74,8 +84,8 @@ export class SearchSpace {
 
 /** The actions that a scenario permits: by fairness, by its key `explore`, or else by the kinds and targets of its plan. */
 export class Limits {
-  readonly cast: Cast;
-  readonly #off: readonly Family[];
+  readonly findPermissions: FindPermissions;
+  readonly #off: readonly SearchFamily[];
   readonly #kinds: readonly string[] | undefined;
   readonly #targets: ReadonlySet<string> | undefined;
 
@@ -90,16 +100,16 @@ export class Limits {
       if (cluster !== undefined) return list.clusterNames.get(cluster) ?? [];
       return target === "leader" || target === "any-follower" ? (first?.ids ?? []) : list.findMembers(target);
     };
-    this.cast = createCast(scenario, survey);
+    this.findPermissions = createPermissions(scenario, survey);
     this.#off = explore?.without ?? [];
     this.#kinds = plan?.kinds;
     this.#targets = plan?.targets && new Set(plan.targets.flatMap(resolve));
   }
 
-  allows(action: Action, { type, from, to }: Pick<Site, "type" | "from" | "to">): boolean {
+  allows(action: Action, { type, protocol, from, to }: Pick<Site, "type" | "protocol" | "from" | "to">): boolean {
     if (this.#off.includes(action.family) || this.#kinds?.includes(action.kind) === false) return false;
     const nodes = action.target === "link" ? [from, to] : [action.target === "caller" ? from : to];
     if (!nodes.some((node) => this.#targets?.has(node) !== false)) return false;
-    return isFair(action, { type, caller: this.cast(from), callee: this.cast(to) });
+    return isFair(action, { type, protocol, caller: this.findPermissions(from), callee: this.findPermissions(to) });
   }
 }

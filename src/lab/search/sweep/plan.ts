@@ -6,6 +6,7 @@ import { fileKind } from "../../scenario/load-kinds.ts";
 import type { LoadedScenario } from "../../scenario/model.ts";
 import { ScenarioError } from "../../scenario/problems.ts";
 import { parseSeeds, type SeedList } from "../seeds.ts";
+import type { SearchFamily } from "../../../sim/faults/actions.ts";
 
 /**
  * Source of a sweep's faults. `scenario`: as each scenario says, drawn if it has a `plan`. `written`: only written
@@ -29,6 +30,8 @@ export interface SweptScenario {
   readonly survey?: Survey;
   /** In a search: sites, grouped by the actions that can hit them. */
   readonly aims?: readonly { readonly actions: readonly string[]; readonly sites: readonly string[] }[];
+  /** In a search: those of the actions that packs and the project declare. */
+  readonly ownActions?: readonly { readonly name: string; readonly family: SearchFamily }[];
 }
 
 /** Request of a sweep as plain data, equal for all its shards. */
@@ -42,7 +45,7 @@ export interface SweepPlan {
 export function createSweepPlan(
   scenarios: readonly LoadedScenario[],
   { seeds, plans }: Pick<SweepPlan, "seeds" | "plans">,
-  searches: readonly Pick<SweptScenario, "survey" | "aims">[] = [],
+  searches: readonly Pick<SweptScenario, "survey" | "aims" | "ownActions">[] = [],
 ): SweepPlan {
   const swept = scenarios.map((loaded, i) => ({
     ...searches[i],

@@ -105,12 +105,12 @@ export async function sweep(
 
 async function prepareSearches(
   scenarios: readonly LoadedScenario[],
-): Promise<Pick<SweptScenario, "survey" | "aims">[]> {
+): Promise<Pick<SweptScenario, "survey" | "aims" | "ownActions">[]> {
   const { ScenarioSearch } = await import("../sites/search-run.ts");
   const searches = [];
   for (const loaded of scenarios) {
     const { survey } = await alone(() => surveyScenario(loaded));
-    searches.push({ survey, aims: new ScenarioSearch(loaded, survey).space.groupSites() });
+    searches.push(new ScenarioSearch(loaded, survey).space.describe());
   }
   return searches;
 }

@@ -32,6 +32,19 @@ export const postgresDecoder: Decoder = {
     return describeRequests(messages) ?? describeReplies(messages);
   },
   readCalls: (opening) => (OPENING.test(opening) ? new PostgresCallReader() : undefined),
+  remedies: {
+    "lost-update": "Read with `FOR UPDATE`, or change the value in one statement: `SET x = x - $1`.",
+    "check-then-insert": "Let the database decide: a unique constraint, with `ON CONFLICT`.",
+    "check-then-act": "Check and write in one step: `UPDATE … WHERE` with the condition, or a read with `FOR UPDATE`.",
+  },
+  readValue({ details }, { name, id }) {
+    const { rows, columns, rowCount } = (details ?? {}) as { rows?: string[][]; columns?: string[]; rowCount?: number };
+    if (rowCount === 0) return null;
+    // An ORM may prefix a column with its table.
+    const index = columns?.findIndex((column) => column === name || column.split(/[._]/).at(-1) === name) ?? -1;
+    const matching = rows?.filter((row) => row.some((value, i) => i !== index && value === id)) ?? [];
+    return (rowCount === 1 ? rows?.[0] : matching.length === 1 ? matching[0] : undefined)?.[index];
+  },
 };
 
 /** The whole messages of a segment; or the start of a statement that is longer than it. */

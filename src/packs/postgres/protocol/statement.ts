@@ -55,6 +55,10 @@ export class Statement implements CallRequest {
     return findAssignment(this.summary);
   }
 
+  get change(): CallRequest["change"] {
+    return /^INSERT /i.test(this.operation) ? "creates" : undefined;
+  }
+
   get isRead(): boolean {
     return isReading(normalizeSql(this.sql));
   }
