@@ -5,3 +5,8 @@ export function classifyStatus(status: number): CallAnswer["outcome"] {
   if (status >= 500) return "failed";
   return status >= 400 || status === 307 || status === 308 ? "rejected" : "ok";
 }
+
+/** True for a request to Node's own HTTP server that may be a long poll. */
+export function mayBePoll(operation: string): boolean {
+  return operation.startsWith("GET ");
+}

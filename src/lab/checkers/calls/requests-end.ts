@@ -6,6 +6,7 @@ import { defineChecker, type CheckerContext, type CheckerFold } from "../checker
 import { callsView } from "./calls-view.ts";
 import { faultPeriods, type FaultPeriods } from "./fault-periods.ts";
 import { handlersView, PROMPT, type Handled, type Handlers } from "./handlers-view.ts";
+import { mayBePoll } from "../../../trace/calls/http-status.ts";
 
 export const requestsEnd = defineChecker("requests-end", {
   title: "Every HTTP request is answered",
@@ -119,9 +120,7 @@ class RequestsEnd implements CheckerFold {
     if (this.#context.isListed) return true;
     if (this.#handlers.isWaiting(node, operation) || this.#waitsForOthers(overdue)) return false;
     if (this.#wasHit(overdue.request)) return true;
-    return (
-      hangUp !== undefined && overdue.endedAt === undefined && (!route.wasAnswered || !operation.startsWith("GET "))
-    );
+    return hangUp !== undefined && overdue.endedAt === undefined && (!route.wasAnswered || !mayBePoll(operation));
   }
 
   /** True if the process waited in a blocking call, or for another handler, which is judged itself. */

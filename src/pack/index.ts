@@ -1,0 +1,74 @@
+// `faultline/pack`: the parts of the engine that the built-in packs use, beside those of `faultline` itself.
+// The architecture test holds that a pack of a project can import everything that they import.
+export { describeValue } from "../history/model.ts";
+export { completeFold } from "../lab/checkers/checker.ts";
+export type { FaultFacts, NodeFacts, RunFacts } from "../lab/checkers/facts.ts";
+export {
+  CLIENT_CALL_TRIGGERS,
+  type ClientCall,
+  ClientCalls,
+  type HistoryKind,
+  recordsAs,
+  valueOf,
+} from "../lab/checkers/history/client-calls.ts";
+export { SEES_ALL_WRITES } from "../lab/checkers/history/overwritten-reads.ts";
+export type { Scope } from "../lab/checkers/scope.ts";
+export { ClockRates } from "../lab/checkers/views/clock-rates.ts";
+export type { Deadline, Ticks } from "../lab/checkers/views/deadlines.ts";
+export { MILD_ANSWER_DELAY, disturbedBy } from "../lab/checkers/views/disturbances.ts";
+export { NODES, type NodeWorld } from "../lab/checkers/views/node-world.ts";
+export type { Views } from "../lab/checkers/views/views.ts";
+export { type Draft, type Drafted, type IncidentDrawing, lasting } from "../lab/pack/incident.ts";
+export type { Chapter, FinalKind, Narrator, NoteWriter } from "../lab/pack/pack.ts";
+export type { ComponentRow, Headline, HeadlineFacts } from "../lab/pack/page.ts";
+export { onState, onStates } from "../lab/pack/probe.ts";
+export { type Incident, type Line, StoryLog } from "../lab/pack/story-log.ts";
+export { writeGaps, writeOverlaps } from "../lab/report/model/write-row.ts";
+export type { Column } from "../lab/report/packed/columns.ts";
+export { formatCount, plural } from "../lab/report/words.ts";
+export type { NamedHost } from "../lab/scenario/check-stack.ts";
+export type { KnownStates } from "../lab/scenario/check-states.ts";
+export { plainSchema } from "../lab/scenario/config-schema.ts";
+export { decodeText } from "../lab/scenario/decode-text.ts";
+export { type NodeList, isFinalId, resolveNodes } from "../lab/scenario/nodes.ts";
+export type { Cluster } from "../sim/cluster.ts";
+export type { AnyFunction } from "../sim/drivers.ts";
+export { nodesOf } from "../sim/faults/fault.ts";
+export { watchPoints } from "../sim/faults/services.ts";
+export { abortRun, chargeCpu, onRealMachine } from "../sim/real-processes.ts";
+export type { Connection } from "../sim/tcp/connection.ts";
+export { Hosts } from "../sim/tcp/hosts.ts";
+export { type TcpStack, tcp } from "../sim/tcp/tcp-stack.ts";
+export { crc32 } from "../system/ports/crc32.ts";
+export type { DiskNow } from "../system/ports/disk.ts";
+export { ProcessExit, assert } from "../system/ports/errors.ts";
+export type { HealthLevel } from "../system/ports/split-brain.ts";
+export { OptionalTls, encodeHello, readHello } from "../system/ports/tls-hello.ts";
+export { type CallDetails, type CallSecret, maskIds } from "../trace/calls/call.ts";
+export { classifyStatus } from "../trace/calls/http-status.ts";
+export { findIds } from "../trace/calls/overlap.ts";
+export { groupByCluster } from "../trace/clusters.ts";
+export { truncate } from "../trace/decoder.ts";
+export { Interner } from "../trace/interner.ts";
+export { type TraceListener, replayTrace } from "../trace/listeners.ts";
+export { nearest } from "../trace/nearest.ts";
+export { OpenCalls } from "../trace/open-calls.ts";
+export { byCodeUnit } from "../trace/plain.ts";
+export type {
+  CompleteRecord,
+  DeliveredRecord,
+  FaultRecord,
+  Micros,
+  PointRecord,
+  RecordId,
+  SentRecord,
+  StateRecord,
+} from "../trace/record.ts";
+export type { SummaryRow } from "../trace/result.ts";
+export { type RecordPlace, type RowHead, type RowLayout, rowReader } from "../trace/rows.ts";
+
+// These have short names, which are clear only with their subject.
+export * as programSettings from "../lab/pack/program.ts";
+export * as workloadSettings from "../lab/pack/workload.ts";
+export * as faultWords from "../sim/faults/words.ts";
+export * as recordFields from "../lab/checkers/views/fields.ts";
