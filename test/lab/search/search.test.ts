@@ -35,7 +35,7 @@ describe("a search", () => {
 
   it("takes the families from mild to harsh, and each run repeats from its list of faults", async () => {
     const runs = await runsOf(shop("{ KEY: 1 }"), 10);
-    expect(runs.map(({ family }) => family)).toEqual(SEARCH_FAMILIES);
+    expect(runs.map(({ family }) => family)).toEqual(SEARCH_FAMILIES.filter((family) => family !== "errors"));
     expect(runs.filter(({ hits }) => hits.length > 0).length).toBeGreaterThanOrEqual(8);
     for (const { result, written } of runs) {
       expect(result.outcome).toBe("holds");
@@ -123,7 +123,9 @@ describe("the faults of a search", () => {
   });
 
   it("outlast a lease of 30 s, and leave more time to settle after that", async () => {
-    const off = SEARCH_FAMILIES.filter((family) => family !== "pauses").join(", ");
+    const off = SEARCH_FAMILIES.filter((family) => family !== "errors")
+      .filter((family) => family !== "pauses")
+      .join(", ");
     const runs = await runsOf(`${STACK}\n    explore: { without: [${off}] }`, 8);
     const long = runs.find(({ result }) => result.faults.some((fault) => fault.stoppedAt - fault.startedAt === 37e6));
     expect(long?.written().scenario.explore?.settle).toBe(74e6);
