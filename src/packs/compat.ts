@@ -14,6 +14,7 @@ import { ofdFails } from "./receipts/faults/ofd-fails.ts";
 import { ofdSlow } from "./receipts/faults/ofd-slow.ts";
 import { ofdTimeoutAfterAccept } from "./receipts/faults/ofd-timeout-after-accept.ts";
 import { stubErrors, stubNoAnswer, stubRateLimit, stubSlow } from "./http/stub/faults.ts";
+import type { receivedFields } from "./http/stub/final-received.ts";
 import type { finalFields, workloadFields } from "./http/workload/steps.ts";
 import { postgresSlow, postgresTerminate } from "./postgres/faults.ts";
 import type { finalSqlFields } from "./postgres/pack.ts";
@@ -30,7 +31,7 @@ export { postgresSlow, postgresTerminate, redisDemote, stubErrors, stubNoAnswer,
 declare module "../lab/scenario/client-schema.ts" {
   interface PackWorkloadKeys extends Partial<z.input<typeof workloadFields>> {}
   interface PackFinalKeys extends Partial<
-    z.input<typeof finalFields> & Omit<z.input<typeof finalSqlFields>, "equals">
+    z.input<typeof finalFields> & Omit<z.input<typeof finalSqlFields> & z.input<typeof receivedFields>, "equals">
   > {}
 }
 /* eslint-enable @typescript-eslint/no-empty-object-type */

@@ -6,6 +6,7 @@ import type { FaultRecord, Micros, PointRecord, TraceRecord } from "../../trace/
 import type { RunResult, StoryLine, SummaryRow } from "../../trace/result.ts";
 import type { Checker, CheckerContext } from "../checkers/checker.ts";
 import type { ProgramDefinition, AnyProgram } from "./program.ts";
+import type { KnownFields } from "../scenario/check-stack.ts";
 import type { Scenario } from "../scenario/model.ts";
 import type { Workload } from "./workload.ts";
 import type { Drafted, IncidentDrawing } from "./incident.ts";
@@ -49,10 +50,23 @@ export interface FinalKind {
   /** Its keys, that one included. They parse to plain data. */
   readonly fields: z.ZodObject;
   readonly hostsIn?: Workload["hostsIn"];
+  readonly fieldsIn?: KnownFields["fieldsIn"];
   /** The program of the node that its key `node` names. Its client receives `server`, with that node's `id` and `config`. */
   readonly serves?: string;
-  /** Starts on a client with `fields`, and the `target` of the first workload that has a URL. It reports once by the point `finally.result` with `holds` and `message`. */
+  /** Starts on a client with a {@link FinalConfig}. It reports once by the point `finally.result` with `holds` and `message`. */
   readonly program: AnyProgram;
+}
+
+/** Settings of the client of an entry of `finally`. */
+export interface FinalConfig {
+  readonly fields: object;
+  /** With `serves`: the node that the entry is for. */
+  readonly server?: { readonly id: string; readonly config: object };
+  /** Without `serves`: the `target` of the first workload that has a URL, and more of that workload. */
+  readonly target?: string;
+  readonly workload?: { readonly firstClient: string; readonly keys: number };
+  /** True if `sameAs` compares the result. The point then also has `rows`: JSON text of a list of lists of values. */
+  readonly wantsRows?: boolean;
 }
 
 /** Returns the sentence for a point, or `undefined` to skip it. Equal sentences appear once. */

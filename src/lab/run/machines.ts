@@ -10,7 +10,7 @@ import { findDefinition, findSoftware, findWorkload, loadProgram } from "../cata
 import type { Device } from "../pack/pack.ts";
 import type { AnyProgram, LoadContext } from "../pack/program.ts";
 import type { ClientConfig, Workload } from "../pack/workload.ts";
-import { findServers } from "../scenario/check-stack.ts";
+import { findServers, findUrlWorkload } from "../scenario/check-stack.ts";
 import { toKernelLimits } from "../scenario/limits-schema.ts";
 import type { PlainConfig, Scenario } from "../scenario/model.ts";
 import { resolveNodes, wantedDevices, type NodeGroup, type Resolved, type WorkloadSpec } from "../scenario/nodes.ts";
@@ -25,6 +25,9 @@ import type { ClientEnd } from "../stack/workload-ends.ts";
 import { programOfFile, withLoadListener, type RunFiles } from "./files-of-run.ts";
 
 type Config = Readonly<Record<string, PlainConfig>>;
+
+/** Number of keys of a workload without `keys`. */
+const KEYS = 10;
 
 export interface Machines extends StackPlan {
   readonly specs: readonly NodeSpec[];
@@ -109,7 +112,7 @@ class MachineList implements Machines {
         clients: spec.clients,
         ...this.#targetOf(spec.target, workload),
         intervalMs: Math.max(1, Math.floor((spec.rate.per * spec.clients) / spec.rate.count / 1_000)),
-        keys: spec.keys ?? 10,
+        keys: spec.keys ?? KEYS,
         fromMs: Math.floor(spec.from / 1_000),
         untilMs: Math.floor(until / 1_000),
         ...(workload.history === undefined ? {} : { history: workload.history }),
@@ -133,10 +136,14 @@ class MachineList implements Machines {
   }
 
   async addFinals(): Promise<void> {
-    const { target } =
-      this.#scenario.workload.find(({ kind, run }) => run === undefined && findWorkload(this.#scenario, kind).hostOf) ??
-      {};
+    const first = findUrlWorkload(this.#scenario);
+    const ofWorkload = first && {
+      target: first.spec.target,
+      workload: { firstClient: first.ids[0] as string, keys: first.spec.keys ?? KEYS },
+    };
     for (const [i, spec] of this.#scenario.finally.entries()) {
+      const { name, sameAs } = spec;
+      const wantsRows = sameAs !== undefined || this.#scenario.finally.some((one) => name && one.sameAs === name);
       const id = this.#list.finalIds[i] as NodeId;
       const kind = this.#scenario.catalog.finals.find(({ key }) => key in spec.fields);
       const label = kind === undefined ? basename(spec.run ?? "") : String(spec.fields[kind.key]);
@@ -146,7 +153,8 @@ class MachineList implements Machines {
         const [server] = kind.serves === undefined ? [] : findServers(this.#scenario, spec.fields["node"], kind.serves);
         this.#addClient(id, kind.program, {
           fields: kind.fields.parse(spec.fields) as Config,
-          ...(server ? { server: { id: server.id, config: server.group.config } } : target && { target }),
+          ...(server ? { server: { id: server.id, config: server.group.config } } : ofWorkload),
+          ...(wantsRows && { wantsRows }),
         });
       }
       this.finals.push({
@@ -154,6 +162,8 @@ class MachineList implements Machines {
         label,
         wait: spec.wait + (this.#scenario.explore?.settle ?? 0),
         within: spec.within ?? 0,
+        name,
+        sameAs,
       });
     }
   }

@@ -15,6 +15,8 @@ import { unknownName } from "./unknown-name.ts";
 export interface KnownFields {
   readonly fields?: z.ZodObject | undefined;
   readonly hostsIn?: ((fields: Readonly<Record<string, unknown>>) => readonly NamedHost[]) | undefined;
+  /** Of an entry of `finally`: a stricter `fields`, from the keys of the first workload with a URL and the settings of its node. */
+  readonly fieldsIn?: ((scenario: { readonly workload?: object; readonly server?: object }) => z.ZodObject) | undefined;
   /** The program of the node that the key `node` names. */
   readonly serves?: string | undefined;
 }
@@ -155,6 +157,25 @@ export function findServers(scenario: Scenario, name: unknown, program: string):
   return typeof name === "string" ? all.filter(({ id }) => list.findMembers(name).includes(id)) : all;
 }
 
+/** The workload whose `target` the entries of `finally` use. */
+export function findUrlWorkload(scenario: Scenario): NodeList["workloads"][number] | undefined {
+  const known = scenario.catalog.names.workloads;
+  return resolveNodes(scenario).workloads.find(({ spec }) => spec.run === undefined && known.get(spec.kind)?.hostOf);
+}
+
+function checkFinalNames({ finally: finals }: Scenario): Problem[] {
+  return finals.flatMap(({ name, sameAs }, i): Problem[] => {
+    const earlier = finals.slice(0, i).flatMap((entry) => entry.name ?? []);
+    if (name !== undefined && earlier.includes(name)) {
+      const message = `Two entries of finally have the name "${name}".`;
+      return [{ code: "SCENARIO_VALUE", path: ["finally", i, "name"], message, expected: "unique names" }];
+    }
+    if (sameAs === undefined || earlier.includes(sameAs)) return [];
+    const message = `No earlier entry of finally has the name "${sameAs}".`;
+    return [unknownName("SCENARIO_VALUE", ["finally", i, "sameAs"], message, sameAs, earlier, [])];
+  });
+}
+
 function checkServer(scenario: Scenario, name: unknown, program: string, base: Path): Problem[] {
   if (findServers(scenario, name, program).length === 1) return [];
   const ids = findServers(scenario, undefined, program).map(({ id }) => id);
@@ -170,7 +191,10 @@ function checkFinally(scenario: Scenario, finals: ReadonlyMap<string, KnownField
     const keys = [...(run === undefined ? [] : ["run"]), ...[...finals.keys()].filter((key) => key in fields)];
     if (keys.length === 1) {
       const kind = finals.get(keys[0] as string) ?? {};
-      const problems = checkFields(scenario, fields, kind, path);
+      const [server, other] = kind.serves === undefined ? [] : findServers(scenario, fields["node"], kind.serves);
+      const workload = findUrlWorkload(scenario)?.spec.fields;
+      const around = { ...(workload && { workload }), ...(server && !other && { server: server.group.config }) };
+      const problems = checkFields(scenario, fields, { ...kind, fields: kind.fieldsIn?.(around) ?? kind.fields }, path);
       return problems.length > 0 || kind.serves === undefined
         ? problems
         : checkServer(scenario, fields["node"], kind.serves, path);
@@ -179,6 +203,7 @@ function checkFinally(scenario: Scenario, finals: ReadonlyMap<string, KnownField
     const got = keys.join(" and ") || "none";
     return [{ code: "SCENARIO_VALUE", path, message: `"${pathText(path)}" is invalid.`, expected, got }];
   });
+  entries.push(...checkFinalNames(scenario));
   const start = finallyStart(scenario);
   if (scenario.finally.length === 0 || start < scenario.duration) return entries;
   const tooShort = {

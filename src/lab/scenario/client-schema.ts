@@ -64,6 +64,8 @@ const finalFields = z.strictObject({
       "Time for the system to recover: the check runs at least this long after all workloads and faults have ended.",
     ),
   within: durationSchema({ min: 1 }).optional().describe("Repeats the entry until it passes or this time is over."),
+  name: z.string().min(1).optional().describe("Its name, for `sameAs` of a later entry."),
+  sameAs: z.string().optional().describe("Name of an earlier entry that must give the same rows, in any order."),
 });
 
 /** Adds keys of packs to an object's schema. The static type stays that of the common keys. */

@@ -1,4 +1,17 @@
-import { isMap, isNode, isPair, isScalar, LineCounter, parseDocument, type Document, isAlias, visit } from "yaml";
+import {
+  isCollection,
+  isMap,
+  isNode,
+  isPair,
+  isScalar,
+  LineCounter,
+  parseDocument,
+  type Document,
+  type Scalar,
+  isAlias,
+  visit,
+} from "yaml";
+import { parseExactNumber, readDigits } from "../../trace/exact-json.ts";
 import type { Path, Problem } from "./problems.ts";
 
 /** A YAML (or JSON) text read as plain data, and the way back from a path to its line and column. */
@@ -24,6 +37,7 @@ export function readYaml(written: string): YamlSource {
   if (problems.length === 0) {
     try {
       keepTyped(document);
+      keepDigits(document);
       value = document.toJS({ maxAliasCount: 100 });
     } catch (error) {
       problems.push({
@@ -72,6 +86,32 @@ function keepTyped(document: Document): void {
       if (isOfEntry && ["env", "args"].includes(String(key)) && !isScalar(value)) keep(value);
     },
   });
+}
+
+/** Numbers that a double would round become `{ $number }` in the parts of a scenario that hold data for packs. */
+function keepDigits(document: Document): void {
+  const seen = new Set<unknown>();
+  const keep = (node: unknown): void => {
+    if (seen.has(node)) return;
+    seen.add(node);
+    if (isAlias(node)) keep(node.resolve(document));
+    else if (isCollection(node)) node.items.forEach(keep);
+    else if (isPair(node)) {
+      if (isScalar(node.key) && readDigits(readExactly(node.key)) !== undefined) node.key.value = node.key.source;
+      keep(node.value);
+    } else if (isScalar(node)) node.value = readExactly(node);
+  };
+  const nodes = document.get("nodes");
+  const configs = isCollection(nodes) ? nodes.items.map((one) => isMap(one) && one.get("config")) : [];
+  [document.get("workload"), document.get("finally"), ...configs].forEach(keep);
+}
+
+function readExactly({ value, source = "" }: Scalar): unknown {
+  if (typeof value !== "number") return value;
+  const exact = parseExactNumber(
+    /^0[xo]/.test(source) ? `${BigInt(source)}` : source.replace(/^\+?(-?)0*(?=\d)/, "$1"),
+  );
+  return typeof exact === "number" ? value : exact;
 }
 
 type Found = Problem & { readonly offset: number };

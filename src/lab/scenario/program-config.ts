@@ -1,3 +1,4 @@
+import { roundNumbers } from "../../trace/exact-json.ts";
 import { parseDuration } from "../../trace/units.ts";
 import type { PlainConfig } from "./model.ts";
 import type { Path } from "./problems.ts";
@@ -6,11 +7,11 @@ type PlainObject = Readonly<Record<string, PlainConfig>>;
 
 /**
  * Settings as a program gets them: text that is a duration under key `x`, or a list of such texts, becomes `xMs`, integer ms rounded
- * down; everything else stays. So scenarios carry units and components whole milliseconds.
+ * down; a `{ $number }` becomes a number; everything else stays. So scenarios carry units and components whole milliseconds.
  */
 export function programConfig(config: PlainObject): PlainObject {
   const converted: Record<string, PlainConfig> = {};
-  for (const [key, value] of Object.entries(config)) {
+  for (const [key, value] of Object.entries(roundNumbers(config))) {
     const ms = Array.isArray(value) && value.length > 0 ? allMilliseconds(value) : milliseconds(value);
     if (ms === undefined) converted[key] = isObject(value) ? programConfig(value) : value;
     else converted[inMilliseconds(key)] = ms;

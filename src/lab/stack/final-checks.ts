@@ -3,6 +3,7 @@ import type { NodeId } from "../../system/ports/node.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import { describeEnd, isCleanExit, isOwnEnd, isProcessRecord, type LastLines } from "../../trace/process-ends.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
+import { findDifference, parseRow, type Rows } from "./final-rows.ts";
 
 /** Pause before an entry with `within` runs again. */
 const REPEAT: Micros = 1_000_000;
@@ -14,21 +15,36 @@ export interface FinalCheck {
   readonly label: string;
   readonly wait: Micros;
   readonly within: Micros;
+  readonly name?: string | undefined;
+  /** Name of the entry whose rows it must have. */
+  readonly sameAs?: string | undefined;
+}
+
+interface Result {
+  readonly holds: boolean;
+  readonly message: string;
 }
 
 /** Runs the entries of `finally` in order, and records one point `finally.verdict` for each. */
 export class FinalChecks implements TraceListener {
-  readonly triggers = ["state:process", "point:finally.result"];
+  readonly triggers = ["state:process", "state:workload", "point:finally.result", "point:stdout"];
   readonly #cluster: Cluster;
   readonly #output: LastLines;
+  readonly #all: readonly FinalCheck[];
   readonly #left: FinalCheck[];
+  /** The rows of each named entry that passed. */
+  readonly #rows = new Map<string, Rows>();
+  readonly #failed = new Set<FinalCheck>();
+  /** The lines that the running entry printed, if its rows are needed. */
+  #printed: string[] = [];
   #settledAt: Micros = 0;
   #deadline: Micros = 0;
-  #isRunning = false;
+  #running: FinalCheck | undefined;
 
   constructor(cluster: Cluster, checks: readonly FinalCheck[], output: LastLines) {
     this.#cluster = cluster;
     this.#output = output;
+    this.#all = checks;
     this.#left = [...checks];
   }
 
@@ -38,7 +54,7 @@ export class FinalChecks implements TraceListener {
 
   /** The entry whose process runs now. */
   get running(): FinalCheck | undefined {
-    return this.#isRunning ? this.#left[0] : undefined;
+    return this.#running;
   }
 
   /** All workloads and faults have ended at this moment. */
@@ -48,12 +64,25 @@ export class FinalChecks implements TraceListener {
   }
 
   on(record: TraceRecord): void {
+    // The entries describe what the workloads leave. Without its setup, a workload did none of its work.
+    if (record.kind === "state" && record.key === "workload" && record.fields["isPrepared"] === false)
+      this.#left.length = 0;
     const check = this.running;
     if (check?.id !== record.node) return;
-    if (record.kind === "point")
-      this.#finish(check, record, record.fields["holds"] === true, String(record.fields["message"] ?? ""));
-    else if (isProcessRecord(record) && isOwnEnd(record))
-      this.#finish(check, record, isCleanExit(record), `it ${describeEnd(record)}. ${this.#output.quote(check.id)}`);
+    if (record.kind === "point" && record.name === "stdout") {
+      if ((check.name ?? check.sameAs) !== undefined) this.#printed.push(String(record.fields["text"]));
+    } else if (record.kind === "point") {
+      const { holds, message = "", rows } = record.fields;
+      const table = typeof rows === "string" ? (JSON.parse(rows) as Rows) : undefined;
+      this.#finish(check, record, this.#compare(check, { holds: holds === true, message: String(message) }, table));
+    } else if (isProcessRecord(record) && isOwnEnd(record)) {
+      const result = {
+        holds: isCleanExit(record),
+        message: `it ${describeEnd(record)}. ${this.#output.quote(check.id)}`,
+      };
+      const lines = this.#printed.filter((line) => line.trim() !== "");
+      this.#finish(check, record, this.#compare(check, result, lines.map(parseRow)));
+    }
   }
 
   #next(): void {
@@ -64,26 +93,45 @@ export class FinalChecks implements TraceListener {
     this.#startAt(check, start);
   }
 
-  #startAt({ id }: FinalCheck, time: Micros): void {
+  #startAt(check: FinalCheck, time: Micros): void {
     this.#cluster.at(time, () => {
-      this.#isRunning = true;
-      this.#cluster.start(id);
+      this.#running = check;
+      this.#printed = [];
+      this.#cluster.start(check.id);
     });
   }
 
-  #finish(check: FinalCheck, record: TraceRecord, holds: boolean, message: string): void {
+  #compare({ name, sameAs }: FinalCheck, result: Result, rows: Rows | undefined): Result {
+    if (!result.holds) return result;
+    if (name !== undefined && rows !== undefined) this.#rows.set(name, rows);
+    const other = sameAs === undefined ? undefined : this.#all.find((one) => one.name === sameAs);
+    // An entry that failed has a verdict of its own.
+    if (other === undefined || this.#failed.has(other)) return result;
+    const otherRows = this.#rows.get(sameAs as string);
+    if (rows === undefined || otherRows === undefined)
+      return {
+        holds: false,
+        message: `${rows === undefined ? "it" : other.label} gives no rows that sameAs could compare`,
+      };
+    const message = findDifference(rows, otherRows, other.label);
+    return message === undefined ? result : { holds: false, message };
+  }
+
+  #finish(check: FinalCheck, record: TraceRecord, { holds, message }: Result): void {
     const cluster = this.#cluster;
-    this.#isRunning = false;
+    this.#running = undefined;
     // A listener must not write records.
     cluster.at(record.time, () => {
-      const isRepeated = !holds && record.time < this.#deadline;
+      const due = this.#left[0] as FinalCheck;
+      const isRepeated = check !== due || (!holds && record.time < this.#deadline);
       cluster.trace.cause = record.id;
       if (!isRepeated) cluster.trace.point(1, check.id, "finally.verdict", { holds, check: check.label, message });
       cluster.kill(check.id);
-      if (isRepeated) {
-        this.#startAt(check, Math.min(this.#deadline, record.time + REPEAT));
-        return;
-      }
+      if (check !== due) return this.#startAt(due, record.time);
+      // The other side of a comparison may have changed too, so it is read again first.
+      const first = this.#all.find(({ name }) => name !== undefined && name === check.sameAs) ?? check;
+      if (isRepeated) return this.#startAt(first, Math.min(this.#deadline, record.time + REPEAT));
+      if (!holds) this.#failed.add(check);
       this.#left.shift();
       this.#next();
     });

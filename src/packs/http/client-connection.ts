@@ -18,6 +18,8 @@ export interface NoAnswer {
 export interface Receiver {
   onHead(head: ResponseHead): void;
   onBody(data: string): void;
+  /** Called when all that has arrived is delivered, and the response is incomplete. */
+  onPause?(): void;
   onEnd(): void;
   onError(failure: NoAnswer): void;
   /** Takes over the socket after a 101, with the bytes that followed it. Without it, a 101 is an ordinary response. */
@@ -34,13 +36,14 @@ export class ClientConnection {
   isOpen = true;
   /** End of the last response on the monotonic clock. */
   usedAtMs: number;
+  /** The idle time after which the server closes it, as its last Keep-Alive header announced. */
+  serverIdleMs = Infinity;
   readonly #env: NodeEnv;
   readonly #socket: Connection;
   readonly #reader: SocketReader;
   readonly #parser = new ResponseParser();
   #receiver: Receiver | undefined;
   #head: ResponseHead | undefined;
-  #idleMsMax = Infinity;
   /** The client's hello until it is sent, and the server's until it is complete. */
   #hello: string | undefined;
   #serverHello: string | undefined;
@@ -67,9 +70,9 @@ export class ClientConnection {
     });
   }
 
-  /** True if it can carry another request now. */
+  /** True if it can carry another request now, well before the server would close it. */
   get isReusable(): boolean {
-    return this.isOpen && this.#env.clock.monotonic() - this.usedAtMs < this.#idleMsMax;
+    return this.isOpen && this.#env.clock.monotonic() - this.usedAtMs < this.serverIdleMs - KEEP_ALIVE_MARGIN_MS;
   }
 
   send(method: string, bytes: string, receiver: Receiver): void {
@@ -78,6 +81,12 @@ export class ClientConnection {
     this.#requestAt = -1;
     this.#parser.expect(method);
     this.#writePending();
+  }
+
+  /** Reads the rest of the response without calls to the receiver, and then closes. */
+  drain(): void {
+    const ignore = (): void => undefined;
+    this.#receiver = { onHead: ignore, onBody: ignore, onError: ignore, onEnd: () => this.close() };
   }
 
   /** Closes it without a call to the receiver. */
@@ -111,7 +120,7 @@ export class ClientConnection {
     }
     this.#writePending();
     this.#parser.push(data);
-    this.#deliver();
+    if (this.#deliver()) this.#receiver?.onPause?.();
   }
 
   #onEnd(): void {
@@ -142,7 +151,7 @@ export class ClientConnection {
 
   #end(head: ResponseHead, receiver: Receiver): void {
     const [, seconds] = /\btimeout=(\d+)/.exec(getHeader(head, "keep-alive") ?? "") ?? [];
-    this.#idleMsMax = seconds === undefined ? Infinity : Number(seconds) * 1_000 - KEEP_ALIVE_MARGIN_MS;
+    this.serverIdleMs = seconds === undefined ? Infinity : Number(seconds) * 1_000;
     this.usedAtMs = this.#env.clock.monotonic();
     this.#receiver = this.#head = undefined;
     const isClean = this.#parser.takeRest() === "" && this.#socket.bytesAcknowledged >= this.#bytesWritten;

@@ -1,14 +1,17 @@
 // Parts of a request or response, by paths such as `json.items[0].id`.
+import { isUtf8 } from "node:buffer";
 import { brotliDecompressSync, gunzipSync, inflateRawSync, inflateSync } from "node:zlib";
+import { parseExactJson } from "../../trace/exact-json.ts";
 import type { Plain } from "../../trace/plain.ts";
+import { decodeText } from "./charsets.ts";
 import { getHeader } from "./parser.ts";
-import { decodeUtf8, type HeaderList } from "./wire.ts";
+import type { HeaderList } from "./wire.ts";
 
 const JSON_PATH = /^json(\.[^.[\]\s{}]+|\[\d+\])*$/;
-const OTHER_PATH = /^(status|text|headers\.[\w-]+)$/;
+const OTHER_PATH = /^(status|text|headers\.[\w-]+|form\.[^\s{}]+)$/;
 const QUOTE_MAX = 160;
 
-export const PATH_TEXT = "a path, such as json.id, json.items[0].name, headers.location, text or status";
+export const PATH_TEXT = "a path, such as json.id, json.items[0].name, headers.location, form.code, text or status";
 
 export function isJsonPath(text: unknown): text is string {
   return typeof text === "string" && JSON_PATH.test(text);
@@ -16,6 +19,24 @@ export function isJsonPath(text: unknown): text is string {
 
 export function isPath(text: unknown): text is string {
   return typeof text === "string" && (JSON_PATH.test(text) || OTHER_PATH.test(text));
+}
+
+/** True for a path, or for one in which `[]` stands for each entry of a list. */
+export function isRowPath(text: string): boolean {
+  return isPath(text.replace("[]", "[0]"));
+}
+
+/** Returns one row with the values at these paths; with `[]` in a path, one row for each entry of that list. */
+export function selectRows(message: Pick<Content, "select">, paths: string | readonly string[]): Plain[][] {
+  const columns = [paths].flat().map((path) => {
+    const [before = "", after] = path.startsWith("json") ? path.split("[]") : [path];
+    const value = message.select(before) ?? null;
+    if (after === undefined || !Array.isArray(value)) return { value };
+    return { list: value.map((item: Plain) => selectJson(item, `json${after}`) ?? null) };
+  });
+  const lengths = columns.flatMap(({ list }) => list?.length ?? []);
+  const length = lengths.length === 0 ? 1 : Math.max(...lengths);
+  return Array.from({ length }, (_, i) => columns.map(({ value, list }) => list?.[i] ?? value ?? null));
 }
 
 /** Returns the part of a value that a path beginning with `json` names. */
@@ -34,6 +55,7 @@ export class Content {
   /** 0 for a request. */
   readonly status: number;
   readonly #bytes: string;
+  #decompressed: Buffer | undefined;
   #text: string | undefined;
   #parsed: { readonly json: Plain | undefined } | undefined;
 
@@ -44,20 +66,28 @@ export class Content {
   }
 
   get text(): string {
-    return (this.#text ??= decodeBody(this.#bytes, getHeader(this, "content-encoding")));
+    return (this.#text ??= decodeText(this.#data, getHeader(this, "content-type")));
   }
 
-  /** `undefined` if the body is no JSON. */
+  /** `undefined` if the body is no JSON. As for `fetch`, JSON in UTF-8 is read as such whatever the header says. */
   get json(): Plain | undefined {
-    return (this.#parsed ??= { json: parseJson(this.text) }).json;
+    if (this.#parsed !== undefined) return this.#parsed.json;
+    const json = isUtf8(this.#data) ? parseJson(this.#data.toString()) : undefined;
+    return (this.#parsed = { json: json === undefined ? parseJson(this.text) : json }).json;
+  }
+
+  get #data(): Buffer {
+    return (this.#decompressed ??= decompressAll(this.#bytes, getHeader(this, "content-encoding")));
   }
 
   select(path: string): Plain | undefined {
     if (path === "status") return this.status;
     if (path === "text") return this.text;
+    if (path.startsWith("form.")) return new URLSearchParams(this.text).get(path.slice("form.".length)) ?? undefined;
     if (!path.startsWith("headers.")) return selectJson(this.json, path);
     const value = getHeader(this, path.slice("headers.".length).toLowerCase());
-    return value === undefined ? undefined : decodeUtf8(value);
+    const data = Buffer.from(value ?? "", "latin1");
+    return value !== undefined && isUtf8(data) ? data.toString() : value;
   }
 
   /** The start of the body on one line, for messages. Of an HTML error page it keeps the first line of the error. */
@@ -70,19 +100,20 @@ export class Content {
 function parseJson(text: string): Plain | undefined {
   try {
     // Records hold neither −0 nor the Infinity that 1e999 parses to.
-    return JSON.parse(JSON.stringify(JSON.parse(text.replace(/^\ufeff/, "")))) as Plain;
+    return JSON.parse(JSON.stringify(parseExactJson(text.replace(/^\ufeff/, "")))) as Plain;
   } catch {
     return undefined;
   }
 }
 
-function decodeBody(bytes: string, codings: string | undefined): string {
-  if (codings === undefined || bytes === "") return decodeUtf8(bytes);
+function decompressAll(bytes: string, codings: string | undefined): Buffer {
+  const data = Buffer.from(bytes, "latin1");
+  if (codings === undefined || bytes === "") return data;
   try {
     const names = codings.toLowerCase().split(/\s*,\s*/);
-    return names.reduceRight<Buffer>(decompress, Buffer.from(bytes, "latin1")).toString("utf8");
+    return names.reduceRight<Buffer>(decompress, data);
   } catch {
-    return `(a body that cannot be decoded as ${codings})`;
+    return Buffer.from(`(a body that cannot be decoded as ${codings})`);
   }
 }
 

@@ -2,6 +2,7 @@
 import { z } from "zod";
 import { plainSchema } from "../../lab/scenario/config-schema.ts";
 import type { Random } from "../../system/ports/random.ts";
+import { formatExactJson, readDigits } from "../../trace/exact-json.ts";
 import { nearest } from "../../trace/nearest.ts";
 import { byCodeUnit, type Plain } from "../../trace/plain.ts";
 
@@ -52,14 +53,7 @@ export function sortedEntries<Value>(object: Readonly<Record<string, Value>>): [
 }
 
 export function toText(value: Plain | undefined): string {
-  return typeof value === "string" ? value : value === undefined ? "" : JSON.stringify(value);
-}
-
-/** JSON text that is equal for equal values, in any order of their keys. */
-export function toCanonicalText(value: Plain): string {
-  return JSON.stringify(value, (_key, part: Plain) =>
-    isObject(part) ? Object.fromEntries(sortedEntries(part)) : part,
-  );
+  return typeof value === "string" ? value : value === undefined ? "" : formatExactJson(value);
 }
 
 /** Returns a value with its placeholders replaced and its random parts drawn. A lone placeholder keeps its type. */
@@ -75,6 +69,19 @@ export function fillValue(value: Plain, scope: Scope): Plain {
   if (key === "oneOf" && isList(list)) return fillValue(list[scope.random.integer(0, list.length - 1)] ?? null, scope);
   if (key === "between" && isList(list)) return scope.random.integer(Number(list[0]), Number(list[1]));
   return Object.fromEntries(entries.map(([name, part]) => [name, fillValue(part, scope)]));
+}
+
+/** Fills only the texts whose placeholders all have a value, so that other braces need no escape. */
+export function fillKnownNames(value: Plain, scope: Scope): Plain {
+  if (typeof value === "string") {
+    const names = listPlaceholders(value);
+    return names.length > 0 && names.every((name) => scope.lookUp(name) !== undefined)
+      ? fillValue(value, scope)
+      : value;
+  }
+  if (isList(value)) return value.map((item) => fillKnownNames(item, scope));
+  if (!isObject(value)) return value;
+  return Object.fromEntries(sortedEntries(value).map(([key, part]) => [key, fillKnownNames(part, scope)]));
 }
 
 /** @param escape  Receives the text of each value and its offset in the template. */
@@ -154,7 +161,8 @@ export function validateHeaders(headers: PlainObject | undefined, path: Path, na
   for (const [name, value] of Object.entries(headers ?? {})) {
     const place = [...path, name];
     if (/^(content-length|transfer-encoding)$/i.test(name)) report(place, "no such header; it follows from the body");
-    else if (typeof value === "object" && !hasGenerator(value)) report(place, 'text, with quotes around a "{name}"');
+    else if (typeof value === "object" && !hasGenerator(value) && readDigits(value) === undefined)
+      report(place, 'text, with quotes around a "{name}"');
     else validateValue(value, place, names, report);
   }
 }

@@ -1,8 +1,16 @@
 // The `sql` entry of `finally`.
+import type { FinalConfig } from "../../lab/pack/pack.ts";
 import { assert } from "../../system/ports/errors.ts";
 import type { NodeEnv, NodeId } from "../../system/ports/node.ts";
 import { SocketReader } from "../../system/ports/socket-reader.ts";
 import { truncate } from "../../trace/decoder.ts";
+import {
+  formatExactJson,
+  parseExactJson,
+  parseExactNumber,
+  readDigits,
+  toCanonicalText,
+} from "../../trace/exact-json.ts";
 import type { Plain } from "../../trace/plain.ts";
 import { DEFAULT_PORT, findAccount, type PostgresConfig } from "./config.ts";
 import { decodeUtf8, type Column } from "./protocol/messages.ts";
@@ -13,12 +21,15 @@ const TIMEOUT_MS = 30_000;
 /** Oids of types. */
 const [BOOLEAN, JSON_TYPES, NUMBER_TYPES] = [16, [114, 3802], [20, 21, 23, 26, 700, 701, 1700]];
 
-export interface FinalSqlConfig {
+export interface FinalSqlConfig extends FinalConfig {
   readonly fields: { readonly sql: string; readonly database?: string; readonly equals?: Plain };
   readonly server: { readonly id: NodeId; readonly config: PostgresConfig };
 }
 
-export function sendFinalSql({ machine, observer, timers }: NodeEnv, { fields, server }: FinalSqlConfig): void {
+export function sendFinalSql(
+  { machine, observer, timers }: NodeEnv,
+  { fields, server, wantsRows }: FinalSqlConfig,
+): void {
   assert(machine?.connect !== undefined, "an entry of finally runs on a simulated machine");
   const socket = machine.connect(server.id, server.config.port ?? DEFAULT_PORT);
   assert(typeof socket !== "string", "a new machine has a free port");
@@ -31,7 +42,8 @@ export function sendFinalSql({ machine, observer, timers }: NodeEnv, { fields, s
     session.close(reason);
     timer.cancel();
     socket.close();
-    observer.point("finally.result", judgeResult(session.result, fields.equals));
+    const table = wantsRows === true && { rows: JSON.stringify(toValues(session.result)) };
+    observer.point("finally.result", { ...judgeResult(session.result, fields.equals), ...table });
   };
   const exchange = (bytes = ""): void => {
     session.write(bytes);
@@ -76,7 +88,7 @@ export function judgeResult(
     (only !== undefined && isRow(only, equals)) ||
     (isList(equals) && equals.length === rows.length && rows.every((row, i) => isRow(row, equals[i] ?? null)));
   const got = `it returned ${formatRows(columns, rows)}`;
-  return { holds, message: holds ? got : `${got}; expected ${JSON.stringify(equals)}` };
+  return { holds, message: holds ? got : `${got}; expected ${formatExactJson(equals)}` };
 }
 
 /** A number of any type equals a number, and any value equals its text. */
@@ -86,18 +98,25 @@ function isEqual(bytes: string | null | undefined, column: Column | undefined, w
   const text = decodeUtf8(bytes);
   if (text === wanted) return true;
   if (column.type === BOOLEAN) return wanted === (text === "t");
-  if (JSON_TYPES.includes(column.type)) return toSortedJson(JSON.parse(text)) === toSortedJson(wanted);
+  if (JSON_TYPES.includes(column.type))
+    return toCanonicalText(parseExactJson(text)) === toCanonicalText(wanted ?? null);
+  if (NUMBER_TYPES.includes(column.type) && readDigits(wanted) !== undefined)
+    return toCanonicalText(parseExactNumber(text)) === toCanonicalText(wanted ?? null);
   if (!NUMBER_TYPES.includes(column.type) || typeof wanted !== "number") return false;
   // A double cannot tell large integers apart.
   return /^-?\d+$/.test(text) && Number.isInteger(wanted) ? BigInt(text) === BigInt(wanted) : Number(text) === wanted;
 }
 
-function toSortedJson(value: unknown): string {
-  const sort = (_: string, part: unknown): unknown =>
-    typeof part !== "object" || part === null || Array.isArray(part)
-      ? part
-      : Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1)));
-  return JSON.stringify(value, sort);
+/** Values as JSON has them, as far as it has their types. */
+function toValues({ columns, rows }: QueryResult): Plain[][] {
+  return rows.map((row) =>
+    row.map((bytes, i) => {
+      if (bytes === null) return null;
+      const { type = 0 } = columns[i] ?? {};
+      if (type === BOOLEAN) return bytes === "t";
+      return JSON_TYPES.includes(type) ? parseExactJson(decodeUtf8(bytes)) : decodeUtf8(bytes);
+    }),
+  );
 }
 
 function formatRows(columns: readonly Column[], rows: QueryResult["rows"]): string {

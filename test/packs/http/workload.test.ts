@@ -109,7 +109,7 @@ describe("verdicts of the workload http", () => {
       "no answer (timeout after 300ms)",
     ],
     ["a cut body", `s.write("a"); setTimeout(() => s.destroy(), 9);`, "until: 1s", "", "violated", "broken response"],
-    ["endless redirects", `s.writeHead(307, { location: "/" }).end();`, "until: 1s", "", "violated", "10 redirects"],
+    ["endless redirects", `s.writeHead(307, { location: "/" }).end();`, "until: 1s", "", "violated", "20 redirects"],
     ["a 404 during a fault", failsFrom(1_500, 404), "until: 3s", pause, "violated", "got 404"],
     ["timeouts and 5xx around a fault", failsFrom(1_000, 503, 4_000), "until: 5s", pause, "holds", ""],
     [

@@ -87,6 +87,25 @@ describe("sql in finally", () => {
     expect(result.verdicts.find(({ checker }) => checker === "finally")?.violation?.message).toContain(message);
   });
 
+  it.each([
+    ["9007199254740993", "holds"],
+    ["9007199254740992", "violated"],
+  ])("compares all digits of %s", async (digits, verdict) => {
+    const equals = [{ $number: digits }, { id: { $number: digits } }];
+    const sql = `SELECT 9007199254740993, '{"id": 9007199254740993}'::jsonb`;
+    const { result } = await runWithDatabase({ scenario: { finally: [{ sql, equals }] } });
+    expect(result.verdicts.find(({ checker }) => checker === "finally")).toMatchObject({ verdict });
+  });
+
+  it.each([
+    ["VALUES ('2', 'true', '1.5'), ('1', 'true', '1.5')", "holds"],
+    ["VALUES (1, true, 1.5), (1, true, 1.5)", "violated"],
+  ])("gives its rows to sameAs: %s", async (sql, verdict) => {
+    const first = { name: "all", sql: "SELECT id, v = 1, 1.50 FROM t" };
+    const { result } = await runWithDatabase({ scenario: { finally: [first, { sql, sameAs: "all" }] } });
+    expect(result.verdicts.find(({ checker }) => checker === "finally")).toMatchObject({ verdict });
+  });
+
   it("fails when a forgotten transaction holds its lock", async () => {
     const { result } = await runWithDatabase({
       steps: ["a: BEGIN; LOCK t", 900_000],

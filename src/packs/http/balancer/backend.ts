@@ -3,13 +3,13 @@ import type { NodeEnv, NodeId } from "../../../system/ports/node.ts";
 import { SocketReader } from "../../../system/ports/socket-reader.ts";
 import { ClientConnection } from "../client-connection.ts";
 import { formatHead, openTcp } from "../wire.ts";
-import type { BalancerConfig } from "./config.ts";
+import { IDLE_POINT, type BalancerConfig } from "./config.ts";
 
 const CHECK_TIMEOUT_MS = 3_000;
 /** Interval of the checks while a stack starts, so that the balancer does not delay it. */
 const STARTUP_INTERVAL_MS = 100;
 const STARTUP_MS = 10_000;
-/** Longest idle time of a kept connection; below the 5 s after which Node.js closes it. */
+/** Idle time of a kept connection without the setting `idle`; below the 5 s after which Node.js closes it. */
 const IDLE_MS_MAX = 4_000;
 
 export class Backend {
@@ -28,6 +28,7 @@ export class Backend {
   /** Result of the last check: empty if it passed, and `undefined` before the first. */
   #problem: string | undefined;
   #wasEverUp = false;
+  #hasWarned = false;
 
   constructor(env: NodeEnv, config: BalancerConfig, { id, port }: { id: NodeId; port: number }, onUp: () => void) {
     this.id = id;
@@ -43,9 +44,8 @@ export class Backend {
 
   /** Returns a kept connection, if one is usable. */
   takeIdle(): ClientConnection | undefined {
-    const now = this.#env.clock.monotonic();
     for (let connection = this.#idle.pop(); connection !== undefined; connection = this.#idle.pop()) {
-      if (connection.isReusable && now - connection.usedAtMs < IDLE_MS_MAX) return connection;
+      if (this.#isUsable(connection)) return connection;
       connection.close();
     }
     return undefined;
@@ -57,8 +57,21 @@ export class Backend {
   }
 
   release(connection: ClientConnection): void {
-    if (this.isUp && connection.isReusable) this.#idle.push(connection);
+    const { idleMs = 0 } = this.#config;
+    const { serverIdleMs } = connection;
+    // A server announces whole seconds, and Node.js 22 and later close a second after that time.
+    if (serverIdleMs + 1_000 <= idleMs && !this.#hasWarned) {
+      this.#hasWarned = true;
+      this.#env.observer.point(IDLE_POINT, { idleMs, serverIdleMs });
+    }
+    if (this.isUp && this.#isUsable(connection)) this.#idle.push(connection);
     else connection.close();
+  }
+
+  #isUsable(connection: ClientConnection): boolean {
+    const { idleMs } = this.#config;
+    const isYoung = this.#env.clock.monotonic() - connection.usedAtMs < (idleMs ?? IDLE_MS_MAX);
+    return isYoung && (idleMs === undefined ? connection.isReusable : connection.isOpen);
   }
 
   #startCheck(): void {

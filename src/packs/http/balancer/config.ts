@@ -2,6 +2,8 @@ import { z } from "zod";
 import { count, ms } from "../../../lab/pack/program.ts";
 import { portSchema } from "../stub/routes.ts";
 
+/** A server announced that it closes idle connections before the balancer gives them up. */
+export const IDLE_POINT = "balancer.idle";
 const UPSTREAM = /^(?:http:\/\/)?([\w.-]+)(?::(\d{1,5}))?\/?$/;
 
 /** Host and port of `to`. */
@@ -34,6 +36,11 @@ export const balancerConfig = z.strictObject({
   retries: count(0)
     .optional()
     .describe("Number of other servers to try if a request did not reach its server. Default 0."),
+  idleMs: ms(0)
+    .optional()
+    .describe(
+      "Time for which the balancer reuses an idle connection, whatever the server announces. If the server closes one just then, the request gets a 502. By default, the balancer gives a connection up after 4s at most, and sends such a request again.",
+    ),
 });
 
 export type BalancerConfig = z.infer<typeof balancerConfig>;

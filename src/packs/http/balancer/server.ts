@@ -136,8 +136,11 @@ class Relay {
   #onError(backend: Backend, { error, mayHaveArrived }: NoAnswer, wasIdle: boolean): void {
     // After the head, only a reset shows the client that the body is incomplete.
     if (this.#framing !== undefined) return this.#incoming.client.reset();
-    if (!mayHaveArrived && wasIdle && error === CLOSED) return this.#send(backend, undefined);
-    const mayRetry = !mayHaveArrived && this.#tried.length <= (this.#config.retries ?? 0);
+    const { retries = 0, idleMs } = this.#config;
+    const wasStale = !mayHaveArrived && wasIdle && error === CLOSED;
+    if (wasStale && (idleMs === undefined || retries > 0)) return this.#send(backend, undefined);
+    if (wasStale) return this.#refuse(502, `${backend.id} closed an idle connection while this request was on its way`);
+    const mayRetry = !mayHaveArrived && this.#tried.length <= retries;
     const next = mayRetry ? this.#incoming.choose(this.#tried) : undefined;
     if (next === undefined) return this.#refuse(502, `${backend.id}: ${error}`);
     this.#tried.push(next);
@@ -157,7 +160,10 @@ class Relay {
 }
 
 function withoutHopByHop({ headers }: Head, more: readonly string[]): (readonly [string, string])[] {
-  return headers.filter(([name]) => !HOP_BY_HOP.includes(name) && !more.includes(name));
+  // RFC 9110, §7.6.1: Connection names further fields that are meant for this hop alone. The framing is never one of them.
+  const named = (getHeader({ headers }, "connection") ?? "").toLowerCase().split(/\s*,\s*/);
+  const dropped = [...HOP_BY_HOP, ...more, ...named.filter((name) => name !== "content-length" && name !== "host")];
+  return headers.filter(([name]) => !dropped.includes(name));
 }
 
 /** Copies bytes, FINs and resets between two sockets. */

@@ -36,7 +36,7 @@ export const stubConfig = z.strictObject({
       const report = reportTo(context);
       for (const [name, { json, body, headers }] of Object.entries(routes)) {
         if (!isRouteName(name)) report([name], `${ROUTE_TEXT} as the key`);
-        const parameters = splitPath(splitRequest(name).url).flatMap((part) => /^:(\w+)$/.exec(part)?.[1] ?? []);
+        const parameters = listParameters(name);
         const accepts = (one: string): boolean => one.startsWith("query.") || (one !== "status" && isPath(one));
         const names = { list: ["n", "uuid", ...parameters], accepts };
         if (json !== undefined && body !== undefined) report([name, "body"], "json or body, not both");
@@ -55,6 +55,11 @@ export interface Match {
   readonly name: string;
   readonly spec: RouteSpec;
   readonly parameters: ReadonlyMap<string, string>;
+}
+
+/** `id` for `GET /charges/:id`. */
+export function listParameters(route: string): string[] {
+  return splitPath(splitRequest(route).url).flatMap((part) => /^:(\w+)$/.exec(part)?.[1] ?? []);
 }
 
 function isRouteName(name: string): boolean {

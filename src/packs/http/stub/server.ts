@@ -2,14 +2,15 @@
 import { FaultlineError } from "../../../system/ports/errors.ts";
 import type { NodeEnv, Program } from "../../../system/ports/node.ts";
 import type { Message } from "../../../system/ports/transport.ts";
+import { formatExactJson } from "../../../trace/exact-json.ts";
 import type { Plain } from "../../../trace/plain.ts";
-import { Content } from "../content.ts";
 import { getHeader } from "../parser.ts";
 import { serveHttp, type Request, type Response, type ServerConnection } from "../server-connection.ts";
 import { createUuid, fillHeaders, fillText, fillValue, type Scope } from "../values.ts";
-import { encodeUtf8, requireMachine, type HeaderList } from "../wire.ts";
+import { encodeUtf8, type HeaderList } from "../wire.ts";
 import { parseMilliseconds } from "../workload/request.ts";
 import { TROUBLE_POINT, type Trouble, type TroubleCommand } from "./commands.ts";
+import { openLedger, Received, type Ledger } from "./ledger.ts";
 import { Router, type Match, type StubConfig } from "./routes.ts";
 
 export const stubServer: Program<StubConfig> = {
@@ -21,23 +22,6 @@ export const stubServer: Program<StubConfig> = {
     return { control: (command) => stub.control(command) };
   },
 };
-
-/** The API's database: counters by route, and first answers by idempotency key. */
-interface Ledger {
-  readonly counts: Map<string, number>;
-  readonly answers: Map<string, Response>;
-}
-
-/** Ledgers by cluster and group. An API that forgot its keys at a restart would cause double effects by itself. */
-const LEDGERS = new WeakMap<object, WeakMap<StubConfig, Ledger>>();
-
-function openLedger(env: NodeEnv, config: StubConfig): Ledger {
-  const cluster = requireMachine(env).names;
-  const groups = LEDGERS.get(cluster) ?? new WeakMap<StubConfig, Ledger>();
-  const ledger = groups.get(config) ?? { counts: new Map(), answers: new Map() };
-  LEDGERS.set(cluster, groups.set(config, ledger));
-  return ledger;
-}
 
 class Stub {
   readonly #env: NodeEnv;
@@ -78,8 +62,10 @@ class Stub {
     const given = header === undefined ? "" : (getHeader(request.head, header) ?? "");
     const key = given === "" ? undefined : `${method} ${path} ${given}`;
     const earlier = refusal ?? (key === undefined ? undefined : this.#ledger.answers.get(key));
-    const response = earlier ?? this.#createResponse(match, request);
+    const received = new Received(match, request);
+    const response = earlier ?? this.#createResponse(match, received);
     const hasEffect = earlier === undefined && response.status < 400;
+    if (hasEffect) this.#ledger.effects.push(received);
     if (hasEffect && key !== undefined) this.#ledger.answers.set(key, response);
     observer.point(hasEffect ? "call.effect" : "call.replayed", { ...call, route });
     const loss = refusal === undefined ? this.#draw("no-answer", route) : undefined;
@@ -112,22 +98,18 @@ class Stub {
     return undefined;
   }
 
-  #createResponse({ name, spec, parameters }: Match, { head, body: bytes }: Request): Response {
+  #createResponse({ name, spec, parameters }: Match, received: Received): Response {
     const { random } = this.#env;
     const n = (this.#ledger.counts.get(name) ?? 0) + 1;
     this.#ledger.counts.set(name, n);
-    const content = new Content(head, bytes);
     let uuid: string | undefined;
     const lookUp = (key: string): Plain | undefined => {
-      if (parameters.has(key)) return parameters.get(key);
-      if (key === "n") return n;
-      if (key === "uuid") return (uuid ??= createUuid(random));
-      if (!key.startsWith("query.")) return content.select(key);
-      return new URLSearchParams(/\?(.*)/.exec(head.target)?.[1]).get(key.slice("query.".length));
+      if (parameters.has(key) || (key !== "n" && key !== "uuid")) return received.select(key);
+      return key === "n" ? n : (uuid ??= createUuid(random));
     };
     const scope: Scope = { random, lookUp };
     const { json, body = "", status = 200 } = spec;
-    const text = json === undefined ? fillText(body, scope) : JSON.stringify(fillValue(json, scope));
+    const text = json === undefined ? fillText(body, scope) : formatExactJson(fillValue(json, scope));
     const headers = new Map<string, string>();
     if (text !== "") headers.set("content-type", json === undefined ? "text/plain; charset=utf-8" : "application/json");
     for (const [key, value] of fillHeaders(spec.headers, scope)) headers.set(key, encodeUtf8(value));

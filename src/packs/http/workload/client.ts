@@ -3,8 +3,8 @@ import type { ClientConfig } from "../../../lab/pack/workload.ts";
 import { crc32 } from "../../../system/ports/crc32.ts";
 import type { NodeEnv } from "../../../system/ports/node.ts";
 import type { Timer } from "../../../system/ports/timers.ts";
+import { toCanonicalText } from "../../../trace/exact-json.ts";
 import type { Plain } from "../../../trace/plain.ts";
-import { toCanonicalText } from "../values.ts";
 import { requireMachine } from "../wire.ts";
 import { parseMilliseconds } from "./request.ts";
 import { formatKey, Prepared } from "./session.ts";
@@ -38,7 +38,7 @@ export function startClient(env: NodeEnv, config: HttpClientConfig): void {
   env.observer.state("workload", "setup");
   const onEnd = (prepared: Prepared | undefined): void => {
     team.setup = prepared ?? "failed";
-    env.observer.state("workload", "running");
+    env.observer.state("workload", "running", { isPrepared: prepared !== undefined });
     beginRounds();
   };
   new Setup(env, { steps: fields.setup, keys, runner, verdicts: createVerdicts(fields.setup, "-setup"), onEnd }).next();

@@ -5,7 +5,7 @@ import type { Program } from "../../../system/ports/node.ts";
 import { startClient, type HttpClientConfig } from "./client.ts";
 import { sendFinalRequest, type FinalRequestConfig } from "./final-request.ts";
 import { SETTLE_MS } from "./step-verdicts.ts";
-import { finalFields, findHosts, workloadFields, type Step } from "./steps.ts";
+import { createFinalFields, finalFields, findHosts, workloadFields, type Step } from "./steps.ts";
 import { parseHttpUrl } from "./user-agent.ts";
 
 const client: Program<HttpClientConfig> = {
@@ -48,6 +48,7 @@ export const httpWorkload: Workload = {
 export const finalRequest: FinalKind = {
   key: "request",
   fields: finalFields,
+  fieldsIn: ({ workload }) => createFinalFields(workload),
   hostsIn: ({ request }) => findHosts(request, ["request"]),
   program: finalClient,
 };

@@ -1,44 +1,61 @@
 // The `request` entry of `finally`.
+import type { FinalConfig } from "../../../lab/pack/pack.ts";
 import type { NodeEnv } from "../../../system/ports/node.ts";
+import { toCanonicalText } from "../../../trace/exact-json.ts";
 import type { Plain } from "../../../trace/plain.ts";
-import type { Content } from "../content.ts";
-import { createUuid, isObject, sortedEntries, toCanonicalText } from "../values.ts";
-import { CookieJar } from "./cookie-jar.ts";
+import { selectRows } from "../content.ts";
+import { fillKnownNames, fillText, listPlaceholders } from "../values.ts";
+import { findUnequal } from "./equals.ts";
 import { describeExpected, describeRequest, describeResult, fillRequest, isExpected, Requester } from "./request.ts";
-import { isPartPath, type RequestSpec } from "./steps.ts";
+import { formatKey, Prepared } from "./session.ts";
+import { createScope } from "./step-runner.ts";
+import type { FinalSpec } from "./steps.ts";
+import { findTeam } from "./team.ts";
 import { parseHttpUrl, type Result } from "./user-agent.ts";
 
-type FinalSpec = RequestSpec & { readonly equals?: Plain };
-
-export interface FinalRequestConfig {
+export interface FinalRequestConfig extends FinalConfig {
   readonly fields: FinalSpec;
-  /** Base of a request without a host. */
-  readonly target?: string;
 }
 
-export function sendFinalRequest(env: NodeEnv, { fields: spec, target }: FinalRequestConfig): void {
-  const uuid = createUuid(env.random);
-  const request = fillRequest(spec, parseHttpUrl(target), { random: env.random, lookUp: () => uuid });
-  if (typeof request === "string") {
-    const message = `Invalid URL ${JSON.stringify(request)}; expected an HTTP URL`;
-    env.observer.point("finally.result", { holds: false, message });
-    return;
-  }
+/** An entry that depends on `{key}` sends one request for each key, and ends with the first that fails. */
+export function sendFinalRequest(
+  env: NodeEnv,
+  { fields: spec, target, workload, wantsRows }: FinalRequestConfig,
+): void {
+  const { setup } = workload === undefined ? {} : findTeam(env, workload.firstClient);
+  const prepared = setup instanceof Prepared ? setup : new Prepared();
+  const users = prepared.users.copy();
+  const isForKeys = listPlaceholders(spec as Plain).some((name) => prepared.dependsOnKey(name));
+  const count = isForKeys ? (workload?.keys ?? 1) : 1;
   const requester = new Requester(env, 0);
-  requester.send(
-    { spec, request, cookies: new CookieJar() },
-    {
-      onStart: () => undefined,
-      onResult: (result, _attempt, isLast) => {
-        if (!isLast) return;
-        requester.close();
-        const expected = findUnmet(spec, result);
-        const got = `${describeRequest(request)} got ${describeResult(result)}`;
-        const message = expected === undefined ? got : `${got}; expected ${expected}`;
-        env.observer.point("finally.result", { holds: expected === undefined, message });
-      },
-    },
-  );
+  const rows: Plain[][] = [];
+  const finish = (holds: boolean, message: string): void => {
+    requester.close();
+    env.observer.point("finally.result", {
+      holds,
+      message,
+      ...(wantsRows === true && holds && { rows: JSON.stringify(rows) }),
+    });
+  };
+  const send = (index: number): void => {
+    const scope = createScope(env, prepared.listNames(isForKeys && workload ? formatKey(index) : undefined));
+    const request = fillRequest(spec, parseHttpUrl(target), scope);
+    if (typeof request === "string") return finish(false, request);
+    const cookies = users.findCookies(fillText(spec.user ?? "", scope));
+    const onResult = (result: Result, _attempt: number, isLast: boolean): void => {
+      if (!isLast) return;
+      const equals = spec.equals === undefined ? undefined : fillKnownNames(spec.equals, scope);
+      const expected = findUnmet({ ...spec, equals }, result);
+      const got = `${describeRequest(request)} got ${describeResult(result)}`;
+      if (expected !== undefined) return finish(false, `${got}; expected ${expected}`);
+      if (wantsRows === true && result.answer !== undefined)
+        for (const row of selectRows(result.answer, spec.value ?? "json[]")) rows.push(row);
+      if (index + 1 < count) send(index + 1);
+      else finish(true, got);
+    };
+    requester.send({ spec, request, cookies }, { onStart: () => undefined, onResult });
+  };
+  send(0);
 }
 
 /** @returns the expectation that the result does not meet. */
@@ -48,17 +65,4 @@ function findUnmet(spec: FinalSpec, { answer }: Result): string | undefined {
   } else if (answer === undefined || answer.status >= (spec.equals === undefined ? 400 : 500))
     return spec.equals === undefined ? "a status below 400" : toCanonicalText(spec.equals);
   return spec.equals === undefined ? undefined : findUnequal(spec.equals, answer);
-}
-
-function findUnequal(equals: Plain, answer: Content): string | undefined {
-  const isEqual = (value: Plain | undefined, wanted: Plain): boolean =>
-    value !== undefined && toCanonicalText(value) === toCanonicalText(wanted);
-  if (!isObject(equals) || !Object.keys(equals).some(isPartPath))
-    return isEqual(answer.json, equals) || answer.text.trimEnd() === equals ? undefined : toCanonicalText(equals);
-  for (const [path, wanted] of sortedEntries(equals)) {
-    const value = answer.select(path);
-    if (isEqual(value, wanted) || (path.startsWith("headers.") && value === toCanonicalText(wanted))) continue;
-    return `${path} to be ${toCanonicalText(wanted)}, but it is ${value === undefined ? "missing" : toCanonicalText(value)}`;
-  }
-  return undefined;
 }

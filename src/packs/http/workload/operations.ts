@@ -1,9 +1,10 @@
 // Attempts as operations of the run. With `as`, they are reads and writes of a history.
 import type { OperationCall, Outcome } from "../../../system/ports/observer.ts";
+import { parseExactJson, readDigits, toCanonicalText } from "../../../trace/exact-json.ts";
 import type { Plain } from "../../../trace/plain.ts";
 import { isJsonPath, selectJson, type Content } from "../content.ts";
-import { fillValue, isObject, toCanonicalText, toText, type Scope } from "../values.ts";
-import { isExpected, type FilledRequest } from "./request.ts";
+import { fillValue, isObject, toText, type Scope } from "../values.ts";
+import { findAwaited, isExpected, type FilledRequest } from "./request.ts";
 import type { Step } from "./steps.ts";
 import type { Result } from "./user-agent.ts";
 
@@ -26,7 +27,9 @@ export function markAsRetry(call: OperationCall): OperationCall {
 }
 
 /** True if the answer lets the round continue. */
-export function isSuccess(step: Step, { status }: Content): boolean {
+export function isSuccess(step: Step, answer: Content): boolean {
+  const { status } = answer;
+  if (step.until !== undefined) return findAwaited(step, answer) === undefined;
   if (step.expect !== undefined) return isExpected(step, status);
   return status < 400 || (step.as?.read !== undefined && isAbsent(status));
 }
@@ -85,11 +88,14 @@ function isAbsent(status: number): boolean {
 /** Stores return `"5"` for `5`, and keys in another order. Both count as the value that was written. */
 function normalize(value: Plain): Plain {
   const convert = (part: Plain): Plain => {
+    if (typeof part === "number" && Math.abs(part) >= 1e15) return `${part}`;
     if (typeof part === "string")
       return /^-?\d{1,15}(\.\d+)?$/.test(part) && !/^-?0\d/.test(part) ? Number(part) : part;
     if (typeof part !== "object" || part === null) return part;
     if (!isObject(part)) return part.map(convert);
+    const digits = readDigits(part);
+    if (digits !== undefined) return convert(digits);
     return Object.fromEntries(Object.entries(part).map(([key, inner]) => [key, convert(inner)]));
   };
-  return JSON.parse(toCanonicalText(convert(value))) as Plain;
+  return parseExactJson(toCanonicalText(convert(value)));
 }

@@ -35,6 +35,10 @@ export class Prepared {
     return new Map([...this.#common, ...own]);
   }
 
+  dependsOnKey(name: string): boolean {
+    return name === "key" || this.#byKey.get(formatKey(0))?.has(name) === true;
+  }
+
   keep(name: string, value: Plain, key: string | undefined): void {
     if (key !== undefined) this.#byKey.set(key, (this.#byKey.get(key) ?? new Map<string, Plain>()).set(name, value));
     else {

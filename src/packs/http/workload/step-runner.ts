@@ -55,8 +55,7 @@ export class StepRunner {
     for (const [name, value] of drawn.map(([key, part]) => [key, fillValue(part, scope)] as const))
       names.set(name, value);
     const request = fillRequest(step, this.#target, scope);
-    if (typeof request === "string")
-      return onEnd({ type: "unusable", reason: `${JSON.stringify(request)} is no HTTP URL` });
+    if (typeof request === "string") return onEnd({ type: "unusable", reason: request });
     const judge = this.#judges.get(step) ?? new OperationJudge(step);
     this.#judges.set(step, judge);
     const call = createCall(step, request, scope);

@@ -2,7 +2,16 @@
 import type { NodeEnv } from "../../../system/ports/node.ts";
 import { formatDuration } from "../../../trace/units.ts";
 import { requireMachine } from "../wire.ts";
-import { describeExpected, describeRequest, describeResult, isUnavailable } from "./request.ts";
+import {
+  describeExpected,
+  describeRequest,
+  describeResult,
+  findAwaited,
+  isPending,
+  isUnavailable,
+  parseMilliseconds,
+  WITHIN_MS,
+} from "./request.ts";
 import type { Exchange, StepEnd } from "./step-runner.ts";
 import type { Step } from "./steps.ts";
 
@@ -55,7 +64,7 @@ export class StepVerdicts {
     const { observer } = this.#env;
     const state = this.#stateOf(step);
     if (end.type === "succeeded") {
-      if (step.expect !== undefined) observer.point("client.expected");
+      if ((step.expect ?? step.until) !== undefined) observer.point("client.expected");
       state.hasSucceeded = true;
       state.doubt =
         end.missedValue === undefined ? "" : `the step "${step.request}" never read a value: ${end.missedValue}`;
@@ -63,7 +72,8 @@ export class StepVerdicts {
       observer.state("request", "ok");
       return;
     }
-    if (end.type === "failed") this.#judgeFailure(step, end.exchange);
+    if (end.type === "failed" && isPending(step, end.exchange.result)) this.#judgeWait(step, end.exchange);
+    else if (end.type === "failed") this.#judgeFailure(step, end.exchange);
     if (!state.hasSucceeded) state.doubt = `the step "${step.request}" never succeeded: ${end.reason}`;
     this.#reportDoubt();
     observer.state("request", "failed", { step: step.request, reason: end.reason });
@@ -90,6 +100,15 @@ export class StepVerdicts {
       expected: describeExpected(step),
       observed: describeResult(result),
     });
+  }
+
+  /** A step with `until` gave up. */
+  #judgeWait(step: Step, { request, result, attempts }: Exchange): void {
+    const withinMs = parseMilliseconds(step.within, WITHIN_MS);
+    if (requireMachine(this.#env).isDisturbed(withinMs)) return;
+    const [expected = "", observed] = [findAwaited(step, result.answer), describeResult(result)];
+    const message = `${describeRequest(request)} still got ${observed} after ${formatDuration(withinMs * 1_000)} without a fault and ${attempts} attempts; expected ${expected}.`;
+    this.#env.observer.point("client.violation", { message, expected, observed });
   }
 
   #stateOf(step: Step): StepState {

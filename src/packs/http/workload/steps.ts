@@ -4,19 +4,24 @@ import type { NamedHost } from "../../../lab/scenario/check-stack.ts";
 import { durationSchema } from "../../../sim/faults/units.ts";
 import { nearest } from "../../../trace/nearest.ts";
 import type { Plain } from "../../../trace/plain.ts";
-import { isJsonPath, isPath, PATH_TEXT, selectJson } from "../content.ts";
+import { parseDuration } from "../../../trace/units.ts";
+import { isJsonPath, isPath, isRowPath, PATH_TEXT, selectJson } from "../content.ts";
 import {
   hasGenerator,
   headersSchema,
   isObject,
   reportTo,
+  toText,
   validateHeaders,
   validateValue,
   valueSchema,
   type Names,
   type Path,
+  type PlainObject,
   type Report,
 } from "../values.ts";
+import { FILE_KEYS, isFile } from "./body.ts";
+import { isPartPath } from "./equals.ts";
 import { listKeptNames } from "./step-names.ts";
 import { parseHttpUrl } from "./user-agent.ts";
 
@@ -24,6 +29,9 @@ export const METHODS = ["GET", "POST", "PUT", "PATCH", "DELETE", "HEAD", "OPTION
 const BUILT_IN_NAMES = ["client", "n", "uuid", "key"];
 const SETUP_NAMES = ["uuid", "key"];
 const REQUEST_TEXT = 'a method and a path, such as "POST /orders"';
+const UNTIL_TEXT = "a status, such as 200, or values by their paths, such as { json.state: done }";
+/** Longest wait of a step with `until`. The run waits two minutes for a round that began in time. */
+export const WAIT_MAX_MS = 100_000;
 const STATUS_TEXT = "a status, such as 201 or 2xx, or a list of them";
 
 /** A duration that stays text, so that fields are the same before and after validation. */
@@ -40,17 +48,29 @@ const statusSchema = z.union(
   { error: STATUS_TEXT },
 );
 
+const statusesSchema = z.union([statusSchema, z.array(statusSchema).min(1)], { error: STATUS_TEXT });
+const fieldsSchema = z.record(z.string(), valueSchema);
+const formSchema = z.union([fieldsSchema, z.array(fieldsSchema)], {
+  error: "values by their names, such as { name: ann }",
+});
+
 const requestFields = {
   request: z.string({ error: REQUEST_TEXT }).describe("Method, and a path or URL: POST /orders."),
   json: valueSchema.optional().describe("Body, sent as JSON."),
   body: z.string().optional().describe("Body, sent as text."),
+  form: formSchema.optional().describe("Body, sent as application/x-www-form-urlencoded."),
+  multipart: formSchema
+    .optional()
+    .describe("Body, sent as multipart/form-data. A file is { filename, type, content }, or has base64 for content."),
   headers: headersSchema.optional().describe("Headers of the request."),
+  user: z
+    .string({ error: "a name, such as ann" })
+    .min(1)
+    .optional()
+    .describe("Sends and stores the cookies of this user, apart from those of other steps."),
   timeout: durationText(1_000).optional().describe("Time limit of each attempt. Default 10s."),
   retries: z.int().min(0).max(100).optional().describe("Further attempts after no answer or a 5xx. Default 0."),
-  expect: z
-    .union([statusSchema, z.array(statusSchema).min(1)], { error: STATUS_TEXT })
-    .optional()
-    .describe("Permitted statuses, such as 201, 2xx or [200, 404]."),
+  expect: statusesSchema.optional().describe("Permitted statuses, such as 201, 2xx or [200, 404]."),
 };
 
 const historySchema = z.strictObject(
@@ -65,11 +85,11 @@ const historySchema = z.strictObject(
 const stepSchema = z.strictObject(
   {
     ...requestFields,
-    user: z
-      .string({ error: "a name, such as ann" })
-      .min(1)
+    until: z
+      .union([statusesSchema, z.record(z.string(), valueSchema)], { error: UNTIL_TEXT })
       .optional()
-      .describe("Sends and stores the cookies of this user, apart from those of other steps."),
+      .describe("Repeats the request until it has this status, or these values: { json.state: done }."),
+    within: durationText(1_000).optional().describe("Time without a fault after which `until` gives up. Default 30s."),
     keep: z
       .record(z.string().regex(/^[A-Za-z_][\w-]*$/, { error: "a name, such as order" }), valueSchema)
       .optional()
@@ -83,6 +103,8 @@ const stepSchema = z.strictObject(
 
 export type RequestSpec = z.infer<z.ZodObject<typeof requestFields>>;
 export type Step = z.infer<typeof stepSchema>;
+export type Repeatable = RequestSpec & Pick<Step, "until" | "within">;
+export type Statuses = z.infer<typeof statusesSchema>;
 
 const stepsSchema = z.array(stepSchema, { error: "a list of steps, such as [{ request: GET /health }]" }).min(1);
 
@@ -106,25 +128,36 @@ export const workloadFields = z
 
 export type WorkloadFields = z.infer<typeof workloadFields>;
 
-export const finalFields = z
-  .strictObject({
-    ...requestFields,
-    equals: valueSchema
-      .optional()
-      .describe("For `request`: the expected body, or expected values by their paths, such as { json.count: 0 }."),
-  })
-  .superRefine((entry, context) => {
-    const report = reportTo(context);
-    validateRequest(entry, { list: ["uuid"] }, report);
-    const keys = isObject(entry.equals) ? Object.keys(entry.equals) : [];
-    if (keys.some(isPartPath))
-      for (const key of keys)
-        if (!isPath(key)) report(["equals", key], `${PATH_TEXT} as the key, like those beside it`);
-  });
+/** One path, or one for each value of a row. */
+export const columnsSchema = z.union([z.string(), z.array(z.string()).min(1)], {
+  error: "a path, or a list of paths, such as [json.order, json.amount]",
+});
 
-/** True for a key of `equals` that names a part of the response. `status` alone may be a key of the body. */
-export function isPartPath(key: string): boolean {
-  return /^(json|headers)[.[]/.test(key);
+export const finalFields = z.strictObject({
+  ...requestFields,
+  equals: valueSchema
+    .optional()
+    .describe("For `request`: the expected body, or expected values by their paths, such as { json.count: 0 }."),
+  value: columnsSchema.optional().describe("For `request`: the paths of a row's values, such as json.orders[].id."),
+});
+
+export type FinalSpec = z.infer<typeof finalFields>;
+
+/** @param workload  Keys of the workload whose `target` the entry uses. */
+export function createFinalFields(workload: { readonly setup?: unknown } | undefined): z.ZodObject {
+  const setup = stepsSchema.safeParse(workload?.setup).data ?? [];
+  const list = workload === undefined ? ["uuid"] : [...SETUP_NAMES, ...listKeptNames(setup)];
+  return finalFields.superRefine((entry, context) => {
+    const report = reportTo(context);
+    validateRequest(entry, { list }, report);
+    const keys = isObject(entry.equals) ? Object.keys(entry.equals) : [];
+    if (keys.some(isPartPath)) validatePaths(keys, "equals", report);
+    if (![entry.value ?? []].flat().every(isRowPath)) report(["value"], "paths, such as json.orders[].id");
+  });
+}
+
+export function isStatuses(until: NonNullable<Step["until"]>): until is Statuses {
+  return typeof until !== "object" || Array.isArray(until);
 }
 
 export function splitRequest(request: string): { readonly method: string; readonly url: string } {
@@ -155,13 +188,53 @@ function validateSteps(steps: readonly Step[], known: readonly string[], reportA
     };
     add(drawn);
     validateRequest(step, { list }, report);
-    validateValue(step.user, ["user"], { list }, report);
+    validateWaiting(step, report);
     validateHistory(step, { list }, report);
     add(kept);
   });
 }
 
-function validateRequest({ request, json, body, headers }: RequestSpec, names: Names, report: Report): void {
+function validatePaths(keys: readonly string[], key: string, report: Report): void {
+  for (const one of keys) if (!isPath(one)) report([key, one], `${PATH_TEXT} as the key`);
+}
+
+function validateWaiting({ until, within, retries }: Step, report: Report): void {
+  if (within !== undefined && until === undefined) report(["within"], "until beside it; timeout limits one attempt");
+  if ((parseDuration(within ?? "") ?? 0) > WAIT_MAX_MS * 1_000)
+    report(["within"], `at most ${WAIT_MAX_MS / 1_000}s; an entry of finally can wait longer`);
+  if (until === undefined) return;
+  if (retries !== undefined) report(["retries"], "until or retries, not both; until also repeats after a 5xx");
+  if (isStatuses(until)) return;
+  if (Object.keys(until).length === 0) report(["until"], UNTIL_TEXT);
+  validatePaths(Object.keys(until), "until", report);
+}
+
+function validateBody(spec: RequestSpec, names: Names, report: Report): void {
+  const [first, second] = (["json", "body", "form", "multipart"] as const).filter((key) => spec[key] !== undefined);
+  if (second !== undefined) report([second], `${first ?? ""} or ${second}, not both`);
+  if (first !== undefined) validateValue(spec[first], [first], names, report);
+  if (spec.multipart === undefined) return;
+  const type = Object.keys(spec.headers ?? {}).find((name) => name.toLowerCase() === "content-type");
+  if (type !== undefined) report(["headers", type], "no such header beside multipart, which sets it with its boundary");
+  const files = [spec.multipart]
+    .flat()
+    .flatMap(Object.values<Plain>)
+    .flat()
+    .filter(isFile)
+    .filter(isObject);
+  const isValid = (file: PlainObject): boolean =>
+    Object.keys(file).every((key) => FILE_KEYS.includes(key)) &&
+    "content" in file !== "base64" in file &&
+    /^([\w+/\s-]*[=\s]*|\{.*\})$/.test(toText(file["base64"]));
+  if (!files.every(isValid))
+    report(
+      ["multipart"],
+      "files such as { filename: a.txt, type: text/plain, content: hello }, or with base64 for content",
+    );
+}
+
+function validateRequest(spec: RequestSpec, names: Names, report: Report): void {
+  const { request, headers, user } = spec;
   const { method, url } = splitRequest(request);
   const near = nearest(method, METHODS);
   if (url === "") report(["request"], REQUEST_TEXT);
@@ -174,9 +247,8 @@ function validateRequest({ request, json, body, headers }: RequestSpec, names: N
     report(["request"], `a path that begins with "/", or a URL that begins with http:// or https://`);
   else if (/\/:[A-Za-z]|\$\{/.test(url)) report(["request"], 'names in braces alone, such as "GET /orders/{order}"');
   else validateValue(url, ["request"], names, report);
-  if (json !== undefined && body !== undefined) report(["body"], "json or body, not both");
-  validateValue(json, ["json"], names, report);
-  validateValue(body, ["body"], names, report);
+  validateBody(spec, names, report);
+  validateValue(user, ["user"], names, report);
   validateHeaders(headers, ["headers"], names, report);
 }
 
@@ -189,7 +261,9 @@ function validateHistory({ as, json }: Step, names: Names, report: Report): void
   // The history must hold what was sent.
   const validateSent = (key: string, value: Plain | undefined): void => {
     const path = ["as", key];
-    if (isJsonPath(value)) {
+    if (typeof value === "string" && value.startsWith("form."))
+      report(path, 'a kept name, such as "{amount}", that the form has too');
+    else if (isJsonPath(value)) {
       if (!isSent(json, value)) report(path, "a path that the json of this step has");
     } else if (value !== undefined && hasGenerator(value))
       report(path, "a path into the json of this step, or a kept name; a second draw would differ from what is sent");

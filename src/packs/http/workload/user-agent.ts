@@ -12,8 +12,11 @@ import type { CookieJar } from "./cookie-jar.ts";
 export interface OutgoingRequest {
   readonly method: string;
   readonly url: URL;
+  /** Path and query as they are sent. */
+  readonly path: string;
   /** Names in lower case. */
   readonly headers: HeaderList;
+  /** Bytes. */
   readonly body: string | undefined;
 }
 
@@ -39,17 +42,22 @@ interface Fetch extends FetchOptions {
   connection?: ClientConnection;
 }
 
-const REDIRECTS_MAX = 10;
+export const SECURE_COOKIE_POINT = "client.secure-cookie";
+const REDIRECTS_MAX = 20;
+/** Connections on which the bodies of redirects still arrive. A browser has as many for one host. */
+const DRAINING_MAX = 6;
 const REDIRECTS = [301, 302, 303, 307, 308];
 
 /** Makes one request at a time. */
 export class UserAgent {
   readonly #env: NodeEnv;
   readonly #kept = new Map<string, ClientConnection>();
+  readonly #draining: ClientConnection[] = [];
   readonly #deadline: Timer;
   /** Delivers a failure that needs no network in a separate event. */
   readonly #failure: Timer;
   #error = "";
+  #hasWithheldCookie = false;
   #fetch: Fetch | undefined;
   #turn: number;
 
@@ -75,7 +83,7 @@ export class UserAgent {
   }
 
   close(): void {
-    for (const connection of this.#kept.values()) connection.close();
+    for (const connection of [...this.#kept.values(), ...this.#draining]) connection.close();
   }
 
   /** @param tries  Connections that failed before the request reached a server. */
@@ -92,24 +100,45 @@ export class UserAgent {
       return;
     }
     fetch.connection = connection;
-    let head: ResponseHead;
+    let head: ResponseHead | undefined;
     let body = "";
     connection.send(method, this.#format(request, fetch.cookies), {
       onHead: (received) => {
         head = received;
-        fetch.cookies.store(url, head.headers, this.#env.clock.wall());
+        this.#storeCookies(fetch.cookies, url, head);
       },
       onBody: (data) => {
         body += data;
       },
-      onEnd: () => this.#onAnswer(fetch, request, new Content(head, body)),
+      // Browsers follow a redirect at its head, while the server may still work on the rest, such as storing a session.
+      onPause: () => {
+        if (head === undefined || this.#findRedirect(fetch, request, head) === undefined) return;
+        this.#drain(url, connection);
+        this.#onAnswer(fetch, request, new Content(head, ""));
+      },
+      onEnd: () => this.#onAnswer(fetch, request, new Content(head as ResponseHead, body)),
       onError: (failure) => {
+        if (head !== undefined && this.#findRedirect(fetch, request, head) !== undefined)
+          return this.#onAnswer(fetch, request, new Content(head, ""));
         const isUnread = !failure.mayHaveArrived && (failure.error === CLOSED || failure.error === "ECONNREFUSED");
         const next = isReused ? tries : tries + 1;
         if (isUnread && next < this.#resolve(url).length) this.#send(fetch, request, next);
         else this.#end(failure);
       },
     });
+  }
+
+  #storeCookies(jar: CookieJar, url: URL, { headers }: ResponseHead): void {
+    const name = jar.store(url, headers, this.#env.clock.wall());
+    if (name === undefined || this.#hasWithheldCookie) return;
+    this.#hasWithheldCookie = true;
+    this.#env.observer.point(SECURE_COOKIE_POINT, { name, origin: url.origin });
+  }
+
+  #drain({ origin }: URL, connection: ClientConnection): void {
+    this.#kept.delete(origin);
+    connection.drain();
+    if (this.#draining.push(connection) > DRAINING_MAX) this.#draining.shift()?.close();
   }
 
   #resolve({ hostname }: URL): NodeId[] {
@@ -128,7 +157,7 @@ export class UserAgent {
     return connection;
   }
 
-  #format({ method, url, headers, body }: OutgoingRequest, jar: CookieJar): string {
+  #format({ method, url, path, headers, body }: OutgoingRequest, jar: CookieJar): string {
     const all = new Map([
       ["host", url.host],
       ["user-agent", "faultline"],
@@ -136,18 +165,28 @@ export class UserAgent {
     ]);
     if (url.username !== "") all.set("authorization", formatBasicAuth(url));
     for (const [name, value] of headers) all.set(name, encodeUtf8(value));
-    const cookies = [all.get("cookie") ?? "", jar.format(url, this.#env.clock.wall())].filter((text) => text !== "");
-    if (cookies.length > 0) all.set("cookie", cookies.join("; "));
-    const bytes = encodeUtf8(body ?? "");
+    const cookies = jar.format(url, this.#env.clock.wall(), all.get("cookie"));
+    if (cookies !== "") all.set("cookie", cookies);
+    const bytes = body ?? "";
     if (body !== undefined || /^(POST|PUT|PATCH)$/.test(method)) all.set("content-length", `${bytes.length}`);
-    return formatHead(`${method} ${url.pathname}${url.search} HTTP/1.1`, [...all]) + bytes;
+    return formatHead(`${method} ${path} HTTP/1.1`, [...all]) + bytes;
+  }
+
+  /** Returns the URL to follow. A redirect that leaves the cluster, such as to a login provider, is the answer. */
+  #findRedirect(fetch: Fetch, request: OutgoingRequest, head: Pick<Content, "status" | "headers">): URL | undefined {
+    if (!REDIRECTS.includes(head.status) || fetch.isFinal(head.status)) return undefined;
+    // Browsers send the bytes of the header, whatever their character set.
+    const location = getHeader(head, "location")?.replace(
+      /[\x80-\xff]/g,
+      (byte) => `%${byte.charCodeAt(0).toString(16).toUpperCase()}`,
+    );
+    const url = parseHttpUrl(location, request.url);
+    return url !== undefined && this.#resolve(url).length > 0 ? url : undefined;
   }
 
   #onAnswer(fetch: Fetch, request: OutgoingRequest, answer: Content): void {
-    const isRedirect = REDIRECTS.includes(answer.status) && !fetch.isFinal(answer.status);
-    const url = isRedirect ? parseHttpUrl(getHeader(answer, "location"), request.url) : undefined;
-    // A redirect that leaves the cluster, such as to a login provider, is the answer.
-    if (url === undefined || this.#resolve(url).length === 0) this.#end({ answer });
+    const url = this.#findRedirect(fetch, request, answer);
+    if (url === undefined) this.#end({ answer });
     else if (++fetch.redirects > REDIRECTS_MAX)
       this.#end({ error: `more than ${REDIRECTS_MAX} redirects`, mayHaveArrived: true });
     else this.#send(fetch, redirect(request, answer.status, url), 0);
@@ -176,15 +215,20 @@ export function parseHttpUrl(text: string | undefined, base?: URL): URL | undefi
   }
 }
 
+export function formatPath({ pathname, search }: URL): string {
+  return pathname + search;
+}
+
 /** The request that follows a redirect, as the Fetch standard defines it. */
 function redirect({ method, url: from, headers, body }: OutgoingRequest, status: number, url: URL): OutgoingRequest {
-  const becomesGet = status === 303 ? method !== "HEAD" : status < 303 && method === "POST";
+  const becomesGet = status === 303 ? method !== "HEAD" && method !== "GET" : status < 303 && method === "POST";
   const dropped = [
-    ...(becomesGet ? ["content-type"] : []),
-    ...(url.origin === from.origin ? [] : ["authorization", "cookie", "host"]),
+    ...(becomesGet ? ["content-type", "content-encoding", "content-language", "content-location"] : []),
+    ...(url.origin === from.origin ? [] : ["authorization", "proxy-authorization", "cookie", "host"]),
   ];
   const kept = headers.filter(([name]) => !dropped.includes(name));
-  return becomesGet ? { method: "GET", url, headers: kept, body: undefined } : { method, url, headers: kept, body };
+  const next = { url, path: formatPath(url), headers: kept };
+  return becomesGet ? { ...next, method: "GET", body: undefined } : { ...next, method, body };
 }
 
 function formatBasicAuth({ username, password }: URL): string {

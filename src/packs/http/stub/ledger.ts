@@ -1,0 +1,55 @@
+// The database of an outside API. It outlives the processes of its stub: an API that forgot its keys at a restart would
+// cause double effects by itself.
+import type { NodeEnv } from "../../../system/ports/node.ts";
+import type { Plain } from "../../../trace/plain.ts";
+import { Content } from "../content.ts";
+import type { Request, Response } from "../server-connection.ts";
+import { requireMachine } from "../wire.ts";
+import type { Match, StubConfig } from "./routes.ts";
+
+export interface Ledger {
+  /** Number of requests by route. */
+  readonly counts: Map<string, number>;
+  /** First answers by idempotency key. */
+  readonly answers: Map<string, Response>;
+  /** The requests that took effect, in order. */
+  readonly effects: Received[];
+}
+
+/** A request for a route. */
+export class Received {
+  readonly route: string;
+  readonly #parameters: Match["parameters"];
+  readonly #request: Request;
+  #content: Content | undefined;
+
+  constructor({ name, parameters }: Match, request: Request) {
+    this.route = name;
+    this.#parameters = parameters;
+    this.#request = request;
+  }
+
+  /** Returns a parameter of the route, `query.NAME`, or the part at a path. */
+  select(name: string): Plain | undefined {
+    const { head, body } = this.#request;
+    if (this.#parameters.has(name)) return this.#parameters.get(name);
+    if (!name.startsWith("query.")) return (this.#content ??= new Content(head, body)).select(name);
+    return new URLSearchParams(/\?(.*)/.exec(head.target)?.[1]).get(name.slice("query.".length));
+  }
+}
+
+/** Ledgers by cluster. The nodes of a group share one, which their common settings and each of their names lead to. */
+const LEDGERS = new WeakMap<object, Map<StubConfig | string, Ledger>>();
+
+export function openLedger(env: NodeEnv, config: StubConfig): Ledger {
+  const cluster = requireMachine(env).names;
+  const all = LEDGERS.get(cluster) ?? new Map<StubConfig | string, Ledger>();
+  const ledger = all.get(config) ?? { counts: new Map(), answers: new Map(), effects: [] };
+  LEDGERS.set(cluster, all.set(config, ledger).set(env.id, ledger));
+  return ledger;
+}
+
+/** The requests that took effect at the group of this node. */
+export function listEffects(env: NodeEnv, node: string): readonly Received[] {
+  return LEDGERS.get(requireMachine(env).names)?.get(node)?.effects ?? [];
+}
