@@ -1,5 +1,7 @@
 import type { Micros } from "../../trace/record.ts";
 import type { Cost } from "../pack/incident.ts";
+import type { Scenario } from "../scenario/model.ts";
+import { resolveNodes } from "../scenario/nodes.ts";
 import type { BudgetName } from "../scenario/plan-schema.ts";
 
 /** Limits of a random plan, as data for the result of a sweep. */
@@ -8,6 +10,14 @@ export interface Budget {
   readonly downMax: number;
   /** No fault endangers the quorum for `for` at least once in every `every`; absent for no such promise. */
   readonly quorum?: { readonly for: Micros; readonly every: Micros };
+}
+
+/** Number of nodes of which a minority may be down: all, or those of the smallest cluster where a database runs beside another. */
+export function countVoters(scenario: Scenario): number {
+  const { clusters, memberIds } = resolveNodes(scenario);
+  const hasDatabase = scenario.catalog.packs.some(({ draws }) => (draws?.group?.(scenario) ?? []).length > 0);
+  const sizes = [...clusters.values()].map(({ length }) => length).filter((size) => size >= 3);
+  return hasDatabase && sizes.length > 1 ? Math.min(...sizes) : memberIds.length;
 }
 
 /** Never more than a minority down; the quorum is back for 10 s in every 30 s. */

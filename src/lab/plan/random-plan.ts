@@ -10,7 +10,7 @@ import { ScenarioError } from "../scenario/problems.ts";
 import { unknownName } from "../scenario/unknown-name.ts";
 import { checkScenario } from "../scenario/validate.ts";
 import { retarget } from "./retarget.ts";
-import { resolveBudget, fitsBudget, minorityBudget, type Budget } from "./budget.ts";
+import { resolveBudget, countVoters, fitsBudget, minorityBudget, type Budget } from "./budget.ts";
 import { drawing, findGeneratedKind, listGeneratedKinds } from "./generated-kinds.ts";
 import { incidentArbitrary } from "./incidents.ts";
 import { findExcludedNodes, withoutExcluded } from "./excluded-nodes.ts";
@@ -114,7 +114,7 @@ function draftArbitrary(
 function outsideArbitrary(scenario: Scenario, budget: Budget, healFrom: Micros): fc.Arbitrary<Draft | undefined> {
   const { duration, plan: { targets, window, stragglers = window === undefined } = {} } = scenario;
   const half = Math.floor(Math.min(HEALING_MAX, duration - healFrom) / 2 / MS) * MS;
-  const minority = minorityBudget(resolveNodes(scenario).memberIds.length).downMax;
+  const minority = minorityBudget(countVoters(scenario)).downMax;
   if (half < 2 * MS || minority === 0 || endsWithWorkloads(scenario)) return fc.constant(undefined);
   const times = {
     // Faults that end when the recovery starts have ended by then.
@@ -180,8 +180,7 @@ function named(drafts: readonly Draft[], taken: readonly string[]): FaultInput[]
 function faultsArbitrary(template: LoadedScenario, budget?: Budget, survey?: Survey): fc.Arbitrary<LoadedScenario> {
   const { scenario, input } = template;
   const kept = input.plan === undefined ? { faults: [], expect: [] } : { faults: [...(input.faults ?? [])] };
-  const limits =
-    budget ?? resolveBudget(scenario.plan?.budget ?? "quorum-returns", resolveNodes(scenario).memberIds.length);
+  const limits = budget ?? resolveBudget(scenario.plan?.budget ?? "quorum-returns", countVoters(scenario));
   const taken = kept.faults.map(({ id, kind }) => id ?? kind);
   const first = kept.faults.length;
   const complete = (base: ScenarioInput, faults: readonly FaultInput[]): LoadedScenario => {

@@ -10,7 +10,7 @@ import type { NodeSpec } from "../../sim/process/node-world.ts";
 import { toKernelLimits } from "../scenario/limits-schema.ts";
 import { CheckerSet } from "../checkers/checker-set.ts";
 import type { Scenario, Catalog } from "../scenario/model.ts";
-import { listClusters } from "./clusters.ts";
+import { listClusters, SeparateClusters } from "./clusters.ts";
 import { checkerRequest, declaredStateKeys, faultFacts } from "./checks.ts";
 import { Expectations } from "./expectations.ts";
 import { Notes } from "./notes.ts";
@@ -65,6 +65,7 @@ export interface AssembledRun {
   readonly observed: ObserveWatch;
   readonly printed: PrintedLines;
   readonly notes: Notes;
+  readonly separate: SeparateClusters;
   readonly nodes: RunResult["nodes"];
   readonly files: RunFiles;
   readonly origins: OriginLog | undefined;
@@ -92,7 +93,17 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
   const printed = new PrintedLines(observed.triggers);
   const notes = new Notes([...list.hostNames.keys(), ...list.memberIds], catalog.packs);
   const effects = devices.map((device) => device.effect());
-  const judges = [...checkers.listeners, ...expects.listeners, ...story.listeners, outcomes, observed, printed, notes];
+  const separate = new SeparateClusters(scenario);
+  const judges = [
+    ...checkers.listeners,
+    ...expects.listeners,
+    ...story.listeners,
+    outcomes,
+    observed,
+    printed,
+    notes,
+    separate,
+  ];
   // A user's program may change an object after recording it, and a user's rule may read live objects.
   const isBatched = !runsProjectCode(scenario);
   const trace = new TraceWriter({
@@ -157,6 +168,7 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     observed,
     printed,
     notes,
+    separate,
     nodes,
     files,
     origins,

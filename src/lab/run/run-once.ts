@@ -183,7 +183,7 @@ function finish(run: AssembledRun, loaded: LoadedScenario, ending: Ending): RunR
     (name) => `A program assigned ${name} after its start, so all nodes saw the change. Assign it while a file loads.`,
   );
   const open = verdicts.flatMap(({ checker, note }) => (note === undefined ? [] : `${checker}: ${note}.`));
-  const notes = [...gone, ...run.notes.all, ...shared, ...open];
+  const notes = [...gone, ...run.notes.all, ...run.separate.notes, ...shared, ...open];
   const { outcome, exitCode } = decideOutcome({
     error: ending.error?.code,
     signalExit: ending.signalExit,

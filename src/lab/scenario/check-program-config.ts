@@ -16,7 +16,7 @@ export interface WrittenConfig {
   readonly isRaw?: boolean;
   /** Where they stand in the scenario. */
   readonly base: Path;
-  /** The nodes that a text may name: `peer` for those of the same program, `other` for the rest, `node` for any, `host` also for groups. */
+  /** The nodes that a text may name: `peer` for those of the same cluster, `other` for the rest, `node` for any, `host` also for groups. */
   readonly names: Readonly<Record<NameKind, readonly string[]>>;
 }
 
@@ -50,7 +50,8 @@ export function checkProgramConfig({ config, schema, isRaw, base, names }: Writt
     // A host may have a scheme and a port.
     const value = kind === "host" && typeof text === "string" ? text.replace(/^\w+:\/\/|(:\d+)?\/?$/g, "") : text;
     if (kind === undefined || typeof value !== "string" || names[kind].includes(value)) return;
-    const whose = kind === "peer" ? "runs another program" : "runs the same program";
+    const whose =
+      kind === "peer" ? "is no peer: it runs another program, or in another cluster" : "runs the same program";
     const what = names.node.includes(value) ? whose : "is not in the cluster";
     const about = isKey ? nameOf(path.slice(0, -1)) : nameOf(path);
     const message = `${about} refers to node "${value}", which ${what}.`;

@@ -23,7 +23,8 @@ import { checkName } from "./unknown-name.ts";
 import { checkVariations } from "./variation.ts";
 import { listCarried } from "./carried-code.ts";
 import type { Definition, ProjectCode } from "./definitions.ts";
-import { resolveNodes, wantedDevices } from "./nodes.ts";
+import { checkClusters } from "./check-clusters.ts";
+import { resolveNodes, type NodeGroup, wantedDevices } from "./nodes.ts";
 import { checkFields, checkStack, type KnownFields } from "./check-stack.ts";
 import { timeLimit } from "./timeline.ts";
 import { DURATION_TEXT } from "../../sim/faults/units.ts";
@@ -251,9 +252,10 @@ export function stateSources(scenario: Scenario): StateSource[] {
 function checkNames(scenario: Scenario, input: ScenarioInput, known: KnownNames): Problem[] {
   const { programs, workloads, checks } = known;
   const { members, memberIds: ids, hostNames } = resolveNodes(scenario);
-  const configOf = (code: KnownCode | undefined, config: Written, base: Path, program?: string): Problem[] => {
+  const configOf = (code: KnownCode | undefined, config: Written, base: Path, entry?: NodeGroup): Problem[] => {
     if (code?.config === undefined) return [];
-    const peer = members.filter(({ group }) => group.program === program).map(({ id }) => id);
+    const cluster = members.find(({ group }) => group === entry)?.cluster;
+    const peer = members.filter((member) => member.cluster === cluster).map(({ id }) => id);
     const problems = checkProgramConfig({
       config,
       schema: code.config,
@@ -265,10 +267,11 @@ function checkNames(scenario: Scenario, input: ScenarioInput, known: KnownNames)
   };
   return [
     ...(scenario.use ?? []).flatMap((file, i) => missingFile(file, ["use", i])),
-    ...scenario.nodes.flatMap(({ program, run, config }, i) => [
-      ...(run === undefined ? checkName("program", program, programs.keys(), ["nodes", i, "program"]) : []),
-      ...configOf(programs.get(program), config, ["nodes", i, "config"], program),
+    ...scenario.nodes.flatMap((entry, i) => [
+      ...(entry.run === undefined ? checkName("program", entry.program, programs.keys(), ["nodes", i, "program"]) : []),
+      ...configOf(programs.get(entry.program), entry.config, ["nodes", i, "config"], entry),
     ]),
+    ...checkClusters(scenario),
     ...scenario.workload.flatMap(({ kind, run, config, fields }, i) => [
       ...(run === undefined ? checkName("workload", kind, workloads.keys(), ["workload", i, "kind"]) : []),
       ...(run !== undefined || workloads.has(kind)

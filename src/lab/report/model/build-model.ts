@@ -78,6 +78,8 @@ export function buildModel(result: RunResult, trace: Trace, options: ModelOption
   });
   const { stamps, left: stampsLeft } = foldStamps(trace, nodes);
   const acknowledged = operations.acknowledged();
+  // The clients of another cluster would hide the wait.
+  const ownAcknowledged = writeRows.length > 1 ? [] : acknowledged;
   const window = firstWindow(result, {
     firstFault,
     firstViolation,
@@ -89,7 +91,7 @@ export function buildModel(result: RunResult, trace: Trace, options: ModelOption
     seed: result.seed,
     outcome: result.outcome,
     ...described,
-    ...createHeadline(result, { names, writers, acknowledged, firstFault, trace }),
+    ...createHeadline(result, { names, writers, acknowledged: ownAcknowledged, firstFault, trace }),
     endTime,
     window,
     cursor: firstCursor(window, { writers, firstFault, firstViolation }),

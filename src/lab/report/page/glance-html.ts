@@ -13,10 +13,10 @@ h1.title+.lede{max-width:none}
 .glance .back i{position:absolute;top:0;bottom:24px;background:var(--tinta);opacity:var(--tinta-op)}
 .glance .back span{position:absolute;bottom:0;font-size:12px;color:var(--ink3);white-space:nowrap;transform:translateX(-50%)}
 .glance .back span:last-child{transform:translateX(-100%)}
-.glance .row{position:relative;display:grid;grid-template-columns:var(--left) minmax(0,1fr);padding:4px 0}
-.glance .row:not(.fault){border-top:1px solid var(--rule);padding:8px 0}
-.glance .row:last-child{border-bottom:1px solid var(--rule2)}
-.glance .fault+.row:not(.fault){border-top-color:var(--rule2);margin-top:5px}
+.glance .part{position:relative;display:grid;grid-template-columns:var(--left) minmax(0,1fr);padding:4px 0}
+.glance .part:not(.fault){border-top:1px solid var(--rule);padding:8px 0}
+.glance .part:last-child{border-bottom:1px solid var(--rule2)}
+.glance .fault+.part:not(.fault){border-top-color:var(--rule2);margin-top:5px}
 .glance .name{font-weight:600;line-height:20px;padding-right:10px;overflow-wrap:anywhere}
 .glance .fault .name,.glance .leader .name{font-weight:400;color:var(--ink2)}
 .glance .bands{position:relative;height:20px}
@@ -50,7 +50,7 @@ export function glanceHtml(rows: readonly GlanceRow[], endTime: Micros): string 
       row.kind === "fault"
         ? faultHtml(row, endTime, percent)
         : linesHtml(row, percent) + stepHtml(row, endTime, percent);
-    return `<div class="row ${row.kind}"><span class="name">${escapeHtml(row.name)}</span><div>${plot}</div></div>`;
+    return `<div class="part ${row.kind}"><span class="name">${escapeHtml(row.name)}</span><div>${plot}</div></div>`;
   });
   return `<div class="glance" id="glance" role="group" aria-label="Faults, and what each component did"><div class="back" aria-hidden="true">${tints.join("")}${ticks.join("")}</div>${lines.join("")}</div>`;
 }
