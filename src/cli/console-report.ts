@@ -1,9 +1,10 @@
 import { programFrames } from "../lab/run/stack-frames.ts";
 import type { Verification } from "../lab/run/verify.ts";
-import { formatCount, plural } from "../lab/report/words.ts";
+import { describeChecks, formatCount, plural } from "../lab/report/words.ts";
 import { findRunCatalog } from "../lab/catalog/catalog.ts";
 import type { ScenarioInput } from "../lab/scenario/model.ts";
 import { findError, hasJudged } from "../trace/findings.ts";
+import { describeViolation, findEarliestViolated } from "../trace/headline.ts";
 import type { Micros, RecordId } from "../trace/record.ts";
 import { replayLine } from "../trace/replay-line.ts";
 import type { RunResult } from "../trace/result.ts";
@@ -101,9 +102,7 @@ function rules(result: RunResult): string[] {
   const width = Math.max(0, ...told.map((verdict) => verdict.checker.length));
   const lines = told.map((verdict) => {
     const detail =
-      verdict.verdict === "inconclusive"
-        ? `not decided: ${verdict.reason ?? ""}`
-        : `${formatCount(verdict.judged)} judged`;
+      verdict.verdict === "inconclusive" ? `not decided: ${verdict.reason ?? ""}` : describeChecks(verdict.judged);
     return `  ${MARKS[verdict.verdict]()} ${verdict.checker.padEnd(width)}  ${pc.dim(detail)}`;
   });
   const silent = result.verdicts.filter((verdict) => verdict.verdict === "not-exercised");
@@ -126,7 +125,10 @@ export function formatProblems(given: ConsoleReport): string[] {
     const { violation } = verdict;
     if (violation === undefined) continue;
     const explanation = result.explanation?.rule.name === verdict.checker ? result.explanation : undefined;
+    const headline = describeViolation(verdict, result);
     if (explanation !== undefined) lines.push(...formatExplanation(explanation), "");
+    else if (!violation.message.startsWith(headline.replace(/…$/, "")))
+      lines.push(`${pc.red("✗")} ${pc.bold(headline)}`);
     lines.push(
       `${pc.red("✗")} ${pc.bold(verdict.checker)} violated  scenario=${result.scenarioName} seed=${result.seed} t=${formatSeconds(violation.time).replace(" ", "")}`,
     );
@@ -175,14 +177,17 @@ function foot({ result, verification, reportPath }: ConsoleReport): string[] {
   const isEmpty = result.outcome === "holds" && !hasJudged(result);
   const isOnlyMissed =
     result.outcome === "violated" && result.verdicts.every(({ violation }) => violation === undefined);
+  const violated = result.outcome === "violated" ? findEarliestViolated(result) : undefined;
   const text =
     result.error?.code === "ESCAPE"
       ? "A program left the simulation"
       : isEmpty
-        ? "Nothing was judged: no rule had anything to judge, and nothing was expected"
+        ? "Nothing was judged: no rule had anything to check, and nothing was expected"
         : isOnlyMissed && result.error === undefined
           ? "An expectation was not met"
-          : OUTCOMES[result.outcome];
+          : violated === undefined
+            ? OUTCOMES[result.outcome]
+            : (result.explanation?.title ?? describeViolation(violated, result));
   const mark =
     result.outcome === "holds"
       ? isEmpty
@@ -202,6 +207,10 @@ function foot({ result, verification, reportPath }: ConsoleReport): string[] {
   ];
   if (reportPath !== undefined) lines.push(`  report ${reportPath}`);
   if (result.source !== undefined) lines.push(`  replay ${replayLine(result)}`);
+  if (isEmpty)
+    lines.push(
+      "  next   add a workload, and say under checks or finally what must hold; faultline init writes such a scenario",
+    );
   return lines;
 }
 
@@ -209,7 +218,7 @@ function foot({ result, verification, reportPath }: ConsoleReport): string[] {
 const NAMED_MAX = 4;
 
 /** The line about rules that were not put to the test; none for none. */
-export function silentRules(checkers: readonly string[], what = "had nothing to judge"): string[] {
+export function silentRules(checkers: readonly string[], what = "had nothing to check"): string[] {
   if (checkers.length === 0) return [];
   const names = checkers.length > NAMED_MAX ? "" : `: ${checkers.join(", ")}`;
   return [pc.dim(`  – ${String(checkers.length)} ${checkers.length === 1 ? "rule" : "rules"} ${what}${names}`)];

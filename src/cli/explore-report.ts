@@ -135,7 +135,7 @@ function formatFinding(report: ReportedSweep, group: FailureGroup, number: numbe
   const [mildest] = listMildestFirst(report.result.failures, group.fingerprint) as [Failure];
   const failure = finding?.failure ?? mildest;
   const family = FAMILY_WORDS[finding?.family ?? failure.family ?? "mixed"];
-  const title = `${pc.red("✗")} ${pc.bold(`Finding ${number}: ${failure.what[0] ?? group.fingerprint}`)}`;
+  const title = `${pc.red("✗")} ${pc.bold(`Finding ${number}: ${failure.headline ?? failure.what[0] ?? group.fingerprint}`)}`;
   const isCalm = (finding?.family ?? failure.family) === "no-faults";
   const seen =
     group.first === SURVEY_SEED && group.count === 1

@@ -18,7 +18,7 @@ import {
   type RunsPageModel,
   type RunsRow,
 } from "../lab/report/page/runs-page.ts";
-import { formatCount } from "../lab/report/words.ts";
+import { describeChecks, formatCount } from "../lab/report/words.ts";
 import { byCodeUnit } from "../trace/plain.ts";
 
 interface SweepPageOptions {
@@ -138,7 +138,7 @@ export function coverageOf(tally: RunStatistics): CoverageRow[] {
     const notes = [
       ...(violated > 0 ? [`violated in ${formatCount(violated)}`] : []),
       ...(inconclusive > 0 ? [`not decided in ${formatCount(inconclusive)}`] : []),
-      runs === 0 ? "nothing to judge" : `${formatCount(judged)} judged in ${formatCount(runs)}`,
+      runs === 0 ? "nothing to check" : describeChecks(judged, runs),
     ];
     rows.push({ kind: "rule", name, words: notes.join(", "), state });
   }

@@ -1,7 +1,7 @@
 import type { Failure } from "../lab/search/failure.ts";
 import { findQuickest, runsIn, scenarioAt, type SweepResult, type UndecidedGroup } from "../lab/search/sweep/result.ts";
 import { sortRows, type RunStatistics } from "../lab/search/sweep/statistics.ts";
-import { formatCount, plural } from "../lab/report/words.ts";
+import { describeChecks, formatCount, plural } from "../lab/report/words.ts";
 import { ALWAYS_JUDGED } from "../trace/findings.ts";
 import { commandLine, runLine, shellWord } from "../trace/replay-line.ts";
 import { silentRules } from "./console-report.ts";
@@ -101,14 +101,13 @@ export function formatRules(tally: RunStatistics): string[] {
     }
     const mark = violated > 0 ? pc.red("✗") : inconclusive > 0 ? pc.yellow("?") : pc.green("✓");
     const notes = [
-      ...(violated > 0 ? [`violated in ${formatCount(violated)}`] : []),
-      ...(inconclusive > 0 ? [`not decided in ${formatCount(inconclusive)}`] : []),
-      `exercised in ${formatCount(holds + violated + inconclusive)}`,
-      `${formatCount(judged)} judged`,
+      ...(violated > 0 ? [`violated in ${plural(violated, "run")}`] : []),
+      ...(inconclusive > 0 ? [`not decided in ${plural(inconclusive, "run")}`] : []),
+      describeChecks(judged, holds + violated + inconclusive),
     ];
     lines.push(`  ${mark} ${checker.padEnd(width)}  ${pc.dim(notes.join(", "))}`);
   }
-  lines.push(...silentRules(silent, "never had anything to judge"));
+  lines.push(...silentRules(silent, "never had anything to check"));
   return [...lines, ...expectations(tally)];
 }
 
@@ -116,8 +115,8 @@ function expectations(tally: RunStatistics): string[] {
   return sortRows(tally.expects).map(([text, { held = 0, failed = 0 }]) => {
     const note =
       failed === 0
-        ? `held in ${formatCount(held)}`
-        : `failed in ${formatCount(failed)} of ${formatCount(held + failed)}`;
+        ? `held in ${plural(held, "run")}`
+        : `failed in ${formatCount(failed)} of ${plural(held + failed, "run")}`;
     return `  ${failed === 0 ? pc.green("✓") : pc.red("✗")} expect ${text}  ${pc.dim(note)}`;
   });
 }
@@ -125,7 +124,7 @@ function expectations(tally: RunStatistics): string[] {
 function faults(tally: RunStatistics): string[] {
   return sortRows(tally.faults).map(([name, { planned = 0, started = 0, touched = 0, touches = 0 }]) => {
     const mark = touched === 0 ? pc.yellow("!") : pc.green("✓");
-    const note = `touched something in ${formatCount(touched)} of ${formatCount(planned)}${started < planned ? `, started in ${formatCount(started)}` : ""}, ${formatCount(touches)} touches`;
+    const note = `had ${plural(touches, "effect")} in ${formatCount(touched)} of ${plural(planned, "run")}${started < planned ? `, started in ${formatCount(started)}` : ""}`;
     return `  ${mark} fault ${name}  ${pc.dim(note)}`;
   });
 }
@@ -135,7 +134,7 @@ function probes(tally: RunStatistics): string[] {
   const rows = [tally.sometimes, tally.probes].flatMap(sortRows);
   const lines = rows
     .filter(([, runs]) => runs > 0)
-    .map(([name, runs]) => `  ${pc.green("✓")} sometimes ${name}  ${pc.dim(`in ${formatCount(runs)}`)}`);
+    .map(([name, runs]) => `  ${pc.green("✓")} sometimes ${name}  ${pc.dim(`in ${plural(runs, "run")}`)}`);
   const never = rows.filter(([, runs]) => runs === 0).map(([name]) => name);
   return [...lines, ...(never.length === 0 ? [] : [`  ${pc.yellow("!")} never ${never.join("; ")}`])];
 }
@@ -144,8 +143,10 @@ function failures(told: ReportedSweep): string[] {
   const { result } = told;
   const lines: string[] = [];
   for (const group of result.groups.slice(0, GROUPS_SHOWN)) {
+    const name = group.what[0] ?? group.fingerprint;
+    const { headline } = findQuickest(result, group);
     lines.push(
-      `${pc.red("✗")} ${pc.bold(group.what[0] ?? group.fingerprint)}  ${plural(group.count, "run")}, first seed ${group.first}, quickest ${group.quickest}  ${pc.dim(group.isSecondary ? "after another rule had broken" : group.fingerprint)}`,
+      `${pc.red("✗")} ${headline === undefined ? pc.bold(name) : `${pc.bold(headline)}  ${name}`}  ${plural(group.count, "run")}, first seed ${group.first}, quickest ${group.quickest}  ${pc.dim(group.isSecondary ? "after another rule had broken" : group.fingerprint)}`,
       `  ${group.message}`,
       `  replay ${replayOf(told, findQuickest(result, group))}`,
     );

@@ -56,6 +56,8 @@ export interface Verdict {
   readonly rule: string;
   /** A few words for the grid of the report ("At most one node may write"). */
   readonly title: string;
+  /** What went wrong, in a few words that quote nothing of the run; only for a violated rule that has such words. */
+  readonly headline?: string;
   readonly verdict: VerdictKind;
   /** Number of judged records or moments. */
   readonly judged: number;

@@ -76,9 +76,9 @@ describe("the page of a sweep", () => {
   it("tells what was judged, and at the end what never happened", () => {
     expect(model.coverage.map(({ of, runs }) => [of, runs])).toEqual([["storm", 1000]]);
     expect(model.coverage[0]?.rows.map(({ name, words, state }) => [name, words, state])).toEqual([
-      ["single-primary", "violated in 2, 5 judged in 1,000", "bad"],
+      ["single-primary", "violated in 2, checked 5 times in 1,000 runs", "bad"],
       ["a leader was fenced", "in 7", "good"],
-      ["lock-mutex", "nothing to judge", "never"],
+      ["lock-mutex", "nothing to check", "never"],
       ["cut", "touched nothing in 1,000", "never"],
     ]);
   });

@@ -47,7 +47,7 @@ describe("faultline explore", () => {
     ];
     const { code, stdout } = faultline(folder.path, args);
     expect(code, stdout).toBe(1);
-    expect(stdout).toMatch(/Finding 1: at-most-once .* with lost requests and answers/);
+    expect(stdout).toMatch(/Finding 1: .* took effect twice .* with lost requests and answers/);
     expect(stdout).toContain("- { kind: reset, at: { after: api -> pay POST /charges } }");
     expect(stdout).toMatch(/POST \/charges took effect twice for \/orders\/o1[^]*shop\.mjs:\d+/);
     const kept = /faultline replay (\S+)/.exec(stdout)?.[1] ?? "";

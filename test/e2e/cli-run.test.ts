@@ -24,7 +24,7 @@ describe("faultline run", () => {
     expect(stdout).toMatch(
       /✗ one-leader violated {2}scenario=bully seed=7 t=2\.\d{3}s\n {2}n1 and n2 lead at once\.\n {2}expected one leader\n {2}observed 2/,
     );
-    expect(stdout).toContain("A rule was broken");
+    expect(stdout).toContain("✗ n1 and n2 lead at once");
     expect(stdout.trimEnd()).toMatch(/replay faultline run bully\.ts --seed 7$/);
     expect(existsSync(join(folder.path, "reports"))).toBe(false);
   });
@@ -45,7 +45,7 @@ describe("faultline run", () => {
     expect(code).toBe(1);
     expect(stdout.trimEnd().split("\n")).toHaveLength(1);
     expect(resultOf(stdout)).toMatchObject({ scenarioName: "bully", seed: "1", outcome: "violated", exitCode: 1 });
-    expect(stderr).toContain("A rule was broken");
+    expect(stderr).toContain("✗ n1 and n2 lead at once");
   });
 
   it("keeps every digit of a seed, and gives another digest for another seed only", () => {

@@ -47,7 +47,7 @@ describe("the engine without any pack", () => {
     const { result, trace } = await runLoaded(checkScenario(loaded!.input, catalog).loaded);
     const { html } = await writeReport(folder, result, trace);
     expect(result.outcome).toBe("violated");
-    expect(readFileSync(html, "utf8")).toContain("Rule broken: At most one");
+    expect(readFileSync(html, "utf8")).toContain("Two nodes were role=leader at once");
     expect(JSON.stringify(scenarioJsonSchema(catalog))).not.toMatch(/ha-node|redis-down|no-lost-ack/);
   });
 });
@@ -59,7 +59,7 @@ describe("a pack outside the package", () => {
     const schema = JSON.stringify(scenarioJsonSchema(findRunCatalog(result)));
     for (const name of ["ticket-server", "counter-stuck", "unique-tickets"]) expect(schema).toContain(`"${name}"`);
     expect(result.story[0]?.text).toBe("The counter of desk1 is stuck.");
-    expect(model.headline).toBe("Rule broken: No ticket is issued twice");
+    expect(model.headline).toBe("desk1 issued ticket 4 again");
     expect(model.messageTypes.map(({ name }) => name)).toEqual(expect.arrayContaining(["next ticket", "→ ticket 1"]));
     expect(await verdictsOf({ name: "other", nodes: [{ program: "redis" }], duration: "1s" })).not.toHaveProperty(
       "unique-tickets",
@@ -76,7 +76,7 @@ describe("a pack outside the package", () => {
       },
       { seed: "1" },
     );
-    expect(result.story[0]?.text).toContain("before customer1 → desk1 NEXT");
+    expect(result.story[0]?.text).toContain("right before customer1's NEXT to desk1");
     expect(result.verdicts[0]?.violation?.message).toMatch(/took effect twice .* at 1\.4/);
   });
 

@@ -1,6 +1,7 @@
 import { stripVTControlCharacters } from "node:util";
 import type { ExpectOutcome, FaultOutcome, RunResult } from "../../trace/result.ts";
 import { findError } from "../../trace/findings.ts";
+import { describeViolation } from "../../trace/headline.ts";
 import { replayLine } from "../../trace/replay-line.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import type { Verdict } from "../../trace/verdict.ts";
@@ -128,12 +129,16 @@ function verdictCase(verdict: Verdict, { checks, result }: { checks: unknown; re
               `observed ${violation.observed}`,
               ...formatPrinted(violation),
             ];
-      const message = violation?.message ?? rule;
+      const full = violation?.message ?? rule;
+      const headline = describeViolation(verdict, result);
+      // A program's own words stand for themselves; the general ones of a rule need the details beside them.
+      const isOwn = headline !== verdict.headline && ["finally", "clients-succeed"].includes(checker);
+      const message = isOwn ? headline : headline === verdict.headline ? `${headline}: ${full}` : full;
       const { stack = [], place } = (violation === undefined ? undefined : findError(result, violation)) ?? {};
       const explanation = result.explanation?.rule.name === checker ? result.explanation : undefined;
       const explained =
         explanation === undefined ? [] : [...formatExplanation(explanation).map(stripVTControlCharacters), ""];
-      const details = [...explained, ...stack, ...seen, `rule ${rule}`];
+      const details = [...explained, ...(isOwn ? [full] : []), ...stack, ...seen, `rule ${rule}`];
       return {
         ...base,
         state: "failed",

@@ -78,7 +78,11 @@ function endCase({ outcomes }: RunStatistics, ways: Ways): Case {
 function checkerCase(name: string, row: Readonly<Record<string, number>>, ways: Ways): Case {
   const base = { name, path: ["checks"] };
   const { violated = 0, inconclusive = 0, holds = 0 } = row;
-  if (violated > 0) return { ...base, ...ways.failed("violated", name, `Violated in ${plural(violated, "run")}.`) };
+  if (violated > 0) {
+    const seen = ways.named((what) => what === name).find(({ what }) => what.length === 1)?.message;
+    const message = `Violated in ${plural(violated, "run")}${seen === undefined ? "." : `: ${seen}`}`;
+    return { ...base, ...ways.failed("violated", name, message) };
+  }
   if (inconclusive > 0) {
     const told = ways.failed("inconclusive", name, `Not decided in ${plural(inconclusive, "run")}.`);
     // An undecided rule fails no run unless the scenario names it.

@@ -1,3 +1,4 @@
+import { describeChecks } from "../../lab/report/words.ts";
 import { inspect } from "node:util";
 import { nearest } from "../../trace/nearest.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
@@ -57,6 +58,6 @@ function notApplying(result: RunResult): Verdict[] {
 
 export function verdictText({ verdict, judged, reason, violation }: Verdict): string {
   if (violation !== undefined) return `was violated: ${violation.message}`;
-  if (verdict === "holds") return `held, ${judged} judged`;
+  if (verdict === "holds") return `held, ${describeChecks(judged)}`;
   return `was not ${verdict === "inconclusive" ? "decided" : "exercised"}: ${reason ?? "it had nothing to judge"}`;
 }

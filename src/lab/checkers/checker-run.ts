@@ -68,11 +68,12 @@ export class CheckerRun implements TraceListener {
     const open = this.#obligations.find(({ deadline, isMet }) => deadline.due < Infinity && isMet?.() !== true);
     if (open !== undefined)
       this.#end({ verdict: "inconclusive", reason: describeOpenObligation(open.awaited, endTime, open.deadline.due) });
-    const { name, invariant, rule, title } = this.checker;
+    const { name, invariant, rule, title, headline } = this.checker;
     const ending = this.#ending ?? (this.#judged === 0 ? this.#vacuous(this.#silence()) : { verdict: "holds" });
     const hasOrders = this.#orders.length > 0 && (ending.verdict === "holds" || ending.verdict === "violated");
     const base = { checker: name, invariant, rule, title, judged: this.#judged };
-    return { ...base, ...ending, ...this.#note, ...(hasOrders ? { orders: this.#orders } : {}) };
+    const told = ending.verdict === "violated" && headline !== undefined ? { headline } : {};
+    return { ...base, ...told, ...ending, ...this.#note, ...(hasOrders ? { orders: this.#orders } : {}) };
   }
 
   /** A plain object, so that a pack can extend it by a copy. */

@@ -9,6 +9,7 @@ import { textOf } from "./views/fields.ts";
  */
 export const noUncaughtException = defineChecker("no-uncaught-exception", {
   title: "No program dies of its own error",
+  headline: "A program threw an uncaught error",
   rule: "No program throws an uncaught error, except those that the scenario permits.",
   triggers: ["state:process", "point:listener-failed", "point:cluster.uncaught"],
   premises: ({ allowErrors }) => (allowErrors === true ? "the scenario allows every error" : undefined),

@@ -12,6 +12,12 @@ export function plural(count: number, one: string, many = `${one}s`): string {
   return `${formatCount(count)} ${count === 1 ? one : many}`;
 }
 
+/** `checked once`, `checked 90 times in 8 runs`. */
+export function describeChecks(count: number, runs?: number): string {
+  const times = count === 1 ? "once" : plural(count, "time");
+  return `checked ${times}${runs === undefined ? "" : ` in ${plural(runs, "run")}`}`;
+}
+
 /** `n1`, `n1 and n2`, `n1, n2 and n3`. */
 export function listWords(names: readonly string[]): string {
   if (names.length < 2) return names.join("");

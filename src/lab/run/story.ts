@@ -119,7 +119,13 @@ function endOfProcess({ fields: { reason, error, code } }: StateRecord): string 
 
 /** Adds the state or call at which a fault started to its sentence. */
 function withTrigger(sentence: string, { trigger }: Fields): string {
-  return typeof trigger === "string" ? `${sentence.replace(/\.$/, "")}, ${trigger}.` : sentence;
+  return typeof trigger === "string" ? `${sentence.replace(/\.$/, "")}, ${describeTrigger(trigger)}.` : sentence;
+}
+
+/** Turns the recorded `after api → pay POST /charges` into words. */
+function describeTrigger(trigger: string): string {
+  const [, phase, from, to, step] = /^(before|after the answer to|after) (\S+) (?:→ (\S+) )?(.*)$/s.exec(trigger) ?? [];
+  return step === undefined ? trigger : `right ${phase} ${from}'s ${step}${to === undefined ? "" : ` to ${to}`}`;
 }
 
 function readFault(id: string, fields: Fields): RecordedFault {

@@ -1,4 +1,5 @@
 import { findError } from "../../trace/findings.ts";
+import { describeViolation } from "../../trace/headline.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { Outcome, RunResult } from "../../trace/result.ts";
 import type { Trace } from "../../trace/trace.ts";
@@ -19,6 +20,8 @@ export interface Failure {
   readonly what: readonly string[];
   /** One sentence about the first of them. */
   readonly message: string;
+  /** What went wrong, in a few words; absent if no rule was violated. */
+  readonly headline?: string;
   /** When it was seen first, µs. */
   readonly time: Micros;
   readonly records: number;
@@ -30,7 +33,7 @@ export interface Failure {
 }
 
 export function createFailure(result: RunResult, fingerprint: string): Omit<Failure, "place"> {
-  const { what, message, time } = findReason(result);
+  const { what, message, headline, time } = findReason(result);
   return {
     seed: result.seed,
     outcome: result.outcome,
@@ -38,6 +41,7 @@ export function createFailure(result: RunResult, fingerprint: string): Omit<Fail
     fingerprint,
     what,
     message,
+    ...(headline === undefined ? {} : { headline }),
     time,
     records: result.counts.records,
     digest: result.digest,
@@ -47,6 +51,7 @@ export function createFailure(result: RunResult, fingerprint: string): Omit<Fail
 interface Reason {
   readonly what: readonly string[];
   readonly message: string;
+  readonly headline?: string;
   readonly time: Micros;
 }
 
@@ -54,14 +59,15 @@ interface Reason {
 export function findReason(result: RunResult): Reason {
   const { error } = result;
   if (error !== undefined) return { what: [error.code], message: error.message, time: result.endTime };
-  const broken = result.verdicts.flatMap(({ checker, violation }) =>
-    violation === undefined ? [] : [{ checker, violation }],
+  const broken = result.verdicts.flatMap((verdict) =>
+    verdict.violation === undefined ? [] : [{ ...verdict, violation: verdict.violation }],
   );
   if (broken.length > 0) {
     const first = broken.reduce((a, b) => (b.violation.record < a.violation.record ? b : a));
     return {
       what: broken.map(({ checker }) => checker),
       message: first.violation.message,
+      headline: describeViolation(first, result),
       time: first.violation.time,
     };
   }

@@ -31,7 +31,8 @@ export function describeFailure(result: RunResult, trace: Trace): JudgedFailure 
   const mask = createMask({ result, trace });
   const also = broken.map(({ verdict, violation }) => ({ rule: verdict.checker, message: mask(violation.message) }));
   const plain = createFailure(result, findSignature(result, trace));
-  const failure = { ...plain, message: mask(plain.message), ...(also.length > 0 && { also }) };
+  const headline = plain.headline === undefined ? {} : { headline: mask(plain.headline) };
+  const failure = { ...plain, ...headline, message: mask(plain.message), ...(also.length > 0 && { also }) };
   return { failure, identity: identifyFailure(result, trace) };
 }
 

@@ -126,7 +126,7 @@ export function beginningOfShape({ groups, nodes }: FaultNarration, written: unk
       if (groups.length > 2) return `The network splits into ${groups.length} sides: ${sides}.`;
       return `The network splits: ${side(a)} on one side, ${side(b)} on the other.`;
     case "isolate":
-      return `${list(a)} ${a.length === 1 ? "is" : "are"} cut off from everybody.`;
+      return `${list(a)} ${a.length === 1 ? "loses its" : "lose their"} network.`;
     case "deaf":
       return `${list(a)} ${a.length === 1 ? "hears" : "hear"} nobody any more, but can still send.`;
     case "mute":

@@ -55,7 +55,7 @@ describe("matchers", () => {
 
   it("say what came of a rule instead", () => {
     expect(messageOf(() => expect(held).toViolate("test-one-leader"))).toMatch(
-      /^Expected test-one-leader to be violated in quiet \(seed 1\); it held, \d+ judged\n {2}The rule: At most one node leads\.$/,
+      /^Expected test-one-leader to be violated in quiet \(seed 1\); it held, checked \d+ times\n {2}The rule: At most one node leads\.$/,
     );
     expect(messageOf(() => expect(raft).toHaveExercised("receipt-order"))).toMatch(
       / to be exercised in raft .*; it was not exercised: /,

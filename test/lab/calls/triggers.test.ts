@@ -45,7 +45,7 @@ describe("a fault at a call", () => {
   it("reads calls through TLS, and is named in the story", async () => {
     const { result } = await runStack(shop(`{ kind: reset, at: { after: "pay post /ch*" } }`, "{ TLS: on }"));
     expect(result.story[0]?.text).toBe(
-      "The connection between api1 and pay1 is reset, after api1 → pay1 POST /charges?v=1.",
+      "The connection between api1 and pay1 is reset, right after api1's POST /charges?v=1 to pay1.",
     );
   });
 

@@ -57,7 +57,9 @@ describe("the written page", () => {
     const idle = result.verdicts.filter(({ verdict }) => verdict === "not-exercised");
     expect(idle.length).toBeGreaterThan(0);
     expect(all(document, ".rules > div")).toHaveLength(result.verdicts.length - idle.length);
-    expect(document.querySelector("details.idle summary")?.textContent).toMatch(/^\d+ rules? not exercised, and why$/);
+    expect(document.querySelector("details.idle summary")?.textContent).toMatch(
+      /^\d+ rules? had nothing to check, and why$/,
+    );
     expect(all(document, "details.idle li").map(({ textContent }) => textContent)).toEqual(
       idle.map(({ title, reason }) => `${title}: ${reason ?? ""}`),
     );

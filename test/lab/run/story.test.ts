@@ -187,7 +187,7 @@ describe("the story of a run", () => {
       at(20).fault("stop", "cut", { touched: 3 });
     });
     expect(lines).toEqual([
-      "10 n5 is cut off from everybody. n1 leads term 1.",
+      "10 n5 loses its network. n1 leads term 1.",
       "20 The network heals. n1 has led term 1 throughout.",
     ]);
   });

@@ -87,7 +87,10 @@ function describeHit(fault: FaultOutcome, { result, log, origins, members }: Run
   const call =
     origin && findCall(own?.steps ?? log.calls.filter(({ request }) => request === undefined), origin, fault);
   const line = result.story.find(({ time, since }) => time === fault.startedAt && since < 0);
-  const sentence = (line?.text ?? `The fault ${fault.id} starts.`).replace(/, (before|after|when) .*$/s, ".");
+  const sentence = (line?.text ?? `The fault ${fault.id} starts.`).replace(
+    /, (right before|right after|when) .*$/s,
+    ".",
+  );
   const nodes = fault.groups.flat();
   const onCall = [own, call?.served].filter((one) => one !== undefined && members.has(one.node)) as Request[];
   // The end that the fault acted on comes first.

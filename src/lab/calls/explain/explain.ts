@@ -1,3 +1,4 @@
+import { describeViolation } from "../../../trace/headline.ts";
 import type { Column, Explanation } from "../../../trace/explanation.ts";
 import type { Origins } from "../../../trace/origins.ts";
 import type { RunResult } from "../../../trace/result.ts";
@@ -39,17 +40,14 @@ export function explainViolation(
   const requests = chooseRequests(evidence, race, repetition);
   if (requests.length === 0) return undefined;
   const list = new RowList(requests, evidence, disclosure);
-  const scene = { evidence, list, disclosure };
+  const scene = { evidence, list, disclosure, headline: describeViolation(verdict, result, disclosure) };
   const wording = repetition
     ? wordRepetition(repetition, race, scene)
     : race
       ? wordRace(race, scene)
       : wordPlainly(scene);
   const { rows, omitted } = list.finish();
-  const isInTitle =
-    wording.pattern === undefined &&
-    !wording.title.startsWith("Violated") &&
-    violation.message.includes(wording.title.replace(/…$/, ""));
+  const isInTitle = wording.pattern === undefined && violation.message.includes(wording.title.replace(/…$/, ""));
   const figures = verdict.checker.startsWith("at-most-once")
     ? `expected ${violation.expected}, observed ${violation.observed}`
     : violation.message;

@@ -15,6 +15,8 @@ export interface Scene {
   readonly evidence: Evidence;
   readonly list: RowList;
   readonly disclosure: Disclosure;
+  /** The title where no pattern is found. */
+  readonly headline: string;
 }
 
 const VALUE_MAX = 24;
@@ -97,7 +99,7 @@ export function wordRace(race: Race, scene: Scene): Wording {
       ...findRemedy(write, "check-then-insert"),
     };
   }
-  if (between.call.request.assigns === undefined) return { ...marked, title: nameViolation(scene.evidence) };
+  if (between.call.request.assigns === undefined) return { ...marked, title: scene.headline };
   return { ...marked, pattern: "lost-update", title: `Lost update in ${route}`, ...findRemedy(write, "lost-update") };
 }
 
@@ -159,7 +161,7 @@ export function wordPlainly(scene: Scene): Wording {
   const { list, evidence } = scene;
   const last = list.find(evidence.namedSteps.at(-1)) ?? list.rows.findLast(({ type }) => type === "unsent");
   if (last !== undefined) last.isBad = true;
-  return { title: nameViolation(evidence), lede: describeHits(scene) };
+  return { title: scene.headline, lede: describeHits(scene) };
 }
 
 function describeHits({ list, evidence }: Scene): string[] {
@@ -173,7 +175,7 @@ function describeHits({ list, evidence }: Scene): string[] {
       const start = sentence.replace(/\.$/, "");
       if (origin === undefined || row.place === undefined)
         return letter === "" ? sentence : `${start} during {${letter}}.`;
-      return `${start} ${row.isBeforeCall ? "before" : "after"} \`${truncate(origin.kind, 48)}\` of {${letter}}${at(row)}.`;
+      return `${start} right ${row.isBeforeCall ? "before" : "after"} {${letter}}'s \`${truncate(origin.kind, 48)}\`${at(row)}.`;
     });
   return [...new Set(sentences)];
 }
@@ -194,16 +196,4 @@ export function isSameRequest(one: Request | undefined, other: Request | undefin
 
 function nameRoute({ inbound, name }: Request): string {
   return inbound?.call.request.kind ?? name;
-}
-
-/** The check's own line, or else the title of the rule. */
-function nameViolation({ violation: { message, lines, facts }, verdict }: Evidence): string {
-  const own =
-    /AssertionError(?: \[\w+\])?: ([^"\n]+?)(?:\)\.|\) at |"|$)/.exec(message)?.[1] ??
-    // Under this rule each line alone is a normal one.
-    (verdict.checker.startsWith("at-most-one") ? undefined : lines?.findLast(({ isCause }) => isCause)?.text);
-  if (own !== undefined) return truncate(maskSecrets(own), 90);
-  return facts?.["check"] === undefined
-    ? `Violated: ${verdict.title}`
-    : `The final check ${truncate(String(facts["check"]), 70)} fails`;
 }

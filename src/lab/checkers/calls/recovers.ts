@@ -11,6 +11,7 @@ const FAILURES_MIN = 3;
 
 export const recovers = defineChecker("recovers", {
   title: "Calls succeed again after the faults",
+  headline: "Calls kept failing after the faults had ended",
   rule: "After the faults have ended, a kind of call that always succeeded before the first fault succeeds again within the bound (30s), if it is made again.",
   needs: ["sent:tcp.data"],
   triggers: [],

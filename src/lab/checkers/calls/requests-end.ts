@@ -10,6 +10,7 @@ import { mayBePoll } from "../../../trace/calls/http-status.ts";
 
 export const requestsEnd = defineChecker("requests-end", {
   title: "Every HTTP request is answered",
+  headline: "An HTTP request was never answered",
   rule: "An HTTP handler answers within the bound (30s) after the faults have ended, unless its process dies or it streams the response.",
   needs: ["point:request.begin"],
   triggers: [],

@@ -6,6 +6,7 @@ export const monotonicReads = defineChecker("monotonic-reads", {
   invariant: "I21",
   unexercised: "no session read a key twice",
   title: "What a session has seen stays",
+  headline: "A session read an older value than before",
   rule: "A session never reads an older value of a key than it has read before. If a failover lost the newer value, the session receives an error (409).",
   needs: SESSION_CALLS,
   triggers: SESSION_TRIGGERS,

@@ -11,6 +11,7 @@ export const readYourWrites = defineChecker("read-your-writes", {
   invariant: "I20",
   unexercised: "no session read what it had written",
   title: "Sessions see their own writes",
+  headline: "A session did not see its own write",
   rule: "After an acknowledged write, a session reads that value or a later one at any node, or receives an explicit error (409, 503, 504).",
   needs: SESSION_CALLS,
   triggers: SESSION_TRIGGERS,

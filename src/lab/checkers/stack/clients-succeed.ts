@@ -7,6 +7,7 @@ import { AFTERMATH, FAULTS, isAllowed, OUTPUT } from "./views.ts";
 
 export const clientsSucceed = defineChecker("clients-succeed", {
   title: "Clients get what they expect",
+  headline: "A client failed, or got a wrong answer",
   rule: "Each script exits with code 0, and each answer meets the expectation of its client.",
   triggers: ["state:process", "point:client.expected", "point:client.violation", "state:undecided>*"],
   isAsked: true,

@@ -4,6 +4,7 @@ import { textOf } from "../views/fields.ts";
 /** Reads the results that `lab/stack/final-checks.ts` records, one for each entry. */
 export const finallyHolds = defineChecker("finally", {
   title: "The final checks pass",
+  headline: "A final check failed",
   rule: "After all workloads and faults have ended, each entry of finally passes.",
   triggers: ["point:finally.verdict"],
   isAsked: true,

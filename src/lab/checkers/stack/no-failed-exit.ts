@@ -11,6 +11,7 @@ const LOOP_MIN = 3;
 
 export const noFailedExit = defineChecker("no-failed-exit", {
   title: "No process exits with an error code",
+  headline: "A process exited with an error",
   rule: "A process exits with code 0, unless the scenario permits the error, or a fault acted and a supervisor starts it again.",
   triggers: ["state:process"],
   create: (context) => new NoFailedExit(context),

@@ -2,7 +2,7 @@ import { defineChecker, type Checker, type CheckerContext, type CheckerFold } fr
 import { AtMostOne } from "./at-most-one.ts";
 import { Condition } from "./condition.ts";
 import { Eventually } from "./eventually.ts";
-import { sentenceOf } from "./rule-text.ts";
+import { sentenceOf, wantedText } from "./rule-text.ts";
 import type { StateRule, StateRuleKind } from "./state-rule.ts";
 import { Throughout } from "./throughout.ts";
 
@@ -31,6 +31,7 @@ export function stateChecker(rule: StateRule): Checker {
   ];
   return defineChecker(rule.name, {
     title: sentence.replace(/\.$/, ""),
+    ...(rule.kind === "at-most-one" && { headline: `Two nodes were ${wantedText(rule.wanted)} at once` }),
     rule: sentence,
     triggers: [...new Set(triggers)],
     isAsked: true,

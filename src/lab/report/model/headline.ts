@@ -1,4 +1,5 @@
 import { hasJudged } from "../../../trace/findings.ts";
+import { describeViolation } from "../../../trace/headline.ts";
 import type { RunResult } from "../../../trace/result.ts";
 import { formatSeconds } from "../../../trace/units.ts";
 import { formatCount, listWords, plural, sentence, shorten } from "../words.ts";
@@ -20,7 +21,7 @@ export function createHeadline(
         ? { headline: own.headline ?? "Every rule held", lede: heldLede(result, own) }
         : {
             headline: "Nothing was judged",
-            lede: "No rule had anything to judge in this run, and nothing was expected.",
+            lede: "No rule had anything to check in this run. Add a workload, or say under checks or finally what must hold.",
           };
     case "violated":
       return violatedHeadline(result, own);
@@ -85,7 +86,7 @@ function violatedHeadline(result: RunResult, own: Headline): { readonly headline
     first;
   const count = violated.length > 1 ? ` ${plural(violated.length, "rule")} were broken in all.` : "";
   return {
-    headline: own.headline ?? `Rule broken: ${shorten(first.title, 60)}`,
+    headline: own.headline ?? describeViolation(first, result),
     lede: own.lede ?? sentence(shown.violation?.message ?? shown.rule) + count,
   };
 }
@@ -94,6 +95,6 @@ function heldLede({ verdicts }: RunResult, { opening, lede }: Headline): string 
   if (lede !== undefined) return opening === undefined ? lede : `${lede} ${opening}`;
   const held = verdicts.filter((verdict) => verdict.verdict === "holds");
   const judged = held.reduce((sum, verdict) => sum + verdict.judged, 0);
-  const usual = `${plural(held.length, "rule")} judged ${formatCount(judged)} records and found nothing wrong.`;
+  const usual = `${plural(held.length, "rule")} made ${plural(judged, "check")} and found nothing wrong.`;
   return opening === undefined ? usual : `${opening} ${usual}`;
 }

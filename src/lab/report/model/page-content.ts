@@ -31,7 +31,7 @@ export function buildPageContent(result: RunResult, trace: Trace, disclosure: Di
   const roots = buildSpans(result, log, disclosure);
   const requests = foldRequests({ ...disclosure, log, roots, secrets, faults: whole.faults, explanation: told });
   const lull = whole.writers === undefined && log.cutAt === undefined ? findLull(roots, whole) : undefined;
-  const shown = { ...(disclosure.isBare ? stripModel(whole) : whole), ...(lull && { lull }) };
+  const shown = { ...(disclosure.isBare ? stripModel(whole, result) : whole), ...(lull && { lull }) };
   const latency = foldLatency(roots, requests.table, shown);
   // Requests replace the counts of writes, unless programs record who may write.
   const counted = latency === undefined || shown.writers !== undefined ? shown : withoutWrites(shown);

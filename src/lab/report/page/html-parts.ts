@@ -124,10 +124,9 @@ function findingsWords(model: ReportModel): string {
   const count = (verdict: Rule["verdict"]): number => model.rules.filter((rule) => rule.verdict === verdict).length;
   const parts = [`${plural(count("holds"), "rule")} held`];
   if (count("inconclusive") > 0) parts.push(`${formatCount(count("inconclusive"))} could not be decided`);
-  if (count("not-exercised") > 0)
-    parts.push(`${formatCount(count("not-exercised"))} ${count("not-exercised") === 1 ? "was" : "were"} not exercised`);
+  if (count("not-exercised") > 0) parts.push(`${formatCount(count("not-exercised"))} had nothing to check`);
   const found = model.findings.length === 0 ? "None" : plural(model.findings.length, "finding");
-  return `${found}. ${parts.join(", ")}. The number is how many records each rule judged.`;
+  return `${found}. ${parts.join(", ")}. The number is how often each rule was checked.`;
 }
 
 function findingHtml(finding: Finding, names: readonly string[]): string {
@@ -194,7 +193,7 @@ function rulesHtml(rules: readonly Rule[]): string {
   const reasons = idle.map(({ title, rule, reason }) => {
     return `<li title="${escapeHtml(rule)}">${escapeHtml(title)}: ${escapeHtml(reason)}</li>`;
   });
-  return `${grid}<details class="idle"><summary>${plural(idle.length, "rule")} not exercised, and why</summary><ul>${reasons.join("")}</ul></details>`;
+  return `${grid}<details class="idle"><summary>${plural(idle.length, "rule")} had nothing to check, and why</summary><ul>${reasons.join("")}</ul></details>`;
 }
 
 type ExercisedRule = Rule & { readonly verdict: keyof typeof RULE_MARKS };

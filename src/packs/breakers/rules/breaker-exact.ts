@@ -34,6 +34,7 @@ export const breakerExact = defineChecker("breaker-exact", {
   invariant: "I29",
   unexercised: "no breaker used",
   title: "Breakers change when they should",
+  headline: "A breaker changed its state at the wrong moment",
   rule: "A breaker opens, probes and closes exactly when its settings say so. It ignores the result of a call that began before its last change of state.",
   needs: BREAKER_RECORDS,
   triggers: [...BREAKER_TRIGGERS, "state:clock", "state:process"],

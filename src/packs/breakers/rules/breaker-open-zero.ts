@@ -14,6 +14,7 @@ export const breakerOpenZero = defineChecker("breaker-open-zero", {
   invariant: "I27",
   unexercised: "no breaker opened",
   title: "An open breaker lets nothing through",
+  headline: "A call passed an open breaker",
   rule: "While a breaker is open, no call reaches the dependency.",
   needs: BREAKER_RECORDS,
   triggers: ["point:breaker.call", "point:breaker.refuse", ...[...PROTECTED.keys()].map((type) => `sent:${type}`)],

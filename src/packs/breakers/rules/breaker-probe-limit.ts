@@ -9,6 +9,7 @@ export const breakerProbeLimit = defineChecker("breaker-probe-limit", {
   invariant: "I28",
   unexercised: "no breaker was half-open",
   title: "Few probes at once",
+  headline: "A half-open breaker let too many calls through",
   rule: "While a breaker is half-open, at most `halfOpenCallsMax` calls are under way.",
   needs: BREAKER_RECORDS,
   triggers: ["point:breaker.config", "point:breaker.call"],

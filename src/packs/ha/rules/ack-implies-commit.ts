@@ -9,6 +9,7 @@ export const ackImpliesCommit = defineClusterRule("ack-implies-commit", {
   invariant: "I10",
   unexercised: "no write was acknowledged",
   title: "An answer means committed",
+  headline: "A write was acknowledged before it was committed",
   rule: "A write is acknowledged only after its entry is durable on a strict majority of the voters and has taken effect.",
   needs: ["sent:kv.reply", ...DATABASE],
   triggers: ["sent:kv.reply"],

@@ -43,6 +43,7 @@ interface Resolution {
 export const coordinatorEdges = defineClusterRule("coordinator-edges", {
   invariant: "I16",
   title: "Split-brain is resolved in order",
+  headline: "A split brain was resolved in the wrong order",
   rule: "The split-brain coordinator makes only permitted changes of state, and fences a node before it demotes it. It is healthy again only after two election timeouts with a quorum and with the leader's data.",
   triggers: [
     "state:coordinator",

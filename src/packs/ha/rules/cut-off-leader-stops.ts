@@ -20,6 +20,7 @@ export const cutOffLeaderStops = defineClusterRule("cut-off-leader-stops", {
   countsVoters: true,
   unexercised: "no leader was cut off",
   title: "A cut-off leader stops writing",
+  headline: "A leader kept writing after it was cut off",
   rule: "A leader stops accepting writes at most one lease after it last reached a quorum. With leases off, the limit is two election timeouts, one poll period and 250 ms.",
   takesBound: true,
   triggers: ["state:writable", "point:store.accept", ...STORE_TRIGGERS],

@@ -36,6 +36,7 @@ export const detectorTruth = defineClusterRule("detector-truth", {
   invariant: "I17",
   countsVoters: true,
   title: "The detector tells the truth",
+  headline: "The split-brain detector gave a wrong report",
   rule: "A node that is cut off stops claiming a quorum within 1.5 election timeouts and one round trip. A node also reports when its lease ends, and when it sees a second leader.",
   takesBound: true,
   triggers: [

@@ -18,6 +18,7 @@ interface Leadership {
 export const electionSafety = defineClusterRule("election-safety", {
   invariant: "I01",
   title: "One leader a term",
+  headline: "Two nodes led the same term",
   rule: "Over the whole run, restarts included, at most one node acts as leader in any one term.",
   needs: RAFT,
   triggers: ["sent:raft.append", "sent:raft.heartbeat", "state:role"],

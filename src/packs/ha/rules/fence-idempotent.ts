@@ -15,6 +15,7 @@ export const fenceIdempotent = defineClusterRule("fence-idempotent", {
   invariant: "I14",
   unexercised: "no marker was written",
   title: "Fence markers never contradict",
+  headline: "The fence markers of a node contradict each other",
   rule: "Fencing a node twice changes nothing. Its marker files .primary and .primary.blocked are never both valid, and the second is only removed once a new .primary exists.",
   triggers: [
     "point:disk.rename",

@@ -47,6 +47,7 @@ export const haltExclusive = defineClusterRule("halt-exclusive", {
   invariant: "I38",
   unexercised: "no halt lock was granted",
   title: "A halt lock is exclusive",
+  headline: "A transaction was committed against a halt lock",
   rule: "While a replica holds the halt lock, which lets it write, only its transactions are committed. None of them is committed after the lock expires, or after the primary that granted it stops leading.",
   needs: ["point:halt.*"],
   triggers: [

@@ -20,6 +20,7 @@ export const healedNodesRejoin = defineClusterRule("healed-nodes-rejoin", {
   invariant: "I43",
   unexercised: "nothing had to rejoin",
   title: "Healed nodes rejoin",
+  headline: "A node did not rejoin after the network healed",
   rule: "Within 5 s after the faults end, every node is a follower or the leader, has caught up, and has a healthy split-brain coordinator.",
   takesBound: true,
   triggers: ["state:role", "state:coordinator", "point:raft.commit", "point:raft.config", "point:disk.lost"],

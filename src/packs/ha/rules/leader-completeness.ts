@@ -13,6 +13,7 @@ import { defineClusterRule, type ClusterContext, RAFT } from "../rule.ts";
 export const leaderCompleteness = defineClusterRule("leader-completeness", {
   invariant: "I03",
   title: "Leaders hold what is committed",
+  headline: "A leader lacked a committed entry, or committed one unsafely",
   rule: "A leader has every entry that was committed in an earlier term. It commits an entry by counting its copies only if the entry is from its own term.",
   needs: RAFT,
   triggers: ["state:role", "point:raft.append", "point:raft.commit"],

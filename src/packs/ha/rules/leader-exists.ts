@@ -32,6 +32,7 @@ export function networkPrecondition({ network }: RunFacts, cluster: Cluster): st
 export const leaderExists = defineClusterRule("leader-exists", {
   invariant: "I41",
   title: "A connected quorum has a leader",
+  headline: "A connected majority elected no leader",
   rule: "Once a majority of the nodes is running and can reach each other, there is a leader within ten election timeouts.",
   takesBound: true,
   triggers: ["state:role", "point:raft.config", "point:disk.lost"],

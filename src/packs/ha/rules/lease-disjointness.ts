@@ -15,6 +15,7 @@ export const leaseDisjointness = defineClusterRule("lease-disjointness", {
   invariant: "I07",
   unexercised: "no lease was held",
   title: "Leases never overlap",
+  headline: "Two nodes held a lease at once",
   rule: "Two nodes never hold a valid lease at the same time, as long as their clocks run at nearly the same rate (within 1 % by default).",
   needs: [...RAFT, ...DATABASE],
   triggers: ["state:lease", ...LEASE_EXEMPTION_TRIGGERS],

@@ -29,6 +29,7 @@ const NO_ENTRY = { index: -1, term: -1 };
 export const logMatching = defineClusterRule("log-matching", {
   invariant: "I02",
   title: "Logs match",
+  headline: "Raft logs contradict each other",
   rule: "If two logs have an entry with the same index and term, they are equal up to that entry. Logs have no gaps, and a leader never removes an entry of its own term.",
   needs: RAFT,
   triggers: ["point:raft.append", "point:raft.truncate"],

@@ -19,6 +19,7 @@ export const noFalseAlarm = defineClusterRule("no-false-alarm", {
   invariant: "I47",
   unexercised: "no leader long enough",
   title: "No false alarms",
+  headline: "A mild delay or loss was taken for a failure",
   rule: "Mild faults cause no suspected peer, isolation, election or detected split. Mild means delays up to one heartbeat, 2 % loss, or cuts that are three heartbeats shorter than a lease.",
   takesBound: "count",
   triggers: [

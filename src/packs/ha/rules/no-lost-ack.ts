@@ -27,6 +27,7 @@ export const noLostAck = defineClusterRule("no-lost-ack", {
   invariant: "I11",
   unexercised: "no write was acknowledged",
   title: "No acknowledged write is lost",
+  headline: "An acknowledged write was lost",
   rule: "At the end, every acknowledged write is in the newest leader's log and in each store that has caught up. With durability: async, it may instead be saved in the folder lost+found.",
   triggers: ["delivered:kv.reply"],
   premises: needsHaNode,

@@ -24,6 +24,7 @@ interface Store {
 export const noStaleEpoch = defineClusterRule("no-stale-epoch", {
   invariant: "I09",
   title: "Epochs never go back",
+  headline: "An outdated epoch or fencing token was accepted",
   rule: "No store or device accepts a request from an older epoch than the newest that it has seen. A lease from a store only goes to a node that has the last holder's data.",
   needs: [...RAFT, ...DATABASE, "point:ofd.*"],
   triggers: [

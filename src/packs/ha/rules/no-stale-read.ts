@@ -42,6 +42,7 @@ export const noStaleRead = defineClusterRule("no-stale-read", {
   invariant: "I19",
   unexercised: "no read succeeded",
   title: "No read of an overwritten value",
+  headline: "A read returned an overwritten value",
   rule: "A read gives the value of the latest write to its key that was acknowledged before the read began, or of a later one.",
   triggers: [...CLIENT_CALL_TRIGGERS, "point:store.commit", "state:clock"],
   premises: (run, cluster) => needsHaNode(run, cluster) ?? needsQuorum(run, cluster),

@@ -33,6 +33,7 @@ export const proxiedRequestsEnd = defineClusterRule("proxied-requests-end", {
   invariant: "I49",
   unexercised: "no proxy was asked",
   title: "Proxied requests end",
+  headline: "A proxy left a request unanswered",
   rule: "A proxy answers or forwards each request within readTimeout or primaryTimeout (5 s). It answers a forwarded request within a further upstreamTimeout (30 s).",
   takesBound: true,
   needs: ["sent:http.request"],

@@ -20,6 +20,7 @@ export const quorumCommits = defineClusterRule("quorum-commits", {
   invariant: "I51",
   unexercised: "nothing was to be committed",
   title: "A connected quorum commits",
+  headline: "A connected majority stopped committing writes",
   rule: "While a leader and a quorum are connected and stable, at least one waiting entry is committed within 20 election timeouts.",
   takesBound: true,
   triggers: ["state:role", "point:raft.append", "point:raft.commit", "point:raft.config"],

@@ -18,6 +18,7 @@ import { defineClusterRule, needsElection, type ClusterContext, RAFT } from "../
 export const quorumLegality = defineClusterRule("quorum-legality", {
   invariant: "I06",
   title: "Every quorum is a majority",
+  headline: "A decision was made without a majority",
   rule: "Each election, commit and lease is backed by more than half of the votes. While the members change, it needs that majority of both the old and the new members.",
   needs: RAFT,
   triggers: [

@@ -14,6 +14,7 @@ export const replicaLineage = defineClusterRule("replica-lineage", {
   invariant: "I22",
   unexercised: "no replica followed a primary",
   title: "Replicas stay on their primary's chain",
+  headline: "A replica diverged from its primary",
   rule: "A replica only has transactions that its primary has too, in the same order. Otherwise it restores a snapshot before it serves reads as current.",
   triggers: ["point:repl.apply", "point:repl.snapshot", "state:replica"],
   create: (context) => new ReplicaLineage(context),

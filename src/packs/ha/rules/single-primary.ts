@@ -24,6 +24,7 @@ interface Accepted {
 export const singlePrimary = defineClusterRule("single-primary", {
   invariant: "I08",
   title: "At most one node may write",
+  headline: "Two nodes could write at once",
   rule: "At most one node may write at any moment. With leases off, two may write after a split, for two election timeouts, one poll period and 250 ms.",
   takesBound: true,
   needs: ["state:writable", ...DATABASE],

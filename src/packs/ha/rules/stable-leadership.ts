@@ -27,6 +27,7 @@ export const stableLeadership = defineClusterRule("stable-leadership", {
   invariant: "I44",
   unexercised: "no leader long enough",
   title: "A connected leader stays",
+  headline: "A healthy leader lost its term",
   rule: "No term changes while a quorum including the leader is connected and healthy, even with partially connected or rejoining nodes.",
   triggers: ["state:role", "state:health", "state:process", "sent:raft.timeout-now"],
   premises: livenessPrecondition,

@@ -11,6 +11,7 @@ import { defineClusterRule, type ClusterContext, RAFT } from "../rule.ts";
 export const stateMachineSafety = defineClusterRule("state-machine-safety", {
   invariant: "I04",
   title: "One command an index, once",
+  headline: "Nodes applied different commands, or one twice",
   rule: "All nodes apply the same commands in the same order, and no command twice. A snapshot contains exactly the committed commands.",
   needs: RAFT,
   triggers: ["point:raft.apply", "point:store.commit", "point:raft.snapshot", "point:raft.restore", "state:process"],

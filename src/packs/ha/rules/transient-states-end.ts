@@ -22,6 +22,7 @@ export const transientStatesEnd = defineClusterRule("transient-states-end", {
   invariant: "I50",
   unexercised: "nobody was in a transient state",
   title: "Transient states end",
+  headline: "A node was stuck in a state that should have ended",
   rule: "No node stays in a passing state for longer than its timeouts allow. Such states are an election, a leadership transfer, a detected split, fencing, a snapshot, a shutdown and a half-open breaker.",
   takesBound: true,
   needs: [...RAFT, ...DATABASE, "state:breaker", "state:breaker>*"],

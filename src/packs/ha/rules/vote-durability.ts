@@ -48,6 +48,7 @@ interface Voter {
 export const voteDurability = defineClusterRule("vote-durability", {
   invariant: "I05",
   title: "Votes and terms last",
+  headline: "A node forgot its vote or its term, or voted twice",
   rule: "A node's term never decreases, even across restarts. It votes for at most one candidate in a term, and writes its vote to disk before it answers.",
   needs: RAFT,
   triggers: [

@@ -14,6 +14,7 @@ export const writeGate = defineClusterRule("write-gate", {
   invariant: "I37",
   unexercised: "no node has a guard",
   title: "Refused writes have no effect",
+  headline: "A guard mishandled a refused write",
   rule: "A write that a guard refuses never reaches the store. A split-brain is reported before a missing primary.",
   needs: ["point:guard.*", ...DATABASE],
   triggers: ["state:process", "state:coordinator", "point:guard.write", "point:store.accept"],

@@ -8,6 +8,7 @@ export const hlcCausal = defineChecker("hlc-causal", {
   invariant: "I31",
   unexercised: "no hlc used",
   title: "Stamps follow causality",
+  headline: "An event was stamped no later than its cause",
   rule: "An event has a larger timestamp than all earlier events of its node, and than all events that the node learned of through timestamped messages.",
   needs: HLC_RECORDS,
   triggers: ["point:hlc"],

@@ -33,6 +33,7 @@ export const hlcDrift = defineChecker("hlc-drift", {
   invariant: "I32",
   unexercised: "no hlc used",
   title: "Stamps stay near physical time",
+  headline: "A hybrid clock accepted or refused the wrong offset",
   rule: "A timestamp is at most 3 s ahead of the latest wall clock time among the events that led to it. A node rejects a received timestamp only if it is too far ahead.",
   needs: HLC_RECORDS,
   triggers: ["point:hlc", "point:hlc.*", "state:clock", "state:process"],

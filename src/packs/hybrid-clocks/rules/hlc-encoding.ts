@@ -14,6 +14,7 @@ export const hlcEncoding = defineChecker("hlc-encoding", {
   invariant: "I33",
   unexercised: "no hlc used",
   title: "Texts of stamps sort as stamps",
+  headline: "A stamp was repeated, or its text sorts wrongly",
   rule: "No timestamp is issued twice. Written as text, timestamps can be read back unchanged, and sort in the same order.",
   needs: HLC_RECORDS,
   triggers: ["point:hlc"],

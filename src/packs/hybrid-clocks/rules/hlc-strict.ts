@@ -8,6 +8,7 @@ export const hlcStrict = defineChecker("hlc-strict", {
   invariant: "I30",
   unexercised: "no hlc used",
   title: "Stamps of a node strictly increase",
+  headline: "A hybrid clock did not advance",
   rule: "Every timestamp of a node is larger than all its earlier ones, even after a restart or a jump of its wall clock.",
   needs: HLC_RECORDS,
   triggers: ["point:hlc"],

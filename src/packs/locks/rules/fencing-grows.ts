@@ -21,6 +21,7 @@ export const fencingGrows = defineChecker("fencing-grows", {
   invariant: "I25",
   unexercised: "no lock used",
   title: "Fencing tokens grow",
+  headline: "A fencing token did not grow",
   rule: "Every grant of a lock has a larger fencing token than all earlier ones, also after crashes and failovers of its server.",
   needs: LOCK_RECORDS,
   triggers: ["point:lock.grant", "point:lock.apply", "point:lock.forget", "state:process"],

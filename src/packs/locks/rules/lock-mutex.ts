@@ -13,6 +13,7 @@ export const lockMutex = defineChecker("lock-mutex", {
   invariant: "I23",
   unexercised: "no lock used",
   title: "One holder at a time",
+  headline: "A lock had two holders, or one without a grant",
   rule: "At most one node holds a lock at any instant, and only with a grant of its server.",
   needs: LOCK_RECORDS,
   triggers: ["state:lock>*"],

@@ -14,6 +14,7 @@ export const lockOwnership = defineChecker("lock-ownership", {
   invariant: "I24",
   unexercised: "no lock used",
   title: "Hands off other holders' locks",
+  headline: "A node used a lock that was no longer its own",
   rule: "Only the holder of a lock can extend or release it, and an expired lock is never revived. No holder continues after its own deadline.",
   needs: LOCK_RECORDS,
   triggers: ["point:lock.extend", "point:lock.release", "state:lock>*", "state:process", "state:clock", "fault"],

@@ -41,6 +41,7 @@ export const breakerRecovers = defineChecker("breaker-recovers", {
   invariant: "I45",
   unexercised: "no breaker had to recover",
   title: "A breaker closes again",
+  headline: "A breaker did not close after its service recovered",
   rule: "Once its dependency has recovered, a breaker with steady traffic closes within its recovery timeout plus the time of two calls.",
   takesBound: true,
   needs: BREAKER_RECORDS,

@@ -13,6 +13,7 @@ export const noDuplicateReceipt = defineChecker("no-duplicate-receipt", {
   invariant: "I34",
   unexercised: "no receipt was accepted",
   title: "No receipt is accepted twice",
+  headline: "A receipt was accepted twice or with the wrong content",
   rule: "An OFD accepts each receipt once, with its own number, and with the content that was created.",
   needs: RECEIPT_RECORDS,
   triggers: ["point:ofd.accept", "point:receipt.create", "delivered:pos.create", "delivered:ofd.register"],

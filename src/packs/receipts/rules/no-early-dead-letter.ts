@@ -12,6 +12,7 @@ export const noEarlyDeadLetter = defineChecker("no-early-dead-letter", {
   invariant: "I52",
   unexercised: "no receipt was given up",
   title: "No receipt is given up early",
+  headline: "A receipt was given up too early",
   rule: "A receipt is abandoned only after the OFD refused it, or after `retriesMax` attempts to send it.",
   needs: RECEIPT_RECORDS,
   triggers: ["sent:ofd.register", "point:ofd.refuse", "point:receipt.status"],

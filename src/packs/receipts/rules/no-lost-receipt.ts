@@ -25,6 +25,7 @@ export const noLostReceipt = defineChecker("no-lost-receipt", {
   invariant: "I35",
   unexercised: "no receipt was created",
   title: "No receipt is lost",
+  headline: "An acknowledged receipt was lost or mishandled",
   rule: "An acknowledged receipt never disappears, and its status changes only in the permitted order. It counts as synced only if the OFD has stored it.",
   needs: RECEIPT_RECORDS,
   triggers: ["point:receipt.*", "state:link>*", "fault"],

@@ -19,6 +19,7 @@ export const receiptOrder = defineChecker("receipt-order", {
   invariant: "I36",
   unexercised: "no receipt was accepted",
   title: "Receipts arrive in their order",
+  headline: "Receipts arrived out of order",
   rule: "The OFD accepts the receipts of one point of sale in the order of their timestamps, except those that were abandoned.",
   needs: RECEIPT_RECORDS,
   triggers: ["point:ofd.accept", "point:ofd.recover"],

@@ -36,6 +36,7 @@ export const receiptsDrain = defineChecker("receipts-drain", {
   invariant: "I46",
   unexercised: "no receipt waited while all was well",
   title: "What waits is sent",
+  headline: "Receipts were still unsent after the faults",
   rule: "Once the OFD, Redis, the network and the quorum have recovered, every waiting receipt is synced or abandoned. Only lock timeouts, open breakers and pauses between retries may delay that.",
   takesBound: true,
   needs: RECEIPT_RECORDS,
