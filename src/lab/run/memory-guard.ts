@@ -64,7 +64,31 @@ function findCapacity(): number {
   return Math.min(getHeapStatistics().heap_size_limit, given === undefined ? Infinity : Number(given) * MB);
 }
 
-function collectGarbage(): void {
-  setFlagsFromString("--expose-gc");
-  (runInNewContext("gc") as () => void)();
+/** Growth of the memory outside the heap after which a collection is worth its time. */
+const BUFFER_BYTES_MAX = 96 * MB;
+/** The least memory outside the heap since the last collection. */
+let bufferBytesMin = 0;
+
+/** Frees the buffers of earlier runs. They hardly fill the heap, so V8 keeps them for many runs. */
+export function collectBuffers(): void {
+  const readBytes = (): number => getHeapStatistics().external_memory;
+  bufferBytesMin = Math.min(bufferBytesMin, readBytes());
+  if (readBytes() < bufferBytesMin + BUFFER_BYTES_MAX) return;
+  collectGarbage();
+  // V8 frees buffers on another thread, and the next collection waits for that.
+  collectGarbage({ type: "minor" });
+  bufferBytesMin = readBytes();
+}
+
+type Collect = (options?: { readonly type: "minor" }) => void;
+let collect = Reflect.get(globalThis, "gc") as Collect | undefined;
+
+function collectGarbage(...options: Parameters<Collect>): void {
+  if (collect === undefined) {
+    setFlagsFromString("--expose-gc");
+    collect = runInNewContext("gc") as Collect;
+    // V8 rejects compiled code that was saved under other flags.
+    setFlagsFromString("--no-expose-gc");
+  }
+  collect(...options);
 }

@@ -97,6 +97,7 @@ async function attemptRun(
   loaded: LoadedScenario,
   options: Omit<RunOptions, "listeners"> & AssembleOptions,
 ): Promise<{ readonly finished: FinishedRun; readonly errors: readonly ProgramError[] }> {
+  if (runsProjectCode(loaded.scenario)) (await import("./memory-guard.ts")).collectBuffers();
   const startedAt = new Date();
   const guard = await createMemoryGuard(loaded, options);
   const listeners = [...(options.listeners ?? []), ...(guard === undefined ? [] : [guard])];
