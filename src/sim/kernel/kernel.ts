@@ -218,7 +218,6 @@ export class Kernel {
     sandbox.node = undefined;
     const { shims } = sandbox;
     if (shims !== undefined) {
-      sandbox.builtins?.leave();
       shims.afterEvent?.();
       if (realTurns.arePending(shims)) this.#unsettled ??= { shims, cause: this.trace.cause };
       sandbox.shims = undefined;

@@ -1,8 +1,9 @@
 // Changes to built-in objects, such as a polyfill or a wrapper around `http.Server.prototype.emit`, belong to the process that made them.
 //
 // Models: added, replaced and deleted members of the language's globals and of the classes of Node's modules. They are found by
-// comparison after an event that loaded a module or defined a member, and swapped when another process runs.
-// Omits: a plain assignment in any other event, which all processes share until the run ends; `freeze` and `setPrototypeOf`.
+// comparison once a process has loaded a module or defined a member, and swapped when another process runs. The comparison waits
+// for that moment, because it is slow, and a program may load hundreds of migrations one after another.
+// Omits: a plain assignment at any other time, which all processes share until the run ends; `freeze` and `setPrototypeOf`.
 
 import { mainGlobal } from "./main-realm.ts";
 
@@ -50,7 +51,7 @@ export class OwnBuiltins {
   readonly #placeholders = new Set<Change>();
   /** The process whose changes are in place. */
   #current: object | undefined;
-  /** True if the running event is compared at its end. */
+  /** True if the differences since the last comparison belong to the current process. */
   #isSuspect = false;
   readonly #unwrap: () => void;
 
@@ -77,7 +78,7 @@ export class OwnBuiltins {
     }
   }
 
-  /** The running event may change built-ins from here on. Earlier differences are no process's. */
+  /** The running process may change built-ins until another one runs. Earlier differences are no process's. */
   expectChanges(): void {
     if (this.#isSuspect) return;
     this.#isSuspect = true;
@@ -100,6 +101,7 @@ export class OwnBuiltins {
   /** Puts the changes of a process in place, before its event. */
   enter(process: object): void {
     if (process === this.#current) return;
+    this.#settle();
     const before = (this.#current && this.#changes.get(this.#current)) ?? NO_CHANGES;
     const next = this.#changes.get(process) ?? NO_CHANGES;
     this.#current = process;
@@ -118,8 +120,8 @@ export class OwnBuiltins {
     }
   }
 
-  /** Ends an event of the current process. */
-  leave(): void {
+  /** Finds the changes that the current process was expected to make. */
+  #settle(): void {
     if (!this.#isSuspect) return;
     this.#isSuspect = false;
     this.#compare(this.#changesOfCurrent());
@@ -127,6 +129,7 @@ export class OwnBuiltins {
 
   /** Names of the members that changed without a known process, and that all processes therefore saw. */
   listShared(): string[] {
+    this.#settle();
     this.#compare(this.#strays);
     return this.#strays
       .filter(({ shared, own }) => !isSame(shared, own))
@@ -135,6 +138,7 @@ export class OwnBuiltins {
 
   /** Undoes every change. */
   dispose(): void {
+    this.#settle();
     this.#compare(this.#strays);
     for (const change of [...this.#changesOfCurrent(), ...this.#placeholders, ...this.#strays])
       this.#put(change, change.shared);

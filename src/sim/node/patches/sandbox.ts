@@ -95,7 +95,6 @@ class Sandbox implements Interceptor {
   /** Continues the event as another thread or cluster worker of the running node. */
   switchTo(shims: Shims): void {
     if (shims === this.shims) return;
-    this.builtins?.leave();
     this.shims = shims;
     this.builtins?.enter(shims);
   }

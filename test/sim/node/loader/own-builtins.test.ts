@@ -54,6 +54,20 @@ describe("a change to a built-in object", () => {
     expect([world.kernel.sharedBuiltins, "mark" in Number.prototype]).toEqual([["Number.prototype.mark"], false]);
   });
 
+  it("is its process's own if a module that loads late makes it", async () => {
+    const folder = programFiles({
+      "main.cjs": `
+        if (process.env.ID === "n1") for (const i of [1, 2, 3]) setTimeout(() => require(\`./late\${i}.cjs\`), i);
+        setTimeout(() => console.log([].mark, "".mark), 10);`,
+      "late1.cjs": "Array.prototype.mark = 1;",
+      "late2.cjs": "",
+      "late3.cjs": "String.prototype.mark = 3;",
+    });
+    const world = new HostedWorld(join(folder, "main.cjs"), { nodes: ["n1", "n2"], program: { env: { ID: "{id}" } } });
+    await world.run(100);
+    expect([world.printed, world.kernel.sharedBuiltins]).toEqual([["10 n1 1 3", "10 n2 undefined undefined"], []]);
+  });
+
   it("may assign the simulated clock to itself", async () => {
     expect((await onTwo(`Date.now = Date.now || null; console.log(Date.now());`)).lines[0]).toBe("n1 1767225600000");
   });
