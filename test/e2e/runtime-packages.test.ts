@@ -37,7 +37,7 @@ async function runFile(file: string, nodes: readonly string[]) {
 it.each([
   ["pino.mjs", ["n1"], ["INFO: first", "in the file: first", "FATAL: last"]],
   ["grpc.mjs", ["n1", "n2"], ["unary 42", "stream [ 1, 2, 3 ]", "deadline DEADLINE_EXCEEDED"]],
-  ["passwords.mjs", ["n1"], ["bcrypt true false true", "bcryptjs true true"]],
+  ["passwords.mjs", ["n1"], ["bcrypt true false true", "bcryptjs true true", "known true false true false"]],
   ["pool.mjs", ["n1"], ["[ 1, 4, 9 ]"]],
   ["nest.mjs", ["n1"], ["200 true"]],
 ])("%s runs to its end with its packages as they are published", async (file, nodes, printed) => {

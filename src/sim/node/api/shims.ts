@@ -8,6 +8,7 @@ import { blockingWaits } from "./clock/waiting.ts";
 import { childProcesses } from "./child-process.ts";
 import { compression } from "./codecs/compression.ts";
 import { cryptoJobs, webAssembly } from "./codecs/jobs.ts";
+import { passwordHashes } from "./codecs/password-hashes.ts";
 import { subtleCrypto } from "./codecs/subtle-crypto.ts";
 import { dgram } from "./dgram/dgram.ts";
 import { dns } from "./dns.ts";
@@ -34,7 +35,7 @@ import { warnings } from "./warnings.ts";
 const API_MODULES: readonly ApiModule[] = [
   ...[environment, asyncContexts, stateChannels, warnings, legacyTimers],
   ...[timers, timerPromises, abortSignals, blockingWaits, dates, readings, performanceReadings, performanceObservers],
-  ...[randomness, keys, signatures],
+  ...[randomness, keys, signatures, passwordHashes],
   ...[machineFacts, processFacts, runtimeFacts, weakReferences, locale],
   ...[net, dns, dgram, httpApi, http2Api, tls, fetchApi, blobs, files],
   ...[inspection, childProcesses, vmContexts, messageChannels, asyncWaits],

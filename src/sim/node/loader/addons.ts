@@ -6,6 +6,7 @@
 import { basename } from "node:path";
 import { inspect } from "node:util";
 import { fromSync } from "../api/codecs/jobs.ts";
+import { rememberBcrypt } from "../api/codecs/password-hashes.ts";
 import type { NodeProcess } from "../api/node-process.ts";
 import { createOpaque } from "../api/opaque.ts";
 import { mainProcess } from "../patches/main-realm.ts";
@@ -102,7 +103,7 @@ export class Addons {
     const module = { exports: loaded.get(file) ?? {} };
     if (!loaded.has(file)) outside(() => mainProcess.dlopen(module, file));
     loaded.set(file, module.exports);
-    const own = { ...module.exports };
+    const own = { ...module.exports, ...rememberBcrypt(module.exports) };
     for (const name of BCRYPT_JOBS) {
       const work = own[`${name}_sync`] as Exports[string];
       const job = fromSync(this.#process, `bcrypt.${name}`, work, estimateBcrypt);

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { dirname, extname } from "node:path";
 import { pathToFileURL } from "node:url";
+import { adaptBcryptjs } from "../api/codecs/password-hashes.ts";
 import { sandbox } from "../patches/sandbox.ts";
 import { commonBody } from "./common-code.ts";
 import { esCode } from "./es-code.ts";
@@ -34,7 +35,7 @@ export function codeFile(path: string): CodeFile {
   if (file === undefined) {
     const bytes = readFileSync(path);
     const sha256 = createHash("sha256").update(bytes).digest("hex");
-    file = { ...read(path, decode(bytes)), sha256 };
+    file = { ...read(path, adaptBcryptjs(path, decode(bytes))), sha256 };
     known.set(path, file);
   }
   return file;

@@ -1,5 +1,6 @@
 import { Console } from "node:console";
 import { join } from "node:path";
+import { BCRYPT_ROUNDS, createBcryptRounds } from "../api/codecs/password-hashes.ts";
 import { GLOBAL_DISPATCHERS } from "../api/fetch/fetch-api.ts";
 import type { NodeProcess } from "../api/node-process.ts";
 import { sandbox } from "../patches/sandbox.ts";
@@ -54,6 +55,7 @@ export class Runtime {
     // For `import(…)` in generated code.
     const load = (specifier: unknown, how: unknown): Promise<object> => this.#modules.import(specifier, how, file);
     Object.defineProperty(scope.globals, IMPORT, { value: load, configurable: true });
+    Object.defineProperty(scope.globals, BCRYPT_ROUNDS, { value: createBcryptRounds, configurable: true });
     sandbox.isolateBuiltins();
   }
 

@@ -30,7 +30,7 @@ export function moduleRows(load: (name: string) => object): PatchRow[] {
       },
     },
     { ...row("node:crypto", ["update"], "own"), owner: prototypeOf("node:crypto", "Sign"), name: "node:crypto.Sign" },
-    row("node:crypto", ["createSign"], "own"),
+    row("node:crypto", ["createSign", "pbkdf2Sync", "scryptSync"], "own"),
     row("node:timers", ["setTimeout", "setInterval", "setImmediate"]),
     row("node:timers", CLEARS, "own"),
     {
