@@ -15,6 +15,7 @@
 #include <ftw.h>
 #include <netdb.h>
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <pwd.h>
 #include <semaphore.h>
 #include <signal.h>
@@ -59,13 +60,21 @@
 #define STATEMENT_MAX 1000
 #define CHILDREN_MAX 8192
 #define HEARTBEAT_NS 100000000
+/*
+ * Linux wakes a blocked writer only when a third of the send buffer is free, so one that a signal wakes mostly finds some room.
+ * That is why statement_timeout ends a stalled statement, unless its row is large.
+ */
+#define SLACK 262144
 
 enum order { RUN, RECEIVE, HANG_UP, CONNECT, REAP, FLUSHED, BOOT, KILL_ALL };
-enum report_type { WAITS, SENDS, SIGNALS, POSTS, FORKS, LOGS, BLOCKED, BUSY };
+enum report_type { WAITS, SENDS, SIGNALS, POSTS, FORKS, LOGS, BLOCKED, BUSY, STALLS, TUNES };
 enum wait { FOR_EVENT, FOR_SEMAPHORE, FOR_DISK };
 
-/* `length` bytes follow each. The meaning of `a` and `b` depends on the order or type. */
-struct turn { uint32_t order, length, a, b, next_pid, signals; int64_t monotonic_us, wall_us; uint64_t seed; };
+/*
+ * `length` bytes follow each. The meaning of `a` and `b` depends on the order or type. `room` is the number of bytes that the
+ * simulated socket takes, or -1 if its connection is broken.
+ */
+struct turn { uint32_t order, length, a, b, next_pid, signals; int64_t monotonic_us, wall_us; uint64_t seed; int64_t room; };
 struct report { uint32_t type, length, a, b; int64_t deadline_us, cpu_us; };
 
 static int has_turns;
@@ -78,8 +87,11 @@ static uint64_t random_state;
 static struct { pid_t real; uint32_t pid; } children[CHILDREN_MAX];
 static int child_count;
 static int client = -1, far_end = -1;      /* A backend holds both ends of its socket, and writes its client's bytes itself. */
-static struct sockaddr_in client_address;
+static struct sockaddr_in client_address, server_address;
 static uint32_t unread;                    /* Bytes in that socket. */
+static int is_stalled;                     /* That socket is full of filler, because the simulated one has no room. */
+static int64_t slack;                      /* The rest of SLACK in this stall; -1 in its first turn. */
+static struct tuning { int idle_s, interval_s, count, user_timeout_ms; } tuning, reported_tuning;
 static char reports[2 * CHUNK];
 static size_t reports_length;
 static volatile sig_atomic_t is_computing; /* In a turn, and not inside a write to the FIFO. */
@@ -153,9 +165,13 @@ static void start_heartbeat(void) {
 /* ---- Turns ---- */
 
 /* The postmaster connects to its own socket, which lies in its working directory. */
-static void connect_client(void) {
-  struct sockaddr_un own = { .sun_family = AF_UNIX, .sun_path = ".s.PGSQL.5432" };
-  client_address = (struct sockaddr_in){ .sin_family = AF_INET, .sin_addr = { htonl(now.a) }, .sin_port = htons(now.b) };
+static void connect_client(const char *ends) {
+  struct sockaddr_un own = { .sun_family = AF_UNIX };
+  snprintf(own.sun_path, sizeof own.sun_path, ".s.PGSQL.%d", *SERVER(int *, "PostPortNumber"));
+  client_address = server_address = (struct sockaddr_in){ .sin_family = AF_INET };
+  memcpy(&client_address.sin_addr, ends, 4), memcpy(&client_address.sin_port, ends + 4, 2);
+  memcpy(&server_address.sin_addr, ends + 6, 4), memcpy(&server_address.sin_port, ends + 10, 2);
+  tuning = (struct tuning){ 7200, 75, 9, 0 }; /* The defaults of Linux. */
   far_end = socket(AF_UNIX, SOCK_STREAM, 0);
   REAL(connect)(far_end, (struct sockaddr *)&own, sizeof own);
 }
@@ -165,7 +181,12 @@ static void await_turn(void) {
   if (!take(&now, sizeof now) || !take(bytes, now.length)) REAL(_exit)(1);
   if (now.order == RECEIVE) unread += REAL(write)(far_end, bytes, now.length);
   if (now.order == HANG_UP) shutdown(far_end, SHUT_WR);
-  if (now.order == CONNECT) connect_client();
+  if (now.order == CONNECT) connect_client(bytes);
+  if (slack < 0) slack = SLACK;
+  if (is_stalled && now.room != 0) {
+    while (REAL(recv)(far_end, bytes, CHUNK, MSG_DONTWAIT) > 0) continue;
+    is_stalled = 0;
+  }
   /* The FIFO of a child ends before the child does. After this wait, SIGCHLD is pending for certain. */
   for (int i = 0; now.order == REAP && i < child_count; i++)
     if (children[i].pid == now.a) waitid(P_PID, children[i].real, &(siginfo_t){ 0 }, WEXITED | WNOWAIT);
@@ -181,6 +202,10 @@ static int end_turn(enum wait reason, int64_t deadline_us) {
   if (is_parent) sigprocmask(SIG_BLOCK, &child, &before);
   if (alarm_us < deadline_us) deadline_us = alarm_us;
   is_computing = 0;
+  if (client >= 0 && memcmp(&tuning, &reported_tuning, sizeof tuning) != 0) {
+    reported_tuning = tuning;
+    report((struct report){ .type = TUNES, .length = sizeof tuning }, &tuning);
+  }
   report((struct report){ WAITS, 0, reason, unread, deadline_us == NEVER ? -1 : deadline_us, cpu_us() }, 0);
   flush_reports();
   await_turn();
@@ -425,6 +450,49 @@ int accept(int fd, ADDRESS_OUT address, socklen_t *length) {
   return client;
 }
 
+/* With an address of its own, the server treats the socket as TCP, and sets its options. */
+int getsockname(int fd, ADDRESS_OUT address, socklen_t *length) {
+  if (fd != client || server_address.sin_port == 0) return REAL(getsockname)(fd, address, length);
+  memcpy(ADDRESS_OF(address), &server_address, *length = sizeof server_address);
+  return 0;
+}
+
+/* The place of a TCP option, and the greatest value that Linux accepts for it. */
+static int *find_option(int name, int *max) {
+  *max = name == TCP_USER_TIMEOUT ? INT32_MAX : name == TCP_KEEPCNT ? 127 : 32767;
+  switch (name) {
+    case TCP_KEEPIDLE: return &tuning.idle_s;
+    case TCP_KEEPINTVL: return &tuning.interval_s;
+    case TCP_KEEPCNT: return &tuning.count;
+    case TCP_USER_TIMEOUT: return &tuning.user_timeout_ms;
+  }
+  return 0;
+}
+
+int setsockopt(int fd, int level, int name, const void *value, socklen_t length) {
+  if (fd != client || level != IPPROTO_TCP) return REAL(setsockopt)(fd, level, name, value, length);
+  int max, *option = find_option(name, &max), wanted = *(const int *)value;
+  if (option && wanted > max) return fail(EINVAL);
+  if (option) *option = wanted;
+  return 0;
+}
+
+int getsockopt(int fd, int level, int name, void *value, socklen_t *length) {
+  int max, *option = fd == client && level == IPPROTO_TCP ? find_option(name, &max) : 0;
+  if (!option) return REAL(getsockopt)(fd, level, name, value, length);
+  memcpy(value, option, *length = sizeof *option);
+  return 0;
+}
+
+/* Fills the real socket, so that epoll finds it unwritable until a turn brings room. */
+static int stall(void) {
+  static char filler[CHUNK];
+  if (!is_stalled) report((struct report){ .type = STALLS }, 0), slack = -1;
+  while (REAL(send)(client, filler, CHUNK, MSG_DONTWAIT) > 0) continue;
+  is_stalled = 1;
+  return fail(EAGAIN);
+}
+
 ssize_t recv(int fd, void *into, size_t length, int flags) {
   ssize_t count = REAL(recv)(fd, into, length, flags);
   if (fd == client && count > 0 && !(flags & MSG_PEEK)) unread -= count;
@@ -433,7 +501,12 @@ ssize_t recv(int fd, void *into, size_t length, int flags) {
 
 ssize_t send(int fd, const void *bytes, size_t length, int flags) {
   if (fd != client) return REAL(send)(fd, bytes, length, flags);
+  if (now.room < 0) return fail(EPIPE);
+  int64_t *room = is_stalled ? &slack : &now.room;
+  if (*room <= 0) return stall();
   if (length > CHUNK) length = CHUNK;
+  if (length > (size_t)*room) length = *room;
+  *room -= length;
   report((struct report){ .type = SENDS, .length = length }, bytes);
   return length;
 }

@@ -11,6 +11,7 @@ import type { Program } from "../../system/ports/node.ts";
 import { isInitPath, postgresConfig, type PostgresConfig } from "./config.ts";
 import { postgresSlow, postgresTerminate } from "./faults.ts";
 import { sendFinalSql, type FinalSqlConfig } from "./final-sql.ts";
+import { describeIgnored } from "./ignored-settings.ts";
 import { postgresDecoder } from "./protocol/decoder.ts";
 import { isCommitDurable } from "./settings.ts";
 
@@ -65,6 +66,7 @@ export const postgres: Pack = {
   decoders: [postgresDecoder],
   drivers: async () => (await import("./drivers.ts")).POSTGRES_DRIVERS,
   notes: {
+    "postgres.ignored": ({ node, fields }) => describeIgnored(node, String(fields["setting"])),
     "postgres.error": ({ node, fields: { to, severity, sqlstate, message } }) => {
       const keys = severity === "FATAL" ? LOGIN_ADVICE[String(sqlstate)] : undefined;
       return (

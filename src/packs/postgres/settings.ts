@@ -36,8 +36,12 @@ const DEFAULTS = {
   min_wal_size: "2MB",
 };
 
+/** The settings of the command line. */
 export function listFixedSettings(version: string): Record<string, string> {
-  const known = Object.entries(FIXED).filter(([name]) => name !== "io_method" || parseInt(version, 10) >= 18);
+  // The port is in postgresql.conf, because servers with different ports share a command line.
+  const known = Object.entries(FIXED).filter(
+    ([name]) => name !== "port" && (name !== "io_method" || parseInt(version, 10) >= 18),
+  );
   return Object.fromEntries(known.map(([name, [value]]) => [name, value]));
 }
 

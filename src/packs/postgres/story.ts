@@ -6,7 +6,7 @@ import type { PointRecord, TraceRecord } from "../../trace/record.ts";
 import type { RunResult } from "../../trace/result.ts";
 
 export class PostgresStory implements Narrator {
-  readonly triggers = ["point:call.waits", "point:postgres.error"];
+  readonly triggers = ["point:call.waits", "point:postgres.error", "point:postgres.timeout"];
   readonly #log: StoryLog;
   /** For each server, its software and how often each kind of event occurred. */
   readonly #servers: ReadonlyMap<string, { readonly software: string; readonly counts: Map<string, number> }>;
@@ -20,11 +20,13 @@ export class PostgresStory implements Narrator {
     const counts = this.#servers.get(record.node)?.counts;
     if (record.kind !== "point" || counts === undefined) return;
     const isWait = record.name === "call.waits";
-    const kind = isWait ? "lock wait" : String(record.fields["sqlstate"]);
+    const isTimeout = record.name === "postgres.timeout";
+    const kind = isWait ? "lock wait" : isTimeout ? "TCP timeout" : String(record.fields["sqlstate"]);
+    const describe = isWait ? describeWait : isTimeout ? describeTimeout : describeError;
     counts.set(kind, (counts.get(kind) ?? 0) + 1);
     // Each fault has its own few lines.
     if (this.#log.room(`${record.node} ${kind} ${this.#log.incidents.length}`))
-      this.#log.add(record, isWait ? describeWait(record) : describeError(record), { weight: isWait ? 3 : 2 });
+      this.#log.add(record, describe(record), { weight: isWait ? 3 : 2 });
   }
 
   finish(): Chapter {
@@ -42,6 +44,10 @@ function describeWait({ node, fields }: PointRecord): string {
   >;
   const who = holder === "" ? "the server" : holder === peer ? "another of its connections" : holder;
   return `${peer} waits in ${node} for ${/^[aeo]/.test(lock) ? "an" : "a"} ${lock} lock that ${who} holds: ${truncate(statement)}`;
+}
+
+function describeTimeout({ node, fields }: PointRecord): string {
+  return `${node} ends a session of ${String(fields["to"])}, whose connection timed out.`;
 }
 
 function describeError({ node, fields }: PointRecord): string {

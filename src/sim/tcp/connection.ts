@@ -113,9 +113,14 @@ export class Connection implements Endpoint {
   get keepAlive(): KeepAlive {
     return (this.#keepAlive ??= new KeepAlive(this.#host.env, {
       isIdle: () => this.state === "ESTABLISHED" && this.#sendBuffer.isEmpty,
+      userTimeoutMs: () => this.#sendBuffer.userTimeoutMs,
       sendProbe: () => this.#sendData("tcp.data", this.#sendBuffer.sndUna, ""),
       onTimeout: () => this.abort("ETIMEDOUT"),
     }));
+  }
+  /** Sets `TCP_USER_TIMEOUT`, which replaces the limits on retransmissions and keepalive probes; 0 for none. */
+  set userTimeoutMs(ms: number) {
+    this.#sendBuffer.userTimeoutMs = ms;
   }
   /** Number of bytes that {@link Connection.read} can return. */
   get unread(): number {
@@ -129,6 +134,14 @@ export class Connection implements Endpoint {
   /** True if all data before the FIN was read. */
   get isAtEnd(): boolean {
     return this.#receiveBuffer.hasFin && this.#receiveBuffer.unread === 0;
+  }
+  /** True if the FIN has arrived, possibly behind unread data. */
+  get hasFin(): boolean {
+    return this.#receiveBuffer.hasFin;
+  }
+  /** Free bytes of the send buffer. */
+  get room(): number {
+    return this.#sendBuffer.room;
   }
   /** True if the send buffer has space. */
   get isWritable(): boolean {
@@ -320,7 +333,9 @@ export class Connection implements Endpoint {
     const { state } = this;
     if (state === "CLOSED") return;
     if (state === "ESTABLISHED") {
-      if (this.#sendBuffer.timeouts >= (this.#isOrphan ? RETRIES.orphan : RETRIES.ESTABLISHED)) this.#fail("ETIMEDOUT");
+      const { timeouts, userTimeoutMs, userTimeoutLeftMs } = this.#sendBuffer;
+      const retries = this.#isOrphan ? RETRIES.orphan : RETRIES.ESTABLISHED;
+      if (userTimeoutMs === 0 ? timeouts >= retries : userTimeoutLeftMs === 0) this.#fail("ETIMEDOUT");
       else this.#sendBuffer.onTimeout();
     } else if (++this.#synRetries > RETRIES[state]) this.#fail("ETIMEDOUT");
     else this.#sendSyn();

@@ -15,6 +15,8 @@ export const LINUX_KEEP_ALIVE: KeepAliveOptions = { idleMs: 7_200_000, intervalM
 interface KeepAliveHost {
   /** False while the retransmission timer watches the peer. */
   isIdle(): boolean;
+  /** `TCP_USER_TIMEOUT`, which takes the place of `probes`; 0 for none. */
+  userTimeoutMs(): number;
   sendProbe(): void;
   onTimeout(): void;
 }
@@ -66,9 +68,11 @@ export class KeepAlive {
   }
 
   #onTimer(): void {
-    const { intervalMs, probes } = this.#options as KeepAliveOptions;
+    const { idleMs, intervalMs, probes } = this.#options as KeepAliveOptions;
     if (!this.#host.isIdle()) return this.#restart();
-    if (this.#unanswered++ === probes) return this.#host.onTimeout();
+    const [sent, limitMs] = [this.#unanswered++, this.#host.userTimeoutMs()];
+    if (limitMs === 0 ? sent === probes : sent > 0 && idleMs + sent * intervalMs >= limitMs)
+      return this.#host.onTimeout();
     this.#probingSince ??= this.#env.clock.monotonic();
     this.#host.sendProbe();
     this.#timer.arm(intervalMs);

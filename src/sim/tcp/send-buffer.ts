@@ -54,6 +54,10 @@ export class SendBuffer {
   #retransmitBudget = 0;
   /** Number of consecutive timeouts. */
   timeouts = 0;
+  /** `TCP_USER_TIMEOUT`: the longest time without progress after a timeout, ms; 0 for none. */
+  userTimeoutMs = 0;
+  /** Time of the first timeout since the peer last took data or opened its window, ms. */
+  #stalledSince: number | undefined;
   #backoff = 0;
   #isTimerArmed = false;
 
@@ -75,6 +79,15 @@ export class SendBuffer {
   /** True if the process may write more. */
   get isWritable(): boolean {
     return this.#excess < 0;
+  }
+  /** Free bytes. */
+  get room(): number {
+    return Math.max(0, -this.#excess);
+  }
+  /** Time until {@link SendBuffer.userTimeoutMs} is reached, ms. */
+  get userTimeoutLeftMs(): number {
+    if (this.userTimeoutMs === 0 || this.#stalledSince === undefined) return Infinity;
+    return Math.max(0, this.#stalledSince + this.userTimeoutMs - this.#host.now());
   }
   /** True if nothing waits to be sent or acknowledged. */
   get isEmpty(): boolean {
@@ -133,6 +146,7 @@ export class SendBuffer {
     const isWider = limit > this.#windowEdge;
     if (isWider) this.#windowEdge = limit;
     this.#windowMax = Math.max(window, this.#windowMax);
+    if (ack > this.#sndUna || (isWider && this.#inFlight.length === 0)) this.#stalledSince = undefined;
     if (ack > this.#sndUna) this.#onNewAck(ack);
     else if (this.#inFlight.length === 0) {
       this.timeouts = 0;
@@ -143,6 +157,7 @@ export class SendBuffer {
 
   /** Handles a retransmission timeout: resends the first segment, or sends a zero-window probe. */
   onTimeout(): void {
+    this.#stalledSince ??= this.#host.now();
     this.timeouts++;
     this.#backoff++;
     if (this.#inFlight.length > 0) this.#recover(2);
@@ -204,7 +219,7 @@ export class SendBuffer {
 
   #startTimer(): void {
     this.#isTimerArmed = true;
-    this.#host.schedule(this.#rto.withBackoff(this.#backoff));
+    this.#host.schedule(Math.min(this.#rto.withBackoff(this.#backoff), this.userTimeoutLeftMs));
   }
 
   #stopTimer(): void {

@@ -3,17 +3,17 @@ import { closeSync, openSync, readSync, unlinkSync, writeSync } from "node:fs";
 import { onRealMachine } from "../../../sim/real-processes.ts";
 
 const ORDERS = ["run", "receive", "hang-up", "connect", "reap", "flushed", "boot", "kill-all"] as const;
-const REPORTS = ["waits", "sends", "signals", "posts", "forks", "logs", "blocked", "busy"] as const;
+const REPORTS = ["waits", "sends", "signals", "posts", "forks", "logs", "blocked", "busy", "stalls", "tunes"] as const;
 export const WAIT_REASONS = ["event", "semaphore", "disk"] as const;
 /** Most bytes that follow a turn or a report. */
 export const CHUNK = 32_768;
 export const HEARTBEAT_MS = 100;
-const TURN_BYTES = 48;
+const TURN_BYTES = 56;
 const REPORT_BYTES = 32;
 
 /**
- * The first act of a process in its turn. `connect` has the client's IPv4 address in `a` and its port in `b`, `reap` a pid in `a`,
- * and `flushed` 1 in `a` for a failure.
+ * The first act of a process in its turn. `connect` has the bytes of {@link encodeEnds}, `reap` a pid in `a`, and `flushed` 1 in `a`
+ * for a failure.
  */
 export interface Order {
   readonly order: (typeof ORDERS)[number];
@@ -29,13 +29,15 @@ export interface Turn {
   readonly signals: number;
   readonly monotonicUs: number;
   readonly wallUs: number;
+  /** Bytes that its client's socket takes; −1 if the connection is broken. */
+  readonly room: number;
   /** 64 bits, for the first turn. */
   readonly seed: readonly [number, number] | undefined;
 }
 
 /**
  * `waits` has the index of its reason in `a` and the unread bytes in `b`; `signals` a pid and a signal; `forks` the pid, or 0, and 1 for
- * the backend of a client; `blocked` the type of the lock and its holder.
+ * the backend of a client; `blocked` the type of the lock and its holder; `tunes` the bytes for {@link decodeTuning}.
  */
 export interface Report {
   readonly type: (typeof REPORTS)[number];
@@ -47,6 +49,19 @@ export interface Report {
   readonly deadlineUs: number;
   /** Real CPU time of the process so far, or 0. It must not reach a record. */
   readonly cpuUs: number;
+}
+
+/** An IPv4 address in dots, and a port. */
+export interface SocketAddress {
+  readonly address: string;
+  readonly port: number;
+}
+
+/** The TCP options of a backend's socket. */
+export interface Tuning {
+  readonly keepAlive: { readonly idleMs: number; readonly intervalMs: number; readonly probes: number };
+  /** 0 for none. */
+  readonly userTimeoutMs: number;
 }
 
 const outgoing = Buffer.alloc(TURN_BYTES + CHUNK);
@@ -89,6 +104,22 @@ export class Channel {
   }
 }
 
+/** The addresses of a client and of the server, in network byte order. A missing one is all zeros. */
+export function encodeEnds(...ends: readonly (SocketAddress | undefined)[]): string {
+  const encode = ({ address, port }: SocketAddress = { address: "0.0.0.0", port: 0 }): string =>
+    String.fromCharCode(...address.split(".").map(Number), port >> 8, port & 0xff);
+  return ends.map(encode).join("");
+}
+
+export function decodeTuning(bytes: string): Tuning {
+  const buffer = Buffer.from(bytes, "latin1");
+  const read = (index: number): number => buffer.readInt32LE(4 * index);
+  return {
+    keepAlive: { idleMs: read(0) * 1_000, intervalMs: read(1) * 1_000, probes: read(2) },
+    userTimeoutMs: read(3),
+  };
+}
+
 /** Opens a FIFO without waiting for its other end. */
 export function openEnd(path: string, flags: "r" | "w" | "r+"): number {
   const both = openSync(path, "r+");
@@ -118,6 +149,7 @@ function encodeTurn({ order, a = 0, b = 0, bytes = "" }: Order, turn: Turn): num
   outgoing.writeBigInt64LE(BigInt(turn.monotonicUs), 24);
   outgoing.writeBigInt64LE(BigInt(turn.wallUs), 32);
   turn.seed?.forEach((half, i) => outgoing.writeUInt32LE(half, 40 + 4 * i));
+  outgoing.writeBigInt64LE(BigInt(turn.room), 48);
   return TURN_BYTES + outgoing.write(bytes, TURN_BYTES, "latin1");
 }
 

@@ -76,7 +76,7 @@ export class Keeper {
   }
 
   #order(order: Order): void {
-    const turn = { nextPid: POSTMASTER_PID, signals: 0, monotonicUs: 0, wallUs: 0, seed: undefined };
+    const turn = { nextPid: POSTMASTER_PID, signals: 0, monotonicUs: 0, wallUs: 0, room: 0, seed: undefined };
     this.#isSound = false;
     onRealMachine(() => {
       if (!this.#channel.giveTurn(order, turn, () => undefined)) throw new Error("The keeper of PostgreSQL has ended.");

@@ -1,44 +1,71 @@
 import type { Connection } from "../../../sim/tcp/connection.ts";
 import { SocketReader } from "../../../system/ports/socket-reader.ts";
 import { encodeHello, readHello } from "../../../system/ports/tls-hello.ts";
+import type { SocketAddress, Tuning } from "../host/channel.ts";
 import { GSS_REQUEST, SSL_REQUEST } from "../protocol/messages.ts";
 import type { Client } from "./scheduler.ts";
 
 export interface LinkOptions {
   readonly socket: Connection;
-  readonly remote: Client["remote"];
+  readonly remote: SocketAddress | undefined;
+  readonly local: SocketAddress;
   /** Starts a delay before the backend reads what has arrived, if a fault asks for one. @returns false for none. */
   readonly delay: (onEnd: () => void) => boolean;
   /** The backend may be able to go on. */
   readonly onReady: () => void;
+  /** The backend has ended, after TCP gave its client up. */
+  readonly onTimeout: () => void;
+  /** Sees the bytes that the backend receives. */
+  readonly onBytes: (bytes: string) => void;
 }
 
 /** A simulated TCP connection as the client of a backend. It ends the simulated TLS, of which the server knows nothing. */
 export class ClientLink implements Client {
   readonly socket: Connection;
-  readonly remote: Client["remote"];
+  readonly remote: SocketAddress | undefined;
+  readonly local: SocketAddress;
   readonly #reader: SocketReader;
-  readonly #delay: LinkOptions["delay"];
+  readonly #options: LinkOptions;
   /** The first bytes, until the startup message begins. */
   #opening: string | undefined = "";
   /** `waiting` while a delay lasts; `served` from its end until the backend answers. */
   #request: "none" | "waiting" | "served" = "served";
 
-  constructor({ socket, remote, delay, onReady }: LinkOptions) {
+  constructor(options: LinkOptions) {
+    const { socket, remote, local, onReady } = (this.#options = options);
     this.socket = socket;
     this.remote = remote;
-    this.#delay = delay;
-    this.#reader = new SocketReader(socket, { onReadable: onReady });
+    this.local = local;
+    this.#reader = new SocketReader(socket, { onReadable: onReady, onDrain: onReady });
+  }
+
+  get hasLeft(): boolean {
+    return this.socket.hasFin || this.socket.failure !== undefined;
   }
 
   read(bytesMax: number): string | undefined {
     if (!this.socket.isReadable) return this.#reader.isOver ? undefined : "";
-    if (this.#request === "none") this.#request = this.#delay(() => (this.#request = "served")) ? "waiting" : "served";
+    if (this.#request === "none")
+      this.#request = this.#options.delay(() => (this.#request = "served")) ? "waiting" : "served";
     if (this.#request === "waiting") return "";
     const bytes = this.#reader.read(bytesMax - (this.#opening?.length ?? 0));
-    if (bytes === undefined || bytes === "" || this.#opening === undefined) return bytes;
-    const startup = this.#negotiate(this.#opening + bytes);
-    return startup === "" ? this.read(bytesMax) : startup;
+    if (bytes === undefined || bytes === "") return bytes;
+    const forBackend = this.#opening === undefined ? bytes : this.#negotiate(this.#opening + bytes);
+    if (forBackend === "") return this.read(bytesMax);
+    this.#options.onBytes(forBackend);
+    return forBackend;
+  }
+
+  findRoom(): number {
+    const { failure, room } = this.socket;
+    if (failure !== undefined) return -1;
+    if (room === 0) this.#reader.awaitDrain();
+    return room;
+  }
+
+  tune({ keepAlive, userTimeoutMs }: Tuning): void {
+    this.socket.userTimeoutMs = userTimeoutMs;
+    this.socket.keepAlive.set(keepAlive);
   }
 
   write(bytes: string): void {
@@ -47,6 +74,7 @@ export class ClientLink implements Client {
   }
 
   close(): void {
+    if (this.socket.failure === "ETIMEDOUT") this.#options.onTimeout();
     this.socket.close();
   }
 

@@ -7,6 +7,7 @@ import { DEFAULT_PORT, type PostgresConfig } from "../config.ts";
 import { readInitScripts } from "../host/init-scripts.ts";
 import { findInstallation } from "../host/installation.ts";
 import { Keeper } from "../host/keeper.ts";
+import { findIgnoredInSql, findIgnoredReason } from "../ignored-settings.ts";
 import { prepareDatabase } from "./prepare.ts";
 import { ServerProcess, WAL_FILE } from "./server-process.ts";
 
@@ -19,6 +20,11 @@ export function createPostgres(context: LoadContext): Program {
   const fresh = prepareDatabase({ installation, config, scripts, epochMs, cpuLimitMs });
   const keepers = new Map<NodeId, Keeper>();
   const servers = new Map<NodeId, ServerProcess>();
+  const ignored = [
+    ...Object.keys(config.settings ?? {}).filter((name) => findIgnoredReason(name) !== undefined),
+    ...scripts.flatMap(({ text }) => findIgnoredInSql(text)),
+  ];
+  const named = new Set<string>();
   return {
     name: "postgres",
     ambient: "refuse",
@@ -32,7 +38,19 @@ export function createPostgres(context: LoadContext): Program {
       keepers.set(id, keeper);
       if (isEmpty) onRealMachine(() => keeper.data.restore(fresh));
       createWalFile(disk.now);
-      const server = new ServerProcess({ env, machine, keeper, port: config.port ?? DEFAULT_PORT, cpuLimitMs });
+      const onIgnored = (setting: string): void => {
+        if (!named.has(setting)) env.observer.point("postgres.ignored", { setting });
+        named.add(setting);
+      };
+      for (const setting of ignored) onIgnored(setting);
+      const server = new ServerProcess({
+        env,
+        machine,
+        keeper,
+        port: config.port ?? DEFAULT_PORT,
+        cpuLimitMs,
+        onIgnored,
+      });
       servers.set(id, server);
       server.start();
       return server;

@@ -3,19 +3,29 @@
 // Models: one process at a time, in an order of the seed; a switch wherever a process waits; signals, forks and exits as events.
 // Omits: a switch between two waits, and the time of computing.
 import { chargeCpu } from "../../../sim/real-processes.ts";
-import { CHUNK, HEARTBEAT_MS, WAIT_REASONS, type Channel, type Order, type Report } from "../host/channel.ts";
+import { CHUNK, decodeTuning, encodeEnds, HEARTBEAT_MS, WAIT_REASONS } from "../host/channel.ts";
+import type { Channel, Order, Report, SocketAddress, Tuning } from "../host/channel.ts";
 import { POSTMASTER_PID, type Keeper } from "../host/keeper.ts";
 
 export const SIGINT = 2;
 export const SIGTERM = 15;
+/** Room of a client that takes everything. */
+const UNLIMITED = Number.MAX_SAFE_INTEGER;
 
 /** One connection. Bytes are Latin-1 strings. */
 export interface Client {
-  /** An IPv4 address as a number, and a port. A client without them is local, and needs no password. */
-  readonly remote?: { readonly address: number; readonly port: number } | undefined;
+  /** A client without an address is local, and needs no password. */
+  readonly remote?: SocketAddress | undefined;
+  /** The server's end, if the connection is TCP. */
+  readonly local?: SocketAddress;
+  /** True once the client has closed its side or the connection broke, even if bytes are left to read. */
+  readonly hasLeft?: boolean;
   /** @returns the empty string if nothing has arrived, and `undefined` at the end. */
   read(bytesMax: number): string | undefined;
   write(bytes: string): void;
+  /** @returns the number of bytes that `write` may take, or −1 for a broken connection. After a 0, {@link Scheduler.settle} follows a change. */
+  findRoom?(): number;
+  tune?(tuning: Tuning): void;
   close(): void;
 }
 
@@ -50,9 +60,11 @@ interface Process<Peer> {
   signals: number;
   deadlineUs: number;
   waitsFor: (typeof WAIT_REASONS)[number] | "start";
-  /** Bytes of its client that it has not read. It receives more only at 0, so that its write to itself never blocks. */
+  /** Bytes of its client that it has not read. They are few, so that its write to itself never blocks. */
   unread: number;
   isHungUp: boolean;
+  /** True while it waits for room in its client's socket. */
+  isStalled: boolean;
   /** Bytes for its client from the current turn. */
   output: string;
   /** The lock and the holder that it reported last, since it last sent something. */
@@ -144,11 +156,14 @@ export class Scheduler<Peer extends Client = Client> {
   #feed(process: Process<Peer>): void {
     const { pid, client, orders } = process;
     if (pid === POSTMASTER_PID && this.#arriving.length > 0 && !this.#isAccepting) {
-      const { address = 0, port = 0 } = this.#arriving[0]?.remote ?? {};
+      const { remote, local } = this.#arriving[0] ?? {};
       this.#isAccepting = true;
-      orders.push({ order: "connect", a: address, b: port });
+      orders.push({ order: "connect", bytes: encodeEnds(remote, local) });
     }
-    if (client === undefined || process.isHungUp || process.unread > 0) return;
+    if (client === undefined) return;
+    if (process.isStalled && client.findRoom?.() !== 0) return void orders.push({ order: "run" });
+    // client_connection_check_interval sees an end that follows unread bytes.
+    if (process.isHungUp || process.unread > (client.hasLeft === true ? CHUNK : 0)) return;
     const bytes = client.read(CHUNK);
     if (bytes === "") return;
     process.isHungUp = bytes === undefined;
@@ -166,7 +181,9 @@ export class Scheduler<Peer extends Client = Client> {
     const world = this.#world;
     const order = process.orders.shift() ?? { order: "run" };
     const seed = process.waitsFor === "start" ? ([world.uint32(), world.uint32()] as const) : undefined;
-    const turn = { nextPid: this.#nextPid, signals: process.signals, monotonicUs, wallUs: world.wallUs(), seed };
+    const room = process.client?.findRoom?.() ?? UNLIMITED;
+    const turn = { nextPid: this.#nextPid, signals: process.signals, monotonicUs, wallUs: world.wallUs(), room, seed };
+    process.isStalled &&= room === 0;
     process.signals = 0;
     // The next flush may follow within this turn.
     if (order.order === "flushed") process.waitsFor = "event";
@@ -193,6 +210,11 @@ export class Scheduler<Peer extends Client = Client> {
         process.output += bytes;
         process.blockedBy = "";
         return;
+      case "stalls":
+        process.isStalled = true;
+        return;
+      case "tunes":
+        return process.client?.tune?.(decodeTuning(bytes));
       case "signals": {
         const receiver = this.#processes.get(a);
         if (receiver !== undefined) receiver.signals |= 1 << b;
@@ -250,6 +272,7 @@ export class Scheduler<Peer extends Client = Client> {
       waitsFor: "start",
       unread: 0,
       isHungUp: false,
+      isStalled: false,
       output: "",
       blockedBy: "",
       cpuUs: 0,

@@ -6,13 +6,14 @@ import { Hosts } from "../../../sim/tcp/hosts.ts";
 import { tcp } from "../../../sim/tcp/tcp-stack.ts";
 import { FailStopError, FaultlineError, ProcessExit } from "../../../system/ports/errors.ts";
 import type { Machine } from "../../../system/ports/machine.ts";
-import type { NodeEnv, RunningProgram } from "../../../system/ports/node.ts";
+import type { NodeEnv, NodeId, RunningProgram } from "../../../system/ports/node.ts";
 import type { Timer } from "../../../system/ports/timers.ts";
 import type { Message } from "../../../system/ports/transport.ts";
 import { truncate } from "../../../trace/decoder.ts";
 import type { Keeper } from "../host/keeper.ts";
 import { decodeUtf8 } from "../protocol/messages.ts";
 import { normalizeSql } from "../protocol/sql-text.ts";
+import { findIgnoredInSql } from "../ignored-settings.ts";
 import { ClientLink } from "./client-link.ts";
 import { isReadyLine, parseLoggedError } from "./log.ts";
 import { EndlessTurn, Scheduler, SIGINT, SIGTERM, type LockWait } from "./scheduler.ts";
@@ -43,6 +44,8 @@ export interface ServerOptions {
   readonly keeper: Keeper;
   readonly port: number;
   readonly cpuLimitMs: number;
+  /** Receives settings of clients that can have no effect. */
+  readonly onIgnored: (setting: string) => void;
 }
 
 export class ServerProcess implements RunningProgram {
@@ -119,12 +122,19 @@ export class ServerProcess implements RunningProgram {
   }
 
   #admit(socket: Connection): void {
-    const dotted = Hosts.of(this.#options.machine.names).addressOf(socket.peer) ?? "127.0.0.1";
-    const address = dotted.split(".").reduce((sum, part) => sum * 256 + Number(part), 0);
-    // The entries of `finally` are the operator, who needs no password.
-    const remote = isFinalId(socket.peer) ? undefined : { address, port: socket.peerPort };
-    const delay = (onEnd: () => void): boolean => this.#delay(socket, onEnd);
-    this.#scheduler.connect(new ClientLink({ socket, remote, delay, onReady: () => this.#settle() }));
+    const { machine, onIgnored } = this.#options;
+    const findAddress = (id: NodeId): string => Hosts.of(machine.names).addressOf(id) ?? "127.0.0.1";
+    const link = new ClientLink({
+      socket,
+      // The entries of `finally` are the operator, who needs no password.
+      remote: isFinalId(socket.peer) ? undefined : { address: findAddress(socket.peer), port: socket.peerPort },
+      local: { address: findAddress(this.#env.id), port: socket.port },
+      delay: (onEnd) => this.#delay(socket, onEnd),
+      onReady: () => this.#settle(),
+      onTimeout: () => this.#env.observer.point("postgres.timeout", { to: socket.peer }),
+      onBytes: (bytes) => findIgnoredInSql(bytes).forEach((setting) => onIgnored(setting)),
+    });
+    this.#scheduler.connect(link);
     this.#settle();
   }
 
@@ -197,7 +207,8 @@ export class ServerProcess implements RunningProgram {
   #onLog(bytes: string, client: ClientLink | undefined): void {
     if (isReadyLine(bytes)) this.#env.observer.state("postgres", "serving");
     const error = parseLoggedError(bytes);
-    if (error === undefined) return;
+    // A backend that cannot send logs an error that no client receives.
+    if (error === undefined || (error.sqlstate === "08006" && client?.socket.failure !== undefined)) return;
     const { severity, sqlstate } = error;
     const message = truncate(error.message.replaceAll(this.#options.keeper.data.path, "$PGDATA"), TEXT_MAX);
     if (severity === "PANIC" || client === undefined) this.#lastFatal = message;
