@@ -50,7 +50,8 @@ afterAll(() => server.stop());
 type Results = Record<string, unknown>;
 
 async function playBoth(cases: object, more: object = {}): Promise<{ real: Results; simulated: Results }> {
-  const parse = (lines: string[]): Results => Object.fromEntries(lines.map((line) => JSON.parse(line)));
+  const parse = (lines: string[]): Results =>
+    Object.fromEntries(lines.map((line) => JSON.parse(line) as [string, unknown]));
   const names = Object.keys(cases);
   const env = { CASES: names.join(), ...more };
   const output = await server.run([process.execPath, SCRIPT], { ...env, IS_REAL: "1" });

@@ -4,16 +4,17 @@ import { ScenarioError } from "./problems.ts";
  * Text of a file's bytes, without a byte-order mark: UTF-8, or UTF-16 by its mark or by the zeros between its letters. Lines that end as
  * on old Macs end with a line feed, and accents are one with their letters in scenarios.
  *
- * @param family  Of the error's code: what the file is.
+ * @param kind  `DATA` is a setting's file with values in it. Beside line feeds, a carriage return in it is part of a value.
  * @throws {ScenarioError} `SCENARIO_ENCODING` at the first byte that is of another encoding.
  */
-export function decodeText(bytes: Uint8Array, file: string, family: "SCENARIO" | "CONFIG" = "SCENARIO"): string {
+export function decodeText(bytes: Uint8Array, file: string, kind: "SCENARIO" | "CONFIG" | "DATA" = "SCENARIO"): string {
   const encoding = encodingOf(bytes);
   try {
     if (encoding !== "utf-32") {
-      const text = new TextDecoder(encoding, { fatal: true }).decode(bytes).replace(/\r(?!\n)/g, "\n");
+      const raw = new TextDecoder(encoding, { fatal: true }).decode(bytes);
+      const text = kind === "DATA" && raw.includes("\n") ? raw : raw.replace(/\r(?!\n)/g, "\n");
       // Names are compared letter by letter; paths are what the disk has.
-      return family === "SCENARIO" ? text.normalize("NFC") : text;
+      return kind === "SCENARIO" ? text.normalize("NFC") : text;
     }
   } catch {
     // Said below, with the place.
@@ -23,7 +24,7 @@ export function decodeText(bytes: Uint8Array, file: string, family: "SCENARIO" |
   const lines = before.split("\n");
   throw new ScenarioError([
     {
-      code: `${family}_ENCODING`,
+      code: kind === "SCENARIO" ? "SCENARIO_ENCODING" : "CONFIG_ENCODING",
       path: [],
       file,
       line: lines.length,

@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { decodeRecord } from "../../../src/trace/decoder.ts";
 import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
 import { testFolder } from "../../e2e/run-cli.ts";
-import { runWithDatabase, TABLE } from "./database.ts";
+import { createScenario, runWithDatabase, TABLE } from "./database.ts";
 
 const folder = testFolder();
 const ROW1 = "UPDATE t SET v = v + 1 WHERE id = 1";
@@ -54,10 +54,33 @@ describe("config.init", () => {
       /^config\.init:4:1 POSTGRES_INIT: column "nothing" does not exist \(SQLSTATE 42703\)/,
     ],
     [{ init: "SELECT 1;\n\\i other.sql" }, /:2:1 .* \\i other\.sql is not supported/],
+    [{ init: "\\connect host=elsewhere" }, /\\connect host=elsewhere is not supported/],
+    [
+      { init: "CREATE DATABASE a TEMPLATE template0 LOCALE 'xx_XX.utf8'" },
+      /locale xx_XX\.utf8 is not installed.*C\.UTF-8/,
+    ],
+    [{ init: "-- Dumped by pg_dump version 99.1\nSET future = 0" }, /comes from PostgreSQL 99.*config\.bin/],
+    [{ init: "CREATE EXTENSION nothing" }, /Install that extension/],
+    [{ init: "DROP TABLE nothing" }, /SQLSTATE 42P01/],
+    [{ init: "-- PostgreSQL database dump\nCREATE ROLE a; CREATE ROLE a;" }, /SQLSTATE 42710/],
     [{ init: "SELECT pg_sleep(7200)", settings: { autovacuum: false } }, /does not end/],
     [{ settings: { work_mem: "much" } }, /did not start:\n.*invalid value for parameter "work_mem"/],
   ])("refuses %j", async (config, message) => {
     await expect(runWithDatabase({ config })).rejects.toThrow(message);
+  });
+
+  it("follows psql's commands, and skips the limit that newer dumps switch off", async () => {
+    const init = String.raw`SET transaction_timeout = 0; CREATE ROLE "a b" LOGIN SUPERUSER;
+      \c - 'a b'
+      \encoding SQL_ASCII
+      CREATE TABLE t AS SELECT user, current_setting('client_encoding')`;
+    expect((await runWithDatabase({ config: { init }, steps: ["a: TABLE t"] })).lines).toEqual(["a: a b,SQL_ASCII"]);
+  });
+
+  it("reads a file whose lines all end in carriage returns", async () => {
+    folder.write("old.sql", "\\restrict x\rCREATE TABLE t AS SELECT 7;\r");
+    const config = { init: join(folder.path, "old.sql") };
+    expect((await runWithDatabase({ config, steps: ["a: TABLE t"] })).lines).toEqual(["a: 7"]);
   });
 
   it("runs just before the scenario's date", async () => {
@@ -74,6 +97,37 @@ describe("config.init", () => {
     });
     const steps = ["a: SELECT sum(v), (SELECT count(*) FROM pg_database), current_setting('work_mem') FROM t"];
     expect((await runWithDatabase({ steps })).lines).toEqual(["a: 2,3,4MB"]);
+  });
+});
+
+describe("settings", () => {
+  it("are named if they can have no effect, wherever they are given", async () => {
+    const { result } = await runWithDatabase({
+      config: {
+        settings: { log_statement: "all", work_mem: "1MB" },
+        init: "CREATE TABLE t (log_duration int, event_source text); ALTER SYSTEM SET fsync = off; ALTER SYSTEM SET jit = off; ALTER ROLE postgres SET jit_above_cost TO 1",
+      },
+      url: "postgres://postgres@db/postgres?options=-c%20track_io_timing%3Don",
+      steps: ["ab: SET LOCAL log_duration = on", "a: UPDATE t SET event_source = 'a'", "a: SET lock_timeout = 1"],
+    });
+    expect(result.notes?.map((note) => /^The setting (\w+) has no effect on db, because \w/.exec(note)?.[1])).toEqual([
+      "log_statement",
+      "fsync",
+      "jit_above_cost",
+      "track_io_timing",
+      "log_duration",
+    ]);
+  });
+
+  it("of keepalive free the lock of a client that lost its power", async () => {
+    const settings = { tcp_keepalives_idle: 5, tcp_keepalives_interval: 1, tcp_keepalives_count: 3 };
+    const { nodes } = createScenario({ config: { settings }, steps: ["a: BEGIN; LOCK t", 900_000] });
+    const [, next] = createScenario({ steps: [1_000, "b: SELECT count(*) FROM t", 9_000] }).nodes;
+    const faults = [{ kind: "crash", node: "app", at: "1s" }];
+    const scenario = { nodes: [...nodes, { ...next, name: "next" }], faults, duration: "10s" };
+    const { lines, story } = await runWithDatabase({ scenario });
+    expect(lines).toEqual(["b: 2 after 7"]);
+    expect(story).toContain("db ends a session of app, whose connection timed out.");
   });
 });
 

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, statSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { gunzipSync } from "node:zlib";
 import type { LoadContext } from "../../../lab/pack/program.ts";
@@ -10,6 +10,8 @@ import { sha256 } from "./cache.ts";
 const SQL_FILE = /\.sql(\.gz)?$/i;
 /** Files that Docker's image would run or unpack. */
 const UNSUPPORTED = /\.(sh|sql\.(xz|zst))$/i;
+/** The first bytes of the custom and the tar format of pg_dump. */
+const ARCHIVE = /^(PGDMP|toc\.dat\0)/;
 /** The half of a migration that undoes it. */
 const DOWN = /(^|[._-])(down|undo)\.sql$/i;
 
@@ -24,6 +26,7 @@ export function readInitScripts(init: PostgresConfig["init"] = [], onFile: LoadC
   return [init].flat().flatMap((entry) => {
     if (!isInitPath(entry)) return { file: "config.init", text: entry };
     const paths = statSync(entry).isDirectory() ? listSqlFiles(entry) : [entry];
+    if (existsSync(join(entry, "toc.dat"))) throw createArchiveError(entry);
     if (paths.length === 0) throw createInitError(entry, "The folder has no .sql file.");
     return paths.map((path) => {
       if (UNSUPPORTED.test(path))
@@ -34,14 +37,22 @@ export function readInitScripts(init: PostgresConfig["init"] = [], onFile: LoadC
       const bytes = readFileSync(path);
       const file = relative(".", path);
       onFile(resolve(path), sha256(bytes));
-      // The family CONFIG leaves accents as they are.
-      return { file, text: decodeText(/\.gz$/i.test(path) ? gunzipSync(bytes) : bytes, file, "CONFIG") };
+      const content = /\.gz$/i.test(path) ? gunzipSync(bytes) : bytes;
+      if (ARCHIVE.test(content.toString("latin1", 0, 8))) throw createArchiveError(file);
+      return { file, text: decodeText(content, file, "DATA") };
     });
   });
 }
 
 export function createInitError(file: string, message: string, line?: number): ScenarioError {
   return new ScenarioError({ code: "POSTGRES_INIT", file, message, ...(line === undefined ? {} : { line }) });
+}
+
+function createArchiveError(file: string): ScenarioError {
+  return createInitError(
+    file,
+    `This is an archive of pg_dump, not SQL. Convert it: pg_restore --no-owner -f dump.sql ${file}`,
+  );
 }
 
 function listSqlFiles(folder: string): string[] {

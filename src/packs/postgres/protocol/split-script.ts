@@ -1,14 +1,9 @@
+import { parsePsqlCommand, type PsqlCommand } from "./psql-command.ts";
 import { readToken } from "./sql-text.ts";
 
-/** Commands of psql that pg_dump writes or that scripts begin with, and that change nothing here. */
-const HARMLESS = /^\\(restrict|unrestrict|echo|timing|set (ON_ERROR_STOP|ECHO|QUIET|VERBOSITY))\b/;
-const CONNECT = /^\\c(?:onnect)?\s+(?:"([^"]+)"|([^\s;"-][^\s;]*))[\s;]*$/;
 const ROUTINE = /^create (or replace )?(function|procedure) /;
 
-export interface ScriptStep {
-  /** `connect` has the name of a database as its text, and `unknown` a command of psql. */
-  readonly kind: "sql" | "connect" | "unknown";
-  readonly text: string;
+export interface ScriptStep extends PsqlCommand {
   /** From 1. */
   readonly line: number;
   /** The lines that follow a `COPY … FROM STDIN`. */
@@ -26,10 +21,8 @@ export function* splitScript(script: string): Generator<ScriptStep> {
     }
     for (; counted < at; counted++) if (script[counted] === "\n") line++;
     if (first.text === "\\") {
-      const command = script.slice(at, (at = findAfter(script, /\n/g, at).end)).trim();
-      const [, quoted, database = quoted] = CONNECT.exec(command) ?? [];
-      if (database !== undefined) yield { kind: "connect", text: database, line };
-      else if (!HARMLESS.test(command)) yield { kind: "unknown", text: command, line };
+      const command = parsePsqlCommand(script.slice(at, (at = findAfter(script, /\n/g, at).end)).trim());
+      if (command !== undefined) yield { ...command, line };
       continue;
     }
     const { end, readsInput } = findStatementEnd(script, at);

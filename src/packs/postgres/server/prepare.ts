@@ -1,7 +1,7 @@
 // Prepares the files with which every run starts: user, database and `init`. That happens once in a process, outside of any run, on a
 // clock and with random numbers of its own. All seeds therefore start from the same rows.
 import { truncate } from "../../../trace/decoder.ts";
-import { findAccount, type PostgresConfig } from "../config.ts";
+import { DEFAULT_PORT, findAccount, type PostgresConfig } from "../config.ts";
 import { sha256 } from "../host/cache.ts";
 import type { Snapshot } from "../host/data-directory.ts";
 import { loadEmptyCluster } from "../host/empty-cluster.ts";
@@ -12,6 +12,7 @@ import { decodeUtf8 } from "../protocol/messages.ts";
 import { SimpleSession, type QueryResult } from "../protocol/simple-session.ts";
 import { splitScript } from "../protocol/split-script.ts";
 import { formatSettings } from "../settings.ts";
+import { findAdvice, isHarmless } from "./dumps.ts";
 import { EndlessTurn, Scheduler, SIGINT } from "./scheduler.ts";
 
 /** Virtual time that the scripts may spend in waits. */
@@ -49,7 +50,7 @@ function build(recipe: Recipe): Snapshot {
   try {
     const access = `local all all trust\nhost all all all ${config.password === undefined ? "trust" : "scram-sha-256"}\n`;
     const files = new Map(loadEmptyCluster(installation, keeper.data))
-      .set("/postgresql.conf", Buffer.from(formatSettings(config.settings)))
+      .set("/postgresql.conf", Buffer.from(`${formatSettings(config.settings)}port = ${config.port ?? DEFAULT_PORT}\n`))
       .set("/pg_hba.conf", Buffer.from(access));
     keeper.data.restore(files);
     server = new SetupServer(keeper, recipe);
@@ -77,11 +78,13 @@ function formatAccountSql(config: PostgresConfig): string {
 /** A server whose only client is this code, and whose clock jumps to the next deadline while that client waits. */
 class SetupServer {
   readonly #scheduler: Scheduler;
+  readonly #version: string;
   #nowUs = 0;
   #randomState = 1;
   #log = "";
 
-  constructor(keeper: Keeper, { epochMs, cpuLimitMs }: Recipe) {
+  constructor(keeper: Keeper, { epochMs, cpuLimitMs, installation }: Recipe) {
+    this.#version = installation.version;
     this.#scheduler = new Scheduler(keeper, {
       cpuLimitMs,
       monotonicUs: () => this.#nowUs,
@@ -102,22 +105,31 @@ class SetupServer {
 
   /** Runs a script as psql does: in a session of its own, one statement at a time, up to the first error. */
   run({ file, text }: InitScript, account: { readonly user: string; readonly database: string }): void {
-    let session = this.#connect(account);
+    let current = account;
+    let session = this.#connect(current);
     for (const step of splitScript(text)) {
       if (step.kind === "unknown")
-        throw createInitError(file, `The psql command ${step.text} is not supported; only \\connect is.`, step.line);
+        throw createInitError(
+          file,
+          `The psql command ${step.text} is not supported; only \\connect DATABASE [USER] and \\encoding are.`,
+          step.line,
+        );
       if (step.kind === "connect") {
         session.end();
-        session = this.#connect({ ...account, database: step.text });
+        current = { user: step.user ?? current.user, database: step.text || current.database };
+        session = this.#connect(current);
       } else session.query(step.text, step.data);
       const { error } = this.#await(session, () =>
         createInitError(file, `The statement does not end: ${truncate(step.text)}`, step.line),
       );
       if (error === undefined) continue;
+      const failure = { script: text, statement: step.text, error };
+      if (isHarmless(failure, account)) continue;
+      const advice = findAdvice(failure, this.#version);
       const line = step.line + (step.text.slice(0, error.position).match(/\n/g)?.length ?? 0);
       throw createInitError(
         file,
-        `${error.message} (SQLSTATE ${error.sqlstate}), in: ${truncate(step.text.replace(/\s+/g, " "))}`,
+        `${error.message} (SQLSTATE ${error.sqlstate}), in: ${truncate(step.text.replace(/\s+/g, " "))}${advice === undefined ? "" : `\n  ${advice}`}`,
         line,
       );
     }
