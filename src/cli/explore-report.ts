@@ -16,6 +16,8 @@ import { sortRows, type RunStatistics } from "../lab/search/sweep/statistics.ts"
 import { formatCount, plural } from "../lab/report/words.ts";
 import { truncate } from "../trace/decoder.ts";
 import { formatSeconds } from "../trace/units.ts";
+import { findSecrets } from "../lab/secrets/find-secrets.ts";
+import { maskScenario } from "../lab/secrets/scenario-secrets.ts";
 import { formatProblems } from "./console-report.ts";
 import type { WrittenFinding } from "./explore-findings.ts";
 import { pc } from "./output.ts";
@@ -149,7 +151,7 @@ function formatFinding(report: ReportedSweep, group: FailureGroup, number: numbe
 }
 
 function formatShrunk({ input, run, files, faultsBefore, runs, isMinimal }: WrittenFinding): string[] {
-  const faults = (input.faults ?? []).map(({ id: _, ...fault }) =>
+  const faults = (maskScenario(input, findSecrets(run)).faults ?? []).map(({ id: _, ...fault }) =>
     stringify(fault, { collectionStyle: "flow", lineWidth: 0 }).trim(),
   );
   const html = files && join(files.folder, "timeline.html");

@@ -1,5 +1,6 @@
 import { compareRuns } from "../../lab/search/replay.ts";
 import { runAlone } from "../../lab/search/run-alone.ts";
+import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { ScenarioInput } from "../../lab/scenario/model.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { failureText, failureTitle } from "../tests/scenario-failure.ts";
@@ -27,14 +28,14 @@ export const matchers = {
             : `Expected ${nameOf(result)} to hold: ${failureTitle(result)}\n\n${failureText(run)}`,
       };
     }
-    return onRule(result, { rule, verb: "hold", test: ({ verdict }) => verdict === "holds" });
+    return onRule(run, { rule, verb: "hold", test: ({ verdict }) => verdict === "holds" });
   },
 
   toViolate(received: unknown, rule?: string): Matched {
     const run = finishedRun(received);
     const { result } = run;
     if (rule !== undefined)
-      return onRule(result, { rule, verb: "be violated", test: ({ verdict }) => verdict === "violated" });
+      return onRule(run, { rule, verb: "be violated", test: ({ verdict }) => verdict === "violated" });
     const pass = result.verdicts.some(({ verdict }) => verdict === "violated");
     return {
       pass,
@@ -46,8 +47,8 @@ export const matchers = {
   },
 
   toHaveExercised(received: unknown, rule: string): Matched {
-    const { result } = finishedRun(received);
-    return onRule(result, { rule, verb: "be exercised", test: ({ judged }) => judged > 0 });
+    const run = finishedRun(received);
+    return onRule(run, { rule, verb: "be exercised", test: ({ judged }) => judged > 0 });
   },
 
   /** The scenario of this run gives the same run, record for record, when it runs again in this process. */
@@ -82,14 +83,15 @@ interface OnRule {
   readonly test: (verdict: RunResult["verdicts"][number]) => boolean;
 }
 
-function onRule(result: RunResult, { rule, verb, test }: OnRule): Matched {
+function onRule(run: FinishedRun, { rule, verb, test }: OnRule): Matched {
+  const { result } = run;
   const found = verdictOf(result, rule);
   const pass = test(found);
   const name = found.invariant === "" ? found.checker : `${found.checker} (${found.invariant})`;
   return {
     pass,
     message: () =>
-      `Expected ${name} ${pass ? "not " : ""}to ${verb} in ${nameOf(result)}; it ${verdictText(found)}\n  The rule: ${found.rule}`,
+      `Expected ${name} ${pass ? "not " : ""}to ${verb} in ${nameOf(result)}; it ${createMask(run)(verdictText(found))}\n  The rule: ${found.rule}`,
   };
 }
 

@@ -6,8 +6,6 @@ import { maskScenario } from "./scenario-secrets.ts";
 
 /** Fields whose texts are names that programs compare. A password that equals such a name must not change them. */
 const NAMES = new Set(["id", "kind", "node", "role", "program", "checker", "verdict", "code", "file", "type"]);
-/** Fields with the data of users, whose keys mean nothing to us. */
-const USER_DATA = new Set(["facts", "spec"]);
 
 /** Masks everything that a run found. Its scenario stays whole, so that the result can run again. */
 export function maskFindings(result: RunResult, secrets: Secrets): RunResult {
@@ -15,8 +13,8 @@ export function maskFindings(result: RunResult, secrets: Secrets): RunResult {
   const { tool, nodeVersion, scenario, scenarioName, source, masked, seed, files, digest, outcome, timing, ...found } =
     result;
   const mask = (data: unknown, key: string): unknown => {
-    if (key === "config") return maskScenario(data, secrets);
-    if (USER_DATA.has(key)) return maskTexts(data, secrets.maskValues);
+    if (key === "config" || key === "spec") return maskScenario(data, secrets);
+    if (key === "facts") return maskTexts(data, secrets.maskValues);
     if (typeof data === "string") return NAMES.has(key) ? maskKey(data, secrets.maskValues) : secrets.maskValues(data);
     if (typeof data !== "object" || data === null) return data;
     if (Array.isArray(data)) return data.map((item) => mask(item, key));

@@ -16,6 +16,7 @@ interface Entry {
 /** Keys and variables whose values appear in ordinary output. */
 const PUBLIC_NAME = /(^|_|PG)(name|user(name)?|database|db|alias(es)?|program|run|host)$/i;
 const URL_NAMES = /\b([a-z]+):\/\/([^\s:/@]*):\S+@([^\s:/]*)[:\d]*\/?([\w-]*)/;
+const NODE_PLACEHOLDER = /\{(?:id|index|peers)\}/;
 const NAME_MAX = 20;
 
 /** Collects the secrets of a scenario. A file of `envFile` that cannot be read adds none. */
@@ -33,9 +34,9 @@ export function findScenarioSecrets(scenario: unknown, secrets = new Secrets()):
   }
   for (const entry of entries) {
     for (const secret of findOwnSecrets(entry)) secrets.declare(entry.name, secret);
-    if (isTemplate(entry)) continue;
-    if (entry.parent !== "env" && isSecretName(entry.name)) secrets.addCredentials(entry.value);
-    secrets.learn(entry.value);
+    const written = withoutTemplates(entry);
+    if (entry.parent !== "env" && isSecretName(entry.name)) secrets.addCredentials(written);
+    secrets.learn(written);
   }
   return secrets;
 }
@@ -68,16 +69,17 @@ export function maskScenario<Data>(scenario: Data, secrets = findScenarioSecrets
 
 function findOwnSecrets(entry: Entry): string[] {
   const { name, value, parent } = entry;
-  if (parent === "env") return findVariableSecrets(name, value);
-  if (isTemplate(entry)) return [];
+  if (parent === "env") return findVariableSecrets(name, value).flatMap((one) => [one, ...one.split(NODE_PLACEHOLDER)]);
+  const written = withoutTemplates(entry);
+  if (/pass(word)?$/i.test(name) && isSecretName(name)) return written === value ? [value] : [];
   const inUrls: string[] = [];
-  if (value.includes("://")) maskSecrets(value, (secret) => inUrls.push(secret) > 0);
-  return /pass(word)?$/i.test(name) && isSecretName(name) ? [value] : inUrls;
+  if (written.includes("://")) maskSecrets(written, (secret) => inUrls.push(secret) > 0);
+  return inUrls;
 }
 
-/** True if the value says where a secret will come from, as `Bearer {token}` and `keep: { token: json.token }` do. */
-function isTemplate({ value, parent }: Entry): boolean {
-  return parent === "keep" || /\{[\w.]+\}/.test(value);
+/** Hides the parts that only say where a secret will come from, as in `Bearer {token}` and `keep: { token: json.token }`. */
+function withoutTemplates({ value, parent }: Entry): string {
+  return parent === "keep" ? "" : value.replace(/\{[\w.]+\}/g, MASK);
 }
 
 function listEntries(data: unknown, name = "", parent = "", entries: Entry[] = []): Entry[] {
@@ -87,7 +89,9 @@ function listEntries(data: unknown, name = "", parent = "", entries: Entry[] = [
   } else if (typeof data === "number" && parent === "env") entries.push({ name, value: String(data), parent });
   else if (Array.isArray(data)) for (const item of data) listEntries(item, name, parent, entries);
   else if (typeof data === "object" && data !== null)
-    for (const [key, value] of Object.entries(data)) listEntries(value, key, name, entries);
+    for (const [key, value] of Object.entries(data))
+      if (key === "eachPeer") listEntries(value, name, parent, entries);
+      else listEntries(value, key, name, entries);
   return entries;
 }
 

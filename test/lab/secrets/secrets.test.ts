@@ -70,6 +70,11 @@ describe("a known secret", () => {
     expect(maskWith({ A_SECRET: "swordfish" }, "swordf… swordfi")).toBe("•••… swordfi");
   });
 
+  it("is masked beside the placeholders of a node", () => {
+    const env = { A_KEY: "first1Key-{id}", PEERS: { eachPeer: "http://me:second2Key@{id}" } };
+    expect(maskWith(env, "first1Key-api1 second2Key")).toBe("•••api1 •••");
+  });
+
   it("is masked where it overlaps another", () => {
     expect(maskWith({ A_KEY: "first1shared", B_KEY: "shared2second" }, "first1shared2second")).toBe("•••");
   });
