@@ -62,7 +62,8 @@ export async function run(flags: FlagsOf<typeof REPLAY>): Promise<number> {
     people.write(`${foundText(found, fingerprintOf(result, trace))}\n`);
   if (flags.json)
     stdout.write(`${JSON.stringify({ ...comparison, result: maskRun({ result: judged, trace }).result })}\n`);
-  if (report) await writing(reports, () => writeRun(reports, judged, trace, { isBare: settings.bare }));
+  const options = { isBare: settings.bare, shrunkFrom: stored.result?.shrunkFrom };
+  if (report) await writing(reports, () => writeRun(reports, judged, trace, options));
   return judged.exitCode;
 }
 

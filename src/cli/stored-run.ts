@@ -3,6 +3,7 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, extname, join, relative } from "node:path";
 import { generatePlan } from "../lab/plan/run-scenario.ts";
 import { toolVersion } from "../lab/run/tool-version.ts";
+import { fileKind } from "../lab/scenario/load-kinds.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { nearest } from "../trace/nearest.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
@@ -48,7 +49,7 @@ export async function loadStoredRun(path: string, seed: string | undefined): Pro
         "--seed cannot be used with a result, which has its own seed.",
         "a scenario, or a result without --seed",
       );
-    return loadResult(file, result);
+    return loadResult(file, await withPresentSource(result));
   }
   const [loaded, another] = await loadFile(file);
   if (loaded === undefined || another !== undefined)
@@ -144,6 +145,14 @@ function readResult(file: string): RunResult | undefined {
   }
   const { digest, scenario } = (value ?? {}) as { digest?: unknown; scenario?: unknown };
   return typeof digest === "string" && typeof scenario === "object" ? (value as RunResult) : undefined;
+}
+
+/** The file of a finding is not uploaded from CI. The file that it was shrunk from defines the same code. */
+async function withPresentSource(result: RunResult): Promise<RunResult> {
+  const { source, shrunkFrom } = result;
+  if (source === undefined || shrunkFrom === undefined || fileKind(source.path) !== "code") return result;
+  const [original] = hashOf(source.path) === undefined ? await loadFile(shrunkFrom) : [];
+  return original?.source === undefined ? result : { ...result, source: original.source };
 }
 
 async function loadResult(file: string, result: RunResult): Promise<StoredRun> {

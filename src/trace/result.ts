@@ -90,13 +90,10 @@ export interface RunResult {
   readonly nodeVersion: string;
   /** The scenario after defaults, as JSON. */
   readonly scenario: Plain;
-  /** Set if `scenario` has masks in place of secrets, as in `result.json`. The whole scenario is then in `trace.bin`. */
-  readonly masked?: {
-    /** Of the whole scenario. */
-    readonly sha256: string;
-    /** The scenario file in which the secrets are written, by its path from the working directory. */
-    readonly from?: string;
-  };
+  /** Set if `scenario` has masks in place of secrets, as in `result.json`: the hash of the whole one, which is in `trace.bin`. */
+  readonly masked?: { readonly sha256: string };
+  /** Of a stored finding: the file that it was shrunk from. That file has its code and secrets, where its own file is missing. */
+  readonly shrunkFrom?: string;
   readonly scenarioName: string;
   /** Where it came from; `path` is relative to the working directory. */
   readonly source?: {

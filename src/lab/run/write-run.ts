@@ -32,7 +32,7 @@ export function placeOfRun(
 interface WriteOptions {
   readonly name?: string | undefined;
   readonly isBare?: boolean;
-  /** The file that the scenario was shrunk from, in which `replay` finds its secrets. */
+  /** The file that the scenario was shrunk from. */
   readonly shrunkFrom?: string | undefined;
 }
 
@@ -47,7 +47,7 @@ export async function writeRun(
   { name, isBare = false, shrunkFrom }: WriteOptions = {},
 ): Promise<WrittenRun> {
   const secrets = findSecrets({ result: whole, trace });
-  const result = maskResult(whole, secrets, shrunkFrom);
+  const result = maskResult({ ...whole, ...(shrunkFrom !== undefined && { shrunkFrom }) }, secrets);
   const { directory } = placeOfRun(reports, result, trace !== undefined, name);
   await mkdir(directory, { recursive: true });
   await writeWhole(join(directory, "result.json"), `${JSON.stringify(result, undefined, 2)}\n`);

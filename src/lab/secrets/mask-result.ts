@@ -4,14 +4,26 @@ import type { RunResult } from "../../trace/result.ts";
 import { maskKey, maskTexts, type Secrets } from "../../trace/secrets/secrets.ts";
 import { maskScenario } from "./scenario-secrets.ts";
 
+/** Fields by which a run is identified and repeated. */
+const INPUTS = new Set<string>([
+  "tool",
+  "scenario",
+  "scenarioName",
+  "source",
+  "shrunkFrom",
+  "masked",
+  "seed",
+  "files",
+  "digest",
+  "outcome",
+] satisfies (keyof RunResult)[]);
 /** Fields whose texts are names that programs compare. A password that equals such a name must not change them. */
 const NAMES = new Set(["id", "kind", "node", "role", "program", "checker", "verdict", "code", "file", "type"]);
 
 /** Masks everything that a run found. Its scenario stays whole, so that the result can run again. */
 export function maskFindings(result: RunResult, secrets: Secrets): RunResult {
   if (secrets.isEmpty) return result;
-  const { tool, nodeVersion, scenario, scenarioName, source, masked, seed, files, digest, outcome, timing, ...found } =
-    result;
+  const found = Object.entries(result).filter(([key]) => !INPUTS.has(key));
   const mask = (data: unknown, key: string): unknown => {
     if (key === "config" || key === "spec") return maskScenario(data, secrets);
     if (key === "facts") return maskTexts(data, secrets.maskValues);
@@ -20,21 +32,16 @@ export function maskFindings(result: RunResult, secrets: Secrets): RunResult {
     if (Array.isArray(data)) return data.map((item) => mask(item, key));
     return Object.fromEntries(Object.entries(data).map(([name, value]) => [name, mask(value, name)]));
   };
-  return { ...result, ...(mask(found, "") as typeof found) };
+  return { ...result, ...Object.fromEntries(found.map(([key, value]) => [key, mask(value, key)])) };
 }
 
-/**
- * Masks a whole result, for a file or a stream.
- *
- * @param from  The file in which the secrets of its scenario are written.
- */
-export function maskResult(result: RunResult, secrets: Secrets, from = result.source?.path): RunResult {
+/** Masks a whole result, for a file or a stream. */
+export function maskResult(result: RunResult, secrets: Secrets): RunResult {
   if (secrets.isEmpty) return result;
   const shown = maskFindings(result, secrets);
   const scenario = maskScenario(result.scenario, secrets);
   if (canonicalJson(scenario) === canonicalJson(result.scenario)) return shown;
-  const masked = result.masked ?? { sha256: hashWholeScenario(result), ...(from !== undefined && { from }) };
-  return { ...shown, scenario, masked };
+  return { ...shown, scenario, masked: { sha256: hashWholeScenario(result) } };
 }
 
 /** SHA-256 of a result's scenario with its secrets. */

@@ -26,7 +26,8 @@ export async function findWholeScenario(
   { file = "result.json", load = loadData }: StoredPlace = {},
 ): Promise<Plain> {
   if (result.masked === undefined) return result.scenario;
-  const { sha256, from } = result.masked;
+  const { sha256 } = result.masked;
+  const from = result.shrunkFrom ?? result.source?.path;
   const isWhole = (scenario: Plain): boolean => hashWholeScenario({ scenario }) === sha256;
   const kept = trace?.withheld?.scenario;
   if (kept !== undefined && isWhole(kept)) return kept;

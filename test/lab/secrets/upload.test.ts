@@ -51,6 +51,7 @@ beforeAll(() => {
     )
     .replace("env: {", "env: { USES_DB: 1,");
   folder.write("stored.yaml", stored.replace("expect: 201", "expect: 200"));
+  folder.write("careless.ts", `export default ${JSON.stringify(parse(read("careless.yaml")))};\n`);
   mkdirSync(at("reports"));
 });
 
@@ -67,7 +68,7 @@ describe("a service that is careless with its secrets", { timeout: 300_000 }, ()
     run("shrink reports/failing-1 --runs 4", 0);
     for (const shard of [1, 2])
       run(`sweep failing.yaml --seeds 1..2 --shard ${shard}/2 --workers 1 ${reporters("sweep")}`, 1);
-    expect(run(`explore careless.yaml --seeds 1..4 --workers 1 ${reporters("explore")}`, 1)).toContain("replay");
+    expect(run(`explore careless.ts --seeds 1..4 --workers 1 ${reporters("explore")}`, 1)).toContain("replay");
   });
 
   it("has none in the upload of the action or of the first workflow", () => {
@@ -97,6 +98,7 @@ describe("a service that is careless with its secrets", { timeout: 300_000 }, ()
       const [finding = ""] = globSync("download/explore-*/*/result.json", { cwd: folder.path });
       for (const path of ["download/failing-1", finding])
         expect(run(`replay ${path} --no-report`, 1)).toContain("the same run");
+      expect(run(`shrink ${finding} --runs 1`, 0)).toMatch(/wrote .*\.ts/);
     });
 
     it("merges the shards into the bytes of a whole sweep", () => {

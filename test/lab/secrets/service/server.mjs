@@ -1,5 +1,6 @@
 // A service that is careless with its secrets: it sends them, stores them, prints them, and dies with them.
 import { createServer } from "node:http";
+import { URLSearchParams } from "node:url";
 
 const { env } = process;
 const pool = env.USES_DB && new (await import("pg")).default.Pool({ connectionString: env.DATABASE_URL });
@@ -39,7 +40,7 @@ createServer(async (request, response) => {
   try {
     await register(JSON.parse(text));
   } catch (error) {
-    throw new Error(`${error.name} for ${env.DATABASE_URL}, ${env.JWT_SECRET}, ${text}`);
+    throw new Error(`${error.name} for ${env.DATABASE_URL}, ${env.JWT_SECRET}, ${text}`, { cause: error });
   }
   response.writeHead(201, { "set-cookie": `sid=${session}; Path=/` });
   response.end(JSON.stringify({ echo: request.headers.authorization, hook: env.SLACK_WEBHOOK_URL }));
