@@ -1,5 +1,6 @@
 // The secrets of a run. Everything that shows a run to people or writes it gets it from `maskRun`.
 import { replayTrace } from "../../trace/listeners.ts";
+import type { Origins } from "../../trace/origins.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { Secrets } from "../../trace/secrets/secrets.ts";
 import type { Trace } from "../../trace/trace.ts";
@@ -16,7 +17,7 @@ interface Run {
 }
 
 /** The console, the page and the files of a run share one pass over its records. */
-const found = new WeakMap<Trace, Secrets>();
+const found = new WeakMap<Trace, { readonly secrets: Secrets; readonly origins?: Origins | undefined }>();
 
 /** Returns a run with a result that may be shown. Text that is made from its records still needs {@link findSecrets}. */
 export function maskRun<Given extends Run>(run: Given): Given {
@@ -25,12 +26,17 @@ export function maskRun<Given extends Run>(run: Given): Given {
 
 /** Collects the secrets in a run's scenario and files of `envFile`, and with its records those in calls, printed lines and code. */
 export function findSecrets({ result, trace }: Run): Secrets {
-  const known = trace && found.get(trace);
-  if (known !== undefined) return known;
-  const secrets = findScenarioSecrets(trace?.withheld?.scenario ?? result.scenario);
-  if (trace === undefined) return secrets;
-  found.set(trace, secrets);
-  for (const key of listSourceKeys(trace)) secrets.add(key);
+  if (trace === undefined) return findScenarioSecrets(result.scenario);
+  const known = found.get(trace);
+  const secrets = known?.secrets ?? readRecords(result, trace);
+  // An explaining run adds the origins later.
+  if (known === undefined || known.origins !== trace.origins) for (const key of listSourceKeys(trace)) secrets.add(key);
+  found.set(trace, { secrets, origins: trace.origins });
+  return secrets;
+}
+
+function readRecords(result: RunResult, trace: Trace): Secrets {
+  const secrets = findScenarioSecrets(trace.withheld?.scenario ?? result.scenario);
   if (!trace.strings.some((text) => text === "tcp.data" || text === "stdout" || text === "stderr")) return secrets;
   const watcher = new SecretWatcher(secrets, findRunCatalog(result).decoders);
   replayTrace(trace, watcher.listeners);

@@ -23,6 +23,8 @@ const LITERALS = [
   /(:\/\/[^\s:/@]*:)([^\s/]+(?=@)|[^\s/@\d][^\s/@]*…)/g,
   /\b((?:Bearer|Basic) )((?![a-z]+\b)[\w.~+/=-]{8,})/g,
 ];
+const TEMPLATE = new RegExp(String.raw`(\b${NAME}["']?\s*[:=]\s*\x60)([^\x60$]+)(?=\x60)`, "gi");
+const PARAMETER = new RegExp(String.raw`([?&]${NAME}=)([\w%.~+/-]+)`, "gi");
 const PATTERNS = [
   // JSON inside a JSON string, as loggers print it.
   new RegExp(String.raw`(\\"${NAME}\\":\s*\\")((?:(?!\\").)+)`, "gi"),
@@ -52,7 +54,7 @@ export function maskSecrets(text: string, onSecret?: SecretListener): string {
 
 /** Masks only literals, so that `token = sign(user)` stays readable. */
 export function maskSource(line: string, onSecret?: SecretListener): string {
-  return maskMatches(line, LITERALS, onSecret);
+  return maskMatches(line, [...LITERALS, TEMPLATE, PARAMETER], onSecret);
 }
 
 function maskMatches(text: string, patterns: readonly RegExp[], onSecret?: SecretListener): string {

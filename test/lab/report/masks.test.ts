@@ -28,6 +28,8 @@ describe("masks by name", () => {
   ])("leaves %j alone", (text) => expect(maskSecrets(text)).toBe(text));
 
   it("masks only the literals of source code", () => {
+    expect(maskSource('get("http://a/?api_key=abc&b=1")')).toBe('get("http://a/?api_key=•••&b=1")');
+    expect(maskSource("const password = `abc`;")).toBe("const password = `•••`;");
     expect(maskSource('const token = sign(user, { secret: "abc" });')).toBe(
       'const token = sign(user, { secret: "•••" });',
     );

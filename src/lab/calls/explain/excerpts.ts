@@ -1,6 +1,6 @@
 import type { Excerpt, Row } from "../../../trace/explanation.ts";
 import type { Origins } from "../../../trace/origins.ts";
-import { maskSecrets } from "../../../trace/secrets/masks.ts";
+import { maskSource } from "../../../trace/secrets/masks.ts";
 
 const LINES_MAX = 16;
 const FILES_MAX = 2;
@@ -40,17 +40,8 @@ export function cutExcerpts(rows: readonly Row[], sources: Origins["sources"]): 
       file,
       lines: texts.map(({ number, text }) => ({
         number,
-        text: maskLiterals(text.slice(indent, indent + LINE_LENGTH_MAX)),
+        text: maskSource(text.slice(indent, indent + LINE_LENGTH_MAX)),
       })),
     };
   });
-}
-
-/** In code, only a quoted text can be a secret; `token = randomUUID()` is none. */
-function maskLiterals(line: string): string {
-  return line
-    .replace(/(["'`])(?:(?!\1)[^\\]|\\.)*\1/g, (literal) =>
-      /^.[a-z]+:\/\/|Bearer |Basic /.test(literal) ? maskSecrets(literal) : literal,
-    )
-    .replace(/(\w*(?:password|secret|api_?key)\w*["']?\s*[:=]\s*)(["'`])(?:(?!\2)[^\\]|\\.)+\2/gi, "$1$2•••$2");
 }
