@@ -279,6 +279,11 @@ describe("a step with until", () => {
     expect([ran.outcome, ran.findings]).toEqual([outcome, expect.stringMatching(finding)]);
   });
 
+  it("counts an answer that it waits beyond as no failed operation", async () => {
+    const { operations } = await runSteps(JOB, "{ request: GET /, until: 200 }", ONE_ROUND);
+    expect(operations.slice(0, 3).map(({ outcome }) => outcome)).toEqual(["ok", "info", "ok"]);
+  });
+
   it("keeps values of the last answer", async () => {
     const steps = `{ request: GET /, until: 200, keep: { s: json.state } }, { request: "GET /{s}" }`;
     expect((await runSteps(`console.log(q.url); ${JOB}`, steps, ONE_ROUND)).lines.at(-1)).toBe("/done");

@@ -147,6 +147,7 @@ describe("the examples", () => {
     ["deploy/abrupt", "violated", "request"],
     ["deploy/graceful", "holds", ""],
     ["cache/stale", "violated", "linearizable"],
+    ["printing/unpaid", "violated", "is once here and missing there"],
   ])("%s: %s", async (name, outcome, finding) => {
     const ran = await runFile(`examples/${name}.yaml`);
     expect([ran.outcome, ran.findings]).toEqual([outcome, expect.stringContaining(finding)]);

@@ -4,7 +4,7 @@ import { parseExactJson, readDigits, toCanonicalText } from "../../../trace/exac
 import type { Plain } from "../../../trace/plain.ts";
 import { isJsonPath, selectJson, type Content } from "../content.ts";
 import { fillValue, isObject, toText, type Scope } from "../values.ts";
-import { findAwaited, isExpected, type FilledRequest } from "./request.ts";
+import { findAwaited, isExpected, isPending, type FilledRequest } from "./request.ts";
 import type { Step } from "./steps.ts";
 import type { Result } from "./user-agent.ts";
 
@@ -51,7 +51,8 @@ export class OperationJudge {
     const { answer } = result;
     if (as === undefined) {
       if (answer === undefined) return { outcome: result.mayHaveArrived ? "info" : "fail" };
-      return { outcome: isSuccess(this.#step, answer) ? "ok" : answer.status >= 500 ? "info" : "fail" };
+      const isAwaited = answer.status < 500 && isPending(this.#step, result);
+      return { outcome: isAwaited || isSuccess(this.#step, answer) ? "ok" : answer.status >= 500 ? "info" : "fail" };
     }
     if (answer === undefined || answer.status >= 500 || answer.status === 408) return { outcome: "info" };
     if (as.write === undefined) return this.#judgeRead(answer, toText(as.value));
