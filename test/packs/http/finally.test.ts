@@ -1,4 +1,6 @@
 import { describe, expect, it } from "vitest";
+import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
+import { shrink } from "../../../src/lab/search/shrink/shrink.ts";
 import { findDifference } from "../../../src/lab/stack/final-rows.ts";
 import { runStack, runSteps, server } from "./stack.ts";
 
@@ -30,6 +32,21 @@ describe("a final request", () => {
     const keys = "setup: [{ request: GET /lost/k1 }]";
     const ran = await runSteps(ITEMS, "{ request: GET / }", { keys, rest: "finally: [{ request: GET /, equals: 1 }]" });
     expect([ran.outcome, ran.lines.length]).toEqual(["inconclusive", 1]);
+  });
+
+  it("that counts requests keeps them all when a failure is shrunk", async () => {
+    const input: ScenarioInput = {
+      name: "counted",
+      nodes: [{ name: "api", program: "http-stub" }],
+      workload: [{ kind: "http", target: "http://api", rounds: 5, steps: [{ request: "POST /" }] }],
+      faults: [{ kind: "kill", node: "api", at: "100ms" }],
+      finally: [{ request: "GET /count", equals: 5 }],
+    };
+    const target = { fingerprint: "count", time: 31_000_000 };
+    const attempt = ({ faults = [], workload = [] }: ScenarioInput) =>
+      Promise.resolve(faults.length > 0 || workload[0]?.until !== undefined ? target : ("passes" as const));
+    const shrunk = (await shrink({ input, target, attempt })).input;
+    expect([shrunk.faults?.length, shrunk.workload]).toEqual([1, input.workload]);
   });
 
   it("cannot use a name of a round", async () => {

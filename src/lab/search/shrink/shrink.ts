@@ -216,7 +216,9 @@ class Shrinker {
         .filter((one) => one < until && one >= 10_000)
         .sort((a, b) => a - b)) {
         const changed = workload.with(i, { ...entry, until: formatDuration(end) });
-        if (await this.#try({ ...this.best, workload: changed }, "fewer requests")) return this.#dropRequests();
+        // A final check that counts requests fails with fewer of them, whatever the faults.
+        if (await this.#try({ ...this.best, workload: changed }, "fewer requests", finals.length > 0))
+          return this.#dropRequests();
       }
     }
   }

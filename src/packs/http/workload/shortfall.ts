@@ -19,7 +19,7 @@ export function reportShortfall({ observer }: NodeEnv, config: Config, ended: Te
   if (unsentRounds > 0) {
     const asked = (fields.rounds ?? 0) * clients;
     report(
-      `ended after ${asked - unsentRounds} of its ${asked} rounds. Give it a later "until", or a longer "duration".`,
+      `ended after ${asked - unsentRounds} of its ${asked} rounds, because it reached "until" or the end of the run.`,
     );
   }
   if (missedRounds < Math.max(1, TOLERANCE * (rounds + missedRounds))) return;
