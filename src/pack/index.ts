@@ -19,7 +19,7 @@ export { MILD_ANSWER_DELAY, disturbedBy } from "../lab/checkers/views/disturbanc
 export { NODES, type NodeWorld } from "../lab/checkers/views/node-world.ts";
 export type { Views } from "../lab/checkers/views/views.ts";
 export { type Draft, type Drafted, type IncidentDrawing, lasting } from "../lab/pack/incident.ts";
-export type { Chapter, FinalKind, Narrator, NoteWriter } from "../lab/pack/pack.ts";
+export type { Chapter, FinalConfig, FinalKind, Narrator, NoteWriter } from "../lab/pack/pack.ts";
 export type { ComponentRow, Headline, HeadlineFacts } from "../lab/pack/page.ts";
 export { onState, onStates } from "../lab/pack/probe.ts";
 export { type Incident, type Line, StoryLog } from "../lab/pack/story-log.ts";
@@ -49,6 +49,7 @@ export { classifyStatus } from "../trace/calls/http-status.ts";
 export { findIds } from "../trace/calls/overlap.ts";
 export { groupByCluster } from "../trace/clusters.ts";
 export { truncate } from "../trace/decoder.ts";
+export { formatExactJson, parseExactJson, parseExactNumber, readDigits, toCanonicalText } from "../trace/exact-json.ts";
 export { Interner } from "../trace/interner.ts";
 export { type TraceListener, replayTrace } from "../trace/listeners.ts";
 export { nearest } from "../trace/nearest.ts";
