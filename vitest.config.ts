@@ -58,6 +58,7 @@ const REAL = [
   // Runs compared with runs in other processes.
   "test/e2e/cli-corpus.test.ts",
   "test/e2e/closed-runs.test.ts",
+  "test/e2e/code-cache.test.ts",
   "test/e2e/cli-doctor.test.ts",
   // A process for each choice of runs, for each thing that is said of them, and for each way to be wrong.
   "test/e2e/cli-usage.test.ts",

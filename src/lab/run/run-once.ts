@@ -128,6 +128,7 @@ async function attemptRun(
     error ??= describeError(thrown);
   }
   const wallMs = Date.now() - startedAt.getTime();
+  if (!assembled.files.isEmpty) (await import("../../sim/node/loader/code-cache.ts")).saveCompiledCode();
   const signalExit = options.signal?.aborted === true ? Number(options.signal.reason) : undefined;
   const whole = finish(assembled, loaded, {
     seed: options.seed,

@@ -1,7 +1,8 @@
 import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { deserialize, serialize } from "node:v8";
-import { createAtomically, findCacheFolder, sha256 } from "./cache.ts";
+import { createAtomically } from "../../../sim/node/cache-folder.ts";
+import { findCacheFolder, sha256 } from "./cache.ts";
 import type { DataDirectory, Snapshot } from "./data-directory.ts";
 import { describeFailure, runTool, type Installation } from "./installation.ts";
 import { nameLibrary } from "./library.ts";

@@ -2,7 +2,8 @@ import { spawnSync } from "node:child_process";
 import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { createAtomically, findCacheFolder, sha256 } from "./cache.ts";
+import { createAtomically } from "../../../sim/node/cache-folder.ts";
+import { findCacheFolder, sha256 } from "./cache.ts";
 import { createSetupError } from "./setup-error.ts";
 
 const SOURCE = fileURLToPath(new URL("../../../../native/postgres/lockstep.c", import.meta.url));

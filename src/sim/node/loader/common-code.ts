@@ -1,5 +1,5 @@
-import { Script } from "node:vm";
 import { sandbox } from "../patches/sandbox.ts";
+import { compileCached } from "./code-cache.ts";
 import { Edits, scan } from "./scan.ts";
 import { replaceGeneratedImports, replaceImports } from "./es-rewrite.ts";
 import type { Scope } from "./own-globals.ts";
@@ -28,8 +28,15 @@ export function commonBody(filename: string, text: string): (scope: Scope, load:
   let code = compiled.get(filename);
   // Loader hooks may return another text for the same file.
   if (code?.text !== text) {
-    const source = BEFORE + replaceGeneratedImports(withImports(text)).replace(/^#!/, "//") + AFTER;
-    const script = new Script(source, { filename, columnOffset: -BEFORE.length });
+    const { script } = compileCached({
+      ...{ format: "commonjs", filename, text },
+      rewrite: () => {
+        const rewritten = replaceGeneratedImports(withImports(text)).replace(/^#!/, "//");
+        // Most files stay as they are, and need no copy in the cache.
+        return rewritten === text ? undefined : rewritten;
+      },
+      wrap: (rewritten = text) => ({ before: BEFORE, rest: rewritten + AFTER }),
+    });
     code = { text, factory: script.runInThisContext() as Factory };
     compiled.set(filename, code);
   }

@@ -1,5 +1,5 @@
-import { Script } from "node:vm";
 import { sandbox } from "../patches/sandbox.ts";
+import { compileCached } from "./code-cache.ts";
 import type { Scope } from "./own-globals.ts";
 import { rewriteModule, type ModuleShape } from "./es-rewrite.ts";
 
@@ -36,10 +36,13 @@ export function esCode(url: string, text: string): EsCode {
   const compiled = sandbox.cached(createCodeCache);
   let code = compiled.get(url);
   if (code === undefined) {
-    const { before, text: rewritten, ...shape } = rewriteModule(text);
-    const script = new Script(`${before}${rewritten}\n} })`, { filename: url, columnOffset: -before.length });
+    const { script, rewritten } = compileCached({
+      ...{ format: "module", filename: url, text },
+      rewrite: () => rewriteModule(text),
+      wrap: ({ before, text: body }) => ({ before, rest: `${body}\n} })` }),
+    });
     const factory = script.runInThisContext() as Factory;
-    code = { ...shape, body: ({ process, console, globals }) => factory(process, console, globals, globals) };
+    code = { ...rewritten, body: ({ process, console, globals }) => factory(process, console, globals, globals) };
     compiled.set(url, code);
   }
   return code;

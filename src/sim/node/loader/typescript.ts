@@ -3,6 +3,7 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import type { Jiti, TransformOptions } from "jiti";
 import { sandbox } from "../patches/sandbox.ts";
+import { translateCached } from "./code-cache.ts";
 import { IMPORT, META } from "./es-rewrite.ts";
 
 export function isTypeScript(path: string): boolean {
@@ -37,6 +38,10 @@ function createJiti(): Jiti {
  * @throws {SyntaxError}
  */
 export function withoutTypes(path: string, source: string, isModule: boolean): string {
+  return translateCached([path, source, String(isModule)], () => stripTypes(path, source, isModule));
+}
+
+function stripTypes(path: string, source: string, isModule: boolean): string {
   const options: TransformOptions = {
     source,
     filename: path,

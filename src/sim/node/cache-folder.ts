@@ -1,0 +1,34 @@
+// The folder in which commands keep what is slow to make. Code is loaded from it, so only this user may write to it.
+import { randomUUID } from "node:crypto";
+import { lstatSync, mkdirSync, renameSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+
+/** The places for the folder, best first. */
+export function listCacheFolders(): string[] {
+  const { XDG_CACHE_HOME, HOME } = process.env;
+  const home = XDG_CACHE_HOME || (HOME && join(HOME, ".cache"));
+  return [...(home ? [join(home, "faultline")] : []), join(tmpdir(), `faultline-cache-${process.getuid?.() ?? 0}`)];
+}
+
+/** Creates a folder if it is missing. @returns true if no other user can write to it. */
+export function isPrivateFolder(path: string): boolean {
+  try {
+    mkdirSync(path, { recursive: true, mode: 0o700 });
+    const stats = lstatSync(path);
+    return stats.isDirectory() && stats.uid === process.getuid?.() && (stats.mode & 0o222) === 0o200;
+  } catch {
+    return false;
+  }
+}
+
+/** Creates a file under another name first, so that the workers of a sweep never see a part of it. */
+export function createAtomically(path: string, create: (draft: string) => void): void {
+  const draft = `${path}.${randomUUID()}`;
+  try {
+    create(draft);
+    renameSync(draft, path);
+  } finally {
+    rmSync(draft, { force: true });
+  }
+}
