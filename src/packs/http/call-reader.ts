@@ -5,7 +5,7 @@ import {
   type CallReader,
   type CallRequest,
 } from "../../trace/calls/call.ts";
-import { classifyStatus } from "../../trace/calls/http-status.ts";
+import { describeStatus } from "../../trace/calls/http-status.ts";
 import { findIds } from "../../trace/calls/overlap.ts";
 import { getHeader, RequestParser, ResponseParser, type RequestHead } from "./parser.ts";
 
@@ -150,7 +150,7 @@ export class HttpCallReader implements CallReader {
       const request = this.#unanswered.shift();
       if (request === undefined) continue;
       const text = `${status} ${reason}`.trimEnd();
-      found.push({ request, text, kind: text, outcome: classifyStatus(status), details });
+      found.push({ request, text, kind: text, ...describeStatus(status), details });
       this.#isUpgraded = status === 101 || (status < 300 && request.operation.startsWith("CONNECT "));
       if (this.#isUpgraded) break;
     }

@@ -29,6 +29,7 @@ const LIFETIME_UNITS: Readonly<Record<string, number>> = {
 };
 /** Errors of a working server, which clients expect. */
 const EXPECTED_ERROR = /^(NOSCRIPT|BUSYGROUP|BUSYKEY|MOVED|ASK|EXECABORT|NOPROTO|ERR unknown (sub)?command)\b/;
+const UNAVAILABLE = /^(LOADING|MASTERDOWN|CLUSTERDOWN|TRYAGAIN|NOREPLICAS|MISCONF)\b/;
 const SUBSCRIPTION = /^[ps]?(un)?subscribe$/;
 const PUBLICATION = /^[ps]?message$/;
 /** Commands after which replies no longer follow requests one by one. */
@@ -211,13 +212,20 @@ export class RespCallReader implements CallReader {
 
 function createAnswer(request: Command, { type, text, items }: RespValue): CallAnswer {
   const shown = items === undefined ? truncate(text ?? "nil") : `list of ${items.length}`;
-  if (type === "-" || type === "!")
-    return { request, text: shown, outcome: EXPECTED_ERROR.test(shown) ? "rejected" : "failed" };
+  if (type === "-" || type === "!") {
+    const outcome = EXPECTED_ERROR.test(shown) ? "rejected" : "failed";
+    return { request, text: shown, outcome, ...(UNAVAILABLE.test(shown) && { isUnavailable: true }) };
+  }
   const isEmpty = items === undefined && (text === undefined || (type === ":" && text === "0"));
   // With GET, SET answers the former value: nil if NX let it write.
   const returnsFormer = request.name === "SET" && request.hasOption("GET");
   const didNothing = returnsFormer
     ? request.hasOption(isEmpty ? "XX" : "NX")
     : isEmpty && CONDITIONAL.test(request.name);
-  return { request, text: shown, outcome: didNothing ? "rejected" : "ok" };
+  const answer = { request, text: shown, outcome: didNothing ? "rejected" : "ok" } as const;
+  if (!isEmpty) return answer;
+  // A key under WATCH has changed.
+  if (request.name === "EXEC") return { ...answer, isConflict: true };
+  const takesLock = request.name === "SET" ? didNothing : SCRIPT.test(request.name);
+  return takesLock && request.lifetimesMs.length > 0 ? { ...answer, isLocked: true } : answer;
 }

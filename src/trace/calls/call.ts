@@ -41,6 +41,12 @@ export interface CallRequest {
   readonly isTentative?: boolean;
   /** The tentative requests of its connection whose effects it makes permanent. */
   readonly commits?: readonly CallRequest[] | undefined;
+  /** The operations of a request that has several. Patterns of `at-most-once` match each of them. */
+  readonly parts?: readonly CallRequest[] | undefined;
+  /** The result of its transaction, as far as the answers have shown it. Without it, its own answer decides. */
+  readonly fate?: Fate | undefined;
+  /** The prepared transaction that it ends. */
+  readonly resolves?: { readonly name: string; readonly isCommit: boolean } | undefined;
   /** Its parts in the terms of its protocol, for people. SQL has `text` and `parameters`. */
   readonly details?: CallDetails;
   /** A key by which a server may recognise a repetition. */
@@ -50,6 +56,14 @@ export interface CallRequest {
   /** Returns the values in it and in its answer that reports must not show, if only its protocol identifies them. */
   findSecrets?(answer?: Omit<CallAnswer, "request">): readonly CallSecret[];
 }
+
+/** `by` is the request that ended the transaction. A prepared one waits for a request that resolves its `name`, on any connection. */
+export type Fate =
+  | { readonly type: "open" }
+  | { readonly type: "none" }
+  | { readonly type: "unknown" }
+  | { readonly type: "committed"; readonly by: CallRequest | undefined }
+  | { readonly type: "prepared"; readonly by: CallRequest; readonly name: string };
 
 export interface CallSecret {
   readonly value: string;
@@ -66,6 +80,14 @@ export interface CallAnswer {
   readonly kind?: string;
   /** `ok`: the server did it. `rejected`: a working server did nothing, as with 404. `failed`: the server could not, as with 503. */
   readonly outcome: "ok" | "rejected" | "failed";
+  /** True for an error that another request causes, such as a deadlock or a duplicate key. No fault excuses it. */
+  readonly isConflict?: boolean;
+  /** True if the server gave up after a time limit. */
+  readonly isTimeout?: boolean;
+  /** True if the server declines all work for now, as with 503. */
+  readonly isUnavailable?: boolean;
+  /** True if the request asked for a lock with a lifetime, and did not get it. */
+  readonly isLocked?: boolean;
   /**
    * Its parts in the terms of its protocol, for people. SQL has `tag`, `rowCount`, `columns`, the first `rows`, `sqlstate`,
    * `message`, and `transaction`: `idle`, `open` or `failed`.

@@ -1,12 +1,15 @@
 import type { CallAnswer } from "./call.ts";
 
-/** The outcome that an HTTP status stands for. With 307 and 308, the client is to repeat the request elsewhere. */
-export function classifyStatus(status: number): CallAnswer["outcome"] {
-  if (status >= 500) return "failed";
-  return status >= 400 || status === 307 || status === 308 ? "rejected" : "ok";
+/** The facts of an answer that its HTTP status states. */
+export function describeStatus(status: number): Omit<CallAnswer, "request" | "text"> {
+  const outcome = classifyStatus(status);
+  if (status === 409 || status === 412) return { outcome, isConflict: true };
+  if (status === 408 || status === 504) return { outcome, isTimeout: true };
+  return status === 502 || status === 503 ? { outcome, isUnavailable: true } : { outcome };
 }
 
-/** True for a request to Node's own HTTP server that may be a long poll. */
-export function mayBePoll(operation: string): boolean {
-  return operation.startsWith("GET ");
+/** The outcome that an HTTP status stands for. With 307 and 308, the client is to repeat the request elsewhere. */
+function classifyStatus(status: number): CallAnswer["outcome"] {
+  if (status >= 500) return "failed";
+  return status >= 400 || status === 307 || status === 308 ? "rejected" : "ok";
 }

@@ -3,7 +3,7 @@ import type { TraceListener } from "../listeners.ts";
 import type { DeliveredRecord, PointRecord, SentRecord, TraceRecord } from "../record.ts";
 import { type Call, type CallEvent, type CallPhase, type CallRequest, nameConnection } from "./call.ts";
 import { Conversation } from "./conversation.ts";
-import { classifyStatus } from "./http-status.ts";
+import { describeStatus } from "./http-status.ts";
 
 type OpenCall = { -readonly [Key in keyof Call]: Call[Key] };
 
@@ -162,7 +162,7 @@ export class CallTracker implements TraceListener {
       const [call] = waiting;
       if (call === undefined) return;
       const status = Number(fields["status"]);
-      call.answered = { ...event, text: `${status}`, kind: `${status}`, outcome: classifyStatus(status) };
+      call.answered = { ...event, text: `${status}`, kind: `${status}`, ...describeStatus(status) };
       this.#emit(call, "answered");
     } else if (name === "call.waits") {
       const [call] = waiting;

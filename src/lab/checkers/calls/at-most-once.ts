@@ -1,12 +1,14 @@
-import type { Call, CallEvent } from "../../../trace/calls/call.ts";
+import type { Call } from "../../../trace/calls/call.ts";
 import type { OnceRule } from "../../../trace/calls/once-rule.ts";
 import { createCallMatcher, parseCallPattern, type CallPattern } from "../../../trace/calls/pattern.ts";
 import { truncate } from "../../../trace/decoder.ts";
 import type { PointRecord } from "../../../trace/record.ts";
 import { formatSeconds } from "../../../trace/units.ts";
+import type { Violation } from "../../../trace/verdict.ts";
 import { defineChecker, type Checker, type CheckerContext, type CheckerFold } from "../checker.ts";
 import { textOf } from "../views/fields.ts";
 import { callsView, formatCall } from "./calls-view.ts";
+import { Effects, type Attempt, type Effect } from "./effects.ts";
 
 // eslint-disable-next-line no-control-regex -- Colour codes begin with ESC.
 const COLOURS = /\u001b\[[\d;]*m/g;
@@ -70,19 +72,14 @@ function readLogMessage(line: string): string | undefined {
   }
 }
 
-/**
- * A call had an effect if its server reports one, or else if it answered with success. Where only the server could know, a
- * second call leaves the run undecided.
- */
+/** Decides at the end of the run, when all transactions have ended. Where only the server could know, a second call leaves it undecided. */
 class OnceCalls implements CheckerFold {
   readonly #context: CheckerContext;
   readonly #pattern: CallPattern;
   readonly #by: readonly string[];
-  /** Calls that reached their servers, by key. */
-  readonly #received = new Map<string, Call[]>();
-  readonly #keys = new WeakMap<Call, string>();
-  /** Servers that report their effects. */
-  readonly #reporting = new Set<string>();
+  readonly #effects = new Effects();
+  /** Requests that reached their servers, by key. */
+  readonly #received = new Map<string, Attempt[]>();
   /** A few calls that the pattern did not match, for the message if none does. */
   readonly #others = new Set<string>();
   #withoutKey: string | undefined;
@@ -95,14 +92,19 @@ class OnceCalls implements CheckerFold {
     const matches = createCallMatcher(pattern, names);
     const reachesServer = createCallMatcher({ ...pattern, from: "*", operation: "*" }, names);
     context.views.of(callsView).listen((call, phase) => {
-      if (phase === "effect") this.#reporting.add(call.to);
-      if (phase === "effect" || phase === "answered")
-        for (const one of [call, ...(call.commits ?? [])]) this.#judge(one);
+      if (phase === "effect") this.#effects.onReported(call);
+      if (phase === "answered") this.#effects.onAnswered(call);
       if (phase !== "received") return;
       const { from, to, request } = call;
-      if (matches(from, to, request.operation)) this.#add(call);
-      else if (this.#others.size < 6 && reachesServer(from, to, ""))
-        this.#others.add(`${from} -> ${to} ${request.kind}`);
+      if (!reachesServer(from, to, "")) return;
+      this.#effects.onReceived(call);
+      const parts = request.parts ?? [request];
+      const matching = parts.filter(({ operation }) => matches(from, to, operation));
+      // A pattern may span several parts, and then means the first.
+      if (matching.length === 0 && parts.length > 1 && matches(from, to, request.operation))
+        matching.push(...parts.slice(0, 1));
+      for (const part of matching) this.#add({ call, request: part });
+      if (matching.length === 0 && this.#others.size < 6) this.#others.add(`${from} -> ${to} ${request.kind}`);
     });
   }
 
@@ -111,7 +113,16 @@ class OnceCalls implements CheckerFold {
   }
 
   end(): void {
-    const doubt = this.#withoutKey ?? this.#findDoubt();
+    const repeated = [...this.#received].flatMap(([key, attempts]) =>
+      attempts.length > 1
+        ? { key, attempts: attempts.map((one) => ({ ...one, effect: this.#effects.find(one) })) }
+        : [],
+    );
+    const violations = repeated.flatMap(({ key, attempts }) => this.#findViolation(key, attempts) ?? []);
+    const [first] = violations.sort((a, b) => a.record - b.record);
+    if (first !== undefined) return this.#context.violated(first);
+    const doubts = repeated.flatMap(({ key, attempts }) => this.#findDoubt(key, attempts) ?? []);
+    const doubt = this.#withoutKey ?? doubts[0];
     if (doubt !== undefined) this.#context.inconclusive(doubt);
     if (this.#received.size > 0) return;
     const { to, operation } = this.#pattern;
@@ -119,62 +130,55 @@ class OnceCalls implements CheckerFold {
     this.#context.inconclusive(`no call to ${to} matched "${operation}"; ${seen}`);
   }
 
-  #add(call: Call): void {
-    const { request } = call;
+  #add(attempt: Attempt): void {
+    const { call, request } = attempt;
     const values =
       this.#by.length === 0
         ? [request.field?.("") ?? request.operation]
         : this.#by.map((name) => request.field?.(name));
     const missing = this.#by[values.indexOf(undefined)];
     if (missing !== undefined) {
-      this.#withoutKey ??= `${formatCall(call)} at ${formatSeconds(call.sent.time)} has no ${missing}`;
+      this.#withoutKey ??= `${formatCall({ ...call, request })} at ${formatSeconds(call.sent.time)} has no ${missing}`;
       return;
     }
     const key = values.map((value) => JSON.stringify(value)).join(", ");
-    const calls = this.#received.get(key) ?? [];
-    calls.push(call);
-    this.#received.set(key, calls);
-    this.#keys.set(call, key);
+    const attempts = this.#received.get(key) ?? [];
+    attempts.push(attempt);
+    this.#received.set(key, attempts);
     this.#context.judged();
-    // A server may answer before the whole request has arrived.
-    this.#judge(call);
   }
 
-  #judge(call: Call): void {
-    const key = this.#keys.get(call);
-    const effect = findEffect(call);
-    if (key === undefined || effect === undefined) return;
-    const first = this.#received.get(key)?.find((one) => one !== call && findEffect(one) && !mayBeMerged(one, call));
-    const earlier = first && findEffect(first);
-    if (first === undefined || earlier === undefined) return;
-    const what = this.#formatKey(key);
-    const unheard = first.returned === undefined ? `; ${first.from} had not received the first answer` : "";
-    this.#context.violated({
-      ...effect,
-      nodes: [...new Set([first.from, call.from, call.to])],
-      message: `${formatCall(call)} took effect twice for ${what}, at ${formatSeconds(earlier.time)} and at ${formatSeconds(effect.time)}${unheard}`,
-      expected: `one effect for ${what}`,
-      observed: "two effects",
-      related: [first.sent.record, earlier.record, call.sent.record],
-    });
-  }
-
-  #findDoubt(): string | undefined {
-    for (const [key, calls] of this.#received) {
-      const isUnknown = ({ to, request, answered, commit }: Call): boolean =>
-        request.isTentative === true
-          ? answered?.outcome === "ok" && commit?.received !== undefined && isUnknown(commit)
-          : answered === undefined && !this.#reporting.has(to);
-      const [first, second] = calls.filter((call) => findEffect(call) !== undefined || isUnknown(call));
-      if (first === undefined || second === undefined) continue;
-      const silent = calls.find(isUnknown);
-      const why =
-        silent === undefined
-          ? `both have one idempotency key, and only ${second.to} knows if it honoured that`
-          : `${silent.to} never answered the one of ${formatSeconds(silent.sent.time)}`;
-      return `${formatCall(second)} arrived twice for ${this.#formatKey(key)}, and may have taken effect twice: ${why}. Judge a line that the server prints, with { at-most-once: { line } }`;
+  #findViolation(key: string, attempts: readonly Judged[]): Violation | undefined {
+    const done = attempts
+      .flatMap(({ call, request, effect }) => (typeof effect === "object" ? { call, request, effect } : []))
+      .sort((a, b) => a.effect.record - b.effect.record);
+    for (const [i, { call, request, effect }] of done.entries()) {
+      const first = done.slice(0, i).find((one) => !mayBeMerged(one.call, call));
+      if (first === undefined) continue;
+      const what = this.#formatKey(key);
+      const { from, sent, returned } = first.call;
+      const isHeard = first.call === call || (returned?.record ?? Infinity) < effect.record;
+      return {
+        record: effect.record,
+        time: effect.time,
+        nodes: [...new Set([from, call.from, call.to])],
+        message: `${formatCall({ ...call, request })} took effect twice for ${what}, at ${formatSeconds(first.effect.time)} and at ${formatSeconds(effect.time)}${isHeard ? "" : `; ${from} had not received the first answer`}`,
+        expected: `one effect for ${what}`,
+        observed: "two effects",
+        related: [sent.record, first.effect.record, call.sent.record],
+      };
     }
     return undefined;
+  }
+
+  #findDoubt(key: string, attempts: readonly Judged[]): string | undefined {
+    const [, second] = attempts.filter(({ effect }) => effect !== undefined);
+    if (second === undefined) return undefined;
+    const { call, request } = second;
+    const [why = `both have one idempotency key, and only ${call.to} knows if it honoured that`] = attempts.flatMap(
+      ({ effect }) => (typeof effect === "string" ? effect : []),
+    );
+    return `${formatCall({ ...call, request })} arrived twice for ${this.#formatKey(key)}, and may have taken effect twice: ${why}. Judge a line that the server prints, with { at-most-once: { line } }`;
   }
 
   #formatKey(key: string): string {
@@ -182,11 +186,7 @@ class OnceCalls implements CheckerFold {
   }
 }
 
-function findEffect({ request, effect, answered, commit }: Call): CallEvent | undefined {
-  if (request.isTentative === true) return answered?.outcome === "ok" ? commit && findEffect(commit) : undefined;
-  const event = effect === undefined ? answered?.outcome === "ok" && answered : effect.hasHappened && effect;
-  return event === false ? undefined : { time: event.time, record: event.record };
-}
+type Judged = Attempt & { readonly effect: Effect };
 
 /** True if a server that reports no effects may have recognised one call as a repetition of the other. */
 function mayBeMerged(a: Call, b: Call): boolean {

@@ -11,8 +11,8 @@ import {
   type WireMessage,
 } from "./messages.ts";
 import { normalizeSql } from "./sql-text.ts";
-import { createAnswer, ROWS_MAX, Statement, type Reply, type TransactionStatus } from "./statement.ts";
-import { TransactionLog } from "./transaction.ts";
+import { classifyError, createAnswer, ROWS_MAX, Statement, type Reply, type TransactionStatus } from "./statement.ts";
+import { FateLog, TransactionLog } from "./transaction.ts";
 
 const STATUSES: Readonly<Record<string, TransactionStatus>> = { I: "idle", T: "open", E: "failed" };
 
@@ -45,6 +45,7 @@ export class PostgresCallReader implements CallReader {
   readonly #requests = new MessageParser();
   readonly #answers = new MessageParser();
   readonly #transaction = new TransactionLog();
+  readonly #fates = new FateLog();
   readonly #batches: Batch[] = [];
   readonly #statements = new Map<string, Prepared>();
   readonly #portals = new Map<
@@ -140,7 +141,11 @@ export class PostgresCallReader implements CallReader {
     const portal = this.#portals.get(name);
     if (portal === undefined) return undefined;
     const { prepared, statement, values } = portal;
-    if (!statement.isPartial) return createPending(new Statement(prepared.sql, values, offset), "execute", prepared);
+    if (!statement.isPartial) {
+      const fetch = new Statement(prepared.sql, values, offset);
+      fetch.fate = { type: "none" };
+      return createPending(fetch, "execute", prepared);
+    }
     statement.isPartial = false;
     return undefined;
   }
@@ -174,6 +179,8 @@ export class PostgresCallReader implements CallReader {
     if (batch === undefined) return;
     const call = batch.calls[batch.next];
     if (type === "Z") {
+      const last = batch.calls.at(-1)?.request;
+      this.#fates.finish(body === "I", last instanceof Statement ? last : undefined);
       this.#finish(this.#batches.splice(0, 1), found, STATUSES[body]);
       if (body === "I" && this.#batches.length === 0) this.#transaction.reset();
     } else if (type === "E") this.#onError(batch, parseError(body), found);
@@ -185,13 +192,19 @@ export class PostgresCallReader implements CallReader {
     else if (type === "G" && call?.endsWith === "execute") this.#ignoreSync(batch);
     if (call === undefined) return;
     if (type === "D" && call.rows.length < ROWS_MAX) call.rows.push(parseDataRow(body));
-    else if (type === "C") call.tags.push(new BodyReader(body).text());
+    else if (type === "C") this.#onComplete(call, new BodyReader(body).text());
+    else if (type === "s" && call.request instanceof Statement) this.#fates.complete(call.request, "", call.request);
     const isComplete = call.endsWith === "execute" ? "CIs".includes(type) : call.endsWith === "parse" && type === "1";
     if (!isComplete) return;
     this.#described = call.endsWith === "parse" ? call.prepared : undefined;
     batch.next++;
     // The client asked with Flush, and waits.
     if (!batch.isClosed) this.#answerOpen(batch, found);
+  }
+
+  #onComplete({ request, tags }: Pending, tag: string): void {
+    if (request instanceof Statement) this.#fates.complete(request.parts?.[tags.length] ?? request, tag, request);
+    tags.push(tag);
   }
 
   #onColumns(call: Pending | undefined, columns: readonly string[]): void {
@@ -205,6 +218,12 @@ export class PostgresCallReader implements CallReader {
   #onError(batch: Batch, error: ServerError, found: CallAnswer[]): void {
     const { calls } = batch;
     const failed = Math.min(batch.next, calls.length - 1);
+    const unfinished = calls
+      .slice(batch.next)
+      .flatMap(({ request, tags }) =>
+        request instanceof Statement ? (request.parts ?? [request]).slice(tags.length) : [],
+      );
+    this.#fates.fail(unfinished, classifyError(error).isConflict === true);
     const committed = calls.findLastIndex(({ tags }) => tags.includes("COMMIT"));
     calls.forEach((call, i) => {
       if (i === failed) call.error = error;

@@ -61,6 +61,20 @@ export function normalizeSql(sql: string, masksLiterals = false): string {
   return splitStatements(sql, masksLiterals).join("; ");
 }
 
+/** The statements of a text as they are written, without empty ones. */
+export function cutStatements(sql: string): string[] {
+  const statements: string[] = [];
+  let start: number | undefined;
+  for (const token of tokenize(sql)) {
+    if (token.text !== ";") start ??= token.kind === "space" ? undefined : token.start;
+    else if (start !== undefined) {
+      statements.push(sql.slice(start, token.start));
+      start = undefined;
+    }
+  }
+  return start === undefined ? statements : [...statements, sql.slice(start)];
+}
+
 /** The statements of a text, each as {@link normalizeSql} writes it. */
 export function splitStatements(sql: string, masksLiterals = false): string[] {
   const statements: string[][] = [[]];

@@ -1,16 +1,22 @@
-import type { CallAnswer, CallDetails, CallRequest, CallSecret } from "../../../trace/calls/call.ts";
+import type { CallAnswer, CallDetails, CallRequest, CallSecret, Fate } from "../../../trace/calls/call.ts";
 import { truncate } from "../../../trace/decoder.ts";
 import { decodeValue, type ServerError } from "./messages.ts";
 import { findColumnValues } from "./sql-secrets.ts";
 import { findAssignment, findSubject, inlineParameters, isReading } from "./sql-subject.ts";
-import { normalizeSql } from "./sql-text.ts";
+import { cutStatements, normalizeSql } from "./sql-text.ts";
 
 export const ROWS_MAX = 5;
 /** Length of a parameter or a column for people. */
 const VALUE_MAX = 200;
 const PARAMETERS_SHOWN = 20;
 /** Classes of SQLSTATE that show a server or a connection in trouble, and the error of a transaction that was never rolled back. */
-const FAILURE = /^(08|28|3D|53|57|58|XX|25P0[23])/;
+const FAILURE = /^(08|28|3D|53|57|58|XX|25P0[234]|25006)/;
+/** Duplicate, excluded and foreign keys, deadlocks and serialization failures, and objects that another session created first. */
+const CONFLICT = /^(23505|23P01|23503|23001|40001|40P01|40002|42P0[467]|42710)$/;
+/** A cancelled statement, and the time limits of idle sessions and of transactions. */
+const TIMEOUT = /^(57014|57P05|25P0[34])$/;
+/** A server that starts, stops, or has no free connection. */
+const UNAVAILABLE = /^(57P0[123]|53300)$/;
 const WAITS = /\bpg_(sleep\w*|advisory_(xact_)?lock\w*)\s*\(/i;
 
 type Values = readonly (string | null)[];
@@ -22,7 +28,10 @@ export class Statement implements CallRequest {
   isPartial = false;
   isTentative = false;
   commits: readonly CallRequest[] | undefined;
+  fate: Fate | undefined;
+  resolves: CallRequest["resolves"];
   readonly #values: Values;
+  #parts: readonly Statement[] | undefined;
   #operation: string | undefined;
 
   constructor(sql: string, values: Values = [], offset = 0) {
@@ -37,6 +46,12 @@ export class Statement implements CallRequest {
     const shown = formatValues(this.#values.slice(0, PARAMETERS_SHOWN)).map((value) => value ?? "NULL");
     if (this.#values.length > PARAMETERS_SHOWN) shown.push("…");
     return (this.#operation = normalizeSql(this.sql) + (shown.length === 0 ? "" : ` [${shown.join(", ")}]`));
+  }
+
+  /** Only a simple query can have several statements, so they have no parameters. */
+  get parts(): readonly Statement[] | undefined {
+    this.#parts ??= /;\s*\S/.test(this.sql) ? cutStatements(this.sql).map((sql) => new Statement(sql)) : [];
+    return this.#parts.length > 1 ? this.#parts : undefined;
   }
 
   get kind(): string {
@@ -113,16 +128,24 @@ export function createAnswer(request: CallRequest, reply: Reply, transaction?: T
     ...(error && { sqlstate: error.sqlstate, message: error.message }),
     ...(transaction && { transaction }),
   };
-  if (error !== undefined) {
-    const outcome = error.isFatal || FAILURE.test(error.sqlstate) ? "failed" : "rejected";
-    return { request, text: truncate(`${error.sqlstate} ${error.message}`), outcome, details };
-  }
+  if (error !== undefined)
+    return { request, text: truncate(`${error.sqlstate} ${error.message}`), ...classifyError(error), details };
   if (undone !== undefined) return { request, text: undone, outcome: "rejected", details };
   const text = truncate(describeResult(tags, shown));
   // The COMMIT of a failed transaction answers ROLLBACK.
   const isUndone = request.commits !== undefined && !tags.includes("COMMIT");
   const changesNothing = tags.length > 0 && tags.every((one) => /^(INSERT 0|UPDATE|DELETE|MERGE) 0$/.test(one));
   return { request, text, outcome: isUndone || changesNothing ? "rejected" : "ok", details };
+}
+
+export function classifyError({ sqlstate, message, isFatal }: ServerError): Omit<CallAnswer, "request" | "text"> {
+  const outcome = isFatal || FAILURE.test(sqlstate) ? "failed" : "rejected";
+  // One code stands for NOWAIT and for lock_timeout.
+  const isLocked = sqlstate === "55P03";
+  if (TIMEOUT.test(sqlstate) || (isLocked && message.includes("timeout")))
+    return { outcome: "failed", isTimeout: true };
+  if (CONFLICT.test(sqlstate) || isLocked) return { outcome, isConflict: true };
+  return UNAVAILABLE.test(sqlstate) ? { outcome, isUnavailable: true } : { outcome };
 }
 
 /** Such as `SELECT 2: (7, 950), (8, 1050)`. */
