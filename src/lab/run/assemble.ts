@@ -14,6 +14,7 @@ import { listClusters, SeparateClusters } from "./clusters.ts";
 import { checkerRequest, declaredStateKeys, faultFacts } from "./checks.ts";
 import { Expectations } from "./expectations.ts";
 import { Notes } from "./notes.ts";
+import { SimulatorLimits } from "./simulator-limits.ts";
 import { PrintedLines } from "./printed-lines.ts";
 import { ObserveWatch } from "./observed.ts";
 import { OutcomeCounter } from "./outcome.ts";
@@ -66,6 +67,7 @@ export interface AssembledRun {
   readonly printed: PrintedLines;
   readonly notes: Notes;
   readonly separate: SeparateClusters;
+  readonly limits: SimulatorLimits;
   readonly nodes: RunResult["nodes"];
   readonly files: RunFiles;
   readonly origins: OriginLog | undefined;
@@ -92,6 +94,7 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
   const observed = new ObserveWatch(scenario);
   const printed = new PrintedLines(observed.triggers);
   const notes = new Notes([...list.hostNames.keys(), ...list.memberIds], catalog.packs);
+  const limits = new SimulatorLimits();
   const effects = devices.map((device) => device.effect());
   const separate = new SeparateClusters(scenario);
   const judges = [
@@ -103,6 +106,7 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     printed,
     notes,
     separate,
+    limits,
   ];
   // A user's program may change an object after recording it, and a user's rule may read live objects.
   const isBatched = !runsProjectCode(scenario);
@@ -169,6 +173,7 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     printed,
     notes,
     separate,
+    limits,
     nodes,
     files,
     origins,

@@ -165,8 +165,8 @@ interface Ending {
 
 function finish(run: AssembledRun, loaded: LoadedScenario, ending: Ending): RunResult {
   const endTime = run.kernel.now;
-  const verdicts = run.checkers.finish(endTime).map((verdict) => run.printed.quote(verdict));
-  const expects = run.expects.finish(endTime);
+  const verdicts = run.checkers.finish(endTime).map((verdict) => run.printed.quote(run.limits.excuseVerdict(verdict)));
+  const expects = run.expects.finish(endTime).map((judged) => run.limits.excuseExpect(judged));
   const { faults, notes: gone } = explainMissingCalls(loaded.scenario, run.faults.outcomes());
   const errors = errorOutcomes(run.cluster.errors);
   const isWhole = ending.error === undefined && ending.signalExit === undefined;

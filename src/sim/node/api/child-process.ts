@@ -17,11 +17,21 @@ interface SpawnOptions {
 
 /** `node:child_process` on a machine without other programs: each start fails with `ENOENT`, and the run notes it. */
 export function childProcesses({ env, timers }: NodeProcess): Shims {
-  const noted = new Set<string>();
+  /** True within a call that collects the output of a command, as a probe for a tool does. */
+  let awaitsOutput = false;
+  const collecting =
+    (shim: Shim): Shim =>
+    (...args) => {
+      awaitsOutput = true;
+      try {
+        return shim(...args);
+      } finally {
+        awaitsOutput = false;
+      }
+    };
   const fail = (syscall: string, file: string, args: readonly string[]): Error => {
     const command = basename((file === SHELL && args[0] === "-c" ? args[1]?.trim().split(/\s/)[0] : file) ?? file);
-    if (!noted.has(command)) env.observer.point("spawn.failed", { command });
-    noted.add(command);
+    env.observer.point("spawn.failed", { command, awaitsOutput: awaitsOutput && !/^node(\.exe)?$/.test(command) });
     const facts = { errno: toErrno("ENOENT"), code: "ENOENT", syscall: `${syscall} ${file}`, path: file };
     return Object.assign(new Error(`${syscall} ${file} ENOENT`), { ...facts, spawnargs: args });
   };
@@ -49,7 +59,12 @@ export function childProcesses({ env, timers }: NodeProcess): Shims {
       return toErrno("ENOENT");
     },
   };
-  return Object.fromEntries(Object.entries(shims).map(([name, shim]) => [`node:child_process.${name}`, shim]));
+  return Object.fromEntries(
+    Object.entries(shims).map(([name, shim]) => [
+      `node:child_process.${name}`,
+      /^exec|Sync$/.test(name) ? collecting(shim) : shim,
+    ]),
+  );
 }
 
 const NO_RESULT = { status: null, signal: null, output: null, pid: 0, stdout: null, stderr: null };

@@ -55,7 +55,12 @@ describe("a hosted program", () => {
       for (const command of ["git status", "git log"]) require("node:child_process").exec(command, { timeout: 9 }, () => {});
       cluster.fork().on("exit", (code) => console.log(code));`;
     const { points, prints } = await run({ "main.js": source });
-    expect(points).toEqual(["module.hooks", "spawn.failed git", "cluster.uncaught RangeError: no config"]);
+    expect(points).toEqual([
+      "module.hooks",
+      "spawn.failed git true",
+      "spawn.failed git true",
+      "cluster.uncaught RangeError: no config",
+    ]);
     expect(prints).toEqual(["1"]);
   });
 
