@@ -26,6 +26,8 @@ const REAL = [
   // Whole incidents, each played several times.
   "test/lab/run/replicated-incidents.test.ts",
   "test/lab/run/faulty-disks.test.ts",
+  // Dozens of services under faults.
+  "test/lab/calls/causes.test.ts",
   // A hundred nodes.
   "test/system/programs/large-group.test.ts",
   // Long searches, and pages of whole incidents.

@@ -4,6 +4,13 @@ import type { Micros } from "./record.ts";
 export type Disturbed = "nobody" | "its-nodes" | "everybody";
 
 /**
+ * Effect of a fault on a call. A fault that `delays` lets everything arrive. One that `drops` loses messages, which TCP sends
+ * again. One that `breaks` ends connections or processes, or makes operations fail. One that `misleads` lets a server receive
+ * what was not meant for it, so that the server answers with an error.
+ */
+export type Harm = "delays" | "drops" | "breaks" | "misleads";
+
+/**
  * Effect of a fault on rules about time, beyond the records of links, processes and clock rates. Rules tolerate a
  * little delay and loss, so a small amount has no effect.
  */

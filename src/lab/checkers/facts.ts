@@ -1,6 +1,6 @@
 import type { NodeNames } from "../../trace/calls/pattern.ts";
 import type { Decoder } from "../../trace/decoder.ts";
-import type { Disturbance } from "../../trace/disturbance.ts";
+import type { Disturbance, Harm } from "../../trace/disturbance.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { Plain } from "../../trace/plain.ts";
 
@@ -24,6 +24,8 @@ export interface FaultFacts {
   readonly spec: Plain;
   /** Effect on assumptions about time. Without it, all actions of its nodes may be late. */
   readonly disturbs?: Disturbance;
+  /** Effect on a call; default `breaks`. */
+  readonly harm?: Harm | undefined;
 }
 
 /** Facts about a run before its first record. Checkers can use them in addition to the records. */
@@ -52,6 +54,8 @@ export interface RunFacts {
     readonly scripts: readonly string[];
     /** Clients that run an entry of `finally`. */
     readonly finals: readonly string[];
+    /** True if a workload reports failed requests that a fault may excuse. */
+    readonly hasRequests?: boolean;
   };
   /** When the scenario ends, in virtual time. */
   readonly endTime: Micros;

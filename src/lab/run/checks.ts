@@ -8,7 +8,7 @@ import { recordsAs } from "../checkers/history/client-calls.ts";
 import { stateChecker } from "../checkers/states/state-checker.ts";
 import { createOnceChecker } from "../checkers/calls/at-most-once.ts";
 import { createNodeNames } from "../scenario/check-calls.ts";
-import { findDefinition, listedRules, projectCheckers } from "../catalog/lookups.ts";
+import { findDefinition, findWorkload, listedRules, projectCheckers } from "../catalog/lookups.ts";
 import { onceRulesOf, stateRulesOf } from "../scenario/check-schema.ts";
 import type { Scenario, Catalog } from "../scenario/model.ts";
 import { findServerIds } from "./clusters.ts";
@@ -56,6 +56,9 @@ export function checkerRequest(
         supervised: [...restarts].flatMap(([id, policy]) => (policy === "and-report" ? [] : id)),
         scripts: clients.filter(({ isScript }) => isScript).map(({ id }) => id),
         finals: finals.map(({ id }) => id),
+        hasRequests: resolveNodes(scenario).workloads.some(
+          ({ spec }) => spec.run === undefined && findWorkload(scenario, spec.kind).settling !== undefined,
+        ),
       },
       ...faults,
       endTime: scenario.duration,
@@ -98,6 +101,7 @@ export function faultFacts(fault: Scenario["faults"][number], { faultKinds }: Ca
     family: kind.family,
     spec: fault as unknown as Plain,
     disturbs: kind.disturbs(fault),
+    harm: kind.harm,
   };
 }
 

@@ -36,6 +36,7 @@ export const postgresSlow = defineFault({
   kind: "postgres-slow",
   since: "0.3",
   family: "services",
+  harm: "delays",
   about: "Delays each statement by a random time, in which its transaction keeps its locks.",
   touches: "A delayed statement.",
   examples: ["{ kind: postgres-slow, by: 200ms, at: 5s, for: 10s }"],

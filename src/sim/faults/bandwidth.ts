@@ -5,6 +5,7 @@ import { byteRateSchema } from "./units.ts";
 export const bandwidth = defineFault({
   kind: "bandwidth",
   family: "network",
+  harm: "delays",
   about: "Limits the bandwidth of links: messages are sent one after the other, in a time that depends on their size.",
   touches: "A message sent over a limited link.",
   examples: ["{ kind: bandwidth, node: leader, rate: 64kB/s, at: 5s, for: 10s }"],

@@ -4,6 +4,7 @@ import { affectLinks } from "./links.ts";
 export const blackhole = defineFault({
   kind: "blackhole",
   family: "network",
+  harm: "drops",
   about: "Drops every new message although the links stay up. Messages in transit arrive.",
   touches: "A dropped message.",
   examples: ["{ kind: blackhole, links: [[leader, any-follower]], both: true, at: 5s, for: 10s }"],

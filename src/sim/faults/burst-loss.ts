@@ -31,6 +31,7 @@ function burstsOf(
 export const burstLoss = defineFault({
   kind: "burst-loss",
   family: "network",
+  harm: "drops",
   about: "Drops messages in bursts, starting with one, with separate times for each link.",
   touches: "A dropped message.",
   examples: [

@@ -5,6 +5,7 @@ import { shareSchema } from "./units.ts";
 export const corrupt = defineFault({
   kind: "corrupt",
   family: "network",
+  harm: "misleads",
   about: "Changes a share of the messages in transit. Their checksums are then wrong, so the receiver drops them.",
   touches: "A changed message.",
   examples: ["{ kind: corrupt, links: all, rate: 5%, at: 5s, for: 10s }"],

@@ -5,6 +5,7 @@ import { durationSchema } from "./units.ts";
 export const delay = defineFault({
   kind: "delay",
   family: "network",
+  harm: "delays",
   about: "Delays every message by a fixed time.",
   touches: "A delayed message.",
   examples: ["{ kind: delay, links: [[n1, n2]], both: true, by: 80ms, at: 5s, for: 10s }"],

@@ -7,6 +7,7 @@ const positive = durationSchema({ min: 1 });
 export const diskSlow = defineFault({
   kind: "disk-slow",
   family: "disks",
+  harm: "delays",
   about: "Delays disk operations.",
   touches: "A delayed disk operation.",
   examples: ["{ kind: disk-slow, node: leader, syncBy: 400ms, at: 10s, for: 10s }"],

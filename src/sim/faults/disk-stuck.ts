@@ -4,6 +4,7 @@ import { affectDisks } from "./disks.ts";
 export const diskStuck = defineFault({
   kind: "disk-stuck",
   family: "disks",
+  harm: "delays",
   about:
     "Blocks new disk operations, including reads. Their changes are visible, but nothing becomes durable. When the fault ends, they complete in order, each after its own latency. Operations that began earlier complete as usual.",
   touches: "A delayed disk operation.",

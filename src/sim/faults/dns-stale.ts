@@ -7,6 +7,7 @@ import { list } from "./words.ts";
 export const dnsStale = defineFault({
   kind: "dns-stale",
   family: "network",
+  harm: "misleads",
   about:
     "Makes the nodes resolve a name to no node, or to another one, which receives their new messages to that name. Connected sockets keep their address.",
   touches: "A message sent by the name, or a look-up of it.",

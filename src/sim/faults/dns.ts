@@ -15,6 +15,7 @@ export const dnsSlow = defineFault({
   kind: "dns-slow",
   since: "0.3",
   family: "network",
+  harm: "delays",
   about: "Delays the answers to the nodes' new DNS look-ups. Open connections are not affected.",
   touches: TOUCHES,
   examples: ["{ kind: dns-slow, node: n1, by: 5s, at: 10s, for: 20s }"],

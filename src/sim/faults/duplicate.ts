@@ -5,6 +5,7 @@ import { shareSchema } from "./units.ts";
 export const duplicate = defineFault({
   kind: "duplicate",
   family: "network",
+  harm: "delays",
   about: "Delivers a share of the messages twice. The copy has its own latency.",
   touches: "A copied message.",
   examples: ["{ kind: duplicate, links: all, rate: 10%, at: 5s, for: 10s }"],

@@ -6,7 +6,7 @@
 
 import type { Arbitrary } from "fast-check";
 import { z } from "zod";
-import type { Disturbance, Disturbed } from "../../trace/disturbance.ts";
+import type { Disturbance, Disturbed, Harm } from "../../trace/disturbance.ts";
 import type { Plain } from "../../trace/plain.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
 import type { Cluster } from "../cluster.ts";
@@ -156,6 +156,8 @@ export interface FaultDefinition<Spec> {
   cuts?(spec: Spec): Shape;
   /** Nodes whose time bounds do not hold while it lasts; default that of its family. */
   readonly disturbs?: Disturbed | ((spec: Spec) => Disturbance);
+  /** Decides which failed requests it can excuse; default `breaks`. */
+  readonly harm?: Harm;
   begins?(fault: FaultNarration): string;
   /** The story's sentence for its end; `""` when that is no event of its own. */
   ends?(fault: FaultNarration): string;

@@ -17,6 +17,7 @@ function spansOfDuty(spec: { period?: Micros | undefined; duty?: number | undefi
 export const flap = defineFault({
   kind: "flap",
   family: "network",
+  harm: "drops",
   about: "A partition that comes and goes, starting with a cut.",
   touches: "A message dropped because its link was cut when it was sent or when it arrived.",
   examples: [

@@ -86,6 +86,7 @@ const schema = z
 export const hold = defineFault({
   kind: "hold",
   family: "network",
+  harm: "delays",
   about:
     "Holds back new messages. They arrive in their original order when the fault ends, or when a `release` names their link. If several holds overlap, the messages wait for the last one.",
   touches: "A delayed message.",

@@ -5,6 +5,7 @@ import { durationSchema } from "./units.ts";
 export const jitter = defineFault({
   kind: "jitter",
   family: "network",
+  harm: "delays",
   about: "Delays each message by a random time up to a limit.",
   touches: "A delayed message.",
   examples: ["{ kind: jitter, links: all, upTo: 50ms, at: 5s, for: 10s }"],

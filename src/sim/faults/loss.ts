@@ -5,6 +5,7 @@ import { shareSchema } from "./units.ts";
 export const loss = defineFault({
   kind: "loss",
   family: "network",
+  harm: "drops",
   about: "Drops a share of the messages.",
   touches: "A dropped message.",
   examples: ["{ kind: loss, node: leader, rate: 30%, at: 5s, for: 10s }"],

@@ -179,6 +179,7 @@ export function drawnShape({ fc, oneNode }: Drawing): Arbitrary<Effect> {
 export const partition = defineFault({
   kind: "partition",
   family: "network",
+  harm: "drops",
   about: "Cuts links, and drops messages in transit. An isolated node also loses DNS.",
   touches: "A message dropped because its link was cut when it was sent or when it arrived.",
   examples: [

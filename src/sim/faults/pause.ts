@@ -4,6 +4,7 @@ import { defineFault } from "./define-fault.ts";
 export const pause = defineFault({
   kind: "pause",
   family: "processes",
+  harm: "delays",
   about:
     "Stops processes like SIGSTOP: they handle no timers and messages, while their clocks continue. Their machines still accept and acknowledge TCP connections. At its end, delayed events are handled in order.",
   touches: "A process that was running.",

@@ -5,6 +5,7 @@ import { affectLinks } from "./links.ts";
 export const queueLimit = defineFault({
   kind: "queue-limit",
   family: "network",
+  harm: "drops",
   about:
     "Limits the number of messages in transit on a link, and drops further ones. Combine it with `bandwidth`, `delay` or `hold`. Duplicates do not count.",
   touches: "A dropped message.",

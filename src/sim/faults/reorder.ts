@@ -5,6 +5,7 @@ import { durationSchema, shareSchema } from "./units.ts";
 export const reorder = defineFault({
   kind: "reorder",
   family: "network",
+  harm: "delays",
   about: "Delays a share of the messages, so that later ones overtake them.",
   touches: "A delayed message.",
   examples: ["{ kind: reorder, links: all, rate: 10%, by: 20ms, at: 5s, for: 10s }"],

@@ -8,6 +8,7 @@ const HANDLING = 50;
 export const slow = defineFault({
   kind: "slow",
   family: "processes",
+  harm: "delays",
   about:
     "Slows CPUs, so that messages, timers and finished I/O queue up. Clocks are unaffected. When the fault ends, the queued events are handled at once, in order.",
   touches: "An event that waited for the CPU.",

@@ -114,13 +114,21 @@ describe("verdicts of the workload http", () => {
     ["timeouts and 5xx around a fault", failsFrom(1_000, 503, 4_000), "until: 5s", pause, "holds", ""],
     [
       "5xx that outlast the settling",
-      failsFrom(1_000, 500),
+      failsFrom(1_000, 503),
       "until: 5s, settle: 2s",
       pause,
       "violated",
       "No fault acted",
     ],
-    ["5xx from a fault to the end", failsFrom(1_000, 500), "until: 5s", pause, "inconclusive", "did not succeed again"],
+    [
+      "a 500 after a pause that ended in an answer",
+      failsFrom(1_000, 500),
+      "until: 5s",
+      pause,
+      "violated",
+      "No fault broke",
+    ],
+    ["5xx from a fault to the end", failsFrom(1_000, 503), "until: 5s", pause, "inconclusive", "did not succeed again"],
   ])("judge %s", async (_, handler, keys, rest, outcome, finding) => {
     const ran = await runSteps(handler, step, { keys, rest });
     expect([ran.outcome, ran.findings]).toEqual([outcome, expect.stringContaining(finding)]);

@@ -1,11 +1,11 @@
-import { maskIds, type CallEvent } from "../../../trace/calls/call.ts";
+import { maskIds, type Call, type CallEvent } from "../../../trace/calls/call.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
 import type { Micros, PointRecord, TraceRecord } from "../../../trace/record.ts";
 import type { RunFacts } from "../facts.ts";
 import { textOf } from "../views/fields.ts";
-import { defineView } from "../views/views.ts";
-import { findGroup } from "./calls-view.ts";
-import { faultPeriods, type FaultPeriods } from "./fault-periods.ts";
+import { defineView, type Views } from "../views/views.ts";
+import { callsView, findGroup } from "./calls-view.ts";
+import { faultLog, type FaultLog } from "../causes/fault-log.ts";
 
 /** Longest time of an answer that waited for no event. */
 export const PROMPT: Micros = 1_000_000;
@@ -19,7 +19,20 @@ export interface Route {
   wasSlow: boolean;
   /** Most listeners that waited for its client to hang up. */
   listeners: number;
+  /** Most such listeners of a request that was answered at once. */
+  promptListeners: number;
+  /** True if it changes nothing, as the decoder states. */
+  isRead: boolean;
 }
+
+const NEW_ROUTE: Route = {
+  wasAnswered: false,
+  wasPrompt: false,
+  wasSlow: false,
+  listeners: 0,
+  promptListeners: 0,
+  isRead: false,
+};
 
 /** A request that an HTTP handler received. */
 export interface Handled {
@@ -36,15 +49,21 @@ export class Handlers implements TraceListener {
   /** Called when a handler has ended a request, or its process has ended. */
   readonly onEnd: ((request: Handled, time: Micros, hasDied: boolean) => void)[] = [];
   readonly #run: RunFacts;
-  readonly #faults: FaultPeriods;
+  readonly #faults: FaultLog;
   /** By node and number. */
   readonly #open = new Map<string, Map<unknown, Handled>>();
   /** By group and kind. */
   readonly #routes = new Map<string, Map<string, Route>>();
 
-  constructor(run: RunFacts, faults: FaultPeriods) {
-    this.#run = run;
-    this.#faults = faults;
+  /** The last call that has reached each node. */
+  readonly #arrived = new Map<string, Call>();
+
+  constructor(views: Views) {
+    this.#run = views.run;
+    this.#faults = views.of(faultLog);
+    views.of(callsView).listen((call, phase) => {
+      if (phase === "received") this.#arrived.set(call.to, call);
+    });
   }
 
   listOpen(node?: string): Handled[] {
@@ -61,7 +80,9 @@ export class Handlers implements TraceListener {
   watchesClient(node: string, operation: string): boolean {
     const route = this.#findRoute(node, operation);
     const usual = this.listOtherRoutes(node, route);
-    return route.listeners > 0 && (usual.length === 0 || usual.some(({ listeners }) => listeners < route.listeners));
+    if (usual.length > 0) return usual.some(({ listeners }) => listeners < route.listeners);
+    // Without a second route, the listeners of its own prompt answers count as middleware, unless it may be a long poll.
+    return route.listeners > (route.isRead ? 0 : route.promptListeners);
   }
 
   /** The other routes of a node's group that answer without waiting. */
@@ -81,7 +102,10 @@ export class Handlers implements TraceListener {
     const open = this.#open.get(node) ?? new Map<unknown, Handled>();
     if (name === "request.begin" && typeof fields["operation"] === "string") {
       const operation = textOf(fields["operation"]);
-      open.set(fields["id"], { node, operation, route: this.#findRoute(node, operation), begin: { time, record: id } });
+      const route = this.#findRoute(node, operation);
+      const { request } = this.#arrived.get(node) ?? {};
+      if (request?.operation.startsWith(operation) === true) route.isRead = request.isRead === true;
+      open.set(fields["id"], { node, operation, route, begin: { time, record: id } });
       this.#open.set(node, open);
       return;
     }
@@ -94,6 +118,7 @@ export class Handlers implements TraceListener {
     open.delete(fields["id"]);
     route.wasAnswered = true;
     const isPrompt = time - begin.time <= PROMPT;
+    if (isPrompt) route.promptListeners = Math.max(route.promptListeners, Number(fields["listeners"] ?? 0));
     if (!this.#faults.overlaps(begin.time, Math.min(time, begin.time + PROMPT))) {
       route.wasPrompt ||= isPrompt;
       // After a fault, a slow answer may be its consequence.
@@ -110,10 +135,10 @@ export class Handlers implements TraceListener {
     const group = findGroup(this.#run, node);
     const kind = maskIds(operation.split("?", 1)[0] as string);
     const routes = this.#routes.get(group) ?? new Map<string, Route>();
-    const route = routes.get(kind) ?? { wasAnswered: false, wasPrompt: false, wasSlow: false, listeners: 0 };
+    const route = routes.get(kind) ?? { ...NEW_ROUTE };
     this.#routes.set(group, routes.set(kind, route));
     return route;
   }
 }
 
-export const handlersView = defineView((views) => new Handlers(views.run, views.of(faultPeriods)));
+export const handlersView = defineView((views) => new Handlers(views));

@@ -3,7 +3,7 @@ import type { Micros } from "../../../trace/record.ts";
 import { formatDuration, formatSeconds } from "../../../trace/units.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "../checker.ts";
 import { callsView, findGroup } from "./calls-view.ts";
-import { faultPeriods, type FaultPeriods } from "./fault-periods.ts";
+import { faultLog, type FaultLog } from "../causes/fault-log.ts";
 import { handlersView, PROMPT, type Handlers } from "./handlers-view.ts";
 
 /** Failures in a row that `all` takes as evidence. A correct program may need a failed call to notice a dead connection. */
@@ -40,7 +40,7 @@ interface Kind {
 class Recovers implements CheckerFold {
   readonly #context: CheckerContext;
   readonly #bound: Micros;
-  readonly #faults: FaultPeriods;
+  readonly #faults: FaultLog;
   readonly #handlers: Handlers;
   /** Workloads and final checks count as one caller. */
   readonly #clients: ReadonlySet<string>;
@@ -50,7 +50,7 @@ class Recovers implements CheckerFold {
     this.#context = context;
     this.#bound = context.bound(30_000_000);
     this.#clients = new Set(context.run.nodes.flatMap(({ id, role }) => (role === "client" ? id : [])));
-    this.#faults = context.views.of(faultPeriods);
+    this.#faults = context.views.of(faultLog);
     this.#handlers = context.views.of(handlersView);
     context.views.of(callsView).listen((call, phase) => this.#onCall(call, phase));
   }

@@ -4,9 +4,9 @@ import type { Micros } from "../../../trace/record.ts";
 import { formatDuration, formatSeconds } from "../../../trace/units.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "../checker.ts";
 import { callsView } from "./calls-view.ts";
-import { faultPeriods, type FaultPeriods } from "./fault-periods.ts";
+import { faultLog, findCalmEnd, type FaultLog, type StartedFault } from "../causes/fault-log.ts";
+import { peersView } from "../causes/peers.ts";
 import { handlersView, PROMPT, type Handled, type Handlers } from "./handlers-view.ts";
-import { mayBePoll } from "../../../trace/calls/http-status.ts";
 
 export const requestsEnd = defineChecker("requests-end", {
   title: "Every HTTP request is answered",
@@ -30,7 +30,8 @@ interface Overdue {
 class RequestsEnd implements CheckerFold {
   readonly #context: CheckerContext;
   readonly #bound: Micros;
-  readonly #faults: FaultPeriods;
+  readonly #faults: FaultLog;
+  readonly #peers;
   readonly #handlers: Handlers;
   readonly #overdue: Overdue[] = [];
   /** Calls that are open, or were so for long. */
@@ -43,7 +44,8 @@ class RequestsEnd implements CheckerFold {
   constructor(context: CheckerContext) {
     this.#context = context;
     this.#bound = context.bound(30_000_000);
-    this.#faults = context.views.of(faultPeriods);
+    this.#faults = context.views.of(faultLog);
+    this.#peers = context.views.of(peersView);
     this.#handlers = context.views.of(handlersView);
     this.#handlers.onEnd.push((request, time, hasDied) => {
       const isOverdue = this.#addIfOverdue(request, time, hasDied ? undefined : time);
@@ -77,7 +79,8 @@ class RequestsEnd implements CheckerFold {
     // Without a second route, a logger's listener cannot be distinguished from that of a long poll.
     const lone = this.#overdue.find(
       ({ request }) =>
-        this.#wasHit(request) && this.#handlers.listOtherRoutes(request.node, request.route).length === 0,
+        (this.#wasHit(request) || (request.hangUp !== undefined && !this.#gaveUpCall(request))) &&
+        this.#handlers.listOtherRoutes(request.node, request.route).length === 0,
     )?.request;
     if (lone !== undefined && !lone.route.wasSlow)
       return `${formatRequest(lone)} had no answer after ${bound}, and may have been cancelled by a listener for its client's hang-up. Request a second route to decide that`;
@@ -103,16 +106,22 @@ class RequestsEnd implements CheckerFold {
   }
 
   #addIfOverdue(request: Handled, now: Micros, endedAt?: Micros): boolean {
-    const deadline =
-      now - request.begin.time <= this.#bound ? now : this.#faults.findDeadline(request.begin.time, this.#bound);
+    const { node, begin } = request;
+    if (now - begin.time <= this.#bound) return false;
+    const faults = this.#faults.effective.filter((fault) => !isMild(fault) && this.#peers.isBehind(node, fault));
+    const deadline = findCalmEnd(faults, begin.time, this.#bound);
     if (deadline < now) this.#overdue.push({ request, deadline, endedAt });
     return deadline < now;
   }
 
   /** True if the handler saw its client hang up: it listens for that, or it gave up its own call at that moment. */
-  #wasCancelled({ node, operation, hangUp }: Handled): boolean {
-    if (hangUp === undefined) return false;
-    return this.#cancellations.has(`${node} ${hangUp.time}`) || this.#handlers.watchesClient(node, operation);
+  #wasCancelled(request: Handled): boolean {
+    const { node, operation, hangUp } = request;
+    return hangUp !== undefined && (this.#gaveUpCall(request) || this.#handlers.watchesClient(node, operation));
+  }
+
+  #gaveUpCall({ node, hangUp }: Handled): boolean {
+    return hangUp !== undefined && this.#cancellations.has(`${node} ${hangUp.time}`);
   }
 
   /** Under `all`, a request that may be a long poll is no violation. */
@@ -121,7 +130,7 @@ class RequestsEnd implements CheckerFold {
     if (this.#context.isListed) return true;
     if (this.#handlers.isWaiting(node, operation) || this.#waitsForOthers(overdue)) return false;
     if (this.#wasHit(overdue.request)) return true;
-    return hangUp !== undefined && overdue.endedAt === undefined && (!route.wasAnswered || !mayBePoll(operation));
+    return hangUp !== undefined && overdue.endedAt === undefined && (!route.wasAnswered || !route.isRead);
   }
 
   /** True if the process waited in a blocking call, or for another handler, which is judged itself. */
@@ -154,6 +163,11 @@ class RequestsEnd implements CheckerFold {
       related: hangUp === undefined ? [] : [hangUp.record],
     });
   }
+}
+
+/** True for a delay that is too short to keep a request waiting. */
+function isMild({ facts }: StartedFault): boolean {
+  return (facts?.disturbs?.messagesLateBy ?? Infinity) < PROMPT / 10;
 }
 
 function formatRequest({ node, operation, begin }: Handled): string {

@@ -1,32 +1,49 @@
 import { describeEnd, isCleanExit, isOwnEnd, isProcessRecord } from "../../../trace/process-ends.ts";
-import type { StateRecord, TraceRecord } from "../../../trace/record.ts";
-import { formatSeconds } from "../../../trace/units.ts";
+import type { Micros, PointRecord, StateRecord, TraceRecord } from "../../../trace/record.ts";
+import { formatDuration, formatSeconds } from "../../../trace/units.ts";
+import { formatCall } from "../calls/calls-view.ts";
+import type { Explanation } from "../causes/call-causes.ts";
+import { causesView } from "../causes/causes.ts";
+import { exitsView } from "../causes/exits.ts";
+import type { StartedFault } from "../causes/fault-log.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "../checker.ts";
 import { textOf } from "../views/fields.ts";
-import { AFTERMATH, FAULTS, isAllowed, OUTPUT } from "./views.ts";
+import { isAllowed, mayHaveFaults, OUTPUT } from "./views.ts";
 
 export const clientsSucceed = defineChecker("clients-succeed", {
   title: "Clients get what they expect",
   headline: "A client failed, or got a wrong answer",
   rule: "Each script exits with code 0, and each answer meets the expectation of its client.",
-  triggers: ["state:process", "point:client.expected", "point:client.violation", "state:undecided>*"],
+  triggers: [
+    "state:process",
+    "point:client.expected",
+    "point:client.violation",
+    "point:client.failed",
+    "state:undecided>*",
+  ],
   isAsked: true,
   create: (context) => new ClientsSucceed(context),
 });
 
 class ClientsSucceed implements CheckerFold {
   readonly #context: CheckerContext;
-  readonly #faults;
+  readonly #causes;
+  readonly #exits;
   readonly #output;
   readonly #scripts: ReadonlySet<string>;
   /** Reasons why the run proves less than it should, by their subject. A later violation still counts. */
   readonly #doubts = new Map<string, string>();
   /** The last value of each state `undecided>NAME`, by client. */
   readonly #reported = new Map<string, Map<string, string>>();
+  /** Failures that only faults without an effect so far can excuse. */
+  readonly #pending: { readonly faults: readonly StartedFault[]; readonly report: () => void }[] = [];
 
   constructor(context: CheckerContext) {
     this.#context = context;
-    this.#faults = context.views.of(FAULTS);
+    const { stack } = context.run;
+    const mayExcuse = mayHaveFaults(context.run) && (stack?.hasRequests === true || (stack?.scripts.length ?? 0) > 0);
+    this.#causes = mayExcuse ? context.views.of(causesView) : undefined;
+    this.#exits = mayExcuse ? context.views.of(exitsView) : undefined;
     this.#output = context.views.of(OUTPUT);
     this.#scripts = new Set(context.run.stack?.scripts);
   }
@@ -39,19 +56,47 @@ class ClientsSucceed implements CheckerFold {
       if (key.startsWith("undecided>"))
         this.#reported.set(key, (this.#reported.get(key) ?? new Map<string, string>()).set(node, value));
     } else if (record.kind === "point") {
+      if (record.name === "client.failed") return this.#onFailure(record);
       this.#context.judged();
-      if (record.name === "client.expected") return;
-      const { message, expected, observed } = record.fields;
-      this.#violated(record, textOf(message), textOf(expected) || "the expected answer", textOf(observed ?? message));
+      if (record.name === "client.violation") this.#report(record);
     }
   }
 
   end(): void {
+    this.#pending.find(({ faults }) => !faults.some(({ hasTouched }) => hasTouched))?.report();
     // One client without a doubt settles it for all.
     const reported = [...this.#reported.values()].map((byClient) => [...byClient.values()]);
     const shared = reported.flatMap((reasons) => (reasons.includes("") ? [] : reasons));
     const reason = [...this.#doubts.values(), ...shared].find((one) => one !== "");
     if (reason !== undefined) this.#context.inconclusive(reason);
+  }
+
+  /** A request got a 5xx or no answer, near a fault. */
+  #onFailure(record: PointRecord): void {
+    const { node, time, fields } = record;
+    // The client counts whole milliseconds.
+    const begunAt = time - (Number(fields["latencyMs"]) + 1) * 1_000;
+    const settle = Number(fields["settleMs"]) * 1_000;
+    const { causes = [], conflict } = this.#causes?.explainRequest(node, begunAt, time) ?? {};
+    const faults = causes.flatMap(({ fault, until }) => (until + settle >= begunAt ? fault : []));
+    if (faults.some(({ hasTouched }) => hasTouched)) return;
+    const why = describeLack({ causes: causes.filter(({ fault }) => fault.hasTouched), conflict }, settle);
+    const report = (): void => {
+      this.#context.judged();
+      this.#report(record, why);
+    };
+    if (faults.length === 0) report();
+    else this.#pending.push({ faults, report });
+  }
+
+  #report(record: PointRecord, why = ""): void {
+    const { message, expected, observed } = record.fields;
+    this.#violated(
+      record,
+      textOf(message) + why,
+      textOf(expected) || "the expected answer",
+      textOf(observed ?? message),
+    );
   }
 
   #onScript(record: StateRecord): void {
@@ -68,9 +113,9 @@ class ClientsSucceed implements CheckerFold {
     this.#doubts.set(node, isOwnEnd(record) || fields["reason"] === "stop" ? "" : `the script of ${ending}`);
     if (!isOwnEnd(record)) return;
     const error = textOf(fields["error"]);
-    const isDisturbed = this.#faults.lastActive + AFTERMATH >= time;
+    const hasCause = this.#exits?.hasCause(record) === true;
     const mayGiveUp = error !== "" && !/^AssertionError\b/.test(error);
-    if (mayGiveUp && (isDisturbed || isAllowed(this.#context.run, error))) {
+    if (mayGiveUp && (hasCause || isAllowed(this.#context.run, error))) {
       this.#doubts.set(node, `a script gave up: ${ending}`);
       return;
     }
@@ -87,4 +132,13 @@ class ClientsSucceed implements CheckerFold {
   #violated({ id, time, node }: TraceRecord, message: string, expected: string, observed: string): void {
     this.#context.violated({ record: id, time, nodes: [node], message, expected, observed });
   }
+}
+
+/** A sentence on why no fault excuses a failure. */
+function describeLack({ causes, conflict }: Explanation, settle: Micros): string {
+  if (conflict !== undefined)
+    return ` ${formatCall(conflict)} got ${conflict.answered?.text ?? ""}, and no fault excuses a conflict.`;
+  return causes.length === 0
+    ? " No fault broke a connection, a process or a call that it needed."
+    : ` No fault acted on anything that it needed in the ${formatDuration(settle)} before it.`;
 }

@@ -1,14 +1,13 @@
-import { FaultActivity } from "../../../trace/fault-activity.ts";
 import { LastLines } from "../../../trace/process-ends.ts";
-import type { Micros } from "../../../trace/record.ts";
 import type { RunFacts } from "../facts.ts";
 import { defineView } from "../views/views.ts";
 
-export const FAULTS = defineView(() => new FaultActivity());
 export const OUTPUT = defineView(() => new LastLines());
 
-/** Time after a fault's end in which an error may still be its effect: time-outs fire late. */
-export const AFTERMATH: Micros = 30_000_000;
+/** False if the run can have no fault, so that no failure needs a cause. */
+export function mayHaveFaults({ faults, mayAddFaults = false }: RunFacts): boolean {
+  return faults.length > 0 || mayAddFaults;
+}
 
 /** True if `allowErrors` permits an error with this text. */
 export function isAllowed({ allowErrors = false }: RunFacts, text: string): boolean {

@@ -75,6 +75,7 @@ export const stubRateLimit = defineFault({
 export const stubSlow = defineFault({
   ...common,
   kind: "stub-slow",
+  harm: "delays",
   about: "Delays the answers of an `http-stub`. Requests take effect on arrival.",
   touches: "A delayed answer.",
   examples: ["{ kind: stub-slow, by: 3s, route: POST /charges, at: 5s, for: 5s }"],

@@ -53,7 +53,10 @@ export class StepVerdicts {
    * @returns true if the step only came too early.
    */
   excuseEarlyRefusal(step: Step, end: StepEnd): boolean {
-    if (end.type !== "failed" || requireMachine(this.#env).isDisturbed(end.exchange.exposedMs)) return false;
+    if (end.type !== "failed") return false;
+    // A fault may have taken the server away, and then the request is lost.
+    if (requireMachine(this.#env).isDisturbed(end.exchange.exposedMs))
+      this.#env.observer.state("request", "failed", { step: step.request, reason: end.reason });
     this.#stateOf(step).doubt =
       `the step "${step.request}" never succeeded: ${end.exchange.request.url.host} refuses connections. Check the port, and that the server listens on 0.0.0.0`;
     this.#reportDoubt();
@@ -85,21 +88,20 @@ export class StepVerdicts {
     const machine = requireMachine(this.#env);
     const { settleMs } = this.#options;
     const isOutage = isUnavailable(step, result);
+    const attempt = attempts > 1 ? ` at attempt ${attempts}` : "";
+    const [expected, observed] = [describeExpected(step), describeResult(result)];
+    const message = `${describeRequest(request)} got ${observed}${attempt}; expected ${expected}.`;
     if (isOutage && machine.isDisturbed(exposedMs + settleMs)) {
+      // The rule decides whether that fault was the cause.
+      this.#env.observer.point("client.failed", { message, expected, observed, latencyMs: result.latencyMs, settleMs });
       if (state.hasSucceeded && !machine.isDisturbed(exposedMs + AFTERMATH_MS))
-        state.doubt = `the step "${step.request}" did not succeed again after the faults: the last request got ${describeResult(result)}. Let the workload run longer`;
+        state.doubt = `the step "${step.request}" did not succeed again after the faults: the last request got ${observed}. Let the workload run longer`;
       return;
     }
-    const attempt = attempts > 1 ? ` at attempt ${attempts}` : "";
     const calm = isOutage
       ? ` No fault acted during the request or in the ${formatDuration(settleMs * 1_000)} before it.`
       : "";
-    const message = `${describeRequest(request)} got ${describeResult(result)}${attempt}; expected ${describeExpected(step)}.${calm}`;
-    this.#env.observer.point("client.violation", {
-      message,
-      expected: describeExpected(step),
-      observed: describeResult(result),
-    });
+    this.#env.observer.point("client.violation", { message: message + calm, expected, observed });
   }
 
   /** A step with `until` gave up. */

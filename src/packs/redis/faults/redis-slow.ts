@@ -5,6 +5,7 @@ import { durationSchema } from "../../../sim/faults/units.ts";
 export const redisSlow = defineFault({
   kind: "redis-slow",
   family: "services",
+  harm: "delays",
   about:
     "Delays the answers of a Redis server. Commands take effect on arrival. After the fault, new answers are immediate, but never overtake earlier ones on the same connection.",
   touches: "A delayed answer.",

@@ -26,7 +26,7 @@ interface Watched {
 /**
  * Records what the HTTP handlers of a process do with their requests:
  *
- * - `request.begin`: a handler has a whole request.
+ * - `request.begin`: a handler has a whole request, or all that arrives unless it reads the body.
  * - `request.hang-up`: its client closed the connection first.
  * - `request.end`: it began the response, or closed the connection. After a hang-up any use of the request or response counts,
  *   because frameworks check for a closed connection and then skip `end()`.
@@ -117,7 +117,7 @@ export class RequestWatch {
   }
 
   #afterEvent(): void {
-    for (const watched of this.#incomplete) if (watched.request.complete) this.#begin(watched);
+    for (const watched of this.#incomplete) if (hasArrived(watched.request)) this.#begin(watched);
     if (this.#used.size + this.#closing.size === 0) return;
     for (const watched of [...this.#used]) {
       const { response, state, id, peer, port } = watched;
@@ -149,8 +149,16 @@ export class RequestWatch {
   }
 }
 
+/** A body that nobody reads stops arriving when its buffer is full. */
+function hasArrived(request: IncomingMessage): boolean {
+  return (
+    request.complete || (request.readableFlowing === null && request.readableLength >= request.readableHighWaterMark)
+  );
+}
+
 function countListeners({ request, response, socket, socketListeners }: Watched): { listeners?: number } {
-  const ofRequest = request.listenerCount("close") + request.listenerCount("aborted");
+  // A request closes when its body has been read. The listeners that its reader left behind never run again.
+  const ofRequest = request.closed ? 0 : request.listenerCount("close") + request.listenerCount("aborted");
   const listeners = ofRequest + response.listenerCount("close") + socket.listenerCount("close") - socketListeners;
   return listeners > 0 ? { listeners } : {};
 }

@@ -1,0 +1,57 @@
+// The time that faults took from calls. It excuses a failure only if a caller gave up.
+import type { Micros } from "../../../trace/record.ts";
+import type { StartedFault } from "./fault-log.ts";
+import type { Exchange } from "./tasks.ts";
+
+/** Faults must have taken this share of a wait to explain that it was too long. */
+const SHARE_MIN = 0.1;
+
+/** Time that one fault took. */
+export interface Delay {
+  readonly fault: StartedFault;
+  readonly length: Micros;
+}
+
+export function sumDelays(delays: readonly Delay[]): Micros {
+  return delays.reduce((sum, { length }) => sum + length, 0);
+}
+
+export function explainsWait(delays: readonly Delay[], wait: Micros, share = SHARE_MIN): boolean {
+  return delays.length > 0 && sumDelays(delays) >= wait * share;
+}
+
+/** Time in an interval for which faults stalled a node itself. */
+export function measureStall(faults: readonly StartedFault[], node: string, from: Micros, to: Micros): Delay[] {
+  return faults.flatMap((fault) => {
+    const length = fault.harm === "delays" && fault.isOnNode(node) ? fault.measureOverlap(from, to) : 0;
+    return length > 0 ? { fault, length } : [];
+  });
+}
+
+/** Time that faults took from an exchange up to `now`: on its link, at its server, and in the server's own calls. */
+export function measureDelays(faults: readonly StartedFault[], exchange: Exchange, now: Micros): Delay[] {
+  const { from, to, begunAt, call, served, repliedAt = now } = exchange;
+  const end = Math.min(now, repliedAt, call?.lost?.time ?? now);
+  const receivedAt = Math.min(end, call?.received?.time ?? end);
+  const answeredAt = Math.min(end, call?.answered?.time ?? end);
+  const holder = call?.waited?.holder;
+  const own = faults.flatMap((fault) => {
+    // A lost segment is sent again some time after the fault, so all of its way counts.
+    const measureWay = (start: Micros, stop: Micros): Micros =>
+      fault.measureOverlap(start, stop) >= 0 ? stop - start : 0;
+    let length = 0;
+    if (fault.isOnLink(from, to)) length = measureWay(begunAt, receivedAt) + measureWay(answeredAt, end);
+    // An answer behind a held one has no record yet.
+    const isHeld = fault.isAtStep && fault.harm === "delays" && fault.isOnLink(from, to);
+    if (isHeld) length = Math.max(length, fault.measureOverlap(begunAt, end));
+    if (holder !== undefined && (fault.isOnLink(holder.from, to) || fault.isOnNode(holder.from)))
+      length = Math.max(length, measureWay(begunAt, answeredAt));
+    return length > 0 ? { fault, length } : [];
+  });
+  const nested = (served?.exchanges ?? []).filter((one) => one.begunAt > begunAt && one.begunAt < answeredAt);
+  return [
+    ...own,
+    ...measureStall(faults, to, begunAt, end),
+    ...nested.flatMap((one) => measureDelays(faults, one, answeredAt)),
+  ];
+}
