@@ -1,5 +1,6 @@
 // A print service: users sign up and upload files, and each printed job is charged at a payment provider.
 // The bug: a job is printed even if its charge failed. RETRY=1 repeats the charge until it succeeds.
+/* global Response, URLSearchParams */
 import { randomUUID } from "node:crypto";
 import { createServer } from "node:http";
 import { buffer } from "node:stream/consumers";

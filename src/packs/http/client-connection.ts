@@ -120,7 +120,7 @@ export class ClientConnection {
     }
     this.#writePending();
     this.#parser.push(data);
-    if (this.#deliver()) this.#receiver?.onPause?.();
+    if (this.#deliver()) this.#receiver.onPause?.();
   }
 
   #onEnd(): void {
