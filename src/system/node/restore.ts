@@ -127,15 +127,22 @@ async function stage(options: {
   files.close();
   if (judgement.kind === "refused") throw new Error(judgement.reason);
   const unused = logs.filter((_, i) => !existsSync(staged + String(suffixes[i])));
-  const engine = await options.open(staged);
+  const notes = unused.map((log) => `"${log}" does not belong to the restored file, and was not used.`);
+  const txid = await check(await options.open(staged), seal);
+  // SQLite moves the log into the file when it closes that, and reports no failure.
+  if (files.logs.length > 0) throw new Error("its log could not be moved into a copy of it. Make room on the disk");
+  return { txid, notes };
+}
+
+/** Closes the engine. @returns the number of the last transaction. */
+async function check(engine: SqlEngine, seal: FileSeal | undefined): Promise<bigint> {
   try {
     const reason = engine.file?.examine({ seal, onCheckpoint: () => undefined });
     if (reason !== undefined) throw new Error(reason);
-    const [check] = engine.all("PRAGMA quick_check(1)");
+    const [result] = engine.all("PRAGMA quick_check(1)");
     await engine.file?.digest();
-    if (check?.["quick_check"] !== "ok") throw new Error(String(check?.["quick_check"]));
-    const notes = unused.map((log) => `"${log}" does not belong to the restored file, and was not used.`);
-    return { txid: readStoredPosition(engine)?.position.txid ?? 0n, notes };
+    if (result?.["quick_check"] !== "ok") throw new Error(String(result?.["quick_check"]));
+    return readStoredPosition(engine)?.position.txid ?? 0n;
   } finally {
     engine.close();
   }
