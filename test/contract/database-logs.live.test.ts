@@ -24,6 +24,11 @@ function shortenSeal(cluster: Cluster): void {
   fs.writeFileSync(seal, `${fs.readFileSync(seal, "utf8").split("\n")[0]}\n`);
 }
 
+const settingsOf = ({ folder }: Cluster) => ({
+  ...{ PRIMARY_HOSTNAME: "localhost", DATABASE_NAME: "orders.db" },
+  ...{ MOUNT_PATH: join(folder, "n1/db"), DATA_PATH: join(folder, "n1/data") },
+});
+
 describe.for(engineKinds)("$name", ({ open }) => {
   const create = (t: TestContext): Promise<Cluster> =>
     database.create(t, database.MODES.quorum, { open, host: new VirtualHost() });
@@ -217,6 +222,23 @@ describe.for(engineKinds)("$name", ({ open }) => {
     t.expect(await itemsOfFile(cluster.kept("n1")[0]!)).toEqual(["first"]);
   });
 
+  it("sorts out its log before an `openDatabase` that runs statements", async (t) => {
+    const cluster = await killedWithLog(t);
+    const path = join(cluster.folder, "copy.db");
+    fs.copyFileSync(cluster.file("n1"), path);
+    writeDatabase(path, "wal", "UPDATE orders SET item = 'edited' WHERE item = 'a'");
+    fs.renameSync(path, cluster.file("n1"));
+    fs.writeFileSync(join(cluster.dataDir("n1"), "node"), "n1\n");
+    const openDatabase = async (file: string): Promise<never> => {
+      const engine = await open(file);
+      engine.exec("PRAGMA wal_checkpoint");
+      engine.close();
+      throw new Error("enough");
+    };
+    await t.expect(startNode(settingsOf(cluster), { openDatabase, log() {} })).rejects.toThrow("enough");
+    t.expect(await itemsOfFile(cluster.file("n1"))).toEqual(["first", "edited"]);
+  });
+
   describe("a rollback journal", () => {
     /** A journal with the first `pages` of a file. https://www.sqlite.org/fileformat2.html#the_rollback_journal */
     function writeJournal(path: string, pages: number): void {
@@ -231,10 +253,6 @@ describe.for(engineKinds)("$name", ({ open }) => {
       ]);
       fs.writeFileSync(`${path}-journal`, Buffer.concat([header, ...records.flat()]));
     }
-    const settingsOf = ({ folder }: Cluster) => ({
-      ...{ PRIMARY_HOSTNAME: "localhost", DATABASE_NAME: "orders.db" },
-      ...{ MOUNT_PATH: join(folder, "n1/db"), DATA_PATH: join(folder, "n1/data") },
-    });
 
     it("is refused by name", async (t) => {
       const cluster = await database.create(t, database.MODES.static);

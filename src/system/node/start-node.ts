@@ -3,6 +3,8 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { ProxyConfig } from "../components/proxy/proxy-config.ts";
 import type { LiteFSSettings } from "../components/settings/litefs-settings.ts";
+import { nodeOf, takeDataDir } from "../live/data-dir.ts";
+import { fsDataFolder } from "../live/fs-data-folder.ts";
 import { type HttpProxy, startHttpProxy } from "../live/http-proxy.ts";
 import { openSqlite } from "../live/open-sqlite.ts";
 import { runLive, type RunLiveOptions } from "../live/run-live.ts";
@@ -14,6 +16,7 @@ import { silentObserver } from "../ports/observer.ts";
 import type { SqlEngine } from "../ports/sql-engine.ts";
 import type { Timers } from "../ports/timers.ts";
 import { CopyRefusedError } from "../programs/sql-node/refusals.ts";
+import { readSeal } from "../programs/sql-node/seal.ts";
 import { hostedSqlNode, type SqlNode, type SqlNodeConfig } from "../programs/sql-node/sql-node.ts";
 import { ClusterNode } from "./cluster-node.ts";
 import { logLines, withStrangerLog } from "./log-lines.ts";
@@ -86,13 +89,9 @@ async function start({ settings, plan, options, ends, close }: Start): Promise<C
   const { mountPath, markerSemantics: semantics, detectSplitBrain, splitBrainCheckInterval } = settings;
   makeMount(mountPath);
   const database = join(mountPath, settings.databaseName);
-  // The application's `openDatabase` may run statements, of which the first applies any log.
   const files = new SqliteFiles(database);
   ends.push(() => files.close());
-  files.setStraysAside();
-  for (const note of files.notes) log("warning", note);
-  const { journalRefusal } = files;
-  if (journalRefusal !== undefined) throw new CopyRefusedError(journalRefusal, database);
+  checkLogs(files, { dataDir: settings.dataPath, isOpenedByApp: options.openDatabase !== undefined, log });
   const engine = await (options.openDatabase ?? openSqlite)(database);
   ends.push(() => engine.close());
   const isElected = plan.config.election === "raft";
@@ -140,6 +139,31 @@ async function start({ settings, plan, options, ends, close }: Start): Promise<C
     ends.push(() => proxy.close());
   }
   return cluster;
+}
+
+/** Sorts out the logs before any engine opens the file. The node looks again when it has the engine. */
+function checkLogs(
+  files: SqliteFiles,
+  options: { readonly dataDir: string; readonly isOpenedByApp: boolean; readonly log: Log },
+): void {
+  const { dataDir, isOpenedByApp, log } = options;
+  files.setStraysAside();
+  let reason = files.journalRefusal;
+  const id = nodeOf(dataDir);
+  // The application may run statements, of which the first applies any log.
+  if (isOpenedByApp && id !== undefined && files.logs.length > 0) {
+    // The seal and the log of a running node change while they are read.
+    const release = takeDataDir(dataDir, id);
+    try {
+      const seal = readSeal(fsDataFolder(dataDir));
+      const judgement = files.judge(typeof seal === "object" ? seal : undefined);
+      if (judgement.kind === "refused") ({ reason } = judgement);
+    } finally {
+      release();
+    }
+  }
+  for (const note of files.notes) log("warning", note);
+  if (reason !== undefined) throw new CopyRefusedError(reason, files.path);
 }
 
 function makeMount(path: string): void {
