@@ -2,7 +2,7 @@
 // one with this checkout's, and then back. Every mixture must take writes, keep its primary, and end with equal copies.
 import { fork } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { setTimeout as later } from "node:timers/promises";
@@ -34,6 +34,8 @@ async function roll(durability) {
         await end();
         nodes[i] = start(id, checkout);
         rows = await exercise(nodes, rows);
+        const aside = readdirSync(folder, { recursive: true }).filter((name) => /\.(?:kept|stray)-/.test(name));
+        if (aside.length > 0) throw new Error(`A node did not accept its own files: ${aside.join(", ")}.`);
         const mixture = nodes.map((node) => `${node.checkout === base ? "old" : "new"}${node.isPrimary ? "*" : " "}`);
         console.log(`✓ ${durability}: ${mixture.join(" ")} have the same ${rows} rows`);
       }
@@ -92,15 +94,20 @@ async function serve({ id, checkout, durability, folder }) {
   mkdirSync(folder, { recursive: true });
   const engine = await live.openWasmSqlite(join(folder, "orders.db"));
   const node = await new Promise((resolve, reject) => {
-    const config = { durability, electionTimeoutMs: 1_000, heartbeatMs: 100 };
+    const config = { durability, electionTimeoutMs: 3_000, heartbeatMs: 100 };
     live.runLive({ program: sqlNode(engine, resolve), config, id, peers: PEERS, dataDir: folder }).catch(reject);
   });
   const hasTable = () => node.read("SELECT 1 FROM sqlite_master WHERE name = 'orders'").length > 0;
-  const state = () => ({
-    isPrimary: node.isPrimary,
-    epoch: node.epoch,
-    ...(hasTable() ? node.read("SELECT count(*) AS rows, sum(id * n) AS sum FROM orders")[0] : { rows: 0 }),
-  });
+  const totals = () => {
+    try {
+      return hasTable() ? node.read("SELECT count(*) AS rows, sum(id * n) AS sum FROM orders")[0] : { rows: 0 };
+    } catch (error) {
+      // A node that is joining has no copy yet.
+      if (error.code === "ENOCOPY") return { rows: -1 };
+      throw error;
+    }
+  };
+  const state = () => ({ isPrimary: node.isPrimary, epoch: node.epoch, ...totals() });
   process.on("disconnect", () => process.exit());
   process.on("message", async (writes) => {
     if (writes > 0 && !hasTable())
