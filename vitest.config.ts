@@ -16,6 +16,8 @@ const REAL = [
   "test/lab/secrets/upload.test.ts",
   // Every command of the pages, each a process.
   "test/docs/commands.test.ts",
+  // Both tutorials, from the packed package.
+  "test/docs/tutorials.test.ts",
   // Programs of the pages, compiled and run.
   "test/docs/{components,database,receipts}.test.ts",
   "test/e2e/browser*.test.ts",

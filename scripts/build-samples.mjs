@@ -24,8 +24,9 @@ const SCENARIOS = [
 /** They break a rule, and are there for that. */
 const FAILING = ["restarted", "one-worker", "promoted-at-once"];
 const PICTURE_WIDTH = 1_400;
-/** The chart of a run with several components is photographed on a narrow page, so that a README shows its words at full size. */
-const CHART_PAGE_WIDTH = 1_000;
+/** The README's pictures are taken of a narrow page, so that their words stay readable there. Each ends with this element. */
+const README_PICTURES = { "five-components": "#glance", restarted: ".race .src" };
+const README_PAGE_WIDTH = 1_000;
 /** A README is read over the network. */
 const PICTURE_BYTES_MAX = 400_000;
 
@@ -57,16 +58,16 @@ async function sample(name, scenario) {
   for (const file of ["result.json", "timeline.html", "overview.svg"])
     copyFileSync(join(reports, `${name}-${SEED}`, file), join(folder, file));
   const picture = join(folder, "timeline.png");
-  writeFileSync(picture, withPalette(await photograph(join(folder, "timeline.html"), name === "five-components")));
+  writeFileSync(picture, withPalette(await photograph(join(folder, "timeline.html"), README_PICTURES[name])));
   const { size } = statSync(picture);
   if (size > PICTURE_BYTES_MAX) throw new Error(`${picture} has ${size} bytes, more than ${PICTURE_BYTES_MAX}.`);
   if (readFileSync(join(folder, "timeline.html"), "utf8").includes(reports))
     throw new Error(`${name} names ${reports}.`);
 }
 
-/** The page as it opens, from its top to the end of its chart, its explanation, or else its timeline. */
-async function photograph(page, isChart) {
-  const width = isChart ? CHART_PAGE_WIDTH : PICTURE_WIDTH;
+/** The page as it opens, from its top to the end of `last`, or else of its explanation or its timeline. */
+async function photograph(page, last) {
+  const width = last === undefined ? PICTURE_WIDTH : README_PAGE_WIDTH;
   const view = await browser.newPage({
     viewport: { width, height: 1_000 },
     deviceScaleFactor: PICTURE_WIDTH / width,
@@ -76,7 +77,7 @@ async function photograph(page, isChart) {
     await view.goto(pathToFileURL(page).href);
     await view.waitForSelector("html[data-ready]", { state: "attached" });
     const { y, height } = await view
-      .locator(isChart ? "#glance" : ".race, #main")
+      .locator(last ?? ".race, #main")
       .first()
       .boundingBox();
     return await view.screenshot({ fullPage: true, clip: { x: 0, y: 0, width, height: Math.ceil(y + height) + 12 } });

@@ -11,11 +11,10 @@ import { variableOf } from "../../src/cli/config/env.ts";
 import { newPackage } from "../../src/cli/init/package-file.ts";
 import { TEMPLATES } from "../../src/cli/init/templates.ts";
 import { flagsOf, strangersIn } from "./cli-flags.ts";
-import { snippetsOf } from "./snippets.ts";
+import { snippetsOf, TUTORIALS } from "./snippets.ts";
 
 const PAGE = "docs/guides/ci.md";
 const page = readFileSync(PAGE, "utf8");
-const snippets = snippetsOf(PAGE).filter(({ language }) => language === "yaml");
 
 interface Step {
   readonly uses?: string;
@@ -38,9 +37,14 @@ const own = readdirSync(".github/workflows").map((name): [string, string] => [
 const scaffolded = TEMPLATES.filter(({ path }) => path.startsWith(".github/")).map(
   ({ path, text }): [string, string] => [`init ${path}`, text],
 );
-const shown = snippets
-  .filter(({ text }) => /^jobs:/m.test(text))
-  .map(({ file = "", text }): [string, string] => [`${PAGE} ${file}`, text]);
+const shown = [PAGE, "README.md", ...TUTORIALS]
+  .flatMap(snippetsOf)
+  .flatMap(({ page, line, language, text }): [string, string][] => {
+    if (language !== "yaml" || !/^(jobs|steps):/m.test(text)) return [];
+    // The README shows only the steps of a job.
+    const job = `on: push\npermissions: { contents: read }\njobs:\n  one:\n    runs-on: ubuntu-latest\n${text.replace(/^(?=.)/gm, "    ")}`;
+    return [[`${page}:${line}`, text.startsWith("steps:") ? job : text]];
+  });
 const NIGHTLY = "examples/github/nightly.yml";
 const workflows: [string, string][] = [...own, ...scaffolded, ...shown, [NIGHTLY, readFileSync(NIGHTLY, "utf8")]];
 

@@ -20,8 +20,8 @@ describe("commands", () => {
     const next = snippets[snippets.indexOf(snippet) + 1];
     let output = "";
     for (const { args, exit, line } of commandsOf(snippet)) {
-      // A new project is begun in test/e2e/init-install.test.ts, and not among the files of the pages.
-      if (args[0] === "init") continue;
+      // Commands in a new project run in tutorials.test.ts.
+      if (args[0] === "init") break;
       // With CI set, `--open` starts no browser.
       const { code, stdout, stderr } = faultline(folder, args, { CI: "true" });
       output = `${stdout}\n${stderr}`;

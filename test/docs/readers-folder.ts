@@ -2,7 +2,7 @@ import { mkdtempSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { installCopy } from "./installed-copy.ts";
-import { pages, snippetsOf, type Snippet } from "./snippets.ts";
+import { pages, snippetsOf, TUTORIALS, type Snippet } from "./snippets.ts";
 
 /** Where a snippet stands: `docs/extend/ports.md:12`. */
 export function placeOf(snippet: Snippet): string {
@@ -24,12 +24,9 @@ export function readersFolder(): ReadersFolder {
     symlinkSync(resolve("node_modules", name), join(folder, "node_modules", name));
   writeFileSync(join(folder, "package.json"), '{ "type": "module" }\n');
   for (const name of ["scenarios", "docs", "examples"]) symlinkSync(resolve(name), join(folder, name));
-  // The service that a reader of the README has.
-  writeFileSync(
-    join(folder, "server.js"),
-    'import { createServer } from "node:http";\ncreateServer((_, response) => response.end("ok")).listen(3000, () => console.log("ready"));\n',
-  );
-  const snippets = pages().flatMap(snippetsOf);
+  const snippets = pages()
+    .filter((page) => !TUTORIALS.includes(page))
+    .flatMap(snippetsOf);
   for (const { file, text } of snippets) if (file !== undefined) writeFileSync(join(folder, file), text);
   return {
     folder,

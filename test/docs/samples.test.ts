@@ -41,10 +41,8 @@ describe("the gallery", () => {
     for (const name of names) expect(shown).toContain(`${SAMPLES}/${name}/timeline.png`);
   });
 
-  it("is found from the README and the page about the report", () => {
-    const readme = readFileSync("README.md", "utf8");
-    expect(readme).toContain("(docs/guides/gallery.md)");
-    expect(readme).toContain("run scenarios/examples/split-2-3.yaml --seed 7");
-    expect(readFileSync("docs/guides/report.md", "utf8")).toContain("(gallery.md)");
+  it("begins with the run of the README's first command", () => {
+    const command = /faultline (run .*)`/.exec(gallery)?.[1];
+    expect(/^```sh\n(.*)/m.exec(readFileSync("README.md", "utf8"))?.[1]).toBe(`npm ci && node dist/cli/main.js ${command}`);
   });
 });

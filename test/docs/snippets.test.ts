@@ -40,11 +40,11 @@ describe("the pages", () => {
 });
 
 /** The file of the repository that a block shows, named by its first line. */
-const SHOWN = /^(?:#|\/\/) (examples\/\S+)\n/;
+const SHOWN = /^(?:#|\/\/) ((?:examples|scenarios)\/\S+)\n/;
 
 describe("YAML", () => {
   // Workflows and manifests are for other loaders: ci.test.ts has them.
-  const scenarios = of("yaml").filter(([, { text }]) => !/^(jobs|apiVersion):/m.test(text));
+  const scenarios = of("yaml").filter(([, { text }]) => !/^(jobs|steps|apiVersion):/m.test(text));
   it.each(scenarios.filter(([, { text }]) => SHOWN.test(text)))("at %s is part of the example", (_, { text }) => {
     const example = readFileSync(SHOWN.exec(text)?.[1] ?? "", "utf8");
     expect(example.replace(/^about: .*\n/m, "")).toContain(text.replace(SHOWN, ""));

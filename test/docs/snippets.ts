@@ -10,6 +10,9 @@ export interface Snippet {
   readonly file?: string;
 }
 
+/** A reader follows each of these in a folder of its own, and so does tutorials.test.ts. */
+export const TUTORIALS = ["docs/start/simulate-a-cluster.md", "docs/start/test-a-service.md"];
+
 /** The pages whose every block is tested. */
 export function pages(): string[] {
   const docs = readdirSync("docs", { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".md"));

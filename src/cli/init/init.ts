@@ -50,7 +50,9 @@ export async function run({ folder, from, "dry-run": dryRun }: FlagsOf<typeof IN
     );
   for (const gap of stack?.gaps ?? []) stdout.write(`${pc.yellow("!")} ${gap}\n`);
   stdout.write(
-    dryRun ? "\nNothing was written.\n" : next(folder, packageFile.hasOwnTest === true, stack !== undefined),
+    dryRun
+      ? "\nNothing was written.\n"
+      : next(folder, packageFile.hasOwnTest === true, scenarios && templates[0]?.path),
   );
   return 0;
 }
@@ -119,11 +121,21 @@ function line({ path, text, isThere, note }: Step, dryRun: boolean): string {
   return `${pc.green(dryRun ? "+" : "✓")} ${pc.bold(path)}  ${pc.dim(isThere && dryRun ? verb.replace(/^gets/, "would get") : verb)}`;
 }
 
-function next(folder: string, hasOwnTest: boolean, hasService: boolean): string {
+/** @param scenario  Path of the first scenario about the project's own service, if it has one. */
+function next(folder: string, hasOwnTest: boolean, scenario: string | undefined): string {
   const enter = folder === "." ? [] : [`cd ${shellWord(folder)}`];
-  const commands = [...enter, "npm install", hasOwnTest ? "npx vitest run" : "npm test", "npx faultline run --open"];
-  const more = hasService
-    ? "Put your own requests into the scenarios' steps: node_modules/faultline/docs/guides/http.md"
-    : "To run your own service on simulated nodes, unchanged: npx faultline run ./server.js\nNext steps: node_modules/faultline/docs/guides/stack.md";
-  return `\nNext:\n${commands.map((command) => `  ${command}\n`).join("")}\n${more}\n`;
+  const list = (...commands: string[]): string => commands.map((command) => `  ${command}\n`).join("");
+  const test = hasOwnTest ? "npx vitest run" : "npm test";
+  if (scenario === undefined)
+    return (
+      `\nNext:\n${list(...enter, "npm install", test, "npx faultline run --open")}\n` +
+      "These scenarios are examples, because no service was found in this folder.\n" +
+      "To test a cluster: node_modules/faultline/docs/start/simulate-a-cluster.md\n" +
+      "To test your own service: node_modules/faultline/docs/start/test-a-service.md\n"
+    );
+  return (
+    `\nNext, see whether your service starts in the simulator:\n${list(...enter, "npm install", `npx faultline run ${scenario}`)}\n` +
+    `Add your own requests and a check to ${scenario}, and search for faults that break it:\n${list(`npx faultline explore ${scenario}`)}\n` +
+    `${test} runs the scenarios as tests. Tutorial: node_modules/faultline/docs/start/test-a-service.md\n`
+  );
 }

@@ -1,0 +1,65 @@
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { beforeAll, expect, it } from "vitest";
+import { isUnreachable, pack, run } from "../e2e/npm.ts";
+import { testFolder } from "../e2e/run-cli.ts";
+import { missingLine, snippetsOf, TUTORIALS } from "./snippets.ts";
+
+/** A bound on hangs; packages may come from the registry. */
+const TUTORIAL_MS = 900_000;
+/** With CI set, `--open` starts no browser. */
+const ENV = { CI: "true", npm_config_prefer_offline: "true", npm_config_audit: "false", npm_config_fund: "false" };
+
+const folder = testFolder();
+let tarball = "";
+beforeAll(() => {
+  tarball = pack(folder.path);
+}, TUTORIAL_MS);
+
+/** Makes the change that a `diff` block shows. Its old lines must be in the file exactly once. */
+function applyDiff(file: string, lines: readonly string[]): void {
+  const without = (mark: string): string =>
+    lines.flatMap((line) => (line.startsWith(mark) ? [] : `${line.slice(1)}\n`)).join("");
+  const parts = readFileSync(file, "utf8").split(without("+"));
+  expect(parts, `${file} has the lines\n${without("+")}`).toHaveLength(2);
+  writeFileSync(file, parts.join(without("-")));
+}
+
+it.for(TUTORIALS)("%s works as written, in an empty folder", { timeout: TUTORIAL_MS }, (page, context) => {
+  const project = join(folder.path, `reader-${TUTORIALS.indexOf(page)}`);
+  mkdirSync(project);
+  let output = "";
+  for (const { language, text, line } of snippetsOf(page)) {
+    const lines = text.trimEnd().split("\n");
+    if (language === "sh") {
+      output = "";
+      for (const command of lines) {
+        const ended = run(project, ["sh", "-c", command.replace("git+URL", tarball)], ENV);
+        context.skip(command.startsWith("npm install") && isUnreachable(ended), ended.text);
+        expect(ended.code, `${command}\n${ended.text}`).toBe(Number(/# exit (\d+)/.exec(command)?.[1] ?? 0));
+        output += ended.text;
+      }
+    } else if (language === "text") {
+      expect.soft(missingLine(output, text), `${page}:${line}\n${output}`).toBeUndefined();
+    } else {
+      const name = /^(?:#|\/\/|--) (\S+)$/.exec(lines[0] ?? "")?.[1];
+      expect(name, `${page}:${line} names its file`).toBeDefined();
+      const file = join(project, name!);
+      mkdirSync(dirname(file), { recursive: true });
+      if (language === "diff") applyDiff(file, lines.slice(1));
+      else writeFileSync(file, text);
+    }
+  }
+});
+
+it("the package has the pictures of the README and of the tutorials", () => {
+  const { text } = run(folder.path, ["tar", "-xzf", tarball]);
+  expect(text).toBe("");
+  const pictures = ["README.md", ...TUTORIALS].flatMap((page) =>
+    [...readFileSync(page, "utf8").matchAll(/!\[[^\]]*\]\(([^)]+)\)/g)].map(([, path = ""]) =>
+      join(dirname(page), path),
+    ),
+  );
+  expect(new Set(pictures).size).toBe(2);
+  expect(pictures.filter((path) => !existsSync(join(folder.path, "package", path)))).toEqual([]);
+});
