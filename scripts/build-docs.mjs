@@ -21,7 +21,7 @@ const root = resolve(dirname(fileURLToPath(import.meta.url)), "..");
 export function referencePages({ faultKinds, scenarioSchema, checkers, describeConnectivity, known, packs = [] }) {
   return {
     ...page("faults", faultsParts(faultKinds, describeConnectivity)),
-    ...page("scenario", scenarioParts(scenarioSchema)),
+    ...page("scenario", { ...scenarioParts(scenarioSchema), finals: finalsParts(known.finals ?? []) }),
     ...page("checks", { ...stateRulesParts(scenarioSchema), ...rulesParts(checkers, packs) }),
     ...page("programs", {
       sections: [...settingsOf("Program", [...known.programs]), ...settingsOf("Workload", [...known.workloads])],
@@ -196,6 +196,14 @@ function scenarioParts(schema) {
     "found",
   ];
   return { top: fieldTable(top, (key) => key !== "$schema", top), ...Object.fromEntries(keys.map(section)) };
+}
+
+/** The further keys of each kind of final check. */
+function finalsParts(finals) {
+  return [...finals].flatMap(([key, { fields }]) => [
+    `An entry with \`${key}\` has these keys:`,
+    fieldTable(jsonSchema(fields), () => true),
+  ]);
 }
 
 /** A table of rules for each pack, and one of those that belong to none. */

@@ -42,14 +42,8 @@ export function fieldRows(schema, isShown, top = schema) {
       const isNeeded = required.includes(key);
       const usual =
         property.default === undefined || isEmpty(property.default) ? "" : `; default \`${written(property.default)}\``;
-      return [`\`${key}\``, `${takes(property)}${isNeeded ? ", required" : usual}`, describe(property)];
+      return [`\`${key}\``, `${takes(property)}${isNeeded ? ", required" : usual}`, property.description ?? ""];
     });
-}
-
-/** A key that several packs share has a description from each. */
-function describe({ description = "", anyOf = [] }) {
-  const own = anyOf.map((variant) => variant.description);
-  return own.includes(description) ? own.join(" ") : description;
 }
 
 function isEmpty(value) {
@@ -103,6 +97,7 @@ export function takes(schema) {
 
 function textKind(pattern) {
   if (pattern.includes("us|µs")) return "duration";
+  if (pattern.includes("xx")) return "status";
   if (pattern.includes("ppm")) return "share";
   if (pattern.startsWith("^\\/")) return "path";
   if (pattern.includes("\\/")) return "rate";

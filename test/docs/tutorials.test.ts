@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { beforeAll, expect, it } from "vitest";
 import { isUnreachable, pack, run } from "../e2e/npm.ts";
@@ -26,7 +26,7 @@ function applyDiff(file: string, lines: readonly string[]): void {
 }
 
 it.for(TUTORIALS)("%s works as written, in an empty folder", { timeout: TUTORIAL_MS }, (page, context) => {
-  const project = join(folder.path, `reader-${TUTORIALS.indexOf(page)}`);
+  const project = join(mkdtempSync(join(folder.path, "reader-")), "shop");
   mkdirSync(project);
   let output = "";
   for (const { language, text, line } of snippetsOf(page)) {

@@ -64,7 +64,7 @@ const finalFields = z.strictObject({
       "Time for the system to recover: the check runs at least this long after all workloads and faults have ended.",
     ),
   within: durationSchema({ min: 1 }).optional().describe("Repeats the entry until it passes or this time is over."),
-  name: z.string().min(1).optional().describe("Its name, for `sameAs` of a later entry."),
+  name: z.string().min(1).optional().describe("A name for this entry, to which a later entry can refer with `sameAs`."),
   sameAs: z.string().optional().describe("Name of an earlier entry that must give the same rows, in any order."),
 });
 

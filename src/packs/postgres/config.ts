@@ -11,7 +11,7 @@ export const postgresConfig = z.strictObject({
     .optional()
     .describe("Password of `user`. Without it, any password works."),
   database: name.optional().describe("Name of a database to create, owned by `user`; default the user's name."),
-  port: z.int().min(1).max(65_535).optional().describe("Its port; default 5432."),
+  port: z.int().min(1).max(65_535).optional().describe("Port of the server. Default 5432."),
   init: z
     .union([z.string().min(1), z.array(z.string().min(1))], { error: INIT })
     .optional()

@@ -59,11 +59,9 @@ describe("a new project", () => {
       expect(existsSync(at(/scenario: "(.*)"/.exec(read(`test/${test}`))?.[1] ?? "?"))).toBe(true);
   });
 
-  it("says how the user's own service runs, and where that is explained", async () => {
-    const told = await init();
-    const [, command, page = "?"] = /: npx (faultline run \S+)\n.*faultline\/(\S+)\n$/.exec(told) ?? [];
-    expect(command).toBe("faultline run ./server.js");
-    expect(existsSync(page)).toBe(true);
+  it("ends with the tutorials for a cluster and for a service", async () => {
+    const pages = [...(await init()).matchAll(/node_modules\/faultline\/(\S+)$/gm)].map(([, page]) => page);
+    expect(pages).toEqual(["docs/start/simulate-a-cluster.md", "docs/start/test-a-service.md"]);
   });
 
   it("is only told with --dry-run", async () => {

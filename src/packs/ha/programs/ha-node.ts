@@ -54,8 +54,8 @@ export const haNodeSchema = z.strictObject({
     .max(256)
     .optional()
     .describe("Name of the lease, unique for each cluster on a Redis server. Default ha-node."),
-  leaseTtlMs: ms(100).optional().describe("Duration of that lease. Default 10s."),
-  primary: peer.optional().describe("The designated node of `election: static`."),
+  leaseTtlMs: ms(100).optional().describe("Duration of the lease of `election: lease`. Default 10s."),
+  primary: peer.optional().describe("The node that always leads, with `election: static`."),
   promotion: z
     .enum(["wait-out", "isolate", "immediate"])
     .optional()
@@ -86,7 +86,7 @@ export const haNodeSchema = z.strictObject({
   transferOnClockOffset: z
     .boolean()
     .optional()
-    .describe("Transfer leadership from a node with a larger clock offset. Default false."),
+    .describe("Transfer leadership from a node whose clock offset exceeds `clockOffsetMax`. Default false."),
   reads: z
     .enum(["lease", "read-index"])
     .optional()

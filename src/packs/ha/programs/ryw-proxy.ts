@@ -20,12 +20,17 @@ export const rywProxyConfig = haNodeSchema
           .enum(["forward", "fly-replay"])
           .optional()
           .describe("Handling of writes at a replica. Default forward."),
-        monotonicReads: z.boolean().optional().describe("Set the position cookie after reads, too. Default false."),
+        monotonicReads: z
+          .boolean()
+          .optional()
+          .describe(
+            "Set the cookie after reads too, so that a session never reads older data than before. Default false.",
+          ),
         readTimeoutMs: ms()
           .optional()
           .describe("Time limit for a read that waits for its session's writes. Default 5s."),
         primaryTimeoutMs: ms().optional().describe("Time limit for a write that waits for a primary. Default 5s."),
-        upstreamTimeoutMs: ms().optional().describe("Time limit for the start of the target's answer. Default 30s."),
+        upstreamTimeoutMs: ms().optional().describe("Time limit for the application to begin its answer. Default 30s."),
         pollMs: ms().optional().describe("Interval of checks of the replication position. Default 1ms."),
         lagMaxMs: ms().optional().describe("Maximum replication lag of a healthy node. Default 10s."),
       })

@@ -58,7 +58,7 @@ export interface HaNodeConfig {
   readonly leaseStore?: string;
   /** The lease's name there: clusters that share a Redis need one each. Default `ha-node`. */
   readonly leaseKey?: string;
-  /** Duration of that lease. Default 10,000. */
+  /** Duration of the lease of `election: lease`. Default 10,000. */
   readonly leaseTtlMs?: number;
   /** With `durability: async`: when a new primary may take writes. Default `wait-out`. */
   readonly promotion?: PromotionPolicy;
