@@ -149,7 +149,7 @@ export class RequestWatch {
   }
 }
 
-/** A body that nobody reads stops arriving when its buffer is full. */
+/** An unread body stops arriving when its buffer is full. */
 function hasArrived(request: IncomingMessage): boolean {
   return (
     request.complete || (request.readableFlowing === null && request.readableLength >= request.readableHighWaterMark)
