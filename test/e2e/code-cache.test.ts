@@ -1,11 +1,13 @@
 import { execFile } from "node:child_process";
 import {
   chmodSync,
+  cpSync,
   existsSync,
   mkdirSync,
   readdirSync,
   readFileSync,
   statSync,
+  symlinkSync,
   utimesSync,
   writeFileSync,
 } from "node:fs";
@@ -28,7 +30,7 @@ const FILES = {
     // ${"Large enough to be worth saving. ".repeat(2_000)}`,
 };
 const COMMAND = `
-  const { runScenario } = await import(${JSON.stringify(resolve("dist/lab/plan/run-scenario.js"))});
+  const { runScenario } = await import(process.env.DIST + "/lab/plan/run-scenario.js");
   const printed = [];
   const listeners = [{ triggers: ["point:stdout"], on: ({ fields }) => printed.push(fields.text) }];
   const scenario = { name: "cached", nodes: [{ run: "./main.mjs" }], duration: "1s" };
@@ -40,7 +42,7 @@ function project() {
   const folder = programFiles(FILES);
   const cache = join(folder, "cache", "faultline", "code");
   const run = async (more = {}) => {
-    const env = { XDG_CACHE_HOME: join(folder, "cache"), TMPDIR: folder, ...more };
+    const env = { XDG_CACHE_HOME: join(folder, "cache"), TMPDIR: folder, DIST: resolve("dist"), ...more };
     const args = ["--input-type=module", "--eval", COMMAND];
     const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: folder, env });
     return JSON.parse(stdout) as { digest: string; printed: string[] };
@@ -76,6 +78,22 @@ describe("compiled code on disk", () => {
       utimesSync(join(folder, name), atime, mtime);
     }
     expect((await run()).printed[0]).toMatch(/^v2 late2 common2 /);
+  });
+
+  it("is not used by a version of Faultline that rewrites modules in another way", async () => {
+    const { folder, run } = project();
+    const DIST = join(folder, "other", "dist");
+    cpSync("dist", DIST, { recursive: true, filter: (path) => !/\.(map|d\.ts)$/.test(path) });
+    cpSync("package.json", join(DIST, "../package.json"));
+    symlinkSync(resolve("node_modules"), join(DIST, "../node_modules"));
+    for (const name of readdirSync(DIST, { recursive: true, encoding: "utf8" }).filter((one) => one.endsWith(".js"))) {
+      const text = readFileSync(join(DIST, name), "utf8");
+      const head = "function rewriteModule(text) {";
+      if (text.includes(head))
+        writeFileSync(join(DIST, name), text.replace(head, `$& text = text.replace("late1", "other");`));
+    }
+    await run();
+    expect((await run({ DIST })).printed[0]).toMatch(/^v1 other common1 /);
   });
 
   it("is not kept in a folder that others can write", async () => {

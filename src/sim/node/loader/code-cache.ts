@@ -4,9 +4,9 @@
 // flags. No entry is ever out of date, and no run can tell whether one was used.
 
 import { createHash } from "node:crypto";
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { extname, join } from "node:path";
+import { join } from "node:path";
 import { cachedDataVersionTag, deserialize, serialize } from "node:v8";
 import { Script } from "node:vm";
 import { isPrivateFolder, listCacheFolders } from "../cache-folder.ts";
@@ -18,8 +18,7 @@ const STORE_BYTES_MAX = 256 * 1_024 * 1_024;
 const WORTH_SAVING = 50_000;
 /** Stripping the types of a character takes about as long as compiling this many. */
 const TRANSLATION_WEIGHT = 100;
-/** The modules and packages that decide what a file becomes. */
-const REWRITERS = ["code-cache", "common-code", "es-code", "es-rewrite", "scan", "typescript"];
+/** Together with the code in this folder, these packages decide what a file becomes. */
 const PARSERS = ["acorn", "jiti"];
 
 interface Unsaved {
@@ -44,7 +43,8 @@ function openCodeCache(): CodeCache | undefined {
   try {
     const hash = createHash("sha256").update(`${process.version} ${process.arch} ${cachedDataVersionTag()}`);
     const { url } = import.meta;
-    for (const name of REWRITERS) hash.update(readFileSync(new URL(name + extname(url), url)));
+    for (const name of readdirSync(new URL(".", url)).sort())
+      if (/(?<!\.d)\.[jt]s$/.test(name)) hash.update(readFileSync(new URL(name, url)));
     for (const name of PARSERS) hash.update(readFileSync(createRequire(url).resolve(`${name}/package.json`)));
     return { store: new SealedStore(join(parent, "code"), STORE_BYTES_MAX), version: hash.digest(), unsaved: [] };
   } catch {
