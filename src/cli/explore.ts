@@ -60,6 +60,10 @@ async function surveyAll(scenarios: readonly LoadedScenario[]): Promise<number> 
       stderr.write(`${pc.yellow("?")} ${obstacle.message}\n  Expected ${obstacle.expected}.\n`);
       return surveyed.result.exitCode || 3;
     }
+    if (surveyed.startUpShare !== undefined && loaded.scenario.snapshot === undefined) {
+      const share = `Start-up takes ${Math.round(100 * surveyed.startUpShare)} % of a run of ${name}.`;
+      stderr.write(pc.dim(`${share} Add "snapshot: true" to run its set-up and migrations only once.\n`));
+    }
     if (withoutWrittenFaults(loaded) !== loaded)
       stderr.write(
         pc.dim(`Generated faults replace the faults and expectations of ${name}. To keep them, add "explore: {}".\n`),

@@ -5,6 +5,7 @@ import { checkScenario } from "../scenario/validate.ts";
 import { findCatalog } from "../catalog/catalog.ts";
 import { hasProjectNodes } from "./fault-permissions.ts";
 import { undrawn, withoutWrittenFaults } from "./generate-plan.ts";
+import { StartUpCost } from "./start-up-cost.ts";
 import { SURVEY_SEED, type Survey } from "./survey.ts";
 import type { Steering } from "../run/assemble.ts";
 import { runOnce, type FinishedRun, type RunOptions } from "../run/run-once.ts";
@@ -48,6 +49,8 @@ export async function regeneratePlan(loaded: LoadedScenario, seed: string): Prom
 export interface Surveyed {
   readonly survey: Survey;
   readonly result: RunResult;
+  /** Share of the real time before the clients started, if `snapshot: true` would save much of it. */
+  readonly startUpShare?: number | undefined;
 }
 
 const surveys = new WeakMap<LoadedScenario, Promise<Surveyed>>();
@@ -65,6 +68,8 @@ async function runSurvey(template: LoadedScenario): Promise<Surveyed> {
   const steer = (steering: Steering): void => {
     surveyor = new Surveyor(template.scenario, steering);
   };
-  const { result } = await runOnce(undrawn(template), { seed: SURVEY_SEED, steer });
-  return { survey: (surveyor as Surveyor).finish(), result };
+  let startUp: StartUpCost | undefined;
+  const listeners = (): StartUpCost[] => [(startUp = new StartUpCost(template.scenario))];
+  const { result } = await runOnce(undrawn(template), { seed: SURVEY_SEED, steer, listeners });
+  return { survey: (surveyor as Surveyor).finish(), result, startUpShare: startUp?.findAvoidableShare(result) };
 }

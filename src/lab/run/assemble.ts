@@ -1,17 +1,16 @@
-import { outsideNodes } from "../../sim/node/patches/sandbox.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import { TraceWriter } from "../../trace/trace-writer.ts";
-import { Cluster, type ClusterOptions } from "../../sim/cluster.ts";
+import type { Cluster } from "../../sim/cluster.ts";
 import { scheduleFaults, type FaultRun } from "../../sim/faults/schedule.ts";
 import { Kernel, type KernelOptions } from "../../sim/kernel/kernel.ts";
-import { Rng } from "../../sim/kernel/rng.ts";
-import type { NodeSpec } from "../../sim/process/node-world.ts";
 import { toKernelLimits } from "../scenario/limits-schema.ts";
 import { CheckerSet } from "../checkers/checker-set.ts";
 import type { Scenario, Catalog } from "../scenario/model.ts";
-import { listClusters, SeparateClusters } from "./clusters.ts";
+import { SeparateClusters } from "./clusters.ts";
 import { checkerRequest, declaredStateKeys, faultFacts } from "./checks.ts";
+import { createCluster, shimsFor } from "./create-cluster.ts";
+import { restoreStores, withoutSetUp, type Snapshot } from "./snapshot/snapshot.ts";
 import { Expectations } from "./expectations.ts";
 import { Notes } from "./notes.ts";
 import { SimulatorLimits } from "./simulator-limits.ts";
@@ -40,6 +39,8 @@ export interface AssembleOptions extends Omit<KernelOptions, "trace"> {
   readonly strict?: boolean;
   /** See records beside the run's own judges. */
   readonly listeners?: readonly TraceListener[];
+  /** @internal The stores from which the run starts. */
+  readonly snapshot?: Snapshot | undefined;
   /** @internal Called before the first event, by a search that adds faults during the run. */
   readonly steer?: (steering: Steering) => void;
 }
@@ -78,7 +79,10 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
   const { catalog } = scenario;
   const files = new RunFiles();
   for (const path of scenario.use ?? []) files.addUsed(path);
-  const machines = await loadMachines(scenario, files);
+  const { snapshot } = options;
+  for (const [path, hash] of snapshot?.files ?? []) files.add(path, hash);
+  const written = await loadMachines(scenario, files);
+  const machines = snapshot === undefined ? written : withoutSetUp(written, snapshot);
   const { specs, nodes, devices } = machines;
   const list = resolveNodes(scenario);
   const facts = scenario.faults.map((fault) => faultFacts(fault, catalog));
@@ -122,32 +126,9 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
   const origins = options.notesOrigins === true ? await createOriginLog(trace, catalog, checkers) : undefined;
   const shims = await shimsFor(specs, options, origins);
   const kernel = new Kernel({ ...toKernelLimits(scenario.limits), ...options, trace });
-  const { network, disk } = scenario;
-  const cluster = new Cluster({
-    kernel,
-    rng: new Rng(options.seed),
-    nodes: specs,
-    groups: list.groupNames,
-    clusters: listClusters(scenario),
-    hostNames: list.hostNames,
-    ...(scenario.date === undefined ? {} : { epochMs: Date.parse(scenario.date) }),
-    network: {
-      latency: network.latency,
-      dnsLatency: network.dns ?? network.latency,
-      lossPpm: network.loss,
-      duplicatePpm: network.duplicate,
-      reorderPpm: network.reorder,
-      reorderBy: network.reorderBy,
-    },
-    disk: {
-      opLatency: disk.op,
-      syncLatency: disk.sync,
-      loseUnsynced: disk.loseUnsynced,
-      ...(disk.capacity === undefined ? {} : { capacityBytes: disk.capacity }),
-    },
-    strict: options.strict ?? true,
-    shims,
-  });
+  const { seed, strict = true } = options;
+  const cluster = createCluster(scenario, { kernel, specs, seed, strict, shims, epochMs: snapshot?.epochMs });
+  if (snapshot !== undefined) restoreStores(cluster, machines, snapshot);
   for (const effect of effects) effect.connect(cluster);
   const calls = { decoders: catalog.decoders, names: createNodeNames(scenario), onFaultStep: origins?.onFaultStep };
   const schedule = (): FaultRun =>
@@ -177,23 +158,6 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     nodes,
     files,
     origins,
-  };
-}
-
-/** Node's API for programs that call it. The package's own programs use only their ports, so a run of them loads none of it. */
-async function shimsFor(
-  specs: readonly NodeSpec[],
-  { onNonDeterministicCall }: AssembleOptions,
-  origins: OriginLog | undefined,
-): Promise<ClusterOptions["shims"]> {
-  // A listener for escapes may let the program continue, with the timers of its node.
-  if (onNonDeterministicCall === undefined && specs.every(({ program }) => program.ambient === "refuse"))
-    return undefined;
-  const { ProcessShims } = await import("../../sim/node/api/shims.ts");
-  return (env) => {
-    const shims = new ProcessShims(env, outsideNodes);
-    shims.process.contexts.watcher = origins?.watcher;
-    return shims;
   };
 }
 

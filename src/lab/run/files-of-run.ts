@@ -23,6 +23,11 @@ export class RunFiles {
     this.add(file, createHash("sha256").update(readFileSync(file)).digest("hex"));
   }
 
+  /** Hash by absolute path, of all files. */
+  get hashes(): ReadonlyMap<string, string> {
+    return this.#hashes;
+  }
+
   get isEmpty(): boolean {
     return this.#hashes.size === 0;
   }

@@ -1,6 +1,5 @@
 // The machines of a run: the program and settings of each, and the operator's instructions for it.
 import { basename } from "node:path";
-import { EPOCH_MS } from "../../sim/cluster.ts";
 import { HANG_MS } from "../../sim/kernel/kernel.ts";
 import type { NodeSpec } from "../../sim/process/node-world.ts";
 import type { NodeId } from "../../system/ports/node.ts";
@@ -22,6 +21,7 @@ import type { StackPlan } from "../stack/stack.ts";
 import type { StartRule } from "../stack/start-order.ts";
 import type { RestartPolicy } from "../stack/supervisor.ts";
 import type { ClientEnd } from "../stack/workload-ends.ts";
+import { findEpochMs } from "./create-cluster.ts";
 import { programOfFile, withLoadListener, type RunFiles } from "./files-of-run.ts";
 
 type Config = Readonly<Record<string, PlainConfig>>;
@@ -170,10 +170,9 @@ class MachineList implements Machines {
 
   #loadContext(config: Config): LoadContext {
     const { hangMs = HANG_MS } = toKernelLimits(this.#scenario.limits);
-    const { date } = this.#scenario;
     return {
       config,
-      epochMs: date === undefined ? EPOCH_MS : Date.parse(date),
+      epochMs: findEpochMs(this.#scenario),
       cpuLimitMs: hangMs,
       onFile: this.#files.add,
     };

@@ -54,9 +54,17 @@ const TIMEOUT_GROWTH = 4;
  * If the machine gave the process too little time, the run says nothing about the scenario and is
  * repeated, unless a listener already received records and cannot be reset.
  *
- * @throws {ScenarioError} for a pattern that never ends on a printed line. Other errors during the run are in the result.
+ * @throws {ScenarioError} for a pattern that never ends on a printed line, or a snapshot that breaks the scenario. Other errors during the run are in the result.
  */
 export async function runOnce(loaded: LoadedScenario, options: RunOptions): Promise<FinishedRun> {
+  // A diagnostic run reports the calls of all programs, also those of the set-up.
+  const isDiagnostic = (options.onNonDeterministicCall ?? options.onEscape) !== undefined;
+  if (loaded.scenario.snapshot !== true || isDiagnostic) return runWithRetries(loaded, options);
+  const { runFromSnapshot } = await import("./snapshot/run-from-snapshot.ts");
+  return runFromSnapshot(loaded, options, runWithRetries);
+}
+
+async function runWithRetries(loaded: LoadedScenario, options: RunOptions): Promise<FinishedRun> {
   const { listeners, patience, sliceEvents, betweenSlices, onEscape, ...current } = options;
   const others = {
     ...(sliceEvents === undefined ? {} : { batchEvents: sliceEvents }),

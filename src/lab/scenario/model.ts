@@ -123,6 +123,12 @@ export const scenarioSchema = z
     nodes: z.array(nodeGroupSchema).min(1).describe("The cluster, in groups of equal nodes."),
     workload: workloadField({}),
     finally: finallyField({}),
+    snapshot: z
+      .boolean()
+      .optional()
+      .describe(
+        "Runs set-up nodes and first migrations once, and starts every run from the databases and files that they left; default false. See [the guide to speed](../guides/speed.md#set-up-only-once).",
+      ),
     network: networkSchema.prefault({}).describe("Default behaviour of all links."),
     disk: diskSchema.prefault({}).describe("Default behaviour of all disks."),
     faults: faultsField(faultSchema),

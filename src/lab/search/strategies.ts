@@ -23,8 +23,9 @@ export async function createStrategy(loaded: LoadedScenario, options: StrategyOp
   if (plans !== "search")
     return { writtenFaults, run: async (run) => runWritten(await regeneratePlan(loaded, run.seed), run) };
   const { ScenarioSearch } = await import("./sites/search-run.ts");
+  const { mixInFirstStarts } = await import("./without-snapshot.ts");
   const search = new ScenarioSearch(loaded, survey as Survey, budget);
-  return { writtenFaults, run: (run) => search.run(run) };
+  return { writtenFaults, run: mixInFirstStarts(loaded, search, budget) };
 }
 
 async function runWritten(loaded: LoadedScenario, options: TrialOptions): Promise<Trial> {

@@ -48,7 +48,7 @@ export class Stack {
     const { scenario, plan, cluster } = options;
     this.#scenario = scenario;
     this.#cluster = cluster;
-    this.#order = new StartOrder(cluster, plan.starts, this.#output);
+    this.#order = new StartOrder(cluster, plan.starts, { output: this.#output });
     this.#supervisor = new Supervisor(cluster, plan.restarts, () => this.#faults);
     this.#workloads = new WorkloadEnds(cluster, plan.clients);
     this.#finalChecks = new FinalChecks(cluster, plan.finals, this.#output);

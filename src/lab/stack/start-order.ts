@@ -27,11 +27,16 @@ export class StartOrder implements TraceListener {
   readonly #unready: Map<string, StartRule>;
   readonly #ends = new Map<string, StateRecord>();
 
-  constructor(cluster: Cluster, rules: readonly StartRule[], output: LastLines) {
+  /** @param options.awaited  The nodes whose readiness matters; by default those that the rules wait for. */
+  constructor(
+    cluster: Cluster,
+    rules: readonly StartRule[],
+    options: { output: LastLines; awaited?: readonly string[] },
+  ) {
     this.#cluster = cluster;
-    this.#output = output;
+    this.#output = options.output;
     this.#waiting = new Set(rules);
-    const awaited = new Set(rules.flatMap(({ after }) => after));
+    const awaited = new Set(options.awaited ?? rules.flatMap(({ after }) => after));
     for (const id of awaited) cluster.node(id).isAwaited = true;
     this.#unready = new Map(rules.filter(({ id }) => awaited.has(id)).map((rule) => [rule.id, rule]));
     this.triggers = awaited.size === 0 ? [] : ["state:process", "state:workload", "point:stdout", "point:stderr"];
@@ -68,9 +73,14 @@ export class StartOrder implements TraceListener {
     }
   }
 
+  /** Nodes that others still wait for. */
+  get unready(): string[] {
+    return [...this.#unready.keys()];
+  }
+
   /** Nodes that others wait for, and whose process has ended. */
   get ended(): string[] {
-    return [...this.#unready.keys()].filter((id) => this.#ends.has(id));
+    return this.unready.filter((id) => this.#ends.has(id));
   }
 
   /** One sentence for each started node that others still wait for. */

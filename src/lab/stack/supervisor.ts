@@ -14,10 +14,14 @@ export type RestartPolicy = "on-failure" | "always" | "and-report";
 export class Supervisor implements TraceListener {
   readonly triggers: readonly string[];
   readonly #cluster: Cluster;
-  readonly #faults: () => FaultRun;
+  readonly #faults: () => Pick<FaultRun, "keepsDown">;
   readonly #nodes: Map<string, { readonly policy: RestartPolicy; delay: Micros; startedAt: Micros }>;
 
-  constructor(cluster: Cluster, policies: ReadonlyMap<string, RestartPolicy>, faults: () => FaultRun) {
+  constructor(
+    cluster: Cluster,
+    policies: ReadonlyMap<string, RestartPolicy>,
+    faults: () => Pick<FaultRun, "keepsDown">,
+  ) {
     this.#cluster = cluster;
     this.#faults = faults;
     this.#nodes = new Map([...policies].map(([id, policy]) => [id, { policy, delay: 0, startedAt: 0 }]));

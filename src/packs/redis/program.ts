@@ -9,5 +9,5 @@ export const redis: ProgramDefinition = {
   states: { redis: ["serving", "failing-over"] },
   atEnd: ({ appendfsync, appendonly }) =>
     appendfsync === "always" && [true, "yes"].includes(appendonly as string) ? "recovers" : "forgets",
-  load: async () => (await import("../../system/programs/redis/server.ts")).redisServer,
+  load: async () => (await import("../../system/programs/redis/server.ts")).createRedisServer(),
 };

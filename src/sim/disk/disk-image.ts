@@ -20,6 +20,16 @@ export interface Losses {
   readonly names: readonly NameOperation[];
 }
 
+/** The files of a disk, each with all its names. */
+export interface DiskCopy {
+  readonly files: readonly {
+    readonly paths: readonly string[];
+    readonly attributes: Readonly<Attributes> | undefined;
+    readonly bytes: Uint8Array;
+  }[];
+  readonly lastInode: number;
+}
+
 /**
  * Content of a disk without its timing: files, names, and the durable state of both. Calls take effect at once.
  *
@@ -114,13 +124,34 @@ export class DiskImage {
   }
 
   /** Creates a file whose name and bytes are durable. */
-  adopt(path: string, attributes: Attributes, bytes: Uint8Array): SimFile {
+  adopt(path: string, attributes: Attributes | undefined, bytes: Uint8Array): SimFile {
     const file = Object.assign(new SimFile(), { attributes });
     file.append(bytes);
     file.makeDurable(file.version);
     this.#used += bytes.length;
     this.names.adopt(path, file);
     return file;
+  }
+
+  /** Copies the visible state. */
+  copy(): DiskCopy {
+    const names = new Map<SimFile, string[]>();
+    for (const [path, file] of this.names.entries()) names.set(file, [...(names.get(file) ?? []), path]);
+    const files = [...names].map(([file, paths]) => ({
+      paths,
+      attributes: file.attributes && { ...file.attributes, port: undefined },
+      bytes: file.read(),
+    }));
+    return { files, lastInode: this.lastInode };
+  }
+
+  /** Adds the files of a copy to an empty disk. They are durable at once. */
+  restore({ files, lastInode }: DiskCopy): void {
+    for (const { paths, attributes, bytes } of files) {
+      const file = this.adopt(paths[0] as string, attributes && { ...attributes }, bytes);
+      for (const path of paths.slice(1)) this.names.adopt(path, file);
+    }
+    this.lastInode = lastInode;
   }
 
   /** Accounts for the next size of a file. @throws {DiskError} `DISK_FULL` */

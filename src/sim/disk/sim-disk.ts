@@ -13,7 +13,7 @@ import type { Micros, RecordId } from "../../trace/record.ts";
 import { RngStream } from "../kernel/rng.ts";
 import { ActiveEffects } from "./active-effects.ts";
 import type { DiskEffect } from "./disk-effect.ts";
-import { DiskImage } from "./disk-image.ts";
+import { DiskImage, type DiskCopy } from "./disk-image.ts";
 import { DiskOperations, type Issued, type SimDiskOptions } from "./disk-operations.ts";
 import type { NameOperation } from "./name-table.ts";
 import { parentDirectory } from "./paths.ts";
@@ -109,6 +109,15 @@ export class SimDisk implements Disk {
     this.#image.isReplacement = true;
     this.#operations.forget();
     return lost.length;
+  }
+
+  copy(): DiskCopy {
+    return this.#image.copy();
+  }
+
+  /** Fills the disk before its first use. */
+  restore(copy: DiskCopy): void {
+    this.#image.restore(copy);
   }
 
   /**

@@ -4,6 +4,7 @@ import { assert, DiskError, FailStopError } from "../../../system/ports/errors.t
 import type { DiskNow } from "../../../system/ports/disk.ts";
 import type { NodeId, Program } from "../../../system/ports/node.ts";
 import { DEFAULT_PORT, type PostgresConfig } from "../config.ts";
+import type { Snapshot } from "../host/data-directory.ts";
 import { readInitScripts } from "../host/init-scripts.ts";
 import { findInstallation } from "../host/installation.ts";
 import { Keeper } from "../host/keeper.ts";
@@ -19,6 +20,7 @@ export function createPostgres(context: LoadContext): Program {
   const installation = findInstallation(config.bin);
   const fresh = prepareDatabase({ installation, config, scripts, epochMs, cpuLimitMs });
   const keepers = new Map<NodeId, Keeper>();
+  const captured = new Map<NodeId, Snapshot>();
   const servers = new Map<NodeId, ServerProcess>();
   const ignored = [
     ...Object.keys(config.settings ?? {}).filter((name) => findIgnoredReason(name) !== undefined),
@@ -33,10 +35,12 @@ export function createPostgres(context: LoadContext): Program {
       assert(machine !== undefined && disk.now !== undefined, "PostgreSQL runs on a simulated machine");
       // A process whose start failed has received no call at its end.
       servers.get(id)?.onProcessEnd();
-      const isEmpty = !keepers.has(id) || disk.now.size(WAL_FILE) === undefined;
+      // A disk without that file is new, or was wiped.
+      const files =
+        disk.now.size(WAL_FILE) === undefined ? fresh : keepers.has(id) ? undefined : (captured.get(id) ?? fresh);
       const keeper = keepers.get(id) ?? onRealMachine(() => Keeper.lease(installation));
       keepers.set(id, keeper);
-      if (isEmpty) onRealMachine(() => keeper.data.restore(fresh));
+      if (files !== undefined) onRealMachine(() => keeper.data.restore(files));
       createWalFile(disk.now);
       const onIgnored = (setting: string): void => {
         if (!named.has(setting)) env.observer.point("postgres.ignored", { setting });
@@ -55,6 +59,8 @@ export function createPostgres(context: LoadContext): Program {
       server.start();
       return server;
     },
+    capture: (id) => keepers.get(id)?.data.capture(),
+    resumeFrom: (id, files) => void captured.set(id, files as Snapshot),
     onRunEnd(id) {
       servers.get(id)?.onProcessEnd();
       keepers.get(id)?.release();

@@ -1,5 +1,5 @@
 import { FaultlineError } from "../../ports/errors.ts";
-import type { NodeEnv, Program, RunningProgram } from "../../ports/node.ts";
+import type { NodeEnv, NodeId, Program, RunningProgram } from "../../ports/node.ts";
 import type { Message } from "../../ports/transport.ts";
 import { MessageFrontEnd } from "./front-ends/message-front-end.ts";
 import type { ServerMode } from "./front-ends/server-mode.ts";
@@ -7,6 +7,7 @@ import { TcpFrontEnd } from "./front-ends/tcp-front-end.ts";
 import { Engine } from "./engine/engine.ts";
 import type { DemotedConnections } from "./engine/role.ts";
 import { Session } from "./engine/session.ts";
+import { createImage, type Image } from "./persistence/image.ts";
 import type { RedisConfig } from "./settings/settings.ts";
 
 /** Longest interval between expiry sweeps, which bounds the delay after a forward clock step. */
@@ -23,13 +24,27 @@ const SWEEP_MS_MAX = 1_000;
 export const redisServer: Program<RedisConfig | null> = {
   name: "redis",
   ambient: "refuse",
-  start(env: NodeEnv, config): RunningProgram {
-    const server = new Server(env, config ?? {});
-    return { control: (order) => server.control(order), stop: () => server.stop() };
-  },
+  start: (env, config) => new Server(env, config ?? {}),
 };
 
-class Server {
+/** {@link redisServer} for one run. A snapshot keeps its keys, whether it writes them to its disk or not. */
+export function createRedisServer(): Program<RedisConfig | null> {
+  const servers = new Map<NodeId, Server>();
+  const images = new Map<NodeId, string>();
+  return {
+    ...redisServer,
+    start(env, config) {
+      const image = env.incarnation === 1 ? images.get(env.id) : undefined;
+      const server = new Server(env, config ?? {}, JSON.parse(image ?? "[]") as Image);
+      servers.set(env.id, server);
+      return server;
+    },
+    capture: (id) => JSON.stringify(servers.get(id)?.createImage()),
+    resumeFrom: (id, image) => void images.set(id, image as string),
+  };
+}
+
+class Server implements RunningProgram {
   readonly #env: NodeEnv;
   readonly #engine: Engine;
   readonly #messages: MessageFrontEnd;
@@ -38,16 +53,20 @@ class Server {
   readonly #mode: ServerMode = { isServing: true, slowMs: 0 };
   readonly #sweep;
 
-  constructor(env: NodeEnv, config: RedisConfig) {
+  constructor(env: NodeEnv, config: RedisConfig, keys: Image = []) {
     this.#env = env;
     this.#sweep = env.timers.create("expiry", () => this.#expire());
     this.#engine = new Engine(env, () => this.#expire(), config);
-    this.#engine.load(() => new Session(this.#engine, env.id));
+    this.#engine.load(() => new Session(this.#engine, env.id), keys);
     this.#messages = new MessageFrontEnd(env, this.#engine, this.#mode);
     const { machine } = env;
     if (machine !== undefined)
       this.#connections = new TcpFrontEnd({ env, machine, engine: this.#engine, mode: this.#mode });
     this.#observe();
+  }
+
+  createImage(): Image {
+    return createImage(this.#engine);
   }
 
   stop(): void {

@@ -1,6 +1,7 @@
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import type { NodeProcess, Outside } from "../node-process.ts";
+import { noteRealFile } from "./file-watch.ts";
 
 /** The real module, for files of this machine. */
 const fs = createRequire(import.meta.url)("node:fs") as typeof import("node:fs");
@@ -49,10 +50,12 @@ export class RealFiles {
   }
 
   list(path: string): readonly string[] {
+    if (this.isVisible(path)) noteRealFile("list", path);
     return (this.isVisible(path) ? this.#try(() => fs.readdirSync(path)) : undefined) ?? [];
   }
 
   read(path: string): Buffer {
+    noteRealFile("find", path);
     return this.#outside(() => fs.readFileSync(path));
   }
 
@@ -68,6 +71,7 @@ export class RealFiles {
     if (DEVICES.has(path)) return { kind: "device", size: 0 };
     // Folders above the project exist, and are empty, so that a run does not depend on its neighbours.
     if (GIVEN.has(path) || [this.#root, ...this.#visible].some((folder) => isBelow(path, folder))) return DIRECTORY;
+    if (this.isVisible(path)) noteRealFile("find", path);
     const stats = this.isVisible(path) ? this.#try(() => fs.statSync(path, { throwIfNoEntry: false })) : undefined;
     if (stats?.isFile() === true) return { kind: "file", size: stats.size };
     return stats?.isDirectory() === true ? DIRECTORY : undefined;

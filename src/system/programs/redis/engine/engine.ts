@@ -10,7 +10,7 @@ import { Database } from "../data/database.ts";
 import { ReplyError } from "../data/reply-error.ts";
 import { LockLedger, type Grant } from "../lock-ledger.ts";
 import { AppendLog } from "../persistence/append-log.ts";
-import { loadImage } from "../persistence/image.ts";
+import { loadImage, type Image } from "../persistence/image.ts";
 import { Snapshots } from "../persistence/snapshots.ts";
 import type { Reply } from "../resp/reply.ts";
 import { ScriptStore } from "../scripting/script-store.ts";
@@ -103,7 +103,7 @@ export class Engine implements Host {
    * @param createClient  Creates the client that runs the logged commands.
    * @throws {FailStopError} for a damaged file.
    */
-  load(createClient: () => Client): void {
+  load(createClient: () => Client, keys: Image = []): void {
     if (this.settings.appendonly) {
       const { image, writes } = this.appendLog.load();
       const client = createClient();
@@ -116,6 +116,7 @@ export class Engine implements Host {
       this.#replayedMs = undefined;
       client.close();
     } else this.snapshots.load();
+    loadImage(this, keys);
     for (const db of this.databases.values()) db.clearJournal();
     this.snapshots.changes = 0;
     this.settle();

@@ -1,0 +1,33 @@
+import { outsideNodes } from "../../sim/node/patches/sandbox.ts";
+import type { TraceListener } from "../../trace/listeners.ts";
+import type { TraceRecord } from "../../trace/record.ts";
+import type { RunResult } from "../../trace/result.ts";
+import type { Scenario } from "../scenario/model.ts";
+import { resolveNodes } from "../scenario/nodes.ts";
+
+/** A faster run needs no help, real ms. */
+const RUN_MS_MIN = 2_000;
+/** A start-up with a smaller share of the records mostly loads code, which it would also do after a snapshot. */
+const RECORD_SHARE_MIN = 0.25;
+
+/** Measures the part of a run before its first client starts. */
+export class StartUpCost implements TraceListener {
+  readonly triggers = ["state:process"];
+  readonly #clientIds: readonly string[];
+  #end: { readonly wallMs: number; readonly records: number } | undefined;
+
+  constructor(scenario: Scenario) {
+    this.#clientIds = resolveNodes(scenario).clientIds;
+  }
+
+  on({ node, id }: TraceRecord): void {
+    if (this.#clientIds.includes(node)) this.#end ??= { wallMs: outsideNodes(() => Date.now()), records: id };
+  }
+
+  /** @returns its share of the real time, if that is most of it and a snapshot would save much. */
+  findAvoidableShare({ timing, counts }: Pick<RunResult, "timing" | "counts">): number | undefined {
+    if (this.#end === undefined || timing.wallMs < RUN_MS_MIN) return undefined;
+    const share = (this.#end.wallMs - Date.parse(timing.startedAt)) / timing.wallMs;
+    return share > 0.5 && this.#end.records >= RECORD_SHARE_MIN * counts.records ? share : undefined;
+  }
+}

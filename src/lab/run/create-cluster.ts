@@ -1,0 +1,72 @@
+import { Cluster, EPOCH_MS, type ClusterOptions } from "../../sim/cluster.ts";
+import type { Kernel, KernelOptions } from "../../sim/kernel/kernel.ts";
+import { Rng } from "../../sim/kernel/rng.ts";
+import { outsideNodes } from "../../sim/node/patches/sandbox.ts";
+import type { NodeSpec } from "../../sim/process/node-world.ts";
+import type { Scenario } from "../scenario/model.ts";
+import { resolveNodes } from "../scenario/nodes.ts";
+import { listClusters } from "./clusters.ts";
+import type { OriginLog } from "./origins/origin-log.ts";
+
+interface ClusterParts {
+  readonly kernel: Kernel;
+  readonly specs: readonly NodeSpec[];
+  readonly seed: string;
+  readonly strict: boolean;
+  readonly shims: ClusterOptions["shims"];
+  /** Default: the scenario's date. */
+  readonly epochMs?: number | undefined;
+}
+
+export function findEpochMs({ date }: Scenario): number {
+  return date === undefined ? EPOCH_MS : Date.parse(date);
+}
+
+/** The machines of a scenario on its network, none of them started. */
+export function createCluster(scenario: Scenario, parts: ClusterParts): Cluster {
+  const { kernel, specs, seed, strict, shims, epochMs = findEpochMs(scenario) } = parts;
+  const list = resolveNodes(scenario);
+  const { network, disk } = scenario;
+  return new Cluster({
+    kernel,
+    rng: new Rng(seed),
+    nodes: specs,
+    groups: list.groupNames,
+    clusters: listClusters(scenario),
+    hostNames: list.hostNames,
+    epochMs,
+    network: {
+      latency: network.latency,
+      dnsLatency: network.dns ?? network.latency,
+      lossPpm: network.loss,
+      duplicatePpm: network.duplicate,
+      reorderPpm: network.reorder,
+      reorderBy: network.reorderBy,
+    },
+    disk: {
+      opLatency: disk.op,
+      syncLatency: disk.sync,
+      loseUnsynced: disk.loseUnsynced,
+      ...(disk.capacity === undefined ? {} : { capacityBytes: disk.capacity }),
+    },
+    strict,
+    shims,
+  });
+}
+
+/** Node's API for programs that call it. The package's own programs use only their ports, so a run of them loads none of it. */
+export async function shimsFor(
+  specs: readonly NodeSpec[],
+  { onNonDeterministicCall }: Pick<KernelOptions, "onNonDeterministicCall">,
+  origins: OriginLog | undefined,
+): Promise<ClusterOptions["shims"]> {
+  // A listener for escapes may let the program continue, with the timers of its node.
+  if (onNonDeterministicCall === undefined && specs.every(({ program }) => program.ambient === "refuse"))
+    return undefined;
+  const { ProcessShims } = await import("../../sim/node/api/shims.ts");
+  return (env) => {
+    const shims = new ProcessShims(env, outsideNodes);
+    shims.process.contexts.watcher = origins?.watcher;
+    return shims;
+  };
+}
