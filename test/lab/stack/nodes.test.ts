@@ -91,7 +91,7 @@ describe("the environment", () => {
 
 describe("a change to a built-in object that all nodes saw", () => {
   it("is a note of the run", async () => {
-    const { result } = await run("nodes: [{ run: ./late.mjs }]\nduration: 1s");
+    const { result } = await run("nodes: [{ run: ./late.mjs, count: 2 }]\nduration: 1s");
     expect(result.notes).toEqual([expect.stringContaining("assigned Number.prototype.mark")]);
   });
 });
