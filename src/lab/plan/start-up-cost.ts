@@ -1,4 +1,3 @@
-import { outsideNodes } from "../../sim/node/patches/sandbox.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { TraceRecord } from "../../trace/record.ts";
 import type { RunResult } from "../../trace/result.ts";
@@ -21,7 +20,8 @@ export class StartUpCost implements TraceListener {
   }
 
   on({ node, id }: TraceRecord): void {
-    if (this.#clientIds.includes(node)) this.#end ??= { wallMs: outsideNodes(() => Date.now()), records: id };
+    // The simulator records a start before the node runs, so this is the real clock.
+    if (this.#clientIds.includes(node)) this.#end ??= { wallMs: Date.now(), records: id };
   }
 
   /** @returns its share of the real time, if that is most of it and a snapshot would save much. */
