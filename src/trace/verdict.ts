@@ -56,7 +56,7 @@ export interface Verdict {
   readonly rule: string;
   /** A few words for the grid of the report ("At most one node may write"). */
   readonly title: string;
-  /** What went wrong, in a few words that quote nothing of the run; only for a violated rule that has such words. */
+  /** A few words about the violation that quote nothing of the run; only for a violated rule that has such words. */
   readonly headline?: string;
   readonly verdict: VerdictKind;
   /** Number of judged records or moments. */

@@ -75,7 +75,7 @@ export interface CheckerOptions {
   readonly invariant?: string;
   /** A few words for the grid of the report. */
   readonly title: string;
-  /** What went wrong if it is violated, in a few words: "Two nodes led the same term". Default: the violation's message. */
+  /** A few words about its violation: "Two nodes led the same term". Default: the violation's message. */
   readonly headline?: string;
   /** The rule in one sentence. */
   readonly rule: string;

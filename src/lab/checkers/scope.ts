@@ -7,7 +7,7 @@ import type { RunFacts } from "./facts.ts";
 
 /** A part of a run that a rule judges by itself. */
 export interface Scope {
-  /** Nodes that it is about. Their messages belong to it, whoever is at the other end. */
+  /** Nodes that it is about. Their messages belong to it, with any node at the other end. */
   readonly members: ReadonlySet<string>;
   /** Nodes and clients of other scopes. Their records are left out. */
   readonly hidden: ReadonlySet<string>;

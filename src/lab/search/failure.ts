@@ -20,7 +20,7 @@ export interface Failure {
   readonly what: readonly string[];
   /** One sentence about the first of them. */
   readonly message: string;
-  /** What went wrong, in a few words; absent if no rule was violated. */
+  /** A few words about the violation; absent if no rule was violated. */
   readonly headline?: string;
   /** When it was seen first, µs. */
   readonly time: Micros;

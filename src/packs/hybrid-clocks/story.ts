@@ -10,7 +10,7 @@ export const HLC_NAME = "Hybrid logical clock";
 /** Wall clocks that are closer to a stamp than this differ as all clocks do. */
 const BEHIND_MS_MIN = 100;
 
-/** Tells when a hybrid clock gives out a stamp that its wall clock alone would have put out of order. */
+/** Reports when a hybrid clock gives out a stamp that its wall clock alone would have put out of order. */
 export class HlcStory implements Narrator {
   readonly triggers = ["point:hlc"];
   readonly #log: StoryLog;

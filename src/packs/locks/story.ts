@@ -6,7 +6,7 @@ import type { StateRecord, TraceRecord } from "../../trace/record.ts";
 /** The name of the lock on a page. */
 export const LOCK = "Distributed lock";
 
-/** Tells when a node gets a lock that the last holder could not release. Ordinary handovers are too frequent to tell. */
+/** Reports when a node gets a lock that the last holder could not release. Ordinary handovers are too frequent for a story. */
 export class LockStory implements Narrator {
   readonly triggers = ["state:lock>*", "point:lock.expire"];
   readonly #log: StoryLog;

@@ -33,7 +33,7 @@ describe("a run with several clusters", () => {
     program: "ha-node",
     count: 3,
     name,
-    config: { voters: [1, 2, 3].map((i) => name + i) },
+    config: { voters: [1, 2, 3].map((i) => `${name}${i}`) },
   });
   const shop = (name: string, config: object) => ({ ...POS, prefix: name, cluster: name, config });
   const tills = ["a", "b"].map((name) => ({ ...TILLS, prefix: `till-${name}`, target: `${name}1` }));

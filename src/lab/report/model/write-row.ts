@@ -16,7 +16,7 @@ export function foldWriteRows(
   return rows.length === 1 ? rows.map((row) => ({ ...row, label: "may write" })) : rows;
 }
 
-/** The row with most to tell: two writers at once, else a time without one after the first fault, else the first. */
+/** The most important row: two writers at once, else a time without one after the first fault, else the first. */
 export function findMainRow(rows: readonly WriteRow[], firstFault: Micros = Infinity): WriteRow | undefined {
   return (
     rows.find(({ spans }) => writeOverlaps(spans).length > 0) ??

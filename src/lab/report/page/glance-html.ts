@@ -78,7 +78,7 @@ function faultHtml({ bands }: GlanceRow, endTime: Micros, percent: Percent): str
 
 /** A component that several nodes use has a line for each of them. */
 function linesHtml({ kind, bands }: GlanceRow, percent: Percent): string {
-  // What does not fit wraps out of sight: first the words, then the node's name.
+  // Text that does not fit wraps out of sight: first the words, then the node's name.
   const boxes = (some: readonly GlanceBand[]): string =>
     some
       .map(

@@ -6,7 +6,7 @@ import type { FaultRecord, Micros, TraceRecord } from "../../../trace/record.ts"
 import type { RunResult } from "../../../trace/result.ts";
 import { LEADER_STORY_TRIGGERS, LeaderStory } from "./story.ts";
 
-/** Tells the leader changes of each cluster by itself: its terms, its followers and its clients are its own. */
+/** Narrates the leader changes of each cluster by itself: its terms, its followers and its clients are its own. */
 export class ClusterStories implements Narrator {
   readonly triggers = LEADER_STORY_TRIGGERS;
   readonly #stories = new Map<string, LeaderStory>();
@@ -14,7 +14,7 @@ export class ClusterStories implements Narrator {
   readonly #byNode = new Map<unknown, LeaderStory>();
   /** Nodes without peers, such as a server that every cluster may need. */
   readonly #lone = new Set<string>();
-  /** Tells of the nodes that belong to no cluster. */
+  /** The story for nodes that belong to no cluster. */
   readonly #first: LeaderStory;
 
   constructor(log: StoryLog, nodes: RunResult["nodes"]) {

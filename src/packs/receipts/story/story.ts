@@ -53,7 +53,7 @@ export class ReceiptStory implements Narrator {
   readonly #tills = new Map<string, string>();
   #together: Together | undefined;
   #sender = "";
-  /** Adapters take turns all the time. After its first, an adapter's turn is told only if something has happened since. */
+  /** Adapters take turns all the time. After its first, an adapter's turn gets a line only if something has happened since. */
   #isNews = false;
   readonly #senders = new Set<string>();
   #lastAccept: { readonly time: Micros; readonly id: RecordId } = { time: 0, id: -1 };
