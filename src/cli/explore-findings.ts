@@ -1,11 +1,21 @@
+// The findings of `explore` while it runs: each is printed and saved when it is found, and improved when it is shrunk.
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
 import { plural } from "../lab/report/words.ts";
-import { createFinding, listSignatures, type SearchFinding } from "../lab/search/findings.ts";
-import type { ShrinkStep } from "../lab/search/shrink/shrink.ts";
-import { writeFinding, type FindingFiles } from "../lab/search/shrink/write-finding.ts";
+import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
+import type { Failure } from "../lab/search/failure.ts";
+import { chooseFinding, listSignatures, type SearchFinding } from "../lab/search/findings.ts";
+import { NON_DETERMINISTIC } from "../lab/search/judges.ts";
+import { findExtension, shrunkName } from "../lab/search/shrink/shrunk-file.ts";
+import { writeFinding, writeScenario, type FindingFiles } from "../lab/search/shrink/write-finding.ts";
+import { RunIndex, type SweepPlan } from "../lab/search/sweep/plan.ts";
 import type { SweepResult } from "../lab/search/sweep/result.ts";
-import type { LoadedScenario } from "../lab/scenario/model.ts";
-import { onSignals } from "./ending.ts";
-import { StatusLine } from "./progress.ts";
+import type { RunEvent } from "../lab/search/sweep/run-batch.ts";
+import type { WorkerPool } from "../lab/search/sweep/worker-pool.ts";
+import { maskRun } from "../lab/secrets/find-secrets.ts";
+import { commandLine, shellWord } from "../trace/replay-line.ts";
+import { pc } from "./output.ts";
+import type { Progress } from "./progress.ts";
 import { writing } from "./reports-folder.ts";
 
 /** Limit on the failure signatures that are shrunk. */
@@ -16,32 +26,131 @@ export interface WrittenFinding extends SearchFinding {
   readonly files?: FindingFiles;
 }
 
-/** Shrinks the failures of a search with a line of progress, and writes them. Ctrl-C ends the shrinking. */
-export async function writeFindings(
-  result: SweepResult,
-  scenarios: readonly LoadedScenario[],
-  output: { readonly folder: string; readonly isBare: boolean } | undefined,
-): Promise<WrittenFinding[]> {
-  const findings: WrittenFinding[] = [];
-  const source = { plan: result.plan, scenarios };
-  const line = new StatusLine();
-  const { signal, release } = onSignals();
-  const onStep = ({ runs, faults }: ShrinkStep): void =>
-    line.update(
-      () => `shrinking finding ${findings.length + 1}: ${plural(faults, "fault")} after ${plural(runs, "run")}`,
-    );
-  try {
-    for (const signature of listSignatures(result).slice(0, FINDINGS_MAX)) {
-      const taken = findings.map(({ input }) => input.name);
-      const finding = await createFinding(signature, { source, result, taken, signal, onStep });
-      if (finding === undefined) continue;
-      const written =
-        output && (await writing(output.folder, () => writeFinding(finding, { ...output, origin: finding.template })));
-      findings.push({ ...finding, ...written });
-    }
-  } finally {
-    line.clear();
-    release();
+export interface Found {
+  readonly findings: readonly WrittenFinding[];
+  /** By signature: the scenario files of failures whose shrinking did not end. */
+  readonly drafts: ReadonlyMap<string, string>;
+}
+
+export interface FindingsOptions {
+  readonly plan: SweepPlan;
+  readonly scenarios: readonly LoadedScenario[];
+  readonly pool: WorkerPool;
+  readonly progress: Progress;
+  /** Real time for the shrinking of one run, ms. */
+  readonly limitMs: number;
+  /** Absent without a report. */
+  readonly output: { readonly folder: string; readonly isBare: boolean } | undefined;
+}
+
+export class Findings {
+  readonly #options: FindingsOptions;
+  /** The runs that are shrunk, by signature and run number. */
+  readonly #jobs = new Map<string, Map<number, Promise<WrittenFinding | undefined>>>();
+  readonly #names = new Set<string>();
+  readonly #drafts = new Map<string, string>();
+  /** Files are written one after another, so that a draft never replaces a later version. */
+  #written: Promise<unknown> = Promise.resolve();
+  #isSearching = true;
+
+  constructor(options: FindingsOptions) {
+    this.#options = options;
   }
-  return findings;
+
+  onRun({ drafts = [] }: RunEvent): void {
+    for (const { failure, input } of drafts) {
+      const { fingerprint, seed, headline, message } = failure;
+      if (this.#jobs.has(fingerprint) || this.#jobs.size >= FINDINGS_MAX || fingerprint === NON_DETERMINISTIC) continue;
+      const name = this.#takeName(failure);
+      const path = this.#saveDraft(failure, { ...input, name });
+      const replay = path === undefined ? [] : [`  replay ${commandLine(`replay ${shellWord(path)}`)}`];
+      const title = `${pc.red("✗")} ${pc.bold(`Found at seed ${seed}: ${headline ?? message}`)}`;
+      this.#options.progress.say([title, ...replay].join("\n"));
+      // Its error reaches the caller of `finish`.
+      this.#shrink(failure, name).catch(() => undefined);
+    }
+  }
+
+  /** Waits for the shrinking. After an interruption, it returns what there is. */
+  async finish(result: SweepResult): Promise<Found> {
+    this.#isSearching = false;
+    const signatures = listSignatures(result).filter((one, i) => i < FINDINGS_MAX || this.#jobs.has(one));
+    const chosen = await Promise.all(
+      signatures.map((signature) => chooseFinding(result.failures, signature, (failure) => this.#shrink(failure))),
+    );
+    const findings = chosen.filter((finding) => finding !== undefined);
+    const all = await Promise.all([...this.#jobs.values()].flatMap((jobs) => [...jobs.values()]));
+    await this.#written;
+    for (const finding of all) {
+      if (finding?.files === undefined || findings.includes(finding)) continue;
+      await rm(finding.files.scenario, { force: true });
+      await rm(finding.files.folder, { recursive: true, force: true });
+    }
+    return { findings, drafts: this.#drafts };
+  }
+
+  #shrink(failure: Failure, name?: string): Promise<WrittenFinding | undefined> {
+    const jobs = this.#jobs.get(failure.fingerprint) ?? new Map<number, Promise<WrittenFinding | undefined>>();
+    const job = jobs.get(failure.place) ?? this.#runJob(failure, name ?? this.#takeName(failure));
+    this.#jobs.set(failure.fingerprint, jobs.set(failure.place, job));
+    return job;
+  }
+
+  async #runJob(failure: Failure, name: string): Promise<WrittenFinding | undefined> {
+    const { pool, progress, limitMs, output } = this.#options;
+    const show = (text: string | undefined): void => progress.show(name, text && `seed ${failure.seed}: ${text}`);
+    show("shrinking");
+    const finding = await pool.shrink({ failure, name }, limitMs, (news) => {
+      if (news.type === "explaining") return show("finding its lines");
+      show(`${plural(news.step?.faults ?? 0, "fault")} after ${plural(news.step?.runs ?? 0, "run")}`);
+      this.#saveDraft(failure, news.input);
+    });
+    show(undefined);
+    if (finding === undefined) return undefined;
+    const origin = this.#findOrigin(failure);
+    const written = output && (await this.#write(output.folder, () => writeFinding(finding, { ...output, origin })));
+    if (this.#isSearching) progress.say(describeShrunk({ ...finding, ...written }));
+    return { ...finding, ...written };
+  }
+
+  /** @returns its path; `undefined` without a report. */
+  #saveDraft(failure: Failure, input: ScenarioInput): string | undefined {
+    const { output } = this.#options;
+    if (output === undefined) return undefined;
+    const origin = this.#findOrigin(failure);
+    const path = join(output.folder, input.name + findExtension(origin));
+    this.#drafts.set(failure.fingerprint, path);
+    this.#write(path, () => writeScenario(path, input, origin)).catch(() => undefined);
+    return path;
+  }
+
+  #write<Result>(path: string, work: () => Promise<Result>): Promise<Result> {
+    const result = this.#written.then(() => writing(path, work));
+    this.#written = result;
+    return result;
+  }
+
+  #findOrigin({ place }: Failure): LoadedScenario {
+    const { plan, scenarios } = this.#options;
+    return scenarios[new RunIndex(plan).resolveScenario(place)] as LoadedScenario;
+  }
+
+  #takeName(failure: Failure): string {
+    const own = shrunkName(this.#findOrigin(failure).scenario.name, failure.seed, failure.what[0] ?? "");
+    const name = this.#names.has(own) ? `${own.slice(0, 61)}-${this.#names.size + 1}` : own;
+    this.#names.add(name);
+    return name;
+  }
+}
+
+/** A few lines for a finding that is shrunk while the search goes on. The report at the end has all of it. */
+function describeShrunk({ failure, input, run, files }: WrittenFinding): string {
+  const { title, lede = [] } = maskRun(run).result.explanation ?? {};
+  const count = input.faults?.length ?? 0;
+  const size = count === 0 ? "needs no fault" : `needs ${plural(count, "fault")}`;
+  return [
+    `${pc.red("✗")} ${pc.bold(`Seed ${failure.seed} ${size}${title === undefined ? "" : `: ${title}`}`)}`,
+    ...lede.map((sentence) => `  ${sentence.replace(/[{}`]|\*\*/g, "")}`),
+    ...(files === undefined ? [] : [`  report ${join(files.folder, "timeline.html")}`]),
+  ].join("\n");
 }

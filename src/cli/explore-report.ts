@@ -1,4 +1,4 @@
-import type { Failure } from "../lab/search/failure.ts";
+import { type Failure, createFailure } from "../lab/search/failure.ts";
 import { join } from "node:path";
 import { stringify } from "yaml";
 import { isMostlyUndecided, isReached, listCoverage, type SiteCoverage } from "../lab/search/sites/coverage.ts";
@@ -25,11 +25,13 @@ import { formatRules, replayOf, type ReportedSweep, describeUndecided } from "./
 import { SURVEY_SEED } from "../lab/plan/survey.ts";
 import type { FailureGroup } from "../lab/search/groups.ts";
 import { SEARCH_FAMILIES, type SearchFamily } from "../sim/faults/actions.ts";
+import { maskRun } from "../lab/secrets/find-secrets.ts";
 
 const SITES_SHOWN = 25;
 const SITE_WIDTH = 52;
 const GROUPS_SHOWN = 10;
 const REASONS_SHOWN = 5;
+const FAULTS_SHOWN = 6;
 /** Rules that every stack has. They know nothing of its data. */
 const GENERIC_RULES = ["no-uncaught-exception", "no-failed-exit", "requests-end", "recovers"];
 
@@ -118,11 +120,17 @@ function formatCoverage(rows: readonly SiteCoverage[]): string[] {
 }
 
 function formatAdvice(tally: RunStatistics): string[] {
+  const dropped = Object.values(tally.families ?? {}).reduce((sum, row) => sum + (row["dropped"] ?? 0), 0);
   const knowsData = sortRows(tally.checkers).some(
     ([name, { judged = 0 }]) => judged > 0 && !GENERIC_RULES.includes(name),
   );
   const lines = [
     ...(isMostlyUndecided(tally) ? ["Most runs were not decided. Let clients retry, and go on after an error."] : []),
+    ...(dropped === 0
+      ? []
+      : [
+          `In ${plural(dropped, "run")} the clients stayed as written: with other or more requests, the scenario fails for reasons that are no race.`,
+        ]),
     ...(knowsData || Object.keys(tally.expects).length > 0
       ? []
       : [
@@ -137,14 +145,22 @@ function formatFinding(report: ReportedSweep, group: FailureGroup, number: numbe
   const [mildest] = listMildestFirst(report.result.failures, group.fingerprint) as [Failure];
   const failure = finding?.failure ?? mildest;
   const family = FAMILY_WORDS[finding?.family ?? failure.family ?? "mixed"];
-  const title = `${pc.red("✗")} ${pc.bold(`Finding ${number}: ${failure.headline ?? failure.what[0] ?? group.fingerprint}`)}`;
-  const isCalm = (finding?.family ?? failure.family) === "no-faults";
+  const { headline } = finding === undefined ? failure : createFailure(maskRun(finding.run).result, "");
+  const title = `${pc.red("✗")} ${pc.bold(`Finding ${number}: ${headline ?? failure.what[0] ?? group.fingerprint}`)}`;
+  const own = finding?.family ?? failure.family;
+  const cause =
+    own === "no-faults"
+      ? "without any fault"
+      : own === "collisions" || own === "timers"
+        ? `without any fault, with ${family}`
+        : `with ${family}`;
   const seen =
     group.first === SURVEY_SEED && group.count === 1
       ? ""
       : `  ${pc.dim(`in ${plural(group.count, "run")}, shown at seed ${failure.seed}`)}`;
   return [
-    `${title}  ${isCalm ? "without any fault" : `with ${family}`}${seen}`,
+    title,
+    `  ${cause}${seen}`,
     ...(finding === undefined ? [`  ${failure.message}`] : formatShrunk(finding)),
     `  replay   ${replayOf(report, failure)}`,
   ];
@@ -158,7 +174,8 @@ function formatShrunk({ input, run, files, faultsBefore, runs, isMinimal }: Writ
   const change = faultsBefore === 0 ? "" : ` from ${faultsBefore} to ${plural(faults.length, "fault")}`;
   const shrunk = `shrunk${change} in ${plural(runs, "run")}${isMinimal ? "" : ", and may shrink further"}`;
   return [
-    ...faults.map((fault) => `  - ${fault}`),
+    ...faults.slice(0, FAULTS_SHOWN).map((fault) => `  - ${fault}`),
+    ...(faults.length > FAULTS_SHOWN ? [pc.dim(`  … and ${plural(faults.length - FAULTS_SHOWN, "more fault")}`)] : []),
     ...(runs === 0 ? [] : [pc.dim(`  ${shrunk}`)]),
     "",
     ...formatProblems(run).map((line) => `  ${line}`),

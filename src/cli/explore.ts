@@ -4,12 +4,13 @@ import { SURVEY_SEED } from "../lab/plan/survey.ts";
 import { surveyScenario } from "../lab/plan/run-scenario.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { consoleReport } from "./console-report.ts";
-import { writeFindings } from "./explore-findings.ts";
+import { Findings } from "./explore-findings.ts";
 import type { EXPLORE, FlagsOf } from "./flags.ts";
 import { pc, stderr } from "./output.ts";
 import { runMany } from "./many-runs.ts";
 
 const RUNS = 100;
+const SHRINK_MS = 120_000;
 /** Runs of a scenario that fails without faults: that failure hides what faults would show. */
 const RUNS_OF_BROKEN = 10;
 /** Seeds of a search that only its time limits. */
@@ -19,7 +20,7 @@ const RUNS_MAX = 1_000_000;
 export function run(flags: FlagsOf<typeof EXPLORE>): Promise<number> {
   return runMany("explore", flags, {
     limitMs: flags.for,
-    writeFindings,
+    createFindings: (options) => new Findings({ ...options, limitMs: flags["shrink-for"] ?? SHRINK_MS }),
     async choose(scenarios, _settings, last) {
       const refusal = await surveyAll(scenarios);
       if (refusal !== 0) return refusal;

@@ -168,6 +168,12 @@ export const EXPLORE = table({
     coerce: (given: unknown): number => parseRealTime("--for", String(given), { min: 1, max: 86_400_000 }),
     describe: "keep searching for this long, such as 5m",
   },
+  "shrink-for": {
+    type: "string",
+    requiresArg: true,
+    coerce: (given: unknown): number => parseRealTime("--shrink-for", String(given), { min: 1, max: 86_400_000 }),
+    describe: "time for shrinking one failed run [2m]",
+  },
   seeds: { ...SWEEP.seeds, describe: "instead of --runs: ranges and seeds, such as 101..200" },
 });
 

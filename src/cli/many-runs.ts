@@ -1,7 +1,7 @@
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import type { Executor } from "../lab/search/sweep/executor.ts";
-import { countRuns, RunIndex, splitIntoBatches } from "../lab/search/sweep/plan.ts";
+import { countRuns } from "../lab/search/sweep/plan.ts";
 import { exitCodeOfSweep, type SweepResult } from "../lab/search/sweep/result.ts";
 import { sweep, SweepCutError, type SweepWork } from "../lab/search/sweep/sweep.ts";
 import { WorkerPool } from "../lab/search/sweep/worker-pool.ts";
@@ -21,7 +21,7 @@ import { reportSweep } from "./reporters/sweep-reporters.ts";
 import { makeFolder, writing } from "./reports-folder.ts";
 import { loadScenarios } from "./scenario-files.ts";
 import { journalIn, writeSweep } from "./sweep-files.ts";
-import type { writeFindings } from "./explore-findings.ts";
+import type { Findings, FindingsOptions, Found } from "./explore-findings.ts";
 
 type Flags = FlagsOf<typeof SWEEP> | FlagsOf<typeof EXPLORE>;
 
@@ -38,7 +38,8 @@ interface Steps {
   ): Promise<ChosenRuns | number>;
   /** Real time after which no more runs start, ms. */
   readonly limitMs?: number | undefined;
-  readonly writeFindings?: typeof writeFindings;
+  /** Creates the shrinker of a search's failures. */
+  readonly createFindings?: ((options: Omit<FindingsOptions, "limitMs">) => Findings) | undefined;
 }
 
 /** Loads scenarios, runs them at many seeds, and writes and prints the result. @returns the exit code. */
@@ -60,14 +61,17 @@ export async function runMany(verb: "sweep" | "explore", flags: Flags, steps: St
   const startedAt = new Date().toISOString();
   const chosen = await steps.choose(scenarios, settings, last);
   if (typeof chosen === "number") return chosen;
-  const { limitMs } = steps;
+  const { limitMs, createFindings } = steps;
   const directory = join(reports, folderName(verb, scenarios, { shard, isRepeat }));
-  const { result, timing, cutBy = 0 } = await runSweep(chosen, { ...settings, shard, resume, directory, limitMs });
+  const {
+    result,
+    timing,
+    found,
+    cutBy = 0,
+  } = await runSweep(chosen, { ...settings, shard, resume, directory, limitMs, createFindings });
   const exitCode = worstExitCode([exitCodeOfSweep(result, isCoverageRequired), cutBy]);
-  const output = report ? { folder: directory, isBare } : undefined;
-  const findings = steps.writeFindings && (cutBy === 0 ? await steps.writeFindings(result, scenarios, output) : []);
   const isTimed = limitMs !== undefined;
-  const ended = { result, timing, exitCode, isCoverageRequired, startedAt, isTimed, ...(findings && { findings }) };
+  const ended = { result, timing, exitCode, isCoverageRequired, startedAt, isTimed, ...found };
   const files = { directory, reports, scenarios, isBare, isCut: cutBy !== 0 };
   await reportSweep(report ? await writeSweep(ended, files) : ended, { choice, streams: OUTPUT, env: process.env });
   return exitCode;
@@ -100,15 +104,14 @@ function folderName(
   return `${verb}-${name}${part}${isRepeat ? "-last-failed" : ""}`;
 }
 
-interface SweepSettings extends VerbSettings {
+interface SweepSettings extends VerbSettings, Pick<Steps, "limitMs" | "createFindings"> {
   readonly shard: string | undefined;
   readonly resume: boolean;
   readonly directory: string;
-  /** Real time after which no more runs start, ms. */
-  readonly limitMs?: number | undefined;
 }
 
 interface EndedSweep {
+  readonly found?: Found | undefined;
   readonly result: SweepResult;
   readonly timing: ReturnType<Progress["end"]>;
   /** The exit code of what ended it early: 130 or 143 for a signal, 70 for a worker that was lost. */
@@ -123,50 +126,48 @@ async function runSweep({ scenarios, ...chosen }: ChosenRuns, settings: SweepSet
   const limit = limitMs === undefined ? [] : [AbortSignal.timeout(limitMs)];
   const signal = AbortSignal.any([interruption.signal, ...limit]);
   const journal = report ? journalIn(directory) : undefined;
+  let pool: WorkerPool | undefined;
+  let findings: Findings | undefined;
+  interruption.signal.addEventListener("abort", () => pool?.interrupt());
   const executor = async (work: SweepWork): Promise<Executor> => {
+    const { plan } = work;
     if (report) await makeFolder(directory);
-    progress.expect(
-      countRuns(work.open),
-      work.plan.plans === "search" ? { sites: countSites(work.plan), limitMs } : undefined,
-    );
-    return queue === undefined
-      ? localPool(work, progress, settings.workers)
-      : openFleetFor({ ...work, queue, report, directory, progress });
+    progress.expect(countRuns(work.open), plan.plans === "search" ? { sites: countSites(plan), limitMs } : undefined);
+    const { workers = availableParallelism() } = settings;
+    const own = (pool = new WorkerPool({ plan, workers, script: TASK_PROCESS, onLost: (text) => progress.say(text) }));
+    const output = report ? { folder: directory, isBare: settings.bare } : undefined;
+    findings = settings.createFindings?.({ plan, scenarios, pool, progress, output });
+    if (queue !== undefined) return openFleetFor({ ...work, queue, report, directory, progress });
+    // Its workers still shrink after the last run.
+    const { width, batchMax } = own;
+    return { width, batchMax, run: own.run.bind(own), stop: () => own.stop(), close: () => Promise.resolve() };
   };
   const onRun: Progress["run"] = (run) => {
     progress.run(run);
+    findings?.onRun(run);
   };
   try {
     const result = await writing(journal ?? directory, () =>
       sweep(scenarios, { ...chosen, shard, bail, resume, journal, executor, signal, onRun }),
     );
+    const found = await findings?.finish(result);
     return {
       result,
+      found,
       timing: progress.end(),
-      ...(isInterrupted() ? { cutBy: Number(interruption.signal.reason) } : {}),
+      ...(isInterrupted() && { cutBy: Number(interruption.signal.reason) }),
     };
   } catch (error) {
+    pool?.interrupt();
     if (!(error instanceof SweepCutError)) throw error;
     progress.say(`${error.code}: ${error.message} Completed runs are saved.`);
-    return { result: error.result, timing: progress.end(), cutBy: 70 };
+    return { result: error.result, found: await findings?.finish(error.result), timing: progress.end(), cutBy: 70 };
   } finally {
+    await pool?.close();
     interruption.release();
   }
 }
 
 function countSites({ scenarios }: SweepWork["plan"]): number {
   return scenarios.flatMap(({ aims = [] }) => aims).reduce((sum, { sites }) => sum + sites.length, 0);
-}
-
-/** Processes of this machine. */
-function localPool({ plan, open }: SweepWork, progress: Progress, workers = availableParallelism()): Executor {
-  const units = [...splitIntoBatches(open, new RunIndex(plan).total)].length;
-  return new WorkerPool({
-    plan,
-    workers: Math.max(1, Math.min(workers, units)),
-    script: TASK_PROCESS,
-    onLost: (text) => {
-      progress.say(text);
-    },
-  });
 }

@@ -74,6 +74,8 @@ export class Progress {
   readonly #failures = new Map<string, number>();
   readonly #sites = new Set<string>();
   readonly #findings = new Set<string>();
+  /** Work beside the runs, by its name. */
+  readonly #others = new Map<string, string>();
   #search: SearchFacts | undefined;
   #total = 0;
   #done = 0;
@@ -93,9 +95,21 @@ export class Progress {
     for (const site of sites) this.#sites.add(site);
     for (const signature of found) this.#findings.add(signature);
     if (exitCode !== 0) this.#failures.set(what, (this.#failures.get(what) ?? 0) + 1);
+    this.#update();
+  }
+
+  /** Shows the state of other work after that of the runs; `undefined` when it has ended. */
+  show(name: string, text: string | undefined): void {
+    if (text === undefined) this.#others.delete(name);
+    else this.#others.set(name, text);
+    this.#update();
+  }
+
+  #update(): void {
     this.#line.update(() => {
       const elapsedMs = Date.now() - this.#startedAt;
-      if (this.#search !== undefined) return this.#formatSearch(this.#search, elapsedMs);
+      if (this.#search !== undefined)
+        return [this.#formatSearch(this.#search, elapsedMs), ...this.#others.values()].join("  ");
       return progressText({ done: this.#done, total: this.#total, elapsedMs, failures: this.#failures });
     });
   }

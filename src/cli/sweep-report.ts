@@ -5,7 +5,7 @@ import { describeChecks, formatCount, plural } from "../lab/report/words.ts";
 import { ALWAYS_JUDGED } from "../trace/findings.ts";
 import { commandLine, runLine, shellWord } from "../trace/replay-line.ts";
 import { silentRules } from "./console-report.ts";
-import type { WrittenFinding } from "./explore-findings.ts";
+import type { WrittenFinding, Found } from "./explore-findings.ts";
 import { pc } from "./output.ts";
 
 /** Everything about a sweep that has ended, or shards that were merged. */
@@ -25,13 +25,14 @@ export interface ReportedSweep {
   readonly page?: string | undefined;
   /** Of a search: its shrunk failures. */
   readonly findings?: readonly WrittenFinding[];
+  readonly drafts?: Found["drafts"];
   /** True if a time limit decided the number of runs. */
   readonly isTimed?: boolean;
 }
 
 /** Command that repeats a failed run. */
 export function replayOf(
-  { result, folderOf, findings }: Pick<ReportedSweep, "result" | "folderOf" | "findings">,
+  { result, folderOf, findings, drafts }: Pick<ReportedSweep, "result" | "folderOf" | "findings" | "drafts">,
   failure: Failure,
 ): string {
   const { scenarios, plans } = result.plan;
@@ -41,7 +42,9 @@ export function replayOf(
   if (plans === "scenario") return runLine({ path, seed, checks });
   const rules = checks === undefined ? "" : ` --checks ${shellWord(checks)}`;
   if (plans === "search") {
-    const kept = findings?.find((one) => one.failure.fingerprint === failure.fingerprint)?.files?.scenario;
+    const kept =
+      findings?.find((one) => one.failure.fingerprint === failure.fingerprint)?.files?.scenario ??
+      drafts?.get(failure.fingerprint);
     return commandLine(
       kept === undefined
         ? `explore ${shellWord(path)} --seeds ${shellWord(seed)}${rules}`

@@ -1,5 +1,5 @@
 import { writeFileSync } from "node:fs";
-import { serveBatches } from "../lab/search/sweep/worker-pool.ts";
+import { serveBatches } from "../lab/search/sweep/worker-process.ts";
 import { WriterOf } from "../lab/search/checkup.ts";
 import type { RunAnswer, RunTask } from "../lab/run/elsewhere.ts";
 import { encodeTrace } from "../trace/codec.ts";

@@ -51,6 +51,7 @@ export { findIds } from "../trace/calls/overlap.ts";
 export { groupByCluster } from "../trace/clusters.ts";
 export { truncate } from "../trace/decoder.ts";
 export { formatExactJson, parseExactJson, parseExactNumber, readDigits, toCanonicalText } from "../trace/exact-json.ts";
+export { hashText } from "../trace/hash.ts";
 export { Interner } from "../trace/interner.ts";
 export { type TraceListener, replayTrace } from "../trace/listeners.ts";
 export { nearest } from "../trace/nearest.ts";

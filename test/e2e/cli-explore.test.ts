@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { faultline, testFolder } from "./run-cli.ts";
+import { faultline, faultlineUntil, testFolder } from "./run-cli.ts";
 
 const folder = testFolder();
 folder.write(
@@ -30,7 +30,7 @@ nodes:
   - { name: api, run: ./shop.mjs, env: ${env} }
 workload: [{ kind: http, target: "http://api", rate: 5/s, until: 2s, steps: [{ request: "POST /orders/o{n}" }] }]
 checks: [{ at-most-once: { call: pay POST /charges, by: json.id } }]
-explore: { without: [delays, pauses, partitions, clocks, deployments, kills, power-loss] }
+explore: { without: [collisions, timers, errors, delays, pauses, partitions, clocks, deployments, kills, power-loss] }
 `,
   );
 
@@ -47,7 +47,7 @@ describe("faultline explore", () => {
     ];
     const { code, stdout } = faultline(folder.path, args);
     expect(code, stdout).toBe(1);
-    expect(stdout).toMatch(/Finding 1: .* took effect twice .* with lost requests and answers/);
+    expect(stdout).toMatch(/Finding 1: .* took effect twice .*\n +with lost requests and answers/);
     expect(stdout).toContain("- { kind: reset, at: { after: api -> pay POST /charges } }");
     expect(stdout).toMatch(/POST \/charges took effect twice for \/orders\/o1[^]*shop\.mjs:\d+/);
     const kept = /faultline replay (\S+)/.exec(stdout)?.[1] ?? "";
@@ -60,6 +60,32 @@ describe("faultline explore", () => {
     ).toContain("Your code");
     const again = faultline(folder.path, ["replay", kept, "--no-report"]);
     expect([again.code, again.stdout]).toEqual([1, expect.stringContaining("it fails as recorded")]);
+  });
+
+  it.each([
+    ["SIGINT", 130],
+    ["SIGTERM", 143],
+  ] as const)("prints and saves a finding at once, and keeps it at %s", async (signal, exit) => {
+    const args = ["explore", scenario(`cut-${exit}`, "{}"), "--for", "10m", "--workers", "1"];
+    const { code, stdout, stderr } = await faultlineUntil(folder.path, args, "Found at seed", signal);
+    const kept = /faultline replay (\S+)/.exec(stderr)?.[1] ?? "";
+    expect([code, stdout]).toEqual([exit, expect.stringContaining(`replay ${kept}`)]);
+    const again = faultline(folder.path, ["replay", kept, "--no-report"]);
+    expect([again.code, again.stdout]).toEqual([1, expect.stringContaining("it fails as recorded")]);
+  });
+
+  it("explains the smallest scenario so far when the time for shrinking is over", () => {
+    const { code, stdout } = faultline(folder.path, [
+      "explore",
+      scenario("brief", "{}"),
+      "--runs",
+      "8",
+      "--bail",
+      "--shrink-for",
+      "1ms",
+    ]);
+    expect([code, stdout]).toEqual([1, expect.stringMatching(/took effect twice[^]*shop\.mjs:\d+/)]);
+    expect(stdout).not.toMatch(/shrunk .*in \d\d+ runs/);
   });
 
   it("says what a search without findings covered, and ends at its time", () => {

@@ -60,6 +60,13 @@ export interface Workload {
   readonly hasSetup?: (fields: Readonly<Record<string, unknown>>) => boolean;
   /** True if, with these fields, each client ends after an amount of work, so that `until` has no default. Needs `reportsEnd`. */
   readonly endsItself?: (fields: Readonly<Record<string, unknown>>) => boolean;
+  /** Keys by which a search lets its clients collide. */
+  readonly collisions?: {
+    /** Returns keys for its entry, the likeliest to show a race first. They may include `clients`. */
+    list(fields: Readonly<Record<string, unknown>>, clients: number): readonly Readonly<Record<string, Plain>>[];
+    /** For an entry whose clients collide, returns the keys that send the same requests one after another. */
+    inTurn(fields: Readonly<Record<string, unknown>>): Readonly<Record<string, Plain>> | undefined;
+  };
   /** True if its clients begin nothing before their last operation is answered. */
   readonly waits?: boolean;
 }

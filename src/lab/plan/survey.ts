@@ -15,6 +15,8 @@ export interface Site {
   readonly to: string;
   /** Number of its steps in the window. */
   readonly count: number;
+  /** True if a client of a workload makes its steps. */
+  readonly isOfClient?: true;
   /** The marks that those steps had. */
   readonly marks: readonly string[];
   /** Its calls read or write a key, row or id that another call writes, so their order can matter. */
@@ -48,6 +50,8 @@ export interface Survey {
   readonly sites: readonly Site[];
   /** Delays of the programs' timers, and lifetimes in their calls, from short to long. */
   readonly durations: readonly Micros[];
+  /** The time at which the last timer of a member was due, if that is after the window. */
+  readonly lastTimer?: Micros;
   readonly nodes: readonly NodeSurvey[];
   /** True if a node had the state `role=leader`. */
   readonly hasLeader: boolean;

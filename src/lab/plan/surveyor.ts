@@ -13,6 +13,8 @@ const SITES_MAX = 1_000;
 const SUBJECTS_MAX = 64;
 const DURATIONS_MAX = 12;
 const [SHORTEST_MS, LONGEST_MS] = [100, 120_000];
+/** Timers that a search waits for: up to a good hour, while the most frequent one fires at most so often. */
+const [LATE_MIN_MS, LATE_MAX_MS, LATE_TICKS_MAX] = [1_000, 3_700_000, 2_000];
 
 interface Seen {
   readonly step: Step;
@@ -40,6 +42,8 @@ export class Surveyor {
   readonly #leaders = new Set<string>();
   /** Clients that are in the setup of their workload. */
   readonly #preparing = new Set<string>();
+  /** The last time at which a timer of each length was due, by its seconds. */
+  readonly #timers = new Map<number, Micros>();
   #startedAt: Micros = 0;
 
   constructor(scenario: Scenario, { cluster, faults }: Steering) {
@@ -53,7 +57,11 @@ export class Surveyor {
     cluster.trace.listen({ triggers: ["state:workload"], on: (record) => this.#onWorkload(record) });
     for (const id of memberIds) {
       const node = cluster.node(id);
-      node.onTimer = (_name, delayMs) => this.#noteDuration(delayMs);
+      node.onTimer = (_name, delayMs) => {
+        this.#noteDuration(delayMs);
+        if (delayMs >= LATE_MIN_MS && delayMs <= LATE_MAX_MS)
+          this.#timers.set(Math.ceil(delayMs / 1_000), cluster.kernel.now + delayMs * 1_000);
+      };
       node.clock.onRead = () => this.#note(id, "clock", cluster.kernel.now);
     }
   }
@@ -73,13 +81,17 @@ export class Surveyor {
         ...(step.protocol !== undefined && { protocol: step.protocol }),
         from: step.from,
         to: step.to,
+        ...(this.#clients.has(step.from) && ({ isOfClient: true } as const)),
         ...(isContested && ({ contested: access } as const)),
       };
       return inside.length === 0 ? [] : [{ ...site, count: inside.length, marks: [...new Set(inside)] }];
     });
     const frequent = new Set(sites.toSorted((a, b) => b.count - a.count).slice(0, SITES_MAX));
+    const reach = to + LATE_TICKS_MAX * 1_000 * Math.min(LATE_MAX_MS, ...this.#durationsMs);
+    const lastTimer = Math.max(0, ...[...this.#timers.values()].filter((due) => due <= reach));
     return {
       ...timing,
+      ...(lastTimer > to && { lastTimer }),
       sites: sites.filter((site) => frequent.has(site)),
       durations: thinOut([...this.#durationsMs].sort((a, b) => a - b)).map((ms) => ms * 1_000),
       nodes: [...this.#members].map((id) => this.#describeNode(id, timing.window)),

@@ -1,6 +1,5 @@
-// The findings of a search: for each failure signature, its mildest run, shrunk and explained.
-import type { RunResult } from "../../trace/result.ts";
-import { isStartOrder } from "../plan/generate-plan.ts";
+// The findings of a search: for each failure signature, one of its runs, shrunk and explained.
+import { isStartOrder, recheck, withoutWrittenFaults } from "../plan/generate-plan.ts";
 import type { Survey } from "../plan/survey.ts";
 import type { LoadedScenario } from "../scenario/model.ts";
 import { explainRun } from "./explain-run.ts";
@@ -9,9 +8,12 @@ import { NON_DETERMINISTIC } from "./judges.ts";
 import { alone } from "./run-alone.ts";
 import { shrinkFailure, type Finding, type ShrinkLimits } from "./shrink/finding.ts";
 import { compareFamilies, findFamily } from "./sites/families.ts";
-import { scenarioAt, type SweepResult } from "./sweep/result.ts";
+import type { SweepResult } from "./sweep/result.ts";
 import { createJudge, findStrategy, type SweepSource } from "./sweep/run-batch.ts";
 import type { SearchFamily } from "../../sim/faults/actions.ts";
+import { RunIndex } from "./sweep/plan.ts";
+import { isRepetition } from "./shrink/shrink.ts";
+import { findMildFamily } from "./sites/variations.ts";
 
 const SHRINK_RUNS = 200;
 /** A run that keeps more faults than these failed by a coincidence, so other runs of its signature are shrunk too. */
@@ -19,9 +21,8 @@ const FAULTS_WANTED = 3;
 const FAILURES_TRIED = 3;
 
 export interface SearchFinding extends Finding {
-  /** The run of the search that it comes from, and the scenario that was searched. */
+  /** The run of the search that it comes from. */
   readonly failure: Failure;
-  readonly template: LoadedScenario;
   /** The family of the faults that remain. */
   readonly family: SearchFamily;
 }
@@ -42,40 +43,60 @@ export function listMildestFirst(failures: readonly Failure[], signature: string
     );
 }
 
-interface FindingOptions extends ShrinkLimits {
-  readonly source: SweepSource;
-  readonly result: SweepResult;
-  /** Names that other findings have. */
-  readonly taken?: readonly string[];
-}
-
-/** @returns `undefined` if no run of the signature fails so again. */
-export async function createFinding(signature: string, options: FindingOptions): Promise<SearchFinding | undefined> {
-  const { result, signal, taken = [] } = options;
+/**
+ * Shrinks the first run of a signature, which a search can begin while it goes on. Other runs are shrunk too if they have a
+ * milder family than the result, or if that keeps many faults.
+ *
+ * @param shrink  Returns `undefined` for a run that does not fail so again.
+ */
+export async function chooseFinding<Found extends SearchFinding>(
+  failures: readonly Failure[],
+  signature: string,
+  shrink: (failure: Failure) => Promise<Found | undefined>,
+): Promise<Found | undefined> {
+  const first = failures.find(({ fingerprint }) => fingerprint === signature) as Failure;
   const count = ({ input }: Finding): number => input.faults?.length ?? 0;
-  let best: SearchFinding | undefined;
-  for (const failure of listMildestFirst(result.failures, signature).slice(0, FAILURES_TRIED)) {
-    const finding = await shrinkRun(failure, options);
-    if (finding !== undefined && (best === undefined || count(finding) < count(best))) best = finding;
-    if (best !== undefined && (count(best) <= FAULTS_WANTED || signal?.aborted === true)) break;
+  const isLarge = (finding: Finding): boolean => count(finding) > FAULTS_WANTED && !isRepetition(finding.input);
+  let best = await shrink(first);
+  const others = listMildestFirst(failures, signature).filter((failure) => failure !== first);
+  for (const failure of others.slice(0, FAILURES_TRIED - 1)) {
+    const isMilder =
+      best !== undefined && count(best) > 0 && compareFamilies(failure.family ?? "mixed", best.family) < 0;
+    if (best !== undefined && !isMilder && !isLarge(best)) break;
+    const finding = await shrink(failure);
+    if (finding === undefined) continue;
+    const isBetter = best === undefined || (isMilder && !isLarge(finding)) || count(finding) < count(best);
+    if (isBetter) best = finding;
   }
-  if (best === undefined) return undefined;
-  const { name } = best.input;
-  const input = taken.includes(name) ? { ...best.input, name: `${name.slice(0, 61)}-${taken.length + 1}` } : best.input;
-  const named = { ...best.run.result, scenarioName: input.name, scenario: input as RunResult["scenario"] };
-  return { ...best, input, run: await explainRun({ ...best.run, result: named }) };
+  return best;
 }
 
-async function shrinkRun(failure: Failure, options: FindingOptions): Promise<SearchFinding | undefined> {
-  const { source, result, runs = SHRINK_RUNS, signal, onStep } = options;
+export interface ShrinkRunOptions extends ShrinkLimits {
+  readonly name?: string | undefined;
+  /** Called when the shrinking is over, and the explaining run begins. */
+  readonly onExplain?: () => void;
+}
+
+/** Shrinks and explains one failed run of a search. */
+export async function shrinkRun(
+  source: SweepSource,
+  failure: Failure,
+  { runs = SHRINK_RUNS, onExplain, ...options }: ShrinkRunOptions = {},
+): Promise<SearchFinding | undefined> {
   const { seed, fingerprint: signature } = failure;
-  const index = scenarioAt(result, failure);
-  const template = source.scenarios[index] as LoadedScenario;
+  const index = new RunIndex(source.plan).resolveScenario(failure.place);
+  const loaded = source.scenarios[index] as LoadedScenario;
   const strategy = await findStrategy(source, index);
   const { written } = await alone(() => strategy.run({ seed }));
-  const searched = { template, survey: result.plan.scenarios[index]?.survey as Survey };
+  const searched = { template: withoutWrittenFaults(loaded), survey: source.plan.scenarios[index]?.survey as Survey };
   const judge = createJudge(source);
-  const finding = await shrinkFailure(written(), { seed, judge, signature, searched, runs, signal, onStep });
-  const faults = finding?.input.faults?.filter((fault) => !isStartOrder(fault)) ?? [];
-  return finding && { ...finding, failure, template, family: findFamily(faults, template.scenario.catalog.faultKinds) };
+  const finding = await shrinkFailure(written(), { ...options, seed, judge, signature, searched, runs });
+  if (finding === undefined) return undefined;
+  onExplain?.();
+  const faults = finding.input.faults?.filter((fault) => !isStartOrder(fault)) ?? [];
+  const family =
+    faults.length > 0
+      ? findFamily(faults, loaded.scenario.catalog.faultKinds)
+      : findMildFamily(recheck(loaded, finding.input), searched);
+  return { ...finding, failure, family, run: await explainRun(finding.run) };
 }

@@ -61,7 +61,7 @@ const RUNS = 100;
  * most runs prove nothing.
  */
 export async function searchPlans(scenario: LoadedScenario | ScenarioInput, options: SearchOptions): Promise<Search> {
-  const [{ findObstacle }, { createFinding }] = await Promise.all([
+  const [{ findObstacle }, { chooseFinding, shrinkRun }] = await Promise.all([
     import("./sites/search-run.ts"),
     import("./findings.ts"),
   ]);
@@ -90,7 +90,9 @@ export async function searchPlans(scenario: LoadedScenario | ScenarioInput, opti
     });
   }
   const source = { plan: result.plan, scenarios: [template], local };
-  const finding = await createFinding(failure.fingerprint, { source, result, runs: shrinkRuns, signal });
+  const finding = await chooseFinding(result.failures, failure.fingerprint, (one) =>
+    shrinkRun(source, one, { runs: shrinkRuns, signal }),
+  );
   if (finding === undefined) {
     const message = `The failure of seed ${failure.seed} did not occur again: ${failure.message}`;
     throw new ScenarioError({

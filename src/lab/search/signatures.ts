@@ -17,6 +17,10 @@ import { createMask } from "../secrets/find-secrets.ts";
 
 const CRASH_RULES = [ALWAYS_JUDGED, "no-failed-exit"];
 
+export function hasCrashed({ verdicts }: RunResult): boolean {
+  return verdicts.some(({ checker, violation }) => violation !== undefined && CRASH_RULES.includes(checker));
+}
+
 /** A failed run as one result for its crash and one for the other rules, if it has both. */
 export function separateCrash(result: RunResult): RunResult[] {
   const isCrash = ({ checker }: RunResult["verdicts"][number]): boolean => CRASH_RULES.includes(checker);

@@ -13,6 +13,8 @@ export interface Trial extends FinishedRun {
   readonly written: () => LoadedScenario;
   /** In a search: the family of the run, and the generated faults that started. */
   readonly family?: SearchFamily;
+  /** True if the run was made again with the clients as they are written, since changed ones fail in any order. */
+  readonly isVariationDropped?: boolean;
   readonly hits?: readonly { readonly site: string; readonly action: { readonly name: string } }[];
 }
 

@@ -14,7 +14,7 @@ export const postgresTerminate = defineFault({
   on: { program: "postgres" },
   endsItself: true,
   defaultTargets: (spec, { server }) =>
-    server === undefined || nodesOf(spec).length > 0 ? undefined : { node: server },
+    server === undefined || nodesOf(spec).some((one) => one !== "callee") ? undefined : { node: server },
   start: ({ cluster, nodes, call, touch, after, finish }) => {
     const end = call?.connection;
     const caller =
@@ -30,6 +30,7 @@ export const postgresTerminate = defineFault({
   begins: ({ does }) => `${does("terminates", "terminate")} a connection.`,
   ends: () => "",
   draws: {},
+  actions: [{ name: "terminate the backend", family: "errors" }],
 });
 
 export const postgresSlow = defineFault({

@@ -4,7 +4,7 @@ import type { Phase } from "./trigger.ts";
 
 /** The families of faults that a search tries, from mild to harsh. */
 export const SEARCH_FAMILIES = [
-  ...["no-faults", "delays", "losses", "errors", "pauses", "partitions"],
+  ...["no-faults", "collisions", "timers", "delays", "losses", "errors", "pauses", "partitions"],
   ...["clocks", "deployments", "kills", "power-loss", "mixed"],
 ] as const;
 export type SearchFamily = (typeof SEARCH_FAMILIES)[number];
@@ -23,7 +23,7 @@ export interface FaultAction {
   /** For the table of coverage, unique in a scenario: `evict the key`. */
   readonly name: string;
   /** It also decides which nodes are fair targets: `kills` spares a store that would lose data. */
-  readonly family: Exclude<SearchFamily, "no-faults" | "mixed">;
+  readonly family: Exclude<SearchFamily, "no-faults" | "collisions" | "timers" | "mixed">;
   /** The moment of the call at which the fault starts; default `before`. */
   readonly phase?: Phase;
   /** The end of the call that it acts on, or the link between the two; default `callee`. */

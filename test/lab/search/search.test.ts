@@ -33,18 +33,24 @@ describe("a search", () => {
     expect([result.exitCode, result.digest]).toEqual([1, found?.run.result.digest]);
   });
 
-  it("takes the families from mild to harsh, and each run repeats from its list of faults", async () => {
-    const runs = await runsOf(shop("{ KEY: 1 }"), 10);
-    expect(runs.map(({ family }) => family)).toEqual(SEARCH_FAMILIES.filter((family) => family !== "errors"));
+  it("begins with races, soon tries every family, and each run repeats from its list of faults", async () => {
+    const runs = await runsOf(shop("{ KEY: 1 }"), 17);
+    const families = runs.map(({ family }) => family);
+    expect(families.slice(0, 2)).toEqual(["collisions", "delays"]);
+    expect(SEARCH_FAMILIES.filter((family) => !families.includes(family))).toEqual(["no-faults"]);
     expect(runs.filter(({ hits }) => hits.length > 0).length).toBeGreaterThanOrEqual(8);
+    expect(runs.filter(({ result }) => result.outcome !== "holds").length).toBeLessThanOrEqual(1);
     for (const { result, written } of runs) {
-      expect(result.outcome).toBe("holds");
+      expect(["holds", "inconclusive"]).toContain(result.outcome);
       expect((await runScenario(written(), { seed: result.seed })).result.digest).toBe(result.digest);
     }
   });
 
   it("leaves out the families that a scenario switches off", async () => {
-    const runs = await runsOf(shop("{ KEY: 1 }", "explore: { without: [delays, kills, deployments, power-loss] }"), 8);
+    const runs = await runsOf(
+      shop("{ KEY: 1 }", "explore: { without: [delays, errors, kills, deployments, power-loss] }"),
+      9,
+    );
     const kinds = new Set(runs.flatMap(({ result }) => result.faults.map(({ kind }) => kind)));
     expect([...kinds].sort()).toEqual(["partition", "pause", "reset", "skew"]);
   });
@@ -123,9 +129,7 @@ describe("the faults of a search", () => {
   });
 
   it("outlast a lease of 30 s, and leave more time to settle after that", async () => {
-    const off = SEARCH_FAMILIES.filter((family) => family !== "errors")
-      .filter((family) => family !== "pauses")
-      .join(", ");
+    const off = SEARCH_FAMILIES.filter((family) => family !== "pauses").join(", ");
     const runs = await runsOf(`${STACK}\n    explore: { without: [${off}] }`, 8);
     const long = runs.find(({ result }) => result.faults.some((fault) => fault.stoppedAt - fault.startedAt === 37e6));
     expect(long?.written().scenario.explore?.settle).toBe(74e6);

@@ -1,15 +1,26 @@
 import type { RunResult } from "../../../trace/result.ts";
 import { isServiceStack } from "../../plan/fault-permissions.ts";
 import { measureDisruption, withTimeToSettle } from "../../plan/settling.ts";
-import type { Survey } from "../../plan/survey.ts";
 import { toolVersion } from "../../run/tool-version.ts";
 import type { FinishedRun } from "../../run/run-once.ts";
 import type { LoadedScenario, ScenarioInput } from "../../scenario/model.ts";
 import { checkScenario } from "../../scenario/validate.ts";
 import { fingerprintOf } from "../failure.ts";
 import { shrink, type Attempt, type ShrinkStep } from "./shrink.ts";
-import { asFound, shrunkName, type Found } from "./shrunk-file.ts";
+import { asFound, shrunkName, type Found, describeDraft } from "./shrunk-file.ts";
 import { createRerun, type Judge, type JudgedFailure, type Rerun } from "../trial.ts";
+import {
+  createReference,
+  isSound,
+  listCollisions,
+  withEvenLatency,
+  type Searched,
+  isCrowd,
+} from "../sites/variations.ts";
+import { runAlone } from "../run-alone.ts";
+import { findWorkload } from "../../catalog/lookups.ts";
+
+const COLLISIONS_TRIED = 3;
 
 /** A failure, reduced to an ordinary scenario. */
 export interface Finding {
@@ -33,6 +44,8 @@ export interface ShrinkLimits {
   readonly signal?: AbortSignal | undefined;
   /** Called for each candidate that fails as the original did. */
   readonly onStep?: ((step: ShrinkStep) => void) | undefined;
+  /** Called with each such candidate. */
+  readonly onSmaller?: ((draft: Finding["input"]) => void) | undefined;
 }
 
 interface FindingOptions extends ShrinkLimits {
@@ -44,11 +57,6 @@ interface FindingOptions extends ShrinkLimits {
   readonly name?: string | undefined;
   /** For a run of a search: the scenario that was searched. */
   readonly searched?: Searched | undefined;
-}
-
-interface Searched {
-  readonly template: LoadedScenario;
-  readonly survey: Survey;
 }
 
 /**
@@ -66,15 +74,35 @@ export async function shrinkFailure(written: LoadedScenario, options: FindingOpt
   const signature = options.signature ?? original.failures.at(-1)?.failure.fingerprint;
   const select = (judged: Judged | undefined): JudgedFailure | undefined =>
     judged?.failures.find(({ failure }) => failure.fingerprint === signature);
-  const target = select(original);
-  if (target === undefined) return undefined;
+  const first = select(original);
+  if (first === undefined) return undefined;
+  const references = new Map<string, RunResult>();
+  /** The failure of a candidate, unless its reference shows that the candidate itself is at fault. */
+  const confirm = async (judged: Judged | undefined): Promise<JudgedFailure | undefined> => {
+    const same = signal?.aborted === true ? undefined : select(judged);
+    const reference = same && judged && searched && createReference(judged.loaded, searched);
+    if (judged === undefined || searched === undefined || reference === undefined) return same;
+    const key = JSON.stringify(reference.input);
+    const result = references.get(key) ?? (await runAlone(reference, { seed, strict: false })).result;
+    references.set(key, result);
+    return isSound(result, judged.run.result, searched) ? same : undefined;
+  };
+  let [start, target] = [written.input, first];
+  for (const milder of runsMax === 0 || searched === undefined ? [] : listMilder(written, searched)) {
+    const same = await confirm(await run(milder, signal));
+    if (same !== undefined) [start, target] = [milder, same];
+    if (same !== undefined || signal?.aborted === true) break;
+  }
+  const name = options.name ?? shrunkName(written.scenario.name, seed, target.failure.what[0] ?? "");
+  let latest = start;
   let shrinks = 0;
   const shrunk = await shrink({
-    input: written.input,
+    input: start,
     target: toAttempt(target),
     async attempt(input) {
       const judged = await run(input, signal);
-      const same = signal?.aborted === true ? undefined : select(judged);
+      const same = await confirm(judged);
+      if (same?.identity === target.identity) latest = input;
       return judged === undefined ? "invalid" : same === undefined ? "passes" : toAttempt(same);
     },
     ...(runsMax !== undefined && { runsMax }),
@@ -86,6 +114,7 @@ export async function shrinkFailure(written: LoadedScenario, options: FindingOpt
     onStep: (step) => {
       shrinks++;
       onStep?.(step);
+      options.onSmaller?.(describeDraft(latest, { name, seed }, target));
     },
   });
   let { input } = shrunk;
@@ -95,7 +124,6 @@ export async function shrinkFailure(written: LoadedScenario, options: FindingOpt
     const tidy = withOwnSettings(strict, result, searched);
     input = select(await run(tidy))?.identity === target.identity ? tidy : strict;
   }
-  const name = options.name ?? shrunkName(written.scenario.name, seed, target.failure.what[0] ?? "");
   const found = { seed, fingerprint: "-", version: toolVersion() };
   const last = (await run(asFound(input, name, found))) as Judged;
   const { thrown, identity } = select(last) ?? target;
@@ -112,14 +140,25 @@ export async function shrinkFailure(written: LoadedScenario, options: FindingOpt
   };
 }
 
+/** Scenarios without generated faults that may fail in the same way. They name the mildest cause. */
+function listMilder({ scenario }: LoadedScenario, searched: Searched): ScenarioInput[] {
+  const { faults, explore } = searched.template.scenario;
+  if (scenario.faults.length <= faults.length || explore?.without.includes("collisions") === true) return [];
+  return listCollisions(searched)
+    .filter((input) => !isCrowd(input, searched.template))
+    .slice(0, COLLISIONS_TRIED)
+    .map(({ plan: _, ...input }) => withEvenLatency(input));
+}
+
 interface Judged {
+  readonly loaded: LoadedScenario;
   readonly run: Required<FinishedRun>;
   readonly failures: readonly JudgedFailure[];
 }
 
 async function runJudged(loaded: LoadedScenario, judge: Judge, rerun: Rerun): Promise<Judged> {
   const run = await rerun(loaded);
-  return { run, failures: (await judge.judge({ ...run, written: () => loaded }, rerun)).failures };
+  return { loaded, run, failures: (await judge.judge({ ...run, written: () => loaded }, rerun)).failures };
 }
 
 function toAttempt({ identity, failure }: JudgedFailure): Attempt {
@@ -144,9 +183,13 @@ function withOwnSettings(input: ScenarioInput, result: RunResult, { template, su
   const workload =
     input.workload?.length === own.workload?.length
       ? input.workload?.map((entry, i) => {
-          const { clients, count, until } = entry;
-          const shrunk = Object.entries({ clients, count, until }).filter(([, value]) => value !== undefined);
-          return { ...(own.workload?.[i] ?? entry), ...Object.fromEntries(shrunk) };
+          const { key = "" } =
+            entry.kind === undefined ? {} : (findWorkload(template.scenario, entry.kind).settling ?? {});
+          const kept = Object.entries(entry).filter(([name]) => name !== key);
+          return Object.fromEntries([
+            ...kept,
+            ...Object.entries(own.workload?.[i] ?? {}).filter(([name]) => name === key),
+          ]) as typeof entry;
         })
       : input.workload;
   const { explore, ...rest } = input;

@@ -48,6 +48,8 @@ export interface Shrunk {
 }
 
 const RUNS_MAX = 500;
+/** So many faults at one site were meant to repeat an error. */
+const REPEATS_MIN = 8;
 const [CALLS_TRIED, FAULTS_TRIED] = [8, 5];
 /** Numbers of the calls at which a pair of faults is tried. The second fault often hits the retry that the first one causes. */
 const FIRST_CALLS = [
@@ -93,15 +95,18 @@ class Shrinker {
     await this.#cutTail();
     await this.#dropExpects();
     await this.#dropRules();
+    const isCounted = await this.#keepOneSite();
     for (let before = ""; before !== JSON.stringify(this.best);) {
       before = JSON.stringify(this.best);
-      await this.#dropFaults();
-      await this.#dropShifting();
-      await this.#aimAtRecovery();
-      await this.#aimAlone();
-      await this.#aimPairs();
+      if (!isCounted) await this.#dropFaults();
+      if (!isRepetition(this.best)) {
+        await this.#dropShifting();
+        await this.#aimAtRecovery();
+        await this.#aimAlone();
+        await this.#aimPairs();
+      }
       await this.#cutTail();
-      await this.#weakenFaults();
+      if (!isRepetition(this.best)) await this.#weakenFaults();
       await this.#dropSurroundings();
     }
   }
@@ -141,6 +146,27 @@ class Shrinker {
       const all = (this.best.faults ?? []).filter((fault) => isStartOrder(fault) || kept.includes(fault));
       return this.#try(withFaults(this.best, all), `faults ${all.map(({ id }) => id ?? "?").join(", ")}`);
     });
+  }
+
+  /** A leak needs many equal faults at one site. Tries those of each site alone, and then only the first of them. @returns true if that many remain. */
+  async #keepOneSite(): Promise<boolean> {
+    const calm = withoutFaults(this.best);
+    const bySite = new Map<string, FaultInput[]>();
+    for (const fault of this.best.faults ?? []) {
+      const site = nameRepeatable(fault);
+      bySite.set(site, [...(bySite.get(site) ?? []), fault]);
+    }
+    for (const [site, faults] of bySite) {
+      const first = (count: number): Promise<boolean> =>
+        this.#try({ ...calm, faults: [...(calm.faults ?? []), ...faults.slice(0, count)] }, "one site");
+      if (site === "" || faults.length < REPEATS_MIN || !(await first(faults.length))) continue;
+      for (let [low, high] = [0, faults.length]; high - low > 1;) {
+        const middle = (low + high) >> 1;
+        [low, high] = (await first(middle)) ? [low, middle] : [middle, high];
+      }
+      return isRepetition(this.best);
+    }
+    return false;
   }
 
   /** A fault that causes a retry moves the numbers of later calls, so it can only go with that shift. */
@@ -311,6 +337,18 @@ class Shrinker {
       }
     }
   }
+}
+
+/** True if many faults repeat one error at one site, so that their number is the cause. */
+export function isRepetition({ faults = [] }: ScenarioInput): boolean {
+  const sites = faults.filter((fault) => !isStartOrder(fault)).map(nameRepeatable);
+  return sites.length >= REPEATS_MIN / 2 && new Set(sites).size === 1 && sites[0] !== "";
+}
+
+/** The kind and site of a fault that acts on one call and takes no time; empty for any other. */
+function nameRepeatable(fault: FaultInput): string {
+  const lasts = ["for", "down", "until"].some((key) => key in fault);
+  return isAtCall(fault.at) && !lasts ? `${fault.kind} ${readAtCall(fault.at).text}` : "";
 }
 
 function atNthCall(fault: FaultInput, nth: number): FaultInput {

@@ -1,6 +1,8 @@
 import { byCodeUnit } from "../../../trace/plain.ts";
 import type { ScenarioInput, LoadedScenario } from "../../scenario/model.ts";
 import { fileKind } from "../../scenario/load-kinds.ts";
+import { toolVersion } from "../../run/tool-version.ts";
+import type { JudgedFailure } from "../trial.ts";
 
 /** Origin and fingerprint of a shrunk scenario, stored in its file. */
 export type Found = {
@@ -42,4 +44,13 @@ export function findScenarioCode({ source }: Pick<LoadedScenario, "source">): st
 /** A finding is YAML, unless it must import the code of its scenario. */
 export function findExtension(origin: Pick<LoadedScenario, "source">): string {
   return findScenarioCode(origin) === undefined ? ".yaml" : ".ts";
+}
+
+/** A failing scenario as a finding, before its shrinking has ended. */
+export function describeDraft(
+  input: ScenarioInput,
+  { name, seed }: { readonly name: string; readonly seed: string },
+  { identity }: JudgedFailure,
+): ReturnType<typeof asFound> {
+  return asFound(input, name, { seed, fingerprint: identity.split("\n")[0] ?? "", version: toolVersion() });
 }

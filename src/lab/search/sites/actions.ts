@@ -20,12 +20,14 @@ export interface Action {
   readonly fields: (strength: Strength) => Readonly<Record<string, Plain>>;
   /** True if the target cannot work while the fault lasts. */
   readonly takesOut: boolean;
+  /** True if its fault ends by itself, or acts on one call alone. */
+  readonly isBrief: boolean;
   /** Limits on the calls and on the targets that it applies to. */
   readonly protocol?: string | undefined;
   readonly program?: string | undefined;
 }
 
-type Shape = Omit<Action, "name" | "phase" | "target" | "types" | "takesOut">;
+type Shape = Omit<Action, "name" | "phase" | "target" | "types" | "takesOut" | "isBrief">;
 
 const lasting: Action["fields"] = ({ length }) => ({ for: length });
 const down: Action["fields"] = (strength) => ({ for: strength.down });
@@ -88,6 +90,7 @@ const TABLE: readonly (readonly [string, Shape, Phase, Action["target"], readonl
   ["cut callee's power", CRASH, "answered", "callee", ["call"]],
   ["cut caller's power before", CRASH, "before", "caller", ["disk"]],
   ["cut caller's power after", CRASH, "after", "caller", ["write", "message", "disk", "state"]],
+  ["cut callee's power before its answer", CRASH, "after", "callee", ["call"]],
 ];
 
 /** The actions of the faults that act on any program. Stored seeds depend on their order. */
@@ -98,6 +101,7 @@ export const ENGINE_ACTIONS: readonly Action[] = TABLE.map(([name, shape, phase,
   target,
   types,
   takesOut: target !== "link" && shape.family !== "clocks",
+  isBrief: shape === RESET,
 }));
 
 const NEEDS: Readonly<Record<FaultAction["family"], Action["needs"]>> = {
@@ -114,7 +118,7 @@ function toAction({ kind, program, endsItself }: AnyKind, declared: FaultAction)
   const { family, phase = "before", target = "callee", fields = endsItself ? () => ({}) : lasting } = declared;
   const needs = NEEDS[family];
   const takesOut = target !== "link" && (needs === "mayEnd" || family === "pauses" || family === "partitions");
-  return { ...declared, kind, program, phase, target, fields, needs, takesOut, types: ["call"] };
+  return { ...declared, kind, program, phase, target, fields, needs, takesOut, isBrief: endsItself, types: ["call"] };
 }
 
 export interface Ends {

@@ -32,7 +32,7 @@ export function isReached({ actions }: SiteCoverage): boolean {
 
 /** True if faults left more than half of the runs undecided, so that a search without findings shows little. */
 export function isMostlyUndecided({ families = {} }: RunStatistics): boolean {
-  const rows = Object.entries(families).filter(([family]) => family !== "no-faults");
+  const rows = Object.entries(families).filter(([family]) => !["no-faults", "collisions"].includes(family));
   const sum = (count: (row: Readonly<Record<string, number>>) => number): number =>
     rows.reduce((total, [, row]) => total + count(row), 0);
   return sum(({ inconclusive = 0 }) => inconclusive) > sum(({ holds = 0, violated = 0 }) => holds + violated);

@@ -6,13 +6,23 @@ import type { FaultKinds } from "../../../sim/faults/registry.ts";
 
 /** Seeds 1, 2, … take these families in turn: each once from mild to harsh, then those that find most. */
 const ROUND: readonly SearchFamily[] = [
-  ...SEARCH_FAMILIES,
-  ...(["delays", "losses", "kills", "mixed", "delays", "pauses", "kills", "mixed"] as const),
-  ...(["no-faults", "delays", "losses", "kills", "mixed"] as const),
+  ...(["no-faults", "delays", "losses", "errors", "pauses", "partitions", "clocks", "deployments"] as const),
+  ...(["kills", "power-loss", "mixed", "delays", "losses", "kills", "mixed", "delays", "pauses", "kills"] as const),
+  ...(["mixed", "no-faults", "timers", "delays", "losses", "kills", "mixed", "timers"] as const),
+];
+
+/** Where clients can collide, races come first: more than a third of the runs have collisions or delays alone. */
+const RACES_FIRST: readonly SearchFamily[] = [
+  ...(["collisions", "delays", "losses", "collisions", "pauses", "errors", "delays", "kills"] as const),
+  ...(["collisions", "partitions", "clocks", "deployments", "delays", "power-loss", "mixed", "collisions"] as const),
+  ...(["timers", "losses", "delays", "kills", "mixed", "collisions", "pauses", "losses"] as const),
+  ...(["delays", "kills", "errors", "mixed", "no-faults", "delays", "timers", "power-loss"] as const),
 ];
 
 export const FAMILY_WORDS: Readonly<Record<SearchFamily, string>> = {
   "no-faults": "no fault",
+  collisions: "requests at one moment",
+  timers: "timers that fire after the clients have stopped",
   delays: "delays",
   losses: "lost requests and answers",
   errors: "errors of other services",
@@ -29,19 +39,21 @@ export interface FamilyRun {
   readonly family: SearchFamily;
   /** Rises by one with each run of this family. */
   readonly ordinal: number;
+  /** The same from 0, at the seed 1 of any prefix. */
+  readonly turn: number;
 }
 
 /** The family of a seed, by the number at its end. */
 export function pickFamily(seed: string, available: readonly SearchFamily[]): FamilyRun {
-  if (seed === SURVEY_SEED) return { family: "no-faults", ordinal: 0 };
-  const round = ROUND.filter((family) => available.includes(family));
+  if (seed === SURVEY_SEED) return { family: "no-faults", ordinal: 0, turn: 0 };
+  const round = (available.includes("collisions") ? RACES_FIRST : ROUND).filter((family) => available.includes(family));
   const [, prefix = seed, digits] = /^(.*?)(\d{1,15})$/.exec(seed) ?? [];
   const start = prefix === "" ? 0 : (hashText(`search/${prefix}`)[0] >>> 0) % 10_000;
   const index = digits === undefined ? start : Number(digits) + round.length - 1;
   const family = round[index % round.length] ?? "no-faults";
   const count = (families: readonly SearchFamily[]): number => families.filter((one) => one === family).length;
   const ordinal = Math.floor(index / round.length) * count(round) + count(round.slice(0, index % round.length));
-  return { family, ordinal: start + ordinal };
+  return { family, ordinal: start + ordinal, turn: Math.max(0, ordinal - count(round)) };
 }
 
 export function compareFamilies(first: SearchFamily, second: SearchFamily): number {

@@ -57,12 +57,13 @@ export class Injector {
   /** The end of each node's last generated outage. */
   readonly #outUntil = new Map<string, Micros>();
   #followUps = 0;
-  #isDisturbed = false;
+  #isDisturbed: boolean;
 
   constructor(run: Steering, options: InjectorOptions) {
     const { scenario } = options;
     this.#options = options;
     this.#run = run;
+    this.#isDisturbed = options.strategy.hitsNewSites === true;
     this.#log = new StepLog(scenario);
     this.#ids = new Set(scenario.faults.map(({ id, kind }) => id ?? kind));
     run.faults.observe((step) => this.#onStep(step));

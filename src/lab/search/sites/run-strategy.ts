@@ -40,8 +40,13 @@ const PPM = {
 const TARGETS_MAX = 12;
 const FOLLOW_UPS_MAX = 6;
 const RACE_STEPS = 6;
+/** Sites of a run that looks for leaks, and the faults at each: more than the usual pools have connections. */
+const [LEAK_SITES, LEAK_STEPS] = [3, [12, 24]] as const;
+const LEAK_LOAD_MAX: Micros = 60 * SECOND;
 /** Time that one fault and its recovery take, for the number of faults in a window. */
 const ROOM: Micros = 500 * MS;
+
+const PLAIN = { followUpsMax: 0, followUpPpm: 0, followedSitesPpm: 0, long: 0, isLongKnown: false };
 
 /** The choices of one run that precede it. */
 export interface RunStrategy {
@@ -60,6 +65,10 @@ export interface RunStrategy {
   readonly long: Micros;
   /** True if that timer is the program's own. */
   readonly isLongKnown: boolean;
+  /** Time by which clients must go on for longer, so that the planned steps happen. */
+  readonly moreLoad?: Micros;
+  /** True if every site that the survey did not see is a candidate, also before any fault. */
+  readonly hitsNewSites?: boolean;
 }
 
 interface RunStrategyOptions extends FamilyRun {
@@ -68,14 +77,17 @@ interface RunStrategyOptions extends FamilyRun {
   readonly hasPlan: boolean;
 }
 
-export function drawRunStrategy(
-  space: SearchSpace,
-  { family, ordinal, random, hasPlan }: RunStrategyOptions,
-): RunStrategy {
+export function drawRunStrategy(space: SearchSpace, options: RunStrategyOptions): RunStrategy {
+  const { family, ordinal, random, hasPlan } = options;
   const { window, healedBy = Infinity, isHealingFixed, durations } = space.survey;
+  if (family === "timers") return drawLate(space, options);
+  const leaking = space.listTargets(family).filter(isLeaking);
+  if (leaking.length > 0 && !hasPlan && options.turn % 3 === 1) return drawLeak(space, leaking, options);
+  const inFlight = space.listTargets(family).filter(isInFlight);
+  if (inFlight.length > 0 && !hasPlan && options.turn % 2 === 0) return drawOne(space, inFlight, options);
   const hasRaces = space.races.length > 0 && !hasPlan && (family === "delays" || family === "mixed");
   const turn = hasRaces ? Math.floor(ordinal / 2) : ordinal;
-  if (hasRaces && ordinal % 2 === 1) return drawRace(space, { family, ordinal: turn, random, hasPlan });
+  if (hasRaces && ordinal % 2 === 1) return drawRace(space, { ...options, ordinal: turn });
   const families = listFamilies(space, family, random);
   const timers = durations.filter((duration) => duration <= (LONG_MAX[family] ?? 0));
   const isLong = LONG_MAX[family] !== undefined && random.chance(family === "pauses" ? PPM.longPause : PPM.longRun);
@@ -123,9 +135,75 @@ function drawRace({ races, survey }: SearchSpace, { family, ordinal, random }: R
     family,
     actions: chosen.map(({ action }) => action),
     targets: new Map(chosen.map((target) => [target.site.name, drawSteps(target)])),
-    ...{ followUpsMax: 0, followUpPpm: 0, followedSitesPpm: 0, long: 0, isLongKnown: false },
+    ...PLAIN,
     window: survey.window,
     healedBy: survey.healedBy ?? Infinity,
+  };
+}
+
+/** True for an error that a service meets in one of its own calls, and that costs no waiting. */
+function isLeaking({ site, action }: FaultTarget): boolean {
+  return action.isBrief && action.phase === "before" && site.type === "call" && site.isOfClient !== true;
+}
+
+/** Takes one error path again and again, until a connection or a lock that it does not return is missed. */
+function drawLeak(
+  { survey }: SearchSpace,
+  all: readonly FaultTarget[],
+  { family, turn: nth }: RunStrategyOptions,
+): RunStrategy {
+  const turn = Math.floor(nth / 3);
+  const chosen = [
+    ...new Set(Array.from({ length: LEAK_SITES }, (_, i) => all[(turn * LEAK_SITES + i) % all.length] as FaultTarget)),
+  ];
+  const steps = LEAK_STEPS[Math.floor((turn * LEAK_SITES) / all.length) % 2] as number;
+  const [from, to] = survey.window;
+  // A request that is hit at one site does not reach the next one. Some more requests must follow, to miss what leaked.
+  const needed = Math.max(...chosen.map(({ site }) => ((to - from) * (chosen.length * steps + 6)) / site.count));
+  const canExtend = !survey.isHealingFixed && survey.healedBy === undefined;
+  const moreLoad = canExtend ? Math.min(LEAK_LOAD_MAX, roundUp(Math.max(0, needed - (to - from)))) : 0;
+  // The first step shows that the path works.
+  const drawSteps = (action: Action): Map<number, Action> =>
+    new Map(Array.from({ length: steps }, (_, i) => [i + 2, action]));
+  return {
+    ...PLAIN,
+    family,
+    actions: chosen.map(({ action }) => action),
+    targets: new Map(chosen.map(({ site, action }) => [site.name, drawSteps(action)])),
+    window: [from, to + moreLoad],
+    healedBy: survey.healedBy ?? Infinity,
+    moreLoad,
+  };
+}
+
+function isInFlight({ site, action }: FaultTarget): boolean {
+  return (
+    action.family === "power-loss" && action.phase === "after" && action.target === "callee" && site.isOfClient !== true
+  );
+}
+
+/** A single fault: any other might restart the caller, and so end the dead connection that this one leaves. */
+function drawOne(
+  { survey }: SearchSpace,
+  all: readonly FaultTarget[],
+  { family, turn, random }: RunStrategyOptions,
+): RunStrategy {
+  const { site, action } = all[Math.floor(turn / 2) % all.length] as FaultTarget;
+  const targets = new Map([[site.name, new Map([[random.integer(1, site.count), action]])]]);
+  return { ...PLAIN, family, actions: [action], targets, window: survey.window, healedBy: survey.healedBy ?? Infinity };
+}
+
+/** Waits for timers that fire after the clients have stopped. Every other run also hits the calls that they make. */
+function drawLate(space: SearchSpace, { family, turn, random }: RunStrategyOptions): RunStrategy {
+  const families = turn % 2 === 0 ? [] : listFamilies(space, "mixed", random);
+  return {
+    ...PLAIN,
+    ...{ followUpsMax: FOLLOW_UPS_MAX, followUpPpm: PPM.followUp, followedSitesPpm: 1_000_000, hitsNewSites: true },
+    family,
+    actions: space.actions.filter((action) => families.includes(action.family)),
+    targets: new Map(),
+    window: space.lateWindow ?? space.survey.window,
+    healedBy: Infinity,
   };
 }
 

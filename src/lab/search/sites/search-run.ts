@@ -1,6 +1,5 @@
 // One run of a search. It depends only on its seed and on the survey.
 import { Rng } from "../../../sim/kernel/rng.ts";
-import { formatDuration } from "../../../trace/units.ts";
 import type { Budget } from "../../plan/budget.ts";
 import { isServiceStack } from "../../plan/fault-permissions.ts";
 import { recheck, undrawn, withoutWrittenFaults } from "../../plan/generate-plan.ts";
@@ -17,6 +16,7 @@ import { drawRunStrategy, findOutage, type RunStrategy } from "./run-strategy.ts
 import { Limits, SearchSpace } from "./search-space.ts";
 import type { Strategy, Trial, TrialOptions } from "../trial.ts";
 import type { SearchFamily } from "../../../sim/faults/actions.ts";
+import { createReference, isSound, withEvenLatency, withWindow, type Searched } from "./variations.ts";
 
 export interface SearchedRun extends Trial {
   readonly family: SearchFamily;
@@ -49,29 +49,48 @@ export function findObstacle(
   return { code: "EXPLORE_NO_SITES", message, expected };
 }
 
+const AFTER_POWER_LOSS = 10_000_000;
+
 /** The search of one scenario. */
 export class ScenarioSearch implements Strategy {
   readonly space: SearchSpace;
   readonly #template: LoadedScenario;
+  readonly #searched: Searched;
   readonly #budget: Budget | undefined;
 
   /** @param budget  Replaces the budget of the scenario's plan. */
   constructor(loaded: LoadedScenario, survey: Survey, budget?: Budget) {
     this.#template = withoutWrittenFaults(loaded);
     this.#budget = budget;
-    this.space = new SearchSpace(this.#template.scenario, survey);
+    this.#searched = { template: this.#template, survey };
+    this.space = new SearchSpace(this.#searched);
   }
 
   async run(options: TrialOptions): Promise<SearchedRun> {
+    const run = await this.#run(options, true);
+    const { seed, signal } = options;
+    const reference =
+      run.result.exitCode === 0 || signal?.aborted === true
+        ? undefined
+        : createReference(run.written(), this.#searched);
+    if (reference === undefined) return run;
+    const { result } = await runOnce(reference, { seed, strict: false, ...(signal && { signal }) });
+    return isSound(result, run.result, this.#searched)
+      ? run
+      : { ...(await this.#run(options, false)), isVariationDropped: true };
+  }
+
+  /** @param isVaried  False for a run with the clients and the end of the scenario as it is written. */
+  async #run(options: TrialOptions, isVaried: boolean): Promise<SearchedRun> {
     const { space } = this;
     const { seed } = options;
-    const { family: due, ordinal } = pickFamily(seed, space.families);
+    const { family: due, ordinal, turn } = pickFamily(seed, space.families);
     const rng = new Rng(seed);
     const { base, limits, hasPlan } = await this.#drawBase(due, seed);
     // A plan's own faults are of all families.
     const family = hasPlan ? "mixed" : due;
-    const strategy = drawRunStrategy(space, { family, ordinal, random: rng.open("search/recipe"), hasPlan });
-    const loaded = this.#prepare(base, strategy);
+    const strategy = drawRunStrategy(space, { family, ordinal, turn, random: rng.open("search/recipe"), hasPlan });
+    const loaded = this.#prepare(isVaried && !hasPlan ? this.#vary(base, family, turn) : base, strategy, isVaried);
     let injector: Injector | undefined;
     const run = await runOnce(loaded, {
       ...options,
@@ -110,7 +129,19 @@ export class ScenarioSearch implements Strategy {
     return { base, limits: new Limits(own.scenario, survey), hasPlan: isPlanned };
   }
 
-  #prepare(base: LoadedScenario, strategy: RunStrategy): LoadedScenario {
+  /** Collisions have runs of their own, and a share of those with delays. */
+  #vary(base: LoadedScenario, family: SearchFamily, turn: number): LoadedScenario {
+    const { collisions } = this.space;
+    const [first] = collisions;
+    if (family === "timers" && turn % 2 === 0) return recheck(base, withEvenLatency(base.input));
+    if (first === undefined) return base;
+    const { plan: _, ...chosen } = family === "delays" ? first : (collisions[turn % collisions.length] ?? first);
+    if (family === "delays") return turn % 4 === 1 ? recheck(base, chosen) : base;
+    if (family !== "collisions") return base;
+    return recheck(base, Math.floor(turn / collisions.length) % 2 === 0 ? withEvenLatency(chosen) : chosen);
+  }
+
+  #prepare(base: LoadedScenario, strategy: RunStrategy, isVaried: boolean): LoadedScenario {
     const { survey } = this.space;
     const { family, long, isLongKnown, actions, healedBy } = strategy;
     const endsProcesses = actions.some(({ needs }) => needs === "mayEnd");
@@ -118,18 +149,16 @@ export class ScenarioSearch implements Strategy {
     const afterRestart = endsProcesses
       ? Math.min(1_000_000, Math.ceil((survey.window[1] - survey.window[0]) / 400_000) * 100_000)
       : 0;
+    // A connection whose server lost its power fails in silence, which shows only in requests long after it.
+    const usual = family === "power-loss" ? 2 * findOutage(strategy) + AFTER_POWER_LOSS : afterRestart;
+    const moreLoad = strategy.moreLoad ?? (family === "pauses" && isLongKnown ? long : usual);
     const input = withTimeToSettle(base, survey, {
       outage: findOutage(strategy),
       endsProcesses,
       overrun: survey.healedBy === undefined ? 0 : healedBy - survey.healedBy,
-      moreLoad: survey.isHealingFixed ? 0 : family === "pauses" && isLongKnown ? long : afterRestart,
+      moreLoad: survey.isHealingFixed || !isVaried ? 0 : moreLoad,
     });
-    if (!survey.outlastsClients || actions.length === 0) return recheck(base, input);
-    const [from, to] = survey.window;
-    const window: [string, string] = [
-      formatDuration(from - (from % 1_000)),
-      formatDuration(Math.ceil(to / 100_000) * 100_000),
-    ];
-    return recheck(base, { ...input, explore: { ...input.explore, window } });
+    if (family === "timers" && isVaried) return recheck(base, withWindow(input, strategy.window));
+    return recheck(base, survey.outlastsClients && actions.length > 0 ? withWindow(input, survey.window) : input);
   }
 }

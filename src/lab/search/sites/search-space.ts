@@ -2,11 +2,13 @@ import { parseRole } from "../../../sim/faults/targets.ts";
 import { hashText } from "../../../trace/hash.ts";
 import { createPermissions, type FindPermissions } from "../../plan/fault-permissions.ts";
 import type { Site, Survey } from "../../plan/survey.ts";
-import type { Scenario } from "../../scenario/model.ts";
+import type { Scenario, ScenarioInput } from "../../scenario/model.ts";
 import { resolveNodes } from "../../scenario/nodes.ts";
 import { isFair, isOvertaking, type Action, ENGINE_ACTIONS, listActions } from "./actions.ts";
 import { SEARCH_FAMILIES, type SearchFamily } from "../../../sim/faults/actions.ts";
 import type { SweptScenario } from "../sweep/plan.ts";
+import { findLateWindow, listCollisions, type Searched } from "./variations.ts";
+import type { Micros } from "../../../trace/record.ts";
 
 const RACE_PHASES = { read: "after", write: "before" };
 
@@ -19,15 +21,20 @@ export interface FaultTarget {
 export class SearchSpace {
   readonly survey: Survey;
   readonly actions: readonly Action[];
-  /** Those that are switched on and have an action on some site; `no-faults` needs none. */
+  /** Those that are switched on and have an action on some site; the mildest three need none. */
   readonly families: readonly SearchFamily[];
   readonly targets: readonly FaultTarget[];
   /** The targets that let a write overtake a contested call: the answer of a read, or the request of a write. */
   readonly races: readonly FaultTarget[];
+  /** The scenario with clients that collide, in each way. */
+  readonly collisions: readonly ScenarioInput[];
+  readonly lateWindow: readonly [Micros, Micros] | undefined;
   readonly #byFamily: ReadonlyMap<SearchFamily, readonly FaultTarget[]>;
   readonly #marks: ReadonlyMap<string, readonly string[]>;
 
-  constructor(scenario: Scenario, survey: Survey) {
+  constructor(searched: Searched) {
+    const { survey } = searched;
+    const { scenario } = searched.template;
     const limits = new Limits(scenario, survey);
     const off = scenario.explore?.without ?? [];
     this.survey = survey;
@@ -48,10 +55,15 @@ export class SearchSpace {
         isOvertaking(action) && contested !== undefined && action.phase === RACE_PHASES[contested],
     );
     const single = SEARCH_FAMILIES.filter((family) => this.listTargets(family).length > 0);
+    this.collisions = off.includes("collisions") ? [] : listCollisions(searched);
+    this.lateWindow = findLateWindow(searched);
+    const mild: SearchFamily[] = ["no-faults"];
+    if (this.collisions.length > 0) mild.push("collisions");
+    if (this.lateWindow !== undefined) mild.push("timers");
     const has = (family: SearchFamily): boolean =>
       family === "mixed"
         ? single.length > 1 || scenario.plan !== undefined
-        : family === "no-faults" || single.includes(family);
+        : mild.includes(family) || single.includes(family);
     this.families = SEARCH_FAMILIES.filter((family) => !off.includes(family) && has(family));
     this.#marks = new Map(survey.sites.map(({ name, marks }) => [name, marks]));
   }

@@ -6,6 +6,8 @@ import type { BatchResult } from "./statistics.ts";
 export interface Executor {
   /** Number of concurrent batches. */
   readonly width: number;
+  /** Limit on the runs of a batch, below the usual one. */
+  readonly batchMax?: number | undefined;
   /** @returns the result of the batch; partial only after {@link Executor.stop}. */
   run(unit: RunRange, onRun: (run: RunEvent) => void): Promise<BatchResult>;
   /** Called when a batch result is in the journal; other copies can be deleted. */

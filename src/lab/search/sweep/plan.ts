@@ -134,8 +134,8 @@ export function computeBatchSize(total: number): number {
 }
 
 /** Splits ranges into batches, at boundaries that all shards share. */
-export function* splitIntoBatches(spans: readonly RunRange[], total: number): Generator<RunRange> {
-  const length = computeBatchSize(total);
+export function* splitIntoBatches(spans: readonly RunRange[], total: number, most = Infinity): Generator<RunRange> {
+  const length = Math.min(most, computeBatchSize(total));
   for (const { from, to } of spans) {
     for (let at = from; at < to;) {
       const end = Math.min(to, (Math.floor(at / length) + 1) * length);

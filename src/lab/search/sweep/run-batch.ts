@@ -1,5 +1,5 @@
 import type { RunResult } from "../../../trace/result.ts";
-import type { LoadedScenario } from "../../scenario/model.ts";
+import type { LoadedScenario, ScenarioInput } from "../../scenario/model.ts";
 import type { Failure } from "../failure.ts";
 import { describeUndecided } from "../signatures.ts";
 import { RunIndex, type RunNumber, type RunRange, type SweepPlan } from "./plan.ts";
@@ -9,7 +9,8 @@ import type { Budget } from "../../plan/budget.ts";
 import { judgeEveryExit, judgeViolations, withAssertion, type Assertion } from "../judges.ts";
 import { alone } from "../run-alone.ts";
 import { createStrategy } from "../strategies.ts";
-import { createRerun, type Judge, type Strategy, type Trial } from "../trial.ts";
+import { createRerun, type Judge, type Strategy, type Trial, type JudgedFailure } from "../trial.ts";
+import { describeDraft, shrunkName } from "../shrink/shrunk-file.ts";
 
 /** Plan and scenarios of a sweep, in the process that runs them. */
 export interface SweepSource {
@@ -36,6 +37,8 @@ export interface RunEvent {
   /** In a search: the sites that the run hit, each after the index of its scenario, and the signatures of its failures. */
   readonly sites?: readonly string[];
   readonly found?: readonly string[];
+  /** @internal In a search: its failures, each with the run as a finding that is not yet shrunk. */
+  readonly drafts?: readonly { readonly failure: Failure; readonly input: ScenarioInput }[];
 }
 
 /**
@@ -95,6 +98,7 @@ async function runSeed(
   const search = coverage && {
     sites: Object.keys(coverage.sites).map((site) => `${scenario} ${site}`),
     found: failures.map(({ fingerprint }) => fingerprint),
+    ...(failures.length > 0 && { drafts: listDrafts(trial.written(), judged, failures) }),
   };
   return {
     outcomes: { tallies: { [scenario]: { ...tally, ...coverage } }, failures, undecided },
@@ -102,15 +106,31 @@ async function runSeed(
   };
 }
 
+function listDrafts(
+  { input }: LoadedScenario,
+  judged: readonly JudgedFailure[],
+  failures: readonly Failure[],
+): NonNullable<RunEvent["drafts"]> {
+  return failures.map((failure, i) => {
+    const { seed, what } = failure;
+    const name = shrunkName(input.name, seed, what[0] ?? "");
+    return { failure, input: describeDraft(input, { name, seed }, judged[i] as JudgedFailure) };
+  });
+}
+
 function countCoverage(
-  { family = "mixed", hits = [] }: Trial,
+  { family = "mixed", hits = [], isVariationDropped }: Trial,
   { outcome }: RunResult,
   undecided: readonly Failure[],
 ): Required<Pick<RunStatistics, "families" | "sites" | "undecided">> {
   const sites: Record<string, Record<string, number>> = {};
   for (const { site, action } of hits) (sites[site] ??= {})[action.name] = (sites[site][action.name] ?? 0) + 1;
   const reasons = Object.fromEntries(undecided.map(({ fingerprint }) => [fingerprint, 1]));
-  return { sites, families: { [family]: { [outcome]: 1 } }, undecided: reasons };
+  return {
+    sites,
+    families: { [family]: { [outcome]: 1, ...(isVariationDropped === true && { dropped: 1 }) } },
+    undecided: reasons,
+  };
 }
 
 export function createJudge({ plan, local }: SweepSource): Judge {

@@ -87,7 +87,7 @@ export async function sweep(
   let lost: WorkerLostError | undefined;
   try {
     const journal = earlier?.journal ?? (path === undefined ? undefined : Journal.begin(path, plan));
-    for await (const part of runBatches(splitIntoBatches(open, total), executor, options)) {
+    for await (const part of runBatches(splitIntoBatches(open, total, executor.batchMax), executor, options)) {
       journal?.add(part);
       executor.forget?.(part);
       parts.push(part);

@@ -2,28 +2,16 @@ import { fork, type ChildProcess } from "node:child_process";
 import { ScenarioError, type Problem } from "../../scenario/problems.ts";
 import { WorkerLostError, type Executor } from "./executor.ts";
 import { RunIndex, type RunNumber, type RunRange, type SweepPlan } from "./plan.ts";
-import { runBatch, type RunEvent, type SweepSource } from "./run-batch.ts";
+import type { RunEvent } from "./run-batch.ts";
 import type { BatchResult } from "./statistics.ts";
-
-/** Messages to a worker process. It ends when the channel closes. */
-type ToWorker =
-  | { readonly type: "plan"; readonly plan: SweepPlan }
-  | { readonly type: "unit"; readonly unit: RunRange }
-  /** Ends the batch before its next run. */
-  | { readonly type: "stop" };
-
-/** Messages from a worker process. */
-type FromWorker =
-  | { readonly type: "start"; readonly place: RunNumber }
-  | { readonly type: "run"; readonly run: RunEvent }
-  | { readonly type: "done"; readonly part: BatchResult }
-  /** It failed, and exits. */
-  | { readonly type: "broken"; readonly message: string; readonly problems?: readonly Problem[] };
+import type { FromWorker, SentFinding, ShrinkJob, ShrinkNews, ToWorker } from "./worker-process.ts";
+import { decodeTrace } from "../../../trace/codec.ts";
+import type { SearchFinding } from "../findings.ts";
 
 interface PoolOptions {
   readonly plan: SweepPlan;
   readonly workers: number;
-  /** The script of a worker, which calls `serveUnits`. */
+  /** The script of a worker, which calls `serveBatches`. */
   readonly script: string;
   /** Reports a worker that ended unexpectedly; another one repeats its runs. */
   readonly onLost?: (text: string) => void;
@@ -36,18 +24,26 @@ interface PoolOptions {
 const WORKER_FLAGS = ["--max-semi-space-size=32", "--single-threaded-gc", "--heap-growing-percent=50"];
 /** Time limit for a run to react to a stop, real ms. */
 const STOP_GRACE_MS = 3_000;
+/** A search loses only the current run with its worker. */
+const SEARCH_GRACE_MS = 800;
 /** Attempts for each batch. */
 const TRIES = 2;
 
 /**
- * Runs batches in separate processes. Threads would not do: a run patches the globals of its process, and running out
+ * Runs batches, and shrinks failures, in separate processes. Threads would not do: a run patches the globals of its process, and running out
  * of memory ends the whole process.
  */
 export class WorkerPool implements Executor {
   readonly width: number;
+  /** The batches of a search are single runs, so that a finding never waits long for a worker. */
+  readonly batchMax: number | undefined;
   readonly #options: PoolOptions;
   readonly #idle: Worker[] = [];
   readonly #all = new Set<Worker>();
+  /** Work that waits for a worker, and the number of those that are free or not yet started. */
+  readonly #queue: (() => void)[] = [];
+  #free: number;
+  readonly #shrinking = new Set<Worker>();
   #isStopped = false;
   #isClosed = false;
   #graceTimer: NodeJS.Timeout | undefined;
@@ -55,9 +51,68 @@ export class WorkerPool implements Executor {
   constructor(options: PoolOptions) {
     this.#options = options;
     this.width = options.workers;
+    this.#free = options.workers;
+    this.batchMax = options.plan.plans === "search" ? 1 : undefined;
   }
 
-  async run(unit: RunRange, onRun: (run: RunEvent) => void): Promise<BatchResult> {
+  run(unit: RunRange, onRun: (run: RunEvent) => void): Promise<BatchResult> {
+    return this.#inTurn("push", () => this.#run(unit, onRun));
+  }
+
+  /**
+   * Shrinks a failure in the next free worker, before any batch that waits.
+   *
+   * @param limitMs  Real time after which the smallest scenario so far is explained.
+   * @returns `undefined` if it did not fail so again, or if its worker ended.
+   */
+  shrink(job: ShrinkJob, limitMs: number, onNews: (news: ShrinkNews) => void): Promise<SearchFinding | undefined> {
+    return this.#inTurn("unshift", async () => {
+      if (this.#isClosed) return undefined;
+      const worker = this.#idle.pop() ?? this.#start();
+      const timer = setTimeout(() => worker.send({ type: "enough" }), limitMs);
+      this.#shrinking.add(worker);
+      const outcome = await worker.work({ type: "shrink", job }, (message) => {
+        if (message.type === "smaller" || message.type === "explaining") onNews(message);
+      });
+      clearTimeout(timer);
+      this.#shrinking.delete(worker);
+      if ("reason" in outcome) {
+        this.#all.delete(worker);
+        this.#reportLoss(`A worker process exited while it shrank seed ${job.failure.seed} (${outcome.reason}).`);
+        return undefined;
+      }
+      this.#idle.push(worker);
+      return outcome.type === "shrunk" && outcome.finding !== undefined ? receiveFinding(outcome.finding) : undefined;
+    });
+  }
+
+  #reportLoss(text: string): void {
+    if (!this.#isClosed) this.#options.onLost?.(text);
+  }
+
+  /** Ends all shrinking at once, and starts no more work. */
+  interrupt(): void {
+    this.stop();
+    this.#isClosed = true;
+    for (const worker of this.#shrinking) worker.kill();
+  }
+
+  async #inTurn<Result>(place: "push" | "unshift", work: () => Promise<Result>): Promise<Result> {
+    if (this.#free > 0) this.#free--;
+    else await new Promise<void>((resolve) => this.#queue[place](resolve));
+    try {
+      return await work();
+    } finally {
+      const next = this.#queue.shift();
+      if (next === undefined) this.#free++;
+      else next();
+    }
+  }
+
+  async #run(unit: RunRange, onRun: (run: RunEvent) => void): Promise<BatchResult> {
+    const nothing = { ...unit, to: unit.from, tallies: {}, failures: [] };
+    const isStopped = (): boolean => this.#isStopped;
+    if (isStopped()) return nothing;
     // A second worker reports the same runs again; listeners receive each run once.
     const reported = new Set<RunNumber>();
     const once = (run: RunEvent): void => {
@@ -66,14 +121,16 @@ export class WorkerPool implements Executor {
     };
     for (let attempt = 1; ; attempt++) {
       const worker = this.#idle.pop() ?? this.#start();
-      const outcome = await worker.run(unit, once);
-      if ("part" in outcome) {
+      const outcome = await worker.work({ type: "unit", unit }, (message) => {
+        if (message.type === "run") once(message.run);
+      });
+      if (!("reason" in outcome)) {
         this.#idle.push(worker);
-        return outcome.part;
+        return outcome.type === "done" ? outcome.part : nothing;
       }
       this.#all.delete(worker);
       // A stopped pool starts no new workers.
-      if (this.#isStopped) return { ...unit, to: unit.from, tallies: {}, failures: [] };
+      if (isStopped()) return nothing;
       const place =
         outcome.place === undefined ? "while it started" : `in ${nameOf(this.#options.plan, outcome.place)}`;
       const text = `A worker process exited ${place} (${outcome.reason})`;
@@ -88,9 +145,10 @@ export class WorkerPool implements Executor {
     if (this.#isStopped) return;
     this.#isStopped = true;
     for (const worker of this.#all) worker.send({ type: "stop" });
-    this.#graceTimer = setTimeout(() => {
-      for (const worker of this.#all) worker.kill();
-    }, STOP_GRACE_MS);
+    const killLate = (): void => {
+      for (const worker of this.#all) if (!this.#shrinking.has(worker) && !this.#idle.includes(worker)) worker.kill();
+    };
+    this.#graceTimer = setTimeout(killLate, this.batchMax === undefined ? STOP_GRACE_MS : SEARCH_GRACE_MS);
   }
 
   async close(): Promise<void> {
@@ -108,13 +166,19 @@ export class WorkerPool implements Executor {
   }
 }
 
+function receiveFinding({ result, trace: bytes, origins, ...finding }: SentFinding): SearchFinding {
+  const trace = decodeTrace(Buffer.from(bytes, "base64"));
+  if (origins !== undefined) trace.origins = origins;
+  return { ...finding, run: { result, trace } };
+}
+
 function nameOf(plan: SweepPlan, place: RunNumber): string {
   const places = new RunIndex(plan);
   return `${plan.scenarios[places.resolveScenario(place)]?.name ?? "?"} seed ${places.seedOf(place)}`;
 }
 
 type WorkerOutcome =
-  | { readonly part: BatchResult }
+  | Extract<FromWorker, { readonly type: "done" | "shrunk" }>
   /** The worker ended. It is final if the worker reported an error that a retry would repeat. */
   | {
       readonly reason: string;
@@ -127,7 +191,7 @@ class Worker {
   readonly #child: ChildProcess;
   #ended: WorkerOutcome | undefined;
   #onOutcome: ((outcome: WorkerOutcome) => void) | undefined;
-  #onRun: ((run: RunEvent) => void) | undefined;
+  #onMessage: ((message: FromWorker) => void) | undefined;
   #place: RunNumber | undefined;
 
   constructor(script: string, plan: SweepPlan) {
@@ -145,16 +209,16 @@ class Worker {
     this.send({ type: "plan", plan });
   }
 
-  run(unit: RunRange, onRun: (run: RunEvent) => void): Promise<WorkerOutcome> {
+  work(order: ToWorker, onMessage: (message: FromWorker) => void): Promise<WorkerOutcome> {
     return new Promise((resolve) => {
       if (this.#ended !== undefined) {
         resolve(this.#ended);
         return;
       }
       this.#onOutcome = resolve;
-      this.#onRun = onRun;
+      this.#onMessage = onMessage;
       this.#place = undefined;
-      this.send({ type: "unit", unit });
+      this.send(order);
     });
   }
 
@@ -180,9 +244,9 @@ class Worker {
 
   #receive(message: FromWorker): void {
     if (message.type === "start") this.#place = message.place;
-    else if (message.type === "run") this.#onRun?.(message.run);
-    else if (message.type === "done") this.#send({ part: message.part });
-    else this.#lose(message.message, true, message.problems);
+    else if (message.type === "done" || message.type === "shrunk") this.#send(message);
+    else if (message.type === "broken") this.#lose(message.message, true, message.problems);
+    else this.#onMessage?.(message);
   }
 
   #lose(reason: string, isFinal: boolean, problems?: readonly Problem[]): void {
@@ -195,39 +259,4 @@ class Worker {
     this.#onOutcome = undefined;
     send?.(outcome);
   }
-}
-
-/**
- * Main loop of a worker process: receives a plan, and then runs one batch at a time until its parent disconnects.
- *
- * @param open  Loads the plan's scenarios.
- */
-export function serveBatches(open: (plan: SweepPlan) => Promise<SweepSource>): void {
-  const controller = new AbortController();
-  let source: Promise<SweepSource> | undefined;
-  const send = (message: FromWorker): void => {
-    process.send?.(message);
-  };
-  const answer = async (message: ToWorker): Promise<void> => {
-    if (message.type === "stop") controller.abort(130);
-    else if (message.type === "plan") await (source = open(message.plan));
-    else if (source !== undefined) {
-      const part = await runBatch(await source, message.unit, {
-        signal: controller.signal,
-        onStart: (place) => send({ type: "start", place }),
-        onRun: (run) => send({ type: "run", run }),
-      });
-      send({ type: "done", part });
-    }
-  };
-  // A signal from the terminal reaches the whole group; the parent decides what ends.
-  for (const signal of ["SIGINT", "SIGTERM"] as const) process.on(signal, () => undefined);
-  process.on("disconnect", () => process.exit(0));
-  process.on("message", (message: ToWorker) => {
-    void answer(message).catch((error: unknown) => {
-      const problems = error instanceof ScenarioError ? { problems: error.problems } : {};
-      send({ type: "broken", message: error instanceof Error ? error.message : String(error), ...problems });
-      process.disconnect();
-    });
-  });
 }

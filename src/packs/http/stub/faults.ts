@@ -53,6 +53,7 @@ export const stubErrors = defineFault({
   fields: { ...selection, status: z.int().min(400).max(599).default(500).describe("Status of the answers.") },
   start: (context) => startTrouble(context, "errors", { status: context.spec.status }),
   begins: (fault) => `${fault.does("answers", "answer")} ${describeRequests(fault)} with ${fault.field("status")}.`,
+  actions: [{ name: "answer with 500", family: "errors" }],
   draws: { onlyNamed },
 });
 
@@ -69,6 +70,7 @@ export const stubRateLimit = defineFault({
   start: (context) =>
     startTrouble(context, "rate-limit", { retryAfterSeconds: Math.ceil(context.spec.retryAfter / 1_000_000) }),
   begins: (fault) => `${fault.does("answers", "answer")} ${describeRequests(fault)} with 429.`,
+  actions: [{ name: "answer with 429", family: "errors" }],
   draws: { onlyNamed },
 });
 
@@ -82,6 +84,7 @@ export const stubSlow = defineFault({
   fields: { ...selection, by: durationSchema({ min: 1_000 }).describe("Delay, in addition to the route's `takes`.") },
   start: (context) => startTrouble(context, "slow", { byMs: Math.ceil(context.spec.by / 1_000) }),
   begins: (fault) => `${fault.does("answers", "answer")} ${describeRequests(fault)} ${fault.field("by")} later.`,
+  actions: [{ name: "answer slowly", family: "errors", fields: ({ length }) => ({ by: length, for: length }) }],
   draws: { onlyNamed, fields: ({ ms }) => ({ by: ms(50, 5_000) }) },
 });
 

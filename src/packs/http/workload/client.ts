@@ -15,6 +15,7 @@ import { SETTLE_MS, StepVerdicts } from "./step-verdicts.ts";
 import type { Step, WorkloadFields } from "./steps.ts";
 import { findTeam, type Team } from "./team.ts";
 import { parseHttpUrl } from "./user-agent.ts";
+import { createSharedRandom, Lockstep } from "./collisions.ts";
 
 export interface HttpClientConfig extends Omit<ClientConfig, "fields"> {
   readonly fields: WorkloadFields;
@@ -60,6 +61,11 @@ class Rounds {
   /** Time between the starts of two rounds. */
   readonly #periodMs: number;
   readonly #untilMs: number;
+  /** Number of rounds after which it ends. */
+  readonly #rounds: number | undefined;
+  /** With `collide`: the clients' common order, and the work that waits for its slot. */
+  readonly #lockstep: Lockstep | undefined;
+  #slot: { readonly timer: Timer; work: () => void } | undefined;
   #dueAtMs: number;
   #begunAtMs = 0;
   #begun = 0;
@@ -78,16 +84,47 @@ class Rounds {
     this.#periodMs = config.intervalMs * config.fields.steps.length;
     const now = env.clock.monotonic();
     // Clients are spread over the interval, so that their rounds interleave.
-    this.#dueAtMs = now + config.fromMs + Math.floor((config.client * this.#periodMs) / config.clients);
-    this.#untilMs = now + config.untilMs;
+    const offsetMs = Math.floor((config.client * this.#periodMs) / config.clients);
+    const { collide, inTurn: isInTurn = false, rounds } = config.fields;
+    this.#dueAtMs = now + config.fromMs + (collide === undefined ? offsetMs : 0);
+    this.#untilMs = collide === undefined ? now + config.untilMs : Infinity;
+    this.#rounds = rounds;
+    if (collide === undefined) return;
+    // The number of rounds must not depend on their order, so it is the one that the rate gives.
+    const planned = Math.ceil((config.untilMs - config.fromMs - offsetMs) / this.#periodMs);
+    this.#rounds = Math.min(rounds ?? Infinity, Math.max(1, planned));
+    this.#lockstep = parts.team.lockstep ??= new Lockstep({
+      clients: config.clients,
+      seed: env.random.uint32(),
+      isInTurn,
+    });
+  }
+
+  /** Runs the work of a step in its slot. Of neighbours, every other client is one step behind. */
+  #inSlot(round: number, index: number, work: () => void): void {
+    const lockstep = this.#lockstep;
+    const { client, fields } = this.#config;
+    if (lockstep === undefined) return work();
+    const slot = (this.#slot ??= {
+      work,
+      timer: this.#env.timers.create("next step", () => {
+        lockstep.enter(client);
+        slot.work();
+      }),
+    });
+    slot.work = work;
+    const lag = fields.collide === "neighbours" ? client % 2 : 0;
+    lockstep.await(client, round * (fields.steps.length + 1) + index + lag, slot.timer);
   }
 
   schedule(): void {
-    if (this.#begun - this.#early === this.#config.fields.rounds) return this.#finish();
-    const now = this.#env.clock.monotonic();
-    // A slow round does not lead to a burst afterwards.
-    this.#dueAtMs = Math.max(this.#dueAtMs, now);
-    this.#nextRound.arm(Math.max(0, Math.min(this.#dueAtMs, this.#untilMs) - now));
+    if (this.#begun - this.#early === this.#rounds) return this.#finish();
+    this.#inSlot(this.#begun, 0, () => {
+      const now = this.#env.clock.monotonic();
+      // A slow round does not lead to a burst afterwards.
+      this.#dueAtMs = Math.max(this.#dueAtMs, now);
+      this.#nextRound.arm(Math.max(0, Math.min(this.#dueAtMs, this.#untilMs) - now));
+    });
   }
 
   #begin(): void {
@@ -96,35 +133,38 @@ class Rounds {
     this.#begunAtMs = clock.monotonic();
     if (this.#begunAtMs >= this.#untilMs) return this.#finish();
     this.#dueAtMs += this.#periodMs;
+    const seed = this.#config.fields.collide === "same-step" ? undefined : this.#lockstep?.seed;
+    const shared = seed === undefined ? undefined : createSharedRandom(`${seed} ${this.#begun}`);
+    // Many races need a key that is new, so clients that share their keys go through all of them.
+    const key = seed === undefined ? random.integer(0, keys - 1) : (seed + this.#begun) % keys;
     const names = new Map<string, Plain>([
       ["client", client + 1],
       ["n", this.#begun++ * clients + client + 1],
-      ...this.#parts.prepared.listNames(formatKey(random.integer(0, keys - 1))),
+      ...this.#parts.prepared.listNames(formatKey(key)),
     ]);
-    this.#runStep(0, { names, users: this.#users });
+    this.#runStep(0, { names, users: this.#users, random: shared });
   }
 
   /** A step that fails ends the round. */
   #runStep(index: number, context: StepContext): void {
     const { runner, verdicts } = this.#parts;
-    const step = this.#config.fields.steps[index];
-    if (step === undefined) return this.#end();
+    const step = this.#config.fields.steps[index] as Step;
     runner.run(step, context, (end) => {
       // A server that never listens must not keep a workload without `until` alive.
       if (!runner.hasConnected && verdicts.excuseEarlyRefusal(step, end))
         this.#early += this.#begun * this.#periodMs < START_WAIT_MS ? 1 : 0;
       else verdicts.judge(step, end);
-      if (end.type === "succeeded") this.#runStep(index + 1, context);
-      else this.#end();
+      if (end.type !== "succeeded" || index + 1 === this.#config.fields.steps.length) this.#end();
+      else this.#inSlot(this.#begun - 1, index + 1, () => this.#runStep(index + 1, context));
     });
   }
 
   #end(): void {
     const now = this.#env.clock.monotonic();
     const tookMs = now - this.#begunAtMs;
-    const isLast = this.#begun - this.#early === this.#config.fields.rounds;
+    const isLast = this.#begun - this.#early === this.#rounds;
     this.#busyMs += tookMs;
-    if (!isLast && !requireMachine(this.#env).isDisturbed(tookMs))
+    if (!isLast && this.#lockstep === undefined && !requireMachine(this.#env).isDisturbed(tookMs))
       this.#lateMs += Math.max(0, Math.min(now, this.#untilMs) - this.#dueAtMs);
     this.schedule();
   }
@@ -134,6 +174,7 @@ class Rounds {
     const { ended } = team;
     const { clients, fields } = this.#config;
     runner.close();
+    this.#lockstep?.leave(this.#config.client);
     ended.rounds += this.#begun;
     ended.busyMs += this.#busyMs;
     ended.missedRounds += this.#lateMs / this.#periodMs;

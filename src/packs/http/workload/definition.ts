@@ -7,6 +7,7 @@ import { sendFinalRequest, type FinalRequestConfig } from "./final-request.ts";
 import { SETTLE_MS } from "./step-verdicts.ts";
 import { createFinalFields, finalFields, findHosts, workloadFields, type Step } from "./steps.ts";
 import { parseHttpUrl } from "./user-agent.ts";
+import { httpCollisions } from "./collisions.ts";
 
 const client: Program<HttpClientConfig> = {
   name: "http-client",
@@ -41,6 +42,7 @@ export const httpWorkload: Workload = {
   hasSetup: ({ setup }) => setup !== undefined,
   endsItself: ({ rounds }) => rounds !== undefined,
   settling: { key: "settle", usual: SETTLE_MS * 1_000 },
+  collisions: httpCollisions,
   reportsEnd: true,
   waits: true,
 };

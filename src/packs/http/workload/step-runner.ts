@@ -9,6 +9,7 @@ import { describeResult, fillRequest, Requester, type FilledRequest } from "./re
 import type { KeptNames, Users } from "./session.ts";
 import type { Step } from "./steps.ts";
 import type { Result } from "./user-agent.ts";
+import type { Random } from "../../../system/ports/random.ts";
 
 /** A request after its last attempt. */
 export interface Exchange {
@@ -30,6 +31,8 @@ export type StepEnd =
 export interface StepContext {
   readonly names: KeptNames;
   readonly users: Users;
+  /** Draws `oneOf` and `between`; default the client's own numbers. */
+  readonly random?: Random | undefined;
 }
 
 /** Runs one step at a time, on connections of its own. */
@@ -48,9 +51,9 @@ export class StepRunner {
     this.#requester = new Requester(env, turn);
   }
 
-  run(step: Step, { names, users }: StepContext, onEnd: (end: StepEnd) => void): void {
+  run(step: Step, { names, users, random = this.#env.random }: StepContext, onEnd: (end: StepEnd) => void): void {
     const { observer, clock } = this.#env;
-    const scope = createScope(this.#env, names);
+    const scope = { ...createScope(this.#env, names), random };
     const drawn = sortedEntries(step.keep ?? {}).filter(([, value]) => !isPath(value));
     for (const [name, value] of drawn.map(([key, part]) => [key, fillValue(part, scope)] as const))
       names.set(name, value);

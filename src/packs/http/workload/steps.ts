@@ -24,6 +24,7 @@ import { FILE_KEYS, isFile } from "./body.ts";
 import { isPartPath } from "./equals.ts";
 import { listKeptNames } from "./step-names.ts";
 import { parseHttpUrl } from "./user-agent.ts";
+import { COLLISIONS } from "./collisions.ts";
 
 export const METHODS = ["GET", "POST", "PUT", "PATCH", "DELETE", "HEAD", "OPTIONS"];
 const BUILT_IN_NAMES = ["client", "n", "uuid", "key"];
@@ -115,6 +116,13 @@ export const workloadFields = z
       .describe("Requests that are sent once, before any round. All clients get their kept names and their cookies."),
     steps: stepsSchema.describe("Requests of one round, in order."),
     rounds: z.int().min(1).max(1_000_000).optional().describe("Number of rounds after which each client ends."),
+    collide: z
+      .enum(COLLISIONS)
+      .optional()
+      .describe(
+        "Clients wait for each other and send at one moment: the same step, also with the same key and drawn values, or neighbouring steps on one key.",
+      ),
+    inTurn: z.boolean().optional().describe("With `collide`: send the same requests one after another."),
     settle: durationText()
       .optional()
       .describe("Time after a fault in which `expect` still ignores a 5xx or a missing answer. Default 5s."),

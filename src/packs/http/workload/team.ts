@@ -2,10 +2,13 @@
 import type { NodeEnv } from "../../../system/ports/node.ts";
 import { requireMachine } from "../wire.ts";
 import type { Prepared } from "./session.ts";
+import type { Lockstep } from "./collisions.ts";
 
 export interface Team {
   /** Absent until the steps of `setup` have ended. */
   setup?: Prepared | "failed";
+  /** With `collide`. */
+  lockstep?: Lockstep;
   /** Sums over the clients that have ended. */
   readonly ended: { clients: number; rounds: number; missedRounds: number; busyMs: number; unsentRounds: number };
 }

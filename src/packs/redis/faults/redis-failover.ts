@@ -30,7 +30,9 @@ export const redisFailover = defineFault({
       // A server that was restarted meanwhile already serves, so the command changes nothing.
       return [() => server.control({ type: "redis.serve" })];
     }),
-  begins: ({ does }) => `${does("goes", "go")} away with the last writes.`,
+  begins: ({ does, field }) => `${does("goes", "go")} away${field("lose") === "0s" ? "" : " with the last writes"}.`,
   ends: ({ who }) => `A replica takes the place of ${who}.`,
   draws: { fields: ({ ms }) => ({ lose: ms(0, 5_000) }), breaksPromises: true },
+  // A service need not survive the loss of writes, unless its scenario says so.
+  actions: [{ name: "fail over", family: "errors", fields: ({ down }) => ({ lose: "0s", for: down }) }],
 });
