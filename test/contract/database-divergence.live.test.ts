@@ -19,7 +19,9 @@ async function start(t: TestContext, config: SqlNodeConfig, { open }: EngineKind
   const host = new VirtualHost();
   const rounds: unknown[] = [];
   const adapt = (env: NodeEnv): NodeEnv => {
-    env.transport.subscribe((_, message) => void (message.type === "copy.compare" && rounds.push(message)));
+    env.transport.subscribe((_, message) => {
+      if (message.type === "copy.compare") rounds.push(message);
+    });
     return env;
   };
   const cluster = await running(t, config, { open, host, adapt });
