@@ -1,4 +1,4 @@
-// `node bench/database-writes.mjs BASE [PAIRS]`: processor time of three nodes for one write, in this checkout and in
+// `node bench/database-writes.mjs BASE [BATCHES]`: processor time of three nodes for one write, in this checkout and in
 // BASE, another built one. Both run at the same time. With "other pages", the copies are compared row by row.
 import { fork } from "node:child_process";
 import { once } from "node:events";
@@ -10,41 +10,49 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 
 const IDS = ["n1", "n2", "n3"];
 const ROWS = 20_000;
-const SECONDS = 30;
+const WRITES = 1_024;
 const CLIENTS = 64;
 const INSERT = { sql: "INSERT INTO orders (item) VALUES (?)", parameters: ["tea"] };
 const here = fileURLToPath(new URL("../", import.meta.url));
 
 if (process.send !== undefined) await serve(JSON.parse(process.argv[2]));
-else
-  for (const hasOtherPages of [false, true])
-    for (let pair = 0; pair < Number(process.argv[3] ?? 3); pair++) {
-      const checkouts = [here, resolve(process.argv[2])];
-      const [own, base] = await Promise.all(checkouts.map((one, i) => measure(one, 17_441 + 3 * i, hasOtherPages)));
-      const show = ({ writes, microseconds }) => `${Math.round(microseconds / writes)} µs (${writes} writes)`;
-      const ratio = own.microseconds / own.writes / (base.microseconds / base.writes);
-      console.log(`${hasOtherPages ? "other" : "equal"} pages: ${show(own)}, base ${show(base)}: ${ratio.toFixed(2)}`);
-    }
+else for (const hasOtherPages of [false, true]) await compare(hasOtherPages);
 
-async function measure(checkout, port, hasOtherPages) {
-  const folder = mkdtempSync(join(tmpdir(), "faultline-bench-"));
-  const nodes = IDS.map((id) => fork(fileURLToPath(import.meta.url), [JSON.stringify({ id, checkout, folder, port })]));
-  const request = async (node, order) => (node.send(order), (await once(node, "message"))[0]);
-  const used = async () => (await Promise.all(nodes.map((node) => request(node, "time")))).reduce((a, b) => a + b);
+async function compare(hasOtherPages) {
+  const clusters = [here, resolve(process.argv[2])].map((checkout, i) => start(checkout, 17_441 + 3 * i));
+  const both = (work) => Promise.all(clusters.map(work));
   try {
-    await Promise.all(nodes.map((node) => once(node, "message")));
-    if (hasOtherPages) await request(nodes[1], "analyze");
-    await request(nodes[0], 5);
-    const before = await used();
-    const writes = await request(nodes[0], SECONDS);
-    return { writes, microseconds: (await used()) - before };
+    await both((one) => one.ready);
+    if (hasOtherPages) await both((one) => one.request(1, "analyze"));
+    // The first batch compiles the code.
+    await both((one) => one.request(0, WRITES));
+    const before = await both((one) => one.used());
+    const batches = Number(process.argv[3] ?? 10);
+    for (let batch = 0; batch < batches; batch++) await both((one) => one.request(0, WRITES));
+    const [own, base] = (await both((one) => one.used())).map((used, i) => (used - before[i]) / (batches * WRITES));
+    const times = `${Math.round(own)} µs, base ${Math.round(base)} µs`;
+    console.log(`${hasOtherPages ? "other" : "equal"} pages: ${times}: ${(own / base).toFixed(2)}`);
   } finally {
-    for (const node of nodes) node.kill("SIGKILL");
-    rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
+    await both((one) => one.end());
   }
 }
 
-/** One node. It answers a number by writing for so many seconds. */
+function start(checkout, port) {
+  const folder = mkdtempSync(join(tmpdir(), "faultline-bench-"));
+  const nodes = IDS.map((id) => fork(fileURLToPath(import.meta.url), [JSON.stringify({ id, checkout, folder, port })]));
+  const request = async (i, order) => (nodes[i].send(order), (await once(nodes[i], "message"))[0]);
+  return {
+    request,
+    ready: Promise.all(nodes.map((node) => once(node, "message"))),
+    used: async () => (await Promise.all(IDS.map((_, i) => request(i, "time")))).reduce((a, b) => a + b),
+    async end() {
+      await Promise.all(nodes.map((node) => (node.kill("SIGKILL"), once(node, "exit"))));
+      rmSync(folder, { recursive: true, force: true });
+    },
+  };
+}
+
+/** One node. It answers a number by making so many writes. */
 async function serve({ id, checkout, folder, port }) {
   const from = (path) => import(pathToFileURL(join(checkout, "dist/system", path, "index.js")).href);
   const [live, { sqlNode }] = await Promise.all([from("live"), from("programs")]);
@@ -63,11 +71,10 @@ async function serve({ id, checkout, folder, port }) {
       .catch(reject);
   });
   while (node.lagMs !== 0 || (id === "n1" && !node.isPrimary)) await delay(50);
-  const write = async (seconds) => {
-    let writes = 0;
-    for (const end = performance.now() + 1_000 * seconds; performance.now() < end; writes += CLIENTS)
+  const write = async (count) => {
+    for (let done = 0; done < count; done += CLIENTS)
       await Promise.all(Array.from({ length: CLIENTS }, () => node.write([INSERT])));
-    return writes;
+    return count;
   };
   process.on("disconnect", () => process.exit());
   process.on("message", async (order) => {
