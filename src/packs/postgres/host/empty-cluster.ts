@@ -1,7 +1,7 @@
-import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { mkdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { deserialize, serialize } from "node:v8";
-import { createAtomically } from "../../../sim/node/cache-folder.ts";
+import { SealedStore } from "../../../sim/node/sealed-store.ts";
 import { findCacheFolder, sha256 } from "./cache.ts";
 import type { DataDirectory, Snapshot } from "./data-directory.ts";
 import { describeFailure, runTool, type Installation } from "./installation.ts";
@@ -11,6 +11,8 @@ import { createSetupError } from "./setup-error.ts";
 const FLAGS = ["--username=postgres", "--auth=trust", "--encoding=UTF8", "--locale=C", "--wal-segsize=1", "--no-sync"];
 /** Lets `lower()` and `ILIKE` know more than ASCII. The order of texts stays that of their bytes, on every machine. */
 const UNICODE = "--lc-ctype=C.UTF-8";
+/** Room for about eight installations. */
+const STORE_BYTES_MAX = 128 * 1_024 * 1_024;
 
 const loaded = new WeakMap<Installation, Snapshot>();
 
@@ -24,20 +26,27 @@ export function loadEmptyCluster(installation: Installation, scratch: DataDirect
   if (snapshot !== undefined) return snapshot;
   const { bin, version } = installation;
   // The format of `serialize` may change with V8.
-  const key = [
+  const inputs = [
     bin,
+    version,
     statSync(join(bin, "postgres")).size,
     nameLibrary(),
     FLAGS,
     UNICODE,
     process.versions.v8.split(".")[0],
   ];
-  const path = join(findCacheFolder(), `postgres-${version}-${sha256(key.join()).slice(0, 16)}.cluster`);
-  if (!existsSync(path)) {
+  const key = Buffer.from(sha256(inputs.join()), "hex");
+  const folder = join(findCacheFolder(), "postgres");
+  const store = new SealedStore(folder, STORE_BYTES_MAX);
+  let content = store.read(key);
+  if (content === undefined) {
     runInitdb(installation, scratch);
-    createAtomically(path, (draft) => writeFileSync(draft, serialize(shareEqualFiles(scratch.capture()))));
+    content = serialize(shareEqualFiles(scratch.capture()));
+    mkdirSync(folder, { recursive: true, mode: 0o700 });
+    store.write(key, content);
+    store.trim();
   }
-  loaded.set(installation, (snapshot = deserialize(readFileSync(path)) as Snapshot));
+  loaded.set(installation, (snapshot = deserialize(content) as Snapshot));
   return snapshot;
 }
 

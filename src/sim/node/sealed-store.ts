@@ -1,7 +1,7 @@
 import { createCipheriv, createDecipheriv, createHash, randomBytes } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { createAtomically } from "../cache-folder.ts";
+import { createAtomically } from "./cache-folder.ts";
 
 const CIPHER = "aes-256-gcm";
 const IV_BYTES = 12;
