@@ -64,20 +64,17 @@ function findCapacity(): number {
   return Math.min(getHeapStatistics().heap_size_limit, given === undefined ? Infinity : Number(given) * MB);
 }
 
-/** Growth of the memory outside the heap after which a collection is worth its time. */
-const BUFFER_BYTES_MAX = 96 * MB;
-/** The least memory outside the heap since the last collection. */
-let bufferBytesMin = 0;
+/** Memory outside the heap from which a collection is worth its time. */
+const BUFFER_BYTES_MAX = 320 * MB;
 
 /** Frees the buffers of earlier runs. They hardly fill the heap, so V8 keeps them for many runs. */
 export function collectBuffers(): void {
-  const readBytes = (): number => getHeapStatistics().external_memory;
-  bufferBytesMin = Math.min(bufferBytesMin, readBytes());
-  if (readBytes() < bufferBytesMin + BUFFER_BYTES_MAX) return;
-  collectGarbage();
-  // V8 frees buffers on another thread, and the next collection waits for that.
-  collectGarbage({ type: "minor" });
-  bufferBytesMin = readBytes();
+  // The first collection may only finish one that began during the run, and that found its buffers alive.
+  for (let i = 0; i < 2 && getHeapStatistics().external_memory >= BUFFER_BYTES_MAX; i++) {
+    collectGarbage();
+    // V8 frees buffers on another thread, and the next collection waits for that.
+    collectGarbage({ type: "minor" });
+  }
 }
 
 type Collect = (options?: { readonly type: "minor" }) => void;

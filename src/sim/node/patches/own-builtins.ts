@@ -143,6 +143,11 @@ export class OwnBuiltins {
     for (const change of [...this.#changesOfCurrent(), ...this.#placeholders, ...this.#strays])
       this.#put(change, change.shared);
     this.#unwrap();
+    // A module that outlives the run may have kept a wrapper, and with it this object.
+    this.#current = undefined;
+    this.#strays.length = 0;
+    this.#placeholders.clear();
+    this.#watched.clear();
   }
 
   /** Watches an object, its prototype member if it is a class, and all that they extend. */

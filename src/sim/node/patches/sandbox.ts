@@ -75,6 +75,8 @@ class Sandbox implements Interceptor {
     if (--this.#users > 0) return;
     this.builtins?.dispose();
     this.builtins = undefined;
+    // These would keep the last kernel alive, with the memory of all its programs.
+    this.onNonDeterministicCall = this.onError = undefined;
     for (const undo of this.#undos.splice(0).reverse()) undo();
     this.#applied.clear();
     syncBuiltinESMExports();

@@ -91,7 +91,7 @@ export function descriptorOperations(files: OpenFiles) {
         throw invalidValue("buffer", buffer, "is empty and cannot be written");
       const { bytes, position } = parseRange(all, options === undefined ? where : [options]);
       const from = bytes.length === 0 ? null : parseReadPosition(position);
-      return [yield* on("read", fd, (open) => files.read(open, bytes.length, from).copy(bytes)), buffer];
+      return [yield* on("read", fd, (open) => files.readInto(open, bytes, from)), buffer];
     },
     *readv(fd: unknown, buffers: unknown, position?: unknown): Steps<Moved> {
       parseDescriptor(fd);

@@ -19,6 +19,7 @@ const OUTPUTS: Readonly<Record<string, OutputName>> = { "/dev/stdout": "stdout",
 const STANDARD = ["/dev/null", "/dev/stdout", "/dev/stderr"];
 /** Files live in the simulator's memory, even their holes. */
 const FILE_BYTES_MAX = 1_073_741_824;
+const DIRECT_BYTES_MIN = 1_048_576;
 
 /** File descriptors of one process, and the system calls on them. */
 export class OpenFiles {
@@ -82,6 +83,19 @@ export class OpenFiles {
         : volume.read(file, from, length);
     if (position === null) open.position += bytes.length;
     return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  }
+
+  /** As {@link read}. A large part of a real file goes straight into the target. @returns the number of bytes. */
+  readInto(fd: number, target: Buffer, position: number | null): number {
+    const open = this.get(fd);
+    const { kind, file, path } = open.place;
+    const isUnread = kind === "file" && file === undefined && open.realBytes === undefined && open.flags.mayRead;
+    const from = position ?? open.position;
+    if (!isUnread || target.length < DIRECT_BYTES_MIN || from > FILE_BYTES_MAX)
+      return this.read(fd, target.length, position).copy(target);
+    const count = this.#system.tree.real.readInto(path, target, from);
+    if (position === null) open.position += count;
+    return count;
   }
 
   write(fd: number, bytes: Buffer, position: number | null): number {

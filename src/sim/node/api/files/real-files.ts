@@ -59,6 +59,23 @@ export class RealFiles {
     return this.#outside(() => fs.readFileSync(path));
   }
 
+  /** Reads from an offset until the target is full or the file ends. @returns the number of bytes. */
+  readInto(path: string, target: Buffer, from: number): number {
+    noteRealFile("find", path);
+    return this.#outside(() => {
+      const fd = fs.openSync(path, "r");
+      try {
+        for (let count = 0; ;) {
+          const more = fs.readSync(fd, target, count, target.length - count, from + count);
+          if (more === 0) return count;
+          count += more;
+        }
+      } finally {
+        fs.closeSync(fd);
+      }
+    });
+  }
+
   resolveLinks(path: string): string {
     return (this.isVisible(path) ? this.#try(() => fs.realpathSync(path)) : undefined) ?? path;
   }
