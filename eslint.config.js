@@ -177,7 +177,11 @@ export default defineConfig(
   },
   {
     // These read the files of everyday programs and give them a process, or start a real server.
-    files: ["src/sim/node/loader/**/*.ts", "src/packs/postgres/host/**/*.ts"],
+    files: [
+      "src/sim/node/loader/**/*.ts",
+      "src/sim/node/{cache-folder,sealed-store}.ts",
+      "src/packs/postgres/host/**/*.ts",
+    ],
     rules: { "no-restricted-imports": "off", "no-restricted-properties": "off" },
   },
   {

@@ -16,7 +16,7 @@ import type { RunFiles } from "../files-of-run.ts";
 import type { Machines } from "../machines.ts";
 import type { Snapshot } from "./snapshot.ts";
 
-/** A seed that nobody gives to a run, which would draw the ids that are already in the stores. */
+/** An unlikely seed, because a run with the same one would draw the ids that are already in the stores. */
 const SEED = "snapshot-5f0c9d27b1e84a36";
 const POLL: Micros = 100_000;
 /** Time after the last node is ready, in which a set-up node may still exit. */
@@ -109,7 +109,9 @@ class SetUp {
     for (const listener of [this.#order, supervisor]) cluster.trace.listen(listener);
     cluster.trace.listen({
       triggers: ["state:process"],
-      on: (record) => void (isProcessRecord(record) && this.#processes.set(record.node, record)),
+      on: (record) => {
+        if (isProcessRecord(record)) this.#processes.set(record.node, record);
+      },
     });
     this.#order.startDue();
     cluster.at(POLL, this.#poll);

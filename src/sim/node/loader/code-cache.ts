@@ -1,7 +1,7 @@
 // Keeps the work of the loader on disk between commands: files without their types, rewritten modules, and V8's bytecode.
 //
 // The key of an entry is a hash of all that the work depends on: the file's name and text, the code that rewrites it, and V8 with its
-// flags. No entry is ever out of date, and no run can tell whether one was used.
+// flags. No entry is ever out of date, and a run is the same with and without it.
 
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";

@@ -6,7 +6,7 @@ export type FileUse = "find" | "list";
 
 const createWatchList = (): Set<FileWatch> => new Set();
 
-/** Tells the active watches that a program is about to use a real file. */
+/** Reports to the active watches that a program is about to use a real file. */
 export function noteRealFile(use: FileUse, path: string): void {
   for (const watch of sandbox.cached(createWatchList)) watch.note(use, path);
 }
