@@ -16,7 +16,9 @@ describe("faultline sweep", () => {
   it("gives the same bytes in shards as alone", () => {
     const alone = faultline(folder.path, ["sweep", "bully.ts", "--seeds", "1..6", "--workers", "2"]);
     expect(alone.code).toBe(1);
-    expect(alone.stdout).toMatch(/✗ one-leader {2}6 runs, first seed 1, quickest \d {2}one-leader:/);
+    expect(alone.stdout).toMatch(
+      /✗ n\d and n\d lead at once {2}one-leader {2}6 runs, first seed 1, quickest \d {2}one-leader:/,
+    );
     expect(alone.stdout).toContain("replay faultline run bully.ts --seed");
     const parts = ["1/2", "2/2"].map((shard) => {
       faultline(folder.path, ["sweep", "bully.ts", "--seeds", "1..6", "--shard", shard, "--workers", "1"]);

@@ -163,3 +163,23 @@ describe("a search", () => {
     expect([failures, tallies[0]?.families]).toEqual([[], { timers: { holds: 1, dropped: 1 } }]);
   });
 });
+
+describe("faults at the requests of a client", () => {
+  const api = (until: string, rest: string) => `
+    nodes: [{ name: api, run: ./echo.mjs }]
+    workload: [{ kind: http, target: "http://api", clients: 1, rate: 1/s, until: ${until}, steps: [{ request: POST /a, expect: 200 }] }]
+    ${rest}`;
+
+  it("each excuse their own request, also after one that was never sent", async () => {
+    const faults = `faults:
+      - { kind: reset, at: { before: c -> api POST /a, nth: 2 } }
+      - { kind: reset, at: { after: c -> api POST /a, nth: 3 } }`;
+    const { result } = await runScenario(await load(api("6s", faults)), { seed: "1" });
+    expect([result.outcome, result.faults.map(({ touched }) => touched)]).toEqual(["holds", [1, 1]]);
+  });
+
+  it("leave no run of a search undecided because the client had no time left", async () => {
+    const { tallies } = await sweep([await load(api("2s", only("losses")))], { seeds: "1..8", plans: "search" });
+    expect(tallies[0]?.outcomes).toEqual({ holds: 8 });
+  });
+});

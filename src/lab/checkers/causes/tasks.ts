@@ -74,6 +74,8 @@ export class Tasks implements TraceListener {
   readonly #recent = new Map<string, Exchange[]>();
   /** Writes at which a fault began. A held one has no record until it is released. */
   #withheld: Exchange[] = [];
+  /** Those of them whose connection broke now. They are never sent later, so the next call is another one. */
+  readonly #broken: Exchange[] = [];
   /** Phases of the current record, which the tracker sees first. */
   readonly #phases: (readonly [Call, CallPhase])[] = [];
   /** Tasks that ended at the current time. Other tasks may still answer in their events. */
@@ -106,6 +108,7 @@ export class Tasks implements TraceListener {
 
   #forgetEnded(now: Micros): void {
     this.#now = now;
+    for (const lost of this.#broken.splice(0)) this.#withheld = this.#withheld.filter((one) => one !== lost);
     if (this.#ended.length === 0) return;
     for (const task of this.#ended) for (const id of task.records.splice(0)) this.#owners.delete(id);
     this.#ended = [];
@@ -162,10 +165,12 @@ export class Tasks implements TraceListener {
   }
 
   #withhold(record: TraceRecord): void {
-    const { groups = [], isOfNetwork = false } = this.#faults.started.at(-1) ?? {};
+    const { groups = [], isOfNetwork = false, harm } = this.#faults.started.at(-1) ?? {};
     const [[caller] = [], [server] = []] = groups;
     if (!isOfNetwork || caller === undefined || server === undefined) return;
-    this.#withheld.push(this.#begin(caller, server, this.#findOwner(caller, record)));
+    const exchange = this.#begin(caller, server, this.#findOwner(caller, record));
+    this.#withheld.push(exchange);
+    if (harm === "breaks") this.#broken.push(exchange);
   }
 
   #onPhase(call: Call, phase: CallPhase, record: TraceRecord): void {

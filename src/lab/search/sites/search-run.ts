@@ -1,5 +1,6 @@
 // One run of a search. It depends only on its seed and on the survey.
 import { Rng } from "../../../sim/kernel/rng.ts";
+import type { Micros } from "../../../trace/record.ts";
 import type { Budget } from "../../plan/budget.ts";
 import { isServiceStack } from "../../plan/fault-permissions.ts";
 import { recheck, undrawn, withoutWrittenFaults } from "../../plan/generate-plan.ts";
@@ -9,6 +10,7 @@ import type { Surveyed } from "../../plan/run-scenario.ts";
 import { runOnce } from "../../run/run-once.ts";
 import type { LoadedScenario } from "../../scenario/model.ts";
 import type { Problem } from "../../scenario/problems.ts";
+import { endsWithWorkloads } from "../../scenario/timeline.ts";
 import { findReason } from "../failure.ts";
 import { pickFamily } from "./families.ts";
 import { Injector, type Hit } from "./injector.ts";
@@ -50,6 +52,8 @@ export function findObstacle(
 }
 
 const AFTER_POWER_LOSS = 10_000_000;
+/** Time by which clients go on in the second try of a run that its faults left undecided: more than their usual timeouts. */
+const AFTER_DOUBT: Micros = 30_000_000;
 
 /** The search of one scenario. */
 export class ScenarioSearch implements Strategy {
@@ -67,7 +71,7 @@ export class ScenarioSearch implements Strategy {
   }
 
   async run(options: TrialOptions): Promise<SearchedRun> {
-    const run = await this.#run(options, true);
+    const run = await this.#runToVerdict(options);
     const { seed, signal } = options;
     const reference =
       run.result.exitCode === 0 || signal?.aborted === true
@@ -80,8 +84,16 @@ export class ScenarioSearch implements Strategy {
       : { ...(await this.#run(options, false)), isVariationDropped: true };
   }
 
+  /** A fault can take up all the time that the clients have, so that nothing is judged. Then they get more. */
+  async #runToVerdict(options: TrialOptions): Promise<SearchedRun> {
+    const run = await this.#run(options, true);
+    const canGoOn = endsWithWorkloads(this.#template.scenario) && !this.space.survey.isHealingFixed;
+    const isLeftOpen = run.result.exitCode === 3 && run.hits.length > 0 && options.signal?.aborted !== true;
+    return canGoOn && isLeftOpen ? this.#run(options, true, AFTER_DOUBT) : run;
+  }
+
   /** @param isVaried  False for a run with the clients and the end of the scenario as it is written. */
-  async #run(options: TrialOptions, isVaried: boolean): Promise<SearchedRun> {
+  async #run(options: TrialOptions, isVaried: boolean, extraLoad: Micros = 0): Promise<SearchedRun> {
     const { space } = this;
     const { seed } = options;
     const { family: due, ordinal, turn } = pickFamily(seed, space.families);
@@ -90,7 +102,8 @@ export class ScenarioSearch implements Strategy {
     // A plan's own faults are of all families.
     const family = hasPlan ? "mixed" : due;
     const strategy = drawRunStrategy(space, { family, ordinal, turn, random: rng.open("search/recipe"), hasPlan });
-    const loaded = this.#prepare(isVaried && !hasPlan ? this.#vary(base, family, turn) : base, strategy, isVaried);
+    const varied = isVaried && !hasPlan ? this.#vary(base, family, turn) : base;
+    const loaded = this.#prepare(varied, strategy, { isVaried, extraLoad });
     let injector: Injector | undefined;
     const run = await runOnce(loaded, {
       ...options,
@@ -141,7 +154,11 @@ export class ScenarioSearch implements Strategy {
     return recheck(base, Math.floor(turn / collisions.length) % 2 === 0 ? withEvenLatency(chosen) : chosen);
   }
 
-  #prepare(base: LoadedScenario, strategy: RunStrategy, isVaried: boolean): LoadedScenario {
+  #prepare(
+    base: LoadedScenario,
+    strategy: RunStrategy,
+    { isVaried, extraLoad }: { isVaried: boolean; extraLoad: Micros },
+  ): LoadedScenario {
     const { survey } = this.space;
     const { family, long, isLongKnown, actions, healedBy } = strategy;
     const endsProcesses = actions.some(({ needs }) => needs === "mayEnd");
@@ -156,7 +173,7 @@ export class ScenarioSearch implements Strategy {
       outage: findOutage(strategy),
       endsProcesses,
       overrun: survey.healedBy === undefined ? 0 : healedBy - survey.healedBy,
-      moreLoad: survey.isHealingFixed || !isVaried ? 0 : moreLoad,
+      moreLoad: survey.isHealingFixed || !isVaried ? 0 : moreLoad + extraLoad,
     });
     if (family === "timers" && isVaried) return recheck(base, withWindow(input, strategy.window));
     return recheck(base, survey.outlastsClients && actions.length > 0 ? withWindow(input, survey.window) : input);
