@@ -16,6 +16,8 @@ export function scenarioYaml(input: ScenarioInput): string {
   visit(document, {
     Pair(_, pair, path) {
       if (path.length > 2 || !isCollection(pair.value)) return undefined;
+      // People add a line to this one, when they have fixed the failure.
+      if (String(pair.key) === "found") return visit.SKIP;
       if (isSeq(pair.value) && pair.value.items.every(isCollection)) {
         for (const item of pair.value.items) item.flow = true;
       } else pair.value.flow = true;
