@@ -27,7 +27,7 @@ describe("a scenario that uses a file with a kind of fault", () => {
     const shrunk = faultline(folder.path, ["shrink", "reports/collecting-1", "--out", "small/one.yaml"]);
     expect(shrunk.stdout).toContain("fails in the same way in a new process");
     const small = readFileSync(join(folder.path, "small/one.yaml"), "utf8");
-    expect(small).toMatch(/use:\n {2}- \.\.\/gc-pauses\.ts\n/);
+    expect(small).toContain("\nuse: [ ../gc-pauses.ts ]\n");
     expect(small).not.toContain("kill");
   });
 
