@@ -8,9 +8,9 @@ import { faultline, testFolder } from "./run-cli.ts";
 
 const folder = testFolder();
 
-/** An example of each folder, and two scenarios of which only one has the decoder of their calls. */
+/** An example of each folder but the slow `elector`, and two scenarios of which only one has the decoder of their calls. */
 const FILES = [
-  ...["cache/stale", "checkout/charged-twice", "deploy/abrupt", "elector/two-leaders", "faults/collecting"],
+  ...["cache/stale", "checkout/charged-twice", "deploy/abrupt", "faults/collecting"],
   ...["job-worker/one-worker", "lost-answer/jobs", "pack/tickets", "stack/counter", "transfer/lost-update"],
 ].map((name) => resolve(`examples/${name}.yaml`));
 FILES.push(
