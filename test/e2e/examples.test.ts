@@ -15,7 +15,7 @@ describe("the examples", () => {
     const own = JSON.parse(readFileSync("package.json", "utf8")) as { devDependencies: Record<string, string> };
     const applications = readdirSync("examples").filter((name) => existsSync(`examples/${name}/package.json`));
     for (const name of applications) {
-      const { dependencies } = JSON.parse(readFileSync(`examples/${name}/package.json`, "utf8")) as typeof own & {
+      const { dependencies = {} } = JSON.parse(readFileSync(`examples/${name}/package.json`, "utf8")) as typeof own & {
         dependencies: Record<string, string>;
       };
       for (const [dependency, version] of Object.entries(dependencies))
