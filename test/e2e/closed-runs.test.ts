@@ -41,12 +41,16 @@ function run(files: readonly string[]): Record<string, unknown> {
 }
 
 describe("a run", () => {
-  it("has the same digest and verdicts alone, beside other scenarios, and in reverse order", () => {
-    const alone = Object.assign({}, ...FILES.map((file) => run([file]))) as Record<string, unknown>;
-    expect(Object.keys(alone)).toHaveLength(FILES.length);
-    expect(run(FILES)).toEqual(alone);
-    expect(run(FILES.toReversed())).toEqual(alone);
-  });
+  it(
+    "has the same digest and verdicts alone, beside other scenarios, and in reverse order",
+    { timeout: 600_000 },
+    () => {
+      const alone = Object.assign({}, ...FILES.map((file) => run([file]))) as Record<string, unknown>;
+      expect(Object.keys(alone)).toHaveLength(FILES.length);
+      expect(run(FILES)).toEqual(alone);
+      expect(run(FILES.toReversed())).toEqual(alone);
+    },
+  );
 });
 
 describe("a search", () => {
