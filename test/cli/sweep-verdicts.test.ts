@@ -28,7 +28,7 @@ const report = (result: SweepResult) => ({
 describe("the undecided runs of a search", async () => {
   const loaded = await load(`
     nodes: [${RATES}, { name: api, run: ./proxy.mjs }]
-    workload: [{ kind: http, target: "http://api", until: 100ms, steps: [{ request: GET /, expect: 200 }] }]`);
+    workload: [{ kind: http, target: "http://api", rounds: 1, steps: [{ request: GET /, expect: 200 }] }]`);
   const options = { seeds: "1..12", plans: "search" } as const;
   const result = await sweep([loaded], options);
   const seeds = result.undecided!.map(({ seed }) => seed);

@@ -146,7 +146,7 @@ describe("explore", () => {
   it("writes the scenario to a file that fails on its own, as a test", () => {
     const { output } = search();
     const path = /scenario {2}(\S+\.yaml)/.exec(output)?.[1] ?? "";
-    const seed = /found: \{ seed: "?([\d-]+)/.exec(output)?.[1] ?? "";
+    const seed = /found:\s+seed: "?([\d-]+)/.exec(output)?.[1] ?? "";
     writeFileSync(
       join(folder, "found.test.ts"),
       readFileSync(join(folder, file), "utf8")

@@ -16,7 +16,7 @@ describe("the examples", () => {
     const applications = readdirSync("examples").filter((name) => existsSync(`examples/${name}/package.json`));
     for (const name of applications) {
       const { dependencies = {} } = JSON.parse(readFileSync(`examples/${name}/package.json`, "utf8")) as typeof own & {
-        dependencies: Record<string, string>;
+        dependencies?: Record<string, string>;
       };
       for (const [dependency, version] of Object.entries(dependencies))
         expect(own.devDependencies[dependency]?.replace("^", "")).toBe(version);

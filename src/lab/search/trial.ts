@@ -47,7 +47,7 @@ export interface JudgedFailure {
   readonly failure: Omit<Failure, "place">;
   /** Finer than the fingerprint, with the program's own words. A shrunk scenario must keep it. */
   readonly identity: string;
-  /** What a test's own judge threw. */
+  /** The error that a test's own judge threw. */
   readonly thrown?: { readonly error: unknown };
 }
 

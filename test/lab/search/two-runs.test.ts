@@ -1,6 +1,5 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { judgeEveryExit, reconcile } from "../../../src/lab/search/judges.ts";
-import type { Trace } from "../../../src/trace/trace.ts";
 import { runScenario } from "../../../src/lab/plan/run-scenario.ts";
 import type { RunResult } from "../../../src/trace/result.ts";
 
@@ -26,7 +25,7 @@ describe("two runs of one seed", () => {
 
   it("are not deterministic when they differ", async () => {
     const other = { ...held, digest: "1".repeat(16) };
-    const rerun = () => Promise.resolve({ result: other, trace: {} as Trace });
+    const rerun = () => Promise.resolve({ result: other, trace: undefined as never });
     expect(await judgeEveryExit.judge({ result: failed, written: () => undefined as never }, rerun)).toMatchObject({
       result: { exitCode: 4 },
       failures: [{ failure: { fingerprint: "non-deterministic" } }],

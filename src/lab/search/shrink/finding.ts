@@ -27,7 +27,7 @@ export interface Finding {
   /** Its `found` has the seed and the fingerprint. */
   readonly input: ScenarioInput & { readonly found: Found };
   readonly run: Required<FinishedRun>;
-  /** What a test's own judge threw for this run. */
+  /** The error that a test's own judge threw for this run. */
   readonly thrown?: JudgedFailure["thrown"];
   readonly faultsBefore: number;
   readonly runs: number;
@@ -189,7 +189,7 @@ function withOwnSettings(input: ScenarioInput, result: RunResult, { template, su
           return Object.fromEntries([
             ...kept,
             ...Object.entries(own.workload?.[i] ?? {}).filter(([name]) => name === key),
-          ]) as typeof entry;
+          ]);
         })
       : input.workload;
   const { explore, ...rest } = input;

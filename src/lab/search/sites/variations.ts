@@ -30,7 +30,7 @@ export function listCollisions({ template, survey }: Searched): ScenarioInput[] 
     const all = findCollisions(scenario, spec)?.list(spec.fields, spec.clients) ?? [];
     return all.map((keys, rank) => {
       const { count: _, ...entry } = input.workload?.[i] ?? {};
-      return { rank, input: { ...input, workload: input.workload?.with(i, { ...entry, ...keys }) } as ScenarioInput };
+      return { rank, input: { ...input, workload: input.workload?.with(i, { ...entry, ...keys }) } };
     });
   });
   const valid = ranked.filter((one) => checkScenario(one.input, scenario.catalog).loaded !== undefined);
