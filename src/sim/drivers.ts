@@ -2,6 +2,7 @@
 // request. In an explaining run its adapter notes the origin at the library's entry, and passes it on to the write.
 //
 // An adapter must not change what the library does: no promise, no timer, and no visible property.
+import type { CallRequest } from "../trace/calls/call.ts";
 import type { Micros } from "../trace/record.ts";
 
 export type AnyFunction = (this: unknown, ...args: unknown[]) => unknown;
@@ -20,6 +21,12 @@ export interface Tracer {
   sendAs<T>(mark: Mark, work: () => T): T;
   /** Declares that the next socket writes contain these bytes of a call, in the order of the declarations. */
   announce(mark: Mark | undefined, bytes: string | Uint8Array): void;
+  /**
+   * Declares a call whose bytes and socket the adapter cannot see.
+   *
+   * @param channel  Any object that stands for its connection. The calls of a channel are written in the order of their declarations.
+   */
+  expect(mark: Mark, channel: object, isCall: (request: CallRequest) => boolean): void;
   /** Gives all further writes of a socket to a call. */
   assign(socket: object, mark: Mark): void;
   /** Makes a callback run in the current task. Any other value is returned as it is. */
@@ -33,6 +40,8 @@ export interface Tracer {
 export interface Driver {
   /** Matches the end of the path of a file, with `/` as separator. */
   readonly file: RegExp;
+  /** Matches the names of the library and of those built on it, such as ORMs. Their lines are never shown as the application's. */
+  readonly libraries?: RegExp;
   /** Called in each process that has loaded the file. It must accept the exports of any version. */
   readonly adapt: (exports: unknown, tracer: Tracer) => void;
 }

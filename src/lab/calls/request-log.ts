@@ -2,22 +2,20 @@
 import { type Call, nameCall, nameConnection } from "../../trace/calls/call.ts";
 import { CallTracker } from "../../trace/calls/tracker.ts";
 import { replayTrace } from "../../trace/listeners.ts";
-import type { SourceLine, Task } from "../../trace/origins.ts";
+import type { Origins, SourceLine, Task } from "../../trace/origins.ts";
 import type { Micros, PointRecord, RecordId } from "../../trace/record.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { findRunCatalog } from "../catalog/catalog.ts";
-import { createWrapperFilter } from "./places.ts";
+import { Places, type Place } from "./places.ts";
 import type { RunResult } from "../../trace/result.ts";
 
-interface StepBase {
+interface StepBase extends Place {
   readonly time: Micros;
   readonly record: RecordId;
   readonly node: string;
   /** Absent if no explaining run found it. */
   readonly request?: Request | undefined;
   readonly stack: readonly SourceLine[];
-  /** The frames of its stack that are no wrappers. */
-  readonly ownFrames?: readonly SourceLine[];
 }
 
 export interface CallStep extends StepBase {
@@ -51,6 +49,7 @@ export interface RequestLog {
   /** Every call, also those of clients and those without a known request. */
   readonly calls: readonly CallStep[];
   readonly points: readonly PointStep[];
+  readonly places: Places;
   /** Set if the steps from this time on were too many to keep. */
   readonly cutAt?: Micros | undefined;
 }
@@ -111,16 +110,29 @@ export function buildRequestLog(
     request?.steps.push(step);
   };
   replayTrace(trace, [tracker, { triggers: POINTS.map((name) => `point:${name}`), on: onPoint }]);
-  markOwnFrames([...calls, ...points].filter(({ stack }) => stack.length > 0));
+  const places = choosePlaces([...calls, ...points], requests, origins?.sources);
   linkServers(origins?.tasks ?? [], requests, byConnection);
-  return { requests, calls, points, cutAt };
+  return { requests, calls, points, places, cutAt };
 }
 
-function markOwnFrames(steps: readonly Open<RequestStep>[]): void {
-  const withoutWrappers = createWrapperFilter(
-    steps.map((step) => [step.type === "call" ? step.call.request.kind : step.point.name, step.stack]),
+function choosePlaces(
+  all: readonly RequestStep[],
+  requests: readonly Request[],
+  sources: Origins["sources"] | undefined,
+): Places {
+  const known = all.filter(({ stack }) => stack.length > 0);
+  const places = new Places(
+    known.flatMap((step) => {
+      if (step.type === "point") return [[step.point.name, step.stack] as const];
+      return step.call.request.isHandshake === true ? [] : [[step.call.request.kind, step.stack] as const];
+    }),
+    sources,
   );
-  for (const step of steps) step.ownFrames = withoutWrappers(step.stack);
+  const alone = known.filter(({ request }) => request === undefined).map((step) => [step]);
+  for (const steps of [...requests.map((request) => request.steps), ...alone])
+    for (const [i, place] of places.choose(steps.map(({ stack }) => stack)).entries())
+      Object.assign(steps[i] as RequestStep, place);
+  return places;
 }
 
 /** A server takes the requests of a connection in their order. */

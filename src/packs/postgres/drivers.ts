@@ -6,6 +6,8 @@ const queued = new WeakMap<object, Mark>();
 
 const pgClient: Driver = {
   file: /\/pg\/lib\/client\.js$/,
+  libraries:
+    /^(pg(-.*)?|postgres|slonik|knex|kysely|objection|bookshelf|typeorm|sequelize(-.*)?|drizzle-.*|\.?prisma|graphile-worker|@(slonik|databases|neondatabase|sequelize|prisma|mikro-orm)\/.*)$/,
   adapt(exports, tracer) {
     const prototype = readPath(exports, "prototype");
     wrapMethod(prototype, "query", (call, args, client) => {
@@ -46,6 +48,27 @@ const pgPool: Driver = {
   },
 };
 
+/** The package postgres clears the `state` of a query at its creation, and sets it to an object of the connection that takes it. */
+const postgresQuery: Driver = {
+  file: /\/postgres\/(cjs\/)?src\/query\.js$/,
+  adapt(exports, tracer) {
+    const prototype = readPath(exports, "Query", "prototype") as object | undefined;
+    const queries = new WeakMap<object, { readonly mark: Mark; readonly state: unknown }>();
+    Reflect.defineProperty(prototype ?? {}, "state", {
+      configurable: true,
+      get(this: object) {
+        return queries.get(this)?.state;
+      },
+      set(this: object, state: object | null) {
+        const mark = queries.get(this)?.mark ?? tracer.mark();
+        queries.set(this, { mark, state });
+        const readText = (): unknown => readPath(this, "string") ?? readPath(this, "built", "text");
+        if (state) tracer.expect(mark, state, ({ details }) => details !== undefined && details.text === readText());
+      },
+    });
+  },
+};
+
 const pgBoss: Driver = {
   file: /\/pg-boss\/(src|dist)\/manager\.js$/,
   adapt(exports, tracer) {
@@ -72,4 +95,4 @@ const graphileWorker: Driver = {
   },
 };
 
-export const POSTGRES_DRIVERS = [pgClient, pgQuery, pgPool, pgBoss, graphileWorker];
+export const POSTGRES_DRIVERS = [pgClient, pgQuery, pgPool, postgresQuery, pgBoss, graphileWorker];

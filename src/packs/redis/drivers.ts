@@ -3,6 +3,7 @@ import { readPath, wrapMethod, type Driver, type Mark } from "../../sim/drivers.
 /** A command object lives from the program's call through pipelines, the offline queue and each resend. */
 const ioredisCommands: Driver = {
   file: /\/(ioredis|iovalkey)\/built\/[cC]ommand\.js$/,
+  libraries: /^(redis|ioredis|iovalkey|redlock|keyv|cache-manager|bull(mq)?|bee-queue|@(redis|node-redis|keyv)\/.*)$/,
   adapt(exports, tracer) {
     const prototype = readPath(exports, "default", "prototype");
     const marks = new WeakMap<object, Mark>();
@@ -33,7 +34,7 @@ const ioredisMessages: Driver = {
 const marksByWords = new WeakMap<object, Mark>();
 
 const nodeRedisQueue: Driver = {
-  file: /\/@redis\/client\/dist\/lib\/client\/commands-queue\.js$/,
+  file: /\/@(node-)?redis\/client\/dist\/lib\/client\/commands-queue\.js$/,
   adapt(exports, tracer) {
     const prototype = readPath(exports, "default", "prototype");
     // A program may send one list many times.
@@ -67,6 +68,45 @@ const nodeRedisEncoder: Driver = {
   },
 };
 
+/** In redis 4.0 the socket encodes the words. */
+const nodeRedisSocket: Driver = {
+  file: /\/@node-redis\/client\/dist\/lib\/client\/socket\.js$/,
+  adapt(exports, tracer) {
+    wrapMethod(readPath(exports, "default", "prototype"), "writeCommand", (call, [words]) => {
+      const mark = marksByWords.get(words as object);
+      return mark === undefined ? call() : tracer.sendAs(mark, call);
+    });
+  },
+};
+
+/** In redis 2 and 3 a command object passes one method: at the program's call, and again when it leaves the offline queue. */
+const callbackRedis: Driver = {
+  file: /\/redis\/index\.js$/,
+  adapt(exports, tracer) {
+    const prototype = readPath(exports, "RedisClient", "prototype");
+    const marks = new WeakMap<object, Mark>();
+    let current: Mark | undefined;
+    wrapMethod(prototype, "internal_send_command", (call, args) => {
+      const command = args[0] as { callback?: unknown };
+      if (!marks.has(command)) {
+        marks.set(command, tracer.mark());
+        command.callback = tracer.bind(command.callback);
+      }
+      current = marks.get(command);
+      return call();
+    });
+    wrapMethod(prototype, "write", (call, [bytes]) => {
+      tracer.announce(current, bytes as string | Uint8Array);
+      return call();
+    });
+    wrapMethod(prototype, "emit", (call, args) =>
+      args[0] === "message" || args[0] === "pmessage"
+        ? tracer.begin("message", `message on ${String(args.at(-2))}`, call)
+        : call(),
+    );
+  },
+};
+
 const nodeRedisMessages: Driver = {
   file: /\/@redis\/client\/dist\/lib\/client\/pub-sub\.js$/,
   adapt(exports, tracer) {
@@ -91,6 +131,8 @@ export const REDIS_DRIVERS = [
   ioredisMessages,
   nodeRedisQueue,
   nodeRedisEncoder,
+  nodeRedisSocket,
   nodeRedisMessages,
+  callbackRedis,
   bullmq,
 ];

@@ -73,6 +73,25 @@ describe("lines of code", () => {
     expect(steps).toEqual([`${CHARGE} | app.js:2`]);
   });
 
+  const SHOP = `module.exports = async () => {\nawait null;\nawait require("knex")();\n};`;
+  const KNEX = {
+    "node_modules/knex/index.js": `module.exports = () => fetch("http://pay/charges/1", { method: "POST" });`,
+  };
+
+  it("are those of a package that the node runs, without its driver", async () => {
+    const steps = await listSteps({ "node_modules/shop/index.js": `${SHOP}\nmodule.exports();`, ...KNEX });
+    expect(steps).toEqual([`${CHARGE} | index.js:3`]);
+  });
+
+  it("are those of a package that handles the requests of the project", async () => {
+    const steps = await listSteps({
+      "app.js": `require("http").createServer(require("shop")).listen(80, () => fetch("http://app/"));`,
+      "node_modules/shop/index.js": SHOP,
+      ...KNEX,
+    });
+    expect(steps).toContain("POST /charges/1 | GET / | index.js:3");
+  });
+
   it("are known for a library's call before the promises of its callers are linked", async () => {
     const steps = await listSteps({
       "app.js": `(async () => {\nawait null;\nawait require("pay")();\n})();`,

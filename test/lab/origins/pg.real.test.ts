@@ -6,6 +6,6 @@ it.each(["express", "fastify"])(
   async (FRAMEWORK) => {
     const api = { name: "api", run: fixture("bank.cjs"), env: { FRAMEWORK }, after: "db" };
     const run = await explain({ nodes: [{ name: "db", program: "postgres" }, api, BURST] });
-    expect(grade(run)).toEqual({ ...allRight("pool client shared outer inner"), "other no request no line": 20 });
+    expect(grade(run)).toEqual(allRight("pool client shared outer inner other"));
   },
 );

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { formatExplanation } from "../../../src/cli/explanation-lines.ts";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
 import { explainRun } from "../../../src/lab/search/explain-run.ts";
-import { createWrapperFilter, findMainFile, findPlace } from "../../../src/lab/calls/places.ts";
+import { formatPlace, Places } from "../../../src/lab/calls/places.ts";
 import { loadedOf, runScenario } from "../../../src/lab/plan/run-scenario.ts";
 import type { FaultInput } from "../../../src/lab/scenario/model.ts";
 import type { Row } from "../../../src/trace/explanation.ts";
@@ -44,16 +44,15 @@ describe("an explanation", () => {
 
 describe("the line of a step", () => {
   it.each([
-    ["a helper that sends all queries", { a: "db:3 orders:10", b: "db:3 orders:11" }, "orders:10"],
+    ["a helper that sends all queries", { a: "db:3 orders:10", b: "db:3 orders:11", c: "db:3 orders:12" }, "orders:10"],
     ["a router around the handler", { a: "orders:10 router:4", b: "users:7 router:4" }, "orders:10"],
-    ["both, in one file", { a: "kit:9 orders:10 kit:45", b: "kit:60 kit:45" }, "orders:10"],
-    ["a helper of one call", { a: "pay:3 orders:10" }, "orders:10"],
+    ["both, in one file", { a: "kit:9 orders:10 kit:45", b: "kit:60 kit:45" }, "kit:9 ← orders:10"],
+    ["a helper of one call", { a: "pay:3 orders:10" }, "pay:3 ← orders:10"],
     ["no wrapper", { a: "orders:10" }, "orders:10"],
-  ])("is the handler's beside %s", (_, stacks, wanted) => {
+  ])("is the innermost with the handler's, beside %s", (_, stacks, wanted) => {
     const toFrame = (text: string) => ({ file: text.split(":")[0]!, line: Number(text.split(":")[1]) });
     const steps = Object.entries(stacks).map(([kind, text]) => [kind, text.split(" ").map(toFrame)] as const);
     const [, stack] = steps[0]!;
-    const step = { stack, ownFrames: createWrapperFilter(steps)(stack) };
-    expect(findPlace(step, findMainFile([step]))).toEqual(toFrame(wanted));
+    expect(formatPlace(new Places(steps).choose([stack])[0]!)).toBe(wanted);
   });
 });

@@ -1,7 +1,6 @@
 import { basename } from "node:path";
 import { truncate } from "../../../trace/decoder.ts";
 import type { Contrast } from "../../../trace/explanation.ts";
-import { findMainFile, findPlace } from "../places.ts";
 import type { CallStep, Request, RequestLog } from "../request-log.ts";
 import { describeAnswer } from "../step-text.ts";
 import { listCalls } from "./evidence.ts";
@@ -48,11 +47,10 @@ function identify({ kind, name, inbound, node }: Request): string {
 }
 
 function compareSteps(request: Request, twin: Request, letter: string): Difference[] {
-  const mainFile = findMainFile([...request.steps, ...twin.steps]);
   const index = (steps: readonly CallStep[]): Map<string, CallStep> => {
     const byKey = new Map<string, CallStep>();
     for (const step of steps) {
-      const place = findPlace(step, mainFile);
+      const place = step.caller ?? step.place;
       const name = `${truncate(step.call.request.kind.split(" ", 1)[0] ?? "", 16)}${place === undefined ? "" : ` at ${basename(place.file)}:${place.line}`}`;
       let key = name;
       for (let n = 2; byKey.has(key); n++) key = `${name} (no. ${n})`;

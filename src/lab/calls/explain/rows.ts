@@ -1,10 +1,9 @@
 // The steps of the chosen requests in one order: the order in which their servers acted.
 import type { Row } from "../../../trace/explanation.ts";
-import type { SourceLine } from "../../../trace/origins.ts";
 import type { Micros } from "../../../trace/record.ts";
 import type { Disclosure } from "../../../trace/secrets/masks.ts";
 import { maskSecrets } from "../../../trace/secrets/masks.ts";
-import { findMainFile, findPlace } from "../places.ts";
+import type { Place } from "../places.ts";
 import type { CallStep, Request, RequestStep } from "../request-log.ts";
 import { describeAnswer, describeCall, describePoint } from "../step-text.ts";
 import { callNamesWord, type FaultHit, type Evidence } from "./evidence.ts";
@@ -20,23 +19,10 @@ export class RowList {
   readonly rows: DraftRow[] = [];
   readonly #requests: readonly Request[];
   readonly #disclosure: Disclosure;
-  readonly #mainFiles: readonly (string | undefined)[];
 
   constructor(requests: readonly Request[], evidence: Evidence, disclosure: Disclosure) {
     this.#requests = requests;
     this.#disclosure = disclosure;
-    const origins = evidence.hits.flatMap(({ origin }) => origin ?? []);
-    // One request may end before its second step, so all of its name decide.
-    this.#mainFiles = requests.map(({ kind, node, steps }) => {
-      const alike = evidence.requests.filter(
-        (one) => one.kind === kind && one.node === node && one.steps[0]?.stack[0]?.line === steps[0]?.stack[0]?.line,
-      );
-      return findMainFile([
-        ...steps,
-        ...origins.filter(({ task }) => evidence.log.requests[task ?? -1]?.steps === steps),
-        ...alike.slice(0, 20).flatMap((one) => one.steps),
-      ]);
-    });
     for (const [column, request] of requests.entries()) {
       for (const step of request.steps) this.#addStep(step, column, evidence);
       this.#addEnd(request, column);
@@ -71,13 +57,12 @@ export class RowList {
     return { rows, omitted: this.rows.length - rows.length };
   }
 
-  #place(step: { readonly stack: readonly SourceLine[] }, column: number): Pick<Row, "place"> {
-    const place = findPlace(step, this.#mainFiles[column]);
-    return place === undefined ? {} : { place };
+  #place({ place, caller }: Place): Pick<Row, "place"> {
+    return place === undefined ? {} : { place: caller ?? place };
   }
 
   #addStep(step: RequestStep, column: number, { words }: Evidence): void {
-    const common = { column, step, ...this.#place(step, column) };
+    const common = { column, step, ...this.#place(step) };
     if (step.type === "point") {
       const { time, record, point } = step;
       const type = point.name.startsWith("disk.") ? "file" : "printed";
@@ -133,7 +118,8 @@ export class RowList {
     const length = stoppedAt > time ? `for ${formatLength(stoppedAt - time)}` : "";
     const isOwn = origin !== undefined && column >= 0 && log.requests[origin.task ?? -1] === this.#requests[column];
     const isBefore = (fault.spec as { readonly at?: { readonly before?: string } }).at?.before !== undefined;
-    const place = isOwn ? this.#place(origin, column) : {};
+    const stacks = isOwn ? [origin, ...(this.#requests[column]?.steps ?? [])].map(({ stack }) => stack) : [];
+    const place = this.#place(log.places.choose(stacks)[0] ?? {});
     this.rows.push({
       type: "fault",
       column,

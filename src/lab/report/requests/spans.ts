@@ -4,7 +4,6 @@ import type { SourceLine } from "../../../trace/origins.ts";
 import type { Micros, RecordId } from "../../../trace/record.ts";
 import type { RunResult } from "../../../trace/result.ts";
 import type { Disclosure } from "../../../trace/secrets/masks.ts";
-import { findMainFile, findPlace } from "../../calls/places.ts";
 import type { CallStep, PointStep, Request, RequestLog } from "../../calls/request-log.ts";
 import { describeAnswer, describeCall, describePoint } from "../../calls/step-text.ts";
 
@@ -111,9 +110,8 @@ class SpanBuilder {
   }
 
   #children({ steps }: Request, depth: number): Span[] {
-    const mainFile = findMainFile(steps);
     return steps.flatMap((step): Span | [] => {
-      const place = findPlace(step, mainFile);
+      const place = step.caller ?? step.place;
       if (step.type === "call") return this.#rootCalls.has(step) ? [] : this.call(step, depth, place);
       const type = isPrinted(step) ? "printed" : "file";
       if (type === "printed" && this.#disclosure.isBare) return [];

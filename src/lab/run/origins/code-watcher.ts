@@ -4,7 +4,7 @@ import type { AnyFunction, Driver, Tracer } from "../../../sim/drivers.ts";
 import type { Callback } from "../../../sim/node/api/async-contexts.ts";
 import type { Deferral, ProcessWatcher } from "../../../sim/node/api/process-watcher.ts";
 import { ProcessShims } from "../../../sim/node/api/shims.ts";
-import { sandbox } from "../../../sim/node/patches/sandbox.ts";
+import { outsideNodes, sandbox } from "../../../sim/node/patches/sandbox.ts";
 import type { Connection } from "../../../sim/tcp/connection.ts";
 import { truncate, type Decoder } from "../../../trace/decoder.ts";
 import type { TraceWriter } from "../../../trace/trace-writer.ts";
@@ -17,7 +17,7 @@ import { Tasks } from "./tasks.ts";
 
 /** Follows the hosted programs of one run, and knows the origin of what they do now. */
 export class CodeWatcher implements ProcessWatcher {
-  readonly code = new ProjectCode();
+  readonly code: ProjectCode;
   readonly tasks: Tasks;
   readonly sockets: SocketNotes;
   /** Called when a job of the thread pool goes on, with its origin. */
@@ -26,6 +26,7 @@ export class CodeWatcher implements ProcessWatcher {
   readonly #tracer: Tracer;
 
   constructor(trace: TraceWriter, decoders: readonly Decoder[], drivers: readonly Driver[]) {
+    this.code = new ProjectCode(drivers.flatMap(({ libraries }) => libraries ?? []));
     this.tasks = new Tasks(trace, this.code);
     this.sockets = new SocketNotes(decoders);
     this.#drivers = drivers;
@@ -36,6 +37,8 @@ export class CodeWatcher implements ProcessWatcher {
     sandbox.applyOnce(flow.install);
     sandbox.applyOnce(patchSocketWrites);
     flow.findGuide = findRunningTasks;
+    outsideNodes(() => this.code.packages.addEntry(shims.process.programFolder ?? ""));
+    this.sockets.onStart(sandbox.node ?? "");
     followHttp(shims, this.tasks, this.sockets);
     shims.process.afterEvent.push(() => {
       flow.scope = UNKNOWN;
@@ -82,7 +85,7 @@ export class CodeWatcher implements ProcessWatcher {
   /** The origin of the running file operation, whose system calls may be jobs of the thread pool. */
   noteFileCall(): Note {
     const { job } = flow.scope;
-    return this.tasks.noteCall(job?.frames);
+    return this.tasks.noteOwnCall(job?.frames);
   }
 }
 
@@ -101,6 +104,8 @@ function createTracer(tasks: Tasks, sockets: SocketNotes): Tracer {
       }
     },
     announce: (mark, bytes) => sockets.announce(mark as Note | undefined, bytes),
+    expect: (mark, channel, isCall) =>
+      sockets.expect({ node: sandbox.node ?? "", note: mark as Note, channel, isCall }),
     assign: (socket, mark) => sockets.assign(socket, mark as Note),
     bind: (callback) => bindTo(callback, () => ({ ...flow.scope, since: undefined })),
     defer: (callback) =>
@@ -131,7 +136,7 @@ function patchSocketWrites(): () => void {
       const watcher = findRunningWatcher();
       // A library without an adapter may be writing the queued call of another task.
       watcher?.sockets.onProgramWrite(this, args, () =>
-        watcher.code.readStack(write).isDirect ? watcher.tasks.noteCall() : undefined,
+        watcher.code.readStack(write).direct?.isImported === false ? watcher.tasks.noteCall() : undefined,
       );
       return Reflect.apply((before?.value ?? Reflect.get(Duplex.prototype, key)) as AnyFunction, this, args);
     }

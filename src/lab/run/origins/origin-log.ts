@@ -5,12 +5,12 @@ import type { CallPlace } from "../../../sim/faults/trigger.ts";
 import type { Step } from "../../../trace/calls/step.ts";
 import type { CallTracker } from "../../../trace/calls/tracker.ts";
 import type { Decoder } from "../../../trace/decoder.ts";
-import { ORIGINS_VERSION, type Origin, type Origins, type Task } from "../../../trace/origins.ts";
+import { ORIGINS_VERSION, type Origin, type Origins, type SourceLine, type Task } from "../../../trace/origins.ts";
 import type { PointRecord, RecordId } from "../../../trace/record.ts";
 import type { RunResult } from "../../../trace/result.ts";
 import type { TraceWriter } from "../../../trace/trace-writer.ts";
 import { CodeWatcher } from "./code-watcher.ts";
-import type { Note } from "./scope.ts";
+import { isOwn, type Frame, type Note } from "./scope.ts";
 
 type Noted<Key extends "calls" | "points" | "faults"> = readonly [
   Note | undefined,
@@ -18,6 +18,9 @@ type Noted<Key extends "calls" | "points" | "faults"> = readonly [
 ];
 
 const POINTS = ["stdout", "stderr", "disk.write", "disk.rename", "disk.remove", "disk.sync"];
+
+/** A line that leads to this many different stacks in a package mounts an application. */
+const MOUNT_WAYS = 5;
 
 interface OriginOptions {
   /** The one that the rules of the run read. */
@@ -70,11 +73,12 @@ export class OriginLog {
     const notes = [...this.#calls, ...this.#points, ...startedFaults].flatMap(([note]) => note ?? []);
     const tasks = this.watcher.tasks.list(new Set(notes.map(({ task }) => task)));
     const indexes = new Map<Task | undefined, number>(tasks.map((task, i) => [task, i]));
+    const findStack = createStackFinder(notes);
     const complete = <Rest>([note, rest]: readonly [Note | undefined, Rest]): Rest & Origin => {
       const task = indexes.get(note?.task);
-      return { ...rest, ...(task !== undefined && { task }), stack: note?.frames.map(({ source }) => source) ?? [] };
+      return { ...rest, ...(task !== undefined && { task }), stack: note === undefined ? [] : findStack(note) };
     };
-    const files = new Set(notes.flatMap(({ frames }) => frames.map(({ source }) => source.file)));
+    const files = new Set(notes.flatMap((note) => findStack(note).map(({ file }) => file)));
     return {
       schema: ORIGINS_VERSION,
       digest,
@@ -91,6 +95,23 @@ export class OriginLog {
     if (isKnown(note)) this.#points.push([note, { record: id }]);
     else if (name === "disk.sync") this.#sync = id;
   }
+}
+
+/** The frames of an imported package count where the project has none, or where its line only hands the request to the package. */
+function createStackFinder(notes: readonly Note[]): (note: Note) => SourceLine[] {
+  const name = (frame: Frame | undefined): string => (frame === undefined ? "" : `${frame.row} ${frame.path}`);
+  const ways = new Map<string, Set<string>>();
+  for (const { frames } of notes) {
+    const depth = frames.findIndex(isOwn);
+    if (depth <= 0) continue;
+    const key = name(frames[depth]);
+    ways.set(key, (ways.get(key) ?? new Set<string>()).add(frames.slice(0, depth).map(name).join()));
+  }
+  return ({ frames }) => {
+    const own = frames.filter(isOwn);
+    const isMount = own.length === 0 || (ways.get(name(own[0]))?.size ?? 0) >= MOUNT_WAYS;
+    return (isMount ? frames : own).map(({ source }) => source);
+  };
 }
 
 function isKnown(note: Note | undefined): note is Note {

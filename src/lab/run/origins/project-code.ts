@@ -7,6 +7,7 @@ import { mainGlobal } from "../../../sim/node/patches/main-realm.ts";
 import { outsideNodes } from "../../../sim/node/patches/sandbox.ts";
 import type { SourceLine } from "../../../trace/origins.ts";
 import { isScopeBoundary } from "./flow.ts";
+import { Packages } from "./packages.ts";
 import type { Frame } from "./scope.ts";
 import { WorkerLoops } from "./worker-loops.ts";
 
@@ -21,6 +22,7 @@ const MAP_COMMENT = /^\/\/[#@] sourceMappingURL=(\S+)\s*$/gm;
 interface LoadedFile {
   readonly path: string;
   readonly code: string;
+  readonly isImported: boolean;
   /** `null` if it has none. */
   map?: { readonly entries: SourceMap; readonly base: URL } | null;
   loops?: WorkerLoops;
@@ -28,18 +30,35 @@ interface LoadedFile {
   readonly lines: Map<string, SourceLine | undefined>;
 }
 
+interface Stack {
+  readonly frames: Frame[];
+  /** The frame that made the call, with nothing but Node.js in between. */
+  readonly direct: Frame | undefined;
+}
+
 /** The project's own files among those that programs load, and their frames on the stack. */
 export class ProjectCode {
+  readonly packages: Packages;
   /** By path and by URL, as frames name them. */
   readonly #files = new Map<string, LoadedFile>();
   readonly #texts = new Map<string, string | undefined>();
 
+  constructor(libraries: readonly RegExp[]) {
+    this.packages = new Packages(libraries);
+  }
+
   add(path: string, code?: string): void {
-    if (PACKAGE.test(path) || path.endsWith(".json")) return;
+    if (path.endsWith(".json")) return;
     const known = this.#files.get(path);
     if (known !== undefined && (code === undefined || code === known.code)) return;
     outsideNodes(() => {
-      const file = { path, code: code ?? attempt(() => codeFile(path).text) ?? "", lines: new Map() };
+      const role = this.packages.findRole(path);
+      if (role === "library") return;
+      const isImported = role === "imported";
+      // The reader can open the file that runs, but seldom the sources of a package. So its map is not needed.
+      const text = isImported ? "" : (code ?? attempt(() => codeFile(path).text) ?? "");
+      if (!PACKAGE.test(path)) this.packages.addImports(text);
+      const file = { path, code: text, isImported, lines: new Map() };
       this.#files.set(path, file).set(pathToFileURL(path).href, file);
     });
   }
@@ -49,21 +68,21 @@ export class ProjectCode {
     return this.readStack(captureSites).frames;
   }
 
-  /** The frames below `callee`. `isDirect` is true if the project called it, with nothing but Node.js in between. */
-  readStack(callee: (...args: never[]) => unknown): { readonly frames: Frame[]; readonly isDirect: boolean } {
+  /** The frames below `callee`. */
+  readStack(callee: (...args: never[]) => unknown): Stack {
     return outsideNodes(() => {
       const frames: Frame[] = [];
-      let isDirect: boolean | undefined;
+      let first: Frame | null | undefined;
       for (const site of captureSites(callee)) {
         const name = site.getFileName() ?? "node:";
         if (name.startsWith("node:")) continue;
         const file = this.#files.get(name);
         const frame = file && this.#createFrame(file, site);
-        isDirect ??= frame !== undefined && !frame.isAsync;
+        if (first === undefined) first = frame?.isAsync === false ? frame : null;
         if (frame !== undefined) frames.push(frame);
         else if (isScopeBoundary(site)) break;
       }
-      return { frames, isDirect: isDirect ?? false };
+      return { frames, direct: first ?? undefined };
     });
   }
 
@@ -80,7 +99,7 @@ export class ProjectCode {
   #createFrame(file: LoadedFile, site: NodeJS.CallSite): Frame | undefined {
     const [row, column] = [site.getLineNumber() ?? 1, (site.getColumnNumber() ?? 1) - 1];
     const source = this.#findSource(file, row, column);
-    return source && { path: file.path, row, column, isAsync: site.isAsync(), source };
+    return source && { path: file.path, row, column, isAsync: site.isAsync(), isImported: file.isImported, source };
   }
 
   #findSource(file: LoadedFile, row: number, column: number): SourceLine | undefined {
@@ -103,8 +122,9 @@ export class ProjectCode {
     const name = (sourceRoot ? sourceRoot.replace(/\/?$/, "/") : "") + entry.originalSource;
     // webpack names its sources by a URL with the path from the project's folder.
     const path = attempt(() => fileURLToPath(new URL(name, base))) ?? name.replace(/^\w+:\/\/[^/]*\//, "");
-    if (PACKAGE.test(`/${path}`)) return undefined;
-    const embedded = sourcesContent?.[sources?.indexOf(entry.originalSource) ?? -1];
+    const isPackage = PACKAGE.test(file.path);
+    if (PACKAGE.test(`/${path}`) && !isPackage) return undefined;
+    const embedded = isPackage ? undefined : sourcesContent?.[sources?.indexOf(entry.originalSource) ?? -1];
     return this.#createLine(path, entry.originalLine + 1, embedded) ?? this.#createLine(file.path, row);
   }
 

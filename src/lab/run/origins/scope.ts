@@ -11,6 +11,8 @@ export interface Frame {
   readonly column: number;
   /** True for a caller that awaits. */
   readonly isAsync: boolean;
+  /** True in a package that the project imports, and that may be the application. */
+  readonly isImported: boolean;
   readonly source: SourceLine;
 }
 
@@ -55,6 +57,10 @@ export interface Round {
 export interface Note extends Mark {
   readonly task: Task | undefined;
   readonly frames: readonly Frame[];
+}
+
+export function isOwn({ isImported }: Frame): boolean {
+  return !isImported;
 }
 
 export const UNKNOWN: Scope = { task: undefined };

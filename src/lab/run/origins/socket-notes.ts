@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import { SecureSocket } from "../../../sim/node/api/tls/secure-socket.ts";
 import type { Connection } from "../../../sim/tcp/connection.ts";
-import { type Call, nameConnection } from "../../../trace/calls/call.ts";
+import { type Call, type CallRequest, nameConnection } from "../../../trace/calls/call.ts";
 import { Conversation } from "../../../trace/calls/conversation.ts";
 import type { Decoder } from "../../../trace/decoder.ts";
 import type { Note } from "./scope.ts";
@@ -18,6 +18,16 @@ interface Written {
   readonly calls: { readonly operation: string; readonly note: Note | undefined }[];
   /** Number of those that records have shown. */
   shown: number;
+  /** The library's object for this connection, once an expected call has shown it. */
+  channel?: object;
+}
+
+/** A call that a library has given to one of its connections. */
+interface Expected {
+  readonly node: string;
+  readonly note: Note;
+  readonly channel: object;
+  readonly isCall: (request: CallRequest) => boolean;
 }
 
 /** Passes notes from the writes of a program to the calls in the records, which may appear much later or never. */
@@ -26,6 +36,8 @@ export class SocketNotes {
   sender: Note | undefined;
   readonly #decoders: readonly Decoder[];
   #announced: Piece[] = [];
+  #expected: Expected[] = [];
+  readonly #channels = new WeakMap<object, Connection>();
   readonly #owners = new WeakMap<object, Note>();
   /** Writes that a socket still buffers, by the socket that has the connection. */
   readonly #buffered = new WeakMap<object, Piece[]>();
@@ -41,6 +53,15 @@ export class SocketNotes {
 
   announce(note: Note | undefined, bytes: string | Uint8Array): void {
     this.#announced.push({ data: toBytes(bytes), note });
+  }
+
+  expect(call: Expected): void {
+    this.#expected.push(call);
+  }
+
+  /** Forgets the calls that an earlier process never wrote. */
+  onStart(node: string): void {
+    this.#expected = this.#expected.filter((one) => one.node !== node);
   }
 
   /** Gives a socket to one call, until another one takes it. */
@@ -76,7 +97,28 @@ export class SocketNotes {
       this.#byName.set(nameConnection({ from: node, port: connection.port, to: connection.peer }), written);
     }
     for (const { data, note } of pieces)
-      for (const { operation } of written.conversation.readRequests(data)) written.calls.push({ operation, note });
+      for (const request of written.conversation.readRequests(data)) {
+        const expected = this.#takeExpected(request, { node, connection, written });
+        written.calls.push({ operation: request.operation, note: expected ?? note });
+      }
+  }
+
+  /** The first call of a connection shows which channel it is. A channel gets a new connection only after its last has ended. */
+  #takeExpected(
+    request: CallRequest,
+    { node, connection, written }: { node: string; connection: Connection; written: Written },
+  ): Note | undefined {
+    const isHere = ({ channel }: Expected): boolean =>
+      written.channel === undefined
+        ? (this.#channels.get(channel)?.state ?? "CLOSED") === "CLOSED"
+        : written.channel === channel;
+    const at = this.#expected.findIndex((one) => one.node === node && isHere(one) && one.isCall(request));
+    const found = this.#expected[at];
+    if (found === undefined) return undefined;
+    this.#channels.set((written.channel = found.channel), connection);
+    if (request.isHandshake !== true)
+      this.#expected = this.#expected.filter(({ channel }, i) => i > at || channel !== found.channel);
+    return found.note;
   }
 
   /** The note of a connection's call, by its number from 0. */

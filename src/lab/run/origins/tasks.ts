@@ -4,7 +4,7 @@ import type { Task } from "../../../trace/origins.ts";
 import type { TraceWriter } from "../../../trace/trace-writer.ts";
 import { flow, type Guide } from "./flow.ts";
 import type { ProjectCode } from "./project-code.ts";
-import { enterLibrary, type Frame, type Note, type Scope } from "./scope.ts";
+import { enterLibrary, isOwn, type Frame, type Note, type Scope } from "./scope.ts";
 
 /** Decides which task the running code belongs to. */
 export class Tasks implements Guide {
@@ -32,8 +32,16 @@ export class Tasks implements Guide {
   /** The origin of a call that the running code makes. In a worker loop it may begin a round. @param earlier  Used if the stack has no frame of the project. */
   noteCall(earlier = this.#findEntry()): Note {
     const frames = this.#code.readFrames();
+    this.#followLoops(frames.filter(isOwn));
+    return this.#createNote(complete(frames, earlier), frames.length > 0 ? undefined : flow.scope.since);
+  }
+
+  /** As {@link noteCall}, for a printed line or a file. A package that writes those is a logger. */
+  noteOwnCall(earlier = this.#findEntry()): Note {
+    const frames = this.#code.readFrames().filter(isOwn);
     this.#followLoops(frames);
-    return frames.length > 0 ? this.#createNote(frames) : this.#createNote(earlier, flow.scope.since);
+    if (frames.length > 0) return this.#createNote(frames);
+    return this.#createNote(earlier.every(isOwn) ? earlier : earlier.filter(isOwn), flow.scope.since);
   }
 
   #findEntry(): readonly Frame[] {
@@ -44,25 +52,27 @@ export class Tasks implements Guide {
   /** A call without frames, such as a library's poll, only counts as part of a request or a job, and only before a timeout. */
   #createNote(frames: readonly Frame[], time = this.#trace.time): Note {
     const { task, isDetached = false } = flow.scope;
-    const isPart = frames.length > 0 || (!isDetached && (task?.kind === "request" || task?.kind === "job"));
-    return { task: isPart ? task : undefined, frames, time };
+    const isPart = frames.some(isOwn) || (!isDetached && (task?.kind === "request" || task?.kind === "job"));
+    return { task: isPart ? task : undefined, frames: isPart ? frames : [], time };
   }
 
   /** Query builders start their work in `then`, without the caller's frames. */
   enterThenable(): Scope {
     const frames = this.#code.readFrames();
     if (frames.length === 0) return flow.scope;
-    this.#followLoops(frames);
-    return enterLibrary(flow.scope, frames);
+    this.#followLoops(frames.filter(isOwn));
+    return enterLibrary(flow.scope, complete(frames, this.#findEntry()));
   }
 
   /** V8 finds the awaiting callers only once their promises are linked, and a library may make its first call before that. */
   enterContinuation(hook: (...args: never[]) => unknown): Scope {
     const { scope } = flow;
     if (scope.isInFetch === true) return scope;
-    const { frames, isDirect } = this.#code.readStack(hook);
-    if (isDirect) return enterLibrary(scope, undefined);
-    return frames.length === 0 ? scope : { ...scope, recent: { frames, time: this.#trace.time } };
+    const { frames, direct } = this.#code.readStack(hook);
+    if (direct?.isImported === false) return enterLibrary(scope, undefined);
+    if (frames.length === 0) return scope;
+    const recent = { frames: complete(frames, this.#findEntry()), time: this.#trace.time };
+    return direct === undefined ? { ...scope, recent } : { ...scope, recent, entry: scope.entry?.filter(isOwn) };
   }
 
   /** A timeout continues the work that set it. It begins a tick if the start set it, or if it repeats the timer of its own tick. */
@@ -70,8 +80,7 @@ export class Tasks implements Guide {
     // A library's timer may poll for as long as the process lives.
     const scope = { ...enterLibrary(flow.scope, undefined), isDetached: true };
     if (!isRepeated && hasReason(scope.task)) return scope;
-    const frames = this.#code.readFrames();
-    const [frame] = frames;
+    const frame = this.#code.readFrames().find(isOwn);
     const site = frame === undefined ? (scope.timer?.site ?? "") : formatLine(frame.source);
     const isInTick = scope.task?.kind === "tick" && (frame === undefined ? scope.round : site !== scope.timer?.site);
     if (!isRepeated && Boolean(isInTick)) return scope;
@@ -118,6 +127,12 @@ export class Tasks implements Guide {
       },
     };
   }
+}
+
+/** Adds the frames at which the project entered a library, if the stack no longer has them. */
+function complete(frames: readonly Frame[], earlier: readonly Frame[]): readonly Frame[] {
+  if (frames.length === 0) return earlier;
+  return frames.some(isOwn) ? frames : [...frames, ...earlier.filter(isOwn)];
 }
 
 /** True for a task that something outside the process has asked for. */
