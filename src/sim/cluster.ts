@@ -58,7 +58,7 @@ export class Cluster {
   readonly groups: ReadonlyMap<string, readonly string[]>;
   readonly clusters: Clusters;
   /** Called when a process listens on a port. It must write no record. */
-  onListen: ((id: NodeId) => void) | undefined;
+  onListen: ((id: NodeId, port?: number) => void) | undefined;
   readonly #errors: ProgramError[] = [];
   readonly #worldHandler: number;
 
@@ -96,7 +96,7 @@ export class Cluster {
       errors: this.#errors,
       hostNames: new HostNames(ids, options.hostNames ?? new Map(), rng),
       faults,
-      onListen: (id) => this.onListen?.(id),
+      onListen: (id, port) => this.onListen?.(id, port),
       shims: options.shims,
       services: this.services,
     };

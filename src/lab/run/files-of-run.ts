@@ -61,7 +61,7 @@ export interface FileProgramSpec extends ProcessSpec {
 
 /** The program of nodes that run a file. */
 export async function programOfFile(spec: FileProgramSpec, files: RunFiles): Promise<AnyProgram> {
-  const { program, group, run = "", env, envFile = [], args, cwd, observe } = spec;
+  const { program, group, run = "", env, envFile = [], args, cwd, localhost, observe } = spec;
   for (const path of envFile) files.addUsed(path);
   const { hostedProgram } = await import("../../sim/node/loader/start-process.ts");
   const file = runFile(run) ?? resolve(run);
@@ -71,6 +71,7 @@ export async function programOfFile(spec: FileProgramSpec, files: RunFiles): Pro
     group,
     baseEnv: Object.fromEntries(envFile.flatMap((path) => Object.entries(readEnvFile(path)))),
     env: env ?? {},
+    localhost,
     args: args ?? [],
     ...(cwd === undefined ? {} : { cwd }),
     onFile: files.add,

@@ -30,7 +30,10 @@ export interface NamedHost {
 export function checkStack(scenario: Scenario, finals: ReadonlyMap<string, KnownFields>): Problem[] {
   const list = resolveNodes(scenario);
   const processes = (["nodes", "workload", "finally"] as const).flatMap((key) =>
-    scenario[key].flatMap((spec: ProcessSpec, i) => checkFiles(spec, [key, i])),
+    scenario[key].flatMap((spec: ProcessSpec, i) => [
+      ...checkFiles(spec, [key, i]),
+      ...checkForwards(spec, [key, i], list),
+    ]),
   );
   return [...checkHostNames(list), ...checkAfter(list), ...processes, ...checkFinally(scenario, finals)];
 }
@@ -90,6 +93,16 @@ function checkFiles({ run, envFile = [] }: ProcessSpec, path: Path): Problem[] {
     }
   });
   return [...(run === undefined ? [] : missingFile(run, [...path, "run"])), ...inFiles];
+}
+
+function checkForwards({ localhost = {} }: ProcessSpec, path: Path, { hostNames, memberIds }: NodeList): Problem[] {
+  const hosts = [...hostNames.keys(), ...memberIds];
+  return Object.entries(localhost).flatMap(([port, to]) => {
+    const [host = ""] = to.split(":");
+    if (hosts.some((one) => one.toLowerCase() === host.toLowerCase())) return [];
+    const message = `No node has the host name "${host}".`;
+    return unknownName("SCENARIO_UNKNOWN_NODE", [...path, "localhost", port], message, host, hosts, []);
+  });
 }
 
 /** DNS ignores the case of letters. Several groups may share an alias, as in Compose. */

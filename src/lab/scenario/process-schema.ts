@@ -11,6 +11,8 @@ const assignments = z
   .array(z.string().regex(/^[^=\s]+=/, { error: "KEY=VALUE" }))
   .transform((lines) => Object.fromEntries(lines.map((line) => line.split(/=(.*)/s, 2) as [string, string])));
 
+const isPort = (text: string): boolean => /^[1-9]\d*$/.test(text) && Number(text) <= 65_535;
+
 export const envSchema = z
   .union([z.record(z.string(), envValue), assignments], { error: "a map of variables, or a list of KEY=VALUE" })
   .transform((variables): Record<string, EnvValue> => variables);
@@ -24,6 +26,16 @@ export const processFields = {
   envFile: oneOrMore(z.string().min(1), "a file, such as .env.test, or a list of files")
     .optional()
     .describe("With `run`: files in the format of `node --env-file`. Later files win, and `env` wins over all."),
+  localhost: z
+    .record(
+      z.string().refine(isPort, { error: "a port, such as 5432" }),
+      z.string().refine((to) => /^[\w.-]+(:\d+)?$/.test(to) && isPort(to.split(":")[1] ?? "1"), {
+        error: "a host, or a host and a port, such as db:5432",
+      }),
+      { error: "ports with their hosts, such as { 5432: db }" },
+    )
+    .optional()
+    .describe('With `run`: ports of `localhost` that lead to other nodes, such as `{ 5432: db, 6380: "cache:6379" }`.'),
   args: z.array(scalar).optional().describe("With `run`: arguments of the file, with the placeholders of `env`."),
   cwd: z
     .string()

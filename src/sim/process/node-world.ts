@@ -58,7 +58,7 @@ export interface NodeWorld {
   readonly hostNames: HostNames;
   readonly faults: FaultActivity;
   /** Called when a process listens on a port. */
-  readonly onListen: (id: NodeId) => void;
+  readonly onListen: (id: NodeId, port?: number) => void;
   /** Services that every machine has. */
   readonly services: ServiceRegistry;
   /** Creates the shims of a process. */

@@ -57,7 +57,7 @@ export interface MachineHost {
   /** A service sent something. */
   onSent(): void;
   /** The process listens on a port. */
-  onListen(): void;
+  onListen(port?: number): void;
 }
 
 export interface MachineWorld {
@@ -199,7 +199,7 @@ export class SimMachine implements HostSystem, TimerHost {
         host.onSent();
         network.send(host.index, network.indexOf(to), to, message);
       },
-      onListen: () => host.onListen(),
+      onListen: (port) => host.onListen(port),
       inTurn: (effect) => host.inTurn(effect),
       wake: (work) => {
         host.wake(work, kernel.trace.cause);

@@ -30,6 +30,8 @@ export class TcpStack implements MachineService, ConnectionHost {
   readonly env: MachineEnv;
   /** {@link ConnectionHost} */
   barrier: WriteBarrier | undefined;
+  /** Ports of `localhost` that lead to another machine, as the published ports of containers do. */
+  forwarded: Readonly<Record<number, { readonly host: string; readonly port: number }>> = {};
   readonly #connections = new EndpointMap<Connection>();
   /** By endpoint, in order of expiry. */
   readonly #timeWait = new Map<string, TimeWait>();
@@ -61,7 +63,7 @@ export class TcpStack implements MachineService, ConnectionHost {
       else this.#listeners.set(port, rest);
     });
     this.#listeners.set(port, [...others, listener]);
-    this.env.onListen?.();
+    this.env.onListen?.(port);
     return listener;
   }
 

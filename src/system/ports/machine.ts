@@ -18,7 +18,7 @@ export interface MachineEnv {
   /** Performs a system call of the process at the time of its own clock: see `Scheduler.inTurn`. */
   inTurn?(effect: () => void): void;
   /** Reports that the process has begun to accept connections. */
-  onListen?(): void;
+  onListen?(port?: number): void;
 }
 
 /** A protocol that the operating system speaks for its processes, such as TCP. */

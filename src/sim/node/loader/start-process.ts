@@ -12,6 +12,7 @@ import type { VersionedProgram } from "../../process/node-world.ts";
 import { outsideNodes as outside, sandbox } from "../patches/sandbox.ts";
 import type { FileListener } from "./code-file.ts";
 import { findEntryFile } from "./entry-file.ts";
+import { Network } from "../api/net/network.ts";
 import { Lines } from "./own-process.ts";
 import { fillPlaceholders, type EnvValue } from "./environment.ts";
 import { createRuntime } from "./workers/create-runtime.ts";
@@ -27,6 +28,8 @@ export interface ProcessOptions {
   readonly env?: Readonly<Record<string, EnvValue>>;
   /** Variables without placeholders, which `env` overrides. */
   readonly baseEnv?: Readonly<Record<string, string>>;
+  /** Ports of `localhost` that lead to other nodes, each as `HOST:PORT`. */
+  readonly localhost?: Readonly<Record<string, string>> | undefined;
   /** The nodes of its group, in order. */
   readonly group?: readonly string[];
   /** Arguments after the file in `process.argv`; with the placeholders of `env`. */
@@ -52,6 +55,7 @@ export function startProcess(env: NodeEnv, options: ProcessOptions): RunningProg
   const fill = (value: EnvValue): string => fillPlaceholders(value, env, options.group);
   Object.assign(node.variables, options.baseEnv);
   for (const [key, value] of Object.entries(options.env ?? {})) node.variables[key] = fill(value);
+  if (options.localhost !== undefined) Network.of(node).tcp.forwarded = parseForwards(options.localhost);
   node.programFolder = dirname(file);
   node.loop.timersPrecedeIo = true;
   node.cwd = outside(() => resolve(options.cwd ?? packageFolder(dirname(file))));
@@ -70,6 +74,15 @@ export function startProcess(env: NodeEnv, options: ProcessOptions): RunningProg
     terminate: () => own.terminate(),
     caught: (error, isRejection) => Subprocess.takeError(error, isRejection) || runtime.caught(error, isRejection),
   };
+}
+
+function parseForwards(ports: Readonly<Record<string, string>>): Network["tcp"]["forwarded"] {
+  return Object.fromEntries(
+    Object.entries(ports).map(([from, to]) => {
+      const [host = "", port = from] = to.split(":");
+      return [from, { host, port: Number(port) }];
+    }),
+  );
 }
 
 function findShims(file: string): ProcessShims {

@@ -122,6 +122,13 @@ export class Network {
       : (this.hosts.machineAt(address.replace("::ffff:", "")) ?? (address as NodeId));
   }
 
+  /** The machine and the port that a connection reaches. */
+  route(address: string, port: number): [NodeId, number] {
+    const to = isLoopback(address) ? this.tcp.forwarded[port] : undefined;
+    if (to === undefined) return [this.machineAt(address), port];
+    return [this.#process.env.machine?.resolveAll(to.host)[0] ?? (to.host as NodeId), to.port];
+  }
+
   /** Runs work in a separate event at the current time, like `setImmediate`. */
   soon(work: () => void): void {
     const complete = this.loop.beginRequest();

@@ -90,8 +90,8 @@ export class SocketHandle extends Handle {
     if (port === undefined) return this.#connectToPath(request, address);
     if (this.#connecting !== undefined) return toErrno("EALREADY");
     if (this.#connection !== undefined) return toErrno("EISCONN");
-    const peer = address === UNIX ? this.#network.id : this.#network.machineAt(address);
-    const connection = this.#network.tcp.connect(peer, port, this.#port);
+    const [peer, peerPort] = address === UNIX ? [this.#network.id, port] : this.#network.route(address, port);
+    const connection = this.#network.tcp.connect(peer, peerPort, this.#port);
     if (typeof connection === "string") return toErrno(connection);
     if (peer === this.#network.id) connection.address = normalizeAddress(address);
     this.#connecting = request;
