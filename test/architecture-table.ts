@@ -36,11 +36,11 @@ const SYSTEM = [PORTS, ...COMPONENTS, LUA, "system/programs", "system/programs/p
 const HISTORY = "history";
 const LAB_BELOW_RUN = ["lab/scenario", "lab/pack", "lab/checkers", "lab/report", "lab/catalog", "lab/secrets"];
 
-/** Each pack, and the packs on whose records its rules depend. */
+/** Each pack, and the packs on whose records or clients it depends. */
 const PACKS: Readonly<Record<string, readonly string[]>> = {
   breakers: [],
   ha: ["breakers", "locks"],
-  http: [],
+  http: ["postgres"],
   "hybrid-clocks": [],
   locks: [],
   postgres: [],

@@ -1,4 +1,5 @@
 // Parts of a request or response, by paths such as `json.items[0].id`.
+import { unescape } from "node:querystring";
 import { isUtf8 } from "node:buffer";
 import { brotliDecompressSync, gunzipSync, inflateRawSync, inflateSync } from "node:zlib";
 import { parseExactJson } from "../../trace/exact-json.ts";
@@ -8,7 +9,7 @@ import { getHeader } from "./parser.ts";
 import type { HeaderList } from "./wire.ts";
 
 const JSON_PATH = /^json(\.[^.[\]\s{}]+|\[\d+\])*$/;
-const OTHER_PATH = /^(status|text|headers\.[\w-]+|form\.[^\s{}]+)$/;
+const OTHER_PATH = /^(status|text|headers\.[\w-]+|cookies\.[\w.-]+|form\.[^\s{}]+)$/;
 const QUOTE_MAX = 160;
 
 export const PATH_TEXT = "a path, such as json.id, json.items[0].name, headers.location, form.code, text or status";
@@ -84,6 +85,7 @@ export class Content {
     if (path === "status") return this.status;
     if (path === "text") return this.text;
     if (path.startsWith("form.")) return new URLSearchParams(this.text).get(path.slice("form.".length)) ?? undefined;
+    if (path.startsWith("cookies.")) return findCookie(this.headers, path.slice("cookies.".length));
     if (!path.startsWith("headers.")) return selectJson(this.json, path);
     const value = getHeader(this, path.slice("headers.".length).toLowerCase());
     const data = Buffer.from(value ?? "", "latin1");
@@ -95,6 +97,14 @@ export class Content {
     const text = (/<pre>(.*?)<(?:br|\/pre)>/s.exec(this.text)?.[1] ?? this.text).replace(/[\s\p{Cc}]+/gu, " ").trim();
     return text.length > QUOTE_MAX ? `${text.slice(0, QUOTE_MAX)}…` : text;
   }
+}
+
+/** The value of a cookie that a response sets, as a script in the browser decodes it. */
+function findCookie(headers: HeaderList, name: string): string | undefined {
+  const line = headers.findLast(
+    ([key, value]) => key.toLowerCase() === "set-cookie" && value.startsWith(`${name}=`),
+  )?.[1];
+  return line === undefined ? undefined : unescape(line.slice(name.length + 1).split(";")[0] ?? "");
 }
 
 function parseJson(text: string): Plain | undefined {

@@ -1,8 +1,6 @@
 // The `sql` entry of `finally`.
 import type { FinalConfig } from "../../lab/pack/pack.ts";
-import { assert } from "../../system/ports/errors.ts";
 import type { NodeEnv, NodeId } from "../../system/ports/node.ts";
-import { SocketReader } from "../../system/ports/socket-reader.ts";
 import { truncate } from "../../trace/decoder.ts";
 import {
   formatExactJson,
@@ -14,10 +12,9 @@ import {
 import type { Plain } from "../../trace/plain.ts";
 import { DEFAULT_PORT, findAccount, type PostgresConfig } from "./config.ts";
 import { decodeUtf8, type Column } from "./protocol/messages.ts";
-import { SimpleSession, type QueryResult } from "./protocol/simple-session.ts";
+import type { QueryResult } from "./protocol/simple-session.ts";
+import { sendStatement } from "./send-statement.ts";
 
-/** Time after which a statement that still waits, as for a lock, has failed. */
-const TIMEOUT_MS = 30_000;
 /** Oids of types. */
 const [BOOLEAN, JSON_TYPES, NUMBER_TYPES] = [16, [114, 3802], [20, 21, 23, 26, 700, 701, 1700]];
 
@@ -26,38 +23,12 @@ export interface FinalSqlConfig extends FinalConfig {
   readonly server: { readonly id: NodeId; readonly config: PostgresConfig };
 }
 
-export function sendFinalSql(
-  { machine, observer, timers }: NodeEnv,
-  { fields, server, wantsRows }: FinalSqlConfig,
-): void {
-  assert(machine?.connect !== undefined, "an entry of finally runs on a simulated machine");
-  const socket = machine.connect(server.id, server.config.port ?? DEFAULT_PORT);
-  assert(typeof socket !== "string", "a new machine has a free port");
+export function sendFinalSql(env: NodeEnv, { fields, server, wantsRows }: FinalSqlConfig): void {
   const account = findAccount(server.config);
-  const session = new SimpleSession({ ...account, database: fields.database ?? account.database });
-  const timer = timers.create("sql", () =>
-    finish(`no answer within ${TIMEOUT_MS / 1_000} s; an open transaction may hold a lock`),
-  );
-  const finish = (reason?: string): void => {
-    session.close(reason);
-    timer.cancel();
-    socket.close();
-    const table = wantsRows === true && { rows: JSON.stringify(toValues(session.result)) };
-    observer.point("finally.result", { ...judgeResult(session.result, fields.equals), ...table });
-  };
-  const exchange = (bytes = ""): void => {
-    session.write(bytes);
-    if (session.isIdle) return finish();
-    const unsent = session.read(Infinity);
-    if (unsent !== "") socket.write(unsent);
-  };
-  session.query(fields.sql);
-  timer.arm(TIMEOUT_MS);
-  new SocketReader(socket, {
-    onConnect: exchange,
-    onData: exchange,
-    onEnd: finish,
-    onFailure: (errno) => finish(`${errno} from ${server.id}`),
+  const target = { id: server.id, port: server.config.port ?? DEFAULT_PORT, ...account };
+  sendStatement(env, { ...target, database: fields.database ?? account.database, sql: fields.sql }, (result) => {
+    const table = wantsRows === true && { rows: JSON.stringify(toValues(result)) };
+    env.observer.point("finally.result", { ...judgeResult(result, fields.equals), ...table });
   });
 }
 

@@ -10,6 +10,7 @@ import { parseMilliseconds } from "./request.ts";
 import { formatKey, Prepared } from "./session.ts";
 import { Setup, START_WAIT_MS } from "./setup.ts";
 import { reportShortfall } from "./shortfall.ts";
+import { toStep } from "./sql-step.ts";
 import { StepRunner, type StepContext } from "./step-runner.ts";
 import { SETTLE_MS, StepVerdicts } from "./step-verdicts.ts";
 import type { Step, WorkloadFields } from "./steps.ts";
@@ -23,32 +24,34 @@ export interface HttpClientConfig extends Omit<ClientConfig, "fields"> {
 
 export function startClient(env: NodeEnv, config: HttpClientConfig): void {
   const { client, keys, target, fields } = config;
+  const [setup, steps] = [fields.setup?.map(toStep), fields.steps.map(toStep)];
   const team = findTeam(env, config.firstClient ?? env.id);
-  const runner = new StepRunner(env, parseHttpUrl(target), client);
+  const runner = new StepRunner(env, parseHttpUrl(target), client, fields.database);
   const name = crc32(toCanonicalText([target, fields as unknown as Plain])).toString(16);
   const createVerdicts = (steps: readonly Step[], suffix = ""): StepVerdicts =>
     new StepVerdicts(env, { name: name + suffix, steps, settleMs: parseMilliseconds(fields.settle, SETTLE_MS) });
   const beginRounds = (): void => {
     const { setup: prepared = new Prepared() } = team;
     if (prepared !== "failed")
-      return new Rounds(env, config, { team, runner, prepared, verdicts: createVerdicts(fields.steps) }).schedule();
+      return new Rounds(env, config, { team, runner, prepared, steps, verdicts: createVerdicts(steps) }).schedule();
     runner.close();
     env.observer.state("workload", "done");
   };
-  if (fields.setup === undefined || team.setup !== undefined) return beginRounds();
+  if (setup === undefined || team.setup !== undefined) return beginRounds();
   env.observer.state("workload", "setup");
   const onEnd = (prepared: Prepared | undefined): void => {
     team.setup = prepared ?? "failed";
     env.observer.state("workload", "running", { isPrepared: prepared !== undefined });
     beginRounds();
   };
-  new Setup(env, { steps: fields.setup, keys, runner, verdicts: createVerdicts(fields.setup, "-setup"), onEnd }).next();
+  new Setup(env, { steps: setup, keys, runner, verdicts: createVerdicts(setup, "-setup"), onEnd }).next();
 }
 
 interface RoundParts {
   readonly team: Team;
   readonly runner: StepRunner;
   readonly prepared: Prepared;
+  readonly steps: readonly Step[];
   readonly verdicts: StepVerdicts;
 }
 
@@ -147,14 +150,15 @@ class Rounds {
 
   /** A step that fails ends the round. */
   #runStep(index: number, context: StepContext): void {
-    const { runner, verdicts } = this.#parts;
-    const step = this.#config.fields.steps[index] as Step;
+    const { runner, verdicts, steps } = this.#parts;
+    const step = steps[index] as Step;
     runner.run(step, context, (end) => {
       // A server that never listens must not keep a workload without `until` alive.
       if (!runner.hasConnected && verdicts.excuseEarlyRefusal(step, end))
         this.#early += this.#begun * this.#periodMs < START_WAIT_MS ? 1 : 0;
       else verdicts.judge(step, end);
-      if (end.type !== "succeeded" || index + 1 === this.#config.fields.steps.length) this.#end();
+      const goesOn = end.type === "succeeded" || (this.#config.fields.keepGoing === true && runner.hasConnected);
+      if (!goesOn || index + 1 === steps.length) this.#end();
       else this.#inSlot(this.#begun - 1, index + 1, () => this.#runStep(index + 1, context));
     });
   }

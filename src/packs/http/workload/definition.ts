@@ -4,6 +4,7 @@ import type { Workload } from "../../../lab/pack/workload.ts";
 import type { Program } from "../../../system/ports/node.ts";
 import { startClient, type HttpClientConfig } from "./client.ts";
 import { sendFinalRequest, type FinalRequestConfig } from "./final-request.ts";
+import { parseDatabaseUrl } from "./sql-step.ts";
 import { SETTLE_MS } from "./step-verdicts.ts";
 import { createFinalFields, finalFields, findHosts, workloadFields, type Step } from "./steps.ts";
 import { parseHttpUrl } from "./user-agent.ts";
@@ -35,10 +36,14 @@ export const httpWorkload: Workload = {
   history: "register",
   hostOf: (target) => parseHttpUrl(target)?.hostname,
   states: { request: ["ok", "failed"] },
-  hostsIn: (fields) =>
-    ["setup", "steps"].flatMap((key) =>
+  hostsIn: (fields) => [
+    ...["setup", "steps"].flatMap((key) =>
       ((fields[key] ?? []) as readonly Step[]).flatMap(({ request }, i) => findHosts(request, [key, i, "request"])),
     ),
+    ...[parseDatabaseUrl(fields["database"] as string | undefined) ?? []]
+      .flat()
+      .map((url) => ({ path: ["database"], host: url.hostname })),
+  ],
   hasSetup: ({ setup }) => setup !== undefined,
   endsItself: ({ rounds }) => rounds !== undefined,
   settling: { key: "settle", usual: SETTLE_MS * 1_000 },

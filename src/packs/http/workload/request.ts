@@ -11,6 +11,7 @@ import { requireMachine } from "../wire.ts";
 import { createJsonBody, fillBody } from "./body.ts";
 import type { CookieJar } from "./cookie-jar.ts";
 import { findUnequalPart } from "./equals.ts";
+import { sendFilledStatement, SQL_METHOD } from "./sql-step.ts";
 import { isStatuses, splitRequest, WAIT_MAX_MS, type Repeatable, type RequestSpec, type Statuses } from "./steps.ts";
 import { formatPath, parseHttpUrl, UserAgent, type OutgoingRequest, type Result } from "./user-agent.ts";
 
@@ -125,6 +126,8 @@ export class Requester {
     const timeoutMs = parseMilliseconds(spec.timeout, TIMEOUT_MS);
     if (attempt === 1) this.#startedAtMs = this.#env.clock.monotonic();
     listener.onStart(attempt);
+    if (request.method === SQL_METHOD)
+      return sendFilledStatement(this.#env, request, (result) => listener.onResult(result, attempt, true));
     this.#agent.fetch(request, { timeoutMs, cookies, isFinal: (status) => isExpected(spec, status) }, (result) => {
       const isLast =
         spec.until === undefined

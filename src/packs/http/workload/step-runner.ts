@@ -7,6 +7,7 @@ import { createUuid, fillText, fillValue, sortedEntries, type Scope } from "../v
 import { createCall, describeMissingPath, isSuccess, markAsRetry, OperationJudge } from "./operations.ts";
 import { describeResult, fillRequest, Requester, type FilledRequest } from "./request.ts";
 import type { KeptNames, Users } from "./session.ts";
+import { fillStatement, parseDatabaseUrl } from "./sql-step.ts";
 import type { Step } from "./steps.ts";
 import type { Result } from "./user-agent.ts";
 import type { Random } from "../../../system/ports/random.ts";
@@ -41,11 +42,13 @@ export class StepRunner {
   hasConnected = false;
   readonly #env: NodeEnv;
   readonly #target: URL | undefined;
+  readonly #database: URL | undefined;
   readonly #requester: Requester;
   readonly #judges = new Map<Step, OperationJudge>();
 
   /** @param turn  Index of the node of a group that its first connection goes to. */
-  constructor(env: NodeEnv, target: URL | undefined, turn: number) {
+  constructor(env: NodeEnv, target: URL | undefined, turn: number, database?: string) {
+    this.#database = parseDatabaseUrl(database);
     this.#env = env;
     this.#target = target;
     this.#requester = new Requester(env, turn);
@@ -57,7 +60,10 @@ export class StepRunner {
     const drawn = sortedEntries(step.keep ?? {}).filter(([, value]) => !isPath(value));
     for (const [name, value] of drawn.map(([key, part]) => [key, fillValue(part, scope)] as const))
       names.set(name, value);
-    const request = fillRequest(step, this.#target, scope);
+    const request =
+      step.sql === undefined
+        ? fillRequest(step, this.#target, scope)
+        : fillStatement(step, this.#database as URL, scope);
     if (typeof request === "string") return onEnd({ type: "unusable", reason: request });
     const judge = this.#judges.get(step) ?? new OperationJudge(step);
     this.#judges.set(step, judge);

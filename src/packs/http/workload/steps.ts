@@ -22,6 +22,7 @@ import {
 } from "../values.ts";
 import { FILE_KEYS, isFile } from "./body.ts";
 import { isPartPath } from "./equals.ts";
+import { parseDatabaseUrl, toStep } from "./sql-step.ts";
 import { listKeptNames } from "./step-names.ts";
 import { parseHttpUrl } from "./user-agent.ts";
 import { COLLISIONS } from "./collisions.ts";
@@ -30,6 +31,7 @@ export const METHODS = ["GET", "POST", "PUT", "PATCH", "DELETE", "HEAD", "OPTION
 const BUILT_IN_NAMES = ["client", "n", "uuid", "key"];
 const SETUP_NAMES = ["uuid", "key"];
 const REQUEST_TEXT = 'a method and a path, such as "POST /orders"';
+const DATABASE_TEXT = "the address of a node with PostgreSQL, such as postgres://postgres@db/shop";
 const UNTIL_TEXT = "a status, such as 200, or values by their paths, such as { json.state: done }";
 /** Longest wait of a step with `until`. The run waits two minutes for a round that began in time. */
 export const WAIT_MAX_MS = 100_000;
@@ -102,12 +104,19 @@ const stepSchema = z.strictObject(
   { error: "a step, such as { request: GET /health }" },
 );
 
+const writtenSchema = stepSchema.extend({
+  request: requestFields.request.optional(),
+  sql: z.string().min(1).optional().describe("In place of `request`: a statement for the workload's `database`."),
+});
+
 export type RequestSpec = z.infer<z.ZodObject<typeof requestFields>>;
-export type Step = z.infer<typeof stepSchema>;
+/** A step with its name. One with `sql` receives it from `toStep`. */
+export type Step = z.infer<typeof stepSchema> & Pick<WrittenStep, "sql">;
+export type WrittenStep = z.infer<typeof writtenSchema>;
 export type Repeatable = RequestSpec & Pick<Step, "until" | "within">;
 export type Statuses = z.infer<typeof statusesSchema>;
 
-const stepsSchema = z.array(stepSchema, { error: "a list of steps, such as [{ request: GET /health }]" }).min(1);
+const stepsSchema = z.array(writtenSchema, { error: "a list of steps, such as [{ request: GET /health }]" }).min(1);
 
 export const workloadFields = z
   .strictObject({
@@ -115,6 +124,12 @@ export const workloadFields = z
       .optional()
       .describe("Requests that are sent once, before any round. All clients get their kept names and their cookies."),
     steps: stepsSchema.describe("Requests of one round, in order."),
+    database: z
+      .string()
+      .refine((text) => parseDatabaseUrl(text) !== undefined, { error: DATABASE_TEXT })
+      .optional()
+      .describe("The PostgreSQL for steps with `sql`, such as postgres://postgres@db/shop."),
+    keepGoing: z.boolean().optional().describe("A step that fails does not end its round."),
     rounds: z.int().min(1).max(1_000_000).optional().describe("Number of rounds after which each client ends."),
     collide: z
       .enum(COLLISIONS)
@@ -127,8 +142,10 @@ export const workloadFields = z
       .optional()
       .describe("Time after a fault in which `expect` still ignores a 5xx or a missing answer. Default 5s."),
   })
-  .superRefine(({ setup = [], steps }, context) => {
+  .superRefine(({ setup = [], steps, database }, context) => {
     const report = reportTo(context);
+    if (database === undefined && [...setup, ...steps].some(({ sql }) => sql !== undefined))
+      report(["database"], DATABASE_TEXT);
     validateSteps(setup, SETUP_NAMES, (path, expected) => report(["setup", ...path], expected));
     const names = [...new Set([...BUILT_IN_NAMES, ...listKeptNames(setup)])];
     validateSteps(steps, names, (path, expected) => report(["steps", ...path], expected));
@@ -181,9 +198,10 @@ export function findHosts(request: unknown, path: Path): NamedHost[] {
   return host === undefined || host.includes("{") ? [] : [{ path, host }];
 }
 
-function validateSteps(steps: readonly Step[], known: readonly string[], reportAll: Report): void {
+function validateSteps(steps: readonly WrittenStep[], known: readonly string[], reportAll: Report): void {
   const list = [...known];
-  steps.forEach((step, i) => {
+  steps.forEach((written, i) => {
+    const step = toStep(written);
     const report: Report = (path, expected) => reportAll([i, ...path], expected);
     const kept = Object.entries(step.keep ?? {});
     const drawn = kept.filter(([, value]) => !isPath(value));
@@ -195,11 +213,18 @@ function validateSteps(steps: readonly Step[], known: readonly string[], reportA
       for (const [name] of entries) if (!list.includes(name)) list.push(name);
     };
     add(drawn);
-    validateRequest(step, { list }, report);
+    if (written.sql !== undefined) validateStatement(written, { list }, report);
+    else if (written.request === undefined) report(["request"], REQUEST_TEXT);
+    else validateRequest(step, { list }, report);
     validateWaiting(step, report);
     validateHistory(step, { list }, report);
     add(kept);
   });
+}
+
+function validateStatement(step: WrittenStep, names: Names, report: Report): void {
+  for (const key of Object.keys(step)) if (key !== "sql" && key !== "keep") report([key], "only keep beside sql");
+  validateValue(step.sql, ["sql"], names, report);
 }
 
 function validatePaths(keys: readonly string[], key: string, report: Report): void {

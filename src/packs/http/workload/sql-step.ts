@@ -1,0 +1,75 @@
+// A step with `sql`: a statement by which a test prepares or reads the database. Its rows are the JSON of its answer.
+import type { NodeEnv, NodeId } from "../../../system/ports/node.ts";
+import { truncate } from "../../../trace/decoder.ts";
+import { formatExactJson, parseExactNumber } from "../../../trace/exact-json.ts";
+import { DEFAULT_PORT } from "../../postgres/config.ts";
+import { decodeUtf8 } from "../../postgres/protocol/messages.ts";
+import type { QueryResult } from "../../postgres/protocol/simple-session.ts";
+import { sendStatement } from "../../postgres/send-statement.ts";
+import { Content } from "../content.ts";
+import { fillText, type Scope } from "../values.ts";
+import { encodeUtf8, requireMachine } from "../wire.ts";
+import type { OutgoingRequest, Result } from "./user-agent.ts";
+
+interface Written {
+  readonly request?: string | undefined;
+  readonly sql?: string | undefined;
+}
+
+export const SQL_METHOD = "SQL";
+/** Oids of the types that drivers read as numbers. */
+const INTEGER_TYPES = [21, 23];
+
+/** Gives a step with `sql` the name under which a run shows it. The name has no values, which may be secrets. */
+export function toStep<One extends Written>(written: One): One & { readonly request: string } {
+  const start = (written.sql ?? "").replace(/\s+/g, " ").replace(/ ?(['(]| (SET|WHERE|VALUES) ).*/i, "");
+  return written.request === undefined
+    ? { ...written, request: `${SQL_METHOD} ${truncate(start)}` }
+    : (written as One & { readonly request: string });
+}
+
+export function parseDatabaseUrl(text: string | undefined): URL | undefined {
+  return text !== undefined && /^postgres(ql)?:\/\/[^/]/.test(text) && URL.canParse(text) ? new URL(text) : undefined;
+}
+
+/** A kept value stands between the quotes of a literal. */
+export function fillStatement(
+  { sql = "", request = "" }: Written,
+  url: URL,
+  scope: Scope,
+): OutgoingRequest & { readonly json: undefined } {
+  const body = fillText(sql, scope, (text) => text.replaceAll("'", "''"));
+  return { method: SQL_METHOD, url, path: request.slice(SQL_METHOD.length + 1), headers: [], body, json: undefined };
+}
+
+/** The status is 200, or 409 if the server refuses the statement. */
+export function sendFilledStatement(
+  env: NodeEnv,
+  { url, body }: OutgoingRequest,
+  onResult: (result: Result) => void,
+): void {
+  const startedAtMs = env.clock.monotonic();
+  const user = decodeURIComponent(url.username) || "postgres";
+  const id = requireMachine(env).resolveAll(url.hostname)[0] ?? (url.hostname as NodeId);
+  const target = {
+    id,
+    port: Number(url.port) || DEFAULT_PORT,
+    user,
+    database: decodeURIComponent(url.pathname.slice(1)) || user,
+  };
+  sendStatement(env, { ...target, sql: body ?? "" }, (result) => {
+    const { error } = result;
+    const common = { latencyMs: env.clock.monotonic() - startedAtMs, idleMs: 0, isRedirected: false };
+    if (error?.isFatal === true) return onResult({ ...common, error: error.message, mayHaveArrived: true });
+    const head = { status: error === undefined ? 200 : 409, headers: [] };
+    onResult({ ...common, answer: new Content(head, encodeUtf8(error?.message ?? formatRows(result))) });
+  });
+}
+
+function formatRows({ columns, rows }: QueryResult): string {
+  const toValue = (bytes: string | null | undefined, type: number): ReturnType<typeof parseExactNumber> =>
+    typeof bytes !== "string" ? null : INTEGER_TYPES.includes(type) ? parseExactNumber(bytes) : decodeUtf8(bytes);
+  return formatExactJson(
+    rows.map((row) => Object.fromEntries(columns.map(({ name, type }, i) => [name, toValue(row[i], type)]))),
+  );
+}

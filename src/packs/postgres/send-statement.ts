@@ -1,0 +1,50 @@
+// One statement from a simulated client, on a connection of its own.
+import { assert } from "../../system/ports/errors.ts";
+import type { NodeEnv, NodeId } from "../../system/ports/node.ts";
+import { SocketReader } from "../../system/ports/socket-reader.ts";
+import { SimpleSession, type QueryResult } from "./protocol/simple-session.ts";
+
+/** Time after which a statement that still waits, as for a lock, has failed. */
+const TIMEOUT_MS = 30_000;
+
+export interface StatementTarget {
+  readonly id: NodeId;
+  readonly port: number;
+  readonly user: string;
+  readonly database: string;
+}
+
+/** @param onEnd  Receives an error with the SQLSTATE 08006 if there was no answer. */
+export function sendStatement(
+  { machine, timers }: NodeEnv,
+  { sql, id, port, ...account }: StatementTarget & { readonly sql: string },
+  onEnd: (result: QueryResult) => void,
+): void {
+  assert(machine?.connect !== undefined, "a client runs on a simulated machine");
+  const socket = machine.connect(id, port);
+  assert(typeof socket !== "string", "a client's machine has a free port");
+  const session = new SimpleSession(account);
+  const timer = timers.create("sql", () =>
+    finish(`no answer within ${TIMEOUT_MS / 1_000} s; an open transaction may hold a lock`),
+  );
+  const finish = (reason?: string): void => {
+    session.close(reason);
+    timer.cancel();
+    socket.close();
+    onEnd(session.result);
+  };
+  const exchange = (bytes = ""): void => {
+    session.write(bytes);
+    if (session.isIdle) return finish();
+    const unsent = session.read(Infinity);
+    if (unsent !== "") socket.write(unsent);
+  };
+  session.query(sql);
+  timer.arm(TIMEOUT_MS);
+  new SocketReader(socket, {
+    onConnect: exchange,
+    onData: exchange,
+    onEnd: finish,
+    onFailure: (errno) => finish(`${errno} from ${id}`),
+  });
+}
