@@ -109,6 +109,7 @@ runs:
           !${{ inputs.working-directory }}/${{ inputs.reports }}/**/trace.bin
           !${{ inputs.working-directory }}/${{ inputs.reports }}/**/*.yaml
           !${{ inputs.working-directory }}/${{ inputs.reports }}/**/*.ts
+          !${{ inputs.working-directory }}/${{ inputs.reports }}/**/*.cjs
           !${{ inputs.working-directory }}/${{ inputs.reports }}/**/*.tmp
         if-no-files-found: ignore
     - if: ${{ always() && steps.run.outputs.artifact != '' && inputs.upload-unmasked == 'true' }}

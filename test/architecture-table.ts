@@ -116,11 +116,13 @@ export const ROOMS: readonly Room[] = [
     mayImport: ["lab/secrets", "lab/run", "lab/catalog", "lab/pack", "lab/scenario", "sim/faults", KERNEL, TRACE],
   },
   { room: "lab/stack", mayImport: [PORTS, TRACE, "sim", "sim/faults", LOADER, "lab/scenario", "lab/checkers"] },
-  { room: "lab/run", mayImport: [PORTS, TRACE, ...SIM, "sim/faults", ...LAB_BELOW_RUN, "lab/stack"] },
+  { room: "lab/serial", mayImport: [PORTS, TRACE, "sim", "sim/faults", "lab/scenario", "lab/pack", "lab/catalog"] },
+  { room: "lab/run", mayImport: [PORTS, TRACE, ...SIM, "sim/faults", ...LAB_BELOW_RUN, "lab/stack", "lab/serial"] },
   {
     room: "lab/search",
     mayImport: [
       "lab/run",
+      "lab/serial",
       "lab/secrets",
       "lab/plan",
       "lab/catalog",

@@ -16,6 +16,7 @@ import { formatExplanation } from "./explanation-lines.ts";
 import { formatPrinted } from "./failure-lines.ts";
 import { pc } from "./output.ts";
 import { whyLines } from "./why-lines.ts";
+import { formatComparison } from "./comparison-lines.ts";
 
 interface ConsoleReport {
   readonly result: RunResult;
@@ -126,6 +127,10 @@ export function formatProblems(given: ConsoleReport): string[] {
     if (violation === undefined) continue;
     const explanation = result.explanation?.rule.name === verdict.checker ? result.explanation : undefined;
     const headline = describeViolation(verdict, result);
+    if (violation.comparison !== undefined) {
+      lines.push(...formatComparison(violation.comparison, explanation), ...seeLines(report, violation));
+      continue;
+    }
     if (explanation !== undefined) lines.push(...formatExplanation(explanation), "");
     else if (!violation.message.startsWith(headline.replace(/…$/, "")))
       lines.push(`${pc.red("✗")} ${pc.bold(headline)}`);

@@ -20,6 +20,8 @@ import { writing } from "./reports-folder.ts";
 
 /** Limit on the failure signatures that are shrunk. */
 const FINDINGS_MAX = 5;
+/** The finding of a pair needs no shrinking. */
+const PAIR_FINDINGS_MAX = 20;
 
 export interface WrittenFinding extends SearchFinding {
   /** Absent without a report. */
@@ -52,6 +54,7 @@ export class Findings {
   /** Files are written one after another, so that a draft never replaces a later version. */
   #written: Promise<unknown> = Promise.resolve();
   #isSearching = true;
+  readonly #left = { shrunk: FINDINGS_MAX, pairs: PAIR_FINDINGS_MAX };
 
   constructor(options: FindingsOptions) {
     this.#options = options;
@@ -60,7 +63,8 @@ export class Findings {
   onRun({ drafts = [] }: RunEvent): void {
     for (const { failure, input } of drafts) {
       const { fingerprint, seed, headline, message } = failure;
-      if (this.#jobs.has(fingerprint) || this.#jobs.size >= FINDINGS_MAX || fingerprint === NON_DETERMINISTIC) continue;
+      if (this.#jobs.has(fingerprint) || fingerprint === NON_DETERMINISTIC) continue;
+      if (--this.#left[failure.recipe === undefined ? "shrunk" : "pairs"] < 0) continue;
       const name = this.#takeName(failure);
       const path = this.#saveDraft(failure, { ...input, name });
       const replay = path === undefined ? [] : [`  replay ${commandLine(`replay ${shellWord(path)}`)}`];
@@ -84,6 +88,7 @@ export class Findings {
     for (const finding of all) {
       if (finding?.files === undefined || findings.includes(finding)) continue;
       await rm(finding.files.scenario, { force: true });
+      if (finding.files.proof !== undefined) await rm(finding.files.proof, { force: true });
       await rm(finding.files.folder, { recursive: true, force: true });
     }
     return { findings, drafts: this.#drafts };
@@ -109,7 +114,7 @@ export class Findings {
     if (finding === undefined) return undefined;
     const origin = this.#findOrigin(failure);
     const written = output && (await this.#write(output.folder, () => writeFinding(finding, { ...output, origin })));
-    if (this.#isSearching) progress.say(describeShrunk({ ...finding, ...written }));
+    if (this.#isSearching && failure.recipe === undefined) progress.say(describeShrunk({ ...finding, ...written }));
     return { ...finding, ...written };
   }
 

@@ -26,10 +26,11 @@ import { SURVEY_SEED } from "../lab/plan/survey.ts";
 import type { FailureGroup } from "../lab/search/groups.ts";
 import { SEARCH_FAMILIES, type SearchFamily } from "../sim/faults/actions.ts";
 import { maskRun } from "../lab/secrets/find-secrets.ts";
+import { formatPairs } from "./pairs-report.ts";
 
 const SITES_SHOWN = 25;
 const SITE_WIDTH = 52;
-const GROUPS_SHOWN = 10;
+const GROUPS_SHOWN = 20;
 const REASONS_SHOWN = 5;
 const FAULTS_SHOWN = 6;
 /** Rules that every stack has. They know nothing of its data. */
@@ -44,7 +45,10 @@ export function exploreReport(report: ReportedSweep): string {
       const tally = tallies[i];
       if (tally === undefined || tally.runs === 0) return [];
       const head = [formatHead(scenario, tally), ...formatRules(tally), ...formatUndecided(report, i)];
-      return groups.length > 0 ? [head] : [head, formatCoverage(listCoverage(scenario, tally)), formatAdvice(tally)];
+      const pairs = formatPairs(scenario, tally, groups.length === 0);
+      const hasFaults = tally.runs > (scenario.list?.batches.length ?? 0);
+      if (groups.length > 0 || !hasFaults) return [head, pairs];
+      return [head, pairs, formatCoverage(listCoverage(scenario, tally)), formatAdvice(tally)];
     }),
     ...groups.slice(0, GROUPS_SHOWN).map((group, i) => formatFinding(report, group, i + 1)),
     formatSecondary(report),
@@ -181,6 +185,7 @@ function formatShrunk({ input, run, files, faultsBefore, runs, isMinimal }: Writ
     ...formatProblems(run).map((line) => `  ${line}`),
     "",
     ...(files === undefined ? [] : [`  scenario ${files.scenario}`, `  report   ${html ?? ""}`]),
+    ...(files?.proof === undefined ? [] : [`  for real node ${files.proof} URL`]),
   ];
 }
 

@@ -8,11 +8,16 @@ import { Findings } from "./explore-findings.ts";
 import type { EXPLORE, FlagsOf } from "./flags.ts";
 import { pc, stderr } from "./output.ts";
 import { runMany } from "./many-runs.ts";
+import { describeBrokenList, findListSurvey, listPairSeeds } from "../lab/search/pairs/pair-seeds.ts";
+import { findListRules, findListWorkload, hasComparedStep } from "../lab/scenario/check-list-rules.ts";
+import { listedRules } from "../lab/catalog/lookups.ts";
 
 const RUNS = 100;
 const SHRINK_MS = 120_000;
 /** Runs of a scenario that fails without faults: that failure hides what faults would show. */
 const RUNS_OF_BROKEN = 10;
+/** Runs after the pairs, if no rule is about the data: faults can then show only crashes and wrong statuses. */
+const RUNS_WITHOUT_RULES = 20;
 /** Seeds of a search that only its time limits. */
 const RUNS_MAX = 1_000_000;
 
@@ -24,8 +29,13 @@ export function run(flags: FlagsOf<typeof EXPLORE>): Promise<number> {
     async choose(scenarios, _settings, last) {
       const refusal = await surveyAll(scenarios);
       if (refusal !== 0) return refusal;
-      const seeds = last?.seeds ?? flags.seeds ?? (await chooseSeeds(scenarios, flags.runs, flags.for !== undefined));
-      return { scenarios, seeds, plans: "search" };
+      const given = last?.seeds ?? flags.seeds;
+      if (given !== undefined) return { scenarios, seeds: given, plans: "search" };
+      const pairs = listPairSeeds(await Promise.all(scenarios.map(findListSurvey)));
+      const others = flags.runs === 0 ? [] : [await chooseSeeds(scenarios, flags.runs, flags.for !== undefined)];
+      if (pairs.length + others.length > 0) return { scenarios, seeds: [...pairs, ...others].join(), plans: "search" };
+      stderr.write(`${pc.yellow("?")} With --runs 0 only pairs of requests are tried, and there are none.\n`);
+      return 3;
     },
   });
 }
@@ -41,7 +51,7 @@ async function chooseSeeds(
   const upTo = (last: number): string => (broken === 0 ? `1..${last}` : `${SURVEY_SEED},1..${Math.max(1, last - 1)}`);
   if (runs !== undefined) return upTo(Math.ceil(runs / scenarios.length));
   if (isTimed) return upTo(RUNS_MAX);
-  if (broken < scenarios.length) return upTo(RUNS);
+  if (broken < scenarios.length) return upTo(scenarios.every(hasOnlyListRules) ? RUNS_WITHOUT_RULES : RUNS);
   stderr.write(
     pc.dim(
       `A run without generated faults fails, so the search ends after ${RUNS_OF_BROKEN} runs. For more, pass --runs.\n`,
@@ -50,10 +60,21 @@ async function chooseSeeds(
   return upTo(RUNS_OF_BROKEN);
 }
 
+function hasOnlyListRules({ scenario }: LoadedScenario): boolean {
+  const rules = findListRules(scenario);
+  const others = listedRules(scenario).filter((name) => name !== "all" && !Object.hasOwn(rules, name));
+  return Object.keys(rules).length > 0 && others.length + scenario.finally.length === 0;
+}
+
 /** Runs each scenario without faults. @returns the exit code, if one of them cannot be searched; otherwise 0. */
 async function surveyAll(scenarios: readonly LoadedScenario[]): Promise<number> {
   for (const loaded of scenarios) {
     const { name } = loaded.scenario;
+    const list = await findListSurvey(loaded);
+    if (typeof list === "string") {
+      stderr.write(`${pc.yellow("?")} ${list}\n  Expected ${describeBrokenList(list).expected}.\n`);
+      return 3;
+    }
     const surveyed = await surveyScenario(loaded);
     const obstacle = findObstacle(loaded, surveyed);
     if (obstacle !== undefined) {
@@ -65,6 +86,8 @@ async function surveyAll(scenarios: readonly LoadedScenario[]): Promise<number> 
       const share = `Start-up took ${Math.round(100 * surveyed.startUpShare)} % of the first run of ${name}.`;
       stderr.write(pc.dim(`${share} Add "snapshot: true" to run its set-up and migrations only once.\n`));
     }
+    if (list === undefined && findListWorkload(loaded.scenario) >= 0 && !hasComparedStep(loaded.scenario))
+      stderr.write(pc.dim(`To find races in ${name} without writing a rule, add serializable to its checks.\n`));
     if (withoutWrittenFaults(loaded) !== loaded)
       stderr.write(
         pc.dim(`Generated faults replace the faults and expectations of ${name}. To keep them, add "explore: {}".\n`),

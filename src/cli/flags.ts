@@ -158,8 +158,8 @@ export const EXPLORE = table({
     type: "string",
     requiresArg: true,
     conflicts: "seeds",
-    coerce: (given: unknown): number => wholeNumber("--runs", given),
-    describe: "number of runs, shared among the scenarios [100 for each]",
+    coerce: (given: unknown): number => (given === "0" ? 0 : wholeNumber("--runs", given)),
+    describe: "number of runs after the pairs, shared among the scenarios [100 for each]",
   },
   for: {
     type: "string",

@@ -41,7 +41,7 @@ export async function writeSweep(told: ReportedSweep, files: SweepFiles): Promis
   const names = folderNames(scenarios);
   const quickest = [...new Set(result.groups.slice(0, WRITTEN_RUNS).map((group) => findQuickest(result, group)))];
   // A search has written its own, shrunk runs.
-  const shown = isCut || told.findings !== undefined ? [] : quickest;
+  const shown = isCut || told.findings !== undefined ? [] : quickest.filter(({ recipe }) => recipe === undefined);
   if (!isCut) {
     if (isWhole(result)) {
       await rm(journalIn(directory), { force: true });

@@ -22,6 +22,16 @@ export { type Draft, type Drafted, type IncidentDrawing, lasting } from "../lab/
 export type { Chapter, FinalConfig, FinalKind, Narrator, NoteWriter } from "../lab/pack/pack.ts";
 export type { ComponentRow, Headline, HeadlineFacts } from "../lab/pack/page.ts";
 export { onState, onStates } from "../lab/pack/probe.ts";
+export type {
+  ListAnswer,
+  ListPlayer,
+  ListStep,
+  PinnedRound,
+  RequestList,
+  SendOptions,
+  StepFacts,
+} from "../lab/pack/request-list.ts";
+export type { Store, StoreDump, StoredItem } from "../lab/pack/store.ts";
 export { type Incident, type Line, StoryLog } from "../lab/pack/story-log.ts";
 export { writeGaps, writeOverlaps } from "../lab/report/model/write-row.ts";
 export type { Column } from "../lab/report/packed/columns.ts";
@@ -30,6 +40,7 @@ export type { NamedHost } from "../lab/scenario/check-stack.ts";
 export type { KnownStates } from "../lab/scenario/check-states.ts";
 export { plainSchema } from "../lab/scenario/config-schema.ts";
 export { decodeText } from "../lab/scenario/decode-text.ts";
+export { findComparedStep, interruptFields, overlapFields } from "../lab/scenario/list-rules.ts";
 export { type NodeList, isFinalId, resolveNodes } from "../lab/scenario/nodes.ts";
 export type { Cluster } from "../sim/cluster.ts";
 export type { AnyFunction } from "../sim/drivers.ts";
@@ -46,7 +57,7 @@ export type { DiskNow } from "../system/ports/disk.ts";
 export { ProcessExit, assert } from "../system/ports/errors.ts";
 export type { HealthLevel } from "../system/ports/split-brain.ts";
 export { OptionalTls, encodeHello, readHello } from "../system/ports/tls-hello.ts";
-export { type CallDetails, type CallSecret, type Fate, maskIds } from "../trace/calls/call.ts";
+export { type CallDetails, type CallSecret, type Fate, type Footprint, maskIds } from "../trace/calls/call.ts";
 export { describeStatus } from "../trace/calls/http-status.ts";
 export { findIds } from "../trace/calls/overlap.ts";
 export { groupByCluster } from "../trace/clusters.ts";

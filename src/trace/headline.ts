@@ -25,6 +25,7 @@ export function describeViolation(
 ): string {
   const { violation, headline, checker } = verdict;
   if (violation === undefined || isBare) return headline ?? `The rule "${truncate(verdict.title, 70)}" was broken`;
+  if (violation.comparison !== undefined) return maskSecrets(violation.comparison.headline);
   const [node = ""] = violation.nodes;
   const program = nodes.find(({ id }) => id === node)?.program ?? node;
   const own = findOwnWords(checker, violation, program) ?? headline ?? firstClauses(violation.message);

@@ -1,3 +1,4 @@
+import type { OutcomeComparison } from "./comparison.ts";
 import type { Fields } from "./plain.ts";
 import type { Micros, RecordId } from "./record.ts";
 
@@ -23,6 +24,8 @@ export interface Violation {
   readonly facts?: Fields;
   /** The last output of its nodes, in the order of the run. The run adds it; absent if they printed nothing. */
   readonly lines?: readonly PrintedLine[];
+  /** Of `serializable` and `atomic`: this outcome beside those that are allowed. */
+  readonly comparison?: OutcomeComparison;
 }
 
 /** A line of a program's stdout or stderr. */

@@ -86,6 +86,7 @@ jobs:
             !reports/**/trace.bin
             !reports/**/*.yaml
             !reports/**/*.ts
+            !reports/**/*.cjs
             !reports/**/*.tmp
           if-no-files-found: ignore
 `;

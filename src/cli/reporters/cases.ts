@@ -9,6 +9,7 @@ import { verdictsOf } from "../../lab/scenario/check-schema.ts";
 import { formatExplanation } from "../explanation-lines.ts";
 import { formatPrinted, formatStory } from "../failure-lines.ts";
 import type { ReportedRun } from "./reporter.ts";
+import { formatComparison } from "../comparison-lines.ts";
 
 /** One thing a run was judged by. Every run of a scenario has the same ones, so that CI can follow each from build to build. */
 export interface Case {
@@ -136,8 +137,10 @@ function verdictCase(verdict: Verdict, { checks, result }: { checks: unknown; re
       const message = isOwn ? headline : headline === verdict.headline ? `${headline}: ${full}` : full;
       const { stack = [], place } = (violation === undefined ? undefined : findError(result, violation)) ?? {};
       const explanation = result.explanation?.rule.name === checker ? result.explanation : undefined;
-      const explained =
-        explanation === undefined ? [] : [...formatExplanation(explanation).map(stripVTControlCharacters), ""];
+      const shown = violation?.comparison
+        ? formatComparison(violation.comparison, explanation)
+        : explanation && formatExplanation(explanation);
+      const explained = shown === undefined ? [] : [...shown.map(stripVTControlCharacters), ""];
       const details = [...explained, ...(isOwn ? [full] : []), ...stack, ...seen, `rule ${rule}`];
       return {
         ...base,

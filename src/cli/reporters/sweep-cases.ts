@@ -1,9 +1,11 @@
+import { stripVTControlCharacters } from "node:util";
 import { findQuickest, scenarioAt, groupUndecided } from "../../lab/search/sweep/result.ts";
 import { EMPTY_STATISTICS, sortRows, type RunStatistics } from "../../lab/search/sweep/statistics.ts";
 import { replayOf, type ReportedSweep, describeUndecided } from "../sweep-report.ts";
 import { CASE_NAMES, PASSED, type Case, type Suite } from "./cases.ts";
 import { isMostlyUndecided } from "../../lab/search/sites/coverage.ts";
 import { isInGroup, type FailureGroup } from "../../lab/search/groups.ts";
+import { formatProblems } from "../console-report.ts";
 
 /** One suite for each scenario of a sweep. */
 export function createSweepSuites(told: ReportedSweep): Suite[] {
@@ -145,8 +147,12 @@ class Ways {
   details(groups: readonly FailureGroup[]): string[] {
     return groups.flatMap((group) => {
       const failure = findQuickest(this.#told.result, group);
+      const finding = this.#told.findings?.find((one) => one.failure.fingerprint === group.fingerprint);
+      const compared =
+        finding?.failure.recipe === undefined ? [] : formatProblems(finding.run).map(stripVTControlCharacters);
       return [
         group.message,
+        ...compared,
         `${plural(group.count, "run")}, first seed ${group.first}, quickest seed ${group.quickest}, ${group.fingerprint}`,
         `digest ${failure.digest}`,
         `replay ${replayOf(this.#told, failure)}`,

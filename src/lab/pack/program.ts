@@ -1,8 +1,9 @@
 import { z } from "zod";
-import type { Program } from "../../system/ports/node.ts";
+import type { Program, RunningProgram } from "../../system/ports/node.ts";
 import type { RefusedFaults } from "../scenario/check-refusals.ts";
 import type { KnownStates } from "../scenario/check-states.ts";
 import type { PathSetting } from "../scenario/run-files.ts";
+import type { Store } from "./store.ts";
 
 /** Any program. It checks its configuration itself, or the schema registered with it does. */
 export type AnyProgram = Program<never>;
@@ -31,6 +32,8 @@ export interface ProgramDefinition {
   readonly atEnd?: (config: Readonly<Record<string, unknown>>) => "recovers" | "forgets" | "is-outside";
   /** Settings that name files, relative to the scenario file. */
   readonly paths?: PathSetting;
+  /** Returns the data of a running server, for `serializable` and `atomic`. It receives what the program's `start` returned. */
+  readonly openStore?: (running: RunningProgram) => Store;
   /** Returns name and version of the installed software that it runs with these settings, such as a database server. */
   readonly findSoftware?: (config: unknown) => Promise<string>;
   /**

@@ -5,6 +5,7 @@ import type { HistoryKind } from "../checkers/history/client-calls.ts";
 import type { KnownFields } from "../scenario/check-stack.ts";
 import type { KnownStates } from "../scenario/check-states.ts";
 import type { Plain } from "../../trace/plain.ts";
+import type { RequestList } from "./request-list.ts";
 
 /** Settings of every client of a workload, beside the workload's own. Times are integer ms from its start. */
 export interface ClientConfig {
@@ -67,6 +68,8 @@ export interface Workload {
     /** For an entry whose clients collide, returns the keys that send the same requests one after another. */
     inTurn(fields: Readonly<Record<string, unknown>>): Readonly<Record<string, Plain>> | undefined;
   };
+  /** Loads its round as a list of requests, for `serializable` and `atomic`. */
+  readonly loadList?: () => Promise<RequestList>;
   /** True if its clients begin nothing before their last operation is answered. */
   readonly waits?: boolean;
 }

@@ -26,6 +26,8 @@ import { loadMachines } from "./machines.ts";
 import { Stack } from "../stack/stack.ts";
 import { createNodeNames } from "../scenario/check-calls.ts";
 import { callsView } from "../checkers/calls/calls-view.ts";
+import type { Script } from "../serial/stage.ts";
+import { hasComparedStep } from "../scenario/check-list-rules.ts";
 
 export interface AssembleOptions extends Omit<KernelOptions, "trace"> {
   readonly seed: string;
@@ -41,6 +43,8 @@ export interface AssembleOptions extends Omit<KernelOptions, "trace"> {
   readonly listeners?: readonly TraceListener[];
   /** @internal The stores from which the run starts. */
   readonly snapshot?: Snapshot | undefined;
+  /** @internal Replaces the round of the workload that has a list of requests. */
+  readonly script?: Script | undefined;
   /** @internal Called before the first event, by a search that adds faults during the run. */
   readonly steer?: (steering: Steering) => void;
 }
@@ -82,11 +86,16 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
   const { snapshot } = options;
   for (const [path, hash] of snapshot?.files ?? []) files.add(path, hash);
   const written = await loadMachines(scenario, files);
-  const machines = snapshot === undefined ? written : withoutSetUp(written, snapshot);
+  const started = snapshot === undefined ? written : withoutSetUp(written, snapshot);
+  const { machines, stage } =
+    options.script === undefined && !hasComparedStep(scenario)
+      ? { machines: started, stage: undefined }
+      : await (await import("./compared/take-over.ts")).takeOver(scenario, started, options.script);
+  const mayAddFaults = options.steer !== undefined || (stage !== undefined && options.script?.endsRun !== true);
   const { specs, nodes, devices } = machines;
   const list = resolveNodes(scenario);
   const facts = scenario.faults.map((fault) => faultFacts(fault, catalog));
-  const request = checkerRequest(scenario, machines, { faults: facts, mayAddFaults: options.steer !== undefined });
+  const request = checkerRequest(scenario, machines, { faults: facts, mayAddFaults });
   const checkers = new CheckerSet({
     ...request,
     isKept: options.keepTrace ?? false,
@@ -137,9 +146,10 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
   const { faults } = stack;
   const addFault: FaultRun["add"] = (spec) => {
     facts.push(faultFacts(spec, catalog));
-    faults.add(spec);
+    return faults.add(spec);
   };
   options.steer?.({ cluster, faults, addFault });
+  stage?.connect({ cluster, faults, addFault });
   return {
     kernel,
     trace,

@@ -20,6 +20,9 @@ import { noFailedExit } from "../checkers/stack/no-failed-exit.ts";
 import { clientsSucceed } from "../checkers/stack/clients-succeed.ts";
 import { finallyHolds } from "../checkers/stack/finally-holds.ts";
 import type { Machines } from "./machines.ts";
+import { findListRules } from "../scenario/check-list-rules.ts";
+import { LIST_RULES, type ListRuleName } from "../scenario/list-rules.ts";
+import type { Verdict } from "../../trace/verdict.ts";
 
 type Request = ConstructorParameters<typeof CheckerSet>[0];
 
@@ -42,7 +45,7 @@ export function checkerRequest(
     scenario.nodes.map(({ program }) => [program, findDefinition(scenario, program)?.records ?? []]),
   );
   return {
-    checks: listedRules(scenario),
+    checks: listedRules(scenario).filter((name) => !Object.hasOwn(findListRules(scenario), name)),
     catalogue: [...known, ...own, ...stateCheckers(scenario), ...onceCheckers(scenario)],
     // Requirements on programs say nothing after a program died.
     always: [noUncaughtException, noFailedExit, clientsSucceed, finallyHolds],
@@ -69,6 +72,19 @@ export function checkerRequest(
       network: { latencyUsHigh: highLatency(scenario.network.latency), lossPpm: scenario.network.loss },
     },
   };
+}
+
+/** The verdicts of `serializable` and `atomic` in a run that is compared with no other. */
+export function listUnjudgedRules(scenario: Scenario): Verdict[] {
+  const reason = "one run cannot judge it; faultline explore does";
+  return (Object.keys(findListRules(scenario)) as ListRuleName[]).map((checker) => ({
+    checker,
+    invariant: "",
+    ...LIST_RULES[checker],
+    verdict: "not-exercised",
+    judged: 0,
+    reason,
+  }));
 }
 
 /** Keys of the states that the programs of a scenario declare, or that `observe` reads from their output. */

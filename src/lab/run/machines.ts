@@ -27,7 +27,7 @@ import { programOfFile, withLoadListener, type RunFiles } from "./files-of-run.t
 type Config = Readonly<Record<string, PlainConfig>>;
 
 /** Number of keys of a workload without `keys`. */
-const KEYS = 10;
+export const KEYS = 10;
 
 export interface Machines extends StackPlan {
   readonly specs: readonly NodeSpec[];

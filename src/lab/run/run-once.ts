@@ -3,8 +3,6 @@ import type { Fields, Plain } from "../../trace/plain.ts";
 import { ALWAYS_JUDGED } from "../../trace/findings.ts";
 import { RECORD_KINDS } from "../../trace/record.ts";
 import { RESULT_VERSION, type RunResult } from "../../trace/result.ts";
-import type { TraceListener } from "../../trace/listeners.ts";
-import type { Trace } from "../../trace/trace.ts";
 import type { LoadedScenario } from "../scenario/model.ts";
 import { ScenarioError } from "../scenario/problems.ts";
 import { maskFindings } from "../secrets/mask-result.ts";
@@ -17,31 +15,11 @@ import { errorOutcomes } from "./program-errors.ts";
 import { explainMissingCalls } from "./missing-calls.ts";
 import { noFailedExit } from "../checkers/stack/no-failed-exit.ts";
 import { toolVersion } from "./tool-version.ts";
+import { hasComparedStep } from "../scenario/check-list-rules.ts";
+import { listUnjudgedRules } from "./checks.ts";
+import type { FinishedRun, RunOptions } from "./run-options.ts";
 
-export interface RunOptions extends Omit<AssembleOptions, "listeners"> {
-  /** Receive records beside the run's own rules. A function is called again for each start of the run. */
-  readonly listeners?: readonly TraceListener[] | (() => readonly TraceListener[]);
-  /** Ends the run early, with a partial result. Its reason is the exit code, 130 or 143. */
-  readonly signal?: AbortSignal;
-  /** Ends the run as not decided shortly before the heap is full. */
-  readonly guardsMemory?: boolean;
-  /** Called at the end with everything that programs threw, or rejected without a handler. */
-  readonly onErrors?: (errors: readonly ProgramError[]) => void;
-  /** The earlier name of `timeoutFactor`. */
-  readonly patience?: number;
-  /** The earlier name of `batchEvents`. */
-  readonly sliceEvents?: number;
-  /** The earlier name of `betweenBatches`. */
-  readonly betweenSlices?: () => Promise<void>;
-  /** The earlier name of `onNonDeterministicCall`. */
-  readonly onEscape?: NonNullable<AssembleOptions["onNonDeterministicCall"]>;
-}
-
-export interface FinishedRun {
-  readonly result: RunResult;
-  /** Present with `keepTrace`, unless there were more records than `keptMax`. */
-  readonly trace?: Trace;
-}
+export type { FinishedRun, RunOptions };
 
 /** Limit on the attempts of a run that the machine starves. */
 const ATTEMPTS = 3;
@@ -57,6 +35,13 @@ const TIMEOUT_GROWTH = 4;
  * @throws {ScenarioError} for a pattern that never ends on a printed line, or a snapshot that breaks the scenario. Other errors during the run are in the result.
  */
 export async function runOnce(loaded: LoadedScenario, options: RunOptions): Promise<FinishedRun> {
+  const isCompared =
+    options.script === undefined && options.skipsReferences !== true && hasComparedStep(loaded.scenario);
+  if (!isCompared) return runFromStart(loaded, options);
+  return (await import("./compared/run-compared.ts")).runCompared(loaded, options, runFromStart);
+}
+
+async function runFromStart(loaded: LoadedScenario, options: RunOptions): Promise<FinishedRun> {
   // A diagnostic run reports the calls of all programs, also those of the set-up.
   const isDiagnostic = (options.onNonDeterministicCall ?? options.onEscape) !== undefined;
   if (loaded.scenario.snapshot !== true || isDiagnostic) return runWithRetries(loaded, options);
@@ -174,6 +159,7 @@ interface Ending {
 function finish(run: AssembledRun, loaded: LoadedScenario, ending: Ending): RunResult {
   const endTime = run.kernel.now;
   const verdicts = run.checkers.finish(endTime).map((verdict) => run.printed.quote(run.limits.excuseVerdict(verdict)));
+  const unjudged = listUnjudgedRules(loaded.scenario);
   const expects = run.expects.finish(endTime).map((judged) => run.limits.excuseExpect(judged));
   const { faults, notes: gone } = explainMissingCalls(loaded.scenario, run.faults.outcomes());
   const errors = errorOutcomes(run.cluster.errors);
@@ -213,7 +199,7 @@ function finish(run: AssembledRun, loaded: LoadedScenario, ending: Ending): RunR
     nodes: run.nodes,
     ...(run.files.isEmpty ? {} : { files: run.files.all }),
     faults,
-    verdicts,
+    verdicts: [...verdicts, ...unjudged],
     expects: expects.map((judged) => judged.outcome),
     ...(errors.length === 0 ? {} : { errors }),
     ...(unproven.length === 0 ? {} : { unproven }),

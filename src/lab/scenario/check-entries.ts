@@ -6,6 +6,7 @@ import { AT_MOST_ONCE, ONCE_SUBJECT } from "./once-schema.ts";
 import { valueAt, type Path, type Problem } from "./problems.ts";
 import { isStateRuleKind, parseRuleText, STATE_RULES } from "./state-rule-schema.ts";
 import { checkName } from "./unknown-name.ts";
+import { isListRule, LIST_RULES } from "./list-rules.ts";
 
 /** Checkers, each with the bound that `checks` may set. */
 type KnownChecks = ReadonlyMap<string, BoundKind>;
@@ -31,6 +32,8 @@ function checkEntry(name: string, options: object, path: Path, known: KnownCheck
     return [
       { code: "SCENARIO_RULE", path, message: `"${name}" does not say what happens once.`, expected: ONCE_SUBJECT },
     ];
+  if (isListRule(name) && !known.has(name))
+    return "bound" in options ? checkOptions(name, "none", { bound: options.bound }, path) : [];
   const bound = name === "all" ? "none" : known.get(name);
   return bound === undefined
     ? checkName("check", name, namesOf(known), path)
@@ -53,7 +56,7 @@ export function withUnknownChecks(problems: readonly Problem[], known: KnownChec
 }
 
 function namesOf(known: KnownChecks): string[] {
-  return [...known.keys(), ...Object.keys(STATE_RULES), AT_MOST_ONCE];
+  return [...known.keys(), ...Object.keys(STATE_RULES), AT_MOST_ONCE, ...Object.keys(LIST_RULES)];
 }
 
 /** Bound that `checks` accepts for a rule: a duration, a count, or either if the rule does not say. */

@@ -12,6 +12,7 @@ import {
   type StateRuleKind,
   type WrittenStateRule,
 } from "./state-rule-schema.ts";
+import { LIST_RULES, listRuleFields, type ListRuleName, type ListRuleOptions } from "./list-rules.ts";
 
 const optionsSchema = z.strictObject({
   bound: z
@@ -24,9 +25,11 @@ type Options = z.input<typeof optionsSchema>;
 
 /** Rules by their names, each with its options; those about states with their arguments. */
 type EntryInput = { readonly [Kind in StateRuleKind]?: StateRuleInput } & {
-  readonly [checker: string]: Options | OnceRuleInput | StateRuleInput | undefined;
+  readonly [checker: string]: Options | OnceRuleInput | ListRuleOptions | StateRuleInput | undefined;
 };
-type Entry = Readonly<Record<string, { readonly bound?: Micros | undefined } | WrittenStateRule | OnceRule>>;
+type Entry = Readonly<
+  Record<string, ({ readonly bound?: Micros | undefined } & ListRuleOptions) | WrittenStateRule | OnceRule>
+>;
 
 /** Without its own keys, the name means a project's rule that is called so. */
 const onceSchema = optionsSchema
@@ -38,10 +41,14 @@ const onceSchema = optionsSchema
   })
   .describe(ONCE_ABOUT);
 
+const listRuleSchema = (name: ListRuleName): z.ZodType =>
+  optionsSchema.extend(listRuleFields).optional().describe(LIST_RULES[name].rule);
+
 const kinds = Object.keys(STATE_RULES) as StateRuleKind[];
 const entrySchema = z
   .object(Object.fromEntries(kinds.map((kind) => [kind, stateRuleSchema(kind).optional()])))
   .extend({ [AT_MOST_ONCE]: onceSchema.optional() })
+  .extend({ serializable: listRuleSchema("serializable"), atomic: listRuleSchema("atomic") })
   .catchall(optionsSchema);
 
 /** `at-most-one lock=held` is `{ at-most-one: { lock: held } }`; any other text is a checker's name. */

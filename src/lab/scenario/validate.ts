@@ -28,6 +28,7 @@ import { resolveNodes, type NodeGroup, wantedDevices } from "./nodes.ts";
 import { checkFields, checkStack, type KnownFields } from "./check-stack.ts";
 import { timeLimit } from "./timeline.ts";
 import { DURATION_TEXT } from "../../sim/faults/units.ts";
+import { checkListRules } from "./check-list-rules.ts";
 
 /**
  * Maximum nodes and clients of one run. The state for all pairs of 2,000 nodes takes about 4 GB, the default
@@ -60,6 +61,8 @@ export interface KnownCode extends KnownFields {
   readonly hostOf?: (target: string) => string | undefined;
   /** Of a workload: its clients begin nothing before their last operation is answered. */
   readonly waits?: boolean;
+  /** Of a workload: its round is a list of requests. */
+  readonly hasList?: boolean;
 }
 
 /**
@@ -67,7 +70,8 @@ export interface KnownCode extends KnownFields {
  * name for anything.
  */
 export function knownCode(code: object): KnownCode {
-  const { config, observe, waits } = code as {
+  const { config, observe, waits, loadList } = code as {
+    readonly loadList?: unknown;
     readonly waits?: unknown;
     readonly config?: Partial<z.ZodType> | null;
     readonly observe?: Observe;
@@ -80,6 +84,7 @@ export function knownCode(code: object): KnownCode {
     ...(typeof config?.safeParse === "function" ? { config: config as z.ZodType } : {}),
     ...(observe === undefined ? {} : { states: observedStates(observe), isOpen: true }),
     ...(waits === true ? { waits } : {}),
+    ...(typeof loadList === "function" ? { hasList: true } : {}),
   };
 }
 
@@ -181,6 +186,7 @@ export function checkScenario(raw: unknown, given: Catalog, from: "file" | "code
   const problems = [
     ...checkNames(scenario, input as ScenarioInput, known),
     ...checkStack(scenario, known.finals ?? new Map()),
+    ...checkListRules(scenario),
     ...checkRefusals(scenario, known.programs),
     ...checkWorkloadTargets(scenario, known.workloads),
     ...checkReferences(scenario, input as ScenarioInput, devices),

@@ -8,6 +8,7 @@ import type { LoadedScenario, Catalog } from "../scenario/model.ts";
 import { checkScenario } from "../scenario/validate.ts";
 import { runAlone } from "./run-alone.ts";
 import { findRunCatalog } from "../catalog/catalog.ts";
+import { hasComparedStep } from "../scenario/check-list-rules.ts";
 
 /** A run with more records is not repeated: stacks make a run three times as slow. */
 const RECORDS_MAX = 1_000_000;
@@ -52,7 +53,14 @@ function load(input: unknown, catalog: Catalog): LoadedScenario | undefined {
 }
 
 function runNoting(loaded: LoadedScenario, seed: string, signal: AbortSignal | undefined): Promise<FinishedRun> {
-  return runAlone(loaded, { seed, keepTrace: true, notesOrigins: true, strict: false, ...(signal && { signal }) });
+  return runAlone(loaded, {
+    seed,
+    keepTrace: true,
+    notesOrigins: true,
+    skipsReferences: true,
+    strict: false,
+    ...(signal && { signal }),
+  });
 }
 
 async function explain(
@@ -65,7 +73,8 @@ async function explain(
   const { origins } = trace;
   const log = buildRequestLog({ result, trace });
   const explanation = origins && explainViolation({ result, log, origins }, { isBare: false });
-  if (explanation === undefined || trace.count > CONTRAST_RECORDS_MAX) return explanation;
+  if (explanation === undefined || trace.count > CONTRAST_RECORDS_MAX || hasComparedStep(loaded.scenario))
+    return explanation;
   const contrast = await findContrast({ loaded, seed: result.seed, log, explanation }, signal);
   return contrast === undefined ? explanation : { ...explanation, contrast };
 }

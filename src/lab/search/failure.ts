@@ -8,6 +8,7 @@ import { findTrigger } from "../../trace/why/causal-chain.ts";
 import { fitsMasked, MASK } from "../../trace/secrets/masks.ts";
 import type { RunNumber } from "./sweep/plan.ts";
 import type { SearchFamily } from "../../sim/faults/actions.ts";
+import type { FindingRecipe } from "./pairs/model.ts";
 
 /** Stored facts about a failed run. */
 export interface Failure {
@@ -28,6 +29,8 @@ export interface Failure {
   readonly digest: string;
   /** In a search: the family of its run. */
   readonly family?: SearchFamily;
+  /** Of a pair: its requests, by their places in the list. */
+  readonly recipe?: FindingRecipe;
   /** Violated rules other than the one that its fingerprint names. */
   readonly also?: readonly { readonly rule: string; readonly message: string }[];
 }

@@ -86,6 +86,11 @@ export async function shrinkRun(
   const { seed, fingerprint: signature } = failure;
   const index = new RunIndex(source.plan).resolveScenario(failure.place);
   const loaded = source.scenarios[index] as LoadedScenario;
+  if (failure.recipe !== undefined) {
+    onExplain?.();
+    const finding = await (await import("./pairs/pair-finding.ts")).createPairFinding(loaded, failure, options.name);
+    return finding && { ...finding, failure, family: "collisions", run: await explainRun(finding.run) };
+  }
   const strategy = await findStrategy(source, index);
   const { written } = await alone(() => strategy.run({ seed }));
   const searched = { template: withoutWrittenFaults(loaded), survey: source.plan.scenarios[index]?.survey as Survey };

@@ -8,6 +8,7 @@ import type { Failure } from "./failure.ts";
 import { alone } from "./run-alone.ts";
 import { sweep } from "./sweep/sweep.ts";
 import { runsIn } from "./sweep/result.ts";
+import { findListSurvey, listPairSeeds, parsePairSeed } from "./pairs/pair-seeds.ts";
 
 export interface SearchOptions {
   /** The same seed gives the same runs. Any integer of 32 bits. */
@@ -70,16 +71,19 @@ export async function searchPlans(scenario: LoadedScenario | ScenarioInput, opti
   if (signal?.aborted === true || wanted < 1) return { runs: 0 };
   const obstacle = findObstacle(template, await alone(() => surveyScenario(template)));
   if (obstacle !== undefined) throw new ScenarioError(obstacle);
+  // The runs of pairs come first, with the paths `pairs-1` and so on.
+  const allPairs = listPairSeeds([await alone(() => findListSurvey(template))]);
+  const pairs = options.path === undefined ? allPairs : allPairs.slice(parsePairSeed(options.path) ?? Infinity);
   const first = Number.parseInt(options.path ?? "0", 10) || 0;
-  const seeds = Array.from({ length: wanted }, (_, i) => nameSeed(options.seed, first + i)).join();
+  const seeds = [...pairs, ...Array.from({ length: wanted }, (_, i) => nameSeed(options.seed, first + i))].join();
   const local = { budget, assert };
   const result = await sweep([template], { seeds, plans: "search", bail: 1, local, ...(signal && { signal }) });
   const runs = runsIn(result);
-  const pathOf = ({ place }: Failure): string => String(first + place);
+  const pathOf = ({ place }: Failure): string => pairs[place] ?? String(first + place - pairs.length);
   const open = result.undecided?.map((run) => ({ seed: run.seed, path: pathOf(run), reason: run.message }));
   const counts = { runs, ...(open && { undecided: open }) };
   // Of a crash and a broken rule, the rule says more.
-  const failure = result.failures.at(-1);
+  const failure = result.failures.find(({ recipe }) => recipe !== undefined) ?? result.failures.at(-1);
   if (failure === undefined) {
     if (open === undefined || 2 * open.length <= runs) return counts;
     const message = `${open.length} of ${runs} runs were not decided. The first: ${open[0]?.reason ?? ""}`;

@@ -6,18 +6,23 @@ import { runOnce } from "../run/run-once.ts";
 import type { LoadedScenario } from "../scenario/model.ts";
 import type { PlanMode } from "./sweep/plan.ts";
 import type { Strategy, Trial, TrialOptions } from "./trial.ts";
+import { hasComparedStep } from "../scenario/check-list-rules.ts";
+import type { ListSurvey } from "./pairs/model.ts";
 
 interface StrategyOptions {
   readonly plans: PlanMode;
   /** A search needs it. */
   readonly survey?: Survey | undefined;
   readonly budget?: Budget | undefined;
+  /** In a search of a scenario with `serializable` or `atomic`. */
+  readonly list?: ListSurvey | undefined;
 }
 
 export async function createStrategy(loaded: LoadedScenario, options: StrategyOptions): Promise<Strategy> {
-  const { plans, survey, budget } = options;
+  const { plans, survey, budget, list } = options;
   const { plan, faults } = loaded.scenario;
-  if (plans === "written" || (plans === "scenario" && plan === undefined))
+  // A generated fault would hit the overlap, and none of its references.
+  if (plans === "written" || (plans === "scenario" && plan === undefined) || hasComparedStep(loaded.scenario))
     return { run: (run) => runWritten(undrawn(loaded), run) };
   const writtenFaults = new Set(plan === undefined ? [] : faults.map(({ id, kind }) => id ?? kind));
   if (plans !== "search")
@@ -25,7 +30,10 @@ export async function createStrategy(loaded: LoadedScenario, options: StrategyOp
   const { ScenarioSearch } = await import("./sites/search-run.ts");
   const { mixInFirstStarts } = await import("./without-snapshot.ts");
   const search = new ScenarioSearch(loaded, survey as Survey, budget);
-  return { writtenFaults, run: mixInFirstStarts(loaded, search, budget) };
+  const withFaults = { writtenFaults, run: mixInFirstStarts(loaded, search, budget) };
+  if (list === undefined) return withFaults;
+  const [{ PairSearch }, { List }] = await Promise.all([import("./pairs/pair-search.ts"), import("./pairs/list.ts")]);
+  return new PairSearch(await List.load(loaded), list, withFaults);
 }
 
 async function runWritten(loaded: LoadedScenario, options: TrialOptions): Promise<Trial> {

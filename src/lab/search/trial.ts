@@ -6,6 +6,7 @@ import type { LoadedScenario } from "../scenario/model.ts";
 import type { Failure } from "./failure.ts";
 import { runAlone } from "./run-alone.ts";
 import type { SearchFamily } from "../../sim/faults/actions.ts";
+import type { PairReport } from "./pairs/model.ts";
 
 /** A run that a strategy made. */
 export interface Trial extends FinishedRun {
@@ -15,6 +16,10 @@ export interface Trial extends FinishedRun {
   readonly family?: SearchFamily;
   /** True if the run was made again with the clients as they are written, since changed ones fail in any order. */
   readonly isVariationDropped?: boolean;
+  /** Set if the strategy has judged it, since it stands for many runs. */
+  readonly judgement?: Judgement;
+  /** Of such a trial: the results of its pairs, by the indexes of their steps. */
+  readonly pairs?: Readonly<Record<string, PairReport>>;
   readonly hits?: readonly { readonly site: string; readonly action: { readonly name: string } }[];
 }
 
@@ -49,6 +54,8 @@ export interface JudgedFailure {
   readonly identity: string;
   /** The error that a test's own judge threw. */
   readonly thrown?: { readonly error: unknown };
+  /** Its scenario, where that is not the one of the trial. */
+  readonly written?: () => LoadedScenario;
 }
 
 export function createRerun(seed: string, signal?: AbortSignal): Rerun {

@@ -1,6 +1,7 @@
 import type { ProgramDefinition } from "../../lab/pack/program.ts";
 import { balancerConfig } from "./balancer/config.ts";
 import { stubConfig } from "./stub/routes.ts";
+import type { RunningStub } from "./stub/server.ts";
 
 export const httpStub: ProgramDefinition = {
   name: "http-stub",
@@ -9,6 +10,7 @@ export const httpStub: ProgramDefinition = {
   isRaw: true,
   states: {},
   atEnd: () => "is-outside",
+  openStore: (running) => (running as RunningStub).openStore(),
   load: async () => (await import("./stub/server.ts")).stubServer,
 };
 

@@ -24,8 +24,8 @@ export interface Names {
 }
 
 /** `{name}`, or `{{name}}` for the text itself. */
-const PLACEHOLDER = /\{\{([A-Za-z_][\w.[\]-]*)\}\}|\{([A-Za-z_][\w.[\]-]*)\}/g;
-const ONLY_PLACEHOLDER = /^\{([A-Za-z_][\w.[\]-]*)\}$/;
+export const PLACEHOLDER = /\{\{([A-Za-z_][\w.[\]-]*)\}\}|\{([A-Za-z_][\w.[\]-]*)\}/g;
+export const ONLY_PLACEHOLDER = /^\{([A-Za-z_][\w.[\]-]*)\}$/;
 const GENERATORS = ["oneOf", "between"];
 
 export const valueSchema: z.ZodType<Plain, Plain> = plainSchema as z.ZodType<Plain, Plain>;

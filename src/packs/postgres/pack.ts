@@ -14,6 +14,7 @@ import { sendFinalSql, type FinalSqlConfig } from "./final-sql.ts";
 import { describeIgnored } from "./ignored-settings.ts";
 import { postgresDecoder } from "./protocol/decoder.ts";
 import { isCommitDurable } from "./settings.ts";
+import type { ServerProcess } from "./server/server-process.ts";
 
 /** Advice by SQLSTATE, for connection strings that do not fit the node's settings. */
 const LOGIN_ADVICE: Readonly<Record<string, string>> = {
@@ -36,6 +37,7 @@ const server: ProgramDefinition = {
     reason: "PostgreSQL writes real files, which this fault does not reach",
     instead: "another node, or disk-slow, disk-stuck, disk-fsync-fails, crash or wipe",
   },
+  openStore: (running) => (running as ServerProcess).openStore(),
   findSoftware: async (config) => (await import("./server/program.ts")).describeServer(config),
   load: async (context) => (await import("./server/program.ts")).createPostgres(context),
 };

@@ -4,10 +4,12 @@ import {
   type CallReader,
   type CallRequest,
   type CallSecret,
+  type Footprint,
 } from "../../trace/calls/call.ts";
 import { findIds } from "../../trace/calls/overlap.ts";
 import { truncate } from "../../trace/decoder.ts";
 import { RespParser, type RespValue } from "./resp-parser.ts";
+import { findFootprint } from "./keys.ts";
 
 const BLOCKING = /^(B[LR]POP|BRPOPLPUSH|BLMOVE|B[LZ]MPOP|BZPOP(MIN|MAX)|WAIT(AOF)?)$/;
 const SCRIPT = /^(EVAL|EVALSHA|FCALL)(_RO)?$/;
@@ -98,6 +100,10 @@ class Command implements CallRequest {
     return key === undefined ? undefined : { name: maskIds(key), ids: findIds(key) };
   }
 
+  get footprint(): Footprint {
+    return findFootprint(this.name, this.args.map(decodeUtf8), this.isRead);
+  }
+
   /** A script's arguments have no names, so each round number counts, as milliseconds. */
   get lifetimesMs(): number[] {
     const { name, args } = this;
@@ -130,7 +136,7 @@ class Command implements CallRequest {
 }
 
 /** Binary data stays as it is, so that different values stay different. */
-function decodeUtf8(bytes: string): string {
+export function decodeUtf8(bytes: string): string {
   if (!/[\x80-\xff]/.test(bytes)) return bytes;
   const text = Buffer.from(bytes, "latin1").toString();
   return text.includes("\ufffd") ? bytes : text;

@@ -1,4 +1,3 @@
-import type { Step } from "../../trace/calls/step.ts";
 import type { Plain } from "../../trace/plain.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
 import type { FaultOutcome } from "../../trace/result.ts";
@@ -8,7 +7,7 @@ import { fixedEnd, startRange, type Contradiction, type Ends, type FaultContext,
 import { ENGINE_FAULTS, withFaultIds, type FaultKinds, type FaultSpec } from "./registry.ts";
 import { isRole, resolveTargets, type NodeId, type ResolvedTargets } from "./targets.ts";
 import { isAtCall, isTriggered, type Trigger, type When } from "./trigger.ts";
-import { awaitState, StepTriggers, type CallOptions } from "./triggers.ts";
+import { awaitState, StepTriggers, type CallOptions, type StepObserver } from "./triggers.ts";
 
 /** Faults that cannot run on this cluster. The scenario loader finds all of this earlier, with its place in the file. */
 export class FaultError extends Error {
@@ -36,9 +35,9 @@ export interface FaultRun {
   /** Heals everything at this moment: ends what is active, and nothing starts any more. */
   stopAll(): void;
   /** Shows each step of every process to an observer. Call it before the run starts. */
-  observe(observer: (step: Step) => void): void;
-  /** Adds a fault at the step that the observer is shown. Its `nth` must be the number of that step. */
-  add(spec: FaultSpec & { readonly id: string }): void;
+  observe(observer: StepObserver): void;
+  /** Adds a fault at the step that the observer is shown. Its `nth` must be the number of that step. @returns its end. */
+  add(spec: FaultSpec & { readonly id: string }): () => void;
 }
 
 /**
@@ -65,13 +64,14 @@ export function scheduleFaults(options: {
   let isStopped = false;
   return {
     observe: (observer) =>
-      calls().observe((step) => {
-        if (!isStopped) observer(step);
+      calls().observe((step, place) => {
+        if (!isStopped) observer(step, place);
       }),
     add: (spec) => {
       const fault = new ActiveFault({ cluster, spec, kinds });
       active.push(fault);
       fault.schedule(calls, true);
+      return fault.finish;
     },
     outcomes: () => active.map((fault) => fault.outcome()),
     areOver: () => active.every((fault) => fault.isOver),

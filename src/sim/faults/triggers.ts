@@ -24,6 +24,8 @@ export interface CallOptions {
   readonly onFaultStep?: ((fault: string, step: Step, place: CallPlace | undefined) => void) | undefined;
 }
 
+export type StepObserver = (step: Step, place: CallPlace | undefined) => void;
+
 type Start = (trigger: Trigger) => void;
 
 /** Starts a fault in the event after the first node has entered all states of `when`. `lock` also means each `lock>NAME`. */
@@ -63,7 +65,7 @@ export class StepTriggers {
   readonly #options: CallOptions;
   readonly #tapped = new Set<StepType>();
   readonly #awaited = new Set<Awaited>();
-  #observer: ((step: Step) => void) | undefined;
+  #observer: StepObserver | undefined;
 
   constructor(cluster: Cluster, options: CallOptions) {
     this.#cluster = cluster;
@@ -71,7 +73,7 @@ export class StepTriggers {
   }
 
   /** Shows every step to an observer, which may add a fault at that very step. Call it before the run starts. */
-  observe(observer: (step: Step) => void): void {
+  observe(observer: StepObserver): void {
     this.#observer = observer;
     for (const type of OTHER_STEPS) this.#tap(type);
   }
@@ -97,7 +99,7 @@ export class StepTriggers {
   }
 
   readonly #match = (step: Step, place?: CallPlace): readonly DueFault[] => {
-    this.#observer?.(step);
+    this.#observer?.(step, place);
     let due = NONE;
     for (const awaited of this.#awaited) {
       if (!awaited.matches(step) || --awaited.left !== 0) continue;

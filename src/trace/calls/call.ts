@@ -35,6 +35,8 @@ export interface CallRequest {
   readonly isRead?: boolean;
   /** The key, table or route that it is about, without ids; and the ids that it names. */
   readonly subject?: { readonly name: string; readonly ids: readonly string[] } | undefined;
+  /** All tables or keys that it uses, without ids. Default: its subject, read or written as `isRead` says. */
+  readonly footprint?: Footprint | undefined;
   /** Lifetimes that it sets, such as that of a lock, ms. */
   readonly lifetimesMs?: readonly number[];
   /** True inside a transaction: its effect lasts only if {@link Call.commit} succeeds. */
@@ -55,6 +57,12 @@ export interface CallRequest {
   field?(name: string): string | undefined;
   /** Returns the values in it and in its answer that reports must not show, if only its protocol identifies them. */
   findSecrets?(answer?: Omit<CallAnswer, "request">): readonly CallSecret[];
+}
+
+/** Names as the store of the pack has them. `*` stands for any, as in the call of a stored procedure. */
+export interface Footprint {
+  readonly reads: readonly string[];
+  readonly writes: readonly string[];
 }
 
 /** `by` is the request that ended the transaction. A prepared one waits for a request that resolves its `name`, on any connection. */

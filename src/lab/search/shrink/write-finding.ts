@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { dirname, join, relative } from "node:path";
-import { Document, isCollection, isSeq, visit } from "yaml";
+import { Document, isCollection, isMap, isSeq, visit, type YAMLMap, type YAMLSeq } from "yaml";
 import type { ScenarioInput, LoadedScenario } from "../../scenario/model.ts";
 import type { RunResult } from "../../../trace/result.ts";
 import { writeWhole } from "../../report/write-whole.ts";
@@ -8,23 +8,41 @@ import { writeRun } from "../../run/write-run.ts";
 import { withRunFor } from "../../scenario/run-files.ts";
 import type { Finding } from "./finding.ts";
 import { findExtension, findScenarioCode } from "./shrunk-file.ts";
+import { findListWorkload, hasComparedStep } from "../../scenario/check-list-rules.ts";
+import { findComparedStep } from "../../scenario/list-rules.ts";
+import { findWorkload } from "../../catalog/lookups.ts";
+import { recheck } from "../../plan/generate-plan.ts";
+import { KEYS } from "../../run/machines.ts";
 
 /** A scenario as people write it: a line for each group of nodes, workload, fault and expectation. */
 export function scenarioYaml(input: ScenarioInput): string {
   const written = Object.entries(input).filter(([, value]) => !(Array.isArray(value) && value.length === 0));
-  const document = new Document(Object.fromEntries(written));
+  const document = new Document(Object.fromEntries(written), { aliasDuplicateObjects: false });
   visit(document, {
     Pair(_, pair, path) {
       if (path.length > 2 || !isCollection(pair.value)) return undefined;
       // People add a line to this one, when they have fixed the failure.
       if (String(pair.key) === "found") return visit.SKIP;
       if (isSeq(pair.value) && pair.value.items.every(isCollection)) {
-        for (const item of pair.value.items) item.flow = true;
+        for (const item of pair.value.items) setFlow(item);
       } else pair.value.flow = true;
       return visit.SKIP;
     },
   });
   return document.toString({ lineWidth: 0 });
+}
+
+/** A workload with an overlap has a line for each step. */
+function setFlow(item: YAMLMap | YAMLSeq): void {
+  const steps = isMap(item) ? item.get("steps") : undefined;
+  item.flow = !isSeq(steps) || findComparedStep({ steps: steps.toJSON() }) < 0;
+  if (item.flow) return;
+  for (const { value } of (item as YAMLMap).items)
+    for (const step of isSeq(value) ? value.items.filter(isMap) : []) {
+      const pair = step.get("overlap");
+      step.flow = !isSeq(pair);
+      for (const request of isSeq(pair) ? pair.items.filter(isMap) : []) request.flow = true;
+    }
 }
 
 /**
@@ -56,6 +74,8 @@ export interface FindingFiles {
   readonly scenario: string;
   /** The folder of its run, with the report. */
   readonly folder: string;
+  /** Of an overlap: a program that sends its requests to a real server. */
+  readonly proof?: string;
 }
 
 /** Writes a finding into a folder: its scenario, and its run with the report. @returns the run with that file as its source. */
@@ -66,5 +86,16 @@ export async function writeFinding(
   const source = await writeScenario(join(folder, input.name + findExtension(origin)), input, origin);
   const result = { ...run.result, source };
   const { directory } = await writeRun(folder, result, run.trace, { isBare, shrunkFrom: origin.source?.path });
-  return { files: { scenario: source.path, folder: directory }, run: { ...run, result } };
+  const proof = await writeProof(join(folder, `${input.name}.cjs`), recheck(origin, input));
+  return { files: { scenario: source.path, folder: directory, ...(proof && { proof }) }, run: { ...run, result } };
+}
+
+/** @returns the path; `undefined` for a scenario without an overlap. */
+async function writeProof(path: string, { scenario }: LoadedScenario): Promise<string | undefined> {
+  const spec = hasComparedStep(scenario) ? scenario.workload[findListWorkload(scenario)] : undefined;
+  const list = spec && (await findWorkload(scenario, spec.kind).loadList?.());
+  const text = spec && list?.writeScript?.({ fields: spec.fields, keys: spec.keys ?? KEYS });
+  if (text === undefined) return undefined;
+  await writeWhole(path, text);
+  return path;
 }

@@ -7,6 +7,7 @@ import type { LoadedScenario } from "../../scenario/model.ts";
 import { ScenarioError } from "../../scenario/problems.ts";
 import { parseSeeds, type SeedList } from "../seeds.ts";
 import type { SearchFamily } from "../../../sim/faults/actions.ts";
+import type { ListSurvey } from "../pairs/model.ts";
 
 /**
  * Source of a sweep's faults. `scenario`: as each scenario says, drawn if it has a `plan`. `written`: only written
@@ -28,6 +29,8 @@ export interface SweptScenario {
   readonly software?: string;
   /** In a search: the facts of its run without faults. */
   readonly survey?: Survey;
+  /** In a search with `serializable` or `atomic`: the facts of its list, and its pairs. */
+  readonly list?: ListSurvey;
   /** In a search: sites, grouped by the actions that can hit them. */
   readonly aims?: readonly { readonly actions: readonly string[]; readonly sites: readonly string[] }[];
   /** In a search: those of the actions that packs and the project declare. */
@@ -45,7 +48,7 @@ export interface SweepPlan {
 export function createSweepPlan(
   scenarios: readonly LoadedScenario[],
   { seeds, plans }: Pick<SweepPlan, "seeds" | "plans">,
-  searches: readonly Pick<SweptScenario, "survey" | "aims" | "ownActions">[] = [],
+  searches: readonly Pick<SweptScenario, "survey" | "list" | "aims" | "ownActions">[] = [],
 ): SweepPlan {
   const swept = scenarios.map((loaded, i) => ({
     ...searches[i],

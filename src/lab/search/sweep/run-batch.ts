@@ -87,7 +87,7 @@ async function runSeed(
   const [strict, keepTrace] = [place % STRICT_EVERY === 0, judge.readsAllRecords === true];
   const trial = await alone(() => strategy.run({ seed, signal, strict, keepTrace, listeners }));
   if (isOver()) return undefined;
-  const { result, failures: judged } = await judge.judge(trial, createRerun(seed, signal));
+  const { result, failures: judged } = trial.judgement ?? (await judge.judge(trial, createRerun(seed, signal)));
   if (isOver()) return undefined;
   const { family } = trial;
   const failures = judged.map(({ failure }) => ({ place, ...failure, ...(family && { family }) }));
@@ -98,21 +98,26 @@ async function runSeed(
   const search = coverage && {
     sites: Object.keys(coverage.sites).map((site) => `${scenario} ${site}`),
     found: failures.map(({ fingerprint }) => fingerprint),
-    ...(failures.length > 0 && { drafts: listDrafts(trial.written(), judged, failures) }),
+    ...(failures.length > 0 && { drafts: listDrafts(trial, judged, failures) }),
   };
   return {
-    outcomes: { tallies: { [scenario]: { ...tally, ...coverage } }, failures, undecided },
+    outcomes: {
+      tallies: { [scenario]: { ...tally, ...coverage, ...(trial.pairs && { pairs: trial.pairs }) } },
+      failures,
+      undecided,
+    },
     event: { place, exitCode: result.exitCode, what: failures[0]?.what[0] ?? "", ...search },
   };
 }
 
 function listDrafts(
-  { input }: LoadedScenario,
+  trial: Trial,
   judged: readonly JudgedFailure[],
   failures: readonly Failure[],
 ): NonNullable<RunEvent["drafts"]> {
   return failures.map((failure, i) => {
     const { seed, what } = failure;
+    const { input } = (judged[i]?.written ?? trial.written)();
     const name = shrunkName(input.name, seed, what[0] ?? "");
     return { failure, input: describeDraft(input, { name, seed }, judged[i] as JudgedFailure) };
   });
@@ -147,6 +152,6 @@ export function findStrategy(source: SweepSource, index: number): Promise<Strate
   if (loaded === undefined) throw new RangeError(`The sweep has no scenario ${index}.`);
   const known = strategies.get(source) ?? [];
   strategies.set(source, known);
-  const { survey } = plan.scenarios[index] ?? {};
-  return (known[index] ??= createStrategy(loaded, { plans: plan.plans, survey, budget: local?.budget }));
+  const { survey, list } = plan.scenarios[index] ?? {};
+  return (known[index] ??= createStrategy(loaded, { plans: plan.plans, survey, list, budget: local?.budget }));
 }

@@ -4,6 +4,7 @@ import type { Outcome, RunResult } from "../../../trace/result.ts";
 import type { VerdictKind } from "../../../trace/verdict.ts";
 import { writtenExpect, type Failure } from "../failure.ts";
 import type { RunNumber, RunRange } from "./plan.ts";
+import type { PairReport } from "../pairs/model.ts";
 
 type Counts = Readonly<Record<string, number>>;
 type Rows = Readonly<Record<string, Counts>>;
@@ -33,6 +34,8 @@ export interface RunStatistics {
   readonly sites?: Rows;
   /** In a search: the runs that were not decided, by reason. */
   readonly undecided?: Counts;
+  /** In a search: the results of `serializable` and `atomic`, by the indexes of the steps. */
+  readonly pairs?: Readonly<Record<string, PairReport>>;
   /** Combines every run's digest with its run number; 16 hex digits. */
   readonly digest: string;
 }
@@ -150,6 +153,7 @@ export function addStatistics(a: RunStatistics, b: RunStatistics): RunStatistics
       sites: addRows(a.sites ?? {}, b.sites ?? {}),
       undecided: addCounts(a.undecided ?? {}, b.undecided ?? {}),
     }),
+    ...((a.pairs ?? b.pairs) && { pairs: { ...a.pairs, ...b.pairs } }),
     digest: xorHex(a.digest, b.digest),
   };
 }

@@ -17,6 +17,8 @@ import { createSweepResult, type SweepResult } from "./result.ts";
 import type { RunEvent, SweepSource } from "./run-batch.ts";
 import type { BatchResult } from "./statistics.ts";
 import { alone } from "../run-alone.ts";
+import { describeBrokenList, findListSurvey } from "../pairs/pair-seeds.ts";
+import { ScenarioError } from "../../scenario/problems.ts";
 
 export interface SweepScenarioOptions {
   /** `"1..200"`, `"7,nightly-3"`. */
@@ -105,12 +107,14 @@ export async function sweep(
 
 async function prepareSearches(
   scenarios: readonly LoadedScenario[],
-): Promise<Pick<SweptScenario, "survey" | "aims" | "ownActions">[]> {
+): Promise<Pick<SweptScenario, "survey" | "list" | "aims" | "ownActions">[]> {
   const { ScenarioSearch } = await import("../sites/search-run.ts");
   const searches = [];
   for (const loaded of scenarios) {
     const { survey } = await alone(() => surveyScenario(loaded));
-    searches.push(new ScenarioSearch(loaded, survey).space.describe());
+    const list = await alone(() => findListSurvey(loaded));
+    if (typeof list === "string") throw new ScenarioError(describeBrokenList(list));
+    searches.push({ ...new ScenarioSearch(loaded, survey).space.describe(), ...(list && { list }) });
   }
   return searches;
 }

@@ -6,6 +6,8 @@ import { Content } from "../content.ts";
 import type { Request, Response } from "../server-connection.ts";
 import { requireMachine } from "../wire.ts";
 import type { Match, StubConfig } from "./routes.ts";
+import { getHeader } from "../parser.ts";
+import { isObject } from "../values.ts";
 
 export interface Ledger {
   /** Number of requests by route. */
@@ -27,6 +29,21 @@ export class Received {
     this.route = name;
     this.#parameters = parameters;
     this.#request = request;
+  }
+
+  /** Its part in an outcome; `undefined` for a request that only reads. */
+  get effect(): { readonly content: Plain; readonly idempotencyKey: string | undefined } | undefined {
+    const { head } = this.#request;
+    if (["GET", "HEAD", "OPTIONS"].includes(head.method)) return undefined;
+    const isForm = getHeader(head, "content-type")?.startsWith("application/x-www-form-urlencoded") === true;
+    const text = this.select("text") as string;
+    const body = isForm ? Object.fromEntries(new URLSearchParams(text)) : (this.select("json") ?? text);
+    const key = getHeader(head, "idempotency-key") ?? getHeader(head, "x-idempotency-key");
+    const path = this.route.endsWith(` ${head.target}`) ? {} : { path: head.target };
+    return {
+      content: { ...path, ...(isObject(body) ? body : { body }) },
+      idempotencyKey: key && `${head.target} ${key}`,
+    };
   }
 
   /** Returns a parameter of the route, `query.NAME`, or the part at a path. */

@@ -1,6 +1,6 @@
 // The program `http-stub`: an outside API with fixed routes. A request takes effect when it arrives.
 import { FaultlineError } from "../../../system/ports/errors.ts";
-import type { NodeEnv, Program } from "../../../system/ports/node.ts";
+import type { NodeEnv, Program, RunningProgram } from "../../../system/ports/node.ts";
 import type { Message } from "../../../system/ports/transport.ts";
 import { formatExactJson } from "../../../trace/exact-json.ts";
 import type { Plain } from "../../../trace/plain.ts";
@@ -12,6 +12,12 @@ import { parseMilliseconds } from "../workload/request.ts";
 import { TROUBLE_POINT, type Trouble, type TroubleCommand } from "./commands.ts";
 import { openLedger, Received, type Ledger } from "./ledger.ts";
 import { Router, type Match, type StubConfig } from "./routes.ts";
+import { openStubStore } from "./store.ts";
+import type { Store } from "../../../lab/pack/store.ts";
+
+export interface RunningStub extends RunningProgram {
+  openStore(): Store;
+}
 
 export const stubServer: Program<StubConfig> = {
   name: "http-stub",
@@ -19,7 +25,11 @@ export const stubServer: Program<StubConfig> = {
   start(env, config) {
     const stub = new Stub(env, config);
     serveHttp(env, [config.port ?? [80, 443]].flat(), (request, connection) => stub.handle(request, connection));
-    return { control: (command) => stub.control(command) };
+    const running: RunningStub = {
+      control: (command) => stub.control(command),
+      openStore: () => openStubStore(openLedger(env, config), Object.keys(config.routes ?? {})),
+    };
+    return running;
   },
 };
 

@@ -13,13 +13,14 @@ import { reportShortfall } from "./shortfall.ts";
 import { toStep } from "./sql-step.ts";
 import { StepRunner, type StepContext } from "./step-runner.ts";
 import { SETTLE_MS, StepVerdicts } from "./step-verdicts.ts";
-import type { Step, WorkloadFields } from "./steps.ts";
+import type { Step, WorkloadFields, WrittenStep } from "./steps.ts";
 import { findTeam, type Team } from "./team.ts";
 import { parseHttpUrl } from "./user-agent.ts";
 import { createSharedRandom, Lockstep } from "./collisions.ts";
 
 export interface HttpClientConfig extends Omit<ClientConfig, "fields"> {
-  readonly fields: WorkloadFields;
+  /** A round with an overlap has a player instead of this client. */
+  readonly fields: Omit<WorkloadFields, "steps"> & { readonly steps: WrittenStep[] };
 }
 
 export function startClient(env: NodeEnv, config: HttpClientConfig): void {

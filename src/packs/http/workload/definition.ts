@@ -6,9 +6,17 @@ import { startClient, type HttpClientConfig } from "./client.ts";
 import { sendFinalRequest, type FinalRequestConfig } from "./final-request.ts";
 import { parseDatabaseUrl } from "./sql-step.ts";
 import { SETTLE_MS } from "./step-verdicts.ts";
-import { createFinalFields, finalFields, findHosts, workloadFields, type Step } from "./steps.ts";
+import {
+  createFinalFields,
+  finalFields,
+  findHosts,
+  workloadFields,
+  listRequestSteps,
+  type RoundStep,
+} from "./steps.ts";
 import { parseHttpUrl } from "./user-agent.ts";
 import { httpCollisions } from "./collisions.ts";
+import { findComparedStep } from "../../../lab/scenario/list-rules.ts";
 
 const client: Program<HttpClientConfig> = {
   name: "http-client",
@@ -38,14 +46,17 @@ export const httpWorkload: Workload = {
   states: { request: ["ok", "failed"] },
   hostsIn: (fields) => [
     ...["setup", "steps"].flatMap((key) =>
-      ((fields[key] ?? []) as readonly Step[]).flatMap(({ request }, i) => findHosts(request, [key, i, "request"])),
+      listRequestSteps((fields[key] ?? []) as readonly RoundStep[]).flatMap(([path, { request }]) =>
+        findHosts(request, [key, ...path, "request"]),
+      ),
     ),
     ...[parseDatabaseUrl(fields["database"] as string | undefined) ?? []]
       .flat()
       .map((url) => ({ path: ["database"], host: url.hostname })),
   ],
   hasSetup: ({ setup }) => setup !== undefined,
-  endsItself: ({ rounds }) => rounds !== undefined,
+  endsItself: (fields) => fields["rounds"] !== undefined || findComparedStep(fields) >= 0,
+  loadList: async () => (await import("../list/request-list.ts")).httpList,
   settling: { key: "settle", usual: SETTLE_MS * 1_000 },
   collisions: httpCollisions,
   reportsEnd: true,

@@ -6,6 +6,7 @@ import type { StepRunner } from "./step-runner.ts";
 import type { StepVerdicts } from "./step-verdicts.ts";
 import { findStepsForKeys } from "./step-names.ts";
 import type { Step } from "./steps.ts";
+import type { Random } from "../../../system/ports/random.ts";
 
 /** Time for which a server that refuses connections may still be starting. */
 export const START_WAIT_MS = 30_000;
@@ -16,6 +17,8 @@ export interface SetupOptions {
   readonly keys: number;
   readonly runner: StepRunner;
   readonly verdicts: StepVerdicts;
+  /** Draws `oneOf` and `between`; default the client's own numbers. */
+  readonly random?: Random;
   /** Receives `undefined` if a step failed. */
   readonly onEnd: (prepared: Prepared | undefined) => void;
 }
@@ -42,7 +45,7 @@ export class Setup {
     if (step === undefined) return onEnd(this.#prepared);
     const key = this.#forKeys.has(step) ? formatKey(this.#key) : undefined;
     const names = this.#prepared.listNames(key);
-    runner.run(step, { names, users: this.#prepared.users }, (end) => {
+    runner.run(step, { names, users: this.#prepared.users, random: this.#options.random }, (end) => {
       if (!runner.hasConnected && verdicts.excuseEarlyRefusal(step, end))
         return this.#waits++ * START_PAUSE_MS < START_WAIT_MS ? this.#again.arm(START_PAUSE_MS) : onEnd(undefined);
       verdicts.judge(step, end);

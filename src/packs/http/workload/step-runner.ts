@@ -27,7 +27,7 @@ export type StepEnd =
   /** It got no answer, or another status than it needs. */
   | { readonly type: "failed"; readonly exchange: Exchange; readonly reason: string }
   /** Its URL is none, or its answer lacks a value to keep. */
-  | { readonly type: "unusable"; readonly reason: string };
+  | { readonly type: "unusable"; readonly exchange?: Exchange; readonly reason: string };
 
 export interface StepContext {
   readonly names: KeptNames;
@@ -91,7 +91,7 @@ export class StepRunner {
           if (answer === undefined || !isSuccess(step, answer))
             return onEnd({ type: "failed", exchange, reason: `the last request got ${describeResult(result)}` });
           const reason = keepValues(step, answer, names);
-          if (reason !== undefined) onEnd({ type: "unusable", reason });
+          if (reason !== undefined) onEnd({ type: "unusable", exchange, reason });
           else onEnd({ type: "succeeded", exchange, missedValue: judge.missedValue });
         },
       },

@@ -26,6 +26,7 @@ import { parseDatabaseUrl, toStep } from "./sql-step.ts";
 import { listKeptNames } from "./step-names.ts";
 import { parseHttpUrl } from "./user-agent.ts";
 import { COLLISIONS } from "./collisions.ts";
+import { interruptFields, overlapFields } from "../../../lab/scenario/list-rules.ts";
 
 export const METHODS = ["GET", "POST", "PUT", "PATCH", "DELETE", "HEAD", "OPTIONS"];
 const BUILT_IN_NAMES = ["client", "n", "uuid", "key"];
@@ -116,14 +117,42 @@ export type WrittenStep = z.infer<typeof writtenSchema>;
 export type Repeatable = RequestSpec & Pick<Step, "until" | "within">;
 export type Statuses = z.infer<typeof statusesSchema>;
 
-const stepsSchema = z.array(writtenSchema, { error: "a list of steps, such as [{ request: GET /health }]" }).min(1);
+const STEPS_TEXT = "a list of steps, such as [{ request: GET /health }]";
+const stepsSchema = z.array(writtenSchema, { error: STEPS_TEXT }).min(1);
+
+const overlapSchema = z.strictObject({
+  overlap: z
+    .array(stepSchema, { error: "two steps" })
+    .length(2, { error: "two steps" })
+    .describe("Two requests at once. The run is compared with both of their orders."),
+  ...overlapFields,
+});
+const interruptSchema = z
+  .strictObject({
+    interrupt: stepSchema.describe(
+      "A request that a fault interrupts. The run is compared with runs without the fault.",
+    ),
+    ...interruptFields,
+  })
+  .refine(({ before, after }) => (before === undefined) !== (after === undefined), { error: "either before or after" });
+const roundSchema = z.array(z.union([writtenSchema, overlapSchema, interruptSchema]), { error: STEPS_TEXT }).min(1);
+
+export type RoundStep = z.infer<typeof roundSchema>[number];
+
+/** The steps that send a request, each with its path in the list. */
+export function listRequestSteps(steps: readonly RoundStep[]): (readonly [Path, WrittenStep])[] {
+  return steps.flatMap((step, i): (readonly [Path, WrittenStep])[] => {
+    if ("overlap" in step) return step.overlap.map((one, k) => [[i, "overlap", k], one]);
+    return "interrupt" in step ? [[[i, "interrupt"], step.interrupt]] : [[[i], step]];
+  });
+}
 
 export const workloadFields = z
   .strictObject({
     setup: stepsSchema
       .optional()
       .describe("Requests that are sent once, before any round. All clients get their kept names and their cookies."),
-    steps: stepsSchema.describe("Requests of one round, in order."),
+    steps: roundSchema.describe("Requests of one round, in order."),
     database: z
       .string()
       .refine((text) => parseDatabaseUrl(text) !== undefined, { error: DATABASE_TEXT })
@@ -144,7 +173,7 @@ export const workloadFields = z
   })
   .superRefine(({ setup = [], steps, database }, context) => {
     const report = reportTo(context);
-    if (database === undefined && [...setup, ...steps].some(({ sql }) => sql !== undefined))
+    if (database === undefined && listRequestSteps([...setup, ...steps]).some(([, { sql }]) => sql !== undefined))
       report(["database"], DATABASE_TEXT);
     validateSteps(setup, SETUP_NAMES, (path, expected) => report(["setup", ...path], expected));
     const names = [...new Set([...BUILT_IN_NAMES, ...listKeptNames(setup)])];
@@ -198,11 +227,11 @@ export function findHosts(request: unknown, path: Path): NamedHost[] {
   return host === undefined || host.includes("{") ? [] : [{ path, host }];
 }
 
-function validateSteps(steps: readonly WrittenStep[], known: readonly string[], reportAll: Report): void {
+function validateSteps(steps: readonly RoundStep[], known: readonly string[], reportAll: Report): void {
   const list = [...known];
-  steps.forEach((written, i) => {
+  listRequestSteps(steps).forEach(([place, written]) => {
     const step = toStep(written);
-    const report: Report = (path, expected) => reportAll([i, ...path], expected);
+    const report: Report = (path, expected) => reportAll([...place, ...path], expected);
     const kept = Object.entries(step.keep ?? {});
     const drawn = kept.filter(([, value]) => !isPath(value));
     for (const [name, value] of drawn) {

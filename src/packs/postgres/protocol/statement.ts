@@ -1,9 +1,10 @@
-import type { CallAnswer, CallDetails, CallRequest, CallSecret, Fate } from "../../../trace/calls/call.ts";
+import type { CallAnswer, CallDetails, CallRequest, CallSecret, Fate, Footprint } from "../../../trace/calls/call.ts";
 import { truncate } from "../../../trace/decoder.ts";
 import { decodeValue, type ServerError } from "./messages.ts";
 import { findColumnValues } from "./sql-secrets.ts";
 import { findAssignment, findSubject, inlineParameters, isReading } from "./sql-subject.ts";
 import { cutStatements, normalizeSql } from "./sql-text.ts";
+import { findFootprint } from "./sql-footprint.ts";
 
 export const ROWS_MAX = 5;
 /** Length of a parameter or a column for people. */
@@ -80,6 +81,10 @@ export class Statement implements CallRequest {
 
   get subject(): CallRequest["subject"] {
     return findSubject(normalizeSql(this.sql), formatValues(this.#values));
+  }
+
+  get footprint(): Footprint {
+    return findFootprint(this.kind);
   }
 
   get details(): CallDetails {

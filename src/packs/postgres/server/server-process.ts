@@ -17,6 +17,9 @@ import { findIgnoredInSql } from "../ignored-settings.ts";
 import { ClientLink } from "./client-link.ts";
 import { isReadyLine, parseLoggedError } from "./log.ts";
 import { EndlessTurn, Scheduler, SIGINT, SIGTERM, type LockWait } from "./scheduler.ts";
+import { SimpleSession, type QueryResult } from "../protocol/simple-session.ts";
+import { PostgresStore } from "../store/store.ts";
+import type { Store } from "../../../lab/pack/store.ts";
 
 /** An empty file on the node's disk, which lends its latency and its faults to the real WAL. A wipe removes it. */
 export const WAL_FILE = "pg_wal";
@@ -51,7 +54,7 @@ export interface ServerOptions {
 export class ServerProcess implements RunningProgram {
   readonly #options: ServerOptions;
   readonly #env: NodeEnv;
-  readonly #scheduler: Scheduler<ClientLink>;
+  readonly #scheduler: Scheduler<ClientLink | SimpleSession>;
   readonly #timer: Timer;
   /** Flushes take no time during a start, and during a `stop` that cannot wait. */
   #isDiskInstant = true;
@@ -64,14 +67,19 @@ export class ServerProcess implements RunningProgram {
     const { env, keeper, cpuLimitMs } = (this.#options = options);
     const { clock, random } = (this.#env = env);
     this.#timer = env.timers.create("postgres", () => this.#settle());
-    this.#scheduler = new Scheduler<ClientLink>(keeper, {
+    this.#scheduler = new Scheduler<ClientLink | SimpleSession>(keeper, {
       cpuLimitMs,
       monotonicUs: () => this.#monotonicUs(),
       wallUs: () => clock.wallMicros?.() ?? clock.wall() * 1_000,
       uint32: () => random.uint32(),
       flush: (done) => this.#flush(done),
-      onLog: (bytes, client) => this.#onLog(bytes, client),
-      onLockWait: (wait) => this.#onLockWait(wait),
+      onLog: (bytes, client) => {
+        if (!(client instanceof SimpleSession)) this.#onLog(bytes, client);
+      },
+      onLockWait: ({ waiter, holder, ...wait }) => {
+        if (waiter instanceof ClientLink && !(holder instanceof SimpleSession))
+          this.#onLockWait({ ...wait, waiter, holder });
+      },
     });
   }
 
@@ -114,6 +122,27 @@ export class ServerProcess implements RunningProgram {
   onProcessEnd(): void {
     if (this.#phase !== "ended") this.#scheduler.kill();
     this.#phase = "ended";
+  }
+
+  openStore(): Store {
+    return new PostgresStore((database) => {
+      const session = new SimpleSession({ user: "postgres", database });
+      this.#scheduler.connect(session);
+      return (sql) => this.#queryAtOnce(session, sql);
+    });
+  }
+
+  /** Runs a statement within this event. One that would wait, as for a lock, ends its session instead. */
+  #queryAtOnce(session: SimpleSession, sql: string): QueryResult | undefined {
+    const wasInstant = this.#isDiskInstant;
+    this.#isDiskInstant = true;
+    session.query(sql);
+    this.#settle();
+    const { isIdle } = session;
+    if (!isIdle) this.#scheduler.signal(SIGTERM, session);
+    if (!isIdle) this.#settle();
+    this.#isDiskInstant = wasInstant;
+    return isIdle ? session.result : undefined;
   }
 
   #monotonicUs(): number {
@@ -196,7 +225,7 @@ export class ServerProcess implements RunningProgram {
   }
 
   #terminateOne(isMeant: (client: ClientLink) => boolean): void {
-    const clients = this.#scheduler.clients.filter(isMeant);
+    const clients = this.#scheduler.clients.filter((one) => one instanceof ClientLink).filter(isMeant);
     if (clients.length === 0) return;
     const client = clients[this.#env.random.integer(0, clients.length - 1)] as ClientLink;
     this.#env.observer.point("postgres.terminated", { to: client.socket.peer });

@@ -7,7 +7,7 @@ import { TcpFrontEnd } from "./front-ends/tcp-front-end.ts";
 import { Engine } from "./engine/engine.ts";
 import type { DemotedConnections } from "./engine/role.ts";
 import { Session } from "./engine/session.ts";
-import { createImage, type Image } from "./persistence/image.ts";
+import { createImage, loadImage, type Image } from "./persistence/image.ts";
 import type { RedisConfig } from "./settings/settings.ts";
 
 /** Longest interval between expiry sweeps, which bounds the delay after a forward clock step. */
@@ -44,7 +44,16 @@ export function createRedisServer(): Program<RedisConfig | null> {
   };
 }
 
-class Server implements RunningProgram {
+/** Access to the keys of a running server, for a test that compares and rolls back data. */
+export interface RedisData {
+  /** Wall time, ms. */
+  readonly now: number;
+  createImage(): Image;
+  /** Removes some keys, and sets those of the image. */
+  replaceKeys(removed: readonly (readonly [database: number, key: string])[], image: Image): void;
+}
+
+class Server implements RunningProgram, RedisData {
   readonly #env: NodeEnv;
   readonly #engine: Engine;
   readonly #messages: MessageFrontEnd;
@@ -65,8 +74,18 @@ class Server implements RunningProgram {
     this.#observe();
   }
 
+  get now(): number {
+    return this.#env.clock.wall();
+  }
+
   createImage(): Image {
     return createImage(this.#engine);
+  }
+
+  replaceKeys(removed: readonly (readonly [database: number, key: string])[], image: Image): void {
+    for (const [database, key] of removed) this.#engine.database(database).delete(key);
+    loadImage(this.#engine, image);
+    this.#engine.settle();
   }
 
   stop(): void {

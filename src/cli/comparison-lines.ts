@@ -1,0 +1,45 @@
+import type { OutcomeComparison } from "../trace/comparison.ts";
+import { truncate } from "../trace/decoder.ts";
+import { pc } from "./output.ts";
+import type { Explanation } from "../trace/explanation.ts";
+import { formatExplanation } from "./explanation-lines.ts";
+
+const LABEL_WIDTH = 48;
+const VALUE_WIDTH = 34;
+
+/** A finding of `serializable` or `atomic`: its requests with their lines, the values that differ, and the way to silence it. */
+export function formatComparison(comparison: OutcomeComparison, explanation: Explanation | undefined): string[] {
+  const { headline, requests, silencer } = comparison;
+  const named = requests.map(
+    ({ letter, text, node = "no node" }) => `    ${letter} ${truncate(text, 100)}  ${pc.dim(`on ${node}`)}`,
+  );
+  return [
+    ...(explanation === undefined
+      ? [`${pc.red("✗")} ${pc.bold(headline)}`, "", ...named]
+      : formatExplanation(explanation)),
+    "",
+    ...formatValues(comparison),
+    "",
+    `  intended? Then write under checks: ${silencer}`,
+  ];
+}
+
+/** The values that differ, with a column for this run and for each of its references. */
+function formatValues({ headings, rows }: OutcomeComparison): string[] {
+  const cells = [
+    ["", ...headings],
+    ...rows.map(({ label, values }) => [
+      truncate(label, LABEL_WIDTH),
+      ...values.map((value) => truncate(value, VALUE_WIDTH)),
+    ]),
+  ];
+  const widths = ["", ...headings].map((_, i) => Math.max(...cells.map((row) => row[i]?.length ?? 0)));
+  return cells.map((row, i) => {
+    const [label = "", own = "", ...others] = row.map((cell, k) => cell.padEnd(widths[k] ?? 0));
+    const isWrong = i > 0 && !row.slice(2).includes(row[1] ?? "");
+    const remark = rows[i - 1]?.remark ?? "";
+    const line =
+      `    ${[label, isWrong ? pc.red(own) : own, ...others, remark && pc.dim(remark)].join("   ")}`.trimEnd();
+    return i === 0 ? pc.dim(line) : line;
+  });
+}

@@ -1,0 +1,83 @@
+// The part of a search's report about `serializable` and `atomic`: what was tried, what could not be, and what does not count.
+import { formatCount, plural } from "../lab/report/words.ts";
+import type { SweptScenario } from "../lab/search/sweep/plan.ts";
+import type { RunStatistics } from "../lab/search/sweep/statistics.ts";
+import { pc } from "./output.ts";
+import type { PairReport } from "../lab/search/pairs/model.ts";
+
+const NAMES_SHOWN = 12;
+const PLACES_SHOWN = 10;
+
+/** In the order of the list. */
+export function listPairReports({ pairs = {} }: RunStatistics): PairReport[] {
+  const order = (key: string): number[] => key.split("+").map(Number);
+  const compare = (a: number[], b: number[]): number => (a[0] ?? 0) - (b[0] ?? 0) || (a[1] ?? -1) - (b[1] ?? -1);
+  return Object.entries(pairs)
+    .sort(([a], [b]) => compare(order(a), order(b)))
+    .map(([, report]) => report);
+}
+
+/** @param isGreen  Also names the pairs that hold. */
+export function formatPairs({ list }: SweptScenario, tally: RunStatistics, isGreen: boolean): string[] {
+  if (list === undefined) return [];
+  const reports = listPairReports(tally);
+  const tried = reports.filter((report) => report.tried > 0);
+  const lacking = reports.filter(({ verdict }) => verdict === "not-tried" || verdict === "not-decided");
+  const warnings = reports.filter(({ verdict }) => verdict === "warning");
+  const unrun = list.batches.flat().length - reports.length;
+  const more = (all: readonly unknown[], shown = NAMES_SHOWN): string[] =>
+    all.length > shown ? [`and ${formatCount(all.length - shown)} more`] : [];
+  const item = (text: string): string => `      ${text}`;
+  const places = (title: string, all: readonly string[]): string[] =>
+    all.length === 0
+      ? []
+      : [pc.dim(`    ${title}: ${[...all.slice(0, PLACES_SHOWN), ...more(all, PLACES_SHOWN)].join(", ")}`)];
+  return [
+    `  ${pc.bold(describeTried(tried))}${isGreen && tried.length > 0 ? ":" : "."}`,
+    ...(isGreen
+      ? [...tried.slice(0, NAMES_SHOWN).map(({ name }) => name), ...more(tried)].map((text) => pc.dim(item(text)))
+      : []),
+    ...(lacking.length === 0
+      ? []
+      : [`    ${formatCount(lacking.length)} could not be tried${isGreen ? ":" : "; the report says why."}`]),
+    ...(isGreen
+      ? [...lacking.slice(0, NAMES_SHOWN).map(({ name, text }) => `${name}: ${text ?? ""}`), ...more(lacking)].map(item)
+      : []),
+    ...places("noise, compared only by its shape", list.noise),
+    ...places("bookkeeping, not compared", list.bookkeeping),
+    ...[
+      ...(unrun > 0
+        ? [`${plural(unrun, "pair")} did not run here: the seeds pairs-1 to pairs-${list.batches.length} have them.`]
+        : []),
+      ...(list.skipped > 0
+        ? [
+            `${plural(list.skipped, "less likely pair")} are over the limit. Raise it as in { serializable: { pairs: ${list.skipped + list.batches.flat().length} } }.`,
+          ]
+        : []),
+      ...list.notes,
+    ].map((text) => `  ${pc.yellow("!")} ${text}`),
+    ...warnings.slice(0, NAMES_SHOWN).map(({ text }) => `  ${pc.yellow("!")} ${text ?? ""}.`),
+    ...more(warnings).map((text) => pc.dim(`    ${text} in the report`)),
+    ...warnings
+      .slice(0, 1)
+      .map(({ silencer }) =>
+        pc.dim(`    Their data are right. To drop a route, write under checks: ${silencer ?? ""}`),
+      ),
+  ];
+}
+
+function describeTried(tried: readonly PairReport[]): string {
+  const count = (rule: PairReport["rule"], what: string, how: string): string[] => {
+    const own = tried.filter((report) => report.rule === rule);
+    return own.length === 0
+      ? []
+      : [
+          `${plural(own.length, what)} in ${plural(
+            own.reduce((sum, one) => sum + one.tried, 0),
+            how,
+          )}`,
+        ];
+  };
+  const parts = [...count("serializable", "pair", "overlap"), ...count("atomic", "request", "interruption")];
+  return parts.length === 0 ? "No pair of requests was tried" : `Tried ${parts.join(", and ")}`;
+}

@@ -1,0 +1,60 @@
+// Gives the client of a list to a stage: for a script of the caller, or for a step that is an `overlap` or an `interrupt`.
+import type { Program } from "../../../system/ports/node.ts";
+import { findWorkload } from "../../catalog/lookups.ts";
+import type { RequestList } from "../../pack/request-list.ts";
+import { findListWorkload } from "../../scenario/check-list-rules.ts";
+import type { Scenario } from "../../scenario/model.ts";
+import { resolveNodes } from "../../scenario/nodes.ts";
+import type { Experiment, Outcome } from "../../serial/experiment.ts";
+import { Performer } from "../../serial/performer.ts";
+import { Stage, type Script } from "../../serial/stage.ts";
+import { readExperiment } from "../../serial/written.ts";
+import type { Machines } from "../machines.ts";
+
+/** Time in which jobs, retries and timers may still put the data right. */
+const LATE_MS = 30_000;
+
+export async function loadList(scenario: Scenario): Promise<RequestList> {
+  const { kind = "" } = scenario.workload[findListWorkload(scenario)] ?? {};
+  return (await findWorkload(scenario, kind).loadList?.()) as RequestList;
+}
+
+export function readWrittenExperiment(scenario: Scenario): Experiment {
+  return readExperiment(scenario.workload[findListWorkload(scenario)]?.fields ?? {}) as Experiment;
+}
+
+/** The script of a run that is one experiment. */
+export class OneExperiment implements Script {
+  readonly endsRun: boolean;
+  outcome: Outcome | undefined;
+  stage: Stage | undefined;
+  readonly #experiment: Experiment;
+  readonly #lateMs: number;
+
+  /** @param use  `shown`: the run of the scenario itself. `screened`: it stands for a rollback, and does not wait for late effects. */
+  constructor(experiment: Experiment, use: "shown" | "reference" | "screened") {
+    this.#experiment = experiment;
+    this.endsRun = use !== "shown";
+    this.#lateMs = use === "screened" ? 0 : LATE_MS;
+  }
+
+  *play(stage: Stage): ReturnType<Script["play"]> {
+    this.stage = stage;
+    this.outcome = yield* new Performer(stage, { lateMs: this.#lateMs, isJudged: !this.endsRun }).perform(
+      this.#experiment,
+    );
+  }
+}
+
+export async function takeOver(
+  scenario: Scenario,
+  machines: Machines,
+  script: Script = new OneExperiment(readWrittenExperiment(scenario), "shown"),
+): Promise<{ readonly machines: Machines; readonly stage: Stage }> {
+  const [client = ""] = resolveNodes(scenario).workloads[findListWorkload(scenario)]?.ids ?? [];
+  const stage = new Stage({ scenario, client, script, list: await loadList(scenario) });
+  const specs = machines.specs.map((spec) =>
+    spec.id === client ? { ...spec, program: stage.replaceProgram(spec.program) as Program } : spec,
+  );
+  return { machines: { ...machines, specs }, stage };
+}
