@@ -6,9 +6,9 @@ import type { FaultKinds } from "../../../sim/faults/registry.ts";
 
 /** Seeds 1, 2, … take these families in turn: each once from mild to harsh, then those that find most. */
 const ROUND: readonly SearchFamily[] = [
-  ...(["no-faults", "delays", "losses", "errors", "pauses", "partitions", "clocks", "deployments"] as const),
-  ...(["kills", "power-loss", "mixed", "delays", "losses", "kills", "mixed", "delays", "pauses", "kills"] as const),
-  ...(["mixed", "no-faults", "timers", "delays", "losses", "kills", "mixed", "timers"] as const),
+  ...(["no-faults", "collisions", "delays", "losses", "errors", "pauses", "partitions", "clocks"] as const),
+  ...(["deployments", "kills", "power-loss", "mixed", "delays", "losses", "kills", "mixed", "delays"] as const),
+  ...(["pauses", "kills", "mixed", "no-faults", "timers", "delays", "losses", "kills", "mixed", "timers"] as const),
 ];
 
 /** Where clients can collide, races come first: more than a third of the runs have collisions or delays alone. */
@@ -44,9 +44,12 @@ export interface FamilyRun {
 }
 
 /** The family of a seed, by the number at its end. */
-export function pickFamily(seed: string, available: readonly SearchFamily[]): FamilyRun {
+export function pickFamily(
+  seed: string,
+  { families: available, canClientsCollide }: { families: readonly SearchFamily[]; canClientsCollide: boolean },
+): FamilyRun {
   if (seed === SURVEY_SEED) return { family: "no-faults", ordinal: 0, turn: 0 };
-  const round = (available.includes("collisions") ? RACES_FIRST : ROUND).filter((family) => available.includes(family));
+  const round = (canClientsCollide ? RACES_FIRST : ROUND).filter((family) => available.includes(family));
   const [, prefix = seed, digits] = /^(.*?)(\d{1,15})$/.exec(seed) ?? [];
   const start = prefix === "" ? 0 : (hashText(`search/${prefix}`)[0] >>> 0) % 10_000;
   const index = digits === undefined ? start : Number(digits) + round.length - 1;

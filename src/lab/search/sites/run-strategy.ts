@@ -84,7 +84,10 @@ export function drawRunStrategy(space: SearchSpace, options: RunStrategyOptions)
   const leaking = space.listTargets(family).filter(isLeaking);
   if (leaking.length > 0 && !hasPlan && options.turn % 3 === 1) return drawLeak(space, leaking, options);
   const inFlight = space.listTargets(family).filter(isInFlight);
-  if (inFlight.length > 0 && !hasPlan && options.turn % 2 === 0) return drawOne(space, inFlight, options);
+  if (inFlight.length > 0 && !hasPlan && options.turn % 2 === 0)
+    return drawOne(space, inFlight, { ...options, turn: options.turn / 2 });
+  const deciding = space.listTargets(family).filter(isPauseAfterRead);
+  if (deciding.length > 0 && !hasPlan && options.turn % 3 === 1) return drawStaleRead(space, deciding, options);
   const hasRaces = space.races.length > 0 && !hasPlan && (family === "delays" || family === "mixed");
   const turn = hasRaces ? Math.floor(ordinal / 2) : ordinal;
   if (hasRaces && ordinal % 2 === 1) return drawRace(space, { ...options, ordinal: turn });
@@ -96,7 +99,7 @@ export function drawRunStrategy(space: SearchSpace, options: RunStrategyOptions)
   const timer = isLongKnown
     ? Math.max(pick(random, timers), pick(random, timers))
     : Math.min(pick(random, LEASES), LONG_MAX[family] ?? 0);
-  const long = isLong ? roundUp(timer * 1.2 + 200 * MS) : 0;
+  const long = isLong ? outlast(timer) : 0;
   const room = Math.min(TARGETS_MAX, Math.max(3, Math.floor((window[1] - window[0]) / ROOM)));
   const least = hasPlan ? 1 : Math.max(1, Math.floor(room / 4));
   const count = random.integer(least, hasPlan ? 4 : room);
@@ -182,15 +185,29 @@ function isInFlight({ site, action }: FaultTarget): boolean {
   );
 }
 
-/** A single fault: any other might restart the caller, and so end the dead connection that this one leaves. */
+/** A single fault: any other might restart the caller, and so end the dead connection or the old value that this one leaves. */
 function drawOne(
   { survey }: SearchSpace,
   all: readonly FaultTarget[],
   { family, turn, random }: RunStrategyOptions,
 ): RunStrategy {
-  const { site, action } = all[Math.floor(turn / 2) % all.length] as FaultTarget;
+  const { site, action } = all[turn % all.length] as FaultTarget;
   const targets = new Map([[site.name, new Map([[random.integer(1, site.count), action]])]]);
   return { ...PLAIN, family, actions: [action], targets, window: survey.window, healedBy: survey.healedBy ?? Infinity };
+}
+
+function isPauseAfterRead({ site, action }: FaultTarget): boolean {
+  return action.kind === "pause" && action.phase === "after" && site.contested === "read";
+}
+
+/** Pauses a process between a read and the write that relies on it, for longer than any lease that guards the two. */
+function drawStaleRead(space: SearchSpace, all: readonly FaultTarget[], options: RunStrategyOptions): RunStrategy {
+  const { durations, isHealingFixed } = space.survey;
+  const turn = Math.floor(options.turn / 3);
+  const timer = durations.findLast((duration) => duration <= (LONG_MAX.pauses ?? 0));
+  const long = outlast(timer ?? pick(options.random, LEASES));
+  const one = drawOne(space, all, { ...options, turn });
+  return { ...one, long, isLongKnown: timer !== undefined, healedBy: one.healedBy + (isHealingFixed ? 0 : long) };
 }
 
 /** Waits for timers that fire after the clients have stopped. Every other run also hits the calls that they make. */
@@ -251,6 +268,10 @@ export function findOutage({ long, actions }: RunStrategy): Micros {
 
 export function pick<Item>(random: RngStream, items: readonly Item[]): Item {
   return items[random.integer(0, items.length - 1)] as Item;
+}
+
+function outlast(timer: Micros): Micros {
+  return roundUp(timer * 1.2 + 200 * MS);
 }
 
 function roundUp(time: number): Micros {

@@ -96,7 +96,7 @@ export class ScenarioSearch implements Strategy {
   async #run(options: TrialOptions, isVaried: boolean, extraLoad: Micros = 0): Promise<SearchedRun> {
     const { space } = this;
     const { seed } = options;
-    const { family: due, ordinal, turn } = pickFamily(seed, space.families);
+    const { family: due, ordinal, turn } = pickFamily(seed, space);
     const rng = new Rng(seed);
     const { base, limits, hasPlan } = await this.#drawBase(due, seed);
     // A plan's own faults are of all families.

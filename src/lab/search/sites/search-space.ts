@@ -28,6 +28,8 @@ export class SearchSpace {
   readonly races: readonly FaultTarget[];
   /** The scenario with clients that collide, in each way. */
   readonly collisions: readonly ScenarioInput[];
+  /** False if the only collision is that of replicas which start in step. */
+  readonly canClientsCollide: boolean;
   readonly lateWindow: readonly [Micros, Micros] | undefined;
   readonly #byFamily: ReadonlyMap<SearchFamily, readonly FaultTarget[]>;
   readonly #marks: ReadonlyMap<string, readonly string[]>;
@@ -56,6 +58,7 @@ export class SearchSpace {
     );
     const single = SEARCH_FAMILIES.filter((family) => this.listTargets(family).length > 0);
     this.collisions = off.includes("collisions") ? [] : listCollisions(searched);
+    this.canClientsCollide = this.collisions.some((input) => input !== searched.template.input);
     this.lateWindow = findLateWindow(searched);
     const mild: SearchFamily[] = ["no-faults"];
     if (this.collisions.length > 0) mild.push("collisions");
