@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { judgeRoute, type Setting } from "../../lab/calls/needs.ts";
+import { runStack } from "../../lab/calls/stack.ts";
 import { runWithDatabase, TABLE } from "./database.ts";
 
 const judge = (route: string, faults: string, { pool = {}, ...setting }: Setting & { pool?: object } = {}) =>
@@ -46,6 +47,28 @@ describe("a fault excuses", () => {
   });
 });
 
+describe("a fault that stalls the holder of a lock excuses those who wait behind its waiters", () => {
+  const PAUSE = "{ kind: pause, at: { after: api1 -> db UPDATE *, nth: 2 }, for: 36s }";
+  const send = (node: string, ids: string, from = "0s"): string =>
+    `{ kind: http, prefix: to-${node}-, target: "http://${node}", clients: 1, rate: 1/s, from: ${from}, rounds: 9, steps: [{ request: POST /rows/${ids}, expect: 200 }] }`;
+
+  it.each([
+    [PAUSE, {}],
+    [PAUSE, { max: 1, connectionTimeoutMillis: 2_000 }],
+    ["{ kind: hold, at: { after: api1 -> pay GET *, nth: 2 }, for: 36s }", {}],
+  ])("%s with the pool %o", async (fault, pool) => {
+    const { result, verdict } = await runStack(`
+nodes:
+  - { name: db, program: postgres, config: { init: "${TABLE}" } }
+  - { name: pay, program: http-stub, config: { routes: { GET /rates: {} } } }
+  - { name: api, run: needs.cjs, count: 3, after: db, env: { POOL: '${JSON.stringify(pool)}' } }
+workload: [${send("api1", "1-pay", "300ms")}, ${send("api2", "2-1")}, ${send("api3", "2", "600ms")}]
+faults: [${fault}]`);
+    expect(result.story.map(({ text }) => text).join()).toContain("to-api3-1 fails at");
+    expect([verdict("clients-succeed"), verdict("requests-end")]).toEqual(["holds: ", "holds: "]);
+  });
+});
+
 describe("at-most-once agrees with the table", () => {
   const PAY = "INSERT INTO pay VALUES (7)";
   const config = {
@@ -73,6 +96,17 @@ describe("at-most-once agrees with the table", () => {
     "PAY; COMMIT; SELECT 1/0",
     "SELECT ';'; /* ; */ ; PAY;",
     "BEGIN | PAY | !destroy",
+    // The statements of a pipeline form one transaction up to its Sync.
+    "!pipeline PAY & SELECT 1",
+    "!pipeline PAY & SELECT 1/0",
+    "!pipeline SELECT 1/0 & PAY",
+    "!pipeline PAY & INSERT INTO late VALUES (1), (1)",
+    "!pipeline PAY & Sync & SELECT 1/0",
+    "!pipeline SELECT 1/0 & Sync & PAY",
+    "!pipeline PAY & COMMIT & SELECT 1/0",
+    "!pipeline PAY & ROLLBACK",
+    "!pipeline PAY & BEGIN | ROLLBACK",
+    "!pipeline BEGIN & PAY & Sync & SELECT 1/0 & COMMIT | COMMIT",
   ];
 
   it.each(CASES)("%s", async (text) => {

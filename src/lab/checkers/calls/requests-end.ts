@@ -108,10 +108,17 @@ class RequestsEnd implements CheckerFold {
   #addIfOverdue(request: Handled, now: Micros, endedAt?: Micros): boolean {
     const { node, begin } = request;
     if (now - begin.time <= this.#bound) return false;
-    const faults = this.#faults.effective.filter((fault) => !isMild(fault) && this.#peers.isBehind(node, fault));
+    const faults = this.#faults.effective.filter((fault) => !fault.isMild && this.#mayStall(node, fault));
     const deadline = findCalmEnd(faults, begin.time, this.#bound);
     if (deadline < now) this.#overdue.push({ request, deadline, endedAt });
     return deadline < now;
+  }
+
+  /** True if a fault is on a node's way, or keeps a rival from releasing a lock. The lock of a dead rival must expire. */
+  #mayStall(node: string, fault: StartedFault): boolean {
+    if (this.#peers.isBehind(node, fault)) return true;
+    const isDead = fault.harm === "breaks" && fault.to === Infinity;
+    return !isDead && this.#peers.listRivals(node).some((rival) => this.#peers.isBehind(rival, fault));
   }
 
   /** True if the handler saw its client hang up: it listens for that, or it gave up its own call at that moment. */
@@ -163,11 +170,6 @@ class RequestsEnd implements CheckerFold {
       related: hangUp === undefined ? [] : [hangUp.record],
     });
   }
-}
-
-/** True for a delay that is too short to keep a request waiting. */
-function isMild({ facts }: StartedFault): boolean {
-  return (facts?.disturbs?.messagesLateBy ?? Infinity) < PROMPT / 10;
 }
 
 function formatRequest({ node, operation, begin }: Handled): string {

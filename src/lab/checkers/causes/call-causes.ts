@@ -3,7 +3,7 @@ import type { Call } from "../../../trace/calls/call.ts";
 import type { Micros } from "../../../trace/record.ts";
 import type { Views } from "../views/views.ts";
 import { damageView, isBreaking, listCauses, toCause, type Cause } from "./damage.ts";
-import { explainsWait, measureDelays, measureStall, sumDelays } from "./delays.ts";
+import { explainsWait, measureDelays, measureStall, sumDelays, type Delay } from "./delays.ts";
 import { faultLog, type StartedFault } from "./fault-log.ts";
 import { peersView } from "./peers.ts";
 import type { Exchange, Task } from "./tasks.ts";
@@ -91,17 +91,21 @@ export class CallCauses {
         if (!isAtServer || one.hitAt >= begunAt) causes.push(...one.causes);
     }
     if (!isAbandoned) return causes;
-    const delays = [...measureDelays(faults, exchange, now), ...measureStall(faults, from, begunAt, now)];
+    const delays = [...this.measureDelays(exchange, now), ...measureStall(faults, from, begunAt, now)];
     if (explainsWait(delays, now - begunAt)) causes.push(...delays.map(({ fault }) => toCause(fault, now)));
     if (served === undefined || served.isOver) return causes;
     const isForLock = served.call.waited !== undefined;
     return [...causes, ...(isForLock ? this.#explainLock(to, now, false) : this.#explainOpen(served, now).causes)];
   }
 
+  measureDelays(exchange: Exchange, now: Micros): Delay[] {
+    return measureDelays({ faults: this.#faults, peers: this.#peers }, exchange, now);
+  }
+
   /** Small delays may add up to a time limit, or outlast a lock that the work took. */
   #explainDuration({ node, begunAt, exchanges }: Work, now: Micros, hasGivenUp: boolean): Cause[] {
     const delays = [
-      ...exchanges.flatMap((one) => measureDelays(this.#faults, one, now)),
+      ...exchanges.flatMap((one) => this.measureDelays(one, now)),
       ...measureStall(this.#faults, node, begunAt, now),
     ];
     const lifetimesMs = exchanges.flatMap(({ call }) => call?.request.lifetimesMs ?? []);

@@ -10,7 +10,7 @@ import type { RunFacts } from "../facts.ts";
 import { defineView, type Views } from "../views/views.ts";
 import { CallCauses, UNEXPLAINED, type Explanation } from "./call-causes.ts";
 import { damageView, isBreaking, listCauses, mergeCauses, toCause, type Break, type Cause } from "./damage.ts";
-import { explainsWait, measureDelays, measureStall } from "./delays.ts";
+import { explainsWait, measureStall } from "./delays.ts";
 import { faultLog, type StartedFault } from "./fault-log.ts";
 import { peersView } from "./peers.ts";
 import { nameLink, Routes, type Route } from "./routes.ts";
@@ -62,7 +62,7 @@ export class Causes implements TraceListener {
         one === last || !one.repliedAt ? this.calls.explainSilence(one, now) : [],
       );
       // After redirects, their delays have used up a part of the time.
-      const delays = exchanges.flatMap((one) => measureDelays(effective, one, now));
+      const delays = exchanges.flatMap((one) => this.calls.measureDelays(one, now));
       if (explainsWait(delays, now - begunAt)) causes.push(...delays.map(({ fault }) => toCause(fault, now)));
       return { causes };
     }
@@ -175,9 +175,9 @@ export class Causes implements TraceListener {
       .filter((one) => servers.includes(one.to) && !exchanges.includes(one));
     const concurrent = others
       .filter(({ repliedAt, call }) => (repliedAt ?? call?.lost?.time ?? now) >= since + wait / 2)
-      .map((one) => measureDelays(effective, one, now));
+      .map((one) => this.calls.measureDelays(one, now));
     const isQueued = exchanges.length === 0 && concurrent.length > 0;
-    const stalls = isQueued ? others.map((one) => measureDelays(effective, one, now)) : concurrent;
+    const stalls = isQueued ? others.map((one) => this.calls.measureDelays(one, now)) : concurrent;
     // The body of an answer may have stalled after its head.
     const isAfterCall = (fault: StartedFault): boolean =>
       exchanges.some((one) => fault.from >= one.begunAt && this.#peers.isOnWay(node, one.to, fault));

@@ -5,6 +5,8 @@ import type { FaultFacts, RunFacts } from "../facts.ts";
 import { textOf } from "../views/fields.ts";
 import { defineView } from "../views/views.ts";
 
+const MILD_DELAY: Micros = 100_000;
+
 /** A fault that has started. */
 export class StartedFault {
   readonly id: string;
@@ -32,6 +34,11 @@ export class StartedFault {
 
   get hasTouched(): boolean {
     return this.touchedAt < Infinity;
+  }
+
+  /** True for a delay of messages that is too short to keep a request waiting. */
+  get isMild(): boolean {
+    return (this.facts?.disturbs?.messagesLateBy ?? Infinity) < MILD_DELAY;
   }
 
   get isOfNetwork(): boolean {

@@ -28,6 +28,13 @@ export class Peers implements TraceListener {
     return fault.isOnLink(caller, server) || this.isBehind(server, fault);
   }
 
+  /** The other callers of the servers that a node reaches. Each may hold a lock that the node waits for. */
+  listRivals(node: string): string[] {
+    const reached = new Set(this.listServers(node));
+    for (const server of reached) for (const next of this.listServers(server)) reached.add(next);
+    return [...new Set([...reached].flatMap((server) => this.listCallers(server)))].filter((one) => one !== node);
+  }
+
   /** True if a fault is on a node, on a server that it calls directly or through others, or on a link between them. */
   isBehind(node: string, fault: StartedFault): boolean {
     // Datagrams and failed look-ups open no connection.
