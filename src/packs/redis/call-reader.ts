@@ -34,7 +34,7 @@ const EXPECTED_ERROR = /^(NOSCRIPT|BUSYGROUP|BUSYKEY|MOVED|ASK|EXECABORT|NOPROTO
 const UNAVAILABLE = /^(LOADING|MASTERDOWN|CLUSTERDOWN|TRYAGAIN|NOREPLICAS|MISCONF)\b/;
 const SUBSCRIPTION = /^[ps]?(un)?subscribe$/;
 const PUBLICATION = /^[ps]?message$/;
-/** Commands after which replies no longer follow requests one by one. */
+/** Commands after which replies no longer follow requests one by one, unless the server refuses them. Later calls then have no answer. */
 const UNPAIRED = /^(MONITOR|P?SYNC|CLIENT REPLY (OFF|SKIP))\b/i;
 /** Length of an argument in an operation's text. */
 const WORD_MAX = 200;
@@ -158,7 +158,6 @@ export class RespCallReader implements CallReader {
   #isUnpaired = false;
 
   readRequests(data: string): CallRequest[] {
-    if (this.#isUnpaired) return [];
     const parser = this.#commands;
     const found: Command[] = [];
     parser.push(data);
@@ -166,23 +165,24 @@ export class RespCallReader implements CallReader {
       const words = value.items?.map(({ text = "" }) => text) ?? value.text?.match(/\S+/g) ?? [];
       const command = new Command(words, Math.max(0, this.#commandStart - this.#bytesRead));
       this.#commandStart = parser.offset;
-      this.#isUnpaired = UNPAIRED.test(command.name === "CLIENT" ? command.operation : command.name);
-      if (this.#isUnpaired) break;
       if (words.length === 0) continue;
       found.push(command);
-      this.#unanswered.push(command);
+      if (!this.#isUnpaired) this.#unanswered.push(command);
     }
     this.#bytesRead += data.length;
     return found;
   }
 
   readAnswers(data: string): CallAnswer[] {
-    if (this.#isUnpaired && this.#unanswered.length === 0) return [];
+    if (this.#isUnpaired) return [];
     const found: CallAnswer[] = [];
     this.#replies.push(data);
     for (let reply = this.#replies.next(); reply !== undefined; reply = this.#replies.next()) {
       const command = this.#unanswered[this.#next];
       if (this.#isPush(reply, command) || command === undefined) continue;
+      this.#isUnpaired =
+        reply.type !== "-" && UNPAIRED.test(command.name === "CLIENT" ? command.operation : command.name);
+      if (this.#isUnpaired) break;
       if (++this.#next === this.#unanswered.length) [this.#unanswered, this.#next] = [[], 0];
       if (reply.type === "+" && reply.text === "QUEUED") {
         this.#queued.push(command);

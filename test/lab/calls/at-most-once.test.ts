@@ -47,6 +47,17 @@ describe("at-most-once", () => {
     expect((await runStack(yaml)).verdict("at-most-once")).toMatch(verdict);
   });
 
+  it.each(["CLIENT REPLY OFF", "CLIENT REPLY SKIP", "MONITOR"])(
+    "reads on after %s, which Redis refuses",
+    async (first) => {
+      const { verdict } = await runStack(`
+nodes: [{ name: cache, program: redis }, { name: app, run: commands.cjs, after: cache, args: [INCR n, ${first}, INCR n] }]
+checks: [{ at-most-once: { call: cache INCR } }]
+duration: 1s`);
+      expect(verdict("at-most-once")).toMatch(/^violated: .*INCR n took effect twice/);
+    },
+  );
+
   it.each([
     ["{}", /does not say what happens once/],
     ["{ by: json.order }", /either call or line/],
