@@ -15,7 +15,7 @@ export { SEES_ALL_WRITES } from "../lab/checkers/history/overwritten-reads.ts";
 export type { Scope } from "../lab/checkers/scope.ts";
 export { ClockRates } from "../lab/checkers/views/clock-rates.ts";
 export type { Deadline, Ticks } from "../lab/checkers/views/deadlines.ts";
-export { MILD_ANSWER_DELAY, disturbedBy } from "../lab/checkers/views/disturbances.ts";
+export { MILD_ANSWER_DELAY, Onsets, disturbedBy } from "../lab/checkers/views/disturbances.ts";
 export { NODES, type NodeWorld } from "../lab/checkers/views/node-world.ts";
 export type { Views } from "../lab/checkers/views/views.ts";
 export { type Draft, type Drafted, type IncidentDrawing, lasting } from "../lab/pack/incident.ts";

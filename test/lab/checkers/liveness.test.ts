@@ -68,6 +68,12 @@ describe("leader-exists (I41)", () => {
     expect(heavy.verdict()).toMatchObject({ verdict: "inconclusive" });
   });
 
+  it("does not wait for a fault without an effect", () => {
+    const scene = new Scene("leader-exists");
+    scene.at(100).fault("idle", "loss", "loss", [], { rate: "30%" });
+    expect(scene.verdict()).toMatchObject({ verdict: "violated" });
+  });
+
   it("is not exercised on a network that is slower than the bounds allow for", () => {
     const [verdict] = new Scene("all", { network: { latencyUsHigh: 400_000, lossPpm: 0 } })
       .verdicts()

@@ -15,7 +15,6 @@ function settled(options: SceneOptions = {}): Scene {
 
 function fault(run: Scene, id: string, kind: string, spec: Fields = {}): void {
   run.fault("start", id, kind, [], spec);
-  run.trace.fault("touch", id, {});
 }
 
 describe("no-false-alarm (I47)", () => {

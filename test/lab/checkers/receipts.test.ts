@@ -70,6 +70,7 @@ class ReceiptScene {
     const fields = { kind, spec: JSON.stringify({ kind, ...spec }), groups: '[["ofd1"]]', roles: "{}" };
     if (phase === "start") this.#faults.push(factsOf(kind, kind, spec));
     this.trace.fault(phase, kind, phase === "start" ? fields : { touched: 1 });
+    if (phase === "start") this.trace.fault("touch", kind, {});
     return this;
   }
   ofd(mode: string): this {

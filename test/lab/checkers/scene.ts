@@ -107,12 +107,23 @@ export class Scene {
     this.disk(node, "sync-dir", { path: "litefs", tookUs: 100 });
     return this;
   }
-  /** @param spec  Its own fields, as written. */
-  fault(phase: "start" | "stop", id: string, kind: string, nodes: readonly string[] = [], spec: object = {}): RecordId {
+  /**
+   * @param phase  With `idle`, it starts and has no effect.
+   * @param spec  Its own fields, as written.
+   */
+  fault(
+    phase: "start" | "idle" | "stop",
+    id: string,
+    kind: string,
+    nodes: readonly string[] = [],
+    spec: object = {},
+  ): RecordId {
     if (phase === "stop") return this.trace.fault(phase, id, { touched: 1 });
     this.#faults.push(factsOf(id, kind, spec));
     const fields = { kind, spec: JSON.stringify({ kind, ...spec }), groups: JSON.stringify([nodes]), roles: "{}" };
-    return this.trace.fault(phase, id, fields);
+    const start = this.trace.fault("start", id, fields);
+    if (phase === "start") this.trace.fault("touch", id, {});
+    return start;
   }
 
   // ---- messages -------------------------------------------------------------------------------------------------

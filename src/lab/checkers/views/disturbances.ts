@@ -31,6 +31,24 @@ export function disturbedBy(start: FaultRecord, { faults, heartbeat }: Tolerance
   return { whom: disturbance.whom === "everybody" || nodes.length === 0 ? "everybody" : "nodes", nodes, isSlow };
 }
 
+/** Follows the records of faults. A fault disturbs from its first effect on, so that an idle one suspends no rule. */
+export class Onsets {
+  readonly #tolerance: Tolerance;
+  readonly #idle = new Map<string, FaultRecord>();
+
+  constructor(tolerance: Tolerance) {
+    this.#tolerance = tolerance;
+  }
+
+  /** @returns the disturbance that begins with this record. */
+  on(record: FaultRecord): Disturbed | undefined {
+    const start = this.#idle.get(record.fault);
+    if (record.phase === "start") this.#idle.set(record.fault, record);
+    else this.#idle.delete(record.fault);
+    return record.phase === "touch" && start !== undefined ? disturbedBy(start, this.#tolerance) : undefined;
+  }
+}
+
 /**
  * True if a fault stays within the tolerance of rules about time: a delay up to the shortest heartbeat interval, and
  * little loss.

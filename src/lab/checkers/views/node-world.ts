@@ -1,6 +1,6 @@
 import type { FaultRecord, Micros, TraceRecord } from "../../../trace/record.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
-import { disturbedBy, type Tolerance } from "./disturbances.ts";
+import { Onsets } from "./disturbances.ts";
 import type { RunFacts } from "../facts.ts";
 import { configEntry } from "./fields.ts";
 import { defineView } from "./views.ts";
@@ -11,7 +11,7 @@ const HEARTBEAT_MS = 50;
 /** Processes, links and disturbances of every node by name, members or not: from records of the world alone. */
 export class NodeWorld implements TraceListener {
   readonly triggers = ["state:process", "state:link>*", "fault"];
-  readonly #tolerance: Tolerance;
+  readonly #onsets: Onsets;
   readonly #runningSince = new Map<string, Micros>();
   /** Nodes with a slow CPU by fault, and when the last such fault of each has ended. */
   readonly #slowed = new Map<string, readonly string[]>();
@@ -23,7 +23,8 @@ export class NodeWorld implements TraceListener {
     const intervals = nodes
       .map(({ config }) => configEntry(config, "heartbeatMs"))
       .filter((ms) => typeof ms === "number");
-    this.#tolerance = { faults, heartbeat: 1_000 * (intervals.length === 0 ? HEARTBEAT_MS : Math.min(...intervals)) };
+    const heartbeat = 1_000 * (intervals.length === 0 ? HEARTBEAT_MS : Math.min(...intervals));
+    this.#onsets = new Onsets({ faults, heartbeat });
   }
 
   /** Since when it runs without a stop, a pause or a slow CPU, and so does what is due; `Infinity` when it does not. */
@@ -44,8 +45,9 @@ export class NodeWorld implements TraceListener {
   }
 
   #onFault(record: FaultRecord): void {
-    if (record.phase === "start") {
-      const { whom, nodes, isSlow } = disturbedBy(record, this.#tolerance);
+    const onset = this.#onsets.on(record);
+    if (onset !== undefined) {
+      const { whom, nodes, isSlow } = onset;
       if (whom !== "nobody") this.#faults.add(record.fault);
       if (isSlow) this.#slowed.set(record.fault, nodes);
     } else if (record.phase === "stop") {

@@ -1,7 +1,7 @@
 import type { FaultRecord, Micros, StateRecord, TraceRecord } from "../../../trace/record.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
 import { RHO_PPM, type Cluster } from "../cluster.ts";
-import { disturbedBy } from "../../../lab/checkers/views/disturbances.ts";
+import { Onsets } from "../../../lab/checkers/views/disturbances.ts";
 import { Reachability } from "./reachability.ts";
 
 /**
@@ -23,6 +23,7 @@ export interface WorldWatcher {
 export class WorldView implements TraceListener {
   readonly triggers = ["state:process", "state:clock", "state:link>*", "fault"];
   readonly #cluster: Cluster;
+  readonly #onsets: Onsets;
   readonly #watchers: WorldWatcher[] = [];
   readonly #isUp: Uint8Array;
   readonly #isPaused: Uint8Array;
@@ -53,6 +54,7 @@ export class WorldView implements TraceListener {
   constructor(cluster: Cluster) {
     const n = cluster.size;
     this.#cluster = cluster;
+    this.#onsets = new Onsets(cluster);
     this.#isUp = new Uint8Array(n);
     this.#isPaused = new Uint8Array(n);
     this.#slowdowns = new Int32Array(n);
@@ -191,8 +193,9 @@ export class WorldView implements TraceListener {
   }
 
   #onFault(record: FaultRecord): void {
-    if (record.phase === "start") {
-      const { whom, nodes, isSlow } = disturbedBy(record, this.#cluster);
+    const onset = this.#onsets.on(record);
+    if (onset !== undefined) {
+      const { whom, nodes, isSlow } = onset;
       if (whom === "nobody") return;
       this.#faults.set(record.fault, { isGlobal: whom === "everybody", isSlow, nodes });
       this.#change(record.time, this.#everybody, () => this.#disturb(record, 1));
