@@ -2,7 +2,9 @@
 import express from "express";
 import { Redis } from "ioredis";
 
-const redis = new Redis(process.env.REDIS_URL ?? "redis://localhost:6379");
+// By default, ioredis sends a command again after a lost answer, and so can overwrite a newer value.
+const options = { autoResendUnfulfilledCommands: false, commandTimeout: 2_000 };
+const redis = new Redis(process.env.REDIS_URL ?? "redis://localhost:6379", options);
 const cacheMs = Number(process.env.CACHE_MS ?? 1_000);
 const cache = new Map();
 const app = express().use(express.json());
