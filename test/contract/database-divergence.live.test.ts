@@ -1,6 +1,8 @@
 // Copies that begin to differ while the cluster runs, on a virtual clock.
 import { copyFileSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import fc from "fast-check";
+import seedrandom from "seedrandom";
 import { describe, it, type TestContext } from "vitest";
 import type { NodeEnv } from "../../src/system/ports/node.ts";
 import type { SqlNodeConfig } from "../../src/system/programs/sql-node/sql-node.ts";
@@ -119,6 +121,60 @@ it.for(engineKinds)("reports nothing after VACUUM, ANALYZE and checkpoints: $nam
   await host.sleep(ROUND_MS);
   t.expect([errors(), IDS.flatMap((id) => cluster.kept(id))]).toEqual([[], []]);
   t.expect([count > 0, rounds.length]).toEqual([true, count]);
+});
+
+// `QUIET_SEEDS=200` tries more seeds.
+const QUIET_SEEDS = Array.from({ length: Number(process.env["QUIET_SEEDS"] ?? 3) }, (_, i) => i + 1);
+const troubles = fc.record({
+  kind: fc.constantFrom("isolation", "isolation", "flapping", "loss", "kill", "restart", "ANALYZE", "VACUUM"),
+  target: fc.constantFrom("primary", "primary", ...IDS),
+  steps: fc.integer({ min: 2, max: 12 }),
+});
+
+it.for(QUIET_SEEDS)("reports nothing under partitions, losses and kills: seed %d", async (seed, t) => {
+  const host = new VirtualHost();
+  const random = seedrandom(String(seed));
+  let isLost = (_ends: readonly string[]): boolean => false;
+  const adapt = (env: NodeEnv): NodeEnv => ({
+    ...env,
+    transport: {
+      ...env.transport,
+      send: (to, message) => (isLost([env.id, to]) ? undefined : env.transport.send(to, message)),
+    },
+  });
+  const config = { ...Object.values(MODES)[seed % 3]!, snapshotEntries: seed % 2 === 0 ? 8 : 8_192 };
+  const cluster = await running(t, config, { host, adapt, open: engineKinds[seed % engineKinds.length]!.open });
+  /** Writes on every node that believes it leads, so that a former primary has writes to drop. */
+  const writeFor = async (steps: number): Promise<void> => {
+    for (let i = 0; i < steps; i++) {
+      for (const id of cluster.running.filter((one) => cluster.node(one).isPrimary)) {
+        const insert = { sql: "INSERT INTO orders (item) VALUES (?)", parameters: [`${id} ${host.nowMs}`.repeat(50)] };
+        const statements = [insert, { sql: `DELETE FROM orders WHERE id % 7 = ${i}` }];
+        cluster
+          .node(id)
+          .write(statements)
+          .catch(() => undefined);
+      }
+      await host.sleep(300);
+    }
+  };
+  for (const { kind, target, steps } of fc.sample(troubles, { seed, numRuns: 4, unbiased: true })) {
+    const id = target === "primary" ? (cluster.primary ?? "n1") : target;
+    if (kind === "kill") await cluster.kill(id);
+    else if (kind === "restart") await cluster.stop(id);
+    else if (kind === "loss") isLost = () => random() < 0.3;
+    else if (kind === "ANALYZE" || kind === "VACUUM") cluster.engine(id).exec(kind);
+    else isLost = (ends) => ends.includes(id) && (kind === "isolation" || host.nowMs % 1_500 < 1_000);
+    await writeFor(steps);
+    isLost = () => false;
+    await cluster.start();
+    await writeFor(3);
+  }
+  await cluster.write("last");
+  await host.sleep(ROUND_MS);
+  const [items, ...others] = await cluster.settle();
+  t.expect(others).toEqual([items, items]);
+  t.expect(cluster.logs.filter((line) => /differ|changed by|cannot be compared/.test(line))).toEqual([]);
 });
 
 it("reads no rows while the pages are equal", async (t) => {

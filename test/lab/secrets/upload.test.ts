@@ -1,9 +1,12 @@
+import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { globSync } from "tinyglobby";
 import { beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { TEMPLATES } from "../../../src/cli/init/templates.ts";
+import { loadFile } from "../../../src/cli/scenario-files.ts";
+import { sweep } from "../../../src/lab/search/sweep/sweep.ts";
 import { faultline, testFolder } from "../../e2e/run-cli.ts";
 import { findPlanted, findPlantedInFiles, PLANTED } from "./planted.ts";
 
@@ -69,6 +72,39 @@ describe("a service that is careless with its secrets", { timeout: 300_000 }, ()
     for (const shard of [1, 2])
       run(`sweep failing.yaml --seeds 1..2 --shard ${shard}/2 --workers 1 ${reporters("sweep")}`, 1);
     expect(run(`explore careless.ts --seeds 1..4 --workers 1 ${reporters("explore")}`, 1)).toContain("replay");
+  });
+
+  it("has them masked by the doctor", () => {
+    const program =
+      "console.log(process.env.JWT_SECRET, (JSON.calls = (JSON.calls ?? 0) + 1)); Promise.reject(process.env.JWT_SECRET);";
+    folder.write("drifts.mjs", program.replaceAll("JSON", "Object.getPrototypeOf(async () => {})"));
+    folder.write(
+      "drifts.yaml",
+      read("careless.yaml")
+        .replace("server.mjs", "drifts.mjs")
+        .replace(/workload:[^]*/, "duration: 1s\n"),
+    );
+    expect(run("doctor drifts.yaml --json", 4)).toMatch(/here .*•••[^]*there .*•••/);
+  });
+
+  it("has them masked in the journal of a search", async () => {
+    const journal = at("journal.jsonl");
+    await sweep(await loadFile(at("careless.yaml")), { seeds: "1..4", plans: "search", journal });
+    expect(read("journal.jsonl")).toContain("postgres://app:•••@db/app");
+    expect(findPlantedInFiles([journal])).toEqual([]);
+  });
+
+  it("has them masked by a search under vitest", () => {
+    const from = JSON.stringify(resolve("dist/integrations/vitest/index.js"));
+    const options = '{ scenario: "careless.yaml", runs: 8, shrinkRuns: 2, reports: false }';
+    folder.write("search.test.mjs", `import { explore } from ${from};\nexplore("careless", ${options});\n`);
+    const { stdout, stderr } = spawnSync(process.execPath, [resolve("node_modules/vitest/vitest.mjs"), "run"], {
+      cwd: folder.path,
+      encoding: "utf8",
+      env: { PATH: process.env["PATH"] ?? "", NO_COLOR: "1" },
+    });
+    expect(stderr).toMatch(/postgres:\/\/app:•••@db\/app[^]*JWT_SECRET: .*•••/);
+    expect(findPlanted(stdout + stderr)).toEqual([]);
   });
 
   it("has none in the upload of the action or of the first workflow", () => {
