@@ -3,7 +3,7 @@
  * random bytes, pids and signals from it. The library replaces functions of libc, so one build serves every major version.
  *
  * Each process has two FIFOs. A turn begins with a `struct turn` on one. It ends with a WAITS report on the other, where the
- * process would block, or with the end of that FIFO when it exits. The other half is src/packs/postgres/host/channel.ts.
+ * process would block, or with EXITS and the end of that FIFO. The other half is src/packs/postgres/host/channel.ts.
  *
  * Without FAULTLINE_LOCKSTEP there are no turns, and only the clocks and random bytes are fixed. initdb runs in that way.
  */
@@ -19,6 +19,7 @@
 #include <pwd.h>
 #include <semaphore.h>
 #include <signal.h>
+#include <stdarg.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -67,7 +68,7 @@
 #define SLACK 262144
 
 enum order { RUN, RECEIVE, HANG_UP, CONNECT, REAP, FLUSHED, BOOT, KILL_ALL };
-enum report_type { WAITS, SENDS, SIGNALS, POSTS, FORKS, LOGS, BLOCKED, BUSY, STALLS, TUNES };
+enum report_type { WAITS, SENDS, SIGNALS, POSTS, FORKS, LOGS, BLOCKED, BUSY, STALLS, TUNES, EXITS, REAPS };
 enum wait { FOR_EVENT, FOR_SEMAPHORE, FOR_DISK };
 
 /*
@@ -351,6 +352,17 @@ pid_t getpid(void) { return self; }
 pid_t getppid(void) { return 1; }
 pid_t setsid(void) { return self; } /* All stay in the group that the keeper kills. */
 
+/* PostgreSQL asks for a signal at its parent's death that it handles in a turn. No turn would follow, so it gets SIGKILL. */
+int prctl(int option, ...) {
+  unsigned long values[4];
+  va_list list;
+  va_start(list, option);
+  for (int i = 0; i < 4; i++) values[i] = va_arg(list, unsigned long);
+  va_end(list);
+  if (has_turns && option == PR_SET_PDEATHSIG) values[0] = SIGKILL;
+  return REAL(prctl)(option, values[0], values[1], values[2], values[3]);
+}
+
 /* A container may run under a uid without a name, which initdb refuses. */
 struct passwd *getpwuid(UNUSED uid_t uid) {
   static struct passwd user = { .pw_name = "postgres", .pw_dir = "/", .pw_shell = "/bin/sh" };
@@ -402,25 +414,30 @@ pid_t waitpid(pid_t which, int *status, int options) {
     if (children[i].real == real) {
       pid_t pid = children[i].pid;
       children[i] = children[--child_count];
+      report((struct report){ .type = REAPS, .a = pid }, 0);
       return pid;
     }
   return real;
 }
 
-void _exit(int code) {
+/* A FIFO that ends without this report shows a process that the real machine has killed. */
+__attribute__((destructor)) static void report_exit(void) {
+  if (has_turns) report((struct report){ .type = EXITS }, 0);
   flush_reports();
+}
+
+void _exit(int code) {
+  report_exit();
   REAL(_exit)(code);
   __builtin_unreachable();
 }
 
 /* The end of a PANIC. */
 void abort(void) {
-  flush_reports();
+  report_exit();
   REAL(abort)();
   __builtin_unreachable();
 }
-
-__attribute__((destructor)) static void on_exit_process(void) { flush_reports(); }
 
 /* The System V segment that guards a data directory would outlive SIGKILL. */
 int shmget(UNUSED key_t key, size_t size, int flags) { return REAL(shmget)(IPC_PRIVATE, size, flags); }

@@ -14,7 +14,8 @@ export function onRealMachine<T>(work: () => T): T {
   try {
     return outsideNodes(work);
   } catch (error) {
-    sandbox.failure ??= error instanceof Error ? error : new Error(String(error));
+    const message = error instanceof Error ? error.message : String(error);
+    sandbox.failure ??= new KernelError("MACHINE_FAILED", message, {});
     // Ends the process without the record of an uncaught error.
     throw new FailStopError("The real machine has failed.", {}, { cause: error });
   }

@@ -1,9 +1,19 @@
 // The server stays inside the simulation, leaves nothing behind, and is named in results.
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { chmodSync, existsSync, mkdirSync, readdirSync, readlinkSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { createServer, type AddressInfo } from "node:net";
 import { join, resolve } from "node:path";
+import { text } from "node:stream/consumers";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { sweepSource } from "../../../src/cli/sweep-source.ts";
 import { mergeSweeps } from "../../../src/lab/search/sweep/merge.ts";
@@ -97,6 +107,32 @@ it.each(["SIGKILL", "SIGINT"] as const)(
     await vi.waitFor(() => expect([listProcesses(temporary), readdirSync(temporary)]).toEqual([[], []]), waiting);
   },
 );
+
+it.each(["keeper", "postmaster", "backend"])("a sweep ends with an error if the machine kills the %s", async (name) => {
+  const temporary = join(folder.path, name);
+  mkdirSync(temporary);
+  chmodSync(temporary, 0o1777);
+  const mark = "EXECUTE format('COPY t TO %L', current_setting('data_directory') || '/busy')";
+  const file = write(name, `a: DO $$ BEGIN ${mark}; LOOP END LOOP; END $$`);
+  const child = spawn(
+    process.execPath,
+    [resolve("dist/cli/main.js"), "sweep", file, "--seeds", "1..2", "--workers", "1"],
+    {
+      cwd: folder.path,
+      env: { PATH: process.env["PATH"], TMPDIR: temporary, ...ENV },
+    },
+  );
+  onTestFinished(() => void child.kill("SIGKILL"));
+  const ended = Promise.all([once(child, "exit"), text(child.stderr), text(child.stdout)]);
+  const findBusy = () => readdirSync(temporary).find((one) => existsSync(join(temporary, one, "data/busy")));
+  const server = join(temporary, await vi.waitUntil(findBusy, 40_000));
+  const readStart = (pid: string): number => Number(readFileSync(`/proc/${pid}/stat`, "utf8").split(" ")[21]);
+  const byAge = listProcesses(server).sort((a, b) => readStart(a) - readStart(b) || Number(a) - Number(b));
+  process.kill(Number(byAge.at({ keeper: 0, postmaster: 1 }[name] ?? -1)), "SIGKILL");
+  const [[code], errors] = await ended;
+  expect([code, errors]).toEqual([70, expect.stringContaining("A real process of PostgreSQL was killed")]);
+  await vi.waitFor(() => expect(listProcesses(temporary)).toEqual([]), 40_000);
+});
 
 it("later runs need no further descriptor", async () => {
   const count = async (): Promise<number> => {

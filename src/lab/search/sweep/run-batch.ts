@@ -87,8 +87,10 @@ async function runSeed(
   const [strict, keepTrace] = [place % STRICT_EVERY === 0, judge.readsAllRecords === true];
   const trial = await alone(() => strategy.run({ seed, signal, strict, keepTrace, listeners }));
   if (isOver()) return undefined;
+  checkMachine(trial.result);
   const { result, failures: judged } = trial.judgement ?? (await judge.judge(trial, createRerun(seed, signal)));
   if (isOver()) return undefined;
+  checkMachine(result);
   const { family } = trial;
   const failures = judged.map(({ failure }) => ({ place, ...failure, ...(family && { family }) }));
   const undecided = failures.length > 0 || result.exitCode === 0 ? [] : [{ place, ...describeUndecided(result) }];
@@ -108,6 +110,11 @@ async function runSeed(
     },
     event: { place, exitCode: result.exitCode, what: failures[0]?.what[0] ?? "", ...search },
   };
+}
+
+/** A failure of the real machine says nothing about a seed, so it ends the sweep instead of becoming a finding. */
+function checkMachine({ error, seed }: RunResult): void {
+  if (error?.code === "MACHINE_FAILED") throw new Error(`Seed ${seed} broke off. ${error.message}`);
 }
 
 function listDrafts(

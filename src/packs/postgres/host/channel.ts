@@ -3,7 +3,20 @@ import { closeSync, openSync, readSync, unlinkSync, writeSync } from "node:fs";
 import { onRealMachine } from "../../../sim/real-processes.ts";
 
 const ORDERS = ["run", "receive", "hang-up", "connect", "reap", "flushed", "boot", "kill-all"] as const;
-const REPORTS = ["waits", "sends", "signals", "posts", "forks", "logs", "blocked", "busy", "stalls", "tunes"] as const;
+const REPORTS = [
+  "waits",
+  "sends",
+  "signals",
+  "posts",
+  "forks",
+  "logs",
+  "blocked",
+  "busy",
+  "stalls",
+  "tunes",
+  "exits",
+  "reaps",
+] as const;
 export const WAIT_REASONS = ["event", "semaphore", "disk"] as const;
 /** Most bytes that follow a turn or a report. */
 export const CHUNK = 32_768;
@@ -37,7 +50,8 @@ export interface Turn {
 
 /**
  * `waits` has the index of its reason in `a` and the unread bytes in `b`; `signals` a pid and a signal; `forks` the pid, or 0, and 1 for
- * the backend of a client; `blocked` the type of the lock and its holder; `tunes` the bytes for {@link decodeTuning}.
+ * the backend of a client; `blocked` the type of the lock and its holder; `reaps` the pid of a child that has
+ * ended; `tunes` the bytes for {@link decodeTuning}.
  */
 export interface Report {
   readonly type: (typeof REPORTS)[number];

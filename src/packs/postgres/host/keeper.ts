@@ -21,7 +21,7 @@ export class Keeper {
   readonly #installation: Installation;
   readonly #folder: string;
   readonly #channel: Channel;
-  /** False while it owes an answer, as after a time limit that stopped this thread. */
+  /** False while it owes an answer, as after a time limit that stopped this thread, and once it has ended. */
   #isSound = true;
 
   private constructor(installation: Installation) {
@@ -62,6 +62,7 @@ export class Keeper {
   /** Forks a postmaster, which waits for its first turn. @returns its channel. */
   boot(): Channel {
     this.#order({ order: "boot" });
+    if (!this.#isSound) failLostProcess();
     return this.openChannel(POSTMASTER_PID);
   }
 
@@ -78,11 +79,17 @@ export class Keeper {
   #order(order: Order): void {
     const turn = { nextPid: POSTMASTER_PID, signals: 0, monotonicUs: 0, wallUs: 0, room: 0, seed: undefined };
     this.#isSound = false;
-    onRealMachine(() => {
-      if (!this.#channel.giveTurn(order, turn, () => undefined)) throw new Error("The keeper of PostgreSQL has ended.");
-    });
-    this.#isSound = true;
+    this.#isSound = this.#channel.giveTurn(order, turn, () => undefined);
   }
+}
+
+/** Ends the run without a verdict, because a process has ended that nothing in the simulation ended. */
+export function failLostProcess(): never {
+  return onRealMachine(() => {
+    throw new Error(
+      "A real process of PostgreSQL was killed or has crashed, which no fault asked for. Check the machine's memory, and run again.",
+    );
+  });
 }
 
 /** Another user needs a way through each parent of its folder, and the right to remove it. */

@@ -5,10 +5,12 @@
 import { chargeCpu } from "../../../sim/real-processes.ts";
 import { CHUNK, decodeTuning, encodeEnds, HEARTBEAT_MS, WAIT_REASONS } from "../host/channel.ts";
 import type { Channel, Order, Report, SocketAddress, Tuning } from "../host/channel.ts";
-import { POSTMASTER_PID, type Keeper } from "../host/keeper.ts";
+import { failLostProcess, POSTMASTER_PID, type Keeper } from "../host/keeper.ts";
 
 export const SIGINT = 2;
 export const SIGTERM = 15;
+/** SIGABRT and SIGKILL, which end a process before it can report that. */
+const FATAL_SIGNALS = (1 << 6) | (1 << 9);
 /** Room of a client that takes everything. */
 const UNLIMITED = Number.MAX_SAFE_INTEGER;
 
@@ -187,7 +189,12 @@ export class Scheduler<Peer extends Client = Client> {
     process.signals = 0;
     // The next flush may follow within this turn.
     if (order.order === "flushed") process.waitsFor = "event";
-    const isAlive = process.channel.giveTurn(order, turn, (report) => this.#onReport(process, report));
+    let mayEnd = (turn.signals & FATAL_SIGNALS) !== 0;
+    const isAlive = process.channel.giveTurn(order, turn, (report) => {
+      mayEnd ||= report.type === "exits";
+      this.#onReport(process, report);
+    });
+    if (!isAlive && !mayEnd) failLostProcess();
     if (process.output !== "") process.client?.write(process.output);
     process.output = "";
     if (isAlive) return;
@@ -210,6 +217,10 @@ export class Scheduler<Peer extends Client = Client> {
         process.output += bytes;
         process.blockedBy = "";
         return;
+      case "exits":
+        return;
+      case "reaps":
+        return this.#processes.has(a) ? failLostProcess() : undefined;
       case "stalls":
         process.isStalled = true;
         return;
