@@ -153,7 +153,7 @@ export function coverageOf(tally: RunStatistics): CoverageRow[] {
     const words =
       touched === 0
         ? `touched nothing in ${formatCount(planned)}`
-        : `${formatCount(touches)} touches in ${formatCount(touched)} of ${formatCount(planned)}`;
+        : `${formatCount(touches)} ${touches === 1 ? "touch" : "touches"} in ${formatCount(touched)} of ${formatCount(planned)}`;
     rows.push({ kind: "fault", name, words, state: touched === 0 ? "never" : "good" });
   }
   const happenings = [

@@ -147,7 +147,8 @@ function failures(told: ReportedSweep): string[] {
   const lines: string[] = [];
   for (const group of result.groups.slice(0, GROUPS_SHOWN)) {
     const name = group.what[0] ?? group.fingerprint;
-    const { headline } = findQuickest(result, group);
+    // The headline of a run is that of the rule which broke first.
+    const headline = group.isSecondary ? undefined : findQuickest(result, group).headline;
     lines.push(
       `${pc.red("✗")} ${headline === undefined ? pc.bold(name) : `${pc.bold(headline)}  ${name}`}  ${plural(group.count, "run")}, first seed ${group.first}, quickest ${group.quickest}  ${pc.dim(group.isSecondary ? "after another rule had broken" : group.fingerprint)}`,
       `  ${group.message}`,

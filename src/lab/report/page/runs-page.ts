@@ -104,6 +104,9 @@ const STYLE = `
 .card code{display:block;margin-top:8px;white-space:pre-wrap;overflow-wrap:anywhere;font-size:12px;color:var(--ink2)}
 .card a{text-decoration:underline;text-underline-offset:3px;text-decoration-color:var(--rule2)}
 .cover{columns:2;column-gap:48px;font-size:13px}
+.cover.wide{columns:1}
+.cover.wide td:nth-child(2){width:34%;overflow-wrap:anywhere}
+.cover.wide td:last-child{text-align:left}
 .cover table{break-inside:avoid;margin-bottom:18px}
 .cover td:first-child{width:1.4em;padding-right:6px}
 .cover td:last-child{color:var(--ink2);text-align:right;padding-right:0}
@@ -142,7 +145,7 @@ function ledeOf({ coverage, runs, planned, ways, undecided = [] }: RunsPageModel
   const never = coverage.flatMap(({ rows }) => rows.filter(({ state }) => state === "never"));
   const parts = [
     ways[0] === undefined ? "" : sentence(ways[0].message),
-    undecided.length === 0 ? "" : "A run that is not decided proves nothing: a fault kept a rule from being checked.",
+    undecided.length === 0 ? "" : "A run that is not decided proves nothing: a rule could not be checked in it.",
     runs < planned ? `${formatCount(planned - runs)} of ${formatCount(planned)} planned runs did not run.` : "",
     never.length === 0
       ? ""
@@ -169,8 +172,8 @@ function undecidedHtml({ undecided = [] }: RunsPageModel): string {
   if (undecided.length === 0) return "";
   const cards = undecided.map(
     ({ reason, count, seeds, replay }) =>
-      `<div class="card"><h3><span class="tag plain">?</span>${escapeHtml(sentence(reason))}</h3>
-<dl><dt>${plural(count, "run")}</dt><dd>${count === 1 ? "seed" : "seeds"} ${escapeHtml(seeds.join(", "))}</dd></dl>
+      `<div class="card"><h3><span class="tag plain">?</span>${escapeHtml(sentence(reason.replace(/^(?:the|no|an?)(?= )/, (word) => word.charAt(0).toUpperCase() + word.slice(1))))}</h3>
+<dl><dt>seen in</dt><dd>${plural(count, "run")}, ${count === 1 ? "seed" : "seeds"} ${escapeHtml(seeds.join(", "))}</dd></dl>
 <code>${escapeHtml(replay)}</code></div>`,
   );
   return `<section class="sec" id="undecided"><header><h2>Not decided</h2></header>\n${cards.join("\n")}</section>`;
@@ -179,14 +182,21 @@ function undecidedHtml({ undecided = [] }: RunsPageModel): string {
 function cellWords({ rows }: RunsPageModel): string {
   const most = Math.max(0, ...rows.flatMap(({ cells }) => cells.map(({ runs }) => runs)));
   const each = most > 1 ? `A cell stands for up to ${formatCount(most)} runs` : "A cell is a run";
-  return `${each}; a letter is the way in which one failed. Dashed cells did not run.`;
+  const cells = rows.flatMap((row) => row.cells);
+  const keys = [
+    cells.some(({ way }) => way >= 0) ? "A letter is the way in which one failed." : "",
+    cells.some(({ undecided }) => undecided !== undefined) ? "A question mark means not decided." : "",
+    cells.some(({ way }) => way === -2) ? "Dashed cells did not run." : "",
+  ];
+  return [`${each}.`, ...keys].filter((part) => part !== "").join(" ");
 }
 
 function rowHtml({ scenario, runs, failed, cells }: RunsRow): string {
   const lines = Math.max(1, Math.ceil(cells.length / CELLS_PER_LINE));
   const step = CELL + GAP;
   const width = Math.min(CELLS_PER_LINE, Math.max(1, cells.length)) * step;
-  const label = `${scenario}: ${formatCount(failed)} of ${plural(runs, "run")} failed`;
+  const open = cells.reduce((sum, { undecided = 0 }) => sum + undecided, 0);
+  const label = `${scenario}: ${formatCount(failed)} of ${plural(runs, "run")} failed${open > 0 ? `, ${formatCount(open)} not decided` : ""}`;
   const size = `viewBox="0 0 ${width} ${lines * step}" style="max-width:${width}px"`;
   return `<div>${escapeHtml(scenario)}</div><svg ${size} role="img" aria-label="${escapeHtml(label)}">${cells.map(cellHtml).join("")}</svg><div class="count${failed > 0 ? " bad" : ""}">${failed > 0 ? `${formatCount(failed)} of ` : ""}${formatCount(runs)}</div>`;
 }
@@ -226,5 +236,5 @@ function coverageHtml({ coverage }: RunsPageModel): string {
   });
   if (tables.length === 0) return "";
   return `<section class="sec" id="coverage"><header><h2>What was put to the test</h2><p>Over all runs: how often a rule had something to judge, a fault touched something, an expectation came true.</p></header>
-<div class="cover">${tables.join("\n")}</div></section>`;
+<div class="cover${tables.length === 1 ? " wide" : ""}">${tables.join("\n")}</div></section>`;
 }
