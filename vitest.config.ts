@@ -58,7 +58,7 @@ const REAL = [
   "test/e2e/runtime-packages.test.ts",
   // A real PostgreSQL.
   "test/packs/postgres/*.real.test.ts",
-  "test/lab/origins/*.real.test.ts",
+  "test/lab/{origins,explain}/*.real.test.ts",
   // Runs compared with runs in other processes.
   "test/e2e/cli-corpus.test.ts",
   "test/e2e/closed-runs.test.ts",

@@ -111,7 +111,7 @@ function rules(result: RunResult): string[] {
 }
 
 /** Errors, notes and violations of a run. */
-export function formatProblems(given: ConsoleReport): string[] {
+export function formatProblems(given: ConsoleReport, { hasTitle = false } = {}): string[] {
   const report = maskRun(given);
   const { result, trace } = report;
   const lines: string[] = [];
@@ -131,7 +131,7 @@ export function formatProblems(given: ConsoleReport): string[] {
       lines.push(...formatComparison(violation.comparison, explanation), ...seeLines(report, violation));
       continue;
     }
-    if (explanation !== undefined) lines.push(...formatExplanation(explanation), "");
+    if (explanation !== undefined) lines.push(...formatExplanation(explanation).slice(Number(hasTitle)), "");
     else if (!violation.message.startsWith(headline.replace(/…$/, "")))
       lines.push(`${pc.red("✗")} ${pc.bold(headline)}`);
     lines.push(

@@ -1,10 +1,11 @@
 import { truncate } from "../trace/decoder.ts";
 import type { Explanation, Row } from "../trace/explanation.ts";
 import { formatSeconds } from "../trace/units.ts";
+import { formatPlace } from "../lab/calls/places.ts";
 import { plural } from "../lab/report/words.ts";
 import { pc } from "./output.ts";
 
-const STEP_WIDTH = 58;
+const STEP_WIDTH = 64;
 const ANSWER_WIDTH = 34;
 
 /** The short form of an explanation: its numbered steps, with paths that a terminal opens. */
@@ -34,7 +35,7 @@ export function formatExplanation(explanation: Explanation): string[] {
         `  ${margin}  ${prefix(i)}${truncate(`${name} ${body}`.trim(), 80)}  ${pc.dim(`on ${node}${note && `, ${note}`}`)}`,
     ),
     ...shown.map((row, i) => {
-      const place = row.place === undefined ? "" : `${row.place.file}:${row.place.line}`;
+      const place = formatPlace(row);
       const text = `${(times[i] ?? "").padStart(margin.length)}  ${(steps[i] ?? "").padEnd(stepWidth)}  ${(answers[i] ?? "").padEnd(answerWidth)}  `;
       return (row.isBad ? pc.red(`✗ ${text}${place}`.trimEnd()) : `  ${text}${place}`).trimEnd();
     }),

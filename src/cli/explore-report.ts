@@ -149,7 +149,9 @@ function formatFinding(report: ReportedSweep, group: FailureGroup, number: numbe
   const [mildest] = listMildestFirst(report.result.failures, group.fingerprint) as [Failure];
   const failure = finding?.failure ?? mildest;
   const family = FAMILY_WORDS[finding?.family ?? failure.family ?? "mixed"];
-  const { headline } = finding === undefined ? failure : createFailure(maskRun(finding.run).result, "");
+  const shrunk = finding && maskRun(finding.run).result;
+  const headline =
+    shrunk === undefined ? failure.headline : (shrunk.explanation?.title ?? createFailure(shrunk, "").headline);
   const title = `${pc.red("✗")} ${pc.bold(`Finding ${number}: ${headline ?? failure.what[0] ?? group.fingerprint}`)}`;
   const own = finding?.family ?? failure.family;
   const cause =
@@ -182,7 +184,7 @@ function formatShrunk({ input, run, files, faultsBefore, runs, isMinimal }: Writ
     ...(faults.length > FAULTS_SHOWN ? [pc.dim(`  … and ${plural(faults.length - FAULTS_SHOWN, "more fault")}`)] : []),
     ...(runs === 0 ? [] : [pc.dim(`  ${shrunk}`)]),
     "",
-    ...formatProblems(run).map((line) => `  ${line}`),
+    ...formatProblems(run, { hasTitle: true }).map((line) => `  ${line}`.trimEnd()),
     "",
     ...(files === undefined ? [] : [`  scenario ${files.scenario}`, `  report   ${html ?? ""}`]),
     ...(files?.proof === undefined ? [] : [`  for real node ${files.proof} URL`]),

@@ -13,6 +13,12 @@ export interface Mark {
   readonly time: Micros;
 }
 
+/** The use of one connection of a pool. */
+export interface Lease {
+  take(): void;
+  release(): void;
+}
+
 /** Functions for an adapter, which it calls while code of its process runs. */
 export interface Tracer {
   /** Notes the origin of a call that the program makes now. */
@@ -29,6 +35,8 @@ export interface Tracer {
   expect(mark: Mark, channel: object, isCall: (request: CallRequest) => boolean): void;
   /** Gives all further writes of a socket to a call. */
   assign(socket: object, mark: Mark): void;
+  /** Notes that the program asks a pool for a connection now. @param size  The pool's limit on connections. */
+  lease(pool: object, size: number): Lease;
   /** Makes a callback run in the current task. Any other value is returned as it is. */
   bind<T>(callback: T): T;
   /** As {@link bind}, for a callback that continues the current call, as after a wait for a connection. It keeps the lines too. */

@@ -70,6 +70,13 @@ export function decodeRecord(
     : undefined;
 }
 
+/** As {@link truncate}, at the end of a word if one is near. */
+export function truncateWords(text: string, length: number): string {
+  if (text.length <= length) return text;
+  const space = text.lastIndexOf(" ", length - 1);
+  return space < length / 2 ? truncate(text, length) : `${text.slice(0, space).replace(/[,;:]$/, "")}…`;
+}
+
 /** Cuts a text to the length of a label. */
 export function truncate(text: string, length = 80): string {
   return text.length <= length ? text : `${text.slice(0, length - 1)}…`;

@@ -1,4 +1,5 @@
 // A violation in the user's requests and lines of code. Plain data: the console, reporters and the page show the same one.
+import type { PatternName } from "./calls/call.ts";
 import type { SourceLine } from "./origins.ts";
 import type { Micros, RecordId } from "./record.ts";
 
@@ -16,8 +17,11 @@ export interface Column {
 }
 
 export interface Row {
-  /** `unsent`: a call that a fault prevented. `resumed`: the end of a wait for a lock. `end`: the answer of the request. */
-  readonly type: "call" | "unsent" | "resumed" | "printed" | "file" | "fault" | "end";
+  /**
+   * `unsent`: a call that a fault prevented. `resumed`: the end of a wait for a lock. `end`: the answer of the request.
+   * `note`: a wait or an error in the code.
+   */
+  readonly type: "call" | "unsent" | "resumed" | "printed" | "file" | "fault" | "end" | "note";
   readonly time: Micros;
   readonly record: RecordId;
   /** Index of its column; −1 for a fault that hit none. */
@@ -25,7 +29,9 @@ export interface Row {
   readonly text: string;
   /** The answer or the remark after the text; may be empty. */
   readonly answer: string;
+  /** The innermost line of the code, and the line of the handler that led there. */
   readonly place?: SourceLine;
+  readonly caller?: SourceLine;
   /** Set for a step that the explanation needs, from 1. The others are routine. */
   readonly number?: number;
   /** Set for the step that broke the rule. */
@@ -57,7 +63,7 @@ export interface Contrast {
 
 export interface Explanation {
   /** A pattern explains a violation that a rule found; it is no verdict. */
-  readonly pattern?: "lost-update" | "effect-twice";
+  readonly pattern?: PatternName;
   readonly title: string;
   /** The mechanism in a few sentences. `{A}` stands for a request's letter. */
   readonly lede: readonly string[];

@@ -1,5 +1,5 @@
 // Says in a few words what went wrong in a run, for the console, test reports and the page.
-import { truncate } from "./decoder.ts";
+import { truncateWords } from "./decoder.ts";
 import type { RunResult } from "./result.ts";
 import { maskSecrets } from "./secrets/masks.ts";
 import type { Verdict, Violation } from "./verdict.ts";
@@ -24,12 +24,12 @@ export function describeViolation(
   { isBare = false }: { readonly isBare?: boolean } = {},
 ): string {
   const { violation, headline, checker } = verdict;
-  if (violation === undefined || isBare) return headline ?? `The rule "${truncate(verdict.title, 70)}" was broken`;
+  if (violation === undefined || isBare) return headline ?? `The rule "${truncateWords(verdict.title, 70)}" was broken`;
   if (violation.comparison !== undefined) return maskSecrets(violation.comparison.headline);
   const [node = ""] = violation.nodes;
   const program = nodes.find(({ id }) => id === node)?.program ?? node;
   const own = findOwnWords(checker, violation, program) ?? headline ?? firstClauses(violation.message);
-  return truncate(maskSecrets(own.replace(/\s+/g, " ").replace(/\.$/, "")), HEADLINE_MAX);
+  return truncateWords(maskSecrets(own.replace(/\s+/g, " ").replace(/\.$/, "")), HEADLINE_MAX);
 }
 
 function findOwnWords(checker: string, violation: Violation, program: string): string | undefined {
@@ -39,12 +39,14 @@ function findOwnWords(checker: string, violation: Violation, program: string): s
   const said = /died of an uncaught error \((.*?)\)(?: at [\d.]+ s)?\. It/s.exec(message)?.[1] ?? findLastLine(message);
   switch (checker) {
     case "finally":
-      return said ?? `The final check ${truncate(String(facts?.["check"]), 40)} failed: ${firstSentence(observed)}`;
+      return (
+        said ?? `The final check ${truncateWords(String(facts?.["check"]), 40)} failed: ${firstSentence(observed)}`
+      );
     case "clients-succeed":
       if (violation.expected !== "exit code 0") return firstSentence(message);
-      return said === undefined ? `${program} ${observed}` : `${program} failed: "${truncate(said, 64)}"`;
+      return said === undefined ? `${program} ${observed}` : `${program} failed: "${truncateWords(said, 64)}"`;
     case "no-failed-exit":
-      return `${nodes[0] ?? program} ${observed}${said === undefined ? "" : `: "${truncate(said, 56)}"`}`;
+      return `${nodes[0] ?? program} ${observed}${said === undefined ? "" : `: "${truncateWords(said, 56)}"`}`;
     case "no-uncaught-exception":
       return `${nodes[0] ?? program} threw ${observed.split("\n", 1).join("")}`;
     default:

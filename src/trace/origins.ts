@@ -58,6 +58,23 @@ export interface FaultOrigin extends Origin {
   readonly kind: string;
 }
 
+/** An `await` of a request or job that lasted a second or more. */
+export interface WaitOrigin extends Origin {
+  readonly since: Micros;
+  /** Absent if it never ended. */
+  readonly until?: Micros;
+}
+
+/** The use of a connection from a pool, if the wait for it or the use itself was long. */
+export interface LeaseOrigin extends Origin {
+  /** Number of the pool in its run, and its limit on connections. */
+  readonly pool: number;
+  readonly size: number;
+  readonly askedAt: Micros;
+  readonly takenAt?: Micros;
+  readonly releasedAt?: Micros;
+}
+
 export interface Origins {
   readonly schema: typeof ORIGINS_VERSION;
   /** Of the run that they belong to. */
@@ -66,6 +83,10 @@ export interface Origins {
   readonly calls: readonly CallOrigin[];
   readonly points: readonly PointOrigin[];
   readonly faults: readonly FaultOrigin[];
+  /** Uncaught errors, by the record of the end of their process. */
+  readonly errors?: readonly PointOrigin[];
+  readonly waits?: readonly WaitOrigin[];
+  readonly leases?: readonly LeaseOrigin[];
   /** The text of each file that a stack names. */
   readonly sources: Readonly<Record<string, string>>;
 }

@@ -16,10 +16,15 @@ const HELPER_KINDS = 3;
 
 const IMPORT = /\b(?:from|import|require)\s*\(?\s*["'`](\.[^"'`]*)/g;
 
+/** The name of a function, of a variable that holds one, or of a method. */
+const DEFINITION =
+  /\bfunction (\w+)|(\w+) ?[=:] (?:async|function|\(.*\) =>|\w+ =>)|^\s*(?:(?:async|static|private|public) )*#?(?!if\b|for\b|while\b)(\w+)\([^()]*\).*\{$/;
+
 /** Chooses the lines of steps, by comparison with all other steps of their run. */
 export class Places {
   readonly #kinds = new Map<string, Set<string>>();
 
+  readonly #named = new Map<string, boolean>();
   readonly #sources: Origins["sources"];
   readonly #imports = new Map<string, ReadonlySet<string>>();
 
@@ -43,10 +48,9 @@ export class Places {
       const depth = this.#findDepth(stack);
       const place = stack[depth];
       if (place === undefined) return {};
-      const caller = stack.slice(depth).find((frame) => frame.file === mainFile && !isSameLine(frame, place));
-      const isRouter =
-        caller !== undefined && place.file === mainFile && this.#countKinds(caller) > this.#countKinds(place);
-      return { place, caller: isRouter ? undefined : caller };
+      const isCaller = (frame: SourceLine): boolean =>
+        frame.file === mainFile && (place.file !== mainFile || this.#callsByName(frame, place));
+      return { place, caller: stack.slice(depth + 1).find(isCaller) };
     });
   }
 
@@ -57,10 +61,31 @@ export class Places {
     return stack.filter((outer, i) => !stack.slice(0, i).some((inner) => isCallingBack(outer.file, inner.file)));
   }
 
+  /** True if a line calls the function of another line in its file. A router, or a helper with a callback, names no such function. */
+  #callsByName(caller: SourceLine, place: SourceLine): boolean {
+    const key = `${caller.line} ${nameLine(place)}`;
+    if (!this.#named.has(key)) {
+      const lines = this.#readText(place.file).split("\n");
+      const names = [...(lines[caller.line - 1] ?? "").matchAll(/([A-Za-z_]\w*)\(/g)].map(([, name]) => name);
+      const above = lines.slice(caller.line < place.line ? caller.line : 0, place.line);
+      this.#named.set(
+        key,
+        above.some((line) =>
+          names.includes(DEFINITION.exec(line.slice(0, 300).trimEnd())?.slice(1).find(Boolean) ?? ""),
+        ),
+      );
+    }
+    return this.#named.get(key) === true;
+  }
+
+  #readText(file: string): string {
+    return Object.hasOwn(this.#sources, file) ? (this.#sources[file] as string) : "";
+  }
+
   #isImporting(file: string, other: string): boolean {
     let names = this.#imports.get(file);
     if (names === undefined) {
-      const text = Object.hasOwn(this.#sources, file) ? (this.#sources[file] as string) : "";
+      const text = this.#readText(file);
       this.#imports.set(file, (names = new Set([...text.matchAll(IMPORT)].map(([, path = ""]) => nameModule(path)))));
     }
     return names.has(nameModule(other));
@@ -111,6 +136,11 @@ function nameLine({ file, line }: SourceLine): string {
 
 export function isSameLine(one: SourceLine | undefined, other: SourceLine | undefined): boolean {
   return one?.file === other?.file && one?.line === other?.line;
+}
+
+/** The line in the handler's file, where only one has room. */
+export function findMainLine({ place, caller }: Place): SourceLine | undefined {
+  return caller === undefined || caller.file === place?.file ? place : caller;
 }
 
 /** `orders.js:14`. */

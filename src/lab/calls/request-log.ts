@@ -3,7 +3,8 @@ import { type Call, nameCall, nameConnection } from "../../trace/calls/call.ts";
 import { CallTracker } from "../../trace/calls/tracker.ts";
 import { replayTrace } from "../../trace/listeners.ts";
 import type { Origins, SourceLine, Task } from "../../trace/origins.ts";
-import type { Micros, PointRecord, RecordId } from "../../trace/record.ts";
+import type { Micros, PointRecord, RecordId, TraceRecord } from "../../trace/record.ts";
+
 import type { Trace } from "../../trace/trace.ts";
 import { findRunCatalog } from "../catalog/catalog.ts";
 import { Places, type Place } from "./places.ts";
@@ -25,7 +26,11 @@ export interface CallStep extends StepBase {
   readonly issuedAt?: Micros | undefined;
   /** The work of the server for it, if that runs Node.js. */
   readonly served?: Request;
+  /** Of a client that reports the results of its steps: its latest report. The attempts of one step have the same. */
+readonly report?: Report | undefined;
 }
+
+interface Report { readonly isFailure: boolean; }
 
 /** A printed line, or a change of a file. */
 export interface PointStep extends StepBase {
@@ -50,6 +55,8 @@ export interface RequestLog {
   readonly calls: readonly CallStep[];
   readonly points: readonly PointStep[];
   readonly places: Places;
+  /** The record at which each fault started, by its id. */
+  readonly faultStarts: ReadonlyMap<string, RecordId>;
   /** Set if the steps from this time on were too many to keep. */
   readonly cutAt?: Micros | undefined;
 }
@@ -62,12 +69,17 @@ const POINTS = ["stdout", "stderr", "disk.write", "disk.rename", "disk.remove", 
 /** A step takes about 2 KB of memory. A run with origins is short enough without this limit. */
 const STEPS_MAX = 500_000;
 
+/** The explanation, the page and the exports of a run share one pass over its records. */
+const built = new WeakMap<Origins, { readonly trace: Trace; readonly log: RequestLog }>();
+
 /** Joins the calls in a run's records with their origins. Without origins it has the calls and points alone. */
 export function buildRequestLog(
   { result, trace }: { readonly result: RunResult; readonly trace: Trace },
   stepsMax = trace.origins ? Infinity : STEPS_MAX,
 ): RequestLog {
   const { origins } = trace;
+  const known = origins && stepsMax === Infinity ? built.get(origins) : undefined;
+  if (known?.trace === trace) return known.log;
   const requests = (origins?.tasks ?? []).map(({ caller: _, ...task }): OpenRequest => ({ ...task, steps: [] }));
   const findRequest = (task: number | undefined): OpenRequest | undefined =>
     task === undefined ? undefined : requests[task];
@@ -76,6 +88,8 @@ export function buildRequestLog(
   const byConnection = new Map<string, Open<CallStep>[]>();
   const calls: CallStep[] = [];
   const points: PointStep[] = [];
+  const reports = new Map<string, Report>();
+  const faultStarts = new Map<string, RecordId>();
   let cutAt: Micros | undefined;
   const isFull = (time: Micros): boolean => {
     if (calls.length + points.length >= stepsMax) cutAt ??= time;
@@ -88,7 +102,16 @@ export function buildRequestLog(
     const earlier = byConnection.get(key) ?? [];
     const { task, stack = [], issuedAt } = callOrigins.get(call.id) ?? {};
     const request = findRequest(task);
-    const step: CallStep = { type: "call", ...call.sent, node: call.from, call, request, stack, issuedAt };
+    const step: CallStep = {
+      type: "call",
+      ...call.sent,
+      node: call.from,
+      call,
+      request,
+      stack,
+      issuedAt,
+      report: reports.get(call.from),
+    };
     if (earlier.push(step) === 1) byConnection.set(key, earlier);
     calls.push(step);
     request?.steps.push(step);
@@ -109,10 +132,21 @@ export function buildRequestLog(
     points.push(step);
     request?.steps.push(step);
   };
-  replayTrace(trace, [tracker, { triggers: POINTS.map((name) => `point:${name}`), on: onPoint }]);
+  const onRecord = (record: TraceRecord): void => {
+    if (record.kind === "point") onPoint(record);
+    else if (record.kind === "state") reports.set(record.node, { isFailure: record.value === "failed" });
+else if (record.kind === "invoke" && !reports.has(record.node)) reports.set(record.node, { isFailure: false });
+    else if (record.kind === "fault" && record.phase === "start") faultStarts.set(record.fault, record.id);
+  };
+  replayTrace(trace, [
+    tracker,
+    { triggers: [...POINTS.map((name) => `point:${name}`), "state:request", "invoke", "fault"], on: onRecord },
+  ]);
   const places = choosePlaces([...calls, ...points], requests, origins?.sources);
   linkServers(origins?.tasks ?? [], requests, byConnection);
-  return { requests, calls, points, places, cutAt };
+  const log = { requests, calls, points, places, faultStarts, cutAt };
+  if (origins !== undefined && stepsMax === Infinity) built.set(origins, { trace, log });
+  return log;
 }
 
 function choosePlaces(

@@ -7,8 +7,12 @@ const TEXT_MAX = 300;
 const DETAIL_MAX = 2_000;
 
 /** A call in the reader's words: `UPDATE accounts SET balance = 70 WHERE id = 7`. */
-export function describeCall({ request }: Pick<Call, "request">, { isBare }: Disclosure): string {
-  return isBare ? request.kind : clean(request.summary ?? request.operation);
+export function describeCall(
+  { request }: Pick<Call, "request">,
+  { isBare }: Disclosure,
+  form: "summary" | "brief" = "summary",
+): string {
+  return isBare ? request.kind : clean(request[form] ?? request.summary ?? request.operation);
 }
 
 /** The body of a request, in one line; empty if it has none. */

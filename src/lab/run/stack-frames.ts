@@ -1,5 +1,6 @@
 import { relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
+import type { SourceLine } from "../../trace/origins.ts";
 
 /** Folders of this package's own code. Test runners map the frames of what is built to its sources, installed or not. */
 const OWN = ["dist", "src"].map((name) => fileURLToPath(new URL(`../../../${name}/`, import.meta.url)));
@@ -34,6 +35,14 @@ export function placeOf(frames: readonly string[]): string | undefined {
     if (place !== undefined) return relativeTo(place);
   }
   return undefined;
+}
+
+/** The files and lines of frames, with paths from the working directory. */
+export function parseFrames(frames: readonly string[]): SourceLine[] {
+  return frames.flatMap((frame) => {
+    const [, path, line] = /^(.*):(\d+):\d+$/.exec(placeOf([frame]) ?? "") ?? [];
+    return path === undefined ? [] : { file: relative(".", path).replaceAll("\\", "/"), line: Number(line) };
+  });
 }
 
 function pathOf(url: string): string {

@@ -1,8 +1,8 @@
-import type { Contrast, Explanation } from "../../trace/explanation.ts";
+import type { Explanation } from "../../trace/explanation.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { isStartOrder } from "../plan/generate-plan.ts";
-import type { RequestLog } from "../calls/request-log.ts";
+
 import type { FinishedRun } from "../run/run-once.ts";
 import type { LoadedScenario, Catalog } from "../scenario/model.ts";
 import { checkScenario } from "../scenario/validate.ts";
@@ -12,9 +12,10 @@ import { hasComparedStep } from "../scenario/check-list-rules.ts";
 
 /** A run with more records is not repeated: stacks make a run three times as slow. */
 const RECORDS_MAX = 1_000_000;
-/** Neighbouring seeds that are tried for a run that passes, and the size of a run that is worth it. */
-const OTHER_SEEDS = 4;
+/** The size of a run that is worth a comparison with one that passes. */
 const CONTRAST_RECORDS_MAX = 100_000;
+
+const SHOWN = { isBare: false };
 
 export interface ExplainOptions {
   /** Also repeat a run that passes, for the requests of its page. */
@@ -44,7 +45,8 @@ export async function explainRun<Run extends FinishedRun>(
     return { ...run, result: { ...result, notes: [...(result.notes ?? []), note] } };
   }
   if (run.trace !== undefined) run.trace.origins = trace.origins;
-  const explanation = result.outcome === "violated" ? await explain({ result, trace }, loaded, signal) : undefined;
+  const explanation =
+    result.outcome === "violated" ? await explain({ result, trace: run.trace ?? trace }, loaded, signal) : undefined;
   return explanation === undefined ? run : { ...run, result: { ...result, explanation } };
 }
 
@@ -70,50 +72,37 @@ async function explain(
 ): Promise<Explanation | undefined> {
   const { buildRequestLog } = await import("../calls/request-log.ts");
   const { explainViolation } = await import("../calls/explain/explain.ts");
+  const { compareAnswers } = await import("../calls/explain/contrast.ts");
   const { origins } = trace;
+  if (origins === undefined) return undefined;
   const log = buildRequestLog({ result, trace });
-  const explanation = origins && explainViolation({ result, log, origins }, { isBare: false });
-  if (explanation === undefined || trace.count > CONTRAST_RECORDS_MAX || hasComparedStep(loaded.scenario))
-    return explanation;
-  const contrast = await findContrast({ loaded, seed: result.seed, log, explanation }, signal);
-  return contrast === undefined ? explanation : { ...explanation, contrast };
+  const first = explainViolation({ result, log, origins }, SHOWN);
+  const hasCalls = first?.rows.some(({ type, number }) => type === "call" && number !== undefined) === true;
+  const passing =
+    hasCalls && !hasComparedStep(loaded.scenario) && trace.count <= CONTRAST_RECORDS_MAX ? await runCalmly(loaded, result.seed, signal) : undefined;
+  if (first === undefined || passing === undefined) return first;
+  const calm = buildRequestLog(passing);
+  const sources = { ...passing.trace.origins?.sources, ...origins.sources };
+  const explanation =
+    (first.pattern === undefined
+      ? explainViolation({ result, log, origins: { ...origins, sources }, calm }, SHOWN)
+      : undefined) ?? first;
+  const differences = compareAnswers(explanation, log, calm);
+  return differences.length === 0
+    ? explanation
+    : { ...explanation, contrast: { run: "same seed, no fault", differences } };
 }
 
-interface Failed {
-  readonly loaded: LoadedScenario;
-  readonly seed: string;
-  readonly log: RequestLog;
-  readonly explanation: Explanation;
-}
-
-/** The same seed without its faults, or else the nearest seed that passes. */
-async function findContrast(
-  { loaded, seed, log, explanation }: Failed,
+/** The same seed without its faults, if it has any and then passes. */
+async function runCalmly(
+  { input, scenario }: LoadedScenario,
+  seed: string,
   signal: AbortSignal | undefined,
-): Promise<Contrast | undefined> {
-  const { buildRequestLog } = await import("../calls/request-log.ts");
-  const { compareRaces, compareRequests } = await import("../calls/explain/contrast.ts");
-  const passing = async (scenario: LoadedScenario | undefined, at: string): Promise<RequestLog | undefined> => {
-    const run = scenario === undefined || signal?.aborted === true ? undefined : await runNoting(scenario, at, signal);
-    return run?.result.exitCode === 0 && run.trace !== undefined
-      ? buildRequestLog({ result: run.result, trace: run.trace })
-      : undefined;
-  };
-  const { faults = [] } = loaded.input;
+): Promise<{ readonly result: RunResult; readonly trace: Trace } | undefined> {
+  const { faults = [] } = input;
   const kept = faults.filter(isStartOrder);
-  const calm =
-    kept.length < faults.length
-      ? await passing(load({ ...loaded.input, faults: kept, expect: [] }, loaded.scenario.catalog), seed)
-      : undefined;
-  if (calm !== undefined) {
-    const requests = explanation.columns.flatMap(({ task }) => log.requests[task] ?? []);
-    return { run: `same seed, no fault`, differences: compareRequests(requests, log, calm) };
-  }
-  // Another seed has other requests, so only its races compare.
-  for (let i = 1; i <= OTHER_SEEDS && explanation.contested !== undefined; i++) {
-    const other = /\d{1,15}$/.test(seed) ? seed.replace(/\d{1,15}$/, (digits) => `${Number(digits) + i}`) : `${i}`;
-    const there = await passing(loaded, other);
-    if (there !== undefined) return { run: `seed ${other}`, differences: compareRaces(log, there) };
-  }
-  return undefined;
+  const calm = kept.length < faults.length ? load({ ...input, faults: kept, expect: [] }, scenario.catalog) : undefined;
+  if (calm === undefined || signal?.aborted === true) return undefined;
+  const { result, trace } = await runNoting(calm, seed, signal);
+  return result.exitCode === 0 && trace !== undefined ? { result, trace } : undefined;
 }

@@ -1,5 +1,5 @@
 // knex, Prisma, drizzle, TypeORM and Sequelize all send their statements through pg.
-import { readPath, wrapMethod, type AnyFunction, type Driver, type Mark } from "../../sim/drivers.ts";
+import { readPath, wrapMethod, type AnyFunction, type Driver, type Lease, type Mark } from "../../sim/drivers.ts";
 
 /** Queries that wait for an earlier one on their connection. */
 const queued = new WeakMap<object, Mark>();
@@ -44,7 +44,48 @@ const pgPool: Driver = {
   adapt(exports, tracer) {
     const prototype = readPath(exports, "prototype");
     wrapMethod(prototype, "query", (call, args) => call(args.map((arg) => tracer.bind(arg))));
-    wrapMethod(prototype, "connect", (call, args) => call(args.map((arg) => tracer.defer(arg))));
+    // The leases of the callers that wait, and of the clients that are in use.
+    const leases = new WeakMap<object, Lease>();
+    let asked: Lease | undefined;
+    const giveAsked = (waiter: unknown): void => {
+      if (asked !== undefined && waiter !== undefined && !leases.has(waiter as object))
+        leases.set(waiter as object, asked);
+    };
+    wrapMethod(prototype, "connect", (call, args, pool) => {
+      asked = tracer.lease(pool, Number(readPath(pool, "options", "max")));
+      const result = call(args.map((arg) => tracer.defer(arg)));
+      giveAsked((readPath(pool, "_pendingQueue") as unknown[] | undefined)?.at(-1));
+      asked = undefined;
+      return result;
+    });
+    wrapMethod(prototype, "newClient", (call, [waiter]) => (giveAsked(waiter), call()));
+    wrapMethod(prototype, "_acquireClient", (call, [client, waiter]) => {
+      const lease = leases.get(waiter as object);
+      if (lease !== undefined) leases.set(client as object, lease);
+      lease?.take();
+      return call();
+    });
+    wrapMethod(prototype, "_release", (call, [client]) => (leases.get(client as object)?.release(), call()));
+  },
+};
+
+/** The pool of knex. */
+const tarn: Driver = {
+  file: /\/tarn\/(dist|lib)\/Pool\.js$/,
+  adapt(exports, tracer) {
+    const prototype = readPath(exports, "Pool", "prototype");
+    const leases = new WeakMap<object, Lease>();
+    wrapMethod(prototype, "acquire", (call, _args, pool) => {
+      const lease = tracer.lease(pool, Number(readPath(pool, "max")));
+      const waiter = call();
+      wrapMethod(waiter, "resolve", (resolve, [client]) => {
+        if (typeof client === "object" && client !== null) leases.set(client, lease);
+        lease.take();
+        return resolve();
+      });
+      return waiter;
+    });
+    wrapMethod(prototype, "release", (call, [client]) => (leases.get(client as object)?.release(), call()));
   },
 };
 
@@ -95,4 +136,4 @@ const graphileWorker: Driver = {
   },
 };
 
-export const POSTGRES_DRIVERS = [pgClient, pgQuery, pgPool, postgresQuery, pgBoss, graphileWorker];
+export const POSTGRES_DRIVERS = [pgClient, pgQuery, pgPool, tarn, postgresQuery, pgBoss, graphileWorker];

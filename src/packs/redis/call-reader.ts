@@ -6,8 +6,10 @@ import {
   type CallSecret,
   type Footprint,
 } from "../../trace/calls/call.ts";
+import type { Access } from "../../trace/calls/access.ts";
 import { findIds } from "../../trace/calls/overlap.ts";
 import { truncate } from "../../trace/decoder.ts";
+import { findAccesses } from "./accesses.ts";
 import { RespParser, type RespValue } from "./resp-parser.ts";
 import { findFootprint } from "./keys.ts";
 
@@ -38,6 +40,7 @@ const PUBLICATION = /^[ps]?message$/;
 const UNPAIRED = /^(MONITOR|P?SYNC|CLIENT REPLY (OFF|SKIP))\b/i;
 /** Length of an argument in an operation's text. */
 const WORD_MAX = 200;
+const VALUES_MAX = 50;
 
 class Command implements CallRequest {
   readonly name: string;
@@ -85,6 +88,10 @@ class Command implements CallRequest {
 
   get change(): CallRequest["change"] {
     return ADDING.test(this.name) ? "adds" : this.name === "DEL" || this.name === "UNLINK" ? "removes" : undefined;
+  }
+
+  get accesses(): readonly Access[] {
+    return findAccesses(this.name, this.args.map(decodeUtf8), this.isRead);
   }
 
   get isHandshake(): boolean {
@@ -229,6 +236,7 @@ function createAnswer(request: Command, { type, text, items }: RespValue): CallA
     ? request.hasOption(isEmpty ? "XX" : "NX")
     : isEmpty && CONDITIONAL.test(request.name);
   const answer = { request, text: shown, outcome: didNothing ? "rejected" : "ok" } as const;
+  if (items !== undefined) return { ...answer, values: items.slice(0, VALUES_MAX).map((item) => item.text ?? "") };
   if (!isEmpty) return answer;
   // A key under WATCH has changed.
   if (request.name === "EXEC") return { ...answer, isConflict: true };

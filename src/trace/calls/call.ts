@@ -3,6 +3,7 @@
 // Models: pipelines, answers in any order, requests in several segments, retransmissions and the simulated TLS.
 // Omits: protocols without a decoder, datagrams, and the traffic after an upgrade.
 
+import type { Access, RowValues } from "./access.ts";
 import type { Plain } from "../plain.ts";
 import type { Micros, RecordId } from "../record.ts";
 
@@ -24,6 +25,8 @@ export interface CallRequest {
   readonly isHandshake?: boolean;
   /** The operation for people, where it differs: with parameters in their places, without a script's text, and without passwords. */
   readonly summary?: string;
+  /** A shorter summary for one line of an explanation. */
+  readonly brief?: string;
   /** The value that it sets, whatever was there before. Absent for a relative or conditional change. */
   readonly assigns?: { readonly name: string; readonly value: string } | undefined;
   /**
@@ -39,6 +42,10 @@ export interface CallRequest {
   readonly footprint?: Footprint | undefined;
   /** Lifetimes that it sets, such as that of a lock, ms. */
   readonly lifetimesMs?: readonly number[];
+  /** The rows and columns that it uses. Default: its subject, as `isRead`, `change` and `assigns` describe the use. */
+  readonly accesses?: readonly Access[];
+  /** Set if it begins or ends a transaction. */
+  readonly control?: "begin" | "commit" | "rollback" | undefined;
   /** True inside a transaction: its effect lasts only if {@link Call.commit} succeeds. */
   readonly isTentative?: boolean;
   /** The tentative requests of its connection whose effects it makes permanent. */
@@ -90,6 +97,10 @@ export interface CallAnswer {
   readonly outcome: "ok" | "rejected" | "failed";
   /** True for an error that another request causes, such as a deadlock or a duplicate key. No fault excuses it. */
   readonly isConflict?: boolean;
+  /** The kind of such an error, where an explanation has a pattern for it. */
+  readonly conflict?: "deadlock" | "duplicate";
+  /** The first values of a list, which `text` and `details` omit. */
+  readonly values?: readonly string[];
   /** True if the server gave up after a time limit. */
   readonly isTimeout?: boolean;
   /** True if the server declines all work for now, as with 503. */
@@ -160,7 +171,19 @@ export function nameCall(call: CallEnds & Pick<Call, "index">): string {
 }
 
 /** The patterns of an explanation that a protocol can have a remedy for. */
-export type PatternName = "lost-update" | "check-then-insert" | "check-then-act" | "effect-twice";
+export type PatternName =
+  | "lost-update"
+  | "check-then-insert"
+  | "check-then-act"
+  | "write-skew"
+  | "stale-write"
+  | "deadlock"
+  | "read-before-commit"
+  | "split-transaction"
+  | "open-transaction"
+  | "half-done"
+  | "effect-twice"
+  | "exhausted-pool";
 
 /** The facts and words of a protocol that explanations and reports use. Where one is absent, they say nothing. */
 export interface Protocol {
@@ -177,6 +200,8 @@ export interface Protocol {
     answer: Omit<CallAnswer, "request">,
     wanted: { readonly name: string | undefined; readonly id: string },
   ): string | null | undefined;
+  /** Returns the first rows of an answer, in the columns of one of the call's tables. */
+  readRows?(answer: Omit<CallAnswer, "request">, access: Access): readonly RowValues[];
   /** Attributes of a call for OpenTelemetry; default those of a database. @param text  The call, with secrets masked. */
   describeSpan?(text: string, answer: string | undefined): Readonly<Record<string, string | number | undefined>>;
 }

@@ -1,11 +1,13 @@
+import { resolve } from "node:path";
 import { describe, expect, it } from "vitest";
 import { formatExplanation } from "../../../src/cli/explanation-lines.ts";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
 import { explainRun } from "../../../src/lab/search/explain-run.ts";
-import { formatPlace, Places } from "../../../src/lab/calls/places.ts";
+import { formatLine, formatPlace, Places } from "../../../src/lab/calls/places.ts";
 import { loadedOf, runScenario } from "../../../src/lab/plan/run-scenario.ts";
-import type { FaultInput } from "../../../src/lab/scenario/model.ts";
+import type { FaultInput, ScenarioInput } from "../../../src/lab/scenario/model.ts";
 import type { Row } from "../../../src/trace/explanation.ts";
+import { explainFailure } from "../explain/screen.ts";
 
 /** A service of the search's measurements, with these faults. */
 async function explain(service: string, faults: FaultInput[]) {
@@ -16,25 +18,52 @@ async function explain(service: string, faults: FaultInput[]) {
   return result.explanation!;
 }
 
-const placesOf = (rows: readonly Row[]) => rows.map(({ place }) => `${place?.file.split("/").at(-1)}:${place?.line}`);
+const placesOf = (rows: readonly Row[]) => rows.map(({ place, caller }) => formatLine((caller ?? place)!));
 
 describe("an explanation", () => {
-  it("names an effect that happened twice at the handler's line, and a run that passes", async () => {
+  it("names an effect that happened twice at the handler's line", async () => {
     const explanation = await explain("blind-retry", [{ kind: "reset", at: { after: "api -> pay POST /charges" } }]);
-    expect(explanation).toMatchObject({ pattern: "effect-twice", contrast: { run: "same seed, no fault" } });
+    expect(explanation).toMatchObject({ pattern: "effect-twice" });
+    expect(explanation.contrast).toBeUndefined();
     expect(explanation.title).toMatch(/^POST \/charges took effect twice for o\d+$/);
     expect(placesOf(explanation.rows.filter(({ isBad }) => isBad))).toEqual(["blind-retry.js:7"]);
     expect(explanation.excerpts[0]?.lines.find(({ number }) => number === 7)?.text).toContain("retry(3");
-    expect(formatExplanation(explanation).join("\n")).toMatch(/✗ .*POST \/charges .*services\/blind-retry\.js:7/);
+    expect(formatExplanation(explanation).join("\n")).toMatch(
+      /✗ .*POST \/charges .*services\/kit\.js:10 ← blind-retry\.js:7/,
+    );
   });
 
-  it("has the check's own line as its title without a pattern, and shows the call that was never sent", async () => {
+  it("has the check's own line in its title, and shows the call that was never sent", async () => {
     const fault = { kind: "kill", at: { before: "api -> cache SADD shipments" }, for: "1ms" } as const;
     const explanation = await explain("dual-write", [fault]);
-    expect(explanation.pattern).toBeUndefined();
-    expect(explanation.title).toBe("accepted, but never done: id0");
+
+    expect(explanation.title).toBe("Half-done work in POST /orders: accepted, but never done: id0");
     expect(explanation.columns.map(({ note }) => note)).toEqual(["", "retry of A"]);
     expect(placesOf(explanation.rows.filter(({ type }) => type === "unsent"))).toEqual(["dual-write.js:9"]);
+  });
+
+  it("compares with the run without faults where a step got another answer there", async () => {
+    const { contrast } = await explain("check-then-act", [
+      { kind: "pause", at: { before: "api -> cache SET coupon:*" }, for: "2s" },
+    ]);
+    expect(contrast?.differences[0]).toEqual({ what: "B's GET at check-then-act.js:8", here: "nil", there: "used" });
+  });
+
+  it("lists the commands of a transaction before the call that commits them", async () => {
+    const nodes = [
+      { name: "cache", program: "redis" },
+      { name: "api", run: resolve("test/lab/explain/fixtures/batch.cjs"), after: "cache" },
+    ];
+    const checks = [{ "at-most-once": { call: "cache INCR sold", by: "key" } }];
+    const { rows } = await explainFailure({ name: "batch", nodes, checks, duration: "1s" } as ScenarioInput);
+    expect(rows.map(({ text }) => text)).toEqual([
+      "SET last 1",
+      "INCR sold",
+      "EXEC",
+      "SET last 2",
+      "INCR sold",
+      "EXEC",
+    ]);
   });
 
   it("is absent from a run that passes", async () => {

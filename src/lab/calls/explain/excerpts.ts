@@ -2,15 +2,21 @@ import type { Excerpt, Row } from "../../../trace/explanation.ts";
 import type { Origins } from "../../../trace/origins.ts";
 import { maskSource } from "../../../trace/secrets/masks.ts";
 
+import { findMainLine } from "../places.ts";
+
 const LINES_MAX = 16;
 const FILES_MAX = 2;
 const LINE_LENGTH_MAX = 200;
 
 /** The code around the numbered rows: 16 lines at most, nearest to the marked ones first. */
 export function cutExcerpts(rows: readonly Row[], sources: Origins["sources"]): Excerpt[] {
-  const places = rows
-    .toSorted((a, b) => Number(b.isBad ?? false) - Number(a.isBad ?? false))
-    .flatMap(({ number, place }) => (number === undefined ? [] : (place ?? [])));
+  // The offending step comes first, then the checks. A commit shows little, and a caller more than its helper.
+  const rank = ({ isBad, access, lockedBy, type }: Row): number =>
+    isBad ? 0 : access === "read" ? 1 : lockedBy === "" || type === "fault" ? 3 : 2;
+  const numbered = rows.filter(({ number }) => number !== undefined).sort((a, b) => rank(a) - rank(b));
+  const places = [...numbered.map(findMainLine), ...numbered.map(({ place }) => place)].filter(
+    (one) => one !== undefined,
+  );
   const files = [...new Set(places.map(({ file }) => file))]
     .filter((file) => Object.hasOwn(sources, file))
     .slice(0, FILES_MAX);

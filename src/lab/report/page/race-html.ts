@@ -1,7 +1,8 @@
 // The first screen of a service's failure: the requests side by side, and their lines of code. It needs no script.
-import { basename } from "node:path";
+
 import type { Column, Contrast, Excerpt, Explanation, Row } from "../../../trace/explanation.ts";
 import { formatSeconds } from "../../../trace/units.ts";
+import { formatLine, formatPlace, isSameLine } from "../../calls/places.ts";
 import { plural } from "../words.ts";
 import { escapeHtml } from "./escape.ts";
 
@@ -55,13 +56,13 @@ function headHtml({ letter, name, node, body, note }: Column): string {
   return `<th scope="col"><p>${chipHtml(letter)}<b title="${escapeHtml(name)}">${escapeHtml(name)}</b><span>${escapeHtml(where)}</span></p>${body === "" ? "" : `<code title="${escapeHtml(body)}">${escapeHtml(body)}</code>`}</th>`;
 }
 
-function stepHtml({ type, text, answer, place, wait, isBad, number }: Row): string {
+function stepHtml({ type, text, answer, place, caller, wait, isBad, number }: Row): string {
   const at =
     place === undefined
       ? ""
-      : `<span class="at" title="${escapeHtml(place.file)}">${escapeHtml(`${basename(place.file)}:${place.line}`)}</span>`;
+      : `<span class="at" title="${escapeHtml(formatPlace({ place, caller }))}">${escapeHtml([place, ...(caller ? [caller] : [])].map(formatLine).join(" ← "))}</span>`;
   if (type === "fault") return `<div class="fault"><b>Fault:</b> ${escapeHtml(`${text} ${answer}`)}</div>`;
-  const isCode = type !== "end" && type !== "resumed";
+  const isCode = type !== "end" && type !== "resumed" && type !== "note";
   const what = isCode
     ? `<code title="${escapeHtml(text)}">${type === "printed" ? "prints " : ""}${escapeHtml(text)}</code>`
     : `<span>${escapeHtml(text)}</span>`;
@@ -71,7 +72,7 @@ function stepHtml({ type, text, answer, place, wait, isBad, number }: Row): stri
   const classes = `step ${type}${isBad ? " x" : ""}`;
   if (wait !== undefined)
     return `<div class="${classes}"><p>${what}</p><p><span class="wait">${escapeHtml(wait)}</span>${at}</p></div>`;
-  const isTall = number !== undefined && isCode && text.length + answer.length > 30;
+  const isTall = number !== undefined && type !== "end" && text.length + answer.length + (caller ? 20 : 0) > 30;
   return `<div class="${classes}"><p>${what}${isTall ? "</p><p>" : ""}${reply}${at}</p></div>`;
 }
 
@@ -97,7 +98,10 @@ function valueHtml(
 
 function excerptHtml({ file, lines }: Excerpt, rows: readonly Row[], isFirst: boolean): string {
   const body = lines.map(({ number, text }, i) => {
-    const own = rows.filter((row) => row.number !== undefined && row.place?.file === file && row.place.line === number);
+    const own = rows.filter(
+      (row) =>
+        row.number !== undefined && [row.place, row.caller].some((one) => isSameLine(one, { file, line: number })),
+    );
     const steps = own.filter(({ type }) => type !== "fault");
     const faults = own.filter(({ type }) => type === "fault");
     const cut = (isBefore: boolean): string =>

@@ -36,11 +36,12 @@ export const RACE_STYLE = `
 .q .step{color:var(--ink3);font-size:12px}
 .q .step.end{color:var(--ink2);font-size:13px}
 .key .step code{white-space:normal;overflow-wrap:anywhere;display:-webkit-box;-webkit-box-orient:vertical;-webkit-line-clamp:2}
-.key .step p:only-child{flex-wrap:wrap;row-gap:0}
+.key .step p:last-child{flex-wrap:wrap;row-gap:0}
+.step.note p>:first-child:not(.at){white-space:normal}
 .step .ans{flex-shrink:2;max-width:75%}
 .q .step .ans{flex-shrink:0;max-width:40%}
 .key .ans{color:var(--ink2)}
-.step .at{margin-left:auto;flex:none;font:11px/18px ${MONO}}
+.step .at{margin-left:auto;flex:none;max-width:100%;font:11px/18px ${MONO}}
 .step.unsent code{text-decoration:line-through}
 .step.x{background:var(--badtint);margin:-2px -4px;padding:2px 4px;border-radius:2px}
 .step.x .ans,.step.x .at{color:var(--badtext);font-weight:600}

@@ -98,11 +98,12 @@ class RequestFold {
     const { received, waited, answered, effect } = call ?? {};
     const records = [record, received?.record, waited?.record, answered?.record, effect?.record];
     // The calls of a pipeline share their records, so the text must fit, too.
-    const row = this.#source.explanation?.rows.findLast(
+    const brief = shortenUuids(call === undefined ? text : describeCall(call, this.#source, "brief"));
+const row = this.#source.explanation?.rows.findLast(
       (one) =>
         one.number !== undefined &&
         records.includes(one.record) &&
-        (one.type === "resumed" ? waited !== undefined : one.text.endsWith(text)),
+        (one.type === "resumed" ? waited !== undefined : one.text.endsWith(brief)),
     );
     return row === undefined ? "" : `${row.number}${row.isBad ? "!" : ""}`;
   }

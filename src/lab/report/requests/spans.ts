@@ -4,6 +4,7 @@ import type { SourceLine } from "../../../trace/origins.ts";
 import type { Micros, RecordId } from "../../../trace/record.ts";
 import type { RunResult } from "../../../trace/result.ts";
 import type { Disclosure } from "../../../trace/secrets/masks.ts";
+import { findMainLine } from "../../calls/places.ts";
 import type { CallStep, PointStep, Request, RequestLog } from "../../calls/request-log.ts";
 import { describeAnswer, describeCall, describePoint } from "../../calls/step-text.ts";
 
@@ -111,7 +112,7 @@ class SpanBuilder {
 
   #children({ steps }: Request, depth: number): Span[] {
     return steps.flatMap((step): Span | [] => {
-      const place = step.caller ?? step.place;
+      const place = findMainLine(step);
       if (step.type === "call") return this.#rootCalls.has(step) ? [] : this.call(step, depth, place);
       const type = isPrinted(step) ? "printed" : "file";
       if (type === "printed" && this.#disclosure.isBare) return [];

@@ -107,6 +107,7 @@ function createTracer(tasks: Tasks, sockets: SocketNotes): Tracer {
     expect: (mark, channel, isCall) =>
       sockets.expect({ node: sandbox.node ?? "", note: mark as Note, channel, isCall }),
     assign: (socket, mark) => sockets.assign(socket, mark as Note),
+    lease: (pool, size) => tasks.waits.lease(tasks.noteCall(), pool, size),
     bind: (callback) => bindTo(callback, () => ({ ...flow.scope, since: undefined })),
     defer: (callback) =>
       bindTo(callback, () => {

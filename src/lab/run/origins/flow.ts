@@ -8,14 +8,22 @@ interface Tracked {
   scope: Scope;
   /** The promise that it waits for. */
   parent: Tracked | undefined;
+  readonly onContinue: (() => void) | undefined;
+}
+
+/** The code after an `await`, or a callback of `then`. */
+export interface Continuation {
+  readonly scope: Scope;
+  /** Called when it runs. */
+  readonly onContinue?: () => void;
 }
 
 /** Chooses the scopes of code that promises run later. */
 export interface Guide {
   /** For the `then` method of a value that is being awaited. */
   enterThenable(): Scope;
-  /** For the code after an `await`, or a callback of `then`. @param hook  The frames from this function on are the simulator's. */
-  enterContinuation(hook: (...args: never[]) => unknown): Scope;
+  /** @param hook  The frames from this function on are the simulator's. */
+  enterContinuation(hook: (...args: never[]) => unknown): Continuation;
 }
 
 /** The scope of the running code. Like the sandbox, it exists once for a thread. */
@@ -78,20 +86,24 @@ class Flow {
     const awaited = parent && this.#promises.get(parent);
     // `await` puts a promise around a thenable, and at once derives another from it. A chain of `then` calls looks the same.
     if (awaited !== undefined && parent === this.#latest) awaited.scope = guide.enterThenable();
-    const scope = parent === undefined ? this.scope : guide.enterContinuation(this.#onInit);
-    this.#promises.set(promise, { scope, parent: awaited });
+    const { scope, onContinue }: Continuation =
+      parent === undefined ? { scope: this.scope } : guide.enterContinuation(this.#onInit);
+    this.#promises.set(promise, { scope, parent: awaited, onContinue });
     this.#latest = parent && promise;
   };
 
   #onResolve(promise: object): void {
     const tracked = this.#promises.get(promise);
     if (tracked === undefined) return;
+    // The promise that `await` puts around a value settles without a continuation.
+    tracked.onContinue?.();
     if (isLaterRound(this.scope, tracked.scope)) tracked.scope = moveToRound(tracked.scope, this.scope);
     this.#latest = tracked.parent = undefined;
   }
 
   #onContinue(promise: object): void {
-    const { scope = UNKNOWN, parent } = this.#promises.get(promise) ?? {};
+    const { scope = UNKNOWN, parent, onContinue } = this.#promises.get(promise) ?? {};
+    onContinue?.();
     this.scope = parent !== undefined && isLaterRound(parent.scope, scope) ? moveToRound(scope, parent.scope) : scope;
     this.#latest = undefined;
     this.turn++;

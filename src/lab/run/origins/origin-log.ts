@@ -9,6 +9,7 @@ import { ORIGINS_VERSION, type Origin, type Origins, type SourceLine, type Task 
 import type { PointRecord, RecordId } from "../../../trace/record.ts";
 import type { RunResult } from "../../../trace/result.ts";
 import type { TraceWriter } from "../../../trace/trace-writer.ts";
+import { parseFrames } from "../stack-frames.ts";
 import { CodeWatcher } from "./code-watcher.ts";
 import { isOwn, type Frame, type Note } from "./scope.ts";
 
@@ -67,10 +68,13 @@ export class OriginLog {
     return type === "write" ? sockets.sender : this.watcher.noteFileCall();
   }
 
-  finish({ digest, faults }: RunResult): Origins {
+  finish({ digest, faults, errors = [] }: RunResult): Origins {
     const started = new Set(faults.filter(({ startedAt }) => startedAt >= 0).map(({ id }) => id));
     const startedFaults = this.#faults.filter(([, { fault }]) => started.has(fault));
-    const notes = [...this.#calls, ...this.#points, ...startedFaults].flatMap(([note]) => note ?? []);
+    const [waits, leases] = [this.watcher.tasks.waits.listWaits(), this.watcher.tasks.waits.listLeases()];
+    const notes = [...this.#calls, ...this.#points, ...startedFaults, ...waits, ...leases].flatMap(
+      ([note]) => note ?? [],
+    );
     const tasks = this.watcher.tasks.list(new Set(notes.map(({ task }) => task)));
     const indexes = new Map<Task | undefined, number>(tasks.map((task, i) => [task, i]));
     const findStack = createStackFinder(notes);
@@ -79,6 +83,11 @@ export class OriginLog {
       return { ...rest, ...(task !== undefined && { task }), stack: note === undefined ? [] : findStack(note) };
     };
     const files = new Set(notes.flatMap((note) => findStack(note).map(({ file }) => file)));
+    const thrown = errors.map(({ record, stack }) => ({
+      record,
+      stack: parseFrames(stack).filter(({ file }) => this.watcher.code.addSource(file)),
+    }));
+    for (const { file } of thrown.flatMap(({ stack }) => stack)) files.add(file);
     return {
       schema: ORIGINS_VERSION,
       digest,
@@ -86,6 +95,9 @@ export class OriginLog {
       calls: this.#calls.map(complete),
       points: this.#points.map(complete),
       faults: startedFaults.map(complete),
+      errors: thrown,
+      waits: waits.map(complete),
+      leases: leases.map(complete),
       sources: Object.fromEntries([...files].map((file) => [file, this.watcher.code.readText(file)])),
     };
   }

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { SourceMap, type SourceMapPayload } from "node:module";
-import { relative } from "node:path";
+import { relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { codeFile } from "../../../sim/node/loader/code-file.ts";
 import { mainGlobal } from "../../../sim/node/patches/main-realm.ts";
@@ -89,6 +89,11 @@ export class ProjectCode {
   findLoops(path: string): WorkerLoops | undefined {
     const file = this.#files.get(path);
     return file && (file.loops ??= outsideNodes(() => new WorkerLoops(file.code)));
+  }
+
+  /** Reads a file that only an error's stack names. @returns false unless it is one of the project. */
+  addSource(file: string): boolean {
+    return this.packages.findRole(resolve(file)) === "own" && this.#createLine(file, 1) !== undefined;
   }
 
   /** The text of a file that a frame has named. */

@@ -2,12 +2,14 @@ import { basename } from "node:path";
 import { sandbox } from "../../../sim/node/patches/sandbox.ts";
 import type { Task } from "../../../trace/origins.ts";
 import type { TraceWriter } from "../../../trace/trace-writer.ts";
-import { flow, type Guide } from "./flow.ts";
+import { flow, type Continuation, type Guide } from "./flow.ts";
 import type { ProjectCode } from "./project-code.ts";
 import { enterLibrary, isOwn, type Frame, type Note, type Scope } from "./scope.ts";
+import { Waits } from "./waits.ts";
 
 /** Decides which task the running code belongs to. */
 export class Tasks implements Guide {
+  readonly waits: Waits;
   readonly #trace: TraceWriter;
   readonly #code: ProjectCode;
   readonly #all: Task[] = [];
@@ -15,6 +17,7 @@ export class Tasks implements Guide {
   constructor(trace: TraceWriter, code: ProjectCode) {
     this.#trace = trace;
     this.#code = code;
+    this.waits = new Waits(trace);
   }
 
   create(kind: Task["kind"], name: string, caller?: Task["caller"]): Task {
@@ -31,17 +34,22 @@ export class Tasks implements Guide {
 
   /** The origin of a call that the running code makes. In a worker loop it may begin a round. @param earlier  Used if the stack has no frame of the project. */
   noteCall(earlier = this.#findEntry()): Note {
-    const frames = this.#code.readFrames();
+    const frames = this.#readFrames();
     this.#followLoops(frames.filter(isOwn));
     return this.#createNote(complete(frames, earlier), frames.length > 0 ? undefined : flow.scope.since);
   }
 
   /** As {@link noteCall}, for a printed line or a file. A package that writes those is a logger. */
   noteOwnCall(earlier = this.#findEntry()): Note {
-    const frames = this.#code.readFrames().filter(isOwn);
+    const frames = this.#readFrames().filter(isOwn);
     this.#followLoops(frames);
     if (frames.length > 0) return this.#createNote(frames);
     return this.#createNote(earlier.every(isOwn) ? earlier : earlier.filter(isOwn), flow.scope.since);
+  }
+
+  /** Within `fetch` the stack has no frame of the project, and reading it would take most of the run's time. */
+  #readFrames(): Frame[] {
+    return flow.scope.isInFetch === true ? [] : this.#code.readFrames();
   }
 
   #findEntry(): readonly Frame[] {
@@ -58,21 +66,27 @@ export class Tasks implements Guide {
 
   /** Query builders start their work in `then`, without the caller's frames. */
   enterThenable(): Scope {
-    const frames = this.#code.readFrames();
+    const frames = this.#readFrames();
     if (frames.length === 0) return flow.scope;
     this.#followLoops(frames.filter(isOwn));
     return enterLibrary(flow.scope, complete(frames, this.#findEntry()));
   }
 
   /** V8 finds the awaiting callers only once their promises are linked, and a library may make its first call before that. */
-  enterContinuation(hook: (...args: never[]) => unknown): Scope {
+  enterContinuation(hook: (...args: never[]) => unknown): Continuation {
     const { scope } = flow;
-    if (scope.isInFetch === true) return scope;
+    if (scope.isInFetch === true) return { scope };
     const { frames, direct } = this.#code.readStack(hook);
-    if (direct?.isImported === false) return enterLibrary(scope, undefined);
-    if (frames.length === 0) return scope;
-    const recent = { frames: complete(frames, this.#findEntry()), time: this.#trace.time };
-    return direct === undefined ? { ...scope, recent } : { ...scope, recent, entry: scope.entry?.filter(isOwn) };
+    if (frames.length === 0) return { scope };
+    const { time } = this.#trace;
+    const recent = { frames: complete(frames, this.#findEntry()), time };
+    if (direct === undefined) return { scope: { ...scope, recent } };
+    return {
+      scope: direct.isImported
+        ? { ...scope, recent, entry: scope.entry?.filter(isOwn) }
+        : enterLibrary(scope, undefined),
+      ...(hasReason(scope.task) && { onContinue: this.waits.begin({ task: scope.task, frames, time }) }),
+    };
   }
 
   /** A timeout continues the work that set it. It begins a tick if the start set it, or if it repeats the timer of its own tick. */
@@ -80,7 +94,7 @@ export class Tasks implements Guide {
     // A library's timer may poll for as long as the process lives.
     const scope = { ...enterLibrary(flow.scope, undefined), isDetached: true };
     if (!isRepeated && hasReason(scope.task)) return scope;
-    const frame = this.#code.readFrames().find(isOwn);
+    const frame = this.#readFrames().find(isOwn);
     const site = frame === undefined ? (scope.timer?.site ?? "") : formatLine(frame.source);
     const isInTick = scope.task?.kind === "tick" && (frame === undefined ? scope.round : site !== scope.timer?.site);
     if (!isRepeated && Boolean(isInTick)) return scope;

@@ -10,6 +10,7 @@ import {
   readInt32,
   type WireMessage,
 } from "./messages.ts";
+import { readRows } from "./sql-access.ts";
 import { describeResult, formatValues, ROWS_MAX, Statement } from "./statement.ts";
 
 /** A type and a length below 16 MB. No text begins so. */
@@ -36,15 +37,15 @@ export const postgresDecoder: Decoder = {
     "lost-update": "Read with `FOR UPDATE`, or change the value in one statement: `SET x = x - $1`.",
     "check-then-insert": "Let the database decide: a unique constraint, with `ON CONFLICT`.",
     "check-then-act": "Check and write in one step: `UPDATE … WHERE` with the condition, or a read with `FOR UPDATE`.",
+    "write-skew":
+      "Lock the rows of the check, or their common parent, with `FOR UPDATE`. Or use `SERIALIZABLE`, and retry.",
+    deadlock: "Take the locks in one order, such as that of the ids, and retry a transaction after `40P01`.",
+    "read-before-commit": "Start the dependent work after the `COMMIT`, or do it in the same transaction.",
+    "split-transaction": "Send all statements of a transaction through one client, and none through the pool.",
+    "open-transaction":
+      "End the transaction on every path, with `COMMIT` or `ROLLBACK`, before its client is released.",
   },
-  readValue({ details }, { name, id }) {
-    const { rows, columns, rowCount } = (details ?? {}) as { rows?: string[][]; columns?: string[]; rowCount?: number };
-    if (rowCount === 0) return null;
-    // An ORM may prefix a column with its table.
-    const index = columns?.findIndex((column) => column === name || column.split(/[._]/).at(-1) === name) ?? -1;
-    const matching = rows?.filter((row) => row.some((value, i) => i !== index && value === id)) ?? [];
-    return (rowCount === 1 ? rows?.[0] : matching.length === 1 ? matching[0] : undefined)?.[index];
-  },
+  readRows,
 };
 
 /** The whole messages of a segment; or the start of a statement that is longer than it. */

@@ -18,6 +18,11 @@ const PAIRS =
 const TOKEN =
   /(\s+|--.*)|([Ee]?'|"|\/\*|\$(?:[A-Za-z_\u0080-\uffff][\w\u0080-\uffff]*)?\$)|(\d+(?:\.\d+)?(?:[Ee][+-]?\d+)?)|([A-Za-z_\u0080-\uffff][\w$\u0080-\uffff]*)|\$\d+|[^]/y;
 
+/** An ORM sends the same long texts again and again. */
+const normalized = { plain: new Map<string, string>(), masked: new Map<string, string>() };
+const KNOWN_MAX = 500;
+const KNOWN_LENGTH_MAX = 20_000;
+
 /** Reads the token that begins at an index. */
 export function readToken(sql: string, start: number): Token {
   TOKEN.lastIndex = start;
@@ -58,7 +63,14 @@ function findClosing(sql: string, opening: string, from: number): number {
  * @param masksLiterals  Replaces each number and quoted text by `*`.
  */
 export function normalizeSql(sql: string, masksLiterals = false): string {
-  return splitStatements(sql, masksLiterals).join("; ");
+  const known = normalized[masksLiterals ? "masked" : "plain"];
+  let text = known.get(sql);
+  if (text === undefined) {
+    text = splitStatements(sql, masksLiterals).join("; ");
+    if (known.size >= KNOWN_MAX) known.clear();
+    if (sql.length <= KNOWN_LENGTH_MAX) known.set(sql, text);
+  }
+  return text;
 }
 
 /** The statements of a text as they are written, without empty ones. */

@@ -1,6 +1,8 @@
+import type { Access } from "../../../trace/calls/access.ts";
 import type { CallAnswer, CallDetails, CallRequest, CallSecret, Fate, Footprint } from "../../../trace/calls/call.ts";
 import { truncate } from "../../../trace/decoder.ts";
 import { decodeValue, type ServerError } from "./messages.ts";
+import { abbreviate, findAccesses } from "./sql-access.ts";
 import { findColumnValues } from "./sql-secrets.ts";
 import { findAssignment, findSubject, inlineParameters, isReading } from "./sql-subject.ts";
 import { cutStatements, normalizeSql } from "./sql-text.ts";
@@ -65,6 +67,22 @@ export class Statement implements CallRequest {
 
   get summary(): string {
     return inlineParameters(normalizeSql(this.sql), formatValues(this.#values));
+  }
+
+  get brief(): string {
+    return abbreviate(this.summary);
+  }
+
+  get accesses(): readonly Access[] {
+    return findAccesses(this.summary);
+  }
+
+  get control(): CallRequest["control"] {
+    const { operation } = this;
+    if (/^(COMMIT|END)\b(?! PREPARED)|; COMMIT$/i.test(operation))
+      return /^(BEGIN|START)\b/.test(operation) ? undefined : "commit";
+    if (/^(BEGIN|START TRANSACTION)\b/.test(operation)) return "begin";
+    return /^(ROLLBACK|ABORT)( WORK| TRANSACTION)?$/i.test(operation) ? "rollback" : undefined;
   }
 
   get assigns(): CallRequest["assigns"] {
@@ -149,6 +167,8 @@ export function classifyError({ sqlstate, message, isFatal }: ServerError): Omit
   const isLocked = sqlstate === "55P03";
   if (TIMEOUT.test(sqlstate) || (isLocked && message.includes("timeout")))
     return { outcome: "failed", isTimeout: true };
+  if (sqlstate === "40P01") return { outcome, isConflict: true, conflict: "deadlock" };
+  if (sqlstate === "23505" || sqlstate === "23P01") return { outcome, isConflict: true, conflict: "duplicate" };
   if (CONFLICT.test(sqlstate) || isLocked) return { outcome, isConflict: true };
   return UNAVAILABLE.test(sqlstate) ? { outcome, isUnavailable: true } : { outcome };
 }

@@ -54,8 +54,9 @@ function patchStackFormatter(): () => void {
   const formatFull = (Reflect.get(Error, "prepareStackTrace") as Formatter | undefined) ?? formatDefault;
   const format: Formatter = (error, frames) => {
     const files = sandbox.node === undefined ? undefined : sandbox.shims && filesByProcess.get(sandbox.shims);
+
     if (files === undefined) return formatFull(error, frames);
-    sandbox.fullStacks.set(error, () => String(formatFull(error, frames)));
+
     const limit = Error.stackTraceLimit === CAPTURED_FRAMES ? SHOWN_FRAMES : Error.stackTraceLimit;
     // For an error of Node.js, its internals decide which awaiting callers V8 can find.
     const origin = frames.find((frame) => Boolean(frame.getFileName()));
@@ -63,7 +64,15 @@ function patchStackFormatter(): () => void {
     const lines = frames
       .filter((frame) => isOwnError || !frame.isAsync())
       .flatMap((frame) => formatFrame(frame, files) ?? []);
-    return [formatHead(error), ...lines.slice(0, limit)].join("\n    at ");
+    const shown = lines
+      .slice(0, limit)
+      .map((line) => `\n    at ${line}`)
+      .join("");
+    // `Error.captureStackTrace` may replace the stack later, as pg does, and V8 formats that only at its first read.
+    const isReplaced = (stack: string): boolean =>
+      shown === "" ? stack.includes("\n    at ") : !stack.includes(shown);
+    sandbox.fullStacks.set(error, (stack) => (isReplaced(stack) ? stack : String(formatFull(error, frames))));
+    return formatHead(error) + shown;
   };
   Object.assign(Error, { stackTraceLimit: CAPTURED_FRAMES });
   Object.defineProperty(Error, "prepareStackTrace", { value: format, writable: true, configurable: true });

@@ -48,7 +48,7 @@ class Sandbox implements Interceptor {
   /** CPU time of real processes for which this thread waited, ms. The time limits count it as the thread's own. */
   childCpuMs = 0;
   /** Formatters of the full stacks of errors whose `stack` was shortened for a hosted program. */
-  readonly fullStacks = new WeakMap<object, () => string>();
+  readonly fullStacks = new WeakMap<object, (shown: string) => string>();
   /** Present from the first start of a Node.js file until the last {@link dispose}. */
   builtins: OwnBuiltins | undefined;
   readonly #table = new PatchTable(this);
@@ -227,6 +227,6 @@ export function readFullStack(error: { readonly stack?: string | undefined }): s
   return outsideNodes(() => {
     // V8 may format a stack only at its first read.
     const { stack = "" } = error;
-    return sandbox.fullStacks.get(error)?.() ?? stack;
+    return sandbox.fullStacks.get(error)?.(stack) ?? stack;
   });
 }

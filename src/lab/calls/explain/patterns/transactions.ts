@@ -1,0 +1,325 @@
+// Patterns that the bounds of transactions and the server's reports of locks prove.
+import { nameConnection, type Call } from "../../../../trace/calls/call.ts";
+import type { CallStep, Request } from "../../request-log.ts";
+import type { Link } from "../damage.ts";
+import { findBest, findEffect, groupBy, listCalls, listIds, readWhole } from "../requests.ts";
+import { requestOf, type Evidence, type Story } from "../story.ts";
+import { countRows, isLasting, isTelling, type Touch } from "../touches.ts";
+
+const READS_MAX = 50;
+
+export function findStep({ log }: Evidence, call: Call | undefined): CallStep | undefined {
+  return call && log.calls.find((step) => step.call === call);
+}
+
+function isOnConnectionOf(one: CallStep, other: CallStep): boolean {
+  return nameConnection(one.call) === nameConnection(other.call);
+}
+
+function chooseStory(stories: readonly Story[]): Story | undefined {
+  return findBest(stories, ({ link }) => link);
+}
+
+/** The earlier call of the holder's transaction that locked the rows for which a call waits. */
+export function findLocker(evidence: Evidence, waiter: CallStep): CallStep | undefined {
+  const holder = findStep(evidence, waiter.call.waited?.holder);
+  if (holder?.request === undefined) return undefined;
+  const own = listCalls(holder.request).filter(
+    (step) => isOnConnectionOf(step, holder) && step.record <= holder.record,
+  );
+  const begin = own.findLast(({ call }) => call.request.control === "begin")?.record ?? 0;
+  const candidates = own.filter(
+    ({ record, call }) => record > begin && (call.answered?.record ?? Infinity) < (waiter.call.waited?.record ?? 0),
+  );
+  const wanted = waiter.call.request.accesses ?? [];
+  const overlaps = (step: CallStep): number => {
+    const touch = evidence.touches
+      .of(step.request)
+      .find(
+        (one) =>
+          one.step === step &&
+          (one.mode !== "read" || one.isLocking === true) &&
+          wanted.some(({ name }) => name === one.name),
+      );
+    const access = wanted.find(({ name }) => name === touch?.name);
+    if (touch === undefined || access === undefined) return Number(readWhole(step.call) === readWhole(waiter.call));
+    return { none: 0, possible: 1, proved: 2 }[
+      evidence.touches.compare(
+        { ...touch, ...access, columns: undefined, rows: [] },
+        { ...touch, sets: undefined as never },
+      )
+    ];
+  };
+  return findBest(candidates, overlaps);
+}
+
+/** True if the request made the call again, and then succeeded. */
+function isRepeated({ request, record, call }: CallStep): boolean {
+  return listCalls(request as Request).some(
+    (later) =>
+      later.record > record && later.call.request.kind === call.request.kind && findEffect(later.call) !== undefined,
+  );
+}
+
+export function tellDeadlock(evidence: Evidence): Story | undefined {
+  const victims = evidence.requests
+    .flatMap(listCalls)
+    .filter(({ call }) => call.answered?.conflict === "deadlock")
+    .filter((step) => !isRepeated(step));
+  const victim = findBest(victims, ({ request }) => evidence.links.ofRequest(request as Request));
+  const holder = victim && findStep(evidence, victim.call.waited?.holder);
+  if (victim === undefined || holder?.request === undefined) return undefined;
+  const other = listCalls(holder.request).find(
+    ({ call }) =>
+      call.waited?.holder !== undefined &&
+      nameConnection(call.waited.holder) === nameConnection(victim.call) &&
+      (call.answered?.time ?? Infinity) >= (victim.call.waited?.time ?? 0),
+  );
+  const [victimLock, otherLock] = [other && findLocker(evidence, other), findLocker(evidence, victim)];
+  return {
+    pattern: "deadlock",
+    link: evidence.links.ofRequest(victim.request as Request),
+    requests: [...new Set([victim.request as Request, holder.request])],
+    marks: [...[victimLock, otherLock, other].flatMap((step) => (step ? { step } : [])), { step: victim, isBad: true }],
+    cause: victim,
+    tell(say) {
+      const order = (lock: CallStep | undefined, wait: CallStep): string =>
+        `${say.who(wait)} ${lock === undefined ? "" : `took a lock with ${say.call(lock)}${say.at(lock)}, and then `}waited at ${say.call(wait)}${say.at(wait).replace(" at ", " in ")}.`;
+      return [
+        order(victimLock, victim),
+        ...(other ? [order(otherLock, other)] : []),
+        `${victim.call.to} ended the deadlock by **aborting ${say.who(victim)}**.`,
+      ];
+    },
+  };
+}
+
+/** A transaction of a request: its first call, and the one that ended it on that connection. */
+function listTransactions(request: Request): { readonly begin: CallStep; readonly end: CallStep | undefined }[] {
+  const controls = listCalls(request).filter(({ call }) => call.request.control !== undefined);
+  return controls
+    .filter(({ call }) => call.request.control === "begin" && call.answered?.outcome === "ok")
+    .map((begin) => ({
+      begin,
+      end: controls.find(
+        (one) => one.record > begin.record && one.call.request.control !== "begin" && isOnConnectionOf(one, begin),
+      ),
+    }));
+}
+
+/** A transaction that its request did not end, or whose statements went to another connection. */
+export function tellTransaction(evidence: Evidence): Story | undefined {
+  const byConnection = groupBy(evidence.log.calls, ({ call }) => nameConnection(call));
+  const waiters = groupBy(
+    evidence.log.calls.filter(({ call }) => call.waited?.holder),
+    ({ call }) => nameConnection(call.waited?.holder as Call),
+  );
+  const stories = evidence.requests.flatMap((request) =>
+    listTransactions(request).flatMap(({ begin, end }) => {
+      const name = nameConnection(begin.call);
+      const split = tellSplit(evidence, begin, end);
+      return (
+        split ??
+        (end === undefined
+          ? tellOpen(evidence, begin, { later: byConnection.get(name) ?? [], waiters: waiters.get(name) ?? [] })
+          : undefined) ??
+        []
+      );
+    }),
+  );
+  return chooseStory(stories);
+}
+
+function tellSplit(
+  { links, touches, damage }: Evidence,
+  begin: CallStep,
+  end: CallStep | undefined,
+): Story | undefined {
+  const request = begin.request as Request;
+  const begun = listCalls(request).filter(({ call }) => call.request.control === "begin");
+  const strays = listCalls(request).filter(
+    (step) =>
+      step.record > begin.record &&
+      step.record < (end?.record ?? Infinity) &&
+      step.call.to === begin.call.to &&
+      !begun.some((one) => isOnConnectionOf(one, step)),
+  );
+  const blocked = strays.find(
+    ({ call }) =>
+      call.waited?.holder !== undefined && nameConnection(call.waited.holder) === nameConnection(begin.call),
+  );
+  const strayEnd = end === undefined ? strays.find(({ call }) => call.request.control !== undefined) : undefined;
+  const isUndone =
+    end === undefined
+      ? strayEnd !== undefined
+      : end.call.request.control === "rollback" || end.call.answered?.outcome !== "ok";
+  const stayed =
+    damage.kind !== "failure" && isUndone
+      ? findBest(
+          touches.of(request).filter((one) => isLasting(one) && strays.includes(one.step)),
+          (one) => links.ofTouch(one),
+        )
+      : undefined;
+  const bad = blocked ?? stayed?.step ?? strayEnd;
+  if (bad === undefined) return undefined;
+  const last = end ?? strayEnd;
+  return {
+    pattern: "split-transaction",
+    link: links.ofRequest(request),
+    requests: [request],
+    marks: [{ step: begin }, ...(last ? [{ step: last }] : []), { step: bad, isBad: true }],
+    cause: bad,
+    tell: (say) => [
+      `${say.who(request)} began a transaction${say.at(begin)}, and sent ${say.call(bad)} **on another connection**${say.at(bad)}.`,
+      bad === blocked
+        ? "There it waited for a lock of its own transaction."
+        : bad === strayEnd
+          ? "So that call did not end the transaction."
+          : "That change stayed, although the transaction did not commit.",
+    ],
+  };
+}
+
+function tellOpen(
+  evidence: Evidence,
+  begin: CallStep,
+  { later, waiters }: Record<"later" | "waiters", readonly CallStep[]>,
+): Story | undefined {
+  const { links, touches } = evidence;
+  const request = begin.request as Request;
+  const last = listCalls(request).findLast((step) => isOnConnectionOf(step, begin)) as CallStep;
+  const answered = request.inbound?.call.answered;
+  if (last.call.returned === undefined || last.call.lost !== undefined) return undefined;
+  const following = later.filter(({ record }) => record > last.record);
+  const closed = following.findIndex(
+    ({ call }) => call.request.isTentative !== true || call.request.control === "begin",
+  );
+  const inside = following.slice(
+    0,
+    closed < 0 ? READS_MAX : closed + Number(following[closed]?.call.request.control === "begin"),
+  );
+  const victims = [
+    ...inside.filter(({ call }) => findEffect(call) === undefined),
+    ...waiters.filter(
+      ({ time }) =>
+        answered !== undefined && time > answered.time && (closed < 0 || time < (following[closed]?.time ?? 0)),
+    ),
+  ];
+  const victim = findBest(victims, (step) =>
+    step.request === undefined || step.request === request ? 0 : links.ofRequest(step.request),
+  );
+  const lost = findBest(
+    touches.of(request).filter((one) => one.mode !== "read" && !isLasting(one) && isOnConnectionOf(one.step, begin)),
+    (one) => links.ofTouch(one),
+  );
+  const own = lost !== undefined && answered?.outcome === "ok" ? links.ofTouch(lost) : 0;
+  const link = Math.max(own, victim?.request === undefined ? 0 : links.ofRequest(victim.request)) as Link;
+  if (link === 0) return undefined;
+  const harmed = link > own ? victim : undefined;
+  return {
+    pattern: "open-transaction",
+    link,
+    requests: [request, ...(harmed?.request ? [harmed.request] : [])],
+    marks: [{ step: begin, isBad: true }, { step: last }, ...(harmed ? [{ step: harmed }] : [])],
+    cause: begin,
+    tell: (say) => [
+      `${say.who(request)} began a transaction${say.at(begin)}, and **never ended it**.${last === begin ? "" : ` Its last call in it was ${say.call(last)}${say.at(last)}.`}`,
+      harmed === undefined
+        ? "So its change was never committed."
+        : `${say.who(harmed)}'s ${say.call(harmed)}${say.at(harmed)} ${inside.includes(harmed) ? "ran inside that transaction" : "waited for a lock of that transaction"}.`,
+    ],
+  };
+}
+
+/** A request let other work begin, which then looked for a row that the request had not yet committed. */
+export function tellEarlyRead(evidence: Evidence): Story | undefined {
+  const { touches, links } = evidence;
+  const stories = [...touches.byTarget.values()].flatMap((all) =>
+    all.flatMap((write, i) => {
+      if (!isLasting(write) || write.mode === "unknown" || write.step.call.request.isTentative !== true) return [];
+      const early = all
+        .slice(Math.max(0, i - READS_MAX), i + READS_MAX)
+        .filter(
+          (one) =>
+            one.at < (write.visibleAt ?? 0) &&
+            one.step.record > requestOf(write).record &&
+            !isOnConnectionOf(one.step, write.step),
+        );
+      return early.flatMap((read) => {
+        const hasMissed =
+          read.mode === "read"
+            ? write.mode !== "insert" || countRows(read) === 0
+            : write.mode === "insert" && countRows(read) === 0;
+        const link = hasMissed
+          ? (Math.max(links.ofRequest(requestOf(read)), Math.min(2, links.ofRequest(requestOf(write)))) as Link)
+          : 0;
+        if (link === 0 || Object.keys(read.where ?? {}).length === 0 || touches.compare(read, write) !== "proved")
+          return [];
+        const signal = findSignal(evidence, read, write);
+        return signal === undefined ? [] : createEarlyStory(evidence, { read, write, signal, link });
+      });
+    }),
+  );
+  return chooseStory(stories);
+}
+
+/** The call outside the writer's transaction that led to a read; the write itself if one request made both. */
+function findSignal({ touches }: Evidence, read: Touch, write: Touch): CallStep | undefined {
+  const [reader, writer] = [requestOf(read), requestOf(write)];
+  if (reader === writer) return read.at > write.at && countRows(read) === 0 ? write.step : undefined;
+  if (reader.inbound?.request === writer) return reader.inbound;
+  const values = Object.values(read.where ?? {})
+    .flat()
+    .filter(isTelling);
+  const outside = listCalls(writer).filter(
+    (step) =>
+      step.call.request.isTentative !== true && step.call.request.isRead !== true && step.record < read.step.record,
+  );
+  if (reader.kind !== "request") {
+    const names = (step: CallStep): boolean =>
+      values.some(
+        (value) =>
+          listIds(step).includes(value) ||
+          readWhole(step.call)
+            .split(/[^\w-]+/)
+            .includes(value),
+      );
+    return (
+      outside.findLast((step) => step.call.to !== write.step.call.to && step.record < reader.record && names(step)) ??
+      outside.findLast((step) => reader.kind === "tick" && step.call.to !== write.step.call.to && names(step))
+    );
+  }
+  // The writer emptied a cache too early, and the reader filled it again.
+  const fills = touches
+    .of(reader)
+    .filter((one) => one.mode === "update" && isLasting(one) && one.at > read.at && one.target !== write.target);
+  return touches
+    .of(writer)
+    .find(
+      (one) => one.mode === "delete" && outside.includes(one.step) && fills.some(({ target }) => target === one.target),
+    )?.step;
+}
+
+function createEarlyStory(
+  evidence: Evidence,
+  { read, write, signal, link }: { read: Touch; write: Touch; signal: CallStep; link: Link },
+): Story {
+  const commit = findStep(evidence, write.step.call.commit);
+  const isOwn = signal === write.step;
+  return {
+    pattern: isOwn ? "split-transaction" : "read-before-commit",
+    link,
+    requests: [...new Set([write, read].map(requestOf))],
+    marks: [
+      { step: write.step },
+      { step: signal },
+      ...(commit ? [{ step: commit }] : []),
+      { step: read.step, isBad: true },
+    ],
+    cause: write.step,
+    tell: (say) => [
+      `${say.who(write.step)} made ${say.call(write.step)} in a transaction${say.at(write.step)}${isOwn ? "" : `, and ${say.call(signal)} outside it${say.at(signal)}`}.`,
+      `${isOwn ? "Its" : `${say.who(read.step)}'s`} ${say.call(read.step)}${say.at(read.step)} ran ${isOwn ? "on another connection " : ""}**before the commit**, and ${countRows(read) === 0 ? "found no row" : "saw the old row"}.`,
+    ],
+  };
+}
