@@ -3,7 +3,14 @@
 export { describeValue } from "../history/model.ts";
 export { completeFold } from "../lab/checkers/checker.ts";
 export type { FaultFacts, NodeFacts, RunFacts } from "../lab/checkers/facts.ts";
-export { CLIENT_CALL_TRIGGERS, type ClientCall, ClientCalls, type HistoryKind, recordsAs, valueOf } from "../lab/checkers/history/client-calls.ts";
+export {
+  CLIENT_CALL_TRIGGERS,
+  type ClientCall,
+  ClientCalls,
+  type HistoryKind,
+  recordsAs,
+  valueOf,
+} from "../lab/checkers/history/client-calls.ts";
 export { SEES_ALL_WRITES } from "../lab/checkers/history/overwritten-reads.ts";
 export type { Scope } from "../lab/checkers/scope.ts";
 export { ClockRates } from "../lab/checkers/views/clock-rates.ts";
@@ -15,7 +22,15 @@ export { type Draft, type Drafted, type IncidentDrawing, lasting } from "../lab/
 export type { Chapter, FinalConfig, FinalKind, Narrator, NoteWriter } from "../lab/pack/pack.ts";
 export type { ComponentRow, Headline, HeadlineFacts } from "../lab/pack/page.ts";
 export { onState, onStates } from "../lab/pack/probe.ts";
-export type { ListAnswer, ListPlayer, ListStep, PinnedRound, RequestList, SendOptions, StepFacts } from "../lab/pack/request-list.ts";
+export type {
+  ListAnswer,
+  ListPlayer,
+  ListStep,
+  PinnedRound,
+  RequestList,
+  SendOptions,
+  StepFacts,
+} from "../lab/pack/request-list.ts";
 export type { Store, StoreDump, StoredItem } from "../lab/pack/store.ts";
 export { type Incident, type Line, StoryLog } from "../lab/pack/story-log.ts";
 export { writeGaps, writeOverlaps } from "../lab/report/model/write-row.ts";
@@ -55,7 +70,16 @@ export { type TraceListener, replayTrace } from "../trace/listeners.ts";
 export { nearest } from "../trace/nearest.ts";
 export { OpenCalls } from "../trace/open-calls.ts";
 export { byCodeUnit } from "../trace/plain.ts";
-export type { CompleteRecord, DeliveredRecord, FaultRecord, Micros, PointRecord, RecordId, SentRecord, StateRecord } from "../trace/record.ts";
+export type {
+  CompleteRecord,
+  DeliveredRecord,
+  FaultRecord,
+  Micros,
+  PointRecord,
+  RecordId,
+  SentRecord,
+  StateRecord,
+} from "../trace/record.ts";
 export type { SummaryRow } from "../trace/result.ts";
 export { type RecordPlace, type RowHead, type RowLayout, rowReader } from "../trace/rows.ts";
 

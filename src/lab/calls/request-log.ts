@@ -27,10 +27,12 @@ export interface CallStep extends StepBase {
   /** The work of the server for it, if that runs Node.js. */
   readonly served?: Request;
   /** Of a client that reports the results of its steps: its latest report. The attempts of one step have the same. */
-readonly report?: Report | undefined;
+  readonly report?: Report | undefined;
 }
 
-interface Report { readonly isFailure: boolean; }
+interface Report {
+  readonly isFailure: boolean;
+}
 
 /** A printed line, or a change of a file. */
 export interface PointStep extends StepBase {
@@ -135,7 +137,7 @@ export function buildRequestLog(
   const onRecord = (record: TraceRecord): void => {
     if (record.kind === "point") onPoint(record);
     else if (record.kind === "state") reports.set(record.node, { isFailure: record.value === "failed" });
-else if (record.kind === "invoke" && !reports.has(record.node)) reports.set(record.node, { isFailure: false });
+    else if (record.kind === "invoke" && !reports.has(record.node)) reports.set(record.node, { isFailure: false });
     else if (record.kind === "fault" && record.phase === "start") faultStarts.set(record.fault, record.id);
   };
   replayTrace(trace, [

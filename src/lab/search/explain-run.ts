@@ -79,7 +79,9 @@ async function explain(
   const first = explainViolation({ result, log, origins }, SHOWN);
   const hasCalls = first?.rows.some(({ type, number }) => type === "call" && number !== undefined) === true;
   const passing =
-    hasCalls && !hasComparedStep(loaded.scenario) && trace.count <= CONTRAST_RECORDS_MAX ? await runCalmly(loaded, result.seed, signal) : undefined;
+    hasCalls && !hasComparedStep(loaded.scenario) && trace.count <= CONTRAST_RECORDS_MAX
+      ? await runCalmly(loaded, result.seed, signal)
+      : undefined;
   if (first === undefined || passing === undefined) return first;
   const calm = buildRequestLog(passing);
   const sources = { ...passing.trace.origins?.sources, ...origins.sources };

@@ -12,7 +12,11 @@ import type { Narrator } from "./narrator.ts";
 /** More rows than these fold their routine steps. */
 const ROWS_MAX = 18;
 
-type Draft = { -readonly [Key in keyof Row]: Row[Key] } & { isKey?: boolean; order?: number; readonly step?: RequestStep };
+type Draft = { -readonly [Key in keyof Row]: Row[Key] } & {
+  isKey?: boolean;
+  order?: number;
+  readonly step?: RequestStep;
+};
 
 export class RowList {
   readonly #rows: Draft[] = [];
@@ -168,9 +172,11 @@ export class RowList {
           : `${this.#narrator.letterOf(holder)}'s`;
     const wait = `waits ${answered === undefined ? "" : `${formatLength(answered.time - waited.time)} `}for ${whose} lock`;
     // The holder's answer may be recorded after the wait that it causes.
-const taken = waited.holder?.answered;
-const after = taken !== undefined && taken.time <= waited.time && taken.record > record && { time: waited.time, order: taken.record + 0.5 };
-this.#rows.push({ ...common, type: "call", time, record, text, answer: "", wait, ...after });
+    const taken = waited.holder?.answered;
+    const after = taken !== undefined &&
+      taken.time <= waited.time &&
+      taken.record > record && { time: waited.time, order: taken.record + 0.5 };
+    this.#rows.push({ ...common, type: "call", time, record, text, answer: "", wait, ...after });
     if (answered !== undefined)
       this.#rows.push({
         ...common,

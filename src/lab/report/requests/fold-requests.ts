@@ -8,7 +8,8 @@ import { SPAN_TYPES, type LineColumns, type RequestColumns, type RequestTable } 
 import type { SpanColumns, SpanDetails } from "./request-table.ts";
 import type { Secrets } from "../../../trace/secrets/secrets.ts";
 import { isPrinted, type Span } from "./spans.ts";
-import { describeDetails, describePoint } from "../../calls/step-text.ts";
+import { shortenUuids } from "../../calls/explain/narrator.ts";
+import { describeCall, describeDetails, describePoint } from "../../calls/step-text.ts";
 
 /** Characters of headers and bodies in a page. Beyond them, only requests that failed or are in the finding keep theirs. */
 const DETAILS_MAX = 10_000_000;
@@ -99,7 +100,7 @@ class RequestFold {
     const records = [record, received?.record, waited?.record, answered?.record, effect?.record];
     // The calls of a pipeline share their records, so the text must fit, too.
     const brief = shortenUuids(call === undefined ? text : describeCall(call, this.#source, "brief"));
-const row = this.#source.explanation?.rows.findLast(
+    const row = this.#source.explanation?.rows.findLast(
       (one) =>
         one.number !== undefined &&
         records.includes(one.record) &&

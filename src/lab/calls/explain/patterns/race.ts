@@ -57,8 +57,10 @@ function describeFinding(read: Touch, race: Race, say: Voice): string {
   const [cell, ...others] = read.rows.flatMap((row) => Object.entries(row));
   const count = cell?.[0] === "count" && others.length === 0 ? say.value("count", cell[1]) : undefined;
   const found = countRows(read);
-if (count === undefined && found !== undefined && !/\(/.test(read.result ?? "(")) return `found ${found} ${found === 1 ? "row" : "rows"} in ${say.data(read)}`;
-return count === undefined ? `read ${read.where === undefined ? "" : "from "}${say.data(read)}`
+  if (count === undefined && found !== undefined && !/\(/.test(read.result ?? "("))
+    return `found ${found} ${found === 1 ? "row" : "rows"} in ${say.data(read)}`;
+  return count === undefined
+    ? `read ${read.where === undefined ? "" : "from "}${say.data(read)}`
     : `counted ${count} in ${say.data(read)}`;
 }
 

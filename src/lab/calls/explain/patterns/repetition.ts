@@ -50,7 +50,10 @@ export function tellRepetition(evidence: Evidence): Story | undefined {
     cause: second.type === "call" ? second : undefined,
     tell(say, faults) {
       const did = second.type === "call" ? "made the call" : "printed it";
-      const unheard = first.type === "call" && hasFailed(first.call) && first.call.answered?.outcome !== "failed" ? ", and never received the answer" : "";
+      const unheard =
+        first.type === "call" && hasFailed(first.call) && first.call.answered?.outcome !== "failed"
+          ? ", and never received the answer"
+          : "";
       const again = one !== undefined && other !== undefined && isRetry(one, other) ? "Its retry " : "";
       return [
         `${say.who(one ?? first)} ${did}${say.at(first)}${unheard}.`,
