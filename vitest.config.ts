@@ -30,6 +30,8 @@ const REAL = [
   "test/lab/run/faulty-disks.test.ts",
   // Dozens of services under faults.
   "test/lab/calls/causes.test.ts",
+  // Each case is a search for pairs.
+  "test/lab/serial/{serializable,*.real}.test.ts",
   // A hundred nodes.
   "test/system/programs/large-group.test.ts",
   // Long searches, and pages of whole incidents.

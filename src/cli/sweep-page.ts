@@ -18,8 +18,9 @@ import {
   type RunsPageModel,
   type RunsRow,
 } from "../lab/report/page/runs-page.ts";
-import { describeChecks, formatCount } from "../lab/report/words.ts";
+import { describeChecks, formatCount, plural } from "../lab/report/words.ts";
 import { byCodeUnit } from "../trace/plain.ts";
+import { listPairReports } from "./pairs-report.ts";
 
 interface SweepPageOptions {
   /** Command that repeats a failed run. */
@@ -80,7 +81,13 @@ export function sweepPageModel(result: SweepResult, options: SweepPageOptions): 
     coverage: plan.scenarios.flatMap((swept, index) => {
       const tally = result.tallies[index];
       if (tally === undefined || tally.runs === 0) return [];
-      return [{ of: swept.name, runs: tally.runs, rows: [...coverageOf(tally), ...describeSites(swept, tally)] }];
+      return [
+        {
+          of: swept.name,
+          runs: tally.runs,
+          rows: [...coverageOf(tally), ...describePairs(tally), ...describeSites(swept, tally)],
+        },
+      ];
     }),
   };
 }
@@ -166,6 +173,22 @@ export function coverageOf(tally: RunStatistics): CoverageRow[] {
   }
   const isNever = ({ state }: CoverageRow): number => (state === "never" ? 1 : 0);
   return rows.sort((a, b) => isNever(a) - isNever(b));
+}
+
+/** The pairs of `serializable`, and the requests of `atomic`. */
+function describePairs(tally: RunStatistics): CoverageRow[] {
+  const states = {
+    holds: "good",
+    violated: "bad",
+    warning: "open",
+    "not-decided": "open",
+    "not-tried": "never",
+  } as const;
+  return listPairReports(tally).map(({ name, rule, tried, verdict, text }) => {
+    const count = plural(tried, rule === "atomic" ? "interruption" : "overlap");
+    const words = text?.replace(`${name}: `, "") ?? (verdict === "holds" ? `held in ${count}` : "violated");
+    return { kind: rule === "atomic" ? "request" : "pair", name, words, state: states[verdict] };
+  });
 }
 
 /** Of a search: the actions that hit each site, and those that never did. */

@@ -87,17 +87,25 @@ export class References {
 
   /** @param schedule  The one that gave the outcome. */
   *judgeInterruption(outcome: Outcome, schedule: Extract<Schedule, { type: "interrupt" }>): Study<Judgement> {
-    const shown: (readonly [string, Outcome])[] = [["once", yield* this.inTurn([0])]];
+    const once = yield* this.inTurn([0]);
+    const shown: (readonly [string, Outcome])[] = [["once", once]];
+    const allowed = [once];
     const judge = (): Likeness =>
       findLikeness(
         outcome,
-        shown.map(([, one]) => ({ outcome: one, without: [0, 1] })),
+        allowed.map((one) => ({ outcome: one, without: [0, 1] })),
         this.#tolerance,
       );
-    if (isViolation(judge().level) && outcome.answers[1] !== undefined)
-      shown.push(["twice", yield* this.inTurn([0, 1])]);
-    if (isViolation(judge().level) && outcome.answers.every((answer) => answer?.type !== "accepted"))
-      shown.push(["not at all", yield* this.inTurn([])]);
+    const others = [
+      ["twice", [0, 1], outcome.answers[1] !== undefined],
+      ["not at all", [], outcome.answers.every((answer) => answer?.type !== "accepted")],
+    ] as const;
+    for (const [heading, order, isAllowed] of others) {
+      if (!isViolation(judge().level)) break;
+      const reference = yield* this.inTurn(order);
+      shown.push([heading, reference]);
+      if (isAllowed) allowed.push(reference);
+    }
     yield* this.#learnNoise(judge());
     const isUndone = isViolation(judge().level) && (yield* this.#isCompensated(schedule));
     const likeness: Likeness =

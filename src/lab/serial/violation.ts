@@ -106,11 +106,17 @@ export function formatSilencer(rule: ListRuleName, places: readonly string[]): s
 
 function writeHeadline(
   rule: ListRuleName,
-  { tolerance, level, extra, missing }: Judgement,
+  { outcome, shown, tolerance, level, extra, missing }: Judgement,
   places: readonly string[],
 ): string {
   const [a = "", b = ""] = tolerance.requests.map(({ name }) => name);
-  if (rule === "atomic") return `A fault leaves ${a} half done`;
+  if (rule === "atomic") {
+    const [, [, twice] = []] = shown;
+    const rest = twice && compareData(outcome, twice, tolerance);
+    return rest?.extra.length === 0 && rest.missing.length === 0 && level === "data"
+      ? `A fault makes ${a} take effect twice`
+      : `A fault leaves ${a} half done`;
+  }
   const [subject, s] = a === b ? [`${a}, sent twice at once,`, "s"] : [`${a} and ${b}, sent at once,`, ""];
   if (level === "read") return `${subject} leave${s} ${places[0] ?? "a read"} with a wrong answer`;
   const isOutside = [...extra, ...missing].every(({ change }) => change.holds === "effects");
@@ -159,6 +165,20 @@ function listItemRows(line: Line, own: readonly (readonly Line[])[], columns: re
       : holds === "rows"
         ? `${type === "new" ? "new" : "deleted"} rows of ${place}`
         : `${type === "new" ? "new" : "deleted"} in ${place}`;
+  const isOneKey =
+    holds === "keys" &&
+    type === "new" &&
+    !hasColumns(value) &&
+    own.every((lines) => lines.length === 1 && lines[0]?.subject === line.subject);
+  if (isOneKey)
+    return [
+      {
+        place,
+        label: line.subject,
+        values: own.map(([one]) => truncate(one?.value ?? "", VALUE_MAX)),
+        remark: "was absent",
+      },
+    ];
   const counts = own.map(({ length }) => `${length}`);
   const names = hasColumns(value) && type === "new" ? Object.keys(value) : [];
   const write = ({ change }: Line, name: string, i: number): string =>

@@ -13,10 +13,13 @@ import { stripModel } from "./bare-model.ts";
 import { buildModel } from "./build-model.ts";
 import { findLull, foldLatency, type Latency } from "./fold-latency.ts";
 import type { ReportModel } from "./model.ts";
+import type { OutcomeComparison } from "../../../trace/comparison.ts";
 
 export interface PageContent {
   readonly model: ReportModel;
   readonly explanation?: Explanation | undefined;
+  /** Of a finding of `serializable` or `atomic`; a bare page has none. */
+  readonly comparison?: OutcomeComparison | undefined;
   /** Absent if the run has neither requests nor printed lines. */
   readonly requests?: FoldedRequests | undefined;
   /** Absent if no client made a request. */
@@ -28,6 +31,7 @@ export function buildPageContent(result: RunResult, trace: Trace, disclosure: Di
   const secrets = findSecrets({ result, trace });
   const whole = buildModel(result, trace);
   const told = disclosure.isBare ? explainBarely(result, trace, log) : result.explanation;
+  const [comparison] = disclosure.isBare ? [] : result.verdicts.flatMap(({ violation }) => violation?.comparison ?? []);
   const roots = buildSpans(result, log, disclosure);
   const requests = foldRequests({ ...disclosure, log, roots, secrets, faults: whole.faults, explanation: told });
   const lull = whole.writers === undefined && log.cutAt === undefined ? findLull(roots, whole) : undefined;
@@ -38,6 +42,7 @@ export function buildPageContent(result: RunResult, trace: Trace, disclosure: Di
   return {
     model: maskTexts(told === undefined ? counted : focusOn(told, log, counted), secrets.mask),
     explanation: told && maskExplanation(told, secrets),
+    comparison: comparison && maskTexts(comparison, secrets.mask),
     requests: roots.length + requests.table.lines.time.length > 0 ? requests : undefined,
     latency,
   };

@@ -48,9 +48,9 @@ function factsHtml({ facts }: ReportModel): string {
 }
 
 /** In place of {@link topHtml}: the violation in the user's requests and lines. */
-export function explainedTopHtml(model: ReportModel, explanation: Explanation): string {
+export function explainedTopHtml(model: ReportModel, explanation: Explanation, outcomes = ""): string {
   return `${subjectHtml([model.scenario, `seed ${model.seed}`], model.about)}
-<div class="top explained"><div><h1>${MARKS.violated}<span>${escapeHtml(explanation.title)}</span></h1>${ledeHtml(explanation)}</div>${replayBoxHtml(model)}</div>
+<div class="top explained"><div><h1>${MARKS.violated}<span>${escapeHtml(explanation.title)}</span></h1>${ledeHtml(explanation)}${outcomes}</div>${replayBoxHtml(model)}</div>
 ${raceHtml(explanation)}`;
 }
 

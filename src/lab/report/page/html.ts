@@ -12,6 +12,7 @@ import { RACE_STYLE } from "./race-style.ts";
 import { logsHtml, REQUESTS_STYLE, requestsHtml } from "./requests-html.ts";
 import { momentWords, stateTableHtml } from "./state-table.ts";
 import { plural, shortSeconds } from "../words.ts";
+import { COMPARISON_STYLE, comparisonHtml } from "./comparison-html.ts";
 
 /** Keys at the foot of the page; all of them are in the help. */
 const FEW_KEYS = [
@@ -79,7 +80,8 @@ const FROM_TRACE = [
  * @param overview The picture of the whole run as XML; `undefined` when it could not be drawn, with `overviewMissing` saying why.
  */
 export function renderHtml(content: PageContent, overview: string | undefined, overviewMissing = ""): string {
-  const { model, explanation, requests, latency } = content;
+  const { model, explanation, requests, latency, comparison } = content;
+  const outcomes = comparison === undefined ? "" : comparisonHtml(comparison, explanation === undefined);
   const told = latency === undefined ? model : withoutRepeats(model);
   const picture =
     overview === undefined
@@ -87,7 +89,9 @@ export function renderHtml(content: PageContent, overview: string | undefined, o
       : `<div class="wide" tabindex="0" role="region" aria-label="Picture of the whole run"><div class="whole">${overview.replace(/^<\?xml[^>]*\?>/, "")}</div></div>`;
   const dots = latency === undefined ? "" : "A dot is a request, a cross one that failed. ";
   const parts = [
-    explanation === undefined ? `${topHtml(told)}\n${findingsHtml(told)}` : explainedTopHtml(model, explanation),
+    explanation === undefined
+      ? `${topHtml(told)}${outcomes}\n${findingsHtml(told)}`
+      : explainedTopHtml(model, explanation, outcomes),
     requests && requestsHtml(requests.table, requests.details === undefined) + logsHtml(requests.table),
     `<section class="sec" id="whole"><header><h2>The whole run</h2><p>${dots}Drag the frame to move the timeline below.</p></header>
 ${picture}</section>`,
@@ -103,6 +107,7 @@ ${picture}</section>`,
     style:
       (model.glance ? GLANCE_STYLE : "") +
       (explanation ? RACE_STYLE : "") +
+      (comparison ? COMPARISON_STYLE : "") +
       ((requests ?? explanation) ? REQUESTS_STYLE : ""),
     model: explanation === undefined ? model : { ...model, story: listNumberedSteps(explanation) },
     blocks: { "request-data": requests?.table, details: requests?.details },

@@ -19,7 +19,7 @@ export interface RunsCell {
 
 /** Coverage of one event over all runs of a scenario. */
 export interface CoverageRow {
-  readonly kind: "rule" | "expectation" | "fault" | "probe" | "sometimes" | "site";
+  readonly kind: "rule" | "expectation" | "fault" | "probe" | "sometimes" | "site" | "pair" | "request";
   readonly name: string;
   readonly words: string;
   /** `never` is the reader's business: nothing was proved about it. */

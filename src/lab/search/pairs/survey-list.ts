@@ -6,10 +6,10 @@ import { runOnce } from "../../run/run-once.ts";
 import type { LoadedScenario } from "../../scenario/model.ts";
 import { findScenarioSecrets } from "../../secrets/scenario-secrets.ts";
 import { namePlace } from "../../serial/call-watch.ts";
-import { compareData, takeSample, type Tolerance } from "../../serial/compare.ts";
+import { compareData, takeSample, type Tolerance, createWriter } from "../../serial/compare.ts";
 import type { Change, Outcome, SeenCall } from "../../serial/experiment.ts";
 import { joinUses } from "../../serial/gaps.ts";
-import { createPlaceMatcher, findNoise, joinPlace } from "../../serial/noise.ts";
+import { createPlaceMatcher, findNoise, joinPlace, writeValue } from "../../serial/noise.ts";
 import { choosePairs } from "./choose-pairs.ts";
 import { List } from "./list.ts";
 import { findLag, nameBackground, Walk, type Visit } from "./walk.ts";
@@ -105,13 +105,18 @@ function surveyStep(
   calls: readonly SeenCall[],
 ): SurveyedStep {
   const visit = walk.visits[index] as Visit;
-  const { isRead = false, isFixture = false } = list.facts[index] ?? {};
+  const { name = "", isRead = false, isFixture = false } = list.facts[index] ?? {};
+  const dataServers = listDataServers(walk);
   const { first, onSameNode = first } = walk.revisits[index] ?? {};
   const count = ({ answer }: Visit): number =>
     answer.calls.filter(({ site }) => calls.some((call) => call.site === site)).length;
   const differs = (again: Visit): boolean => {
     const { extra, missing } = compareData(toOutcome(again), toOutcome(visit), tolerance);
+    const write = (one: Visit): string => writeValue(one.answer.body, name, createWriter(toOutcome(one), tolerance));
+    // An answer that rests on a store may also have a counter of requests, or the like.
+    const isFromMemory = calls.every(({ server }) => !dataServers.includes(server));
     return (
+      (isFromMemory && write(again) !== write(visit)) ||
       again.answer.status !== visit.answer.status ||
       extra.length + missing.length > 0 ||
       (isRead && count(again) < count(visit))
@@ -131,6 +136,10 @@ function surveyStep(
       visit.changes.every((change) => isMinor(change, tolerance)),
     deletesRows: visit.changes.some(({ holds, type }) => holds === "rows" && type === "gone"),
   };
+}
+
+function listDataServers({ stage }: Walk): string[] {
+  return stage?.stores.all.flatMap(({ store, server }) => (store.holds === "effects" ? [] : server)) ?? [];
 }
 
 function isMinor({ place, column }: Change, { isIgnored, isBookkeeping }: Tolerance): boolean {
@@ -218,8 +227,8 @@ export function filterCalls(calls: readonly SeenCall[], { background, unused, un
   });
 }
 
-function listNotes({ facts, rules }: List, { visits, stage }: Walk, isSameNode: boolean): string[] {
-  const changes = visits.flatMap((visit) => visit.changes);
+function listNotes({ facts, rules }: List, walk: Walk, isSameNode: boolean): string[] {
+  const changes = walk.visits.flatMap((visit) => visit.changes);
   const names = [
     ...facts.flatMap(({ name, route }) => [name, route]),
     ...changes.flatMap(({ server, place, column, key }) => [
@@ -232,7 +241,7 @@ function listNotes({ facts, rules }: List, { visits, stage }: Walk, isSameNode: 
   const isKnown = (entry: string): boolean =>
     names.some((name) => createPlaceMatcher([entry])(name) || entry.toLowerCase().startsWith(`${name.toLowerCase()}.`));
   const strangers = Object.values(rules).flatMap(({ ignore = [] }) => ignore.filter((entry) => !isKnown(entry)));
-  const hasData = stage?.stores.all.some(({ store }) => store.holds !== "effects") === true;
+  const hasData = listDataServers(walk).length > 0;
   return [
     ...strangers.map(
       (entry) => `"${entry}" under ignore is no route of the list, and no table, column or key that it changes.`,
