@@ -6,7 +6,7 @@ import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import type { Failure } from "../lab/search/failure.ts";
 import { chooseFinding, listSignatures, type SearchFinding } from "../lab/search/findings.ts";
 import { NON_DETERMINISTIC } from "../lab/search/judges.ts";
-import { findExtension, shrunkName } from "../lab/search/shrink/shrunk-file.ts";
+import { findExtension, nameFinding } from "../lab/search/shrink/shrunk-file.ts";
 import { writeFinding, writeScenario, type FindingFiles } from "../lab/search/shrink/write-finding.ts";
 import { RunIndex, type SweepPlan } from "../lab/search/sweep/plan.ts";
 import type { SweepResult } from "../lab/search/sweep/result.ts";
@@ -141,7 +141,7 @@ export class Findings {
   }
 
   #takeName(failure: Failure): string {
-    const own = shrunkName(this.#findOrigin(failure).scenario.name, failure.seed, failure.what[0] ?? "");
+    const own = nameFinding(this.#findOrigin(failure).scenario.name, failure);
     const name = this.#names.has(own) ? `${own.slice(0, 61)}-${this.#names.size + 1}` : own;
     this.#names.add(name);
     return name;

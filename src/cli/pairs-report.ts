@@ -43,7 +43,10 @@ export function formatPairs({ list }: SweptScenario, tally: RunStatistics, isGre
     ...(isGreen
       ? [...lacking.slice(0, NAMES_SHOWN).map(({ name, text }) => `${name}: ${text ?? ""}`), ...more(lacking)].map(item)
       : []),
-    ...places("noise, compared only by its shape", list.noise),
+    ...places(
+      "noise, compared only by its shape",
+      list.noise.filter((place) => !/^[A-Z]+ \//.test(place)),
+    ),
     ...places("bookkeeping, not compared", list.bookkeeping),
     ...[
       ...(unrun > 0

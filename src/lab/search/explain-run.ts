@@ -37,7 +37,7 @@ export async function explainRun<Run extends FinishedRun>(
   const loaded =
     isWanted && isWhole && result.files !== undefined ? load(result.scenario, findRunCatalog(result)) : undefined;
   if (loaded === undefined) return run;
-  const { result: again, trace } = await runNoting(loaded, result.seed, signal);
+  const { result: again, trace } = run.trace?.origins ? run : await runNoting(loaded, result.seed, signal);
   if (signal?.aborted === true || trace?.origins === undefined) return run;
   if (again.digest !== result.digest) {
     const note =

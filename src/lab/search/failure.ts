@@ -31,6 +31,8 @@ export interface Failure {
   readonly family?: SearchFamily;
   /** Of a pair: its requests, by their places in the list. */
   readonly recipe?: FindingRecipe;
+  /** Of a pair: the verdict on its comparison, which takes several runs to reach. */
+  readonly verdict?: Verdict;
   /** Violated rules other than the one that its fingerprint names. */
   readonly also?: readonly { readonly rule: string; readonly message: string }[];
 }

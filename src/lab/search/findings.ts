@@ -89,7 +89,9 @@ export async function shrinkRun(
   if (failure.recipe !== undefined) {
     onExplain?.();
     const finding = await (await import("./pairs/pair-finding.ts")).createPairFinding(loaded, failure, options.name);
-    return finding && { ...finding, failure, family: "collisions", run: await explainRun(finding.run) };
+    const { schedule } = failure.recipe;
+    const family = schedule.type !== "interrupt" ? "collisions" : schedule.by === "kill" ? "kills" : "losses";
+    return finding && { ...finding, failure, family, run: await explainRun(finding.run) };
   }
   const strategy = await findStrategy(source, index);
   const { written } = await alone(() => strategy.run({ seed }));

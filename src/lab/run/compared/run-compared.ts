@@ -160,15 +160,15 @@ function finish(
       rule === "atomic" ? "A fault left a request half done" : "Two requests at once ended as no order does";
     verdict = { ...verdict, verdict: "violated", headline, violation: describeViolation(rule, ending) };
   } else if (isWarning(ending.level)) remarks.push(`${describeWarning(ending)}.`);
-  const isOverruled = result.error !== undefined || result.outcome === "interrupted" || result.outcome === "violated";
-  const outcome =
-    isOverruled || verdict.verdict === "holds" ? result.outcome : (verdict.verdict as "violated" | "inconclusive");
   const notes = [...(result.notes ?? []), ...remarks];
-  const whole: RunResult = {
-    ...result,
-    verdicts: [...result.verdicts.filter(({ checker }) => checker !== rule), verdict],
-    ...(notes.length > 0 && { notes }),
-    ...(outcome !== result.outcome && { outcome, exitCode: exitCodeOf(outcome) }),
-  };
+  const whole = { ...withVerdict(result, verdict), ...(notes.length > 0 && { notes }) };
   return { ...finished, result: maskFindings(whole, findScenarioSecrets(loaded.input)) };
+}
+
+/** Adds the verdict on its comparison to the result of a run. */
+export function withVerdict(result: RunResult, verdict: Verdict): RunResult {
+  const verdicts = [...result.verdicts.filter(({ checker }) => checker !== verdict.checker), verdict];
+  const isOverruled = result.error !== undefined || result.outcome === "interrupted" || result.outcome === "violated";
+  if (isOverruled || verdict.verdict === "holds" || verdict.verdict === "not-exercised") return { ...result, verdicts };
+  return { ...result, verdicts, outcome: verdict.verdict, exitCode: exitCodeOf(verdict.verdict) };
 }

@@ -75,6 +75,9 @@ function rankPairs(list: List, steps: readonly SurveyedStep[], calls: readonly (
       ...y.writes.filter((one) => x.reads.includes(one)),
     ];
     const rarity = Math.max(0, ...shared.map((place) => 1 / (1 + (readers.get(place) ?? 0))));
+    // Two requests seldom fit together if one makes the object of the other.
+    if (a !== b && list.facts[b]?.uses.some((name) => name in (list.facts[a]?.keeps ?? {})) === true)
+      return 0.5 + rarity;
     return (a === b ? 4 : isMutual ? 2 : 1) + (sharePlace(x.writes, y.writes) ? 0.5 : 0) + rarity;
   };
   const scored = routes.flatMap((own, i) => {

@@ -4,11 +4,12 @@ import { toolVersion } from "../../run/tool-version.ts";
 import type { LoadedScenario } from "../../scenario/model.ts";
 import { fingerprintOf, type Failure } from "../failure.ts";
 import type { Finding } from "../shrink/finding.ts";
-import { asFound, shrunkName } from "../shrink/shrunk-file.ts";
-import { createRerun } from "../trial.ts";
+import { asFound, nameFinding } from "../shrink/shrunk-file.ts";
 import { recheck } from "../../plan/generate-plan.ts";
 import { List } from "./list.ts";
 import type { FindingRecipe } from "./model.ts";
+import { runAlone } from "../run-alone.ts";
+import { withVerdict } from "../../run/compared/run-compared.ts";
 
 /** @returns `undefined` if it does not fail again. */
 export async function createPairFinding(
@@ -16,15 +17,17 @@ export async function createPairFinding(
   failure: Failure,
   given?: string,
 ): Promise<Finding | undefined> {
-  const { seed, what, headline } = failure;
+  const { seed, headline, verdict } = failure;
   const written = (await List.load(loaded)).write(failure.recipe as FindingRecipe);
-  const name = given ?? shrunkName(loaded.scenario.name, seed, what[0] ?? "");
+  const name = given ?? nameFinding(loaded.scenario.name, failure);
   const create = (fingerprint: string): Finding["input"] => ({
     ...asFound(written.input, name, { seed, fingerprint, version: toolVersion() }),
     about: `Found in ${loaded.scenario.name}: ${headline ?? ""}.`,
   });
-  const { result, trace } = await createRerun(seed)(recheck(written, create("-")));
-  if (result.outcome !== "violated") return undefined;
+  const options = { seed, keepTrace: true, notesOrigins: true, skipsReferences: true };
+  const { result: own, trace } = await runAlone(recheck(written, create("-")), options);
+  if (trace === undefined || own.digest !== failure.digest) return undefined;
+  const result = verdict === undefined ? own : withVerdict(own, verdict);
   const input = create(fingerprintOf(result, trace));
   const run = { result: { ...result, scenario: input as RunResult["scenario"] }, trace };
   return { input, run, faultsBefore: 0, runs: 0, shrinks: 0, isMinimal: true };

@@ -19,6 +19,8 @@ import { Session, type TaskEnd } from "./session.ts";
 import { TaskStudy, type Alarm } from "./study-task.ts";
 import { Variations } from "./variations.ts";
 import type { FindingRecipe, Task, ListSurvey, PairReport } from "./model.ts";
+import { maskTexts } from "../../../trace/secrets/secrets.ts";
+import { createMask } from "../../secrets/find-secrets.ts";
 
 type Options = Pick<TrialOptions, "seed" | "signal">;
 
@@ -65,7 +67,13 @@ export class PairSearch implements Strategy {
       ).values(),
     ];
     const judgement = { result: summarize(result, Object.values(pairs)), failures };
-    return { result: judgement.result, family: "collisions", written: () => this.#list.stage, judgement, pairs };
+    return {
+      result: judgement.result,
+      family: tasks[0]?.length === 1 ? "mixed" : "collisions",
+      written: () => this.#list.stage,
+      judgement,
+      pairs,
+    };
   }
 
   /** A run that breaks down leaves the remaining tasks to another one. */
@@ -142,7 +150,9 @@ export class PairSearch implements Strategy {
       const hidden = JSON.parse(
         findScenarioSecrets(written.input).replace(JSON.stringify(recipe), () => "*"),
       ) as FindingRecipe;
-      return { failure: { ...failure, fingerprint, recipe: hidden }, identity, written: () => written };
+      const compared = result.verdicts.find(({ violation }) => violation?.comparison !== undefined);
+      const verdict = compared && { verdict: maskTexts(compared, createMask({ result, trace })) };
+      return { failure: { ...failure, fingerprint, recipe: hidden, ...verdict }, identity, written: () => written };
     }
     return undefined;
   }

@@ -122,7 +122,8 @@ function surveyStep(
       (isRead && count(again) < count(visit))
     );
   };
-  const isSecondCheaper = isRead && count(walk.revisits[index]?.second ?? visit) < count(visit);
+  const onlyReads = isRead && visit.changes.every((change) => isMinor(change, tolerance));
+  const isSecondCheaper = onlyReads && count(walk.revisits[index]?.second ?? visit) < count(visit);
   const hasHiddenState = !isFixture && (onSameNode === undefined || differs(onSameNode));
   const readsOnlyRows = calls.length > 0 && calls.every(({ server }) => walk.tables.has(server));
   return {
@@ -130,10 +131,7 @@ function surveyStep(
     isAccepted: visit.answer.type === "accepted",
     opensSession: visit.answer.opensSession,
     hasHiddenState: hasHiddenState || (isSecondCheaper && readsOnlyRows),
-    isProbe:
-      isRead &&
-      (hasHiddenState || isSecondCheaper || !readsOnlyRows) &&
-      visit.changes.every((change) => isMinor(change, tolerance)),
+    isProbe: onlyReads && (hasHiddenState || isSecondCheaper || !readsOnlyRows),
     deletesRows: visit.changes.some(({ holds, type }) => holds === "rows" && type === "gone"),
   };
 }

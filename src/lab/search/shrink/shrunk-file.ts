@@ -3,6 +3,7 @@ import type { ScenarioInput, LoadedScenario } from "../../scenario/model.ts";
 import { fileKind } from "../../scenario/load-kinds.ts";
 import { toolVersion } from "../../run/tool-version.ts";
 import type { JudgedFailure } from "../trial.ts";
+import type { Failure } from "../failure.ts";
 
 /** Origin and fingerprint of a shrunk scenario, stored in its file. */
 export type Found = {
@@ -16,8 +17,31 @@ export type Found = {
 
 /** `split-2-3-seed-17-election-safety`, in at most 64 of `[a-z0-9-]`. */
 export function shrunkName(scenario: string, seed: string, what: string): string {
-  const name = `${scenario}-seed-${seed}-${what}`.toLowerCase().replace(/[^a-z0-9]+/g, "-");
-  return name.slice(0, 64).replace(/-+$/, "");
+  return toName(`${scenario}-seed-${seed}-${what}`);
+}
+
+/** The finding of a pair is named after the ends of its paths: `shop-orders-pay-and-orders-cancel`. */
+export function nameFinding(scenario: string, { seed, what, verdict }: Omit<Failure, "place">): string {
+  const requests = verdict?.violation?.comparison?.requests;
+  if (requests === undefined) return shrunkName(scenario, seed, what[0] ?? "");
+  const words = requests.map(({ text }) =>
+    text
+      .split(/[ ?]/)[1]
+      ?.split("/")
+      .filter((part) => /^[a-z-]+$/i.test(part))
+      .slice(-2)
+      .join("-"),
+  );
+  const [a = "", b] = words;
+  return toName(`${scenario}-${a}-${b === undefined ? "interrupted" : a === b ? "at-once" : `and-${b}`}`);
+}
+
+function toName(text: string): string {
+  return text
+    .toLowerCase()
+    .replace(/[^a-z0-9]+/g, "-")
+    .slice(0, 64)
+    .replace(/-+$/, "");
 }
 
 /** A shrunk scenario under its own name, with where it comes from. */

@@ -2,7 +2,7 @@
 import type { ListAnswer, ListPlayer, ListStep, SendOptions } from "../../../lab/pack/request-list.ts";
 import type { NodeEnv } from "../../../system/ports/node.ts";
 import { getHeader } from "../parser.ts";
-import { toText } from "../values.ts";
+import { toText, listPlaceholders } from "../values.ts";
 import type { HttpClientConfig } from "../workload/client.ts";
 import { createSharedRandom } from "../workload/collisions.ts";
 import { describeRequest } from "../workload/request.ts";
@@ -88,6 +88,12 @@ export class HttpPlayer implements ListPlayer<Memory> {
   }
 }
 
+/** Its user, or the kept name in its headers, which is mostly a token. */
+function describeSender({ user, headers }: Step): string {
+  const name = user ?? listPlaceholders(headers).find((one) => !/^(key|client|n)$/.test(one));
+  return name === undefined ? "" : `as ${name}`;
+}
+
 function describeEnd(step: Step, end: StepEnd): ListAnswer {
   const { request, result } = end.exchange ?? {};
   const { answer } = result ?? {};
@@ -95,7 +101,9 @@ function describeEnd(step: Step, end: StepEnd): ListAnswer {
   const body = Buffer.from(request?.body ?? "", "latin1").toString();
   return {
     request:
-      request === undefined ? step.request : `${describeRequest(request)} ${body}`.replace(/[\s\p{Cc}]+/gu, " ").trim(),
+      request === undefined
+        ? step.request
+        : `${describeRequest(request)} ${body} ${describeSender(step)}`.replace(/[\s\p{Cc}]+/gu, " ").trim(),
     status: answer === undefined ? "no answer" : `${status}`,
     type:
       request === undefined

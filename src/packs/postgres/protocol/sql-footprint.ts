@@ -6,7 +6,7 @@ const WRITE = new RegExp(
   "gi",
 );
 const READ = new RegExp(
-  String.raw`\b(?:(?<!DELETE |DISTINCT )FROM|JOIN|USING) \(*(?!SELECT\b|LATERAL\b|VALUES\b)${NAME}(?![\w(])`,
+  String.raw`\b(?:(?<!DELETE |DISTINCT )FROM|JOIN|USING(?! \()) \(*(?!SELECT\b|LATERAL\b|VALUES\b)${NAME}(?![\w(])`,
   "gi",
 );
 /** Functions in whose arguments FROM names no table. */
