@@ -68,6 +68,8 @@ export type { View } from "./lab/checkers/views/views.ts";
 // Packs: everything about one subject. Single parts can have a name for scenario files, too.
 export { definePack, registerChecker, registerProgram, registerWorkload } from "./lab/catalog/register.ts";
 export type { PackDefinition } from "./lab/catalog/register.ts";
+export type { RequestList } from "./lab/pack/request-list.ts";
+export type { Store, StoreDump, StoredItem } from "./lab/pack/store.ts";
 export type { Caveat, Pack } from "./lab/pack/pack.ts";
 export type { ProgramDefinition as PackProgram } from "./lab/pack/program.ts";
 export type { Driver, Mark, Tracer } from "./sim/drivers.ts";

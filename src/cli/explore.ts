@@ -60,6 +60,10 @@ async function chooseSeeds(
   return upTo(RUNS_OF_BROKEN);
 }
 
+function canTryPairs({ scenario }: LoadedScenario): boolean {
+  return findListWorkload(scenario) >= 0 && !hasComparedStep(scenario);
+}
+
 function hasOnlyListRules({ scenario }: LoadedScenario): boolean {
   const rules = findListRules(scenario);
   const others = listedRules(scenario).filter((name) => name !== "all" && !Object.hasOwn(rules, name));
@@ -86,7 +90,7 @@ async function surveyAll(scenarios: readonly LoadedScenario[]): Promise<number> 
       const share = `Start-up took ${Math.round(100 * surveyed.startUpShare)} % of the first run of ${name}.`;
       stderr.write(pc.dim(`${share} Add "snapshot: true" to run its set-up and migrations only once.\n`));
     }
-    if (list === undefined && findListWorkload(loaded.scenario) >= 0 && !hasComparedStep(loaded.scenario))
+    if (canTryPairs(loaded) && findListRules(loaded.scenario).serializable === undefined)
       stderr.write(pc.dim(`To find races in ${name} without writing a rule, add serializable to its checks.\n`));
     if (withoutWrittenFaults(loaded) !== loaded)
       stderr.write(

@@ -27,11 +27,9 @@ export type {
   ListPlayer,
   ListStep,
   PinnedRound,
-  RequestList,
   SendOptions,
   StepFacts,
 } from "../lab/pack/request-list.ts";
-export type { Store, StoreDump, StoredItem } from "../lab/pack/store.ts";
 export { type Incident, type Line, StoryLog } from "../lab/pack/story-log.ts";
 export { writeGaps, writeOverlaps } from "../lab/report/model/write-row.ts";
 export type { Column } from "../lab/report/packed/columns.ts";

@@ -3,6 +3,7 @@ import { findListRules, hasComparedStep } from "../../scenario/check-list-rules.
 import type { LoadedScenario } from "../../scenario/model.ts";
 import type { Problem } from "../../scenario/problems.ts";
 import type { ListSurvey } from "./model.ts";
+import { surveyScenario } from "../../plan/run-scenario.ts";
 
 /** @returns the index of its batch; `undefined` for any other seed. */
 export function parsePairSeed(seed: string): number | undefined {
@@ -19,6 +20,8 @@ export function listPairSeeds(surveys: readonly (ListSurvey | string | undefined
 export async function findListSurvey(loaded: LoadedScenario): Promise<ListSurvey | string | undefined> {
   const { scenario } = loaded;
   if (Object.keys(findListRules(scenario)).length === 0 || hasComparedStep(scenario)) return undefined;
+  // The ordinary run shows why a stack never gets a request.
+  if ((await surveyScenario(loaded)).result.counts.operations === 0) return undefined;
   return (await import("./survey-list.ts")).surveyList(loaded);
 }
 
