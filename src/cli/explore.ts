@@ -87,7 +87,7 @@ async function surveyAll(scenarios: readonly LoadedScenario[]): Promise<number> 
       return surveyed.result.exitCode || 3;
     }
     if (surveyed.startUpShare !== undefined && loaded.scenario.snapshot === undefined) {
-      const share = `Start-up took ${Math.round(100 * surveyed.startUpShare)} % of the first run of ${name}.`;
+      const share = `Start-up took most of the first run of ${name}.`;
       stderr.write(pc.dim(`${share} Add "snapshot: true" to run its set-up and migrations only once.\n`));
     }
     if (canTryPairs(loaded) && findListRules(loaded.scenario).serializable === undefined)

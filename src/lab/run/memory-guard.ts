@@ -67,7 +67,23 @@ function findCapacity(): number {
 /** Memory outside the heap from which a collection is worth its time. */
 const BUFFER_BYTES_MAX = 320 * MB;
 
-/** Frees the buffers of earlier runs. They hardly fill the heap, so V8 keeps them for many runs. */
+/** Frees the buffers of earlier runs now, and those of ended processes at each start. */
+export function watchBuffers(): TraceListener {
+  let bytesMax = BUFFER_BYTES_MAX;
+  const collectIfLarge = (): void => {
+    if (getHeapStatistics().external_memory < bytesMax) return;
+    collectBuffers();
+    // Buffers that stay alive raise the limit, so that collections stay rare.
+    bytesMax = Math.max(BUFFER_BYTES_MAX, 1.25 * getHeapStatistics().external_memory);
+  };
+  collectIfLarge();
+  return {
+    triggers: ["state:process"],
+    on: (record) => (record.kind === "state" && record.value === "up" ? outsideNodes(collectIfLarge) : undefined),
+  };
+}
+
+/** Buffers hardly fill the heap, so V8 would keep them for many runs. */
 export function collectBuffers(): void {
   // The first collection may only finish one that began during the run, and that found its buffers alive.
   for (let i = 0; i < 2 && getHeapStatistics().external_memory >= BUFFER_BYTES_MAX; i++) {

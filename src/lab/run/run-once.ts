@@ -90,10 +90,10 @@ async function attemptRun(
   loaded: LoadedScenario,
   options: Omit<RunOptions, "listeners"> & AssembleOptions,
 ): Promise<{ readonly finished: FinishedRun; readonly errors: readonly ProgramError[] }> {
-  if (runsProjectCode(loaded.scenario)) (await import("./memory-guard.ts")).collectBuffers();
+  const buffers = runsProjectCode(loaded.scenario) ? [(await import("./memory-guard.ts")).watchBuffers()] : [];
   const startedAt = new Date();
   const guard = await createMemoryGuard(loaded, options);
-  const listeners = [...(options.listeners ?? []), ...(guard === undefined ? [] : [guard])];
+  const listeners = [...(options.listeners ?? []), ...buffers, ...(guard === undefined ? [] : [guard])];
   const assembled = await assemble(loaded.scenario, { ...options, listeners });
   const { kernel } = assembled;
   const stop = (): void => {

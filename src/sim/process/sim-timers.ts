@@ -7,6 +7,7 @@ import type { NodeClock } from "../clock/node-clock.ts";
 import type { ExecutionContext, Kernel } from "../kernel/kernel.ts";
 
 const NONE = Infinity;
+const doNothing = (): void => undefined;
 
 /** An event that is due, but may have to wait for a paused process. */
 export interface Due {
@@ -70,6 +71,7 @@ export class SimTimers implements Timers {
   /** Cancels all timers. */
   close(): void {
     this.isOpen = false;
+    for (const timer of this.#pending) timer.release();
     this.#pending.length = 0;
   }
 
@@ -101,7 +103,7 @@ class SimTimer implements ProcessTimer, Due {
   readonly #name: string;
   /** Interned name. */
   readonly #nameId: NameId;
-  readonly #callback: () => void;
+  #callback: () => void;
   #isArmed = false;
   #isWaiting = false;
   #generation = 0;
@@ -144,6 +146,11 @@ class SimTimer implements ProcessTimer, Due {
   cancel(): void {
     // The pending event remains. It is ignored, or reused by the next `arm`.
     this.#isArmed = false;
+  }
+
+  /** Drops the callback. A pending event would otherwise keep all the memory of an ended process alive. */
+  release(): void {
+    this.#callback = doNothing;
   }
 
   /** The kernel's event. */

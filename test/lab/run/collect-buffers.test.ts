@@ -3,6 +3,8 @@ import { getHeapStatistics } from "node:v8";
 import { expect, it } from "vitest";
 import { runScenario } from "../../../src/lab/plan/run-scenario.ts";
 import { collectBuffers } from "../../../src/lab/run/memory-guard.ts";
+import { outsideNodes } from "../../../src/sim/node/patches/sandbox.ts";
+import { project } from "../stack/project.ts";
 import { programFiles } from "../../sim/node/loader/hosted-world.ts";
 
 const MB = 1_024 * 1_024;
@@ -27,4 +29,20 @@ it("keeps nothing of a program once its run has ended", async () => {
   await runScenario({ name: "large", nodes: [{ run: file }], duration: "50ms" }, { seed: "1" });
   collectBuffers();
   expect(getHeapStatistics().external_memory - before).toBeLessThan(100 * MB);
+});
+
+const { load } = project({
+  "large.cjs": "const table = Buffer.allocUnsafeSlow(200 * 2 ** 20); setInterval(() => table.length, 3_600_000);",
+});
+
+it("frees the buffers of a killed process within its run, although it had a timer", async () => {
+  const loaded = await load(`
+    nodes: [{ name: app, run: ./large.cjs }]
+    faults: [${[1, 2, 3, 4, 5].map((second) => `{ kind: kill, node: app, at: ${second}s, for: 100ms }`).join()}]
+    duration: 6s`);
+  const sizes: number[] = [];
+  const on = (): void => void sizes.push(outsideNodes(() => getHeapStatistics().external_memory / 2 ** 20));
+  await runScenario(loaded, { seed: "1", listeners: [{ triggers: ["state:process"], on }] });
+  expect(Math.max(...sizes)).toBeGreaterThan(200);
+  expect(Math.max(...sizes)).toBeLessThan(750);
 });
