@@ -134,7 +134,9 @@ async function runSweep({ scenarios, ...chosen }: ChosenRuns, settings: SweepSet
     if (report) await makeFolder(directory);
     progress.expect(countRuns(work.open), plan.plans === "search" ? { sites: countSites(plan), limitMs } : undefined);
     const { workers = availableParallelism() } = settings;
-    const own = (pool = new WorkerPool({ plan, workers, script: TASK_PROCESS, onLost: (text) => progress.say(text) }));
+    const isMostlyStartUp = scenarios.every(({ scenario }) => scenario.snapshot === true);
+    const onLost = (text: string): void => progress.say(text);
+    const own = (pool = new WorkerPool({ plan, workers, script: TASK_PROCESS, isMostlyStartUp, onLost }));
     const output = report ? { folder: directory, isBare: settings.bare } : undefined;
     findings = settings.createFindings?.({ plan, scenarios, pool, progress, output });
     if (queue !== undefined) return openFleetFor({ ...work, queue, report, directory, progress });

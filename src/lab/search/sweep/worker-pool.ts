@@ -13,6 +13,8 @@ interface PoolOptions {
   readonly workers: number;
   /** The script of a worker, which calls `serveBatches`. */
   readonly script: string;
+  /** True if the runs are mostly the start-up of a large application. */
+  readonly isMostlyStartUp?: boolean;
   /** Reports a worker that ended unexpectedly; another one repeats its runs. */
   readonly onLost?: (text: string) => void;
 }
@@ -22,6 +24,8 @@ interface PoolOptions {
  * The rest is collected when the heap has grown by half, where V8 would wait until it is four times as large.
  */
 const WORKER_FLAGS = ["--max-semi-space-size=32", "--single-threaded-gc", "--heap-growing-percent=50"];
+/** Each run loads its modules anew, which discards their optimized code. Start-up code ends before a new optimization pays off. */
+const START_UP_FLAGS = parseInt(process.versions.node) >= 22 ? ["--invocation-count-for-turbofan=100000"] : [];
 /** Time limit for a run to react to a stop, real ms. */
 const STOP_GRACE_MS = 3_000;
 /** A search loses only the current run with its worker. */
@@ -159,7 +163,7 @@ export class WorkerPool implements Executor {
 
   #start(): Worker {
     if (this.#isClosed) throw new Error("The pool is closed.");
-    const worker = new Worker(this.#options.script, this.#options.plan);
+    const worker = new Worker(this.#options);
     this.#all.add(worker);
     if (this.#isStopped) worker.send({ type: "stop" });
     return worker;
@@ -194,8 +198,9 @@ class Worker {
   #onMessage: ((message: FromWorker) => void) | undefined;
   #place: RunNumber | undefined;
 
-  constructor(script: string, plan: SweepPlan) {
-    const execArgv = [...WORKER_FLAGS, ...(script.endsWith(".ts") ? ["--import", "jiti/register"] : [])];
+  constructor({ script, plan, isMostlyStartUp = false }: PoolOptions) {
+    const flags = isMostlyStartUp ? [...WORKER_FLAGS, ...START_UP_FLAGS] : WORKER_FLAGS;
+    const execArgv = [...flags, ...(script.endsWith(".ts") ? ["--import", "jiti/register"] : [])];
     this.#child = fork(script, [], { execArgv, stdio: ["ignore", "ignore", "inherit", "ipc"] });
     this.#child.on("message", (message: FromWorker) => {
       this.#receive(message);
