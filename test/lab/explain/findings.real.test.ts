@@ -21,7 +21,7 @@ const SERVICES: Record<string, [string | undefined, number, ...string[]]> = {
     'redis.get("last-invoice")',
     'redis.set("last-invoice"',
   ],
-  "lost-event": ["half-done", 1, "INSERT INTO orders", "broker/events"],
+  "lost-event": ["half-done", 2, "INSERT INTO orders", "broker/events"],
   "mail-queue": ["effect-twice", 2, "mail/mails"],
   // The bug is in the reconnection, which touches no lost id. So the screen has only the line whose message was lost.
   "price-feed": [undefined, 2, "socket.send("],
@@ -29,10 +29,32 @@ const SERVICES: Record<string, [string | undefined, number, ...string[]]> = {
   "stale-fill": ["stale-write", 2, 'call("GET"', "else await redis.set(", "else await redis.del("],
 };
 
+/** Their sources mark the check and the write. */
+const RACES = {
+  "catalog.mjs": "stale-write",
+  "gift-cards.mjs": "lost-update",
+  "invitations.mjs": "check-then-insert",
+  "on-call.cjs": "write-skew",
+  "refresh-tokens.mjs": "check-then-act",
+  "shipping.cjs": "lost-update",
+};
+
+async function replay(name: string) {
+  const { input } = (await loadFile(`test/search/findings/${name}.yaml`))[0]!;
+  return explainFailure(input, String(input.found!.seed));
+}
+
 describe("the first screen of a finding", () => {
+  it.each(Object.entries(RACES))("has the check and the write in %s", async (file, pattern) => {
+    const explanation = await replay(file.replace(/\..*/, ""));
+    const source = readFileSync(`test/search/races/${file}`, "utf8").split("\n");
+    const wanted = source.flatMap((line, i) => (line.includes("// race: ") ? i + 1 : []));
+    expect([explanation.pattern, explanation.columns.length, wanted.length]).toEqual([pattern, 2, 2]);
+    expect(listLines(explanation.lede.join(" "), file)).toEqual(expect.arrayContaining(wanted));
+  });
+
   it.each(Object.entries(SERVICES))("has the lines at fault in %s", async (name, [pattern, parties, ...parts]) => {
-    const { input } = (await loadFile(`test/search/findings/${name}.yaml`))[0]!;
-    const explanation = await explainFailure(input, String(input.found!.seed));
+    const explanation = await replay(name);
     const source = readFileSync(`test/search/services/${name}.js`, "utf8").split("\n");
     const wanted = parts.map((part) => source.findIndex((line) => line.includes(part)) + 1);
     expect([explanation.pattern, explanation.columns.length]).toEqual([pattern, parties]);

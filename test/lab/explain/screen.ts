@@ -11,7 +11,7 @@ export async function explainFailure(input: ScenarioInput, seed = "1") {
   expect(result.outcome).toBe("violated");
   const explanation = result.explanation!;
   const screen = stripVTControlCharacters(formatExplanation(explanation).join("\n"));
-  if (process.env["SHOW"]) process.stdout.write(`${screen}\n`);
+
   return { ...explanation, result, screen };
 }
 

@@ -10,8 +10,11 @@ import { findIn, isTelling, listChanged, listTouches, type Touch, type Touches }
 export type Link = 0 | 1 | 2 | 3;
 
 export interface Damage {
-  /** `failure`: a request hung, failed or threw. `twice`: an effect happened twice. `data`: a value or an answer is wrong. */
-  readonly kind: "data" | "twice" | "failure";
+  /**
+   * `failure`: a request hung, failed or threw. `twice`: an effect happened twice. `data`: a value or an answer is wrong.
+   * `pair`: two requests at once left other data than their two orders.
+   */
+  readonly kind: "data" | "twice" | "failure" | "pair";
   /** The requests and steps that the violation is about. The offending step is the last. */
   readonly requests: readonly Request[];
   readonly steps: readonly RequestStep[];
@@ -21,6 +24,8 @@ export interface Damage {
   readonly ids: ReadonlySet<string>;
   /** True if the check expected no rows, so that those it returned are the wrong ones. */
   readonly listsOffenders: boolean;
+  /** The tables, columns, keys and routes in which the run differs from those that pass. `*` stands for any text. */
+  readonly places?: readonly string[];
   readonly error?: ErrorOutcome | undefined;
 }
 
@@ -74,6 +79,11 @@ export function findDamage(
   );
   for (const { id } of result.nodes) ids.delete(id);
   const base = { requests: [], steps: [], probes: [], ids, listsOffenders: false };
+  if (violation.comparison !== undefined) {
+    const { requests: compared, places } = violation.comparison;
+    const requests = compared.flatMap(({ call }) => findHandler(log.calls.find((step) => step.call.id === call)) ?? []);
+    return { ...base, kind: compared.length > 1 ? "pair" : "data", requests, places, ids: new Set() };
+  }
   if (checker === "finally") {
     const probes = own.slice(-PROBES_MAX).flatMap(listProbes);
     const listsOffenders = violation.observed.endsWith("expected []");
@@ -121,10 +131,27 @@ function findReported(calls: readonly CallStep[], { time }: Violation, ids: Read
   });
 }
 
+/** The request that handled a call, behind any proxy that only passed it on. */
+function findHandler(step: CallStep | undefined): Request | undefined {
+  const [only, ...others] = step?.served === undefined ? [] : listCalls(step.served);
+  const isPassedOn = others.length === 0 && only?.call.request.operation === step?.call.request.operation;
+  return (isPassedOn && only !== undefined ? findHandler(only) : undefined) ?? step?.served;
+}
+
 /** The reads of a call, also those that a service made for it. */
 function listProbes(step: CallStep): Touch[] {
   const inner = step.served === undefined ? [] : listCalls(step.served).flatMap(listProbes);
   return [...listTouches(step).filter(({ mode }) => mode === "read"), ...inner];
+}
+
+function isAt(touch: Touch, place: string): boolean {
+  const parts = place.split("*").map((part) => part.replace(/[^\w]/g, "\\$&"));
+  const pattern = new RegExp(`^${parts.join(".*")}(\\.|$)`);
+  const columns = touch.mode === "update" ? listChanged(touch).map((column) => `${touch.name}.${column}`) : [];
+  const isNamed = [touch.name, touch.step.call.request.kind].some(
+    (name) => place === name || (touch.mode !== "update" && place.startsWith(`${name}.`)),
+  );
+  return isNamed || columns.includes(place) || (parts.length > 1 && pattern.test(touch.name));
 }
 
 /** Rates how much a step or a request has to do with the damage. */
@@ -145,7 +172,11 @@ export class Links {
 
   ofTouch(touch: Touch): Link {
     if (this.#damage.steps.includes(touch.step)) return 3;
-    if (this.hasId(touch.step)) return 2;
+    if (
+      this.hasId(touch.step) ||
+      (touch.mode !== "read" && this.#damage.places?.some((place) => isAt(touch, place)) === true)
+    )
+      return 2;
     return Math.max(0, ...this.#damage.probes.map((probe) => this.#compare(probe, touch))) as Link;
   }
 

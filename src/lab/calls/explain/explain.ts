@@ -55,7 +55,7 @@ export function explainViolation(run: ExplainedLog, disclosure: Disclosure): Exp
   const story = chooseStory(evidence);
   if (story === undefined) return undefined;
   const error = findErrorNote(evidence);
-  const narrator = new Narrator(story.requests, log.places, disclosure);
+  const narrator = new Narrator(orderRequests(story, evidence.damage), log.places, disclosure);
   const hits = chooseHits(evidence.hits, story);
   const list = new RowList(narrator, disclosure);
   const column = story.contested?.column ?? "";
@@ -104,7 +104,7 @@ export function explainViolation(run: ExplainedLog, disclosure: Disclosure): Exp
   };
 }
 
-export function gatherEvidence(run: ExplainedLog, violation: Pick<Violation, "time">, given: Damage): Evidence {
+function gatherEvidence(run: ExplainedLog, violation: Pick<Violation, "time">, given: Damage): Evidence {
   const { result, log, origins } = run;
   const members = new Set(result.nodes.flatMap(({ id }) => (isMember(result, id) ? id : [])));
   const requests = log.requests.filter(({ node, time }) => members.has(node) && time <= violation.time);
@@ -124,19 +124,28 @@ export function gatherEvidence(run: ExplainedLog, violation: Pick<Violation, "ti
   };
 }
 
-export function chooseStory(evidence: Evidence): Story | undefined {
+function chooseStory(evidence: Evidence): Story | undefined {
   const { kind } = evidence.damage;
   const stories = PATTERNS.flatMap((tell) => tell(evidence) ?? []);
   // A failure and a repetition have their own requests. Wrong data is as much that of its row as that of the request that read it.
   const rate = ({ link, pattern }: Story): number =>
-    kind !== "data" ? Number(link === 3) : 2 * Math.min(2, link) - Number(pattern === undefined);
+    kind !== "data"
+      ? Number(link === 3) * (pattern === undefined ? 1 : 2)
+      : 2 * Math.min(2, link) - Number(pattern === undefined);
   return findBest(stories, rate) ?? (kind === "failure" ? tellFailure(evidence) : undefined) ?? tellTrail(evidence);
+}
+
+/** In the order of their beginnings; a pair has the letters of its comparison. */
+function orderRequests({ requests }: Story, damage: Damage): Request[] {
+  const sorted = requests.toSorted((a, b) => a.time - b.time || a.record - b.record);
+  return damage.kind === "pair" ? [...new Set([...damage.requests, ...sorted])].slice(0, LETTERS.length) : sorted;
 }
 
 /** The steps by which the story's requests did the damage, or saw it. */
 function markDamage({ damage, touches, links }: Evidence, { requests, pattern }: Story): Mark[] {
   const named = damage.steps.filter(({ request }) => requests.includes(request as Request));
-  if (pattern === undefined || damage.kind !== "data") return named.map((step) => ({ step }));
+  if (pattern === undefined || damage.kind === "failure" || damage.kind === "twice")
+    return named.map((step) => ({ step }));
   const writes = requests.flatMap(
     (request) => findBest(touches.of(request).filter(isLasting), (one) => links.ofTouch(one))?.step ?? [],
   );

@@ -14,13 +14,13 @@ const CALL_MAX = 56;
 
 /** The voice of one explanation, which knows the letters of its requests. */
 export class Narrator implements Voice {
-  /** In the order of their beginnings. */
+  /** In the order of their letters. */
   readonly requests: readonly Request[];
   readonly #places: Places;
   readonly #disclosure: Disclosure;
 
   constructor(requests: readonly Request[], places: Places, disclosure: Disclosure) {
-    this.requests = requests.toSorted((a, b) => a.time - b.time || a.record - b.record);
+    this.requests = requests;
     this.#places = places;
     this.#disclosure = disclosure;
   }

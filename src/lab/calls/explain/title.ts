@@ -1,5 +1,6 @@
 // The headline of an explanation: the pattern with its route, and the damage in the terms of the user's data.
 import type { PatternName } from "../../../trace/calls/call.ts";
+import type { OutcomeComparison } from "../../../trace/comparison.ts";
 import { truncateWords } from "../../../trace/decoder.ts";
 import { describeViolation } from "../../../trace/headline.ts";
 import type { RunResult } from "../../../trace/result.ts";
@@ -66,11 +67,14 @@ export function namePattern({ pattern, requests: [first] }: Story): string | und
 }
 
 export function createTitle(story: Story, titled: Titled): string {
+  const { comparison } = titled.verdict.violation ?? {};
+  if (comparison !== undefined && story.pattern === undefined)
+    return describeViolation(titled.verdict, titled.result, titled.disclosure);
   const [pattern, damage] = [namePattern(story), truncateWords(describeDamage(titled), DAMAGE_MAX)];
   if (pattern === undefined || (story.pattern === "effect-twice" && titled.damage.kind === "twice")) return damage;
   const route = `${nameRoute(story.requests[0] as Request)} `;
   const isAboutRoute = titled.damage.kind === "failure" && damage.startsWith(route);
-  return `${pattern}: ${isAboutRoute ? `it ${damage.slice(route.length)}` : damage.replace(/^(The|An?) /, (article) => article.toLowerCase())}`;
+  return `${pattern}: ${isAboutRoute ? `it ${damage.slice(route.length)}` : damage.replace(/^(The|An?|Two) /, (article) => article.toLowerCase())}`;
 }
 
 /** The id by which a rule found two effects. */
@@ -81,6 +85,10 @@ export function findRepeatedId({ expected }: Violation): string | undefined {
 
 function describeDamage({ verdict, result, damage, disclosure }: Titled): string {
   const violation = verdict.violation as Violation;
+  if (violation.comparison !== undefined)
+    return (
+      (disclosure.isBare ? undefined : describeDifference(violation.comparison)) ?? verdict.headline ?? verdict.title
+    );
   const step = damage.steps.at(-1);
   if (damage.kind === "twice" && step !== undefined) {
     if (step.type === "point") return `"${truncateWords(describePoint(step.point, disclosure), 50)}" happened twice`;
@@ -104,6 +112,18 @@ function describeDamage({ verdict, result, damage, disclosure }: Titled): string
   return (
     (disclosure.isBare ? undefined : describeRows(violation, damage)) ?? describeViolation(verdict, result, disclosure)
   );
+}
+
+/** The first value that no order leaves. The first row has the answers. */
+function describeDifference({ rows }: OutcomeComparison): string | undefined {
+  const { label, values: [own = "", ...others] = [] } =
+    rows.slice(1).find(({ values }) => !values.slice(1).includes(values[0] ?? "")) ?? {};
+  if (label === undefined) return undefined;
+  const stated =
+    /^(new|deleted|calls) /.test(label) && /^\d+$/.test(own)
+      ? `${own} ${label}`
+      : `${label.replace(/^then /, "")} is ${own}`;
+  return maskSecrets(`${stated} instead of ${[...new Set(others)].join(" or ")}`);
 }
 
 /** The result of a final query, with the name of its table in place of its text. */

@@ -7,12 +7,13 @@ const NAME = String.raw`[A-Za-z_][\w$]*`;
 const VALUE = String.raw`(?:§\d+|-?\d+(?:\.\d+)?|true|false)`;
 const CAST = String.raw`(?:::[\w ]+?(?:\[\])?(?=[^\w ]| [A-Z]|$))?`;
 const CONSTANT = new RegExp(`^(${VALUE})${CAST}$`, "i");
+const NO_KEYWORD = String.raw`(?!(?:WHERE|JOIN|LEFT|INNER|ON|GROUP|ORDER|LIMIT|OFFSET|FOR|FROM|HAVING|RETURNING|USING|using)\b)`;
 const TABLE = new RegExp(
-  String.raw`\b(?:FROM|JOIN|[Uu][Ss][Ii][Nn][Gg]) (?:ONLY )?((?:${NAME}\.)?${NAME})(?![\w(])(?: (?:AS )?(?![A-Z]+\b(?![\w$]))(${NAME}))?`,
+  String.raw`\b(?:FROM|JOIN|[Uu][Ss][Ii][Nn][Gg]) (?:ONLY )?((?:${NAME}\.)?${NAME})(?![\w(])(?: (?:AS )?${NO_KEYWORD}(${NAME}))?`,
   "g",
 );
 const CONDITION = new RegExp(
-  String.raw`(?<![\w.]|NOT )(?:(${NAME})\.)?(${NAME})\)? ?(?:= ?(?:lower\()?(${VALUE})(?! ?[-+*/|])|IN \((${VALUE}(?:, ?${VALUE})*)\)|= ?ANY ?\((§\d+))`,
+  String.raw`(?<![\w.]|NOT )(?!NOT )(?:(${NAME})\.)?(${NAME})\)? ?(?:= ?(?:lower\()?(${VALUE})(?! ?[-+*/|])|IN \((${VALUE}(?:, ?${VALUE})*)\)|= ?ANY ?\((§\d+))`,
   "gi",
 );
 const INSERT =
@@ -137,7 +138,8 @@ function readTables(sql: string, read: (value: string) => string): Access[] {
       .trim(),
     sql.slice(from),
   ];
-  const conditions = [...tail.replace(/ (GROUP|ORDER) BY .*/, "").matchAll(CONDITION)];
+  const certain = removeAlternatives(tail.replace(/ (GROUP|ORDER) BY .*/, ""));
+  const conditions = [...certain.matchAll(CONDITION)];
   const joins = [...tail.matchAll(/(\w+)\.(\w+) ?= ?(\w+)\.(\w+)/g)];
   const isWhole = /(^|[,.] ?)\*(,|$)/.test(result);
   const words = [...sql.matchAll(/(?:([\w$]+)\.)?([A-Za-z_][\w$]*)/g)];
@@ -161,12 +163,27 @@ function readTables(sql: string, read: (value: string) => string): Access[] {
       alias,
       mode: "read",
       where,
-      isLoose: isUnknown || /\bOR\b|\bNOT \(/.test(tail),
+      isLoose: isUnknown || /\bOR\b/.test(certain),
       columns: isWhole ? undefined : [...new Set(words.flatMap(([, table, word = ""]) => (isOwn(table) ? word : [])))],
       isLocking: /\bFOR (NO KEY |KEY )?(UPDATE|SHARE)\b/i.test(tail),
       ...(result.length <= RESULT_MAX && !/[§¤]/.test(result) && { result }),
     };
   });
+}
+
+/** Empties the parentheses whose conditions need not hold. */
+function removeAlternatives(text: string): string {
+  let result = "";
+  for (let at = 0; at < text.length;) {
+    const start = text.indexOf("(", at);
+    if (start < 0) return result + text.slice(at);
+    const end = findClosing(text, start);
+    const inner = removeAlternatives(text.slice(start + 1, end));
+    result += text.slice(at, start);
+    result += /\bOR\b/.test(inner) || result.endsWith("NOT ") ? "(¤)" : `(${inner})`;
+    at = end + 1;
+  }
+  return result;
 }
 
 function readArray(text: string): string[] {
@@ -202,9 +219,8 @@ export function abbreviate(sql: string): string {
     .replace(/^SELECT … FROM \(SELECT .*? FROM (.*)\) \w+ (WHERE|ORDER BY) /, "SELECT … FROM $1 $2 ")
     .replace(/^(SELECT .*? FROM \S+)(?: (?:AS )?\w+)?? (?:LEFT |INNER )?JOIN .*? WHERE /, "$1 … WHERE ")
     .replace(/^(INSERT INTO \S+?) ?\([^)]{25,}\) VALUES/, "$1 (…) VALUES");
-  const [, table, alias] =
-    /^SELECT .*? FROM (\w+)(?: (?:AS )?(?![A-Z]+ )(\w+))?/.exec(sql.replace(/^SELECT .*?FROM \((?=SELECT)/, "")) ?? [];
-  if (table === undefined) return plain;
+  const [, table, alias] = [...sql.matchAll(TABLE)][0] ?? [];
+  if (table === undefined || !sql.startsWith("SELECT") || /[^\w]/.test(alias ?? table)) return plain;
   return plain
     .replace(`FROM ${table} ${alias ?? ""} `, `FROM ${table} `)
     .replace(new RegExp(String.raw`(?<![\w'@.])${alias ?? table}\.`, "g"), "");

@@ -48,7 +48,7 @@ export function findRace(evidence: Evidence): Rated | undefined {
       ({ score }) => score,
     );
   const own = search((request) => touches.of(request));
-  if (own?.pattern !== undefined && own.otherRead !== undefined) return own;
+  if (evidence.damage.kind !== "data" || (own?.pattern !== undefined && own.otherRead !== undefined)) return own;
   // A check may lie in the request before, as in the steps of a checkout.
   const byClient = groupBy(requests, ({ inbound }) => inbound?.node);
   const spanning = search((request) => {
@@ -93,7 +93,11 @@ class RaceFinder {
         .flatMap((missed) => {
           const other = findWork(requestOf(missed));
           return writes
-            .filter((write) => write.at > read.at && (write.visibleAt ?? write.at) > (missed.visibleAt ?? 0))
+            .filter(
+              (write) =>
+                (write.at > read.at || (write.step === read.step && read.mode === "read")) &&
+                (write.visibleAt ?? write.at) > (missed.visibleAt ?? 0),
+            )
             .flatMap((write) => this.#rate(this.#classify({ read, missed, write }, other), work) ?? []);
         }),
     );
@@ -127,7 +131,7 @@ class RaceFinder {
         return { ...race, pattern: "stale-write", otherRead: undefined, otherWrite };
     }
     if (read.mode !== "read") return undefined;
-    const checks = other.filter((one) => one.mode === "read" && one.at < missed.at);
+    const checks = other.filter((one) => one.mode === "read" && (one.at < missed.at || one.step === missed.step));
     const twin = checks.findLast((one) => isSameRead(one, read));
     if (write.target !== read.target) {
       // Both passed one check, and both went on to the same write elsewhere.
@@ -209,10 +213,10 @@ class RaceFinder {
     const both = [requestOf(write), requestOf(missed)];
     const [own, other] = both.map((one) => links.ofRequest(one)) as [Link, Link];
     if (damage.kind === "failure" && (own < 3 || write.step.call.answered?.conflict !== "duplicate")) return undefined;
-    if (damage.kind === "twice" && Math.min(own, other) < 3) return undefined;
+    if ((damage.kind === "twice" || damage.kind === "pair") && Math.min(own, other) < 3) return undefined;
     const ofWrite = links.ofTouch(write);
     const link =
-      damage.kind === "failure"
+      damage.kind === "failure" || damage.kind === "pair"
         ? own
         : (Math.max(ofWrite, otherRead === undefined && pattern !== "lost-update" ? 0 : Math.min(own, other)) as Link);
     const rereads = work.filter(

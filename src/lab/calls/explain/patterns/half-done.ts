@@ -117,6 +117,7 @@ function examine(evidence: Evidence, request: Request, peers: readonly Request[]
       !request.steps.some((step) => step.record > record)
     );
   });
+  if (!hasBrokenOff && prevented === undefined) return undefined;
   // A driver may send a call again, so the work can go on with another row after an answer was lost.
   const lasting = listLasting(request).filter((step) => nameKind(step) !== prevented?.origin?.kind);
   const done = lasting.find((step) => hasFailed(step.call) && links.hasId(step)) ?? lasting.at(-1);
@@ -152,7 +153,7 @@ function examine(evidence: Evidence, request: Request, peers: readonly Request[]
   const least = Number(
     damage.probes.some(({ target, name }) => words.includes(name) || missing.some((one) => one.target === target)),
   );
-  const link = Math.max(Math.min(2, links.ofRequest(request)), least) as Link;
+  const link = Math.max(links.ofRequest(request), least) as Link;
   return { request, done, prevented, next, link, isByFault: hits.some((hit) => meets(hit, request)) };
 }
 
