@@ -1,4 +1,6 @@
-// Values that scenarios write for requests and responses: `{name}` in text, `oneOf` and `between`.
+// Values that scenarios write for requests and responses: `{name}` in text, `oneOf`, `between` and `signedJwt`.
+// eslint-disable-next-line no-restricted-imports -- A signature depends only on its input.
+import { createHmac } from "node:crypto";
 import { z } from "zod";
 import { plainSchema } from "../../lab/scenario/config-schema.ts";
 import type { Random } from "../../system/ports/random.ts";
@@ -26,6 +28,7 @@ export interface Names {
 /** `{name}`, or `{{name}}` for the text itself. */
 export const PLACEHOLDER = /\{\{([A-Za-z_][\w.[\]-]*)\}\}|\{([A-Za-z_][\w.[\]-]*)\}/g;
 export const ONLY_PLACEHOLDER = /^\{([A-Za-z_][\w.[\]-]*)\}$/;
+const TOKEN = "signedJwt";
 const GENERATORS = ["oneOf", "between"];
 
 export const valueSchema: z.ZodType<Plain, Plain> = plainSchema as z.ZodType<Plain, Plain>;
@@ -68,7 +71,17 @@ export function fillValue(value: Plain, scope: Scope): Plain {
   const [key, list] = entries.length === 1 ? (entries[0] ?? []) : [];
   if (key === "oneOf" && isList(list)) return fillValue(list[scope.random.integer(0, list.length - 1)] ?? null, scope);
   if (key === "between" && isList(list)) return scope.random.integer(Number(list[0]), Number(list[1]));
+  if (key === TOKEN && isObject(list))
+    return toText(list["prefix"]) + signToken(fillValue(list["claims"] ?? {}, scope), toText(list["key"]));
   return Object.fromEntries(entries.map(([name, part]) => [name, fillValue(part, scope)]));
+}
+
+/** A JSON Web Token with the algorithm HS256 of RFC 7518. */
+function signToken(claims: Plain, key: string): string {
+  const parts = [{ alg: "HS256", typ: "JWT" }, claims].map((part) =>
+    Buffer.from(formatExactJson(part)).toString("base64url"),
+  );
+  return [...parts, createHmac("sha256", key).update(parts.join(".")).digest("base64url")].join(".");
 }
 
 /** Fills only the texts whose placeholders all have a value, so that other braces need no escape. */
@@ -145,6 +158,10 @@ export function validateValue(value: Plain | undefined, path: Path, names: Names
 /** Checks an object with one key, which may be a generator or a placeholder without quotes. */
 function findMistake(key: string, part: Plain, names: Names): string | undefined {
   if (key === "oneOf") return isList(part) && part.length > 0 ? undefined : "a list, such as { oneOf: [tea, rice] }";
+  if (key === TOKEN)
+    return isObject(part) && isObject(part["claims"]) && typeof part["key"] === "string"
+      ? undefined
+      : 'a key and claims, such as { signedJwt: { key: test, claims: { sub: "{user}" } } }';
   if (key === "between") {
     const [min, max] = isList(part) && part.length === 2 && part.every(Number.isSafeInteger) ? part.map(Number) : [];
     const isRange = min !== undefined && max !== undefined && min <= max && max - min < 0x1_0000_0000;
@@ -161,7 +178,12 @@ export function validateHeaders(headers: PlainObject | undefined, path: Path, na
   for (const [name, value] of Object.entries(headers ?? {})) {
     const place = [...path, name];
     if (/^(content-length|transfer-encoding)$/i.test(name)) report(place, "no such header; it follows from the body");
-    else if (typeof value === "object" && !hasGenerator(value) && readDigits(value) === undefined)
+    else if (
+      typeof value === "object" &&
+      !hasGenerator(value) &&
+      !(isObject(value) && TOKEN in value) &&
+      readDigits(value) === undefined
+    )
       report(place, 'text, with quotes around a "{name}"');
     else validateValue(value, place, names, report);
   }

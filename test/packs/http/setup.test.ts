@@ -93,3 +93,34 @@ describe("the amount of work", () => {
     expect(result.notes ?? []).toEqual([]);
   });
 });
+
+describe("a single round", () => {
+  const slow = `setTimeout(() => s.end(), 2000);`;
+  const rest = "faults: [{ kind: kill, node: api, at: 1s, for: 1s }]";
+
+  it.each([
+    [false, "inconclusive"],
+    [true, "holds"],
+  ])("that a fault ends, with mayEndEarly: %s, is %s", async (mayEndEarly, expected) => {
+    const keys = `clients: 1, rounds: 1, mayEndEarly: ${mayEndEarly}`;
+    const { outcome } = await runSteps(slow, "{ request: GET /a, expect: 200 }, { request: GET /b }", { keys, rest });
+    expect(outcome).toBe(expected);
+  });
+
+  it("that fails without a fault is not decided, even with mayEndEarly", async () => {
+    const keys = "clients: 1, rounds: 1, mayEndEarly: true";
+    expect((await runSteps("s.writeHead(500).end();", "{ request: GET /a }", { keys })).outcome).toBe("inconclusive");
+  });
+
+  it("can sign a token with a kept value", async () => {
+    const token = `{ signedJwt: { prefix: "Bearer ", key: k, claims: { sub: "{id}" } } }`;
+    const steps = `{ request: GET /, keep: { id: json.id } }, { request: GET /, headers: { authorization: ${token} } }`;
+    const { lines } = await runSteps(`console.log(q.headers.authorization); s.end('{"id":7}');`, steps, {
+      keys: "clients: 1, rounds: 1",
+    });
+    // As the package jsonwebtoken signs it.
+    expect(lines[1]).toBe(
+      "Bearer eyJhbGciOiJIUzI1NiIsInR5cCI6IkpXVCJ9.eyJzdWIiOjd9.JElr6f71nLrKyr3ebUTzOW2HjbbXtZV9sts2yQmLR4s",
+    );
+  });
+});

@@ -61,6 +61,11 @@ const cookies = {};
 
 function fill(value, escape = (text) => text) {
   if (Array.isArray(value)) return value.map((item) => fill(item));
+  if (value?.signedJwt !== undefined) {
+    const { prefix = "", key, claims } = fill(value.signedJwt);
+    const text = [{ alg: "HS256", typ: "JWT" }, claims].map((part) => Buffer.from(JSON.stringify(part)).toString("base64url")).join(".");
+    return prefix + text + "." + require("node:crypto").createHmac("sha256", key).update(text).digest("base64url");
+  }
   if (value !== null && typeof value === "object")
     return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, fill(part)]));
   if (typeof value !== "string") return value;

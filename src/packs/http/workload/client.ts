@@ -6,12 +6,12 @@ import type { Timer } from "../../../system/ports/timers.ts";
 import { toCanonicalText } from "../../../trace/exact-json.ts";
 import type { Plain } from "../../../trace/plain.ts";
 import { requireMachine } from "../wire.ts";
-import { parseMilliseconds } from "./request.ts";
+import { describeResult, parseMilliseconds } from "./request.ts";
 import { formatKey, Prepared } from "./session.ts";
 import { Setup, START_WAIT_MS } from "./setup.ts";
 import { reportShortfall } from "./shortfall.ts";
 import { toStep } from "./sql-step.ts";
-import { StepRunner, type StepContext } from "./step-runner.ts";
+import { StepRunner, type StepContext, type StepEnd } from "./step-runner.ts";
 import { SETTLE_MS, StepVerdicts } from "./step-verdicts.ts";
 import type { Step, WorkloadFields, WrittenStep } from "./steps.ts";
 import { findTeam, type Team } from "./team.ts";
@@ -23,6 +23,18 @@ export interface HttpClientConfig extends Omit<ClientConfig, "fields"> {
   readonly fields: Omit<WorkloadFields, "steps"> & { readonly steps: WrittenStep[] };
 }
 
+/** With `keepGoing`: the end of one step. */
+export const STEP_POINT = "client.step";
+
+function describeEnd(end: StepEnd): Readonly<Record<string, string | number>> {
+  const result = end.exchange?.result;
+  const answer = {
+    status: result?.answer?.status ?? 0,
+    answer: result === undefined ? "no answer" : describeResult(result),
+  };
+  return end.type === "unusable" ? { ...answer, problem: end.reason } : answer;
+}
+
 export function startClient(env: NodeEnv, config: HttpClientConfig): void {
   const { client, keys, target, fields } = config;
   const [setup, steps] = [fields.setup?.map(toStep), fields.steps.map(toStep)];
@@ -30,7 +42,12 @@ export function startClient(env: NodeEnv, config: HttpClientConfig): void {
   const runner = new StepRunner(env, parseHttpUrl(target), client, fields.database);
   const name = crc32(toCanonicalText([target, fields as unknown as Plain])).toString(16);
   const createVerdicts = (steps: readonly Step[], suffix = ""): StepVerdicts =>
-    new StepVerdicts(env, { name: name + suffix, steps, settleMs: parseMilliseconds(fields.settle, SETTLE_MS) });
+    new StepVerdicts(env, {
+      name: name + suffix,
+      steps,
+      settleMs: parseMilliseconds(fields.settle, SETTLE_MS),
+      mayEndEarly: fields.mayEndEarly,
+    });
   const beginRounds = (): void => {
     const { setup: prepared = new Prepared() } = team;
     if (prepared !== "failed")
@@ -158,6 +175,7 @@ class Rounds {
       if (!runner.hasConnected && verdicts.excuseEarlyRefusal(step, end))
         this.#early += this.#begun * this.#periodMs < START_WAIT_MS ? 1 : 0;
       else verdicts.judge(step, end);
+      if (this.#config.fields.keepGoing === true) this.#env.observer.point(STEP_POINT, { index, ...describeEnd(end) });
       const goesOn = end.type === "succeeded" || (this.#config.fields.keepGoing === true && runner.hasConnected);
       if (!goesOn || index + 1 === steps.length) this.#end();
       else this.#inSlot(this.#begun - 1, index + 1, () => this.#runStep(index + 1, context));

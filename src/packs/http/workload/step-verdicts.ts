@@ -30,6 +30,7 @@ export interface VerdictOptions {
   readonly name: string;
   readonly steps: readonly Step[];
   readonly settleMs: number;
+  readonly mayEndEarly?: boolean | undefined;
 }
 
 export class StepVerdicts {
@@ -78,8 +79,15 @@ export class StepVerdicts {
     if (end.type === "failed" && isPending(step, end.exchange.result)) this.#judgeWait(step, end.exchange);
     else if (end.type === "failed") this.#judgeFailure(step, end.exchange);
     if (!state.hasSucceeded) state.doubt = `the step "${step.request}" never succeeded: ${end.reason}`;
+    if (this.#options.mayEndEarly === true && this.#isOutageByFault(step, end))
+      for (const other of this.#states.values()) other.doubt = "";
     this.#reportDoubt();
     observer.state("request", "failed", { step: step.request, reason: end.reason });
+  }
+
+  #isOutageByFault(step: Step, { type, exchange }: StepEnd): boolean {
+    if (type !== "failed" || !isUnavailable(step, exchange.result)) return false;
+    return requireMachine(this.#env).isDisturbed(exchange.exposedMs + this.#options.settleMs);
   }
 
   #judgeFailure(step: Step, { request, result, attempts, exposedMs }: Exchange): void {

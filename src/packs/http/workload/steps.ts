@@ -158,6 +158,10 @@ export const workloadFields = z
       .refine((text) => parseDatabaseUrl(text) !== undefined, { error: DATABASE_TEXT })
       .optional()
       .describe("The PostgreSQL for steps with `sql`, such as postgres://postgres@db/shop."),
+    mayEndEarly: z
+      .boolean()
+      .optional()
+      .describe("A round that a fault ends leaves the run decided, although no later round succeeds."),
     keepGoing: z.boolean().optional().describe("A step that fails does not end its round."),
     rounds: z.int().min(1).max(1_000_000).optional().describe("Number of rounds after which each client ends."),
     collide: z

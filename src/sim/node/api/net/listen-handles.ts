@@ -58,7 +58,8 @@ export class PortListenHandle extends ListenHandle {
   listen(backlog: number): number {
     const bound = this.#address;
     if (this.network.machineAt(bound) !== this.network.id) return toErrno("EADDRNOTAVAIL");
-    const isLocal = bound !== "::" && bound !== "0.0.0.0" && isLoopback(bound);
+    const isLocal =
+      bound !== "::" && bound !== "0.0.0.0" && isLoopback(bound) && !(this.#port in this.network.tcp.forwarded);
     const address = isLocal ? normalizeAddress(bound) : undefined;
     return this.open({ port: this.#port, backlog, isLocal, address }, bound === "::");
   }

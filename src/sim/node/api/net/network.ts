@@ -126,7 +126,8 @@ export class Network {
   route(address: string, port: number): [NodeId, number] {
     const to = isLoopback(address) ? this.tcp.forwarded[port] : undefined;
     if (to === undefined) return [this.machineAt(address), port];
-    return [this.#process.env.machine?.resolveAll(to.host)[0] ?? (to.host as NodeId), to.port];
+    const ids = this.#process.env.machine?.resolveAll(to.host) ?? [];
+    return [ids.includes(this.id) ? this.id : (ids[0] ?? (to.host as NodeId)), to.port];
   }
 
   /** Runs work in a separate event at the current time, like `setImmediate`. */
