@@ -61,6 +61,7 @@ const REAL = [
   // A real PostgreSQL.
   "test/packs/postgres/*.real.test.ts",
   "test/lab/{origins,explain}/*.real.test.ts",
+  "test/cli/record/*.real.test.ts",
   // Runs compared with runs in other processes.
   "test/e2e/cli-corpus.test.ts",
   "test/e2e/closed-runs.test.ts",

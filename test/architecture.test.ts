@@ -60,7 +60,8 @@ describe("the engine", () => {
 
   it("imports a pack only through the list and the compatibility file, as do the command line and the integrations", () => {
     const imports = [...sources()]
-      .filter(([file]) => !file.startsWith("packs/"))
+      // `record` reads the HTTP and the SQL of real processes, with the parsers of those packs.
+      .filter(([file]) => !file.startsWith("packs/") && !file.startsWith("cli/record/"))
       .flatMap(([, text]) => importsOf(text).flatMap((path) => /\/packs\/(.*)/.exec(path)?.[1] ?? []));
     expect([...new Set(imports)].sort()).toEqual(["compat.ts", "list.ts"]);
   });

@@ -292,8 +292,23 @@ export const DOCTOR = table({
 
 export const INIT = table({
   folder: { type: "string", default: ".", describe: "target folder; existing files are kept" },
-  from: { type: "string", requiresArg: true, describe: "Compose file whose services become the scenario" },
+  from: {
+    type: "string",
+    array: true,
+    nargs: 1,
+    describe: "Compose file; repeat it for overrides [the one that Compose finds]",
+  },
+  boot: { type: "boolean", default: true, describe: "start the stack once in the simulator; --no-boot only writes" },
+  deploy: { type: "boolean", default: false, describe: "also write a scenario for a rolling deployment" },
   "dry-run": { type: "boolean", default: false, describe: "list the files without writing them" },
+});
+
+export const RECORD = table({
+  command: { type: "string", array: true, default: [] as string[], describe: "command that runs your tests, after --" },
+  har: { type: "string", requiresArg: true, describe: "HAR file to read in place of a command" },
+  host: { type: "string", requiresArg: true, describe: "host of your service in the recording [this machine]" },
+  scenario: { type: "string", requiresArg: true, describe: "scenario with the stack [the one that init wrote]" },
+  config: CONFIG,
 });
 
 export const SCHEMA = table({

@@ -15,6 +15,7 @@ export const EXIT_CODES: readonly (readonly [code: string, short: string, meanin
 /** Commands to try, each with its purpose. The help of a verb repeats its own. */
 export const EXAMPLES: readonly (readonly [command: string, purpose: string])[] = [
   ["init", "write a first scenario for this project"],
+  ["record -- npm test", "take the requests from the project's tests"],
   ["run scenarios/shop.yaml --open", "run a scenario once, and open its timeline"],
   ["explore scenarios/shop.yaml --for 2m", "search two minutes for faults that break it"],
   ["sweep scenarios --seeds 1..500", "run every scenario of a folder with 500 seeds"],

@@ -27,6 +27,12 @@ export const VERB_GROUPS: readonly { readonly title: string; readonly verbs: rea
         flags.INIT,
         () => import("./init/init.ts"),
       ],
+      [
+        "record [command..]",
+        "turn the requests of your tests into the steps of a scenario",
+        flags.RECORD,
+        () => import("./record/record.ts"),
+      ],
       ["run [paths..]", "run scenarios once, check their rules, and write timelines", flags.RUN, loadRun],
       [
         "explore [paths..]",

@@ -13,11 +13,12 @@ const NETWORK = `ip link set lo up && ip link add dead type veth peer name far &
 
 export const hasNamespace = spawnSync("unshare", ["-rn", "sh", "-c", NETWORK]).status === 0;
 
-export async function startServer(settings: Record<string, string | number> = {}) {
+/** @param isIsolated  False for clients that start a simulated PostgreSQL, which needs the users of this machine. */
+export async function startServer(settings: Record<string, string | number> = {}, isIsolated = hasNamespace) {
   const { bin, user } = findInstallation();
   const folder = mkdtempSync("/tmp/faultline-real-postgres-");
   chmodSync(folder, 0o777);
-  const holder = hasNamespace ? spawn("unshare", ["-rn", "sh", "-c", `${NETWORK} && echo && exec cat`]) : undefined;
+  const holder = isIsolated ? spawn("unshare", ["-rn", "sh", "-c", `${NETWORK} && echo && exec cat`]) : undefined;
   if (holder !== undefined) await once(holder.stdout, "data");
   const inside = holder ? ["nsenter", "-t", `${holder.pid}`, "-U", "-n", "--preserve-credentials"] : ["env"];
   // PostgreSQL refuses to run as root.

@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { beforeAll, expect, it } from "vitest";
+import { beforeAll, expect, it, type TestContext } from "vitest";
+import { startServer } from "../differential/postgres-server.ts";
 import { isUnreachable, pack, run } from "../e2e/npm.ts";
 import { testFolder } from "../e2e/run-cli.ts";
 import { missingLine, snippetsOf, TUTORIALS } from "./snippets.ts";
@@ -25,16 +26,42 @@ function applyDiff(file: string, lines: readonly string[]): void {
   writeFileSync(file, parts.join(without("-")));
 }
 
-it.for(TUTORIALS)("%s works as written, in an empty folder", { timeout: TUTORIAL_MS }, (page, context) => {
+/** Stands in for Docker: a PostgreSQL with the example's schema. @returns the variable that leads its tests there. */
+async function startDatabase(project: string, context: TestContext): Promise<Record<string, string>> {
+  const server = await startServer({}, false);
+  context.onTestFinished(() => server.stop());
+  await server.run([
+    join(server.bin, "psql"),
+    "-c",
+    "CREATE DATABASE shop",
+    "-c",
+    "\\c shop",
+    "-f",
+    join(project, "schema.sql"),
+  ]);
+  return { PGPORT: `${server.port}` };
+}
+
+it.for(TUTORIALS)("%s works as written, in an empty folder", { timeout: TUTORIAL_MS }, async (page, context) => {
   const project = join(mkdtempSync(join(folder.path, "reader-")), "shop");
   mkdirSync(project);
   let output = "";
+  let env = ENV;
   for (const { language, text, line } of snippetsOf(page)) {
     const lines = text.trimEnd().split("\n");
     if (language === "sh") {
       output = "";
       for (const command of lines) {
-        const ended = run(project, ["sh", "-c", command.replace("git+URL", tarball)], ENV);
+        if (command.startsWith("docker compose up")) {
+          env = { ...ENV, ...(await startDatabase(project, context)) };
+          continue;
+        }
+        const unpack = `mkdir ../faultline && tar -xzf ${tarball} -C ../faultline --strip-components 1`;
+        const ended = run(
+          project,
+          ["sh", "-c", command.replace("git+URL", tarball).replace("git clone URL ../faultline", unpack)],
+          env,
+        );
         context.skip(command.startsWith("npm install") && isUnreachable(ended), ended.text);
         expect(ended.code, `${command}\n${ended.text}`).toBe(Number(/# exit (\d+)/.exec(command)?.[1] ?? 0));
         output += ended.text;

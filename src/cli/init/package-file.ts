@@ -1,12 +1,13 @@
 import { basename, resolve } from "node:path";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 
-/** Scripts that a project needs in its `package.json`. */
-const SCRIPTS: Readonly<Record<string, string>> = {
-  test: "vitest run",
-  "test:faults": "faultline run",
-  sweep: "faultline sweep",
-};
+/** Scripts that a project needs in its `package.json`, beside `test`. */
+const SCRIPTS = { "test:faults": "faultline run", sweep: "faultline sweep" };
+
+/** The runner of the tests that `init` writes. With `none`, the project has another one, which would trip over them. */
+export type TestRunner = "vitest" | "node:test" | "none";
+
+const TEST_SCRIPTS = { vitest: "vitest run", "node:test": "node --test test/*.test.mjs", none: "" };
 
 /** Default of `npm init` for a project without tests. */
 const NO_TEST = 'echo "Error: no test specified" && exit 1';
@@ -20,6 +21,7 @@ interface PackageChange {
   readonly text: string | undefined;
   readonly added: readonly string[];
   readonly kept: readonly string[];
+  readonly runner: TestRunner;
 }
 
 /**
@@ -37,7 +39,7 @@ export function newPackage(folder: string, version: string, hasCode = false): st
     version: "0.0.0",
     private: true,
     ...(hasCode ? {} : { type: "module" }),
-    scripts: SCRIPTS,
+    scripts: { test: TEST_SCRIPTS.vitest, ...SCRIPTS },
     devDependencies: { faultline: `^${version}`, vitest: VITEST },
   });
 }
@@ -54,14 +56,19 @@ export function completePackage(text: string, file: string, version: string): Pa
   const ownScripts = Object.fromEntries(
     Object.entries(asRecord(scripts)).filter(([name, script]) => name !== "test" || script !== NO_TEST),
   );
-  const newScripts = Object.entries(SCRIPTS).filter(([name]) => !(name in ownScripts));
-  const newPackages = Object.entries({ faultline: `^${version}`, vitest: VITEST }).filter(
-    ([name]) => !(name in present),
-  );
-  const kept = Object.entries(SCRIPTS).flatMap(([name, wanted]) =>
+  // The peers of vitest may conflict with any package that a project has.
+  const isBare = Object.keys(present).every((name) => name === "faultline") && !("workspaces" in value);
+  const runner = "vitest" in present ? "vitest" : "test" in ownScripts ? "none" : isBare ? "vitest" : "node:test";
+  const wantedScripts = Object.entries({ test: TEST_SCRIPTS[runner], ...SCRIPTS });
+  const newScripts = wantedScripts.filter(([name]) => !(name in ownScripts));
+  const newPackages = Object.entries({
+    faultline: `^${version}`,
+    ...(runner === "vitest" && { vitest: VITEST }),
+  }).filter(([name]) => !(name in present));
+  const kept = wantedScripts.flatMap(([name, wanted]) =>
     name in ownScripts && ownScripts[name] !== wanted ? [`script "${name}"`] : [],
   );
-  if (newScripts.length + newPackages.length === 0) return { text: undefined, added: [], kept };
+  if (newScripts.length + newPackages.length === 0) return { text: undefined, added: [], kept, runner };
   const changed = {
     ...value,
     ...(newScripts.length === 0 ? {} : { scripts: { ...ownScripts, ...Object.fromEntries(newScripts) } }),
@@ -74,6 +81,7 @@ export function completePackage(text: string, file: string, version: string): Pa
     text: json(changed, indent),
     added: [...newScripts.map(([name]) => `script "${name}"`), ...newPackages.map(([name]) => name)],
     kept,
+    runner,
   };
 }
 

@@ -1,56 +1,55 @@
-import { existsSync, readFileSync } from "node:fs";
-import { basename, join, relative } from "node:path";
+// The service that a developer starts in the project's folder, outside of any container.
 import { findEntryFile } from "../../sim/node/loader/entry-file.ts";
-import { redact } from "./compose/variables.ts";
-import { toScenarioName, type NodeDraft, type StackDraft } from "./stack-draft.ts";
-import { findStart, readPackage } from "./start-file.ts";
+import { followCommand, type Action } from "./commands/follow.ts";
+import type { Place } from "./commands/place.ts";
+import { listWorkspaces } from "./commands/workspaces.ts";
+import { listDependencies, readPackage, readText } from "./files.ts";
+import { findMain } from "./processes.ts";
 
-const REDIS_CLIENTS = ["ioredis", "redis", "bullmq", "bull", "iovalkey"];
-const DEFAULT_PORT = 3_000;
+export const DEFAULT_PORT = 3_000;
+/** Scripts that start a service, the likeliest first. */
+const START_SCRIPTS = ["start", "start:prod", "serve", "server", "dev", "start:dev"];
+const SERVER = /^(express|fastify|koa|hono|restify|@hapi\/hapi|@nestjs\/core|@adonisjs\/core|@apollo\/server)$/;
 
-/** The project's own service, from `npm start`, or from `main` if that file listens. `undefined` if there is none. */
-export function draftFromPackage(folder: string): StackDraft | undefined {
-  const { dependencies = {}, main } = readPackage(folder);
-  const fromScript = findStart(["npm", "start"], { folder });
-  const start = fromScript ?? findStart(["node", main ?? "index.js"], { folder });
-  const port = start && findPortInCode(start.file);
-  if (start === undefined || (fromScript === undefined && port === undefined)) return undefined;
-  const gaps = start.skipped.map((skipped) => `${skipped} does not run before the service.`);
-  if (findEntryFile(start.file) === undefined)
-    gaps.push(`${relative(folder, start.file)} does not exist; build the project first.`);
-  const hasRedis = REDIS_CLIENTS.some((name) => name in dependencies);
-  if (hasRedis)
-    gaps.push("Redis is the host redis, not localhost; rename REDIS_URL and REDIS_HOST to what your code reads.");
-  const env = {
-    ...(port === undefined ? {} : { PORT: `${port}` }),
-    ...(hasRedis ? { REDIS_URL: "redis://redis:6379", REDIS_HOST: "redis" } : {}),
-    ...Object.fromEntries(Object.entries(start.env).map(([key, value]) => [key, redact(key, value)])),
-  };
-  const { file: run, args, cwd, envFiles } = start;
-  const app: NodeDraft = {
-    name: "app",
-    run,
-    args,
-    cwd,
-    after: hasRedis ? ["redis"] : [],
-    envFile: envFiles.filter(existsSync),
-    env,
-  };
-  return {
-    name: toScenarioName(basename(folder)),
-    origin: existsSync(join(folder, "package.json")) ? "package.json" : "server.js",
-    nodes: [...(hasRedis ? [{ name: "redis", program: "redis" }] : []), app],
-    front: env.PORT === undefined ? undefined : { name: "app", port: Number(env.PORT), route: findRouteInCode(run) },
-    gaps,
-  };
+export interface ProjectStart {
+  /** Empty if the project has no service. */
+  readonly actions: readonly Action[];
+  readonly place: Place;
+  /** Set if `npm start` exists, and something else had to be taken. */
+  readonly gap?: string | undefined;
 }
 
-/** The port of a file that listens, by its text: a number beside `listen` or `PORT`, else 3000. */
+/** Follows `npm start`, then the other usual scripts, then `main` if that file listens, and then the workspaces. */
+export function findProjectStart(place: Place): ProjectStart {
+  const own = followPackage(place);
+  const servers = listWorkspaces(place.folder).filter(hasServerPackage);
+  const found =
+    own ??
+    servers.map((folder) => followPackage({ ...place, folder, workdir: undefined })).find((one) => one !== undefined);
+  const [first] = followCommand(["npm", "start"], place).slice(-1);
+  const isLost = readPackage(place.folder).scripts?.["start"] !== undefined && first?.type !== "node";
+  const gap = `npm start leads to no Node.js file${first?.type === "skipped" ? `, but to "${first.text}"` : ""}.`;
+  return { actions: [], place, ...found, gap: isLost ? gap : undefined };
+}
+
+function followPackage(place: Place): ProjectStart | undefined {
+  for (const script of START_SCRIPTS) {
+    const actions = followCommand(["npm", "run", script], place);
+    if (findMain(actions) !== undefined) return { actions, place };
+  }
+  const actions = followCommand(["node", readPackage(place.folder).main ?? "index.js"], place);
+  return listens(findMain(actions)?.file ?? "") ? { actions, place } : undefined;
+}
+
+export function listens(file: string): boolean {
+  return /\.listen\(|\bserve\(/.test(readCode(file));
+}
+
+/** The port of a file that listens, by its text: a number beside `listen` or `PORT`. */
 export function findPortInCode(file: string): number | undefined {
   const code = readCode(file);
-  if (!/\.listen\(|\bserve\(/.test(code)) return undefined;
   const [, port] = /\.listen\(\s*(\d+)/.exec(code) ?? /\bport\b[^\n\d]{0,40}(\d{2,5})\b/i.exec(code) ?? [];
-  return port === undefined ? DEFAULT_PORT : Number(port);
+  return port === undefined || !listens(file) ? undefined : Number(port);
 }
 
 /** A path without parameters that a file serves by `app.get`: the root, a health check, or the first. */
@@ -61,7 +60,11 @@ export function findRouteInCode(file: string): string | undefined {
   return routes.find((path) => path === "/") ?? routes.find((path) => /health|ping|status/.test(path)) ?? routes[0];
 }
 
+/** True if a project has a package that serves HTTP. */
+export function hasServerPackage(folder: string): boolean {
+  return listDependencies(folder).some((name) => SERVER.test(name));
+}
+
 function readCode(file: string): string {
-  const path = findEntryFile(file);
-  return path === undefined ? "" : readFileSync(path, "utf8");
+  return readText(findEntryFile(file) ?? "") ?? "";
 }

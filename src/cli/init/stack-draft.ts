@@ -1,8 +1,6 @@
-import { existsSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
-import { Document, isCollection, visit } from "yaml";
+// The stack that `init` finds in a project, before it becomes a scenario. Paths are absolute.
 
-/** A group of nodes. Paths are absolute. */
+/** A group of nodes. */
 export interface NodeDraft {
   readonly name: string;
   readonly program?: string;
@@ -14,11 +12,20 @@ export interface NodeDraft {
   readonly after?: readonly string[] | undefined;
   readonly ready?: string | undefined;
   readonly restart?: string | undefined;
+  readonly localhost?: Readonly<Record<string, string>>;
   readonly envFile?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
   readonly config?: Readonly<Record<string, unknown>>;
-  /** Files and folders for `config.init`. */
+  /** Files, folders and SQL for `config.init`. */
   readonly init?: readonly string[];
+  /** The major version of a store's image. */
+  readonly version?: string | undefined;
+  /** The ports of `localhost` at which the developer's machine reaches a store. */
+  readonly published?: readonly number[];
+  /** All variables of a process, with those of its files, and without secrets. */
+  readonly variables?: Readonly<Record<string, string>>;
+  /** True for a process that prepares a store and then exits. */
+  readonly isSetUp?: boolean;
 }
 
 /** The HTTP service that receives the first workload. */
@@ -40,6 +47,8 @@ export interface StackDraft {
   readonly origin: string;
   readonly nodes: readonly NodeDraft[];
   readonly front: Front | undefined;
+  /** Choices that were made for the user, a line each. */
+  readonly notes: readonly string[];
   /** Parts of the project that the scenario lacks, a line each. */
   readonly gaps: readonly string[];
 }
@@ -55,120 +64,13 @@ export function toScenarioName(text: string): string {
   );
 }
 
-/** The scenario files for a stack, by name: the stack without faults and, for an HTTP service, a rolling deployment. */
-export function formatScenarios(stack: StackDraft, folder: string): Map<string, string> {
-  const { name, nodes, front } = stack;
-  const format = (own: string, about: string, groups: readonly NodeDraft[], rest: object): [string, string] => [
-    own,
-    formatYaml({ name: own, about, nodes: groups.map((node) => formatNode(node, folder)), ...rest }, stack),
-  ];
-  const calm = "The services start and run without faults.";
-  if (front === undefined)
-    return new Map([format(name, calm, nodes, { checks: ["no-uncaught-exception"], duration: "20s" })]);
-  const load = (target: string): object => ({
-    workload: [
-      {
-        kind: "http",
-        target,
-        clients: 2,
-        rate: "5/s",
-        until: "20s",
-        steps: [createStep(front)],
-      },
-    ],
-  });
-  const checks = ["all", { never: { request: "failed" } }];
-  const existing = nodes.find(({ program }) => program === "load-balancer");
-  const balancer = existing ?? createBalancer(nodes.some((node) => node.name === "lb") ? "balancer" : "lb", front);
-  const doubled = nodes.map((node) =>
-    node.name === front.name ? { ...node, count: Math.max(2, node.count ?? 1) } : node,
-  );
-  const rolling = {
-    kind: "rolling-restart",
-    nodes: [front.name],
-    how: "stop",
-    grace: front.grace,
-    down: "1s",
-    gap: "4s",
-    at: ["2s", "3s"],
-  };
-  return new Map([
-    format(name, calm, nodes, {
-      ...load(existing === undefined ? `http://${front.name}:${front.port}` : `http://${existing.name}`),
-      checks,
-    }),
-    format(
-      `${name}-deploy`,
-      `No request fails while ${front.name} is deployed. After SIGTERM it must serve on until the balancer notices.`,
-      existing === undefined ? [...doubled, balancer] : doubled,
-      {
-        ...load(`http://${balancer.name}`),
-        faults: [rolling],
-        checks,
-      },
-    ),
-  ]);
-}
-
-/** Without a health check the path is a guess, so every answer of the service itself counts. */
-function createStep({ health, route = "/" }: Front): object {
-  return health === undefined
-    ? { request: `GET ${route}`, expect: [200, 204, 301, 302, 401, 403, 404] }
-    : { request: `GET ${health}` };
+/** The first of some names that no node has, or else the last one with a number. */
+export function findFreeName(names: readonly string[], nodes: readonly Pick<NodeDraft, "name">[]): string {
+  const isFree = (name: string): boolean => nodes.every((node) => node.name !== name);
+  const numbered = nodes.map((_, i) => `${names.at(-1) ?? "node"}-${i + 2}`);
+  return [...names, ...numbered].find(isFree) as string;
 }
 
 export function createBalancer(name: string, { name: group, port, health }: Front): NodeDraft {
   return { name, program: "load-balancer", config: { to: `${group}:${port}`, health } };
-}
-
-/** Leaves out the keys that have their default. */
-function formatNode({ run, cwd, envFile = [], init = [], ...node }: NodeDraft, folder: string): object {
-  const toPath = (path: string): string =>
-    relative(folder, path)
-      .replaceAll("\\", "/")
-      .replace(/^(?!\.\.(\/|$))/, "./");
-  const { name, program, args, count, env, config, ...others } = node;
-  const all = {
-    name,
-    program,
-    run: run === undefined ? undefined : toPath(run),
-    args,
-    cwd: cwd === undefined || cwd === findPackageFolder(run ?? "") ? undefined : toPath(cwd),
-    count: count === 1 ? undefined : count,
-    ...others,
-    envFile: envFile.map(toPath),
-    env,
-    config: config && withoutUndefined({ ...config, init: init.length > 1 ? init.map(toPath) : init.map(toPath)[0] }),
-  };
-  return Object.fromEntries(
-    Object.entries(all).filter(([, value]) => typeof value !== "object" || Object.keys(value).length > 0),
-  );
-}
-
-function withoutUndefined(values: object): object {
-  return Object.fromEntries(Object.entries(values).filter(([, value]) => value !== undefined));
-}
-
-/** The default working directory of a node. */
-function findPackageFolder(path: string): string | undefined {
-  const folder = dirname(path);
-  if (folder === path) return undefined;
-  return existsSync(join(folder, "package.json")) ? folder : findPackageFolder(folder);
-}
-
-function formatYaml(scenario: object, { origin, gaps }: StackDraft): string {
-  const document = new Document(scenario, { aliasDuplicateObjects: false });
-  visit(document, {
-    Pair(_, { key, value }, path) {
-      if (String(key) === "expect" && isCollection(value)) value.flow = true;
-      // Document, scenario, its pair, the list, and the entry.
-      if (path.length === 5 && isCollection(value) && String(key) !== "env" && String(key) !== "steps")
-        value.flow = true;
-    },
-  });
-  const comments = [`Written by faultline init from ${origin}.`, ...gaps].map(
-    (line) => `# ${line.replace(/\s+/g, " ")}\n`,
-  );
-  const body = document.toString({ lineWidth: 0, flowCollectionPadding: false });
-  return `# yaml-language-server: $schema=../node_modules/faultline/schema/scenario.json\n${comments.join("")}${body}`;
 }

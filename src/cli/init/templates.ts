@@ -1,3 +1,4 @@
+import type { TestRunner } from "./package-file.ts";
 import { TICKETS } from "./tickets-template.ts";
 
 /** Files of a new project, by their path in it. */
@@ -27,22 +28,6 @@ expect:
 duration: 15s
 `;
 
-const SERVICE_TEST = `import { simTest } from "faultline/vitest";
-
-simTest("no ticket is sold twice when the shop loses power", {
-  scenario: "scenarios/tickets.ts",
-  seeds: "1..5",
-});
-`;
-
-const TEST = `import { simTest } from "faultline/vitest";
-
-simTest("another node leads when the leader crashes, and nothing acknowledged is lost", {
-  scenario: "scenarios/leader-crash.yaml",
-  seeds: "1..5",
-});
-`;
-
 const CONFIG = `import { defineConfig } from "faultline";
 
 // Flags and variables (FAULTLINE_SEEDS, …) override these values.
@@ -53,7 +38,15 @@ export default defineConfig({
 });
 `;
 
-const WORKFLOW = `name: faultline
+/** A file in TypeScript at the top of a project would move the output of its compiler. */
+const CONFIG_YAML = `# Flags and variables (FAULTLINE_SEEDS, …) override these values.
+scenarios: [scenarios]
+seeds: 1..200
+reports: reports
+`;
+
+/** @param commands  They install, build and test the project. */
+const formatWorkflow = (commands: readonly string[]): string => `name: faultline
 
 on:
   push:
@@ -72,8 +65,7 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: 24
-      - run: npm install --no-audit --no-fund
-      - run: npm test
+${commands.map((command) => `      - run: ${command}`).join("\n")}
       - run: npx faultline run --reporter github --output-file.junit=reports/junit.xml
       - run: npx faultline sweep
       - if: always()
@@ -95,37 +87,73 @@ const IGNORED = `node_modules/
 reports/
 `;
 
-/** The example for a project without a service of its own. */
-const EXAMPLES: readonly Template[] = [
-  { path: "scenarios/tickets.ts", text: TICKETS },
-  { path: "test/tickets.test.ts", text: SERVICE_TEST },
-  { path: "scenarios/leader-crash.yaml", text: SCENARIO },
-  { path: "test/leader-crash.test.ts", text: TEST },
-];
+/** The facts of a project that its new files depend on. */
+export interface ProjectStyle {
+  readonly runner: TestRunner;
+  readonly hasTsconfig: boolean;
+  /** Commands that install and build it. */
+  readonly preparation: readonly string[];
+  /** True if `npm test` runs only the tests that `init` writes. */
+  readonly hasOnlyOurTests: boolean;
+}
 
-const SETUP: readonly Template[] = [
-  {
-    path: "faultline.config.ts",
-    text: CONFIG,
-    or: ["mts", "js", "mjs", "yaml", "yml", "json"].map((extension) => `faultline.config.${extension}`),
-  },
-  { path: ".github/workflows/faultline.yml", text: WORKFLOW, or: [".github/workflows/faultline.yaml"] },
-  { path: ".gitignore", text: IGNORED },
-];
+const NEW_PROJECT: ProjectStyle = {
+  runner: "vitest",
+  hasTsconfig: false,
+  preparation: ["npm install --no-audit --no-fund"],
+  hasOnlyOurTests: true,
+};
 
-/** Files that `faultline init` writes beside `package.json`, if it finds no service. */
-export const TEMPLATES: readonly Template[] = [...EXAMPLES, ...SETUP];
+/** @param tests  Paths of scenarios, by the names of their tests. */
+function createTest(path: string, tests: Readonly<Record<string, string>>, runner: TestRunner): Template[] {
+  if (runner === "none") return [];
+  const calls = Object.entries(tests).map(
+    ([name, scenario]) => `\nsimTest("${name}", {\n  scenario: "${scenario}",\n  seeds: "1..5",\n});\n`,
+  );
+  const text = `import { simTest } from "faultline/${runner.replace(":", "-")}";\n${calls.join("")}`;
+  const plain = path.replace(/\.m?ts$/, ".mjs");
+  return [{ path: runner === "vitest" ? path : plain, text, or: [path, plain] }];
+}
+
+function createSetup({ hasTsconfig, preparation, hasOnlyOurTests }: ProjectStyle): Template[] {
+  const or = ["ts", "mts", "js", "mjs", "yaml", "yml", "json"].map((extension) => `faultline.config.${extension}`);
+  return [
+    hasTsconfig
+      ? { path: "faultline.config.yaml", text: CONFIG_YAML, or }
+      : { path: "faultline.config.ts", text: CONFIG, or },
+    {
+      path: ".github/workflows/faultline.yml",
+      text: formatWorkflow([...preparation, ...(hasOnlyOurTests ? ["npm test"] : [])]),
+      or: [".github/workflows/faultline.yaml"],
+    },
+    { path: ".gitignore", text: IGNORED },
+  ];
+}
+
+/** The files for a project without a service of its own. */
+export function createExamples(style: ProjectStyle): Template[] {
+  const leader = "another node leads when the leader crashes, and nothing acknowledged is lost";
+  const tickets = "no ticket is sold twice when the shop loses power";
+  return [
+    { path: "scenarios/tickets.ts", text: TICKETS },
+    ...createTest("test/tickets.test.ts", { [tickets]: "scenarios/tickets.ts" }, style.runner),
+    { path: "scenarios/leader-crash.yaml", text: SCENARIO },
+    ...createTest("test/leader-crash.test.ts", { [leader]: "scenarios/leader-crash.yaml" }, style.runner),
+    ...createSetup(style),
+  ];
+}
+
+/** Files that `faultline init` writes beside `package.json` in an empty folder. */
+export const TEMPLATES: readonly Template[] = createExamples(NEW_PROJECT);
 
 /** The files for a project's own scenarios, which are given by name. */
-export function createTemplates(scenarios: ReadonlyMap<string, string>): Template[] {
+export function createTemplates(scenarios: ReadonlyMap<string, string>, style: ProjectStyle): Template[] {
   const [first = ""] = scenarios.keys();
-  const tests = [...scenarios.keys()].map(
-    (name) => `\nsimTest("${name}", { scenario: "scenarios/${name}.yaml", seeds: "1..5" });\n`,
-  );
+  const tests = Object.fromEntries([...scenarios.keys()].map((name) => [name, `scenarios/${name}.yaml`]));
   return [
     ...[...scenarios].map(([name, text]) => ({ path: `scenarios/${name}.yaml`, text })),
     // With this extension the test runs in a CommonJS project too.
-    { path: `test/${first}.sim.test.mts`, text: `import { simTest } from "faultline/vitest";\n${tests.join("")}` },
-    ...SETUP,
+    ...createTest(`test/${first}.sim.test.mts`, tests, style.runner),
+    ...createSetup(style),
   ];
 }

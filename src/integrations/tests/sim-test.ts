@@ -50,7 +50,9 @@ const TIMEOUT_OF_SEED_MS = 5_000;
 /** `simTest` for a runner, whose `test` it is given. */
 export function simTestBy(runner: Runner, test: Declare & Readonly<Record<"only" | "skip", Declare>>): SimTest {
   const declared = (declare: Declare): DeclareSim => declaring(runner, declare);
-  return Object.assign(declared(test), { only: declared(test.only), skip: declared(test.skip) });
+  // `faultline record` runs a project's tests for their real requests.
+  const usual = process.env["FAULTLINE_RECORD"] === undefined ? test : test.skip;
+  return Object.assign(declared(usual), { only: declared(test.only), skip: declared(test.skip) });
 }
 
 type DeclareSim = (name: string, scenario: ScenarioSource | SimTestOptions, body?: SimTestBody) => void;

@@ -1,47 +1,13 @@
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { parse } from "yaml";
 import { interpolate } from "../../../src/cli/init/compose/variables.ts";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
 import { runScenario } from "../../../src/lab/plan/run-scenario.ts";
-import { faultlineInProcess } from "../../e2e/in-process.ts";
-import { testFolder } from "../../e2e/run-cli.ts";
 import { PROJECTS } from "./compose-projects.ts";
+import { createInit, outcomeOf } from "./run-init.ts";
 
-const root = testFolder().path;
-let count = 0;
-
-async function init(files: Readonly<Record<string, string | Buffer>>, args = ["--from", "compose.yaml"]) {
-  const folder = join(root, `${count++}`, "shop");
-  for (const [path, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(folder, path)), { recursive: true });
-    writeFileSync(join(folder, path), text);
-  }
-  const { code, stdout, stderr } = await faultlineInProcess(folder, ["init", ...args]);
-  const names = code === 0 ? readdirSync(join(folder, "scenarios")).sort((a, b) => a.length - b.length) : [];
-  const paths = names.map((name) => join(folder, "scenarios", name));
-  const text = paths.length === 0 ? "" : readFileSync(paths[0]!, "utf8");
-  const { nodes = [], workload } = (parse(text) ?? {}) as { nodes?: { name: string }[]; workload?: object[] };
-  const gaps = stdout.split("\n").flatMap((line) => /^! (.*)/.exec(line)?.[1] ?? []);
-  return {
-    code,
-    stderr,
-    folder,
-    paths,
-    text,
-    gaps,
-    workload,
-    nodes: Object.fromEntries(nodes.map((node) => [node.name, node])),
-  };
-}
-
-async function outcomeOf(path: string): Promise<string> {
-  const [loaded] = await loadFile(path);
-  const { result } = await runScenario(loaded!, { seed: "1" });
-  expect(result.counts.ok).toBeGreaterThan(0);
-  return result.outcome;
-}
+const init = createInit();
 
 const SAVE = "3600 1 300 100 60 10000";
 
@@ -49,7 +15,7 @@ describe("init --from", () => {
   it.each(["visits", "linked", "variables", "mounted", "queue", "proxied", "extended", "mixed"] as const)(
     "makes a scenario of %s that holds, and a deployment that is valid",
     async (name) => {
-      const { paths, gaps, text } = await init(PROJECTS[name]);
+      const { paths, gaps, text } = await init(PROJECTS[name], ["--deploy", "--no-boot"]);
       expect(await outcomeOf(paths[0]!)).toBe("holds");
       await expect(loadFile(paths[1]!)).resolves.toHaveLength(1);
       for (const gap of gaps) expect(text).toContain(`# ${gap}\n`);
@@ -71,7 +37,12 @@ describe("init --from", () => {
       worker: { run: "../worker.js", args: ["--concurrency", "2"], count: 2, ready: "1s", restart: "always" },
       api: { after: ["migrate", "worker", "queue"], envFile: ["../app.env"] },
     });
-    expect(nodes["migrate"]).toEqual({ name: "migrate", run: "../migrate.js", envFile: ["../app.env"] });
+    expect(nodes["migrate"]).toEqual({
+      name: "migrate",
+      run: "../migrate.js",
+      after: ["queue"],
+      envFile: ["../app.env"],
+    });
     expect(workload).toMatchObject([{ target: "http://api:3000", steps: [{ request: "GET /healthz" }] }]);
     expect(gaps).toEqual([]);
   });
@@ -95,11 +66,11 @@ describe("init --from", () => {
     expect((await init(PROJECTS.extended)).nodes["webapp"]).toMatchObject({ env: { PORT: "3000", MODE: "own" } });
   });
 
-  it("keeps values as typed, and refers to secrets without copying them", async () => {
+  it("has the values of Compose, and refers to secrets without copying them", async () => {
     const { nodes, text, gaps } = await init(PROJECTS.variables);
     expect(nodes["api"]).toMatchObject({ envFile: ["../.env"], restart: "always" });
     expect((nodes["api"] as { env?: object }).env).toEqual({
-      ...{ VERSION: "1.10", ZIP: "007", DEBUG: "false", PRICE: "$5", LEVEL: "info", REGION: "" },
+      ...{ VERSION: "1.1", ZIP: "7", DEBUG: "false", PRICE: "$5", LEVEL: "info", REGION: "" },
       ...{ JWT_SECRET: "not-a-secret", PAYMENTS: "not-a-secret" },
       ...{ REDIS_URL: "redis://:not-a-secret@valkey:6379", REDIS_PASSWORD: "not-a-secret" },
     });
@@ -138,21 +109,14 @@ describe("init --from", () => {
   });
 
   it.each([
-    [
-      "prisma",
-      [
-        /^server: npx prisma migrate deploy does not run/,
-        /^server: the secret in DATABASE_URL/,
-        /^db: the init script .*init\.sql does not exist/,
-      ],
-    ],
+    ["prisma", [/^db: the init script .*init\.sql does not exist/, /^server: prisma migrate deploy does not run/]],
     [
       "unbuilt",
       [
-        /^nest: dist.main does not exist; build/,
         /^nest: the env_file \.env does not/,
         /^nest: "extra_hosts"/,
         /^mongo: .*"mongo:7"/,
+        /^nest: dist.main does not exist; build/,
       ],
     ],
     ["mixed", [/^vote: .*python/, /^site: .*leads to no Node\.js file/]],
@@ -207,10 +171,13 @@ describe("init --from", () => {
       pg: { program: "postgres", config: { user: "shop" } },
       app: {
         after: ["pg"],
-        env: { DB_URL: "postgresql://shop:not-a-secret@pg:5432/orders?sslmode=disable", PGPORT: "5432" },
+        localhost: { 5432: "pg", 5433: "pg:5432" },
+        envFile: ["../.env"],
       },
     });
-    expect((await init(project, [])).nodes["db"]).toMatchObject({ config: { user: "shop", database: "orders" } });
+    expect((await init(project, ["--no-boot"])).nodes["db"]).toMatchObject({
+      config: { user: "shop", database: "orders" },
+    });
   });
 
   it("reads files that Windows saved", async () => {
@@ -254,7 +221,9 @@ describe("init --from", () => {
       [slow, "violated"],
       [graceful, "holds"],
     ] as const)
-      expect(await outcomeOf((await init({ ...PROJECTS.visits, "server.js": code })).paths[1]!)).toBe(outcome);
+      expect(await outcomeOf((await init({ ...PROJECTS.visits, "server.js": code }, ["--deploy"])).paths[1]!)).toBe(
+        outcome,
+      );
   });
 });
 
@@ -263,10 +232,10 @@ it("init finds the start file of a project without a Compose file", async () => 
     "src/app.js": PROJECTS.visits["server.js"],
     "package.json": '{ "scripts": { "start": "node src/app" }, "dependencies": { "ioredis": "5" } }',
   };
-  const { nodes, paths, folder } = await init(project, []);
+  const { nodes, paths, folder } = await init(project, ["--no-boot"]);
   expect(nodes["app"]).toMatchObject({ run: "../src/app.js", after: ["redis"] });
   expect(await outcomeOf(paths[0]!)).toBe("holds");
-  expect(readFileSync(join(folder, "test/shop.sim.test.mts"), "utf8")).toContain('"scenarios/shop-deploy.yaml"');
+  expect(readFileSync(join(folder, "test/shop.sim.test.mjs"), "utf8")).toContain('"scenarios/shop.yaml"');
 });
 
 it.each([

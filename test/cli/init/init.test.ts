@@ -11,6 +11,8 @@ import { loadScenarios } from "../../../src/cli/scenario-files.ts";
 import { loadConfig } from "../../../src/cli/config/load-config.ts";
 import { toolVersion } from "../../../src/lab/run/tool-version.ts";
 
+const FLAGS = { boot: true, deploy: false, "dry-run": false };
+
 let root: string;
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), "faultline-init-"));
@@ -30,7 +32,7 @@ async function init(dryRun = false, folder = root): Promise<string> {
     told += String(text);
     return true;
   });
-  expect(await run({ folder, from: undefined, "dry-run": dryRun })).toBe(0);
+  expect(await run({ folder, from: undefined, ...FLAGS, "dry-run": dryRun })).toBe(0);
   vi.restoreAllMocks();
   return stripVTControlCharacters(told);
 }
@@ -131,7 +133,7 @@ describe("a project that is there", () => {
   });
 
   it("is told how to run the new test where npm test is another runner's", async () => {
-    writeFileSync(at("package.json"), JSON.stringify({ scripts: { test: "jest" } }));
+    writeFileSync(at("package.json"), JSON.stringify({ scripts: { test: "jest" }, devDependencies: { vitest: "4" } }));
     expect(await init()).toContain("  npx vitest run\n");
   });
 
@@ -139,13 +141,13 @@ describe("a project that is there", () => {
     "is refused with a package.json that is %s, before anything is written",
     async (text) => {
       writeFileSync(at("package.json"), text);
-      await expect(run({ folder: root, "dry-run": false })).rejects.toThrow("INIT: The file is not a JSON object.");
+      await expect(run({ folder: root, ...FLAGS })).rejects.toThrow("INIT: The file is not a JSON object.");
       expect(readdirSync(root)).toEqual(["package.json"]);
     },
   );
 
   it("is refused when it is a file", async () => {
     writeFileSync(at("file"), "");
-    await expect(run({ folder: at("file"), "dry-run": false })).rejects.toThrow("The path is a file");
+    await expect(run({ folder: at("file"), ...FLAGS })).rejects.toThrow("The path is a file");
   });
 });

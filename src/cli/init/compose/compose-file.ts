@@ -1,224 +1,255 @@
-import { existsSync, readFileSync, statSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
-import { isScalar, parseDocument, visit } from "yaml";
-import { z } from "zod";
-import { decodeText } from "../../../lab/scenario/decode-text.ts";
-import { readEnvFile } from "../../../lab/scenario/env-file.ts";
+// Reads Compose files to the values of `docker compose config`. The variables of the shell are not read, so every
+// machine writes the same scenario.
+import { basename, dirname, join, resolve } from "node:path";
+import { isScalar, isPair, parseDocument, visit, type Scalar } from "yaml";
+import type { z } from "zod";
 import { readYaml, withoutFence } from "../../../lab/scenario/load-yaml.ts";
 import { ScenarioError, type Path } from "../../../lab/scenario/problems.ts";
-import { interpolate, redact } from "./variables.ts";
+import { findDotEnv, formatPath, isFile, readText } from "../files.ts";
+import { readComposeEnv } from "./env-syntax.ts";
+import { fileSchema, isMapping, mergeServices, placeService, type WrittenService } from "./service.ts";
+import { interpolate } from "./variables.ts";
 
-// Every scalar is read as the text that was typed, so `007` and `1.10` stay.
-
-const text = z.string({ error: "a text" });
-const list = z.array(text, { error: "a list" });
-const words = z.union([text, list], { error: "a text or a list" });
-const object = z.record(z.string(), z.unknown());
-const variables = z
-  .union([list, z.record(z.string(), text.nullable())], { error: "a list of KEY=VALUE, or a mapping" })
-  .transform((given): Record<string, string | null> =>
-    Array.isArray(given) ? Object.fromEntries(given.map(splitAssignment)) : given,
-  );
-const count = text.regex(/^\d+$/, { error: "a whole number" }).transform(Number);
-
-const serviceSchema = z
-  .looseObject(
-    {
-      image: text.nullable(),
-      build: z.union(
-        [
-          text,
-          z
-            .looseObject({ context: text, dockerfile: text, dockerfile_inline: text, target: text, args: variables })
-            .partial(),
-        ],
-        { error: "a folder or a mapping" },
-      ),
-      command: words.nullable(),
-      entrypoint: words.nullable(),
-      working_dir: text,
-      container_name: text,
-      hostname: text,
-      environment: variables.nullable(),
-      env_file: z.union([text, z.array(z.union([text, z.looseObject({ path: text, required: text.optional() })]))], {
-        error: "a file or a list",
-      }),
-      depends_on: z
-        .union([list, z.record(z.string(), z.looseObject({ condition: text.optional() }).nullable())], {
-          error: "a list of services, or a mapping",
-        })
-        .nullable(),
-      links: list,
-      networks: z
-        .union([list, z.record(z.string(), z.looseObject({ aliases: list.optional() }).nullable())], {
-          error: "a list or a mapping",
-        })
-        .nullable(),
-      ports: z.array(z.union([text, z.looseObject({ target: text })]), { error: "a list" }).nullable(),
-      expose: list,
-      volumes: z
-        .array(z.union([text, z.looseObject({ source: text.optional(), target: text })]), { error: "a list" })
-        .nullable(),
-      restart: text.regex(/^(no|false|always|unless-stopped|on-failure(:\d+)?)$/, {
-        error: "no, always, on-failure or unless-stopped",
-      }),
-      scale: count,
-      deploy: z
-        .looseObject({ replicas: count, restart_policy: z.looseObject({ condition: text.optional() }) })
-        .partial(),
-      healthcheck: z.looseObject({ test: words.optional() }),
-      stop_grace_period: text,
-      profiles: list,
-      extends: z.union([text, z.looseObject({ service: text, file: text.optional() })], {
-        error: "a service, or a mapping",
-      }),
-    },
-    { error: "a mapping" },
-  )
-  .partial();
-
-const fileSchema = z.looseObject(
-  { name: text.optional(), services: z.record(z.string(), serviceSchema, { error: "a mapping of services" }) },
-  { error: "a Compose file with services" },
-);
-
-/** A service, with the folder from which its paths start. */
-export type Service = z.output<typeof serviceSchema> & {
+/** A service after merging, with absolute paths. */
+export type Service = WrittenService & {
+  /** The folder of its project. */
   readonly folder: string;
-  /** Variables of `environment` whose values are those of the same name in `.env`. */
-  readonly passedOn: readonly string[];
+  /** The variables of `env_file` and `environment`, as its container receives them. */
+  readonly variables: Readonly<Record<string, string>>;
+  /** The files of `env_file` that exist, or the examples that stand in for them. */
+  readonly envFiles: readonly string[];
+  readonly missingEnvFiles: readonly string[];
+  /** False if it belongs to a profile that is not switched on. */
+  readonly isActive: boolean;
 };
 
-export interface ComposeFile {
+export interface ComposeProject {
   readonly name: string | undefined;
   readonly services: ReadonlyMap<string, Service>;
-  /** Path of the `.env` beside it. */
-  readonly dotEnv: string;
+  /** Path of the `.env` whose values were used, or of its example. */
+  readonly dotEnv: string | undefined;
   /** Parts that were not read, a sentence each. */
   readonly gaps: readonly string[];
 }
 
-export const COMPOSE_NAMES = ["compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml"];
+export interface ReadOptions {
+  /** Changes the value that a reference to a variable receives. */
+  readonly mask?: (name: string, value: string) => string;
+}
+
+/** The state of reading one project. A file in `include` is a project of its own. */
+interface Reading extends ReadOptions {
+  readonly folder: string;
+  readonly values: Readonly<Record<string, string>>;
+  /** Variables that had neither a value nor a default. */
+  readonly unset: Set<string>;
+  /** The files that include this project. */
+  readonly outer: readonly string[];
+}
+
+interface WrittenFile {
+  readonly data: z.output<typeof fileSchema>;
+  /** Paths of the values with `!reset` or `!override`, which drop those of earlier files. */
+  readonly replaced: readonly Path[];
+  readonly refuse: (at: Path, message: string, expected: string) => ScenarioError;
+}
 
 /**
- * Reads a Compose file with the variables of the `.env` beside it, whose secrets are replaced. The variables of the
- * shell are not read, so every machine writes the same scenario.
- *
+ * @param paths  The Compose file, and then its overrides.
  * @throws {ScenarioError} `COMPOSE` with the place.
  */
-export function readCompose(path: string, visiting: readonly string[] = []): ComposeFile {
-  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true)
+export function readCompose(paths: readonly string[], options: ReadOptions = {}): ComposeProject {
+  const folder = dirname(resolve(paths[0] ?? "."));
+  const dotEnv = findDotEnv(folder);
+  const values = dotEnv === undefined ? {} : readComposeEnv(dotEnv, options);
+  const unset = new Set<string>();
+  const { name, services } = readProject(paths, { ...options, folder, values, unset, outer: [] });
+  const verb = unset.size === 1 ? "it is" : "they are";
+  const gaps =
+    unset.size === 0 ? [] : [`${basename(dotEnv ?? ".env")} does not set ${[...unset].join(", ")}, so ${verb} empty.`];
+  return { name: values["COMPOSE_PROJECT_NAME"] ?? name, services, dotEnv, gaps };
+}
+
+function readProject(paths: readonly string[], reading: Reading): Pick<ComposeProject, "name" | "services"> {
+  const included = new Map<string, Service>();
+  const merged = new Map<string, WrittenService>();
+  let name: string | undefined;
+  for (const path of paths) {
+    const file = readFile(path, reading);
+    name = file.data.name ?? name;
+    for (const [key, service] of readIncluded(file, path, reading)) included.set(key, service);
+    for (const key of Object.keys(file.data.services ?? {})) {
+      const own = extendService({ file, path, name: key, folder: reading.folder }, reading, []);
+      merged.set(key, mergeServices(withoutReplaced(merged.get(key) ?? included.get(key) ?? {}, file, key), own));
+    }
+    for (const [top, key, ...rest] of file.replaced)
+      if (top === "services" && rest.length === 0 && !(String(key) in (file.data.services ?? {})))
+        merged.delete(String(key));
+  }
+  const own = [...merged].map(([key, service]) => [key, completeService(service, reading)] as const);
+  return { name, services: new Map([...included, ...own]) };
+}
+
+function readIncluded({ data, refuse }: WrittenFile, path: string, reading: Reading): [string, Service][] {
+  return (data.include ?? []).flatMap((entry, i) => {
+    const options = typeof entry === "string" ? { path: entry } : entry;
+    const place = (given: string | string[]): string[] => [given].flat().map((one) => resolve(reading.folder, one));
+    const paths = place(options.path);
+    const outer = [...reading.outer, resolve(path)];
+    if (paths.some((one) => outer.includes(one))) throw refuse(["include", i], "The file includes itself.", "no cycle");
+    const folder = resolve(reading.folder, options.project_directory ?? dirname(paths[0] ?? "."));
+    const own = place(options.env_file ?? join(folder, ".env")).reduce(
+      (earlier, file) => readComposeEnv(file, { earlier, lookUp: (name) => lookUp(name, reading), mask: reading.mask }),
+      {},
+    );
+    return [...readProject(paths, { ...reading, folder, values: { ...own, ...reading.values }, outer }).services];
+  });
+}
+
+interface ServicePlace {
+  readonly file: WrittenFile;
+  readonly path: string;
+  readonly name: string;
+  /** The folder from which the paths of its file start. */
+  readonly folder: string;
+}
+
+/** A file in `extends` has its own folder, but the variables of the project. */
+function extendService(
+  { file, path, name, folder }: ServicePlace,
+  reading: Reading,
+  chain: readonly string[],
+): WrittenService {
+  const { extends: base, ...own } = placeService(file.data.services?.[name] ?? {}, folder);
+  if (base === undefined) return own;
+  const other = base.file === undefined ? resolve(path) : resolve(folder, base.file);
+  const next: ServicePlace =
+    base.file === undefined
+      ? { file, path, name: base.service, folder }
+      : { file: readFile(other, reading), path: other, name: base.service, folder: dirname(other) };
+  const link = `${other} ${base.service}`;
+  if (chain.includes(link) || next.file.data.services?.[base.service] === undefined)
+    throw file.refuse(
+      ["services", name, "extends"],
+      `Cannot extend "${base.service}".`,
+      "an existing service, without a cycle",
+    );
+  return mergeServices(withoutReplaced(extendService(next, reading, [...chain, link]), file, name), own);
+}
+
+function withoutReplaced(service: WrittenService, { replaced }: WrittenFile, name: string): WrittenService {
+  const drop = (value: unknown, [key, ...rest]: Path): unknown => {
+    if (key === undefined) return {};
+    if (!isMapping(value) || !(key in value)) return value;
+    const { [key]: inner, ...others } = value;
+    return rest.length === 0 ? others : { ...value, [key]: drop(inner, rest) };
+  };
+  const own = replaced.filter(([top, key]) => top === "services" && key === name);
+  return own.reduce((left, path) => drop(left, path.slice(2)) as WrittenService, service);
+}
+
+function lookUp(name: string, { values, mask }: Reading): string | undefined {
+  const value = Object.hasOwn(values, name) ? values[name] : undefined;
+  return value === undefined ? undefined : (mask?.(name, value) ?? value);
+}
+
+function completeService(service: WrittenService, reading: Reading): Service {
+  const { folder, values, mask } = reading;
+  const own = Object.entries(service.environment ?? {}).map(
+    ([key, value]) => [key, value ?? lookUp(key, reading)] as const,
+  );
+  const given = new Map(own);
+  const find = (name: string): string | undefined => {
+    const value = given.get(name);
+    return lookUp(name, reading) ?? (value === undefined ? undefined : (mask?.(name, value) ?? value));
+  };
+  const envFiles: string[] = [];
+  const missingEnvFiles: string[] = [];
+  let inFiles: Record<string, string> = {};
+  for (const { path, required, format } of service.env_file ?? []) {
+    const found = isFile(path) ? path : basename(path) === ".env" ? findDotEnv(dirname(path)) : undefined;
+    if (found !== undefined) {
+      inFiles = readComposeEnv(found, { format, earlier: inFiles, lookUp: find, mask });
+      envFiles.push(found);
+    } else if (required !== "false") missingEnvFiles.push(formatPath(folder, path));
+  }
+  // A name without a value in `environment` takes the variable away.
+  const all = [...new Map([...Object.entries(inFiles), ...own])].filter(
+    (entry): entry is [string, string] => entry[1] !== undefined,
+  );
+  const active = (values["COMPOSE_PROFILES"] ?? "").split(",").map((profile) => profile.trim());
+  const { profiles = [], build } = service;
+  return {
+    ...service,
+    ...(build && { build: { context: folder, ...build } }),
+    folder,
+    variables: Object.fromEntries(all),
+    envFiles,
+    missingEnvFiles,
+    isActive: profiles.length === 0 || active.includes("*") || profiles.some((profile) => active.includes(profile)),
+  };
+}
+
+function readFile(path: string, reading: Reading): WrittenFile {
+  const source = readText(path);
+  if (source === undefined)
     throw new ScenarioError({
       code: "COMPOSE",
       file: path,
       message: "File not found.",
       expected: "a Compose file, such as compose.yaml",
     });
-  const source = decodeText(readFileSync(path), path, "CONFIG");
   const yaml = readYaml(source);
-  if (yaml.problems.length > 0)
-    throw new ScenarioError(yaml.problems.map((problem) => ({ ...problem, code: "COMPOSE", file: path })));
   const refuse = (at: Path, message: string, expected: string): ScenarioError =>
     new ScenarioError([{ code: "COMPOSE", path: at, file: path, message, expected, ...yaml.locate(at, "value") }]);
-
-  const folder = dirname(resolve(path));
-  const dotEnv = join(folder, ".env");
-  const values = new Map(Object.entries(existsSync(dotEnv) ? readEnvFile(dotEnv) : {}));
-  const unset = new Set<string>();
-  const lookUp = (name: string): string | undefined => {
-    const value = values.get(name);
-    return value === undefined ? undefined : redact(name, value);
-  };
+  // An override may be empty.
+  const problems = /^(\s|#.*)*$/.test(source) ? [] : yaml.problems;
+  if (problems.length > 0)
+    throw new ScenarioError(problems.map((problem) => ({ ...problem, code: "COMPOSE", file: path })));
   const expand = (value: unknown, at: Path): unknown => {
     if (Array.isArray(value)) return value.map((item, i) => expand(item, [...at, i]));
-    const entries = object.safeParse(value).data;
-    if (entries !== undefined)
-      return Object.fromEntries(Object.entries(entries).map(([key, item]) => [key, expand(item, [...at, key])]));
+    if (isMapping(value))
+      return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, expand(item, [...at, key])]));
     try {
-      return typeof value === "string" ? interpolate(value, lookUp, (name) => unset.add(name)) : value;
+      if (typeof value !== "string") return value;
+      return interpolate(
+        value,
+        (name) => lookUp(name, reading),
+        (name) => reading.unset.add(name),
+      );
     } catch {
       throw refuse(at, "Invalid variable.", "${NAME}, ${NAME:-default}, or $$ for a dollar sign");
     }
   };
-
-  const raw = parseAsTyped(source);
-  const { data, error } = fileSchema.safeParse(expand(raw, []));
-  if (data === undefined) {
-    const [{ path: at, message }] = error.issues as [z.core.$ZodIssue];
-    throw refuse(at as Path, at.length === 0 ? "Invalid file." : `Invalid "${at.join(".")}".`, message);
-  }
-  const gaps = ["include", "secrets", "configs"].filter((key) => key in data).map((key) => `"${key}" is not read.`);
-  const override = path.replace(/\.(ya?ml)$/, ".override.$1");
-  if (override !== path && existsSync(override)) gaps.push(`${override} is not read.`);
-
-  const resolveService = (name: string, chain: readonly string[]): Service => {
-    const own = { ...data.services[name], folder, passedOn: findPassedOn(raw, name).filter((key) => values.has(key)) };
-    if (own.extends === undefined) return own;
-    const { service, file } = typeof own.extends === "string" ? { service: own.extends, file: undefined } : own.extends;
-    const other = resolve(folder, file ?? resolve(path));
-    const isLocal = other === resolve(path);
-    const isCycle = isLocal ? chain.includes(service) : visiting.includes(other);
-    const outside = isLocal || isCycle ? undefined : readCompose(other, [...visiting, resolve(path)]);
-    const base =
-      isLocal && !isCycle && service in data.services
-        ? resolveService(service, [...chain, service])
-        : outside?.services.get(service);
-    if (base === undefined)
-      throw refuse(
-        ["services", name, "extends"],
-        `Cannot extend "${service}".`,
-        "an existing service, without a cycle",
-      );
-    return extend(base, own);
-  };
-  const services = new Map(Object.keys(data.services).map((name) => [name, resolveService(name, [name])]));
-  if (unset.size > 0)
-    gaps.push(`.env does not set ${[...unset].join(", ")}, so ${unset.size === 1 ? "it is" : "they are"} empty.`);
-  return { name: data.name, services, dotEnv, gaps };
+  const { raw, replaced } = parseAsTexts(source);
+  const { data, error } = fileSchema.safeParse(expand(raw ?? {}, []));
+  if (data !== undefined) return { data, replaced, refuse };
+  const [{ path: at, message }] = error.issues as [z.core.$ZodIssue];
+  throw refuse(at as Path, at.length === 0 ? "Invalid file." : `Invalid "${at.join(".")}".`, message);
 }
 
-function parseAsTyped(source: string): unknown {
+function parseAsTexts(source: string): { raw: unknown; replaced: Path[] } {
   const document = parseDocument(withoutFence(source), { merge: true });
-  visit(document, (key, node) => {
-    if (key !== "key" && isScalar(node) && node.value !== null && typeof node.value !== "string")
-      node.value = node.source;
+  const replaced: Path[] = [];
+  visit(document, {
+    Pair(_, pair, outer) {
+      const { tag } = (pair.value ?? {}) as { readonly tag?: string };
+      if (tag === "!reset" || tag === "!override")
+        replaced.push([...outer.filter(isPair), pair].map(({ key }) => String(key)));
+      return tag === "!reset" ? visit.REMOVE : undefined;
+    },
+    Node(key, node) {
+      if (key !== "key" && isScalar(node) && node.type === "PLAIN" && node.value !== null)
+        node.value = formatScalar(node);
+    },
   });
-  return document.toJS({ maxAliasCount: 1_000 });
+  return { raw: document.toJS({ maxAliasCount: 1_000 }), replaced };
 }
 
-function splitAssignment(entry: string): [string, string | null] {
-  const equals = entry.indexOf("=");
-  return equals < 0 ? [entry, null] : [entry.slice(0, equals), entry.slice(equals + 1)];
-}
-
-/** Keys of a service's `environment` that are written as `KEY`, `KEY: $KEY` or `KEY: ${KEY…}`. */
-function findPassedOn(raw: unknown, service: string): string[] {
-  const { services } = raw as { services: Record<string, { environment?: unknown }> };
-  return Object.entries(variables.safeParse(services[service]?.environment).data ?? {})
-    .filter(
-      ([key, value]) =>
-        value === null || /^\$(?:(\w+)|\{(\w+)(?::?[-?][^}]*)?\})$/.exec(value)?.slice(1).includes(key) === true,
-    )
-    .map(([key]) => key);
-}
-
-/** Mappings and lists add up, and single values are replaced. Paths of the base keep their folder. */
-function extend(base: Service, own: Service): Service {
-  const { build, env_file: files = [] } = base;
-  const context = resolve(base.folder, (typeof build === "string" ? build : build?.context) ?? ".");
-  const inherited = [files]
-    .flat()
-    .map((file) =>
-      typeof file === "string" ? resolve(base.folder, file) : { ...file, path: resolve(base.folder, file.path) },
-    );
-  return {
-    ...base,
-    ...(build === undefined ? {} : { build: typeof build === "string" ? context : { ...build, context } }),
-    ...own,
-    environment: { ...base.environment, ...own.environment },
-    passedOn: [...base.passedOn.filter((key) => own.environment?.[key] === undefined), ...own.passedOn],
-    env_file: [...inherited, ...[own.env_file ?? []].flat()],
-    ports: [...(base.ports ?? []), ...(own.ports ?? [])],
-    volumes: [...(base.volumes ?? []), ...(own.volumes ?? [])],
-  };
+/** A number or a boolean without quotes becomes the text that Compose makes of it: `1.10` is 1.1, and `010` is 8. */
+function formatScalar({ value, source = "" }: Scalar): unknown {
+  const [, sign = "", digits] =
+    /^([-+]?)(0x[\da-f]+|0o?[0-7]+|\d+)$/i.exec(/^[-+]?\d/.test(source) ? source.replaceAll("_", "") : "") ?? [];
+  if (digits !== undefined) return `${sign.replace("+", "")}${BigInt(digits.replace(/^0(?=[0-7]+$)/, "0o"))}`;
+  return typeof value === "number" || typeof value === "boolean" ? `${value}` : value;
 }

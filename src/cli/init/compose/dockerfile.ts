@@ -1,42 +1,83 @@
-import { posix } from "node:path";
+import { join, posix, resolve } from "node:path";
 import { DockerfileParser, Env, From, Arg, type Instruction } from "dockerfile-ast";
+import { listCopiedPaths, type Copy } from "../commands/place.ts";
+import { splitCommands } from "../commands/shell-words.ts";
+import { readText } from "../files.ts";
+import type { Service } from "./compose-file.ts";
 import { interpolate } from "./variables.ts";
 
 /** The facts of an image that decide how its container starts. */
 export interface Image {
-  /** The public image at the bottom of its stages. */
+  /** The public image at the bottom of its stages, with its tag. */
   readonly base: string;
   readonly env: Readonly<Record<string, string>>;
   readonly workdir?: string;
   readonly entrypoint?: readonly string[];
   readonly command?: readonly string[] | undefined;
-  readonly port?: string | undefined;
+  readonly ports: readonly number[];
+  readonly copies: readonly Copy[];
+  /** The folder that it is built from; absent for a published image. */
+  readonly context?: string;
+}
+
+interface Build {
+  readonly context: string;
+  readonly target?: string | undefined;
+  readonly args?: Readonly<Record<string, string | null>> | undefined;
+}
+
+/** The image of a service: its Dockerfile's stage, or only a name. */
+export function readImage({ build, image = "", folder }: Pick<Service, "build" | "image" | "folder">): Image {
+  if (build === undefined) return { base: image, env: {}, ports: [], copies: [] };
+  const { context = folder, dockerfile = "Dockerfile", dockerfile_inline: inline } = build;
+  return readDockerfile(inline ?? readText(resolve(context, dockerfile)) ?? "", { ...build, context });
+}
+
+/** The files of this machine that a container has: those of its image, and then its mounts. */
+export function listCopies({ volumes = [] }: Service, { copies }: Image): Copy[] {
+  return [...copies, ...volumes.flatMap(({ source, target }) => (source === undefined ? [] : { source, target }))];
 }
 
 /** Reads the stage `target`, or the last one, with the stages that it is built on. */
-export function readDockerfile(
-  text: string,
-  target: string | undefined,
-  buildArgs: Readonly<Record<string, string | null>>,
-): Image | undefined {
+function readDockerfile(text: string, { context, target, args: given = {} }: Build): Image {
   const stages = new Map<string, Image>();
   const args: Record<string, string> = {};
-  let name = "";
-  let image: Image | undefined;
+  let names: string[] = [];
+  let count = 0;
+  let image: Image = { base: "", env: {}, ports: [], copies: [], context };
+  const empty = image;
+  let hasOwnCommand = false;
   for (const instruction of DockerfileParser.parse(text).getInstructions()) {
-    const known = { ...args, ...image?.env };
+    const known = { ...args, ...image.env };
     const expand = (value: string): string => expandLeniently(value, known);
     if (instruction instanceof Arg) {
       const key = instruction.getProperty()?.getName() ?? "";
-      args[key] = buildArgs[key] ?? instruction.getProperty()?.getValue() ?? args[key] ?? "";
+      args[key] = given[key] ?? instruction.getProperty()?.getValue() ?? args[key] ?? "";
     } else if (instruction instanceof From) {
-      const base = expand(instruction.getImage() ?? "");
-      name = (instruction.getBuildStage() ?? "").toLowerCase();
-      image = stages.get(base.toLowerCase()) ?? { base, env: {} };
-    } else if (image !== undefined) image = apply(image, instruction, expand);
-    if (image !== undefined) stages.set(name, image);
+      const base = expand(
+        instruction
+          .getArguments()
+          .find((word) => !word.getValue().startsWith("--"))
+          ?.getValue() ?? "",
+      );
+      names = [`${count++}`, (instruction.getBuildStage() ?? "").toLowerCase()];
+      image = stages.get(base.toLowerCase()) ?? { ...empty, base };
+      hasOwnCommand = false;
+    } else {
+      const keyword = instruction.getKeyword();
+      hasOwnCommand ||= keyword === "CMD";
+      // An entry point resets the command that the stage inherited.
+      if (keyword === "ENTRYPOINT" && !hasOwnCommand) image = { ...image, command: undefined };
+      if (keyword === "COPY" || keyword === "ADD")
+        image = {
+          ...image,
+          copies: [...image.copies, ...readCopies(expand(instruction.getTextContent()), image, stages)],
+        };
+      else image = apply(image, instruction, expand);
+    }
+    for (const name of names) if (name !== "") stages.set(name, image);
   }
-  return target === undefined ? image : stages.get(target.toLowerCase());
+  return target === undefined ? image : (stages.get(target.toLowerCase()) ?? empty);
 }
 
 function apply(image: Image, instruction: Instruction, expand: (value: string) => string): Image {
@@ -49,25 +90,40 @@ function apply(image: Image, instruction: Instruction, expand: (value: string) =
     case "WORKDIR":
       return { ...image, workdir: posix.resolve(image.workdir ?? "/", expand(content.replaceAll('"', ""))) };
     case "ENTRYPOINT":
-      return { ...image, entrypoint: parseCommand(content) };
+      // The shell form ignores the command, which `sh -c` does too.
+      return { ...image, entrypoint: parseList(content) ?? ["sh", "-c", content] };
     case "CMD":
-      return { ...image, command: parseCommand(content) };
+      return { ...image, command: parseList(content) ?? ["sh", "-c", content] };
     case "EXPOSE":
-      return { ...image, port: image.port ?? /^\d+/.exec(expand(content))?.[0] };
+      return { ...image, ports: [...image.ports, ...(expand(content).match(/(?<![\d-])\d+/g) ?? []).map(Number)] };
     default:
       return image;
   }
 }
 
-/** A JSON list of words, or a line for the shell. */
-function parseCommand(content: string): string[] {
+/** A copy from another stage leads back to the files that this stage got from the project. */
+function readCopies(line: string, { context = "", workdir = "/" }: Image, stages: ReadonlyMap<string, Image>): Copy[] {
+  const words = parseList(/\[.*/s.exec(line)?.[0] ?? "") ?? splitCommands(line).flat().slice(1);
+  const paths = words.filter((word) => !word.startsWith("--"));
+  const written = paths.pop() ?? ".";
+  const target = posix.resolve(workdir, written);
+  const from = /--from=(\S+)/.exec(line)?.[1]?.toLowerCase();
+  const stage = from === undefined ? undefined : stages.get(from);
+  const sources = paths.flatMap((path) => {
+    const plain = path.replace(/package\*?\.json\*?$/, "package.json");
+    return from === undefined ? join(context, plain) : listCopiedPaths(posix.resolve("/", plain), stage?.copies ?? []);
+  });
+  const isIntoFolder = /(^|\/)\.?$/.test(written) || paths.length > 1;
+  return sources.reverse().map((source) => ({ source, target, isIntoFolder }));
+}
+
+function parseList(content: string): string[] | undefined {
   try {
     const words: unknown = JSON.parse(content);
-    if (Array.isArray(words)) return words.map(String);
+    return Array.isArray(words) ? words.map(String) : undefined;
   } catch {
-    // Docker gives everything else to the shell.
+    return undefined;
   }
-  return ["sh", "-c", content];
 }
 
 /** Dockerfiles know more expressions than Compose; those stay as they are. */

@@ -1,14 +1,21 @@
-import { basename, dirname, relative, resolve } from "node:path";
+// Converts the services of a Compose file into the parts of a stack.
+import { basename, dirname, resolve } from "node:path";
+import type { Place } from "../commands/place.ts";
+import { findMain, type ServiceDraft } from "../processes.ts";
 import { findRouteInCode } from "../project.ts";
-import { createBalancer, toScenarioName, type Front, type NodeDraft, type StackDraft } from "../stack-draft.ts";
+import { createBalancer, findFreeName, type Front, type NodeDraft } from "../stack-draft.ts";
 import { readCompose, type Service } from "./compose-file.ts";
-import { readImage, readNodeService, type NodeService } from "./node-service.ts";
-import { readRedisService } from "./redis-service.ts";
+import { readImage, type Image } from "./dockerfile.ts";
+import { readNodeService, type NodeService } from "./node-service.ts";
+import { findOwnServices, findProduct } from "./own-image.ts";
 import { readPostgresService, type PostgresService } from "./postgres-service.ts";
+import { readRedisService } from "./redis-service.ts";
+import { redact } from "./variables.ts";
 
-const REDIS = /^(redis|valkey|redis-stack|redis-stack-server)$/;
+const REDIS = /^(redis|valkey|keydb|dragonfly|redismod|redis-stack|redis-stack-server)$/;
 const PROXY = /^(nginx|nginx-unprivileged|nginx-proxy|haproxy|traefik|caddy|envoy)$/;
 const POSTGRES = /^(postgres|postgresql|postgis|pgvector|timescaledb|timescaledb-ha)$/;
+const POOLER = /^(pgbouncer|pgcat|pgpool)$/;
 const OTHER_LANGUAGE = /^(python|golang|ruby|php|openjdk|eclipse-temurin|rust|bun|deno)$/;
 /** Keys that change what a program sees, and that have no counterpart. The others only concern Docker. */
 const UNMODELLED = [
@@ -21,83 +28,185 @@ const UNMODELLED = [
   "volumes_from",
 ];
 
-type Converted = NodeService &
-  Partial<PostgresService> & { readonly kind: "redis" | "postgres" | "proxy" | "node" | "none" };
+export type PlacedService = ServiceDraft & { readonly place: Place };
 
-/**
- * Converts the services of a Compose file into groups of nodes.
- *
- * @throws {ScenarioError} for a file that Compose would refuse too.
- */
-export function draftFromCompose(path: string, project: string): StackDraft {
-  const { name, services, dotEnv, gaps: fileGaps } = readCompose(path);
-  const converted = new Map([...services].map(([key, service]) => [key, convert(service, dotEnv)]));
-  const front = findFront(services, converted);
-  const balancer = front && [...converted].find(([, { kind }]) => kind === "proxy")?.[0];
-  const isKept = (key: string): boolean =>
-    key === balancer || ["redis", "postgres", "node"].includes(converted.get(key)?.kind ?? "");
-  const nodes: NodeDraft[] = [];
-  const gaps = [...fileGaps];
-  for (const [key, service] of services) {
-    const { kind, process, server, port, gaps: found } = converted.get(key) as Converted;
-    const own = [...found];
-    const common = { name: key, aliases: findAliases(key, services) };
-    if (kind === "redis" || kind === "postgres") nodes.push({ ...common, ...server });
-    else if (front !== undefined && key === balancer) {
-      nodes.push({ ...createBalancer(key, front), ...common });
-      own.push(`a load balancer for ${front.name} stands in for it; its own configuration is not read.`);
-    } else if (kind === "proxy") own.push("left out, because a proxy is only simulated in front of one HTTP service.");
-    else if (kind === "node") {
-      const after = Object.keys(listDependencies(service)).filter((other) => isKept(other) && other !== balancer);
-      const conditions = [...services.values()].flatMap((other) => listDependencies(other)[key] ?? []);
-      // A worker never listens, and Compose only waits for its start.
-      const isWorker =
-        port === undefined && conditions.length > 0 && !conditions.includes("service_completed_successfully");
-      const count = service.deploy?.replicas ?? service.scale;
-      nodes.push({
-        ...common,
-        ...process,
-        count,
-        after,
-        ready: isWorker ? "1s" : undefined,
-        restart: findRestart(service),
-      });
-    }
-    if (isKept(key)) own.push(...UNMODELLED.filter((one) => one in service).map((one) => `"${one}" is not simulated.`));
-    gaps.push(...own.map((gap) => `${key}: ${gap}`));
-  }
-  const origin = relative(project, resolve(path)).replaceAll("\\", "/");
-  return { name: toScenarioName(name ?? basename(dirname(resolve(path)))), origin, nodes, front, gaps };
+/** A Compose file as parts of a stack, in the order of the file. */
+export interface ComposeDraft {
+  readonly name: string;
+  readonly parts: readonly (NodeDraft | PlacedService)[];
+  readonly front: Front | undefined;
+  readonly dotEnv: string | undefined;
+  readonly notes: readonly string[];
+  readonly gaps: readonly string[];
 }
 
-function convert(service: Service, dotEnv: string): Converted {
+type Converted = NodeService &
+  Partial<PostgresService> & { readonly kind: "store" | "proxy" | "pooler" | "node" | "unknown" | "none" };
+
+/** @throws {ScenarioError} for a file that Compose would refuse too. */
+export function draftFromCompose(paths: readonly string[], project: string): ComposeDraft {
+  const { name, services, dotEnv, gaps: fileGaps } = readCompose(paths, { mask: redact });
+  const exact = readCompose(paths).services;
+  const readNode = (key: string, image: Image): Converted => {
+    const service = services.get(key) as Service;
+    const found = readNodeService({ service, exactVariables: exact.get(key)?.variables ?? {}, image, dotEnv });
+    return { ...found, kind: found.process === undefined ? "none" : "node" };
+  };
+  const converted = new Map(
+    [...services].map(([key, service]) => [key, convert(service, (image) => readNode(key, image))]),
+  );
+  const notes: string[] = [];
+  const unknown = new Map([...services].filter(([key]) => converted.get(key)?.kind === "unknown"));
+  for (const key of findOwnServices(unknown, project, ![...converted.values()].some(({ kind }) => kind === "node"))) {
+    const own = readNode(key, readImage({ build: { context: project }, folder: project }));
+    if (own.kind !== "node") continue;
+    converted.set(key, own);
+    notes.push(`${key}: the code of this repository runs in place of the image "${services.get(key)?.image ?? ""}".`);
+  }
+  const stack = new ComposeStack(services, converted);
+  const parts = [...services.keys()].flatMap((key) => stack.createPart(key) ?? []);
+  const gaps = [...services.keys()].flatMap((key) => stack.listGaps(key).map((gap) => `${key}: ${gap}`));
+  const folder = basename(dirname(resolve(paths[0] ?? ".")));
+  const isInside = resolve(paths[0] ?? ".").startsWith(project);
+  return {
+    name: name ?? (isInside ? basename(project) : folder),
+    parts,
+    front: stack.front,
+    dotEnv,
+    notes,
+    gaps: [...fileGaps, ...gaps],
+  };
+}
+
+function convert(service: Service, readNode: (image: Image) => Converted): Converted {
   const omit = (reason: string): Converted => ({ kind: "none", gaps: [`left out, because ${reason}.`] });
-  if (service.profiles !== undefined && service.profiles.length > 0)
-    return omit(`it belongs to the profile ${service.profiles.join(", ")}`);
+  if (!service.isActive) return omit(`it belongs to the profile ${service.profiles?.join(", ") ?? ""}`);
   if ((service.deploy?.replicas ?? service.scale) === 0) return omit("it has no replicas");
   const image = readImage(service);
-  const product = image.base.replace(/@.*/, "").split("/").at(-1)?.split(":")[0] ?? "";
-  if (REDIS.test(product)) return { kind: "redis", ...readRedisService(service, image) };
+  const product = findProduct(image.base);
+  if (REDIS.test(product)) return { kind: "store", ...readRedisService(service, image) };
+  if (POSTGRES.test(product)) return { kind: "store", ...readPostgresService(service, image) };
   if (PROXY.test(product)) return { kind: "proxy", gaps: [] };
-  if (POSTGRES.test(product)) return { kind: "postgres", ...readPostgresService(service, image) };
+  if (POOLER.test(product)) return { kind: "pooler", gaps: [] };
   if (OTHER_LANGUAGE.test(product)) return omit(`only Node.js programs run, and this is ${product}`);
-  if (image.context === undefined && product !== "node") return omit(`the image "${image.base}" is not simulated`);
-  const found = readNodeService(service, image, dotEnv);
-  return { ...found, kind: found.process === undefined ? "none" : "node" };
+  if (image.context !== undefined || product === "node") return readNode(image);
+  return { ...omit(`the image "${image.base}" is not simulated`), kind: "unknown" };
+}
+
+/** The converted services, with the relations between them. */
+class ComposeStack {
+  readonly front: Front | undefined;
+  readonly #services: ReadonlyMap<string, Service>;
+  readonly #converted: ReadonlyMap<string, Converted>;
+  readonly #balancer: string | undefined;
+  /** Services behind the balancer that run the same file, and the name that they share. */
+  readonly #twins: { readonly keys: readonly string[]; readonly alias: string };
+
+  constructor(services: ReadonlyMap<string, Service>, converted: ReadonlyMap<string, Converted>) {
+    this.#services = services;
+    this.#converted = converted;
+    const front = (this.front = findFront(services, converted));
+    this.#balancer = front && [...converted].find(([, { kind }]) => kind === "proxy")?.[0];
+    const describe = (key: string): string => {
+      const { process, port } = converted.get(key) as Converted;
+      return `${findMain(process?.actions ?? [])?.file ?? key}:${port ?? 0}`;
+    };
+    const keys =
+      front && this.#balancer !== undefined
+        ? [...services.keys()].filter((key) => describe(key) === describe(front.name))
+        : [];
+    const taken = [...services.keys()].map((name) => ({ name }));
+    this.#twins = { keys: keys.length > 1 ? keys : [], alias: findFreeName(["servers"], taken) };
+  }
+
+  createPart(key: string): NodeDraft | PlacedService | undefined {
+    const service = this.#services.get(key) as Service;
+    const { kind, process, server, port } = this.#converted.get(key) as Converted;
+    const poolers = [...this.#services.keys()].filter((other) => other !== key && this.#findPooled(other) === key);
+    const aliases = [key, ...poolers].flatMap((one) => [
+      ...(one === key ? [] : [one]),
+      ...findAliases(one, this.#services),
+    ]);
+    const common = { name: key, aliases: this.#twins.keys.includes(key) ? [...aliases, this.#twins.alias] : aliases };
+    if (kind === "store") {
+      const ports = [key, ...poolers].flatMap((one) => this.#services.get(one)?.ports ?? []);
+      return { ...common, ...server, published: ports.flatMap(({ published }) => published ?? []) };
+    }
+    if (this.front !== undefined && key === this.#balancer)
+      return {
+        ...createBalancer(key, {
+          ...this.front,
+          name: this.#twins.keys.length > 0 ? this.#twins.alias : this.front.name,
+        }),
+        ...common,
+      };
+    if (process === undefined) return undefined;
+    const conditions = [...this.#services.values()].flatMap((other) => listDependencies(other)[key] ?? []);
+    const isSetUp = conditions.includes("service_completed_successfully");
+    // A worker never listens, and Compose only waits for its start.
+    const ready = port === undefined && conditions.length > 0 && !isSetUp ? "1s" : undefined;
+    const count = service.deploy?.replicas ?? service.scale;
+    return {
+      ...process,
+      node: { ...common, count, after: this.#listAwaited(key, []), ready, restart: findRestart(service), isSetUp },
+    };
+  }
+
+  listGaps(key: string): string[] {
+    const { kind, gaps } = this.#converted.get(key) as Converted;
+    const pooled = this.#findPooled(key);
+    if (key === this.#balancer) {
+      const servers = this.#twins.keys.join(" and ") || this.front?.name;
+      return [`a load balancer for ${servers ?? ""} stands in for it; its own configuration is not read.`];
+    }
+    if (kind === "proxy") return ["left out, because a proxy is only simulated in front of one HTTP service."];
+    if (kind === "pooler" && pooled === undefined) return ["left out, because its PostgreSQL is not in this file."];
+    if (kind === "pooler")
+      return [`a pooler is not simulated, so its name leads straight to ${pooled ?? ""}; sessions are never shared.`];
+    const unmodelled =
+      kind === "store" || kind === "node" ? UNMODELLED.filter((one) => one in (this.#services.get(key) ?? {})) : [];
+    return [...gaps, ...unmodelled.map((one) => `"${one}" is not simulated.`)];
+  }
+
+  /** The nodes that a service waits for. One that is left out passes its own on. */
+  #listAwaited(key: string, chain: readonly string[]): string[] {
+    const names = Object.keys(listDependencies(this.#services.get(key) ?? {})).filter(
+      (other) => !chain.includes(other),
+    );
+    const awaited = names.flatMap((other) => {
+      const { kind, process } = this.#converted.get(other) ?? {};
+      if (kind === "store" || findMain(process?.actions ?? []) !== undefined) return other;
+      return kind === "proxy" ? [] : (this.#findPooled(other) ?? this.#listAwaited(other, [...chain, key]));
+    });
+    return [...new Set(awaited)].filter((other) => other !== key);
+  }
+
+  /** The PostgreSQL behind a pooler. */
+  #findPooled(key: string): string | undefined {
+    const service = this.#services.get(key);
+    if (service === undefined || this.#converted.get(key)?.kind !== "pooler") return undefined;
+    const servers = [...this.#converted]
+      .filter(([, { server }]) => server?.program === "postgres")
+      .map(([name]) => name);
+    const named = [
+      ...Object.values(service.variables).flatMap((value) => value.split(/[^\w.-]/)),
+      ...Object.keys(listDependencies(service)),
+    ];
+    return servers.find((name) => named.includes(name)) ?? servers[0];
+  }
 }
 
 /** Conditions of `depends_on` and `links`, by service. */
-function listDependencies({ depends_on: given, links = [] }: Service): Record<string, string> {
-  const entries = Array.isArray(given) ? given.map((name) => [name, null] as const) : Object.entries(given ?? {});
-  const linked = links.map((link) => [link.split(":")[0] ?? "", null] as const);
+function listDependencies({ depends_on: given = {}, links = [] }: Partial<Service>): Record<string, string> {
+  const linked = links.map((link) => [link.split(":")[0] ?? "", undefined] as const);
   return Object.fromEntries(
-    [...linked, ...entries].map(([name, options]) => [name, options?.condition ?? "service_started"]),
+    [...linked, ...Object.entries(given)].map(([name, options]) => [name, options?.condition ?? "service_started"]),
   );
 }
 
 function findAliases(name: string, services: ReadonlyMap<string, Service>): string[] {
-  const { container_name: container, hostname, networks } = services.get(name) as Service;
-  const inNetworks = Array.isArray(networks) ? [] : Object.values(networks ?? {}).flatMap((one) => one?.aliases ?? []);
+  const { container_name: container, hostname, networks = {} } = services.get(name) as Service;
+  const inNetworks = Object.values(networks).flatMap((one) => one.aliases ?? []);
   const linked = [...services.values()].flatMap(({ links = [] }) =>
     links.flatMap((link) => (link.startsWith(`${name}:`) ? link.slice(name.length + 1) : [])),
   );
@@ -130,5 +239,11 @@ function findFront(
   const health = /(?:localhost|127\.0\.0\.1|0\.0\.0\.0)(?::[^\s/]*)?(\/[\w./-]*)/.exec(test)?.[1];
   const grace = /^\d+(ms|s|m)$/.exec(service.stop_grace_period ?? "")?.[0];
   const { port, process } = converted.get(name) as Converted;
-  return { name, port: port as number, health, route: findRouteInCode(process?.run ?? ""), grace };
+  return {
+    name,
+    port: port as number,
+    health,
+    route: findRouteInCode(findMain(process?.actions ?? [])?.file ?? ""),
+    grace,
+  };
 }

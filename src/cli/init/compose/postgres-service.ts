@@ -1,33 +1,34 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
-import { join, posix, relative, resolve } from "node:path";
+import { basename, join, posix, relative } from "node:path";
 import { createCatalog } from "../../../lab/catalog/catalog.ts";
-import { readEnvFile } from "../../../lab/scenario/env-file.ts";
-import { splitCommands } from "../shell-words.ts";
+import { splitCommands } from "../commands/shell-words.ts";
 import type { NodeDraft } from "../stack-draft.ts";
 import type { Service } from "./compose-file.ts";
-import type { readImage } from "./node-service.ts";
+import type { Image } from "./dockerfile.ts";
 
 export const POSTGRES_PORT = 5_432;
 const INIT_FOLDER = "/docker-entrypoint-initdb.d";
 /** Variables that are taken over, or that change nothing here. The simulated server accepts any password. */
 const KNOWN =
-  /^(POSTGRES(QL)?_(USER|USERNAME|DB|DATABASE|PASSWORD(_FILE)?|HOST_AUTH_METHOD|PORT|HOST)|PG(DATA|PORT|USER|PASSWORD|DATABASE))$/;
+  /^(POSTGRES(QL)?_(USER|USERNAME|DB|DATABASE|PASSWORD(_FILE)?|HOST_AUTH_METHOD|PORT|HOST)|PG(ADMIN\w*|TZ|DATA|PORT|USER|PASSWORD|DATABASE))$/;
 const SHORT_FLAGS: Readonly<Record<string, string>> = { "-p": "port", "-N": "max_connections" };
 
 export interface PostgresService {
-  readonly server: Pick<NodeDraft, "program" | "config" | "init">;
+  readonly server: Pick<NodeDraft, "program" | "config" | "init" | "version">;
   readonly gaps: readonly string[];
 }
 
 /** Takes over the account, the settings and the init scripts of an image of PostgreSQL. */
-export function readPostgresService(service: Service, image: ReturnType<typeof readImage>): PostgresService {
-  const env = readEnvironment(service, image.env);
+export function readPostgresService(service: Service, image: Image): PostgresService {
+  const env = { ...image.env, ...service.variables };
   const flags = readFlags([service.command ?? image.command ?? []].flat(), typeof service.command === "string");
   const port = Number(flags.get("port") ?? env["PGPORT"] ?? POSTGRES_PORT);
   flags.delete("port");
+  // initdb writes the zone of its process into the settings.
+  if (env["TZ"] && !flags.has("timezone")) flags.set("timezone", env["TZ"]);
   const fixed = [...flags].flatMap(([name, value]) => (isAccepted({ [name]: value }) ? [] : name));
   const settings = [...flags].filter(([name]) => !fixed.includes(name));
-  const { init, gaps: ofScripts } = findInitScripts(service);
+  const { init, gaps: ofScripts } = findInitScripts(service, image);
   const unknown = [
     ...fixed,
     ...Object.keys(env).filter((key) => /^(POSTGRES|PG)/.test(key) && !KNOWN.test(key) && !(key in image.env)),
@@ -39,9 +40,6 @@ export function readPostgresService(service: Service, image: ReturnType<typeof r
     ...(extension === undefined
       ? []
       : [`the PostgreSQL of this machine runs, so it needs the extension ${extension} too.`]),
-    ...(image.context === undefined
-      ? []
-      : ["files that its Dockerfile copies are not taken over; list SQL files in config.init."]),
   ];
   const config = {
     user: env["POSTGRES_USER"] || env["POSTGRESQL_USERNAME"] || undefined,
@@ -49,25 +47,13 @@ export function readPostgresService(service: Service, image: ReturnType<typeof r
     port: port === POSTGRES_PORT ? undefined : port,
     settings: settings.length === 0 ? undefined : Object.fromEntries(settings),
   };
-  return { server: { program: "postgres", config, init }, gaps };
+  const version = /:(?:.*pg)?(\d+)[^/]*$/.exec(image.base.replace(/@.*/, ""))?.[1];
+  return { server: { program: "postgres", config, init, version }, gaps };
 }
 
 function isAccepted(settings: object): boolean {
   const program = createCatalog().programs.find(({ name }) => name === "postgres");
   return program?.config?.safeParse({ settings }).success === true;
-}
-
-function readEnvironment(
-  { env_file: files, environment, folder }: Service,
-  ofImage: Readonly<Record<string, string>>,
-): Record<string, string> {
-  const paths = [files ?? []].flat().map((entry) => resolve(folder, typeof entry === "string" ? entry : entry.path));
-  const read = (path: string): Record<string, string> => (existsSync(path) ? readEnvFile(path) : {});
-  // A variable without a value is passed on from .env.
-  const own = Object.entries(environment ?? {}).map(
-    ([key, value]) => [key, value ?? read(join(folder, ".env"))[key] ?? ""] as const,
-  );
-  return { ...ofImage, ...Object.fromEntries([...paths.flatMap((path) => Object.entries(read(path))), ...own]) };
 }
 
 /** The settings in `-c name=value`, `--name=value` and the short flags. */
@@ -85,13 +71,12 @@ function readFlags(command: readonly string[], isLine: boolean): Map<string, str
 }
 
 /** Docker runs the files at the top of its folder, in the order of their names there. */
-function findInitScripts({ volumes, folder }: Service): { init: string[]; gaps: string[] } {
+function findInitScripts({ volumes = [], folder }: Service, { copies }: Image): { init: string[]; gaps: string[] } {
   const gaps: string[] = [];
-  const mounts = (volumes ?? []).flatMap((volume) => {
-    const [source = "", target = ""] = typeof volume === "string" ? volume.split(":") : [volume.source, volume.target];
-    if (![target.replace(/\/$/, ""), posix.dirname(target)].includes(INIT_FOLDER)) return [];
-    if (existsSync(resolve(folder, source))) return { path: resolve(folder, source), name: posix.basename(target) };
-    gaps.push(`the init script ${source} does not exist.`);
+  const mounts = [...copies, ...volumes].flatMap(({ source, target }) => {
+    if (source === undefined || ![target.replace(/\/$/, ""), posix.dirname(target)].includes(INIT_FOLDER)) return [];
+    if (existsSync(source)) return { path: source, name: basename(target === INIT_FOLDER ? source : target) };
+    gaps.push(`the init script ${relative(folder, source)} does not exist.`);
     return [];
   });
   const files = mounts

@@ -1,12 +1,12 @@
-import { existsSync, readFileSync, statSync } from "node:fs";
-import { posix, resolve } from "node:path";
-import { decodeText } from "../../../lab/scenario/decode-text.ts";
+import { posix } from "node:path";
 import { splitLine } from "../../../system/programs/redis/resp/command-parser.ts";
 import { findSettingProblem } from "../../../system/programs/redis/settings/validation.ts";
-import { splitCommands } from "../shell-words.ts";
+import { listCopiedPaths, type Copy } from "../commands/place.ts";
+import { splitCommands } from "../commands/shell-words.ts";
+import { isFile, readText } from "../files.ts";
 import type { NodeDraft } from "../stack-draft.ts";
 import type { Service } from "./compose-file.ts";
-import type { Image } from "./dockerfile.ts";
+import { listCopies, type Image } from "./dockerfile.ts";
 import { PLACEHOLDER } from "./variables.ts";
 
 /** A line of redis.conf. */
@@ -30,18 +30,19 @@ export function readRedisService(
   image: Image,
 ): { server: Pick<NodeDraft, "program" | "config">; gaps: string[] } {
   const missing = (service.deploy?.replicas ?? 1) > 1 ? ["replicas"] : [];
+  if (/redismod|redis-stack/.test(image.base)) missing.push("modules");
   const words = findServerWords(service, image);
   const file = words[0]?.startsWith("--") === false ? words[0] : undefined;
-  const inFile = file === undefined ? [] : readConfigFile(service, file);
+  const inFile = file === undefined ? [] : readConfigFile(file, listCopies(service, image));
   if (file !== undefined && inFile === undefined) missing.push(file);
   const isBitnami = /\bbitnami/.test(image.base);
   const directives: Directive[] = isBitnami ? [["appendonly", "yes"], ["save"]] : [];
   directives.push(...(inFile ?? []));
-  for (const [name, value] of Object.entries(service.environment ?? {})) {
+  for (const [name, value] of Object.entries(service.variables)) {
     const directive = isBitnami ? BITNAMI[name.replace(/^(REDIS|VALKEY)_/, "")] : undefined;
-    if (FLAG_VARIABLE.test(name)) directives.push(...parseFlags(splitCommands(value ?? "").flat()));
-    else if (directive !== undefined) directives.push([directive, value ?? ""]);
-    else if (isBitnami && name !== "ALLOW_EMPTY_PASSWORD") missing.push(name);
+    if (FLAG_VARIABLE.test(name)) directives.push(...parseFlags(splitCommands(value).flat()));
+    else if (directive !== undefined) directives.push([directive, value]);
+    else if (isBitnami && /^(REDIS|VALKEY)_/.test(name)) missing.push(name);
   }
   const config = toConfig([...directives, ...parseFlags(words)], missing);
   const names = [...new Set(missing)].join(", ");
@@ -70,21 +71,14 @@ function parseFlags(words: readonly string[]): Directive[] {
   return directives;
 }
 
-/** @returns `undefined` unless a volume mounts the file from the project. */
-function readConfigFile({ volumes, folder }: Service, path: string): Directive[] | undefined {
-  for (const volume of volumes ?? []) {
-    const [source = "", target = ""] = typeof volume === "string" ? volume.split(":") : [volume.source, volume.target];
-    const inside = posix.isAbsolute(target) ? posix.relative(target, posix.resolve("/data", path)) : "..";
-    const local = resolve(folder, source, inside);
-    if (!source.startsWith(".") || inside.startsWith("..") || !existsSync(local) || !statSync(local).isFile()) continue;
-    return decodeText(readFileSync(local), local, "CONFIG")
-      .split("\n")
-      .map((line) => splitLine(line) ?? [])
-      .flatMap(([name, ...values]): Directive[] =>
-        name === undefined || name.startsWith("#") ? [] : [[name, ...values]],
-      );
-  }
-  return undefined;
+/** @returns `undefined` unless the container has the file from the project. */
+function readConfigFile(path: string, copies: readonly Copy[]): Directive[] | undefined {
+  return readText(listCopiedPaths(posix.resolve("/data", path), copies).find(isFile) ?? "")
+    ?.split("\n")
+    .map((line) => splitLine(line) ?? [])
+    .flatMap(([name, ...values]): Directive[] =>
+      name === undefined || name.startsWith("#") ? [] : [[name, ...values]],
+    );
 }
 
 /** @param missing  Receives the names of the directives that are left out. */

@@ -4,10 +4,15 @@ export const PLACEHOLDER = "not-a-secret";
 const SECRET_NAME = /PASS|PWD|SECRET|TOKEN|(^|_|API)KEY(S?$|_)|CREDENTIAL|PRIVATE|SALT|DSN|WEBHOOK/i;
 /** Settings of a secret, such as `TOKEN_TTL=15m` or `KEY_PREFIX=app`. */
 const SETTING_NAME =
-  /_(TTL|PREFIX|FILE|PATH|NAME|HEADER|ROUNDS|LENGTH|ENABLED|REQUIRED|EXPIR\w*|ALGORITHM|MS|SECONDS)$/i;
+  /_(TTL|PREFIX|FILE|PATH|NAME|HEADER|ROUNDS|LENGTH|ENABLED|REQUIRED|EXPIR\w*|ALGORITHM|MS|SECONDS|MINUTES|HOURS|DAYS|PERIOD|TIMEOUT|LIFETIME|AGE|SIZE|LIMIT)$/i;
 /** A long word of letters and digits, as keys are. */
 const RANDOM = /(?=[\w+=-]*\d)(?=[\w+=-]*[A-Za-z])[A-Za-z\d+=_]{24,}/;
 const URL_PASSWORD = /\b([a-z][a-z\d+.-]*):\/\/([^\s:/@]*):(\S*)@/gi;
+
+/** A value that calls itself no secret. Its form may matter to the program. */
+const SAMPLE = /insecure|not-a-secret|change[-_]?me|placeholder/i;
+/** Programs often demand this length of a key. */
+const KEY_LENGTH = 32;
 
 const REDIS_PASSWORD = /(REDIS|VALKEY|CACHE|QUEUE)\w*(PASS|PWD|AUTH$)/i;
 
@@ -18,13 +23,20 @@ export function hasRedisPassword(name: string, value: string): boolean {
 
 /** Returns a value without its secret. */
 export function redact(name: string, value: string): string {
-  if (/^(|true|false|yes|no)$/i.test(value)) return value;
+  if (/^(|0|1|true|false|yes|no)$/i.test(value)) return value;
   if (REDIS_PASSWORD.test(name) && !SETTING_NAME.test(name)) return PLACEHOLDER;
-  if (SECRET_NAME.test(name) && !SETTING_NAME.test(name) && !/_UR[LI]$/i.test(name)) return PLACEHOLDER;
+  if (SECRET_NAME.test(name) && !SETTING_NAME.test(name) && !/_UR[LI]$/i.test(name))
+    return SAMPLE.test(value) ? value : createPlaceholder(value);
   const safe = value
     .replace(URL_PASSWORD, `$1://$2:${PLACEHOLDER}@`)
     .replace(/((?:password|passwd|pwd|secret|token|api[-_]?key)=)[^\s&;]+/gi, `$1${PLACEHOLDER}`);
   return RANDOM.test(safe) ? safe.replace(new RegExp(RANDOM, "g"), PLACEHOLDER) : safe;
+}
+
+/** A long key keeps its length, and a hexadecimal one its alphabet. */
+export function createPlaceholder(like = "x".repeat(KEY_LENGTH)): string {
+  if (like.length < KEY_LENGTH) return PLACEHOLDER;
+  return "".padEnd(Math.min(like.length, 128), /^[\da-f]+$/i.test(like) ? "0" : `${PLACEHOLDER}-`);
 }
 
 const REFERENCE = /^\$(?:(\$)|([A-Za-z_]\w*)|\{([A-Za-z_]\w*)(?:\}|(:?)([-?+])))/;

@@ -1,0 +1,264 @@
+// Follows a command through shells, wrappers and the scripts of packages, to the things that it does in the end.
+import { basename, join, relative } from "node:path";
+import { findEntryFile } from "../../../sim/node/loader/entry-file.ts";
+import { findDotEnv, isFile, isFolder, readPackage, readText } from "../files.ts";
+import { changeFolder, locate, locateProgram, type Place } from "./place.ts";
+import { listScriptCommands } from "./shell-script.ts";
+import { joinWords } from "./shell-words.ts";
+import { findDrizzleMigrations, findNestEntry, findPrismaMigrations, findPrismaSeed, findTool } from "./tools.ts";
+import { findWorkspace } from "./workspaces.ts";
+
+/** A Node.js file that a command runs. */
+export interface Start {
+  readonly type: "node";
+  /** Absolute; it may not exist yet, if a build writes it. */
+  readonly file: string;
+  readonly cwd: string;
+  readonly args: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+  readonly envFiles: readonly string[];
+  /** True if the next command does not wait for its end. */
+  readonly isBackground?: boolean;
+}
+
+export type Action =
+  | Start
+  /** A tool applies the SQL files of a folder. */
+  | { readonly type: "sql"; readonly path: string }
+  /** A command that has no counterpart, by its first words. */
+  | { readonly type: "skipped"; readonly text: string };
+
+/** Programs that run the rest of their line. */
+const WRAPPERS = /^(exec|env|cross-env|npx|pnpx|dumb-init|tini|nohup|time|nice|corepack|docker-entrypoint\.sh)$/;
+/** The same, after the name of a user. */
+const AS_USER = /^(gosu|su-exec)$/;
+/** The same, with the variables of a file. */
+const ENV_LOADERS = /^(dotenv|dotenvx|env-cmd)$/;
+const RUNNERS =
+  /^(node|nodejs|nodemon|tsx|ts-node|ts-node-dev|tsnd|ts-node-esm|babel-node|pm2|pm2-runtime|pm2-docker|forever)$/;
+const PRELOADS = /^(-r|--require|--import|--loader|--experimental-loader)$/;
+/** Other flags of those programs whose value is the next word. */
+const WITH_VALUE =
+  /^(--env-file(-if-exists)?|--watch-path|--ignore|--ext|-e|-P|--project|--tsconfig|-i|--instances|--name|--delay|--config)$/;
+/** Preloads that only compile TypeScript, resolve its paths or map stacks, which the simulator does itself. */
+const COMPILERS = /^(ts-node|tsx|source-map-support|tsconfig-paths|@swc-node|esbuild-register)(\/|$)/;
+/** Commands that only prepare a container, wait for a store, or build. */
+const PREPARATION =
+  /^((npm|pnpm|yarn) (i|ci|install|(run )?build\S*)( |$)|yarn$|corepack enable|(prisma generate|nest build|sleep|echo|printf|set|exit|true|:|wait|trap|shift|umask|ulimit|chmod|chown|mkdir|nc|pg_isready|tsc|rimraf)( |$))/;
+const ASSIGNMENT = /^([A-Za-z_]\w*)=(.*)$/s;
+const DEPTH_MAX = 24;
+
+/** Lists what a command does, in order. */
+export function followCommand(words: readonly string[], place: Place, depth = 0): Action[] {
+  const assigned = words.findIndex((word) => !ASSIGNMENT.test(word));
+  if (assigned < 0 || PREPARATION.test(words.join(" "))) return [];
+  if (assigned > 0) {
+    const values = words.slice(0, assigned).map((word) => word.split(/=(.*)/s, 2) as [string, string]);
+    return followCommand(
+      words.slice(assigned),
+      { ...place, env: { ...place.env, ...Object.fromEntries(values) } },
+      depth,
+    );
+  }
+  return (depth < DEPTH_MAX ? followProgram(words, place, depth + 1) : undefined) ?? [skip(words)];
+}
+
+/** The same for the text of a shell. */
+export function followScript(text: string, place: Place, args: readonly string[] = [], depth = 0): Action[] {
+  return listScriptCommands(text, args, place).flatMap((command): Action[] => {
+    const actions = followCommand(command.words, command.place, depth);
+    if (!command.isCertain) return actions.length === 0 ? [] : [skip(command.words)];
+    const last = actions.at(-1);
+    return command.isBackground && last?.type === "node" ? actions.with(-1, { ...last, isBackground: true }) : actions;
+  });
+}
+
+/** Words with a value stay out of the text, because they may hold a secret. */
+function skip(words: readonly string[]): Action {
+  const shown = words.slice(0, 4).filter((word) => !/[=@]/.test(word));
+  return { type: "skipped", text: shown.join(" ").replace(/\s+/g, " ").slice(0, 60) };
+}
+
+function followProgram([first = "", ...rest]: readonly string[], place: Place, depth: number): Action[] | undefined {
+  const program = basename(first).replace(/(?<=.)@.*/, "");
+  const next = (words: readonly string[], from = place): Action[] => followCommand(words, from, depth);
+  const afterDashes = rest.includes("--") ? rest.slice(rest.indexOf("--") + 1) : undefined;
+  if (/wait-?for|^wait-on$|^dockerize$/.test(program)) return next(afterDashes ?? []);
+  const own = locateProgram(first, place);
+  const text = own === undefined || own.includes("node_modules") ? undefined : readScript(own);
+  if (own !== undefined && text !== undefined)
+    return /^#!.*\bnode\b/.test(text)
+      ? followRunner("node", [first, ...rest], place, depth)
+      : followScript(text, place, rest, depth);
+  if (WRAPPERS.test(program)) return next(dropFlags(rest));
+  if (AS_USER.test(program)) return next(rest.slice(1));
+  if (ENV_LOADERS.test(program)) return followEnvLoader(rest, place, next);
+  if (/^(ba|a|da|z)?sh$/.test(program)) {
+    const flag = rest.findIndex((word) => /^-\w*c$/.test(word));
+    if (flag >= 0) return followScript(rest[flag + 1] ?? "", place, rest.slice(flag + 3), depth);
+    const [path = "", ...args] = dropFlags(rest);
+    return next([/[/.]/.test(path) ? path : `./${path}`, ...args]);
+  }
+  if (/^(npm|yarn|pnpm|turbo|lerna)$/.test(program)) return followPackageManager(program, rest, place, depth);
+  if (RUNNERS.test(program)) return followRunner(program, rest, place, depth);
+  if (/\.[cm]?[jt]s$/.test(first)) return followRunner("node", [first, ...rest], place, depth);
+  return followTool(program, rest, place, depth);
+}
+
+/** @returns `undefined` for a file that is no script. */
+function readScript(path: string): string | undefined {
+  try {
+    const text = readText(path);
+    return text?.startsWith("#!") === true || path.endsWith(".sh") ? text : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function followEnvLoader(
+  words: readonly string[],
+  place: Place,
+  next: (words: readonly string[], from: Place) => Action[],
+): Action[] {
+  const rest = words.slice(words[0] === "run" ? 1 : 0);
+  const named: string[] = [];
+  while (rest[0]?.startsWith("-") === true) {
+    const [flag = "", attached] = (rest.shift() as string).split(/=(.*)/s);
+    if (flag === "--") break;
+    if (/^(-e|-f|--file|--env-file)$/.test(flag)) named.push(attached ?? rest.shift() ?? "");
+  }
+  return next(rest, withEnvFiles(place, named.length === 0 ? [".env"] : named.reverse()));
+}
+
+function withEnvFiles(place: Place, paths: readonly string[]): Place {
+  const files = paths.flatMap((path) => (path === ".env" ? findDotEnv(place.folder) : locate(path, place)) ?? []);
+  return { ...place, envFiles: [...(place.envFiles ?? []), ...files.filter(isFile)] };
+}
+
+function followTool(program: string, args: readonly string[], place: Place, depth: number): Action[] | undefined {
+  const { folder } = place;
+  const line = [program, ...args].join(" ");
+  const toSql = (path: string | undefined): Action[] | undefined =>
+    path === undefined ? undefined : [{ type: "sql", path }];
+  if (/^prisma (migrate (deploy|dev|reset)|db push)/.test(line))
+    return toSql(findPrismaMigrations(folder, /--schema[= ](\S+)/.exec(line)?.[1]));
+  if (/^drizzle-kit (migrate|push)/.test(line)) return toSql(findDrizzleMigrations(folder));
+  const seed = line.startsWith("prisma db seed") ? findPrismaSeed(folder) : undefined;
+  if (seed !== undefined) return followScript(seed, place, [], depth);
+  if (line.startsWith("nest start")) return [createStart(findNestEntry(folder), [], place)];
+  if (/^(concurrently|npm-run-all|run-[sp])$/.test(program)) {
+    const isParallel = /^(concurrently|run-p)|\s(-p|--parallel)\b/.test(line);
+    const parts = args.filter(
+      (arg, i) => !arg.startsWith("-") && !/^(-n|--names|-c|--prefix-colors)$/.test(args[i - 1] ?? ""),
+    );
+    const commands = parts.map((part) =>
+      program === "concurrently" ? part.replace(/^(npm|yarn|pnpm):/, "$1 run ") : `npm run ${part}`,
+    );
+    return followScript(commands.join(isParallel ? " & " : " && "), place, [], depth);
+  }
+  // These start other processes or native programs.
+  const file = /^(prisma|drizzle-kit|nest|next|nuxt|vite|webpack|nx)$/.test(program)
+    ? undefined
+    : findTool(program, folder);
+  return file === undefined ? undefined : [createStart(file, args, place)];
+}
+
+function followPackageManager(
+  program: string,
+  words: readonly string[],
+  from: Place,
+  depth: number,
+): Action[] | undefined {
+  let place = from;
+  const plain: string[] = [];
+  const rest = [...words];
+  // Yarn and pnpm give everything after the script's name to the script, and the others everything after `--`.
+  const hasScript = (): boolean => plain.some((word) => !/^(run|run-script|exec)$/.test(word));
+  while (rest.length > 0 && !(/^(yarn|pnpm)$/.test(program) && hasScript()) && rest[0] !== "--") {
+    const word = rest.shift() as string;
+    const [flag = "", attached] = word.split(/=(.*)/s);
+    if (/^(--prefix|--cwd|--dir|-C)$/.test(flag)) place = changeFolder(attached ?? rest.shift() ?? ".", place);
+    else if (
+      /^(--workspace|--filter|-F|--scope)$/.test(flag) ||
+      `${program} ${flag}` === "npm -w" ||
+      `${program} ${flag}` === "yarn workspace"
+    ) {
+      const folder = findWorkspace(attached ?? rest.shift() ?? "", place.folder);
+      if (folder === undefined) return undefined;
+      place = changeFolder(relative(place.folder, folder), place);
+    } else if (!word.startsWith("-")) plain.push(word);
+  }
+  if (/^(turbo|lerna)$/.test(program) && place === from) return undefined;
+  const [name = "", ...args] = [
+    ...plain.slice(/^run(-script)?$/.test(plain[0] ?? "") ? 1 : 0),
+    ...rest.slice(rest[0] === "--" ? 1 : 0),
+  ];
+  if (/^(exec|dlx|x)$/.test(name)) return followCommand(dropFlags(args), place, depth);
+  const { scripts = {} } = readPackage(place.folder);
+  const find = (script: string): string | undefined => (Object.hasOwn(scripts, script) ? scripts[script] : undefined);
+  const line =
+    find(name) ?? (name === "start" && isFile(join(place.folder, "server.js")) ? "node server.js" : undefined);
+  if (typeof line !== "string") return program === "npm" ? undefined : followProgram([name, ...args], place, depth + 1);
+  if (/^build/.test(name)) return [];
+  return [find(`pre${name}`) ?? "", `${line} ${joinWords(args)}`].flatMap((text) =>
+    followScript(text, place, [], depth),
+  );
+}
+
+function followRunner(program: string, words: readonly string[], from: Place, depth: number): Action[] | undefined {
+  let place = from;
+  const skipped: Action[] = [];
+  const preloads: string[] = [];
+  const rest = [...words];
+  if (program !== "node" && /^(start|watch)$/.test(rest[0] ?? "")) rest.shift();
+  while (rest[0]?.startsWith("-") === true) {
+    const [flag = "", attached] = (rest.shift() as string).split(/=(.*)/s);
+    const takesValue =
+      PRELOADS.test(flag) || WITH_VALUE.test(flag) || (program === "nodemon" && /^(--watch|-w|--exec|-x)$/.test(flag));
+    const value = attached ?? (takesValue ? (rest.shift() ?? "") : "");
+    if (/^(--exec|-x)$/.test(flag)) return followScript([value, ...rest].join(" "), place, [], depth);
+    if (program === "node" && /^(-e|--eval|-p|--print)$/.test(flag)) return undefined;
+    if (flag.startsWith("--env-file")) place = withEnvFiles(place, [value]);
+    else if (PRELOADS.test(flag) && value === "dotenv/config") place = withEnvFiles(place, [".env"]);
+    else if (PRELOADS.test(flag) && !COMPILERS.test(value)) {
+      if (flag.endsWith("loader")) skipped.push(skip([flag, value]));
+      else preloads.push(`${flag} ${/\s/.test(value) ? JSON.stringify(value) : value}`);
+    }
+  }
+  const [given = program === "nodemon" ? "." : undefined, ...others] = rest;
+  if (given === undefined) return undefined;
+  const bin = /node_modules\/\.bin\/(.*)/.exec(given)?.[1];
+  if (bin !== undefined) return followCommand([bin, ...others], place, depth);
+  // A configuration of pm2 names its program.
+  const isConfig = program.startsWith("pm2") && /\.(json|ya?ml)$|\.config\.c?js$/.test(given);
+  const name = isConfig
+    ? /\bscript["']?\s*:\s*["'`]?([^\s"'`,]+)/.exec(readText(locate(given, place)) ?? "")?.[1]
+    : given;
+  if (name === undefined) return undefined;
+  const args = program.startsWith("pm2")
+    ? others.slice(others.includes("--") ? others.indexOf("--") + 1 : others.length)
+    : others;
+  if (preloads.length > 0) {
+    const outer = place.env?.["NODE_OPTIONS"] ?? place.variables?.["NODE_OPTIONS"] ?? [];
+    place = { ...place, env: { ...place.env, NODE_OPTIONS: [outer, preloads].flat().join(" ") } };
+  }
+  return [...skipped, createStart(findFile(locate(name, place)), args, place)];
+}
+
+/** A file keeps its path, which may lead through a link. A folder that is not built yet means the `main` of its package. */
+function findFile(path: string): string {
+  if (isFile(path)) return path;
+  const { main } = isFolder(path) ? readPackage(path) : {};
+  return (
+    (/\.[cm]?[jt]s$/.test(path) ? undefined : findEntryFile(path)) ?? (main === undefined ? path : join(path, main))
+  );
+}
+
+function createStart(file: string, args: readonly string[], { folder, env = {}, envFiles = [] }: Place): Start {
+  return { type: "node", file, cwd: folder, args, env, envFiles };
+}
+
+function dropFlags(words: readonly string[]): readonly string[] {
+  const first = words.findIndex((word) => !word.startsWith("-"));
+  return first < 0 ? [] : words.slice(first);
+}

@@ -1,0 +1,61 @@
+// The place where a command runs, and the way from its paths to the files of the project.
+import { existsSync } from "node:fs";
+import { basename, join, posix, resolve } from "node:path";
+import { findEntryFile } from "../../../sim/node/loader/entry-file.ts";
+import { isFile } from "../files.ts";
+
+/** A file or folder of this machine that a container has at another path. */
+export interface Copy {
+  readonly source: string;
+  readonly target: string;
+  /** True if a file keeps its name below the target. */
+  readonly isIntoFolder?: boolean;
+}
+
+export interface Place {
+  readonly folder: string;
+  /** The same folder in a container. */
+  readonly workdir?: string | undefined;
+  /** Later ones cover earlier ones. */
+  readonly copies?: readonly Copy[];
+  /** The variables that the command starts with. */
+  readonly variables?: Readonly<Record<string, string>>;
+  /** The variables that the commands on the way have set. */
+  readonly env?: Readonly<Record<string, string>>;
+  readonly envFiles?: readonly string[];
+}
+
+const PATH = ["/usr/local/bin", "/usr/bin", "/bin"];
+
+/** The paths on this machine that a path of a container may be a copy of, the latest copy first. */
+export function listCopiedPaths(path: string, copies: readonly Copy[]): string[] {
+  return copies.toReversed().flatMap(({ source, target, isIntoFolder }) => {
+    if (isFile(source))
+      return path === (isIntoFolder === true ? posix.join(target, basename(source)) : target) ? source : [];
+    const inside = posix.relative(target, path);
+    return inside.startsWith("..") ? [] : join(source, inside);
+  });
+}
+
+/** The path on this machine for one that a command names. It may not exist yet, if a build writes it. */
+export function locate(path: string, { folder, workdir, copies = [] }: Place): string {
+  if (workdir === undefined) return resolve(folder, path);
+  const absolute = posix.resolve(workdir, path);
+  const usual = join(folder, posix.relative(workdir, absolute));
+  return (
+    [...listCopiedPaths(absolute, copies), usual].find((one) => existsSync(one) || findEntryFile(one) !== undefined) ??
+    usual
+  );
+}
+
+/** The file of the project that a command's first word means. */
+export function locateProgram(word: string, place: Place): string | undefined {
+  const onPath = word.includes("/")
+    ? []
+    : PATH.flatMap((folder) => listCopiedPaths(`${folder}/${word}`, place.copies ?? []));
+  return [...onPath, ...(/[/.]/.test(word) ? [locate(word, place)] : [])].find(isFile);
+}
+
+export function changeFolder(path: string, place: Place): Place {
+  return { ...place, folder: locate(path, place), workdir: place.workdir && posix.resolve(place.workdir, path) };
+}

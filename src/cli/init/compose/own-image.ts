@@ -1,0 +1,47 @@
+// Many Compose files name their application as a published image. That image is built from this repository.
+import { basename } from "node:path";
+import { readPackage } from "../files.ts";
+import type { Service } from "./compose-file.ts";
+
+/** Products that are often found beside an application. */
+const OTHER_PRODUCT =
+  /mysql|maria|mongo|mssql|cockroach|clickhouse|cassandra|neo4j|influx|memcache|elastic|search|kibana|solr|typesense|rabbit|kafka|zookeeper|nats|mosquitto|minio|localstack|azurite|mail(hog|pit|dev|catcher)|smtp|adminer|pgadmin|pgweb|commander|insight|grafana|prometheus|exporter|jaeger|otel|loki|keycloak|certbot|watchtower|backup|busybox|alpine|ubuntu|debian|flyway|liquibase|dbmate|temporal|vault|consul|etcd|selenium|ngrok|cloudflared|swagger|hasura|postgrest/;
+const ROLE = /^(app|api|web|server|backend|main)$/;
+
+/** The name of an image without its registry, owner and tag. */
+export function findProduct(image: string): string {
+  return image.replace(/@.*/, "").split("/").at(-1)?.split(":")[0] ?? "";
+}
+
+/**
+ * Chooses among the services with unknown images those that are the project itself.
+ *
+ * @param mayGuess  True if no other service runs the project. The only candidate then needs no name like the project's.
+ */
+export function findOwnServices(unknown: ReadonlyMap<string, Service>, project: string, mayGuess: boolean): string[] {
+  const toWords = (text: string): string[] =>
+    text
+      .toLowerCase()
+      .split(/[^a-z0-9]+/)
+      .filter((word) => word.length > 2 && !ROLE.test(word) && !/^(root|node|docker|service)$/.test(word));
+  const names = [readPackage(project).name ?? "", basename(project)].flatMap(toWords);
+  const withoutTag = ({ image = "" }: Service): string => image.replace(/@.*|:[^/]*$/, "");
+  const candidates = [...unknown].filter(([, service]) => !OTHER_PRODUCT.test(findProduct(withoutTag(service))));
+  const score = ([key, service]: readonly [string, Service]): number => {
+    const product = toWords(findProduct(withoutTag(service)));
+    const shared = product.filter((word) => names.includes(word)).length;
+    const isNamed = shared > 0 || (mayGuess && toWords(withoutTag(service)).some((word) => names.includes(word)));
+    if (!mayGuess) return isNamed && shared === product.length ? 1 : 0;
+    return (
+      (isNamed ? 8 : 0) +
+      (shared === product.length ? 4 : 0) +
+      (ROLE.test(key) ? 2 : 0) +
+      (service.ports || service.depends_on ? 1 : 0)
+    );
+  };
+  const [best] = candidates.filter((one) => score(one) > 0).sort((a, b) => score(b) - score(a));
+  // A worker has the image of its server.
+  return candidates
+    .filter(([, service]) => best !== undefined && withoutTag(service) === withoutTag(best[1]))
+    .map(([key]) => key);
+}

@@ -1,0 +1,74 @@
+// The files of a project, read so that a missing one is no error.
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { dirname, join, relative } from "node:path";
+import { decodeText } from "../../lab/scenario/decode-text.ts";
+
+type Texts = Readonly<Record<string, string | undefined>>;
+
+export interface PackageFile {
+  readonly name?: string;
+  readonly main?: string;
+  readonly bin?: string | Texts;
+  readonly scripts?: Texts;
+  readonly dependencies?: Texts;
+  readonly devDependencies?: Texts;
+  readonly workspaces?: readonly string[] | { readonly packages?: readonly string[] };
+  readonly prisma?: { readonly seed?: string; readonly schema?: string };
+}
+
+/** Names under which projects commit a model of their `.env`. */
+const EXAMPLE_ENV = /^\.?env[._-](example|sample|template|dist|defaults?)([._-].*)?$|^\.?(example|sample)\.env$/i;
+
+export function isFile(path: string): boolean {
+  return existsSync(path) && statSync(path).isFile();
+}
+
+export function isFolder(path: string): boolean {
+  return existsSync(path) && statSync(path).isDirectory();
+}
+
+/** The text of a file, with line feeds; `undefined` if there is no such file. */
+export function readText(path: string): string | undefined {
+  return isFile(path) ? decodeText(readFileSync(path), path, "CONFIG").replaceAll("\r\n", "\n") : undefined;
+}
+
+/** The package.json of a folder; empty if there is none that can be read. */
+export function readPackage(folder: string): PackageFile {
+  try {
+    return { ...(JSON.parse(readText(join(folder, "package.json")) ?? "{}") as PackageFile) };
+  } catch {
+    return {};
+  }
+}
+
+export function listDependencies(folder: string): string[] {
+  const { dependencies, devDependencies } = readPackage(folder);
+  return Object.keys({ ...dependencies, ...devDependencies });
+}
+
+/** A folder and all folders above it, the innermost first. */
+export function listAncestors(folder: string): string[] {
+  return dirname(folder) === folder ? [folder] : [folder, ...listAncestors(dirname(folder))];
+}
+
+/** The nearest folder at or above a path that has a package.json. */
+export function findPackageFolder(path: string): string | undefined {
+  return listAncestors(path).find((folder) => isFile(join(folder, "package.json")));
+}
+
+/** The `.env` of a folder, or else the example from which a developer would copy it. */
+export function findDotEnv(folder: string): string | undefined {
+  if (isFile(join(folder, ".env"))) return join(folder, ".env");
+  const examples = (isFolder(folder) ? readdirSync(folder) : [])
+    .filter((name) => EXAMPLE_ENV.test(name))
+    .sort((a, b) => a.length - b.length || (a < b ? -1 : 1))
+    .map((name) => join(folder, name))
+    .filter(isFile);
+  // Some projects have one for each database.
+  return examples.find((path) => /postgres/i.test(readText(path) ?? "")) ?? examples[0];
+}
+
+/** A path for messages and scenarios, with forward slashes. */
+export function formatPath(from: string, path: string): string {
+  return relative(from, path).replaceAll("\\", "/") || ".";
+}

@@ -1,0 +1,164 @@
+// Finds the stack of a project: in its Compose file, in its package.json, or in both.
+import { basename, join, resolve } from "node:path";
+import { ScenarioError } from "../../lab/scenario/problems.ts";
+import { findCompose, withOverride, type FoundCompose } from "./compose/find-compose.ts";
+import { draftFromCompose, type ComposeDraft, type PlacedService } from "./compose/from-compose.ts";
+import { createEnvironment, readLayer } from "./environment.ts";
+import { findDotEnv, formatPath, isFile, listDependencies } from "./files.ts";
+import { findMigrations, isMigration } from "./migrations.ts";
+import { createProcesses, findMain } from "./processes.ts";
+import {
+  DEFAULT_PORT,
+  findPortInCode,
+  findProjectStart,
+  findRouteInCode,
+  hasServerPackage,
+  listens,
+} from "./project.ts";
+import { findFreeName, toScenarioName, type Front, type NodeDraft, type StackDraft } from "./stack-draft.ts";
+import {
+  connectProcess,
+  createDefaultVariables,
+  createMissingStores,
+  findDatabase,
+  prepareDatabase,
+} from "./stores.ts";
+
+type Part = ComposeDraft["parts"][number];
+
+/** The stack, or else the reasons why there is none. */
+export type FoundStack = StackDraft | { readonly nodes?: undefined; readonly gaps: readonly string[] };
+
+/** Files that a developer keeps beside `.env`, and that override it. */
+const LOCAL_ENV_FILES = [".env.development", ".env.local", ".env.development.local"];
+
+const isService = (part: Part): part is PlacedService => "actions" in part;
+const toNode = (part: Part): NodeDraft => (isService(part) ? part.node : part);
+
+/**
+ * @param from  The Compose files that the user names.
+ * @throws {ScenarioError} `COMPOSE` for an invalid file, and if those lead to no service.
+ */
+export function findStack(folder: string, from: readonly string[]): FoundStack {
+  const project = resolve(folder);
+  const found: FoundCompose | undefined =
+    from.length === 0 ? findCompose(folder) : { paths: from.length > 1 ? from : from.flatMap(withOverride) };
+  const compose = found && draftFromCompose(found.paths, project);
+  const notes = [found?.note ?? [], compose?.notes ?? []].flat();
+  const gaps = [...(compose?.gaps ?? [])];
+  let { parts = [], front } = compose ?? {};
+  // Many Compose files hold only the stores, and the service runs beside them.
+  const isLocal = !parts.some(
+    (part) => isService(part) && findMain(part.actions) !== undefined && part.node.isSetUp !== true,
+  );
+  if (isLocal) {
+    const local = draftLocalService(project, parts.map(toNode));
+    gaps.push(...local.gaps);
+    if (local.parts.length === 0 && from.length === 0) return { gaps };
+    if (local.parts.length === 0) {
+      const message = ["No service runs a Node.js file.", ...gaps].join("\n  ");
+      const expected = "a service that is built from Node.js code, or a start script in package.json";
+      throw new ScenarioError({ code: "COMPOSE", file: from.join(", "), message, expected });
+    }
+    [parts, front] = [[...parts, ...local.parts], local.front];
+  }
+  const joined = joinParts(withMigrations(parts, front), project, isLocal);
+  const files = [compose?.dotEnv ?? [], joined.nodes.flatMap(({ envFile = [] }) => envFile)].flat();
+  for (const example of new Set(
+    files.filter((path) => basename(path) !== ".env" && path === findDotEnv(join(path, ".."))),
+  ))
+    notes.push(`${formatPath(project, example)} stands in for .env, which does not exist.`);
+  const own = isFile(join(project, "package.json")) ? "package.json" : "server.js";
+  const origin = [
+    ...(found?.paths ?? []).map((path) => formatPath(project, resolve(path))),
+    ...(isLocal ? [own] : []),
+  ].join(" and ");
+  return {
+    name: toScenarioName(compose?.name ?? basename(project)),
+    origin,
+    nodes: joined.nodes,
+    front,
+    notes,
+    gaps: [...gaps, ...joined.gaps],
+  };
+}
+
+/** The service that `npm start` runs, with the stores that it needs beside the given ones. */
+function draftLocalService(
+  project: string,
+  nodes: readonly NodeDraft[],
+): { parts: Part[]; front?: Front | undefined; gaps: string[] } {
+  const { actions, place, gap } = findProjectStart({ folder: project });
+  const gaps = gap === undefined ? [] : [gap];
+  const main = findMain(actions);
+  if (main === undefined) return { parts: [], gaps };
+  const folders = [...new Set([project, main.cwd])];
+  const defaults = folders
+    .flatMap((folder) =>
+      [findDotEnv(folder) ?? [], LOCAL_ENV_FILES.map((name) => join(folder, name)).filter(isFile)].flat(),
+    )
+    .map(readLayer);
+  const { variables } = createEnvironment([...defaults, ...main.envFiles.map(readLayer), { exact: main.env }]);
+  const stores = createMissingStores(nodes, folders.flatMap(listDependencies), variables);
+  const usual = createDefaultVariables([...nodes, ...stores], variables);
+  const given = Number(variables["PORT"]) || undefined;
+  const isServer = given !== undefined || listens(main.file) || folders.some(hasServerPackage);
+  const port = given ?? findPortInCode(main.file) ?? DEFAULT_PORT;
+  const layers = [{ exact: { ...(isServer && given === undefined && { PORT: `${port}` }), ...usual } }];
+  const name = findFreeName(["app", "service"], nodes);
+  const after = nodes.filter(({ isSetUp }) => isSetUp).map((node) => node.name);
+  return {
+    parts: [
+      ...stores,
+      {
+        node: { name, after, localhost: isServer ? { [port]: name } : {} },
+        actions,
+        place: { ...place, variables },
+        defaults,
+        layers,
+      },
+    ],
+    front: isServer ? { name, port, route: findRouteInCode(main.file) } : undefined,
+    gaps,
+  };
+}
+
+/** Lets the main service run the project's migrations first, unless some command does that already. */
+function withMigrations(parts: readonly Part[], front: Front | undefined): readonly Part[] {
+  const services = parts.filter(isService);
+  const service = services.find(({ node }) => node.name === front?.name) ?? services.at(-1);
+  const main = service && findMain(service.actions);
+  const db = findDatabase(parts.map(toNode), service?.place.variables ?? {});
+  if (!service || !main || !db || services.some(({ actions }) => actions.some(isMigration))) return parts;
+  const places = [{ ...service.place, folder: main.cwd, workdir: undefined }, service.place];
+  const search = { main: main.file, hasSchema: (db.init ?? []).length > 0 };
+  const found = places.map((place) => findMigrations({ ...place, env: main.env, envFiles: main.envFiles }, search));
+  const actions = [...(found.find((one) => one.length > 0) ?? []), ...service.actions];
+  return parts.map((part) => (part === service ? { ...service, actions } : part));
+}
+
+function joinParts(parts: readonly Part[], project: string, isLocal: boolean): { nodes: NodeDraft[]; gaps: string[] } {
+  const nodes: NodeDraft[] = [];
+  const gaps: string[] = [];
+  const prepared = new Map<string, NodeDraft>();
+  for (const part of parts) {
+    if (!isService(part)) {
+      nodes.push(part);
+      continue;
+    }
+    const own = createProcesses(part, { project, others: [...parts.map(toNode), ...nodes] });
+    nodes.push(...own.nodes);
+    gaps.push(...own.gaps.map((gap) => `${part.node.name}: ${gap}`));
+    const variables = own.nodes.at(-1)?.variables ?? part.place.variables ?? {};
+    const db = findDatabase(parts.map(toNode), variables);
+    if (db !== undefined) prepared.set(db.name, prepareDatabase(prepared.get(db.name) ?? db, variables, own.sql));
+    else if (own.sql.length > 0)
+      gaps.push(`${part.node.name}: its migrations are left out, because the stack has no PostgreSQL.`);
+  }
+  return {
+    nodes: nodes.map((node) =>
+      node.run === undefined ? (prepared.get(node.name) ?? node) : connectProcess(node, nodes, isLocal),
+    ),
+    gaps,
+  };
+}

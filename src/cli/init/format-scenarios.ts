@@ -1,0 +1,114 @@
+// Turns a draft into the data and the text of scenarios.
+import { isAbsolute } from "node:path";
+import { Document, isCollection, visit } from "yaml";
+import { findPackageFolder, formatPath } from "./files.ts";
+import { createBalancer, findFreeName, type Front, type NodeDraft, type StackDraft } from "./stack-draft.ts";
+
+/** Without a health check the path is a guess, so every answer of the service itself counts. */
+const ANY_ANSWER = [200, 204, 301, 302, 400, 401, 403, 404];
+
+/** The scenario files for a stack, by name: the stack without faults and, on request, a rolling deployment. */
+export function formatScenarios(stack: StackDraft, folder: string, withDeployment: boolean): Map<string, string> {
+  const { front } = stack;
+  const scenarios = [
+    createScenario(stack, folder),
+    ...(withDeployment && front ? [createDeployment(stack, front, folder)] : []),
+  ];
+  return new Map(scenarios.map((scenario) => [scenario.name, formatYaml(scenario, stack)]));
+}
+
+type Scenario = { readonly name: string } & Readonly<Record<string, unknown>>;
+
+/** The stack without faults, with paths that start at a folder. */
+export function createScenario({ name, nodes, front }: StackDraft, folder: string): Scenario {
+  const common = { name, about: "The services start and run without faults.", nodes: formatNodes(nodes, folder) };
+  if (front === undefined) return { ...common, checks: ["no-uncaught-exception"], duration: "20s" };
+  const balancer = nodes.find(({ program }) => program === "load-balancer");
+  const target = balancer === undefined ? `http://${front.name}:${front.port}` : `http://${balancer.name}`;
+  return {
+    ...common,
+    workload: [{ kind: "http", target, clients: 1, rounds: 1, mayEndEarly: true, steps: [createStep(front)] }],
+    checks: ["all"],
+  };
+}
+
+function createDeployment({ name, nodes }: StackDraft, front: Front, folder: string): Scenario {
+  const existing = nodes.find(({ program }) => program === "load-balancer");
+  const balancer = existing ?? createBalancer(findFreeName(["lb", "balancer"], nodes), front);
+  const doubled = nodes.map((node) =>
+    node.name === front.name ? { ...node, count: Math.max(2, node.count ?? 1) } : node,
+  );
+  const rolling = { nodes: [front.name], how: "stop", grace: front.grace, down: "1s", gap: "4s", at: ["2s", "3s"] };
+  return {
+    name: `${name}-deploy`,
+    about: `No request fails while ${front.name} is deployed. After SIGTERM it must serve on until the balancer notices.`,
+    nodes: formatNodes(existing === undefined ? [...doubled, balancer] : doubled, folder),
+    workload: [
+      {
+        kind: "http",
+        target: `http://${balancer.name}`,
+        clients: 2,
+        rate: "5/s",
+        until: "20s",
+        steps: [createStep(front)],
+      },
+    ],
+    faults: [{ kind: "rolling-restart", ...rolling }],
+    checks: ["all", { never: { request: "failed" } }],
+  };
+}
+
+function createStep({ health, route = "/" }: Front): object {
+  return health === undefined
+    ? { request: `GET ${route}`, expect: ANY_ANSWER }
+    : { request: `GET ${health}`, expect: "2xx" };
+}
+
+/** Leaves out the keys that have their default. Equal variables are one object, which YAML writes once. */
+function formatNodes(nodes: readonly NodeDraft[], folder: string): object[] {
+  const toPath = (path: string): string =>
+    isAbsolute(path) ? formatPath(folder, path).replace(/^(?!\.\.(\/|$))/, "./") : path;
+  const shared = new Map(nodes.map(({ env }) => [JSON.stringify(env), env]));
+  return nodes.map(({ name, program, run, args, cwd, count, aliases, after, ready, restart, localhost, ...node }) => {
+    const init = (node.init ?? []).map(toPath);
+    const all = {
+      ...{ name, program, run: run && toPath(run), args },
+      cwd:
+        cwd === undefined || (cwd === findPackageFolder(run ?? "") && run?.includes("node_modules") !== true)
+          ? undefined
+          : toPath(cwd),
+      count: count === 1 ? undefined : count,
+      ...{ aliases, after, ready, restart, localhost },
+      envFile: node.envFile?.map(toPath),
+      env: shared.get(JSON.stringify(node.env)),
+      config: withoutEmpty({ ...node.config, init: init.length > 1 ? init : init[0] }),
+    };
+    return withoutEmpty(all);
+  });
+}
+
+function withoutEmpty(values: object): object {
+  const isEmpty = (value: unknown): boolean =>
+    value === undefined || (typeof value === "object" && Object.keys(value ?? {}).length === 0);
+  return Object.fromEntries(Object.entries(values).filter(([, value]) => !isEmpty(value)));
+}
+
+function formatYaml(scenario: Scenario, { origin, notes, gaps }: StackDraft): string {
+  // A copy shares no object but the variables.
+  const copy = JSON.parse(JSON.stringify(scenario)) as { nodes: { env?: unknown }[] };
+  (scenario["nodes"] as typeof copy.nodes).forEach(({ env }, i) => env && Object.assign(copy.nodes[i] ?? {}, { env }));
+  const document = new Document(copy, { anchorPrefix: "env" });
+  visit(document, {
+    Pair(_, { key, value }, path) {
+      if (String(key) === "expect" && isCollection(value)) value.flow = true;
+      // Document, scenario, its pair, the list, and the entry.
+      if (path.length === 5 && isCollection(value) && String(key) !== "env" && String(key) !== "steps")
+        value.flow = true;
+    },
+  });
+  const comments = [`Written by faultline init from ${origin}.`, ...notes, ...gaps].map(
+    (line) => `# ${line.replace(/\s+/g, " ")}\n`,
+  );
+  const body = document.toString({ lineWidth: 0, flowCollectionPadding: false });
+  return `# yaml-language-server: $schema=../node_modules/faultline/schema/scenario.json\n${comments.join("")}${body}`;
+}

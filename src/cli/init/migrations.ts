@@ -1,0 +1,91 @@
+// Finds the migrations and seeds of a project whose start command does not run them.
+import { readdirSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { globSync } from "tinyglobby";
+import { followCommand, type Action } from "./commands/follow.ts";
+import type { Place } from "./commands/place.ts";
+import { findDrizzleMigrations, findPrismaMigrations, findPrismaSeed } from "./commands/tools.ts";
+import { isFolder, listDependencies, readPackage, readText } from "./files.ts";
+import { findRole } from "./processes.ts";
+
+const MIGRATE =
+  /^((db|database|knex|typeorm|sequelize|prisma|drizzle)[:_-])?migrat(e|ions?)([:_-](run|latest|up|deploy|apply|prod))?$/;
+const SEED = /^((db|database|knex|typeorm|sequelize|prisma|drizzle)[:_-])?seeds?([:_-](run|all))?$/;
+const SQL_FOLDERS = "{,db/,sql/,database/,src/,src/db/}";
+
+export function isMigration(action: Action): boolean {
+  return action.type === "sql" || (action.type === "node" && findRole(action) !== undefined);
+}
+
+export interface MigrationSearch {
+  /** The file of the service. */
+  readonly main: string;
+  /** True if the database has init scripts of its own. */
+  readonly hasSchema: boolean;
+}
+
+/** The actions that a developer would run once before the first start. */
+export function findMigrations(place: Place, { main, hasSchema }: MigrationSearch): Action[] {
+  const { folder } = place;
+  // A script with the name of its tool is a way to call that tool, and no migration.
+  const scripts = Object.entries(readPackage(folder).scripts ?? {}).flatMap(([name, line]) =>
+    line?.startsWith(`${name} -`) === true || line === name ? [] : name,
+  );
+  const packages = listDependencies(folder);
+  const run = (...words: string[]): Action[] => followCommand(words, place);
+  const runScript = (pattern: RegExp): Action[][] =>
+    scripts.filter((name) => pattern.test(name)).map((name) => run("npm", "run", name));
+  const has = (pattern: RegExp): boolean => isFolder(folder) && readdirSync(folder).some((name) => pattern.test(name));
+  const hasKnex = packages.includes("knex") && has(/^knexfile\./);
+  const hasSequelize = packages.includes("sequelize-cli") && has(/^(\.sequelizerc|migrations)$/);
+  const toSql = (path: string | undefined): Action[] => (path === undefined ? [] : [{ type: "sql", path }]);
+  // SQL must not be applied twice, while a tool notes what it has applied.
+  const code = readText(main) ?? "";
+  const sql = /migrat|\.sql\b/i.test(code)
+    ? []
+    : [
+        toSql(findPrismaMigrations(folder)),
+        toSql(packages.includes("drizzle-orm") ? findDrizzleMigrations(folder) : undefined),
+        toSql(
+          hasSchema ? undefined : (findSql(folder, "{*schema,init}.sql") ?? [join(folder, "migrations")].find(hasSql)),
+        ),
+      ];
+  const migrations = chooseFirst([
+    ...runScript(MIGRATE),
+    hasKnex ? run("knex", "migrate:latest") : [],
+    hasSequelize ? run("sequelize", "db:migrate") : [],
+    ...sql,
+  ]);
+  const seeds = chooseFirst([
+    ...runScript(SEED),
+    findPrismaSeed(folder) === undefined ? [] : run("prisma", "db", "seed"),
+    hasKnex && has(/^seeds$/) ? run("knex", "seed:run") : [],
+    hasSequelize && has(/^seeders$/) ? run("sequelize", "db:seed:all") : [],
+    toSql(hasSchema ? undefined : findSql(folder, "*seed{,s}.sql")),
+  ]);
+  // Seeds need their tables, which a service that migrates itself creates too late.
+  return migrations.length === 0 && !seeds.some(createsTables) ? [] : [...migrations, ...seeds];
+}
+
+function findSql(folder: string, pattern: string): string | undefined {
+  return globSync(SQL_FOLDERS + pattern, { cwd: folder, absolute: true }).sort((a, b) => a.length - b.length)[0];
+}
+
+function hasSql(path: string): boolean {
+  return isFolder(path) && readdirSync(path).some((name) => name.endsWith(".sql"));
+}
+
+/** Small projects keep their schema in the script that seeds it, or in a file beside that. */
+function createsTables(action: Action): boolean {
+  const folder = action.type === "node" ? dirname(action.file) : "";
+  return (
+    isFolder(folder) &&
+    readdirSync(folder).some((name) => /seed/i.test(name) && /CREATE TABLE/i.test(readText(join(folder, name)) ?? ""))
+  );
+}
+
+/** The first way that can be simulated whole, or else the first one at all. */
+function chooseFirst(ways: readonly Action[][]): Action[] {
+  const found = ways.filter((actions) => actions.length > 0);
+  return found.find((actions) => actions.every(({ type }) => type !== "skipped")) ?? found[0] ?? [];
+}

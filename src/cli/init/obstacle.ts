@@ -1,0 +1,109 @@
+// Names the first thing that stopped a stack, from the result of its run and from what its programs printed.
+import { stripVTControlCharacters } from "node:util";
+import { placeOf, programFrames } from "../../lab/run/stack-frames.ts";
+import type { RunResult } from "../../trace/result.ts";
+import type { StackDraft } from "./stack-draft.ts";
+
+export interface Observed {
+  readonly result: RunResult;
+  /** The ports that each node listened on. */
+  readonly ports: ReadonlyMap<string, readonly number[]>;
+  /** The last output of each node. */
+  readonly lines: ReadonlyMap<string, readonly string[]>;
+  readonly exits: ReadonlyMap<string, number>;
+  /** The answer to the first request; 0 for none. */
+  readonly status: number | undefined;
+}
+
+export interface Obstacle {
+  readonly kind: "install" | "build" | "other";
+  readonly text: string;
+  /** The change that removes it. */
+  readonly advice?: string;
+  /** The package to install. */
+  readonly folder?: string;
+}
+
+const ERROR_LINE = /error|fail|invalid|missing|required|cannot|could not|unable|not (found|set|defined)|E[A-Z]{5,}/i;
+const VARIABLE = /(?<![\w-])(?!ERR_|MODULE_)[A-Z][A-Z\d]*(?:_[A-Z\d]+)+\b/g;
+const LINES_SHOWN = 4;
+const CALLERS_SHOWN = 3;
+
+/** @returns `undefined` if the stack works. */
+export function findObstacle(
+  stack: StackDraft,
+  observed: Observed,
+  mask: (text: string) => string,
+): Obstacle | undefined {
+  const { result, exits, lines, ports } = observed;
+  if (result.outcome === "holds") return undefined;
+  if (result.error !== undefined) return { kind: "other", text: mask(describeAbort(result.error)) };
+  const [thrown] = result.errors ?? [];
+  const silent = result.nodes.find(
+    ({ id, role }) => role === "node" && !ports.has(id) && exits.get(id) !== 0 && lines.has(id),
+  );
+  const failed = [...exits].find(([, code]) => code !== 0);
+  const id = thrown?.node ?? failed?.[0] ?? silent?.id ?? stack.front?.name ?? "";
+  const printed = (lines.get(id) ?? [])
+    .map((line) => stripVTControlCharacters(line).trim())
+    .filter((line) => /\w/.test(line) && !/^at |Warning: /.test(line));
+  const telling = printed.filter((line) => ERROR_LINE.test(line) || line.search(VARIABLE) >= 0);
+  const quoted =
+    thrown === undefined
+      ? [...new Set(telling.length > 0 ? telling : printed)].slice(-LINES_SHOWN)
+      : thrown.message.split("\n").slice(0, LINES_SHOWN);
+  const summary = summarize(id, observed);
+  const text = mask([summary, ...quoted.map((line) => `    ${line.slice(0, 200)}`)].join("\n"));
+  const node = stack.nodes.find(({ name }) => name === id || name === id.replace(/\d+$/, ""));
+  return { text, ...diagnose(quoted.join("\n"), node?.name ?? id, node?.variables ?? {}) };
+}
+
+function summarize(id: string, { result, exits, ports, status = 0 }: Observed): string {
+  const [thrown] = result.errors ?? [];
+  const code = exits.get(id);
+  if (thrown !== undefined) return `${id} throws${thrown.place === undefined ? "" : ` at ${thrown.place}`}:`;
+  if (code !== undefined) return `${id} exits with code ${code}${code === 0 ? ", without an answer" : ""}:`;
+  if (status > 0) return `${id} answers its first request with ${status}:`;
+  if (!ports.has(id)) return `${id} neither listens on a port nor ends:`;
+  const failed = result.verdicts.find(({ verdict }) => verdict === "violated" || verdict === "inconclusive");
+  return failed?.violation?.message ?? result.unproven?.[0] ?? failed?.reason ?? "The run is not decided.";
+}
+
+/** A refused call, with the packages and the line that made it. */
+function describeAbort({ code, message, node, facts }: NonNullable<RunResult["error"]>): string {
+  if (code !== "ESCAPE") return message;
+  const [api = "", stack = ""] = [facts["api"], facts["stack"]].map(String);
+  const packages = stack
+    .split("\n")
+    .flatMap((frame) => /.*node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)/.exec(frame)?.[1] ?? []);
+  const callers = [...new Set(packages)].filter((name) => name !== "faultline" && !api.includes(`add-on ${name}`));
+  const own = placeOf(programFrames(stack).filter((frame) => !frame.includes("node_modules")));
+  const chain = [...callers.slice(0, CALLERS_SHOWN), ...(own === undefined ? [] : [own])];
+  return `${node} uses ${api}, which is not simulated.${chain.length === 0 ? "" : ` It is called by ${chain.join(", from ")}.`}`;
+}
+
+function diagnose(text: string, node: string, variables: Readonly<Record<string, string>>): Omit<Obstacle, "text"> {
+  const missing = /Cannot find (?:module|package) ['"]([^'"]+)/.exec(text)?.[1];
+  if (missing !== undefined)
+    return { kind: /^[./]/.test(missing) && !missing.includes("node_modules") ? "build" : "install" };
+  if (/ENOENT.*[\\/](dist|build|out|\.next)[\\/]/.test(text)) return { kind: "build" };
+  if (/relation .* does not exist/.test(text))
+    return {
+      kind: "other",
+      advice: "create the tables: name your SQL files in config.init of the database, or run your migrations as a node",
+    };
+  const port = /ECONNREFUSED (?:127\.0\.0\.1|::1):(\d+)/.exec(text)?.[1];
+  if (port !== undefined)
+    return {
+      kind: "other",
+      advice: `add a node for port ${port}, and lead ${node} to it with localhost: { ${port}: NODE }`,
+    };
+  const host = /ENOTFOUND (\S+)/.exec(text)?.[1];
+  if (host !== undefined) return { kind: "other", advice: `add a node with aliases: [${host}], such as an http-stub` };
+  const names = [...new Set(text.match(VARIABLE))];
+  const unset = names.filter((name) => !variables[name]);
+  const wanted = unset.length > 0 ? unset : names;
+  return wanted.length === 0
+    ? { kind: "other" }
+    : { kind: "other", advice: `set ${wanted.join(", ")} under env of ${node}` };
+}

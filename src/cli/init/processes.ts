@@ -1,0 +1,79 @@
+// The nodes for what a service's command does: the service itself, and the migrations and workers before it.
+import { basename, dirname } from "node:path";
+import { findEntryFile } from "../../sim/node/loader/entry-file.ts";
+import type { Action, Start } from "./commands/follow.ts";
+import { redact } from "./compose/variables.ts";
+import { createEnvironment, readLayer, type Layer } from "./environment.ts";
+import { formatPath } from "./files.ts";
+import { findFreeName, toScenarioName, type NodeDraft } from "./stack-draft.ts";
+
+/** A service that runs code of the project. */
+export interface ServiceDraft {
+  /** Its name, and its place in the stack. */
+  readonly node: NodeDraft;
+  /** Its commands, in order. Unless they only apply SQL, the last one is the service itself. */
+  readonly actions: readonly Action[];
+  /** Variables that the program reads from files, which all others override. */
+  readonly defaults: readonly Layer[];
+  readonly layers: readonly Layer[];
+}
+
+export interface Processes {
+  readonly nodes: readonly NodeDraft[];
+  /** Files and folders that its tools apply to the database. */
+  readonly sql: readonly string[];
+  readonly gaps: readonly string[];
+}
+
+export interface ProcessContext {
+  readonly project: string;
+  /** The nodes so far. A migration that is among them is not added again. */
+  readonly others: readonly NodeDraft[];
+}
+
+/** The file that the commands end with. */
+export function findMain(actions: readonly Action[]): Start | undefined {
+  const last = actions.at(-1);
+  return last?.type === "node" ? last : undefined;
+}
+
+export function findRole({ file, args }: Pick<Start, "file" | "args">): "seed" | "migrate" | undefined {
+  const text = [basename(dirname(file)), basename(file), ...args].join(" ");
+  return /seed/i.test(text) ? "seed" : /migrat/i.test(text) ? "migrate" : undefined;
+}
+
+export function createProcesses({ node, actions, defaults, layers }: ServiceDraft, context: ProcessContext): Processes {
+  const nodes: NodeDraft[] = [];
+  const gaps = new Set<string>();
+  let after = node.after ?? [];
+  for (const action of actions) {
+    if (action.type === "skipped") gaps.add(`${action.text} does not run before it.`);
+    if (action.type !== "node") continue;
+    const files = action.envFiles.map(readLayer);
+    const { replaced, ...environment } = createEnvironment([...defaults, ...files, ...layers, { exact: action.env }]);
+    const process = { run: action.file, args: maskArguments(action.args), cwd: action.cwd, ...environment };
+    if (findEntryFile(action.file) === undefined && !action.file.includes("node_modules"))
+      gaps.add(`${formatPath(context.project, action.file)} does not exist; build the project first.`);
+    if (replaced.length > 0)
+      gaps.add(`the secret in ${replaced.join(", ")} is not copied; put it into an envFile if the value matters.`);
+    if (action === actions.at(-1)) {
+      nodes.push({ ...node, ...process, after });
+      continue;
+    }
+    const role = findRole(action) ?? toScenarioName(basename(action.file).replace(/\.\w+$/, ""));
+    const name = findFreeName([role, `${node.name}-${role}`], [...context.others, node, ...nodes]);
+    const isSame = (other: NodeDraft): boolean =>
+      other.isSetUp === true && other.run === process.run && String(other.args) === String(process.args);
+    const earlier = context.others.find(isSame);
+    if (earlier === undefined) nodes.push({ name, ...process, after, isSetUp: action.isBackground !== true });
+    if (action.isBackground !== true) after = [earlier?.name ?? name];
+  }
+  return { nodes, sql: actions.flatMap((action) => (action.type === "sql" ? action.path : [])), gaps: [...gaps] };
+}
+
+function maskArguments(args: readonly string[]): string[] {
+  return args.map((arg, i) => {
+    const flag = args[i - 1];
+    return redact(flag?.startsWith("-") === true && !flag.includes("=") ? flag.replaceAll("-", "_") : "", arg);
+  });
+}

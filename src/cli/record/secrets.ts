@@ -1,0 +1,193 @@
+// Keeps real secrets out of recorded steps. A value that stands in the project's code is test data, and stays.
+import { spawnSync } from "node:child_process";
+import { createHmac } from "node:crypto";
+import { readFileSync, statSync } from "node:fs";
+import { unescape } from "node:querystring";
+import { globSync } from "tinyglobby";
+import { isSecretName } from "../../trace/secrets/masks.ts";
+import { findVariableSecrets } from "../../trace/secrets/variables.ts";
+import { findToken, splitPair } from "./parse-request.ts";
+import { mapTexts, type Keys } from "./recorded-step.ts";
+import { mapLiterals } from "./statements.ts";
+
+const JWT = /\beyJ[\w-]+\.[\w-]+\.[\w-]+/g;
+/** Keys of well-known providers, which are secrets wherever they stand. */
+const PROVIDER_KEY =
+  /\b(?:[sr]k_live_|sk-|whsec_|gh[opsur]_|github_pat_|glpat-|xox[a-z]-|AKIA|AIza|SG\.)(?=[\w.-]*\d)[\w.-]{16,}/g;
+const OTHER_NAME =
+  /^(x-)?(auth|key|pwd|pin|otp|sig|signature|session(-?id)?|jwt)$|(access|private|client)[_-]?key$|-(auth|key|session)$/i;
+const PASSWORD_HASH = /^\$(2[abxy]|argon2\w*|scrypt|pbkdf2[\w-]*)\$/;
+const CODE_FILE = /\.([cm]?[jt]sx?|sql)$|(^|\/)(tests?|__tests__|fixtures|seeds?)\/.*\.json$/;
+const PRIVATE_FILE = /node_modules\/|secret|credential|\.local\./i;
+const FILE_MAX = 512 * 1_024;
+
+/** A short secret or a plain word occurs by chance, so it is replaced only where it is a whole value. */
+const isDistinct = (secret: string): boolean => secret.length >= 8 && !/^[a-z]{8,15}$/.test(secret);
+
+export interface SecretSources {
+  /** The variables of the shell, of the project's env files and of its Compose file. */
+  readonly variables: readonly (readonly [name: string, value: string])[];
+  /** Names of the variables that the stack's processes have. */
+  readonly stackNames: ReadonlySet<string>;
+  readonly readCode: () => string;
+}
+
+export class SecretFilter {
+  /** New values for the variables of the stack, so that the service accepts the replacements. */
+  readonly env = new Map<string, string>();
+  /** The places whose values were replaced. */
+  readonly places = new Set<string>();
+  readonly #sources: SecretSources;
+  /** Names of the variables that hold each secret. */
+  readonly #inVariables = new Map<string, string[]>();
+  readonly #replacements = new Map<string, string>();
+  #code: string | undefined;
+  #keysInCode: string[] | undefined;
+  /** True if the tests insert accounts with the hashes of their passwords, which then open nothing else. */
+  #hasOwnAccounts = false;
+
+  constructor(sources: SecretSources) {
+    this.#sources = sources;
+    for (const [name, value] of sources.variables)
+      for (const secret of findVariableSecrets(name, value).filter(({ length }) => length > 3))
+        this.#inVariables.set(secret, [...(this.#inVariables.get(secret) ?? []), ...(secret === value ? [name] : [])]);
+  }
+
+  protect(steps: readonly Keys[]): Keys[] {
+    const change = (keys: Keys, work: (text: string, key: string) => string): Keys => {
+      const { keep: _keep, user: _user, ...sent } = keys;
+      return { ...keys, ...(mapTexts(sent, (text, key) => this.#inParts(text, key, work)) as Keys) };
+    };
+    this.#hasOwnAccounts ||= steps.some(
+      ({ sql }) => typeof sql === "string" && sql.split("'").some((text) => PASSWORD_HASH.test(text)),
+    );
+    // A secret that one step shows by its name is replaced in all others too.
+    for (const keys of steps) change(keys, (text, key) => (this.#learn(text, key), text));
+    return steps.map((keys) => change(keys, (text) => this.#replace(text)));
+  }
+
+  /** Applies some work to each value in a text that has a syntax of its own. */
+  #inParts(text: string, key: string, work: (text: string, key: string) => string): string {
+    const inPair = (pair: string, usual?: string): string => {
+      const [name, value] = splitPair(pair);
+      const changed = work(unescape(value), usual ?? name);
+      return changed === unescape(value) ? pair : `${name}=${encodeURIComponent(changed)}`;
+    };
+    if (key === "key" && findToken(text)?.token === text) return this.#findKey(text);
+    if (key === "sql")
+      return mapLiterals(text, (value, column) => [work(value, column)].find((changed) => changed !== value));
+    if (key === "request")
+      return text.replace(/(?<=[?&])[^&]*|(?<=\/)[^/?]+/g, (part) =>
+        part.includes("=") ? inPair(part) : work(part, ""),
+      );
+    if (key === "cookie")
+      return text
+        .split("; ")
+        .map((pair) => inPair(pair, "cookie"))
+        .join("; ");
+    if (key === "body" || key === "query")
+      return work(
+        text.replace(
+          /(\w+)("?\s*[:=>]\s*"?)([^"<&\s,)]+)/g,
+          (_, name: string, sign: string, value: string) => name + sign + work(value, name),
+        ),
+        "",
+      );
+    const [, scheme, credentials] = (/authorization$/.test(key) && /^(\w+) (\S+)$/.exec(text)) || [];
+    if (scheme === undefined || credentials === undefined) return work(text, key);
+    if (!/^basic$/i.test(scheme) || credentials.includes("{")) return `${scheme} ${work(credentials, key)}`;
+    const [user = "", password = ""] = Buffer.from(credentials, "base64").toString().split(/:(.*)/s);
+    return `${scheme} ${Buffer.from(`${work(user, password === "" ? key : "")}:${work(password, key)}`).toString("base64")}`;
+  }
+
+  #learn(text: string, key: string): void {
+    const isSecret = isSecretName(key) || OTHER_NAME.test(key);
+    for (const [secret] of [...text.matchAll(JWT), ...text.matchAll(PROVIDER_KEY)]) this.#add(secret, key);
+    for (const [secret, names] of this.#inVariables)
+      if (isDistinct(secret) ? text.includes(secret) : text === secret && isSecret)
+        if (names.some((name) => this.#sources.stackNames.has(name)) || !this.#isInCode(secret)) this.#add(secret, key);
+    const isOwn = PASSWORD_HASH.test(text) || (this.#hasOwnAccounts && /passw/i.test(key));
+    const isNamed = isSecret && text !== "" && !/^\{\w+\}$/.test(text) && !isOwn;
+    if (isNamed && !this.#replacements.has(text) && !this.#isInCode(text)) this.#add(text, key);
+  }
+
+  /** The replacement passes the usual rules for a password. */
+  #add(secret: string, place: string): string {
+    const replacement =
+      this.#replacements.get(secret) ??
+      `Not-a-secret-${this.#replacements.size + 1}`.padEnd(secret.length < 32 ? 0 : Math.min(64, secret.length), "x");
+    this.#replacements.set(secret, replacement);
+    const names = this.#inVariables.get(secret) ?? [];
+    for (const name of names) if (this.#sources.stackNames.has(name)) this.env.set(name, replacement);
+    this.places.add(names[0] ?? (place || "a path"));
+    return replacement;
+  }
+
+  #replace(text: string): string {
+    const whole = this.#replacements.get(text);
+    if (whole !== undefined) return whole;
+    const parts = [...this.#replacements]
+      .filter(([secret]) => isDistinct(secret))
+      .sort((a, b) => b[0].length - a[0].length);
+    return parts.reduce((left, [secret, replacement]) => left.replaceAll(secret, () => replacement), text);
+  }
+
+  /** The key with which a test signed a token, or the one that the simulated service gets in its place. */
+  #findKey(token: string): string {
+    const [content = "", signature] = token.split(/\.(?=[^.]*$)/);
+    const fits = (key: string): boolean => createHmac("sha256", key).update(content).digest("base64url") === signature;
+    const key = [...this.#inVariables.keys()].find(fits);
+    if (key !== undefined) {
+      const replacement = this.#add(key, "");
+      // The service needs the key, even if only the tests' own variables name it.
+      for (const name of this.#inVariables.get(key) ?? []) this.env.set(name, replacement);
+      return replacement;
+    }
+    this.#keysInCode ??= this.#readCode()
+      .split("\n")
+      .filter((line) => /secret|key|sign/i.test(line))
+      .flatMap((line) => line.split(/["'`]/).filter((_, i) => i % 2 === 1));
+    const literal = this.#keysInCode.find(fits);
+    if (literal === undefined) this.places.add("the unknown key of a JSON Web Token");
+    // The example of a `.env` may give the service another key than the default that the tests used.
+    else for (const name of this.#sources.stackNames) if (this.#isDefaultOf(name, literal)) this.env.set(name, literal);
+    return literal ?? "Not-a-secret";
+  }
+
+  #isDefaultOf(name: string, literal: string): boolean {
+    return ["||", "??"].some((sign) =>
+      ['"', "'"].some((quote) => this.#readCode().includes(`${name} ${sign} ${quote}${literal}${quote}`)),
+    );
+  }
+
+  #isInCode(text: string): boolean {
+    return ['"', "'", "`", " "].some((before) =>
+      ['"', "'", "`"].some((after) => this.#readCode().includes(before + text + after)),
+    );
+  }
+
+  #readCode(): string {
+    return (this.#code ??= this.#sources.readCode());
+  }
+}
+
+/** The code of the project in the working directory, without what git ignores. */
+export function readProjectCode(): string {
+  const listed = spawnSync("git", ["ls-files", "-z", "--cached", "--others", "--exclude-standard"], {
+    encoding: "utf8",
+    maxBuffer: 1 << 28,
+  });
+  const paths =
+    listed.status === 0 && listed.stdout !== ""
+      ? listed.stdout.split("\0")
+      : globSync("**/*", { ignore: ["**/node_modules/**"] });
+  return paths
+    .filter(
+      (path) =>
+        CODE_FILE.test(path) &&
+        !PRIVATE_FILE.test(path) &&
+        (statSync(path, { throwIfNoEntry: false })?.size ?? Infinity) < FILE_MAX,
+    )
+    .map((path) => readFileSync(path, "utf8"))
+    .join("\n");
+}

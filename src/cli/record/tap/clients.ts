@@ -1,0 +1,119 @@
+// Records the requests that tests send with `fetch` or `node:http`, on which supertest, axios and got are built.
+import http, { type ClientRequest, type IncomingMessage } from "node:http";
+import { brotliDecompressSync, unzipSync } from "node:zlib";
+import { BODY_MAX } from "../events.ts";
+import { beforeCall, Body, handling, log, now, toHeaders } from "./log.ts";
+
+/** The text of an answer's bytes; empty if they cannot be read. */
+export function decodeAnswer(bytes: Buffer | undefined, encoding: unknown): string {
+  const options = { maxOutputLength: BODY_MAX };
+  try {
+    if (bytes === undefined || encoding === undefined || encoding === "identity") return bytes?.toString() ?? "";
+    return (encoding === "br" ? brotliDecompressSync : unzipSync)(bytes, options).toString();
+  } catch {
+    return "";
+  }
+}
+
+export const isInHandler = (): boolean => handling.getStore()?.isAnswered === false;
+
+export function tapHttpClient(): void {
+  const bodies = new WeakMap<ClientRequest, Body>();
+  const note = (request: ClientRequest, chunk: unknown, encoding: unknown): void => {
+    if (!bodies.has(request)) {
+      const body = new Body();
+      bodies.set(request, body);
+      // The socket of Docker is no service.
+      if (!isInHandler() && Reflect.get(request, "socketPath") === undefined) watchRequest(request, body);
+    }
+    if (!request.writableEnded) bodies.get(request)?.add(chunk, encoding);
+  };
+  for (const name of ["write", "end"]) beforeCall(http.ClientRequest.prototype, name, note);
+}
+
+function watchRequest(request: ClientRequest, body: Body): void {
+  const start = now();
+  // A listener would keep Node.js from discarding a response that the caller ignores.
+  beforeCall(request, "emit", (_, name, given) => {
+    if (name !== "response") return;
+    const response = given as IncomingMessage;
+    const answer = new Body();
+    let isLogged = false;
+    const finish = (): void => {
+      if (isLogged) return;
+      isLogged = true;
+      const { method, protocol, host, path } = request;
+      const port = response.socket.remotePort ?? "";
+      log({
+        ...{ type: "exchange", start, end: now(), method },
+        url: `${protocol}//${host.includes(":") ? `[${host}]` : host}:${port}${path}`,
+        headers: toHeaders(request.getHeaders()),
+        body: body.bytes?.toString("latin1"),
+        status: response.statusCode ?? 0,
+        answerHeaders: toHeaders(response.headers),
+        cookies: response.headers["set-cookie"] ?? [],
+        answer: decodeAnswer(answer.bytes, response.headers["content-encoding"]),
+      });
+    };
+    beforeCall(response, "push", (_self, chunk) => (chunk === null ? finish() : answer.add(chunk)));
+    // A client destroys the response of a redirect without reading it.
+    beforeCall(response, "destroy", () => (response.statusCode ?? 0) >= 300 && finish());
+  });
+}
+
+export function tapFetch(): void {
+  const { fetch: original, Request: RealRequest } = globalThis;
+  globalThis.fetch = async function fetch(input, init) {
+    if (isInHandler()) return original(input, init);
+    const start = now();
+    const request = new RealRequest(input, init);
+    const body = readBody(request.clone());
+    // The dispatcher and the signal stay with the caller's own options.
+    const response = await original(request, {
+      ...init,
+      body: undefined,
+      headers: undefined,
+    } as unknown as RequestInit);
+    // A stream of events never ends.
+    if (response.headers.get("content-type")?.includes("event-stream") === true) return response;
+    const [sent, answer] = await Promise.all([body, readBody(response.clone())]);
+    log({
+      ...{ type: "exchange", start, end: now(), method: request.method, url: request.url },
+      headers: toHeaders(Object.fromEntries(request.headers)),
+      body: sent?.toString("latin1"),
+      status: response.status,
+      answerHeaders: toHeaders(Object.fromEntries(response.headers)),
+      cookies: response.headers.getSetCookie(),
+      answer: answer?.toString() ?? "",
+    });
+    return response;
+  };
+}
+
+/** Time after which a body that is still arriving counts as a stream, which its test must be able to read. */
+const STREAM_MS = 1_000;
+const { setTimeout: realSetTimeout, clearTimeout: realClearTimeout } = globalThis;
+
+async function readBody({ body: stream }: Request | Response): Promise<Buffer | undefined> {
+  const body = new Body();
+  const reader = stream?.getReader();
+  if (reader === undefined) return body.bytes;
+  let timer: NodeJS.Timeout | undefined;
+  const late = new Promise<undefined>((resolve) => (timer = realSetTimeout(resolve, STREAM_MS, undefined)));
+  try {
+    for (
+      let part = await Promise.race([reader.read(), late]);
+      part !== undefined;
+      part = await Promise.race([reader.read(), late])
+    ) {
+      if (part.done) return body.bytes;
+      body.add(part.value);
+    }
+    reader.cancel().catch(() => undefined);
+  } catch {
+    // The caller receives the same error from its own copy.
+  } finally {
+    realClearTimeout(timer);
+  }
+  return undefined;
+}

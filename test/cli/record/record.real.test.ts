@@ -1,0 +1,170 @@
+// `faultline record` on real processes: each kind of client, both drivers of PostgreSQL, and a file from a browser.
+import { readFileSync, symlinkSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { parse } from "yaml";
+import { startServer } from "../../differential/postgres-server.ts";
+import { faultlineInProcess } from "../../e2e/in-process.ts";
+import { testFolder } from "../../e2e/run-cli.ts";
+import { writeFiles, type Files } from "../init/run-init.ts";
+
+const root = testFolder().path;
+let postgres: Awaited<ReturnType<typeof startServer>>;
+beforeAll(async () => {
+  postgres = await startServer({}, false);
+  await postgres.run([join(postgres.bin, "psql"), "-c", SCHEMA]);
+});
+afterAll(() => postgres.stop());
+
+const SCHEMA = "CREATE TABLE items (id serial PRIMARY KEY, name text, data bytea, stock int)";
+const APP = `import fastify from "fastify";
+import pg from "pg";
+export const db = new pg.Pool({ connectionString: process.env.DATABASE_URL });
+export const app = fastify();
+app.addContentTypeParser("*", { parseAs: "buffer" }, (_, body, done) => done(null, body));
+app.post("/login", async (_, reply) => reply.header("set-cookie", "sid=" + crypto.randomUUID()).send({}));
+app.post("/items", async ({ body, headers }, reply) => {
+  if (headers.cookie === undefined) return reply.code(401).send();
+  return reply.code(201).send((await db.query("INSERT INTO items (name, stock) VALUES ($1, 1) RETURNING id", [body.name])).rows[0]);
+});
+app.post("/items/:id/buy", async ({ params }) => (await db.query("UPDATE items SET stock = stock - 1 WHERE id = $1", [params.id]), {}));
+app.post("/refill", async ({ body }) => (await db.query("UPDATE items SET stock = 9 WHERE id = $1", [body.which]), {}));
+app.post("/upload", async ({ body }) => ({ length: body.length }));
+app.get("/admin", async ({ headers }, reply) => reply.code(headers["x-api-key"] === process.env.API_KEY ? 200 : 403).send());
+app.get("/real", async (_, reply) => reply.code(process.env.PGPORT === undefined ? 404 : 200).send());`;
+
+async function createProject(name: string, files: Files): Promise<string> {
+  const manifest = { type: "module", scripts: { start: "node server.js" }, dependencies: { pg: "8", fastify: "5" } };
+  const folder = writeFiles(join(root, name, "shop"), {
+    "package.json": JSON.stringify(manifest),
+    "app.js": APP,
+    // Fastify listens only on localhost.
+    "server.js": 'import { app } from "./app.js";\nawait app.listen({ port: 3000 });',
+    "schema.sql": SCHEMA,
+    ".env": "API_KEY=r3al-key-of-the-team",
+    ...files,
+  });
+  symlinkSync(resolve("node_modules"), join(folder, "node_modules"));
+  expect((await faultlineInProcess(folder, ["init", "--no-boot"])).code).toBe(0);
+  return folder;
+}
+
+function readScenario(folder: string, name = "shop") {
+  const text = readFileSync(join(folder, `scenarios/${name}.yaml`), "utf8");
+  return { text, ...(parse(text) as { workload: object[]; checks: unknown }) };
+}
+
+it("records inject, fetch, node:http and the statements of tests, and names the steps that differ", async () => {
+  const folder = await createProject("command", {
+    "test.js": `import { request } from "node:http";
+import postgres from "postgres";
+import { app, db } from "./app.js";
+const sql = postgres();
+await sql\`TRUNCATE items\`;
+await sql\`SELECT setval('items_id_seq', 40) FROM pg_class LIMIT 1\`;
+const [tea] = await sql\`INSERT INTO items (name, data) VALUES (\${"it's tea"}, \${Buffer.from([0, 255])}) RETURNING id\`;
+await sql.begin(async (own) => { await own\`INSERT INTO items (name) VALUES ('undone')\`; throw new Error(); }).catch(() => {});
+const cookie = (await app.inject({ method: "POST", url: "/login" })).headers["set-cookie"];
+const { id } = (await app.inject().post("/items").headers({ cookie }).payload({ name: "rice" })).json();
+const base = await app.listen({ port: 0 });
+await new Promise((done) => request(base + "/items/" + id + "/buy", { method: "POST" }, done).end());
+await fetch(base + "/refill", { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify({ which: tea.id }) });
+const form = new FormData();
+form.set("file", new Blob([new Uint8Array([0, 200])]), "a.bin");
+await fetch(base + "/upload", { method: "POST", body: form });
+await fetch(base + "/admin", { headers: { "x-api-key": process.env.API_KEY } });
+await fetch(base + "/real");
+await db.query("DELETE FROM items WHERE id = $1", [id]);
+process.exit(0);`,
+  });
+  const command = ["node", resolve("dist/cli/main.js"), "record", "--", "node", "--env-file=.env", "test.js"];
+  const output = await postgres.run(["env", "-C", folder, "NO_COLOR=1", ...command]);
+  expect(output.split("\n").filter((line) => /^[!✓]/.test(line))).toEqual([
+    "✓ 7 requests recorded",
+    "! These secrets are replaced: API_KEY.",
+    expect.stringMatching(/^! GET \/real was answered 200, but in the simulator 404\. It is left out\.$/),
+    "! POST /refill changed 1 row by UPDATE items, but in the simulator 0.",
+    "✓ 5 of 7 distinct requests do the same in the simulator",
+    expect.stringContaining("✓ scenarios/shop.yaml  has 6 requests"),
+  ]);
+  const { text, workload, checks } = readScenario(folder);
+  expect(text).not.toMatch(/r3al|undone/);
+  expect(checks).toEqual(["all", "serializable"]);
+  expect(workload).toMatchObject([
+    {
+      setup: [
+        { sql: "TRUNCATE items" },
+        { sql: "INSERT INTO items (name, data) VALUES ('it''s tea', '\\x00ff') RETURNING id" },
+      ],
+      steps: [
+        { request: "POST /login", user: "user1" },
+        { request: "POST /items", user: "user1", json: { name: "rice" }, expect: 201, keep: { item: "json.id" } },
+        { request: "POST /items/{item}/buy" },
+        { request: "POST /refill", json: { which: 41 } },
+        { multipart: [{ file: { filename: "a.bin", base64: "AMg=" } }] },
+        { headers: { "x-api-key": "Not-a-secret-1" }, expect: 200 },
+      ],
+    },
+  ]);
+});
+
+const entry = (line: string, more: { request?: object; response?: object } = {}) => {
+  const [method, url, status] = line.split(" ");
+  return {
+    startedDateTime: "2026-03-01T10:00:00+01:00",
+    request: { method, url, ...more.request },
+    response: { status: Number(status), ...more.response },
+  };
+};
+const HAR = JSON.stringify({
+  log: {
+    entries: [
+      entry("GET https://shop.example/app.js 200"),
+      entry("POST https://shop.example/login 200", {
+        response: { headers: [{ name: "Set-Cookie", value: "sid=s3ss1on; Secure" }] },
+      }),
+      entry("POST https://shop.example/items 201", {
+        request: {
+          headers: [{ name: ":authority" }],
+          cookies: [{ name: "sid", value: "s3ss1on" }],
+          postData: { mimeType: "application/json", text: '{"name":"tée","password":"hunter2"}' },
+        },
+        response: { content: { text: Buffer.from('{"id":812}').toString("base64"), encoding: "base64" } },
+      }),
+      entry("POST https://shop.example/items/812/buy 200"),
+      entry("POST https://metrics.example/collect 204"),
+    ],
+  },
+});
+
+it("reads a HAR file, replaces its own steps, and keeps those that someone changed", async () => {
+  const folder = await createProject("har", { "a.har": Buffer.from(`\uFEFF${HAR}`, "utf16le") });
+  const record = () => faultlineInProcess(folder, ["record", "--har", "a.har"]);
+  expect((await record()).stdout).toMatch(/left out.*: metrics\.example\.\n[^]*✓ 3 of 3 distinct requests/);
+  const { text, workload } = readScenario(folder);
+  expect(text).not.toMatch(/hunter2|s3ss1on/);
+  expect(workload).toMatchObject([
+    { steps: [{ user: "user1" }, { json: { name: "tée" } }, { request: "POST /items/{item}/buy" }] },
+  ]);
+  await record();
+  expect(readScenario(folder).text).toBe(text);
+  writeFiles(folder, { "scenarios/shop.yaml": text.replace("tée", "tea") });
+  await record();
+  expect(readScenario(folder).text).toContain("tea");
+  expect(readScenario(folder, "shop-recorded").workload).toEqual(workload);
+});
+
+it.each([
+  [[], /either a command after --/],
+  [["--har", "none.har"], /none\.har RECORD: File not found/],
+  [["--har", "package.json"], /RECORD: Invalid "log"/],
+  [["--har", "a.har", "--host", "other"], /one of shop\.example, metrics\.example/],
+  [["--", "no-such-program"], /cannot be started/],
+  [["--", "node", "-e", "process.exit(3)"], /exit code 3, and sent no request/],
+  [["--scenario", "none.yaml", "--", "true"], /Run faultline init first/],
+])("refuses %j, and changes nothing", async (args, message) => {
+  const folder = await createProject(`refused${Buffer.from(args.join()).toString("hex")}`, { "a.har": HAR });
+  const { text } = readScenario(folder);
+  const { code, stderr } = await faultlineInProcess(folder, ["record", ...args]);
+  expect([code, stderr, readScenario(folder).text]).toEqual([2, expect.stringMatching(message), text]);
+});
