@@ -66,7 +66,7 @@ export function createWriter(outcome: Outcome, tolerance: Tolerance): ValueWrite
 
 export function listLines(changes: readonly Change[], { leaf, isLeftOut }: ValueWriter): Line[] {
   return changes.flatMap((change) => {
-    const { server, place, type, key, column, value = null, was = null } = change;
+    const { server, place, type, key, column, value, was = null } = change;
     const names = [place, `${server} ${place}`, ...(typeof key === "string" ? [key] : [])];
     if (isLeftOut !== undefined && names.some(isLeftOut)) return [];
     const write = (part: Change["value"]): string => writeValue(part, joinPlace(place, column), { leaf, isLeftOut });

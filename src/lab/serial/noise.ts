@@ -42,7 +42,8 @@ export function writeValue(given: Plain, place: string, writer: ValueWriter): st
     });
     return `{${parts.sort().join(", ")}}`;
   }
-  if (!Array.isArray(value)) return writer.leaf(readDigits(value) ?? `${value as string}`, place);
+  if (!Array.isArray(value))
+    return writer.leaf(typeof value === "object" ? (readDigits(value) ?? "") : String(value), place);
   const items = value.map((item: Plain) => writeValue(item, `${place}[]`, writer));
   return `[${items.sort().join(", ")}]`;
 }

@@ -73,7 +73,7 @@ describe("serializable alone", () => {
   const open = async (path: string, env = {}) => {
     const loaded = (await loadFile(path, "serializable"))[0]!;
     const nodes = loaded.input.nodes.map((node) =>
-      node.run === undefined ? node : { ...node, env: { ...node.env, ...env } },
+      node.run === undefined ? node : { ...node, env: { ...(node.env as object), ...env } },
     );
     return tryPairs(recheck(loaded, { ...loaded.input, nodes }));
   };

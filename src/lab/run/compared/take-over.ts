@@ -1,5 +1,4 @@
 // Gives the client of a list to a stage: for a script of the caller, or for a step that is an `overlap` or an `interrupt`.
-import type { Program } from "../../../system/ports/node.ts";
 import { findWorkload } from "../../catalog/lookups.ts";
 import type { RequestList } from "../../pack/request-list.ts";
 import { findListWorkload } from "../../scenario/check-list-rules.ts";
@@ -54,7 +53,7 @@ export async function takeOver(
   const [client = ""] = resolveNodes(scenario).workloads[findListWorkload(scenario)]?.ids ?? [];
   const stage = new Stage({ scenario, client, script, list: await loadList(scenario) });
   const specs = machines.specs.map((spec) =>
-    spec.id === client ? { ...spec, program: stage.replaceProgram(spec.program) as Program } : spec,
+    spec.id === client ? { ...spec, program: stage.replaceProgram(spec.program) } : spec,
   );
   return { machines: { ...machines, specs }, stage };
 }

@@ -9,7 +9,7 @@ import { References, type Judgement } from "../../serial/references.ts";
 import { listGaps } from "./choose-pairs.ts";
 import { indexOf, type List } from "./list.ts";
 import { filterCalls } from "./survey-list.ts";
-import { range, Variations } from "./variations.ts";
+import { range, type Variations } from "./variations.ts";
 import type { StepRef, Recipe, FindingRecipe, Task, SurveyedStep, ListSurvey } from "./model.ts";
 
 /** An outcome that no order has, before a run of its own has confirmed it. */
