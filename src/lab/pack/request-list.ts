@@ -62,8 +62,8 @@ export interface ListPlayer<Memory = unknown> {
 /** A round with a fixed value wherever the scenario draws one. */
 export interface PinnedRound {
   readonly steps: readonly ListStep[];
-  /** Returns a step as a later round sends it, with new unique values. @param round  From 1. */
-  renew(index: number, round: number): ListStep;
+  /** Returns a step as a later round or another client sends it, with new unique values. Both numbers count from 0. */
+  renew(index: number, round: number, client?: number): ListStep;
 }
 
 export interface StepChange {

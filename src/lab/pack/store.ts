@@ -29,8 +29,12 @@ export interface Store<Dump extends StoreDump = StoreDump> {
   dump(): Dump | undefined;
   /** Brings back the data of an earlier dump. Without it, each experiment takes a run of its own. @returns false if it could not. */
   restore?(dump: Dump): boolean;
-  /** Moves each counter of ids to a range of its own, so that a new id can be recognised wherever it appears. */
-  markIds?(): void;
+  /**
+   * Moves each counter of ids to a range of its own, so that a new id can be recognised wherever it appears.
+   *
+   * @param bookkeeping  The places that are not compared. A store whose counters are ordinary data finds them among these.
+   */
+  markIds?(bookkeeping: readonly string[]): void;
   /** True for a place in which a library keeps its own state, such as the keys of a job queue. */
   isNoise?(place: string): boolean;
 }

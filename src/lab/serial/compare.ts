@@ -2,6 +2,7 @@
 import type { ListAnswer } from "../pack/request-list.ts";
 import type { Change, Outcome, Role } from "./experiment.ts";
 import { createMask, joinPlace, writeValue, type Sample, type ValueWriter } from "./noise.ts";
+import { namePlace } from "./call-watch.ts";
 
 /**
  * From harmless to grave. `bookkeeping` and `answer`: only such a value differs. `error`: a 5xx or no answer that no order gives.
@@ -57,6 +58,8 @@ export interface Difference {
 
 export interface Likeness extends Difference {
   readonly level: Level;
+  /** The candidate that it is most like. */
+  readonly nearest: Outcome;
 }
 
 export function createWriter(outcome: Outcome, tolerance: Tolerance): ValueWriter {
@@ -97,13 +100,37 @@ export function findLikeness(outcome: Outcome, candidates: readonly Candidate[],
     (answer, role) =>
       answer?.type === "failed" && candidates.every((one) => one.outcome.answers[role]?.type !== "failed"),
   );
+  const listOrders = (): Line[] =>
+    candidates.flatMap((one) =>
+      one.without ? [] : listLines(one.outcome.changes, createWriter(one.outcome, tolerance)),
+    );
   const all = candidates.map((candidate): Likeness => {
-    const data = compareData(outcome, candidate.outcome, tolerance);
+    const whole = compareData(outcome, candidate.outcome, tolerance);
+    const isRefused = candidate.without?.every((role) => outcome.answers[role]?.type === "refused") === true;
+    const data = { nearest: candidate.outcome, ...(isRefused ? withoutTraces(whole, outcome, listOrders()) : whole) };
     if (size(data) > 0) return { level: "data", ...data };
     const level = compareAnswers(outcome, candidate, tolerance);
     return { level: hasError && (level === "denied" || compareLevels(level, "error") < 0) ? "error" : level, ...data };
   });
   return all.sort((a, b) => compareLevels(a.level, b.level) || size(a) - size(b))[0] as Likeness;
+}
+
+/**
+ * Leaves out what a refused request may leave: its part in a key with a lifetime, such as a rate limit, and a record of its refusal.
+ *
+ * @param orders  The lines of both orders, in which it is accepted.
+ */
+function withoutTraces({ extra, missing }: Difference, { answers }: Outcome, orders: readonly Line[]): Difference {
+  const read = new Set(answers.flatMap((answer) => answer?.calls.flatMap(({ reads }) => reads) ?? []));
+  const isTrace = ({ change: { server, place, holds, type, expires }, text }: Line): boolean =>
+    orders.some((line) => line.text === text)
+      ? expires === true
+      : holds === "rows" && type === "new" && !read.has(namePlace(server, place));
+  const keys = extra.filter((line) => isTrace(line) && line.change.holds === "keys").map(({ subject }) => subject);
+  return {
+    extra: extra.filter((line) => !isTrace(line)),
+    missing: missing.filter(({ subject }) => !keys.includes(subject)),
+  };
 }
 
 export function compareData(outcome: Outcome, reference: Outcome, tolerance: Tolerance): Difference {

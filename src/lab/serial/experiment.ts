@@ -43,6 +43,8 @@ export interface Setting {
   /** Time after an answer in which the service finishes its work. */
   readonly restMs: number;
   readonly isSameNode: boolean;
+  /** The places that are not compared, among which stores find their counters of ids. */
+  readonly bookkeeping?: readonly string[] | undefined;
 }
 
 export interface Experiment extends Setting {

@@ -60,7 +60,7 @@ export class Performer {
     const { player, routines, watch, cluster } = stage;
     const { moment, failedSteps } = yield* this.#reach(experiment);
     this.#present = undefined;
-    yield* stage.stores.markIds();
+    yield* stage.stores.markIds(experiment.bookkeeping);
     const { ends, ...gate } = yield* this.#send(experiment);
     const end = { time: stage.now, record: cluster.trace.point(1, stage.client, "requests.ended", {}) };
     yield* routines.sleep(experiment.restMs);

@@ -33,7 +33,7 @@ export class References {
   #hasLearned = false;
 
   constructor(setting: Setting, { list, ignore, bookkeeping, noise }: Knowledge) {
-    this.setting = setting;
+    this.setting = { ...setting, bookkeeping };
     this.#isTwice = JSON.stringify(setting.requests[0]) === JSON.stringify(setting.requests[1]);
     this.#tolerance = {
       noise: new Set(noise),
@@ -109,7 +109,7 @@ export class References {
     yield* this.#learnNoise(judge());
     const isUndone = isViolation(judge().level) && (yield* this.#isCompensated(schedule));
     const likeness: Likeness =
-      isViolation(judge().level) && !isUndone ? judge() : { level: "same", extra: [], missing: [] };
+      isViolation(judge().level) && !isUndone ? judge() : { level: "same", extra: [], missing: [], nearest: once };
     return { ...likeness, outcome, shown, tolerance: this.#tolerance };
   }
 

@@ -64,9 +64,9 @@ export class Stores {
     return undefined;
   }
 
-  *markIds(): Routine {
+  *markIds(bookkeeping: readonly string[] = []): Routine {
     for (const { id, store } of this.all)
-      if (store.markIds !== undefined) yield* this.#routines.runOn(id, () => store.markIds?.());
+      if (store.markIds !== undefined) yield* this.#routines.runOn(id, () => store.markIds?.(bookkeeping));
   }
 
   *#attempt<Result>({ id }: OpenStore, work: () => Result | undefined): Routine<Result | undefined> {

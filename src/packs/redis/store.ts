@@ -25,7 +25,14 @@ interface RedisDump extends StoreDump {
 /** Bull, BullMQ and Bee-Queue. A job that runs twice shows in what it does. */
 const QUEUE_KEY = /^\{?(bull(mq)?|bq)\}?:/;
 
+const ID_COUNTER = /(^|[^a-z])(ids?|seq(uence)?|next|serial)([^a-z]|$)|[a-z]Id$|^next[A-Z]/;
+/** Between the marked ids of databases and those of stubs. */
+const FIRST_MARK = 80_000_000;
+const MARK_DISTANCE = 10_000;
+
 export function openRedisStore(server: RedisData): Store<RedisDump> {
+  /** The last value before the marked ids, by the key of their counter. */
+  const marks = new Map<string, number>();
   const listKeys = (): Map<string, KeptKey> => {
     const { now } = server;
     const all = server.createImage().filter(([, , , until]) => until === null || until >= now);
@@ -41,9 +48,26 @@ export function openRedisStore(server: RedisData): Store<RedisDump> {
     isNoise: (place) => QUEUE_KEY.test(place),
     dump() {
       const keys = listKeys();
-      return { keys, places: listPlaces(keys) };
+      const issuedIds = [...keys.values()].flatMap(({ key, text }) => {
+        const mark = marks.get(key) ?? Infinity;
+        const length = Math.min(MARK_DISTANCE, Math.max(0, Number(text.slice(1, -1)) - mark) || 0);
+        return Array.from({ length }, (_, i) => `${mark + i + 1}`);
+      });
+      return { keys, places: listPlaces(keys), issuedIds };
+    },
+    markIds(bookkeeping) {
+      const present = [...listKeys().values()];
+      const counters = bookkeeping.filter((key) => ID_COUNTER.test(key) && !key.includes("*"));
+      const image = counters.flatMap((key): Image => {
+        const { database = 0, text = '"0"', leftMs = null } = present.find((one) => one.key === key) ?? {};
+        if (!/^"\d{1,7}"$/.test(text) || leftMs !== null) return [];
+        marks.set(key, FIRST_MARK + MARK_DISTANCE * counters.indexOf(key));
+        return [[database, key, `${marks.get(key) ?? 0}`, null]];
+      });
+      server.replaceKeys([], image);
     },
     restore({ keys }) {
+      marks.clear();
       const present = listKeys();
       const removed = [...present]
         .filter(([id]) => !keys.has(id))

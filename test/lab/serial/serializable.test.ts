@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { parse } from "yaml";
 import { casesOf } from "../../../src/cli/reporters/cases.ts";
 import { consoleReport } from "../../../src/cli/console-report.ts";
 import { runScenario, searchPlans } from "../../../src/index.ts";
@@ -25,7 +26,10 @@ const LISTS = {
     ],
     "POST /pay and POST /cancel, sent at once",
   ],
-  "another user": [[join("ann"), join("bob"), { request: "POST /leave", user: "ann" }], "POST /leave, sent twice"],
+  "another user": [
+    [join("ann"), join("bob"), { request: "POST /leave", user: "ann" }],
+    "POST /leave, sent by two clients",
+  ],
   "a stale cache": [[price(1), "GET /price", price(2), "GET /price"], "leave GET /price with a wrong answer"],
   "an effect at a stub": [[{ request: "POST /welcome", json: { to: "ann" } }], "has effects that no order has"],
   "a date that is extended": [["POST /renew"], "POST /renew, sent twice"],
@@ -45,6 +49,28 @@ describe("serializable", () => {
     expect(reports.filter(({ verdict, isFresh }) => verdict === "warning" || isFresh)).toEqual([]);
     expect(list.noise).toContain("order:*.code");
     expect(list.bookkeeping).toContain("views");
+  });
+
+  it("holds if a refused request has used up an id, or a part of its rate limit", async () => {
+    const { headlines, reports } = await tryPairs(
+      shop([{ request: "POST /users", json: { name: "ann" } }, "PUT /profile"], FIXED),
+    );
+    expect(headlines).toEqual([]);
+    expect(reports.map(({ verdict }) => verdict)).toEqual(["holds", "holds"]);
+  });
+
+  it("takes other users from the setup", async () => {
+    const { headlines } = await tryPairs(
+      shop([{ request: "POST /leave", user: "ann" }], { setup: [join("ann"), join("bob")] }),
+    );
+    expect(headlines).toEqual([expect.stringContaining("POST /leave, sent by two clients")]);
+  });
+
+  it("is silenced by the line that its finding prints", async () => {
+    const [steps] = LISTS["another route, aimed at the same object"];
+    const { comparison, input } = await (await tryPairs(shop(steps))).find();
+    const { result } = await runScenario({ ...input, checks: [parse(comparison.silencer)] }, { seed: "1" });
+    expect([comparison.places.length, result.exitCode]).toEqual([1, 0]);
   });
 
   it("holds for a cache that only expires", async () => {

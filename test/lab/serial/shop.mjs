@@ -66,6 +66,17 @@ const routes = {
       const until = Date.parse((await redis.get("until")) ?? new Date().toISOString());
       await redis.set("until", new Date(until + 30 * 86_400_000).toISOString());
     }),
+  // The loser of a correct claim has used up an id.
+  async "POST /users"({ name }) {
+    const id = await redis.incr("next-id");
+    await redis.exists(`user:${name}`);
+    if ((await redis.set(`user:${name}`, id, "NX")) === null) return refuse(409);
+  },
+  // A request that its lock refuses has counted for the rate limit.
+  async "PUT /profile"() {
+    await redis.multi().incr("rate:profile").expire("rate:profile", 600).exec();
+    await routes["POST /likes"]();
+  },
   // State in the memory of a process.
   async "POST /tickets"() {
     const next = tickets + 1;

@@ -8,10 +8,14 @@ export interface Settings {
   readonly env?: Record<string, string>;
   readonly checks?: readonly unknown[];
   readonly count?: number;
+  readonly setup?: readonly unknown[];
 }
 
 /** A scenario of shop.mjs. A step that is a text is its request. */
-export function shop(steps: readonly unknown[], { env = {}, checks = ["serializable"], count = 2 }: Settings = {}) {
+export function shop(
+  steps: readonly unknown[],
+  { env = {}, checks = ["serializable"], count = 2, setup }: Settings = {},
+) {
   const written = steps.map((step) => (typeof step === "string" ? { request: step } : step));
   return loadedOf(
     defineScenario({
@@ -21,7 +25,9 @@ export function shop(steps: readonly unknown[], { env = {}, checks = ["serializa
         { name: "mail", program: "http-stub", config: { routes: { "POST /send": { status: 202 } } } },
         { name: "api", run: join(import.meta.dirname, "shop.mjs"), count, env },
       ],
-      workload: [{ kind: "http", target: "http://api", clients: 1, rounds: 1, steps: written }],
+      workload: [
+        { kind: "http", target: "http://api", clients: 1, rounds: 1, steps: written, ...(setup && { setup }) },
+      ],
       checks,
     } as never),
   );

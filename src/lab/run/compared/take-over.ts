@@ -1,7 +1,7 @@
 // Gives the client of a list to a stage: for a script of the caller, or for a step that is an `overlap` or an `interrupt`.
 import { findWorkload } from "../../catalog/lookups.ts";
 import type { RequestList } from "../../pack/request-list.ts";
-import { findListWorkload } from "../../scenario/check-list-rules.ts";
+import { findListWorkload, findListRules } from "../../scenario/check-list-rules.ts";
 import type { Scenario } from "../../scenario/model.ts";
 import { resolveNodes } from "../../scenario/nodes.ts";
 import type { Experiment, Outcome } from "../../serial/experiment.ts";
@@ -19,7 +19,10 @@ export async function loadList(scenario: Scenario): Promise<RequestList> {
 }
 
 export function readWrittenExperiment(scenario: Scenario): Experiment {
-  return readExperiment(scenario.workload[findListWorkload(scenario)]?.fields ?? {}) as Experiment;
+  const experiment = readExperiment(scenario.workload[findListWorkload(scenario)]?.fields ?? {}) as Experiment;
+  const { bookkeeping } =
+    findListRules(scenario)[experiment.schedule.type === "interrupt" ? "atomic" : "serializable"] ?? {};
+  return { ...experiment, bookkeeping };
 }
 
 /** The script of a run that is one experiment. */

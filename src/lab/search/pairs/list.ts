@@ -23,6 +23,8 @@ export function indexOf(ref: StepRef): number {
 export class List {
   readonly pack: RequestList;
   readonly facts: readonly StepFacts[];
+  /** Those of the steps of `setup`. */
+  readonly setup: readonly StepFacts[];
   readonly rules: Partial<Record<ListRuleName, ListRuleOptions>>;
   /** The scenario for runs whose client follows a script. */
   readonly stage: LoadedScenario;
@@ -42,14 +44,16 @@ export class List {
     this.rules = findListRules(scenario);
     this.#round = pack.pin(scenario.workload[findListWorkload(scenario)]?.fields["steps"] as readonly ListStep[]);
     this.facts = this.#round.steps.map((step) => pack.describe(step));
+    const { setup = [] } = scenario.workload[findListWorkload(scenario)]?.fields ?? {};
+    this.setup = (setup as readonly ListStep[]).map((step) => pack.describe(step));
     this.stage = recheck(loaded, { ...this.#createInput(this.#round.steps), duration: DURATION, checks: [] });
   }
 
   resolve(ref: StepRef): ListStep {
     if (typeof ref === "number") return this.#round.steps[ref] as ListStep;
     const key = JSON.stringify(ref);
-    const { index, round = 0, ...change } = ref;
-    const step = this.#resolved.get(key) ?? this.pack.vary(this.#round.renew(index, round), change);
+    const { index, round = 0, client, ...change } = ref;
+    const step = this.#resolved.get(key) ?? this.pack.vary(this.#round.renew(index, round, client), change);
     this.#resolved.set(key, step);
     return step;
   }
@@ -57,6 +61,11 @@ export class List {
   /** True if a later round sends other values. */
   isRenewable(index: number): boolean {
     return JSON.stringify(this.#round.renew(index, 1)) !== JSON.stringify(this.#round.steps[index]);
+  }
+
+  /** True if another client sends other values. */
+  namesClient(index: number): boolean {
+    return JSON.stringify(this.#round.renew(index, 0, 1)) !== JSON.stringify(this.#round.steps[index]);
   }
 
   toSetting({ before, requests, probes, restMs, isSameNode }: Recipe): Omit<Experiment, "schedule"> {

@@ -4,7 +4,8 @@ import type { Schedule } from "../../serial/experiment.ts";
 import type { Use } from "../../serial/gaps.ts";
 
 /** A step of the list by its index, or a variation of it. */
-export type StepRef = number | ({ readonly index: number; readonly round?: number } & StepChange);
+export type StepRef =
+  number | ({ readonly index: number; readonly round?: number; readonly client?: number } & StepChange);
 
 /** An experiment as plain data, without any value of its steps. */
 export interface Recipe {

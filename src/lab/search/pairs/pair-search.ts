@@ -159,10 +159,10 @@ export class PairSearch implements Strategy {
 
   /** A warning is about the answers, so one run that gives the same ones confirms it. */
   async #confirmWarning({ recipes: [recipe], judgement }: Alarm, options: Options): Promise<boolean> {
-    const { schedule } = recipe as FindingRecipe;
+    const { schedule, bookkeeping } = recipe as FindingRecipe;
     const setting = this.#list.toSetting(recipe as FindingRecipe);
     const study = (function* (): Study<Outcome> {
-      return yield { ...setting, schedule };
+      return yield { ...setting, schedule, bookkeeping };
     })();
     const end = await studyInFreshRuns(this.#list.stage, study, { ...options, use: "screened", run: runOnce });
     const format = ({ answers }: Outcome): string =>

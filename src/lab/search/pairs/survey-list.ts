@@ -14,10 +14,7 @@ import { choosePairs } from "./choose-pairs.ts";
 import { List } from "./list.ts";
 import { findLag, nameBackground, Walk, type Visit } from "./walk.ts";
 import type { SurveyedStep, CallFilter, ListSurvey } from "./model.ts";
-
-/** Share of the writing routes above which a place is written by all. */
-const COMMON_SHARE = 0.6;
-const LOG_NAME = /audit|(^|[_:.])logs?([_:]|$)|history|activit|telemetry|metrics/i;
+import { COMMON_SHARE, findBookkeeping } from "./bookkeeping.ts";
 
 const surveys = new WeakMap<LoadedScenario, Promise<ListSurvey | string>>();
 
@@ -142,44 +139,6 @@ function listDataServers({ stage }: Walk): string[] {
 
 function isMinor({ place, column }: Change, { isIgnored, isBookkeeping }: Tolerance): boolean {
   return isIgnored(joinPlace(place, column)) || isBookkeeping(joinPlace(place, column));
-}
-
-/**
- * Places that say nothing about the service's data: those that the idle stack, a repeated read or a refused request writes, the
- * keys that a read fills, and logs.
- */
-function findBookkeeping({ facts }: List, { visits, revisits, idle }: Walk): string[] {
-  const read = new Set(visits.flatMap(({ answer }) => answer.calls.flatMap(({ reads }) => reads)));
-  const isUnread = ({ server, place, holds }: Change): boolean =>
-    holds === "rows" && !read.has(namePlace(server, place));
-  const sideEffects = facts.flatMap(({ isRead, isFixture }, i) => {
-    const { first, second } = revisits[i] ?? {};
-    const [own, again] = [visits[i], first?.answer.type === "accepted" ? second : undefined];
-    const fills =
-      isRead && own?.answer.type === "accepted"
-        ? own.changes.filter(({ holds, type }) => holds === "keys" && type !== "gone")
-        : [];
-    const idleOnes = [own, again].filter((one) => one?.answer.type === "refused" || (one === again && isRead));
-    return isFixture ? [] : [...fills, ...idleOnes.flatMap((one) => one?.changes ?? [])];
-  });
-  const incidental = [...idle.changes, ...sideEffects].filter(
-    (change) => change.column !== undefined || change.holds === "keys" || isUnread(change),
-  );
-  const writers = visits.flatMap(({ changes }, i) =>
-    changes.length === 0 || facts[i]?.isFixture ? [] : { route: facts[i]?.route, changes },
-  );
-  const countRoutes = (isMeant: (change: Change) => boolean): number =>
-    new Set(writers.filter(({ changes }) => changes.some(isMeant)).map(({ route }) => route)).size;
-  const added = new Set(
-    writers.flatMap(({ changes }) => changes.filter(({ holds }) => holds !== "effects").map(({ place }) => place)),
-  );
-  const common = Math.max(3, COMMON_SHARE * countRoutes(() => true));
-  const logs = [...added].filter(
-    (place) =>
-      (LOG_NAME.test(place) || countRoutes((change) => change.place === place) > common) &&
-      countRoutes((change) => change.place === place && change.type !== "new") === 0,
-  );
-  return [...incidental.map(({ place, column }) => joinPlace(place, column)), ...logs];
 }
 
 function hashCall(call: SeenCall): string {

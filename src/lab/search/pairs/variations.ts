@@ -23,14 +23,19 @@ export class Variations {
   listTwice(index: number): Recipe[] {
     const { uses, user } = this.#facts(index);
     const before = range(index);
-    const kept = before.flatMap((i) => Object.keys(this.#facts(i).keeps)).reverse();
+    const { setup, facts } = this.#list;
+    const kept = [...setup, ...facts.slice(0, index)].flatMap(({ keeps }) => Object.keys(keeps)).reverse();
     const siblings = uses.flatMap((name) => {
       const other = kept.find((one) => !uses.includes(one) && this.#areAlike([name, index], [one, index]));
       return other === undefined ? [] : { names: { [name]: other } };
     });
-    const others = before.filter((i) => this.#survey.steps[i]?.opensSession).map((i) => this.#facts(i).user);
+    const signedIn = [
+      ...setup,
+      ...before.filter((i) => this.#survey.steps[i]?.opensSession).map((i) => this.#facts(i)),
+    ];
+    const others = signedIn.map((one) => one.user).filter((one) => !one.includes("{"));
     const users = [...new Set(others.reverse())].filter((other) => other !== user).map((other) => ({ user: other }));
-    const hasSession = this.#findSession(index, user) !== undefined;
+    const hasSession = user !== "" || this.#findSession(index, user) !== undefined;
     const round = this.#list.isRenewable(index) ? { round: 1 } : undefined;
     const changes = [...siblings, ...(hasSession ? users.filter((one) => one.user !== "").slice(0, 2) : [])].slice(
       0,
@@ -39,6 +44,7 @@ export class Variations {
     const seconds = [
       index,
       ...(round ? [{ index, ...round }] : []),
+      ...(this.#list.namesClient(index) ? [{ index, ...round, client: 1 }] : []),
       ...changes.map((change) => ({ index, ...round, ...change })),
     ];
     return [...seconds.map((second) => this.create(before, [index, second])), ...this.#listTwins(index)];
@@ -153,8 +159,9 @@ export class Variations {
   /** True if one route gave both names, at one path of its answer. */
   #areAlike(...uses: readonly (readonly [name: string, at: number])[]): boolean {
     const [a, b] = uses.map(([name, at]) => {
-      const source = this.#findSource(name, at);
-      return source === undefined ? undefined : `${this.#facts(source).route} ${this.#facts(source).keeps[name] ?? ""}`;
+      const index = this.#findSource(name, at);
+      const source = index === undefined ? this.#list.setup.findLast(({ keeps }) => name in keeps) : this.#facts(index);
+      return source && `${source.route} ${source.keeps[name] ?? ""}`;
     });
     return a !== undefined && a === b;
   }

@@ -12,12 +12,12 @@ type Values = ReadonlyMap<string, Plain>;
 export function pinRound(written: readonly ListStep[], given: Values = new Map()): PinnedRound {
   const before: Values[] = [];
   let drawn = given;
-  const pinStep = (index: number, round: number): { readonly step: ListStep; readonly drawn: Values } => {
+  const pinStep = (index: number, round: number, client = 0): { readonly step: ListStep; readonly drawn: Values } => {
     const { keep = {}, as: _, ...step } = written[index] as ListStep;
     const random = createSharedRandom(`step ${index}`);
     const uuid = createUuid(createSharedRandom(`step ${index} ${round} ${toText([...given.values()])}`));
     const own = new Map(before[index]);
-    const withBuiltIns = (): Values => new Map([["client", 1], ["n", round + 1], ["uuid", uuid], ...own]);
+    const withBuiltIns = (): Values => new Map([["client", client + 1], ["n", round + 1], ["uuid", uuid], ...own]);
     const kept = sortedEntries(keep as ListStep);
     const paths = kept.filter(([, value]) => isPath(value));
     const values = withBuiltIns();
@@ -32,7 +32,7 @@ export function pinRound(written: readonly ListStep[], given: Values = new Map()
     ({ drawn } = pinned);
     return pinned.step;
   });
-  return { steps, renew: (index, round) => pinStep(index, round).step };
+  return { steps, renew: (index, round, client) => pinStep(index, round, client).step };
 }
 
 /** Writes values in the place of names. With `random`, it also draws `oneOf` and `between`. */

@@ -8,6 +8,7 @@ import { pinRound, replaceNames } from "./pin.ts";
 import { HttpPlayer } from "./player.ts";
 import { writeProofScript } from "./proof-script.ts";
 import { toStep } from "../workload/sql-step.ts";
+import { isPath } from "../content.ts";
 
 export const httpList: RequestList = {
   withSteps: ({ collide: _, inTurn: __, ...fields }, steps) => ({ ...fields, rounds: 1, steps }),
@@ -34,7 +35,9 @@ function describeStep({ keep = {}, ...sent }: ListStep): StepFacts {
     isFixture: sql !== undefined,
     isDeletion: method === "DELETE",
     uses: [...new Set(listPlaceholders(sent))],
-    keeps: keep as StepFacts["keeps"],
+    keeps: Object.fromEntries(
+      Object.entries(keep as ListStep).filter((entry): entry is [string, string] => isPath(entry[1])),
+    ),
     user,
   };
 }
