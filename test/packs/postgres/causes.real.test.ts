@@ -69,6 +69,19 @@ faults: [${fault}]`);
   });
 });
 
+it("a call on another connection is not taken for the one that a fault holds", async () => {
+  const holds = [3, 4, 5].map((nth) => `{ kind: hold, at: { before: db SELECT, nth: ${nth} }, for: 3s }`);
+  const { result, verdict } = await runStack(`
+network: { latency: 2ms }
+nodes:
+  - { name: db, program: postgres }
+  - { name: api, run: needs.cjs, after: db, env: { POOL: '{ "max": 2, "query_timeout": 2000 }' } }
+workload:
+  - { kind: http, target: "http://api", clients: 2, rate: 1/s, until: 14s, collide: same-values, steps: [{ request: GET /keeps, expect: 200 }] }
+faults: [${holds.join()}]`);
+  expect([result.counts.operations - result.counts.ok >= 4, verdict("clients-succeed")]).toEqual([true, "holds: "]);
+});
+
 describe("at-most-once agrees with the table", () => {
   const PAY = "INSERT INTO pay VALUES (7)";
   const config = {

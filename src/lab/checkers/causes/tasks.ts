@@ -12,7 +12,7 @@ import type { DeliveredRecord, Micros, RecordId, SentRecord, TimerRecord, TraceR
 import { callsView } from "../calls/calls-view.ts";
 import { textOf } from "../views/fields.ts";
 import { defineView } from "../views/views.ts";
-import { faultLog, type FaultLog } from "./fault-log.ts";
+import { faultLog, type FaultLog, type StartedFault } from "./fault-log.ts";
 
 /** A timer that fires sooner after a call began is no time limit for it. */
 const TIMEOUT_MIN: Micros = 5_000;
@@ -29,6 +29,8 @@ export interface Exchange {
   idleSince: Micros;
   readonly owner: Task | undefined;
   call?: Call;
+  /** The fault that keeps its write from leaving. */
+  heldBy?: StartedFault;
   /** The work of the server for it. */
   served?: Task;
   /** True if it carried bytes that are no call. */
@@ -81,6 +83,8 @@ export class Tasks implements TraceListener {
   /** Tasks that ended at the current time. Other tasks may still answer in their events. */
   #ended: Task[] = [];
   #now: Micros = 0;
+  /** The latest start or stop of a fault, which may release a held write. */
+  #faultRecord: RecordId | undefined;
 
   constructor(calls: CallTracker, faults: FaultLog) {
     this.triggers = [...calls.triggers, "delivered:tcp.accept", "timer", "fault", "state:process"];
@@ -97,6 +101,7 @@ export class Tasks implements TraceListener {
 
   on(record: TraceRecord): void {
     if (record.time > this.#now) this.#forgetEnded(record.time);
+    if (record.kind === "fault" && record.phase !== "touch") this.#faultRecord = record.id;
     if (record.kind === "timer") this.#onTimer(record);
     else if (record.kind === "sent") this.#onSent(record);
     else if (record.kind === "delivered") this.#onDelivered(record);
@@ -165,12 +170,13 @@ export class Tasks implements TraceListener {
   }
 
   #withhold(record: TraceRecord): void {
-    const { groups = [], isOfNetwork = false, harm } = this.#faults.started.at(-1) ?? {};
-    const [[caller] = [], [server] = []] = groups;
-    if (!isOfNetwork || caller === undefined || server === undefined) return;
+    const fault = this.#faults.started.at(-1);
+    const [[caller] = [], [server] = []] = fault?.groups ?? [];
+    if (fault?.isOfNetwork !== true || caller === undefined || server === undefined) return;
     const exchange = this.#begin(caller, server, this.#findOwner(caller, record));
+    if (fault.facts?.kind === "hold") exchange.heldBy = fault;
     this.#withheld.push(exchange);
-    if (harm === "breaks") this.#broken.push(exchange);
+    if (fault.harm === "breaks") this.#broken.push(exchange);
   }
 
   #onPhase(call: Call, phase: CallPhase, record: TraceRecord): void {
@@ -200,8 +206,11 @@ export class Tasks implements TraceListener {
     const owner = this.#findOwner(from, record);
     const latest = this.#findLatest(from, port, to);
     const opening = latest?.call === undefined ? latest : undefined;
+    // A call that leaves while the hold lasts is on another connection.
+    const isReleased = ({ heldBy }: Exchange): boolean =>
+      (heldBy?.to ?? 0) <= record.time || record.cause === this.#faultRecord;
     const withheld = this.#withheld.find(
-      (one) => one.from === from && one.to === to && (owner === undefined || one.owner === owner),
+      (one) => one.from === from && one.to === to && (owner === undefined || one.owner === owner) && isReleased(one),
     );
     if (withheld !== undefined) this.#withheld = this.#withheld.filter((one) => one !== withheld);
     if (opening !== undefined) opening.isOpaque = false;
