@@ -2,7 +2,7 @@
 
 import type { Column, Contrast, Excerpt, Explanation, Row } from "../../../trace/explanation.ts";
 import { formatSeconds } from "../../../trace/units.ts";
-import { formatLine, formatPlace, isSameLine } from "../../calls/places.ts";
+import { findMainLine, formatLine, formatPlace, isSameLine } from "../../calls/places.ts";
 import { plural } from "../words.ts";
 import { escapeHtml } from "./escape.ts";
 
@@ -35,11 +35,12 @@ export function raceHtml(explanation: Explanation): string {
     return `<tr class="${row.number === undefined && row.wait === undefined ? "q" : "key"}"><td>${discHtml(row)}</td><td class="t"><a href="#t=${row.time}">${time}</a></td>${cells}</tr>`;
   });
   const aside = [
-    ...excerpts.map((excerpt, i) => excerptHtml(excerpt, rows, i === 0)),
-    contrast === undefined ? "" : contrastHtml(contrast),
+    ...excerpts.slice(0, 1).map((excerpt) => excerptHtml(excerpt, rows, true)),
     remedy === undefined
       ? ""
       : `<header><h2>Usual remedy</h2>not tried on your code</header><p>${markedHtml(remedy)}</p>`,
+    ...excerpts.slice(1).map((excerpt) => excerptHtml(excerpt, rows, false)),
+    contrast === undefined ? "" : contrastHtml(contrast),
   ].join("");
   const cols = withValue(
     columns.map(() => "<col>"),
@@ -60,7 +61,7 @@ function stepHtml({ type, text, answer, place, caller, wait, isBad, number }: Ro
   const at =
     place === undefined
       ? ""
-      : `<span class="at" title="${escapeHtml(formatPlace({ place, caller }))}">${escapeHtml([place, ...(caller ? [caller] : [])].map(formatLine).join(" ← "))}</span>`;
+      : `<span class="at" title="${escapeHtml(formatPlace({ place, caller }))}">${escapeHtml((number === undefined ? [findMainLine({ place, caller }) ?? place] : [place, ...(caller ? [caller] : [])]).map(formatLine).join(" ← "))}</span>`;
   if (type === "fault") return `<div class="fault"><b>Fault:</b> ${escapeHtml(`${text} ${answer}`)}</div>`;
   const isCode = type !== "end" && type !== "resumed" && type !== "note";
   const what = isCode

@@ -3,7 +3,7 @@ import { MONO, SANS } from "./palette.ts";
 /** The style of `race-html.ts`. */
 export const RACE_STYLE = `
 .top.explained{grid-template-columns:minmax(0,1fr) 400px;gap:28px;margin-top:14px}
-.explained h1{font-size:28px}
+.explained h1{font-size:25px;overflow-wrap:anywhere}
 .explained .lede{max-width:none;font-size:16px;margin-top:6px}
 .explained .lede b{color:var(--ink);font-weight:600}
 .explained .lede code{font:14px ${MONO};color:var(--ink)}

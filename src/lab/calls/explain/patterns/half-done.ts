@@ -23,19 +23,31 @@ interface HalfDone {
   readonly prevented: FaultHit | undefined;
   readonly next: CallStep | undefined;
   readonly link: Link;
-  readonly isByFault: boolean;
 }
 
+const CANDIDATES_MAX = 20;
 const PEERS_MAX = 50;
 
 /** @param isByFault  Chooses between the requests that a fault interrupted and the others. */
 export function tellHalfDone(evidence: Evidence, isByFault: boolean): Story | undefined {
-  const { requests, links, damage } = evidence;
+  const { requests, links, damage, hits } = evidence;
   if (damage.kind !== "data") return undefined;
   const routes = groupBy([...evidence.calmRequests, ...requests], nameRoute);
-  const all = requests.flatMap((request) => examine(evidence, request, routes.get(nameRoute(request)) ?? []) ?? []);
+  const isStruck = (request: Request): boolean => hits.some((hit) => isAimedAt(hit, request));
+  const rate = (request: Request): number => 2 * links.ofRequest(request) + Number(isStruck(request));
+  const candidates = requests
+    .filter(
+      (request) =>
+        (hasBrokenOff(request) || isStruck(request)) &&
+        hits.some((hit) => meets(hit, request)) === isByFault &&
+        listLasting(request).length > 0,
+    )
+    .sort((a, b) => rate(a) - rate(b));
+  const all = candidates
+    .slice(-CANDIDATES_MAX)
+    .flatMap((request) => examine(evidence, request, routes.get(nameRoute(request)) ?? []) ?? []);
   // The latest one counts: it may have been the recovery from an earlier one.
-  const found = findBest(all.filter((one) => one.isByFault === isByFault).reverse(), ({ link }) => link);
+  const found = findBest(all.reverse(), ({ link }) => link);
   if (found === undefined) return undefined;
   const { request, done, prevented, next, link } = found;
   const retry = requests.findLast((later) => isRetry(request, later) && later.steps.length > 0);
@@ -86,6 +98,10 @@ export function tellHalfDone(evidence: Evidence, isByFault: boolean): Story | un
   };
 }
 
+function hasBrokenOff(request: Request): boolean {
+  return [request.inbound, ...listCalls(request)].some((step) => step !== undefined && hasFailed(step.call));
+}
+
 function isChange(step: CallStep): boolean {
   const { isRead, isHandshake, control, subject } = step.call.request;
   return isRead !== true && isHandshake !== true && control === undefined && subject !== undefined;
@@ -103,10 +119,8 @@ function examine(evidence: Evidence, request: Request, peers: readonly Request[]
   const { hits, links, log, damage } = evidence;
   const calls = listCalls(request);
 
-  const hasBrokenOff =
-    calls.some(({ call }) => hasFailed(call)) || (request.inbound !== undefined && hasFailed(request.inbound.call));
   const aimed = hits.filter((hit) => isAimedAt(hit, request));
-  if (!hasBrokenOff && aimed.length === 0) return undefined;
+
   const prevented = aimed.find(({ request: own, call, origin, isBefore, record }) => {
     const isRead = log.calls.some((step) => step.call.request.kind === origin?.kind && !isChange(step));
     return (
@@ -117,7 +131,7 @@ function examine(evidence: Evidence, request: Request, peers: readonly Request[]
       !request.steps.some((step) => step.record > record)
     );
   });
-  if (!hasBrokenOff && prevented === undefined) return undefined;
+  if (!hasBrokenOff(request) && prevented === undefined) return undefined;
   // A driver may send a call again, so the work can go on with another row after an answer was lost.
   const lasting = listLasting(request).filter((step) => nameKind(step) !== prevented?.origin?.kind);
   const done = lasting.find((step) => hasFailed(step.call) && links.hasId(step)) ?? lasting.at(-1);
@@ -154,7 +168,7 @@ function examine(evidence: Evidence, request: Request, peers: readonly Request[]
     damage.probes.some(({ target, name }) => words.includes(name) || missing.some((one) => one.target === target)),
   );
   const link = Math.max(links.ofRequest(request), least) as Link;
-  return { request, done, prevented, next, link, isByFault: hits.some((hit) => meets(hit, request)) };
+  return { request, done, prevented, next, link };
 }
 
 /** The change that follows this one in all other requests of the route that ran undisturbed. */
@@ -165,12 +179,7 @@ function findUsualNext(request: Request, done: CallStep, peers: readonly Request
       .map(nameKind),
   );
   const followers = peers
-    .filter(
-      (peer) =>
-        peer !== request &&
-        !listCalls(peer).some(({ call }) => hasFailed(call)) &&
-        (peer.inbound === undefined || !hasFailed(peer.inbound.call)),
-    )
+    .filter((peer) => peer !== request && !hasBrokenOff(peer))
     .slice(0, PEERS_MAX)
     .map(listLasting)
     .flatMap((steps) => {
