@@ -200,7 +200,7 @@ export default defineConfig(
     rules: { "no-empty": ["error", { allowEmptyCatch: true }] },
   },
   {
-    files: ["**/*.js", "**/*.mjs", "test/lab/{calls,origins}/fixtures/*.cjs", "test/search/races/*.cjs"],
+    files: ["**/*.js", "**/*.mjs", "test/lab/{calls,explain,origins}/fixtures/*.cjs", "test/search/races/*.cjs"],
     languageOptions: {
       globals: {
         process: "readonly",

@@ -110,7 +110,7 @@ function rules(result: RunResult): string[] {
   return [...lines, ...silentRules(silent.map((verdict) => verdict.checker))];
 }
 
-/** Errors, notes and violations of a run. */
+/** Errors, notes and violations of a run. @param options.hasTitle  The caller has printed the title of the explanation. */
 export function formatProblems(given: ConsoleReport, { hasTitle = false } = {}): string[] {
   const report = maskRun(given);
   const { result, trace } = report;
@@ -128,7 +128,10 @@ export function formatProblems(given: ConsoleReport, { hasTitle = false } = {}):
     const explanation = result.explanation?.rule.name === verdict.checker ? result.explanation : undefined;
     const headline = describeViolation(verdict, result);
     if (violation.comparison !== undefined) {
-      lines.push(...formatComparison(violation.comparison, explanation), ...seeLines(report, violation));
+      lines.push(
+        ...formatComparison(violation.comparison, explanation).slice(Number(hasTitle)),
+        ...seeLines(report, violation),
+      );
       continue;
     }
     if (explanation !== undefined) lines.push(...formatExplanation(explanation).slice(Number(hasTitle)), "");

@@ -41,7 +41,7 @@ const RACES = {
 
 async function replay(name: string) {
   const { input } = (await loadFile(`test/search/findings/${name}.yaml`))[0]!;
-  return explainFailure(input, String(input.found!.seed));
+  return explainFailure(input, input.found!.seed);
 }
 
 describe("the first screen of a finding", () => {

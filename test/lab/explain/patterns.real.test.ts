@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
+
 import { explainFailure, listLines } from "./screen.ts";
 
 const FILE = join(import.meta.dirname, "fixtures/shop.cjs");
@@ -27,7 +27,7 @@ function explain(paths: string, rest: object = {}, env = {}) {
     { name: "cache", program: "redis" },
     { name: "api", run: FILE, after: ["db", "cache"], env },
   ];
-  return explainFailure({ name: "shop", nodes, workload, ...rest } as ScenarioInput);
+  return explainFailure({ name: "shop", nodes, workload, ...rest });
 }
 
 const killAt = (call: string) => ({ faults: [{ kind: "kill", at: { before: `api -> db ${call}` }, for: "1ms" }] });

@@ -5,7 +5,7 @@ import { loadFile } from "../../../src/cli/scenario-files.ts";
 import { explainRun } from "../../../src/lab/search/explain-run.ts";
 import { formatLine, formatPlace, Places } from "../../../src/lab/calls/places.ts";
 import { loadedOf, runScenario } from "../../../src/lab/plan/run-scenario.ts";
-import type { FaultInput, ScenarioInput } from "../../../src/lab/scenario/model.ts";
+import type { FaultInput } from "../../../src/lab/scenario/model.ts";
 import type { Row } from "../../../src/trace/explanation.ts";
 import { explainFailure } from "../explain/screen.ts";
 
@@ -55,7 +55,7 @@ describe("an explanation", () => {
       { name: "api", run: resolve("test/lab/explain/fixtures/batch.cjs"), after: "cache" },
     ];
     const checks = [{ "at-most-once": { call: "cache INCR sold", by: "key" } }];
-    const { rows } = await explainFailure({ name: "batch", nodes, checks, duration: "1s" } as ScenarioInput);
+    const { rows } = await explainFailure({ name: "batch", nodes, checks, duration: "1s" });
     expect(rows.map(({ text }) => text)).toEqual([
       "SET last 1",
       "INCR sold",

@@ -10,12 +10,13 @@ import { findDamage, findFirstViolated, isMember, Links, type Damage } from "./d
 import { cutExcerpts } from "./excerpts.ts";
 import { isAimedAt, listHits, meets, type FaultHit } from "./faults.ts";
 import { LETTERS, Narrator, shortenUuids } from "./narrator.ts";
+import { tellEarlyRead } from "./patterns/early-read.ts";
 import { findErrorNote, tellFailure, tellPool } from "./patterns/failure.ts";
 import { tellHalfDone } from "./patterns/half-done.ts";
 import { tellRace } from "./patterns/race.ts";
 import { tellRepetition } from "./patterns/repetition.ts";
 import { tellTrail } from "./patterns/trail.ts";
-import { tellDeadlock, tellEarlyRead, tellTransaction } from "./patterns/transactions.ts";
+import { tellDeadlock, tellTransaction } from "./patterns/transactions.ts";
 import { findBest, isRetry } from "./requests.ts";
 import { RowList } from "./rows.ts";
 import type { Evidence, Mark, Story } from "./story.ts";

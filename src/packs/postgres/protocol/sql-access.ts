@@ -75,7 +75,7 @@ function splitList(text: string): string[] {
   for (let at = 0; at < text.length; at++) {
     const end = text[at] === "(" ? findClosing(text, at) : at;
     if (text[at] === ",") items.push("");
-    else items[items.length - 1] += text.slice(at, end + 1);
+    else items.push((items.pop() ?? "") + text.slice(at, end + 1));
     at = end;
   }
   return items.map((item) => item.trim());

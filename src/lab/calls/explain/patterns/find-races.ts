@@ -1,4 +1,4 @@
-// A race begins with a read that missed another request's change. What the two requests write afterwards decides its kind.
+// A race begins with a read that missed another request's change. The later writes of the two decide its kind.
 import type { PatternName } from "../../../../trace/calls/call.ts";
 import type { Request } from "../../request-log.ts";
 import type { Link } from "../damage.ts";
@@ -58,9 +58,8 @@ export function findRace(evidence: Evidence): Rated | undefined {
     const continues = before.some(
       (one) => one.mode === "update" && mine.some((other) => isUpdate(other) && touches.isSameRow(one, other)),
     );
-    return continues && readWhole(requestOf(before[0] as Touch).inbound!.call) !== readWhole(request.inbound!.call)
-      ? [...before, ...mine]
-      : mine;
+    const [one, other] = [before[0]?.step.request, request].map((own) => own?.inbound && readWhole(own.inbound.call));
+    return continues && one !== other ? [...before, ...mine] : mine;
   });
   return spanning?.otherRead !== undefined && spanning.score > (own?.score ?? 0) ? spanning : own;
 }
