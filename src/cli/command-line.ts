@@ -10,19 +10,21 @@ import { parsePlainCommand } from "./plain-command.ts";
  */
 export async function runCommandLine(args: readonly string[]): Promise<number> {
   try {
-    return await parseAndRun(withOpening(withHelp(args)));
+    // The words after `record --` belong to another program, so no parser may change them.
+    const end = args[0] === "record" && args.includes("--") ? args.indexOf("--") : args.length;
+    return await parseAndRun(withOpening(withHelp(args.slice(0, end))), args.slice(end + 1));
   } catch (error) {
     return reportError(error);
   }
 }
 
-async function parseAndRun(args: readonly string[]): Promise<number> {
+async function parseAndRun(args: readonly string[], passedOn: readonly string[]): Promise<number> {
   const command = parsePlainCommand(args) ?? (await (await import("./parser.ts")).parseWithYargs(args));
   if (command === undefined) return 0;
   const { verb, values } = command;
   if (isStdoutTaken(values)) keepStdout();
   const [, , , load] = verb;
-  return (await load(values)).run(values as never);
+  return (await load(values)).run((passedOn.length === 0 ? values : { ...values, command: passedOn }) as never);
 }
 
 /** `help run` is `run --help`, as with other commands. */

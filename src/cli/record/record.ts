@@ -30,8 +30,6 @@ import {
 } from "./stack-scenario.ts";
 import { readTimeline, type Timeline } from "./timeline.ts";
 
-type Flags = FlagsOf<typeof RECORD> & { readonly _?: readonly (string | number)[] };
-
 interface Recording extends Timeline {
   readonly origin: string;
   /** The time of its end, in ms since 1970. */
@@ -44,8 +42,8 @@ const TIME = /\d{4}-\d\d-\d\d|\b1[6-9]\d{8}(\d{3})?\b|\beyJ/;
 const SHOWN_MAX = 10;
 const TEXT_MAX = 130;
 
-export async function run(flags: Flags): Promise<number> {
-  const command = [...flags.command, ...(flags._ ?? []).slice(1)].map(String);
+export async function run(flags: FlagsOf<typeof RECORD>): Promise<number> {
+  const { command } = flags;
   if ((command.length === 0) === (flags.har === undefined))
     throw new UsageError("Expected either a command after --, as in faultline record -- npm test, or --har FILE.");
   const { scenarios = ["scenarios"] } = await settingsFor({ config: flags.config });

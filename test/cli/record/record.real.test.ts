@@ -160,10 +160,13 @@ it.each([
   [["--har", "package.json"], /RECORD: Invalid "log"/],
   [["--har", "a.har", "--host", "other"], /one of shop\.example, metrics\.example/],
   [["--", "no-such-program"], /cannot be started/],
-  [["--", "node", "-e", "process.exit(3)"], /exit code 3, and sent no request/],
+  [
+    ["--", "node", "-e", "process.exit(process.argv.slice(1).join().length)", "1.10", "--open"],
+    /exit code 11, and sent no request/,
+  ],
   [["--scenario", "none.yaml", "--", "true"], /Run faultline init first/],
 ])("refuses %j, and changes nothing", async (args, message) => {
-  const folder = await createProject(`refused${Buffer.from(args.join()).toString("hex")}`, { "a.har": HAR });
+  const folder = await createProject(`refused${args.join().replace(/\W/g, "")}`, { "a.har": HAR });
   const { text } = readScenario(folder);
   const { code, stderr } = await faultlineInProcess(folder, ["record", ...args]);
   expect([code, stderr, readScenario(folder).text]).toEqual([2, expect.stringMatching(message), text]);
