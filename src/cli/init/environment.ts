@@ -3,7 +3,7 @@ import { basename } from "node:path";
 import { readEnvFile } from "../../lab/scenario/env-file.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { readComposeEnv } from "./compose/env-syntax.ts";
-import { createPlaceholder, hasRedisPassword, redact } from "./compose/variables.ts";
+import { createPlaceholder, hasRedisPassword, interpolate, redact } from "./compose/variables.ts";
 import type { NodeDraft } from "./stack-draft.ts";
 
 type Variables = Readonly<Record<string, string>>;
@@ -33,11 +33,17 @@ const POSTGRES_PASSWORD = /^(PG|(DB|DATABASE|POSTGRES)_)PASS(WORD)?=|^\w+=postgr
 /** The variables of a file that the program reads itself. As with dotenv-expand, references are replaced. */
 export function readLayer(path: string): Layer {
   const plain = tryToRead(path);
-  const read = (mask?: typeof redact): Variables => {
+  const read = (mask: typeof redact = (_, value) => value): Variables => {
     if (plain === undefined) return readComposeEnv(path, { mask });
-    const referring = Object.keys(plain).filter((key) => /\$\{\w/.test(plain[key] ?? ""));
-    const expanded = referring.length === 0 ? {} : readComposeEnv(path, { mask });
-    return { ...plain, ...Object.fromEntries(referring.map((key) => [key, expanded[key] ?? ""])) };
+    const values = new Map<string, string>();
+    const lookUp = (name: string): string | undefined =>
+      values.has(name) ? mask(name, values.get(name) ?? "") : undefined;
+    for (const [key, value] of Object.entries(plain))
+      values.set(
+        key,
+        value.replace(/\$\{[A-Za-z_]\w*(:?-[^{}]*)?\}/g, (text) => interpolate(text, lookUp, () => undefined)),
+      );
+    return Object.fromEntries(values);
   };
   return { exact: read(), masked: read(redact), files: [path] };
 }

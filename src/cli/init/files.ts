@@ -32,6 +32,11 @@ export function readText(path: string): string | undefined {
   return isFile(path) ? decodeText(readFileSync(path), path, "CONFIG").replaceAll("\r\n", "\n") : undefined;
 }
 
+/** A file that is only searched for words, so its encoding is no reason to stop. Empty if there is none. */
+export function readCode(path: string): string {
+  return isFile(path) ? readFileSync(path, "utf8") : "";
+}
+
 /** The package.json of a folder; empty if there is none that can be read. */
 export function readPackage(folder: string): PackageFile {
   try {

@@ -5,7 +5,7 @@ import { globSync } from "tinyglobby";
 import { followCommand, type Action } from "./commands/follow.ts";
 import type { Place } from "./commands/place.ts";
 import { findDrizzleMigrations, findPrismaMigrations, findPrismaSeed } from "./commands/tools.ts";
-import { isFolder, listDependencies, readPackage, readText } from "./files.ts";
+import { isFolder, listDependencies, readCode, readPackage } from "./files.ts";
 import { findRole } from "./processes.ts";
 
 const MIGRATE =
@@ -40,7 +40,7 @@ export function findMigrations(place: Place, { main, hasSchema }: MigrationSearc
   const hasSequelize = packages.includes("sequelize-cli") && has(/^(\.sequelizerc|migrations)$/);
   const toSql = (path: string | undefined): Action[] => (path === undefined ? [] : [{ type: "sql", path }]);
   // SQL must not be applied twice, while a tool notes what it has applied.
-  const code = readText(main) ?? "";
+  const code = readCode(main);
   const sql = /migrat|\.sql\b/i.test(code)
     ? []
     : [
@@ -80,7 +80,7 @@ function createsTables(action: Action): boolean {
   const folder = action.type === "node" ? dirname(action.file) : "";
   return (
     isFolder(folder) &&
-    readdirSync(folder).some((name) => /seed/i.test(name) && /CREATE TABLE/i.test(readText(join(folder, name)) ?? ""))
+    readdirSync(folder).some((name) => /seed/i.test(name) && /CREATE TABLE/i.test(readCode(join(folder, name))))
   );
 }
 

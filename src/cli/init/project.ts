@@ -3,7 +3,7 @@ import { findEntryFile } from "../../sim/node/loader/entry-file.ts";
 import { followCommand, type Action } from "./commands/follow.ts";
 import type { Place } from "./commands/place.ts";
 import { listWorkspaces } from "./commands/workspaces.ts";
-import { listDependencies, readPackage, readText } from "./files.ts";
+import { listDependencies, readCode, readPackage } from "./files.ts";
 import { findMain } from "./processes.ts";
 
 export const DEFAULT_PORT = 3_000;
@@ -42,19 +42,19 @@ function followPackage(place: Place): ProjectStart | undefined {
 }
 
 export function listens(file: string): boolean {
-  return /\.listen\(|\bserve\(/.test(readCode(file));
+  return /\.listen\(|\bserve\(/.test(readEntry(file));
 }
 
 /** The port of a file that listens, by its text: a number beside `listen` or `PORT`. */
 export function findPortInCode(file: string): number | undefined {
-  const code = readCode(file);
+  const code = readEntry(file);
   const [, port] = /\.listen\(\s*(\d+)/.exec(code) ?? /\bport\b[^\n\d]{0,40}(\d{2,5})\b/i.exec(code) ?? [];
   return port === undefined || !listens(file) ? undefined : Number(port);
 }
 
 /** A path without parameters that a file serves by `app.get`: the root, a health check, or the first. */
 export function findRouteInCode(file: string): string | undefined {
-  const routes = [...readCode(file).matchAll(/\b(?:app|server|fastify)\.get\(\s*["'`](\/[\w./-]*)["'`]/g)].map(
+  const routes = [...readEntry(file).matchAll(/\b(?:app|server|fastify)\.get\(\s*["'`](\/[\w./-]*)["'`]/g)].map(
     ([, path = ""]) => path,
   );
   return routes.find((path) => path === "/") ?? routes.find((path) => /health|ping|status/.test(path)) ?? routes[0];
@@ -65,6 +65,6 @@ export function hasServerPackage(folder: string): boolean {
   return listDependencies(folder).some((name) => SERVER.test(name));
 }
 
-function readCode(file: string): string {
-  return readText(findEntryFile(file) ?? "") ?? "";
+function readEntry(file: string): string {
+  return readCode(findEntryFile(file) ?? "");
 }

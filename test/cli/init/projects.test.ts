@@ -114,6 +114,18 @@ describe("a service beside its stores", () => {
     expect(stdout).toContain("✓ app answers GET / with 200\n");
   });
 
+  it("is not taken for an unknown image beside them", async () => {
+    const compose = `${DB}  pdf: { image: gotenberg/gotenberg, ports: ["3001:3000"] }`;
+    expect(Object.keys((await init({ ...APP, "compose.yaml": compose })).nodes)).toEqual(["db", "app"]);
+  });
+
+  it("may have a .env that Compose would refuse, code in Latin-1, and a server on localhost", async () => {
+    const server = Buffer.from(`// Müller\n${SERVER.replace("3000", '3000, "localhost"')}`, "latin1");
+    const { nodes, stdout } = await init({ ...APP, "server.js": server, ".env": "A=x${y\nB=`1\n2 3`\nC=${A}z\n" }, []);
+    expect(nodes["app"]).toMatchObject({ env: { C: "x${yz" } });
+    expect(stdout).toContain("✓ app answers GET / with 200\n");
+  });
+
   it("cannot lead localhost to a host that is not there", async () => {
     const scenario = "name: a\nnodes: [{ name: a, run: ./server.js, localhost: { 5432: db } }]\nduration: 1s";
     const { folder } = await init({ ...project, "own.yaml": scenario }, NO_BOOT);

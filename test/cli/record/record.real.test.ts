@@ -33,7 +33,7 @@ app.post("/upload", async ({ body }) => ({ length: body.length }));
 app.get("/admin", async ({ headers }, reply) => reply.code(headers["x-api-key"] === process.env.API_KEY ? 200 : 403).send());
 app.get("/real", async (_, reply) => reply.code(process.env.PGPORT === undefined ? 404 : 200).send());`;
 
-async function createProject(name: string, files: Files): Promise<string> {
+async function createProject(name: string, files: Files, flags = ["--no-boot"]): Promise<string> {
   const manifest = { type: "module", scripts: { start: "node server.js" }, dependencies: { pg: "8", fastify: "5" } };
   const folder = writeFiles(join(root, name, "shop"), {
     "package.json": JSON.stringify(manifest),
@@ -45,7 +45,7 @@ async function createProject(name: string, files: Files): Promise<string> {
     ...files,
   });
   symlinkSync(resolve("node_modules"), join(folder, "node_modules"));
-  expect((await faultlineInProcess(folder, ["init", "--no-boot"])).code).toBe(0);
+  expect((await faultlineInProcess(folder, ["init", ...flags])).code).toBe(0);
   return folder;
 }
 
@@ -152,6 +152,14 @@ it("reads a HAR file, replaces its own steps, and keeps those that someone chang
   await record();
   expect(readScenario(folder).text).toContain("tea");
   expect(readScenario(folder, "shop-recorded").workload).toEqual(workload);
+});
+
+it("follows an init that has learned the account of the database from the first start", async () => {
+  const url = "postgres://ann@localhost/orders";
+  const server = `import pg from "pg";\nawait new pg.Client("${url}").connect();\nawait import("./listen.js");`;
+  const listen = 'import { app } from "./app.js";\nawait app.listen({ port: 3000 });';
+  const folder = await createProject("account", { "server.js": server, "listen.js": listen }, []);
+  expect(readScenario(folder).text).toMatch(/config: \{(?=.*user: ann)(?=.*database: orders)/);
 });
 
 it.each([

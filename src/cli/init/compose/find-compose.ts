@@ -1,6 +1,6 @@
 import { basename, delimiter, dirname, join, resolve } from "node:path";
 import { globSync } from "tinyglobby";
-import { formatPath, isFile, readText } from "../files.ts";
+import { formatPath, isFile, readCode, readText } from "../files.ts";
 import { readComposeEnv } from "./env-syntax.ts";
 
 /** Names that Compose looks for, in its order. */
@@ -33,7 +33,10 @@ export function withOverride(path: string): string[] {
  * simulated. Without one, it is the nearest file with such a store.
  */
 export function findCompose(folder: string): FoundCompose | undefined {
-  const { COMPOSE_FILE: listed, COMPOSE_PATH_SEPARATOR: separator = delimiter } = readComposeEnv(join(folder, ".env"));
+  // The `.env` of a project without Compose need not have its syntax.
+  const dotEnv = join(folder, ".env");
+  const settings = readCode(dotEnv).includes("COMPOSE_FILE") ? readComposeEnv(dotEnv) : {};
+  const { COMPOSE_FILE: listed, COMPOSE_PATH_SEPARATOR: separator = delimiter } = settings;
   if (listed) return { paths: listed.split(separator).map((path) => join(folder, path)) };
   const usual = NAMES.map((name) => join(folder, name)).find(isFile);
   const text = usual === undefined ? "" : withOverride(usual).map(readText).join("\n");

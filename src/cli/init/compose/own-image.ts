@@ -16,7 +16,7 @@ export function findProduct(image: string): string {
 /**
  * Chooses among the services with unknown images those that are the project itself.
  *
- * @param mayGuess  True if no other service runs the project. The only candidate then needs no name like the project's.
+ * @param mayGuess  True if no other service runs the project. A service such as `web` then needs no name like the project's.
  */
 export function findOwnServices(unknown: ReadonlyMap<string, Service>, project: string, mayGuess: boolean): string[] {
   const toWords = (text: string): string[] =>
@@ -32,12 +32,8 @@ export function findOwnServices(unknown: ReadonlyMap<string, Service>, project: 
     const shared = product.filter((word) => names.includes(word)).length;
     const isNamed = shared > 0 || (mayGuess && toWords(withoutTag(service)).some((word) => names.includes(word)));
     if (!mayGuess) return isNamed && shared === product.length ? 1 : 0;
-    return (
-      (isNamed ? 8 : 0) +
-      (shared === product.length ? 4 : 0) +
-      (ROLE.test(key) ? 2 : 0) +
-      (service.ports || service.depends_on ? 1 : 0)
-    );
+    // An image that is called only `api` has no word of its own.
+    return (isNamed ? 4 : 0) + (shared === product.length ? 2 : 0) + (ROLE.test(key) ? 1 : 0);
   };
   const [best] = candidates.filter((one) => score(one) > 0).sort((a, b) => score(b) - score(a));
   // A worker has the image of its server.
