@@ -1,7 +1,7 @@
 // Compares the outcome of an experiment with the outcomes that are allowed.
 import type { ListAnswer } from "../pack/request-list.ts";
 import type { Change, Outcome, Role } from "./experiment.ts";
-import { createMask, joinPlace, writeValue, type Sample, type ValueWriter } from "./noise.ts";
+import { createMask, joinPlace, writeValue, type Sample, type ValueWriter, isId } from "./noise.ts";
 import { namePlace } from "./call-watch.ts";
 
 /**
@@ -74,7 +74,7 @@ export function listLines(changes: readonly Change[], { leaf, isLeftOut }: Value
     if (isLeftOut !== undefined && names.some(isLeftOut)) return [];
     const write = (part: Change["value"]): string => writeValue(part, joinPlace(place, column), { leaf, isLeftOut });
     const id = key === null ? "" : writeValue(key, typeof key === "string" ? `${place}#` : place, { leaf });
-    const subject = column === undefined ? id : `${id} ${leaf(column, `${place}#`)}`;
+    const subject = column === undefined ? id : `${id} ${isId(column) ? leaf(column, `${place}#`) : column}`;
     // A row that is gone is named by its key.
     const line = {
       subject,

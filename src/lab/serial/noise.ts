@@ -52,7 +52,7 @@ export function joinPlace(place: string, key: string | undefined): string {
   return key === undefined ? place : `${place}.${isId(key) ? "*" : key}`;
 }
 
-function isId(key: string): boolean {
+export function isId(key: string): boolean {
   return /^\d+$|\d.*\d.*\d|^[^_\s]{28,}$/.test(key);
 }
 
