@@ -7,6 +7,7 @@ import { EscapeError } from "../node/patches/calls.ts";
 import type { Cpu } from "./cpu.ts";
 import type { Incarnation } from "./incarnation.ts";
 import { defer, type NodeWorld } from "./node-world.ts";
+import { releaseFrames } from "../node/patches/sandbox.ts";
 
 export type EndReason = "crash" | "kill" | "stop" | "uncaught" | "fail-stop" | "exit" | "watchdog";
 
@@ -92,6 +93,7 @@ export class SimProcess {
     const text = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
     this.#endInTurn(() => {
       const ended = end("uncaught", { error: text });
+      releaseFrames(known);
       world.errors.push({ node: node.id, time: world.kernel.now, error: known, isRejection, record, ended });
     });
   }

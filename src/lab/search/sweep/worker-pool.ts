@@ -24,7 +24,7 @@ interface PoolOptions {
  * The rest is collected when the heap has grown by half, where V8 would wait until it is four times as large.
  */
 const WORKER_FLAGS = ["--max-semi-space-size=32", "--single-threaded-gc", "--heap-growing-percent=50"];
-/** Each run loads its modules anew, which discards their optimized code. Start-up code ends before a new optimization pays off. */
+/** Each run loads its modules again, which discards their optimized code. Start-up code ends before a new optimization pays off. */
 const START_UP_FLAGS = parseInt(process.versions.node) >= 22 ? ["--invocation-count-for-turbofan=100000"] : [];
 /** Time limit for a run to react to a stop, real ms. */
 const STOP_GRACE_MS = 3_000;

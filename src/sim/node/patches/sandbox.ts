@@ -230,3 +230,10 @@ export function readFullStack(error: { readonly stack?: string | undefined }): s
     return sandbox.fullStacks.get(error)?.(stack) ?? stack;
   });
 }
+
+/** Formats the full stack of an error now, because its frames keep all the memory of their process alive. */
+export function releaseFrames(error: Error): void {
+  if (!sandbox.fullStacks.has(error)) return;
+  const stack = readFullStack(error);
+  sandbox.fullStacks.set(error, () => stack);
+}
