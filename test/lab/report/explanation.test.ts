@@ -66,6 +66,12 @@ describe("an explanation", () => {
     ]);
   });
 
+  it("lists them before that call, too, if a fault prevented it", async () => {
+    const { rows } = await explainFailure((await loadFile("examples/checkout/restarted.yaml"))[0]!.input, "7");
+    const words = rows.filter(({ column }) => column === 0).map(({ text }) => text.split(" ")[0]);
+    expect(words).toEqual(["HGETALL", "pay:", "HSET", "SREM", "api1", "EXEC", "the"]);
+  });
+
   it("is absent from a run that passes", async () => {
     expect(await explain("blind-retry", [])).toBeUndefined();
   });

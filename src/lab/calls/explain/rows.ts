@@ -75,7 +75,13 @@ export class RowList {
     const { startedAt: time, stoppedAt } = fault;
     const column = this.#narrator.requests.findIndex((one) => isAimedAt(hit, one));
     const isOwn = request !== undefined && this.#narrator.requests.includes(request);
-    const common = { column, time, isKey: true, ...(isOwn && pickPlace(this.#narrator.placeOf(hit))) };
+    // The calls that precede the prevented one in its write may be recorded after the fault.
+    const earlier =
+      isOwn && isBefore && call === undefined
+        ? this.#rows.filter((row) => row.column === column && row.type === "call" && row.time === time)
+        : [];
+    const order = Math.max(record, ...earlier.map((row) => row.record)) + 0.5;
+    const common = { column, time, order, isKey: true, ...(isOwn && pickPlace(this.#narrator.placeOf(hit))) };
     const answer = stoppedAt > time ? `for ${formatLength(stoppedAt - time)}` : "";
     this.#rows.push({
       ...common,
@@ -153,7 +159,7 @@ export class RowList {
     const text = `${isService ? `${call.to}: ` : ""}${describeCall(call, this.#disclosure, "brief")}`;
     const answer = describeAnswer(call, this.#disclosure);
     const { waited, answered, received = call.sent } = call;
-    const acted = waited !== undefined ? received : (call.effect ?? (isService ? received : (answered ?? received)));
+    const acted = waited !== undefined ? received : (call.effect ?? (isService ? received : (answered ?? call.sent)));
     const before = latest.get(nameConnection(call));
     const { time, record } = before !== undefined && before.record > acted.record ? before : acted;
     latest.set(nameConnection(call), { time, record });
