@@ -57,7 +57,7 @@ export function explainViolation(run: ExplainedLog, disclosure: Disclosure): Exp
   if (story === undefined) return undefined;
   const error = findErrorNote(evidence);
   const narrator = new Narrator(orderRequests(story, evidence.damage), log.places, disclosure);
-  const hits = chooseHits(evidence.hits, story);
+  const hits = chooseHits(evidence, story);
   const list = new RowList(narrator, disclosure);
   const column = story.contested?.column ?? "";
   for (const mark of [...markDamage(evidence, story), ...story.marks])
@@ -154,19 +154,19 @@ function markDamage({ damage, touches, links }: Evidence, { requests, pattern }:
   return [...named, ...writes, ...withId].map((step) => ({ step }));
 }
 
-function chooseHits(hits: readonly FaultHit[], { requests }: Story): FaultHit[] {
+function chooseHits({ hits, violation }: Evidence, { requests }: Story): FaultHit[] {
   const aimed = hits.filter((hit) => requests.some((request) => isAimedAt(hit, request)));
   const near = hits.filter(
     (hit) =>
       !aimed.includes(hit) &&
-      requests.some((request) => meets(hit, request) || (request.steps.length === 0 && isInForce(hit, request))),
+      requests.some((request) => meets(hit, request) || isInForce(hit, request, violation.time)),
   );
   return [...aimed, ...near.slice(-NEAR_HITS_MAX)].sort((a, b) => a.record - b.record);
 }
 
-/** A request that could not connect has no step that would show the server. */
-function isInForce({ fault: { startedAt, stoppedAt } }: FaultHit, { time }: Request): boolean {
-  return startedAt <= time && (stoppedAt < 0 || stoppedAt >= time);
+/** True if the fault still acted on the request's node at the violation. A request that could not connect shows no server, so any node counts. */
+function isInForce({ fault: { stoppedAt, groups } }: FaultHit, { node, steps }: Request, time: number): boolean {
+  return (stoppedAt < 0 || stoppedAt >= time) && (steps.length === 0 || groups.flat().includes(node));
 }
 
 function describeContested({ contested, pattern }: Story, narrator: Narrator, id = ""): Explanation["contested"] {

@@ -40,6 +40,7 @@ export const RACE_STYLE = `
 .step.note p>:first-child:not(.at){white-space:normal}
 .step .ans{flex-shrink:2;max-width:75%}
 .q .step .ans{flex-shrink:0;max-width:40%}
+.q .step .at{max-width:40%}
 .key .ans{color:var(--ink2)}
 .step .at{margin-left:auto;flex:none;max-width:100%;font:11px/18px ${MONO}}
 .step.unsent code{text-decoration:line-through}
@@ -70,7 +71,7 @@ export const RACE_STYLE = `
 .code table{table-layout:auto!important;font-size:12.5px}
 .race .code tbody td,.code tbody th{border-bottom:1px solid var(--rule);padding:3px 0 3px 8px;color:var(--ink);white-space:normal;overflow-wrap:anywhere}
 .src{background:var(--panel);border-radius:4px;padding:6px 0;color:var(--ink2)}
-.src .ln{display:grid;grid-template-columns:42px 26px minmax(0,1fr);font:11px/18px ${MONO}}
+.src .ln{display:grid;grid-template-columns:42px 32px minmax(0,1fr);font:11px/18px ${MONO}}
 .src .ln>:first-child{display:flex;padding-left:4px;gap:1px}
 .src .ln code{font-size:11px;text-indent:-2ch;white-space:pre-wrap;overflow-wrap:anywhere}
 .src .on{background:var(--fol);color:var(--ink)}
