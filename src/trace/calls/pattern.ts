@@ -28,7 +28,7 @@ export function parseCallPattern(text: string): CallPattern | undefined {
  * matches `GET /a?b`. The case of the first word is ignored. `/:name` matches one segment of a path.
  */
 export function createCallMatcher({ from, to, operation }: CallPattern, names: NodeNames): CallMatcher {
-  const source = toSource(upperFirstWord(operation)).replace(/\/:[A-Za-z_]\w*/g, "/[^/ ?]+");
+  const source = toSource(upperFirstWord(operation)).replace(/\/:[A-Za-z_]\w*/g, "/[^/ ?]+?");
   const start = new RegExp(`^${source}(?:$|[ ?])`, "s");
   const [isCaller, isServer] = [createNodeMatcher(from, names), createNodeMatcher(to, names)];
   return (caller, server, text) => isServer(server) && isCaller(caller) && start.test(upperFirstWord(text));
@@ -53,8 +53,12 @@ export function createNodeMatcher(name: string, names: NodeNames): (node: string
   };
 }
 
+/** A part between two stars takes its first match for good. Otherwise the time to fail doubles with each star. */
 function toSource(text: string): string {
-  return text.replace(/[\\^$.+?()[\]{}|]/g, "\\$&").replace(/\*+/g, ".*");
+  const parts = text.replace(/[\\^$.+?()[\]{}|]/g, "\\$&").split(/\*+/);
+  const toPart = (part: string, i: number): string =>
+    i === parts.length - 1 ? `.*${part}` : `(?=(.*?${part}))(?:\\${i})`;
+  return parts.map((part, i) => (i === 0 ? part : toPart(part, i))).join("");
 }
 
 function upperFirstWord(text: string): string {
