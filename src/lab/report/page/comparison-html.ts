@@ -6,7 +6,7 @@ import { MONO } from "./palette.ts";
 export const COMPARISON_STYLE = `
 .outcomes{margin-top:16px;font-size:13px;overflow-x:auto}
 .outcomes table{width:auto;min-width:min(100%,560px)}
-.outcomes th,.outcomes td{padding:3px 22px 3px 0;text-align:left;vertical-align:top;line-height:18px}
+.outcomes th,.outcomes td{padding:3px 22px 3px 0;text-align:left;vertical-align:top;line-height:18px;border-color:var(--rule)}
 .outcomes thead th{color:var(--ink2);white-space:nowrap}
 .outcomes tbody th{font-size:13px;font-weight:400;color:var(--ink);text-transform:none;letter-spacing:0}
 .outcomes tbody td{font:12px/18px ${MONO};overflow-wrap:anywhere}
