@@ -64,6 +64,11 @@ it.each([
   expect(findFootprint(normalizeSql(sql, true))).toEqual({ reads, writes });
 });
 
+it("a pinned read of a history may still find nothing", () => {
+  const [step] = pinRound([{ request: "GET /values/a", as: { read: "a", value: "text" } }]).steps;
+  expect(step).toEqual({ request: "GET /values/a", expect: ["2xx", 404, 410] });
+});
+
 it("a pinned round has fixed values, and a later round only new unique ones", () => {
   const { steps, renew } = pinRound([
     {

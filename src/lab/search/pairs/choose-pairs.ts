@@ -67,7 +67,7 @@ function rankPairs(list: List, steps: readonly SurveyedStep[], calls: readonly (
     const [x, y] = [stepAt(a), stepAt(b)];
     const areHidden = x.hasHiddenState && y.hasHiddenState;
     if (!meet(x, y) && !areHidden) return 0;
-    if (listGaps(calls[a] ?? [], x, y).length + listGaps(calls[b] ?? [], y, x).length === 0) return 0;
+    if (!areHidden && listGaps(calls[a] ?? [], x, y).length + listGaps(calls[b] ?? [], y, x).length === 0) return 0;
     const isMutual = sharePlace(x.writes, y.reads) && sharePlace(y.writes, x.reads);
     // A place that every route reads, such as the sessions, says little.
     const shared = [

@@ -104,6 +104,7 @@ function surveyStep(
   const visit = walk.visits[index] as Visit;
   const { name = "", isRead = false, isFixture = false } = list.facts[index] ?? {};
   const dataServers = listDataServers(walk);
+  const isFromMemory = calls.every(({ server }) => !dataServers.includes(server));
   const { first, onSameNode = first } = walk.revisits[index] ?? {};
   const count = ({ answer }: Visit): number =>
     answer.calls.filter(({ site }) => calls.some((call) => call.site === site)).length;
@@ -111,7 +112,6 @@ function surveyStep(
     const { extra, missing } = compareData(toOutcome(again), toOutcome(visit), tolerance);
     const write = (one: Visit): string => writeValue(one.answer.body, name, createWriter(toOutcome(one), tolerance));
     // An answer that rests on a store may also have a counter of requests, or the like.
-    const isFromMemory = calls.every(({ server }) => !dataServers.includes(server));
     return (
       (isFromMemory && write(again) !== write(visit)) ||
       again.answer.status !== visit.answer.status ||
@@ -121,7 +121,7 @@ function surveyStep(
   };
   const onlyReads = isRead && visit.changes.every((change) => isMinor(change, tolerance));
   const isSecondCheaper = onlyReads && count(walk.revisits[index]?.second ?? visit) < count(visit);
-  const hasHiddenState = !isFixture && (onSameNode === undefined || differs(onSameNode));
+  const hasHiddenState = !isFixture && (onSameNode === undefined || differs(onSameNode) || (isFromMemory && !isRead));
   const readsOnlyRows = calls.length > 0 && calls.every(({ server }) => walk.tables.has(server));
   return {
     ...joinUses(calls),

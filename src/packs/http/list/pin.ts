@@ -13,7 +13,10 @@ export function pinRound(written: readonly ListStep[], given: Values = new Map()
   const before: Values[] = [];
   let drawn = given;
   const pinStep = (index: number, round: number, client = 0): { readonly step: ListStep; readonly drawn: Values } => {
-    const { keep = {}, as: _, ...step } = written[index] as ListStep;
+    const { keep = {}, as, ...sent } = written[index] as ListStep;
+    // The read of a history may find nothing.
+    const mayBeAbsent = isObject(as) && "read" in as && sent["expect"] === undefined;
+    const step = mayBeAbsent ? { ...sent, expect: ["2xx", 404, 410] } : sent;
     const random = createSharedRandom(`step ${index}`);
     const uuid = createUuid(createSharedRandom(`step ${index} ${round} ${toText([...given.values()])}`));
     const own = new Map(before[index]);
