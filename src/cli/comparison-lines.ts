@@ -4,7 +4,7 @@ import { pc } from "./output.ts";
 import type { Explanation } from "../trace/explanation.ts";
 import { formatExplanation } from "./explanation-lines.ts";
 
-const LABEL_WIDTH = 48;
+const LABEL_WIDTH = 60;
 const VALUE_WIDTH = 34;
 
 /** A finding of `serializable` or `atomic`: its requests with their lines, the values that differ, and the way to silence it. */
