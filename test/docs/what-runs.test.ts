@@ -16,13 +16,19 @@ const TESTS: Readonly<Record<string, readonly [file: string, text?: string]>> = 
     ]),
   ),
   ...Object.fromEntries(
-    ["@grpc/grpc-js", "prom-client", "piscina", "bcrypt", "bcryptjs"].map((name) => [name, [PACKAGES, `"${name}@`]]),
+    ["@grpc/grpc-js", "prom-client", "piscina", "bcrypt", "bcryptjs", "argon2", "@node-rs/argon2"].map((name) => [
+      name,
+      [PACKAGES, `"${name}@`],
+    ]),
   ),
   ...Object.fromEntries(
     ["ioredis", "node-redis", "BullMQ", "Redlock"].map((name) => [name, ["test/e2e/redis-clients.test.ts"]]),
   ),
   ...Object.fromEntries(
-    ["worker_threads", "MessageChannel", "BroadcastChannel", "cluster", "vm", "http2"].map((name) => [name, [CASES]]),
+    ["worker_threads", "MessageChannel", "BroadcastChannel", "cluster", "child_process", "vm", "http2"].map((name) => [
+      name,
+      [CASES],
+    ]),
   ),
   NestJS: [PACKAGES],
   "pino with transports": [PACKAGES, "pino.mjs"],

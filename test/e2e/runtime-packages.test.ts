@@ -7,6 +7,7 @@ import { testFolder } from "./run-cli.ts";
 
 const PACKAGES = [
   ...["pino@10", "pino-pretty@13", "@grpc/grpc-js@1", "bcrypt@6", "bcryptjs@3", "piscina@5", "prom-client@15"],
+  ...["argon2@0.44", "@node-rs/argon2@2"],
   ...["@nestjs/common@11", "@nestjs/core@11", "@nestjs/platform-express@11", "reflect-metadata@0.2", "rxjs@7"],
 ];
 const INSTALL_MS = 600_000;
@@ -38,6 +39,7 @@ it.each([
   ["pino.mjs", ["n1"], ["INFO: first", "in the file: first", "FATAL: last"]],
   ["grpc.mjs", ["n1", "n2"], ["unary 42", "stream [ 1, 2, 3 ]", "deadline DEADLINE_EXCEEDED"]],
   ["passwords.mjs", ["n1"], ["bcrypt true false true", "bcryptjs true true", "known true false true false"]],
+  ["argon2.mjs", ["n1"], ["known true true", "new true false true false true", "Memory cost is too small"]],
   ["pool.mjs", ["n1"], ["[ 1, 4, 9 ]"]],
   ["nest.mjs", ["n1"], ["200 true"]],
 ])("%s runs to its end with its packages as they are published", async (file, nodes, printed) => {

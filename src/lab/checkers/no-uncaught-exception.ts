@@ -11,7 +11,7 @@ export const noUncaughtException = defineChecker("no-uncaught-exception", {
   title: "No program dies of its own error",
   headline: "A program threw an uncaught error",
   rule: "No program throws an uncaught error, except those that the scenario permits.",
-  triggers: ["state:process", "point:listener-failed", "point:cluster.uncaught"],
+  triggers: ["state:process", "point:listener-failed", "point:cluster.uncaught", "point:child.uncaught"],
   premises: ({ allowErrors }) => (allowErrors === true ? "the scenario allows every error" : undefined),
   create(context) {
     const { allowErrors, stack } = context.run;
@@ -22,12 +22,15 @@ export const noUncaughtException = defineChecker("no-uncaught-exception", {
       on(record: TraceRecord) {
         if (scripts.has(record.node)) return;
         // A component outlives what its listeners throw. The listener is a program's own code all the same.
-        // So is a cluster worker, which its primary outlives.
+        // So is a cluster worker or a child process, which its parent outlives.
         if (record.kind === "point" && record.origin === "program") {
           const error = textOf(record.fields["error"]);
           if (allowed.some((text) => error.includes(text))) return;
-          const isWorker = record.name === "cluster.uncaught";
-          const thrower = isWorker ? "cluster worker" : `listener ${textOf(record.fields["listener"])}`;
+          const others: Readonly<Record<string, string>> = {
+            "cluster.uncaught": "cluster worker",
+            "child.uncaught": "child process",
+          };
+          const thrower = others[record.name] ?? `listener ${textOf(record.fields["listener"])}`;
           context.violated({
             record: record.id,
             time: record.time,

@@ -57,6 +57,6 @@ export class SimulatorLimits implements TraceListener {
   #describe(time: Micros): string | undefined {
     const first = this.#first;
     if (first === undefined || first.time > time) return undefined;
-    return `${first.node} tried to start "${String(first.fields["command"])}" at ${formatSeconds(first.time)}, and child processes are not simulated`;
+    return `${first.node} tried to start "${String(first.fields["command"])}" at ${formatSeconds(first.time)}, and child processes are not simulated unless they run Node.js asynchronously`;
   }
 }

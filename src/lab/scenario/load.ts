@@ -50,6 +50,8 @@ export async function loadScenarioFile(options: LoadOptions): Promise<LoadedScen
   const kind = fileKind(path);
   if (kind === "data") return [await loadData(text, source, options)];
   if (kind === "code") return loadCode(source, text, options);
+  // Such a file cannot import this package, so it is no scenario.
+  if (extname(path).toLowerCase() === ".cjs" && options.mayBeProgram === true) return loadProgram(source, options);
   const message = "The file type is not supported.";
   const facts = { expected: `one of ${SCENARIO_FILES.join(", ")}`, got: JSON.stringify(extname(path)) };
   throw new ScenarioError([{ code: "SCENARIO_FILE_TYPE", message, ...facts, ...top }]);
@@ -93,10 +95,7 @@ async function loadCode(
   const file = realpathSync(source.path);
   if (!definesScenario(text) && (await options.givesScenario?.(file)) === false) {
     if (options.mayBeProgram !== true) throw noScenario(source.path, "of another kind", true);
-    const input = scenarioOfFile(source.path);
-    const { loaded, problems } = checkScenario(input, options.findCatalog(input, { path: "" }));
-    if (loaded === undefined) throw new ScenarioError(problems);
-    return [{ ...loaded, source }];
+    return loadProgram(source, options);
   }
   const module = await runCode(source.path, options);
   const exported = module.default;
@@ -118,6 +117,14 @@ async function loadCode(
   });
   if (problems.length > 0) throw new ScenarioError(problems);
   return loaded;
+}
+
+/** A program runs as the only node of a scenario. */
+function loadProgram(source: { path: string; sha256: string }, options: LoadOptions): LoadedScenario[] {
+  const input = scenarioOfFile(source.path);
+  const { loaded, problems } = checkScenario(input, options.findCatalog(input, { path: "" }));
+  if (loaded === undefined) throw new ScenarioError(problems);
+  return [{ ...loaded, source }];
 }
 
 function noScenario(path: string, got: string, isOther: boolean): ScenarioError {

@@ -28,6 +28,13 @@ describe("the result of a run", () => {
     expect(await run(source)).toMatchObject({ exitCode: 0, notes: [expect.stringMatching(note)] });
   });
 
+  it("fails for an uncaught error of a child process", async () => {
+    const { verdicts } = await run(`if (process.send) null.name; else require("child_process").fork(__filename);`);
+    expect(verdicts.flatMap(({ violation }) => violation?.message ?? [])).toEqual([
+      expect.stringMatching(/^n1's child process threw at .*TypeError/),
+    ]);
+  });
+
   it("fails for an uncaught error of a cluster worker, unless the scenario allows it", async () => {
     const source = `const cluster = require("cluster"); if (cluster.isPrimary) cluster.fork(); else null.name;`;
     const { verdicts } = await run(source);

@@ -32,10 +32,10 @@ const { run } = project({
     import * as children from "node:child_process";
     import { createServer } from "node:http";
     const ways = {
-      fork: () => children.fork("./job.js"),
+      spawn: () => children.spawn("python3", ["job.py"]),
       exec: () => children.execSync("git rev-parse HEAD"),
       exits: () => children.exec("migrate", (error) => process.exit(error ? 1 : 0)),
-      worker: () => children.fork("./job.js").on("error", () => {}),
+      worker: () => children.spawn("python3", ["job.py"]).on("error", () => {}),
       probe: () => children.exec("git rev-parse HEAD", () => {}),
       request: () => {},
     };
@@ -111,7 +111,7 @@ describe("a child process", () => {
     workload: [{ kind: http, target: "http://api", until: 1s, steps: [{ request: GET /, expect: 200 }] }]
     duration: 2s`;
 
-  it.each(["fork", "exec", "exits", "worker", "request"])(
+  it.each(["spawn", "exec", "exits", "worker", "request"])(
     "that is needed leaves the run undecided: %s",
     async (how) => {
       const { result, findings } = await run(yaml(how));

@@ -1,22 +1,15 @@
-import type { ChildProcess } from "node:child_process";
+import type { ChildProcess, SpawnOptionsWithoutStdio } from "node:child_process";
 import { basename } from "node:path";
 import { PassThrough, Readable } from "node:stream";
 import { toErrno } from "./net/handle.ts";
-import type { NodeProcess } from "./node-process.ts";
+import type { NodeProcess, SpawnOptions } from "./node-process.ts";
 import type { Shim, Shims } from "./shim.ts";
 
 const SHELL = "/bin/sh";
 
-/** Normalized options of `ChildProcess.prototype.spawn`. */
-interface SpawnOptions {
-  readonly file: string;
-  /** Begins with the program's name. */
-  readonly args?: readonly string[];
-  readonly stdio?: unknown;
-}
-
-/** `node:child_process` on a machine without other programs: each start fails with `ENOENT`, and the run notes it. */
-export function childProcesses({ env, timers }: NodeProcess): Shims {
+/** `node:child_process` on a machine whose only program is Node.js. Any other start fails with `ENOENT`, and the run notes it. */
+export function childProcesses(node: NodeProcess): Shims {
+  const { env, timers } = node;
   /** True within a call that collects the output of a command, as a probe for a tool does. */
   let awaitsOutput = false;
   const collecting =
@@ -37,8 +30,20 @@ export function childProcesses({ env, timers }: NodeProcess): Shims {
   };
   const failSync = ([file, args]: readonly unknown[]): Error =>
     fail("spawnSync", String(file), Array.isArray(args) ? args.map(String) : []);
+  /** Calls Node's function, which ends in `ChildProcess.spawn`. For a `timeout` it would start a real timer. */
+  const withOwnTimeout: Shim = (args, original) => {
+    const given = args.find((arg) => Object(arg) === arg && "timeout" in (arg as object)) as
+      SpawnOptionsWithoutStdio | undefined;
+    const child = original(
+      ...args.map((arg) => (arg === given && given !== undefined ? { ...given, timeout: 0 } : arg)),
+    ) as ChildProcess;
+    if (child.pid === undefined || !(Number(given?.timeout) > 0)) return child;
+    const timer = env.timers.create("child timeout", () => void child.kill(given?.killSignal));
+    timer.arm(Math.ceil(Number(given?.timeout)));
+    return child.once("exit", () => timer.cancel());
+  };
   const shims: Shims = {
-    ...{ spawn: withoutTimeout, exec: withoutTimeout, execFile: withoutTimeout, fork: withoutTimeout },
+    ...{ spawn: withOwnTimeout, exec: withOwnTimeout, execFile: withOwnTimeout, fork: withOwnTimeout },
     spawnSync: (args) => ({ error: failSync(args), ...NO_RESULT }),
     execFileSync: (args) => {
       throw Object.assign(failSync(args), NO_RESULT);
@@ -49,8 +54,9 @@ export function childProcesses({ env, timers }: NodeProcess): Shims {
     "ChildProcess.spawn": ([options], _original, self) => {
       const child = self as ChildProcess;
       const { file, args = [] } = options as SpawnOptions;
-      const error = fail("spawn", file, args.slice(1));
       equip(child, options as SpawnOptions);
+      if (node.startChild(child, options as SpawnOptions)) return 0;
+      const error = fail("spawn", file, args.slice(1));
       process.nextTick(() => {
         child.stdin?.destroy();
         timers.soon(() => child.emit("close", child.exitCode, null));
@@ -68,14 +74,6 @@ export function childProcesses({ env, timers }: NodeProcess): Shims {
 }
 
 const NO_RESULT = { status: null, signal: null, output: null, pid: 0, stdout: null, stderr: null };
-
-/** Calls Node's function, which ends in `ChildProcess.spawn`. For a `timeout` it would start a real timer. */
-const withoutTimeout: Shim = (args, original) =>
-  original(
-    ...args.map((arg) =>
-      Object(arg) === arg && "timeout" in (arg as object) ? { ...(arg as object), timeout: 0 } : arg,
-    ),
-  );
 
 /** Replaces the real handle of a child with the members of one that did not start. */
 function equip(child: ChildProcess, { file, args, stdio = "pipe" }: SpawnOptions): void {

@@ -1,3 +1,4 @@
+import type { ChildProcess } from "node:child_process";
 import type { Server } from "node:net";
 import type { Clock } from "../../../system/ports/clock.ts";
 import { assert } from "../../../system/ports/errors.ts";
@@ -15,6 +16,18 @@ export type OutputName = "stdout" | "stderr";
 
 /** Runs work outside the node: its calls are not intercepted, and its async work does not belong to the node. */
 export type Outside = <T>(work: () => T) => T;
+
+/** Normalized options of `ChildProcess.prototype.spawn`. */
+export interface SpawnOptions {
+  readonly file: string;
+  /** Begins with the program's name. */
+  readonly args?: readonly string[];
+  readonly cwd?: string | undefined;
+  /** `NAME=value`. */
+  readonly envPairs?: readonly string[];
+  readonly stdio?: unknown;
+  readonly serialization?: "json" | "advanced";
+}
 
 /** State of one process that all {@link ApiModule}s share. */
 export class NodeProcess {
@@ -36,6 +49,8 @@ export class NodeProcess {
   globals: object = {};
   /** Receives each chunk that is written to standard output or error. */
   print: (stream: OutputName, text: string) => void = () => undefined;
+  /** Starts a child process, if its command is Node.js with a script. @returns false for any other command. */
+  startChild: (child: ChildProcess, options: SpawnOptions) => boolean = () => false;
 
   /** Called with each server of Node.js before it listens: `net.Server` and what extends it. */
   readonly beforeListen: ((server: Server) => void)[] = [];

@@ -11,9 +11,8 @@ import type { NodeProcess } from "../api/node-process.ts";
 import { createOpaque } from "../api/opaque.ts";
 import { mainProcess } from "../patches/main-realm.ts";
 import { outsideNodes as outside, refuse, sandbox } from "../patches/sandbox.ts";
+import { adaptRustArgon2, loadArgon2, type AddonExports as Exports } from "./argon2.ts";
 import { isInTryBlock } from "./try-blocks.ts";
-
-type Exports = Record<string, (...args: readonly unknown[]) => unknown>;
 
 /** Functions of bcrypt that use the thread pool. Each has a variant that ends with `_sync`. */
 const BCRYPT_JOBS = ["gen_salt", "encrypt", "compare"];
@@ -28,6 +27,14 @@ const createAddonCache = (): Map<string, Exports> => new Map();
 function estimateBcrypt([, salt]: readonly unknown[]): number {
   const cost = Number(/^\$2\w?\$(\d\d)\$/.exec(String(salt))?.[1] ?? 0);
   return 64 << Math.min(cost, 20);
+}
+
+function openAddon(file: string): Exports {
+  const loaded = sandbox.cached(createAddonCache);
+  const module = { exports: loaded.get(file) ?? {} };
+  if (!loaded.has(file)) outside(() => mainProcess.dlopen(module, file));
+  loaded.set(file, module.exports);
+  return module.exports;
 }
 
 /** The add-ons of one module registry. */
@@ -50,6 +57,8 @@ export class Addons {
   load(file: string): unknown {
     const owner = /.*[\\/]node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)/.exec(file)?.[1];
     if (owner === "bcrypt") return this.#loadBcrypt(file);
+    if (owner === "argon2") return loadArgon2(this.#process, file);
+    if (owner?.startsWith("@node-rs/argon2") === true) return adaptRustArgon2(this.#process, openAddon(file));
     const name = owner ?? basename(file);
     // Packages initialise their add-on while they load.
     const allowsCalls = (): boolean => this.#loading.at(-1)?.includes("node_modules") === true;
@@ -99,11 +108,8 @@ export class Addons {
 
   /** Its salts come from `node:crypto`, so it is deterministic. */
   #loadBcrypt(file: string): Exports {
-    const loaded = sandbox.cached(createAddonCache);
-    const module = { exports: loaded.get(file) ?? {} };
-    if (!loaded.has(file)) outside(() => mainProcess.dlopen(module, file));
-    loaded.set(file, module.exports);
-    const own = { ...module.exports, ...rememberBcrypt(module.exports) };
+    const addon = openAddon(file);
+    const own = { ...addon, ...rememberBcrypt(addon) };
     for (const name of BCRYPT_JOBS) {
       const work = own[`${name}_sync`] as Exports[string];
       const job = fromSync(this.#process, `bcrypt.${name}`, work, estimateBcrypt);

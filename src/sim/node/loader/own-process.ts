@@ -90,6 +90,20 @@ export class OwnProcess {
       enumerable: true,
       configurable: true,
     });
+    this.#inherit(runtime);
+  }
+
+  /** Makes Node's members its own, since compiled `import * as process` copies only those. */
+  #inherit(runtime: object): void {
+    for (const key of Object.getOwnPropertyNames(runtime)) {
+      if (Object.hasOwn(this.object, key)) continue;
+      Object.defineProperty(this.object, key, {
+        get: () => Reflect.get(runtime, key, this.object) as unknown,
+        set: (value: unknown) => this.#define({ [key]: value }),
+        enumerable: Object.prototype.propertyIsEnumerable.call(runtime, key),
+        configurable: true,
+      });
+    }
   }
 
   get hasEnded(): boolean {

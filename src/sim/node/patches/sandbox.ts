@@ -2,7 +2,7 @@
 //
 // Models: timers, clocks, randomness, `net`, `http`, `fetch`, `dns`, `dgram`, `fs` and `process`. Each simulated
 // process has its own module instances and globals. Node's own JavaScript runs wherever it is deterministic.
-// Omits: child processes, native add-ons and the cryptography of TLS. A call that has no
+// Omits: other programs than Node.js, native add-ons and the cryptography of TLS. A call that has no
 // shim fails the run with its source location.
 
 import { syncBuiltinESMExports } from "node:module";

@@ -173,6 +173,70 @@ export const RUNTIME_CASES: readonly {
     ],
   },
   {
+    name: "fork of child_process has a channel, its own variables, and signals",
+    files: {
+      "main.js": `
+        const { fork } = require("node:child_process");
+        const { once } = require("node:events");
+        (async () => {
+          const echo = fork("./echo.mjs", ["word"], { env: { A: "a" } });
+          echo.send({ n: 1 });
+          console.log(JSON.stringify((await once(echo, "message"))[0]));
+          echo.disconnect();
+          console.log(await once(echo, "exit"), echo.connected);
+          for (const args of [[], ["handles"]]) {
+            const child = fork("./wait.js", args);
+            await once(child, "message");
+            process.kill(child.pid);
+            console.log(await once(child, "exit"));
+          }
+        })();`,
+      "echo.mjs": `
+        await new Promise((resolve) => setTimeout(resolve, 20));
+        process.on("message", (got) => process.send([got, process.argv[2], process.env.A]));`,
+      "wait.js": `
+        setInterval(() => {}, 1000);
+        if (process.argv[2]) process.on("SIGTERM", () => process.exit(7));
+        process.send("up");`,
+    },
+    prints: ['[{"n":1},"word","a"]', "[ 0, null ] false", "[ null, 'SIGTERM' ]", "[ 7, null ]"],
+  },
+  {
+    name: "a spawned Node.js has pipes, preloads, an exit code and a timeout",
+    files: {
+      "main.js": `
+        const { exec, execFile, spawn } = require("node:child_process");
+        const { once } = require("node:events");
+        const { promisify } = require("node:util");
+        const node = process.execPath;
+        (async () => {
+          const cat = spawn(node, ["-e", "process.stdin.pipe(process.stdout)"]);
+          let text = "";
+          cat.stdout.on("data", (chunk) => (text += chunk));
+          cat.stdin.end("h\\u00e9");
+          console.log(await once(cat, "close"), text === "h\\u00e9");
+          console.log((await promisify(exec)(node + " -r ./first.js args.js 'a b' c")).stdout.trim());
+          await promisify(execFile)(node, ["-e", "console.error('no'); process.exitCode = 3"]).catch(
+            ({ code, stderr }) => console.log(code, stderr.trim()),
+          );
+          console.log(await once(spawn(node, ["-e", "setInterval(() => {}, 1000)"], { timeout: 200 }), "close"));
+        })();`,
+      "first.js": `globalThis.first = true;`,
+      "args.js": `console.log(first, process.argv.slice(2), typeof process.send);`,
+    },
+    prints: ["[ 0, null ] true", "true [ 'a b', 'c' ] undefined", "3 no", "[ null, 'SIGTERM' ]"],
+  },
+  {
+    name: "the members of process are its own, so a copy of it works",
+    files: {
+      "main.js": `
+        const copy = {};
+        for (const key of Object.keys(process)) copy[key] = process[key];
+        console.log(typeof copy.cwd(), typeof copy.env, copy.platform === process.platform, typeof copy.hrtime.bigint());`,
+    },
+    prints: ["string object true bigint"],
+  },
+  {
     name: "NODE_OPTIONS preloads with --require, then with --import",
     env: { NODE_OPTIONS: '--import=./second.mjs --max-old-space-size=512 -r "./first one.js"' },
     files: {

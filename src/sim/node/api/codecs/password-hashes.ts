@@ -1,6 +1,6 @@
 // Password hashes are slow on purpose, and programs compute the same ones again and again: at each login, and in each run.
 //
-// Models: the true results of scrypt, PBKDF2, bcrypt and bcryptjs, remembered in the memory of this process. A remembered
+// Models: the true results of scrypt, PBKDF2, argon2, bcrypt and bcryptjs, remembered in the memory of this process. A remembered
 // result takes the same virtual time as a computed one, so no run can tell them apart.
 // Omits: hashes that a package computes in other JavaScript or in WebAssembly, which run each time.
 
@@ -134,4 +134,10 @@ export function createBcryptRounds({ password, salt, rounds, P, S, expand }: Bcr
     expand(salt, P, S);
     if (--left === 0) keep(key, [P.slice(), S.slice()]);
   };
+}
+
+/** Returns a copy of the hash for this input, and computes it only once. */
+export function rememberBytes(input: Uint8Array, compute: () => Uint8Array): Buffer {
+  const key = createKey(["bytes", input]);
+  return Buffer.from((recall(key) as Uint8Array | undefined) ?? keep(key, new Uint8Array(compute())));
 }

@@ -22,7 +22,10 @@ interface Channel {
 }
 
 /** `send(message, callback)` for one direction of a worker's channel. */
-export function createSend({ serialization }: ClusterSettings, channel: Channel): (...args: unknown[]) => boolean {
+export function createSend(
+  { serialization }: Pick<ClusterSettings, "serialization">,
+  channel: Channel,
+): (...args: unknown[]) => boolean {
   return (message, ...rest) => {
     if (typeof rest[0] === "object" && rest[0] !== null)
       throw notSimulated("node:cluster send", "a handle", "Let each worker listen on the port.");

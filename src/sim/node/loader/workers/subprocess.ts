@@ -1,4 +1,4 @@
-// Worker threads and cluster workers: further instances of Node.js within the process of a node.
+// Worker threads, cluster workers and child processes: further instances of Node.js within the process of a node.
 //
 // Models: own modules, globals, `process`, event loop and sockets for each; messages that take time; the end of one
 // while the others go on. All of them pause, crash and restart with their node.
@@ -36,7 +36,7 @@ export interface SubprocessOptions {
 /** Unwinds the stack of a subprocess that calls `process.exit`. */
 class SubprocessExit extends Error {}
 
-/** A worker thread or a cluster worker. */
+/** A worker thread, a cluster worker or a child process. */
 export class Subprocess {
   static readonly #byShims = new WeakMap<object, Subprocess>();
   readonly shims: ProcessShims;
