@@ -46,6 +46,7 @@ const REAL = [
   // Files that never end, each watched until it is refused.
   "test/lab/scenario/load-module.test.ts",
   "test/lab/run/spinning.test.ts",
+  "test/sim/kernel/endless-promises.test.ts",
   // Pictures, each in a DOM of its own.
   "test/lab/report/{svg-overview,overview-thread}.test.ts",
   // Programs of a desktop.

@@ -248,20 +248,6 @@ describe("Kernel", () => {
     });
   });
 
-  it("stops a chain of microtasks that never ends, and names the node", async () => {
-    const kernel = makeKernel({ hangMs: 100, timeoutFactor: 10 });
-    const handler = kernel.register(() => {
-      kernel.enter(entrant("n3"), -1, () => {
-        const again = (): void => {
-          void Promise.resolve().then(again);
-        };
-        again();
-      });
-    });
-    kernel.schedule(7, handler, 0, 0);
-    await expect(kernel.run(10)).rejects.toMatchObject({ code: "DRAIN_WITHOUT_END", facts: { node: "n3", timeUs: 7 } });
-  });
-
   it("stops a loop that never ends, and names the node", async () => {
     const kernel = makeKernel({ hangMs: 100, timeoutFactor: 10 });
     const handler = kernel.register(() => {

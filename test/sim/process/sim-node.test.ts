@@ -461,25 +461,6 @@ describe("SimNode", () => {
       expect(world.cluster.errors).toEqual([]);
       expect(world.states("process")).toEqual(["0 n1 up", "0 n2 up"]);
     });
-
-    it("names the node whose code never comes to rest", async () => {
-      const world = new TestWorld(
-        {
-          n1: idle,
-          n2: (env) => {
-            env.transport.subscribe(() => {
-              const again = (): void => {
-                void Promise.resolve().then(again);
-              };
-              again();
-            });
-            env.transport.send(n2, { type: "test.self" });
-          },
-        },
-        { kernel: { hangMs: 100, timeoutFactor: 10, drain: "tick" } },
-      );
-      await expect(world.run(10)).rejects.toMatchObject({ code: "DRAIN_WITHOUT_END", facts: { node: "n2" } });
-    });
   });
 });
 
