@@ -244,6 +244,13 @@ describe("loading a scenario file", () => {
     await expect(load("x", "t.txt")).rejects.toThrow("SCENARIO_FILE_TYPE");
   });
 
+  it("takes a .cjs file for a program, but only where one may stand", async () => {
+    await expect(load("", "job.cjs")).rejects.toThrow("SCENARIO_FILE_TYPE");
+    const options = { path: join(folder, "job.cjs"), findCatalog, packageModule: () => Promise.resolve({}) };
+    const [loaded] = await loadScenarioFile({ ...options, mayBeProgram: true });
+    expect(loaded?.scenario.nodes).toMatchObject([{ run: expect.stringContaining("job.cjs") }]);
+  });
+
   it("gives faults without an id their kind as one", async () => {
     const [loaded] = await load(
       GOOD.replace(
