@@ -253,6 +253,7 @@ function stateRulesParts(schema) {
 
 /** The first paragraph of the section about a program or workload. */
 const INTRODUCTIONS = {
+  "smtp-stub": "A [mail server](../guides/http.md#catch-the-mail-that-your-service-sends) that keeps each mail.",
   "ha-node":
     "A member of a replicated key-value store. It runs the [components](../components/index.md) Raft, failure detector, split-brain detector and write fence. A [`sqlNode`](../components/replicated-database.md) takes the same settings.",
   "http-stub": "A [stub for an outside API](../guides/http.md#replace-an-outside-api-with-a-stub).",

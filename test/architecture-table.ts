@@ -46,6 +46,7 @@ const PACKS: Readonly<Record<string, readonly string[]>> = {
   postgres: [],
   receipts: ["breakers", "ha", "hybrid-clocks", "locks"],
   redis: [],
+  smtp: ["http"],
 };
 const PACK_ROOMS = Object.keys(PACKS).map((name) => `packs/${name}`);
 const PACK_NEEDS = [...SYSTEM, TRACE, HISTORY, "sim", TCP, "sim/faults", "lab/scenario", "lab/pack", "lab/checkers"];

@@ -140,6 +140,9 @@ export function connectProcess(process: NodeDraft, nodes: readonly NodeDraft[], 
         );
     }
   }
+  for (const { name, program, config, published = [] } of nodes)
+    if (isLocal && program === "smtp-stub")
+      for (const port of published) localhost[port] = `${name}:${Number(config?.["port"] ?? 25)}`;
   // Compose may leave the order to a script that waits. The nodes that a process waits for have waited themselves.
   const awaitsProcess = nodes.some(({ name, isSetUp }) => isSetUp === true && process.after?.includes(name) === true);
   const after = [...new Set([...(process.after ?? []), ...(awaitsProcess ? [] : used)])];

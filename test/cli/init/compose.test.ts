@@ -47,6 +47,22 @@ describe("init --from", () => {
     expect(gaps).toEqual([]);
   });
 
+  it("replaces mail catchers, and leads their published SMTP ports to them", async () => {
+    const { nodes, gaps } = await init({
+      ...PROJECTS.visits,
+      "compose.yaml": `services:
+  mail: { image: "axllent/mailpit:v1", ports: ["1026:1025", "8025:8025"] }
+  dev: { image: maildev/maildev, environment: { MAILDEV_SMTP_PORT: 26 }, ports: ["2626:26"] }`,
+    });
+    expect(nodes["mail"]).toEqual({ name: "mail", program: "smtp-stub" });
+    expect(nodes).toMatchObject({
+      dev: { program: "smtp-stub", config: { port: 26 } },
+      app: { localhost: { 1026: "mail:25", 2626: "dev:26" } },
+    });
+    expect(nodes["app"]).not.toHaveProperty("localhost.8025");
+    expect(gaps).toEqual([]);
+  });
+
   it("follows stages, entry points, scripts and extends to the start file", async () => {
     expect((await init(PROJECTS.proxied)).nodes).toMatchObject({
       web: {

@@ -6,6 +6,7 @@ import { findRouteInCode } from "../project.ts";
 import { createBalancer, findFreeName, type Front, type NodeDraft } from "../stack-draft.ts";
 import { readCompose, type Service } from "./compose-file.ts";
 import { readImage, type Image } from "./dockerfile.ts";
+import { MAIL_CATCHER, readMailService } from "./mail-service.ts";
 import { readNodeService, type NodeService } from "./node-service.ts";
 import { findOwnServices, findProduct } from "./own-image.ts";
 import { readPostgresService, type PostgresService } from "./postgres-service.ts";
@@ -86,6 +87,7 @@ function convert(service: Service, readNode: (image: Image) => Converted): Conve
   const product = findProduct(image.base);
   if (REDIS.test(product)) return { kind: "store", ...readRedisService(service, image) };
   if (POSTGRES.test(product)) return { kind: "store", ...readPostgresService(service, image) };
+  if (MAIL_CATCHER.test(product)) return { kind: "store", ...readMailService(service) };
   if (PROXY.test(product)) return { kind: "proxy", gaps: [] };
   if (POOLER.test(product)) return { kind: "pooler", gaps: [] };
   if (OTHER_LANGUAGE.test(product)) return omit(`only Node.js programs run, and this is ${product}`);
@@ -130,7 +132,7 @@ class ComposeStack {
     const common = { name: key, aliases: this.#twins.keys.includes(key) ? [...aliases, this.#twins.alias] : aliases };
     if (kind === "store") {
       const ports = [key, ...poolers].flatMap((one) => this.#services.get(one)?.ports ?? []);
-      return { ...common, ...server, published: ports.flatMap(({ published }) => published ?? []) };
+      return { ...common, published: ports.flatMap(({ published }) => published ?? []), ...server };
     }
     if (this.front !== undefined && key === this.#balancer)
       return {

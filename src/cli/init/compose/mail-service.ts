@@ -1,0 +1,22 @@
+import type { NodeDraft } from "../stack-draft.ts";
+import type { Service } from "./compose-file.ts";
+
+export const MAIL_CATCHER = /^(mailhog|mailpit|maildev|mailcatcher|smtp4dev)$/;
+/** The SMTP ports of these images, on which the stub listens too. */
+const USUAL_PORTS = [25, 1_025];
+/** The variables that move the SMTP port of MailHog, Mailpit, MailDev and smtp4dev. */
+const PORT_VARIABLE = /^(M[HP]_SMTP_BIND_ADDR|MAILDEV_SMTP_PORT|ServerOptions__Port)$/i;
+const PORT_FLAG = /(?:^|\s)(?:-s|--smtp|--smtp-?port|--?smtp-bind-addr)[ =](?:\S*:)?(\d+)(?:\s|$)/;
+
+/** Replaces a mail catcher by `smtp-stub`, on the port that the service sets. */
+export function readMailService({ variables, command, ports = [] }: Service): {
+  server: Pick<NodeDraft, "program" | "config" | "published">;
+  gaps: string[];
+} {
+  const [, address = ""] = Object.entries(variables).find(([name]) => PORT_VARIABLE.test(name)) ?? [];
+  const port = Number((PORT_FLAG.exec([command ?? []].flat().join(" ")) ?? /(\d+)$/.exec(address))?.[1]) || undefined;
+  const config = port === undefined ? {} : { port };
+  const targets = port === undefined ? USUAL_PORTS : [port];
+  const published = ports.flatMap(({ target, published }) => (targets.includes(target) ? (published ?? []) : []));
+  return { server: { program: "smtp-stub", config, published }, gaps: [] };
+}
