@@ -50,12 +50,15 @@ describe("init --from", () => {
   it("replaces mail catchers, and leads their published SMTP ports to them", async () => {
     const { nodes, gaps } = await init({
       ...PROJECTS.visits,
+      "mail.Dockerfile": "FROM node:24\nRUN npm i -g maildev\nCMD maildev",
       "compose.yaml": `services:
+  built: { build: { context: ., dockerfile: mail.Dockerfile } }
   mail: { image: "axllent/mailpit:v1", ports: ["1026:1025", "8025:8025"] }
   dev: { image: maildev/maildev, environment: { MAILDEV_SMTP_PORT: 26 }, ports: ["2626:26"] }`,
     });
     expect(nodes["mail"]).toEqual({ name: "mail", program: "smtp-stub" });
     expect(nodes).toMatchObject({
+      built: { program: "smtp-stub" },
       dev: { program: "smtp-stub", config: { port: 26 } },
       app: { localhost: { 1026: "mail:25", 2626: "dev:26" } },
     });

@@ -6,7 +6,7 @@ import { findRouteInCode } from "../project.ts";
 import { createBalancer, findFreeName, type Front, type NodeDraft } from "../stack-draft.ts";
 import { readCompose, type Service } from "./compose-file.ts";
 import { readImage, type Image } from "./dockerfile.ts";
-import { MAIL_CATCHER, readMailService } from "./mail-service.ts";
+import { isMailCatcher, readMailService } from "./mail-service.ts";
 import { readNodeService, type NodeService } from "./node-service.ts";
 import { findOwnServices, findProduct } from "./own-image.ts";
 import { readPostgresService, type PostgresService } from "./postgres-service.ts";
@@ -87,7 +87,7 @@ function convert(service: Service, readNode: (image: Image) => Converted): Conve
   const product = findProduct(image.base);
   if (REDIS.test(product)) return { kind: "store", ...readRedisService(service, image) };
   if (POSTGRES.test(product)) return { kind: "store", ...readPostgresService(service, image) };
-  if (MAIL_CATCHER.test(product)) return { kind: "store", ...readMailService(service) };
+  if (isMailCatcher(product, image)) return { kind: "store", ...readMailService(service) };
   if (PROXY.test(product)) return { kind: "proxy", gaps: [] };
   if (POOLER.test(product)) return { kind: "pooler", gaps: [] };
   if (OTHER_LANGUAGE.test(product)) return omit(`only Node.js programs run, and this is ${product}`);

@@ -1,12 +1,22 @@
 import type { NodeDraft } from "../stack-draft.ts";
 import type { Service } from "./compose-file.ts";
+import type { Image } from "./dockerfile.ts";
 
-export const MAIL_CATCHER = /^(mailhog|mailpit|maildev|mailcatcher|smtp4dev)$/;
+const MAIL_CATCHER = /^(mailhog|mailpit|maildev|mailcatcher|smtp4dev)$/;
 /** The SMTP ports of these images, on which the stub listens too. */
 const USUAL_PORTS = [25, 1_025];
 /** The variables that move the SMTP port of MailHog, Mailpit, MailDev and smtp4dev. */
 const PORT_VARIABLE = /^(M[HP]_SMTP_BIND_ADDR|MAILDEV_SMTP_PORT|ServerOptions__Port)$/i;
 const PORT_FLAG = /(?:^|\s)(?:-s|--smtp|--smtp-?port|--?smtp-bind-addr)[ =](?:\S*:)?(\d+)(?:\s|$)/;
+
+/** True for the image of a mail catcher, and for one that installs it and starts it by its name. */
+export function isMailCatcher(product: string, { entrypoint = [], command = [] }: Image): boolean {
+  const [program = ""] = [...entrypoint, ...command]
+    .join(" ")
+    .replace(/^\S*sh -c /, "")
+    .split(" ");
+  return MAIL_CATCHER.test(product) || MAIL_CATCHER.test(program);
+}
 
 /** Replaces a mail catcher by `smtp-stub`, on the port that the service sets. */
 export function readMailService({ variables, command, ports = [] }: Service): {

@@ -19,6 +19,7 @@ interface Position {
 interface Visited<Node> {
   readonly node: Node;
   replaceWith(node: object): void;
+  remove(): void;
 }
 interface File {
   readonly ast: { readonly program: { sourceType: string } };
@@ -50,7 +51,7 @@ function stripTypes(path: string, source: string, isModule: boolean): string {
     retainLines: true,
     interopDefault: true,
     babel: {
-      plugins: [() => ownImports(isModule)],
+      plugins: [() => ownImports(isModule), decoratedFields],
       // Unchanged code is printed as it was, with blanks in place of types.
       parserOpts: { tokens: true, createParenthesizedExpressions: true },
       generatorOpts: { experimental_preserveFormat: true },
@@ -85,6 +86,51 @@ function ownImports(isModule: boolean): object {
       });
       // Imports and exports of a module must not become CommonJS.
       if (isModule) ast.program.sourceType = "script";
+    },
+  };
+}
+
+interface Field {
+  readonly decorators?: readonly object[] | null;
+  readonly static: boolean;
+  readonly value: object | null;
+}
+
+/**
+ * Babel plugin for fields with decorators, as entities have them. Babel would replace their values with a call that throws. As in
+ * TypeScript, such a field only carries its decorators, and a plain one beside it sets the value.
+ */
+function decoratedFields(): object {
+  const decorated = new Set<Field>();
+  return {
+    name: "faultline-decorated-fields",
+    pre({ path }: File): void {
+      path.traverse({
+        ClassBody({ node }: Visited<{ body: readonly Field[] }>): void {
+          node.body = node.body.flatMap((field) => {
+            if (field.decorators?.[0] === undefined || field.static || !("value" in field)) return [field];
+            // Babel refuses a value for `name!` and `declare name`, even its own.
+            const carrier = { ...field, value: null, definite: false, declare: false };
+            decorated.add(carrier);
+            return field.value === null ? [carrier] : [carrier, { ...field, decorators: null }];
+          });
+        },
+      });
+    },
+    post({ path }: File): void {
+      if (decorated.size === 0) return;
+      path.traverse({
+        ClassProperty(found: Visited<Field>): void {
+          if (decorated.has(found.node)) found.remove();
+        },
+        // Without reflect-metadata, jiti decorates with `(t) => t`, which makes the prototype the descriptor of the field.
+        LogicalExpression({
+          node: { right },
+        }: Visited<{ readonly right: Position & { readonly type: string } }>): void {
+          if (right.type === "ArrowFunctionExpression" && !right.loc)
+            Object.assign(right, { body: { type: "NullLiteral" } });
+        },
+      });
     },
   };
 }

@@ -32,6 +32,24 @@ console.log(placeOf(new Error()), await Promise.resolve<string>("waits"), (await
     expect(lines).toEqual(["box.ts:8:37 1 file:", "main.ts:8:21 waits true"]);
   });
 
+  it("can decorate fields, as the entities of an ORM do", async () => {
+    const lines = await output({
+      "main.ts": `const columns: string[] = [];
+const Column = () => (_: object, name: string) => void columns.push(name);
+class Model { get name() { return "inherited"; } }
+class User extends Model {
+  @Column() name!: string;
+  @Column() declare id: number;
+  @Column() age: number = 3;
+  @Column() tags: string[] = [String(this.age)];
+  @Column() static count = 2;
+}
+const user = new User();
+console.log(columns.join(), user.name, JSON.stringify(user), User.count, user.tags === new User().tags);`,
+    });
+    expect(lines).toEqual(['name,id,age,tags,count inherited {"age":3,"tags":["3"]} 2 false']);
+  });
+
   it("is CommonJS elsewhere, as compilers make it", async () => {
     const lines = await output({
       "main.ts": `import { Box } from "./box.js";
