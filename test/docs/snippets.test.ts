@@ -23,6 +23,14 @@ const AROUND = {
   duration: "60s",
 };
 
+/** The same for the keys that compare requests, which need a list of them and no faults. */
+const SERVICE = {
+  name: "around",
+  nodes: [{ name: "api", program: "http-stub" }],
+  workload: [{ kind: "http", target: "http://api", steps: [{ request: "POST /views" }] }],
+  duration: "60s",
+};
+
 describe("the pages", () => {
   it("have no block of a kind that nothing tests", () => {
     const known = ["yaml", "ts", "js", "sh", "text", ""];
@@ -63,7 +71,8 @@ describe("YAML", () => {
         // The one that shows an error is run, and its message compared, with the commands.
         await (file === "typo.yaml" ? expect(load).rejects.toThrow("SCENARIO_UNKNOWN_NODE") : load);
       } else if (value !== null) {
-        const around = Array.isArray(value) ? { ...AROUND, faults: value as unknown[] } : { ...AROUND, ...value };
+        const base = /\b(serializable|overlap)\b/.test(text) ? SERVICE : AROUND;
+        const around = Array.isArray(value) ? { ...base, faults: value as unknown[] } : { ...base, ...value };
         expect(checkScenario(around, createCatalog()).problems).toEqual([]);
       }
     },
