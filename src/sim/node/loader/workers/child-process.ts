@@ -116,14 +116,14 @@ class NodeChild {
 
   /** Node.js keeps a message until the child listens, as a module that is imported does late. */
   #receive(message: unknown): void {
-    const own = this.#own;
+    const own: NodeJS.EventEmitter | undefined = this.#own;
     if (own === undefined || own.emit("message", message, undefined)) return;
     const onListener = (event: string): void => {
       if (event !== "message") return;
       own.off("newListener", onListener);
-      own.nextTick(() => own.emit("message", message, undefined));
+      process.nextTick(() => own.emit("message", message, undefined));
     };
-    (own as NodeJS.EventEmitter).on("newListener", onListener);
+    own.on("newListener", onListener);
   }
 
   #connectStreams(): void {
