@@ -37,7 +37,7 @@ const server: ProgramDefinition = {
     reason: "PostgreSQL writes real files, which this fault does not reach",
     instead: "another node, or disk-slow, disk-stuck, disk-fsync-fails, crash or wipe",
   },
-  openStore: (running) => (running as ServerProcess).openStore(),
+  openStore: (running) => (running as Pick<ServerProcess, "openStore">).openStore(),
   findSoftware: async (config) => (await import("./server/program.ts")).describeServer(config),
   load: async (context) => (await import("./server/program.ts")).createPostgres(context),
 };
