@@ -1,3 +1,4 @@
+import { stripVTControlCharacters } from "node:util";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { casesOf } from "../../../src/cli/reporters/cases.ts";
@@ -159,7 +160,7 @@ describe("a finding of serializable", async () => {
     const junit = casesOf(run.result)
       .flatMap(({ details }) => details)
       .join("\n");
-    for (const text of [consoleReport(run), junit]) {
+    for (const text of [stripVTControlCharacters(consoleReport(run)), junit]) {
       expect(text).toMatch(/likes +1 +2 +2/);
       expect(text).toMatch(/shop\.mjs:\d+/);
       expect(text).toContain("{ serializable: { ignore: [likes] } }");
