@@ -180,7 +180,8 @@ export default defineConfig(
     files: [
       "src/sim/node/loader/**/*.ts",
       "src/sim/node/{cache-folder,sealed-store}.ts",
-      "src/packs/postgres/host/**/*.ts",
+      "src/packs/host/**/*.ts",
+      "src/packs/*/host/**/*.ts",
     ],
     rules: { "no-restricted-imports": "off", "no-restricted-properties": "off" },
   },

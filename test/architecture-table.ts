@@ -36,17 +36,21 @@ const SYSTEM = [PORTS, ...COMPONENTS, LUA, "system/programs", "system/programs/p
 const HISTORY = "history";
 const LAB_BELOW_RUN = ["lab/scenario", "lab/pack", "lab/checkers", "lab/report", "lab/catalog", "lab/secrets"];
 
-/** Each pack, and the packs on whose records or clients it depends. */
+/** Each pack, and the packs on whose records or clients it depends. `host` and `threaded` have the code that real servers share. */
 const PACKS: Readonly<Record<string, readonly string[]>> = {
   breakers: [],
   ha: ["breakers", "locks"],
+  host: [],
   http: ["postgres"],
   "hybrid-clocks": [],
   locks: [],
-  postgres: [],
+  mongodb: ["host", "threaded"],
+  mysql: ["host", "postgres", "threaded"],
+  postgres: ["host"],
   receipts: ["breakers", "ha", "hybrid-clocks", "locks"],
-  redis: [],
+  redis: ["host", "threaded"],
   smtp: ["http"],
+  threaded: ["host"],
 };
 const PACK_ROOMS = Object.keys(PACKS).map((name) => `packs/${name}`);
 const PACK_NEEDS = [...SYSTEM, TRACE, HISTORY, "sim", TCP, "sim/faults", "lab/scenario", "lab/pack", "lab/checkers"];

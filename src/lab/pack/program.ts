@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { Program, RunningProgram } from "../../system/ports/node.ts";
+import type { NodeId, Program, RunningProgram } from "../../system/ports/node.ts";
 import type { RefusedFaults } from "../scenario/check-refusals.ts";
 import type { KnownStates } from "../scenario/check-states.ts";
 import type { PathSetting } from "../scenario/run-files.ts";
@@ -47,6 +47,8 @@ export interface ProgramDefinition {
 export interface LoadContext {
   /** The group's settings, as `start` receives them. */
   readonly config: unknown;
+  /** The nodes of the group, in order. */
+  readonly nodes: readonly NodeId[];
   /** Wall time at the start of the run, ms since the Unix epoch. */
   readonly epochMs: number;
   /** CPU time limit of one event, ms. */

@@ -72,7 +72,7 @@ class MachineList implements Machines {
     const config = this.#scenario.catalog.devices.reduce(withDevice, isRaw ? spec.config : programConfig(spec.config));
     const program =
       spec.run === undefined
-        ? withLoadListener(await loadProgram(this.#scenario, spec.program, this.#loadContext(config)), this.#files)
+        ? withLoadListener(await loadProgram(this.#scenario, spec.program, this.#loadContext(config, ids)), this.#files)
         : await programOfFile({ ...spec, group: ids }, this.#files);
     const software = await findSoftware(this.#scenario, spec);
     const stored = withDefaults(program, config);
@@ -94,7 +94,7 @@ class MachineList implements Machines {
   /** Devices are no members: no partition of the members reaches them. */
   async addDevices(): Promise<void> {
     for (const { id, program } of this.devices) {
-      this.#addClient(id as NodeId, await program.load(this.#loadContext({})), {});
+      this.#addClient(id as NodeId, await program.load(this.#loadContext({}, [id])), {});
       this.starts.push({ id: id as NodeId, after: [], delay: 0, ready: "listens" });
     }
   }
@@ -168,10 +168,11 @@ class MachineList implements Machines {
     }
   }
 
-  #loadContext(config: Config): LoadContext {
+  #loadContext(config: Config, ids: readonly string[]): LoadContext {
     const { hangMs = HANG_MS } = toKernelLimits(this.#scenario.limits);
     return {
       config,
+      nodes: ids as readonly NodeId[],
       epochMs: findEpochMs(this.#scenario),
       cpuLimitMs: hangMs,
       onFile: this.#files.add,
