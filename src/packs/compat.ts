@@ -17,7 +17,7 @@ import { stubErrors, stubNoAnswer, stubRateLimit, stubSlow } from "./http/stub/f
 import type { receivedFields } from "./http/stub/final-received.ts";
 import type { finalFields, workloadFields } from "./http/workload/steps.ts";
 import { postgresSlow, postgresTerminate } from "./postgres/faults.ts";
-import type { finalSqlFields } from "./postgres/pack.ts";
+import type { finalSqlFields } from "./queries/pack.ts";
 import { redisDemote } from "./redis/faults/redis-demote.ts";
 import { redisDown } from "./redis/faults/redis-down.ts";
 import { redisFailover } from "./redis/faults/redis-failover.ts";

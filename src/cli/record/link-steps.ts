@@ -1,6 +1,6 @@
 // Turns the calls of one process into steps, whose ids, tokens and cookies come from earlier answers.
 import { unescape } from "node:querystring";
-import { normalizeSql } from "../../packs/postgres/protocol/sql-text.ts";
+import { normalizeSql } from "../../packs/sql/text.ts";
 import { readDigits } from "../../trace/exact-json.ts";
 import type { Plain } from "../../trace/plain.ts";
 import { KnownValues } from "./known-values.ts";

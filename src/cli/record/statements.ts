@@ -1,5 +1,5 @@
 // Sorts the statements that tests send to PostgreSQL by their use for a replay.
-import { cutStatements, normalizeSql, readToken } from "../../packs/postgres/protocol/sql-text.ts";
+import { cutStatements, normalizeSql, readToken } from "../../packs/sql/text.ts";
 import type { RecordedStep } from "./recorded-step.ts";
 
 /** The stack's own migrations fill these tables, and the catalog is no data of a test. */

@@ -51,8 +51,8 @@ export interface FinalKind {
   readonly fields: z.ZodObject;
   readonly hostsIn?: Workload["hostsIn"];
   readonly fieldsIn?: KnownFields["fieldsIn"];
-  /** The program of the node that its key `node` names. Its client receives `server`, with that node's `id` and `config`. */
-  readonly serves?: string;
+  /** The programs that the node of its key `node` may run. Its client receives `server`, which describes that node. */
+  readonly serves?: string | readonly string[];
   /** Starts on a client with a {@link FinalConfig}. It reports once by the point `finally.result` with `holds` and `message`. */
   readonly program: AnyProgram;
 }
@@ -61,7 +61,7 @@ export interface FinalKind {
 export interface FinalConfig {
   readonly fields: object;
   /** With `serves`: the node that the entry is for. */
-  readonly server?: { readonly id: string; readonly config: object };
+  readonly server?: { readonly id: string; readonly program: string; readonly config: object };
   /** Without `serves`: the `target` of the first workload that has a URL, and more of that workload. */
   readonly target?: string;
   readonly workload?: { readonly firstClient: string; readonly keys: number };

@@ -153,7 +153,9 @@ class MachineList implements Machines {
         const [server] = kind.serves === undefined ? [] : findServers(this.#scenario, spec.fields["node"], kind.serves);
         this.#addClient(id, kind.program, {
           fields: kind.fields.parse(spec.fields) as Config,
-          ...(server ? { server: { id: server.id, config: server.group.config } } : ofWorkload),
+          ...(server
+            ? { server: { id: server.id, program: server.group.program, config: server.group.config } }
+            : ofWorkload),
           ...(wantsRows && { wantsRows }),
         });
       }

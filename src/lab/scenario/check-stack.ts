@@ -11,14 +11,16 @@ import { missingFile } from "./run-files.ts";
 import { finallyStart } from "./timeline.ts";
 import { unknownName } from "./unknown-name.ts";
 
+type Programs = string | readonly string[];
+
 /** Keys of an entry that a pack defines. */
 export interface KnownFields {
   readonly fields?: z.ZodObject | undefined;
   readonly hostsIn?: ((fields: Readonly<Record<string, unknown>>) => readonly NamedHost[]) | undefined;
   /** Of an entry of `finally`: a stricter `fields`, from the keys of the first workload with a URL and the settings of its node. */
   readonly fieldsIn?: ((scenario: { readonly workload?: object; readonly server?: object }) => z.ZodObject) | undefined;
-  /** The program of the node that the key `node` names. */
-  readonly serves?: string | undefined;
+  /** The programs that the node of the key `node` may run. */
+  readonly serves?: Programs | undefined;
 }
 
 /** A place among the keys of an entry that needs a host. Without `host`, it needs the URL in the `target` of a workload. */
@@ -164,9 +166,9 @@ function checkCycle(list: NodeList): Problem[] {
 }
 
 /** The nodes that an entry of `finally` may mean: those of a program with this name, or without a name all of them. */
-export function findServers(scenario: Scenario, name: unknown, program: string): NodeList["members"] {
+export function findServers(scenario: Scenario, name: unknown, programs: Programs): NodeList["members"] {
   const list = resolveNodes(scenario);
-  const all = list.members.filter(({ group }) => group.run === undefined && group.program === program);
+  const all = list.members.filter(({ group }) => group.run === undefined && [programs].flat().includes(group.program));
   return typeof name === "string" ? all.filter(({ id }) => list.findMembers(name).includes(id)) : all;
 }
 
@@ -189,11 +191,13 @@ function checkFinalNames({ finally: finals }: Scenario): Problem[] {
   });
 }
 
-function checkServer(scenario: Scenario, name: unknown, program: string, base: Path): Problem[] {
-  if (findServers(scenario, name, program).length === 1) return [];
-  const ids = findServers(scenario, undefined, program).map(({ id }) => id);
-  const message = `"${pathText(base)}" needs exactly one node with the program ${program}.`;
-  const expected = ids.length === 0 ? `{ name: db, program: ${program} } among the nodes` : `node: ${ids.join(" or ")}`;
+function checkServer(scenario: Scenario, name: unknown, programs: Programs, base: Path): Problem[] {
+  if (findServers(scenario, name, programs).length === 1) return [];
+  const ids = findServers(scenario, undefined, programs).map(({ id }) => id);
+  const names = [programs].flat();
+  const message = `"${pathText(base)}" needs exactly one node with the program ${names.join(" or ")}.`;
+  const expected =
+    ids.length === 0 ? `{ name: db, program: ${names[0]} } among the nodes` : `node: ${ids.join(" or ")}`;
   const named = typeof name === "string" ? { path: [...base, "node"], got: `"${name}"` } : { path: base };
   return [{ code: "SCENARIO_UNKNOWN_NODE", message, expected, ...named }];
 }

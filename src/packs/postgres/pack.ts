@@ -3,14 +3,10 @@
 //
 // Models: everything that PostgreSQL does, by running it: locks, isolation levels, deadlocks, timeouts and crash recovery.
 // Omits: the time that a statement computes, replicas, and faults of the real files.
-import { z } from "zod";
-import type { FinalKind, Pack } from "../../lab/pack/pack.ts";
+import type { Pack } from "../../lab/pack/pack.ts";
 import type { ProgramDefinition } from "../../lab/pack/program.ts";
-import { plainSchema } from "../../lab/scenario/config-schema.ts";
-import type { Program } from "../../system/ports/node.ts";
 import { isInitPath, postgresConfig, type PostgresConfig } from "./config.ts";
 import { postgresSlow, postgresTerminate } from "./faults.ts";
-import { sendFinalSql, type FinalSqlConfig } from "./final-sql.ts";
 import { describeIgnored } from "./ignored-settings.ts";
 import { postgresDecoder } from "./protocol/decoder.ts";
 import { isCommitDurable } from "./settings.ts";
@@ -42,28 +38,9 @@ const server: ProgramDefinition = {
   load: async (context) => (await import("./server/program.ts")).createPostgres(context),
 };
 
-export const finalSqlFields = z.strictObject({
-  sql: z.string().min(1).describe("A query for a node with the program postgres."),
-  node: z.string().optional().describe("The node for `sql`; default the only one."),
-  database: z.string().optional().describe("The database for `sql`; default that of the node."),
-  equals: plainSchema.optional().describe("For `sql`: the expected value, row, or list of rows."),
-});
-
-const finalClient: Program<FinalSqlConfig> = {
-  name: "sql-query",
-  ambient: "refuse",
-  start(env, config) {
-    sendFinalSql(env, config);
-    return {};
-  },
-};
-
-const finalSql: FinalKind = { key: "sql", fields: finalSqlFields, serves: server.name, program: finalClient };
-
 export const postgres: Pack = {
   name: "postgres",
   programs: [server],
-  finals: [finalSql],
   faults: [postgresTerminate, postgresSlow],
   decoders: [postgresDecoder],
   drivers: async () => (await import("./drivers.ts")).POSTGRES_DRIVERS,

@@ -15,6 +15,7 @@ export class Conversation {
   readonly #port: number;
   #reader: CallReader | undefined;
   #opening = "";
+  #greeting = "";
 
   /** @param port  The server's port. */
   constructor(decoders: readonly Decoder[], port: number) {
@@ -39,7 +40,7 @@ export class Conversation {
     const earlier = this.#opening;
     this.#opening += data;
     for (const decoder of this.#decoders) {
-      const reader = decoder.readCalls?.(this.#opening, this.#port);
+      const reader = decoder.readCalls?.(this.#opening, this.#port, this.#greeting);
       if (reader === undefined) continue;
       this.#reader = reader;
       this.#opening = "";
@@ -53,6 +54,7 @@ export class Conversation {
 
   readAnswers(bytes: string): readonly CallAnswer[] {
     const data = skipHello(bytes);
+    if (this.#reader === undefined && this.#greeting.length < OPENING_MAX) this.#greeting += data;
     return data === "" ? NOTHING : (this.#reader?.readAnswers(data) ?? NOTHING);
   }
 }

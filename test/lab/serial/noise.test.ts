@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { createMask, createPlaceMatcher, findNoise, writeValue } from "../../../src/lab/serial/noise.ts";
-import { findFootprint } from "../../../src/packs/postgres/protocol/sql-footprint.ts";
-import { normalizeSql } from "../../../src/packs/postgres/protocol/sql-text.ts";
+import { findFootprint } from "../../../src/packs/sql/footprint.ts";
+import { normalizeSql } from "../../../src/packs/sql/text.ts";
 import { pinRound } from "../../../src/packs/http/list/pin.ts";
 
 const NOW = Date.parse("2026-01-01T00:00:10Z");

@@ -1,11 +1,11 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { judgeResult } from "../../../src/packs/postgres/final-sql.ts";
+import { judgeResult } from "../../../src/packs/queries/final-sql.ts";
 import { PostgresCallReader } from "../../../src/packs/postgres/protocol/call-reader.ts";
 import { postgresDecoder } from "../../../src/packs/postgres/protocol/decoder.ts";
 import { encodeMessage as message, SSL_REQUEST } from "../../../src/packs/postgres/protocol/messages.ts";
 import { splitScript } from "../../../src/packs/postgres/protocol/split-script.ts";
-import { normalizeSql } from "../../../src/packs/postgres/protocol/sql-text.ts";
+import { normalizeSql } from "../../../src/packs/sql/text.ts";
 import { createCallMatcher } from "../../../src/trace/calls/pattern.ts";
 
 const STARTUP = message("", "\0\u0003\0\0user\0shop\0\0");
@@ -136,7 +136,7 @@ describe("the text of a statement", () => {
 });
 
 describe("equals", () => {
-  const TYPES = { n: 20, d: 1700, s: 25, b: 16, j: 3802 };
+  const TYPES = { n: "number", d: "number", s: "text", b: "boolean", j: "json" } as const;
   it.each<[string, (string | null)[][], unknown, boolean]>([
     ["n", [["0"]], 0, true],
     ["n", [["9007199254740993"]], 9007199254740992, false],
@@ -165,7 +165,7 @@ describe("equals", () => {
       true,
     ],
   ])("columns %s with the rows %j and %j: %s", (names, rows, equals, holds) => {
-    const columns = names.split("").map((name) => ({ name, type: TYPES[name as keyof typeof TYPES] }));
+    const columns = names.split("").map((name) => ({ name, kind: TYPES[name as keyof typeof TYPES] }));
     expect(judgeResult({ columns, rows }, equals as never).holds).toBe(holds);
   });
 });

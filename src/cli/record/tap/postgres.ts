@@ -1,8 +1,8 @@
 // Reads PostgreSQL's protocol at the socket, so it sees every driver in JavaScript, also inside the sandbox of Jest.
 import net, { type Socket } from "node:net";
+import { decodeUtf8 } from "../../../packs/sql/values.ts";
 import {
   BodyReader,
-  decodeUtf8,
   MessageParser,
   parseDataRow,
   parseRowDescription,

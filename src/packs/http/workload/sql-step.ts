@@ -2,10 +2,10 @@
 import type { NodeEnv, NodeId } from "../../../system/ports/node.ts";
 import { truncate } from "../../../trace/decoder.ts";
 import { formatExactJson, parseExactNumber } from "../../../trace/exact-json.ts";
-import { DEFAULT_PORT } from "../../postgres/config.ts";
-import { decodeUtf8 } from "../../postgres/protocol/messages.ts";
-import type { QueryResult } from "../../postgres/protocol/simple-session.ts";
-import { sendStatement } from "../../postgres/send-statement.ts";
+import { findUrlClient } from "../../queries/clients.ts";
+import { sendStatement } from "../../queries/send-statement.ts";
+import type { SqlClient, SqlResult } from "../../sql/client.ts";
+import { decodeUtf8, type ColumnKind } from "../../sql/values.ts";
 import { Content } from "../content.ts";
 import { fillText, type Scope } from "../values.ts";
 import { encodeUtf8, requireMachine } from "../wire.ts";
@@ -17,8 +17,6 @@ interface Written {
 }
 
 export const SQL_METHOD = "SQL";
-/** Oids of the types that drivers read as numbers. */
-const INTEGER_TYPES = [21, 23];
 
 /** Gives a step with `sql` the name under which a run shows it. The name has no values, which may be secrets. */
 export function toStep<One extends Written>(written: One): One & { readonly request: string } {
@@ -29,7 +27,8 @@ export function toStep<One extends Written>(written: One): One & { readonly requ
 }
 
 export function parseDatabaseUrl(text: string | undefined): URL | undefined {
-  return text !== undefined && /^postgres(ql)?:\/\/[^/]/.test(text) && URL.canParse(text) ? new URL(text) : undefined;
+  const url = text !== undefined && /^\w+:\/\/[^/]/.test(text) && URL.canParse(text) ? new URL(text) : undefined;
+  return url && findUrlClient(url) && url;
 }
 
 /** A kept value stands between the quotes of a literal. */
@@ -38,7 +37,7 @@ export function fillStatement(
   url: URL,
   scope: Scope,
 ): OutgoingRequest & { readonly json: undefined } {
-  const body = fillText(sql, scope, (text) => text.replaceAll("'", "''"));
+  const body = fillText(sql, scope, (findUrlClient(url) as SqlClient).escapeText);
   return { method: SQL_METHOD, url, path: request.slice(SQL_METHOD.length + 1), headers: [], body, json: undefined };
 }
 
@@ -49,15 +48,11 @@ export function sendFilledStatement(
   onResult: (result: Result) => void,
 ): void {
   const startedAtMs = env.clock.monotonic();
-  const user = decodeURIComponent(url.username) || "postgres";
+  const client = findUrlClient(url) as SqlClient;
+  const [user, password, database] = [url.username, url.password, url.pathname.slice(1)].map(decodeURIComponent);
   const id = requireMachine(env).resolveAll(url.hostname)[0] ?? (url.hostname as NodeId);
-  const target = {
-    id,
-    port: Number(url.port) || DEFAULT_PORT,
-    user,
-    database: decodeURIComponent(url.pathname.slice(1)) || user,
-  };
-  sendStatement(env, { ...target, sql: body ?? "" }, (result) => {
+  const login = client.completeLogin({ port: Number(url.port), user, password, database });
+  sendStatement(env, { ...login, id, client, sql: body ?? "" }, (result) => {
     const { error } = result;
     const common = { latencyMs: env.clock.monotonic() - startedAtMs, idleMs: 0, isRedirected: false };
     if (error?.isFatal === true) return onResult({ ...common, error: error.message, mayHaveArrived: true });
@@ -66,10 +61,10 @@ export function sendFilledStatement(
   });
 }
 
-function formatRows({ columns, rows }: QueryResult): string {
-  const toValue = (bytes: string | null | undefined, type: number): ReturnType<typeof parseExactNumber> =>
-    typeof bytes !== "string" ? null : INTEGER_TYPES.includes(type) ? parseExactNumber(bytes) : decodeUtf8(bytes);
+function formatRows({ columns, rows }: SqlResult): string {
+  const toValue = (bytes: string | null | undefined, kind: ColumnKind): ReturnType<typeof parseExactNumber> =>
+    typeof bytes !== "string" ? null : kind === "integer" ? parseExactNumber(bytes) : decodeUtf8(bytes);
   return formatExactJson(
-    rows.map((row) => Object.fromEntries(columns.map(({ name, type }, i) => [name, toValue(row[i], type)]))),
+    rows.map((row) => Object.fromEntries(columns.map(({ name, kind }, i) => [name, toValue(row[i], kind)]))),
   );
 }

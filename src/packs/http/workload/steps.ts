@@ -32,7 +32,8 @@ export const METHODS = ["GET", "POST", "PUT", "PATCH", "DELETE", "HEAD", "OPTION
 const BUILT_IN_NAMES = ["client", "n", "uuid", "key"];
 const SETUP_NAMES = ["uuid", "key"];
 const REQUEST_TEXT = 'a method and a path, such as "POST /orders"';
-const DATABASE_TEXT = "the address of a node with PostgreSQL, such as postgres://postgres@db/shop";
+const DATABASE_TEXT =
+  "the address of a node with PostgreSQL, MySQL or MariaDB, such as postgres://postgres@db/shop or mysql://root@db/shop";
 const UNTIL_TEXT = "a status, such as 200, or values by their paths, such as { json.state: done }";
 /** Longest wait of a step with `until`. The run waits two minutes for a round that began in time. */
 export const WAIT_MAX_MS = 100_000;
@@ -157,7 +158,7 @@ export const workloadFields = z
       .string()
       .refine((text) => parseDatabaseUrl(text) !== undefined, { error: DATABASE_TEXT })
       .optional()
-      .describe("The PostgreSQL for steps with `sql`, such as postgres://postgres@db/shop."),
+      .describe("The server for steps with `sql`, such as postgres://postgres@db/shop or mysql://root@db/shop."),
     mayEndEarly: z
       .boolean()
       .optional()

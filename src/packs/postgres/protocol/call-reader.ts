@@ -10,8 +10,9 @@ import {
   type ServerError,
   type WireMessage,
 } from "./messages.ts";
-import { normalizeSql } from "./sql-text.ts";
-import { classifyError, createAnswer, ROWS_MAX, Statement, type Reply, type TransactionStatus } from "./statement.ts";
+import { normalizeSql } from "../../sql/text.ts";
+import { ROWS_MAX } from "../../sql/values.ts";
+import { classifyError, createAnswer, Statement, type Reply, type TransactionStatus } from "./statement.ts";
 import { FateLog, TransactionLog } from "./transaction.ts";
 
 const STATUSES: Readonly<Record<string, TransactionStatus>> = { I: "idle", T: "open", E: "failed" };

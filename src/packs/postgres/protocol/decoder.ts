@@ -10,8 +10,9 @@ import {
   readInt32,
   type WireMessage,
 } from "./messages.ts";
-import { readRows } from "./sql-access.ts";
-import { describeResult, formatValues, ROWS_MAX, Statement } from "./statement.ts";
+import { readRows } from "../../sql/access.ts";
+import { describeResult, formatValues, ROWS_MAX } from "../../sql/values.ts";
+import { Statement } from "./statement.ts";
 
 /** A type and a length below 16 MB. No text begins so. */
 const MESSAGE = /^[QPBDECSHXdcfpRKZTNAIGnst123]\0[^]{3}/;

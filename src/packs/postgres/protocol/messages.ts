@@ -1,11 +1,16 @@
 // Messages of PostgreSQL's protocol, version 3. Bytes are Latin-1 strings, one character a byte.
 // See https://www.postgresql.org/docs/current/protocol-message-formats.html
+import { decodeUtf8, type Column, type ColumnKind } from "../../sql/values.ts";
 
 /** The codes that stand in place of a protocol version in a first message. */
 const CANCEL_CODE = 80_877_102;
 export const SSL_REQUEST = encodeMessage("", encodeInt32(80_877_103));
 export const GSS_REQUEST = encodeMessage("", encodeInt32(80_877_104));
-const NOT_ASCII = /[\u0080-\uffff]/;
+/** By the oid of the type. */
+const KINDS: Readonly<Record<number, ColumnKind>> = {
+  ...{ 16: "boolean", 114: "json", 3802: "json", 21: "integer", 23: "integer" },
+  ...{ 20: "number", 26: "number", 700: "number", 701: "number", 1700: "number" },
+};
 
 export interface WireMessage {
   /** A letter; empty for the first messages of a client. */
@@ -107,12 +112,6 @@ export function parseError(body: string): ServerError {
   };
 }
 
-export interface Column {
-  readonly name: string;
-  /** The oid of its type. */
-  readonly type: number;
-}
-
 export function parseRowDescription(body: string): Column[] {
   const reader = new BodyReader(body);
   return reader.list(() => {
@@ -125,7 +124,7 @@ export function parseRowDescription(body: string): Column[] {
       reader.int32(),
       reader.int16(),
     ];
-    return { name, type };
+    return { name, kind: KINDS[type] ?? "text" };
   });
 }
 
@@ -162,21 +161,6 @@ export function describeOpening(body: string): string | undefined {
 
 export function encodeMessage(type: string, body: string): string {
   return type + encodeInt32(body.length + 4) + body;
-}
-
-export function encodeUtf8(text: string): string {
-  return NOT_ASCII.test(text) ? Buffer.from(text, "utf8").toString("latin1") : text;
-}
-
-export function decodeUtf8(bytes: string): string {
-  return NOT_ASCII.test(bytes) ? Buffer.from(bytes, "latin1").toString("utf8") : bytes;
-}
-
-/** A value as text. One in the binary format appears as `\x` and its bytes. */
-export function decodeValue(bytes: string): string {
-  const text = decodeUtf8(bytes);
-  // eslint-disable-next-line no-control-regex -- Text has no such characters.
-  return /[\0-\x08\ufffd]/.test(text) ? `\\x${Buffer.from(bytes, "latin1").toString("hex")}` : text;
 }
 
 function encodeInt32(value: number): string {

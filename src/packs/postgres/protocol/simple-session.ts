@@ -1,25 +1,22 @@
+import type { SqlResult, SqlSession } from "../../sql/client.ts";
+import { encodeUtf8 } from "../../sql/values.ts";
 import {
   encodeMessage,
-  encodeUtf8,
   MessageParser,
   parseDataRow,
   parseError,
   parseRowDescription,
-  type Column,
   type ServerError,
 } from "./messages.ts";
 
 const VERSION_3 = "\0\u0003\0\0";
 
-export interface QueryResult {
-  /** Of the last statement that returned rows. Values are bytes. */
-  columns: readonly Column[];
-  rows: (string | null)[][];
+export interface QueryResult extends SqlResult {
   error?: ServerError;
 }
 
 /** A client of the simple protocol that needs no password. Its owner moves the bytes. */
-export class SimpleSession {
+export class SimpleSession implements SqlSession {
   /** Of the latest query. */
   result: QueryResult = { columns: [], rows: [] };
   readonly #parser = new MessageParser();

@@ -1,5 +1,5 @@
 import { parsePsqlCommand, type PsqlCommand } from "./psql-command.ts";
-import { readToken } from "./sql-text.ts";
+import { readToken } from "../../sql/text.ts";
 
 const ROUTINE = /^create (or replace )?(function|procedure) /;
 

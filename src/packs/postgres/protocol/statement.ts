@@ -1,17 +1,10 @@
-import type { Access } from "../../../trace/calls/access.ts";
-import type { CallAnswer, CallDetails, CallRequest, CallSecret, Fate, Footprint } from "../../../trace/calls/call.ts";
+import type { CallAnswer, CallDetails, CallRequest } from "../../../trace/calls/call.ts";
 import { truncate } from "../../../trace/decoder.ts";
-import { decodeValue, type ServerError } from "./messages.ts";
-import { abbreviate, findAccesses } from "./sql-access.ts";
-import { findColumnValues } from "./sql-secrets.ts";
-import { findAssignment, findSubject, inlineParameters, isReading } from "./sql-subject.ts";
-import { cutStatements, normalizeSql } from "./sql-text.ts";
-import { findFootprint } from "./sql-footprint.ts";
+import { SqlStatement } from "../../sql/statement.ts";
+import { cutStatements } from "../../sql/text.ts";
+import { describeResult, formatValues, type Values } from "../../sql/values.ts";
+import type { ServerError } from "./messages.ts";
 
-export const ROWS_MAX = 5;
-/** Length of a parameter or a column for people. */
-const VALUE_MAX = 200;
-const PARAMETERS_SHOWN = 20;
 /** Classes of SQLSTATE that show a server or a connection in trouble, and the error of a transaction that was never rolled back. */
 const FAILURE = /^(08|28|3D|53|57|58|XX|25P0[234]|25006)/;
 /** Duplicate, excluded and foreign keys, deadlocks and serialization failures, and objects that another session created first. */
@@ -22,34 +15,9 @@ const TIMEOUT = /^(57014|57P05|25P0[34])$/;
 const UNAVAILABLE = /^(57P0[123]|53300)$/;
 const WAITS = /\bpg_(sleep\w*|advisory_(xact_)?lock\w*)\s*\(/i;
 
-type Values = readonly (string | null)[];
-
 /** A statement with its parameters, or all statements of one simple query. */
-export class Statement implements CallRequest {
-  readonly sql: string;
-  readonly offset: number;
-  isPartial = false;
-  isTentative = false;
-  commits: readonly CallRequest[] | undefined;
-  fate: Fate | undefined;
-  resolves: CallRequest["resolves"];
-  readonly #values: Values;
+export class Statement extends SqlStatement {
   #parts: readonly Statement[] | undefined;
-  #operation: string | undefined;
-
-  constructor(sql: string, values: Values = [], offset = 0) {
-    this.sql = sql;
-    this.#values = values;
-    this.offset = offset;
-  }
-
-  /** Such as `UPDATE accounts SET balance = $2 WHERE id = $1 [7, 950]`. */
-  get operation(): string {
-    if (this.#operation !== undefined) return this.#operation;
-    const shown = formatValues(this.#values.slice(0, PARAMETERS_SHOWN)).map((value) => value ?? "NULL");
-    if (this.#values.length > PARAMETERS_SHOWN) shown.push("…");
-    return (this.#operation = normalizeSql(this.sql) + (shown.length === 0 ? "" : ` [${shown.join(", ")}]`));
-  }
 
   /** Only a simple query can have several statements, so they have no parameters. */
   get parts(): readonly Statement[] | undefined {
@@ -57,71 +25,8 @@ export class Statement implements CallRequest {
     return this.#parts.length > 1 ? this.#parts : undefined;
   }
 
-  get kind(): string {
-    return normalizeSql(this.sql, true);
-  }
-
   get mayWait(): boolean {
     return WAITS.test(this.sql);
-  }
-
-  get summary(): string {
-    return inlineParameters(normalizeSql(this.sql), formatValues(this.#values));
-  }
-
-  get brief(): string {
-    return abbreviate(this.summary);
-  }
-
-  get accesses(): readonly Access[] {
-    return findAccesses(this.summary);
-  }
-
-  get control(): CallRequest["control"] {
-    const { operation } = this;
-    if (/^(COMMIT|END)\b(?! PREPARED)|; COMMIT$/i.test(operation))
-      return /^(BEGIN|START)\b/.test(operation) ? undefined : "commit";
-    if (/^(BEGIN|START TRANSACTION)\b/.test(operation)) return "begin";
-    return /^(ROLLBACK|ABORT)( WORK| TRANSACTION)?$/i.test(operation) ? "rollback" : undefined;
-  }
-
-  get assigns(): CallRequest["assigns"] {
-    return findAssignment(this.summary);
-  }
-
-  get change(): CallRequest["change"] {
-    return /^INSERT /i.test(this.operation) ? "creates" : undefined;
-  }
-
-  get isRead(): boolean {
-    return isReading(normalizeSql(this.sql));
-  }
-
-  get subject(): CallRequest["subject"] {
-    return findSubject(normalizeSql(this.sql), formatValues(this.#values));
-  }
-
-  get footprint(): Footprint {
-    return findFootprint(this.kind);
-  }
-
-  get details(): CallDetails {
-    return { text: this.sql, parameters: formatValues(this.#values) };
-  }
-
-  findSecrets(answer?: Pick<CallAnswer, "details">): CallSecret[] {
-    const { columns = [], rows = [] } = (answer?.details ?? {}) as { columns?: string[]; rows?: Values[] };
-    const read = rows.flatMap((row) => columns.map((name, i) => ({ name, value: row[i] ?? "" })));
-    return [...findColumnValues(this.sql, (n) => this.field(`$${n}`)), ...read];
-  }
-
-  /** `$1` and so on, or `args.N`, counted from 0. */
-  field(name: string): string | undefined {
-    const decode = (value: string | null): string => (value === null ? "NULL" : decodeValue(value));
-    if (name === "") return JSON.stringify([normalizeSql(this.sql), ...this.#values.map(decode)]);
-    const [, fromOne, fromZero] = /^(?:\$(\d+)|args\.(\d+))$/.exec(name) ?? [];
-    const value = this.#values[fromOne === undefined ? Number(fromZero) : Number(fromOne) - 1];
-    return value === undefined ? undefined : decode(value);
   }
 }
 
@@ -171,17 +76,4 @@ export function classifyError({ sqlstate, message, isFatal }: ServerError): Omit
   if (sqlstate === "23505" || sqlstate === "23P01") return { outcome, isConflict: true, conflict: "duplicate" };
   if (CONFLICT.test(sqlstate) || isLocked) return { outcome, isConflict: true };
   return UNAVAILABLE.test(sqlstate) ? { outcome, isUnavailable: true } : { outcome };
-}
-
-/** Such as `SELECT 2: (7, 950), (8, 1050)`. */
-export function describeResult(tags: readonly string[], rows: readonly Values[]): string {
-  const shown = rows.map((row) => `(${row.map((value) => value ?? "NULL").join(", ")})`).join(", ");
-  return `${tags.join("; ") || (shown === "" ? "ok" : "rows")}${shown === "" ? "" : `: ${shown}`}`;
-}
-
-export function formatValues(values: Values): Values {
-  // A character has at most four bytes. The cut may fall inside the last one, which is then dropped.
-  const cut = (bytes: string): string =>
-    bytes.length > 4 * VALUE_MAX ? bytes.slice(0, 4 * VALUE_MAX + 8).replace(/[\xc0-\xff][\x80-\xbf]*$/, "") : bytes;
-  return values.map((bytes) => (bytes === null ? null : truncate(decodeValue(cut(bytes)), VALUE_MAX)));
 }

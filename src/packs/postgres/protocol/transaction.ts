@@ -1,54 +1,9 @@
-import type { Fate } from "../../../trace/calls/call.ts";
-import { readToken, splitStatements } from "./sql-text.ts";
+import { splitStatements } from "../../sql/text.ts";
+import { readLastName, settle, Transaction } from "../../sql/transaction.ts";
 import type { Statement } from "./statement.ts";
 
 /** Only a text with one of these words can begin or end a transaction. */
 const CONTROL = /\b(begin|start|commit|end|rollback|abort|savepoint|release|prepare)\b/i;
-const TO_SAVEPOINT = /^ROLLBACK( WORK| TRANSACTION)? TO\b/i;
-
-/** The statements and savepoints of one transaction. A name may be in use several times, and then means the latest savepoint. */
-class Transaction {
-  #entries: (Statement | string)[] = [];
-
-  add(statement: Statement): void {
-    this.#entries.push(statement);
-  }
-
-  /** Applies a statement about a savepoint. @returns the statements that it undoes; `undefined` if it is about none. */
-  applySavepoint(sql: string): Statement[] | undefined {
-    const text = splitStatements(sql)[0] ?? "";
-    const isRollback = TO_SAVEPOINT.test(text);
-    if (!isRollback && !/^(SAVEPOINT|RELEASE)\b/.test(text)) return undefined;
-    const name = readLastName(sql);
-    const index = this.#entries.lastIndexOf(name);
-    if (text.startsWith("SAVEPOINT")) this.#entries.push(name);
-    else if (index >= 0 && isRollback) return listStatements(this.#entries.splice(index + 1));
-    else if (index >= 0) this.#entries.push(...listStatements(this.#entries.splice(index)));
-    return [];
-  }
-
-  /** Ends it. @returns the statements that are left. */
-  take(): Statement[] {
-    return listStatements(this.#entries.splice(0));
-  }
-}
-
-function listStatements(entries: readonly (Statement | string)[]): Statement[] {
-  return entries.filter((entry) => typeof entry !== "string");
-}
-
-/** The name or quoted text at the end of a statement, as the server reads it. */
-function readLastName(sql: string): string {
-  let name = "";
-  for (let at = 0; at < sql.length;) {
-    const { kind, text } = readToken(sql, at);
-    at += text.length;
-    if (kind === "word") name = text.toLowerCase();
-    else if (kind === "name" || kind === "literal")
-      name = text.replace(/^(?:[Ee]?(['"])|(\$\w*\$))([^]*)(?:\1|\2)$/, "$3").replace(/['"]$/, "");
-  }
-  return name;
-}
 
 /** Follows the transactions of a connection in its requests, since a pipeline sends COMMIT before it has any answer. */
 export class TransactionLog {
@@ -118,8 +73,4 @@ export class FateLog {
     if (isIdle) settle(this.#open.take(), this.#hasFailed ? { type: "none" } : { type: "committed", by: last });
     this.#hasFailed = false;
   }
-}
-
-function settle(statements: readonly Statement[], fate: Fate): void {
-  for (const statement of statements) statement.fate = fate;
 }

@@ -1,4 +1,4 @@
-import { decodeUtf8 } from "../protocol/messages.ts";
+import { decodeUtf8 } from "../../sql/values.ts";
 
 /** An error in the server's log. */
 export interface LoggedError {

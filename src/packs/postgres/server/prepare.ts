@@ -8,7 +8,7 @@ import { loadEmptyCluster } from "../host/empty-cluster.ts";
 import { createInitError, type InitScript } from "../host/init-scripts.ts";
 import type { Installation } from "../host/installation.ts";
 import { Keeper } from "../host/keeper.ts";
-import { decodeUtf8 } from "../protocol/messages.ts";
+import { decodeUtf8 } from "../../sql/values.ts";
 import { SimpleSession, type QueryResult } from "../protocol/simple-session.ts";
 import { splitScript } from "../protocol/split-script.ts";
 import { formatSettings } from "../settings.ts";

@@ -1,6 +1,6 @@
 // All databases of a server as one store.
 import type { Store, StoreDump, StoredItem } from "../../../lab/pack/store.ts";
-import { decodeUtf8 } from "../protocol/messages.ts";
+import { decodeUtf8 } from "../../sql/values.ts";
 import type { QueryResult } from "../protocol/simple-session.ts";
 import { DatabaseTables, type DatabaseContent, type Query } from "./database-tables.ts";
 

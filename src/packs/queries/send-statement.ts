@@ -2,28 +2,26 @@
 import { assert } from "../../system/ports/errors.ts";
 import type { NodeEnv, NodeId } from "../../system/ports/node.ts";
 import { SocketReader } from "../../system/ports/socket-reader.ts";
-import { SimpleSession, type QueryResult } from "./protocol/simple-session.ts";
+import type { Login, SqlClient, SqlResult } from "../sql/client.ts";
 
 /** Time after which a statement that still waits, as for a lock, has failed. */
 const TIMEOUT_MS = 30_000;
 
-export interface StatementTarget {
+export interface StatementTarget extends Login {
   readonly id: NodeId;
-  readonly port: number;
-  readonly user: string;
-  readonly database: string;
+  readonly client: SqlClient;
 }
 
 /** @param onEnd  Receives an error with the SQLSTATE 08006 if there was no answer. */
 export function sendStatement(
   { machine, timers }: NodeEnv,
-  { sql, id, port, ...account }: StatementTarget & { readonly sql: string },
-  onEnd: (result: QueryResult) => void,
+  { sql, id, client, ...login }: StatementTarget & { readonly sql: string },
+  onEnd: (result: SqlResult) => void,
 ): void {
   assert(machine?.connect !== undefined, "a client runs on a simulated machine");
-  const socket = machine.connect(id, port);
+  const socket = machine.connect(id, login.port);
   assert(typeof socket !== "string", "a client's machine has a free port");
-  const session = new SimpleSession(account);
+  const session = client.createSession(login);
   const timer = timers.create("sql", () =>
     finish(`no answer within ${TIMEOUT_MS / 1_000} s; an open transaction may hold a lock`),
   );

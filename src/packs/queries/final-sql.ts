@@ -10,23 +10,21 @@ import {
   toCanonicalText,
 } from "../../trace/exact-json.ts";
 import type { Plain } from "../../trace/plain.ts";
-import { DEFAULT_PORT, findAccount, type PostgresConfig } from "./config.ts";
-import { decodeUtf8, type Column } from "./protocol/messages.ts";
-import type { QueryResult } from "./protocol/simple-session.ts";
+import type { SqlResult } from "../sql/client.ts";
+import { decodeUtf8, type Column } from "../sql/values.ts";
+import { findClient } from "./clients.ts";
 import { sendStatement } from "./send-statement.ts";
-
-/** Oids of types. */
-const [BOOLEAN, JSON_TYPES, NUMBER_TYPES] = [16, [114, 3802], [20, 21, 23, 26, 700, 701, 1700]];
 
 export interface FinalSqlConfig extends FinalConfig {
   readonly fields: { readonly sql: string; readonly database?: string; readonly equals?: Plain };
-  readonly server: { readonly id: NodeId; readonly config: PostgresConfig };
+  readonly server: { readonly id: NodeId; readonly program: string; readonly config: object };
 }
 
 export function sendFinalSql(env: NodeEnv, { fields, server, wantsRows }: FinalSqlConfig): void {
-  const account = findAccount(server.config);
-  const target = { id: server.id, port: server.config.port ?? DEFAULT_PORT, ...account };
-  sendStatement(env, { ...target, database: fields.database ?? account.database, sql: fields.sql }, (result) => {
+  const client = findClient(server.program);
+  const login = client.findOperator(server.config);
+  const target = { ...login, id: server.id, client, database: fields.database ?? login.database };
+  sendStatement(env, { ...target, sql: fields.sql }, (result) => {
     const table = wantsRows === true && { rows: JSON.stringify(toValues(result)) };
     env.observer.point("finally.result", { ...judgeResult(result, fields.equals), ...table });
   });
@@ -34,7 +32,7 @@ export function sendFinalSql(env: NodeEnv, { fields, server, wantsRows }: FinalS
 
 /** Without `equals`, a statement passes unless it fails. */
 export function judgeResult(
-  { columns, rows, error }: QueryResult,
+  { columns, rows, error }: SqlResult,
   equals: Plain | undefined,
 ): { holds: boolean; message: string } {
   if (error !== undefined) return { holds: false, message: `it failed: ${error.message} (SQLSTATE ${error.sqlstate})` };
@@ -68,41 +66,44 @@ function isEqual(bytes: string | null | undefined, column: Column | undefined, w
   if (bytes === null) return wanted === null;
   const text = decodeUtf8(bytes);
   if (text === wanted) return true;
-  if (column.type === BOOLEAN) return wanted === (text === "t");
-  if (JSON_TYPES.includes(column.type))
-    return toCanonicalText(parseExactJson(text)) === toCanonicalText(wanted ?? null);
-  if (NUMBER_TYPES.includes(column.type) && readDigits(wanted) !== undefined)
+  if (column.kind === "boolean") return wanted === (text === "t");
+  if (column.kind === "json") return toCanonicalText(parseExactJson(text)) === toCanonicalText(wanted ?? null);
+  if (isNumeric(column) && readDigits(wanted) !== undefined)
     return toCanonicalText(parseExactNumber(text)) === toCanonicalText(wanted ?? null);
-  if (!NUMBER_TYPES.includes(column.type) || typeof wanted !== "number") return false;
+  if (!isNumeric(column) || typeof wanted !== "number") return false;
   // A double cannot tell large integers apart.
   return /^-?\d+$/.test(text) && Number.isInteger(wanted) ? BigInt(text) === BigInt(wanted) : Number(text) === wanted;
 }
 
 /** Values as JSON has them, as far as it has their types. */
-function toValues({ columns, rows }: QueryResult): Plain[][] {
+function toValues({ columns, rows }: SqlResult): Plain[][] {
   return rows.map((row) =>
     row.map((bytes, i) => {
       if (bytes === null) return null;
-      const { type = 0 } = columns[i] ?? {};
-      if (type === BOOLEAN) return bytes === "t";
-      return JSON_TYPES.includes(type) ? parseExactJson(decodeUtf8(bytes)) : decodeUtf8(bytes);
+      const { kind = "text" } = columns[i] ?? {};
+      if (kind === "boolean") return bytes === "t";
+      return kind === "json" ? parseExactJson(decodeUtf8(bytes)) : decodeUtf8(bytes);
     }),
   );
 }
 
-function formatRows(columns: readonly Column[], rows: QueryResult["rows"]): string {
+function formatRows(columns: readonly Column[], rows: SqlResult["rows"]): string {
   if (rows.length === 0) return "no row";
   const formatCell = (bytes: string | null, i: number): string => {
-    const { name = "", type = 0 } = columns[i] ?? {};
+    const { name = "", kind = "text" } = columns[i] ?? {};
     const text = bytes === null ? "NULL" : decodeUtf8(bytes);
-    const isBare = bytes === null || NUMBER_TYPES.includes(type) || JSON_TYPES.includes(type);
-    const value = isBare ? text : type === BOOLEAN ? `${text === "t"}` : JSON.stringify(text);
+    const isBare = bytes === null || isNumeric({ kind }) || kind === "json";
+    const value = isBare ? text : kind === "boolean" ? `${text === "t"}` : JSON.stringify(text);
     return columns.length === 1 ? value : `${name}: ${value}`;
   };
   const shown = rows
     .slice(0, 10)
     .map((row) => (columns.length === 1 ? formatCell(row[0] ?? null, 0) : `{ ${row.map(formatCell).join(", ")} }`));
   return truncate(rows.length === 1 ? shown.join("") : `${rows.length} rows: ${shown.join(", ")}`, 300);
+}
+
+function isNumeric({ kind }: Pick<Column, "kind">): boolean {
+  return kind === "integer" || kind === "number";
 }
 
 function isList(value: Plain): value is readonly Plain[] {

@@ -1,6 +1,6 @@
 // The rows and columns that a statement uses. A heuristic without a grammar: it omits what it does not recognise.
-import type { Access, RowValues } from "../../../trace/calls/access.ts";
-import type { CallAnswer } from "../../../trace/calls/call.ts";
+import type { Access, RowValues } from "../../trace/calls/access.ts";
+import type { CallAnswer } from "../../trace/calls/call.ts";
 
 const NAME = String.raw`[A-Za-z_][\w$]*`;
 /** A quoted text stands as `§` and its number, so that no keyword is found inside it. */

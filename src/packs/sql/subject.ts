@@ -1,4 +1,4 @@
-import type { CallRequest } from "../../../trace/calls/call.ts";
+import type { CallRequest } from "../../trace/calls/call.ts";
 
 const TABLE = /\b(?:FROM|INTO|(?<!FOR |DO )UPDATE) ([\w.]+)/;
 /** The part of a statement that selects rows; of an INSERT, its values. */

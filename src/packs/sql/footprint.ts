@@ -1,4 +1,4 @@
-import type { Footprint } from "../../../trace/calls/call.ts";
+import type { Footprint } from "../../trace/calls/call.ts";
 
 const NAME = String.raw`(?:ONLY )?(?:(\w+)\.)?("[^"]+"|\w+)`;
 const WRITE = new RegExp(

@@ -1,4 +1,4 @@
-import type { CallSecret } from "../../../trace/calls/call.ts";
+import type { CallSecret } from "../../trace/calls/call.ts";
 
 const TEXT = "'(?:[^']|'')*'";
 const INSERT = /\bINSERT\s+INTO\s[^(]*\(([^)]*)\)\s*VALUES\s*/gi;
