@@ -307,6 +307,12 @@ export const RECORD = table({
   command: { type: "string", array: true, default: [] as string[], describe: "command that runs your tests, after --" },
   har: { type: "string", requiresArg: true, describe: "HAR file to read in place of a command" },
   host: { type: "string", requiresArg: true, describe: "host of your service in the recording [this machine]" },
+  idle: {
+    type: "string",
+    requiresArg: true,
+    coerce: (given: unknown): number => parseRealTime("--idle", String(given), { min: 1_000, max: 86_400_000 }),
+    describe: "time without work or requests after which the command is ended [30s]",
+  },
   scenario: { type: "string", requiresArg: true, describe: "scenario with the stack [the one that init wrote]" },
   config: CONFIG,
 });

@@ -2,6 +2,11 @@
 
 /** Names the folder of those files, in the processes of the command. */
 export const FOLDER_VARIABLE = "FAULTLINE_RECORD";
+/** The subfolder with the pulses: files whose time of change is all that they say. */
+export const PULSES = "pulses";
+export const PULSE_MS = 500;
+/** The id of a process that is responsive, the last work of any process, or the last request. */
+export type Pulse = `${number}` | "busy" | "request";
 /** A longer body is no step, and a longer answer offers no values. */
 export const BODY_MAX = 256 * 1_024;
 

@@ -39,6 +39,7 @@ interface Recording extends Timeline {
 
 /** A date, a number of seconds or ms since 1970, or a token with such a time. */
 const TIME = /\d{4}-\d\d-\d\d|\b1[6-9]\d{8}(\d{3})?\b|\beyJ/;
+const IDLE_MS = 30_000;
 const SHOWN_MAX = 10;
 const TEXT_MAX = 130;
 
@@ -48,8 +49,7 @@ export async function run(flags: FlagsOf<typeof RECORD>): Promise<number> {
     throw new UsageError("Expected either a command after --, as in faultline record -- npm test, or --har FILE.");
   const { scenarios = ["scenarios"] } = await settingsFor({ config: flags.config });
   const stack = await findStackScenario(flags.scenario === undefined ? scenarios : [flags.scenario]);
-  const recording =
-    flags.har === undefined ? await fromCommand(command, stack, flags.host) : fromHar(flags.har, flags.host);
+  const recording = flags.har === undefined ? await fromCommand(flags, stack) : fromHar(flags.har, flags.host);
   const database = findDatabaseUrl(stack);
   const lanes = recording.lanes.map((calls) =>
     linkSteps(database === undefined ? calls.filter(({ kind }) => kind === "request") : calls),
@@ -108,22 +108,27 @@ export async function run(flags: FlagsOf<typeof RECORD>): Promise<number> {
 }
 
 async function fromCommand(
-  command: readonly string[],
+  { command, host, idle: idleMs = IDLE_MS }: FlagsOf<typeof RECORD>,
   stack: StackScenario,
-  host: string | undefined,
 ): Promise<Recording> {
   const isService = (url: URL): boolean =>
     host === undefined ? isLoopback(url) : url.host === host || url.hostname === host;
   const ownFiles = stack.loaded.scenario.nodes.flatMap(({ run: file }) => (file === undefined ? [] : resolve(file)));
-  const { code, result } = await recordCommand(command, (lanes) => readTimeline(lanes, { isService, ownFiles }));
+  const onWaiting = (): void =>
+    void stdout.write(`${pc.yellow("!")} The command is idle, and has sent no request yet. Ctrl-C ends it.\n`);
+  const { ending, result } = await recordCommand({ words: command, idleMs, onWaiting }, (lanes) =>
+    readTimeline(lanes, { isService, ownFiles }),
+  );
   const origin = maskSecrets(command.map(shellWord).join(" "));
-  const failure = code === 0 || code === undefined ? undefined : `The command ended with exit code ${code}`;
+  const failure = ending === 0 || typeof ending === "string" ? undefined : `The command ended with exit code ${ending}`;
+  const stopped = `The command was ended after ${idleMs / 1_000} s without work or requests. If its tests wait for longer, raise --idle.`;
   if (result.requests > 0)
     return {
       ...result,
       origin,
       endedAt: Date.now(),
-      notes: failure === undefined ? [] : [`${failure}, so some requests may be missing.`],
+      notes:
+        ending === "idle" ? [stopped] : failure === undefined ? [] : [`${failure}, so some requests may be missing.`],
     };
   const others =
     result.otherHosts.length === 0 ? "" : ` It sent some to ${result.otherHosts.join(", ")}; --host names the service.`;

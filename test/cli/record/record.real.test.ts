@@ -1,5 +1,5 @@
 // `faultline record` on real processes: each kind of client, both drivers of PostgreSQL, and a file from a browser.
-import { readFileSync, symlinkSync } from "node:fs";
+import { existsSync, readFileSync, symlinkSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { parse } from "yaml";
@@ -152,6 +152,22 @@ it("reads a HAR file, replaces its own steps, and keeps those that someone chang
   await record();
   expect(readScenario(folder).text).toContain("tea");
   expect(readScenario(folder, "shop-recorded").workload).toEqual(workload);
+});
+
+it("ends commands that never exit, and records those that replace NODE_OPTIONS", async () => {
+  const send = (path: string) =>
+    `import { app } from "./app.js";\nawait app.inject({ method: "POST", url: "${path}", payload: {} });\nsetInterval(() => {}, 100);\n`;
+  const folder = await createProject("endless", {
+    "jest.js": `${send("/login")}console.warn("Jest did not exit one second after the test run has completed.");`,
+    // Work for longer than the idle time is no reason to end it.
+    "watcher.js": `for (const end = Date.now() + 1700; Date.now() < end; );\n${send("/refill")}process.on("SIGTERM", () => {});
+(await import("node:fs")).writeFileSync("pid", String(process.pid));`,
+  });
+  const command = "NODE_OPTIONS=--no-warnings node jest.js && node watcher.js; true";
+  const { stdout } = await faultlineInProcess(folder, ["record", "--idle", "1s", "--", command]);
+  expect(stdout).toMatch(/✓ 2 requests recorded\n! The command was ended after 1 s without work/);
+  const status = `/proc/${readFileSync(join(folder, "pid"), "utf8")}/status`;
+  expect(existsSync(status) ? readFileSync(status, "utf8") : "zombie").toContain("zombie");
 });
 
 it("follows an init that has learned the account of the database from the first start", async () => {

@@ -63,6 +63,8 @@ function watchRequest(request: ClientRequest, body: Body): void {
 
 export function tapFetch(): void {
   const { fetch: original, Request: RealRequest } = globalThis;
+  // The flag --no-experimental-fetch removes it.
+  if (typeof original !== "function") return;
   globalThis.fetch = async function fetch(input, init) {
     if (isInHandler()) return original(input, init);
     const start = now();

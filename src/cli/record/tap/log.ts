@@ -3,7 +3,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import fs from "node:fs";
 import { join } from "node:path";
 import { threadId } from "node:worker_threads";
-import { BODY_MAX, FOLDER_VARIABLE, type Headers, type RecordedEvent } from "../events.ts";
+import { BODY_MAX, FOLDER_VARIABLE, PULSES, type Headers, type Pulse, type RecordedEvent } from "../events.ts";
 
 /** A request while the service handles it. */
 export interface Handling {
@@ -14,7 +14,7 @@ export interface Handling {
 /** Separates the calls of the service from those of its tests, where both share a process. */
 export const handling = new AsyncLocalStorage<Handling>();
 
-const { openSync, writeSync } = fs;
+const { openSync, writeFileSync, writeSync } = fs;
 const { hrtime, pid, argv } = process;
 const folder = process.env[FOLDER_VARIABLE] ?? "";
 let descriptor: number | undefined;
@@ -26,12 +26,21 @@ export function now(): number {
 
 /** Writes at once, because a runner may kill its workers. A failure must not reach the tests. */
 export function log(event: RecordedEvent): void {
+  if (event.type === "exchange" || event.type === "served") touch("request");
   try {
     if (descriptor === undefined) {
       descriptor = openSync(join(folder, `${pid}-${threadId}.ndjson`), "a");
       log({ type: "started", file: argv[1] ?? "", variables: process.env });
     }
     writeSync(descriptor, `${JSON.stringify(event)}\n`);
+  } catch {
+    // The recording has ended, and its folder is gone.
+  }
+}
+
+export function touch(name: Pulse): void {
+  try {
+    writeFileSync(join(folder, PULSES, name), ".");
   } catch {
     // The recording has ended, and its folder is gone.
   }

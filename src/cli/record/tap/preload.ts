@@ -2,11 +2,14 @@
 import { FOLDER_VARIABLE } from "../events.ts";
 import { tapFetch, tapHttpClient } from "./clients.ts";
 import { tapPostgres } from "./postgres.ts";
+import { endFinishedJest, startPulse } from "./pulse.ts";
 import { tapServers } from "./servers.ts";
 
-if (process.env[FOLDER_VARIABLE] !== undefined) {
-  tapHttpClient();
-  tapFetch();
-  tapServers();
-  tapPostgres();
-}
+if (process.env[FOLDER_VARIABLE] !== undefined)
+  for (const start of [tapHttpClient, tapFetch, tapServers, tapPostgres, startPulse, endFinishedJest])
+    try {
+      start();
+    } catch (error) {
+      // An earlier preload may have frozen an API. The tests must run all the same.
+      process.emitWarning(`faultline record may miss calls of this process: ${String(error)}`);
+    }

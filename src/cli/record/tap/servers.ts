@@ -19,7 +19,10 @@ export function tapServers(): void {
     const { emit } = prototype as unknown as { emit: Emit };
     const tapped: Emit = function (name, ...args) {
       const work = (): boolean => emit.call(this, name, ...args);
-      return name === "request" ? handle(args[0] as IncomingMessage, args[1] as ServerResponse, work) : work();
+      const [request, response] = args as [IncomingMessage | undefined, ServerResponse | undefined];
+      // A test may emit the event itself, with mocks.
+      const isReal = name === "request" && typeof request?.emit === "function" && typeof response?.end === "function";
+      return isReal ? handle(request, response, work) : work();
     };
     Object.defineProperty(prototype, "emit", { value: tapped, configurable: true, writable: true });
   }
