@@ -80,6 +80,7 @@ function formatNodes(nodes: readonly NodeDraft[], folder: string): object[] {
       count: count === 1 ? undefined : count,
       ...{ aliases, after, ready, restart, localhost },
       envFile: node.envFile?.map(toPath),
+      files: Object.fromEntries(Object.entries(node.files ?? {}).map(([path, source]) => [path, toPath(source)])),
       env: shared.get(JSON.stringify(node.env)),
       config: withoutEmpty({ ...node.config, init: init.length > 1 ? init : init[0] }),
     };

@@ -16,6 +16,8 @@ export interface ServiceDraft {
   /** Variables that the program reads from files, which all others override. */
   readonly defaults: readonly Layer[];
   readonly layers: readonly Layer[];
+  /** Files that its container has under another name, by absolute paths. */
+  readonly moved?: Readonly<Record<string, string>>;
 }
 
 export interface Processes {
@@ -31,6 +33,8 @@ export interface ProcessContext {
   readonly others: readonly NodeDraft[];
 }
 
+const SKIPPED_SHOWN = 3;
+
 /** The file that the commands end with. */
 export function findMain(actions: readonly Action[]): Start | undefined {
   const last = actions.at(-1);
@@ -42,16 +46,28 @@ export function findRole({ file, args }: Pick<Start, "file" | "args">): "seed" |
   return /seed/i.test(text) ? "seed" : /migrat/i.test(text) ? "migrate" : undefined;
 }
 
-export function createProcesses({ node, actions, defaults, layers }: ServiceDraft, context: ProcessContext): Processes {
+export function createProcesses(
+  { node, actions, defaults, layers, moved = {} }: ServiceDraft,
+  context: ProcessContext,
+): Processes {
   const nodes: NodeDraft[] = [];
   const gaps = new Set<string>();
   let after = node.after ?? [];
+  const skipped = [...new Set(actions.flatMap((action) => (action.type === "skipped" ? action.text : [])))];
+  for (const text of skipped.slice(0, SKIPPED_SHOWN)) gaps.add(`${text} does not run before it.`);
+  const others = new Set(skipped.slice(SKIPPED_SHOWN).map((text) => text.split(" ")[0]));
+  if (others.size > 0) gaps.add(`further commands do not run before it: ${[...others].join(", ")}.`);
   for (const action of actions) {
-    if (action.type === "skipped") gaps.add(`${action.text} does not run before it.`);
     if (action.type !== "node") continue;
     const files = action.envFiles.map(readLayer);
     const { replaced, ...environment } = createEnvironment([...defaults, ...files, ...layers, { exact: action.env }]);
-    const process = { run: action.file, args: maskArguments(action.args), cwd: action.cwd, ...environment };
+    const given = Object.entries(moved)
+      .filter(([, source]) => !actions.some((other) => other.type === "node" && other.file === source))
+      .map(
+        ([path, source]) => [path.startsWith(context.project) ? formatPath(action.cwd, path) : path, source] as const,
+      );
+    const start = { run: action.file, args: maskArguments(action.args), cwd: action.cwd };
+    const process = { ...start, files: Object.fromEntries(given), ...environment };
     if (findEntryFile(action.file) === undefined && !action.file.includes("node_modules"))
       gaps.add(`${formatPath(context.project, action.file)} does not exist; build the project first.`);
     if (replaced.length > 0)

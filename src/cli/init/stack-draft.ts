@@ -14,6 +14,8 @@ export interface NodeDraft {
   readonly restart?: string | undefined;
   readonly localhost?: Readonly<Record<string, string>>;
   readonly envFile?: readonly string[];
+  /** Files of this machine, by the paths at which the process finds them. */
+  readonly files?: Readonly<Record<string, string>> | undefined;
   readonly env?: Readonly<Record<string, string>>;
   readonly config?: Readonly<Record<string, unknown>>;
   /** Files, folders and SQL for `config.init`. */

@@ -17,7 +17,7 @@ export class RunFiles {
     this.#hashes.set(path, sha256);
   };
 
-  /** A file that the scenario names in `use` or `envFile`. */
+  /** A file that the scenario names in `use`, `envFile` or `files`. */
   addUsed(path: string): void {
     const file = runFile(path) ?? resolve(path);
     this.add(file, createHash("sha256").update(readFileSync(file)).digest("hex"));
@@ -62,7 +62,8 @@ export interface FileProgramSpec extends ProcessSpec {
 /** The program of nodes that run a file. */
 export async function programOfFile(spec: FileProgramSpec, files: RunFiles): Promise<AnyProgram> {
   const { program, group, run = "", env, envFile = [], args, cwd, localhost, observe } = spec;
-  for (const path of envFile) files.addUsed(path);
+  const given = Object.entries(spec.files ?? {});
+  for (const path of [...envFile, ...given.map(([, source]) => source)]) files.addUsed(path);
   const { hostedProgram } = await import("../../sim/node/loader/start-process.ts");
   const file = runFile(run) ?? resolve(run);
   return hostedProgram({
@@ -72,6 +73,7 @@ export async function programOfFile(spec: FileProgramSpec, files: RunFiles): Pro
     baseEnv: Object.fromEntries(envFile.flatMap((path) => Object.entries(readEnvFile(path)))),
     env: env ?? {},
     localhost,
+    files: spec.files && Object.fromEntries(given.map(([path, source]) => [path, readFileSync(source)])),
     args: args ?? [],
     ...(cwd === undefined ? {} : { cwd }),
     onFile: files.add,

@@ -1,4 +1,5 @@
 // Finds what contradicts itself in the host names, the start order, the files and the end of a stack.
+import { existsSync, statSync } from "node:fs";
 import type { z } from "zod";
 import { formatDuration } from "../../trace/units.ts";
 import { readEnvFile } from "./env-file.ts";
@@ -80,7 +81,7 @@ function checkKeys(input: object, { fields: schema }: KnownFields, base: Path): 
   }));
 }
 
-function checkFiles({ run, envFile = [] }: ProcessSpec, path: Path): Problem[] {
+function checkFiles({ run, envFile = [], files = {} }: ProcessSpec, path: Path): Problem[] {
   const inFiles = envFile.flatMap((file) => {
     try {
       readEnvFile(file);
@@ -94,7 +95,15 @@ function checkFiles({ run, envFile = [] }: ProcessSpec, path: Path): Problem[] {
       }));
     }
   });
-  return [...(run === undefined ? [] : missingFile(run, [...path, "run"])), ...inFiles];
+  const missing = Object.entries(files)
+    .filter(([, source]) => !existsSync(source) || !statSync(source).isFile())
+    .map(([key, source]) => ({
+      code: "SCENARIO_RUN_FILE",
+      path: [...path, "files", key],
+      message: existsSync(source) ? `${source} is a folder.` : `File ${source} not found.`,
+      expected: "a file, relative to the scenario file",
+    }));
+  return [...(run === undefined ? [] : missingFile(run, [...path, "run"])), ...inFiles, ...missing];
 }
 
 function checkForwards({ localhost = {} }: ProcessSpec, path: Path, { hostNames, memberIds }: NodeList): Problem[] {

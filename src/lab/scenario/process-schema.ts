@@ -36,6 +36,14 @@ export const processFields = {
     )
     .optional()
     .describe('With `run`: ports of `localhost` that lead to other nodes, such as `{ 5432: db, 6380: "cache:6379" }`.'),
+  files: z
+    .record(z.string().min(1), z.string().min(1), {
+      error: "paths with their files, such as { config.yml: ./test.yml }",
+    })
+    .optional()
+    .describe(
+      "With `run`: files that the process finds under another path, such as `{ config.yml: ./test.yml }`. A key is absolute or starts at `cwd`, and a value starts at the scenario file.",
+    ),
   args: z.array(scalar).optional().describe("With `run`: arguments of the file, with the placeholders of `env`."),
   cwd: z
     .string()

@@ -16,7 +16,7 @@ type Programs = ReadonlyMap<string, { readonly paths?: PathSetting }>;
 const placed = new WeakMap<object, { readonly folder: string; readonly programs: Programs }>();
 
 /**
- * `use` of a scenario, `run`, `cwd` and `envFile` of its entries, and some settings of programs are paths. In a scenario file
+ * `use` of a scenario, `run`, `cwd`, `envFile` and `files` of its entries, and some settings of programs are paths. In a scenario file
  * they start at that file's folder; in data (`LoadedScenario.input`, results, plans of a sweep) they start at the working
  * directory, as `source.path` does, so that data can be moved from file to file.
  *
@@ -47,8 +47,12 @@ type Change = (path: string) => string;
 
 function withFiles<Raw>(raw: Raw, change: Change): Raw {
   const inValue = (value: unknown): unknown => changePaths(value, (text) => text !== "", change);
+  const inMap = (map: unknown): unknown =>
+    typeof map === "object" && map !== null && !Array.isArray(map) ? withValues(map, Object.keys(map), inValue) : map;
   const changed = withEntries(withValues(raw, ["use"], inValue), (entry) =>
-    valueAt(entry, ["run"]) === undefined ? entry : withValues(entry, ["run", "cwd", "envFile"], inValue),
+    valueAt(entry, ["run"]) === undefined
+      ? entry
+      : withValues(withValues(entry, ["run", "cwd", "envFile"], inValue), ["files"], inMap),
   );
   const { faults } = (raw ?? {}) as { readonly faults?: unknown };
   if (!Array.isArray(faults) || !faults.some(hasRun)) return changed;

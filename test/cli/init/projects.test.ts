@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { followScript } from "../../../src/cli/init/commands/follow.ts";
@@ -330,5 +330,41 @@ describe("the other files", () => {
       NO_BOOT,
     );
     expect([existsSync(join(folder, "test")), paths.length]).toEqual([false, 1]);
+  });
+});
+
+describe("an image that is more than a copy of the project", () => {
+  it("has its files under their names there, also when its Dockerfile is in a folder", async () => {
+    const { nodes, paths, folder } = await init(
+      {
+        ...APP,
+        "server.js": `const { readFileSync } = require("node:fs");
+require("node:assert").equal(readFileSync("config.yml") + require("./app.json") + readFileSync("/etc/shop/key"), "abc");\n${SERVER}`,
+        "config.yml": "for development",
+        "dev/build/config.yml": "a",
+        "app.sample.json": '"b"',
+        "dev/key.txt": "c",
+        "dev/build/Dockerfile": `FROM node:22 AS build\nWORKDIR /src\nCOPY . .\nRUN npm ci && cp app.sample.json app.json
+FROM node:22\nWORKDIR /app\nCOPY --from=build /src .\nCOPY dev/build/config.yml ./\nCMD ["node", "server.js"]`,
+        "compose.yaml": 'services: { web: { image: acme/shop, volumes: ["./dev/key.txt:/etc/shop/key:ro"] } }',
+      },
+      NO_BOOT,
+    );
+    const files = { "app.json": "../app.sample.json", "config.yml": "../dev/build/config.yml" };
+    expect(nodes["web"]).toMatchObject({ files: { ...files, "/etc/shop/key": "../dev/key.txt" } });
+    expect(await outcomeOf(paths[0]!)).toBe("holds");
+    rmSync(join(folder, "dev/key.txt"));
+    await expect(loadFile(paths[0]!)).rejects.toThrow(/key\.txt not found/);
+  });
+
+  it.each([
+    ["web", ["server.js"]],
+    ["cron", ["worker.js"]],
+    ["other", ["migrate.js", "server.js"]],
+  ])("follows the functions and the case of its script for %s", (role, files) => {
+    const script = `start() {\n  local file="$1"\n  exec node "$file"\n}\nfunction unused { node unused.js; }\nloop() { loop; }
+main()\n{\n  case "$1" in w*b) ;;\n    work|cron) start worker.js ;;\n    *) node migrate.js ;;\n  esac\n  start server.js\n}\nmain "$@"\nnode late.js`;
+    const actions = followScript(script, { folder: "/shop" }, [role]);
+    expect(actions).toMatchObject(files.map((file) => ({ file: `/shop/${file}` })));
   });
 });

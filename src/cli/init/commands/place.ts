@@ -10,6 +10,8 @@ export interface Copy {
   readonly target: string;
   /** True if a file keeps its name below the target. */
   readonly isIntoFolder?: boolean;
+  /** True if `cp` made it inside the container, so its folder says nothing about the place of the code. */
+  readonly isInside?: boolean;
 }
 
 export interface Place {

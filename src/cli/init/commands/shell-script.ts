@@ -3,7 +3,7 @@
 import { existsSync } from "node:fs";
 import { interpolate } from "../compose/variables.ts";
 import { changeFolder, locate, type Place } from "./place.ts";
-import { parseShell } from "./shell-words.ts";
+import { parseShell, type ShellCommand } from "./shell-words.ts";
 
 export interface ScriptCommand {
   readonly words: readonly string[];
@@ -20,9 +20,14 @@ interface Block {
   runs: Truth;
   /** True if an earlier branch has run. */
   wasTaken: Truth;
+  /** Of a `case`: its word, and the patterns before the next `)`. */
+  readonly choice?: { readonly subject: string; patterns: string[] };
 }
 
 const ASSIGNMENT = /^([A-Za-z_]\w*)=(.*)$/s;
+const FUNCTION = /^(?:function ([\w-]+)|([\w-]+) ?\(\))/;
+/** Bounds a function that calls itself. */
+const CALLS_MAX = 5;
 /** The folder of the script itself, which is taken to be the working directory. */
 const OWN_FOLDER = /^\$\(\s*dirname .*?\)/;
 
@@ -30,60 +35,125 @@ const not = (truth: Truth): Truth => (truth === undefined ? undefined : !truth);
 const and = (a: Truth, b: Truth): Truth => (a === false || b === false ? false : a && b);
 const or = (a: Truth, b: Truth): Truth => not(and(not(a), not(b)));
 
+/** The state that the functions of a script share with it. */
+interface Script {
+  readonly functions: Map<string, readonly ShellCommand[]>;
+  readonly locals: Record<string, string>;
+  readonly commands: ScriptCommand[];
+  place: Place;
+  hasEnded: boolean;
+}
+
+interface Call {
+  readonly args: readonly string[];
+  /** Unknown under a condition that is unknown. */
+  readonly runs: Truth;
+  readonly depth: number;
+}
+
 /** Lists the commands of a script in order, with their variables expanded. Every command is taken to succeed. */
-export function listScriptCommands(text: string, args: readonly string[], from: Place): ScriptCommand[] {
-  const commands: ScriptCommand[] = [];
+export function listScriptCommands(text: string, args: readonly string[], place: Place): ScriptCommand[] {
+  const { functions, rest } = extractFunctions(parseShell(text));
+  const script: Script = { functions, locals: {}, commands: [], place, hasEnded: false };
+  runCommands(rest, script, { args, runs: true, depth: 0 });
+  return script.commands;
+}
+
+/** Separates the bodies of functions, which do not run where they stand. */
+function extractFunctions(all: readonly ShellCommand[]): Pick<Script, "functions"> & { rest: ShellCommand[] } {
+  const functions: Script["functions"] = new Map();
+  const rest: ShellCommand[] = [];
+  let body: ShellCommand[] | undefined;
+  let depth = 0;
+  for (const command of all) {
+    const [, named, plain] = body === undefined ? (FUNCTION.exec(command.words.join(" ")) ?? []) : [];
+    const name = named ?? plain;
+    let { words } = command;
+    if (name !== undefined) {
+      functions.set(name, (body = []));
+      const brace = words.findIndex((word) => word.endsWith("{"));
+      words = brace < 0 ? [] : ["{", ...words.slice(brace + 1)];
+    }
+    (body ?? rest).push({ ...command, words });
+    if (body !== undefined && words[0] === "{") depth++;
+    else if (body !== undefined && words[0] === "}" && --depth === 0) body = undefined;
+  }
+  return { functions, rest };
+}
+
+function runCommands(list: readonly ShellCommand[], script: Script, call: Call): void {
+  const { locals, functions } = script;
   const blocks: Block[] = [];
-  const locals: Record<string, string> = {};
-  let place = from;
   let status: Truth = true;
   let isCondition = false;
-  for (const { words: written, before, after } of parseShell(text)) {
+  for (const { words: written, before, after } of list) {
+    const { place } = script;
+    const known = { ...place.variables, ...place.env, ...locals };
+    const expand = (word: string): readonly string[] => expandWord(word, known, call.args);
     const words = [...written];
     const block = blocks.at(-1);
     const keyword = /^(if|then|elif|else|fi|while|until|for|do|done|case|esac|\{|\})$/.test(words[0] ?? "")
       ? words.shift()
       : "";
-    if (/^(function \S+|[\w-]+ ?\(\))/.test(words.join(" "))) {
-      // The body of a function does not run where it stands.
-      if (words.join(" ").includes("{")) blocks.push({ runs: false, wasTaken: false });
-      else status = false;
-      continue;
-    }
     if (keyword === "{") blocks.push({ runs: before === "||" ? not(status) : status, wasTaken: false });
-    else if (/^(if|while|until|for|case)$/.test(keyword ?? "")) blocks.push({ runs: undefined, wasTaken: false });
+    else if (keyword === "case") {
+      const [subject = ""] = expand(words.splice(0, 2)[0] ?? "");
+      blocks.push({ runs: false, wasTaken: false, choice: { subject, patterns: [] } });
+    } else if (/^(if|while|until|for)$/.test(keyword ?? "")) blocks.push({ runs: undefined, wasTaken: false });
     else if (/^(fi|done|esac|\})$/.test(keyword ?? "")) blocks.pop();
     else if (block !== undefined && (keyword === "then" || keyword === "else")) {
       const holds = keyword === "else" || status;
       [block.runs, block.wasTaken] = [and(not(block.wasTaken), holds), or(block.wasTaken, holds)];
     }
     if (keyword !== "") isCondition = /^(if|elif|while|until|for)$/.test(keyword ?? "");
-    if (words.length === 0 || keyword === "case") {
+    const isBranch = enterBranch(blocks.at(-1), words, after);
+    if (words.length === 0) {
       status = true;
       continue;
     }
-    const known = { ...place.variables, ...place.env, ...locals };
-    const expanded = words.flatMap((word) => expandWord(word, known, args));
+    const expanded = words.flatMap(expand);
     const isTest = isCondition || /^(!|\[\[?|test)$/.test(expanded[0] ?? "");
     const own: Truth = isTest ? evaluate(expanded, place) : true;
     const chained: Truth =
-      keyword !== "" ? true : before === "&&" ? status : before === "||" ? not(status) : before !== "|";
+      keyword !== "" || isBranch ? true : before === "&&" ? status : before === "||" ? not(status) : before !== "|";
     status =
       keyword === "" && before === "&&" ? and(status, own) : keyword === "" && before === "||" ? or(status, own) : own;
     const runs = blocks.reduce((all, one) => and(all, one.runs), chained);
     if (isTest || runs === false) continue;
-    const assigned = expanded.slice(expanded[0] === "export" ? 1 : 0).map((word) => ASSIGNMENT.exec(word));
+    const [first = "", ...rest] = expanded;
+    const assigned = (/^(export|local|readonly)$/.test(first) ? rest : expanded).map((word) => ASSIGNMENT.exec(word));
+    const body = call.depth < CALLS_MAX ? functions.get(first) : undefined;
+    const isCertain = and(call.runs, runs);
     if (assigned.every((match) => match !== null)) {
-      if (runs === undefined) continue;
+      if (runs === undefined || (first === "export" && !isCertain)) continue;
       const values = Object.fromEntries(assigned.map(([, key = "", value = ""]) => [key, value]));
-      if (expanded[0] === "export") place = { ...place, env: { ...place.env, ...values } };
+      if (first === "export") script.place = { ...place, env: { ...place.env, ...values } };
       else Object.assign(locals, values);
-    } else if (expanded[0] === "cd") place = changeFolder(expanded[1] ?? ".", place);
-    else commands.push({ words: expanded, place, isCertain: runs === true, isBackground: after === "&" });
-    if (runs === true && /^(exec|exit)$/.test(expanded[0] ?? "") && (expanded[0] === "exit" || expanded.length > 1))
-      break;
+    } else if (first === "cd") script.place = changeFolder(rest[0] ?? ".", place);
+    else if (body !== undefined) runCommands(body, script, { args: rest, runs: isCertain, depth: call.depth + 1 });
+    else if (!/^(return|local)$/.test(first))
+      script.commands.push({ words: expanded, place, isCertain: isCertain === true, isBackground: after === "&" });
+    script.hasEnded ||= isCertain === true && (first === "exit" || (first === "exec" && rest.length > 0));
+    if (script.hasEnded || (runs === true && /^(return|exit)$/.test(first))) return;
   }
-  return commands;
+}
+
+/** Takes a pattern of a `case` from the start of the words. @returns true if a branch begins there. */
+function enterBranch(block: Block | undefined, words: string[], after: string): boolean {
+  const isLast = /^\(?[^(]*\)$/.test(words[0] ?? "");
+  if (block?.choice === undefined || !(isLast || (words.length === 1 && after === "|"))) return false;
+  const { subject, patterns } = block.choice;
+  patterns.push((words.shift() ?? "").replace(/^\(|\)$/g, ""));
+  if (!isLast) return false;
+  const matches = (pattern: string): Truth => {
+    if (pattern === "*") return true;
+    if (/[$`]/.test(subject) || /[$[]/.test(pattern)) return undefined;
+    const source = pattern.replace(/[^\w*?]/g, "\\$&").replace(/[*?]/g, (sign) => (sign === "*" ? ".*" : "."));
+    return new RegExp(`^${source}$`, "s").test(subject);
+  };
+  const holds = patterns.splice(0).map(matches).reduce(or);
+  [block.runs, block.wasTaken] = [and(not(block.wasTaken), holds), or(block.wasTaken, holds)];
+  return true;
 }
 
 function expandWord(word: string, known: Readonly<Record<string, string>>, args: readonly string[]): readonly string[] {

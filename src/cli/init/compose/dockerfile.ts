@@ -2,7 +2,7 @@ import { join, posix, resolve } from "node:path";
 import { DockerfileParser, Env, From, Arg, type Instruction } from "dockerfile-ast";
 import { listCopiedPaths, type Copy } from "../commands/place.ts";
 import { splitCommands } from "../commands/shell-words.ts";
-import { readText } from "../files.ts";
+import { isFile, readText } from "../files.ts";
 import type { Service } from "./compose-file.ts";
 import { interpolate } from "./variables.ts";
 
@@ -25,6 +25,8 @@ interface Build {
   readonly target?: string | undefined;
   readonly args?: Readonly<Record<string, string | null>> | undefined;
 }
+
+const INTO_FOLDER = /(^|\/)\.?$/;
 
 /** The image of a service: its Dockerfile's stage, or only a name. */
 export function readImage({ build, image = "", folder }: Pick<Service, "build" | "image" | "folder">): Image {
@@ -94,11 +96,24 @@ function apply(image: Image, instruction: Instruction, expand: (value: string) =
       return { ...image, entrypoint: parseList(content) ?? ["sh", "-c", content] };
     case "CMD":
       return { ...image, command: parseList(content) ?? ["sh", "-c", content] };
+    case "RUN":
+      return splitCommands(expand(content)).reduce(applyCopyCommand, image);
     case "EXPOSE":
       return { ...image, ports: [...image.ports, ...(expand(content).match(/(?<![\d-])\d+/g) ?? []).map(Number)] };
     default:
       return image;
   }
+}
+
+/** Follows `cp` and `mv` of one file, by which an image gets a config file from its example. */
+function applyCopyCommand(image: Image, words: readonly string[]): Image {
+  const [program = "", from = "", to, ...more] = words.filter((word) => !word.startsWith("-"));
+  if (!/^(cp|mv)$/.test(program) || to === undefined || more.length > 0) return image;
+  const { workdir = "/", copies } = image;
+  const source = listCopiedPaths(posix.resolve(workdir, from), copies).find(isFile);
+  if (source === undefined) return image;
+  const copy = { source, target: posix.resolve(workdir, to), isIntoFolder: INTO_FOLDER.test(to), isInside: true };
+  return { ...image, copies: [...copies, copy] };
 }
 
 /** A copy from another stage leads back to the files that this stage got from the project. */
@@ -113,8 +128,15 @@ function readCopies(line: string, { context = "", workdir = "/" }: Image, stages
     const plain = path.replace(/package\*?\.json\*?$/, "package.json");
     return from === undefined ? join(context, plain) : listCopiedPaths(posix.resolve("/", plain), stage?.copies ?? []);
   });
-  const isIntoFolder = /(^|\/)\.?$/.test(written) || paths.length > 1;
-  return sources.reverse().map((source) => ({ source, target, isIntoFolder }));
+  const isIntoFolder = INTO_FOLDER.test(written) || paths.length > 1;
+  // A folder of another stage brings the files that were copied into it there.
+  const inner = (stage?.copies ?? []).flatMap((copy) =>
+    paths
+      .map((path) => posix.relative(posix.resolve("/", path), copy.target))
+      .filter((below) => isFile(copy.source) && !below.startsWith("..") && (below !== "" || copy.isIntoFolder === true))
+      .map((below) => ({ ...copy, target: posix.join(target, below), isInside: true })),
+  );
+  return [...sources.reverse().map((source) => ({ source, target, isIntoFolder })), ...inner];
 }
 
 function parseList(content: string): string[] | undefined {

@@ -8,7 +8,7 @@ import { readCompose, type Service } from "./compose-file.ts";
 import { readImage, type Image } from "./dockerfile.ts";
 import { isMailCatcher, readMailService } from "./mail-service.ts";
 import { readNodeService, type NodeService } from "./node-service.ts";
-import { findOwnServices, findProduct } from "./own-image.ts";
+import { findOwnServices, findProduct, readOwnImage } from "./own-image.ts";
 import { readPostgresService, type PostgresService } from "./postgres-service.ts";
 import { readRedisService } from "./redis-service.ts";
 import { redact } from "./variables.ts";
@@ -59,7 +59,7 @@ export function draftFromCompose(paths: readonly string[], project: string): Com
   const notes: string[] = [];
   const unknown = new Map([...services].filter(([key]) => converted.get(key)?.kind === "unknown"));
   for (const key of findOwnServices(unknown, project, ![...converted.values()].some(({ kind }) => kind === "node"))) {
-    const own = readNode(key, readImage({ build: { context: project }, folder: project }));
+    const own = readNode(key, readOwnImage(project));
     if (own.kind !== "node") continue;
     converted.set(key, own);
     notes.push(`${key}: the code of this repository runs in place of the image "${services.get(key)?.image ?? ""}".`);

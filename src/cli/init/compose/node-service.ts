@@ -4,11 +4,12 @@ import { followCommand, followScript, type Action } from "../commands/follow.ts"
 import { listCopiedPaths, locateProgram, type Place } from "../commands/place.ts";
 import { splitCommands } from "../commands/shell-words.ts";
 import { createEnvironment, readLayer, type Layer } from "../environment.ts";
-import { findDotEnv, findPackageFolder, isFile, listDependencies } from "../files.ts";
+import { findDotEnv, findPackageFolder, formatPath, isFile, listDependencies } from "../files.ts";
 import { findMain, type ServiceDraft } from "../processes.ts";
 import { DEFAULT_PORT, findPortInCode, findProjectStart, listens } from "../project.ts";
 import type { Service } from "./compose-file.ts";
 import { listCopies, type Image } from "./dockerfile.ts";
+import { findMovedFiles } from "./moved-files.ts";
 import { redact } from "./variables.ts";
 
 export interface NodeService {
@@ -38,6 +39,11 @@ export function readNodeService(source: ServiceSource): NodeService {
   const layers = listLayers(source);
   const place = { ...found, variables: createEnvironment(layers).variables };
   const gaps = service.missingEnvFiles.map((path) => `the env_file ${path} does not exist.`);
+  const manifest = listCopiedPaths(posix.join(place.workdir ?? "/", "package.json"), place.copies ?? []).find(isFile);
+  if (manifest !== undefined && dirname(manifest) !== place.folder)
+    gaps.push(
+      `its image has ${formatPath(place.folder, manifest)} as its package.json; copy that file before you install.`,
+    );
   const { words, actions: own } = followService(service, image, place);
   let actions = own;
   if (findMain(actions) === undefined && actions.at(-1)?.type !== "sql") {
@@ -56,7 +62,7 @@ export function readNodeService(source: ServiceSource): NodeService {
   const dotEnv = listDependencies(folder).some((name) => ENV_READERS.test(name)) ? findDotEnv(folder) : undefined;
   const defaults = dotEnv === undefined ? [] : [readLayer(dotEnv)];
   const port = main && findPort(source, main.file, main.env["PORT"] ?? place.variables["PORT"]);
-  return { process: { actions, defaults, layers, place }, port, gaps };
+  return { process: { actions, defaults, layers, place, moved: findMovedFiles(place) }, port, gaps };
 }
 
 function followService(
@@ -91,7 +97,10 @@ function findPlace(service: Service, image: Image): Place | undefined {
   const workdir = service.working_dir ?? image.workdir ?? "/";
   const copies = listCopies(service, image);
   const mounted = listCopiedPaths(workdir, copies.slice(image.copies.length))[0];
-  const manifest = listCopiedPaths(posix.join(workdir, "package.json"), copies).find(isFile);
+  const manifest = listCopiedPaths(
+    posix.join(workdir, "package.json"),
+    copies.filter(({ isInside }) => isInside !== true),
+  ).find(isFile);
   const known =
     mounted ?? (manifest !== undefined && basename(manifest) === "package.json" ? dirname(manifest) : undefined);
   if (known !== undefined) return { folder: resolve(known), workdir, copies };

@@ -1,7 +1,9 @@
 // Many Compose files name their application as a published image. That image is built from this repository.
-import { basename } from "node:path";
-import { readPackage } from "../files.ts";
+import { basename, join } from "node:path";
+import { globSync } from "tinyglobby";
+import { isFile, readPackage } from "../files.ts";
 import type { Service } from "./compose-file.ts";
+import { readImage, type Image } from "./dockerfile.ts";
 
 /** Products that are often found beside an application. */
 const OTHER_PRODUCT =
@@ -40,4 +42,18 @@ export function findOwnServices(unknown: ReadonlyMap<string, Service>, project: 
   return candidates
     .filter(([, service]) => best !== undefined && withoutTag(service) === withoutTag(best[1]))
     .map(([key]) => key);
+}
+
+/** The image that a project publishes. Its Dockerfile is the one at the top, or else the nearest one for production. */
+export function readOwnImage(project: string): Image {
+  const read = (dockerfile: string): Image => readImage({ build: { context: project, dockerfile }, folder: project });
+  const paths = globSync("{,*/,*/*/}Dockerfile", { cwd: project, ignore: ["**/node_modules/**"], deep: 3 })
+    .filter((path) => !/test|e2e|example|container|docs?\//i.test(path))
+    .sort((a, b) => a.length - b.length || (a < b ? -1 : 1));
+  // A Dockerfile beside a package.json builds that package, with its folder as the context.
+  const isOfProject = (path: string): boolean =>
+    !isFile(join(project, path, "../package.json")) &&
+    read(path).copies.some(({ source }) => [project, join(project, "package.json")].includes(source)) &&
+    findProduct(read(path).base) === "node";
+  return read(paths.find((path) => path === "Dockerfile" || isOfProject(path)) ?? "Dockerfile");
 }

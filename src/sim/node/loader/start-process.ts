@@ -12,6 +12,7 @@ import type { VersionedProgram } from "../../process/node-world.ts";
 import { outsideNodes as outside, sandbox } from "../patches/sandbox.ts";
 import type { FileListener } from "./code-file.ts";
 import { findEntryFile } from "./entry-file.ts";
+import { placeFiles, type GivenFiles } from "./given-files.ts";
 import { Network } from "../api/net/network.ts";
 import { Lines } from "./own-process.ts";
 import { fillPlaceholders, type EnvValue } from "./environment.ts";
@@ -30,6 +31,7 @@ export interface ProcessOptions {
   readonly baseEnv?: Readonly<Record<string, string>>;
   /** Ports of `localhost` that lead to other nodes, each as `HOST:PORT`. */
   readonly localhost?: Readonly<Record<string, string>> | undefined;
+  readonly files?: GivenFiles | undefined;
   /** The nodes of its group, in order. */
   readonly group?: readonly string[];
   /** Arguments after the file in `process.argv`; with the placeholders of `env`. */
@@ -59,6 +61,7 @@ export function startProcess(env: NodeEnv, options: ProcessOptions): RunningProg
   node.programFolder = dirname(file);
   node.loop.timersPrecedeIo = true;
   node.cwd = outside(() => resolve(options.cwd ?? packageFolder(dirname(file))));
+  if (options.files !== undefined) placeFiles(node, options.files);
   const flush = printLines(node, options);
   const runtime = createRuntime(shims, { file, args: args.map(fill), onExit: flush, onFile });
   const { own } = runtime;

@@ -127,6 +127,11 @@ export class FileSystem {
     return this.volume.adopt(key, attributes, kind === "file" ? this.tree.real.read(path) : new Uint8Array(0));
   }
 
+  /** Creates a name that counts as part of the image: it is durable at once, and no watcher sees it come. */
+  adopt({ key }: Place, kind: "file" | "directory", bytes: Uint8Array): void {
+    this.volume.adopt(key, this.#newAttributes(kind, kind === "file" ? 0o644 : 0o755), Uint8Array.from(bytes));
+  }
+
   /** A file that only the port has seen gets its attributes now. */
   attributesOf(file: SimFile): Attributes {
     return (file.attributes ??= this.#newAttributes("file", 0o644));
