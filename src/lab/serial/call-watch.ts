@@ -37,6 +37,8 @@ export class CallWatch {
   calls: SeenCall[] | undefined;
   /** The client's requests whose first call has not been seen, oldest first. */
   #unsent: ClientCall[] = [];
+  /** The places that each named transaction has written. */
+  readonly #uncommitted = new Map<string, readonly string[]>();
   readonly #options: WatchOptions;
   readonly #names: NodeNames;
   #awaited: ((step: Step, place: CallPlace) => void) | undefined;
@@ -55,11 +57,20 @@ export class CallWatch {
     this.#awaited?.(step, place);
     if (this.calls === undefined) return;
     const [caller, server] = [from, to].map((node) => this.#names(node)[1] ?? node) as [string, string];
-    const { reads, writes } = findFootprint(request);
+    const { reads, writes } = this.#followTransaction(request, findFootprint(request));
     const qualify = (names: readonly string[]): string[] => [...new Set(names)].map((name) => namePlace(server, name));
     const site = `${caller} -> ${server} ${step.kind}`;
     this.calls.push({ step, time: this.#options.now(), site, server, reads: qualify(reads), writes: qualify(writes) });
   };
+
+  /** Adds the writes of a named transaction to the footprint of its commit. */
+  #followTransaction({ transaction, control }: CallRequest, own: Footprint): Footprint {
+    if (transaction === undefined) return own;
+    const writes = [...(this.#uncommitted.get(transaction) ?? []), ...own.writes];
+    if (control === undefined) this.#uncommitted.set(transaction, writes);
+    else this.#uncommitted.delete(transaction);
+    return control === "commit" ? { ...own, writes } : own;
+  }
 
   /** @returns an object that will name the next call of the client. */
   awaitRequest(): ClientCall {

@@ -104,7 +104,7 @@ export class ConnectionSteps {
     if (answers.length === 0) {
       // A server's own write: a published message, an event of a stream, a frame of a WebSocket.
       const isUnasked = open.size === 0 && now > exchange.lastAnswerAt && !Conversation.isHello(data);
-      return isUnasked ? this.#onOther(writer, data) : undefined;
+      return isUnasked && !conversation.hasUpkeep ? this.#onOther(writer, data) : undefined;
     }
     exchange.lastAnswerAt = now;
     let isWithheld = false;

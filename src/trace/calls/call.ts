@@ -50,6 +50,11 @@ export interface CallRequest {
   readonly isTentative?: boolean;
   /** The tentative requests of its connection whose effects it makes permanent. */
   readonly commits?: readonly CallRequest[] | undefined;
+  /**
+   * Identifies its transaction, in a protocol whose transactions may use several connections. The call with this name and
+   * `control: "commit"` then commits the tentative ones, and needs no `commits`. The first call begins the transaction.
+   */
+  readonly transaction?: string | undefined;
   /** The operations of a request that has several. Patterns of `at-most-once` match each of them. */
   readonly parts?: readonly CallRequest[] | undefined;
   /** The result of its transaction, as far as the answers have shown it. Without it, its own answer decides. */
@@ -121,6 +126,8 @@ export interface CallReader {
   readAnswers(data: string): readonly CallAnswer[];
   /** True once the connection carries another protocol, as after an upgrade. */
   readonly hasEnded?: boolean;
+  /** True if bytes that belong to no call only keep a connection or a replica up to date, as heartbeats do. They are then no steps. */
+  readonly hasUpkeep?: boolean;
 }
 
 export interface CallEvent {
@@ -164,6 +171,11 @@ export type CallEnds = Pick<Call, "from" | "port" | "to">;
 
 export function nameConnection({ from, port, to }: CallEnds): string {
   return `${from} ${port} ${to}`;
+}
+
+/** Calls with equal names can belong to one transaction. */
+export function nameSession(call: Call): string {
+  return call.request.transaction ?? nameConnection(call);
 }
 
 export function nameCall(call: CallEnds & Pick<Call, "index">): string {

@@ -27,6 +27,11 @@ export class Conversation {
     return skipHello(bytes) === "";
   }
 
+  /** True if bytes of the server that answer no request are of no interest. */
+  get hasUpkeep(): boolean {
+    return this.#reader?.hasUpkeep === true;
+  }
+
   /** True if bytes that the client has just written belong to no call. */
   isOpaque(bytes: string): boolean {
     return this.#reader === undefined ? !Conversation.isHello(bytes) : this.#reader.hasEnded === true;

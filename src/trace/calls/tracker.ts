@@ -80,7 +80,7 @@ interface Connection {
  *
  * A server may add points with the fields `peer` and `port` of the caller: `call.effect` when a request takes effect, and
  * `call.replayed` before an answer without an effect of its own. `call.waits` reports a wait for a `lock`, which the connection
- * of `holder` and `holderPort` has.
+ * of `holder` and `holderPort` has, or the transaction `holderTransaction`.
  */
 export class CallTracker implements TraceListener {
   readonly triggers = [
@@ -94,6 +94,8 @@ export class CallTracker implements TraceListener {
   /** Number of calls by the name of their connection. A restarted process uses its ports again. */
   readonly #counts = new Map<string, number>();
   readonly #tentative = new WeakMap<CallRequest, OpenCall>();
+  /** The tentative calls of the named transactions, until an answer shows their end. */
+  readonly #transactions = new Map<string, OpenCall[]>();
   readonly #listeners: ((call: Call, phase: CallPhase) => void)[] = [];
 
   constructor(decoders: readonly Decoder[]) {
@@ -145,9 +147,15 @@ export class CallTracker implements TraceListener {
     for (const call of stream.deliver(segment)) {
       const phase = incoming === undefined ? "returned" : "received";
       call[phase] = { time, record: id };
-      if (phase === "returned") connection.open.delete(call.request);
+      if (phase === "returned") this.#close(connection, call);
       this.#emit(call, phase);
     }
+  }
+
+  #close({ open }: Connection, { request, answered }: Call): void {
+    open.delete(request);
+    if (request.control !== undefined && answered?.outcome !== "failed")
+      this.#transactions.delete(request.transaction ?? "");
   }
 
   #onPoint({ node, name, fields, time, id }: PointRecord): void {
@@ -167,7 +175,9 @@ export class CallTracker implements TraceListener {
     } else if (name === "call.waits") {
       const [call] = waiting;
       if (call === undefined || call.waited !== undefined) return;
-      const holder = this.#find(String(fields["holder"]), Number(fields["holderPort"]), node)?.latest;
+      const holder =
+        this.#transactions.get(String(fields["holderTransaction"]))?.at(-1) ??
+        this.#find(String(fields["holder"]), Number(fields["holderPort"]), node)?.latest;
       call.waited = { ...event, lock: String(fields["lock"]), holder };
       this.#emit(call, "waited");
     } else if (name === "call.effect" || name === "call.replayed") {
@@ -231,11 +241,17 @@ export class CallTracker implements TraceListener {
 
   #linkTransaction(call: OpenCall): void {
     const { request } = call;
-    if (request.isTentative === true) this.#tentative.set(request, call);
-    const committed = request.commits?.flatMap((one) => this.#tentative.get(one) ?? []);
-    if (committed === undefined) return;
+    const { transaction, isTentative, control, commits } = request;
+    const named = transaction === undefined ? undefined : (this.#transactions.get(transaction) ?? []);
+    if (isTentative === true) {
+      this.#tentative.set(request, call);
+      if (named?.push(call) === 1) this.#transactions.set(transaction as string, named);
+    }
+    const committed = commits?.flatMap((one) => this.#tentative.get(one) ?? []) ?? (control === "commit" && named);
+    if (committed === undefined || committed === false) return;
     call.commits = committed;
-    for (const one of committed) one.commit = call;
+    // A driver repeats a commit whose answer it has missed.
+    for (const one of committed) if (one.commit?.answered?.outcome !== "ok") one.commit = call;
   }
 
   #readAnswers({ conversation, answers, open }: Connection, segment: Segment, event: CallEvent): void {

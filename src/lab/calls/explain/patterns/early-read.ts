@@ -3,7 +3,7 @@ import type { Link } from "../damage.ts";
 import { findBest, listCalls, listIds, readWhole } from "../requests.ts";
 import { requestOf, type Evidence, type Story } from "../story.ts";
 import { countRows, isLasting, isTelling, type Touch } from "../touches.ts";
-import { findStep, isOnConnectionOf } from "./transactions.ts";
+import { findStep, isInSessionOf } from "./transactions.ts";
 
 /** Uses of a table before and after a write that are compared with it. */
 const READS_MAX = 50;
@@ -20,7 +20,7 @@ export function tellEarlyRead(evidence: Evidence): Story | undefined {
           (one) =>
             one.at < (write.visibleAt ?? 0) &&
             one.step.record > requestOf(write).record &&
-            !isOnConnectionOf(one.step, write.step),
+            !isInSessionOf(one.step, write.step),
         );
       return early.flatMap((read) => {
         const hasMissed =

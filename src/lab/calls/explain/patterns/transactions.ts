@@ -1,5 +1,5 @@
 // Patterns that the bounds of transactions and the server's reports of locks prove.
-import { nameConnection, type Call } from "../../../../trace/calls/call.ts";
+import { nameSession, type Call } from "../../../../trace/calls/call.ts";
 import type { CallStep, Request } from "../../request-log.ts";
 import type { Link } from "../damage.ts";
 import { findBest, findEffect, groupBy, listCalls, readWhole } from "../requests.ts";
@@ -13,17 +13,15 @@ export function findStep({ log }: Evidence, call: Call | undefined): CallStep | 
   return call && log.calls.find((step) => step.call === call);
 }
 
-export function isOnConnectionOf(one: CallStep, other: CallStep): boolean {
-  return nameConnection(one.call) === nameConnection(other.call);
+export function isInSessionOf(one: CallStep, other: CallStep): boolean {
+  return nameSession(one.call) === nameSession(other.call);
 }
 
 /** The earlier call of the holder's transaction that locked the rows for which a call waits. */
 export function findLocker(evidence: Evidence, waiter: CallStep): CallStep | undefined {
   const holder = findStep(evidence, waiter.call.waited?.holder);
   if (holder?.request === undefined) return undefined;
-  const own = listCalls(holder.request).filter(
-    (step) => isOnConnectionOf(step, holder) && step.record <= holder.record,
-  );
+  const own = listCalls(holder.request).filter((step) => isInSessionOf(step, holder) && step.record <= holder.record);
   const begin = own.findLast(({ call }) => call.request.control === "begin")?.record ?? 0;
   const candidates = own.filter(
     ({ record, call }) => record > begin && (call.answered?.record ?? Infinity) < (waiter.call.waited?.record ?? 0),
@@ -69,7 +67,7 @@ export function tellDeadlock(evidence: Evidence): Story | undefined {
   const other = listCalls(holder.request).find(
     ({ call }) =>
       call.waited?.holder !== undefined &&
-      nameConnection(call.waited.holder) === nameConnection(victim.call) &&
+      nameSession(call.waited.holder) === nameSession(victim.call) &&
       (call.answered?.time ?? Infinity) >= (victim.call.waited?.time ?? 0),
   );
   const [victimLock, otherLock] = [other && findLocker(evidence, other), findLocker(evidence, victim)];
@@ -91,29 +89,39 @@ export function tellDeadlock(evidence: Evidence): Story | undefined {
   };
 }
 
-/** A transaction of a request: its first call, and the one that ended it on that connection. */
+/** A named transaction begins with its first call. */
+function listBeginnings(request: Request): CallStep[] {
+  const named = new Set<string | undefined>([undefined]);
+  return listCalls(request).filter(
+    ({ call: { request: own } }) =>
+      own.control === "begin" ||
+      (own.isTentative === true && !named.has(own.transaction) && named.add(own.transaction)),
+  );
+}
+
+/** A transaction of a request: its first call, and the one that ended it in that session. */
 function listTransactions(request: Request): { readonly begin: CallStep; readonly end: CallStep | undefined }[] {
   const controls = listCalls(request).filter(({ call }) => call.request.control !== undefined);
-  return controls
-    .filter(({ call }) => call.request.control === "begin" && call.answered?.outcome === "ok")
+  return listBeginnings(request)
+    .filter(({ call }) => call.answered?.outcome === "ok")
     .map((begin) => ({
       begin,
       end: controls.find(
-        (one) => one.record > begin.record && one.call.request.control !== "begin" && isOnConnectionOf(one, begin),
+        (one) => one.record > begin.record && one.call.request.control !== "begin" && isInSessionOf(one, begin),
       ),
     }));
 }
 
 /** A transaction that its request did not end, or whose statements went to another connection. */
 export function tellTransaction(evidence: Evidence): Story | undefined {
-  const byConnection = groupBy(evidence.log.calls, ({ call }) => nameConnection(call));
+  const byConnection = groupBy(evidence.log.calls, ({ call }) => nameSession(call));
   const waiters = groupBy(
     evidence.log.calls.filter(({ call }) => call.waited?.holder),
-    ({ call }) => nameConnection(call.waited?.holder as Call),
+    ({ call }) => nameSession(call.waited?.holder as Call),
   );
   const stories = evidence.requests.flatMap((request) =>
     listTransactions(request).flatMap(({ begin, end }) => {
-      const name = nameConnection(begin.call);
+      const name = nameSession(begin.call);
       const split = tellSplit(evidence, begin, end);
       return (
         split ??
@@ -133,17 +141,16 @@ function tellSplit(
   end: CallStep | undefined,
 ): Story | undefined {
   const request = begin.request as Request;
-  const begun = listCalls(request).filter(({ call }) => call.request.control === "begin");
+  const begun = listBeginnings(request);
   const strays = listCalls(request).filter(
     (step) =>
       step.record > begin.record &&
       step.record < (end?.record ?? Infinity) &&
       step.call.to === begin.call.to &&
-      !begun.some((one) => isOnConnectionOf(one, step)),
+      !begun.some((one) => isInSessionOf(one, step)),
   );
   const blocked = strays.find(
-    ({ call }) =>
-      call.waited?.holder !== undefined && nameConnection(call.waited.holder) === nameConnection(begin.call),
+    ({ call }) => call.waited?.holder !== undefined && nameSession(call.waited.holder) === nameSession(begin.call),
   );
   const strayEnd = end === undefined ? strays.find(({ call }) => call.request.control !== undefined) : undefined;
   const isUndone =
@@ -160,6 +167,7 @@ function tellSplit(
   const bad = blocked ?? stayed?.step ?? strayEnd;
   if (bad === undefined) return undefined;
   const last = end ?? strayEnd;
+  const where = begin.call.request.transaction === undefined ? "on another connection" : "outside of it";
   return {
     pattern: "split-transaction",
     link: links.ofRequest(request),
@@ -167,7 +175,7 @@ function tellSplit(
     marks: [{ step: begin }, ...(last ? [{ step: last }] : []), { step: bad, isBad: true }],
     cause: bad,
     tell: (say) => [
-      `${say.who(request)} began a transaction${say.at(begin)}, and sent ${say.call(bad)} **on another connection**${say.at(bad)}.`,
+      `${say.who(request)} began a transaction${say.at(begin)}, and sent ${say.call(bad)} **${where}**${say.at(bad)}.`,
       bad === blocked
         ? "There it waited for a lock of its own transaction."
         : bad === strayEnd
@@ -184,7 +192,7 @@ function tellOpen(
 ): Story | undefined {
   const { links, touches } = evidence;
   const request = begin.request as Request;
-  const last = listCalls(request).findLast((step) => isOnConnectionOf(step, begin)) as CallStep;
+  const last = listCalls(request).findLast((step) => isInSessionOf(step, begin)) as CallStep;
   const answered = request.inbound?.call.answered;
   if (last.call.returned === undefined || last.call.lost !== undefined) return undefined;
   const following = later.filter(({ record }) => record > last.record);
@@ -206,7 +214,7 @@ function tellOpen(
     step.request === undefined || step.request === request ? 0 : links.ofRequest(step.request),
   );
   const lost = findBest(
-    touches.of(request).filter((one) => one.mode !== "read" && !isLasting(one) && isOnConnectionOf(one.step, begin)),
+    touches.of(request).filter((one) => one.mode !== "read" && !isLasting(one) && isInSessionOf(one.step, begin)),
     (one) => links.ofTouch(one),
   );
   const own = lost !== undefined && answered?.outcome === "ok" ? links.ofTouch(lost) : 0;
