@@ -58,7 +58,7 @@ export { OptionalTls, encodeHello, readHello } from "../system/ports/tls-hello.t
 export type { RowValues } from "../trace/calls/access.ts";
 export { type CallDetails, type CallSecret, type Fate, type Footprint, maskIds } from "../trace/calls/call.ts";
 export { describeStatus } from "../trace/calls/http-status.ts";
-export { findIds } from "../trace/calls/overlap.ts";
+export { findIds, sharesSubject } from "../trace/calls/overlap.ts";
 export { groupByCluster } from "../trace/clusters.ts";
 export { truncate } from "../trace/decoder.ts";
 export { formatExactJson, parseExactJson, parseExactNumber, readDigits, toCanonicalText } from "../trace/exact-json.ts";

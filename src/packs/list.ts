@@ -4,6 +4,7 @@ import { ha } from "./ha/pack.ts";
 import { http } from "./http/pack.ts";
 import { hybridClocks } from "./hybrid-clocks/pack.ts";
 import { locks } from "./locks/pack.ts";
+import { mongodb } from "./mongodb/pack.ts";
 import { postgres } from "./postgres/pack.ts";
 import { queries } from "./queries/pack.ts";
 import { receipts } from "./receipts/pack.ts";
@@ -22,4 +23,5 @@ export const PACKS: readonly Pack[] = [
   postgres,
   queries,
   smtp,
+  mongodb,
 ];

@@ -53,6 +53,8 @@ export interface FinalKind {
   readonly fieldsIn?: KnownFields["fieldsIn"];
   /** The programs that the node of its key `node` may run. Its client receives `server`, which describes that node. */
   readonly serves?: string | readonly string[];
+  /** True if `node` may name a whole group, such as a replica set. */
+  readonly isForGroup?: boolean;
   /** Starts on a client with a {@link FinalConfig}. It reports once by the point `finally.result` with `holds` and `message`. */
   readonly program: AnyProgram;
 }
@@ -60,6 +62,8 @@ export interface FinalKind {
 /** Settings of the client of an entry of `finally`. */
 export interface FinalConfig {
   readonly fields: object;
+  /** With `isForGroup`: all nodes of the group of `server`. */
+  readonly members?: readonly string[];
   /** With `serves`: the node that the entry is for. */
   readonly server?: { readonly id: string; readonly program: string; readonly config: object };
   /** Without `serves`: the `target` of the first workload that has a URL, and more of that workload. */

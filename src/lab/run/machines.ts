@@ -156,6 +156,9 @@ class MachineList implements Machines {
           ...(server
             ? { server: { id: server.id, program: server.group.program, config: server.group.config } }
             : ofWorkload),
+          ...(kind.isForGroup === true && {
+            members: this.#list.groups.find(({ spec }) => spec === server?.group)?.ids ?? [],
+          }),
           ...(wantsRows && { wantsRows }),
         });
       }

@@ -22,6 +22,7 @@ export interface KnownFields {
   readonly fieldsIn?: ((scenario: { readonly workload?: object; readonly server?: object }) => z.ZodObject) | undefined;
   /** The programs that the node of the key `node` may run. */
   readonly serves?: Programs | undefined;
+  readonly isForGroup?: boolean | undefined;
 }
 
 /** A place among the keys of an entry that needs a host. Without `host`, it needs the URL in the `target` of a workload. */
@@ -217,11 +218,13 @@ function checkFinally(scenario: Scenario, finals: ReadonlyMap<string, KnownField
     const keys = [...(run === undefined ? [] : ["run"]), ...[...finals.keys()].filter((key) => key in fields)];
     if (keys.length === 1) {
       const kind = finals.get(keys[0] as string) ?? {};
-      const [server, other] = kind.serves === undefined ? [] : findServers(scenario, fields["node"], kind.serves);
+      const servers = kind.serves === undefined ? [] : findServers(scenario, fields["node"], kind.serves);
+      const [server, other] = servers;
       const workload = findUrlWorkload(scenario)?.spec.fields;
       const around = { ...(workload && { workload }), ...(server && !other && { server: server.group.config }) };
       const problems = checkFields(scenario, fields, { ...kind, fields: kind.fieldsIn?.(around) ?? kind.fields }, path);
-      return problems.length > 0 || kind.serves === undefined
+      const isOneGroup = kind.isForGroup === true && new Set(servers.map(({ group }) => group)).size === 1;
+      return problems.length > 0 || kind.serves === undefined || isOneGroup
         ? problems
         : checkServer(scenario, fields["node"], kind.serves, path);
     }

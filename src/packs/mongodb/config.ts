@@ -9,8 +9,13 @@ const INIT = "a file, a folder or a script, or a list of them";
 /** Server parameters that the simulation depends on, each with the reason. */
 const FIXED_PARAMETERS: Readonly<Record<string, string>> = {
   diagnosticDataCollectionEnabled: "the server's diagnostic data describes the real machine",
-  enableLocalhostAuthBypass: "Faultline creates the first user through it",
 };
+
+/** Keys of `settings` that belong to the replica set. All others are server parameters. */
+export const SET_SETTINGS: readonly string[] = [
+  ...["chainingAllowed", "heartbeatIntervalMillis", "heartbeatTimeoutSecs", "electionTimeoutMillis"],
+  ...["catchUpTimeoutMillis", "catchUpTakeoverDelayMillis"],
+];
 
 export const mongodbConfig = z
   .strictObject({
