@@ -8,7 +8,7 @@ export type PackageRole = "own" | "imported" | "library";
 const LIBRARIES = new RegExp(
   `^(${[
     // Stores that no pack has, clients and loggers.
-    "mysql2?|mongodb|mongoose|(better-)?sqlite3|.*[-/]adapter(-.*)?|amqplib|kafkajs|nats|nodemailer|ws|socket\\.io(-.*)?",
+    "mysql2?|(better-)?sqlite3|.*[-/]adapter(-.*)?|amqplib|kafkajs|nats|nodemailer|ws|socket\\.io(-.*)?",
     "undici|axios|got|ky|node-fetch|superagent|pino(-.*)?|winston|bunyan|morgan|debug|@opentelemetry/.*|@sentry/.*",
     // Frameworks, launchers and control flow.
     "express|router|koa|@koa/.*|fastify(-cli)?|hono|@hono/.*|@hapi/.*|restify|h3|@nestjs/.*|@trpc/.*|@adonisjs/.*",
