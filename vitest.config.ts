@@ -59,8 +59,8 @@ const REAL = [
   "test/e2e/redis-clients.test.ts",
   "test/e2e/web-packages.test.ts",
   "test/e2e/runtime-packages.test.ts",
-  // A real PostgreSQL.
-  "test/packs/postgres/*.real.test.ts",
+  // Real servers.
+  "test/packs/*/*.real.test.ts",
   "test/lab/{origins,explain}/*.real.test.ts",
   "test/cli/record/*.real.test.ts",
   // Runs compared with runs in other processes.

@@ -34,6 +34,7 @@ export { type Incident, type Line, StoryLog } from "../lab/pack/story-log.ts";
 export { writeGaps, writeOverlaps } from "../lab/report/model/write-row.ts";
 export type { Column } from "../lab/report/packed/columns.ts";
 export { formatCount, plural } from "../lab/report/words.ts";
+export type { RefusedFaults } from "../lab/scenario/check-refusals.ts";
 export type { NamedHost } from "../lab/scenario/check-stack.ts";
 export type { KnownStates } from "../lab/scenario/check-states.ts";
 export { plainSchema } from "../lab/scenario/config-schema.ts";

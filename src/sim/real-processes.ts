@@ -21,7 +21,11 @@ export function onRealMachine<T>(work: () => T): T {
   }
 }
 
-/** Ends the run as not decided after the current event, because a real process does not stop computing. */
-export function abortRun(message: string, facts: KernelError["facts"]): void {
-  sandbox.failure ??= new KernelError("CHILD_WITHOUT_END", message, facts);
+/** Ends the run as not decided after the current event, because a real process does not stop computing, or cannot be simulated. */
+export function abortRun(
+  message: string,
+  facts: KernelError["facts"],
+  code: "CHILD_WITHOUT_END" | "CHILD_UNSUPPORTED" = "CHILD_WITHOUT_END",
+): void {
+  sandbox.failure ??= new KernelError(code, message, facts);
 }

@@ -11,6 +11,7 @@ import { describeIgnored } from "./ignored-settings.ts";
 import { postgresDecoder } from "./protocol/decoder.ts";
 import { isCommitDurable } from "./settings.ts";
 import type { ServerProcess } from "./server/server-process.ts";
+import { refuseFileFaults } from "../host/node-disk.ts";
 
 /** Advice by SQLSTATE, for connection strings that do not fit the node's settings. */
 const LOGIN_ADVICE: Readonly<Record<string, string>> = {
@@ -28,11 +29,7 @@ const server: ProgramDefinition = {
   states: { postgres: ["starting", "serving", "stopping"] },
   atEnd: ({ settings }) => (isCommitDurable(settings as PostgresConfig["settings"]) ? "recovers" : "forgets"),
   paths: { keys: ["init", "bin"], isPath: isInitPath },
-  refuses: {
-    kinds: ["bit-rot", "disk-full", "disk-lose-unsynced", "disk-read-only", "disk-torn-write", "shared-disk"],
-    reason: "PostgreSQL writes real files, which this fault does not reach",
-    instead: "another node, or disk-slow, disk-stuck, disk-fsync-fails, crash or wipe",
-  },
+  refuses: refuseFileFaults("PostgreSQL"),
   openStore: (running) => (running as Pick<ServerProcess, "openStore">).openStore(),
   findSoftware: async (config) => (await import("./server/program.ts")).describeServer(config),
   load: async (context) => (await import("./server/program.ts")).createPostgres(context),

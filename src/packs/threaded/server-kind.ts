@@ -4,6 +4,7 @@ import type { Store } from "../../lab/pack/store.ts";
 import type { Connection } from "../../sim/tcp/connection.ts";
 import type { NodeEnv, NodeId } from "../../system/ports/node.ts";
 import type { Message } from "../../system/ports/transport.ts";
+import type { Product } from "../host/setup-error.ts";
 
 /** The server's name for its own folder, wherever the real one is. It is also the working directory. */
 export const DATA_FOLDER = "/simdata";
@@ -17,11 +18,7 @@ export interface ServerKind<Config> {
   createSetup(context: SetupContext<Config>): ServerSetup;
 }
 
-export interface Software {
-  /** Its name in scenarios, such as `mongodb`. */
-  readonly program: string;
-  /** Its name for people, such as `MongoDB`. */
-  readonly title: string;
+export interface Software extends Product {
   /** Names of its executable file, the likeliest first. */
   readonly commands: readonly string[];
   /** The environment variable that names the folder of that file. */
@@ -66,6 +63,8 @@ export interface ServerSetup {
   /** The boot begins so long before the run, ms. If it ends earlier, the servers idle for the rest. */
   readonly leadMs: number;
   readonly installer?: Installer;
+  /** True if the members copy each other. A wiped one then starts empty, and otherwise with the files that `initialize` left. */
+  readonly isReplicated?: boolean;
   describeMember(id: NodeId): MemberSetup;
   /** Fills new servers that listen: accounts, replication and `init`. @throws {ScenarioError} for what a server rejects. */
   initialize?(bench: Bench): void;
@@ -89,9 +88,9 @@ export interface Session {
   readonly isClosed: boolean;
   /**
    * Sends bytes, and runs the server until `parse` finds the answer in all bytes that came since. A sync takes no time meanwhile.
-   * In a run this happens within the current event, and only the server's own monotonic clock advances.
+   * In a run this happens within the current event, and the server's clocks run ahead until the run catches up.
    *
-   * @param waitMs  Limit on that clock. Default: an hour on a bench, and 100 in a run.
+   * @param waitMs  Limit on its clocks. Default: an hour on a bench, and 100 in a run.
    * @returns `undefined` if the limit is reached or the connection ends. The session is then closed.
    */
   request<Answer>(bytes: string, parse: (received: string) => Answer | undefined, waitMs?: number): Answer | undefined;

@@ -1,6 +1,6 @@
 /**
  * Error that aborts a run. `code` is `ESCAPE`, `DRAIN_WITHOUT_END`, `TIME_STANDS_STILL`, `STARVED`, `EVENT_LIMIT`,
- * `CHILD_WITHOUT_END`, `MACHINE_FAILED`, `NESTED_ENTRY` or `TIME_ORDER`.
+ * `CHILD_WITHOUT_END`, `CHILD_UNSUPPORTED`, `MACHINE_FAILED`, `NESTED_ENTRY` or `TIME_ORDER`.
  */
 export class KernelError extends Error {
   override name = "KernelError";

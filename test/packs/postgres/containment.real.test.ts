@@ -18,15 +18,15 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { sweepSource } from "../../../src/cli/sweep-source.ts";
 import { mergeSweeps } from "../../../src/lab/search/sweep/merge.ts";
 import type { SweepResult } from "../../../src/lab/search/sweep/result.ts";
-import { findCacheFolder } from "../../../src/packs/postgres/host/cache.ts";
-import { findInstallation } from "../../../src/packs/postgres/host/installation.ts";
+import { findCacheFolder } from "../../../src/packs/host/cache.ts";
+import { findInstallation, POSTGRES } from "../../../src/packs/postgres/host/installation.ts";
 import { faultline, testFolder } from "../../e2e/run-cli.ts";
 import { createScenario, runWithDatabase } from "./database.ts";
 
 const folder = testFolder();
 // Root runs the server as another user.
 chmodSync(folder.path, 0o755);
-const ENV = { XDG_CACHE_HOME: join(findCacheFolder(), "..") };
+const ENV = { XDG_CACHE_HOME: join(findCacheFolder(POSTGRES), "..") };
 const write = (name: string, ...steps: string[]): string =>
   folder.write(`${name}.json`, JSON.stringify(createScenario({ steps })));
 

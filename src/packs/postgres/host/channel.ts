@@ -1,6 +1,7 @@
 // The simulator's half of the protocol in native/postgres/lockstep.c, whose numbers and layouts these are.
-import { closeSync, openSync, readSync, unlinkSync, writeSync } from "node:fs";
+import { closeSync, readSync, unlinkSync, writeSync } from "node:fs";
 import { onRealMachine } from "../../../sim/real-processes.ts";
+import { openEnd } from "../../host/fifos.ts";
 
 const ORDERS = ["run", "receive", "hang-up", "connect", "reap", "flushed", "boot", "kill-all"] as const;
 const REPORTS = [
@@ -132,15 +133,6 @@ export function decodeTuning(bytes: string): Tuning {
     keepAlive: { idleMs: read(0) * 1_000, intervalMs: read(1) * 1_000, probes: read(2) },
     userTimeoutMs: read(3),
   };
-}
-
-/** Opens a FIFO without waiting for its other end. */
-export function openEnd(path: string, flags: "r" | "w" | "r+"): number {
-  const both = openSync(path, "r+");
-  if (flags === "r+") return both;
-  const end = openSync(path, flags);
-  closeSync(both);
-  return end;
 }
 
 function failFork(): never {

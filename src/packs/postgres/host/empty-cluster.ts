@@ -1,18 +1,15 @@
-import { mkdirSync, statSync } from "node:fs";
+import { statSync } from "node:fs";
 import { join } from "node:path";
-import { deserialize, serialize } from "node:v8";
-import { SealedStore } from "../../../sim/node/sealed-store.ts";
-import { findCacheFolder, sha256 } from "./cache.ts";
-import type { DataDirectory, Snapshot } from "./data-directory.ts";
-import { describeFailure, runTool, type Installation } from "./installation.ts";
-import { nameLibrary } from "./library.ts";
-import { createSetupError } from "./setup-error.ts";
+import { loadEmptyDatabase, sha256 } from "../../host/cache.ts";
+import type { DataDirectory, Snapshot } from "../../host/data-directory.ts";
+import { POSTGRES, runTool, type Installation } from "./installation.ts";
+import { LOCKSTEP, nameBuild } from "../../host/native-build.ts";
+import { createSetupError } from "../../host/setup-error.ts";
+import { describeFailure } from "../../host/search.ts";
 
 const FLAGS = ["--username=postgres", "--auth=trust", "--encoding=UTF8", "--locale=C", "--wal-segsize=1", "--no-sync"];
 /** Lets `lower()` and `ILIKE` know more than ASCII. The order of texts stays that of their bytes, on every machine. */
 const UNICODE = "--lc-ctype=C.UTF-8";
-/** Room for about eight installations. */
-const STORE_BYTES_MAX = 128 * 1_024 * 1_024;
 
 const loaded = new WeakMap<Installation, Snapshot>();
 
@@ -25,28 +22,12 @@ export function loadEmptyCluster(installation: Installation, scratch: DataDirect
   let snapshot = loaded.get(installation);
   if (snapshot !== undefined) return snapshot;
   const { bin, version } = installation;
-  // The format of `serialize` may change with V8.
-  const inputs = [
-    bin,
-    version,
-    statSync(join(bin, "postgres")).size,
-    nameLibrary(),
-    FLAGS,
-    UNICODE,
-    process.versions.v8.split(".")[0],
-  ];
-  const key = Buffer.from(sha256(inputs.join()), "hex");
-  const folder = join(findCacheFolder(), "postgres");
-  const store = new SealedStore(folder, STORE_BYTES_MAX);
-  let content = store.read(key);
-  if (content === undefined) {
+  const inputs = [bin, version, statSync(join(bin, "postgres")).size, nameBuild(LOCKSTEP), FLAGS, UNICODE];
+  snapshot = loadEmptyDatabase(POSTGRES, inputs, () => {
     runInitdb(installation, scratch);
-    content = serialize(shareEqualFiles(scratch.capture()));
-    mkdirSync(folder, { recursive: true, mode: 0o700 });
-    store.write(key, content);
-    store.trim();
-  }
-  loaded.set(installation, (snapshot = deserialize(content) as Snapshot));
+    return shareEqualFiles(scratch.capture());
+  });
+  loaded.set(installation, snapshot);
   return snapshot;
 }
 
@@ -58,7 +39,7 @@ function runInitdb(installation: Installation, data: DataDirectory): void {
     if (initdb.status === 0) return;
     failure = describeFailure(initdb);
   }
-  throw createSetupError(`${installation.bin}/initdb failed: ${failure}`);
+  throw createSetupError(POSTGRES, `${installation.bin}/initdb failed: ${failure}`);
 }
 
 /** The three databases of a new cluster are nearly equal. */
@@ -69,5 +50,5 @@ function shareEqualFiles(snapshot: Snapshot): Snapshot {
     if (!byHash.has(hash)) byHash.set(hash, content);
     return byHash.get(hash) as Buffer;
   };
-  return new Map([...snapshot].map(([name, content]) => [name, content && share(content)]));
+  return new Map([...snapshot].map(([name, content]) => [name, Buffer.isBuffer(content) ? share(content) : content]));
 }

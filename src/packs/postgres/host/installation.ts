@@ -1,14 +1,17 @@
 // Finds an installed PostgreSQL. Nothing is downloaded, and a running server is never used.
 import { spawnSync, type SpawnSyncReturns } from "node:child_process";
 import { closeSync, existsSync, openSync, readdirSync, realpathSync } from "node:fs";
-import { delimiter, dirname, join, resolve } from "node:path";
+import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { listLibraries } from "./library.ts";
-import { createSetupError } from "./setup-error.ts";
+import { listBuilds, LOCKSTEP } from "../../host/native-build.ts";
+import { createSetupError, type Product } from "../../host/setup-error.ts";
+import { findServerUser, type ServerUser } from "../../host/server-user.ts";
+import { describeFailure, listSearchFolders } from "../../host/search.ts";
+
+export const POSTGRES: Product = { program: "postgres", title: "PostgreSQL" };
 
 /** Version 14 has a statistics collector, which needs a real UDP socket. */
 const MAJOR_MIN = 15;
-const NOBODY = 65_534;
 const INSTALL = `Install PostgreSQL ${MAJOR_MIN} or later: apt install postgresql; or without root: micromamba create -p ~/pg -c conda-forge postgresql, and set FAULTLINE_POSTGRES=~/pg/bin`;
 const DOCKERFILE = fileURLToPath(new URL("../../../../Dockerfile", import.meta.url));
 
@@ -23,8 +26,7 @@ export interface Installation {
   readonly version: string;
   /** An open descriptor of the library. */
   readonly library: number;
-  /** PostgreSQL refuses to run as root, which therefore runs it as the user `nobody`. */
-  readonly user: { readonly uid: number; readonly gid: number } | undefined;
+  readonly user: ServerUser;
 }
 
 const installations = new Map<string, Installation>();
@@ -55,26 +57,22 @@ export function runTool(
   });
 }
 
-export function describeFailure({ error, stderr }: SpawnSyncReturns<string>): string {
-  return error?.message ?? stderr.trim().slice(-600);
-}
-
 function findBinaries(named: string): string {
   if (process.platform !== "linux")
     throw createSetupError(
+      POSTGRES,
       `PostgreSQL runs in the simulator only on Linux. Use Docker, in the folder of your project:\n  docker build -t faultline "${dirname(DOCKERFILE)}"\n  docker run --rm -v "\${PWD}:/project" faultline run SCENARIO`,
     );
-  for (const folder of named === "" ? listFolders() : [resolve(named), resolve(named, "bin")]) {
+  for (const folder of listSearchFolders(named, listFolders())) {
     if (!existsSync(join(folder, "postgres"))) continue;
     const real = dirname(realpathSync(join(folder, "postgres")));
     if (existsSync(join(real, "initdb"))) return real;
   }
   const where = named === "" ? "" : ` in ${named}`;
-  throw createSetupError(`The programs postgres and initdb were not found${where}. ${INSTALL}`);
+  throw createSetupError(POSTGRES, `The programs postgres and initdb were not found${where}. ${INSTALL}`);
 }
 
 function* listFolders(): Generator<string> {
-  yield* (process.env["PATH"] ?? "").split(delimiter).filter((folder) => folder !== "");
   // It also comes with the client alone.
   const { status, stdout } = spawnSync("pg_config", ["--bindir"], { encoding: "utf8" });
   if (status === 0) yield stdout.trim();
@@ -92,9 +90,9 @@ function* listFolders(): Generator<string> {
 
 /** Asks the server for its version, and so learns whether it loads the library. Without it, the server must never start. */
 function inspect(bin: string): Installation {
-  const user = process.getuid?.() === 0 ? { uid: NOBODY, gid: NOBODY } : undefined;
+  const user = findServerUser();
   let complaint = "";
-  for (const path of listLibraries()) {
+  for (const path of listBuilds(LOCKSTEP, POSTGRES)) {
     const library = openSync(path, "r");
     const probe = runTool({ bin, library, user }, ["postgres", "--version"], { FAULTLINE_PROBE: "1" });
     const version = probe.status === 0 ? /\(PostgreSQL\) (\S+)/.exec(probe.stdout)?.[1] : undefined;
@@ -102,14 +100,15 @@ function inspect(bin: string): Installation {
     if (version !== undefined && !isTooOld && probe.stderr.includes("lockstep\n"))
       return { bin, version, library, user };
     closeSync(library);
-    if (isTooOld) throw createSetupError(`${bin} has PostgreSQL ${version}, which is too old. ${INSTALL}`);
+    if (isTooOld) throw createSetupError(POSTGRES, `${bin} has PostgreSQL ${version}, which is too old. ${INSTALL}`);
     if (probe.error !== undefined) {
       const who = user === undefined ? "" : " as the user nobody, who needs access to its folders";
-      throw createSetupError(`${bin}/postgres cannot be run${who}: ${probe.error.message}`);
+      throw createSetupError(POSTGRES, `${bin}/postgres cannot be run${who}: ${probe.error.message}`);
     }
     complaint = describeFailure(probe);
   }
   throw createSetupError(
+    POSTGRES,
     `${bin}/postgres does not load a preloaded library, as with a static or hardened build. ${INSTALL}\n  ${complaint}`.trimEnd(),
   );
 }

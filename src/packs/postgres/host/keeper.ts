@@ -1,12 +1,13 @@
-import { execFileSync, spawn } from "node:child_process";
-import { chownSync, closeSync, mkdtempSync, realpathSync, statSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { spawn } from "node:child_process";
+import { closeSync } from "node:fs";
+import { join } from "node:path";
 import { onRealMachine } from "../../../sim/real-processes.ts";
 import { listFixedSettings } from "../settings.ts";
-import { Channel, openEnd, type Order } from "./channel.ts";
-import { DataDirectory } from "./data-directory.ts";
+import { Channel, type Order } from "./channel.ts";
+import { DataDirectory } from "../../host/data-directory.ts";
 import { PRELOAD, type Installation } from "./installation.ts";
+import { createFifos, openEnd } from "../../host/fifos.ts";
+import { createServerFolder } from "../../host/server-user.ts";
 
 export const POSTMASTER_PID = 100;
 
@@ -26,13 +27,10 @@ export class Keeper {
 
   private constructor(installation: Installation) {
     const { bin, library, user, version } = (this.#installation = installation);
-    const folder = (this.#folder = mkdtempSync(join(findTemporaryFolder(user), "faultline-postgres-")));
-    if (user !== undefined) chownSync(folder, user.uid, user.gid);
+    const folder = (this.#folder = createServerFolder("postgres", user));
     this.data = new DataDirectory(join(folder, "data"), user);
     const base = join(folder, "keeper");
-    execFileSync("mkfifo", [`${base}.down`, `${base}.up`], {
-      env: { PATH: `${process.env["PATH"] ?? ""}:/usr/bin:/bin` },
-    });
+    createFifos([`${base}.down`, `${base}.up`]);
     const ends = [openEnd(`${base}.down`, "r"), openEnd(`${base}.up`, "w")];
     this.#channel = new Channel(base);
     // The command line wins over postgresql.conf and ALTER SYSTEM.
@@ -90,12 +88,4 @@ export function failLostProcess(): never {
       "A real process of PostgreSQL was killed or has crashed, which no fault asked for. Check the machine's memory, and run again.",
     );
   });
-}
-
-/** Another user needs a way through each parent of its folder, and the right to remove it. */
-function findTemporaryFolder(user: Installation["user"]): string {
-  const isOpen = (path: string): boolean =>
-    path === "/" || ((statSync(path).mode & 0o001) !== 0 && isOpen(dirname(path)));
-  const own = realpathSync(tmpdir());
-  return user === undefined || (isOpen(own) && (statSync(own).mode & 0o002) !== 0) ? own : "/tmp";
 }

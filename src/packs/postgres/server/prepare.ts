@@ -2,10 +2,10 @@
 // clock and with random numbers of its own. All seeds therefore start from the same rows.
 import { truncate } from "../../../trace/decoder.ts";
 import { DEFAULT_PORT, findAccount, type PostgresConfig } from "../config.ts";
-import { sha256 } from "../host/cache.ts";
-import type { Snapshot } from "../host/data-directory.ts";
+import { sha256 } from "../../host/cache.ts";
+import type { Snapshot } from "../../host/data-directory.ts";
 import { loadEmptyCluster } from "../host/empty-cluster.ts";
-import { createInitError, type InitScript } from "../host/init-scripts.ts";
+import type { InitScript } from "../../host/init-scripts.ts";
 import type { Installation } from "../host/installation.ts";
 import { Keeper } from "../host/keeper.ts";
 import { decodeUtf8 } from "../../sql/values.ts";
@@ -14,6 +14,7 @@ import { splitScript } from "../protocol/split-script.ts";
 import { formatSettings } from "../settings.ts";
 import { findAdvice, isHarmless } from "./dumps.ts";
 import { EndlessTurn, Scheduler, SIGINT } from "./scheduler.ts";
+import { createScriptError } from "../host/init-format.ts";
 
 /** Virtual time that the scripts may spend in waits. */
 const WAIT_US_MAX = 3_600_000_000;
@@ -100,7 +101,7 @@ class SetupServer {
     this.#scheduler.settle();
     if (this.#scheduler.isRunning) return;
     const log = decodeUtf8(this.#log).replace(/^\w{5} | in file "[^"]*" line \d+/gm, "");
-    throw createInitError("config.settings", `PostgreSQL did not start:\n  ${log.trim().replaceAll("\n", "\n  ")}`);
+    throw createScriptError("config.settings", `PostgreSQL did not start:\n  ${log.trim().replaceAll("\n", "\n  ")}`);
   }
 
   /** Runs a script as psql does: in a session of its own, one statement at a time, up to the first error. */
@@ -109,7 +110,7 @@ class SetupServer {
     let session = this.#connect(current);
     for (const step of splitScript(text)) {
       if (step.kind === "unknown")
-        throw createInitError(
+        throw createScriptError(
           file,
           `The psql command ${step.text} is not supported; only \\connect DATABASE [USER] and \\encoding are.`,
           step.line,
@@ -120,14 +121,14 @@ class SetupServer {
         session = this.#connect(current);
       } else session.query(step.text, step.data);
       const { error } = this.#await(session, () =>
-        createInitError(file, `The statement does not end: ${truncate(step.text)}`, step.line),
+        createScriptError(file, `The statement does not end: ${truncate(step.text)}`, step.line),
       );
       if (error === undefined) continue;
       const failure = { script: text, statement: step.text, error };
       if (isHarmless(failure, account)) continue;
       const advice = findAdvice(failure, this.#version);
       const line = step.line + (step.text.slice(0, error.position).match(/\n/g)?.length ?? 0);
-      throw createInitError(
+      throw createScriptError(
         file,
         `${error.message} (SQLSTATE ${error.sqlstate}), in: ${truncate(step.text.replace(/\s+/g, " "))}${advice === undefined ? "" : `\n  ${advice}`}`,
         line,

@@ -1,22 +1,23 @@
 import type { LoadContext } from "../../../lab/pack/program.ts";
 import { onRealMachine } from "../../../sim/real-processes.ts";
-import { assert, DiskError, FailStopError } from "../../../system/ports/errors.ts";
-import type { DiskNow } from "../../../system/ports/disk.ts";
+import { assert } from "../../../system/ports/errors.ts";
 import type { NodeId, Program } from "../../../system/ports/node.ts";
 import { DEFAULT_PORT, type PostgresConfig } from "../config.ts";
-import type { Snapshot } from "../host/data-directory.ts";
-import { readInitScripts } from "../host/init-scripts.ts";
+import type { Snapshot } from "../../host/data-directory.ts";
+import { readInitScripts } from "../../host/init-scripts.ts";
 import { findInstallation } from "../host/installation.ts";
 import { Keeper } from "../host/keeper.ts";
 import { findIgnoredInSql, findIgnoredReason } from "../ignored-settings.ts";
 import { prepareDatabase } from "./prepare.ts";
 import { ServerProcess, WAL_FILE } from "./server-process.ts";
+import { INIT_FORMAT } from "../host/init-format.ts";
+import { createDiskMark } from "../../host/node-disk.ts";
 
 /** Creates the program for one group in one run. Each node leases a keeper, whose data directory outlives the node's processes. */
 export function createPostgres(context: LoadContext): Program {
   const { epochMs, cpuLimitMs, onFile } = context;
   const config = context.config as PostgresConfig;
-  const scripts = readInitScripts(config.init, onFile);
+  const scripts = readInitScripts(config.init, INIT_FORMAT, onFile);
   const installation = findInstallation(config.bin);
   const fresh = prepareDatabase({ installation, config, scripts, epochMs, cpuLimitMs });
   const keepers = new Map<NodeId, Keeper>();
@@ -41,7 +42,7 @@ export function createPostgres(context: LoadContext): Program {
       const keeper = keepers.get(id) ?? onRealMachine(() => Keeper.lease(installation));
       keepers.set(id, keeper);
       if (files !== undefined) onRealMachine(() => keeper.data.restore(files));
-      createWalFile(disk.now);
+      createDiskMark(disk.now, WAL_FILE, "PostgreSQL");
       const onIgnored = (setting: string): void => {
         if (!named.has(setting)) env.observer.point("postgres.ignored", { setting });
         named.add(setting);
@@ -71,13 +72,4 @@ export function createPostgres(context: LoadContext): Program {
 
 export function describeServer(config: unknown): string {
   return `PostgreSQL ${findInstallation((config as PostgresConfig).bin).version}`;
-}
-
-function createWalFile(disk: DiskNow): void {
-  try {
-    disk.write(WAL_FILE, new Uint8Array());
-    disk.syncDirectory("");
-  } catch (error) {
-    throw error instanceof DiskError ? new FailStopError("PostgreSQL cannot start, because its disk fails.") : error;
-  }
 }

@@ -1,0 +1,53 @@
+// Stock servers with threads as nodes, such as MongoDB and MySQL. `native/threaded` runs inside the server, `host` has what touches the
+// real machine, and a pack states the rest in a {@link ServerKind}.
+//
+// Models: everything that the server does, by running it, on the node's clocks, TCP and disk latency. A power loss takes its unsynced writes.
+// Omits: the time that a statement computes, full send buffers, and faults of the real files.
+import { z } from "zod";
+import type { ProgramDefinition } from "../../lab/pack/program.ts";
+import { refuseFileFaults } from "../host/node-disk.ts";
+import type { ServerKind } from "./server-kind.ts";
+import type { ServerProcess } from "./server-process.ts";
+
+/** The settings that each such server has. */
+export const serverFields = {
+  bin: z.string().min(1).optional().describe("The folder of the server's program."),
+  exact: z
+    .boolean()
+    .optional()
+    .describe("Wakes background threads exactly on time, also after a long silence. It is slower."),
+  hashCalls: z
+    .boolean()
+    .optional()
+    .describe("Adds every system call of the server to the digest, as a test of determinism."),
+};
+
+export type ServerFields = Readonly<z.output<z.ZodObject<typeof serverFields>>>;
+
+export interface ServerDefinition extends Pick<
+  ProgramDefinition,
+  "name" | "config" | "states" | "paths" | "atEnd" | "refuses"
+> {
+  /** True if its hooks have `openStore`. */
+  readonly hasStore?: boolean;
+}
+
+/** @param loadKind  Loads the pack's code, when a scenario has the program. */
+export function defineServer<Config extends ServerFields>(
+  { hasStore = false, ...definition }: ServerDefinition,
+  loadKind: () => Promise<ServerKind<Config>>,
+): ProgramDefinition {
+  const { keys = [], isPath = (): boolean => true } = definition.paths ?? {};
+  return {
+    isServer: true,
+    isRaw: true,
+    isReadyOnListen: true,
+    refuses: refuseFileFaults(definition.name),
+    ...definition,
+    paths: { keys: [...new Set([...keys, "bin"])], isPath },
+    ...(hasStore && { openStore: (running) => (running as Pick<ServerProcess, "openStore">).openStore() }),
+    findSoftware: async (config) =>
+      (await import("./program.ts")).describeServer(await loadKind(), config as ServerFields),
+    load: async (context) => (await import("./program.ts")).createServerProgram(await loadKind(), context),
+  };
+}

@@ -1,0 +1,161 @@
+// The simulator's half of the protocol in native/threaded, whose numbers and layout these are.
+import { closeSync, readSync, writeSync } from "node:fs";
+
+const ORDERS = [
+  "run",
+  "accept",
+  "receive",
+  "hang-up",
+  "connected",
+  "synced",
+  "signal",
+  "stall",
+  "fork",
+  "freeze",
+  "exit",
+] as const;
+const REPORTS = [
+  "waits",
+  "listens",
+  "sends",
+  "closes",
+  "connects",
+  "syncs",
+  "logs",
+  "exited",
+  "busy",
+  "lacks",
+  "crashed",
+  "endless",
+  "refused",
+] as const;
+/** Most bytes that follow an order or a report. */
+export const CHUNK = 32_768;
+const HEAD_BYTES = 32;
+
+/**
+ * | order | fields |
+ * | --- | --- |
+ * | `run` | `x` the monotonic clock, `y` the distance of the wall clock from it, both ns. It begins a turn. |
+ * | `accept` | connection `id`, `a` the server's port, `x` and `y` the client's address and port |
+ * | `receive`, `hang-up` | connection `id`, and its `bytes` |
+ * | `connected` | connection `id`, `a` an errno or 0 |
+ * | `synced` | thread `id`, `a` an errno or 0 |
+ * | `signal`, `stall` | `a` the signal, or the chance of a stall in 65,536 |
+ * | `fork` | `x` and `y` seeds, `a` the processor time of a turn in ms, `bytes` the host name |
+ * | `exit` | `x` the monotonic clock, `a` 1 to lose what was not synced |
+ */
+export interface Order {
+  readonly type: (typeof ORDERS)[number];
+  readonly id?: number;
+  readonly a?: number;
+  readonly x?: bigint;
+  readonly y?: bigint;
+  readonly bytes?: string;
+}
+
+/**
+ * | report | fields |
+ * | --- | --- |
+ * | `waits` | `x` the next deadline, `y` that of a thread with a client, `a` the stalls, `bytes` processor time and hash of calls |
+ * | `exited` | `a` the status as from `wait`. Like `waits`, it ends a turn. |
+ * | `listens` | `a` the port |
+ * | `sends`, `closes` | connection `id`, and its `bytes` |
+ * | `connects` | connection `id`, `a` the port, `bytes` the name or else `x` the address |
+ * | `syncs` | thread `id` |
+ * | `busy`, `endless` | `x` the processor time, ns |
+ * | `lacks` | `a` the number of a system call, `bytes` the use of it |
+ * | `logs`, `crashed`, `refused` | `bytes` a text |
+ */
+export interface Report extends Required<Omit<Order, "type">> {
+  readonly type: (typeof REPORTS)[number];
+}
+
+const outgoing = Buffer.alloc(4 * CHUNK);
+const incoming = Buffer.alloc(8 * CHUNK);
+
+/** The two FIFOs of a server and of all its copies. */
+export class Channel {
+  readonly #orders: number;
+  readonly #reports: number;
+
+  constructor(ends: { readonly orders: number; readonly reports: number }) {
+    this.#orders = ends.orders;
+    this.#reports = ends.reports;
+  }
+
+  /** Sends orders, and blocks until the turn ends. @returns false if the server's first process has ended. */
+  exchange(orders: readonly Order[], onReport: (report: Report) => void): boolean {
+    if (!this.#send(orders)) return false;
+    for (let start = 0, end = 0; ;) {
+      const next = end - start < HEAD_BYTES ? Infinity : start + HEAD_BYTES + incoming.readUInt32LE(start + 4);
+      if (next <= end) {
+        const report = decodeReport(start, next);
+        onReport(report);
+        if (report.type === "waits" || report.type === "exited") return true;
+        start = next;
+        continue;
+      }
+      end = incoming.copy(incoming, 0, start, end);
+      start = 0;
+      const count = readSync(this.#reports, incoming, end, incoming.length - end, null);
+      if (count === 0) return false;
+      end += count;
+    }
+  }
+
+  close(): void {
+    closeSync(this.#orders);
+    closeSync(this.#reports);
+  }
+
+  #send(orders: readonly Order[]): boolean {
+    let length = 0;
+    for (const order of orders) {
+      if (length + HEAD_BYTES + CHUNK > outgoing.length) {
+        if (!this.#write(length)) return false;
+        length = 0;
+      }
+      length = encodeOrder(order, length);
+    }
+    return this.#write(length);
+  }
+
+  #write(length: number): boolean {
+    try {
+      for (let done = 0; done < length;) done += writeSync(this.#orders, outgoing, done, length - done);
+      return true;
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === "EPIPE") return false;
+      throw error;
+    }
+  }
+}
+
+/** Reads the bytes of the report `waits`. The processor time is real, so it must not reach a record. */
+export function decodeTurnFacts(bytes: string): { readonly cpuMs: number; readonly callHash: string } {
+  const facts = Buffer.from(bytes, "latin1");
+  return { cpuMs: facts.readUIntLE(0, 6) / 1e6, callHash: facts.toString("hex", 8) };
+}
+
+/** @returns the offset after it. */
+function encodeOrder({ type, id = 0, a = 0, x = 0n, y = 0n, bytes = "" }: Order, at: number): number {
+  outgoing.writeUInt32LE(ORDERS.indexOf(type), at);
+  outgoing.writeUInt32LE(bytes.length, at + 4);
+  outgoing.writeUInt32LE(id, at + 8);
+  outgoing.writeUInt32LE(a, at + 12);
+  outgoing.writeBigInt64LE(x, at + 16);
+  outgoing.writeBigInt64LE(y, at + 24);
+  return at + HEAD_BYTES + outgoing.write(bytes, at + HEAD_BYTES, "latin1");
+}
+
+function decodeReport(start: number, end: number): Report {
+  return {
+    type: REPORTS[incoming.readUInt32LE(start)] as Report["type"],
+    id: incoming.readUInt32LE(start + 8),
+    a: incoming.readUInt32LE(start + 12),
+    x: incoming.readBigInt64LE(start + 16),
+    y: incoming.readBigInt64LE(start + 24),
+    bytes: incoming.toString("latin1", start + HEAD_BYTES, end),
+  };
+}
