@@ -6,8 +6,10 @@
 import { z } from "zod";
 import type { ProgramDefinition } from "../../lab/pack/program.ts";
 import { refuseFileFaults } from "../host/node-disk.ts";
-import type { ServerKind } from "./server-kind.ts";
+import type { ServerFields, ServerKind } from "./server-kind.ts";
 import type { ServerProcess } from "./server-process.ts";
+
+export type { ServerFields };
 
 /** The settings that each such server has. */
 export const serverFields = {
@@ -21,8 +23,6 @@ export const serverFields = {
     .optional()
     .describe("Adds every system call of the server to the digest, as a test of determinism."),
 };
-
-export type ServerFields = Readonly<z.output<z.ZodObject<typeof serverFields>>>;
 
 export interface ServerDefinition extends Pick<
   ProgramDefinition,

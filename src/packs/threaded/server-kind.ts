@@ -11,6 +11,13 @@ export const DATA_FOLDER = "/simdata";
 /** The server's name for the folder above its `bin` or `sbin`. */
 export const BASE_FOLDER = "/simbase";
 
+/** The settings of `serverFields`, which each such server has. */
+export interface ServerFields {
+  readonly bin?: string | undefined;
+  readonly exact?: boolean | undefined;
+  readonly hashCalls?: boolean | undefined;
+}
+
 /** A stock server with threads in one process. */
 export interface ServerKind<Config> {
   readonly software: Software;

@@ -7,11 +7,10 @@ import type { NodeEnv, RunningProgram } from "../../system/ports/node.ts";
 import type { Timer } from "../../system/ports/timers.ts";
 import type { Message } from "../../system/ports/transport.ts";
 import { truncate } from "../../trace/decoder.ts";
-import type { ServerFields } from "./define-server.ts";
 import type { Keeper } from "./host/keeper.ts";
 import { LocalSession } from "./local-session.ts";
 import { connect, listen, type NetworkOptions } from "./network.ts";
-import type { ServerHooks, ServerSetup, Session, Software } from "./server-kind.ts";
+import type { ServerHooks, ServerSetup, Session, Software, ServerFields } from "./server-kind.ts";
 import { decodeLog, Server, ServerLimit, SIGTERM, type World } from "./server.ts";
 
 /** The file on the node's disk that stands for the server's files. */
