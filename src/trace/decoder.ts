@@ -27,10 +27,9 @@ export interface Decoder extends Protocol {
    * Recognises a connection by the client's first bytes, and is asked again while they are few.
    *
    * @param port  The server's port.
-   * @param greeting  The first bytes that the server sent before these, which the reader does not receive.
    * @returns a reader for this connection, which then receives all its bytes, including these.
    */
-  readCalls?(opening: string, port: number, greeting?: string): CallReader | undefined;
+  readCalls?(opening: string, port: number): CallReader | undefined;
 }
 
 /**

@@ -1,8 +1,9 @@
 import { assert } from "../../system/ports/errors.ts";
+import { mysqlClient } from "../mysql/client.ts";
 import { postgresClient } from "../postgres/client.ts";
 import type { SqlClient } from "../sql/client.ts";
 
-export const SQL_CLIENTS: readonly SqlClient[] = [postgresClient];
+export const SQL_CLIENTS: readonly SqlClient[] = [postgresClient, mysqlClient];
 
 export function findClient(program: string): SqlClient {
   const client = SQL_CLIENTS.find(({ programs }) => programs.includes(program));

@@ -70,7 +70,7 @@ function findClosing(text: string, start: number): number {
 }
 
 /** Splits at the commas outside parentheses. */
-function splitList(text: string): string[] {
+export function splitList(text: string): string[] {
   const items = [""];
   for (let at = 0; at < text.length; at++) {
     const end = text[at] === "(" ? findClosing(text, at) : at;

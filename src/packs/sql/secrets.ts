@@ -1,7 +1,7 @@
 import type { CallSecret } from "../../trace/calls/call.ts";
 
 const TEXT = "'(?:[^']|'')*'";
-const INSERT = /\bINSERT\s+INTO\s[^(]*\(([^)]*)\)\s*VALUES\s*/gi;
+const INSERT = /\b(?:INSERT(?:\s+IGNORE)?|REPLACE)\s+INTO\s[^(]*\(([^)]*)\)\s*VALUES\s*/gi;
 const TOKEN = new RegExp(String.raw`${TEXT}|\$\d+|\w+|\S`, "y");
 /** `password = $1`, also through a function: `password = crypt($1, …)`. */
 const COMPARISON = new RegExp(String.raw`(?<!\w)(\w+)"?\s*=\s*(?:\w+\(\s*)?(${TEXT}|\$\d+)`, "g");

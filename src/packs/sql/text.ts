@@ -13,7 +13,7 @@ const KEYWORDS = new Set(
 );
 /** Words that are keywords only after another one. */
 const PAIRS =
-  /^(ON CONFLICT|DO NOTHING|FOR SHARE|(UPDATE|SHARE) SKIP|SKIP LOCKED|CREATE (INDEX|SCHEMA)|START TRANSACTION)$/;
+  /^(ON CONFLICT|DO NOTHING|FOR SHARE|(UPDATE|SHARE) SKIP|SKIP LOCKED|CREATE (INDEX|SCHEMA)|START TRANSACTION|INSERT IGNORE|ON DUPLICATE|DUPLICATE KEY)$/;
 /** Groups: space, the start of a quoted text or comment, a number, a word. */
 const TOKEN =
   /(\s+|--.*)|([Ee]?'|"|\/\*|\$(?:[A-Za-z_\u0080-\uffff][\w\u0080-\uffff]*)?\$)|(\d+(?:\.\d+)?(?:[Ee][+-]?\d+)?)|([A-Za-z_\u0080-\uffff][\w$\u0080-\uffff]*)|\$\d+|[^]/y;

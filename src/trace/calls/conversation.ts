@@ -15,7 +15,6 @@ export class Conversation {
   readonly #port: number;
   #reader: CallReader | undefined;
   #opening = "";
-  #greeting = "";
 
   /** @param port  The server's port. */
   constructor(decoders: readonly Decoder[], port: number) {
@@ -45,7 +44,7 @@ export class Conversation {
     const earlier = this.#opening;
     this.#opening += data;
     for (const decoder of this.#decoders) {
-      const reader = decoder.readCalls?.(this.#opening, this.#port, this.#greeting);
+      const reader = decoder.readCalls?.(this.#opening, this.#port);
       if (reader === undefined) continue;
       this.#reader = reader;
       this.#opening = "";
@@ -59,7 +58,6 @@ export class Conversation {
 
   readAnswers(bytes: string): readonly CallAnswer[] {
     const data = skipHello(bytes);
-    if (this.#reader === undefined && this.#greeting.length < OPENING_MAX) this.#greeting += data;
     return data === "" ? NOTHING : (this.#reader?.readAnswers(data) ?? NOTHING);
   }
 }

@@ -1,0 +1,123 @@
+import type { Login, SqlResult, SqlSession } from "../../sql/client.ts";
+import { encodeUtf8 } from "../../sql/values.ts";
+import { encryptPassword, provePassword } from "../host/passwords.ts";
+import { CAPABILITY, COMMAND, encodeInteger, encodePacket, PacketParser, parseGreeting } from "./packets.ts";
+import { PayloadReader, type Packet, type ServerError } from "./packets.ts";
+import { Response } from "./response.ts";
+
+const { foundRows, protocol41, transactions, secureConnection, multiStatements, multiResults, pluginAuth } = CAPABILITY;
+const CAPABILITIES =
+  foundRows | protocol41 | transactions | secureConnection | multiStatements | multiResults | pluginAuth;
+/** MariaDB's capability to mark the columns with JSON. */
+const EXTENDED_METADATA = 0x8;
+/** utf8mb4_general_ci, which both servers have. */
+const COLLATION = 45;
+const PACKET_MAX = 1 << 30;
+/** The client's number for a lost connection. */
+const LOST = 2013;
+
+/** Messages of caching_sha2_password. */
+export const [NEEDS_PASSWORD, REQUEST_KEY] = ["\x01\x04", "\x02"];
+
+export interface QueryResult extends SqlResult {
+  error?: ServerError;
+}
+
+/** A client of the text protocol. Its owner moves the bytes. */
+export class SimpleSession implements SqlSession {
+  /** Of the latest query. */
+  result: QueryResult = { columns: [], rows: [] };
+  readonly #parser = new PacketParser();
+  readonly #login: Omit<Login, "port">;
+  #unsent = "";
+  /** A query that waits for the end of the log-in. */
+  #queued: string | undefined;
+  #nonce: string | undefined;
+  #isLoggingIn = true;
+  #response: Response | undefined = new Response({ format: "login", hasEof: true, rowsMax: 0 });
+
+  /** @param login  An empty `database` selects none. */
+  constructor(login: Omit<Login, "port">) {
+    this.#login = login;
+  }
+
+  get isIdle(): boolean {
+    return this.#response === undefined;
+  }
+
+  query(sql: string): void {
+    this.result = { columns: [], rows: [] };
+    if (this.#isLoggingIn) this.#queued = sql;
+    else {
+      this.#unsent += encodePacket(0, encodeInteger(COMMAND.query, 1) + encodeUtf8(sql));
+      this.#response = new Response({ format: "text", hasEof: true, rowsMax: Infinity });
+    }
+  }
+
+  end(): void {
+    this.#unsent += encodePacket(0, encodeInteger(COMMAND.quit, 1));
+  }
+
+  read(bytesMax: number): string {
+    const bytes = this.#unsent.slice(0, bytesMax);
+    this.#unsent = this.#unsent.slice(bytes.length);
+    return bytes;
+  }
+
+  write(bytes: string): void {
+    this.#parser.push(bytes);
+    for (let packet = this.#parser.next(); packet !== undefined; packet = this.#parser.next()) {
+      const response = this.#response;
+      response?.push(packet.payload);
+      if (response?.isComplete === true) this.#finish(response);
+      else if (this.#isLoggingIn) this.#authenticate(packet);
+    }
+  }
+
+  close(message = "the server closed the connection"): void {
+    if (!this.isIdle) this.result.error ??= { isFatal: true, errno: LOST, sqlstate: "08006", message };
+    this.#response = undefined;
+  }
+
+  #finish({ results, error }: Response): void {
+    const { fields: columns = [], rows = [] } = results.findLast(({ fields }) => fields.length > 0) ?? {};
+    const queued = this.#queued;
+    this.result = { columns, rows, ...(error && { error }) };
+    [this.#response, this.#queued, this.#isLoggingIn] = [undefined, undefined, false];
+    if (queued !== undefined && error === undefined) this.query(queued);
+  }
+
+  #authenticate({ sequence, payload }: Packet): void {
+    const answer = this.#answerChallenge(payload);
+    if (answer !== undefined) this.#unsent += encodePacket(sequence + 1, answer);
+  }
+
+  #answerChallenge(payload: string): string | undefined {
+    const password = encodeUtf8(this.#login.password ?? "");
+    if (this.#nonce === undefined) {
+      const { nonce, plugin } = parseGreeting(payload);
+      this.#nonce = nonce;
+      return this.#encodeLogin(plugin, provePassword(plugin, { password, nonce }));
+    }
+    if (payload === NEEDS_PASSWORD) return REQUEST_KEY;
+    if (payload.startsWith("\x01-")) return encryptPassword(payload.slice(1), { password, nonce: this.#nonce });
+    if (!payload.startsWith("\xfe")) return undefined;
+    // The account has another plugin.
+    const reader = new PayloadReader(payload, 1);
+    return provePassword(reader.text(), { password, nonce: (this.#nonce = reader.bytes(20)) });
+  }
+
+  #encodeLogin(plugin: string, proof: string): string {
+    const { user, database } = this.#login;
+    return [
+      encodeInteger(CAPABILITIES | (database === "" ? 0 : CAPABILITY.connectWithDb), 4),
+      encodeInteger(PACKET_MAX, 4),
+      encodeInteger(COLLATION, 1).padEnd(20, "\0"),
+      encodeInteger(EXTENDED_METADATA, 4),
+      encodeUtf8(`${user}\0`),
+      encodeInteger(proof.length, 1) + proof,
+      database === "" ? "" : encodeUtf8(`${database}\0`),
+      `${plugin}\0`,
+    ].join("");
+  }
+}
