@@ -23,6 +23,8 @@ export { RpcRefusal } from "./system/programs/rpc/protocol.ts";
 export { at, defineScenario } from "./lab/catalog/define-scenario.ts";
 export * from "./sim/faults/kinds.ts";
 export {
+  mariadbTerminate,
+  mysqlTerminate,
   ofdDuplicateDelivery,
   ofdFails,
   ofdSlow,

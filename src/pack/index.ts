@@ -43,7 +43,8 @@ export { findComparedStep, interruptFields, overlapFields } from "../lab/scenari
 export { type NodeList, isFinalId, resolveNodes } from "../lab/scenario/nodes.ts";
 export type { Cluster } from "../sim/cluster.ts";
 export type { AnyFunction, Lease } from "../sim/drivers.ts";
-export { nodesOf } from "../sim/faults/fault.ts";
+export type { DefinedFault, FaultSchema } from "../sim/faults/define-fault.ts";
+export { type FaultKind, nodesOf } from "../sim/faults/fault.ts";
 export { watchPoints } from "../sim/faults/services.ts";
 export { createAtomically, isPrivateFolder, listCacheFolders } from "../sim/node/cache-folder.ts";
 export { SealedStore } from "../sim/node/sealed-store.ts";

@@ -5,6 +5,7 @@ import { http } from "./http/pack.ts";
 import { hybridClocks } from "./hybrid-clocks/pack.ts";
 import { locks } from "./locks/pack.ts";
 import { mongodb } from "./mongodb/pack.ts";
+import { mysql } from "./mysql/pack.ts";
 import { postgres } from "./postgres/pack.ts";
 import { queries } from "./queries/pack.ts";
 import { receipts } from "./receipts/pack.ts";
@@ -24,4 +25,5 @@ export const PACKS: readonly Pack[] = [
   queries,
   smtp,
   mongodb,
+  mysql,
 ];

@@ -24,6 +24,8 @@ export interface InitFormat {
   isPath(entry: string): boolean;
   /** Returns the reason why a folder, or a file with this content, is no script. */
   findObstacle?(path: string, content: Buffer | undefined): string | undefined;
+  /** Returns the text of a file. Default: its content as Unicode. */
+  decode?(content: Buffer, file: string): string;
 }
 
 export interface InitScript {
@@ -53,7 +55,7 @@ export function readInitScripts(
     onFile(resolve(path), sha256(bytes));
     const content = /\.gz$/i.test(path) ? gunzipSync(bytes) : bytes;
     check(file, format.findObstacle?.(file, content));
-    return { file, text: decodeText(content, file, "DATA") };
+    return { file, text: format.decode?.(content, file) ?? decodeText(content, file, "DATA") };
   };
   return [init ?? []].flat().flatMap((entry) => {
     if (!format.isPath(entry)) return { file: "config.init", text: entry };

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { serverFields } from "../threaded/define-server.ts";
 import { findRefusalReason } from "./settings.ts";
 
 const INIT = "a file, a folder or SQL, or a list of them";
@@ -42,7 +43,7 @@ export const mysqlConfig = z
       })
       .optional()
       .describe("Options of the server, as in my.cnf. An option without a value is `true`."),
-    bin: z.string().min(1).optional().describe("The folder of the server's program."),
+    ...serverFields,
   })
   .superRefine(({ user = "root", password, rootPassword }, context) => {
     if (user === "root" && password !== undefined && rootPassword !== undefined && `${password}` !== `${rootPassword}`)

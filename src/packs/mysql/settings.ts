@@ -70,12 +70,12 @@ export function selectForInstaller(settings: Settings = {}): Settings {
   return Object.fromEntries(Object.entries(settings).filter(([key]) => OF_INSTALLER.test(toName(key))));
 }
 
-/** The arguments for the settings, and then the fixed ones. The last mention of an option counts. */
-export function formatOptions(settings: Settings): string[] {
-  const given = Object.entries(settings).map(([key, value]) => {
-    const name = key.toLowerCase();
+/** The arguments for some defaults, the settings that replace them, and the fixed options. The last mention of an option counts. */
+export function formatOptions(defaults: Settings, settings: Settings): string[] {
+  const given = [...Object.entries(defaults), ...Object.entries(settings)].map(([key, value]) => {
+    const name = key.toLowerCase().replace(/^(loose|skip|disable)_/, "$1-");
     if (typeof value !== "boolean") return `--${name}=${value}`;
-    return value ? `--${name}` : /^(loose|skip)[-_]/.test(name) ? `--${name}=0` : `--skip-${name}`;
+    return value ? `--${name}` : /^(loose|skip)-/.test(name) ? `--${name}=0` : `--skip-${name}`;
   });
   return [...given, ...Object.entries(FIXED).map(([name, [value]]) => `--${name}=${value}`)];
 }

@@ -44,8 +44,3 @@ export function findAccount({ user = "postgres", database = user }: PostgresConf
 } {
   return { user, database };
 }
-
-/** True if an entry of `init` is no SQL: it is one word, or one line that begins like a path or ends like an SQL file. */
-export function isInitPath(text: string): boolean {
-  return /^[^\s;]+$|^\.{0,2}\/(?!\*).*$|^(?!--).*\.sql(\.gz)?$/i.test(text);
-}

@@ -5,7 +5,8 @@
 // Omits: the time that a statement computes, replicas, and faults of the real files.
 import type { Pack } from "../../lab/pack/pack.ts";
 import type { ProgramDefinition } from "../../lab/pack/program.ts";
-import { isInitPath, postgresConfig, type PostgresConfig } from "./config.ts";
+import { isInitPath } from "../sql/init-path.ts";
+import { postgresConfig, type PostgresConfig } from "./config.ts";
 import { postgresSlow, postgresTerminate } from "./faults.ts";
 import { describeIgnored } from "./ignored-settings.ts";
 import { postgresDecoder } from "./protocol/decoder.ts";
@@ -54,7 +55,7 @@ export const postgres: Pack = {
   story: async ({ log, nodes }) => {
     const servers = nodes.filter(({ program, software }) => program === server.name && software !== undefined);
     return servers.length > 0
-      ? new (await import("./story.ts")).PostgresStory(log, servers)
+      ? new (await import("../sql/story.ts")).SqlStory(log, servers, { prefix: "postgres", code: "sqlstate" })
       : { triggers: [], on: () => undefined };
   },
 };

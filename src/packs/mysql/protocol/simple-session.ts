@@ -31,7 +31,7 @@ export class SimpleSession implements SqlSession {
   readonly #login: Omit<Login, "port">;
   #unsent = "";
   /** A query that waits for the end of the log-in. */
-  #queued: string | undefined;
+  #queued: string | Uint8Array | undefined;
   #nonce: string | undefined;
   #isLoggingIn = true;
   #response: Response | undefined = new Response({ format: "login", hasEof: true, rowsMax: 0 });
@@ -45,11 +45,12 @@ export class SimpleSession implements SqlSession {
     return this.#response === undefined;
   }
 
-  query(sql: string): void {
+  /** @param sql  Text, or bytes that are sent as they are. */
+  query(sql: string | Uint8Array): void {
     this.result = { columns: [], rows: [] };
     if (this.#isLoggingIn) this.#queued = sql;
     else {
-      this.#unsent += encodePacket(0, encodeInteger(COMMAND.query, 1) + encodeUtf8(sql));
+      this.#unsent += encodePacket(0, encodeInteger(COMMAND.query, 1) + Buffer.from(sql).toString("latin1"));
       this.#response = new Response({ format: "text", hasEof: true, rowsMax: Infinity });
     }
   }

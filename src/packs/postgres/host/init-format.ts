@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { ScenarioError } from "../../../lab/scenario/problems.ts";
 import { createInitError, type InitFormat } from "../../host/init-scripts.ts";
-import { isInitPath } from "../config.ts";
+import { isInitPath } from "../../sql/init-path.ts";
 
 /** The first bytes of the custom and the tar format of pg_dump. */
 const ARCHIVE = /^(PGDMP|toc\.dat\0)/;

@@ -1,17 +1,28 @@
-// Story lines and figures of the PostgreSQL servers of a run.
+// Story lines and figures of the SQL servers of a run.
 import type { Chapter, Narrator } from "../../lab/pack/pack.ts";
 import type { StoryLog } from "../../lab/pack/story-log.ts";
 import { truncate } from "../../trace/decoder.ts";
 import type { PointRecord, TraceRecord } from "../../trace/record.ts";
 import type { RunResult } from "../../trace/result.ts";
 
-export class PostgresStory implements Narrator {
-  readonly triggers = ["point:call.waits", "point:postgres.error", "point:postgres.timeout"];
+/** The records of one kind of server. */
+export interface StoryPoints {
+  /** The points are `PREFIX.error` and `PREFIX.timeout`. */
+  readonly prefix: string;
+  /** The field of an error by which people know it. */
+  readonly code: string;
+}
+
+export class SqlStory implements Narrator {
+  readonly triggers: readonly string[];
+  readonly #points: StoryPoints;
   readonly #log: StoryLog;
   /** For each server, its software and how often each kind of event occurred. */
   readonly #servers: ReadonlyMap<string, { readonly software: string; readonly counts: Map<string, number> }>;
 
-  constructor(log: StoryLog, servers: RunResult["nodes"]) {
+  constructor(log: StoryLog, servers: RunResult["nodes"], points: StoryPoints) {
+    this.triggers = ["point:call.waits", `point:${points.prefix}.error`, `point:${points.prefix}.timeout`];
+    this.#points = points;
     this.#log = log;
     this.#servers = new Map(servers.map(({ id, software = "" }) => [id, { software, counts: new Map() }]));
   }
@@ -20,13 +31,13 @@ export class PostgresStory implements Narrator {
     const counts = this.#servers.get(record.node)?.counts;
     if (record.kind !== "point" || counts === undefined) return;
     const isWait = record.name === "call.waits";
-    const isTimeout = record.name === "postgres.timeout";
-    const kind = isWait ? "lock wait" : isTimeout ? "TCP timeout" : String(record.fields["sqlstate"]);
+    const isTimeout = record.name === `${this.#points.prefix}.timeout`;
+    const kind = isWait ? "lock wait" : isTimeout ? "TCP timeout" : String(record.fields[this.#points.code]);
     const describe = isWait ? describeWait : isTimeout ? describeTimeout : describeError;
     counts.set(kind, (counts.get(kind) ?? 0) + 1);
     // Each fault has its own few lines.
     if (this.#log.room(`${record.node} ${kind} ${this.#log.incidents.length}`))
-      this.#log.add(record, describe(record), { weight: isWait ? 3 : 2 });
+      this.#log.add(record, describe(record, kind), { weight: isWait ? 3 : 2 });
   }
 
   finish(): Chapter {
@@ -50,11 +61,9 @@ function describeTimeout({ node, fields }: PointRecord): string {
   return `${node} ends a session of ${String(fields["to"])}, whose connection timed out.`;
 }
 
-function describeError({ node, fields }: PointRecord): string {
-  const { to, sqlstate, message, statement } = fields as Readonly<
-    Record<"to" | "sqlstate" | "message" | "statement", string>
-  >;
-  const error = `${sqlstate} (${truncate(message, 100)})`;
+function describeError({ node, fields }: PointRecord, code: string): string {
+  const { to, message, statement } = fields as Readonly<Record<"to" | "message" | "statement", string>>;
+  const error = `${code} (${truncate(message, 100)})`;
   const where = statement === "" ? "." : `: ${truncate(statement)}`;
   return to === "" ? `${node} logs ${error}${where}` : `${node} answers ${to} with ${error}${where}`;
 }

@@ -1,0 +1,12 @@
+import { defineTerminate } from "../sql/terminate.ts";
+
+export const mysqlTerminate = defineTerminate("mysql", {
+  since: "0.4",
+  command: "KILL CONNECTION",
+  action: "kill the connection",
+});
+export const mariadbTerminate = defineTerminate("mariadb", {
+  since: "0.4",
+  command: "KILL CONNECTION",
+  action: "kill the connection",
+});
