@@ -23,7 +23,9 @@ export { RpcRefusal } from "./system/programs/rpc/protocol.ts";
 export { at, defineScenario } from "./lab/catalog/define-scenario.ts";
 export * from "./sim/faults/kinds.ts";
 export {
+  mariadbStalls,
   mariadbTerminate,
+  mysqlStalls,
   mysqlTerminate,
   ofdDuplicateDelivery,
   ofdFails,

@@ -16,7 +16,7 @@ import { ofdTimeoutAfterAccept } from "./receipts/faults/ofd-timeout-after-accep
 import { stubErrors, stubNoAnswer, stubRateLimit, stubSlow } from "./http/stub/faults.ts";
 import type { receivedFields } from "./http/stub/final-received.ts";
 import type { finalFields, workloadFields } from "./http/workload/steps.ts";
-import { mariadbTerminate, mysqlTerminate } from "./mysql/faults.ts";
+import { mariadbStalls, mariadbTerminate, mysqlStalls, mysqlTerminate } from "./mysql/faults.ts";
 import { postgresSlow, postgresTerminate } from "./postgres/faults.ts";
 import type { finalSqlFields } from "./queries/pack.ts";
 import { redisDemote } from "./redis/faults/redis-demote.ts";
@@ -26,7 +26,7 @@ import { redisSlow } from "./redis/faults/redis-slow.ts";
 import { RECEIPT_RECORDS, RECEIPTS } from "./receipts/views/receipt-view.ts";
 
 export { ofdDuplicateDelivery, ofdFails, ofdSlow, ofdTimeoutAfterAccept, redisDown, redisFailover, redisSlow };
-export { mariadbTerminate, mysqlTerminate };
+export { mariadbStalls, mariadbTerminate, mysqlStalls, mysqlTerminate };
 export { postgresSlow, postgresTerminate, redisDemote, stubErrors, stubNoAnswer, stubRateLimit, stubSlow };
 
 /* eslint-disable @typescript-eslint/no-empty-object-type -- Declaration merging needs interfaces. */
@@ -40,7 +40,9 @@ declare module "../lab/scenario/client-schema.ts" {
 
 declare module "../sim/faults/registry.ts" {
   interface PackFaults {
+    mariadbStalls: typeof mariadbStalls;
     mariadbTerminate: typeof mariadbTerminate;
+    mysqlStalls: typeof mysqlStalls;
     mysqlTerminate: typeof mysqlTerminate;
     ofdDuplicateDelivery: typeof ofdDuplicateDelivery;
     ofdFails: typeof ofdFails;

@@ -24,6 +24,11 @@ export class Clusters implements TraceListener {
     this.#hadRole.add(node);
   }
 
+  /** True once a member of any cluster has recorded a `role`. */
+  get hasRoles(): boolean {
+    return this.#list.all.some((ids) => ids.some((id) => this.#hadRole.has(id)));
+  }
+
   /**
    * The members of the named cluster, or else of the first one whose nodes record a `role`.
    *

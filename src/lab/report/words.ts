@@ -31,6 +31,7 @@ const TONES: Readonly<Record<string, Tone>> = {
   "pre-candidate": "pre-candidate",
   follower: "follower",
   replica: "follower",
+  secondary: "follower",
 };
 
 /** Appearance of a state: colour, letter, label, and if it is drawn. */

@@ -1,8 +1,9 @@
-import { isRole, parseRole } from "../../sim/faults/targets.ts";
+import { isRole, parseRole, PRIMARY } from "../../sim/faults/targets.ts";
 import type { Scenario } from "./model.ts";
 import { resolveNodes } from "./nodes.ts";
 import type { Problem } from "./problems.ts";
 import { targetsOf } from "./targets.ts";
+import type { KnownStates } from "./state-words.ts";
 
 /** Kinds of faults that cannot act on a program. */
 export interface RefusedFaults {
@@ -13,17 +14,44 @@ export interface RefusedFaults {
   readonly instead: string;
 }
 
-/** Finds faults that may hit a program that refuses their kind. Each role but `leader` may mean any node. */
-export function checkRefusals(
-  scenario: Scenario,
-  programs: ReadonlyMap<string, { readonly refuses?: RefusedFaults }>,
-): Problem[] {
+type Programs = ReadonlyMap<string, { readonly refuses?: RefusedFaults; readonly states?: KnownStates | undefined }>;
+
+/** Finds faults that cannot act on a node that they may hit. */
+export function checkRefusals(scenario: Scenario, programs: Programs): Problem[] {
+  return [...checkRefusedKinds(scenario, programs), ...checkKindsOfPrograms(scenario)];
+}
+
+/** A kind for one program needs a node with it. Scenarios may aim the kinds of earlier releases at programs of their own. */
+function checkKindsOfPrograms(scenario: Scenario): Problem[] {
+  const { faultKinds } = scenario.catalog;
+  const list = resolveNodes(scenario);
+  return scenario.faults.flatMap((fault, i): Problem[] => {
+    const { program, since = "" } = faultKinds.of(fault);
+    if (program === undefined || since < "0.4") return [];
+    const able = list.members
+      .filter(({ group }) => group.run === undefined && group.program === program)
+      .map(({ id }) => id);
+    const named = targetsOf(fault, faultKinds).flatMap((group) => group.flatMap((target) => list.findMembers(target)));
+    const other = named.find((id) => !able.includes(id));
+    if (other === undefined && able.length > 0) return [];
+    const message = `A fault of kind ${fault.kind} acts only on the program ${program}, which ${other === undefined ? "no node runs" : `${other} does not run`}.`;
+    const expected = able.length > 0 ? able.join(" or ") : `a node with program: ${program}`;
+    return [{ code: "SCENARIO_FAULT_REFUSED", path: ["faults", i, "kind"], message, expected }];
+  });
+}
+
+/** Each role may mean any node, but a leader is only a node that can have that role. */
+function checkRefusedKinds(scenario: Scenario, programs: Programs): Problem[] {
   const list = resolveNodes(scenario);
   const isMeant = (target: string, id: string, program: string): boolean => {
     if (target.startsWith("program(")) return target === `program(${program})`;
     const { role, cluster } = parseRole(target);
     if (cluster !== undefined) return list.clusterNames.get(cluster)?.includes(id) === true;
-    return isRole(target) ? role !== "leader" : list.findMembers(target).includes(id);
+    const named = list.findMembers(target);
+    if (!isRole(target) && (named.length > 0 || target !== PRIMARY)) return named.includes(id);
+    return (
+      (role !== "leader" && role !== PRIMARY) || programs.get(program)?.states?.["role"]?.includes(PRIMARY) === true
+    );
   };
   return list.members.flatMap(({ id, group: { program, run } }) => {
     const refuses = run === undefined ? programs.get(program)?.refuses : undefined;

@@ -1,5 +1,5 @@
 import { startRange } from "../../sim/faults/fault.ts";
-import { isRole, parseRole } from "../../sim/faults/targets.ts";
+import { parseRole, mayBeRole } from "../../sim/faults/targets.ts";
 import { isTriggered } from "../../sim/faults/trigger.ts";
 import { checkCallPatterns } from "./check-calls.ts";
 import { checkExpect } from "./expect-references.ts";
@@ -57,7 +57,7 @@ function checkFaults(scenario: Scenario, input: ScenarioInput, ids: readonly str
         const message = `Fault "${name}" refers to cluster "${cluster}", which is not in the scenario.`;
         problems.push(unknownName("SCENARIO_UNKNOWN_NODE", path, message, cluster, clusters, []));
       }
-      if (ids.includes(target) || isRole(target)) continue;
+      if (ids.includes(target) || mayBeRole(target)) continue;
       const message = `Fault "${name}" refers to node "${target}", which is not in the cluster.`;
       problems.push(unknownName("SCENARIO_UNKNOWN_NODE", path, message, target, ids, ROLE_NAMES));
     }

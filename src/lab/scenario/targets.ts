@@ -1,7 +1,16 @@
 import type { FaultSpec, FaultKinds } from "../../sim/faults/registry.ts";
 
 /** Roles a fault's targets may name, for suggestions; `random(k)` and `program(NAME)` are more. */
-export const ROLE_NAMES = ["leader", "any-follower", "followers", "minority", "majority", "all", "rest"] as const;
+export const ROLE_NAMES = [
+  "leader",
+  "primary",
+  "any-follower",
+  "followers",
+  "minority",
+  "majority",
+  "all",
+  "rest",
+] as const;
 
 /** Subject of an expectation. */
 export type Who =

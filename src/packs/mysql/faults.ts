@@ -1,4 +1,5 @@
 import { defineTerminate } from "../sql/terminate.ts";
+import { defineStalls } from "../threaded/stalls.ts";
 
 export const mysqlTerminate = defineTerminate("mysql", {
   since: "0.4",
@@ -10,3 +11,5 @@ export const mariadbTerminate = defineTerminate("mariadb", {
   command: "KILL CONNECTION",
   action: "kill the connection",
 });
+export const mysqlStalls = defineStalls("mysql");
+export const mariadbStalls = defineStalls("mariadb");

@@ -7,7 +7,7 @@ import type { ProgramDefinition } from "../../lab/pack/program.ts";
 import { isInitPath } from "../sql/init-path.ts";
 import { defineServer } from "../threaded/define-server.ts";
 import { mysqlConfig, type MysqlConfig } from "./config.ts";
-import { mariadbTerminate, mysqlTerminate } from "./faults.ts";
+import { mariadbTerminate, mysqlTerminate, mariadbStalls, mysqlStalls } from "./faults.ts";
 import { mysqlDecoder } from "./protocol/decoder.ts";
 import { isCommitDurable } from "./settings.ts";
 
@@ -46,7 +46,7 @@ const describeRefusal: NoteWriter = ({ node, fields: { to, errno, message, isLog
 export const mysql: Pack = {
   name: "mysql",
   programs: PROGRAMS.map(defineProgram),
-  faults: [mysqlTerminate, mariadbTerminate],
+  faults: [mysqlTerminate, mariadbTerminate, mysqlStalls, mariadbStalls],
   decoders: [mysqlDecoder],
   drivers: async () => (await import("./drivers.ts")).MYSQL_DRIVERS,
   notes: { "mysql.error": describeRefusal },

@@ -8,7 +8,7 @@ import {
   type KnownFault,
   type Outage,
 } from "./fault.ts";
-import { CALL_ROLES, isRole } from "./targets.ts";
+import { CALL_ROLES, mayBeRole } from "./targets.ts";
 import { isAtCall, isTriggered } from "./trigger.ts";
 
 /** Finds contradictions in a list of faults before the run, from names and times; roles are not resolved. */
@@ -134,9 +134,9 @@ function startsOfNobody(faults: readonly KnownFault[]): Contradiction[] {
       .filter((other) => leavesDown(other) && startRange(other.spec)[0] < startRange(spec)[1])
       .flatMap((other) => (targetsOf(other).length === 0 && isTriggered(other.spec) ? ["all"] : targetsOf(other)));
     // A role may mean any node.
-    const nobody = left.some(isRole)
+    const nobody = left.some(mayBeRole)
       ? undefined
-      : targetsOf(fault).find((name) => left.length === 0 || (!isRole(name) && !left.includes(name)));
+      : targetsOf(fault).find((name) => left.length === 0 || (!mayBeRole(name) && !left.includes(name)));
     if (nobody === undefined) return [];
     const message = `Fault "${spec.id ?? spec.kind}" starts node "${nobody}", but no earlier fault stops it.`;
     return [{ path: [i], message, expected: "an earlier crash or kill without an end, or how: crash with down" }];

@@ -10,7 +10,7 @@ import {
   type NodesSpec,
   type Outage,
 } from "./fault.ts";
-import { isRole, type NodeId } from "./targets.ts";
+import { type NodeId, mayBeRole } from "./targets.ts";
 import { durationSchema } from "./units.ts";
 import type { FaultNarration } from "./words.ts";
 
@@ -106,6 +106,6 @@ export function outagesOf(
   how: Outage["how"],
   span: { readonly from: Micros; readonly to: Micros } = certainInterval(spec),
 ): Outage[] {
-  const names = nodesOf(spec).filter((target) => target === "all" || !isRole(target));
+  const names = nodesOf(spec).filter((target) => target === "all" || !mayBeRole(target));
   return names.map((node) => ({ node, ...span, how }));
 }

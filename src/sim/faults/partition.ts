@@ -138,7 +138,7 @@ export function shapeProblems(spec: ShapeSpec, path: readonly (string | number)[
     ...(spec.shape === "chain" || spec.shape === "majorities-ring" ? one : new Set(one)),
   ])) {
     const isOnce =
-      !isRole(target) || ["leader", "minority", "half", "majority", "rest"].includes(parseRole(target).role);
+      !isRole(target) || ["leader", "primary", "minority", "half", "majority", "rest"].includes(parseRole(target).role);
     if (isOnce && seen.has(target)) {
       return [{ path: [...path], message: `The partition contains "${target}" twice.`, expected: "each node once" }];
     }

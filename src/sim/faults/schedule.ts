@@ -5,7 +5,7 @@ import type { Cluster } from "../cluster.ts";
 import type { RngStream } from "../kernel/rng.ts";
 import { fixedEnd, startRange, type Contradiction, type Ends, type FaultContext, type FaultKind } from "./fault.ts";
 import { ENGINE_FAULTS, withFaultIds, type FaultKinds, type FaultSpec } from "./registry.ts";
-import { isRole, resolveTargets, type NodeId, type ResolvedTargets } from "./targets.ts";
+import { resolveTargets, type NodeId, type ResolvedTargets, mayBeRole } from "./targets.ts";
 import { isAtCall, isTriggered, type Trigger, type When } from "./trigger.ts";
 import { awaitState, StepTriggers, type CallOptions, type StepObserver } from "./triggers.ts";
 
@@ -91,7 +91,7 @@ function findStrangers(cluster: Cluster, faults: readonly FaultSpec[], kinds: Fa
   const known = [...cluster.nodes.map((node) => node.id), ...cluster.groups.keys()];
   return faults.flatMap((spec, i) =>
     [...new Set(kinds.of(spec).groups(spec).flat())]
-      .filter((target) => !isRole(target) && !known.includes(target))
+      .filter((target) => !mayBeRole(target) && !known.includes(target))
       .map((target) => ({
         path: [i],
         message: `Unknown node "${target}".`,

@@ -12,7 +12,12 @@ export type Target = string;
 /** Roles within one cluster. Each may name it: `leader(east)`. */
 const CLUSTER_ROLES = ["leader", "followers", "any-follower", "minority", "half", "majority"] as const;
 const ROLES = [...CLUSTER_ROLES, "all", "rest"] as const;
-const OF_CLUSTER = new RegExp(String.raw`^(${CLUSTER_ROLES.join("|")})\((\w[\w.-]{0,255})\)$`);
+/** The role of a database's member that takes writes. Without a cluster it is a role only if no node or group has this name. */
+export const PRIMARY = "primary";
+/** Values of the state `role`, for members that elect a leader and for those of a database. */
+const ELECTED = { leads: ["leader"], follows: ["follower"] };
+const REPLICATED = { leads: [PRIMARY], follows: ["secondary", "replica"] };
+const OF_CLUSTER = new RegExp(String.raw`^(${[...CLUSTER_ROLES, PRIMARY].join("|")})\((\w[\w.-]{0,255})\)$`);
 /** The two ends of the call at which a fault starts. */
 export const CALL_ROLES: readonly string[] = ["caller", "callee"];
 const RANDOM = /^random\((\d+)\)$/;
@@ -27,7 +32,7 @@ export const targetSchema = z
     },
   )
   .describe(
-    `A node, a group, or one of ${ROLES.join(", ")}, random(k), program(NAME) (all nodes with this program), and at a call ${CALL_ROLES.join(" or ")}. With several clusters, leader(NAME) and its relatives select one. Roles are resolved at the start of the fault.`,
+    `A node, a group, or one of ${[...ROLES, PRIMARY].join(", ")}, random(k), program(NAME) (all nodes with this program), and at a call ${CALL_ROLES.join(" or ")}. With several clusters, leader(NAME) and its relatives select one. Roles are resolved at the start of the fault.`,
   );
 
 /** Splits `leader(east)` into the role and the name of its cluster. Every other target is returned whole. */
@@ -38,10 +43,19 @@ export function parseRole(target: Target): { readonly role: string; readonly clu
 
 /** True if a target is known only when its fault starts. */
 export function isRole(target: Target): boolean {
-  const { role } = parseRole(target);
+  const { role, cluster } = parseRole(target);
   return (
-    ROLES.some((known) => known === role) || CALL_ROLES.includes(target) || RANDOM.test(target) || PROGRAM.test(target)
+    cluster !== undefined ||
+    ROLES.some((known) => known === role) ||
+    CALL_ROLES.includes(target) ||
+    RANDOM.test(target) ||
+    PROGRAM.test(target)
   );
+}
+
+/** True if a target is a role in a scenario that has no node of that name. */
+export function mayBeRole(target: Target): boolean {
+  return target === PRIMARY || isRole(target);
 }
 
 /** A cluster as far as targets look at it. */
@@ -51,7 +65,7 @@ export interface TargetWorld {
   /** Names that stand for several nodes. */
   readonly groups?: ReadonlyMap<string, readonly string[]>;
   /** Absent if all nodes count as one cluster. */
-  readonly clusters?: Pick<Clusters, "find">;
+  readonly clusters?: Pick<Clusters, "find" | "hasRoles">;
   readonly board: { get(node: NodeId, key: string): Pick<StateEntry, "value" | "fields"> | undefined };
 }
 export type TargetNode = Pick<SimNode, "id" | "role" | "state" | "program">;
@@ -68,7 +82,7 @@ export interface ResolvedTargets {
 // Fixed targets are resolved first, so that drawn ones are different; `rest` comes last.
 const ORDER = [
   CALL_ROLES,
-  ["leader"],
+  ["leader", PRIMARY],
   ["program"],
   ["all"],
   ["followers"],
@@ -95,13 +109,17 @@ export function resolveTargets(
   const resolution = new Resolution(cluster, random, groups.flat());
   for (const [role, node] of Object.entries(ends)) if (groups.flat().includes(role)) resolution.fix(role, node);
   const meanings = groups.map((group) =>
-    group.map((target) => (isRole(target) ? undefined : nodesNamed(cluster, target))),
+    group.map((target) => (isName(cluster, target) ? nodesNamed(cluster, target) : undefined)),
   );
   for (const roles of ORDER) {
     for (const [g, group] of groups.entries()) {
       for (const [t, target] of group.entries()) {
         const { role } = parseRole(target);
-        if (!roles.includes(RANDOM.test(role) ? "random" : PROGRAM.test(role) ? "program" : role)) continue;
+        if (
+          isName(cluster, target) ||
+          !roles.includes(RANDOM.test(role) ? "random" : PROGRAM.test(role) ? "program" : role)
+        )
+          continue;
         const meant = resolution.resolve(target);
         if (meant === undefined) return undefined;
         (meanings[g] as (readonly NodeId[])[])[t] = meant;
@@ -115,13 +133,13 @@ export function resolveTargets(
 }
 
 /** The running member that claims to lead, with the highest term. */
-function findLeader(cluster: TargetWorld, members: readonly NodeId[]): NodeId | undefined {
+function findLeader(cluster: TargetWorld, members: readonly NodeId[], values: readonly string[]): NodeId | undefined {
   let leader: NodeId | undefined;
   let highest = -1;
   for (const node of members.map((id) => cluster.node(id))) {
     const role = cluster.board.get(node.id, "role");
     const term = Number(role?.fields["term"] ?? 0);
-    if (node.state !== "up" || role?.value !== "leader" || term <= highest) continue;
+    if (node.state !== "up" || !values.includes(role?.value ?? "") || term <= highest) continue;
     leader = node.id;
     highest = term;
   }
@@ -145,7 +163,9 @@ class Resolution {
     this.#cluster = cluster;
     this.#random = random;
     this.#members = membersOf(cluster).map((node) => node.id);
-    this.#named = new Set(targets.filter((target) => !isRole(target)).flatMap((name) => nodesNamed(cluster, name)));
+    this.#named = new Set(
+      targets.filter((target) => isName(cluster, target)).flatMap((name) => nodesNamed(cluster, name)),
+    );
   }
 
   fix(role: Target, node: NodeId): void {
@@ -169,16 +189,22 @@ class Resolution {
     const { role, cluster } = parseRole(target);
     const peers = (this.#cluster.clusters?.find(cluster) ?? this.#members) as readonly NodeId[];
     const count = peers.length;
+    // A service with a leader of its own must not pass the role to its database while it has none.
+    const isOfDatabase =
+      (cluster !== undefined || this.#cluster.clusters?.hasRoles !== true) && this.#isReplicated(peers);
+    const words = isOfDatabase ? REPLICATED : ELECTED;
     const program = PROGRAM.exec(role)?.[1];
     if (program !== undefined) return this.#running(program);
     if (CALL_ROLES.includes(role)) return undefined;
     switch (role) {
       case "leader":
-        return listOf(findLeader(this.#cluster, peers));
+        return listOf(findLeader(this.#cluster, peers, words.leads));
+      case PRIMARY:
+        return listOf(this.#findPrimary(cluster === undefined ? this.#members : peers, peers));
       case "followers":
-        return this.#followers(peers);
+        return this.#followers(peers, words);
       case "any-follower": {
-        const free = this.#followers(peers)?.filter((id) => !this.#named.has(id)) ?? [];
+        const free = this.#followers(peers, words)?.filter((id) => !this.#named.has(id)) ?? [];
         return free.length === 0 ? undefined : this.#draw(1, free);
       }
       case "minority":
@@ -202,12 +228,25 @@ class Resolution {
     return ids.length === 0 ? undefined : ids;
   }
 
+  #isReplicated(ids: readonly NodeId[]): boolean {
+    return ids.some((id) => this.#hasRole(id, [...REPLICATED.leads, ...REPLICATED.follows]));
+  }
+
+  #hasRole(id: NodeId, values: readonly string[]): boolean {
+    return values.includes(this.#cluster.board.get(id, "role")?.value ?? "");
+  }
+
+  /** Without a database among the candidates, the primary is the leader of the peers. */
+  #findPrimary(candidates: readonly NodeId[], peers: readonly NodeId[]): NodeId | undefined {
+    return this.#isReplicated(candidates)
+      ? findLeader(this.#cluster, candidates, REPLICATED.leads)
+      : findLeader(this.#cluster, peers, ELECTED.leads);
+  }
+
   /** Running followers, if there is a leader. */
-  #followers(peers: readonly NodeId[]): readonly NodeId[] | undefined {
-    if (findLeader(this.#cluster, peers) === undefined) return undefined;
-    return peers.filter(
-      (id) => this.#cluster.node(id).state === "up" && this.#cluster.board.get(id, "role")?.value === "follower",
-    );
+  #followers(peers: readonly NodeId[], { leads, follows }: typeof ELECTED): readonly NodeId[] | undefined {
+    if (findLeader(this.#cluster, peers, leads) === undefined) return undefined;
+    return peers.filter((id) => this.#cluster.node(id).state === "up" && this.#hasRole(id, follows));
   }
 
   /** Picks `count` of the ids, in their order, and prefers those that the fault does not name otherwise. */
@@ -221,6 +260,10 @@ class Resolution {
     }
     return ids.filter((id) => drawn.has(id));
   }
+}
+
+function isName({ nodes, groups }: TargetWorld, target: Target): boolean {
+  return target === PRIMARY ? groups?.has(target) === true || nodes.some(({ id }) => id === target) : !isRole(target);
 }
 
 function nodesNamed(cluster: TargetWorld, name: string): readonly NodeId[] {

@@ -60,6 +60,8 @@ const ALL: FaultText[] = [
   { kind: "postgres-terminate", at: "1s" },
   { kind: "mysql-terminate", at: "1s" },
   { kind: "mariadb-terminate", at: "1s" },
+  { kind: "mysql-stalls", share: "5%", at: "1s", for: "1s" },
+  { kind: "mariadb-stalls", at: "1s" },
   { kind: "redis-slow", node: "redis1", by: "300ms", at: "1s" },
   { kind: "stub-errors", status: 503, share: "30%", at: "1s" },
   { kind: "stub-rate-limit", retryAfter: "2s", at: "1s" },

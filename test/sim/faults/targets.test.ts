@@ -40,6 +40,25 @@ describe("roles", () => {
     }
   });
 
+  it("means by primary the member of a database in the highest term, or else the leader", async () => {
+    const world = await new TestWorld({
+      n1: (env) => env.observer.state("role", "primary", { term: 1 }),
+      n2: (env) => env.observer.state("role", "primary", { term: 2 }),
+      n3: (env) => env.observer.state("role", "secondary", { term: 2 }),
+    }).run(1);
+    expect((await resolve([["primary"], ["any-follower"], ["rest"]], "1", world))?.groups).toEqual([
+      ["n2"],
+      ["n3"],
+      ["n1"],
+    ]);
+    expect((await resolve([["primary"]]))?.groups).toEqual([["n2"]]);
+  });
+
+  it("means by primary a node of that name, if there is one", async () => {
+    const world = await new TestWorld({ primary: follows, n2: leads }).run(1);
+    expect((await resolve([["primary"], ["rest"]], "1", world))?.groups).toEqual([["primary"], ["n2"]]);
+  });
+
   it("means the rest by those whom nothing else names", async () => {
     const seen = await resolve([["rest"], ["leader", "n5"]]);
     expect(seen).toEqual({
