@@ -28,7 +28,14 @@ export function variableOf(key: string): string {
 }
 
 /** Variables that are no setting of a config file. */
-const OTHERS = ["FAULTLINE_CONFIG", "FAULTLINE_EXPLORE", "FAULTLINE_LIVE", "FAULTLINE_POSTGRES", "FAULTLINE_RECORD"];
+const OTHERS = [
+  "FAULTLINE_CONFIG",
+  "FAULTLINE_EXPLORE",
+  "FAULTLINE_LIVE",
+  "FAULTLINE_RECORD",
+  "FAULTLINE_SERVER_LOG",
+  ...["POSTGRES", "MONGODB", "MYSQL", "MARIADB", "REDIS"].map((server) => `FAULTLINE_${server}`),
+];
 
 /** The settings that variables hold, not checked yet; an empty variable is none. */
 export function settingsInEnv(env: NodeJS.ProcessEnv): Record<string, unknown> {
