@@ -25,6 +25,8 @@ export * from "./sim/faults/kinds.ts";
 export {
   mariadbStalls,
   mariadbTerminate,
+  mongodbStalls,
+  mongodbStepDown,
   mysqlStalls,
   mysqlTerminate,
   ofdDuplicateDelivery,

@@ -16,6 +16,7 @@ import { ofdTimeoutAfterAccept } from "./receipts/faults/ofd-timeout-after-accep
 import { stubErrors, stubNoAnswer, stubRateLimit, stubSlow } from "./http/stub/faults.ts";
 import type { receivedFields } from "./http/stub/final-received.ts";
 import type { finalFields, workloadFields } from "./http/workload/steps.ts";
+import { mongodbStalls, mongodbStepDown } from "./mongodb/faults.ts";
 import { mariadbStalls, mariadbTerminate, mysqlStalls, mysqlTerminate } from "./mysql/faults.ts";
 import { postgresSlow, postgresTerminate } from "./postgres/faults.ts";
 import type { finalSqlFields } from "./queries/pack.ts";
@@ -26,6 +27,7 @@ import { redisSlow } from "./redis/faults/redis-slow.ts";
 import { RECEIPT_RECORDS, RECEIPTS } from "./receipts/views/receipt-view.ts";
 
 export { ofdDuplicateDelivery, ofdFails, ofdSlow, ofdTimeoutAfterAccept, redisDown, redisFailover, redisSlow };
+export { mongodbStalls, mongodbStepDown };
 export { mariadbStalls, mariadbTerminate, mysqlStalls, mysqlTerminate };
 export { postgresSlow, postgresTerminate, redisDemote, stubErrors, stubNoAnswer, stubRateLimit, stubSlow };
 
@@ -42,6 +44,8 @@ declare module "../sim/faults/registry.ts" {
   interface PackFaults {
     mariadbStalls: typeof mariadbStalls;
     mariadbTerminate: typeof mariadbTerminate;
+    mongodbStalls: typeof mongodbStalls;
+    mongodbStepDown: typeof mongodbStepDown;
     mysqlStalls: typeof mysqlStalls;
     mysqlTerminate: typeof mysqlTerminate;
     ofdDuplicateDelivery: typeof ofdDuplicateDelivery;

@@ -1,5 +1,7 @@
 import { z } from "zod";
+import { serverFields } from "../threaded/define-server.ts";
 
+export const MONGODB = { program: "mongodb", title: "MongoDB" } as const;
 export const DEFAULT_PORT = 27_017;
 export const DEFAULT_DATABASE = "test";
 export const DEFAULT_REPLICA_SET = "rs0";
@@ -57,7 +59,7 @@ export const mongodbConfig = z
       .describe(
         "Server parameters, as for `--setParameter`, and settings of the replica set, such as `electionTimeoutMillis`.",
       ),
-    bin: z.string().min(1).optional().describe("The folder of `mongod`."),
+    ...serverFields,
   })
   .superRefine(({ user, password }, context) => {
     if ((user === undefined) === (password === undefined)) return;

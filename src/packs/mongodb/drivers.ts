@@ -29,7 +29,8 @@ const connection: Driver = {
       const key = Object.getOwnPropertySymbols(self).find(({ description }) => description === "stream") ?? "socket";
       const socket: unknown = Reflect.get(self, key);
       if (typeof socket === "object" && socket !== null) tracer.assign(socket, tracer.mark());
-      return call(args.map((arg) => tracer.bind(arg)));
+      // The fourth argument is a callback before version 6, and a class since then.
+      return call(key === "socket" ? args : args.map((arg) => tracer.bind(arg)));
     });
   },
 };

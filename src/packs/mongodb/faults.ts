@@ -2,8 +2,11 @@ import { z } from "zod";
 import { defineFault } from "../../sim/faults/define-fault.ts";
 import { watchPoints } from "../../sim/faults/services.ts";
 import { durationSchema } from "../../sim/faults/units.ts";
+import { defineStalls } from "../threaded/stalls.ts";
 
 const FREEZE_SECONDS = 5;
+
+export const mongodbStalls = defineStalls("mongodb");
 
 export const mongodbStepDown = defineFault({
   kind: "mongodb-step-down",

@@ -118,7 +118,9 @@ export function judgeResult(
   const value = toPlain(result.value);
   const holds = equals === undefined ? value !== false : isMatch(value, equals);
   const got = `it returned ${truncate(formatExactJson(value), 300)}`;
-  const rows = (isList(value) ? value : [value]).map((row) => (isRecord(row) ? Object.values(row) : [row]));
+  const rows = (isList(value) ? value : [value]).map((row) =>
+    isList(row) ? row : isRecord(row) ? Object.values(row) : [row],
+  );
   return {
     holds,
     message: holds || equals === undefined ? got : `${got}; expected ${formatExactJson(equals)}`,

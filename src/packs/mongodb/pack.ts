@@ -2,11 +2,75 @@
 //
 // Models: everything that mongod does, by running it: transactions, elections, replication, rollbacks and crash recovery.
 // Omits: sharding, arbiters, compression, and a server without a replica set.
-import type { Pack } from "../../lab/pack/pack.ts";
+import { z } from "zod";
+import type { FinalKind, Pack } from "../../lab/pack/pack.ts";
+import { plainSchema } from "../../lab/scenario/config-schema.ts";
+import { assert } from "../../system/ports/errors.ts";
+import type { Program } from "../../system/ports/node.ts";
+import { defineServer } from "../threaded/define-server.ts";
+import { isInitPath, MONGODB, mongodbConfig } from "./config.ts";
+import { mongodbStalls, mongodbStepDown } from "./faults.ts";
+import type { FinalMongoshConfig, runFinalScript } from "./final.ts";
 import { mongodbDecoder } from "./protocol/decoder.ts";
+import { AUTHENTICATION_FAILED, UNAUTHORIZED } from "./protocol/replies.ts";
+
+/** It loads with the server, which each such entry needs. */
+let runFinal: typeof runFinalScript | undefined;
+
+const server = defineServer(
+  {
+    name: MONGODB.program,
+    config: mongodbConfig,
+    states: { role: ["starting", "primary", "secondary", "recovering", "rollback", "removed"] },
+    paths: { keys: ["init"], isPath: isInitPath },
+    hasStore: true,
+  },
+  async () => {
+    runFinal = (await import("./final.ts")).runFinalScript;
+    return (await import("./server/kind.ts")).mongodbKind;
+  },
+);
+
+const finalClient: Program<FinalMongoshConfig> = {
+  name: "mongosh",
+  ambient: "refuse",
+  start(env, config) {
+    assert(runFinal !== undefined, "the server of an entry of finally has loaded");
+    runFinal(env, config);
+    return {};
+  },
+};
+
+const finalMongosh: FinalKind = {
+  key: "mongosh",
+  fields: z.strictObject({
+    mongosh: z.string().min(1).describe("An expression or a script of mongosh, for a group with the program mongodb."),
+    node: z.string().optional().describe("The group for `mongosh`; default the only one."),
+    database: z.string().optional().describe("The database for `mongosh`; default that of the group."),
+    equals: plainSchema.optional().describe("For `mongosh`: the expected value, document, or list."),
+  }),
+  serves: server.name,
+  isForGroup: true,
+  program: finalClient,
+};
 
 export const mongodb: Pack = {
   name: "mongodb",
+  programs: [server],
+  finals: [finalMongosh],
+  faults: [mongodbStepDown, mongodbStalls],
   decoders: [mongodbDecoder],
   drivers: async () => (await import("./drivers.ts")).MONGODB_DRIVERS,
+  notes: {
+    "mongodb.error": ({ node, fields: { to, code, message } }) =>
+      code === AUTHENTICATION_FAILED || (code === UNAUTHORIZED && String(message).includes("requires authentication"))
+        ? `${node} did not let ${String(to)} in. Compare its connection string with config.user and config.password of ${node}; that user needs authSource=admin.`
+        : undefined,
+  },
+  story: async ({ log, nodes }) => {
+    const servers = nodes.filter(({ program, software }) => program === server.name && software !== undefined);
+    return servers.length > 0
+      ? new (await import("./story.ts")).MongodbStory(log, servers)
+      : { triggers: [], on: () => undefined };
+  },
 };

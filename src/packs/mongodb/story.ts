@@ -5,6 +5,9 @@ import { truncate } from "../../trace/decoder.ts";
 import type { PointRecord, StateRecord, TraceRecord } from "../../trace/record.ts";
 import type { RunResult } from "../../trace/result.ts";
 
+/** Errors whose message adds nothing to their name. */
+const PLAIN_ERRORS = ["WriteConflict", "MaxTimeMSExpired", "NotWritablePrimary", "InterruptedDueToReplStateChange"];
+
 interface Server {
   readonly software: string;
   /** The number of events of each kind. */
@@ -62,7 +65,11 @@ export class MongodbStory implements Narrator {
     if (name === "call.waits")
       addFew("lock wait", `${peer} waits in ${node} for a ${lock} that a transaction of ${holder} holds`, 3);
     else if (name === "mongodb.error")
-      addFew(error, `${node} answers ${to} with ${error} (${truncate(message, 100)})`, 2);
+      addFew(
+        error,
+        `${node} answers ${to} with ${error}${PLAIN_ERRORS.includes(error) ? "" : ` (${truncate(message, 100)})`}`,
+        2,
+      );
     else if (name === "mongodb.stays") this.#log.add(record, `${node} cannot step down (${error}).`);
     else if (name === "mongodb.rollback") {
       const writes = Number(fields["writes"]);

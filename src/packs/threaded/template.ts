@@ -165,7 +165,7 @@ function install(installation: Installation, installer: Installer): Snapshot {
   }
 }
 
-function formatLog(log: string): string {
+export function formatLog(log: string): string {
   const lines = log.trim().split("\n").slice(-8);
   return lines.map((line) => `\n  ${line.slice(0, 400)}`).join("");
 }

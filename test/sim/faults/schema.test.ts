@@ -59,6 +59,8 @@ const ALL: FaultText[] = [
   { kind: "postgres-slow", by: "200ms", at: "1s", for: "2s" },
   { kind: "postgres-terminate", at: "1s" },
   { kind: "mysql-terminate", at: "1s" },
+  { kind: "mongodb-step-down", at: "1s" },
+  { kind: "mongodb-stalls", at: "1s" },
   { kind: "mariadb-terminate", at: "1s" },
   { kind: "mysql-stalls", share: "5%", at: "1s", for: "1s" },
   { kind: "mariadb-stalls", at: "1s" },

@@ -1,13 +1,16 @@
 // Sets up the replica set of a group before any run: its members, its root user and `init`.
-import { ScenarioError } from "../../../lab/scenario/problems.ts";
+import type { ScenarioError } from "../../../lab/scenario/problems.ts";
 import type { NodeId } from "../../../system/ports/node.ts";
 import type { Bench } from "../../threaded/server-kind.ts";
-import { DEFAULT_PORT, DEFAULT_REPLICA_SET, SET_SETTINGS, type MongodbConfig } from "../config.ts";
+import { DEFAULT_PORT, DEFAULT_REPLICA_SET, MONGODB, SET_SETTINGS, type MongodbConfig } from "../config.ts";
 import { logIn } from "../host/log-in.ts";
 import { asDocument, type Document } from "../protocol/bson.ts";
 import { findError } from "../protocol/replies.ts";
 import { formatValue } from "../protocol/values.ts";
 import { createRunner, type RunCommand } from "./exchange.ts";
+import { createInitError } from "../../host/init-scripts.ts";
+import { createSetupError } from "../../host/setup-error.ts";
+import { formatLog } from "../../threaded/template.ts";
 
 /** Further members only copy the data. */
 const VOTERS_MAX = 7;
@@ -78,8 +81,7 @@ export class ReplicaSet {
 
   #demand(command: Document, subject: string): void {
     const error = findError(this.send({ ...command, $db: "admin" }));
-    if (error !== undefined)
-      throw new ScenarioError({ code: "MONGODB_SETUP", message: `MongoDB rejects ${subject}: ${error.message}` });
+    if (error !== undefined) throw createInitError(MONGODB, "config", `MongoDB rejects ${subject}: ${error.message}`);
   }
 
   #await(lack: string, isDone: () => boolean): void {
@@ -90,8 +92,8 @@ export class ReplicaSet {
   }
 
   #createError(problem: string, id: NodeId): ScenarioError {
-    const message = `MongoDB on "${id}" ${problem} while it was set up. Its last lines were:\n${this.#bench.readLog(id)}`;
-    return new ScenarioError({ code: "MONGODB_SETUP", message });
+    const message = `MongoDB on "${id}" ${problem} while it was set up. Its last lines were:${formatLog(this.#bench.readLog(id))}`;
+    return createSetupError(MONGODB, message);
   }
 }
 

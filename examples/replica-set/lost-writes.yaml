@@ -1,0 +1,8 @@
+name: lost-writes
+nodes:
+  - { name: db, program: mongodb, count: 3 }
+  - { name: api, run: ./server.js, after: db, env: { MONGODB_URI: "mongodb://db1,db2,db3/shop?replicaSet=rs0&w=1" } }
+workload:
+  - { run: ./customer.js, after: api }
+faults:
+  - { kind: partition, shape: split, groups: [[db1], [db2, db3]], at: 3s, for: 14s }
