@@ -12,21 +12,20 @@ import { Statement } from "./statement.ts";
 const LOGIN = /^[^]{2}\0[\x01\x02][^]{9}\0{19}/;
 const GREETING = /^\n\d+\.\d+\.\d+[ -~]*\0/;
 /** A statement that is longer than its segment. */
-const LONG_STATEMENT = /^[^]{3}\0(\x03(\0\x01)?|\x16)[\s -~]{16}/;
+const LONG_STATEMENT = /^[^]{3}\0(\x03(\0\x01)?|\x16)[^\0]{200}/;
+/** Other commands. The patterns are strict, since a message of PostgreSQL can look like a packet. */
+const COMMANDS: readonly (readonly [string, RegExp])[] = [
+  ["goodbye", /^\x01$/],
+  ["PING", /^\x0e$/],
+  ["RESET", /^\x1f$/],
+  ["CLOSE", /^\x19[^]{4}$/],
+  ["EXECUTE", /^(\x17[^]{5}\x01\0\0\0|\xfa[^]{4}[\0\x40\x80\xc0]\0)/],
+];
 /** The number of columns, and the start of the first one. */
 const ROWS = /^[\x01-\x03]\0\0\x01[^]{1,3}[^]{2}\0\x02\x03def/;
 /* eslint-enable no-control-regex */
 /** Length of a statement on the page, whose search reads it. */
 const TEXT_MAX = 300;
-const NAMES: Readonly<Record<number, string>> = {
-  [COMMAND.quit]: "goodbye",
-  [COMMAND.ping]: "PING",
-  [COMMAND.execute]: "EXECUTE",
-  [COMMAND.bulkExecute]: "EXECUTE",
-  [COMMAND.closeStatement]: "CLOSE",
-  [COMMAND.resetConnection]: "RESET",
-  [COMMAND.changeUser]: "CONNECT",
-};
 
 export const mysqlDecoder: Decoder = {
   protocol: "mysql",
@@ -79,9 +78,10 @@ function describeLogin(payload: string): DecodedMessage {
 /** One segment does not show the text of a statement that was prepared earlier. */
 function describeCommand(payload: string): DecodedMessage | undefined {
   const command = payload.charCodeAt(0);
-  if (command === COMMAND.prepare)
+  if (command === COMMAND.prepare && !payload.includes("\0"))
     return request("PREPARE", `PREPARE ${new Statement(decodeUtf8(payload.slice(1))).operation}`);
-  if (command !== COMMAND.query) return NAMES[command] === undefined ? undefined : request(NAMES[command]);
+  const [name] = COMMANDS.find(([, pattern]) => pattern.test(payload)) ?? [];
+  if (command !== COMMAND.query) return name === undefined ? undefined : request(name);
   const { verb, operation } = new Statement(parseQuery(payload));
   return request(verb || "query", operation);
 }

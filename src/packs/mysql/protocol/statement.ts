@@ -35,7 +35,7 @@ const ROLES: readonly (readonly [Role, RegExp])[] = [
 const PLAIN = /^\s*(SELECT|INSERT|UPDATE|DELETE|REPLACE)\b/i;
 /** Statements whose semicolons belong to their body. */
 const COMPOUND =
-  /^\s*((CREATE|ALTER)\b[^(;]*(\(\)[^(;]*)?\b(PROCEDURE|FUNCTION|TRIGGER|EVENT)|BEGIN\s+NOT\s+ATOMIC|IF|CASE|WHILE|LOOP|REPEAT|FOR)\s/i;
+  /^\s*((CREATE|ALTER)\s+(OR\s+REPLACE\s+)?(DEFINER\s*=\s*\S+\s+)?(PROCEDURE|FUNCTION|TRIGGER|EVENT)|BEGIN\s+NOT\s+ATOMIC|IF|CASE|WHILE|LOOP|REPEAT|FOR)\s/i;
 const WAITS = /\b(SLEEP|GET_LOCK)\s*\(/i;
 const PASSWORD = /\bIDENTIFIED\s+(?:WITH\s+\S+\s+)?BY\s+'((?:[^']|'')*)'/gi;
 

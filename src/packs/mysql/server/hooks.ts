@@ -5,6 +5,7 @@ import type { Message } from "../../../system/ports/transport.ts";
 import type { CallRequest } from "../../../trace/calls/call.ts";
 import { truncate } from "../../../trace/decoder.ts";
 import type { Client, ClientHooks, ServerHooks, ServerNode } from "../../threaded/server-kind.ts";
+import type { Account } from "../config.ts";
 import { MysqlCallReader } from "../protocol/call-reader.ts";
 import { parseError } from "../protocol/packets.ts";
 import { Statement } from "../protocol/statement.ts";
@@ -12,6 +13,7 @@ import { MysqlStore } from "../store/store.ts";
 import { Front } from "./front.ts";
 import { LockSurvey } from "./lock-waits.ts";
 import { Operator } from "./operator.ts";
+import { fillPasswordCache } from "./password-cache.ts";
 
 const TEXT_MAX = 200;
 /** A statement that sleeps or computes is examined for a lock wait so many times at most. */
@@ -29,12 +31,15 @@ export class MysqlHooks implements ServerHooks {
   readonly #node: ServerNode;
   readonly #program: string;
   readonly #operator: Operator;
+  readonly #uncached: Account[];
   readonly #links = new Set<Link>();
   /** True if a client has sent or received anything since the last survey. */
   #hasChanged = false;
   #publicKey: string | undefined;
 
-  constructor(node: ServerNode, program: string) {
+  /** @param accounts  Those whose passwords the server caches. */
+  constructor(node: ServerNode, program: string, accounts: readonly Account[]) {
+    this.#uncached = node.isBooted ? [] : [...accounts];
     this.#node = node;
     this.#program = program;
     this.#operator = new Operator(() => node.connect());
@@ -46,6 +51,8 @@ export class MysqlHooks implements ServerHooks {
     this.#links.add(link);
     return {
       fromClient: (received) => {
+        // The first answer to a greeting shows that the boot has ended.
+        fillPasswordCache(() => this.#node.connect(), this.#uncached.splice(0));
         const bytes = front.fromClient(received);
         this.#hasChanged = true;
         link.reader.readRequests(bytes);

@@ -59,7 +59,7 @@ export interface InitOptions {
 /** @throws {ScenarioError} for the first statement that fails. */
 export function initializeServer(connect: () => Session, { program, config, scripts }: InitOptions): void {
   const { database = DEFAULT_DATABASE } = config;
-  const operator = new Operator(connect, OWN_SETTINGS);
+  const operator = new Operator(connect, { setup: OWN_SETTINGS });
   const run = (statements: readonly string[]): void => {
     const { error } = operator.query(statements.join(";"));
     if (error !== undefined) throw createInitError({ program }, "config", describeError(error));

@@ -2,6 +2,7 @@
 import {
   BASE_FOLDER,
   DATA_FOLDER,
+  type Bench,
   type Installer,
   type ServerKind,
   type Software,
@@ -11,6 +12,7 @@ import { readSystemTables } from "../host/system-tables.ts";
 import { formatOptions, selectForInstaller, type Settings } from "../settings.ts";
 import { MysqlHooks } from "./hooks.ts";
 import { CREATE_OPERATOR, initializeServer, readScripts } from "./initialize.ts";
+import { fillPasswordCache, listPasswords } from "./password-cache.ts";
 
 const LEAD_MS = 5_000;
 const FOLDERS = { db: null, tmp: null };
@@ -40,6 +42,7 @@ const FIRST_STATEMENTS = [...ADD_UTC, ...CREATE_OPERATOR].map((sql) => `${sql};\
 interface Flavour {
   readonly software: Software;
   readonly defaults: Settings;
+  readonly cachesPasswords: boolean;
   readonly createInstaller: (args: readonly string[], base: string) => Installer;
 }
 
@@ -62,6 +65,7 @@ export const mysqlKind = defineKind({
     },
     ...{ innodb_redo_log_capacity: "8M", innodb_doublewrite: "OFF", log_bin: false },
   },
+  cachesPasswords: true,
   createInstaller: (args) => ({
     args: [...args, "--initialize-insecure", `--init-file=${DATA_FOLDER}/first.sql`],
     files: { ...FOLDERS, "first.sql": FIRST_STATEMENTS },
@@ -79,6 +83,7 @@ export const mariadbKind = defineKind({
     parseVersion: (output) => /\bVer (\d+\.\d+\.\d+)-MariaDB/.exec(output)?.[1],
   },
   defaults: { innodb_log_file_size: "8M", key_buffer_size: "1M", aria_pagecache_buffer_size: "4M", ssl: false },
+  cachesPasswords: false,
   createInstaller: (args, base) => ({
     args: [...args, "--bootstrap"],
     files: FOLDERS,
@@ -93,7 +98,7 @@ export const mariadbKind = defineKind({
   }),
 });
 
-function defineKind({ software, defaults, createInstaller }: Flavour): ServerKind<MysqlConfig> {
+function defineKind({ software, defaults, cachesPasswords, createInstaller }: Flavour): ServerKind<MysqlConfig> {
   const { program } = software;
   const formatArguments = (settings: Settings = {}): string[] => [
     ...PLACES,
@@ -105,6 +110,10 @@ function defineKind({ software, defaults, createInstaller }: Flavour): ServerKin
       const { user, password, rootPassword, database, port = DEFAULT_PORT, settings } = config;
       const scripts = readScripts(program, config.init, onFile);
       const args = [...formatArguments(settings), "--bind-address=127.0.0.1", `--port=${port}`];
+      const accounts = cachesPasswords ? listPasswords(config, scripts) : [];
+      const awaitReady = (bench: Bench): void => {
+        for (const id of nodes) fillPasswordCache(() => bench.connect(id), accounts);
+      };
       return {
         key: { user, password, rootPassword, database, scripts },
         port,
@@ -113,8 +122,10 @@ function defineKind({ software, defaults, createInstaller }: Flavour): ServerKin
         describeMember: () => ({ args }),
         initialize(bench) {
           for (const id of nodes) initializeServer(() => bench.connect(id), { program, config, scripts });
+          awaitReady(bench);
         },
-        attach: (node) => new MysqlHooks(node, program),
+        awaitReady,
+        attach: (node) => new MysqlHooks(node, program, accounts),
       };
     },
   };

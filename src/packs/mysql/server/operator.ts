@@ -1,24 +1,29 @@
 import type { Session } from "../../threaded/server-kind.ts";
 import { decodeUtf8 } from "../../sql/values.ts";
-import { OPERATOR } from "../config.ts";
+import { OPERATOR, type Account } from "../config.ts";
 import { SimpleSession, type QueryResult } from "../protocol/simple-session.ts";
 
 /** Faultline's own client inside a server. It connects at its first statement, and again after its connection has ended. */
 export class Operator {
   readonly #connect: () => Session;
   readonly #setup: string;
+  readonly #account: Account;
   #open: { readonly link: Session; readonly client: SimpleSession } | undefined;
 
-  /** @param setup  Statements for each new connection. */
-  constructor(connect: () => Session, setup = "SET NAMES utf8mb4") {
+  /** @param options.setup  Statements for each new connection. */
+  constructor(
+    connect: () => Session,
+    { setup = "SET NAMES utf8mb4", account = { user: OPERATOR, password: "" } } = {},
+  ) {
     this.#connect = connect;
     this.#setup = setup;
+    this.#account = account;
   }
 
   /** A statement that waits too long, as for a lock, has a fatal error. @param sql  Text, or bytes that are sent as they are. */
   query(sql: string | Uint8Array): QueryResult {
     if (this.#open === undefined || this.#open.link.isClosed) {
-      this.#open = { link: this.#connect(), client: new SimpleSession({ user: OPERATOR, database: "" }) };
+      this.#open = { link: this.#connect(), client: new SimpleSession({ ...this.#account, database: "" }) };
       const result = this.query(this.#setup);
       if (result.error !== undefined) return (this.close(), result);
     }

@@ -42,7 +42,7 @@ export class MysqlStore implements Store<MysqlDump> {
   #marks = new Map<string, bigint>();
 
   constructor(connect: () => Session) {
-    this.#operator = new Operator(connect, SETTINGS);
+    this.#operator = new Operator(connect, { setup: SETTINGS });
   }
 
   dump(): MysqlDump | undefined {
