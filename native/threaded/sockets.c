@@ -143,6 +143,10 @@ static long accept_stream(struct file *listener, void *address, socklen_t *lengt
 
 static long connect_stream(struct file *stream, const struct sockaddr_in *to) {
   if (to->sin_family != AF_INET) return -ENOENT;
+  /* hiredis learns the result of a connect by repeating it. */
+  if (stream->is_connecting) return -EALREADY;
+  if (stream->error) return -stream->error;
+  if (stream->connection || stream->peer || stream->is_at_end) return -EISCONN;
   stream->remote_address = ntohl(to->sin_addr.s_addr);
   stream->remote_port = ntohs(to->sin_port);
   stream->port = 40000 + (++last_connection & 0x3fff);
