@@ -1,8 +1,8 @@
 /*
  * Random numbers from the seed, in two streams: one orders the threads, and the other gives the server its bytes.
  *
- * Models: getrandom, /dev/urandom, OpenSSL's generator and std::random_device.
- * Omits: the instructions rdrand and rdseed, which cannot be trapped. A generator that the server seeded at its boot is part of the
+ * Models: getrandom, /dev/urandom, rand, OpenSSL's generator and std::random_device.
+ * Omits: the instructions rdrand and rdseed, which cannot be trapped. Any other generator that the server seeded at its boot is part of the
  * snapshot, and so gives the same numbers in every run.
  */
 #include "threaded.h"
@@ -21,6 +21,8 @@ static uint64_t draw(uint64_t *state) {
 void seed_random(uint64_t for_order, uint64_t for_bytes) {
   order_state = for_order;
   bytes_state = for_bytes;
+  /* Members boot with one time and one process id. Sentinels that seed rand with those would vote in step, and elect nobody. */
+  srandom(for_bytes);
 }
 
 uint64_t draw_order(void) { return draw(&order_state); }
