@@ -14,6 +14,7 @@ const SCENARIOS = [
   "scenarios/examples/five-components.yaml",
   "examples/checkout/restarted.yaml",
   "examples/job-worker/one-worker.yaml",
+  "examples/sentinel/lock-twice.yaml",
   "scenarios/examples/split-2-3.yaml",
   "scenarios/poc-5/seed-flapping.yaml",
   "scenarios/receipts/two-adapters-ha.yaml",
@@ -22,10 +23,12 @@ const SCENARIOS = [
   "reports/samples/promoted-at-once/promoted-at-once.yaml",
 ];
 /** They break a rule, and are there for that. */
-const FAILING = ["restarted", "one-worker", "promoted-at-once"];
+const FAILING = ["restarted", "one-worker", "lock-twice", "promoted-at-once"];
 const PICTURE_WIDTH = 1_400;
 /** The README's pictures are taken of a narrow page, so that their words stay readable there. Each ends with this element. */
 const README_PICTURES = { "five-components": "#glance", restarted: ".race .src" };
+/** The pictures of failovers show the roles of the servers, so they leave out all that precedes the timeline. */
+const TIMELINE_PICTURES = ["lock-twice"];
 const README_PAGE_WIDTH = 1_000;
 /** A README is read over the network. */
 const PICTURE_BYTES_MAX = 400_000;
@@ -58,15 +61,16 @@ async function sample(name, scenario) {
   for (const file of ["result.json", "timeline.html", "overview.svg"])
     copyFileSync(join(reports, `${name}-${SEED}`, file), join(folder, file));
   const picture = join(folder, "timeline.png");
-  writeFileSync(picture, withPalette(await photograph(join(folder, "timeline.html"), README_PICTURES[name])));
+  writeFileSync(picture, withPalette(await photograph(join(folder, "timeline.html"), name)));
   const { size } = statSync(picture);
   if (size > PICTURE_BYTES_MAX) throw new Error(`${picture} has ${size} bytes, more than ${PICTURE_BYTES_MAX}.`);
   if (readFileSync(join(folder, "timeline.html"), "utf8").includes(reports))
     throw new Error(`${name} names ${reports}.`);
 }
 
-/** The page as it opens, from its top to the end of `last`, or else of its explanation or its timeline. */
-async function photograph(page, last) {
+/** The page as it opens, from its top to the end of the README's element, or else of its explanation or its timeline. */
+async function photograph(page, name) {
+  const last = README_PICTURES[name];
   const width = last === undefined ? PICTURE_WIDTH : README_PAGE_WIDTH;
   const view = await browser.newPage({
     viewport: { width, height: 1_000 },
@@ -76,11 +80,12 @@ async function photograph(page, last) {
   try {
     await view.goto(pathToFileURL(page).href);
     await view.waitForSelector("html[data-ready]", { state: "attached" });
-    const { y, height } = await view
-      .locator(last ?? ".race, #main")
-      .first()
-      .boundingBox();
-    return await view.screenshot({ fullPage: true, clip: { x: 0, y: 0, width, height: Math.ceil(y + height) + 12 } });
+    const measure = (selector) => view.locator(selector).first().boundingBox();
+    const isTimeline = TIMELINE_PICTURES.includes(name);
+    const top = isTimeline ? Math.floor((await measure("#whole")).y) - 12 : 0;
+    const { y, height } = await measure(isTimeline ? "#main" : (last ?? ".race, #main"));
+    const clip = { x: 0, y: top, width, height: Math.ceil(y + height) + 12 - top };
+    return await view.screenshot({ fullPage: true, clip });
   } finally {
     await view.close();
   }

@@ -39,6 +39,7 @@ export {
   redisDown,
   redisFailover,
   redisSlow,
+  sentinelFailover,
   stubErrors,
   stubNoAnswer,
   stubRateLimit,

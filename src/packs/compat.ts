@@ -23,10 +23,20 @@ import type { finalSqlFields } from "./queries/pack.ts";
 import { redisDemote } from "./redis/faults/redis-demote.ts";
 import { redisDown } from "./redis/faults/redis-down.ts";
 import { redisFailover } from "./redis/faults/redis-failover.ts";
+import { sentinelFailover } from "./redis/faults/sentinel-failover.ts";
 import { redisSlow } from "./redis/faults/redis-slow.ts";
 import { RECEIPT_RECORDS, RECEIPTS } from "./receipts/views/receipt-view.ts";
 
-export { ofdDuplicateDelivery, ofdFails, ofdSlow, ofdTimeoutAfterAccept, redisDown, redisFailover, redisSlow };
+export {
+  ofdDuplicateDelivery,
+  ofdFails,
+  ofdSlow,
+  ofdTimeoutAfterAccept,
+  redisDown,
+  redisFailover,
+  redisSlow,
+  sentinelFailover,
+};
 export { mongodbStalls, mongodbStepDown };
 export { mariadbStalls, mariadbTerminate, mysqlStalls, mysqlTerminate };
 export { postgresSlow, postgresTerminate, redisDemote, stubErrors, stubNoAnswer, stubRateLimit, stubSlow };
@@ -58,6 +68,7 @@ declare module "../sim/faults/registry.ts" {
     redisDemote: typeof redisDemote;
     redisFailover: typeof redisFailover;
     redisSlow: typeof redisSlow;
+    sentinelFailover: typeof sentinelFailover;
     stubErrors: typeof stubErrors;
     stubNoAnswer: typeof stubNoAnswer;
     stubRateLimit: typeof stubRateLimit;

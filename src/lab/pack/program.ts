@@ -53,8 +53,17 @@ export interface LoadContext {
   readonly epochMs: number;
   /** CPU time limit of one event, ms. */
   readonly cpuLimitMs: number;
+  /** Returns the entry of `nodes` that a host name means, for a program that is set up from the settings of another. */
+  readonly findGroup: (name: string) => OtherGroup | undefined;
   /** Reports a file that the run depends on. */
   readonly onFile: (path: string, sha256: string) => void;
+}
+
+export interface OtherGroup {
+  readonly program: string;
+  readonly nodes: readonly NodeId[];
+  /** Its settings as written. */
+  readonly config: unknown;
 }
 
 const DAY_MS = 86_400_000;

@@ -180,6 +180,13 @@ class MachineList implements Machines {
       nodes: ids as readonly NodeId[],
       epochMs: findEpochMs(this.#scenario),
       cpuLimitMs: hangMs,
+      findGroup: (name) => {
+        const [first = ""] = this.#list.findMembers(name);
+        const group = this.#list.groups.find((one) => one.ids.includes(first));
+        return (
+          group && { program: group.spec.program, nodes: group.ids as readonly NodeId[], config: group.spec.config }
+        );
+      },
       onFile: this.#files.add,
     };
   }

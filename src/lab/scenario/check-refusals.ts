@@ -44,7 +44,11 @@ function checkKindsOfPrograms(scenario: Scenario): Problem[] {
 function checkRefusedKinds(scenario: Scenario, programs: Programs): Problem[] {
   const list = resolveNodes(scenario);
   const isMeant = (target: string, id: string, program: string): boolean => {
-    if (target.startsWith("program(")) return target === `program(${program})`;
+    // A kind for a program that the scenario lacks was meant for the program that refuses it.
+    if (target.startsWith("program("))
+      return (
+        target === `program(${program})` || list.members.every(({ group }) => target !== `program(${group.program})`)
+      );
     const { role, cluster } = parseRole(target);
     if (cluster !== undefined) return list.clusterNames.get(cluster)?.includes(id) === true;
     const named = list.findMembers(target);

@@ -19,7 +19,10 @@ const SCRIPT = /^(EVAL|EVALSHA|FCALL)(_RO)?$/;
 const CONDITIONAL =
   /^(SET|[HM]?SETNX|RENAMENX|S(ADD|REM|MOVE|POP)|[HZX]?DEL|UNLINK|[LZ]REM|XACK|GETDEL|P?EXPIRE(AT)?|B?[LR]POP|B?RPOPLPUSH|B?LMOVE|[LR]PUSHX|EXEC)$/;
 const ADDING = /^([LR]PUSH|XADD|[HZ]?INCR\w*|DECR\w*)$/;
-const HANDSHAKE = /^(HELLO|AUTH|CLIENT|INFO|SELECT|READONLY|COMMAND|CONFIG|SCRIPT|PING|QUIT|MULTI)$/;
+const HANDSHAKE =
+  /^(HELLO|AUTH|CLIENT|INFO|SELECT|READONLY|COMMAND|CONFIG|SCRIPT|PING|QUIT|MULTI|SENTINEL|REPLCONF|P?SYNC|ROLE)$/;
+/** The channels of Sentinels, on which they greet each other and announce a failover. */
+const SENTINEL_CHANNEL = /^(__sentinel__:hello|\+switch-master)$/;
 const READ =
   /^([HM]?GET|HMGET|HGETALL|H?EXISTS|P?TTL|TYPE|KEYS|[HSZ]?SCAN|H(KEYS|VALS)|(STR|[HLX])LEN|L(INDEX|RANGE|POS)|S(MEMBERS|M?ISMEMBER|CARD)|Z(CARD|COUNT|SCORE|(REV)?RAN(K|GE.*))|X(REV)?RANGE|XREAD|\w+_RO|(UN)?WATCH)$/;
 /** Milliseconds in the unit of the argument that follows a word. */
@@ -95,7 +98,7 @@ class Command implements CallRequest {
   }
 
   get isHandshake(): boolean {
-    return HANDSHAKE.test(this.name);
+    return HANDSHAKE.test(this.name) || SENTINEL_CHANNEL.test(this.args[0] ?? "");
   }
 
   get isRead(): boolean {

@@ -16,6 +16,8 @@ function describeUnknown(node: string, command: string): string | undefined {
   if (OPTIONAL.includes(command)) return undefined;
   const product = command === "SENTINEL" ? "Sentinel" : command.startsWith("CLUSTER ") ? "Cluster" : undefined;
   if (product === undefined) return `${node} received the command ${command}, which the simulated Redis does not have.`;
+  if (product === "Sentinel")
+    return `A client of ${node} expects Redis Sentinel, which needs the programs redis-server and redis-sentinel.`;
   return `A client of ${node} expects Redis ${product} (${command}), which is not simulated. Connect it to ${node} as a single server; the faults redis-failover and redis-demote change its primary.`;
 }
 
@@ -30,5 +32,5 @@ export const REDIS_NOTES: Readonly<Record<string, NoteWriter>> = {
     `${node} closed a connection of ${String(fields["by"])}, whose unread replies reached client-output-buffer-limit (${String(fields["limitBytes"])} bytes).`,
   "redis.evict": ({ node }) => `${node} reached maxmemory and evicted keys.`,
   "redis.replicaof": ({ node }) =>
-    `${node} received REPLICAOF. Replication is not simulated: it rejects writes, but copies no data.`,
+    `${node} received REPLICAOF. It rejects writes, but copies no data; only program: redis-server replicates.`,
 };

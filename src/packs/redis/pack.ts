@@ -7,17 +7,23 @@ import { redisDemote } from "./faults/redis-demote.ts";
 import { redisDown } from "./faults/redis-down.ts";
 import { redisSlow } from "./faults/redis-slow.ts";
 import { redisFailover } from "./faults/redis-failover.ts";
+import { sentinelFailover } from "./faults/sentinel-failover.ts";
 import { REDIS_NOTES } from "./notes.ts";
 import { redis as server } from "./program.ts";
+import { redisSentinel, redisServer } from "./server/programs.ts";
 
 /** A Redis server, its protocol and its failures. */
 export const redis: Pack = {
   name: "redis",
-  programs: [server],
-  faults: [redisDown, redisSlow, redisFailover, redisDemote],
+  programs: [server, redisServer, redisSentinel],
+  faults: [redisDown, redisSlow, redisFailover, redisDemote, sentinelFailover],
   decoders: [respDecoder],
   drivers: async () => (await import("./drivers.ts")).REDIS_DRIVERS,
   notes: REDIS_NOTES,
+  story: async ({ log, nodes }) =>
+    nodes.some(({ program }) => program === redisServer.name)
+      ? (await import("./server/story.ts")).createStory(log)
+      : { triggers: [], on: () => undefined },
   draws: { incidents: lockIncidents },
 };
 

@@ -16,11 +16,18 @@ export function createServerProgram<Config extends ServerFields>(
   kind: ServerKind<Config>,
   context: LoadContext,
 ): Program {
-  const { nodes, epochMs, cpuLimitMs, onFile } = context;
+  const { nodes, epochMs, cpuLimitMs, onFile, findGroup } = context;
   const { software } = kind;
   const config = context.config as Config;
   const installation = findInstallation(software, config.bin);
-  const setup = kind.createSetup({ config, nodes, onFile, version: installation.version, base: installation.base });
+  const setup = kind.createSetup({
+    config,
+    nodes,
+    onFile,
+    findGroup,
+    version: installation.version,
+    base: installation.base,
+  });
   const inputs: TemplateInputs = { installation, setup, nodes, epochMs, cpuLimitMs };
   // Errors of the settings appear before the run.
   Template.lease(inputs).release();

@@ -38,7 +38,7 @@ export interface Software extends Product {
   parseVersion(output: string): string | undefined;
 }
 
-export interface SetupContext<Config> extends Pick<LoadContext, "nodes" | "onFile"> {
+export interface SetupContext<Config> extends Pick<LoadContext, "nodes" | "onFile" | "findGroup"> {
   readonly config: Config;
   readonly version: string;
   /** The real path of {@link BASE_FOLDER}. It must not reach the server. */

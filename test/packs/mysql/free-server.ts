@@ -25,6 +25,7 @@ export async function withFreeServer<Result>(program: string, work: (url: string
     version,
     base,
     onFile: () => {},
+    findGroup: () => undefined,
   });
   const toReal = (args: readonly string[]): string[] => [
     ...args.map((arg) => arg.replace("/simdata", folder).replace("/simbase", base)),

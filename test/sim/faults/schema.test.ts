@@ -58,6 +58,7 @@ const ALL: FaultText[] = [
   { kind: "redis-down", at: "1s", for: "1s" },
   { kind: "postgres-slow", by: "200ms", at: "1s", for: "2s" },
   { kind: "postgres-terminate", at: "1s" },
+  { kind: "sentinel-failover", at: "1s" },
   { kind: "mysql-terminate", at: "1s" },
   { kind: "mongodb-step-down", at: "1s" },
   { kind: "mongodb-stalls", at: "1s" },

@@ -44,7 +44,9 @@ export class Roster {
 
   /** True if any node recorded a role. */
   hasRoles(): boolean {
-    return [...this.#nodes.values()].some((facts) => facts.role !== "");
+    const roles = [...this.#nodes.values()].map(({ role }) => role);
+    // The pack of a database tells the story of its own roles.
+    return roles.some((role) => role !== "") && !roles.some((role) => /^(primary|secondary|replica)$/.test(role));
   }
 
   /** ` term 3`, or nothing for a program that has no terms. */
