@@ -20,10 +20,13 @@ export const CREATE_OPERATOR = [
 const OWN_SETTINGS = "SET NAMES utf8mb4; SET sql_mode = '', autocommit = 1";
 /** A dump has binary columns as they are, so it need not be UTF-8. */
 const DUMP = /^(\/\*M?!999999.*\n)?-- (MySQL|MariaDB) dump |_binary '|^\/\*!40101 SET /m;
+/** A dump of all databases replaces the accounts. */
+const SYSTEM_DUMP = /^USE `mysql`;/m;
 
 /** The likely remedy, by the number of an error. */
 const ADVICE: Readonly<Record<number, string>> = {
   1007: "The node has created that database already. Write IF NOT EXISTS, or change config.database.",
+  1193: "MySQL and MariaDB have different variables. Use the program that the script was written for.",
   1273: "MySQL and MariaDB have different collations. Use the program that the script was written for.",
   1396: "The node creates root and config.user itself. Write IF NOT EXISTS, or remove the user from config.",
   1449: "Name that user in config.user, or create it in an earlier entry of init.",
@@ -65,19 +68,20 @@ export function initializeServer(connect: () => Session, { program, config, scri
     if (error !== undefined) throw createInitError({ program }, "config", describeError(error));
   };
   run([`CREATE DATABASE IF NOT EXISTS ${quoteName(database)}`]);
-  for (const { user, password } of listAccounts(config)) {
+  const accounts = listAccounts(config).flatMap(({ user, password }) => {
     const account = `${quoteText(user)}@'%'`;
     // In a grant, `_` and `%` are wildcards.
-    const grant =
-      user === "root"
-        ? `*.* TO ${account} WITH GRANT OPTION`
-        : `${quoteName(database.replace(/[_%]/g, "\\$&"))}.* TO ${account}`;
-    run([`CREATE USER ${account} IDENTIFIED BY ${quoteText(password)}`, `GRANT ALL ON ${grant}`]);
-  }
+    const own = `${quoteName(database.replace(/[_%]/g, "\\$&"))}.* TO ${account}`;
+    return [
+      `DROP USER IF EXISTS ${account}`,
+      `CREATE USER ${account} IDENTIFIED BY ${quoteText(password)}`,
+      `GRANT ALL ON ${user === "root" ? `*.* TO ${account} WITH GRANT OPTION` : own}`,
+    ];
+  });
+  run(accounts);
   for (const script of scripts) {
     runScript(new Operator(connect), script, { program, database });
-    // A dump of all databases replaces the accounts.
-    run(CREATE_OPERATOR);
+    if (SYSTEM_DUMP.test(script.text)) run(["FLUSH PRIVILEGES", ...CREATE_OPERATOR, ...accounts]);
   }
   operator.close();
 }
