@@ -139,10 +139,12 @@ function awaitHello(stream: Duplex, onHello: (hello: Hello | undefined) => void)
     text += chunk.toString("latin1");
     const read = readHello(text);
     if (read === undefined) return;
-    stream.removeListener("data", take);
+    stream.removeListener("removeListener", keep).removeListener("data", take);
     stream.pause();
     if (read.hello !== undefined && read.rest !== "") stream.unshift(Buffer.from(read.rest, "latin1"));
     onHello(read.hello);
   };
-  stream.on("data", take);
+  // Real TLS takes the socket's handle, so a program may remove this listener together with its own.
+  const keep = (_event: string, listener: unknown): void => void (listener === take && stream.on("data", take));
+  stream.on("data", take).on("removeListener", keep);
 }

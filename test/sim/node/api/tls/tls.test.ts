@@ -105,9 +105,12 @@ describe("tls between nodes", () => {
       n2: (note) => {
         setTimeout(() => {
           const socket = net.connect(443, "n1", () => {
+            socket.on("data", () => note("plain"));
             const secure = tls.connect({ socket, servername: "shop", ALPNProtocols: ["old"] }, () => {
               note(`${String(secure.authorized)} ${String(secure.alpnProtocol)}`);
             });
+            // The package mariadb does this.
+            socket.removeAllListeners("data");
             void text(secure).then(note);
           });
         }, 10);
