@@ -261,6 +261,8 @@ const INTRODUCTIONS = {
     "A switch that a new leader can use to [cut the old one off the network](../components/live.md#isolation).",
   "load-balancer":
     "A [load balancer](../guides/http.md#test-a-deployment-behind-a-load-balancer) for HTTP, with health checks.",
+  mariadb: "The [real MariaDB](../guides/mysql.md) of your machine.",
+  mysql: "The [real MySQL](../guides/mysql.md) of your machine.",
   ofd: "A mock of the [service that registers receipts](../components/receipts.md#the-mock-ofd).",
   "pos-adapter":
     "A point of sale that [buffers receipts](../components/receipts.md) and sends them to an `ofd`. It runs the lock, the circuit breaker and the hybrid logical clock. Sending a batch of receipts is called a sync.",

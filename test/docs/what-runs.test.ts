@@ -34,6 +34,7 @@ const TESTS: Readonly<Record<string, readonly [file: string, text?: string]>> = 
   "pino with transports": [PACKAGES, "pino.mjs"],
   pg: ["test/packs/postgres/server.real.test.ts"],
   postgres: ["test/packs/postgres/server.real.test.ts"],
+  mysql2: ["test/packs/mysql/fixtures/sessions.mjs"],
   CommonJS: ["test/sim/node/loader/module-cases.ts", "require("],
   "ES modules": ["test/sim/node/loader/module-cases.ts", "import "],
   TypeScript: ["test/sim/node/loader/typescript.test.ts"],
