@@ -25,8 +25,8 @@ export interface Boot {
 }
 
 const LINES_KEPT = 200;
-/** One for the user of the database, one for its name, and one for the port. */
-const CORRECTIONS_MAX = 3;
+/** One for the user of the database, one for its name, one for a seed, and one for the port. */
+const CORRECTIONS_MAX = 4;
 
 export async function bootStack(stack: StackDraft, folder: string): Promise<Boot> {
   const early = findMissingFiles(stack.nodes, resolve(folder));
@@ -36,8 +36,9 @@ export async function bootStack(stack: StackDraft, folder: string): Promise<Boot
     let observed = await observe(stack);
     for (let count = 0; count < CORRECTIONS_MAX; count++) {
       const corrected = withObservedAccount(withObservedPort(current, observed), observed);
-      if (corrected === current) break;
-      observed = await observe((current = corrected));
+      const next = corrected === current ? withoutFailedSeed(current, observed) : corrected;
+      if (next === current) break;
+      observed = await observe((current = next));
     }
     const { result } = observed;
     const mask = createMask({ result });
@@ -50,7 +51,7 @@ export async function bootStack(stack: StackDraft, folder: string): Promise<Boot
     };
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error;
-    return { stack, successes: [], gaps: [], obstacle: { kind: "other", text: error.message } };
+    return { stack, successes: [], gaps: [], obstacle: { kind: "scenario", text: error.message } };
   }
 }
 
@@ -152,6 +153,24 @@ function withObservedAccount(stack: StackDraft, { result }: Observed): StackDraf
   };
 }
 
+/** The draft without a seed that fails, as many do unless a variable allows them. */
+function withoutFailedSeed(stack: StackDraft, { result, exits }: Observed): StackDraft {
+  const findError = (name: string): string | undefined => result.errors?.find(({ node }) => node === name)?.message;
+  const seed = stack.nodes.find(
+    ({ name, isOptional }) => isOptional === true && (findError(name) !== undefined || (exits.get(name) ?? 0) !== 0),
+  );
+  if (seed === undefined) return stack;
+  const reason = findError(seed.name)?.split("\n")[0]?.slice(0, 200) ?? `exit code ${exits.get(seed.name) ?? 1}`;
+  const nodes = stack.nodes
+    .filter((node) => node !== seed)
+    .map((node) => ({
+      ...node,
+      after: node.after?.flatMap((name) => (name === seed.name ? (seed.after ?? []) : name)),
+    }));
+  const gap = createMask({ result })(`${seed.name}: left out, because it fails: ${reason}`);
+  return { ...stack, nodes, gaps: [...stack.gaps, gap] };
+}
+
 function listSuccesses({ nodes, front }: StackDraft, { ports, exits, status, result }: Observed): string[] {
   return nodes.flatMap(({ name, run }) => {
     const id = result.nodes.some((node) => node.id === name) ? name : `${name}1`;
@@ -166,9 +185,9 @@ function listSuccesses({ nodes, front }: StackDraft, { ports, exits, status, res
 }
 
 function listOtherVersions({ nodes }: StackDraft, result: RunResult): string[] {
-  return nodes.flatMap(({ name, version }) => {
-    const software = result.nodes.find(({ id }) => id === name)?.software;
+  return nodes.flatMap(({ name, version, program = "" }) => {
+    const software = result.nodes.find(({ id }) => id === name || id === `${name}1`)?.software;
     if (version === undefined || software === undefined || /\d+/.exec(software)?.[0] === version) return [];
-    return `${name}: its image has version ${version}, but this machine's ${software} runs; FAULTLINE_POSTGRES names another one.`;
+    return `${name}: its image has version ${version}, but this machine's ${software} runs; FAULTLINE_${program.toUpperCase()} names another one.`;
   });
 }

@@ -17,7 +17,7 @@ export interface Layer {
   readonly files?: readonly string[];
 }
 
-export interface Environment extends Required<Pick<NodeDraft, "env" | "envFile" | "variables">> {
+export interface Environment extends Required<Pick<NodeDraft, "env" | "envFile" | "variables" | "secrets">> {
   /** Variables whose secret no file supplies. */
   readonly replaced: readonly string[];
 }
@@ -70,7 +70,14 @@ export function createEnvironment(layers: readonly Layer[]): Environment {
     if (shown !== value && inFiles.get(key) !== value && !isUnfilled && !POSTGRES_PASSWORD.test(`${key}=${value}`))
       replaced.push(key);
   }
-  return { env: Object.fromEntries(env), envFile: readable, variables: Object.fromEntries(variables), replaced };
+  const secrets = Object.fromEntries([...exact].filter(([key, value]) => (variables.get(key) ?? value) !== value));
+  return {
+    secrets,
+    env: Object.fromEntries(env),
+    envFile: readable,
+    variables: Object.fromEntries(variables),
+    replaced,
+  };
 }
 
 /** @returns `undefined` for a file that only Compose can read. */

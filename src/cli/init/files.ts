@@ -1,6 +1,6 @@
 // The files of a project, read so that a missing one is no error.
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { basename, dirname, join, relative } from "node:path";
 import { decodeText } from "../../lab/scenario/decode-text.ts";
 
 type Texts = Readonly<Record<string, string | undefined>>;
@@ -61,8 +61,12 @@ export function findPackageFolder(path: string): string | undefined {
   return listAncestors(path).find((folder) => isFile(join(folder, "package.json")));
 }
 
-/** The `.env` of a folder, or else the example from which a developer would copy it. */
-export function findDotEnv(folder: string): string | undefined {
+/**
+ * The `.env` of a folder, or else the example from which a developer would copy it.
+ *
+ * @param database  Chooses among several examples by their text.
+ */
+export function findDotEnv(folder: string, database = /postgres/i): string | undefined {
   if (isFile(join(folder, ".env"))) return join(folder, ".env");
   const examples = (isFolder(folder) ? readdirSync(folder) : [])
     .filter((name) => EXAMPLE_ENV.test(name))
@@ -70,7 +74,12 @@ export function findDotEnv(folder: string): string | undefined {
     .map((name) => join(folder, name))
     .filter(isFile);
   // Some projects have one for each database.
-  return examples.find((path) => /postgres/i.test(readText(path) ?? "")) ?? examples[0];
+  return examples.find((path) => database.test(readText(path) ?? "")) ?? examples[0];
+}
+
+/** True for a file such as `.env.example`. */
+export function isExampleEnv(path: string): boolean {
+  return EXAMPLE_ENV.test(basename(path));
 }
 
 /** A path for messages and scenarios, with forward slashes. */

@@ -1,10 +1,12 @@
 // Finds the stack of a project: in its Compose file, in its package.json, or in both.
 import { basename, join, resolve } from "node:path";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
+import { readProjectCode } from "../project-code.ts";
+import { locateDotEnv, type Place } from "./commands/place.ts";
 import { findCompose, withOverride, type FoundCompose } from "./compose/find-compose.ts";
 import { draftFromCompose, type ComposeDraft, type PlacedService } from "./compose/from-compose.ts";
 import { createEnvironment, readLayer } from "./environment.ts";
-import { findDotEnv, formatPath, isFile, listDependencies } from "./files.ts";
+import { formatPath, isExampleEnv, isFile, listDependencies } from "./files.ts";
 import { findMigrations, isMigration } from "./migrations.ts";
 import { createProcesses, findMain } from "./processes.ts";
 import {
@@ -16,13 +18,9 @@ import {
   listens,
 } from "./project.ts";
 import { findFreeName, toScenarioName, type Front, type NodeDraft, type StackDraft } from "./stack-draft.ts";
-import {
-  connectProcess,
-  createDefaultVariables,
-  createMissingStores,
-  findDatabase,
-  prepareDatabase,
-} from "./stores.ts";
+import { prepareDatabase, settleAccounts } from "./stores/accounts.ts";
+import { findDatabase } from "./stores/addresses.ts";
+import { connectProcess, createDefaultVariables, createMissingStores } from "./stores/connect.ts";
 
 type Part = ComposeDraft["parts"][number];
 
@@ -52,7 +50,7 @@ export function findStack(folder: string, from: readonly string[]): FoundStack {
     (part) => isService(part) && findMain(part.actions) !== undefined && part.node.isSetUp !== true,
   );
   if (isLocal) {
-    const local = draftLocalService(project, parts.map(toNode));
+    const local = draftLocalService({ folder: project, dotEnv: compose?.dotEnv }, parts.map(toNode));
     gaps.push(...local.gaps);
     if (local.parts.length === 0 && from.length === 0) return { gaps };
     if (local.parts.length === 0) {
@@ -64,9 +62,7 @@ export function findStack(folder: string, from: readonly string[]): FoundStack {
   }
   const joined = joinParts(withMigrations(parts, front), project, isLocal);
   const files = [compose?.dotEnv ?? [], joined.nodes.flatMap(({ envFile = [] }) => envFile)].flat();
-  for (const example of new Set(
-    files.filter((path) => basename(path) !== ".env" && path === findDotEnv(join(path, ".."))),
-  ))
+  for (const example of new Set(files.filter((path) => isExampleEnv(path) && !isFile(join(path, "../.env")))))
     notes.push(`${formatPath(project, example)} stands in for .env, which does not exist.`);
   const own = isFile(join(project, "package.json")) ? "package.json" : "server.js";
   const origin = [
@@ -85,17 +81,17 @@ export function findStack(folder: string, from: readonly string[]): FoundStack {
 
 /** The service that `npm start` runs, with the stores that it needs beside the given ones. */
 function draftLocalService(
-  project: string,
+  start: Place,
   nodes: readonly NodeDraft[],
 ): { parts: Part[]; front?: Front | undefined; gaps: string[] } {
-  const { actions, place, gap } = findProjectStart({ folder: project });
+  const { actions, place, gap } = findProjectStart(start);
   const gaps = gap === undefined ? [] : [gap];
   const main = findMain(actions);
   if (main === undefined) return { parts: [], gaps };
-  const folders = [...new Set([project, main.cwd])];
+  const folders = [...new Set([start.folder, main.cwd])];
   const defaults = folders
     .flatMap((folder) =>
-      [findDotEnv(folder) ?? [], LOCAL_ENV_FILES.map((name) => join(folder, name)).filter(isFile)].flat(),
+      [locateDotEnv(start, folder) ?? [], LOCAL_ENV_FILES.map((name) => join(folder, name)).filter(isFile)].flat(),
     )
     .map(readLayer);
   const { variables } = createEnvironment([...defaults, ...main.envFiles.map(readLayer), { exact: main.env }]);
@@ -131,7 +127,7 @@ function withMigrations(parts: readonly Part[], front: Front | undefined): reado
   const db = findDatabase(parts.map(toNode), service?.place.variables ?? {});
   if (!service || !main || !db || services.some(({ actions }) => actions.some(isMigration))) return parts;
   const places = [{ ...service.place, folder: main.cwd, workdir: undefined }, service.place];
-  const search = { main: main.file, hasSchema: (db.init ?? []).length > 0 };
+  const search = { main: main.file, hasSchema: (db.init ?? []).length > 0, hasTables: db.program !== "mongodb" };
   const found = places.map((place) => findMigrations({ ...place, env: main.env, envFiles: main.envFiles }, search));
   const actions = [...(found.find((one) => one.length > 0) ?? []), ...service.actions];
   return parts.map((part) => (part === service ? { ...service, actions } : part));
@@ -141,6 +137,7 @@ function joinParts(parts: readonly Part[], project: string, isLocal: boolean): {
   const nodes: NodeDraft[] = [];
   const gaps: string[] = [];
   const prepared = new Map<string, NodeDraft>();
+  const replaced = new Map<string, readonly string[]>();
   for (const part of parts) {
     if (!isService(part)) {
       nodes.push(part);
@@ -148,17 +145,25 @@ function joinParts(parts: readonly Part[], project: string, isLocal: boolean): {
     }
     const own = createProcesses(part, { project, others: [...parts.map(toNode), ...nodes] });
     nodes.push(...own.nodes);
+    replaced.set(part.node.name, own.replaced);
     gaps.push(...own.gaps.map((gap) => `${part.node.name}: ${gap}`));
     const variables = own.nodes.at(-1)?.variables ?? part.place.variables ?? {};
     const db = findDatabase(parts.map(toNode), variables);
-    if (db !== undefined) prepared.set(db.name, prepareDatabase(prepared.get(db.name) ?? db, variables, own.sql));
+    if (db !== undefined && db.program !== "mongodb")
+      prepared.set(db.name, prepareDatabase(prepared.get(db.name) ?? db, variables, own.sql));
     else if (own.sql.length > 0)
-      gaps.push(`${part.node.name}: its migrations are left out, because the stack has no PostgreSQL.`);
+      gaps.push(`${part.node.name}: its migrations are left out, because the stack has no SQL database.`);
   }
-  return {
-    nodes: nodes.map((node) =>
-      node.run === undefined ? (prepared.get(node.name) ?? node) : connectProcess(node, nodes, isLocal),
-    ),
-    gaps,
-  };
+  const connected = nodes.map((node) =>
+    node.run === undefined ? (prepared.get(node.name) ?? node) : connectProcess(node, nodes, isLocal),
+  );
+  const final = settleAccounts(connected, () => readProjectCode(project));
+  for (const [name, keys] of replaced) {
+    const open = keys.filter((key) => !final.settled.has(key));
+    if (open.length > 0)
+      gaps.push(
+        `${name}: the secret in ${open.join(", ")} is not copied; put it into an envFile if the value matters.`,
+      );
+  }
+  return { nodes: final.nodes, gaps };
 }

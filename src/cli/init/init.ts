@@ -50,7 +50,7 @@ export async function run({ folder, from, boot, deploy, "dry-run": dryRun }: Fla
     stdout.write(`${line(isWritten ? step : { path: step.path, isThere: true, note: LEFT_ALONE }, dryRun)}\n`);
   }
   if (stack !== undefined) stdout.write(`\n${describeStack(stack, resolve(folder))}`);
-  for (const gap of [...found.gaps, ...(booted?.gaps ?? [])]) stdout.write(`${pc.yellow("!")} ${gap}\n`);
+  for (const gap of [...(stack ?? found).gaps, ...(booted?.gaps ?? [])]) stdout.write(`${pc.yellow("!")} ${gap}\n`);
   if (dryRun) stdout.write("\nNothing was written.\n");
   else if (stack === undefined) stdout.write(describeExamples(folder, packageFile));
   else stdout.write(describeNextStep({ folder, scenario: templates[0]?.path ?? "", stack, booted }));

@@ -22,10 +22,12 @@ export interface MigrationSearch {
   readonly main: string;
   /** True if the database has init scripts of its own. */
   readonly hasSchema: boolean;
+  /** False for a database without SQL. */
+  readonly hasTables: boolean;
 }
 
 /** The actions that a developer would run once before the first start. */
-export function findMigrations(place: Place, { main, hasSchema }: MigrationSearch): Action[] {
+export function findMigrations(place: Place, { main, hasSchema, hasTables }: MigrationSearch): Action[] {
   const { folder } = place;
   // A script with the name of its tool is a way to call that tool, and no migration.
   const scripts = Object.entries(readPackage(folder).scripts ?? {}).flatMap(([name, line]) =>
@@ -38,7 +40,8 @@ export function findMigrations(place: Place, { main, hasSchema }: MigrationSearc
   const has = (pattern: RegExp): boolean => isFolder(folder) && readdirSync(folder).some((name) => pattern.test(name));
   const hasKnex = packages.includes("knex") && has(/^knexfile\./);
   const hasSequelize = packages.includes("sequelize-cli") && has(/^(\.sequelizerc|migrations)$/);
-  const toSql = (path: string | undefined): Action[] => (path === undefined ? [] : [{ type: "sql", path }]);
+  const toSql = (path: string | undefined): Action[] =>
+    path === undefined || !hasTables ? [] : [{ type: "sql", path }];
   // SQL must not be applied twice, while a tool notes what it has applied.
   const code = readCode(main);
   const sql = /migrat|\.sql\b/i.test(code)
@@ -54,6 +57,7 @@ export function findMigrations(place: Place, { main, hasSchema }: MigrationSearc
     ...runScript(MIGRATE),
     hasKnex ? run("knex", "migrate:latest") : [],
     hasSequelize ? run("sequelize", "db:migrate") : [],
+    packages.includes("migrate-mongo") && has(/^migrate-mongo-config\./) ? run("migrate-mongo", "up") : [],
     ...sql,
   ]);
   const seeds = chooseFirst([
@@ -64,7 +68,8 @@ export function findMigrations(place: Place, { main, hasSchema }: MigrationSearc
     toSql(hasSchema ? undefined : findSql(folder, "*seed{,s}.sql")),
   ]);
   // Seeds need their tables, which a service that migrates itself creates too late.
-  return migrations.length === 0 && !seeds.some(createsTables) ? [] : [...migrations, ...seeds];
+  if (hasTables && migrations.length === 0) return seeds.some(createsTables) ? seeds : [];
+  return [...migrations, ...seeds.map((seed) => (seed.type === "node" ? { ...seed, isOptional: true } : seed))];
 }
 
 function findSql(folder: string, pattern: string): string | undefined {

@@ -62,6 +62,7 @@ export function describeNextStep({ folder, scenario, stack, booted }: Ending): s
     return seen + step("install the packages", isOwn ? install : `${install} --prefix ${shellWord(below)}`, run);
   }
   if (obstacle?.kind === "build") return seen + step("build the project", ...(build === undefined ? [] : [build]), run);
+  if (obstacle?.kind === "scenario") return seen + step("solve that, and start the stack again", run);
   if (obstacle?.advice !== undefined) return seen + step(`${obstacle.advice} in ${scenario}`, `${run} --logs`);
   if (obstacle !== undefined) return seen + step("read what the programs print", `${run} --logs`);
   if (stack.front === undefined)

@@ -16,7 +16,7 @@ export interface Observed {
 }
 
 export interface Obstacle {
-  readonly kind: "install" | "build" | "other";
+  readonly kind: "install" | "build" | "scenario" | "other";
   readonly text: string;
   /** The change that removes it. */
   readonly advice?: string;
@@ -87,7 +87,7 @@ function diagnose(text: string, node: string, variables: Readonly<Record<string,
   if (missing !== undefined)
     return { kind: /^[./]/.test(missing) && !missing.includes("node_modules") ? "build" : "install" };
   if (/ENOENT.*[\\/](dist|build|out|\.next)[\\/]/.test(text)) return { kind: "build" };
-  if (/relation .* does not exist/.test(text))
+  if (/relation .* does not exist|Table .* doesn't exist/.test(text))
     return {
       kind: "other",
       advice: "create the tables: name your SQL files in config.init of the database, or run your migrations as a node",

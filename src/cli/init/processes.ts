@@ -24,6 +24,8 @@ export interface Processes {
   readonly nodes: readonly NodeDraft[];
   /** Files and folders that its tools apply to the database. */
   readonly sql: readonly string[];
+  /** Variables whose secret no file supplies. */
+  readonly replaced: readonly string[];
   readonly gaps: readonly string[];
 }
 
@@ -52,6 +54,7 @@ export function createProcesses(
 ): Processes {
   const nodes: NodeDraft[] = [];
   const gaps = new Set<string>();
+  const replaced = new Set<string>();
   let after = node.after ?? [];
   const skipped = [...new Set(actions.flatMap((action) => (action.type === "skipped" ? action.text : [])))];
   for (const text of skipped.slice(0, SKIPPED_SHOWN)) gaps.add(`${text} does not run before it.`);
@@ -60,7 +63,12 @@ export function createProcesses(
   for (const action of actions) {
     if (action.type !== "node") continue;
     const files = action.envFiles.map(readLayer);
-    const { replaced, ...environment } = createEnvironment([...defaults, ...files, ...layers, { exact: action.env }]);
+    const { replaced: own, ...environment } = createEnvironment([
+      ...defaults,
+      ...files,
+      ...layers,
+      { exact: action.env },
+    ]);
     const given = Object.entries(moved)
       .filter(([, source]) => !actions.some((other) => other.type === "node" && other.file === source))
       .map(
@@ -70,8 +78,7 @@ export function createProcesses(
     const process = { ...start, files: Object.fromEntries(given), ...environment };
     if (findEntryFile(action.file) === undefined && !action.file.includes("node_modules"))
       gaps.add(`${formatPath(context.project, action.file)} does not exist; build the project first.`);
-    if (replaced.length > 0)
-      gaps.add(`the secret in ${replaced.join(", ")} is not copied; put it into an envFile if the value matters.`);
+    for (const key of own) replaced.add(key);
     if (action === actions.at(-1)) {
       nodes.push({ ...node, ...process, after });
       continue;
@@ -81,10 +88,16 @@ export function createProcesses(
     const isSame = (other: NodeDraft): boolean =>
       other.isSetUp === true && other.run === process.run && String(other.args) === String(process.args);
     const earlier = context.others.find(isSame);
-    if (earlier === undefined) nodes.push({ name, ...process, after, isSetUp: action.isBackground !== true });
+    if (earlier === undefined)
+      nodes.push({ name, ...process, after, isSetUp: action.isBackground !== true, isOptional: action.isOptional });
     if (action.isBackground !== true) after = [earlier?.name ?? name];
   }
-  return { nodes, sql: actions.flatMap((action) => (action.type === "sql" ? action.path : [])), gaps: [...gaps] };
+  return {
+    nodes,
+    sql: actions.flatMap((action) => (action.type === "sql" ? action.path : [])),
+    replaced: [...replaced],
+    gaps: [...gaps],
+  };
 }
 
 function maskArguments(args: readonly string[]): string[] {

@@ -26,8 +26,12 @@ export interface NodeDraft {
   readonly published?: readonly number[];
   /** All variables of a process, with those of its files, and without secrets. */
   readonly variables?: Readonly<Record<string, string>>;
+  /** The real values of the variables with secrets. They are never written. */
+  readonly secrets?: Readonly<Record<string, string>>;
   /** True for a process that prepares a store and then exits. */
   readonly isSetUp?: boolean;
+  /** True for such a process if the service may start without it. */
+  readonly isOptional?: boolean | undefined;
 }
 
 /** The HTTP service that receives the first workload. */

@@ -57,6 +57,14 @@ export interface Served extends Timed {
   readonly changes: Changes;
 }
 
+/** A write to a store other than PostgreSQL, outside of any request handler. A process logs each text once. */
+export interface Missed {
+  readonly type: "missed";
+  readonly store: "MySQL" | "MongoDB" | "Redis";
+  /** Its command and its table, without values. */
+  readonly text: string;
+}
+
 /** The first line of a file. */
 export interface Started {
   readonly type: "started";
@@ -66,4 +74,4 @@ export interface Started {
   readonly variables: Readonly<Record<string, string | undefined>>;
 }
 
-export type RecordedEvent = Exchange | Statement | Undone | Served | Started;
+export type RecordedEvent = Exchange | Statement | Undone | Served | Missed | Started;

@@ -10,6 +10,7 @@ import { maskSecrets } from "../../trace/secrets/masks.ts";
 import { settingsFor } from "../config/settings.ts";
 import type { FlagsOf, RECORD } from "../flags.ts";
 import { pc, stdout } from "../output.ts";
+import { readProjectCode } from "../project-code.ts";
 import { writing } from "../reports-folder.ts";
 import { UsageError } from "../usage.ts";
 import { isLoopback, readHar } from "./har.ts";
@@ -18,7 +19,7 @@ import type { Keys } from "./recorded-step.ts";
 import { reduceSteps, splitFlows, STEPS_MAX } from "./reduce-steps.ts";
 import { replaySteps, type StepResult } from "./replay-steps.ts";
 import { recordCommand } from "./run-command.ts";
-import { readProjectCode, SecretFilter } from "./secrets.ts";
+import { SecretFilter } from "./secrets.ts";
 import { settleList, type Difference } from "./settle-list.ts";
 import {
   chooseFile,
@@ -70,6 +71,7 @@ export async function run(flags: FlagsOf<typeof RECORD>): Promise<number> {
   if (differences.length > SHOWN_MAX) named.push(`${differences.length - SHOWN_MAX} more steps differ.`);
   const notes = [
     ...recording.notes,
+    ...describeMissed(recording.missed),
     ...listSome("Requests to these hosts are left out; --host names the service", recording.otherHosts),
     ...listSome("These requests are left out, because their bodies are too long or no text", recording.unreadable),
     ...(omitted === 0
@@ -245,6 +247,16 @@ function describeDifference({ keys, text, removed }: Difference): string {
   const fate =
     removed === 0 ? "" : ` It is left out${removed === 1 ? "" : `, with ${count(removed - 1, "step")} after it`}.`;
   return `${name} ${text.length > TEXT_MAX ? `${text.slice(0, TEXT_MAX)}…` : text.replace(/\.?$/, ".")}${fate}`;
+}
+
+function describeMissed(missed: Timeline["missed"]): string[] {
+  return [...new Set(missed.map(({ store }) => store))].flatMap((store) => {
+    const texts = new Set(missed.flatMap((one) => (one.store === store ? one.text : [])));
+    const advice = store === "Redis" ? "" : " Put the data that requests need into config.init of its node.";
+    return listSome(`Your tests change ${store} directly, which is not recorded`, [...texts]).map(
+      (line) => line + advice,
+    );
+  });
 }
 
 function listSome(text: string, names: readonly string[]): string[] {

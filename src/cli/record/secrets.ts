@@ -1,9 +1,6 @@
 // Keeps real secrets out of recorded steps. A value that stands in the project's code is test data, and stays.
-import { spawnSync } from "node:child_process";
 import { createHmac } from "node:crypto";
-import { readFileSync, statSync } from "node:fs";
 import { unescape } from "node:querystring";
-import { globSync } from "tinyglobby";
 import { isSecretName } from "../../trace/secrets/masks.ts";
 import { findVariableSecrets } from "../../trace/secrets/variables.ts";
 import { findToken, splitPair } from "./parse-request.ts";
@@ -17,9 +14,6 @@ const PROVIDER_KEY =
 const OTHER_NAME =
   /^(x-)?(auth|key|pwd|pin|otp|sig|signature|session(-?id)?|jwt)$|(access|private|client)[_-]?key$|-(auth|key|session)$/i;
 const PASSWORD_HASH = /^\$(2[abxy]|argon2\w*|scrypt|pbkdf2[\w-]*)\$/;
-const CODE_FILE = /\.([cm]?[jt]sx?|sql)$|(^|\/)(tests?|__tests__|fixtures|seeds?)\/.*\.json$/;
-const PRIVATE_FILE = /node_modules\/|secret|credential|\.local\./i;
-const FILE_MAX = 512 * 1_024;
 
 /** A short secret or a plain word occurs by chance, so it is replaced only where it is a whole value. */
 const isDistinct = (secret: string): boolean => secret.length >= 8 && !/^[a-z]{8,15}$/.test(secret);
@@ -169,25 +163,4 @@ export class SecretFilter {
   #readCode(): string {
     return (this.#code ??= this.#sources.readCode());
   }
-}
-
-/** The code of the project in the working directory, without what git ignores. */
-export function readProjectCode(): string {
-  const listed = spawnSync("git", ["ls-files", "-z", "--cached", "--others", "--exclude-standard"], {
-    encoding: "utf8",
-    maxBuffer: 1 << 28,
-  });
-  const paths =
-    listed.status === 0 && listed.stdout !== ""
-      ? listed.stdout.split("\0")
-      : globSync("**/*", { ignore: ["**/node_modules/**"] });
-  return paths
-    .filter(
-      (path) =>
-        CODE_FILE.test(path) &&
-        !PRIVATE_FILE.test(path) &&
-        (statSync(path, { throwIfNoEntry: false })?.size ?? Infinity) < FILE_MAX,
-    )
-    .map((path) => readFileSync(path, "utf8"))
-    .join("\n");
 }

@@ -3,7 +3,7 @@
 import { unescape } from "node:querystring";
 import { readDigits } from "../../trace/exact-json.ts";
 import type { Plain } from "../../trace/plain.ts";
-import type { Changes, Exchange, Served, Undone } from "./events.ts";
+import type { Changes, Exchange, Missed, Served, Undone } from "./events.ts";
 import { findToken, parseJson, parseRequest, splitPair, type ParsedRequest } from "./parse-request.ts";
 import type { Lane } from "./run-command.ts";
 import { classifyStatement, type UsefulStatement } from "./statements.ts";
@@ -39,6 +39,8 @@ export interface Timeline {
   readonly otherHosts: readonly string[];
   /** Requests whose bodies no step can hold. */
   readonly unreadable: readonly string[];
+  /** Writes of tests that no step repeats. */
+  readonly missed: readonly Missed[];
   /** The variables of the recorded processes. */
   readonly variables: readonly (readonly [name: string, value: string])[];
 }
@@ -59,15 +61,18 @@ export function readTimeline(recording: readonly Lane[], { isService, ownFiles }
   const { sent, served, variables } = survey(recording);
   const otherHosts = new Set<string>();
   const unreadable = new Set<string>();
+  const missed: Missed[] = [];
   let requests = 0;
   const lanes = recording.map((lane) => {
     const calls: Call[] = [];
     const undone: Undone[] = [];
+    const writes: Missed[] = [];
     let isServer = false;
     for (const event of lane()) {
       if (event.type === "served" || event.type === "started")
         isServer ||= event.type === "served" || ownFiles.includes(event.file);
       else if (event.type === "undone") undone.push(event);
+      else if (event.type === "missed") writes.push(event);
       else if (event.type === "statement") {
         const useful = classifyStatement(event.sql);
         const offers = listValues(event.rows, "json").filter(({ text }) => sent.has(text));
@@ -83,12 +88,12 @@ export function readTimeline(recording: readonly Lane[], { isService, ownFiles }
       }
     }
     // The statements of a server without tests are its own start and its own jobs.
-    return isServer && !calls.some(({ kind }) => kind === "request")
-      ? []
-      : withRestorations(
-          calls.sort((a, b) => a.start - b.start),
-          undone,
-        );
+    if (isServer && !calls.some(({ kind }) => kind === "request")) return [];
+    missed.push(...writes);
+    return withRestorations(
+      calls.sort((a, b) => a.start - b.start),
+      undone,
+    );
   });
   const ordered = lanes.filter((calls) => calls.length > 0).sort((a, b) => (a[0]?.start ?? 0) - (b[0]?.start ?? 0));
   return {
@@ -96,6 +101,7 @@ export function readTimeline(recording: readonly Lane[], { isService, ownFiles }
     requests,
     otherHosts: [...otherHosts].filter((host) => host !== ""),
     unreadable: [...unreadable],
+    missed,
     variables,
   };
 }

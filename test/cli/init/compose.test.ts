@@ -131,12 +131,7 @@ describe("init --from", () => {
     ["prisma", [/^db: the init script .*init\.sql does not exist/, /^server: prisma migrate deploy does not run/]],
     [
       "unbuilt",
-      [
-        /^nest: the env_file \.env does not/,
-        /^nest: "extra_hosts"/,
-        /^mongo: .*"mongo:7"/,
-        /^nest: dist.main does not exist; build/,
-      ],
+      [/^nest: the env_file \.env does not/, /^nest: "extra_hosts"/, /^nest: dist.main does not exist; build/],
     ],
     ["mixed", [/^vote: .*python/, /^site: .*leads to no Node\.js file/]],
   ] as const)("names in one line each thing that %s lacks", async (name, lines) => {
@@ -216,7 +211,7 @@ describe("init --from", () => {
     ["services:\n  a:\n    restart: sometimes\n", /^compose\.yaml:3:14 COMPOSE: Invalid "services\.a\.restart"/],
     ["services:\n  a:\n    image: ${IMAGE\n", /^compose\.yaml:3:12 COMPOSE: Invalid variable/],
     ["services:\n  a: { extends: b }\n  b: { extends: a }\n", /Cannot extend/],
-    ["services:\n  a: { image: mysql }\n", /No service runs a Node\.js file\.\n {2}a: left out/],
+    ["services:\n  a: { image: memcached }\n", /No service runs a Node\.js file\.\n {2}a: left out/],
   ])("refuses %j, and writes nothing", async (text, message) => {
     const { code, stderr, folder } = await init({ "compose.yaml": text });
     expect([code, readdirSync(folder)]).toEqual([2, ["compose.yaml"]]);

@@ -1,8 +1,8 @@
 // Follows a command through shells, wrappers and the scripts of packages, to the things that it does in the end.
 import { basename, join, relative } from "node:path";
 import { findEntryFile } from "../../../sim/node/loader/entry-file.ts";
-import { findDotEnv, isFile, isFolder, readPackage, readText } from "../files.ts";
-import { changeFolder, locate, locateProgram, type Place } from "./place.ts";
+import { isFile, isFolder, readPackage, readText } from "../files.ts";
+import { changeFolder, locate, locateDotEnv, locateProgram, type Place } from "./place.ts";
 import { listScriptCommands } from "./shell-script.ts";
 import { joinWords } from "./shell-words.ts";
 import { findDrizzleMigrations, findNestEntry, findPrismaMigrations, findPrismaSeed, findTool } from "./tools.ts";
@@ -19,6 +19,8 @@ export interface Start {
   readonly envFiles: readonly string[];
   /** True if the next command does not wait for its end. */
   readonly isBackground?: boolean;
+  /** True for a seed that no command of the project runs before the service. */
+  readonly isOptional?: boolean;
 }
 
 export type Action =
@@ -131,7 +133,7 @@ function followEnvLoader(
 }
 
 function withEnvFiles(place: Place, paths: readonly string[]): Place {
-  const files = paths.flatMap((path) => (path === ".env" ? findDotEnv(place.folder) : locate(path, place)) ?? []);
+  const files = paths.flatMap((path) => (path === ".env" ? locateDotEnv(place) : locate(path, place)) ?? []);
   return { ...place, envFiles: [...(place.envFiles ?? []), ...files.filter(isFile)] };
 }
 
@@ -237,7 +239,7 @@ function followRunner(program: string, words: readonly string[], from: Place, de
   if (name === undefined) return undefined;
   const args = program.startsWith("pm2")
     ? others.slice(others.includes("--") ? others.indexOf("--") + 1 : others.length)
-    : others;
+    : others.filter((word) => program !== "nodemon" || !/^(-L|--legacy-watch)$/.test(word));
   if (preloads.length > 0) {
     const outer = place.env?.["NODE_OPTIONS"] ?? place.variables?.["NODE_OPTIONS"] ?? [];
     place = { ...place, env: { ...place.env, NODE_OPTIONS: [outer, preloads].flat().join(" ") } };

@@ -1,8 +1,8 @@
 // The place where a command runs, and the way from its paths to the files of the project.
 import { existsSync } from "node:fs";
-import { basename, join, posix, resolve } from "node:path";
+import { basename, dirname, join, posix, resolve } from "node:path";
 import { findEntryFile } from "../../../sim/node/loader/entry-file.ts";
-import { isFile } from "../files.ts";
+import { findDotEnv, isFile } from "../files.ts";
 
 /** A file or folder of this machine that a container has at another path. */
 export interface Copy {
@@ -25,6 +25,8 @@ export interface Place {
   /** The variables that the commands on the way have set. */
   readonly env?: Readonly<Record<string, string>>;
   readonly envFiles?: readonly string[];
+  /** The `.env` or its example that Compose took. */
+  readonly dotEnv?: string | undefined;
 }
 
 const PATH = ["/usr/local/bin", "/usr/bin", "/bin"];
@@ -56,6 +58,12 @@ export function locateProgram(word: string, place: Place): string | undefined {
     ? []
     : PATH.flatMap((folder) => listCopiedPaths(`${folder}/${word}`, place.copies ?? []));
   return [...onPath, ...(/[/.]/.test(word) ? [locate(word, place)] : [])].find(isFile);
+}
+
+/** The file that a program reads as `.env`. An image may have copied it from an example. */
+export function locateDotEnv(place: Place, folder = place.folder): string | undefined {
+  const own = folder === place.folder ? [locate(".env", place)].find(isFile) : undefined;
+  return own ?? (place.dotEnv !== undefined && dirname(place.dotEnv) === folder ? place.dotEnv : findDotEnv(folder));
 }
 
 export function changeFolder(path: string, place: Place): Place {

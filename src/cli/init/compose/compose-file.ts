@@ -5,7 +5,7 @@ import { isScalar, isPair, parseDocument, visit, type Scalar } from "yaml";
 import type { z } from "zod";
 import { readYaml, withoutFence } from "../../../lab/scenario/load-yaml.ts";
 import { ScenarioError, type Path } from "../../../lab/scenario/problems.ts";
-import { findDotEnv, formatPath, isFile, readText } from "../files.ts";
+import { findDotEnv, formatPath, isFile, readCode, readText } from "../files.ts";
 import { readComposeEnv } from "./env-syntax.ts";
 import { fileSchema, isMapping, mergeServices, placeService, type WrittenService } from "./service.ts";
 import { interpolate } from "./variables.ts";
@@ -41,6 +41,8 @@ export interface ReadOptions {
 interface Reading extends ReadOptions {
   readonly folder: string;
   readonly values: Readonly<Record<string, string>>;
+  /** The pattern of its database, which chooses among examples of `.env`. */
+  readonly database?: RegExp | undefined;
   /** Variables that had neither a value nor a default. */
   readonly unset: Set<string>;
   /** The files that include this project. */
@@ -60,10 +62,12 @@ interface WrittenFile {
  */
 export function readCompose(paths: readonly string[], options: ReadOptions = {}): ComposeProject {
   const folder = dirname(resolve(paths[0] ?? "."));
-  const dotEnv = findDotEnv(folder);
+  const images = paths.flatMap((path) => readCode(path).match(/^[^#\n]*\bimage:.*/gm) ?? []).join();
+  const database = [/postgres/i, /mysql|maria/i, /mongo/i].find((pattern) => pattern.test(images));
+  const dotEnv = findDotEnv(folder, database);
   const values = dotEnv === undefined ? {} : readComposeEnv(dotEnv, options);
   const unset = new Set<string>();
-  const { name, services } = readProject(paths, { ...options, folder, values, unset, outer: [] });
+  const { name, services } = readProject(paths, { ...options, folder, values, database, unset, outer: [] });
   const verb = unset.size === 1 ? "it is" : "they are";
   const gaps =
     unset.size === 0 ? [] : [`${basename(dotEnv ?? ".env")} does not set ${[...unset].join(", ")}, so ${verb} empty.`];
@@ -167,7 +171,11 @@ function completeService(service: WrittenService, reading: Reading): Service {
   const missingEnvFiles: string[] = [];
   let inFiles: Record<string, string> = {};
   for (const { path, required, format } of service.env_file ?? []) {
-    const found = isFile(path) ? path : basename(path) === ".env" ? findDotEnv(dirname(path)) : undefined;
+    const found = isFile(path)
+      ? path
+      : basename(path) === ".env"
+        ? findDotEnv(dirname(path), reading.database)
+        : undefined;
     if (found !== undefined) {
       inFiles = readComposeEnv(found, { format, earlier: inFiles, lookUp: find, mask });
       envFiles.push(found);

@@ -107,11 +107,13 @@ function apply(image: Image, instruction: Instruction, expand: (value: string) =
 
 /** Follows `cp` and `mv` of one file, by which an image gets a config file from its example. */
 function applyCopyCommand(image: Image, words: readonly string[]): Image {
-  const [program = "", from = "", to, ...more] = words.filter((word) => !word.startsWith("-"));
+  const [program = "", from = "", to, ...more] = words.filter((word) => !word.startsWith("-") && word !== "then");
   if (!/^(cp|mv)$/.test(program) || to === undefined || more.length > 0) return image;
   const { workdir = "/", copies } = image;
   const source = listCopiedPaths(posix.resolve(workdir, from), copies).find(isFile);
-  if (source === undefined) return image;
+  // The usual condition is that the target is missing.
+  const isSkipped = words[0] === "then" && listCopiedPaths(posix.resolve(workdir, to), copies).some(isFile);
+  if (source === undefined || isSkipped) return image;
   const copy = { source, target: posix.resolve(workdir, to), isIntoFolder: INTO_FOLDER.test(to), isInside: true };
   return { ...image, copies: [...copies, copy] };
 }

@@ -8,7 +8,7 @@ const NAMES = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-comp
 const OVERRIDES = ["compose", "docker-compose"].flatMap((name) => [`${name}.override.yml`, `${name}.override.yaml`]);
 /** A line that names the image of a store, and not in a comment. */
 const STORE_IMAGE = /^[^#\n]*\bimage:\s*\S*(postgres|postgis|pgvector|timescale|redis|valkey)/m;
-const OTHER_DATABASE = /^[^#\n]*\bimage:\s*\S*(mongo|mysql|mariadb)/m;
+const OTHER_DATABASE = /^[^#\n]*\bimage:\s*\S*(mongo|mysql|mariadb|percona)/m;
 
 export interface FoundCompose {
   /** The file, and then its overrides. */
@@ -29,8 +29,8 @@ export function withOverride(path: string): string[] {
 }
 
 /**
- * Finds the Compose file of a project. It is the one that Compose would take, unless only a variant has a store that is
- * simulated. Without one, it is the nearest file with such a store.
+ * Finds the Compose file of a project. It is the one that Compose would take, unless only a variant has a database,
+ * or has PostgreSQL. Without one, it is the nearest file with a store.
  */
 export function findCompose(folder: string): FoundCompose | undefined {
   // The `.env` of a project without Compose need not have its syntax.
@@ -43,21 +43,30 @@ export function findCompose(folder: string): FoundCompose | undefined {
   if (usual !== undefined && STORE_IMAGE.test(text) && !OTHER_DATABASE.test(text))
     return { paths: withOverride(usual) };
   const others = listOthers(folder, usual === undefined ? 2 : 0);
-  const other = usual === undefined ? others[0] : others.find((path) => /postgres|pgsql|\bpg\b/i.test(basename(path)));
+  const findVariant = (pattern: RegExp): string | undefined => others.find((path) => pattern.test(basename(path)));
+  const other =
+    usual === undefined
+      ? others[0]
+      : (findVariant(/postgres|pgsql|\bpg\b/i) ??
+        (OTHER_DATABASE.test(text) ? undefined : findVariant(/mysql|maria|mongo/i)));
   if (other === undefined) return usual === undefined ? undefined : { paths: withOverride(usual) };
   const reason =
-    usual === undefined ? "it is the nearest Compose file with a store" : `${basename(usual)} does not use PostgreSQL`;
+    usual === undefined
+      ? "it is the nearest Compose file with a store"
+      : `${basename(usual)} ${OTHER_DATABASE.test(text) ? "does not use PostgreSQL" : "has no database"}`;
   return {
     paths: withOverride(other),
     note: `${formatPath(folder, other)} is read, because ${reason}; --from names another file.`,
   };
 }
 
-/** Compose files with a store. Those for tests and for production come last. */
+/** Compose files with a store. Those for tests and for production come last, and PostgreSQL wins a tie. */
 function listOthers(folder: string, depth: number): string[] {
   const patterns = ["", "*/", "*/*/"].slice(0, depth + 1).map((below) => `${below}{docker-,}compose*.{yml,yaml}`);
   const rank = (path: string): number =>
-    path.split("/").length + (/test|\bci\b|e2e|prod|integration/i.test(path) ? 3 : 0);
+    path.split("/").length +
+    (/test|\bci\b|e2e|prod|integration/i.test(path) ? 3 : 0) +
+    (STORE_IMAGE.test(readText(path) ?? "") ? 0 : 0.5);
   return globSync(patterns, {
     cwd: resolve(folder),
     ignore: ["**/node_modules/**", "**/*.override.*"],
@@ -65,5 +74,5 @@ function listOthers(folder: string, depth: number): string[] {
   })
     .sort((a, b) => rank(a) - rank(b) || a.length - b.length || (a < b ? -1 : 1))
     .map((path) => join(folder, path))
-    .filter((path) => STORE_IMAGE.test(readText(path) ?? ""));
+    .filter((path) => [STORE_IMAGE, OTHER_DATABASE].some((pattern) => pattern.test(readText(path) ?? "")));
 }

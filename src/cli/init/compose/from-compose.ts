@@ -6,14 +6,21 @@ import { findRouteInCode } from "../project.ts";
 import { createBalancer, findFreeName, type Front, type NodeDraft } from "../stack-draft.ts";
 import { readCompose, type Service } from "./compose-file.ts";
 import { readImage, type Image } from "./dockerfile.ts";
+import { findGroups, type Group } from "./groups.ts";
 import { isMailCatcher, readMailService } from "./mail-service.ts";
+import { readMongodbService } from "./mongodb-service.ts";
+import { readMysqlService } from "./mysql-service.ts";
 import { readNodeService, type NodeService } from "./node-service.ts";
 import { findOwnServices, findProduct, readOwnImage } from "./own-image.ts";
-import { readPostgresService, type PostgresService } from "./postgres-service.ts";
-import { readRedisService } from "./redis-service.ts";
+import { readPostgresService } from "./postgres-service.ts";
+import { describeOmitted, readRedisService } from "./redis-service.ts";
+import { isSentinel, readSentinelService } from "./sentinel-service.ts";
+import type { StoreService } from "./store-service.ts";
 import { redact } from "./variables.ts";
 
-const REDIS = /^(redis|valkey|keydb|dragonfly|redismod|redis-stack|redis-stack-server)$/;
+const REDIS = /^(redis|valkey|keydb|dragonfly|redismod|redis-stack|redis-stack-server|(redis|valkey)-sentinel)$/;
+const MYSQL = /^(mysql|mysql-server|mariadb|percona|percona-server)$/;
+const MONGODB = /^(mongo|mongodb|mongodb-(community|enterprise)-server|mongodb-atlas-local|percona-server-mongodb)$/;
 const PROXY = /^(nginx|nginx-unprivileged|nginx-proxy|haproxy|traefik|caddy|envoy)$/;
 const POSTGRES = /^(postgres|postgresql|postgis|pgvector|timescaledb|timescaledb-ha)$/;
 const POOLER = /^(pgbouncer|pgcat|pgpool)$/;
@@ -42,7 +49,11 @@ export interface ComposeDraft {
 }
 
 type Converted = NodeService &
-  Partial<PostgresService> & { readonly kind: "store" | "proxy" | "pooler" | "node" | "unknown" | "none" };
+  StoreService & {
+    readonly kind: "store" | "proxy" | "pooler" | "node" | "unknown" | "none";
+    /** Directives of Redis that are not taken over. */
+    readonly omitted?: readonly string[];
+  };
 
 /** @throws {ScenarioError} for a file that Compose would refuse too. */
 export function draftFromCompose(paths: readonly string[], project: string): ComposeDraft {
@@ -74,7 +85,7 @@ export function draftFromCompose(paths: readonly string[], project: string): Com
     parts,
     front: stack.front,
     dotEnv,
-    notes,
+    notes: [...notes, ...stack.notes],
     gaps: [...fileGaps, ...gaps],
   };
 }
@@ -85,7 +96,14 @@ function convert(service: Service, readNode: (image: Image) => Converted): Conve
   if ((service.deploy?.replicas ?? service.scale) === 0) return omit("it has no replicas");
   const image = readImage(service);
   const product = findProduct(image.base);
-  if (REDIS.test(product)) return { kind: "store", ...readRedisService(service, image) };
+  const toStore = (store: StoreService): Converted => ({
+    kind: store.server === undefined ? "none" : "store",
+    ...store,
+  });
+  if (REDIS.test(product) && isSentinel(service, image)) return toStore(readSentinelService(service, image));
+  if (REDIS.test(product)) return { kind: "store", gaps: [], ...readRedisService(service, image) };
+  if (MYSQL.test(product)) return toStore(readMysqlService(service, image));
+  if (MONGODB.test(product)) return toStore(readMongodbService(service, image));
   if (POSTGRES.test(product)) return { kind: "store", ...readPostgresService(service, image) };
   if (isMailCatcher(product, image)) return { kind: "store", ...readMailService(service) };
   if (PROXY.test(product)) return { kind: "proxy", gaps: [] };
@@ -100,6 +118,7 @@ class ComposeStack {
   readonly front: Front | undefined;
   readonly #services: ReadonlyMap<string, Service>;
   readonly #converted: ReadonlyMap<string, Converted>;
+  readonly #groups: readonly Group[];
   readonly #balancer: string | undefined;
   /** Services behind the balancer that run the same file, and the name that they share. */
   readonly #twins: { readonly keys: readonly string[]; readonly alias: string };
@@ -107,6 +126,7 @@ class ComposeStack {
   constructor(services: ReadonlyMap<string, Service>, converted: ReadonlyMap<string, Converted>) {
     this.#services = services;
     this.#converted = converted;
+    this.#groups = findGroups(services, converted, (key) => [key, ...findAliases(key, services)]);
     const front = (this.front = findFront(services, converted));
     this.#balancer = front && [...converted].find(([, { kind }]) => kind === "proxy")?.[0];
     const describe = (key: string): string => {
@@ -124,6 +144,9 @@ class ComposeStack {
   createPart(key: string): NodeDraft | PlacedService | undefined {
     const service = this.#services.get(key) as Service;
     const { kind, process, server, port } = this.#converted.get(key) as Converted;
+    const group = this.#findGroup(key);
+    if (group !== undefined) return group.keys[0] === key ? this.#createGroup(group) : undefined;
+    if (server?.program === "redis-sentinel") return undefined;
     const poolers = [...this.#services.keys()].filter((other) => other !== key && this.#findPooled(other) === key);
     const aliases = [key, ...poolers].flatMap((one) => [
       ...(one === key ? [] : [one]),
@@ -155,7 +178,10 @@ class ComposeStack {
   }
 
   listGaps(key: string): string[] {
-    const { kind, gaps } = this.#converted.get(key) as Converted;
+    const { kind, gaps, server, omitted = [] } = this.#converted.get(key) as Converted;
+    const group = this.#findGroup(key);
+    if (server?.program === "redis-sentinel" && group === undefined)
+      return ["left out, because the Redis that it monitors is not in this file."];
     const pooled = this.#findPooled(key);
     if (key === this.#balancer) {
       const servers = this.#twins.keys.join(" and ") || this.front?.name;
@@ -167,7 +193,32 @@ class ComposeStack {
       return [`a pooler is not simulated, so its name leads straight to ${pooled ?? ""}; sessions are never shared.`];
     const unmodelled =
       kind === "store" || kind === "node" ? UNMODELLED.filter((one) => one in (this.#services.get(key) ?? {})) : [];
-    return [...gaps, ...unmodelled.map((one) => `"${one}" is not simulated.`)];
+    return [
+      ...gaps,
+      ...describeOmitted(omitted, group !== undefined),
+      ...unmodelled.map((one) => `"${one}" is not simulated.`),
+    ];
+  }
+
+  get notes(): string[] {
+    return this.#groups
+      .filter(({ keys }) => keys.length > 1)
+      .map(
+        ({ name, keys }) =>
+          `${name}: one group of nodes stands for ${keys.join(", ")}, with the settings of the first.`,
+      );
+  }
+
+  #findGroup(key: string): Group | undefined {
+    return this.#groups.find(({ keys }) => keys.includes(key));
+  }
+
+  #createGroup({ name, keys, count, server }: Group): NodeDraft {
+    const own = [name, ...(count > 1 ? Array.from({ length: count }, (_, i) => `${name}${i + 1}`) : [])];
+    const names = keys.flatMap((key) => [key, ...findAliases(key, this.#services)]);
+    const ports = keys.flatMap((key) => this.#services.get(key)?.ports ?? []);
+    const published = ports.flatMap((port) => port.published ?? []);
+    return { name, count, aliases: names.filter((alias) => !own.includes(alias)), published, ...server };
   }
 
   /** The nodes that a service waits for. One that is left out passes its own on. */
@@ -176,7 +227,9 @@ class ComposeStack {
       (other) => !chain.includes(other),
     );
     const awaited = names.flatMap((other) => {
-      const { kind, process } = this.#converted.get(other) ?? {};
+      const { kind, process, group } = this.#converted.get(other) ?? {};
+      const joined = this.#findGroup(other);
+      if (joined !== undefined || group !== undefined) return joined?.name ?? [];
       if (kind === "store" || findMain(process?.actions ?? []) !== undefined) return other;
       return kind === "proxy" ? [] : (this.#findPooled(other) ?? this.#listAwaited(other, [...chain, key]));
     });

@@ -3,8 +3,9 @@ import { basename, join, posix } from "node:path";
 import { listCopiedPaths, type Place } from "../commands/place.ts";
 import { isFile } from "../files.ts";
 
-/** Scripts, and the files of builds and package managers, which a service does not read. */
-const UNREAD = /\.sh$|lock|^(package|tsconfig.*)\.json$|^\.(npm|yarn)rc|^(pnpm-workspace\.yaml|LICENSE.*|README.*)$/;
+/** Scripts, and the files of builds and package managers, which a service does not read. `envFile` stands for `.env`. */
+const UNREAD =
+  /\.sh$|lock|^\.env$|^(package|tsconfig.*)\.json$|^\.(npm|yarn)rc|^(pnpm-workspace\.yaml|LICENSE.*|README.*)$/;
 
 /**
  * @returns the files of this machine by their paths in the simulation. Those are absolute, and the project's folder

@@ -1,10 +1,10 @@
 // A service of a Compose file that runs code of the project.
 import { basename, dirname, join, posix, resolve } from "node:path";
 import { followCommand, followScript, type Action } from "../commands/follow.ts";
-import { listCopiedPaths, locateProgram, type Place } from "../commands/place.ts";
+import { listCopiedPaths, locateDotEnv, locateProgram, type Place } from "../commands/place.ts";
 import { splitCommands } from "../commands/shell-words.ts";
 import { createEnvironment, readLayer, type Layer } from "../environment.ts";
-import { findDotEnv, findPackageFolder, formatPath, isFile, listDependencies } from "../files.ts";
+import { findPackageFolder, formatPath, isFile, listDependencies } from "../files.ts";
 import { findMain, type ServiceDraft } from "../processes.ts";
 import { DEFAULT_PORT, findPortInCode, findProjectStart, listens } from "../project.ts";
 import type { Service } from "./compose-file.ts";
@@ -37,7 +37,7 @@ export function readNodeService(source: ServiceSource): NodeService {
   const found = findPlace(service, image);
   if (found === undefined) return { gaps: ["left out, because it has no build and no mounted folder with its code."] };
   const layers = listLayers(source);
-  const place = { ...found, variables: createEnvironment(layers).variables };
+  const place = { ...found, dotEnv: source.dotEnv, variables: createEnvironment(layers).variables };
   const gaps = service.missingEnvFiles.map((path) => `the env_file ${path} does not exist.`);
   const manifest = listCopiedPaths(posix.join(place.workdir ?? "/", "package.json"), place.copies ?? []).find(isFile);
   if (manifest !== undefined && dirname(manifest) !== place.folder)
@@ -59,7 +59,9 @@ export function readNodeService(source: ServiceSource): NodeService {
   }
   const main = findMain(actions);
   const folder = findPackageFolder(main?.cwd ?? place.folder) ?? place.folder;
-  const dotEnv = listDependencies(folder).some((name) => ENV_READERS.test(name)) ? findDotEnv(folder) : undefined;
+  const dotEnv = listDependencies(folder).some((name) => ENV_READERS.test(name))
+    ? locateDotEnv(place, folder)
+    : undefined;
   const defaults = dotEnv === undefined ? [] : [readLayer(dotEnv)];
   const port = main && findPort(source, main.file, main.env["PORT"] ?? place.variables["PORT"]);
   return { process: { actions, defaults, layers, place, moved: findMovedFiles(place) }, port, gaps };

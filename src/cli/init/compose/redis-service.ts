@@ -7,6 +7,7 @@ import { isFile, readText } from "../files.ts";
 import type { NodeDraft } from "../stack-draft.ts";
 import type { Service } from "./compose-file.ts";
 import { listCopies, type Image } from "./dockerfile.ts";
+import { listWords } from "./store-service.ts";
 import { PLACEHOLDER } from "./variables.ts";
 
 /** A line of redis.conf. */
@@ -16,6 +17,7 @@ type Directive = readonly [name: string, ...values: string[]];
 const DEFAULT_SAVE = "3600 1 300 100 60 10000";
 /** Directives that change nothing that a client sees in a simulation. */
 const IRRELEVANT = /^(bind|protected-mode|log(level|file)|dir|daemonize|pidfile|supervised|\w+filename|appenddirname)$/;
+const REPLICATION = /^(replicas|(replica|slave)(of|-announce-.*)|masterauth|REDIS_(REPLICATION_MODE|MASTER_\w+))$/;
 const FLAG_VARIABLE = /^(REDIS_ARGS|(REDIS|VALKEY)_EXTRA_FLAGS)$/;
 /** Variables that Bitnami's images turn into directives. Other images ignore them. */
 const BITNAMI: Readonly<Record<string, string>> = {
@@ -28,7 +30,7 @@ const BITNAMI: Readonly<Record<string, string>> = {
 export function readRedisService(
   service: Service,
   image: Image,
-): { server: Pick<NodeDraft, "program" | "config">; gaps: string[] } {
+): { server: Pick<NodeDraft, "program" | "config">; omitted: string[] } {
   const missing = (service.deploy?.replicas ?? 1) > 1 ? ["replicas"] : [];
   if (/redismod|redis-stack/.test(image.base)) missing.push("modules");
   const words = findServerWords(service, image);
@@ -45,18 +47,19 @@ export function readRedisService(
     else if (isBitnami && /^(REDIS|VALKEY)_/.test(name)) missing.push(name);
   }
   const config = toConfig([...directives, ...parseFlags(words)], missing);
-  const names = [...new Set(missing)].join(", ");
-  return {
-    server: { program: "redis", config },
-    gaps: names === "" ? [] : [`${names} not taken over; the simulated Redis is one server, see docs/guides/redis.md.`],
-  };
+  return { server: { program: "redis", config }, omitted: [...new Set(missing)] };
+}
+
+/** @param isReal  True in a group of `redis-server`, which sets up replication itself. */
+export function describeOmitted(omitted: readonly string[], isReal: boolean): string[] {
+  const names = omitted.filter((name) => !isReal || !REPLICATION.test(name)).join(", ");
+  const advice = isReal ? "add them to config.settings" : "the simulated Redis is one server, see docs/guides/redis.md";
+  return names === "" ? [] : [`${names} not taken over; ${advice}.`];
 }
 
 /** The arguments of the server, also inside of `sh -c`. */
-function findServerWords({ entrypoint, command }: Service, image: Image): string[] {
-  const toWords = (given: string | readonly string[] | null | undefined): readonly string[] =>
-    typeof given === "string" ? splitCommands(given.replaceAll("\n", " ")).flat() : (given ?? []);
-  const words = [...toWords(entrypoint), ...toWords(command ?? image.command)];
+function findServerWords(service: Service, image: Image): string[] {
+  const words = listWords(service, image);
   const script = /sh$/.test(words[0] ?? "") && /^-\w*c$/.test(words[1] ?? "") ? words[2] : undefined;
   const isServer = (word: string): boolean => /-server$|run\.sh$/.test(word);
   const line = script === undefined ? words : (splitCommands(script).findLast((one) => one.some(isServer)) ?? []);

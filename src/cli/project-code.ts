@@ -1,0 +1,31 @@
+// A value that stands in the code of a project is no secret to a scenario in the same repository.
+import { spawnSync } from "node:child_process";
+import { readFileSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { globSync } from "tinyglobby";
+
+const CODE_FILE = /\.([cm]?[jt]sx?|sql)$|(^|\/)(tests?|__tests__|fixtures|seeds?)\/.*\.json$/;
+const PRIVATE_FILE = /node_modules\/|secret|credential|\.local\./i;
+const FILE_MAX = 512 * 1_024;
+
+/** The code of a project, without what git ignores. */
+export function readProjectCode(folder = "."): string {
+  const listed = spawnSync("git", ["ls-files", "-z", "--cached", "--others", "--exclude-standard"], {
+    cwd: folder,
+    encoding: "utf8",
+    maxBuffer: 1 << 28,
+  });
+  const paths =
+    listed.status === 0 && listed.stdout !== ""
+      ? listed.stdout.split("\0")
+      : globSync("**/*", { cwd: folder, ignore: ["**/node_modules/**"] });
+  return paths
+    .filter(
+      (path) =>
+        CODE_FILE.test(path) &&
+        !PRIVATE_FILE.test(path) &&
+        (statSync(join(folder, path), { throwIfNoEntry: false })?.size ?? Infinity) < FILE_MAX,
+    )
+    .map((path) => readFileSync(join(folder, path), "utf8"))
+    .join("\n");
+}
