@@ -4,15 +4,24 @@
  *
  * Containers usually refuse personality(ADDR_NO_RANDOMIZE), and this needs no privilege. It reserves every free address above TOP, so
  * that mmap counts down from there and brk fails. Then it maps a second dynamic loader and a stack, and enters that loader.
+ *
+ * Some file systems align large mappings. So a filter traps each mapping of a file whose address the kernel would choose, and the
+ * handler puts it where anonymous memory would lie. The library takes these traps over once it has loaded.
  */
 #define _GNU_SOURCE
 #include <elf.h>
 #include <fcntl.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <signal.h>
+#include <stddef.h>
 #include <stdint.h>
 #include <string.h>
 #include <sys/auxv.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
 #include <sys/resource.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #define TOP 0x500000000000ul
@@ -87,6 +96,39 @@ static struct loader map_loader(void) {
   return loader;
 }
 
+/* The second loader has replaced this program's thread-local storage, so nothing here may use errno. */
+static long call_mmap(long address, long length, long access, long flags, long fd, long offset) {
+  register long fourth __asm__("r10") = flags, fifth __asm__("r8") = fd, sixth __asm__("r9") = offset;
+  long result = SYS_mmap;
+  __asm__ volatile("syscall" : "+a"(result) : "D"(address), "S"(length), "d"(access), "r"(fourth), "r"(fifth), "r"(sixth) : "rcx", "r11", "memory");
+  return result;
+}
+
+static void map_file(int signal, siginfo_t *info, void *context) {
+  (void)signal, (void)info;
+  greg_t *r = ((ucontext_t *)context)->uc_mcontext.gregs;
+  long at = call_mmap(r[REG_RDI], r[REG_RSI], PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+  r[REG_RAX] = at < 0 ? at : call_mmap(at, r[REG_RSI], r[REG_RDX], r[REG_R10] | MAP_FIXED, r[REG_R8], r[REG_R9]);
+}
+
+/* The handler has a stack of its own, so that it leaves no random address on the server's. */
+static void trap_file_mappings(void) {
+  static char stack[65536];
+  struct sock_filter filter[] = {
+      BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr)),
+      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_mmap, 0, 3),
+      BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, args[3])),
+      BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, MAP_FIXED | MAP_ANONYMOUS, 1, 0),
+      BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRAP),
+      BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
+  };
+  struct sock_fprog program = {sizeof filter / sizeof *filter, filter};
+  sigaltstack(&(stack_t){.ss_sp = stack, .ss_size = sizeof stack}, NULL);
+  sigaction(SIGSYS, &(struct sigaction){.sa_sigaction = map_file, .sa_flags = SA_SIGINFO | SA_ONSTACK}, NULL);
+  if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) fail("no_new_privs");
+  if (syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_SPEC_ALLOW, &program) != 0) fail("a seccomp filter");
+}
+
 static void push(struct start *start, uintptr_t value) { *start->word++ = value; }
 
 static void push_text(struct start *start, const char *text) {
@@ -137,6 +179,7 @@ int main(int count, char **arguments, char **environment) {
   for (char **entry = environment; *entry; entry++) push_text(&start, *entry);
   push(&start, 0);
   push_auxiliary_vector(&start, &loader);
+  trap_file_mappings();
 
   __asm__ volatile("mov %0, %%rsp; xor %%edx, %%edx; jmp *%1" ::"S"(stack), "D"(loader.base + loader.head.e_entry) : "memory");
   __builtin_unreachable();

@@ -8,6 +8,7 @@
 #include "threaded.h"
 #include <limits.h>
 #include <stdio.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
 
 #define UNLINKED " (deleted)"
@@ -87,6 +88,17 @@ static long duplicate_to(const struct call *call) {
   return to < FDS_MAX ? pass_to_kernel(call) : -EBADF;
 }
 
+/* Only the launcher's filter traps mmap, and only for a file without a fixed address. See launch.c for the reason. */
+static long map_file(const struct call *call) {
+  const long *args = call->args;
+  long at = KERNEL(mmap, args[0], args[1], PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1);
+  if (at < 0) return at;
+  /* Only some file systems have MAP_SYNC. */
+  long mapped = args[3] & MAP_SYNC ? -EOPNOTSUPP : KERNEL(mmap, at, args[1], args[2], args[3] | MAP_FIXED, args[4], args[5]);
+  if (mapped < 0) KERNEL(munmap, at, args[1]);
+  return mapped;
+}
+
 long emulate_files(struct call *call) {
   const long *args = call->args;
   struct iovec whole = {(void *)args[1], args[2]};
@@ -105,6 +117,7 @@ long emulate_files(struct call *call) {
     case SYS_ftruncate: return resize(args[0], args[1], true);
     /* A hole costs nothing to create or to restore. */
     case SYS_fallocate: return args[1] != 0 ? -EOPNOTSUPP : resize(args[0], args[2] + args[3], false);
+    case SYS_mmap: return map_file(call);
     case SYS_fcntl: return control(call);
     case SYS_dup: return limit_descriptor(pass_to_kernel(call));
     case SYS_dup2:

@@ -13,9 +13,6 @@
 #include <sys/stat.h>
 #include <sys/statfs.h>
 
-#define BASE "/simbase"
-/* The path of BASE_FD. With the dot it is a folder, and no link that would reveal its target. */
-#define REAL_BASE "/proc/self/fd/6"
 #define XFS_MAGIC 0x58465342
 
 char root_folder[PATH_MAX];
@@ -37,7 +34,7 @@ static bool is_below(const char *path, const char *folder) {
 
 /* True for programs and their data, which the server may only read. */
 bool is_installed_path(const char *path) {
-  static const char *const folders[] = {BASE, REAL_BASE, "/usr", "/lib", "/lib64"};
+  static const char *const folders[] = {BASE_FOLDER, REAL_BASE_FOLDER, "/usr", "/lib", "/lib64"};
   for (size_t i = 0; i < COUNT(folders); i++)
     if (is_below(path, folders[i])) return true;
   return false;
@@ -49,11 +46,12 @@ long to_real_path(long argument) {
   static int turn;
   const char *path = (char *)argument;
   if (!path || path[0] != '/' || strcmp(path, "/dev/null") == 0) return argument;
-  bool is_base = is_below(path, BASE);
+  bool is_base = is_below(path, BASE_FOLDER);
   if (!is_base && is_installed_path(path)) return argument;
   char *result = results[turn ^= 1];
-  char *end = stpcpy(result, is_base ? REAL_BASE "/." : root_folder);
-  const char *rest = is_base ? path + strlen(BASE) : path;
+  /* With the dot, the base is a folder, and no link that would reveal its target. */
+  char *end = stpcpy(result, is_base ? REAL_BASE_FOLDER "/." : root_folder);
+  const char *rest = is_base ? path + strlen(BASE_FOLDER) : path;
   *(char *)mempcpy(end, rest, strnlen(rest, PATH_MAX - 1)) = 0;
   return (long)result;
 }

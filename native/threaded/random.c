@@ -6,6 +6,7 @@
  * snapshot, and so gives the same numbers in every run.
  */
 #include "threaded.h"
+#include <stdlib.h>
 #include <sys/random.h>
 
 static uint64_t order_state, bytes_state;

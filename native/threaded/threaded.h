@@ -44,6 +44,9 @@
 
 /* Descriptors that the simulator passes. BASE_FD is the folder in which the server is installed. */
 enum { ORDERS_FD = 3, REPORTS_FD, LIBRARY_FD, BASE_FD, FIRST_FREE_FD };
+/* That folder as the server names it, and as the kernel does. */
+#define BASE_FOLDER "/simbase"
+#define REAL_BASE_FOLDER "/proc/self/fd/6"
 
 /* A trapped system call. Each subject has a function that emulates its calls, and returns UNKNOWN for the others. */
 struct call {
@@ -244,6 +247,10 @@ long to_real_path(long path);
 const char *to_server_path(const char *real);
 void remove_root_folder(void);
 long emulate_paths(struct call *call);
+
+/* ---- prefix.c ---- */
+
+void replace_prefix(void);
 
 /* ---- files.c ---- */
 

@@ -126,13 +126,13 @@ __attribute__((constructor)) static void start(int count, char **arguments, char
   arguments[0] = program;
   is_tracing = find_variable(environment, "FAULTLINE_TRACE=1") != NULL;
   start_paths(program);
+  replace_prefix();
   start_threads();
   install_handlers();
   KERNEL(umask, 077);
   KERNEL(setrlimit, RLIMIT_CORE, (&(struct rlimit){0, 0}));
   require(KERNEL(setrlimit, RLIMIT_NOFILE, (&(struct rlimit){2 * FDS_MAX, 2 * FDS_MAX})), "4096 open files");
   require(KERNEL(prctl, PR_SET_TSC, PR_TSC_SIGSEGV), "a trap for the cycle counter");
-  require(KERNEL(prctl, PR_SET_NO_NEW_PRIVS, 1), "no_new_privs");
   require(install_filter(), "a seccomp filter");
   serve_forks();
   start_slices();

@@ -37,7 +37,12 @@ export const THREADED: NativeBuild = {
   arch: "x64",
 };
 
-export const LAUNCH: NativeBuild = { folder: "launch", name: ["launch", ""], flags: ["-fPIE", "-pie"], arch: "x64" };
+export const LAUNCH: NativeBuild = {
+  folder: "launch",
+  name: ["launch", ""],
+  flags: ["-fPIE", "-pie", "-fno-stack-protector"],
+  arch: "x64",
+};
 
 /** The file name changes with the source, so that an old build is never loaded. */
 export function nameBuild(build: NativeBuild): string {

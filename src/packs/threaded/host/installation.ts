@@ -61,7 +61,10 @@ function search(software: Software, named: string): Installation {
       obstacle ??= found;
     }
   obstacle ??= `The program ${commands.join(" or ")} was not found${named === "" ? "" : ` in ${named}`}.`;
-  throw createSetupError(software, `${obstacle} Install ${title} ${versionMin} or later: ${install}`);
+  throw createSetupError(
+    software,
+    `${obstacle} Install ${title} ${versionMin} or later: ${install}\n  If it is not on the PATH, name its folder in ${software.variable} or in config.bin.`,
+  );
 }
 
 /** @returns the reason if the executable is of no use. */
