@@ -19,8 +19,8 @@
 
 #define TRAP_FLAG 0x100
 #define LAPS 4
-/* The most instructions in one lap. */
-#define LAP_STEPS_MAX 48
+/* The most instructions in one lap. The workers of a rollback in MongoDB spin through three functions, with about 50. */
+#define LAP_STEPS_MAX 128
 /* The part of the stack that is compared: the red zone, and the nearest locals. */
 #define RED_ZONE 128
 #define FRAME_BYTES 384

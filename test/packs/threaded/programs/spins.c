@@ -10,7 +10,7 @@ static void *take_turns(void *parity) {
     if (parity)
       while (turn % 2 == 0) _mm_pause();
     else
-      while (turn % 2 == 1) continue;
+      while (turn % 2 == 1) __asm__ volatile(".rept 100; nop; .endr");
     /* Only the stack shows that this loop is no spin. It lasts for several ticks. */
     int left = 256 * 8000000;
     __asm__ volatile("1: subl $256, %0; jnz 1b" : "+m"(left));
