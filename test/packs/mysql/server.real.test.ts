@@ -160,6 +160,11 @@ finally:
   });
 });
 
+it.runIf(HAS_MYSQL)("MySQL names a setting that it does not know", async () => {
+  const run = runWithDatabase({ program: "mysql", config: { settings: { max_conections: 5 } } });
+  await expect(run).rejects.toThrow(/unknown variable 'max_conections=5'/);
+});
+
 describe.runIf(HAS_MYSQL)("caching_sha2_password", () => {
   const steps = [
     "a: CREATE USER late IDENTIFIED BY 'a password of more than twenty bytes'",

@@ -57,15 +57,23 @@ export interface InitOptions {
   readonly program: string;
   readonly config: MysqlConfig;
   readonly scripts: readonly InitScript[];
+  readonly readLog: () => string;
 }
 
 /** @throws {ScenarioError} for the first statement that fails. */
-export function initializeServer(connect: () => Session, { program, config, scripts }: InitOptions): void {
+export function initializeServer(connect: () => Session, { program, config, scripts, readLog }: InitOptions): void {
   const { database = DEFAULT_DATABASE } = config;
   const operator = new Operator(connect, { setup: OWN_SETTINGS });
   const run = (statements: readonly string[]): void => {
     const { error } = operator.query(statements.join(";"));
-    if (error !== undefined) throw createInitError({ program }, "config", describeError(error));
+    if (error === undefined) return;
+    // MySQL listens before it has checked all its options.
+    const logged = error.isFatal ? /^[^]*\[ERROR\] (?:\[.*?\] )*(?!\[|Aborting)(.+)/.exec(readLog())?.[1] : undefined;
+    throw createInitError(
+      { program },
+      "config",
+      logged === undefined ? describeError(error) : `The server did not start: ${logged}`,
+    );
   };
   run([`CREATE DATABASE IF NOT EXISTS ${quoteName(database)}`]);
   const accounts = listAccounts(config).flatMap(({ user, password }) => {

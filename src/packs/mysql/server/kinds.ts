@@ -121,7 +121,8 @@ function defineKind({ software, defaults, cachesPasswords, createInstaller }: Fl
         installer: createInstaller(formatArguments(selectForInstaller(settings)), base),
         describeMember: () => ({ args }),
         initialize(bench) {
-          for (const id of nodes) initializeServer(() => bench.connect(id), { program, config, scripts });
+          for (const id of nodes)
+            initializeServer(() => bench.connect(id), { program, config, scripts, readLog: () => bench.readLog(id) });
           awaitReady(bench);
         },
         awaitReady,

@@ -6,7 +6,7 @@ import type { Session } from "../../threaded/server-kind.ts";
 import { listAccounts, type Account, type MysqlConfig } from "../config.ts";
 import { Operator } from "./operator.ts";
 
-const ACCOUNT = /\b([\w.-]+)['"`]?(?:@\S+)?\s+IDENTIFIED\s+(?:WITH\s+\S+\s+)?BY\s+(['"])(.*?)\2/gi;
+const ACCOUNT = /\b([\w.-]{1,32})['"`]?(?:@\S{1,80})?\s+IDENTIFIED\s+(?:WITH\s+\S+\s+)?BY\s+(['"])(.*?)\2/gi;
 const ACCOUNTS_MAX = 10;
 
 /** The accounts with a password: those of the node's settings, and those that `init` creates. */
