@@ -9,10 +9,9 @@ interface Words extends Pick<FaultKind<never>, "since"> {
   readonly action: string;
 }
 
-type Terminate<Kind extends string> = DefinedFault<
-  Kind,
-  FaultSchema<Kind, { readonly program: string }, Record<never, never>>
->;
+// eslint-disable-next-line @typescript-eslint/no-empty-object-type -- It has no fields of its own.
+type NoFields = {};
+type Terminate<Kind extends string> = DefinedFault<Kind, FaultSchema<Kind, { readonly program: string }, NoFields>>;
 
 /** Defines `PROGRAM-terminate`. The server receives the admin command `PROGRAM.terminate`, and records the point `PROGRAM.terminated`. */
 export function defineTerminate<const Name extends string>(

@@ -45,7 +45,10 @@ export async function withFreeServer<Result>(program: string, work: (url: string
     try {
       let log = "";
       await new Promise((resolve, reject) => {
-        server.stderr.on("data", (data) => (log += data).includes("ready for connections") && resolve(undefined));
+        server.stderr.on(
+          "data",
+          (data) => (log += String(data)).includes("ready for connections") && resolve(undefined),
+        );
         void ended.then(() => reject(new Error(log)));
       });
       return await work(`mysql://faultline@127.0.0.1:${port}`);

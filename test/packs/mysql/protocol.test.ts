@@ -102,7 +102,7 @@ describe("the reader of calls", () => {
       fc
         .tuple(fc.array(fc.constantFrom(...EXCHANGES), { minLength: 1 }), fc.array(fc.tuple(fc.nat(), fc.nat(255))))
         .map(([all, changes]) => {
-          const bytes = [...all.map((exchange) => exchange[side]).join("")];
+          const bytes = Array.from(all.map((exchange) => exchange[side]).join(""));
           for (const [at, byte] of changes) bytes[at % bytes.length] = int(byte, 1);
           return bytes.join("");
         });
@@ -112,7 +112,7 @@ describe("the reader of calls", () => {
         const calls = cut(packet(1, LOGIN) + requests, lengths).flatMap((piece) => reader.readRequests(piece));
         const answered = cut(answer(ok(0)) + answers, lengths).flatMap((piece) => reader.readAnswers(piece));
         for (const call of calls)
-          void [call.summary, call.accesses, call.footprint, call.control, call.findSecrets?.()];
+          JSON.stringify([call.summary, call.accesses, call.footprint, call.control, call.findSecrets?.()]);
         for (const piece of cut(requests + answers, lengths)) mysqlDecoder.describe(piece);
         expect(answered.length).toBeLessThanOrEqual(calls.length);
       }),
@@ -166,7 +166,7 @@ describe("the reader of calls", () => {
 });
 
 it("takes no segment of PostgreSQL for its own", () => {
-  const types = [..."QPBEDTCZ12"];
+  const types = Array.from("QPBEDTCZ12");
   for (const type of types)
     for (let first = 0; first < 40; first++)
       for (let second = 0; second < 100; second++) {

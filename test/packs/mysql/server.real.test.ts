@@ -125,7 +125,11 @@ describe.each(PROGRAMS)("%s", (program) => {
     });
     const row = ["-7", "0.5", "ü'", "2030-01-02 03:04:05.678000", "\\x00ff", null, "1.50", "-30:00:01", "2030-01-02"];
     expect(statements[1]!.request.details!["parameters"]).toEqual(row);
-    expect(statements[2]!.answered!.details).toMatchObject({ tag: "SELECT 1", rows: [row], columns: [..."abcdefghi"] });
+    expect(statements[2]!.answered!.details).toMatchObject({
+      tag: "SELECT 1",
+      rows: [row],
+      columns: Array.from("abcdefghi"),
+    });
     expect(statements[3]!.answered!.details!["rows"]).toEqual([row.with(3, "2030-01-02 03:04:05.678")]);
     const segments = [...trace].filter((record) => record.kind === "sent" && record.type === "tcp.data");
     expect(segments.map((record) => decodeRecord(createCatalog().decoders, trace, record)?.kind).join(" ")).toMatch(

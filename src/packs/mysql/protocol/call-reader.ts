@@ -32,7 +32,7 @@ interface Pending {
 
 /**
  * Calls of MySQL and MariaDB: the log-in, each query, and each preparation and execution of a prepared statement. It begins after the
- * server's greeting. It names requests correctly without any answer, since the origins of calls are read from the client's side alone.
+ * server's hello. It names requests correctly without any answer, since the origins of calls are read from the client's side alone.
  */
 export class MysqlCallReader implements CallReader {
   readonly #requests = new PacketParser();
@@ -135,7 +135,8 @@ export class MysqlCallReader implements CallReader {
         return this.#await("binary", statement, prepared);
       }
       case COMMAND.sendLongData:
-        return void this.#find(payload)?.parameters.addLongData(payload);
+        this.#find(payload)?.parameters.addLongData(payload);
+        return undefined;
       case COMMAND.closeStatement:
         return void this.#statements.delete(reader.integer(4));
       case COMMAND.quit:

@@ -68,7 +68,7 @@ export class FateLog {
     if (response.error !== undefined) this.#fail(parts.slice(completions.length), response.error, request);
   }
 
-  /** The session begins anew, without its transaction. */
+  /** The session begins again, without its transaction. */
   reset(status: number): void {
     settle(this.#open.take(), { type: "none" });
     this.status = status;

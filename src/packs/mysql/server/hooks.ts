@@ -51,7 +51,7 @@ export class MysqlHooks implements ServerHooks {
     this.#links.add(link);
     return {
       fromClient: (received) => {
-        // The first answer to a greeting shows that the boot has ended.
+        // The first answer to the server's hello shows that the boot has ended.
         fillPasswordCache(() => this.#node.connect(), this.#uncached.splice(0));
         const bytes = front.fromClient(received);
         this.#hasChanged = true;
@@ -107,7 +107,7 @@ export class MysqlHooks implements ServerHooks {
         statement: request === undefined || request.kind === "CONNECT" ? "" : truncate(request.operation, TEXT_MAX),
         isLogin: request?.kind === "CONNECT",
       });
-    // An error in place of the greeting, or before the end of an idle session, answers no call. One for a client that has left is no news.
+    // An error in place of the hello, or before the end of an idle session, answers no call. One for a client that has left is no news.
     const hasLeft = socket.hasFin || socket.failure !== undefined;
     if (reader.running === undefined && !hasLeft && /^[^]\0\0[^]\xff/.test(bytes)) report(parseError(bytes.slice(4)));
     for (const { request, details } of reader.readAnswers(bytes))

@@ -51,7 +51,7 @@ export function createRows({ columns }: Table, result: SqlResult, known: Rows | 
   return rows;
 }
 
-/** The statements that turn one content of a table into another. A table without a key is written anew. */
+/** The statements that turn one content of a table into another. A table without a key is written whole. */
 export function formatChanges({ sqlName, columns }: Table, present: Rows, wanted: Rows): string[] {
   const listNames = (isMeant: (column: TableColumn) => boolean): string =>
     columns.flatMap((column) => (isMeant(column) ? quoteName(column.name) : [])).join();

@@ -116,7 +116,7 @@ export class MysqlStore implements Store<MysqlDump> {
     const mark = readSchemaMark(this.#read);
     if (this.#schema?.mark === mark) return this.#schema.tables;
     const tables = listTables(this.#read).map((table) => {
-      // The server writes the text of a trigger anew when it is created again.
+      // The server rewrites the text of a trigger when it is created again.
       const key = JSON.stringify({ ...table, triggers: table.triggers.map(({ name }) => name) });
       if (!this.#definitions.has(key)) this.#definitions.set(key, table);
       return this.#definitions.get(key) as Table;

@@ -145,6 +145,8 @@ function awaitHello(stream: Duplex, onHello: (hello: Hello | undefined) => void)
     onHello(read.hello);
   };
   // Real TLS takes the socket's handle, so a program may remove this listener together with its own.
-  const keep = (_event: string, listener: unknown): void => void (listener === take && stream.on("data", take));
+  const keep = (_event: string, listener: unknown): void => {
+    if (listener === take) stream.on("data", take);
+  };
   stream.on("data", take).on("removeListener", keep);
 }
