@@ -8,6 +8,10 @@ import { findInstallation } from "./host/installation.ts";
 import type { ServerKind, ServerFields } from "./server-kind.ts";
 import { DISK_MARK, ServerProcess } from "./server-process.ts";
 import { Template, type Captured, type Member, type TemplateInputs } from "./template.ts";
+import { createSetupError } from "../host/setup-error.ts";
+
+/** Each member is a real process with up to 250 MB, and two more stand behind it. */
+const MEMBERS_MAX = 12;
 
 let captureCount = 0;
 
@@ -19,6 +23,11 @@ export function createServerProgram<Config extends ServerFields>(
   const { nodes, epochMs, cpuLimitMs, onFile, findGroup } = context;
   const { software } = kind;
   const config = context.config as Config;
+  if (nodes.length > MEMBERS_MAX)
+    throw createSetupError(
+      software,
+      `The group has ${nodes.length} real servers; expected a count of at most ${MEMBERS_MAX}.`,
+    );
   const installation = findInstallation(software, config.bin);
   const setup = kind.createSetup({
     config,

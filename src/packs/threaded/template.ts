@@ -13,7 +13,7 @@ import type { Installer, ServerSetup } from "./server-kind.ts";
 import { ServerLimit } from "./server.ts";
 
 /** The most idle servers that a process keeps. */
-const IDLE_MEMBERS_MAX = 12;
+const IDLE_MEMBERS_MAX = 24;
 /** The installer's wall clock, which is before any likely start of a run. */
 const INSTALLED_AT_MS = Date.UTC(2001, 0, 1);
 /** The processor time of one turn outside of a run, at least. */

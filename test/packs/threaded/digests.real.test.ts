@@ -1,5 +1,5 @@
 // A few seeds of the soak for the determinism of real servers, and what their processes leave behind.
-import { execFileSync, spawn } from "node:child_process";
+import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { chmodSync, mkdirSync, readdirSync, readlinkSync } from "node:fs";
 import { join } from "node:path";
@@ -18,6 +18,12 @@ for (const program of ["mariadb", "mysql", "mongodb"] as const)
       expect(execFileSync(process.execPath, args, { encoding: "utf8" })).toContain("3 of 3 equal, 3 distinct");
     },
   );
+
+it.runIf(hasServer("mariadb"))("a machine that refuses the mechanism is named, with exit code 2", () => {
+  const script = 'ulimit -v 64000000 && exec "$0" dist/cli/main.js run "$1" --no-report';
+  const { status, stderr } = spawnSync("sh", ["-c", script, process.execPath, locate("mariadb")], { encoding: "utf8" });
+  expect([status, stderr]).toEqual([2, expect.stringContaining("which refuses the reservation of 48 TB of addresses")]);
+});
 
 function listProcesses(inside: string): string[] {
   return readdirSync("/proc").filter((pid) => {

@@ -109,6 +109,24 @@ describe.runIf(IS_SUPPORTED)("a server with threads", () => {
     await expect(run("read", { faults: [fault] })).rejects.toThrow(message);
   });
 
+  it("starts from the files that the set-up of a snapshot left, and from none after a wipe", async () => {
+    const client = join(import.meta.dirname, "programs/client.mjs");
+    const nodes = [
+      { name: "db", program, config: { bin: folder.path } },
+      { name: "setup", run: client, after: "db", env: { STEPS: "append abc;increment", HOST: "db" } },
+      { name: "app", run: client, after: "setup", env: { STEPS: "append d;read;increment;3;read", HOST: "db" } },
+    ];
+    const faults = [{ kind: "wipe", node: "db", at: "1s", for: "1s" }];
+    for (const seed of ["1", "2"]) {
+      const { lines } = await run("", { seed, faults, scenario: { nodes, snapshot: true } });
+      expect(lines).toEqual([expect.stringContaining("Skipped"), "1", "abcd", "1", "0"]);
+    }
+  });
+
+  it("refuses a group of more than twelve", async () => {
+    await expect(run("read", { db: { count: 13 } })).rejects.toThrow("expected a count of at most 12");
+  });
+
   it("names a server that is not installed", async () => {
     await expect(run("read", { db: { config: { bin: import.meta.dirname } } })).rejects.toThrow(
       /The program server was not found in .*Install Probe 1 or later/,

@@ -60,7 +60,7 @@ export class Keeper {
         if (refusal !== undefined)
           throw createSetupError(
             software,
-            `${software.title} cannot run in the simulator on this machine, which refuses ${refusal}. Use a plain Linux with glibc, without an emulator or a sandbox such as gVisor.`,
+            `${software.title} cannot run in the simulator on this machine, which refuses ${refusal}. Check the limits that ulimit -a shows, and use Linux with glibc, without an emulator or a sandbox such as gVisor.`,
           );
         complaint = readFileSync(join(scratch, "errors"), "utf8").trim().slice(-600);
       } finally {
