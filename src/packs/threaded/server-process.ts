@@ -21,6 +21,8 @@ const STOP_WAIT_MS = 60_000;
 /** Background threads may wake late by this part of the time since the last input, so that a long silence costs few turns. */
 const SLACK_SHARE = 1 / 16;
 const SLACK_US_MIN = 50_000;
+/** A year. Some servers wait for decades in place of forever, which is more than a timer takes. */
+const TIMER_MS_MAX = 366 * 86_400_000;
 
 export interface ProcessOptions {
   readonly env: NodeEnv;
@@ -246,6 +248,6 @@ export class ServerProcess implements RunningProgram {
     if (atUs === this.#armedForUs && this.#timer.isArmed) return;
     this.#armedForUs = atUs;
     if (atUs === Infinity) this.#timer.cancel();
-    else this.#timer.arm(Math.max(1, Math.ceil((atUs - nowUs) / 1_000)));
+    else this.#timer.arm(Math.min(TIMER_MS_MAX, Math.max(1, Math.ceil((atUs - nowUs) / 1_000))));
   }
 }

@@ -68,6 +68,10 @@ describe.runIf(IS_SUPPORTED)("a server with threads", () => {
     expect(lines.at(-1)).toBe(left);
   });
 
+  it("may wait for longer than a timer can", async () => {
+    expect((await run("sleep 2000000000")).result.story.map(({ text }) => text).join()).not.toContain("uncaught");
+  });
+
   it("waits for the node's disk, and receives its errors", async () => {
     const faults = [{ kind: "disk-fsync-fails", node: "db", at: "1s", for: "2s" }];
     expect((await run("sync;2;sync", { faults })).lines).toEqual(["0", "-1"]);
