@@ -158,7 +158,10 @@ describe("Redis with Sentinel", () => {
   sentinel-2: *sentinel
   sentinel-3: *sentinel`,
   ])("becomes two groups of the real server (%#)", async (services) => {
-    const { nodes, gaps } = await init({ "compose.yaml": `services:${services}\n  api: { build: . }` });
+    const { nodes, gaps } = await init({
+      "compose.yaml": `services:${services}\n  api: { build: ., environment: { A: "redis://redis/1" } }`,
+    });
+    expect(nodes["api"]).toMatchObject({ env: { A: "redis://redis1/1" } });
     const config = { monitor: "redis", masterName: "main", settings: { "down-after-milliseconds": 900 } };
     expect(nodes["redis"]).toMatchObject({ program: "redis-server", count: 3, config: { password: SECRET } });
     expect(nodes["sentinel"]).toMatchObject({ program: "redis-sentinel", count: 3, config });

@@ -59,6 +59,8 @@ export interface Address {
   /** The variable that has the port, or would have it. */
   readonly key: string;
   readonly host: string | undefined;
+  /** The variable that has the host, unless that is `key`. */
+  readonly hostKey?: string | undefined;
   readonly port: number | undefined;
   readonly user?: string | undefined;
   readonly password?: string | undefined;
@@ -99,7 +101,7 @@ export function findAddresses(store: Store, variables: Variables): Address[] {
   return [
     ...inUrls,
     {
-      ...{ key: port?.[0] ?? "", host: host?.[1], port: Number(port?.[1]) || undefined },
+      ...{ key: port?.[0] ?? "", host: host?.[1], hostKey: host?.[0], port: Number(port?.[1]) || undefined },
       ...{ user: user?.[1], password: password?.[1], passwordKey: password?.[0], database: database?.[1] },
       isAmbiguous: !keys.some((key) => new RegExp(`^(?:${prefix})`).test(key)),
     },
@@ -112,6 +114,11 @@ export function findStore({ program = "" }: NodeDraft): Store | undefined {
 
 export function findPort(node: NodeDraft): number {
   return Number(node.config?.["port"] ?? STORES[findStore(node) as Store].port);
+}
+
+/** The host for a client that writes. The name of a group would lead it to a replica of Redis too. */
+export function findHost({ name, program, count = 1 }: NodeDraft): string {
+  return program === "redis-server" && count > 1 ? `${name}1` : name;
 }
 
 export function isNamed({ name, aliases = [], count = 1 }: NodeDraft, host = ""): boolean {

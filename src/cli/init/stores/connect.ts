@@ -2,6 +2,7 @@
 import { findFreeName, type NodeDraft } from "../stack-draft.ts";
 import {
   findAddresses,
+  findHost,
   findPort,
   findStore,
   isNamed,
@@ -66,7 +67,7 @@ export function createDefaultVariables(nodes: readonly NodeDraft[], variables: V
     node?.config?.[key] as string | undefined;
   const formatUrl = (scheme: string, node: NodeDraft, login: readonly (string | undefined)[]): string => {
     const account = login.flatMap((part) => (part === undefined ? [] : encodeURIComponent(part))).join(":");
-    return `${scheme}://${account === "" ? "" : `${account}@`}${node.name}:${findPort(node)}`;
+    return `${scheme}://${account === "" ? "" : `${account}@`}${findHost(node)}:${findPort(node)}`;
   };
   const server = listDatabases(nodes).find(({ program }) => program === "postgres");
   const user = read(server, "user") ?? "postgres";
@@ -87,7 +88,7 @@ export function createDefaultVariables(nodes: readonly NodeDraft[], variables: V
     }),
     ...(redis && {
       REDIS_URL: formatUrl("redis", redis, ["", read(redis, "requirepass") ?? read(redis, "password")]),
-      REDIS_HOST: redis.name,
+      REDIS_HOST: findHost(redis),
     }),
   };
 }
@@ -110,19 +111,24 @@ export function connectProcess(process: NodeDraft, nodes: readonly NodeDraft[], 
       port: number,
       server = servers.find(({ published }) => published?.includes(port)) ?? first,
     ): void => {
-      localhost[port] = port === findPort(server) ? server.name : `${server.name}:${findPort(server)}`;
+      localhost[port] = port === findPort(server) ? findHost(server) : `${findHost(server)}:${findPort(server)}`;
       used.add(server.name);
     };
     if (isLocal)
       for (const port of [STORES[store].port, ...servers.flatMap(({ published = [] }) => published)]) forward(port);
-    for (const { key, host, port } of listConnections(store, variables, nodes)) {
+    for (const { key, host = "", hostKey = key, port } of listConnections(store, variables, nodes)) {
       const server = servers.find((one) => isNamed(one, host));
-      if (LOCAL.test(host ?? "")) forward(port ?? STORES[store].port);
+      if (LOCAL.test(host)) forward(port ?? STORES[store].port);
       // A cluster of Atlas is found through DNS records, and demands TLS.
       if (variables[key]?.startsWith("mongodb+srv:") === true)
         env[key] = variables[key].replace(/\+srv(:\/\/(?:.*@)?)[^/?]*/, `$1${first.name}:${findPort(first)}`);
       if (server === undefined) continue;
       used.add(server.name);
+      if (findHost(server) !== server.name)
+        env[hostKey] =
+          hostKey === key
+            ? (variables[key] ?? "").replace(/(?<=@|\/\/)[\w.-]+(?=(:\d+)?(\/|$))/, findHost(server))
+            : findHost(server);
       // The port of a pooler, or the published one.
       if (port !== undefined && port !== findPort(server))
         env[key] = (env[key] ?? variables[key] ?? "").replace(
