@@ -117,7 +117,7 @@ async function fromCommand(
     host === undefined ? isLoopback(url) : url.host === host || url.hostname === host;
   const ownFiles = stack.loaded.scenario.nodes.flatMap(({ run: file }) => (file === undefined ? [] : resolve(file)));
   const onWaiting = (): void =>
-    void stdout.write(`${pc.yellow("!")} The command is idle, and has sent no request yet. Ctrl-C ends it.\n`);
+    stdout.write(`${pc.yellow("!")} The command is idle, and has sent no request yet. Ctrl-C ends it.\n`);
   const { ending, result } = await recordCommand({ words: command, idleMs, onWaiting }, (lanes) =>
     readTimeline(lanes, { isService, ownFiles }),
   );

@@ -21,7 +21,7 @@ const CONDITIONAL =
 const ADDING = /^([LR]PUSH|XADD|[HZ]?INCR\w*|DECR\w*)$/;
 const HANDSHAKE =
   /^(HELLO|AUTH|CLIENT|INFO|SELECT|READONLY|COMMAND|CONFIG|SCRIPT|PING|QUIT|MULTI|SENTINEL|REPLCONF|P?SYNC|ROLE)$/;
-/** The channels of Sentinels, on which they greet each other and announce a failover. */
+/** The channels of Sentinels, on which they send their hello and announce a failover. */
 const SENTINEL_CHANNEL = /^(__sentinel__:hello|\+switch-master)$/;
 const READ =
   /^([HM]?GET|HMGET|HGETALL|H?EXISTS|P?TTL|TYPE|KEYS|[HSZ]?SCAN|H(KEYS|VALS)|(STR|[HLX])LEN|L(INDEX|RANGE|POS)|S(MEMBERS|M?ISMEMBER|CARD)|Z(CARD|COUNT|SCORE|(REV)?RAN(K|GE.*))|X(REV)?RANGE|XREAD|\w+_RO|(UN)?WATCH)$/;

@@ -45,7 +45,7 @@ export class Roster {
   /** True if any node recorded a role. */
   hasRoles(): boolean {
     const roles = [...this.#nodes.values()].map(({ role }) => role);
-    // The pack of a database tells the story of its own roles.
+    // The pack of a database writes the story lines of its own roles.
     return roles.some((role) => role !== "") && !roles.some((role) => /^(primary|secondary|replica)$/.test(role));
   }
 
