@@ -30,6 +30,11 @@ export interface ProgramDefinition {
    * acknowledged, and no program that stands for something outside the system. Default `recovers`.
    */
   readonly atEnd?: (config: Readonly<Record<string, unknown>>) => "recovers" | "forgets" | "is-outside";
+  /**
+   * Of a server whose group elects a primary: the time in which the others replace one that is cut off, by its settings as written, ms.
+   * A search then cuts a member from its group for that long, while clients still reach it.
+   */
+  readonly findFailoverMs?: (config: Readonly<Record<string, unknown>>) => number;
   /** Settings that name files, relative to the scenario file. */
   readonly paths?: PathSetting;
   /** Returns the data of a running server, for `serializable` and `atomic`. It receives what the program's `start` returned. */

@@ -18,6 +18,8 @@ export interface FaultPermissions {
   readonly mayStepClock: boolean;
   /** The program of a pack that it runs. */
   readonly program?: string | undefined;
+  /** Of a member of a replicated server: the time in which its group replaces it, ms. */
+  readonly failoverMs?: number | undefined;
   /** Kinds of faults that cannot act on it. */
   readonly refuses: readonly string[];
 }
@@ -66,6 +68,7 @@ export function createPermissions(scenario: Scenario, survey: Survey): FindPermi
         mayStepClock,
         refuses,
         program: spec.program,
+        failoverMs: ids.length > 1 ? definition?.findFailoverMs?.(spec.config) : undefined,
       });
     }
   }

@@ -8,7 +8,7 @@ import { plainSchema } from "../../lab/scenario/config-schema.ts";
 import { assert } from "../../system/ports/errors.ts";
 import type { Program } from "../../system/ports/node.ts";
 import { defineServer } from "../threaded/define-server.ts";
-import { isInitPath, MONGODB, mongodbConfig } from "./config.ts";
+import { isInitPath, MONGODB, mongodbConfig, type MongodbConfig } from "./config.ts";
 import { mongodbStalls, mongodbStepDown } from "./faults.ts";
 import type { FinalMongoshConfig, runFinalScript } from "./final.ts";
 import { mongodbDecoder } from "./protocol/decoder.ts";
@@ -24,6 +24,9 @@ const server = defineServer(
     states: { role: ["starting", "primary", "secondary", "recovering", "rollback", "removed"] },
     paths: { keys: ["init"], isPath: isInitPath },
     hasStore: true,
+    // A secondary adds up to 15% to the timeout.
+    findFailoverMs: ({ settings }) =>
+      1.15 * Number((settings as MongodbConfig["settings"])?.["electionTimeoutMillis"] ?? 10_000),
   },
   async () => {
     runFinal = (await import("./final.ts")).runFinalScript;

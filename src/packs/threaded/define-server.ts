@@ -26,7 +26,7 @@ export const serverFields = {
 
 export interface ServerDefinition extends Pick<
   ProgramDefinition,
-  "name" | "config" | "states" | "paths" | "atEnd" | "refuses"
+  "name" | "config" | "states" | "paths" | "atEnd" | "refuses" | "findFailoverMs"
 > {
   /** True if its hooks have `openStore`. */
   readonly hasStore?: boolean;

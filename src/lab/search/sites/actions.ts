@@ -16,8 +16,8 @@ export interface Action {
   readonly target: "caller" | "callee" | "link";
   /** Permission that it needs of its target, or of both ends of a link. */
   readonly needs: keyof FaultPermissions & `may${string}`;
-  /** The fault's fields beside its kind, start and target. */
-  readonly fields: (strength: Strength) => Readonly<Record<string, Plain>>;
+  /** The fault's fields beside its kind, start and target. It also receives the node that it acts on, and that node's group. */
+  readonly fields: (strength: Strength, node: string, group: readonly string[]) => Readonly<Record<string, Plain>>;
   /** True if the target cannot work while the fault lasts. */
   readonly takesOut: boolean;
   /** True if its fault ends by itself, or acts on one call alone. */
@@ -25,6 +25,8 @@ export interface Action {
   /** Limits on the calls and on the targets that it applies to. */
   readonly protocol?: string | undefined;
   readonly program?: string | undefined;
+  /** True if it applies only to a member of a replicated server, and its fields name that member. */
+  readonly isForReplica?: boolean;
 }
 
 type Shape = Omit<Action, "name" | "phase" | "target" | "types" | "takesOut" | "isBrief">;
@@ -45,6 +47,15 @@ const CUT: Shape = {
   fields: ({ length }) => ({ shape: "links", links: [["caller", "callee"]], both: true, for: length }),
 };
 const ISOLATE: Shape = { ...CUT, fields: ({ length }) => ({ shape: "isolate", for: length }) };
+const SECEDE: Shape = {
+  ...CUT,
+  isForReplica: true,
+  fields: ({ length }, node, group) => ({
+    shape: "split",
+    groups: [[node], group.filter((id) => id !== node)],
+    for: length,
+  }),
+};
 const SKEW: Shape = {
   family: "clocks",
   kind: "skew",
@@ -91,6 +102,7 @@ const TABLE: readonly (readonly [string, Shape, Phase, Action["target"], readonl
   ["cut caller's power before", CRASH, "before", "caller", ["disk"]],
   ["cut caller's power after", CRASH, "after", "caller", ["write", "message", "disk", "state"]],
   ["cut callee's power before its answer", CRASH, "after", "callee", ["call"]],
+  ["cut callee from its replicas", SECEDE, "before", "callee", ["call"]],
 ];
 
 /** The actions of the faults that act on any program. Stored seeds depend on their order. */
@@ -136,6 +148,7 @@ export function isFair(action: Action, { type, protocol, caller, callee }: Ends)
   if (!types.includes(type) || !caller.mayDelay || !callee.mayDelay) return false;
   if (target === "link") return caller[needs] && callee[needs];
   const part = target === "caller" ? caller : callee;
+  if (action.isForReplica === true) return part[needs] && part.failoverMs !== undefined;
   // Isolation cuts links between members only.
   const actsOnLink = kind !== "partition" || (caller.group.length > 0 && callee.group.length > 0);
   return part[needs] && actsOnLink && !part.refuses.includes(kind);

@@ -118,14 +118,14 @@ export class Injector {
     const { strength, lasts } = drawStrength(strategy, action, { random, now, isFirst: this.hits.length === 0 });
     if (nth === undefined || lasts <= 0) return false;
     const target =
-      action.target === "callee" ||
+      (action.target === "callee" && action.isForReplica !== true) ||
       (action.target === "caller" && (action.kind === "partition" || action.program !== undefined));
     const fault = {
       id: this.#nameFault(action.kind),
       kind: action.kind,
       ...(target ? { node: action.target } : {}),
       at: { [action.phase]: site, ...(nth === 1 ? {} : { nth }) },
-      ...action.fields(strength),
+      ...action.fields(strength, node, limits.findPermissions(node).group),
       optional: true,
     } as unknown as Hit["fault"];
     this.#run.addFault(

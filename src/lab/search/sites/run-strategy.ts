@@ -88,6 +88,8 @@ export function drawRunStrategy(space: SearchSpace, options: RunStrategyOptions)
     return drawOne(space, inFlight, { ...options, turn: options.turn / 2 });
   const deciding = space.listTargets(family).filter(isPauseAfterRead);
   if (deciding.length > 0 && !hasPlan && options.turn % 3 === 1) return drawStaleRead(space, deciding, options);
+  const seceding = space.listTargets(family).filter(({ action }) => action.isForReplica === true);
+  if (seceding.length > 0 && !hasPlan && options.turn % 2 === 0) return drawFailover(space, seceding, options);
   const hasRaces = space.races.length > 0 && !hasPlan && (family === "delays" || family === "mixed");
   const turn = hasRaces ? Math.floor(ordinal / 2) : ordinal;
   if (hasRaces && ordinal % 2 === 1) return drawRace(space, { ...options, ordinal: turn });
@@ -208,6 +210,13 @@ function drawStaleRead(space: SearchSpace, all: readonly FaultTarget[], options:
   const long = outlast(timer ?? pick(options.random, LEASES));
   const one = drawOne(space, all, { ...options, turn });
   return { ...one, long, isLongKnown: timer !== undefined, healedBy: one.healedBy + (isHealingFixed ? 0 : long) };
+}
+
+/** Cuts a member from its group until the others have replaced it. Its clients still reach it. */
+function drawFailover(space: SearchSpace, all: readonly FaultTarget[], options: RunStrategyOptions): RunStrategy {
+  const long = outlast(space.failoverMs * MS);
+  const one = drawOne(space, all, { ...options, turn: options.turn / 2 });
+  return { ...one, long, isLongKnown: true, healedBy: one.healedBy + (space.survey.isHealingFixed ? 0 : long) };
 }
 
 /** Waits for timers that fire after the clients have stopped. Every other run also hits the calls that they make. */

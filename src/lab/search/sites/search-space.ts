@@ -31,6 +31,8 @@ export class SearchSpace {
   /** False if the only collision is that of replicas which start in step. */
   readonly canClientsCollide: boolean;
   readonly lateWindow: readonly [Micros, Micros] | undefined;
+  /** The longest time in which a replicated server replaces its primary; 0 without one. */
+  readonly failoverMs: number;
   readonly #byFamily: ReadonlyMap<SearchFamily, readonly FaultTarget[]>;
   readonly #marks: ReadonlyMap<string, readonly string[]>;
 
@@ -44,6 +46,7 @@ export class SearchSpace {
     this.targets = survey.sites.flatMap((site) =>
       this.actions.filter((action) => limits.allows(action, site)).map((action) => ({ site, action })),
     );
+    this.failoverMs = Math.max(0, ...survey.nodes.map(({ id }) => limits.findPermissions(id).failoverMs ?? 0));
     const ranked = this.targets.map((target) => ({
       target,
       rank: hashText(`${target.action.name} ${target.site.name}`)[0],
