@@ -53,6 +53,9 @@ export class Member implements ServerHooks {
     this.#setRole(
       hello["isWritablePrimary"] === true ? "primary" : hello["secondary"] === true ? "secondary" : "starting",
     );
+    // The secondaries connect again now. Each would drop a source that is not ahead of it, and copy nothing for half a second.
+    if (this.#role === "primary" && !this.#isAlone)
+      this.#run({ appendOplogNote: 1, data: {}, writeConcern: { w: 1 }, $db: "admin" });
   }
 
   onLog(line: string): void {
