@@ -21,18 +21,37 @@ const pool: Driver = {
   },
 };
 
-/** A connection carries one command at a time. Before version 6 a symbol names its socket. */
+/** A connection carries one command at a time. Before version 6 a symbol names its socket, and version 3 has a method for each verb. */
 const connection: Driver = {
   file: /\/mongodb\/lib\/cmap\/connection\.js$/,
   adapt(exports, tracer) {
-    wrapMethod(readPath(exports, "Connection", "prototype"), "command", (call, args, self) => {
-      const key = Object.getOwnPropertySymbols(self).find(({ description }) => description === "stream") ?? "socket";
-      const socket: unknown = Reflect.get(self, key);
-      if (typeof socket === "object" && socket !== null) tracer.assign(socket, tracer.mark());
-      // The fourth argument is a callback before version 6, and a class since then.
-      return call(key === "socket" ? args : args.map((arg) => tracer.bind(arg)));
-    });
+    for (const method of ["command", "query", "getMore", "insert", "update", "remove"])
+      wrapMethod(readPath(exports, "Connection", "prototype"), method, (call, args, self) => {
+        const key = Object.getOwnPropertySymbols(self).find(({ description }) => description === "stream") ?? "socket";
+        const socket: unknown = Reflect.get(self, key);
+        if (typeof socket === "object" && socket !== null) tracer.assign(socket, tracer.mark());
+        // The last argument is a callback before version 6, and a class since then.
+        return call(key === "socket" ? args : args.map((arg) => tracer.bind(arg)));
+      });
   },
 };
 
-export const MONGODB_DRIVERS = [operations, pool, connection];
+/** Hooks and validation run in later ticks, whose stacks no longer have the program's line. */
+const mongooseModel: Driver = {
+  file: /\/mongoose\/lib\/model\.js$/,
+  adapt(exports, tracer) {
+    for (const method of ["save", "remove", "deleteOne"])
+      wrapMethod(readPath(exports, "prototype"), method, (call) => tracer.defer(call)());
+    for (const method of ["create", "insertMany", "bulkWrite", "bulkSave"])
+      wrapMethod(exports, method, (call) => tracer.defer(call)());
+  },
+};
+
+const mongooseQuery: Driver = {
+  file: /\/mongoose\/lib\/(query|aggregate)\.js$/,
+  adapt(exports, tracer) {
+    wrapMethod(readPath(exports, "prototype"), "exec", (call) => tracer.defer(call)());
+  },
+};
+
+export const MONGODB_DRIVERS = [operations, pool, connection, mongooseModel, mongooseQuery];

@@ -21,7 +21,7 @@ const server = defineServer(
   {
     name: MONGODB.program,
     config: mongodbConfig,
-    states: { role: ["starting", "primary", "secondary", "recovering", "rollback", "removed"] },
+    states: { role: ["starting", "primary", "secondary", "recovering", "rollback", "removed"], undone: "any" },
     paths: { keys: ["init"], isPath: isInitPath },
     hasStore: true,
     // A secondary adds up to 15% to the timeout.
@@ -65,6 +65,10 @@ export const mongodb: Pack = {
   decoders: [mongodbDecoder],
   drivers: async () => (await import("./drivers.ts")).MONGODB_DRIVERS,
   notes: {
+    "mongodb.rollback": ({ node, fields }) =>
+      fields["hasWeakWrites"] === true
+        ? `${node} rolled back writes after a failover. With w=1, a primary acknowledges a write that no other member has; w=majority prevents that loss.`
+        : undefined,
     "mongodb.error": ({ node, fields: { to, code, message } }) =>
       code === AUTHENTICATION_FAILED || (code === UNAUTHORIZED && String(message).includes("requires authentication"))
         ? `${node} did not let ${String(to)} in. Compare its connection string with config.user and config.password of ${node}; that user needs authSource=admin.`

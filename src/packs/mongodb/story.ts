@@ -73,7 +73,6 @@ export class MongodbStory implements Narrator {
     else if (name === "mongodb.stays") this.#log.add(record, `${node} cannot step down (${error}).`);
     else if (name === "mongodb.rollback") {
       const writes = Number(fields["writes"]);
-      if (writes === 0) return;
       count("write rolled back", writes);
       this.#log.add(
         record,

@@ -113,7 +113,9 @@ describe.runIf(hasServer("mongodb"))("MongoDB alone", () => {
     ];
     const scenario = { finally: entries.map((entry) => ({ ...entry, wait: "1ms" })) };
     const { records } = await runWithDatabase({ steps: [increment(1)], scenario });
-    const results = records.flatMap((one) => (one.kind === "point" && one.name === "finally.result" ? [one.fields] : []));
+    const results = records.flatMap((one) =>
+      one.kind === "point" && one.name === "finally.result" ? [one.fields] : [],
+    );
     expect(results).toMatchObject([
       { holds: true, rows: "[[2,1],[1,2]]" },
       { holds: true, rows: "[[2,1],[1,2]]" },

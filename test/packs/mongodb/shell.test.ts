@@ -31,7 +31,8 @@ describe("a script of mongosh", () => {
   });
 
   it("has a clock that stands still, and the same ids and random numbers each time", () => {
-    const text = "[new Date(), Date.now(), ISODate('2020-01-02 03:04'), ObjectId(), new ObjectId(), UUID(), Math.random()]";
+    const text =
+      "[new Date(), Date.now(), ISODate('2020-01-02 03:04'), ObjectId(), new ObjectId(), UUID(), Math.random()]";
     const values = run(text).result as unknown[];
     expect(values.slice(0, 3)).toEqual(["2026-01-01T00:00:00.000Z", NOW_MS, "2020-01-02T03:04:00.000Z"]);
     expect(new ObjectId(values[3] as string).getTimestamp().getTime()).toBe(NOW_MS);
@@ -44,7 +45,11 @@ describe("a script of mongosh", () => {
       cursor: { [key]: [serialize({ n })], id, ns: "shop.a.b" },
       ok: 1,
     });
-    const { sent, result } = run("db.a.b.find().map(({ n }) => n).toArray()", batch("firstBatch", 7, 1), batch("nextBatch", 0, 2));
+    const { sent, result } = run(
+      "db.a.b.find().map(({ n }) => n).toArray()",
+      batch("firstBatch", 7, 1),
+      batch("nextBatch", 0, 2),
+    );
     expect(result).toEqual([1, 2]);
     expect(serialize(sent[1]!)).toEqual(serialize({ getMore: Long.fromInt(7), collection: "a.b", $db: "shop" }));
   });
@@ -97,7 +102,9 @@ describe("a scenario", () => {
 
   it("is refused for a user without a password, and for a fault that cannot act", () => {
     expect(check({ nodes: [{ ...db, config: { user: "root" } }] })).toHaveLength(1);
-    expect(check({ nodes: [db], faults: [{ kind: "bit-rot", node: "db1", at: "1s" }] })).toEqual(["SCENARIO_FAULT_REFUSED"]);
+    expect(check({ nodes: [db], faults: [{ kind: "bit-rot", node: "db1", at: "1s" }] })).toEqual([
+      "SCENARIO_FAULT_REFUSED",
+    ]);
     const faults = [{ kind: "mongodb-step-down", at: "1s" }];
     expect(check({ nodes: [{ program: "redis" }], faults })).toEqual(["SCENARIO_FAULT_REFUSED"]);
   });

@@ -6,6 +6,12 @@ import type { Command } from "./command.ts";
 import { formatValue, toRow, toText } from "./values.ts";
 
 const DOCUMENTS_MAX = 5;
+/** The meaning of a reply's `n`, by its command. */
+const VERBS: ReadonlyMap<string, string> = new Map([
+  ["insert", "inserted"],
+  ["delete", "deleted"],
+  ["count", "counted"],
+]);
 export const [AUTHENTICATION_FAILED, UNAUTHORIZED] = [18, 13];
 const DUPLICATE_KEY = 11_000;
 /** LockTimeout, NamespaceExists and WriteConflict. */
@@ -37,7 +43,7 @@ export function findError(reply: Document): ServerError | undefined {
 }
 
 /** Describes a reply that may lack its request: `1 matched, 1 modified`, `2 documents: { _id: 1 }, { _id: 2 }`. */
-export function describeReply(reply: Document): { readonly kind: string; readonly text: string } {
+export function describeReply(reply: Document, verb = "ok"): { readonly kind: string; readonly text: string } {
   const error = findError(reply);
   if (error !== undefined) return { kind: error.name, text: `${error.name}: ${error.message}` };
   const found = readDocuments(reply);
@@ -52,12 +58,12 @@ export function describeReply(reply: Document): { readonly kind: string; readonl
   const { n, nModified, upserted, values } = reply;
   if (upserted !== undefined) return { kind: "ok", text: `${asList(upserted).length} upserted` };
   if (typeof n !== "number") return { kind: "ok", text: values === undefined ? "ok" : formatValue(values) };
-  return { kind: "ok", text: typeof nModified === "number" ? `${n} matched, ${nModified} modified` : `ok: ${n}` };
+  return { kind: "ok", text: typeof nModified === "number" ? `${n} matched, ${nModified} modified` : `${n} ${verb}` };
 }
 
 export function createAnswer(request: Command, reply: Document): CallAnswer {
   if (request.isHandshake && reply["ok"] === 1) return { request, text: "ok", outcome: "ok" };
-  const { kind, text } = describeReply(reply);
+  const { kind, text } = describeReply(reply, VERBS.get(request.name));
   const answer = { request, kind, text: truncate(text) };
   const count = countDocuments(request, reply);
   const error = findError(reply);

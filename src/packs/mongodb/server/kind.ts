@@ -23,6 +23,7 @@ export const mongodbKind: ServerKind<MongodbConfig> = {
     const scripts = readInitScripts(config.init, INIT_FORMAT, onFile);
     const isAlone = nodes.length === 1;
     const member = describeMember(config, isAlone);
+    const group = { isAlone, isWatched: false, hasWeakWrites: false };
     return {
       key: [config.user, config.password, config.database, config.settings, scripts],
       port: config.port ?? DEFAULT_PORT,
@@ -36,7 +37,7 @@ export const mongodbKind: ServerKind<MongodbConfig> = {
         set.awaitReady();
       },
       awaitReady: (bench) => new ReplicaSet(bench, config, nodes).awaitReady(),
-      attach: (node) => new Member(node, config, isAlone),
+      attach: (node) => new Member(node, config, group),
     };
   },
 };

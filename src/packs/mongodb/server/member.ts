@@ -23,21 +23,28 @@ const WANTED_LINE = new RegExp(`"id":(${TRANSITION}|${ELECTED}|${ROLLED_BACK}),`
 /** The default of `secondaryCatchUpPeriodSecs`. */
 const CATCH_UP_SECONDS = 10;
 
+/** The facts that the members of a replica set share in a run. */
+export interface Group {
+  readonly isAlone: boolean;
+  /** True once a client has opened a change stream. */
+  isWatched: boolean;
+  /** True once a client has sent a write that needs no secondary. */
+  hasWeakWrites: boolean;
+}
+
 export class Member implements ServerHooks {
   readonly #node: ServerNode;
   readonly #config: MongodbConfig;
-  readonly #isAlone: boolean;
+  readonly #group: Group;
   readonly #run: RunCommand;
   readonly #waits = new WaitFinder();
   #role = "";
   #term = 0;
-  /** True once a client has opened a change stream. */
-  #isWatched = false;
 
-  constructor(node: ServerNode, config: MongodbConfig, isAlone: boolean) {
+  constructor(node: ServerNode, config: MongodbConfig, group: Group) {
     this.#node = node;
     this.#config = config;
-    this.#isAlone = isAlone;
+    this.#group = group;
     this.#run = createRunner(
       () => node.connect(),
       () => logIn(config),
@@ -54,7 +61,7 @@ export class Member implements ServerHooks {
       hello["isWritablePrimary"] === true ? "primary" : hello["secondary"] === true ? "secondary" : "starting",
     );
     // The secondaries connect again now. Each would drop a source that is not ahead of it, and copy nothing for half a second.
-    if (this.#role === "primary" && !this.#isAlone)
+    if (this.#role === "primary" && !this.#group.isAlone)
       this.#run({ appendOplogNote: 1, data: {}, writeConcern: { w: 1 }, $db: "admin" });
   }
 
@@ -68,11 +75,7 @@ export class Member implements ServerHooks {
           .toLowerCase()
           .replace(/^startup2?$/, "starting"),
       );
-    else {
-      const counts = asDocument(attr["rollbackCommandCounts"]);
-      const writes = ["insert", "update", "delete"].reduce((sum, key) => sum + Number(counts[key] ?? 0), 0);
-      this.#node.env.observer.point("mongodb.rollback", { writes });
-    }
+    else this.#onRollback(asDocument(attr["rollbackCommandCounts"]));
   }
 
   admit(client: Client): ClientHooks {
@@ -85,7 +88,9 @@ export class Member implements ServerHooks {
         const bytes = tls.receive(data);
         for (const command of requests.readCommands(bytes)) {
           current = command;
-          this.#isWatched ||= command.name === "aggregate" && command.kind.includes("$changeStream");
+          this.#group.isWatched ||= command.name === "aggregate" && command.kind.includes("$changeStream");
+          this.#group.hasWeakWrites ||=
+            [0, 1].includes(asDocument(command.body["writeConcern"])["w"] as number) && !command.isHandshake;
           this.#waits.onRequest({ client, command });
         }
         return bytes;
@@ -117,16 +122,16 @@ export class Member implements ServerHooks {
 
   control({ type, freezeSeconds, force }: Message): boolean {
     if (type !== "mongodb.step-down") return false;
-    if (this.#role === "primary") this.#stepDown(Number(freezeSeconds), force === true || this.#isAlone);
+    if (this.#role === "primary") this.#stepDown(Number(freezeSeconds), force === true || this.#group.isAlone);
     return true;
   }
 
   openStore(): Store {
     return new MongodbStore({
       run: this.#run,
-      isAlone: this.#isAlone,
+      isAlone: this.#group.isAlone,
       isPrimary: () => this.#role === "primary",
-      isWatched: () => this.#isWatched,
+      isWatched: () => this.#group.isWatched,
     });
   }
 
@@ -134,6 +139,14 @@ export class Member implements ServerHooks {
     if (role !== this.#role)
       this.#node.env.observer.state("role", role, role === "primary" ? { term: this.#term } : {});
     this.#role = role;
+  }
+
+  #onRollback(counts: Document): void {
+    const { observer } = this.#node.env;
+    const writes = ["insert", "update", "delete"].reduce((sum, key) => sum + Number(counts[key] ?? 0), 0);
+    if (writes === 0) return;
+    observer.point("mongodb.rollback", { writes, hasWeakWrites: this.#group.hasWeakWrites });
+    observer.state("undone", `${writes} ${writes === 1 ? "write" : "writes"}`);
   }
 
   #onReply(sent: Sent, bytes: string): void {

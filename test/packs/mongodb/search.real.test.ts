@@ -1,0 +1,103 @@
+import { describe, expect, it } from "vitest";
+import { loadFile } from "../../../src/cli/scenario-files.ts";
+import { loadedOf } from "../../../src/lab/plan/run-scenario.ts";
+import { runOnce } from "../../../src/lab/run/run-once.ts";
+import { List } from "../../../src/lab/search/pairs/list.ts";
+import type { Stage } from "../../../src/lab/serial/stage.ts";
+import { listChanges } from "../../../src/lab/serial/stores.ts";
+import { explainFailure, listLines } from "../../lab/explain/screen.ts";
+import { tryPairs } from "../../lab/serial/shop.ts";
+import { hasServer } from "../threaded/installed.ts";
+import { fixture } from "./database.ts";
+import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
+
+const init = `db.t.createIndex({ n: 1 }, { unique: true, sparse: true });
+  db.t.insertMany([{ _id: 1, n: 1, 9: NumberLong(9) }, { _id: NumberLong(2), n: 2 }, { _id: { a: "ü" }, at: new Date(0) }]);`;
+
+function createShop(steps: readonly object[], count = 1): ScenarioInput {
+  const db = { name: "db", program: "mongodb", config: { init }, count };
+  return {
+    name: "shop",
+    nodes: [
+      db,
+      {
+        name: "api",
+        run: fixture("shop.mjs"),
+        after: "db",
+        env: { URL: `mongodb://${count > 1 ? "db1" : "db"}/test` },
+      },
+    ],
+    workload: [{ kind: "http", target: "http://api", clients: 1, rounds: 1, steps }],
+  } as ScenarioInput;
+}
+
+describe.runIf(hasServer("mongodb"))("MongoDB under a search", () => {
+  it.each([1, 3])("shows each change, and brings back every document in its place, with %i members", async (count) => {
+    const seen: Record<string, unknown> = {};
+    function* play(stage: Stage) {
+      function* send(...texts: string[]) {
+        for (const text of texts) yield* stage.advance({ request: `POST /eval/${encodeURIComponent(text)}` }, 1);
+      }
+      function* read() {
+        const { dumps } = yield* stage.remember();
+        return [...dumps.values()].flatMap(({ places }) => [...(places.get("t")?.values() ?? [])]);
+      }
+      const update = (id: number, n: number): string =>
+        `db.collection("t").updateOne({ _id: ${id} }, { $set: { n: ${n} } })`;
+      const before = yield* stage.remember();
+      seen["before"] = yield* read();
+      yield* send(update(2, 5), 'db.collection("t").deleteOne({ _id: 1 })', 'db.collection("late").insertOne({})');
+      const changes = listChanges(before.dumps, (yield* stage.remember()).dumps);
+      seen["changes"] = changes.map(({ type, place, column = "" }) => `${type} ${place} ${column}`.trim()).sort();
+      yield* stage.returnTo(before);
+      seen["left"] = listChanges(before.dumps, (yield* stage.remember()).dumps);
+      seen["after"] = yield* read();
+      yield* send(update(1, 3), update(2, 1), update(1, 2));
+      yield* stage.returnTo(before);
+      seen["afterSwap"] = yield* read();
+      yield* send('db.collection("t").drop()');
+      seen["failed"] = yield* stage.stores.restore(before.dumps);
+    }
+    const list = await List.load(loadedOf(createShop([{ request: "GET /" }], count)));
+    const { result } = await runOnce(list.stage, { seed: "1", script: { endsRun: true, play } });
+    expect(result.error).toBeUndefined();
+    expect(seen["before"]).toMatchObject([{}, { key: { _id: 2 } }, { value: { at: "1970-01-01T00:00:00.000Z" } }]);
+    expect(seen).toMatchObject({
+      changes: ["gone t", "new late", "set t n"],
+      left: [],
+      after: seen["before"],
+      afterSwap: seen["before"],
+      failed: expect.stringMatching(/^db1?$/),
+    });
+  });
+
+  it("explains the race of a service on mongoose with its lines, and finds none in a transaction", async () => {
+    const { input } = (await loadFile(fixture("race.yaml")))[0]!;
+    const transfer = { request: "POST /transfers", json: { from: 1, to: 6, amount: 30 } };
+    const steps = [{ overlap: [transfer, transfer], hold: "api -> db update accounts" }];
+    const { pattern, screen } = await explainFailure({
+      ...input,
+      workload: [{ ...input.workload![0], steps }],
+    } as ScenarioInput);
+    expect([pattern, listLines(screen, "bank.mjs")]).toEqual(["lost-update", [17, 19]]);
+    const { result, reports } = await tryPairs((await loadFile(fixture("no-race.yaml")))[0]!);
+    expect([result.failures, reports.map(({ verdict }) => verdict)]).toEqual([[], ["holds"]]);
+  });
+
+  it("explains two inserts after one check", async () => {
+    const steps = [
+      { overlap: [{ request: "POST /register" }, { request: "POST /register" }], hold: "api -> db insert t" },
+    ];
+    const { pattern, screen } = await explainFailure({ ...createShop(steps), checks: ["serializable"] });
+    expect([pattern, listLines(screen, "shop.mjs")]).toEqual(["check-then-insert", [10]]);
+    expect(screen).toContain("both found no row in t (name ann)");
+  });
+
+  it("explains a write that waits for its own transaction", async () => {
+    const { pattern, screen } = await explainFailure(
+      createShop([{ request: "POST /forgetSession", timeout: "1s", expect: 200 }]),
+    );
+    expect([pattern, listLines(screen, "shop.mjs")]).toEqual(["split-transaction", [15, 16]]);
+    expect(screen).toContain("Pass the session");
+  });
+});
