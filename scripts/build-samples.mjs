@@ -15,6 +15,7 @@ const SCENARIOS = [
   "examples/checkout/restarted.yaml",
   "examples/job-worker/one-worker.yaml",
   "examples/sentinel/lock-twice.yaml",
+  "examples/replica-set/lost-writes.yaml",
   "scenarios/examples/split-2-3.yaml",
   "scenarios/poc-5/seed-flapping.yaml",
   "scenarios/receipts/two-adapters-ha.yaml",
@@ -23,12 +24,12 @@ const SCENARIOS = [
   "reports/samples/promoted-at-once/promoted-at-once.yaml",
 ];
 /** They break a rule, and are there for that. */
-const FAILING = ["restarted", "one-worker", "lock-twice", "promoted-at-once"];
+const FAILING = ["restarted", "one-worker", "lock-twice", "lost-writes", "promoted-at-once"];
 const PICTURE_WIDTH = 1_400;
 /** The README's pictures are taken of a narrow page, so that their words stay readable there. Each ends with this element. */
 const README_PICTURES = { "five-components": "#glance", restarted: ".race .src" };
 /** The pictures of failovers show the roles of the servers, so they leave out all that precedes the timeline. */
-const TIMELINE_PICTURES = ["lock-twice"];
+const TIMELINE_PICTURES = ["lock-twice", "lost-writes"];
 const README_PAGE_WIDTH = 1_000;
 /** A README is read over the network. */
 const PICTURE_BYTES_MAX = 400_000;

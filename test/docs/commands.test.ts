@@ -6,6 +6,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import { faultline } from "../e2e/run-cli.ts";
 import { readersFolder } from "./readers-folder.ts";
 import { commandsOf, missingLine } from "./snippets.ts";
+import { hasServer } from "../packs/threaded/installed.ts";
 
 const { folder, snippets, of } = readersFolder();
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -13,9 +14,11 @@ afterAll(() => rmSync(folder, { recursive: true }));
 describe("commands", () => {
   // Those of a fleet need a Redis, and run in test/e2e/cli-fleet.test.ts.
   // Those of a database need nodes, and run in database.test.ts.
-  const alone = of("sh").filter(
-    ([, { page, text }]) => !text.includes("--queue") && page !== "docs/components/replicated-database.md",
-  );
+  const skipped = [
+    "docs/components/replicated-database.md",
+    ...(hasServer("mongodb") ? [] : ["docs/guides/mongodb.md"]),
+  ];
+  const alone = of("sh").filter(([, { page, text }]) => !text.includes("--queue") && !skipped.includes(page));
   it.each(alone)("at %s end as they say, and print what the page shows", (_, snippet) => {
     const next = snippets[snippets.indexOf(snippet) + 1];
     let output = "";

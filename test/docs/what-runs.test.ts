@@ -34,6 +34,8 @@ const TESTS: Readonly<Record<string, readonly [file: string, text?: string]>> = 
   "pino with transports": [PACKAGES, "pino.mjs"],
   pg: ["test/packs/postgres/server.real.test.ts"],
   postgres: ["test/packs/postgres/server.real.test.ts"],
+  mongodb: ["test/packs/mongodb/fixtures/steps.mjs"],
+  mongoose: ["test/packs/mongodb/fixtures/bank.mjs"],
   mysql2: ["test/packs/mysql/fixtures/sessions.mjs"],
   CommonJS: ["test/sim/node/loader/module-cases.ts", "require("],
   "ES modules": ["test/sim/node/loader/module-cases.ts", "import "],
