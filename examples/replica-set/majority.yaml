@@ -10,4 +10,8 @@ nodes:
 workload:
   - { run: ./customer.js, after: api }
 faults:
-  - { kind: partition, shape: split, groups: [[db1], [db2, db3]], at: 3s, for: 14s }
+  - kind: partition
+    shape: split
+    groups: [[db1], [db2, db3]]
+    at: { before: api -> db insert orders, nth: 7 }
+    for: 14s

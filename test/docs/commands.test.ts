@@ -26,7 +26,10 @@ describe("commands", () => {
       // Commands in a new project run in tutorials.test.ts.
       if (args[0] === "init") break;
       // With CI set, `--open` starts no browser.
-      const { code, stdout, stderr } = faultline(folder, args, { CI: "true" });
+      const { code, stdout, stderr } = faultline(folder, args, {
+        CI: "true",
+        FAULTLINE_MONGODB: process.env["FAULTLINE_MONGODB"] ?? "",
+      });
       output = `${stdout}\n${stderr}`;
       expect(code, `${line}\n${output}`).toBe(exit);
     }
