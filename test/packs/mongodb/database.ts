@@ -53,7 +53,7 @@ export async function runWithDatabase(setup: Setup) {
     record.kind === "point" && record.name === "stdout" ? String(record.fields["text"]) : [],
   );
   const roles = records.flatMap((record) =>
-    record.kind === "state" && record.key === "role" ? `${record.node} ${String(record.value)}` : [],
+    record.kind === "state" && record.key === "role" ? `${record.node} ${record.value}` : [],
   );
   return { result, records, lines, roles, calls, story: result.story.map(({ text }) => text) };
 }

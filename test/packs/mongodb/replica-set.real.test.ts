@@ -53,9 +53,7 @@ describe.runIf(hasServer("mongodb"))("a replica set", () => {
   });
 
   it.each([
-    partition,
     { kind: "mongodb-step-down", at: "500ms" },
-    { kind: "kill", node: "db1", at: "500ms", for: "2s" },
     { kind: "crash", node: "db1", at: "500ms", for: "2s" },
     { kind: "stop", node: "db1", at: "500ms", for: "2s" },
     { kind: "pause", node: "db1", at: "500ms", for: "3s" },

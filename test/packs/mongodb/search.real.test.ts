@@ -28,7 +28,7 @@ function createShop(steps: readonly object[], count = 1): ScenarioInput {
       },
     ],
     workload: [{ kind: "http", target: "http://api", clients: 1, rounds: 1, steps }],
-  } as ScenarioInput;
+  } as unknown as ScenarioInput;
 }
 
 describe.runIf(hasServer("mongodb"))("MongoDB under a search", () => {
@@ -78,7 +78,7 @@ describe.runIf(hasServer("mongodb"))("MongoDB under a search", () => {
     const { pattern, screen } = await explainFailure({
       ...input,
       workload: [{ ...input.workload![0], steps }],
-    } as ScenarioInput);
+    });
     expect([pattern, listLines(screen, "bank.mjs")]).toEqual(["lost-update", [17, 19]]);
     const { result, reports } = await tryPairs((await loadFile(fixture("no-race.yaml")))[0]!);
     expect([result.failures, reports.map(({ verdict }) => verdict)]).toEqual([[], ["holds"]]);

@@ -102,6 +102,19 @@ describe.runIf(hasServer("mongodb"))("MongoDB alone", () => {
     expect([await run("{ w: 1 }"), await run("{ w: 1, j: true }")]).toEqual([["2"], ["3"]]);
   });
 
+  it("elects itself again after a step-down, and lets upserts overlap under stalls", async () => {
+    const upserts =
+      "Promise.all([1, 2, 3, 4].map(() => t.updateOne({ key: KEY }, { $inc: { n: 1 } }, { upsert: true }))).then(() => {})";
+    const steps = [200, ...Array.from({ length: 20 }, (_, i) => upserts.replace("KEY", `${i}`)), COUNT];
+    const faults = [
+      { kind: "mongodb-step-down", at: "100ms", freeze: "1s" },
+      { kind: "mongodb-stalls", at: "0s", share: "10%" },
+    ];
+    const { lines, roles } = await runWithDatabase({ steps, scenario: { faults } });
+    expect(roles).toEqual(["db primary", "db secondary", "db primary"]);
+    expect(Number(lines[0])).toBeGreaterThan(22);
+  });
+
   it("judges the entries of finally", async () => {
     const entries = [
       { mongosh: "db.t.find({}, { n: 1 }).sort({ _id: -1 })", equals: [{ _id: 2 }, { _id: 1, n: 2 }], name: "all" },

@@ -30,7 +30,7 @@ describe("a script of mongosh", () => {
     expect(run(text)).toMatchObject({ sent: [{ drop: "t", $db: "app" }] });
   });
 
-  it("has a clock that stands still, and the same ids and random numbers each time", () => {
+  it("has a fixed clock, and the same ids and random numbers each time", () => {
     const text =
       "[new Date(), Date.now(), ISODate('2020-01-02 03:04'), ObjectId(), new ObjectId(), UUID(), Math.random()]";
     const values = run(text).result as unknown[];

@@ -1,7 +1,7 @@
 // The everyday part of mongosh, for `init` and `finally`. A script is JavaScript whose commands return at once.
 //
 // Models: `db`, collections, cursors, the types of BSON, and the variables of Docker's image.
-// Omits: files, modules, sessions and the administration of a replica set. The clock stands still.
+// Omits: files, modules, sessions and the administration of a replica set. The clock does not advance.
 import { types } from "node:util";
 import { createContext, runInContext } from "node:vm";
 import { DEFAULT_DATABASE, type MongodbConfig } from "../config.ts";
@@ -14,7 +14,7 @@ import { createDatabase } from "./database.ts";
 const TIMEOUT_MS = 120_000;
 const FILE = "mongosh-script";
 
-/** Gives a context a clock that stands still, and the same random numbers each time. */
+/** Gives a context a fixed clock, and the same random numbers each time. */
 const PRELUDE = `
   Date = new Proxy(Date, {
     construct: (Real, args) => new Real(...(args.length === 0 ? [__nowMs] : args)),
