@@ -53,6 +53,7 @@ export class ServerProcess implements RunningProgram {
   #armedForUs = Infinity;
   #syncCount = 0;
   #isDiskInstant = false;
+  #hasDiskFailed = false;
   /** True while a call further out will arm the timer. */
   #isSettling = false;
   #partialLine = "";
@@ -153,6 +154,7 @@ export class ServerProcess implements RunningProgram {
     this.#syncCount++;
     const end = (isOk: boolean) => (): void => {
       this.#syncCount--;
+      this.#hasDiskFailed ||= !isOk;
       done(isOk);
       this.#settle();
     };
@@ -208,8 +210,8 @@ export class ServerProcess implements RunningProgram {
     }
     if (this.#phase === "ended") return;
     this.#recordCalls();
-    this.#reportExit();
-    this.#armTimer();
+    if (this.#server.exitCode === undefined) this.#armTimer();
+    else this.#reportExit(this.#server.exitCode);
   }
 
   #runTurns(): void {
@@ -217,11 +219,18 @@ export class ServerProcess implements RunningProgram {
       this.#server.settle();
     } catch (error) {
       if (!(error instanceof ServerLimit)) throw error;
-      this.onProcessEnd();
-      const { id: node } = this.#env;
-      const message = `${this.#options.software.title} on "${node}" ${error.message}`;
-      abortRun(message, { node }, error.isEndless ? "CHILD_WITHOUT_END" : "CHILD_UNSUPPORTED");
+      this.#abort(error);
     }
+  }
+
+  #abort({ message, isEndless }: ServerLimit): void {
+    this.onProcessEnd();
+    const { id: node } = this.#env;
+    abortRun(
+      `${this.#options.software.title} on "${node}" ${message}`,
+      { node },
+      isEndless ? "CHILD_WITHOUT_END" : "CHILD_UNSUPPORTED",
+    );
   }
 
   #recordCalls(): void {
@@ -231,12 +240,16 @@ export class ServerProcess implements RunningProgram {
     this.#env.observer.point("server.calls", { hash });
   }
 
-  #reportExit(): void {
-    const { exitCode, log } = this.#server;
-    if (exitCode === undefined) return;
+  #reportExit(exitCode: number): void {
+    const { log } = this.#server;
     if (exitCode === 0) throw new ProcessExit(0);
     const line = truncate(decodeLog(log).trim().split("\n").at(-1) ?? "", 300);
-    throw new FailStopError(`${this.#options.software.title} has ended with code ${exitCode}: ${line}`);
+    const end = `has ended with code ${exitCode}`;
+    if (this.#hasDiskFailed) throw new FailStopError(`${this.#options.software.title} ${end}: ${line}`);
+    // Its clients were not tested from here on, and the cause may be the simulator.
+    this.#abort(
+      new ServerLimit(`${end}, although its disk works. FAULTLINE_SERVER_LOG=1 shows its log, which ends: ${line}`),
+    );
   }
 
   #armTimer(): void {

@@ -8,6 +8,8 @@ export const SIGTERM = 15;
 const SIGKILL = 9;
 const EIO = 5;
 const LOG_BYTES_KEPT = 4_000;
+/** A connect that fails at once takes no time, so a loop around it would never let the clock move. */
+const CONNECTS_AT_ONCE_MAX = 10_000;
 
 /** The world as a server sees it. */
 export interface World {
@@ -80,6 +82,8 @@ export class Server {
   #lastConnection = 0;
   #cpuMs = 0;
   #isRunning = false;
+  /** The time of the last turn, the processor time before the first turn at that time, and the connects since. */
+  #instant = { nowUs: -1, cpuMs: 0, connects: 0 };
 
   constructor(keeper: Keeper, world: World, options: ServerOptions) {
     const { hostName, seeds, cpuLimitMs } = (this.#options = options);
@@ -158,6 +162,8 @@ export class Server {
 
   #runTurn(): void {
     const { nowUs, wallOffsetUs } = this.#world.readClocks();
+    if (nowUs !== this.#instant.nowUs) this.#instant = { nowUs, cpuMs: this.#cpuMs, connects: 0 };
+    else if (this.#cpuMs - this.#instant.cpuMs > this.#options.cpuLimitMs) throw this.#createCpuLimit();
     const orders = this.#orders;
     orders.push({ type: "run", x: BigInt(nowUs) * 1_000n, y: BigInt(wallOffsetUs) * 1_000n });
     [this.#orders, this.#reports, this.#handled] = [[], [], 0];
@@ -189,6 +195,13 @@ export class Server {
     this.#reports.push(report);
   }
 
+  #createCpuLimit(): ServerLimit {
+    return new ServerLimit(
+      `used ${this.#options.cpuLimitMs} ms of CPU time without a wait. If it is no endless loop, raise limits.cpuPerEvent in the scenario.`,
+      true,
+    );
+  }
+
   #charge(cpuMs: number): void {
     chargeCpu(Math.max(0, cpuMs - this.#cpuMs));
     this.#cpuMs = cpuMs;
@@ -204,6 +217,8 @@ export class Server {
         return peer?.onClose();
       }
       case "connects": {
+        if (++this.#instant.connects > CONNECTS_AT_ONCE_MAX)
+          throw new ServerLimit(`opened ${CONNECTS_AT_ONCE_MAX} connections without a wait.`, true);
         const address = [24n, 16n, 8n, 0n].map((shift) => (x >> shift) & 255n).join(".");
         return void this.#peers.set(id, this.#world.connect({ name: bytes, address, port: a }, this.#createLink(id)));
       }
@@ -223,10 +238,7 @@ export class Server {
       case "crashed":
         throw new ServerLimit(`has crashed, which may be the simulator's fault: ${bytes}.`);
       case "endless":
-        throw new ServerLimit(
-          `used ${this.#options.cpuLimitMs} ms of CPU time without a wait. If it is no endless loop, raise limits.cpuPerEvent in the scenario.`,
-          true,
-        );
+        throw this.#createCpuLimit();
       case "exited":
       case "busy":
       case "refused":

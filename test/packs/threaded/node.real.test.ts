@@ -77,6 +77,16 @@ describe.runIf(IS_SUPPORTED)("a server with threads", () => {
     expect((await run("sync;2;sync", { faults })).lines).toEqual(["0", "-1"]);
   });
 
+  it("may end because of its disk", async () => {
+    const { result } = await run("2;commit", {
+      faults: [{ kind: "disk-fsync-fails", node: "db", at: "1s", for: "2s" }],
+    });
+    expect([result.error, result.story.map(({ text }) => text).join()]).toEqual([
+      undefined,
+      expect.stringContaining("db stops itself"),
+    ]);
+  });
+
   it("reaches other nodes only over the simulated network", async () => {
     const faults = [{ kind: "kill", node: "db3", at: "1s" }];
     const { lines } = await run("2;connect db2;connect db3;connect nowhere", { faults, db: { count: 3 }, host: "db1" });
@@ -94,6 +104,8 @@ describe.runIf(IS_SUPPORTED)("a server with threads", () => {
   it.each([
     ["lack", "needs the system call inotify_init, which the simulator lacks"],
     ["shell", "needs the system call clone to start another program"],
+    ["exit 3", "has ended with code 3, although its disk works"],
+    ["hammer nowhere", "without a wait"],
     ["crash 8", "has crashed"],
     ["compute", "ms of CPU time without a wait"],
   ])("leaves the run undecided after %s, and the next run unharmed", async (command, words) => {

@@ -12,7 +12,10 @@ static int open_socket(const char *host, int (*use)(int, const struct sockaddr *
   struct addrinfo *found;
   int fd = socket(AF_INET, SOCK_STREAM, 0);
   if (getaddrinfo(host, "7000", &(struct addrinfo){.ai_family = AF_INET}, &found) != 0) return -1;
-  return use(fd, found->ai_addr, found->ai_addrlen) == 0 ? fd : -errno;
+  if (use(fd, found->ai_addr, found->ai_addrlen) == 0) return fd;
+  int error = errno;
+  close(fd);
+  return -error;
 }
 
 static int connect_to(int fd, const struct sockaddr *address, socklen_t length) { return connect(fd, address, length); }
@@ -40,6 +43,10 @@ static void answer(int fd, const char *command, const char *text) {
   else if (!strcmp(command, "time")) result = time(NULL);
   else if (!strcmp(command, "random")) result = getrandom(&result, sizeof result, 0) < 0 ? 0 : result;
   else if (!strcmp(command, "connect")) result = (result = open_socket(text, connect_to)) < 0 ? result : 0;
+  else if (!strcmp(command, "commit")) result = fsync(file) == 0 ? 0 : (exit(3), 0);
+  else if (!strcmp(command, "exit")) exit(atoi(text));
+  else if (!strcmp(command, "hammer"))
+    for (;;) open_socket(text, connect_to);
   else if (!strcmp(command, "lack")) result = syscall(SYS_inotify_init);
   else if (!strcmp(command, "shell")) result = system("true");
   else if (!strcmp(command, "crash")) result = *(volatile int *)(long)atoi(text);
