@@ -85,7 +85,7 @@ describe.runIf(hasServer("mongodb"))("MongoDB alone", () => {
     "keeps acknowledged writes over a %s, and drops an open transaction",
     async (kind) => {
       const { lines, roles } = await runWithDatabase({
-        steps: [increment(1), BEGIN, increment(2, "{ session }"), 1_000, "t.find().toArray()"],
+        steps: [increment(1), BEGIN, increment(2, "{ session }"), 1_000, "t.find().sort({ _id: 1 }).toArray()"],
         scenario: { faults: [{ kind, node: "db", at: "500ms", for: "100ms" }] },
       });
       expect(lines).toEqual(['[{"_id":1,"n":2},{"_id":2,"n":1}]']);
