@@ -2,7 +2,7 @@
  * Turns and snapshots. The server and the simulator never run at the same time: a turn begins with the order RUN, and ends when all
  * threads wait. Only the simulator moves the clock between turns.
  *
- * A process that serves forks stands still, and starts a copy of itself for each order. The first process does so before `main`. After
+ * A process that serves forks is paused, and starts a copy of itself for each order. The first process does so before `main`. After
  * the order FREEZE a booted server does so too, and is then a snapshot.
  */
 #include "threaded.h"

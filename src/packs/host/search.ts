@@ -9,7 +9,10 @@ import { delimiter, resolve } from "node:path";
  * @param usual  Further folders, after those of PATH.
  */
 export function* listSearchFolders(named: string, usual: Iterable<string>): Generator<string> {
-  if (named !== "") return yield* ["", "bin", "sbin"].map((below) => resolve(named, below));
+  if (named !== "") {
+    yield* ["", "bin", "sbin"].map((below) => resolve(named, below));
+    return;
+  }
   yield* (process.env["PATH"] ?? "").split(delimiter).filter((folder) => folder !== "");
   yield* usual;
 }

@@ -111,7 +111,9 @@ export class ServerBench implements Bench {
       readClocks: () => ({ nowUs: this.nowUs, wallOffsetUs: wallMs * 1_000 - BOOT_US }),
       sync: (done) => done(true),
       connect: (target, link) => this.#join(id, target, link),
-      onListen: (port) => void (port === ownPort && this.#listening.add(id)),
+      onListen: (port) => {
+        if (port === ownPort) this.#listening.add(id);
+      },
     };
   }
 

@@ -17,7 +17,7 @@ export class LocalSession implements Session {
   isClosed = false;
   readonly #host: SessionHost;
   readonly #link: Link;
-  /** The bytes that nothing has taken yet, such as a greeting. */
+  /** The bytes that nothing has taken yet, such as the server's handshake. */
   #received = "";
   #onData: ((bytes: string) => void) | undefined;
 
@@ -37,7 +37,7 @@ export class LocalSession implements Session {
   ): Answer | undefined {
     if (this.isClosed) return undefined;
     this.#onData = undefined;
-    // Without bytes, the caller waits for the server's greeting, which may have come already.
+    // Without bytes, the caller waits for the server's handshake, which may have come already.
     if (bytes !== "") this.#received = "";
     this.#link.send(bytes);
     let answer: Answer | undefined;

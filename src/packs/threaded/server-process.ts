@@ -125,7 +125,9 @@ export class ServerProcess implements RunningProgram {
       readClocks: () => this.#readClocks(),
       sync: (done) => this.#sync(done),
       connect: (target, link) => connect(target, link, this.#network),
-      onListen: (port) => void (port === this.#options.setup.port && this.#listen()),
+      onListen: (port) => {
+        if (port === this.#options.setup.port) this.#listen();
+      },
       onLog: (bytes) => this.#onLog(bytes),
       onStalls: (count) => this.#env.observer.point("server.stalled", { count }),
     };

@@ -1,4 +1,4 @@
-// The booted members of a group, standing still. Each run forks them, and gets their files of that moment back.
+// The booted members of a group, paused. Each run forks them, and gets their files of that moment back.
 import type { NodeId } from "../../system/ports/node.ts";
 import { loadEmptyDatabase, sha256 } from "../host/cache.ts";
 import type { Snapshot } from "../host/data-directory.ts";
@@ -14,8 +14,8 @@ import { ServerLimit } from "./server.ts";
 
 /** The most idle servers that a process keeps. */
 const IDLE_MEMBERS_MAX = 24;
-/** The installer's wall clock, which is before any likely start of a run. */
-const INSTALLED_AT_MS = Date.UTC(2001, 0, 1);
+/** The installer's wall clock: the year 2001, which is before any likely start of a run. */
+const INSTALLED_AT_MS = 978_307_200_000;
 /** The processor time of one turn outside of a run, at least. */
 const BENCH_CPU_MS = 60_000;
 

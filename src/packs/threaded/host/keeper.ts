@@ -91,7 +91,10 @@ export class Keeper {
 }
 
 function* listCandidates({ software }: Installation): Generator<Builds> {
-  if (workingBuilds !== undefined) return yield workingBuilds;
+  if (workingBuilds !== undefined) {
+    yield workingBuilds;
+    return;
+  }
   const launchers = listBuilds(LAUNCH, software);
   let launcher = "";
   for (const library of listBuilds(THREADED, software)) {
