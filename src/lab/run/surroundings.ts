@@ -35,9 +35,9 @@ export const SURROUNDINGS: readonly Surroundings[] = [
 /** All of it at once. */
 export const ALL_SURROUNDINGS = SURROUNDINGS;
 
-/** Variables that Node.js and the operating system need to start a process and find its files. */
+/** Variables that Node.js and the operating system need to start a process and find its files, and those that name installed servers. */
 const NEEDED =
-  /^(PATH|HOME|USERPROFILE|TMPDIR|TEMP|TMP|SYSTEMROOT|WINDIR|COMSPEC|PATHEXT|LD_LIBRARY_PATH|NODE_PATH|TZ|LANG|LC_ALL)$/i;
+  /^(PATH|HOME|USERPROFILE|TMPDIR|TEMP|TMP|SYSTEMROOT|WINDIR|COMSPEC|PATHEXT|LD_LIBRARY_PATH|NODE_PATH|TZ|LANG|LC_ALL|FAULTLINE_\w+)$/i;
 
 /** The environment of a process in these surroundings. */
 export function environmentIn(
