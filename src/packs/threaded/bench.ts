@@ -23,6 +23,8 @@ export interface BenchOptions {
   /** The wall clock at the boot. */
   readonly wallMs: number;
   readonly cpuLimitMs: number;
+  /** Must differ for a second boot on the same files, which would otherwise draw the ids that they already hold. */
+  readonly seed?: number;
 }
 
 export class ServerBench implements Bench {
@@ -32,10 +34,10 @@ export class ServerBench implements Bench {
   readonly #listening = new Set<NodeId>();
 
   constructor(options: BenchOptions) {
-    const { keepers, cpuLimitMs } = (this.#options = options);
+    const { keepers, cpuLimitMs, seed = 0 } = (this.#options = options);
     for (const [id, keeper] of keepers) {
       // Members must not draw the same ids for themselves.
-      const seeds = [1, parseInt(sha256(id).slice(0, 8), 16)] as const;
+      const seeds = [1, parseInt(sha256(id).slice(0, 8), 16) + seed] as const;
       this.#servers.set(id, new Server(keeper, this.#createWorld(id), { hostName: id, seeds, cpuLimitMs }));
     }
   }

@@ -110,6 +110,7 @@ export class Template {
       port: setup.port,
       wallMs: Math.max(0, epochMs - setup.leadMs),
       cpuLimitMs: Math.max(cpuLimitMs, BENCH_CPU_MS),
+      seed: resumed === undefined ? 0 : 1,
     });
     const requireRunning = (failed: NodeId | undefined): void => {
       if (failed === undefined) return;

@@ -74,6 +74,11 @@ static void run(const char *argument) {
   signal(SIGTERM, leave);
   file = open("/simdata/data", O_CREAT | O_RDWR, 0600);
   lseek(file, 0, SEEK_END);
+  /* Like a server that names its files by random ids, it cannot draw the same one at two boots. */
+  char name[32];
+  unsigned id;
+  snprintf(name, sizeof name, "%x", getrandom(&id, sizeof id, 0) > 0 ? id : 0);
+  if (open(name, O_CREAT | O_EXCL, 0600) < 0) exit(1);
   int listener = open_socket("localhost", bind_to);
   listen(listener, 10);
   for (;;) start(serve, (void *)(long)accept(listener, NULL, NULL));
