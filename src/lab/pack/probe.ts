@@ -20,9 +20,9 @@ function triggersOf(key: string): string[] {
   return [`state:${key}`, `state:${key}>*`];
 }
 
-/** A state that a node takes with this value. */
-export function onState(name: string, key: string, value: string): Probe {
-  return onRecord(name, triggersOf(key), (record) => record.kind === "state" && record.value === value);
+/** A state that a node takes with one of these values. */
+export function onState(name: string, key: string, ...values: readonly [string, ...string[]]): Probe {
+  return onRecord(name, triggersOf(key), (record) => record.kind === "state" && values.includes(record.value));
 }
 
 /** Two states of one node at one moment. */

@@ -26,7 +26,7 @@ export const ha: Pack = {
     bareProtocols: ["raft"],
   },
   probes: [
-    onState("a node led", "role", "leader"),
+    onState("a node led", "role", "leader", "primary"),
     onState("a node was fenced", "fence", "fenced"),
     onStates("a node that still led was fenced", { role: "leader", fence: "fenced" }),
   ],
