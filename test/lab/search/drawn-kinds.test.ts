@@ -18,11 +18,16 @@ describe("kinds of faults that plans draw", () => {
     ]);
   });
 
-  const all = FAULT_KINDS.flatMap(({ kind, endsItself }) => {
+  const all = FAULT_KINDS.flatMap(({ kind, endsItself, program }) => {
     const drawn = findGeneratedKind(kind, BUILT_IN_FAULTS);
-    return drawn === undefined ? [] : [{ kind, endsItself, drawn }];
+    return drawn === undefined ? [] : [{ kind, endsItself, drawn, program }];
   });
-  it.each(all)("give a valid fault for $kind", ({ kind, endsItself, drawn }) => {
+  it.each(all)("give a valid fault for $kind", ({ kind, endsItself, drawn, program }) => {
+    const watched = [
+      { program: "redis-server", name: "watched" },
+      { program, name: "own", config: { monitor: "watched" } },
+    ];
+    const own = program === undefined ? [] : program === "redis-sentinel" ? watched : [{ program, name: "own" }];
     fc.assert(
       fc.property(drawn.effect(drawing), (effect) => {
         const fault = { id: "drawn", kind, ...effect, at: "5s", ...(drawn.isMoment ? {} : { for: "3s" }) };
@@ -33,6 +38,7 @@ describe("kinds of faults that plans draw", () => {
               { program: "ha-node", count: 5 },
               { program: "redis", prefix: "redis" },
               { program: "ofd", prefix: "ofd" },
+              ...own,
             ],
             faults: [fault as unknown as FaultInput],
             duration: "60s",
