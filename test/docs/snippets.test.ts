@@ -72,7 +72,12 @@ describe("YAML", () => {
         await (file === "typo.yaml" ? expect(load).rejects.toThrow("SCENARIO_UNKNOWN_NODE") : load);
       } else if (value !== null) {
         const base = /\b(serializable|overlap)\b/.test(text) ? SERVICE : AROUND;
-        const around = Array.isArray(value) ? { ...base, faults: value as unknown[] } : { ...base, ...value };
+        // A fault of a real server needs that server.
+        const nodes = [
+          ...base.nodes,
+          ...(text.includes("kind: mongodb-") ? [{ program: "mongodb", name: "mongo" }] : []),
+        ];
+        const around = Array.isArray(value) ? { ...base, nodes, faults: value as unknown[] } : { ...base, ...value };
         expect(checkScenario(around, createCatalog()).problems).toEqual([]);
       }
     },

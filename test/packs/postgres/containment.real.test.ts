@@ -185,7 +185,7 @@ describe("a machine that lacks something", () => {
     symlinkSync(open, join(open, `faultline-cache-${process.getuid!()}`));
     vi.stubEnv("XDG_CACHE_HOME", open).stubEnv("TMPDIR", open);
     try {
-      expect(findCacheFolder).toThrow("a folder that only this user can write");
+      expect(() => findCacheFolder(POSTGRES)).toThrow("a folder that only this user can write");
     } finally {
       vi.unstubAllEnvs();
     }
