@@ -22,7 +22,7 @@ export interface InitFormat {
   readonly language: string;
   /** False for an entry that is a script itself. */
   isPath(entry: string): boolean;
-  /** Returns the reason why a folder, or a file with this content, is no script. */
+  /** Returns the reason why a folder, or a file with this content, cannot run as a script. */
   findObstacle?(path: string, content: Buffer | undefined): string | undefined;
   /** Returns the text of a file. Default: its content as Unicode. */
   decode?(content: Buffer, file: string): string;

@@ -69,7 +69,7 @@ export const mongodbConfig = z
 
 export type MongodbConfig = z.output<typeof mongodbConfig>;
 
-/** True if an entry of `init` is no script: it is one word, or one line that begins like a path or ends like such a file. */
+/** True if an entry of `init` is a path: it is one word, or one line that begins like a path or ends like such a file. */
 export function isInitPath(text: string): boolean {
   return /^[^\s;([{]+$|^\.{0,2}\/(?![*/]).*$|^(?!\/\/).*\.(js|json)$/i.test(text);
 }

@@ -80,8 +80,8 @@ describe("init", () => {
 
   it.each([
     ["[{", "This is no Extended JSON"],
-    ["[1]", "Entry 1 is no command"],
-    ['[{ "name": "Ada" }]', "Entry 1 is no command"],
+    ["[1]", "Entry 1 is not a command"],
+    ['[{ "name": "Ada" }]', "Entry 1 is not a command"],
   ])("refuses the JSON %s", (text, message) => {
     const send = (): Document => ({ ok: 0, code: 59, errmsg: "no such command" });
     expect(() => runInit([{ file: "a.json", text }], {}, send)).toThrow(message);

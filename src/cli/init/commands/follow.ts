@@ -107,7 +107,7 @@ function followProgram([first = "", ...rest]: readonly string[], place: Place, d
   return followTool(program, rest, place, depth);
 }
 
-/** @returns `undefined` for a file that is no script. */
+/** @returns `undefined` for a file that is not a script. */
 function readScript(path: string): string | undefined {
   try {
     const text = readText(path);

@@ -29,7 +29,7 @@ export function findGroups(
   const ordered = [...stores].sort(([, a], [, b]) => Number(b.group?.isFirst ?? 0) - Number(a.group?.isFirst ?? 0));
   const redis = [...stores.keys()].filter((key) => stores.get(key)?.server?.program === "redis");
   const findPrimary = (key: string): string | undefined => findReplicated(getService(key), readImage(getService(key)));
-  // A file may name the primary by an address, which leaves the only server that is no replica.
+  // A file may name the primary by an address, and then means the only server that is not a replica.
   const primaries = redis.filter((key) => findPrimary(key) === undefined);
   const locate = (host: unknown): string | undefined =>
     redis.find((key) => listNames(key).includes(host as string)) ?? (primaries.length === 1 ? primaries[0] : undefined);

@@ -22,7 +22,7 @@ export function loadBson(): Bson {
   return (bson ??= onRealMachine(() => createRequire(import.meta.url)("bson") as Bson));
 }
 
-/** @throws for bytes that are no document. */
+/** @throws for bytes that are not a valid document. */
 export function parseDocument(bytes: string, options?: DeserializeOptions): Document {
   return loadBson().deserialize(Buffer.from(bytes, "latin1"), { ...READING, ...options });
 }

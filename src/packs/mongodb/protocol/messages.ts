@@ -22,7 +22,7 @@ export interface WireMessage {
   readonly responseTo: number;
   /** True for a request that gets no reply, and for a reply that further ones follow. */
   readonly hasMore: boolean;
-  /** With its sequences of documents as lists. Empty if the bytes are no document. */
+  /** With its sequences of documents as lists. Empty if the bytes are not a valid document. */
   readonly body: Document;
 }
 

@@ -18,7 +18,7 @@ const DUPLICATE_KEY = 11_000;
 const CONFLICTS = [24, 48, 112];
 /** MaxTimeMSExpired, WriteConcernTimeout, ExceededTimeLimit and TransactionExceededLifetimeLimitSeconds. */
 const TIMEOUTS = [50, 64, 262, 290];
-/** A member that shuts down, steps down, or is no primary. */
+/** A member that shuts down, steps down, or is not the primary. */
 const UNAVAILABLE = [91, 189, 10_107, 11_600, 11_602, 13_435, 13_436];
 /** InternalError, UnsatisfiableWriteConcern, Interrupted and OutOfDiskSpace. */
 const FAILURES = [AUTHENTICATION_FAILED, UNAUTHORIZED, 1, 100, 11_601, 14_031];

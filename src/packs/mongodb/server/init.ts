@@ -43,7 +43,7 @@ function runCommands({ file, text }: InitScript, { database = DEFAULT_DATABASE }
     fail(`This is no Extended JSON: ${(error as Error).message}`);
   }
   for (const [i, command] of commands.entries()) {
-    const noCommand = `Entry ${i + 1} is no command. Expected a list such as ${EXAMPLE}.`;
+    const noCommand = `Entry ${i + 1} is not a command. Expected a list such as ${EXAMPLE}.`;
     if (!isDocument(command)) return fail(noCommand);
     const { $db = database, ...rest } = command;
     const error = findError(send({ ...rest, $db }));

@@ -22,7 +22,7 @@ interface Prepared {
 }
 
 interface Pending {
-  /** Absent for a command that is no call. */
+  /** Absent for a command that does not count as a call. */
   readonly request: CallRequest | undefined;
   readonly response: Response;
   readonly prepared?: Prepared | undefined;

@@ -107,7 +107,7 @@ export class MysqlHooks implements ServerHooks {
         statement: request === undefined || request.kind === "CONNECT" ? "" : truncate(request.operation, TEXT_MAX),
         isLogin: request?.kind === "CONNECT",
       });
-    // An error in place of the hello, or before the end of an idle session, answers no call. One for a client that has left is no news.
+    // An error in place of the hello, or before the end of an idle session, does not answer a call. Errors for a client that has left are skipped.
     const hasLeft = socket.hasFin || socket.failure !== undefined;
     if (reader.running === undefined && !hasLeft && /^[^]\0\0[^]\xff/.test(bytes)) report(parseError(bytes.slice(4)));
     for (const { request, details } of reader.readAnswers(bytes))
