@@ -120,17 +120,19 @@ export default defineConfig(
     },
   },
   {
-    // These import the built package, whose types are not there yet; test/docs/snippets.test.ts compiles them.
+    // These import the built package, whose types are not there yet; test/docs/snippets.real.test.ts compiles them.
     files: ["examples/**/*.ts"],
     extends: [tseslint.configs.disableTypeChecked],
     rules: { "@typescript-eslint/no-non-null-assertion": "off" },
   },
   {
-    files: ["src/lab/report/viewer/**/*.ts"],
-    languageOptions: { parserOptions: { project: "./src/lab/report/viewer/tsconfig.json" } },
+    files: ["src/report/viewer/**/*.ts"],
+    languageOptions: { parserOptions: { project: "./src/report/viewer/tsconfig.json" } },
   },
   {
-    plugins: { faultline: { rules: { "plain-english": plainEnglish, "field-words": fieldWords } } },
+    plugins: {
+      faultline: { rules: { "plain-english": plainEnglish, "field-words": fieldWords } },
+    },
   },
   {
     files: ["src/**/*.ts"],
@@ -201,7 +203,12 @@ export default defineConfig(
     rules: { "no-empty": ["error", { allowEmptyCatch: true }] },
   },
   {
-    files: ["**/*.js", "**/*.mjs", "test/lab/{calls,explain,origins}/fixtures/*.cjs", "test/search/races/*.cjs"],
+    files: [
+      "**/*.js",
+      "**/*.mjs",
+      "test/{lab/calls,explain,explain/origins}/fixtures/*.cjs",
+      "test/search/races/*.cjs",
+    ],
     languageOptions: {
       globals: {
         process: "readonly",

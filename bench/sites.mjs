@@ -2,8 +2,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { ScenarioSearch } from "../dist/lab/search/sites/search-run.js";
-import { loadedOf, surveyScenario } from "../dist/lab/plan/run-scenario.js";
+import { ScenarioSearch } from "../dist/search/sites/search-run.js";
+import { loadedOf, surveyScenario } from "../dist/search/run-scenario.js";
 
 const REQUESTS = 200;
 const RUNS = 46;

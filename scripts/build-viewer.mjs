@@ -1,4 +1,4 @@
-// Builds the scripts that every page with a timeline carries: the modules of src/lab/report/viewer and what they import, in one file,
+// Builds the scripts that every page with a timeline carries: the modules of src/report/viewer and what they import, in one file,
 // and the small one that unpacks it, without types and comments.
 import { dirname, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -12,7 +12,7 @@ const SCRIPTS = { "timeline.js": "main.ts", "start.js": "start.ts" };
 
 async function scriptOf(input) {
   const bundle = await rolldown({
-    input: resolve(root, "src/lab/report/viewer", input),
+    input: resolve(root, "src/report/viewer", input),
     tsconfig: false,
     transform: { target: "es2022" },
     plugins: [ownOnly],
@@ -43,6 +43,6 @@ const ownOnly = {
 /** @returns {Promise<Map<string, string>>} The scripts, by their path in dist. */
 export async function bundleViewer() {
   const files = new Map();
-  for (const [file, input] of Object.entries(SCRIPTS)) files.set(`lab/report/viewer/${file}`, await scriptOf(input));
+  for (const [file, input] of Object.entries(SCRIPTS)) files.set(`report/viewer/${file}`, await scriptOf(input));
   return files;
 }

@@ -110,8 +110,9 @@ export { defineConfig } from "./cli/config/define-config.ts";
 export type { Config } from "./cli/config/config-schema.ts";
 
 // Runs: one scenario and one seed, judged.
-export { runScenario } from "./lab/plan/run-scenario.ts";
-export type { FinishedRun, RunOptions } from "./lab/run/run-once.ts";
+export { runScenario } from "./search/run-scenario.ts";
+export type { FinishedRun } from "./lab/run/run-once.ts";
+export type { RunOptions } from "./search/run-options.ts";
 export type { TraceRecord } from "./trace/record.ts";
 export type { RunResult } from "./trace/result.ts";
 export { Trace } from "./trace/trace.ts";
@@ -119,20 +120,20 @@ export type { Verdict, Violation } from "./trace/verdict.ts";
 export { formatDuration, formatSeconds, parseDuration } from "./trace/units.ts";
 
 // Many runs: seeds, plans of faults, smaller failures, and whether two runs are one.
-export { sweep, sweepScenario, SweepCutError } from "./lab/search/sweep/sweep.ts";
-export type { SweepOptions, SweepScenarioOptions, SweepWork } from "./lab/search/sweep/sweep.ts";
-export type { SweepResult } from "./lab/search/sweep/result.ts";
-export { fingerprintOf } from "./lab/search/failure.ts";
-export type { Failure } from "./lab/search/failure.ts";
-export type { FailureGroup } from "./lab/search/groups.ts";
-export { searchPlans } from "./lab/search/search-plans.ts";
-export type { FoundPlan, Search, SearchOptions } from "./lab/search/search-plans.ts";
-export { shrinkScenario } from "./lab/search/shrink/shrink-scenario.ts";
-export type { ShrinkScenarioOptions, ShrunkScenario } from "./lab/search/shrink/shrink-scenario.ts";
-export type { ShrinkStep } from "./lab/search/shrink/shrink.ts";
-export { compareRuns, replayRun } from "./lab/search/replay.ts";
-export type { Comparison, RecordedRun, Replayed } from "./lab/search/replay.ts";
-export type { Divergence } from "./lab/run/verify.ts";
+export { sweep, sweepScenario, SweepCutError } from "./search/sweep/sweep.ts";
+export type { SweepOptions, SweepScenarioOptions, SweepWork } from "./search/sweep/sweep.ts";
+export type { SweepResult } from "./search/sweep/result.ts";
+export { fingerprintOf } from "./search/failure.ts";
+export type { Failure } from "./search/failure.ts";
+export type { FailureGroup } from "./search/groups.ts";
+export { searchPlans } from "./search/search-plans.ts";
+export type { FoundPlan, Search, SearchOptions } from "./search/search-plans.ts";
+export { shrinkScenario } from "./search/shrink/shrink-scenario.ts";
+export type { ShrinkScenarioOptions, ShrunkScenario } from "./search/shrink/shrink-scenario.ts";
+export type { ShrinkStep } from "./search/shrink/shrink.ts";
+export { compareRuns, replayRun } from "./search/replay.ts";
+export type { Comparison, RecordedRun, Replayed } from "./search/replay.ts";
+export type { Divergence } from "./search/verify.ts";
 
 // A run as an assertion, for any test runner; faultline/vitest has more for vitest.
 export { assertHolds } from "./integrations/tests/assert-holds.ts";

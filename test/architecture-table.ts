@@ -34,7 +34,11 @@ const LUA = "system/lua";
 const DIGESTS = "system/programs/redis/digests.ts";
 const SYSTEM = [PORTS, ...COMPONENTS, LUA, "system/programs", "system/programs/protocols"];
 const HISTORY = "history";
-const LAB_BELOW_RUN = ["lab/scenario", "lab/pack", "lab/checkers", "lab/report", "lab/catalog", "lab/secrets"];
+const LAB_BELOW_RUN = ["lab/scenario", "lab/pack", "lab/checkers", "lab/catalog", "lab/secrets", "lab/stack"];
+/** Everything that the folders above the lab build on. */
+const ENGINE = [PORTS, TRACE, HISTORY, ...SIM, "sim/faults", ...LAB_BELOW_RUN, "lab/run"];
+const ORIGINS = "explain/origins";
+const PLAN = "search/plan";
 
 /** Each pack, and the packs on whose records or clients it depends. `host` and `threaded` have the code that real servers share. */
 const PACKS: Readonly<Record<string, readonly string[]>> = {
@@ -98,11 +102,9 @@ export const ROOMS: readonly Room[] = [
   { room: HISTORY, mayImport: [], packages: [] },
   { room: "lab/checkers", mayImport: [TRACE, HISTORY], packages: [] },
   { room: "lab/secrets", mayImport: [TRACE, "lab/catalog", "lab/scenario"] },
-  { room: "lab/report", mayImport: [TRACE, "lab/secrets", "lab/pack", "lab/catalog", "lab/calls"] },
-  { room: "lab/calls", mayImport: [TRACE, "lab/secrets", "lab/catalog"] },
   { room: "lab/scenario", mayImport: [KERNEL, PATCHES, "sim/faults", LOADER, TRACE] },
   // The parts of a pack, as types.
-  { room: "lab/pack", mayImport: [PORTS, TRACE, "sim", "sim/faults", "lab/scenario", "lab/checkers", "lab/report"] },
+  { room: "lab/pack", mayImport: [PORTS, TRACE, "sim", "sim/faults", "lab/scenario", "lab/checkers"] },
   // The only room of the engine that reads the list of packs.
   {
     room: "lab/catalog",
@@ -118,37 +120,24 @@ export const ROOMS: readonly Room[] = [
       "packs/compat.ts",
     ],
   },
-  {
-    room: "lab/plan",
-    mayImport: ["lab/secrets", "lab/run", "lab/catalog", "lab/pack", "lab/scenario", "sim/faults", KERNEL, TRACE],
-  },
   { room: "lab/stack", mayImport: [PORTS, TRACE, "sim", "sim/faults", LOADER, "lab/scenario", "lab/checkers"] },
-  { room: "lab/serial", mayImport: [PORTS, TRACE, "sim", "sim/faults", "lab/scenario", "lab/pack", "lab/catalog"] },
-  { room: "lab/run", mayImport: [PORTS, TRACE, ...SIM, "sim/faults", ...LAB_BELOW_RUN, "lab/stack", "lab/serial"] },
-  {
-    room: "lab/search",
-    mayImport: [
-      "lab/run",
-      "lab/serial",
-      "lab/secrets",
-      "lab/plan",
-      "lab/catalog",
-      "lab/pack",
-      "lab/calls",
-      "lab/report",
-      "lab/scenario",
-      "sim",
-      "sim/faults",
-      KERNEL,
-      PATCHES,
-      TRACE,
-    ],
-  },
+  { room: "lab/run", mayImport: [PORTS, TRACE, ...SIM, "sim/faults", ...LAB_BELOW_RUN] },
+
+  // One folder for each question above a run. Each may import those before it.
+  { room: "races", mayImport: ENGINE },
+  { room: ORIGINS, mayImport: ENGINE },
+  // An explanation is made of records and origins, so it also works on a stored run.
+  { room: "explain", mayImport: [TRACE, HISTORY, "lab/secrets", "lab/catalog"] },
+  { room: "report", mayImport: [TRACE, HISTORY, "lab/secrets", "lab/pack", "lab/catalog", "explain"] },
+  { room: PLAN, mayImport: ENGINE },
+  { room: "search", mayImport: [...ENGINE, "races", ORIGINS, "explain", "report", PLAN] },
+  // `record` reads the HTTP and the SQL of real processes, with the parsers of the packs.
+  { room: "adopt", mayImport: [...ENGINE, ...SYSTEM, ...PACK_ROOMS, "report", "search"] },
 
   // The packs: everything about one subject.
   ...Object.entries(PACKS).map(([name, others]) => ({
     room: `packs/${name}`,
-    mayImport: [...PACK_NEEDS, "lab/report", ...others.map((other) => `packs/${other}`)],
+    mayImport: [...PACK_NEEDS, ...others.map((other) => `packs/${other}`)],
   })),
   { room: "packs/list.ts", mayImport: ["lab/pack", ...PACK_ROOMS] },
   { room: "packs/compat.ts", mayImport: ["lab/checkers", "lab/scenario", "sim/faults", ...PACK_ROOMS] },

@@ -33,7 +33,7 @@ describe("architecture of src/", () => {
 });
 
 describe("the engine", () => {
-  const isEngine = (file: string): boolean => /^(trace|history|sim|lab)\//.test(file);
+  const isEngine = (file: string): boolean => /^(trace|history|sim|lab|races|explain|report|search)\//.test(file);
   const parts = PACKS.flatMap(({ programs = [], workloads = [], checkers = [], faults = [] }) => [
     ...[...programs, ...workloads, ...checkers].map(({ name }) => name),
     ...faults.map(({ kind }) => kind),
@@ -61,13 +61,13 @@ describe("the engine", () => {
   it("imports a pack only through the list and the compatibility file, as do the command line and the integrations", () => {
     const imports = [...sources()]
       // `record` reads the HTTP and the SQL of real processes, with the parsers of those packs.
-      .filter(([file]) => !file.startsWith("packs/") && !file.startsWith("cli/record/"))
+      .filter(([file]) => !file.startsWith("packs/") && !file.startsWith("adopt/record/"))
       .flatMap(([, text]) => importsOf(text).flatMap((path) => /\/packs\/(.*)/.exec(path)?.[1] ?? []));
     expect([...new Set(imports)].sort()).toEqual(["compat.ts", "list.ts"]);
   });
 });
 
-describe("the lab", () => {
+describe("the lab and the folders above it", () => {
   const methods = "GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS";
   const commands = "SET(?:NX|EX)?|DEL|INCR\\w*|[LR]PUSH|XADD|EVAL\\w*|WATCH|MULTI|EXEC|Lua";
   const sql = "SELECT|INSERT|UPDATE|BEGIN|COMMIT|ROLLBACK|SAVEPOINT|CONFLICT|SQL|sqlstate";
@@ -76,7 +76,7 @@ describe("the lab", () => {
   const withoutExample = (text: string): string => text.replace(/such as .*/s, "");
   const naming = (files: ReadonlyMap<string, string>): string[] =>
     [...files]
-      .filter(([file]) => file.startsWith("lab/"))
+      .filter(([file]) => /^(lab|races|explain|report|search)\//.test(file))
       .flatMap(([file, text]) =>
         textsOf(text, true).flatMap((one) => (isProtocol.test(withoutExample(one)) ? `${file}: ${one}` : [])),
       );
@@ -90,10 +90,15 @@ describe("the lab", () => {
     "/^(XADD|INCR\\w*) /.test(op)",
     "`Read with FOR UPDATE ${x}`",
     'protocol === "http"',
-  ])("would be caught at %s", (code) => expect(naming(plant({ "lab/calls/x.ts": code }))).toHaveLength(1));
+  ])("would be caught at %s", (code) => expect(naming(plant({ "explain/x.ts": code }))).toHaveLength(1));
 
-  it("keeps a run from importing the generators of faults", () => {
-    expect(forbiddenImports(plant({ "lab/run/x.ts": 'import "../plan/survey.ts";' }))).toHaveLength(1);
+  it.each(["races", "explain", "explain/origins", "report", "search", "search/plan", "adopt", "cli"])(
+    "keeps a run from importing %s",
+    (folder) => expect(forbiddenImports(plant({ "lab/run/x.ts": `import "../../${folder}/y.ts";` }))).toHaveLength(1),
+  );
+
+  it("keeps adopt from importing the command line", () => {
+    expect(forbiddenImports(plant({ "adopt/init/x.ts": 'import "../../cli/output.ts";' }))).toHaveLength(1);
   });
 });
 
@@ -104,7 +109,7 @@ describe("the built-in packs", () => {
     const hidden = [...files]
       .filter(([file]) => /^packs\/[^/]+\//.test(file))
       .flatMap(([file, text]) => namesFrom(file, text))
-      .filter(({ from }) => /^(lab|sim|trace|history|system\/ports)\//.test(from))
+      .filter(({ from }) => /^(lab|sim|trace|history|report|system\/ports)\//.test(from))
       .filter(
         ({ name, from }) => !exported.some((one) => one.name === name || (one.name === "*" && one.from === from)),
       );

@@ -13,7 +13,7 @@ function write(path: string, second: number): void {
 }
 
 const INPUTS = ["src/sim/deep/one.ts", "src/bundled.ts", "tsconfig.json", "tsconfig.build.json"];
-const LAST_BUILT = "dist/lab/report/viewer/start.js";
+const LAST_BUILT = "dist/report/viewer/start.js";
 for (const path of [...INPUTS, "dist/sim/deep/one.js", "dist/removed.js"]) write(path, 1);
 
 it("takes a build for current only until one of its inputs changes", () => {

@@ -7,7 +7,7 @@ type Plugins = NonNullable<TestProjectInlineConfiguration["plugins"]>;
 /** True if no source and no setting of the compiler changed after the last build. */
 export function isBuildCurrent(root: string): boolean {
   // Every build writes this file last.
-  const built = statSync(join(root, "dist/lab/report/viewer/start.js"), { throwIfNoEntry: false });
+  const built = statSync(join(root, "dist/report/viewer/start.js"), { throwIfNoEntry: false });
   if (built === undefined) return false;
   const sources = readdirSync(join(root, "src"), { recursive: true, encoding: "utf8" })
     .filter((path) => path.endsWith(".ts"))

@@ -29,7 +29,7 @@ export async function bundlePackage(root, replaced = new Map()) {
   const src = join(root, "src");
   const sources = readdirSync(src, { recursive: true })
     .map(withSlashes)
-    .filter((path) => /(?<!\.d)\.ts$/.test(path) && !path.startsWith("lab/report/viewer/"))
+    .filter((path) => /(?<!\.d)\.ts$/.test(path) && !path.startsWith("report/viewer/"))
     .toSorted();
   const pathInDist = (id) =>
     id.startsWith(src)

@@ -1,6 +1,7 @@
 import { programFrames } from "../lab/run/stack-frames.ts";
-import type { Verification } from "../lab/run/verify.ts";
-import { describeChecks, formatCount, plural } from "../lab/report/words.ts";
+import type { Verification } from "../search/verify.ts";
+import { describeChecks } from "../report/words.ts";
+import { formatCount, plural } from "../trace/words.ts";
 import { findRunCatalog } from "../lab/catalog/catalog.ts";
 import type { ScenarioInput } from "../lab/scenario/model.ts";
 import { findError, hasJudged } from "../trace/findings.ts";

@@ -1,8 +1,8 @@
 import { readFile } from "node:fs/promises";
-import { CORPUS_FOLDER, checkRegressionCase, runRegressionCase, type RegressionVerdict } from "../lab/search/corpus.ts";
-import type { Found } from "../lab/search/shrink/shrunk-file.ts";
+import { CORPUS_FOLDER, checkRegressionCase, runRegressionCase, type RegressionVerdict } from "../search/corpus.ts";
+import type { Found } from "../search/shrink/shrunk-file.ts";
 import { toolVersion } from "../lab/run/tool-version.ts";
-import { writeWhole } from "../lab/report/write-whole.ts";
+import { writeWhole } from "../report/write-whole.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import type { FlagsOf, CORPUS } from "./flags.ts";

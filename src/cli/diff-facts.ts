@@ -1,5 +1,5 @@
 import { canonicalJson } from "../trace/plain.ts";
-import { ABSENT, type DiffFact } from "../lab/report/diff/diff-model.ts";
+import { ABSENT, type DiffFact } from "../report/diff/diff-model.ts";
 import type { Plain } from "../trace/plain.ts";
 import type { RunResult } from "../trace/result.ts";
 import { hashWholeScenario } from "../lab/secrets/mask-result.ts";

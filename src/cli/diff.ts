@@ -1,7 +1,7 @@
 import { join, parse, resolve } from "node:path";
-import { compareRuns } from "../lab/search/replay.ts";
-import type { DiffFact } from "../lab/report/diff/diff-model.ts";
-import { writeDiff } from "../lab/report/diff/html-diff.ts";
+import { compareRuns } from "../search/replay.ts";
+import type { DiffFact } from "../report/diff/diff-model.ts";
+import { writeDiff } from "../report/diff/html-diff.ts";
 import { canonicalJson } from "../trace/plain.ts";
 import { RESULT_VERSION, type RunResult } from "../trace/result.ts";
 import { createMask } from "../lab/secrets/find-secrets.ts";

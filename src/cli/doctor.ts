@@ -1,6 +1,6 @@
-import { adviceFor } from "../lab/search/doctor-advice.ts";
-import { examine, isClean, type Examination } from "../lab/search/doctor.ts";
-import { ownDrain, installSandbox } from "../lab/search/checkup.ts";
+import { adviceFor } from "../search/doctor-advice.ts";
+import { examine, isClean, type Examination } from "../search/doctor.ts";
+import { ownDrain, installSandbox } from "../search/checkup.ts";
 import { toolVersion } from "../lab/run/tool-version.ts";
 import {
   checkLine,

@@ -1,8 +1,8 @@
 import { truncate } from "../trace/decoder.ts";
 import type { Explanation, Row } from "../trace/explanation.ts";
 import { formatSeconds } from "../trace/units.ts";
-import { formatPlace } from "../lab/calls/places.ts";
-import { plural } from "../lab/report/words.ts";
+import { formatPlace } from "../explain/places.ts";
+import { plural } from "../trace/words.ts";
 import { pc } from "./output.ts";
 
 const STEP_WIDTH = 64;

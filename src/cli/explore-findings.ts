@@ -1,17 +1,17 @@
 // The findings of `explore` while it runs: each is printed and saved when it is found, and improved when it is shrunk.
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { plural } from "../lab/report/words.ts";
+import { plural } from "../trace/words.ts";
 import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
-import type { Failure } from "../lab/search/failure.ts";
-import { chooseFinding, listSignatures, type SearchFinding } from "../lab/search/findings.ts";
-import { NON_DETERMINISTIC } from "../lab/search/judges.ts";
-import { findExtension, nameFinding } from "../lab/search/shrink/shrunk-file.ts";
-import { writeFinding, writeScenario, type FindingFiles } from "../lab/search/shrink/write-finding.ts";
-import { RunIndex, type SweepPlan } from "../lab/search/sweep/plan.ts";
-import type { SweepResult } from "../lab/search/sweep/result.ts";
-import type { RunEvent } from "../lab/search/sweep/run-batch.ts";
-import type { WorkerPool } from "../lab/search/sweep/worker-pool.ts";
+import type { Failure } from "../search/failure.ts";
+import { chooseFinding, listSignatures, type SearchFinding } from "../search/findings.ts";
+import { NON_DETERMINISTIC } from "../search/judges.ts";
+import { findExtension, nameFinding } from "../search/shrink/shrunk-file.ts";
+import { writeFinding, writeScenario, type FindingFiles } from "../search/shrink/write-finding.ts";
+import { RunIndex, type SweepPlan } from "../search/sweep/plan.ts";
+import type { SweepResult } from "../search/sweep/result.ts";
+import type { RunEvent } from "../search/sweep/run-batch.ts";
+import type { WorkerPool } from "../search/sweep/worker-pool.ts";
 import { maskRun } from "../lab/secrets/find-secrets.ts";
 import { commandLine, shellWord } from "../trace/replay-line.ts";
 import { pc } from "./output.ts";

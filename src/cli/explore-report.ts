@@ -1,19 +1,13 @@
-import { type Failure, createFailure } from "../lab/search/failure.ts";
+import { type Failure, createFailure } from "../search/failure.ts";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import { isMostlyUndecided, isReached, listCoverage, type SiteCoverage } from "../lab/search/sites/coverage.ts";
-import { FAMILY_WORDS } from "../lab/search/sites/families.ts";
-import { listMildestFirst } from "../lab/search/findings.ts";
-import type { SweptScenario } from "../lab/search/sweep/plan.ts";
-import {
-  countFailedRuns,
-  runsIn,
-  countUndecidedRuns,
-  findQuickest,
-  groupUndecided,
-} from "../lab/search/sweep/result.ts";
-import { sortRows, type RunStatistics } from "../lab/search/sweep/statistics.ts";
-import { formatCount, plural } from "../lab/report/words.ts";
+import { isMostlyUndecided, isReached, listCoverage, type SiteCoverage } from "../search/sites/coverage.ts";
+import { FAMILY_WORDS } from "../search/sites/families.ts";
+import { listMildestFirst } from "../search/findings.ts";
+import type { SweptScenario } from "../search/sweep/plan.ts";
+import { countFailedRuns, runsIn, countUndecidedRuns, findQuickest, groupUndecided } from "../search/sweep/result.ts";
+import { sortRows, type RunStatistics } from "../search/sweep/statistics.ts";
+import { formatCount, plural } from "../trace/words.ts";
 import { truncate } from "../trace/decoder.ts";
 import { formatSeconds } from "../trace/units.ts";
 import { findSecrets } from "../lab/secrets/find-secrets.ts";
@@ -22,8 +16,8 @@ import { formatProblems } from "./console-report.ts";
 import type { WrittenFinding } from "./explore-findings.ts";
 import { pc } from "./output.ts";
 import { formatRules, replayOf, type ReportedSweep, describeUndecided } from "./sweep-report.ts";
-import { SURVEY_SEED } from "../lab/plan/survey.ts";
-import type { FailureGroup } from "../lab/search/groups.ts";
+import { SURVEY_SEED } from "../search/plan/survey.ts";
+import type { FailureGroup } from "../search/groups.ts";
 import { SEARCH_FAMILIES, type SearchFamily } from "../sim/faults/actions.ts";
 import { maskRun } from "../lab/secrets/find-secrets.ts";
 import { formatPairs } from "./pairs-report.ts";

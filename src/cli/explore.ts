@@ -1,14 +1,14 @@
-import { findObstacle } from "../lab/search/sites/search-run.ts";
-import { withoutWrittenFaults } from "../lab/plan/generate-plan.ts";
-import { SURVEY_SEED } from "../lab/plan/survey.ts";
-import { surveyScenario } from "../lab/plan/run-scenario.ts";
+import { findObstacle } from "../search/sites/search-run.ts";
+import { withoutWrittenFaults } from "../search/plan/generate-plan.ts";
+import { SURVEY_SEED } from "../search/plan/survey.ts";
+import { surveyScenario } from "../search/run-scenario.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { consoleReport } from "./console-report.ts";
 import { Findings } from "./explore-findings.ts";
 import type { EXPLORE, FlagsOf } from "./flags.ts";
 import { pc, stderr } from "./output.ts";
 import { runMany } from "./many-runs.ts";
-import { describeBrokenList, findListSurvey, listPairSeeds } from "../lab/search/pairs/pair-seeds.ts";
+import { describeBrokenList, findListSurvey, listPairSeeds } from "../search/pairs/pair-seeds.ts";
 import { findListRules, findListWorkload, hasComparedStep } from "../lab/scenario/check-list-rules.ts";
 import { listedRules } from "../lab/catalog/lookups.ts";
 

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
-import type { PlanMode } from "../lab/search/sweep/plan.ts";
-import { writeWhole } from "../lab/report/write-whole.ts";
+import type { PlanMode } from "../search/sweep/plan.ts";
+import { writeWhole } from "../report/write-whole.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import type { RunResult } from "../trace/result.ts";

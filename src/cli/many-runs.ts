@@ -1,10 +1,10 @@
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
-import type { Executor } from "../lab/search/sweep/executor.ts";
-import { countRuns } from "../lab/search/sweep/plan.ts";
-import { exitCodeOfSweep, type SweepResult } from "../lab/search/sweep/result.ts";
-import { sweep, SweepCutError, type SweepWork } from "../lab/search/sweep/sweep.ts";
-import { WorkerPool } from "../lab/search/sweep/worker-pool.ts";
+import type { Executor } from "../search/sweep/executor.ts";
+import { countRuns } from "../search/sweep/plan.ts";
+import { exitCodeOfSweep, type SweepResult } from "../search/sweep/result.ts";
+import { sweep, SweepCutError, type SweepWork } from "../search/sweep/sweep.ts";
+import { WorkerPool } from "../search/sweep/worker-pool.ts";
 import { worstExitCode } from "../lab/run/outcome.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";

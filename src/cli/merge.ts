@@ -1,9 +1,9 @@
 import { statSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { mergeSweeps, type MergePart } from "../lab/search/sweep/merge.ts";
-import { exitCodeOfSweep, parseSweep, sweepJson } from "../lab/search/sweep/result.ts";
-import { writeWhole } from "../lab/report/write-whole.ts";
+import { mergeSweeps, type MergePart } from "../search/sweep/merge.ts";
+import { exitCodeOfSweep, parseSweep, sweepJson } from "../search/sweep/result.ts";
+import { writeWhole } from "../report/write-whole.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import type { FlagsOf, MERGE } from "./flags.ts";
 import { OUTPUT } from "./output.ts";

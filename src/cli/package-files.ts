@@ -34,8 +34,5 @@ function placeOf(path: string): string {
 /** Path of the script of every process that a command starts for its work. */
 export const TASK_PROCESS = fileURLToPath(placeOf("./dist/cli/task-process.js"));
 
-/** URL of the module that `record` has the processes of a command import. */
-export const RECORDER = placeOf("./dist/cli/record/tap/preload.js");
-
 /** Path of the command itself. */
 export const MAIN = fileURLToPath(placeOf("./dist/cli/main.js"));

@@ -1,9 +1,9 @@
 // The part of a search's report about `serializable` and `atomic`: what was tried, what could not be, and what does not count.
-import { formatCount, plural } from "../lab/report/words.ts";
-import type { SweptScenario } from "../lab/search/sweep/plan.ts";
-import type { RunStatistics } from "../lab/search/sweep/statistics.ts";
+import { formatCount, plural } from "../trace/words.ts";
+import type { SweptScenario } from "../search/sweep/plan.ts";
+import type { RunStatistics } from "../search/sweep/statistics.ts";
 import { pc } from "./output.ts";
-import type { PairReport } from "../lab/search/pairs/model.ts";
+import type { PairReport } from "../search/pairs/model.ts";
 
 const NAMES_SHOWN = 12;
 const PLACES_SHOWN = 10;

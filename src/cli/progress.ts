@@ -1,5 +1,5 @@
-import type { RunEvent } from "../lab/search/sweep/run-batch.ts";
-import { formatCount, plural } from "../lab/report/words.ts";
+import type { RunEvent } from "../search/sweep/run-batch.ts";
+import { formatCount, plural } from "../trace/words.ts";
 import { inert } from "./output.ts";
 
 /** Between two updates, real ms: often enough to look alive, on a terminal; rarely enough not to fill a log, elsewhere. */

@@ -1,11 +1,11 @@
 import { join } from "node:path";
-import { explainRun } from "../lab/search/explain-run.ts";
-import { fingerprintOf, isSameSignature } from "../lab/search/failure.ts";
-import { compareRuns, type Comparison } from "../lab/search/replay.ts";
+import { explainRun } from "../search/explain-run.ts";
+import { fingerprintOf, isSameSignature } from "../search/failure.ts";
+import { compareRuns, type Comparison } from "../search/replay.ts";
 import { runElsewhere } from "../lab/run/elsewhere.ts";
-import { runScenario } from "../lab/plan/run-scenario.ts";
-import { asNonDeterministic, type Verification } from "../lab/run/verify.ts";
-import { placeOfRun, writeRun } from "../lab/run/write-run.ts";
+import { runScenario } from "../search/run-scenario.ts";
+import { asNonDeterministic, type Verification } from "../search/verify.ts";
+import { placeOfRun, writeRun } from "../report/write-run.ts";
 import { joinSoftware } from "../trace/result.ts";
 import { createMask, maskRun } from "../lab/secrets/find-secrets.ts";
 import { maskTexts } from "../trace/secrets/secrets.ts";

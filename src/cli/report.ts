@@ -1,9 +1,9 @@
 import { dirname, join } from "node:path";
 import { statSync } from "node:fs";
-import { writeReport } from "../lab/report/write-report.ts";
-import type { ExportSlice } from "../lab/report/exports/export-format.ts";
-import { EXPORT_FORMATS } from "../lab/report/exports/formats.ts";
-import { writeWhole } from "../lab/report/write-whole.ts";
+import { writeReport } from "../report/write-report.ts";
+import type { ExportSlice } from "../report/exports/export-format.ts";
+import { EXPORT_FORMATS } from "../report/exports/formats.ts";
+import { writeWhole } from "../report/write-whole.ts";
 import { nearest } from "../trace/nearest.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { RESULT_VERSION, type RunResult } from "../trace/result.ts";

@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import { worstExitCode } from "../lab/run/outcome.ts";
-import type { Verification } from "../lab/run/verify.ts";
-import { placeOfRun, writeRun } from "../lab/run/write-run.ts";
+import type { Verification } from "../search/verify.ts";
+import { placeOfRun, writeRun } from "../report/write-run.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import type { TraceListener } from "../trace/listeners.ts";
 import type { RunResult } from "../trace/result.ts";
@@ -21,7 +21,7 @@ import { prepareFiles, reporterChoice, withJson } from "./reporters/names.ts";
 import { Reporters } from "./reporters/reporters.ts";
 import { folderNames, makeFolder, writing } from "./reports-folder.ts";
 import { loadScenarios, matching } from "./scenario-files.ts";
-import { runScenario } from "../lab/plan/run-scenario.ts";
+import { runScenario } from "../search/run-scenario.ts";
 
 /** Records of which the machine of a user, with a heap of 4 GB, can make a report. */
 const REPORT_MAX = 8_000_000;
@@ -128,12 +128,12 @@ async function runOne({ loaded, seed }: PlannedRun, { reporters, folder, ...args
       guardsMemory: true,
     }));
     if (args.verify && trace !== undefined && !signal.aborted) {
-      const { asNonDeterministic, verifyRun } = await import("../lab/run/verify.ts");
+      const { asNonDeterministic, verifyRun } = await import("../search/verify.ts");
       verification = await verifyRun(result, trace, TASK_PROCESS);
       if (!verification.holds) result = asNonDeterministic(result, verification);
     }
     if (result.files !== undefined) {
-      const { explainRun } = await import("../lab/search/explain-run.ts");
+      const { explainRun } = await import("../search/explain-run.ts");
       ({ result } = await explainRun({ result, ...(trace && { trace }) }, { isForPage: args.report, signal }));
     }
   } finally {

@@ -1,6 +1,6 @@
 import { mkdir } from "node:fs/promises";
 import { dirname } from "node:path";
-import { writeWhole } from "../lab/report/write-whole.ts";
+import { writeWhole } from "../report/write-whole.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import type { FlagsOf, SCHEMA } from "./flags.ts";
 import { stdout } from "./output.ts";

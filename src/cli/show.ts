@@ -1,4 +1,4 @@
-import { generatePlan } from "../lab/plan/run-scenario.ts";
+import { generatePlan } from "../search/run-scenario.ts";
 import { verdictsOf } from "../lab/scenario/check-schema.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { describeConnectivity } from "../sim/faults/connectivity.ts";
@@ -7,7 +7,6 @@ import { pathsOf, settingsFor } from "./config/settings.ts";
 import type { FlagsOf, SHOW } from "./flags.ts";
 import { forPeople, pc, stdout } from "./output.ts";
 import { loadScenarios } from "./scenario-files.ts";
-import { resolveNodes } from "../lab/scenario/nodes.ts";
 
 /** Prints each scenario: the cluster, its faults, and the connectivity during partitions. */
 export async function run(flags: FlagsOf<typeof SHOW>): Promise<number> {
@@ -27,7 +26,7 @@ function withoutSecrets(loaded: LoadedScenario): LoadedScenario {
 /** Describes a scenario with its drawn faults. */
 function scenarioText({ scenario, input }: LoadedScenario): string {
   const { about, source, nodes, expect, sometimes } = scenario;
-  const { workloads, memberIds } = resolveNodes(scenario);
+  const { workloads, memberIds } = scenario.nodeList;
   const lines = [
     `${pc.bold(scenario.name)}  ${pc.dim(input.duration ?? "until its workloads have ended")}`,
     ...[about, source === undefined ? "" : `source: ${source}`]
@@ -55,7 +54,7 @@ interface WrittenFault {
 }
 
 function faultTexts({ scenario, input }: Pick<LoadedScenario, "scenario" | "input">): string[] {
-  const members = resolveNodes(scenario).members.map(({ id, group }) => ({ id, program: group.program }));
+  const members = scenario.nodeList.members.map(({ id, group }) => ({ id, program: group.program }));
   return scenario.faults.flatMap((fault, i) => {
     const { id, kind, at, for: length, until, optional: _, ...rest } = (input.faults?.[i] ?? {}) as WrittenFault;
     const when = [

@@ -1,10 +1,10 @@
 import { basename, dirname, extname, join } from "node:path";
-import { CORPUS_FOLDER } from "../lab/search/corpus.ts";
-import { fingerprintOf, findReason } from "../lab/search/failure.ts";
-import type { ShrinkStep } from "../lab/search/shrink/shrink.ts";
-import { shrunkName, findExtension } from "../lab/search/shrink/shrunk-file.ts";
+import { CORPUS_FOLDER } from "../search/corpus.ts";
+import { fingerprintOf, findReason } from "../search/failure.ts";
+import type { ShrinkStep } from "../search/shrink/shrink.ts";
+import { shrunkName, findExtension } from "../search/shrink/shrunk-file.ts";
 import { runElsewhere } from "../lab/run/elsewhere.ts";
-import { runScenario } from "../lab/plan/run-scenario.ts";
+import { runScenario } from "../search/run-scenario.ts";
 import { SCENARIO_NAME } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { commandLine, shellWord } from "../trace/replay-line.ts";
@@ -16,9 +16,9 @@ import { TASK_PROCESS } from "./package-files.ts";
 import { makeFolder, writing } from "./reports-folder.ts";
 import { loadFile } from "./scenario-files.ts";
 import { loadStoredRun } from "./stored-run.ts";
-import { writeScenario } from "../lab/search/shrink/write-finding.ts";
-import { shrinkFailure } from "../lab/search/shrink/finding.ts";
-import { judgeEveryExit } from "../lab/search/judges.ts";
+import { writeScenario } from "../search/shrink/write-finding.ts";
+import { shrinkFailure } from "../search/shrink/finding.ts";
+import { judgeEveryExit } from "../search/judges.ts";
 
 /** Makes a failure small and writes it as a scenario. Exits with 0 if that fails in the same way elsewhere. */
 export async function run(flags: FlagsOf<typeof SHRINK>): Promise<number> {

@@ -1,11 +1,11 @@
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { explainRun } from "../lab/search/explain-run.ts";
-import type { Failure } from "../lab/search/failure.ts";
-import { isWhole, findQuickest, scenarioAt, sweepJson } from "../lab/search/sweep/result.ts";
-import { findStrategy } from "../lab/search/sweep/run-batch.ts";
-import { writeWhole } from "../lab/report/write-whole.ts";
-import { writeRun } from "../lab/run/write-run.ts";
+import { explainRun } from "../search/explain-run.ts";
+import type { Failure } from "../search/failure.ts";
+import { isWhole, findQuickest, scenarioAt, sweepJson } from "../search/sweep/result.ts";
+import { findStrategy } from "../search/sweep/run-batch.ts";
+import { writeWhole } from "../report/write-whole.ts";
+import { writeRun } from "../report/write-run.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { fleetFile } from "./fleet.ts";
 import { writeLastSweep } from "./last-failed.ts";

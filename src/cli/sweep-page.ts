@@ -1,7 +1,7 @@
-import type { Failure } from "../lab/search/failure.ts";
-import { parseSeeds } from "../lab/search/seeds.ts";
-import { listCoverage } from "../lab/search/sites/coverage.ts";
-import { RunIndex, type SweptScenario } from "../lab/search/sweep/plan.ts";
+import type { Failure } from "../search/failure.ts";
+import { parseSeeds } from "../search/seeds.ts";
+import { listCoverage } from "../search/sites/coverage.ts";
+import { RunIndex, type SweptScenario } from "../search/sweep/plan.ts";
 import {
   countFailedRuns,
   findQuickest,
@@ -9,16 +9,17 @@ import {
   scenarioAt,
   type SweepResult,
   groupUndecided,
-} from "../lab/search/sweep/result.ts";
-import { sortRows, type RunStatistics } from "../lab/search/sweep/statistics.ts";
+} from "../search/sweep/result.ts";
+import { sortRows, type RunStatistics } from "../search/sweep/statistics.ts";
 import {
   CELLS_MAX,
   type CoverageRow,
   type RunsCell,
   type RunsPageModel,
   type RunsRow,
-} from "../lab/report/page/runs-page.ts";
-import { describeChecks, formatCount, plural } from "../lab/report/words.ts";
+} from "../report/page/runs-page.ts";
+import { describeChecks } from "../report/words.ts";
+import { formatCount, plural } from "../trace/words.ts";
 import { byCodeUnit } from "../trace/plain.ts";
 import { listPairReports } from "./pairs-report.ts";
 

@@ -1,7 +1,8 @@
-import type { Failure } from "../lab/search/failure.ts";
-import { findQuickest, runsIn, scenarioAt, type SweepResult, type UndecidedGroup } from "../lab/search/sweep/result.ts";
-import { sortRows, type RunStatistics } from "../lab/search/sweep/statistics.ts";
-import { describeChecks, formatCount, plural } from "../lab/report/words.ts";
+import type { Failure } from "../search/failure.ts";
+import { findQuickest, runsIn, scenarioAt, type SweepResult, type UndecidedGroup } from "../search/sweep/result.ts";
+import { sortRows, type RunStatistics } from "../search/sweep/statistics.ts";
+import { describeChecks } from "../report/words.ts";
+import { formatCount, plural } from "../trace/words.ts";
 import { ALWAYS_JUDGED } from "../trace/findings.ts";
 import { commandLine, runLine, shellWord } from "../trace/replay-line.ts";
 import { silentRules } from "./console-report.ts";

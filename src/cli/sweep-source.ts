@@ -1,6 +1,6 @@
 import type { CarriedPlan } from "../integrations/bullmq/sweep-order.ts";
-import { hashScenario, type SweepPlan, type SweptScenario } from "../lab/search/sweep/plan.ts";
-import type { SweepSource } from "../lab/search/sweep/run-batch.ts";
+import { hashScenario, type SweepPlan, type SweptScenario } from "../search/sweep/plan.ts";
+import type { SweepSource } from "../search/sweep/run-batch.ts";
 import { describeSoftware } from "../lab/catalog/lookups.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";

@@ -1,20 +1,20 @@
 import { writeFileSync } from "node:fs";
-import { serveBatches } from "../lab/search/sweep/worker-process.ts";
-import { WriterOf } from "../lab/search/checkup.ts";
+import { serveBatches } from "../search/sweep/worker-process.ts";
+import { WriterOf } from "../search/checkup.ts";
 import type { RunAnswer, RunTask } from "../lab/run/elsewhere.ts";
 import { encodeTrace } from "../trace/codec.ts";
 import { actAsAnotherMachine } from "./other-machine.ts";
 import { loadFile } from "./scenario-files.ts";
 import { sweepSource } from "./sweep-source.ts";
-import { runScenario } from "../lab/plan/run-scenario.ts";
+import { runScenario } from "../search/run-scenario.ts";
 
 /** The one script of every process that a command starts for its work. Its argument says what it is to do; without one it runs units of a sweep. */
 const [, , task] = process.argv;
 if (task === undefined) serveBatches(sweepSource);
-else await runOnce(JSON.parse(task) as RunTask);
+else await runTask(JSON.parse(task) as RunTask);
 
 /** Runs a scenario once, for a comparison with another run. */
-async function runOnce({ path, scenarioName, seed, checks, inside, file, writerOf }: RunTask): Promise<never> {
+async function runTask({ path, scenarioName, seed, checks, inside, file, writerOf }: RunTask): Promise<never> {
   // Load the package first: only reads of the scenario are to be delayed, not those of modules.
   await import("../index.ts");
   actAsAnotherMachine(inside);

@@ -30,7 +30,7 @@ export async function run(flags: FlagsOf<typeof VALIDATE>): Promise<number> {
 
 async function drawnWithPlace(loaded: LoadedScenario): Promise<void> {
   try {
-    if (loaded.scenario.plan !== undefined) (await import("../lab/plan/random-plan.ts")).drawPlan(loaded, "1");
+    if (loaded.scenario.plan !== undefined) (await import("../search/plan/random-plan.ts")).drawPlan(loaded, "1");
   } catch (error) {
     if (!(error instanceof ScenarioError) || loaded.source === undefined) throw error;
     const { path } = loaded.source;

@@ -25,13 +25,13 @@ export const VERB_GROUPS: readonly { readonly title: string; readonly verbs: rea
         "init [folder]",
         "write a first scenario, a test, a config file and a CI workflow",
         flags.INIT,
-        () => import("./init/init.ts"),
+        () => import("./init.ts"),
       ],
       [
         "record [command..]",
         "turn the requests of your tests into the steps of a scenario",
         flags.RECORD,
-        () => import("./record/record.ts"),
+        () => import("./record.ts"),
       ],
       ["run [paths..]", "run scenarios once, check their rules, and write timelines", flags.RUN, loadRun],
       [
@@ -128,6 +128,6 @@ export const VERBS: readonly Verb[] = VERB_GROUPS.flatMap(({ verbs }) => verbs);
 
 /** The modules of a report load on another processor, while this one loads those of the run. */
 async function loadRun({ report, watch }: Values): Promise<typeof import("./run.ts")> {
-  if (report !== false && watch !== true) (await import("../lab/report/picture/overview-thread.ts")).prepareOverviews();
+  if (report !== false && watch !== true) (await import("../report/picture/overview-thread.ts")).prepareOverviews();
   return import("./run.ts");
 }

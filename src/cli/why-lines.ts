@@ -1,7 +1,7 @@
 import { findRunCatalog } from "../lab/catalog/catalog.ts";
 import { findSecrets } from "../lab/secrets/find-secrets.ts";
 import { pc } from "./output.ts";
-import { recordText } from "../lab/report/text-trace.ts";
+import { recordText } from "../report/text-trace.ts";
 import type { TraceRecord } from "../trace/record.ts";
 import { decodeRecord, truncate, type Decoder } from "../trace/decoder.ts";
 import type { RunResult } from "../trace/result.ts";

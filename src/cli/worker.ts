@@ -4,7 +4,7 @@ import { loadPackages, parseAddress, probe } from "../integrations/bullmq/connec
 import type { BatchJob } from "../integrations/bullmq/sweep-order.ts";
 import type { BatchAnswer } from "../integrations/bullmq/batch-queue.ts";
 import { BatchRunner } from "../integrations/bullmq/batch-runner.ts";
-import { runsText } from "../lab/search/sweep/merge.ts";
+import { runsText } from "../search/sweep/merge.ts";
 import { toolVersion } from "../lab/run/tool-version.ts";
 import { settingsFor } from "./config/settings.ts";
 import type { FlagsOf, WORKER } from "./flags.ts";

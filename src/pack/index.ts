@@ -31,9 +31,9 @@ export type {
   StepFacts,
 } from "../lab/pack/request-list.ts";
 export { type Incident, type Line, StoryLog } from "../lab/pack/story-log.ts";
-export { writeGaps, writeOverlaps } from "../lab/report/model/write-row.ts";
-export type { Column } from "../lab/report/packed/columns.ts";
-export { formatCount, plural } from "../lab/report/words.ts";
+export { writeGaps, writeOverlaps } from "../lab/pack/write-spans.ts";
+export type { Column } from "../report/packed/columns.ts";
+export { formatCount, plural } from "../trace/words.ts";
 export type { RefusedFaults } from "../lab/scenario/check-refusals.ts";
 export type { NamedHost } from "../lab/scenario/check-stack.ts";
 export type { KnownStates } from "../lab/scenario/check-states.ts";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { consoleReport } from "../../src/cli/console-report.ts";
-import { syntheticRun } from "../lab/report/synthetic.ts";
+import { syntheticRun } from "../report/synthetic.ts";
 
 const { result, trace } = syntheticRun({ isFailing: true, seconds: 15 });
 const violation = result.verdicts.find((verdict) => verdict.violation !== undefined)?.violation;

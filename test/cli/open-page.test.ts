@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { openingOf, openPage, pageToOpen, withOpening } from "../../src/cli/open-page.ts";
 import { reportLink } from "../../src/cli/console-report.ts";
-import { placeOf } from "../../src/lab/report/viewer/link.ts";
+import { placeOf } from "../../src/report/viewer/link.ts";
 
 describe("--open", () => {
   it("stands alone before a path, which is not its value", () => {

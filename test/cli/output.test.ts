@@ -4,7 +4,7 @@ import { stripVTControlCharacters } from "node:util";
 import { describe, expect, it } from "vitest";
 import { inert } from "../../src/cli/output.ts";
 import { escapeXml } from "../../src/cli/reporters/junit.ts";
-import { escapeHtml } from "../../src/lab/report/page/escape.ts";
+import { escapeHtml } from "../../src/report/page/escape.ts";
 
 describe("text of users in the output", () => {
   it.each([

@@ -7,10 +7,10 @@ import * as replay from "../../src/cli/replay.ts";
 import * as report from "../../src/cli/report.ts";
 import * as show from "../../src/cli/show.ts";
 import * as validate from "../../src/cli/validate.ts";
-import { writeRun } from "../../src/lab/run/write-run.ts";
+import { writeRun } from "../../src/report/write-run.ts";
 import type { ScenarioInput } from "../../src/lab/scenario/model.ts";
 import type { RunResult } from "../../src/trace/result.ts";
-import { runScenario } from "../../src/lab/plan/run-scenario.ts";
+import { runScenario } from "../../src/search/run-scenario.ts";
 
 const root = mkdtempSync(join(tmpdir(), "faultline-stored-"));
 afterAll(() => {

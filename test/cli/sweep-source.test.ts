@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { sweepSource } from "../../src/cli/sweep-source.ts";
 import { loadScenarios } from "../../src/cli/scenario-files.ts";
 import { orderOf } from "../../src/integrations/bullmq/sweep-order.ts";
-import { createSweepPlan } from "../../src/lab/search/sweep/plan.ts";
+import { createSweepPlan } from "../../src/search/sweep/plan.ts";
 import { testFolder } from "../e2e/run-cli.ts";
 
 const folder = testFolder();

@@ -62,6 +62,6 @@ it("every page that a message, a comment or a scenario names exists", () => {
       ),
     ].map(([, target = ""]) => ({ file, target })),
   );
-  expect(named.map(({ file }) => file)).toContain("src/cli/init/init.ts");
+  expect(named.map(({ file }) => file)).toContain("src/adopt/init/init.ts");
   expect(named.filter(({ target }) => isDead(target))).toEqual([]);
 });

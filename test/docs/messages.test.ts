@@ -5,12 +5,12 @@ import { offencesInMessage } from "../../scripts/plain-english.mjs";
 
 /** Folders whose texts address a user. Findings and stories of a run have their own style. */
 const FOLDERS = [
+  "src/adopt",
   "src/cli",
   "src/integrations",
-  "src/lab/search",
+  "src/search",
   "src/lab/catalog",
   "src/lab/pack",
-  "src/lab/plan",
   "src/lab/scenario",
   "src/packs/ha/programs",
   "src/packs/ha/workloads",

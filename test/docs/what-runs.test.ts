@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 
-const WEB = "test/e2e/web-packages.test.ts";
-const PACKAGES = "test/e2e/runtime-packages.test.ts";
+const WEB = "test/e2e/web-packages.real.test.ts";
+const PACKAGES = "test/e2e/runtime-packages.real.test.ts";
 const CASES = "test/sim/node/loader/runtime-cases.ts";
 const RUNTIME = "test/sim/node/loader/runtime.test.ts";
 const API = "test/sim/node/api";
@@ -22,7 +22,7 @@ const TESTS: Readonly<Record<string, readonly [file: string, text?: string]>> = 
     ]),
   ),
   ...Object.fromEntries(
-    ["ioredis", "node-redis", "BullMQ", "Redlock"].map((name) => [name, ["test/e2e/redis-clients.test.ts"]]),
+    ["ioredis", "node-redis", "BullMQ", "Redlock"].map((name) => [name, ["test/e2e/redis-clients.real.test.ts"]]),
   ),
   ...Object.fromEntries(
     ["worker_threads", "MessageChannel", "BroadcastChannel", "cluster", "child_process", "vm", "http2"].map((name) => [

@@ -7,11 +7,11 @@ const dist = new URL("../../dist/", import.meta.url);
 const modules = await Promise.all(
   [
     "cli/scenario-files.js",
-    "lab/plan/run-scenario.js",
+    "search/run-scenario.js",
     "lab/scenario/patch.js",
-    "lab/report/text-trace.js",
-    "lab/report/model/build-model.js",
-    "lab/report/packed/data-block.js",
+    "report/text-trace.js",
+    "report/model/build-model.js",
+    "report/packed/data-block.js",
   ].map((path) => import(new URL(path, dist).href)),
 );
 const tools = Object.assign({}, ...modules);

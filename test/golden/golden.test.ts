@@ -1,10 +1,10 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { loadFile } from "../../src/cli/scenario-files.ts";
-import { buildModel } from "../../src/lab/report/model/build-model.ts";
-import { encodeModel } from "../../src/lab/report/packed/data-block.ts";
-import { recordText } from "../../src/lab/report/text-trace.ts";
-import { runScenario } from "../../src/lab/plan/run-scenario.ts";
+import { buildModel } from "../../src/report/model/build-model.ts";
+import { encodeModel } from "../../src/report/packed/data-block.ts";
+import { recordText } from "../../src/report/text-trace.ts";
+import { runScenario } from "../../src/search/run-scenario.ts";
 import { patchScenario, type ScenarioPatch } from "../../src/lab/scenario/patch.ts";
 import { renderGolden, type GoldenPage } from "./render.mjs";
 

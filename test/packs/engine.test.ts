@@ -15,8 +15,8 @@ import {
   type ScenarioInput,
 } from "../../src/index.ts";
 import { scenarioJsonSchema } from "../../src/lab/catalog/json-schema.ts";
-import { buildModel } from "../../src/lab/report/model/build-model.ts";
-import { writeReport } from "../../src/lab/report/write-report.ts";
+import { buildModel } from "../../src/report/model/build-model.ts";
+import { writeReport } from "../../src/report/write-report.ts";
 import type { LoadedScenario } from "../../src/lab/scenario/model.ts";
 import type { Trace } from "../../src/trace/trace.ts";
 import { buildCatalog, findRunCatalog } from "../../src/lab/catalog/catalog.ts";

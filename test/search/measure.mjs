@@ -30,7 +30,7 @@ export async function main(args) {
 async function load(name, isFixed) {
   const [{ input }] = await (await dist("cli/scenario-files.js")).loadScenarios([`${FOLDER}${name}.yaml`]);
   const nodes = input.nodes.map((group) => (isFixed && group.run ? { ...group, env: { FIXED: "1" } } : group));
-  return (await dist("lab/plan/run-scenario.js")).loadedOf({ ...input, nodes });
+  return (await dist("search/run-scenario.js")).loadedOf({ ...input, nodes });
 }
 
 export async function find({ name }) {
@@ -59,7 +59,7 @@ export async function find({ name }) {
 }
 
 export async function hold({ name }) {
-  const { sweep } = await dist("lab/search/sweep/sweep.js");
+  const { sweep } = await dist("search/sweep/sweep.js");
   const { failures, tallies } = await sweep([await load(name, true)], { seeds: `1..${RUNS}`, plans: "search" });
   const [{ outcomes, undecided }] = tallies;
   const alarms = failures.slice(0, 3).map(({ seed, family, message }) => `\n    seed ${seed} (${family}): ${message}`);

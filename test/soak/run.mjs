@@ -151,8 +151,8 @@ export async function runOne({ entry, seed }) {
   const [{ loadFile }, { runScenario }, { drawPlan }, { patchScenario }, { Rng }] = await Promise.all(
     [
       "cli/scenario-files.js",
-      "lab/plan/run-scenario.js",
-      "lab/plan/random-plan.js",
+      "search/run-scenario.js",
+      "search/plan/random-plan.js",
       "lab/scenario/patch.js",
       "sim/kernel/rng.js",
     ].map((path) => import(new URL(path, dist).href)),

@@ -1,6 +1,6 @@
 import { dirname, relative } from "node:path";
-import { addStatistics, EMPTY_STATISTICS, countRun, type RunStatistics } from "../../lab/search/sweep/statistics.ts";
-import { runsPage, type FailureWay, type RunsCell, type RunsRow } from "../../lab/report/page/runs-page.ts";
+import { addStatistics, EMPTY_STATISTICS, countRun, type RunStatistics } from "../../search/sweep/statistics.ts";
+import { runsPage, type FailureWay, type RunsCell, type RunsRow } from "../../report/page/runs-page.ts";
 import { toolVersion } from "../../lab/run/tool-version.ts";
 import { coverageOf } from "../sweep-page.ts";
 import { casesOf, didFail } from "./cases.ts";

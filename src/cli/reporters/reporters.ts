@@ -1,5 +1,5 @@
 import { appendFile } from "node:fs/promises";
-import { writeWhole } from "../../lab/report/write-whole.ts";
+import { writeWhole } from "../../report/write-whole.ts";
 import { writing } from "../reports-folder.ts";
 import { maskRun } from "../../lab/secrets/find-secrets.ts";
 import { isForPrograms, type ReporterChoice, type ReporterName } from "./names.ts";

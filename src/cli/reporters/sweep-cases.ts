@@ -1,10 +1,10 @@
 import { stripVTControlCharacters } from "node:util";
-import { findQuickest, scenarioAt, groupUndecided } from "../../lab/search/sweep/result.ts";
-import { EMPTY_STATISTICS, sortRows, type RunStatistics } from "../../lab/search/sweep/statistics.ts";
+import { findQuickest, scenarioAt, groupUndecided } from "../../search/sweep/result.ts";
+import { EMPTY_STATISTICS, sortRows, type RunStatistics } from "../../search/sweep/statistics.ts";
 import { replayOf, type ReportedSweep, describeUndecided } from "../sweep-report.ts";
 import { CASE_NAMES, PASSED, type Case, type Suite } from "./cases.ts";
-import { isMostlyUndecided } from "../../lab/search/sites/coverage.ts";
-import { isInGroup, type FailureGroup } from "../../lab/search/groups.ts";
+import { isMostlyUndecided } from "../../search/sites/coverage.ts";
+import { isInGroup, type FailureGroup } from "../../search/groups.ts";
 import { formatProblems } from "../console-report.ts";
 
 /** One suite for each scenario of a sweep. */

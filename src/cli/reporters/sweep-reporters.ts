@@ -1,6 +1,6 @@
 import { appendFile } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
-import type { Failure } from "../../lab/search/failure.ts";
+import type { Failure } from "../../search/failure.ts";
 import {
   countFailedRuns,
   findQuickest,
@@ -9,9 +9,9 @@ import {
   uncovered,
   countUndecidedRuns,
   groupUndecided,
-} from "../../lab/search/sweep/result.ts";
-import { runsPage } from "../../lab/report/page/runs-page.ts";
-import { writeWhole } from "../../lab/report/write-whole.ts";
+} from "../../search/sweep/result.ts";
+import { runsPage } from "../../report/page/runs-page.ts";
+import { writeWhole } from "../../report/write-whole.ts";
 import { exploreReport } from "../explore-report.ts";
 import { writing } from "../reports-folder.ts";
 import { sweepPageModel } from "../sweep-page.ts";

@@ -1,4 +1,4 @@
-import type { BatchResult } from "../../lab/search/sweep/statistics.ts";
+import type { BatchResult } from "../../search/sweep/statistics.ts";
 import type { BatchJob } from "./sweep-order.ts";
 
 /** State of a unit. If its worker vanishes, the unit returns to the queue after a while. */

@@ -1,7 +1,7 @@
-import { WorkerLostError } from "../../lab/search/sweep/executor.ts";
-import type { BatchResult } from "../../lab/search/sweep/statistics.ts";
-import type { RunRange } from "../../lab/search/sweep/plan.ts";
-import { WorkerPool } from "../../lab/search/sweep/worker-pool.ts";
+import { WorkerLostError } from "../../search/sweep/executor.ts";
+import type { BatchResult } from "../../search/sweep/statistics.ts";
+import type { RunRange } from "../../search/sweep/plan.ts";
+import { WorkerPool } from "../../search/sweep/worker-pool.ts";
 import { toolVersion } from "../../lab/run/tool-version.ts";
 import { ORDER_VERSION, type SweepOrder, type BatchJob } from "./sweep-order.ts";
 import type { BatchAnswer } from "./batch-queue.ts";

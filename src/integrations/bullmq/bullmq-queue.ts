@@ -1,6 +1,6 @@
 import type { Queue, QueueEvents } from "bullmq";
 import type { Redis } from "ioredis";
-import type { BatchResult } from "../../lab/search/sweep/statistics.ts";
+import type { BatchResult } from "../../search/sweep/statistics.ts";
 import { connectionOf, type FleetPackages, openClient, type RedisAddress, within } from "./connect.ts";
 import type { BatchJob } from "./sweep-order.ts";
 import type { QueueEvent, BatchOutcome, BatchQueue, BatchState } from "./batch-queue.ts";

@@ -1,7 +1,7 @@
 import { hostname } from "node:os";
 import type { Job, Worker } from "bullmq";
 import type { Redis } from "ioredis";
-import type { BatchResult } from "../../lab/search/sweep/statistics.ts";
+import type { BatchResult } from "../../search/sweep/statistics.ts";
 import { KEY_PREFIX, QUEUE_NAME, type Refusal } from "./bullmq-queue.ts";
 import { connectionOf, type FleetPackages, openClient, type RedisAddress, within } from "./connect.ts";
 import type { BatchJob } from "./sweep-order.ts";

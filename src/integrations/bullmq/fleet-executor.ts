@@ -1,7 +1,7 @@
-import { WorkerLostError, type Executor } from "../../lab/search/sweep/executor.ts";
-import type { BatchResult } from "../../lab/search/sweep/statistics.ts";
-import type { RunRange } from "../../lab/search/sweep/plan.ts";
-import type { RunEvent } from "../../lab/search/sweep/run-batch.ts";
+import { WorkerLostError, type Executor } from "../../search/sweep/executor.ts";
+import type { BatchResult } from "../../search/sweep/statistics.ts";
+import type { RunRange } from "../../search/sweep/plan.ts";
+import type { RunEvent } from "../../search/sweep/run-batch.ts";
 
 import { unitIdOf, type SweepOrder } from "./sweep-order.ts";
 import type { QueueEvent, BatchQueue } from "./batch-queue.ts";

@@ -1,4 +1,4 @@
-import type { SweepPlan } from "../../lab/search/sweep/plan.ts";
+import type { SweepPlan } from "../../search/sweep/plan.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { BullmqQueue } from "./bullmq-queue.ts";
 import { loadPackages, parseAddress, probe } from "./connect.ts";

@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { canonicalJson } from "../../trace/plain.ts";
-import type { RunRange, SweepPlan } from "../../lab/search/sweep/plan.ts";
+import type { RunRange, SweepPlan } from "../../search/sweep/plan.ts";
 import { toolVersion } from "../../lab/run/tool-version.ts";
 import { fileKind } from "../../lab/scenario/load-kinds.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";

@@ -1,4 +1,4 @@
-import { describeChecks } from "../../lab/report/words.ts";
+import { describeChecks } from "../../report/words.ts";
 import { inspect } from "node:util";
 import { nearest } from "../../trace/nearest.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";

@@ -1,5 +1,5 @@
 import type { FinishedRun } from "../../lab/run/run-once.ts";
-import { writeRun } from "../../lab/run/write-run.ts";
+import { writeRun } from "../../report/write-run.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { shellWord } from "../../trace/replay-line.ts";
 import type { Runner, RunningTest } from "./declare-test.ts";

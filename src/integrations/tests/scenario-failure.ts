@@ -2,7 +2,7 @@ import { stripVTControlCharacters } from "node:util";
 import { formatExplanation } from "../../cli/explanation-lines.ts";
 import { formatPrinted, formatStory } from "../../cli/failure-lines.ts";
 import { whyLines } from "../../cli/why-lines.ts";
-import { findReason } from "../../lab/search/failure.ts";
+import { findReason } from "../../search/failure.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import { findError } from "../../trace/findings.ts";
 import type { RunResult } from "../../trace/result.ts";

@@ -1,8 +1,8 @@
-import { asNonDeterministic, firstDivergence } from "../../lab/run/verify.ts";
+import { asNonDeterministic, firstDivergence } from "../../search/verify.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
-import { explainRun } from "../../lab/search/explain-run.ts";
-import { runAlone } from "../../lab/search/run-alone.ts";
-import type { SeedList } from "../../lab/search/seeds.ts";
+import { explainRun } from "../../search/explain-run.ts";
+import { runAlone } from "../../search/run-alone.ts";
+import type { SeedList } from "../../search/seeds.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { addNotes, declareTest, optionsOf, type Declare, type Runner, type RunningTest } from "./declare-test.ts";
 import { replayLines, reportLine, writtenRun } from "./replay-lines.ts";

@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { inspect } from "node:util";
 import { test } from "vitest";
-import { scenarioYaml, writeScenario } from "../../lab/search/shrink/write-finding.ts";
-import { searchPlans, type Search, type SearchOptions } from "../../lab/search/search-plans.ts";
+import { scenarioYaml, writeScenario } from "../../search/shrink/write-finding.ts";
+import { searchPlans, type Search, type SearchOptions } from "../../search/search-plans.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { shellWord } from "../../trace/replay-line.ts";
 import { addNotes, declareTest, optionsOf, type Declare, type RunningTest } from "../tests/declare-test.ts";
@@ -12,7 +12,7 @@ import { loadSource, type ScenarioSource } from "../tests/scenario-source.ts";
 import type { SimTestBody } from "../tests/sim-test.ts";
 import { beginningOf, reportsOf, type Beginning } from "../tests/settings.ts";
 import { namesProjectCode } from "../../lab/catalog/lookups.ts";
-import { findExtension, findScenarioCode } from "../../lab/search/shrink/shrunk-file.ts";
+import { findExtension, findScenarioCode } from "../../search/shrink/shrunk-file.ts";
 import { findSecrets } from "../../lab/secrets/find-secrets.ts";
 import { maskScenario } from "../../lab/secrets/scenario-secrets.ts";
 

@@ -1,5 +1,5 @@
-import { compareRuns } from "../../lab/search/replay.ts";
-import { runAlone } from "../../lab/search/run-alone.ts";
+import { compareRuns } from "../../search/replay.ts";
+import { runAlone } from "../../search/run-alone.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { ScenarioInput } from "../../lab/scenario/model.ts";
 import type { RunResult } from "../../trace/result.ts";

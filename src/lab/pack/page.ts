@@ -1,8 +1,7 @@
 import type { Micros } from "../../trace/record.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { Trace } from "../../trace/trace.ts";
-import type { WriteSpan } from "../report/model/model.ts";
-import type { Column } from "../report/packed/columns.ts";
+import type { WriteSpan } from "./write-spans.ts";
 
 /** Parts of a run's page that depend on the programs of a pack. */
 export interface PackPage {
@@ -29,7 +28,7 @@ export interface HeadlineFacts {
   readonly names: readonly string[];
   readonly writers: readonly WriteSpan[] | undefined;
   /** Times of acknowledged operations. */
-  readonly acknowledged: Column;
+  readonly acknowledged: ArrayLike<Micros>;
   readonly firstFault: Micros | undefined;
 }
 

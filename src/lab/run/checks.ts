@@ -15,7 +15,6 @@ import { findServerIds } from "./clusters.ts";
 import { createStateReader } from "./observed.ts";
 import { FaultTargets } from "./expect-targets.ts";
 import { stateSources } from "../scenario/validate.ts";
-import { resolveNodes } from "../scenario/nodes.ts";
 import { noFailedExit } from "../checkers/stack/no-failed-exit.ts";
 import { clientsSucceed } from "../checkers/stack/clients-succeed.ts";
 import { finallyHolds } from "../checkers/stack/finally-holds.ts";
@@ -59,7 +58,7 @@ export function checkerRequest(
         supervised: [...restarts].flatMap(([id, policy]) => (policy === "and-report" ? [] : id)),
         scripts: clients.filter(({ isScript }) => isScript).map(({ id }) => id),
         finals: finals.map(({ id }) => id),
-        hasRequests: resolveNodes(scenario).workloads.some(
+        hasRequests: scenario.nodeList.workloads.some(
           ({ spec }) => spec.run === undefined && findWorkload(scenario, spec.kind).settling !== undefined,
         ),
       },
@@ -95,7 +94,7 @@ export function declaredStateKeys(scenario: Scenario): string[] {
 /** Checkers of the rules about states that a scenario holds, each under its own name. */
 function stateCheckers(scenario: Scenario): Checker[] {
   const entries = scenario.checks === "all" ? [] : scenario.checks;
-  const members = new FaultTargets(resolveNodes(scenario));
+  const members = new FaultTargets(scenario.nodeList);
   return entries.flatMap(stateRulesOf).map(({ who, fresh, ...written }) => {
     const rule = fresh === undefined ? written : { ...written, fresh: createStateReader(scenario) };
     if (who === undefined) return stateChecker(rule);

@@ -4,9 +4,8 @@ import { Rng } from "../../sim/kernel/rng.ts";
 import { outsideNodes } from "../../sim/node/patches/sandbox.ts";
 import type { NodeSpec } from "../../sim/process/node-world.ts";
 import type { Scenario } from "../scenario/model.ts";
-import { resolveNodes } from "../scenario/nodes.ts";
 import { listClusters } from "./clusters.ts";
-import type { OriginLog } from "./origins/origin-log.ts";
+import type { ProcessWatcher } from "../../sim/node/api/process-watcher.ts";
 
 interface ClusterParts {
   readonly kernel: Kernel;
@@ -25,7 +24,7 @@ export function findEpochMs({ date }: Scenario): number {
 /** The machines of a scenario on its network, none of them started. */
 export function createCluster(scenario: Scenario, parts: ClusterParts): Cluster {
   const { kernel, specs, seed, strict, shims, epochMs = findEpochMs(scenario) } = parts;
-  const list = resolveNodes(scenario);
+  const list = scenario.nodeList;
   const { network, disk } = scenario;
   return new Cluster({
     kernel,
@@ -58,7 +57,7 @@ export function createCluster(scenario: Scenario, parts: ClusterParts): Cluster 
 export async function shimsFor(
   specs: readonly NodeSpec[],
   { onNonDeterministicCall }: Pick<KernelOptions, "onNonDeterministicCall">,
-  origins: OriginLog | undefined,
+  watcher?: ProcessWatcher,
 ): Promise<ClusterOptions["shims"]> {
   // A listener for escapes may let the program continue, with the timers of its node.
   if (onNonDeterministicCall === undefined && specs.every(({ program }) => program.ambient === "refuse"))
@@ -66,7 +65,7 @@ export async function shimsFor(
   const { ProcessShims } = await import("../../sim/node/api/shims.ts");
   return (env) => {
     const shims = new ProcessShims(env, outsideNodes);
-    shims.process.contexts.watcher = origins?.watcher;
+    shims.process.contexts.watcher = watcher;
     return shims;
   };
 }

@@ -12,7 +12,7 @@ import type { ClientConfig, Workload } from "../pack/workload.ts";
 import { findServers, findUrlWorkload } from "../scenario/check-stack.ts";
 import { toKernelLimits } from "../scenario/limits-schema.ts";
 import type { PlainConfig, Scenario } from "../scenario/model.ts";
-import { resolveNodes, wantedDevices, type NodeGroup, type Resolved, type WorkloadSpec } from "../scenario/nodes.ts";
+import { wantedDevices, type NodeGroup, type Resolved, type WorkloadSpec } from "../scenario/nodes.ts";
 
 import { programConfig } from "../scenario/program-config.ts";
 import { workloadUntil } from "../scenario/timeline.ts";
@@ -39,7 +39,7 @@ export interface Machines extends StackPlan {
 /** Loads the programs of a scenario: nodes first, then devices, clients and the entries of `finally`. */
 export async function loadMachines(scenario: Scenario, files: RunFiles): Promise<Machines> {
   const machines = new MachineList(scenario, files);
-  const { groups, workloads } = resolveNodes(scenario);
+  const { groups, workloads } = scenario.nodeList;
   for (const group of groups) await machines.addGroup(group);
   await machines.addDevices();
   for (const workload of workloads)
@@ -63,7 +63,7 @@ class MachineList implements Machines {
   constructor(scenario: Scenario, files: RunFiles) {
     this.#scenario = scenario;
     this.#files = files;
-    this.#list = resolveNodes(scenario);
+    this.#list = scenario.nodeList;
     this.devices = wantedDevices(scenario, scenario.catalog.devices);
   }
 

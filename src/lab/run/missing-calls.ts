@@ -1,6 +1,5 @@
 import { isAtCall, readAtCall } from "../../sim/faults/trigger.ts";
-import type { FaultOutcome } from "../../trace/result.ts";
-import type { Scenario } from "../scenario/model.ts";
+import { addNotes, type EndedRun, type RunFindings } from "./extension.ts";
 
 /** The start of each note about a fault whose call never came. */
 export const MISSING_CALL = "No call started the fault";
@@ -9,12 +8,10 @@ export const MISSING_CALL = "No call started the fault";
  * Explains each required fault whose call never came. A fix often replaces the very call at which a bug was found, so in a
  * regression case with `fixedBy` such a fault becomes optional.
  */
-export function explainMissingCalls(
-  { faults: specs, found }: Scenario,
-  outcomes: readonly FaultOutcome[],
-): { readonly faults: readonly FaultOutcome[]; readonly notes: readonly string[] } {
+export function explainMissingCalls(findings: RunFindings, { loaded }: EndedRun): RunFindings {
+  const { faults: specs, found } = loaded.scenario;
   const notes: string[] = [];
-  const faults = outcomes.map((outcome, i) => {
+  const faults = findings.faults.map((outcome, i) => {
     const at = specs[i]?.at;
     if (outcome.optional || outcome.startedAt >= 0 || !isAtCall(at)) return outcome;
     const { nth = 1 } = at;
@@ -26,5 +23,5 @@ export function explainMissingCalls(
     notes.push(`${MISSING_CALL} ${outcome.id}: "${readAtCall(at).text}" ${times}.${next}`);
     return found?.fixedBy === undefined ? outcome : { ...outcome, optional: true };
   });
-  return { faults, notes };
+  return addNotes({ ...findings, faults }, notes);
 }

@@ -1,7 +1,9 @@
 import type { TraceListener } from "../../trace/listeners.ts";
 import { nearest } from "../../trace/nearest.ts";
 import type { PointRecord, TraceRecord } from "../../trace/record.ts";
-import type { NoteWriter, Pack } from "../pack/pack.ts";
+import type { NoteWriter } from "../pack/pack.ts";
+import type { Scenario } from "../scenario/model.ts";
+import { addNotes, type RunFindings, type RunHooks } from "./extension.ts";
 
 const NOTES_MAX = 10;
 const HOSTS_LISTED = 8;
@@ -19,13 +21,14 @@ const RUNTIME_NOTES: Readonly<Record<string, NoteWriter>> = {
 };
 
 /** Collects events that break no rule, but often explain a failure: an unknown host name, limits of Node.js, and the notes of packs. */
-export class Notes implements TraceListener {
+export class Notes implements TraceListener, RunHooks {
   readonly triggers: readonly string[];
+  readonly listeners = [this];
   readonly #writers: ReadonlyMap<string, NoteWriter>;
   readonly #notes = new Set<string>();
 
-  /** @param hosts  Every name that the run's programs can resolve. */
-  constructor(hosts: readonly string[], packs: readonly Pack[]) {
+  constructor({ nodeList, catalog: { packs } }: Scenario) {
+    const hosts = [...nodeList.hostNames.keys(), ...nodeList.memberIds];
     this.#writers = new Map([
       ["dns.unknown", (record: PointRecord) => describeUnknownHost(record, hosts)],
       ["fs.real-data", describeRealData],
@@ -41,9 +44,8 @@ export class Notes implements TraceListener {
     if (note !== undefined) this.#notes.add(note);
   }
 
-  /** The first notes, each once. */
-  get all(): string[] {
-    return [...this.#notes];
+  review(findings: RunFindings): RunFindings {
+    return addNotes(findings, [...this.#notes]);
   }
 }
 

@@ -4,7 +4,9 @@ import type { StateRecord, TraceRecord } from "../../trace/record.ts";
 import type { LineStates } from "../checkers/states/state-rule.ts";
 import { stateRulesOf } from "../scenario/check-schema.ts";
 import type { Scenario } from "../scenario/model.ts";
-import { resolveNodes } from "../scenario/nodes.ts";
+import { ALWAYS_JUDGED } from "../../trace/findings.ts";
+import { noFailedExit } from "../checkers/stack/no-failed-exit.ts";
+import type { RunFindings, RunHooks } from "./extension.ts";
 
 /** A pattern of `observe`, and the states that a line gives which matches it. */
 export interface ObservedPattern {
@@ -21,7 +23,7 @@ export interface ObservedPattern {
 
 /** The patterns of a scenario: those it has for files that its nodes run, and those of hosted programs. */
 export function observedPatterns(scenario: Scenario): ObservedPattern[] {
-  return resolveNodes(scenario).groups.flatMap(({ spec: { program, run, observe }, ids: nodes }) => {
+  return scenario.nodeList.groups.flatMap(({ spec: { program, run, observe }, ids: nodes }) => {
     const code = run === undefined ? scenario.catalog.code.program.get(program) : undefined;
     const all = observe ?? (code as { readonly observe?: Observe } | undefined)?.observe ?? {};
     return Object.entries(all).map(([name, pattern]) => patternOf(name, pattern, nodes));
@@ -45,8 +47,9 @@ function patternOf(name: string, pattern: LinePattern, nodes: readonly string[])
 }
 
 /** Sees which patterns of `observe` no line matches: a rule about their states would hold for nothing. */
-export class ObserveWatch implements TraceListener {
+export class ObserveWatch implements TraceListener, RunHooks {
   readonly triggers: readonly string[];
+  readonly listeners = [this];
   readonly #patterns: readonly ObservedPattern[];
   readonly #unmatched: Set<ObservedPattern>;
   readonly #scenario: Scenario;
@@ -63,8 +66,21 @@ export class ObserveWatch implements TraceListener {
     for (const pattern of this.#unmatched) if (pattern.gives(record)) this.#unmatched.delete(pattern);
   }
 
+  review(findings: RunFindings): RunFindings {
+    // Missing output of a program that died says nothing about patterns.
+    const hasDied = findings.verdicts.some(
+      ({ checker, violation }) => [ALWAYS_JUDGED, noFailedExit.name].includes(checker) && violation !== undefined,
+    );
+    if (hasDied) return findings;
+    return {
+      ...findings,
+      unproven: [...findings.unproven, ...this.#describeUnknownStates()],
+      unmatched: [...findings.unmatched, ...this.#describeUnmatched()],
+    };
+  }
+
   /** States of which nothing is known, since no line matched any of their patterns: a sentence each. */
-  get unknownStates(): string[] {
+  #describeUnknownStates(): string[] {
     return this.#families()
       .filter((family) => family.every((one) => this.#unmatched.has(one)))
       .map((family) => {
@@ -74,7 +90,7 @@ export class ObserveWatch implements TraceListener {
   }
 
   /** Patterns that no line matched while others of their state did, except those for bad lines: a sentence each. */
-  get unmatched(): string[] {
+  #describeUnmatched(): string[] {
     return this.#families()
       .filter((family) => family.some((one) => !this.#unmatched.has(one)))
       .flatMap((family) => family.filter((one) => this.#unmatched.has(one) && !isUnwanted(one, this.#scenario)))

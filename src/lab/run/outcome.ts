@@ -1,11 +1,8 @@
-import { hasJudged } from "../../trace/findings.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { TraceRecord } from "../../trace/record.ts";
-import type { FaultOutcome, Outcome, RunResult } from "../../trace/result.ts";
+import type { FaultOutcome, Outcome } from "../../trace/result.ts";
 import type { Verdict } from "../../trace/verdict.ts";
-import type { LoadedScenario } from "../scenario/model.ts";
 import type { JudgedExpect } from "./state-expectations.ts";
-import { resolveNodes } from "../scenario/nodes.ts";
 
 /** Facts that decide the outcome of a run. */
 export interface Evidence {
@@ -86,40 +83,14 @@ export function worstExitCode(codes: readonly number[]): number {
   return [130, 143, 4, 70, 1, 5, 3].find((code) => codes.includes(code)) ?? 0;
 }
 
-/** Counts how operations ended, and knows who began any. */
+/** Counts how operations ended. */
 export class OutcomeCounter implements TraceListener {
-  readonly triggers = ["complete", "invoke"];
-  readonly clients = new Set<string>();
+  readonly triggers = ["complete"];
   ok = 0;
   fail = 0;
   info = 0;
 
   on(record: TraceRecord): void {
     if (record.kind === "complete") this[record.outcome]++;
-    else if (record.kind === "invoke") this.clients.add(record.node);
   }
-}
-
-/** Evidence that a run without violations must have. */
-export interface Shown {
-  readonly verdicts: RunResult["verdicts"];
-  readonly expects: RunResult["expects"];
-  /** Clients that began an operation, or sent a message of their own. */
-  readonly activeClients: ReadonlySet<string>;
-}
-
-/** Why a run that broke no rule proves less than was asked of it: a sentence each. */
-export function unprovenOf({ scenario, input, source }: LoadedScenario, shown: Shown): string[] {
-  const reasons: string[] = [];
-  const asksForAll = (source?.checks ?? input.checks) === "all";
-  if (asksForAll && !hasJudged(shown))
-    reasons.push(
-      "None of the rules that `checks: all` asks for had anything to judge: name rules about these programs, such as `at-most-one role=leader`.",
-    );
-  resolveNodes(scenario).workloads.forEach(({ spec: { kind, run }, ids }) => {
-    if (run !== undefined || ids.some((id) => shown.activeClients.has(id))) return;
-    const who = ids.length === 1 ? (ids[0] as string) : `${ids[0] as string} … ${ids.at(-1) as string}`;
-    reasons.push(`The workload "${kind}" (${who}) made no operation.`);
-  });
-  return reasons;
 }

@@ -1,6 +1,7 @@
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { Micros, RecordId, TraceRecord } from "../../trace/record.ts";
 import type { PrintedLine, Verdict, Violation } from "../../trace/verdict.ts";
+import type { RunFindings, RunHooks } from "./extension.ts";
 
 /** Lines that a violation quotes of each node, and the number of such nodes. */
 const LINES_QUOTED = 5;
@@ -20,8 +21,9 @@ interface Line {
 }
 
 /** Keeps what programs print, so that a violation can quote it without the run's records. */
-export class PrintedLines implements TraceListener {
+export class PrintedLines implements TraceListener, RunHooks {
   readonly triggers: readonly string[];
+  readonly listeners = [this];
   readonly #lines = new Map<string, Line[]>();
 
   /** @param stateTriggers  Filters for the states that `observe` reads. */
@@ -45,8 +47,12 @@ export class PrintedLines implements TraceListener {
     lines.push({ id, time, text: String(record.fields["text"] ?? ""), lastId: id });
   }
 
+  review(findings: RunFindings): RunFindings {
+    return { ...findings, verdicts: findings.verdicts.map((verdict) => this.#quote(verdict)) };
+  }
+
   /** Adds the last lines of its nodes to a violation. A single line that broke the rule also goes into the message. */
-  quote(verdict: Verdict): Verdict {
+  #quote(verdict: Verdict): Verdict {
     const { violation } = verdict;
     if (violation === undefined) return verdict;
     const lines = violation.nodes

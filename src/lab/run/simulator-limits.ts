@@ -4,6 +4,7 @@ import type { Micros, PointRecord, TraceRecord } from "../../trace/record.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import type { Verdict } from "../../trace/verdict.ts";
 import type { JudgedExpect } from "./state-expectations.ts";
+import type { RunFindings, RunHooks } from "./extension.ts";
 
 /** Time after the start of a process in which it may probe for a tool, and go on without it. */
 const START_UP: Micros = 1_000_000;
@@ -12,8 +13,9 @@ const START_UP: Micros = 1_000_000;
  * Finds the first child process that a program needed and could not start. A real machine would have run it, so nothing that goes
  * wrong from then on is the program's violation.
  */
-export class SimulatorLimits implements TraceListener {
+export class SimulatorLimits implements TraceListener, RunHooks {
   readonly triggers = ["point:spawn.failed", "point:request.begin", "state:process"];
+  readonly listeners = [this];
   /** Starts of the processes that have received no request yet. */
   readonly #starting = new Map<string, Micros>();
   /** Commands whose output a starting process asked for. They count only if it ends without them. */
@@ -39,14 +41,22 @@ export class SimulatorLimits implements TraceListener {
     }
   }
 
-  excuseVerdict(verdict: Verdict): Verdict {
+  review(findings: RunFindings): RunFindings {
+    return {
+      ...findings,
+      verdicts: findings.verdicts.map((verdict) => this.#excuseVerdict(verdict)),
+      expects: findings.expects.map((judged) => this.#excuseExpect(judged)),
+    };
+  }
+
+  #excuseVerdict(verdict: Verdict): Verdict {
     const { violation, ...rest } = verdict;
     const limit = violation && this.#describe(violation.time);
     if (violation === undefined || limit === undefined) return verdict;
     return { ...rest, verdict: "inconclusive", reason: `${limit}. After that: ${violation.message}` };
   }
 
-  excuseExpect(judged: JudgedExpect): JudgedExpect {
+  #excuseExpect(judged: JudgedExpect): JudgedExpect {
     const { outcome, undecided } = judged;
     const limit = outcome.held || undecided ? undefined : this.#describe(outcome.at);
     return limit === undefined

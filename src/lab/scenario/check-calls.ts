@@ -2,14 +2,13 @@ import { isAtCall, readAtCall } from "../../sim/faults/trigger.ts";
 import { createNodeMatcher, parseCallPattern, type NodeNames } from "../../trace/calls/pattern.ts";
 import { onceRulesOf } from "./check-schema.ts";
 import type { Scenario } from "./model.ts";
-import { resolveNodes } from "./nodes.ts";
 import { AT_MOST_ONCE } from "./once-schema.ts";
 import type { Path, Problem } from "./problems.ts";
 import { unknownName } from "./unknown-name.ts";
 
 /** Lists for each node its own name, that of its group, and its aliases. */
 export function createNodeNames(scenario: Scenario): NodeNames {
-  const { groups, workloads } = resolveNodes(scenario);
+  const { groups, workloads } = scenario.nodeList;
   const names = new Map<string, readonly string[]>();
   for (const { label, ids } of workloads) for (const id of ids) names.set(id, [id, label]);
   for (const { spec, label, ids } of groups) for (const id of ids) names.set(id, [id, label, ...(spec.aliases ?? [])]);

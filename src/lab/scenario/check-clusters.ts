@@ -1,10 +1,10 @@
 import type { Scenario } from "./model.ts";
-import { resolveNodes, type NodeGroup } from "./nodes.ts";
+import { type NodeGroup } from "./nodes.ts";
 import type { Problem } from "./problems.ts";
 
 /** Finds clusters that mix a program of a pack with another one. Only a project's own programs can be versions of each other. */
 export function checkClusters(scenario: Scenario): Problem[] {
-  const { members } = resolveNodes(scenario);
+  const { members } = scenario.nodeList;
   const isOfPack = ({ program, run }: NodeGroup): boolean =>
     run === undefined && !scenario.catalog.code.program.has(program);
   return scenario.nodes.flatMap((entry, i) => {

@@ -1,6 +1,5 @@
 import { isRole, parseRole, PRIMARY } from "../../sim/faults/targets.ts";
 import type { Scenario } from "./model.ts";
-import { resolveNodes } from "./nodes.ts";
 import type { Problem } from "./problems.ts";
 import { targetsOf } from "./targets.ts";
 import type { KnownStates } from "./state-words.ts";
@@ -24,7 +23,7 @@ export function checkRefusals(scenario: Scenario, programs: Programs): Problem[]
 /** A kind for one program needs a node with it. Scenarios may aim the kinds of earlier releases at programs of their own. */
 function checkKindsOfPrograms(scenario: Scenario): Problem[] {
   const { faultKinds } = scenario.catalog;
-  const list = resolveNodes(scenario);
+  const list = scenario.nodeList;
   return scenario.faults.flatMap((fault, i): Problem[] => {
     const { program, since = "" } = faultKinds.of(fault);
     if (program === undefined || since < "0.4") return [];
@@ -42,7 +41,7 @@ function checkKindsOfPrograms(scenario: Scenario): Problem[] {
 
 /** Each role may mean any node, but a leader is only a node that can have that role. */
 function checkRefusedKinds(scenario: Scenario, programs: Programs): Problem[] {
-  const list = resolveNodes(scenario);
+  const list = scenario.nodeList;
   const isMeant = (target: string, id: string, program: string): boolean => {
     // A kind for a program that the scenario lacks was meant for the program that refuses it.
     if (target.startsWith("program("))

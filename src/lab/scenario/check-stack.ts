@@ -5,7 +5,7 @@ import { formatDuration } from "../../trace/units.ts";
 import { readEnvFile } from "./env-file.ts";
 import { explainIssues } from "./explain.ts";
 import type { Scenario } from "./model.ts";
-import { resolveNodes, type NodeList } from "./nodes.ts";
+import { type NodeList } from "./nodes.ts";
 import { pathText, ScenarioError, type Path, type Problem } from "./problems.ts";
 import type { ProcessSpec } from "./process-schema.ts";
 import { missingFile } from "./run-files.ts";
@@ -32,7 +32,7 @@ export interface NamedHost {
 }
 
 export function checkStack(scenario: Scenario, finals: ReadonlyMap<string, KnownFields>): Problem[] {
-  const list = resolveNodes(scenario);
+  const list = scenario.nodeList;
   const processes = (["nodes", "workload", "finally"] as const).flatMap((key) =>
     scenario[key].flatMap((spec: ProcessSpec, i) => [
       ...checkFiles(spec, [key, i]),
@@ -51,7 +51,7 @@ export function checkFields(
 ): Problem[] {
   const problems = checkKeys(input, known, base);
   if (problems.length > 0 || known.hostsIn === undefined) return problems;
-  const { memberIds, hostNames } = resolveNodes(scenario);
+  const { memberIds, hostNames } = scenario.nodeList;
   const hosts = [...hostNames.keys(), ...memberIds];
   const hasTarget = base[0] === "workload" || scenario.workload.some(({ target }) => target.includes("://"));
   return known.hostsIn(input).flatMap(({ path: own, host }): Problem[] => {
@@ -177,7 +177,7 @@ function checkCycle(list: NodeList): Problem[] {
 
 /** The nodes that an entry of `finally` may mean: those of a program with this name, or without a name all of them. */
 export function findServers(scenario: Scenario, name: unknown, programs: Programs): NodeList["members"] {
-  const list = resolveNodes(scenario);
+  const list = scenario.nodeList;
   const all = list.members.filter(({ group }) => group.run === undefined && [programs].flat().includes(group.program));
   return typeof name === "string" ? all.filter(({ id }) => list.findMembers(name).includes(id)) : all;
 }
@@ -185,7 +185,7 @@ export function findServers(scenario: Scenario, name: unknown, programs: Program
 /** The workload whose `target` the entries of `finally` use. */
 export function findUrlWorkload(scenario: Scenario): NodeList["workloads"][number] | undefined {
   const known = scenario.catalog.names.workloads;
-  return resolveNodes(scenario).workloads.find(({ spec }) => spec.run === undefined && known.get(spec.kind)?.hostOf);
+  return scenario.nodeList.workloads.find(({ spec }) => spec.run === undefined && known.get(spec.kind)?.hostOf);
 }
 
 function checkFinalNames({ finally: finals }: Scenario): Problem[] {

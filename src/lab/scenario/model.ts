@@ -216,14 +216,19 @@ export interface Catalog {
 /** A scenario as written: durations in text. Plain JSON. */
 export type ScenarioInput = z.input<typeof scenarioSchema>;
 /** A scenario with every default and every time in integer µs. */
-export type Scenario = Omit<z.output<typeof scenarioSchema>, "duration"> & {
+export type Scenario = ParsedScenario & ResolvedParts;
+export type ParsedScenario = Omit<z.output<typeof scenarioSchema>, "duration">;
+
+/** The parts of a scenario that loading works out. `nodes.ts` declares one more. */
+export interface ResolvedParts {
   /** End of the run; for an open-ended one, its limit. */
   duration: number;
   /** True if the scenario has no `duration`, and ends after its workloads and `finally`. */
   isOpenEnded: boolean;
   /** The meaning of its names. Runs read nothing else of the project's or the packs' code. */
   catalog: Catalog;
-};
+}
+
 export type ExpectSpec = Scenario["expect"][number];
 export type FaultInput = z.input<typeof faultSchema>;
 

@@ -1,8 +1,8 @@
 import { nameClusters } from "./clusters.ts";
-import type { Scenario } from "./model.ts";
+import type { ParsedScenario, Scenario } from "./model.ts";
 
-export type NodeGroup = Scenario["nodes"][number];
-export type WorkloadSpec = Scenario["workload"][number];
+export type NodeGroup = ParsedScenario["nodes"][number];
+export type WorkloadSpec = ParsedScenario["workload"][number];
 
 /** One entry of `nodes` or `workload`, with the machines that it stands for. */
 export interface Resolved<Spec> {
@@ -36,12 +36,15 @@ export interface NodeList {
   findMembers(name: string): readonly string[];
 }
 
-const resolved = new WeakMap<Scenario, NodeList>();
+declare module "./model.ts" {
+  interface ResolvedParts {
+    /** The machines that `nodes`, `workload` and `finally` stand for. */
+    nodeList: NodeList;
+  }
+}
 
-/** Names the nodes and clients of a scenario. Entries with one prefix share its numbers. */
-export function resolveNodes(scenario: Scenario): NodeList {
-  let list = resolved.get(scenario);
-  if (list !== undefined) return list;
+/** Names the nodes and clients of a scenario. Entries with one prefix share its numbers. A loaded scenario has the result as `nodeList`. */
+export function resolveNodes(scenario: Pick<Scenario, "nodes" | "workload" | "finally">): NodeList {
   const groups = numbered(scenario.nodes, (group) => group);
   const workloads = numbered(scenario.workload, ({ prefix = "c", clients }) => ({ prefix, count: clients }));
   const memberIds = groups.flatMap(({ ids }) => ids);
@@ -60,7 +63,7 @@ export function resolveNodes(scenario: Scenario): NodeList {
   for (const { label, spec, index } of groups)
     for (const name of [label, spec.program])
       if (!clusterNames.has(name)) clusterNames.set(name, clusters.get(names[index] as string) ?? []);
-  list = {
+  return {
     clusterNames,
     groups,
     workloads,
@@ -83,8 +86,6 @@ export function resolveNodes(scenario: Scenario): NodeList {
       );
     },
   };
-  resolved.set(scenario, list);
-  return list;
 }
 
 /** True for the name of a client that runs an entry of `finally`. */

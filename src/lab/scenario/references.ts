@@ -9,12 +9,11 @@ import type { Path, Problem } from "./problems.ts";
 import { checkStateRules } from "./check-states.ts";
 import { ROLE_NAMES, targetsOf } from "./targets.ts";
 import { unknownName } from "./unknown-name.ts";
-import { resolveNodes } from "./nodes.ts";
 import { formatDuration } from "../../trace/units.ts";
 
 /** Everything a scenario names that must exist in it: nodes, roles, faults; and parts that contradict each other. */
 export function checkReferences(scenario: Scenario, input: ScenarioInput, devices: readonly string[]): Problem[] {
-  const { memberIds: nodes, clientIds, finalIds, groupNames } = resolveNodes(scenario);
+  const { memberIds: nodes, clientIds, finalIds, groupNames } = scenario.nodeList;
   const machines = [...nodes, ...clientIds, ...devices];
   const ids = [...machines, ...groupNames.keys()];
   const faults = scenario.faults.map((fault) => fault.id ?? fault.kind);
@@ -46,7 +45,7 @@ function checkIds(ids: readonly string[]): Problem[] {
 
 function checkFaults(scenario: Scenario, input: ScenarioInput, ids: readonly string[]): Problem[] {
   const problems: Problem[] = [];
-  const clusters = [...resolveNodes(scenario).clusterNames.keys()];
+  const clusters = [...scenario.nodeList.clusterNames.keys()];
   scenario.faults.forEach((fault, i) => {
     const base: Path = ["faults", i];
     const name = fault.id ?? fault.kind;
@@ -85,7 +84,7 @@ export function checkWorkloadTargets(
   scenario: Scenario,
   workloads: ReadonlyMap<string, { readonly hostOf?: (target: string) => string | undefined }>,
 ): Problem[] {
-  const { memberIds, groupNames, hostNames } = resolveNodes(scenario);
+  const { memberIds, groupNames, hostNames } = scenario.nodeList;
   return scenario.workload.flatMap(({ kind, target }, i): Problem[] => {
     const path = ["workload", i, "target"];
     const hostOf = workloads.get(kind)?.hostOf;
@@ -125,7 +124,7 @@ export function checkPlan(scenario: Scenario, input: ScenarioInput, nodes: reado
   if (plan === undefined) return [];
   const strangers = (plan.targets ?? []).flatMap((target, i) => {
     const { role, cluster } = parseRole(target);
-    const isKnown = cluster === undefined || resolveNodes(scenario).clusterNames.has(cluster);
+    const isKnown = cluster === undefined || scenario.nodeList.clusterNames.has(cluster);
     if (nodes.includes(target) || (isKnown && SINGLE_ROLES.some((one) => one === role))) return [];
     const message = `The plan's target "${target}" is neither a node of the cluster nor a role of one node.`;
     return [unknownName("SCENARIO_UNKNOWN_NODE", ["plan", "targets", i], message, target, nodes, SINGLE_ROLES)];
@@ -134,7 +133,7 @@ export function checkPlan(scenario: Scenario, input: ScenarioInput, nodes: reado
 }
 
 function checkExplore(scenario: Scenario, input: ScenarioInput): Problem[] {
-  const list = resolveNodes(scenario);
+  const list = scenario.nodeList;
   const strangers = (scenario.explore?.spare ?? []).flatMap((name, i) => {
     if (list.findMembers(name).length > 0) return [];
     const known = [...new Set([...list.memberIds, ...list.groups.map(({ label }) => label)])];

@@ -1,7 +1,6 @@
 import { isRole } from "../../sim/faults/targets.ts";
 import { isUpgrade } from "../../sim/faults/upgrade.ts";
 import type { Scenario } from "./model.ts";
-import { resolveNodes } from "./nodes.ts";
 import type { Problem } from "./problems.ts";
 import { missingFile } from "./run-files.ts";
 import { targetsOf } from "./targets.ts";
@@ -12,9 +11,7 @@ import { targetsOf } from "./targets.ts";
  * @param runsFile  True for the name of a program that `hosted` created.
  */
 export function checkUpgrades(scenario: Scenario, runsFile: (program: string) => boolean): Problem[] {
-  const others = resolveNodes(scenario).members.filter(
-    ({ group }) => group.run === undefined && !runsFile(group.program),
-  );
+  const others = scenario.nodeList.members.filter(({ group }) => group.run === undefined && !runsFile(group.program));
   return scenario.faults.flatMap((fault, i): Problem[] => {
     if ((fault.kind !== "restart" && fault.kind !== "rolling-restart") || !isUpgrade(fault)) return [];
     const missing = fault.run === undefined ? [] : missingFile(fault.run, ["faults", i, "run"]);

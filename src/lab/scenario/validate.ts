@@ -178,9 +178,10 @@ export function checkScenario(raw: unknown, given: Catalog, from: "file" | "code
   const hasEnd = duration !== undefined || finals.length > 0 || (workload.length > 0 && workload.every(endsItself));
   if (!hasEnd) return { loaded: undefined, problems: [NO_END] };
   const isOpenEnded = duration === undefined;
-  const scenario = { ...parsed.data, duration: duration ?? timeLimit(parsed.data), isOpenEnded, catalog };
-  const tooLarge = checkSize(scenario);
+  const tooLarge = checkSize(parsed.data);
   if (tooLarge !== undefined) return { loaded: undefined, problems: [tooLarge] };
+  const nodeList = resolveNodes(parsed.data);
+  const scenario = { ...parsed.data, duration: duration ?? timeLimit(parsed.data), isOpenEnded, catalog, nodeList };
   const states = checkStates(scenario, stateSources(scenario));
   const devices = wantedDevices(scenario, known.devices ?? []).map(({ id }) => id);
   const problems = [
@@ -203,7 +204,7 @@ export function checkScenario(raw: unknown, given: Catalog, from: "file" | "code
 }
 
 /** Refuses what no machine could hold, before anything is made for each node. */
-function checkSize({ nodes, workload }: Scenario): Problem | undefined {
+function checkSize({ nodes, workload }: Pick<Scenario, "nodes" | "workload">): Problem | undefined {
   const nodeCount = nodes.reduce((sum, { count }) => sum + count, 0);
   const clientCount = workload.reduce((sum, { clients }) => sum + clients, 0);
   if (nodeCount + clientCount <= MACHINES_MAX) return undefined;
@@ -235,7 +236,7 @@ function withFaultIds(raw: unknown): unknown {
 /** The states that each entry of a scenario is known to record. */
 export function stateSources(scenario: Scenario): StateSource[] {
   const { programs, workloads, devices = [] } = scenario.catalog.names;
-  const list = resolveNodes(scenario);
+  const list = scenario.nodeList;
   return [
     ...list.groups.map(({ spec: { program, run, observe = {} }, ids }) => {
       if (run !== undefined) return { program, ids, states: observedStates(observe), isOpen: true };
@@ -257,7 +258,7 @@ export function stateSources(scenario: Scenario): StateSource[] {
 
 function checkNames(scenario: Scenario, input: ScenarioInput, known: KnownNames): Problem[] {
   const { programs, workloads, checks } = known;
-  const { members, memberIds: ids, hostNames } = resolveNodes(scenario);
+  const { members, memberIds: ids, hostNames } = scenario.nodeList;
   const configOf = (code: KnownCode | undefined, config: Written, base: Path, entry?: NodeGroup): Problem[] => {
     if (code?.config === undefined) return [];
     const cluster = members.find(({ group }) => group === entry)?.cluster;

@@ -1,8 +1,7 @@
 // The page's first sentences for programs that record write access.
 import type { Headline, HeadlineFacts } from "../../lab/pack/page.ts";
-import { writeGaps, writeOverlaps } from "../../lab/report/model/write-row.ts";
-import type { Column } from "../../lab/report/packed/columns.ts";
-import { plural } from "../../lab/report/words.ts";
+import { writeGaps, writeOverlaps } from "../../lab/pack/write-spans.ts";
+import { plural } from "../../trace/words.ts";
 import { replayTrace } from "../../trace/listeners.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { RunResult } from "../../trace/result.ts";
@@ -45,7 +44,7 @@ function failover({ verdicts }: RunResult, facts: HeadlineFacts): Headline | und
 }
 
 /** The longest time without an acknowledgement that ends after `after`; 0 when there is none. */
-function longestGap(times: Column, after: Micros): Micros {
+function longestGap(times: ArrayLike<Micros>, after: Micros): Micros {
   let longest = 0;
   for (let i = 1; i < times.length; i++) {
     const at = times[i] as Micros;

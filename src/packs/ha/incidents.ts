@@ -4,7 +4,7 @@ import type { Micros } from "../../trace/record.ts";
 import { formatDuration } from "../../trace/units.ts";
 import type { Scenario } from "../../lab/scenario/model.ts";
 import { lasting, type Draft, type Drafted, type IncidentDrawing } from "../../lab/pack/incident.ts";
-import { resolveNodes, type NodeList } from "../../lab/scenario/nodes.ts";
+import { type NodeList } from "../../lab/scenario/nodes.ts";
 import { HA_PROGRAMS, RAFT_PROGRAMS } from "./cluster.ts";
 
 /** A member that learns everything again is counted as down for so long. */
@@ -26,7 +26,7 @@ export function firstDatabase(scenario: Scenario): string[] {
 
 /** The members of each cluster that is a replicated database. */
 function findDatabases(scenario: Scenario): Member[][] {
-  const { members, clusters } = resolveNodes(scenario);
+  const { members, clusters } = scenario.nodeList;
   return [...clusters.keys()]
     .map((name) => members.filter(({ group, cluster }) => cluster === name && HA_PROGRAMS.includes(group.program)))
     .filter((database) => database.length > 0);
@@ -59,7 +59,7 @@ function hasVotesToSpare(members: readonly string[], config: Readonly<Record<str
 
 /** Incidents of each replicated database. */
 export function leaderIncidents(scenario: Scenario, draw: IncidentDrawing): Arbitrary<Drafted>[] {
-  const voting = resolveNodes(scenario).members.filter(({ group }) => RAFT_PROGRAMS.includes(group.program));
+  const voting = scenario.nodeList.members.filter(({ group }) => RAFT_PROGRAMS.includes(group.program));
   const isAlone = new Set(voting.map(({ cluster }) => cluster)).size === 1;
   return findDatabases(scenario).flatMap((members) =>
     databaseIncidents(members, isAlone ? "" : `(${members[0]?.cluster ?? ""})`, draw),

@@ -2,9 +2,9 @@ import { describe, expect, it } from "vitest";
 import { DEFAULTS, pathsOf } from "../../../src/cli/config/settings.ts";
 import { replayLine } from "../../../src/trace/replay-line.ts";
 import { loadScenarios, scenarioFiles } from "../../../src/cli/scenario-files.ts";
-import { hashScenario, createSweepPlan } from "../../../src/lab/search/sweep/plan.ts";
+import { hashScenario, createSweepPlan } from "../../../src/search/sweep/plan.ts";
 import { sweepSource } from "../../../src/cli/sweep-source.ts";
-import { runScenario } from "../../../src/lab/plan/run-scenario.ts";
+import { runScenario } from "../../../src/search/run-scenario.ts";
 
 const PATH = "scenarios/examples/split-2-3.yaml";
 

@@ -2,12 +2,12 @@ import { describe, expect, it } from "vitest";
 import { reporterChoice, SWEEP_REPORTERS } from "../../../src/cli/reporters/names.ts";
 import { sweepJunit, sweepJsonl, sweepText, reportSweep } from "../../../src/cli/reporters/sweep-reporters.ts";
 import { replayOf, type ReportedSweep } from "../../../src/cli/sweep-report.ts";
-import { exitCodeOfSweep, uncovered } from "../../../src/lab/search/sweep/result.ts";
-import type { Failure } from "../../../src/lab/search/failure.ts";
-import { mergeSweeps } from "../../../src/lab/search/sweep/merge.ts";
-import { createSweepResult, type SweepResult } from "../../../src/lab/search/sweep/result.ts";
-import { EMPTY_STATISTICS, type RunStatistics } from "../../../src/lab/search/sweep/statistics.ts";
-import { resultOf, somePlan } from "../../lab/search/some-parts.ts";
+import { exitCodeOfSweep, uncovered } from "../../../src/search/sweep/result.ts";
+import type { Failure } from "../../../src/search/failure.ts";
+import { mergeSweeps } from "../../../src/search/sweep/merge.ts";
+import { createSweepResult, type SweepResult } from "../../../src/search/sweep/result.ts";
+import { EMPTY_STATISTICS, type RunStatistics } from "../../../src/search/sweep/statistics.ts";
+import { resultOf, somePlan } from "../../search/some-parts.ts";
 import { junitProblems } from "./junit-schema.ts";
 
 const plan = { ...somePlan("1..10", ["alpha", "beta"]), plans: "scenario" as const };

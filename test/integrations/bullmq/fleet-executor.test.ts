@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { FleetExecutor } from "../../../src/integrations/bullmq/fleet-executor.ts";
 import { orderOf, unitIdOf } from "../../../src/integrations/bullmq/sweep-order.ts";
-import type { RunEvent } from "../../../src/lab/search/sweep/run-batch.ts";
-import { somePart, somePlan } from "../../lab/search/some-parts.ts";
+import type { RunEvent } from "../../../src/search/sweep/run-batch.ts";
+import { somePart, somePlan } from "../../search/some-parts.ts";
 import { FakeQueue } from "./fake-queue.ts";
 
 const plan = somePlan("1..20");

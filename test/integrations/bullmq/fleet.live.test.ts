@@ -19,7 +19,7 @@ import type { QueueEvent, BatchAnswer } from "../../../src/integrations/bullmq/b
 import { BatchRunner } from "../../../src/integrations/bullmq/batch-runner.ts";
 import { toolVersion } from "../../../src/lab/run/tool-version.ts";
 import { RedisServer } from "../../contract/redis-server.ts";
-import { somePart, somePlan } from "../../lab/search/some-parts.ts";
+import { somePart, somePlan } from "../../search/some-parts.ts";
 
 const plan = somePlan("1..40");
 const unit = { from: 0, to: 10 };

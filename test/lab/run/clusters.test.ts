@@ -2,9 +2,9 @@ import { describe, expect, it } from "vitest";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
 import { consoleReport } from "../../../src/cli/console-report.ts";
 import { defineProgram, defineScenario, runScenario } from "../../../src/index.ts";
-import { buildModel } from "../../../src/lab/report/model/build-model.ts";
-import { renderHtml } from "../../../src/lab/report/page/html.ts";
-import { writeOverlaps } from "../../../src/lab/report/model/write-row.ts";
+import { buildModel } from "../../../src/report/model/build-model.ts";
+import { renderHtml } from "../../../src/report/page/html.ts";
+import { writeOverlaps } from "../../../src/lab/pack/write-spans.ts";
 
 const POS = { program: "pos-adapter", count: 3, prefix: "pos" };
 const RAFT_POS = { ...POS, config: { buffer: "replicated", lock: "raft" } };

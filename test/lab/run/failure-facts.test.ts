@@ -6,7 +6,7 @@ import { consoleReport } from "../../../src/cli/console-report.ts";
 import { JunitReporter } from "../../../src/cli/reporters/junit.ts";
 import { runScenario, shrinkScenario, type ScenarioInput } from "../../../src/index.ts";
 import { failureText } from "../../../src/integrations/tests/scenario-failure.ts";
-import { writeReport } from "../../../src/lab/report/write-report.ts";
+import { writeReport } from "../../../src/report/write-report.ts";
 import { testFolder } from "../../e2e/run-cli.ts";
 
 const FILES = {

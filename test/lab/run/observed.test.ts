@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { consoleReport } from "../../../src/cli/console-report.ts";
-import { lineProbes } from "../../../src/lab/search/sweep/probes.ts";
+import { lineProbes } from "../../../src/search/sweep/probes.ts";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
 import { at, defineScenario, hosted, partition, pause, runScenario, type ScenarioInput } from "../../../src/index.ts";
 import { programFiles } from "../../sim/node/loader/hosted-world.ts";

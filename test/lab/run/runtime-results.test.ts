@@ -1,10 +1,10 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { followScript } from "../../../src/cli/init/commands/follow.ts";
+import { followScript } from "../../../src/adopt/init/commands/follow.ts";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
-import { adviceFor } from "../../../src/lab/search/doctor-advice.ts";
-import { checkUp } from "../../../src/lab/search/checkup.ts";
-import { runScenario } from "../../../src/lab/plan/run-scenario.ts";
+import { adviceFor } from "../../../src/search/doctor-advice.ts";
+import { checkUp } from "../../../src/search/checkup.ts";
+import { runScenario } from "../../../src/search/run-scenario.ts";
 import { programFiles } from "../../sim/node/loader/hosted-world.ts";
 import { RUNTIME_CASES } from "../../sim/node/loader/runtime-cases.ts";
 

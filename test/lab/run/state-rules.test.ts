@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { fingerprintOf } from "../../../src/lab/search/failure.ts";
-import { shrinkScenario } from "../../../src/lab/search/shrink/shrink-scenario.ts";
+import { fingerprintOf } from "../../../src/search/failure.ts";
+import { shrinkScenario } from "../../../src/search/shrink/shrink-scenario.ts";
 import { casesOf } from "../../../src/cli/reporters/cases.ts";
 import { consoleReport } from "../../../src/cli/console-report.ts";
 import { defineProgram, defineScenario, runScenario, type ScenarioInput } from "../../../src/index.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
-import { shrink } from "../../../src/lab/search/shrink/shrink.ts";
+import { shrink } from "../../../src/search/shrink/shrink.ts";
 import { findDifference } from "../../../src/lab/stack/final-rows.ts";
 import { runStack, runSteps, server } from "./stack.ts";
 

@@ -1,12 +1,13 @@
 import { describe, expect, it } from "vitest";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
-import { loadedOf } from "../../../src/lab/plan/run-scenario.ts";
-import { runOnce } from "../../../src/lab/run/run-once.ts";
-import { List } from "../../../src/lab/search/pairs/list.ts";
-import type { Stage } from "../../../src/lab/serial/stage.ts";
-import { listChanges } from "../../../src/lab/serial/stores.ts";
-import { explainFailure, listLines } from "../../lab/explain/screen.ts";
-import { tryPairs } from "../../lab/serial/shop.ts";
+import { loadedOf } from "../../../src/search/run-scenario.ts";
+import { runReliably } from "../../../src/lab/run/run-reliably.ts";
+import { followScript } from "../../../src/races/take-over.ts";
+import { List } from "../../../src/search/pairs/list.ts";
+import type { Stage } from "../../../src/races/stage.ts";
+import { listChanges } from "../../../src/races/stores.ts";
+import { explainFailure, listLines } from "../../explain/screen.ts";
+import { tryPairs } from "../../races/shop.ts";
 import { hasServer } from "../threaded/installed.ts";
 import { fixture } from "./database.ts";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
@@ -59,7 +60,10 @@ describe.runIf(hasServer("mongodb"))("MongoDB under a search", () => {
       seen["failed"] = yield* stage.stores.restore(before.dumps);
     }
     const list = await List.load(loadedOf(createShop([{ request: "GET /" }], count)));
-    const { result } = await runOnce(list.stage, { seed: "1", script: { endsRun: true, play } });
+    const { result } = await runReliably(list.stage, {
+      seed: "1",
+      extensions: [followScript({ endsRun: true, play })],
+    });
     expect(result.error).toBeUndefined();
     expect(seen["before"]).toMatchObject([{}, { key: { _id: 2 } }, { value: { at: "1970-01-01T00:00:00.000Z" } }]);
     expect(seen).toMatchObject({

@@ -3,10 +3,11 @@ import { writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
-import { runOnce } from "../../../src/lab/run/run-once.ts";
-import { List } from "../../../src/lab/search/pairs/list.ts";
-import type { Stage } from "../../../src/lab/serial/stage.ts";
-import { listChanges } from "../../../src/lab/serial/stores.ts";
+import { runReliably } from "../../../src/lab/run/run-reliably.ts";
+import { followScript } from "../../../src/races/take-over.ts";
+import { List } from "../../../src/search/pairs/list.ts";
+import type { Stage } from "../../../src/races/stage.ts";
+import { listChanges } from "../../../src/races/stores.ts";
 import { faultline, testFolder } from "../../e2e/run-cli.ts";
 import { project } from "../../lab/stack/project.ts";
 import { findServer } from "../threaded/installed.ts";
@@ -91,7 +92,10 @@ describe.each(PROGRAMS)("the store of %s", (program) => {
       yield* send("ALTER TABLE t ADD late int");
       seen["failed"] = yield* stage.stores.restore(before.dumps);
     }
-    const { result } = await runOnce((await List.load(loaded)).stage, { seed: "1", script: { endsRun: true, play } });
+    const { result } = await runReliably((await List.load(loaded)).stage, {
+      seed: "1",
+      extensions: [followScript({ endsRun: true, play })],
+    });
     expect(result.error).toBeUndefined();
     expect(JSON.stringify(seen["before"])).toContain("1.2345677614212036|00FF|257|1");
     expect(seen).toEqual({

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { decodeRecord } from "../../../src/trace/decoder.ts";
 import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
-import { allRight, BURST, explain, grade } from "../../lab/origins/explain.ts";
+import { allRight, BURST, explain, grade } from "../../explain/origins/explain.ts";
 import { runStack, server } from "../http/stack.ts";
 import {
   CONFIG,

@@ -2,8 +2,8 @@
 import { join } from "node:path";
 import { describe, expect, it, vi } from "vitest";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
-import { regeneratePlan } from "../../../src/lab/plan/run-scenario.ts";
-import { loadedOf } from "../../../src/lab/plan/run-scenario.ts";
+import { regeneratePlan } from "../../../src/search/run-scenario.ts";
+import { loadedOf } from "../../../src/search/run-scenario.ts";
 import { findInstallation } from "../../../src/packs/postgres/host/installation.ts";
 import { testFolder } from "../../e2e/run-cli.ts";
 import { createScenario, type Setup } from "./database.ts";

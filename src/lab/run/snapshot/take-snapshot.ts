@@ -7,7 +7,6 @@ import { TraceWriter } from "../../../trace/trace-writer.ts";
 import { findDefinition } from "../../catalog/lookups.ts";
 import { toKernelLimits } from "../../scenario/limits-schema.ts";
 import type { Scenario } from "../../scenario/model.ts";
-import { resolveNodes } from "../../scenario/nodes.ts";
 import { OVERTIME } from "../../scenario/timeline.ts";
 import { StartOrder } from "../../stack/start-order.ts";
 import { Supervisor } from "../../stack/supervisor.ts";
@@ -47,11 +46,11 @@ export async function takeSnapshot(
   const trace = new TraceWriter({ keep: false, listeners: effects });
   const limits = { ...toKernelLimits(scenario.limits), timeoutFactor };
   const kernel = new Kernel({ ...limits, trace });
-  const { clientIds } = resolveNodes(scenario);
+  const { clientIds } = scenario.nodeList;
   const specs = machines.specs.filter(({ id }) => !clientIds.includes(id));
   const cluster = createCluster(
     { ...scenario, network: NETWORK, disk: { ...scenario.disk, ...DISK } },
-    { kernel, specs, seed: SEED, strict: true, shims: await shimsFor(specs, {}, undefined) },
+    { kernel, specs, seed: SEED, strict: true, shims: await shimsFor(specs, {}) },
   );
   for (const effect of effects) effect.connect(cluster);
   const setUp = new SetUp(scenario, machines, cluster);
@@ -97,7 +96,7 @@ class SetUp {
     const awaited = listAwaited(machines);
     this.#servers = [
       ...machines.devices.map(({ id }) => id),
-      ...resolveNodes(scenario).members.flatMap(({ id, group }) =>
+      ...scenario.nodeList.members.flatMap(({ id, group }) =>
         group.run === undefined && findDefinition(scenario, group.program)?.isServer === true ? id : [],
       ),
     ];
@@ -121,7 +120,7 @@ class SetUp {
   findObstacle(): string | undefined {
     if (this.#failure !== undefined) return this.#failure;
     if (this.#phase !== "stopped") return `the set-up never ended, with ${this.#order.unready.join(", ")} not ready.`;
-    const observed = resolveNodes(this.#scenario).members.find(
+    const observed = this.#scenario.nodeList.members.find(
       ({ id, group }) => group.observe !== undefined && this.finishedIds.includes(id),
     );
     return observed && `the set-up node ${observed.id} has observe, and a run would miss its states.`;

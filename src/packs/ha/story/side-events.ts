@@ -1,7 +1,7 @@
 import type { Fields } from "../../../trace/plain.ts";
 import type { Micros, PointRecord, StateRecord } from "../../../trace/record.ts";
 import { formatSeconds } from "../../../trace/units.ts";
-import { formatCount } from "../../../lab/report/words.ts";
+import { formatCount } from "../../../trace/words.ts";
 import type { StoryLog } from "../../../lab/pack/story-log.ts";
 
 /** The records {@link SideEvents} lives by. */

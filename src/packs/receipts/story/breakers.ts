@@ -1,4 +1,4 @@
-import { plural } from "../../../lab/report/words.ts";
+import { plural } from "../../../trace/words.ts";
 import type { PointRecord, StateRecord } from "../../../trace/record.ts";
 
 interface Reported {

@@ -5,7 +5,7 @@ export interface ModuleCase {
   readonly prints: readonly string[];
 }
 
-/** Held against this machine's own `node` by `test/e2e/hosted-as-node.test.ts`. */
+/** Held against this machine's own `node` by `test/e2e/hosted-as-node.real.test.ts`. */
 export const MODULE_CASES: readonly ModuleCase[] = [
   {
     name: "runs CommonJS files once, and gives what they have so far in a cycle",

@@ -1,0 +1,186 @@
+// Starts a draft once in the simulator, to learn its port and the first thing that stops it.
+import { join, resolve } from "node:path";
+import { runScenario } from "../../search/run-scenario.ts";
+import type { Steering } from "../../lab/run/extension.ts";
+import type { ScenarioInput } from "../../lab/scenario/model.ts";
+import { ScenarioError } from "../../lab/scenario/problems.ts";
+import { createMask } from "../../lab/secrets/find-secrets.ts";
+import { findEntryFile } from "../../sim/node/loader/entry-file.ts";
+import type { TraceListener } from "../../trace/listeners.ts";
+import type { RunResult } from "../../trace/result.ts";
+import type { Status, Terminal } from "../terminal.ts";
+import { findPackageFolder, formatPath, isFolder, listAncestors, readPackage } from "./files.ts";
+import { createScenario } from "./format-scenarios.ts";
+import { findObstacle, type Obstacle, type Observed } from "./obstacle.ts";
+import type { NodeDraft, StackDraft } from "./stack-draft.ts";
+
+export interface Boot {
+  /** The draft, with the port and the account of the database that its service was seen to use. */
+  readonly stack: StackDraft;
+  /** The things that worked, a line each. */
+  readonly successes: readonly string[];
+  readonly gaps: readonly string[];
+  readonly obstacle: Obstacle | undefined;
+}
+
+const LINES_KEPT = 200;
+/** One for the user of the database, one for its name, one for a seed, and one for the port. */
+const CORRECTIONS_MAX = 4;
+
+export async function bootStack(stack: StackDraft, folder: string, terminal: Terminal): Promise<Boot> {
+  const early = findMissingFiles(stack.nodes, resolve(folder));
+  if (early !== undefined) return { stack, successes: [], gaps: [], obstacle: early };
+  const start = (draft: StackDraft): Promise<Observed> => terminal.withStatus((status) => observe(draft, status));
+  try {
+    let current = stack;
+    let observed = await start(stack);
+    for (let count = 0; count < CORRECTIONS_MAX; count++) {
+      const corrected = withObservedAccount(withObservedPort(current, observed), observed);
+      const next = corrected === current ? withoutFailedSeed(current, observed) : corrected;
+      if (next === current) break;
+      current = next;
+      observed = await start(current);
+    }
+    const { result } = observed;
+    const mask = createMask({ result });
+    const gaps = [...listOtherVersions(current, result), ...(result.notes ?? [])].map(mask);
+    return {
+      stack: current,
+      successes: listSuccesses(current, observed),
+      gaps,
+      obstacle: findObstacle(current, observed, mask),
+    };
+  } catch (error) {
+    if (!(error instanceof ScenarioError)) throw error;
+    return { stack, successes: [], gaps: [], obstacle: { kind: "scenario", text: error.message } };
+  }
+}
+
+function findMissingFiles(nodes: readonly NodeDraft[], project: string): Obstacle | undefined {
+  const files = nodes.flatMap(({ run }) => run ?? []);
+  for (const { cwd } of nodes) {
+    const folder = cwd === undefined ? undefined : findPackageFolder(cwd);
+    if (folder === undefined) continue;
+    const names = Object.keys(readPackage(folder).dependencies ?? {});
+    const isInstalled = (name: string): boolean =>
+      listAncestors(folder).some((one) => isFolder(join(one, "node_modules", name)));
+    if (names.length > 0 && !names.some(isInstalled))
+      return {
+        kind: "install",
+        text: `The packages of ${formatPath(project, join(folder, "package.json"))} are not installed.`,
+        folder,
+      };
+  }
+  const missing = files.find((file) => findEntryFile(file) === undefined);
+  if (missing === undefined) return undefined;
+  return {
+    kind: missing.includes("node_modules") ? "install" : "build",
+    text: `${formatPath(project, missing)} does not exist.`,
+  };
+}
+
+async function observe(stack: StackDraft, { signal, show }: Status): Promise<Observed> {
+  const ports = new Map<string, number[]>();
+  const lines = new Map<string, string[]>();
+  const exits = new Map<string, number>();
+  const statuses: number[] = [];
+  const connect = ({ cluster }: Steering): void => {
+    const { onListen } = cluster;
+    cluster.onListen = (id, port) => {
+      if (port !== undefined) ports.set(id, [...(ports.get(id) ?? []), port]);
+      onListen?.(id, port);
+    };
+  };
+  const listener: TraceListener = {
+    triggers: ["point:stdout", "point:stderr", "complete", "state"],
+    on(record) {
+      if (record.kind === "point")
+        lines.set(record.node, [...(lines.get(record.node) ?? []).slice(-LINES_KEPT), String(record.fields["text"])]);
+      else if (record.kind === "complete") statuses.push((record.value as { status?: number } | null)?.status ?? 0);
+      else if (record.kind === "state" && record.fields["reason"] === "exit")
+        exits.set(record.node, Number(record.fields["code"]));
+    },
+  };
+  const input = JSON.parse(JSON.stringify(createScenario(stack, resolve()))) as ScenarioInput;
+  const { result } = await runScenario(input, {
+    seed: "1",
+    extensions: [() => ({ connect })],
+    listeners: [listener],
+    signal,
+    onTime: () => show(() => `Starting ${stack.name} in the simulator`),
+    guardsMemory: true,
+  });
+  return { result, ports, lines, exits, status: statuses.at(-1) };
+}
+
+/** The draft with another port, if the guess was wrong. */
+function withObservedPort(stack: StackDraft, { ports }: Observed): StackDraft {
+  const { front } = stack;
+  const own = front && (ports.get(front.name) ?? ports.get(`${front.name}1`));
+  if (front !== undefined && (own === undefined || own.includes(front.port))) return stack;
+  const server = front ?? stack.nodes.find(({ run, name }) => run !== undefined && ports.has(name));
+  const port = (own ?? ports.get(server?.name ?? ""))?.[0];
+  if (server === undefined || port === undefined) return stack;
+  const nodes = stack.nodes.map((node) => {
+    if (node.program === "load-balancer")
+      return { ...node, config: { ...node.config, to: String(node.config?.["to"]).replace(/\d+$/, `${port}`) } };
+    const ports = Object.entries(node.localhost ?? {}).map(
+      ([from, to]) => [to === server.name ? port : from, to] as const,
+    );
+    return { ...node, localhost: Object.fromEntries(ports) };
+  });
+  return { ...stack, nodes, front: { ...front, name: server.name, port } };
+}
+
+/** The draft with the user or the database that PostgreSQL was asked for, whose name may stand in the code. */
+function withObservedAccount(stack: StackDraft, { result }: Observed): StackDraft {
+  const refusals = (result.notes ?? []).map((note) =>
+    /^(\S+) refused a connection .*?: (role|database) "(.*)" does not exist/.exec(note),
+  );
+  const [, id, kind, name] = refusals.find((match) => match !== null) ?? [];
+  if (name === undefined) return stack;
+  const key = kind === "role" ? "user" : "database";
+  return {
+    ...stack,
+    nodes: stack.nodes.map((node) => (node.name === id ? { ...node, config: { ...node.config, [key]: name } } : node)),
+  };
+}
+
+/** The draft without a seed that fails, as many do unless a variable allows them. */
+function withoutFailedSeed(stack: StackDraft, { result, exits }: Observed): StackDraft {
+  const findError = (name: string): string | undefined => result.errors?.find(({ node }) => node === name)?.message;
+  const seed = stack.nodes.find(
+    ({ name, isOptional }) => isOptional === true && (findError(name) !== undefined || (exits.get(name) ?? 0) !== 0),
+  );
+  if (seed === undefined) return stack;
+  const reason = findError(seed.name)?.split("\n")[0]?.slice(0, 200) ?? `exit code ${exits.get(seed.name) ?? 1}`;
+  const nodes = stack.nodes
+    .filter((node) => node !== seed)
+    .map((node) => ({
+      ...node,
+      after: node.after?.flatMap((name) => (name === seed.name ? (seed.after ?? []) : name)),
+    }));
+  const gap = createMask({ result })(`${seed.name}: left out, because it fails: ${reason}`);
+  return { ...stack, nodes, gaps: [...stack.gaps, gap] };
+}
+
+function listSuccesses({ nodes, front }: StackDraft, { ports, exits, status, result }: Observed): string[] {
+  return nodes.flatMap(({ name, run }) => {
+    const id = result.nodes.some((node) => node.id === name) ? name : `${name}1`;
+    const [port] = ports.get(id) ?? [];
+    if (run !== undefined && exits.get(id) === 0 && name !== front?.name) return `${name} runs to its end`;
+    if (port === undefined) return [];
+    const isAnswering = name === front?.name && status !== undefined && status > 0 && status < 500;
+    return isAnswering
+      ? `${name} answers GET ${front.health ?? front.route ?? "/"} with ${status}`
+      : `${name} listens on port ${port}`;
+  });
+}
+
+function listOtherVersions({ nodes }: StackDraft, result: RunResult): string[] {
+  return nodes.flatMap(({ name, version, program = "" }) => {
+    const software = result.nodes.find(({ id }) => id === name || id === `${name}1`)?.software;
+    if (version === undefined || software === undefined || /\d+/.exec(software)?.[0] === version) return [];
+    return `${name}: its image has version ${version}, but this machine's ${software} runs; FAULTLINE_${program.toUpperCase()} names another one.`;
+  });
+}

@@ -1,0 +1,145 @@
+import { existsSync, readFileSync, statSync } from "node:fs";
+import { mkdir, writeFile } from "node:fs/promises";
+import { dirname, join, resolve } from "node:path";
+import { toolVersion } from "../../lab/run/tool-version.ts";
+import { writeWhole } from "../../report/write-whole.ts";
+import { ScenarioError } from "../../lab/scenario/problems.ts";
+import type { Colors, Terminal } from "../terminal.ts";
+import { bootStack } from "./boot.ts";
+import { findStack } from "./find-stack.ts";
+import { formatScenarios } from "./format-scenarios.ts";
+import { describeNextStep, describeStack, findPreparation, listCommands } from "./next-step.ts";
+import { completePackage, newPackage, type TestRunner } from "./package-file.ts";
+import { createExamples, createTemplates, type ProjectStyle, type Template } from "./templates.ts";
+
+/** One thing to do with one file, decided before anything is written. */
+interface Step {
+  readonly path: string;
+  /** New content; `undefined` if the file stays unchanged. */
+  readonly text?: string;
+  /** True if the file already exists. */
+  readonly isThere: boolean;
+  readonly note: string;
+}
+
+interface PackageStep extends Step {
+  /** True if `npm test` runs other tests than the generated ones. */
+  readonly hasOwnTest: boolean;
+  readonly runner: TestRunner;
+}
+
+export interface InitOptions {
+  readonly folder: string;
+  /** Empty for the file that Compose would find. */
+  readonly composeFiles: readonly string[];
+  /** Start the stack once in the simulator. */
+  readonly boots: boolean;
+  /** Also write a scenario for a rolling deployment. */
+  readonly hasDeployment: boolean;
+  readonly isDryRun: boolean;
+}
+
+/** Writes the files that a project needs for its first scenario, and replaces none. */
+export async function initProject(options: InitOptions, terminal: Terminal): Promise<void> {
+  const { folder, composeFiles, boots, hasDeployment, isDryRun } = options;
+  const { colors } = terminal;
+  if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() === false) {
+    const message = "The path is a file.";
+    throw new ScenarioError({ code: "INIT", file: folder, message, expected: "an existing or new folder" });
+  }
+  const found = findStack(folder, composeFiles);
+  const packageFile = packageStep(folder, found.nodes !== undefined);
+  const booted = found.nodes !== undefined && boots && !isDryRun ? await bootStack(found, folder, terminal) : undefined;
+  const stack = booted?.stack ?? (found.nodes === undefined ? undefined : found);
+  const style = findStyle(folder, packageFile);
+  const templates =
+    stack === undefined
+      ? createExamples(style)
+      : createTemplates(formatScenarios(stack, resolve(folder, "scenarios"), hasDeployment), style);
+  for (const step of [packageFile, ...templates.map((template) => templateStep(folder, template))]) {
+    const file = join(folder, step.path);
+    const needsWrite = step.text !== undefined && !isDryRun;
+    const hasAppeared = needsWrite && !(await terminal.writing(file, () => write(file, step)));
+    const shown = hasAppeared ? { path: step.path, isThere: true, note: LEFT_ALONE } : step;
+    terminal.print(`${formatStep(shown, isDryRun, colors)}\n`);
+  }
+  if (stack !== undefined) terminal.print(`\n${describeStack(stack, resolve(folder), colors)}`);
+  for (const gap of [...(stack ?? found).gaps, ...(booted?.gaps ?? [])])
+    terminal.print(`${colors.yellow("!")} ${gap}\n`);
+  if (isDryRun) terminal.print("\nNothing was written.\n");
+  else if (stack === undefined) terminal.print(describeExamples(folder, packageFile));
+  else terminal.print(describeNextStep({ folder, scenario: templates[0]?.path ?? "", stack, booted }, colors));
+}
+
+function findStyle(folder: string, { runner, hasOwnTest }: PackageStep): ProjectStyle {
+  const { install, build } = findPreparation(folder);
+  return {
+    runner,
+    hasTsconfig: existsSync(join(folder, "tsconfig.json")),
+    preparation: [
+      install === "npm install" ? `${install} --no-audit --no-fund` : `corepack enable && ${install}`,
+      build ?? [],
+    ].flat(),
+    hasOnlyOurTests: !hasOwnTest,
+  };
+}
+
+const LEFT_ALONE = "exists and is unchanged";
+
+function packageStep(folder: string, hasService: boolean): PackageStep {
+  const path = "package.json";
+  const file = join(folder, path);
+  if (!existsSync(file))
+    return {
+      path,
+      text: newPackage(folder, toolVersion(), hasService),
+      isThere: false,
+      note: "",
+      hasOwnTest: false,
+      runner: "vitest",
+    };
+  const { text, added, kept, runner } = completePackage(readFileSync(file, "utf8"), file, toolVersion());
+  const stays = kept.length === 0 ? "" : `; ${kept.join(" and ")} ${kept.length === 1 ? "stays" : "stay"} as it was`;
+  const hasOwnTest = kept.includes('script "test"');
+  if (text === undefined) return { path, isThere: true, note: `lacks nothing${stays}`, hasOwnTest, runner };
+  return { path, text, isThere: true, note: `gets ${added.join(", ")}${stays}`, hasOwnTest, runner };
+}
+
+function templateStep(folder: string, { path, text, or = [] }: Template): Step {
+  const there = [path, ...or].find((one) => existsSync(join(folder, one)));
+  if (there === undefined) return { path, text, isThere: false, note: "" };
+  const isMissingLine = path === ".gitignore" && !/^\/?reports\/?$/m.test(readFileSync(join(folder, path), "utf8"));
+  return { path: there, isThere: true, note: `${LEFT_ALONE}${isMissingLine ? "; consider adding reports/" : ""}` };
+}
+
+/** @returns false when the file has come since it was looked for. */
+async function write(file: string, { text = "", isThere }: Step): Promise<boolean> {
+  await mkdir(dirname(file), { recursive: true });
+  if (isThere) {
+    await writeWhole(file, text);
+    return true;
+  }
+  try {
+    await writeFile(file, text, { flag: "wx" });
+    return true;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "EEXIST") return false;
+    throw error;
+  }
+}
+
+function formatStep({ path, text, isThere, note }: Step, isDryRun: boolean, colors: Colors): string {
+  if (text === undefined) return `${colors.dim("–")} ${path}  ${colors.dim(note)}`;
+  const verb = isThere ? note : isDryRun ? "would be written" : "written";
+  return `${colors.green(isDryRun ? "+" : "✓")} ${colors.bold(path)}  ${colors.dim(isThere && isDryRun ? verb.replace(/^gets/, "would get") : verb)}`;
+}
+
+function describeExamples(folder: string, { runner, hasOwnTest }: PackageStep): string {
+  const test = runner === "none" ? [] : [hasOwnTest ? "npx vitest run" : "npm test"];
+  return (
+    `\nNext:\n${listCommands(folder, [findPreparation(folder).install, ...test, "npx faultline run --open"])}\n` +
+    "These scenarios are examples, because no service was found in this folder.\n" +
+    "To test a cluster: node_modules/faultline/docs/start/simulate-a-cluster.md\n" +
+    "To test your own service: node_modules/faultline/docs/start/test-a-service.md\n"
+  );
+}

@@ -1,0 +1,83 @@
+// The end of `init`'s output: the stack, what works, and the one next step.
+import { join, resolve } from "node:path";
+import { shellWord } from "../../trace/replay-line.ts";
+import type { Colors } from "../terminal.ts";
+import type { Boot } from "./boot.ts";
+import { formatPath, isFile, readPackage } from "./files.ts";
+import type { NodeDraft, StackDraft } from "./stack-draft.ts";
+
+const LOCK_FILES = { "pnpm-lock.yaml": "pnpm", "yarn.lock": "yarn" };
+const TEST_SCRIPTS = ["test:e2e", "e2e", "test:integration", "test:api", "test"];
+
+/** The commands that install and build a project. */
+export function findPreparation(folder: string): { readonly install: string; readonly build: string | undefined } {
+  const manager = Object.entries(LOCK_FILES).find(([name]) => isFile(join(folder, name)))?.[1] ?? "npm";
+  const { scripts = {} } = readPackage(folder);
+  const script = ["build", "build:prod", "compile"].find((name) => name in scripts);
+  return { install: `${manager} install`, build: script && `${manager} run ${script}` };
+}
+
+export function listCommands(folder: string, commands: readonly string[]): string {
+  return [...(folder === "." ? [] : [`cd ${shellWord(folder)}`]), ...commands]
+    .map((command) => `  ${command}\n`)
+    .join("");
+}
+
+export function describeStack({ origin, nodes, notes }: StackDraft, project: string, colors: Colors): string {
+  const width = Math.max(...nodes.map(({ name }) => name.length));
+  const describe = ({ program, run = "", args = [], init = [] }: NodeDraft): string => {
+    const files = init.filter((path) => path === resolve(path)).map((path) => formatPath(project, path));
+    if (program === undefined) return [formatPath(project, run), ...args].join(" ");
+    return files.length === 0 ? program : `${program}, with ${files.join(", ")}`;
+  };
+  const rows = nodes.map((node) => `  ${node.name.padEnd(width)}  ${colors.dim(describe(node))}\n`);
+  return `The stack of ${origin}:\n${rows.join("")}${notes.map((note) => `${colors.dim("–")} ${note}\n`).join("")}`;
+}
+
+export interface Ending {
+  readonly folder: string;
+  /** Path of the first scenario in the folder. */
+  readonly scenario: string;
+  readonly stack: StackDraft;
+  readonly booted: Boot | undefined;
+}
+
+export function describeNextStep({ folder, scenario, stack, booted }: Ending, colors: Colors): string {
+  const step = (text: string, ...commands: string[]): string => `\nNext, ${text}:\n${listCommands(folder, commands)}`;
+  const run = `npx faultline run ${scenario}`;
+  if (booted === undefined) return step("see whether your service starts in the simulator", run);
+  const { successes, obstacle } = booted;
+  const lines = [
+    ...successes.map((line) => `${colors.green("✓")} ${line}`),
+    ...(obstacle ? [`${colors.red("✗")} ${obstacle.text}`] : []),
+  ];
+  const seen = `\nIn the simulator:\n${lines.map((line) => `${line}\n`).join("")}`;
+  const { install, build } = findPreparation(folder);
+  if (obstacle?.kind === "install") {
+    const below = formatPath(resolve(folder), obstacle.folder ?? resolve(folder));
+    const isOwn =
+      below === "." ||
+      (isFile(join(folder, "package.json")) && "workspaces" in readPackage(folder)) ||
+      install !== "npm install";
+    return seen + step("install the packages", isOwn ? install : `${install} --prefix ${shellWord(below)}`, run);
+  }
+  if (obstacle?.kind === "build") return seen + step("build the project", ...(build === undefined ? [] : [build]), run);
+  if (obstacle?.kind === "scenario") return seen + step("solve that, and start the stack again", run);
+  if (obstacle?.advice !== undefined) return seen + step(`${obstacle.advice} in ${scenario}`, `${run} --logs`);
+  if (obstacle !== undefined) return seen + step("read what the programs print", `${run} --logs`);
+  if (stack.front === undefined)
+    return seen + step("search for faults that break it", `npx faultline explore ${scenario}`);
+  const { scripts = {} } = readPackage(folder);
+  const test = TEST_SCRIPTS.find(
+    (name) => scripts[name] !== undefined && !/^(vitest run|node --test test\/\*\.test\.mjs)$/.test(scripts[name]),
+  );
+  const command = test === undefined ? "YOUR TEST COMMAND" : test === "test" ? "npm test" : `npm run ${test}`;
+  return (
+    seen +
+    step(
+      "record the requests of your tests, and search them for races",
+      `npx faultline record -- ${command}`,
+      "npx faultline explore",
+    )
+  );
+}

@@ -1,0 +1,70 @@
+// The faults of a run, and the calls and requests that they met.
+import type { FaultOrigin, Origins } from "../trace/origins.ts";
+import type { Micros, RecordId } from "../trace/record.ts";
+import type { FaultOutcome, RunResult } from "../trace/result.ts";
+import type { CallStep, Request, RequestLog } from "./request-log.ts";
+import { findEnd } from "./requests.ts";
+
+export interface FaultHit {
+  readonly fault: FaultOutcome;
+  /** The first sentence of its line in the story, without the call and the full stop. */
+  readonly sentence: string;
+  readonly record: RecordId;
+  readonly origin: FaultOrigin | undefined;
+  /** True if it started before the step of its origin. */
+  readonly isBefore: boolean;
+  /** The call at which it started, if that left its process. */
+  readonly call: CallStep | undefined;
+  /** The request at whose step it started. */
+  readonly request: Request | undefined;
+}
+
+/** Faults beyond these are weather: a run that was not shrunk. */
+const HITS_MAX = 12;
+
+/** The last faults that acted before a moment. */
+export function listHits(run: { result: RunResult; log: RequestLog; origins: Origins }, until: Micros): FaultHit[] {
+  const { result, log, origins } = run;
+  const acted = result.faults.filter(({ touched, startedAt }) => touched > 0 && startedAt >= 0 && startedAt <= until);
+  return acted.slice(-HITS_MAX).map((fault) => {
+    const origin = origins.faults.find((one) => one.fault === fault.id);
+    const request = log.requests[origin?.task ?? -1];
+    const record = log.faultStarts.get(fault.id) ?? -1;
+    const line = result.story.find((one) => one.record === record)?.text ?? `The fault ${fault.id} starts`;
+    const sentence = line.replace(/(, (right before|right after|when) |\. |\.$).*/s, "");
+    const isBefore = (fault.spec as { readonly at?: { readonly before?: string } }).at?.before !== undefined;
+    const same = log.calls.filter(
+      (step) =>
+        origin !== undefined &&
+        step.request === request &&
+        (step.call.request.summary ?? step.call.request.operation) === origin.text,
+    );
+    const call = isBefore
+      ? same.find(({ time }) => time >= fault.startedAt)
+      : same.findLast(({ time }) => time <= fault.startedAt);
+    return { fault, sentence, record, origin, isBefore, call, request };
+  });
+}
+
+/** True if the fault started at a step of the request, or at the call that the request answers. */
+export function isAimedAt({ request: own, call }: FaultHit, request: Request): boolean {
+  return own === request || call?.served === request;
+}
+
+/** True if a request was under way on a node of the fault, or called one, while the fault acted. */
+export function meets(hit: FaultHit, request: Request): boolean {
+  if (isAimedAt(hit, request)) return true;
+  const { groups, startedAt, stoppedAt } = hit.fault;
+  if (request.time > (stoppedAt < 0 ? Infinity : stoppedAt)) return false;
+  const { inbound, node, steps } = request;
+  const nodes = groups.flat();
+  const peers = [inbound?.node, ...steps.map((step) => (step.type === "call" ? step.call.to : node))];
+  const isThere = nodes.includes(node) || peers.some((peer) => nodes.length === 1 && nodes[0] === peer);
+  return (
+    isThere &&
+    (findEnd(request) >= startedAt ||
+      (inbound !== undefined &&
+        inbound.call.returned === undefined &&
+        (inbound.call.lost?.time ?? Infinity) >= startedAt))
+  );
+}

@@ -1,0 +1,94 @@
+import { truncate, truncateWords } from "../trace/decoder.ts";
+import { maskIds } from "../trace/calls/call.ts";
+import { maskSecrets, type Disclosure } from "../trace/secrets/masks.ts";
+import { formatLine, type Place, type Places } from "./places.ts";
+import type { Request, RequestStep } from "./request-log.ts";
+import { describeCall, describePoint } from "./step-text.ts";
+import { isAimedAt, type FaultHit } from "./faults.ts";
+import type { Note, Voice } from "./story.ts";
+import { isTelling, type Touch } from "./touches.ts";
+
+export const LETTERS = ["A", "B", "C"] as const;
+const VALUE_MAX = 24;
+const CALL_MAX = 56;
+
+/** The voice of one explanation, which knows the letters of its requests. */
+export class Narrator implements Voice {
+  /** In the order of their letters. */
+  readonly requests: readonly Request[];
+  readonly #places: Places;
+  readonly #disclosure: Disclosure;
+
+  constructor(requests: readonly Request[], places: Places, disclosure: Disclosure) {
+    this.requests = requests;
+    this.#places = places;
+    this.#disclosure = disclosure;
+  }
+
+  letterOf(request: Request | undefined): string {
+    return LETTERS[this.requests.indexOf(request as Request)] ?? "";
+  }
+
+  placeOf(subject: RequestStep | Note | FaultHit): Place {
+    if ("type" in subject) return subject;
+    const stack = "stack" in subject ? subject.stack : (subject.origin?.stack ?? []);
+    return this.#places.choose([stack, ...(subject.request?.steps ?? []).map((step) => step.stack)])[0] ?? {};
+  }
+
+  who(subject: Request | RequestStep | undefined): string {
+    const letter = this.letterOf(subject !== undefined && "type" in subject ? subject.request : subject);
+    return letter === "" ? (subject?.node ?? "another request") : `{${letter}}`;
+  }
+
+  at(subject: RequestStep | Note | FaultHit | undefined): string {
+    const { place, caller } = subject === undefined ? {} : this.placeOf(subject);
+    return place === undefined
+      ? ""
+      : ` at \`${formatLine(place)}${caller === undefined ? "" : ` ← ${formatLine(caller)}`}\``;
+  }
+
+  call(step: RequestStep, isKind = false): string {
+    const text =
+      step.type === "point"
+        ? describePoint(step.point, this.#disclosure)
+        : describeCall(step.call, { isBare: isKind || this.#disclosure.isBare }, "brief");
+    return quote(text);
+  }
+
+  data({ name, where = {}, isLoose }: Touch): string {
+    if (this.#disclosure.isBare) return maskIds(name);
+    const conditions = Object.entries(where).filter(
+      ([, values]) => isLoose !== true && values.length === 1 && isTelling(values[0] ?? null),
+    );
+    const row = conditions.slice(0, 2).map(([column, [value]]) => `${column} ${this.value(column, value) ?? ""}`);
+    return `${truncate(maskSecrets(name), 48)}${row.length === 0 ? "" : ` (${row.join(", ")})`}`;
+  }
+
+  value(name: string, value: string | null | undefined): string | undefined {
+    if (value === null) return "absent";
+    if (value === undefined || this.#disclosure.isBare) return undefined;
+    const masked = maskSecrets(`${name}=${value}`);
+    return truncate(shortenUuids(masked.startsWith(`${name}=`) ? masked.slice(name.length + 1) : "•••"), VALUE_MAX);
+  }
+
+  /** Says where a fault fell. */
+  describeHit(hit: FaultHit): string {
+    const { sentence, origin, request, isBefore, call } = hit;
+    if (origin !== undefined && this.letterOf(request) !== "") {
+      const text =
+        call === undefined ? quote(this.#disclosure.isBare ? origin.kind : maskSecrets(origin.text)) : this.call(call);
+      return `${sentence} right ${isBefore ? "before" : "after"} ${this.who(request)}'s ${text}${this.at(hit)}.`;
+    }
+    const served = this.requests.find((one) => isAimedAt(hit, one));
+    return served === undefined || isBefore ? `${sentence}.` : `${sentence} while ${this.who(served)} is under way.`;
+  }
+}
+
+function quote(text: string): string {
+  return `\`${truncateWords(shortenUuids(text).replaceAll("`", "'"), CALL_MAX)}\``;
+}
+
+/** Eight digits tell UUIDs apart. The rule's line and the list of requests have them whole. */
+export function shortenUuids(text: string): string {
+  return text.replace(/\b([\da-f]{8})(?:-[\da-f]{4}){3}-[\da-f]{12}\b/gi, "$1…");
+}

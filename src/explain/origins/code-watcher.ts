@@ -1,0 +1,151 @@
+import { Socket } from "node:net";
+import { Duplex } from "node:stream";
+import type { AnyFunction, Driver, Tracer } from "../../sim/drivers.ts";
+import type { Callback } from "../../sim/node/api/async-contexts.ts";
+import type { Deferral, ProcessWatcher } from "../../sim/node/api/process-watcher.ts";
+import { ProcessShims } from "../../sim/node/api/shims.ts";
+import { outsideNodes, sandbox } from "../../sim/node/patches/sandbox.ts";
+import type { Connection } from "../../sim/tcp/connection.ts";
+import { truncate, type Decoder } from "../../trace/decoder.ts";
+import type { TraceWriter } from "../../trace/trace-writer.ts";
+import { flow } from "./flow.ts";
+import { followHttp } from "./http-origins.ts";
+import { ProjectCode } from "./project-code.ts";
+import { enterLibrary, UNKNOWN, type Note, type Scope } from "./scope.ts";
+import { SocketNotes } from "./socket-notes.ts";
+import { Tasks } from "./tasks.ts";
+
+/** Follows the hosted programs of one run, and knows the origin of what they do now. */
+export class CodeWatcher implements ProcessWatcher {
+  readonly code: ProjectCode;
+  readonly tasks: Tasks;
+  readonly sockets: SocketNotes;
+  /** Called when a job of the thread pool goes on, with its origin. */
+  onJob: (note: Note) => void = () => undefined;
+  readonly #drivers: readonly Driver[];
+  readonly #tracer: Tracer;
+
+  constructor(trace: TraceWriter, decoders: readonly Decoder[], drivers: readonly Driver[]) {
+    this.code = new ProjectCode(drivers.flatMap(({ libraries }) => libraries ?? []));
+    this.tasks = new Tasks(trace, this.code);
+    this.sockets = new SocketNotes(decoders);
+    this.#drivers = drivers;
+    this.#tracer = createTracer(this.tasks, this.sockets);
+  }
+
+  onStart(shims: ProcessShims): void {
+    sandbox.applyOnce(flow.install);
+    sandbox.applyOnce(patchSocketWrites);
+    flow.findGuide = findRunningTasks;
+    outsideNodes(() => this.code.packages.addEntry(shims.process.programFolder ?? ""));
+    this.sockets.onStart(sandbox.node ?? "");
+    followHttp(shims, this.tasks, this.sockets);
+    shims.process.afterEvent.push(() => {
+      flow.scope = UNKNOWN;
+      flow.turn++;
+      this.sockets.afterEvent();
+    });
+    flow.scope = { task: this.tasks.create("start", "start") };
+  }
+
+  onFile(path: string, code?: string): void {
+    this.code.add(path, code);
+  }
+
+  onExports(path: string, readExports: () => unknown): void {
+    const name = path.replaceAll("\\", "/");
+    for (const { file, adapt } of this.#drivers) if (file.test(name)) adapt(readExports(), this.#tracer);
+  }
+
+  onWrite(socket: Socket, connection: Connection): void {
+    this.sockets.onConnectionWrite(sandbox.node ?? "", socket, connection);
+  }
+
+  follow(callback: Callback, deferral: Deferral): Callback {
+    if (deferral === "wait") return flow.bind(callback);
+    if (deferral !== "job") return flow.bind(callback, this.tasks.followTimer(deferral === "interval"));
+    const note = this.noteFileCall();
+    const { job } = flow.scope;
+    const scope = { ...flow.scope, job: { frames: note.frames, isFirst: note.frames !== job?.frames } };
+    return flow.bind(callback, () => {
+      this.onJob(note);
+      return scope;
+    });
+  }
+
+  followOutput(text: string, record: () => void): () => void {
+    const { job } = flow.scope;
+    const { task, frames } = this.noteFileCall();
+    // A logger that writes through the thread pool collects the lines of other tasks while it waits.
+    const isMixed = frames === job?.frames && (!job.isFirst || text.trimEnd().includes("\n"));
+    const scope: Scope = isMixed ? UNKNOWN : { task, entry: frames };
+    return () => flow.enterScope(scope, record);
+  }
+
+  /** The origin of the running file operation, whose system calls may be jobs of the thread pool. */
+  noteFileCall(): Note {
+    const { job } = flow.scope;
+    return this.tasks.noteOwnCall(job?.frames);
+  }
+}
+
+function createTracer(tasks: Tasks, sockets: SocketNotes): Tracer {
+  const bindTo = <T>(callback: T, scope: () => Scope): T =>
+    typeof callback === "function" ? (flow.bind(callback as AnyFunction, scope()) as T) : callback;
+  return {
+    mark: () => tasks.noteCall(),
+    sendAs: (mark, work) => {
+      const before = sockets.sender;
+      sockets.sender = mark as Note;
+      try {
+        return work();
+      } finally {
+        sockets.sender = before;
+      }
+    },
+    announce: (mark, bytes) => sockets.announce(mark as Note | undefined, bytes),
+    expect: (mark, channel, isCall) =>
+      sockets.expect({ node: sandbox.node ?? "", note: mark as Note, channel, isCall }),
+    assign: (socket, mark) => sockets.assign(socket, mark as Note),
+    lease: (pool, size) => tasks.waits.lease(tasks.noteCall(), pool, size),
+    bind: (callback) => bindTo(callback, () => ({ ...flow.scope, since: undefined })),
+    defer: (callback) =>
+      bindTo(callback, () => {
+        const { frames, time } = tasks.noteCall();
+        return enterLibrary(flow.scope, frames, time);
+      }),
+    begin: (kind, name, work) => flow.enterScope({ task: tasks.create(kind, truncate(name)) }, work),
+  };
+}
+
+/** Other runs may share the thread. */
+function findRunningWatcher(): CodeWatcher | undefined {
+  const { node, shims } = sandbox;
+  const watcher = node !== undefined && shims instanceof ProcessShims ? shims.process.contexts.watcher : undefined;
+  return watcher instanceof CodeWatcher ? watcher : undefined;
+}
+
+function findRunningTasks(): Tasks | undefined {
+  return findRunningWatcher()?.tasks;
+}
+
+/** Sees each write before the socket buffers it. @returns the undo function. */
+function patchSocketWrites(): () => void {
+  const undos = ["write", "end"].map((key) => {
+    const before = Reflect.getOwnPropertyDescriptor(Socket.prototype, key);
+    function write(this: Socket, ...args: unknown[]): unknown {
+      const watcher = findRunningWatcher();
+      // A library without an adapter may be writing the queued call of another task.
+      watcher?.sockets.onProgramWrite(this, args, () =>
+        watcher.code.readStack(write).direct?.isImported === false ? watcher.tasks.noteCall() : undefined,
+      );
+      return Reflect.apply((before?.value ?? Reflect.get(Duplex.prototype, key)) as AnyFunction, this, args);
+    }
+    Reflect.defineProperty(Socket.prototype, key, { value: write, writable: true, configurable: true });
+    return () =>
+      before ? Reflect.defineProperty(Socket.prototype, key, before) : Reflect.deleteProperty(Socket.prototype, key);
+  });
+  return () => {
+    for (const undo of undos) undo();
+  };
+}

@@ -1,0 +1,122 @@
+// Carries a scope over promises and ticks. An `AsyncLocalStorage` would add symbols to promises, which a program may print, and
+// could not pass a loop's new round back to the function that awaits it.
+import { promiseHooks } from "node:v8";
+import { outsideNodes, sandbox } from "../../sim/node/patches/sandbox.ts";
+import { isLaterRound, UNKNOWN, type Scope } from "./scope.ts";
+
+interface Tracked {
+  scope: Scope;
+  /** The promise that it waits for. */
+  parent: Tracked | undefined;
+  readonly onContinue: (() => void) | undefined;
+}
+
+/** The code after an `await`, or a callback of `then`. */
+export interface Continuation {
+  readonly scope: Scope;
+  /** Called when it runs. */
+  readonly onContinue?: () => void;
+}
+
+/** Chooses the scopes of code that promises run later. */
+export interface Guide {
+  /** For the `then` method of a value that is being awaited. */
+  enterThenable(): Scope;
+  /** @param hook  The frames from this function on are the simulator's. */
+  enterContinuation(hook: (...args: never[]) => unknown): Continuation;
+}
+
+/** The scope of the running code. Like the sandbox, it exists once for a thread. */
+class Flow {
+  scope: Scope = UNKNOWN;
+  /** Counts callbacks, so it is equal within one synchronous run of code. */
+  turn = 0;
+  /** Returns the guide of the running process, if its run explains. */
+  findGuide: () => Guide | undefined = () => undefined;
+  readonly #promises = new WeakMap<object, Tracked>();
+  /** The promise that was created last, if it has a parent and nothing has happened since. */
+  #latest: object | undefined;
+
+  /** Runs work in a scope. Frames below this call belong to other work. */
+  enterScope<T>(scope: Scope, work: () => T): T {
+    const before = this.scope;
+    this.scope = scope;
+    try {
+      return work();
+    } finally {
+      this.scope = before;
+    }
+  }
+
+  /** Binds a callback to a scope, or to the one that a function chooses at each call. */
+  bind<Args extends readonly unknown[], Result>(
+    callback: (this: unknown, ...args: Args) => Result,
+    scope: Scope | (() => Scope) = this.scope,
+  ): (this: unknown, ...args: Args) => Result {
+    return function (...args) {
+      flow.turn++;
+      return flow.enterScope(typeof scope === "function" ? scope() : scope, () => Reflect.apply(callback, this, args));
+    };
+  }
+
+  /** @returns a function that removes the hooks. */
+  readonly install = (): (() => void) => {
+    const stop = outsideNodes(() =>
+      promiseHooks.createHook({
+        init: this.#onInit,
+        settled: (promise) => this.#onResolve(promise),
+        before: (promise) => this.#onContinue(promise),
+        after: () => {
+          this.scope = UNKNOWN;
+          this.#latest = undefined;
+        },
+      }),
+    ) as () => void;
+    sandbox.bindTick = (callback) => this.bind(callback);
+    return () => {
+      stop();
+      sandbox.bindTick = undefined;
+      this.scope = UNKNOWN;
+    };
+  };
+
+  readonly #onInit = (promise: object, parent: object | undefined): void => {
+    const guide = this.findGuide();
+    if (guide === undefined) return;
+    const awaited = parent && this.#promises.get(parent);
+    // `await` puts a promise around a thenable, and at once derives another from it. A chain of `then` calls looks the same.
+    if (awaited !== undefined && parent === this.#latest) awaited.scope = guide.enterThenable();
+    const { scope, onContinue }: Continuation =
+      parent === undefined ? { scope: this.scope } : guide.enterContinuation(this.#onInit);
+    this.#promises.set(promise, { scope, parent: awaited, onContinue });
+    this.#latest = parent && promise;
+  };
+
+  #onResolve(promise: object): void {
+    const tracked = this.#promises.get(promise);
+    if (tracked === undefined) return;
+    // The promise that `await` puts around a value settles without a continuation.
+    tracked.onContinue?.();
+    if (isLaterRound(this.scope, tracked.scope)) tracked.scope = moveToRound(tracked.scope, this.scope);
+    this.#latest = tracked.parent = undefined;
+  }
+
+  #onContinue(promise: object): void {
+    const { scope = UNKNOWN, parent, onContinue } = this.#promises.get(promise) ?? {};
+    onContinue?.();
+    this.scope = parent !== undefined && isLaterRound(parent.scope, scope) ? moveToRound(scope, parent.scope) : scope;
+    this.#latest = undefined;
+    this.turn++;
+  }
+}
+
+function moveToRound(scope: Scope, { task, round }: Scope): Scope {
+  return { ...scope, task, round };
+}
+
+export const flow = new Flow();
+
+/** True for the frame of {@link Flow.enterScope}. */
+export function isScopeBoundary(site: NodeJS.CallSite): boolean {
+  return site.getFunctionName() === "enterScope" && site.getTypeName() === Flow.name;
+}

@@ -1,0 +1,150 @@
+// The explaining run. `code-watcher` follows the programs, `flow` and `tasks` know the task of the running code, `project-code` its
+// lines, and `socket-notes` passes both on to the calls. This file collects the result.
+import type { Driver } from "../../sim/drivers.ts";
+import type { CallPlace } from "../../sim/faults/trigger.ts";
+import type { Step } from "../../trace/calls/step.ts";
+import type { CallTracker } from "../../trace/calls/tracker.ts";
+import type { Decoder } from "../../trace/decoder.ts";
+import { ORIGINS_VERSION, type Origin, type Origins, type SourceLine, type Task } from "../../trace/origins.ts";
+import type { PointRecord, RecordId } from "../../trace/record.ts";
+import type { RunResult } from "../../trace/result.ts";
+import type { TraceWriter } from "../../trace/trace-writer.ts";
+import { parseFrames } from "../../lab/run/stack-frames.ts";
+import { CodeWatcher } from "./code-watcher.ts";
+import { isOwn, type Frame, type Note } from "./scope.ts";
+import { callsView } from "../../lab/checkers/calls/calls-view.ts";
+import type { CodeObserver, RunHooks } from "../../lab/run/extension.ts";
+import type { Scenario } from "../../lab/scenario/model.ts";
+
+type Noted<Key extends "calls" | "points" | "faults"> = readonly [
+  Note | undefined,
+  Omit<Origins[Key][number], keyof Origin>,
+];
+
+const POINTS = ["stdout", "stderr", "disk.write", "disk.rename", "disk.remove", "disk.sync"];
+
+/** A line that leads to this many different stacks in a package mounts an application. */
+const MOUNT_WAYS = 5;
+
+interface OriginOptions {
+  /** The one that the rules of the run read. */
+  readonly tracker: CallTracker;
+  readonly decoders: readonly Decoder[];
+  readonly drivers: readonly Driver[];
+}
+
+/** Notes the request and the line of code behind each step in `trace.origins`. The digest stays the same. */
+export async function noteOrigins({ catalog: { packs, decoders } }: Scenario): Promise<RunHooks> {
+  const drivers = (await Promise.all(packs.flatMap((pack) => pack.drivers?.() ?? []))).flat();
+  let log: OriginLog | undefined;
+  return {
+    views: [callsView],
+    watchCode({ trace, checkers }) {
+      log = new OriginLog(trace, { tracker: checkers.read(callsView), decoders, drivers });
+      return log;
+    },
+    annotate(trace, result) {
+      if (log !== undefined) trace.origins = log.finish(result);
+    },
+  };
+}
+
+/** Collects the origins of one run. */
+class OriginLog implements CodeObserver {
+  readonly watcher: CodeWatcher;
+  readonly #calls: Noted<"calls">[] = [];
+  readonly #points: Noted<"points">[] = [];
+  readonly #faults: Noted<"faults">[] = [];
+  /** The latest sync that completed outside the code of its process. */
+  #sync: RecordId | undefined;
+
+  constructor(trace: TraceWriter, { tracker, decoders, drivers }: OriginOptions) {
+    this.watcher = new CodeWatcher(trace, decoders, drivers);
+    tracker.listen((call, phase) => {
+      if (phase !== "sent") return;
+      const { from, port, to, index, sent } = call;
+      const note = this.watcher.sockets.take(call);
+      if (isKnown(note))
+        this.#calls.push([note, { from, port, to, index, ...(note.time < sent.time && { issuedAt: note.time }) }]);
+    });
+    trace.listen({ triggers: POINTS.map((name) => `point:${name}`), on: (point: PointRecord) => this.#onPoint(point) });
+    this.watcher.onJob = (note) => {
+      if (this.#sync !== trace.cause) return;
+      if (isKnown(note)) this.#points.push([note, { record: this.#sync }]);
+      this.#sync = undefined;
+    };
+  }
+
+  /** Called in the event of the step at which a fault is to start. */
+  readonly onFaultStep = (fault: string, step: Step, place: CallPlace | undefined): void => {
+    const { operation, kind, request } = step;
+    this.#faults.push([this.#findNote(step, place), { fault, text: request?.summary ?? operation, kind }]);
+  };
+
+  #findNote({ type, operation }: Step, place: CallPlace | undefined): Note | undefined {
+    const { sockets } = this.watcher;
+    if (place !== undefined) return sockets.find(place.connection, place.index, operation);
+    return type === "write" ? sockets.sender : this.watcher.noteFileCall();
+  }
+
+  finish({ digest, faults, errors = [] }: RunResult): Origins {
+    const started = new Set(faults.filter(({ startedAt }) => startedAt >= 0).map(({ id }) => id));
+    const startedFaults = this.#faults.filter(([, { fault }]) => started.has(fault));
+    const [waits, leases] = [this.watcher.tasks.waits.listWaits(), this.watcher.tasks.waits.listLeases()];
+    const notes = [...this.#calls, ...this.#points, ...startedFaults, ...waits, ...leases].flatMap(
+      ([note]) => note ?? [],
+    );
+    const tasks = this.watcher.tasks.list(new Set(notes.map(({ task }) => task)));
+    const indexes = new Map<Task | undefined, number>(tasks.map((task, i) => [task, i]));
+    const findStack = createStackFinder(notes);
+    const complete = <Rest>([note, rest]: readonly [Note | undefined, Rest]): Rest & Origin => {
+      const task = indexes.get(note?.task);
+      return { ...rest, ...(task !== undefined && { task }), stack: note === undefined ? [] : findStack(note) };
+    };
+    const files = new Set(notes.flatMap((note) => findStack(note).map(({ file }) => file)));
+    const thrown = errors.map(({ record, stack }) => ({
+      record,
+      stack: parseFrames(stack).filter(({ file }) => this.watcher.code.addSource(file)),
+    }));
+    for (const { file } of thrown.flatMap(({ stack }) => stack)) files.add(file);
+    return {
+      schema: ORIGINS_VERSION,
+      digest,
+      tasks,
+      calls: this.#calls.map(complete),
+      points: this.#points.map(complete),
+      faults: startedFaults.map(complete),
+      errors: thrown,
+      waits: waits.map(complete),
+      leases: leases.map(complete),
+      sources: Object.fromEntries([...files].map((file) => [file, this.watcher.code.readText(file)])),
+    };
+  }
+
+  #onPoint({ id, name }: PointRecord): void {
+    const note = this.watcher.noteFileCall();
+    if (isKnown(note)) this.#points.push([note, { record: id }]);
+    else if (name === "disk.sync") this.#sync = id;
+  }
+}
+
+/** The frames of an imported package count where the project has none, or where its line only hands the request to the package. */
+function createStackFinder(notes: readonly Note[]): (note: Note) => SourceLine[] {
+  const name = (frame: Frame | undefined): string => (frame === undefined ? "" : `${frame.row} ${frame.path}`);
+  const ways = new Map<string, Set<string>>();
+  for (const { frames } of notes) {
+    const depth = frames.findIndex(isOwn);
+    if (depth <= 0) continue;
+    const key = name(frames[depth]);
+    ways.set(key, (ways.get(key) ?? new Set<string>()).add(frames.slice(0, depth).map(name).join()));
+  }
+  return ({ frames }) => {
+    const own = frames.filter(isOwn);
+    const isMount = own.length === 0 || (ways.get(name(own[0]))?.size ?? 0) >= MOUNT_WAYS;
+    return (isMount ? frames : own).map(({ source }) => source);
+  };
+}
+
+function isKnown(note: Note | undefined): note is Note {
+  return note !== undefined && (note.task !== undefined || note.frames.length > 0);
+}

@@ -1,0 +1,184 @@
+import { readFileSync } from "node:fs";
+import { SourceMap, type SourceMapPayload } from "node:module";
+import { relative, resolve } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { codeFile } from "../../sim/node/loader/code-file.ts";
+import { mainGlobal } from "../../sim/node/patches/main-realm.ts";
+import { outsideNodes } from "../../sim/node/patches/sandbox.ts";
+import type { SourceLine } from "../../trace/origins.ts";
+import { isScopeBoundary } from "./flow.ts";
+import { Packages } from "./packages.ts";
+import type { Frame } from "./scope.ts";
+import { WorkerLoops } from "./worker-loops.ts";
+
+/** Frames that are searched, of libraries and the simulator too. */
+const DEPTH = 80;
+const PACKAGE = /[\\/]node_modules[\\/]/;
+/** The usual words at the head of generated code, such as a client of Prisma. */
+const GENERATED = /^\s*(\/[/*]|\*).*(@generated|\bgenerated\b.*\bdo not (edit|modify))/im;
+const HEAD_LENGTH = 500;
+const MAP_COMMENT = /^\/\/[#@] sourceMappingURL=(\S+)\s*$/gm;
+
+interface LoadedFile {
+  readonly path: string;
+  readonly code: string;
+  readonly isImported: boolean;
+  /** `null` if it has none. */
+  map?: { readonly entries: SourceMap; readonly base: URL } | null;
+  loops?: WorkerLoops;
+  /** By row and column; `undefined` for generated code and bundled packages. */
+  readonly lines: Map<string, SourceLine | undefined>;
+}
+
+interface Stack {
+  readonly frames: Frame[];
+  /** The frame that made the call, with nothing but Node.js in between. */
+  readonly direct: Frame | undefined;
+}
+
+/** The project's own files among those that programs load, and their frames on the stack. */
+export class ProjectCode {
+  readonly packages: Packages;
+  /** By path and by URL, as frames name them. */
+  readonly #files = new Map<string, LoadedFile>();
+  readonly #texts = new Map<string, string | undefined>();
+
+  constructor(libraries: readonly RegExp[]) {
+    this.packages = new Packages(libraries);
+  }
+
+  add(path: string, code?: string): void {
+    if (path.endsWith(".json")) return;
+    const known = this.#files.get(path);
+    if (known !== undefined && (code === undefined || code === known.code)) return;
+    outsideNodes(() => {
+      const role = this.packages.findRole(path);
+      if (role === "library") return;
+      const isImported = role === "imported";
+      // The reader can open the file that runs, but seldom the sources of a package. So its map is not needed.
+      const text = isImported ? "" : (code ?? attempt(() => codeFile(path).text) ?? "");
+      if (!PACKAGE.test(path)) this.packages.addImports(text);
+      const file = { path, code: text, isImported, lines: new Map() };
+      this.#files.set(path, file).set(pathToFileURL(path).href, file);
+    });
+  }
+
+  /** The project's frames of the running work, innermost first. */
+  readFrames(): Frame[] {
+    return this.readStack(captureSites).frames;
+  }
+
+  /** The frames below `callee`. */
+  readStack(callee: (...args: never[]) => unknown): Stack {
+    return outsideNodes(() => {
+      const frames: Frame[] = [];
+      let first: Frame | null | undefined;
+      for (const site of captureSites(callee)) {
+        const name = site.getFileName() ?? "node:";
+        if (name.startsWith("node:")) continue;
+        const file = this.#files.get(name);
+        const frame = file && this.#createFrame(file, site);
+        if (first === undefined) first = frame?.isAsync === false ? frame : null;
+        if (frame !== undefined) frames.push(frame);
+        else if (isScopeBoundary(site)) break;
+      }
+      return { frames, direct: first ?? undefined };
+    });
+  }
+
+  findLoops(path: string): WorkerLoops | undefined {
+    const file = this.#files.get(path);
+    return file && (file.loops ??= outsideNodes(() => new WorkerLoops(file.code)));
+  }
+
+  /** Reads a file that only an error's stack names. @returns false unless it is one of the project. */
+  addSource(file: string): boolean {
+    return this.packages.findRole(resolve(file)) === "own" && this.#createLine(file, 1) !== undefined;
+  }
+
+  /** The text of a file that a frame has named. */
+  readText(file: string): string {
+    return this.#texts.get(file) ?? "";
+  }
+
+  #createFrame(file: LoadedFile, site: NodeJS.CallSite): Frame | undefined {
+    const [row, column] = [site.getLineNumber() ?? 1, (site.getColumnNumber() ?? 1) - 1];
+    const source = this.#findSource(file, row, column);
+    return source && { path: file.path, row, column, isAsync: site.isAsync(), isImported: file.isImported, source };
+  }
+
+  #findSource(file: LoadedFile, row: number, column: number): SourceLine | undefined {
+    const key = `${row}:${column}`;
+    if (!file.lines.has(key)) {
+      const source = this.#mapToSource(file, row, column);
+      const isGenerated = source !== undefined && GENERATED.test(this.readText(source.file).slice(0, HEAD_LENGTH));
+      file.lines.set(key, isGenerated ? undefined : source);
+    }
+    return file.lines.get(key);
+  }
+
+  #mapToSource(file: LoadedFile, row: number, column: number): SourceLine | undefined {
+    if (file.map === undefined) file.map = attempt(() => readSourceMap(file)) ?? null;
+    if (file.map === null) return this.#createLine(file.path, row);
+    const { entries, base } = file.map;
+    const entry = entries.findEntry(row - 1, column);
+    if (!("originalSource" in entry) || entry.generatedLine !== row - 1) return undefined;
+    const { sources, sourcesContent, sourceRoot } = entries.payload as Partial<SourceMapPayload>;
+    const name = (sourceRoot ? sourceRoot.replace(/\/?$/, "/") : "") + entry.originalSource;
+    // webpack names its sources by a URL with the path from the project's folder.
+    const path = attempt(() => fileURLToPath(new URL(name, base))) ?? name.replace(/^\w+:\/\/[^/]*\//, "");
+    const isPackage = PACKAGE.test(file.path);
+    if (PACKAGE.test(`/${path}`) && !isPackage) return undefined;
+    const embedded = isPackage ? undefined : sourcesContent?.[sources?.indexOf(entry.originalSource) ?? -1];
+    return this.#createLine(path, entry.originalLine + 1, embedded) ?? this.#createLine(file.path, row);
+  }
+
+  /** @returns `undefined` if the file's text is unknown. */
+  #createLine(path: string, line: number, embedded?: string): SourceLine | undefined {
+    const file = relative(".", path).replaceAll("\\", "/");
+    if (!this.#texts.has(file))
+      this.#texts.set(file, (embedded ?? attempt(() => readFileSync(path, "utf8")))?.replace(/^\uFEFF/, ""));
+    return this.#texts.get(file) === undefined ? undefined : { file, line };
+  }
+}
+
+function readSourceMap({ path, code }: LoadedFile): LoadedFile["map"] {
+  const address = [...code.matchAll(MAP_COMMENT)].at(-1)?.[1];
+  if (address === undefined) return null;
+  const isInline = address.startsWith("data:");
+  const base = new URL(isInline ? "" : address, pathToFileURL(path));
+  const text = isInline
+    ? Buffer.from(address.slice(address.indexOf(",") + 1), "base64").toString()
+    : readFileSync(base, "utf8");
+  return { entries: new SourceMap(JSON.parse(text) as SourceMapPayload), base };
+}
+
+/** A missing or broken file only makes lines unknown. */
+function attempt<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
+}
+
+const keepSites = (_error: Error, sites: NodeJS.CallSite[]): NodeJS.CallSite[] => sites;
+
+/** Captures the stack whatever formatter and limit the program has set. */
+function captureSites(below: (...args: never[]) => unknown): NodeJS.CallSite[] {
+  const { Error } = mainGlobal;
+  const { stackTraceLimit } = Error;
+  const formatter = Reflect.getOwnPropertyDescriptor(Error, "prepareStackTrace");
+  Reflect.defineProperty(Error, "prepareStackTrace", { value: keepSites, writable: true, configurable: true });
+  Reflect.set(Error, "stackTraceLimit", DEPTH);
+  try {
+    const holder: { stack?: unknown } = {};
+    Error.captureStackTrace(holder, below);
+    // Inside a formatter, V8 returns text.
+    return Array.isArray(holder.stack) ? (holder.stack as NodeJS.CallSite[]) : [];
+  } finally {
+    Reflect.set(Error, "stackTraceLimit", stackTraceLimit);
+    if (formatter === undefined) Reflect.deleteProperty(Error, "prepareStackTrace");
+    else Reflect.defineProperty(Error, "prepareStackTrace", formatter);
+  }
+}

@@ -1,0 +1,159 @@
+import { basename } from "node:path";
+import { sandbox } from "../../sim/node/patches/sandbox.ts";
+import type { Task } from "../../trace/origins.ts";
+import type { TraceWriter } from "../../trace/trace-writer.ts";
+import { flow, type Continuation, type Guide } from "./flow.ts";
+import type { ProjectCode } from "./project-code.ts";
+import { enterLibrary, isOwn, type Frame, type Note, type Scope } from "./scope.ts";
+import { Waits } from "./waits.ts";
+
+/** Decides which task the running code belongs to. */
+export class Tasks implements Guide {
+  readonly waits: Waits;
+  readonly #trace: TraceWriter;
+  readonly #code: ProjectCode;
+  readonly #all: Task[] = [];
+
+  constructor(trace: TraceWriter, code: ProjectCode) {
+    this.#trace = trace;
+    this.#code = code;
+    this.waits = new Waits(trace);
+  }
+
+  create(kind: Task["kind"], name: string, caller?: Task["caller"]): Task {
+    const { time, count } = this.#trace;
+    const task = { node: sandbox.node ?? "", kind, name, time, record: count - 1, ...(caller && { caller }) };
+    this.#all.push(task);
+    return task;
+  }
+
+  /** All requests and jobs, and the other tasks that have a step, in the order of their beginnings. */
+  list(withSteps: ReadonlySet<Task | undefined>): Task[] {
+    return this.#all.filter((task) => task.kind === "request" || task.kind === "job" || withSteps.has(task));
+  }
+
+  /** The origin of a call that the running code makes. In a worker loop it may begin a round. @param earlier  Used if the stack has no frame of the project. */
+  noteCall(earlier = this.#findEntry()): Note {
+    const frames = this.#readFrames();
+    this.#followLoops(frames.filter(isOwn));
+    return this.#createNote(complete(frames, earlier), frames.length > 0 ? undefined : flow.scope.since);
+  }
+
+  /** As {@link noteCall}, for a printed line or a file. A package that writes those is a logger. */
+  noteOwnCall(earlier = this.#findEntry()): Note {
+    const frames = this.#readFrames().filter(isOwn);
+    this.#followLoops(frames);
+    if (frames.length > 0) return this.#createNote(frames);
+    return this.#createNote(earlier.every(isOwn) ? earlier : earlier.filter(isOwn), flow.scope.since);
+  }
+
+  /** Within `fetch` the stack has no frame of the project, and reading it would take most of the run's time. */
+  #readFrames(): Frame[] {
+    return flow.scope.isInFetch === true ? [] : this.#code.readFrames();
+  }
+
+  #findEntry(): readonly Frame[] {
+    const { recent, entry = [] } = flow.scope;
+    return recent?.time === this.#trace.time ? recent.frames : entry;
+  }
+
+  /** A call without frames, such as a library's poll, only counts as part of a request or a job, and only before a timeout. */
+  #createNote(frames: readonly Frame[], time = this.#trace.time): Note {
+    const { task, isDetached = false } = flow.scope;
+    const isPart = frames.some(isOwn) || (!isDetached && (task?.kind === "request" || task?.kind === "job"));
+    return { task: isPart ? task : undefined, frames: isPart ? frames : [], time };
+  }
+
+  /** Query builders start their work in `then`, without the caller's frames. */
+  enterThenable(): Scope {
+    const frames = this.#readFrames();
+    if (frames.length === 0) return flow.scope;
+    this.#followLoops(frames.filter(isOwn));
+    return enterLibrary(flow.scope, complete(frames, this.#findEntry()));
+  }
+
+  /** V8 finds the awaiting callers only once their promises are linked, and a library may make its first call before that. */
+  enterContinuation(hook: (...args: never[]) => unknown): Continuation {
+    const { scope } = flow;
+    if (scope.isInFetch === true) return { scope };
+    const { frames, direct } = this.#code.readStack(hook);
+    if (frames.length === 0) return { scope };
+    const { time } = this.#trace;
+    const recent = { frames: complete(frames, this.#findEntry()), time };
+    if (direct === undefined) return { scope: { ...scope, recent } };
+    return {
+      scope: direct.isImported
+        ? { ...scope, recent, entry: scope.entry?.filter(isOwn) }
+        : enterLibrary(scope, undefined),
+      ...(hasReason(scope.task) && { onContinue: this.waits.begin({ task: scope.task, frames, time }) }),
+    };
+  }
+
+  /** A timeout continues the work that set it. It begins a tick if the start set it, or if it repeats the timer of its own tick. */
+  followTimer(isRepeated: boolean): Scope | (() => Scope) {
+    // A library's timer may poll for as long as the process lives.
+    const scope = { ...enterLibrary(flow.scope, undefined), isDetached: true };
+    if (!isRepeated && hasReason(scope.task)) return scope;
+    const frame = this.#readFrames().find(isOwn);
+    const site = frame === undefined ? (scope.timer?.site ?? "") : formatLine(frame.source);
+    const isInTick = scope.task?.kind === "tick" && (frame === undefined ? scope.round : site !== scope.timer?.site);
+    if (!isRepeated && Boolean(isInTick)) return scope;
+    const name = site === "" ? "timer" : `timer at ${site}`;
+    return () => ({ task: this.create("tick", name), timer: { site, isRepeated } });
+  }
+
+  /** A round begins when a loop makes its first call again, or one from an earlier statement than the last. */
+  #followLoops(frames: readonly Frame[]): void {
+    const { scope, turn } = flow;
+    const { round } = scope;
+    if (frames[0]?.isAsync !== false || hasReason(scope.task) || scope.timer?.isRepeated === true) return;
+    const places = frames.map(({ path, row, column }) => this.#code.findLoops(path)?.find(row, column));
+    const depth = places.findLastIndex((one) => one !== undefined);
+    const [frame, place] = [frames[depth], places[depth]];
+    if (frame === undefined || place === undefined) {
+      // The code that has started a loop goes on.
+      if (round?.turn === turn) flow.scope = round.outer;
+      return;
+    }
+    const loop = `${frame.path}:${place.loop}`;
+    const head = frames.slice(0, depth + 1).reduce((text, { row, column }) => `${text} ${row}:${column}`, "");
+    const { position } = place;
+    if (round?.loop === loop) {
+      // Calls of one turn belong together, unless several workers are being started.
+      const isRepeated = head === round.head && (turn !== round.turn || frames[depth + 1]?.isAsync === false);
+      if (!isRepeated && position >= round.position) {
+        round.position = position;
+        return;
+      }
+    }
+    const { file, line } = frame.source;
+    const isMapped = line !== frame.row || basename(file) !== basename(frame.path);
+    flow.scope = {
+      task: this.create("tick", `loop at ${formatLine({ file, line: isMapped ? line : place.row })}`),
+      round: {
+        loop,
+        head,
+        turn,
+        position,
+        outer: round?.outer ?? scope,
+        previous: round,
+        depth: (round?.depth ?? -1) + 1,
+      },
+    };
+  }
+}
+
+/** Adds the frames at which the project entered a library, if the stack no longer has them. */
+function complete(frames: readonly Frame[], earlier: readonly Frame[]): readonly Frame[] {
+  if (frames.length === 0) return earlier;
+  return frames.some(isOwn) ? frames : [...frames, ...earlier.filter(isOwn)];
+}
+
+/** True for a task that something outside the process has asked for. */
+function hasReason(task: Task | undefined): boolean {
+  return task !== undefined && task.kind !== "start" && task.kind !== "tick";
+}
+
+function formatLine({ file, line }: Frame["source"]): string {
+  return `${basename(file)}:${line}`;
+}

@@ -1,0 +1,55 @@
+import type { Lease } from "../../sim/drivers.ts";
+import type { LeaseOrigin, Origin, WaitOrigin } from "../../trace/origins.ts";
+import type { TraceWriter } from "../../trace/trace-writer.ts";
+import type { Note } from "./scope.ts";
+
+type Open<Type> = { -readonly [Key in Exclude<keyof Type, keyof Origin>]?: Type[Key] };
+
+/** Shorter ones explain no hang, µs. */
+const WAIT_MIN = 1_000_000;
+const LEASE_MIN = 100_000;
+
+/** The long waits of a run: at an `await`, and for the connections of pools. A short one is forgotten when it ends. */
+export class Waits {
+  readonly #trace: TraceWriter;
+  readonly #waits = new Map<Open<WaitOrigin>, Note>();
+  readonly #leases = new Map<Open<LeaseOrigin>, Note>();
+  readonly #pools = new WeakMap<object, number>();
+  #poolCount = 0;
+
+  constructor(trace: TraceWriter) {
+    this.#trace = trace;
+  }
+
+  /** @returns the function that ends the wait. */
+  begin(note: Note): () => void {
+    const wait: Open<WaitOrigin> = { since: note.time };
+    this.#waits.set(wait, note);
+    return () => {
+      wait.until ??= this.#trace.time;
+      if (wait.until - note.time < WAIT_MIN) this.#waits.delete(wait);
+    };
+  }
+
+  lease(note: Note, pool: object, size: number): Lease {
+    if (!this.#pools.has(pool)) this.#pools.set(pool, this.#poolCount++);
+    const askedAt = this.#trace.time;
+    const lease: Open<LeaseOrigin> = { pool: this.#pools.get(pool) as number, size, askedAt };
+    this.#leases.set(lease, note);
+    return {
+      take: () => void (lease.takenAt = this.#trace.time),
+      release: () => {
+        lease.releasedAt = this.#trace.time;
+        if (lease.releasedAt - askedAt < LEASE_MIN) this.#leases.delete(lease);
+      },
+    };
+  }
+
+  listWaits(): (readonly [Note, Omit<WaitOrigin, keyof Origin>])[] {
+    return [...this.#waits].map(([wait, note]) => [note, wait as WaitOrigin]);
+  }
+
+  listLeases(): (readonly [Note, Omit<LeaseOrigin, keyof Origin>])[] {
+    return [...this.#leases].map(([lease, note]) => [note, lease as LeaseOrigin]);
+  }
+}

@@ -1,0 +1,214 @@
+// A request that hung, failed or threw: the line at which it stood, and what it waited for.
+import type { LeaseOrigin, SourceLine } from "../../trace/origins.ts";
+import type { Micros } from "../../trace/record.ts";
+
+import { isSameLine } from "../places.ts";
+import type { CallStep, Request } from "../request-log.ts";
+import { findBest, groupBy, hasFailed, listCalls } from "../requests.ts";
+import { formatLength, type Evidence, type Note, type Story } from "../story.ts";
+import { findLocker } from "./transactions.ts";
+
+/** The uncaught error as a note of the work that threw it. */
+export function findErrorNote({
+  damage: { error },
+  origins,
+  log,
+  requests,
+}: Pick<Evidence, "damage" | "origins" | "log" | "requests">): Note | undefined {
+  if (error === undefined) return undefined;
+  const { node, time, record, message } = error;
+  const stack = origins.errors?.find((one) => one.record === record)?.stack ?? [];
+  const isInStack = (frames: readonly SourceLine[]): boolean =>
+    frames.some((frame) => stack.some((one) => isSameLine(frame, one)));
+  const asker = origins.leases?.findLast(
+    (lease) => lease.askedAt <= time && lease.takenAt === undefined && isInStack(lease.stack),
+  );
+  // The error follows the event that ended the request's last call.
+  const thrower = requests.findLast((request) => {
+    const last = listCalls(request).findLast((step) => step.time <= time);
+    const ended = last?.call.returned ?? last?.call.lost;
+    return (
+      request.node === node &&
+      (request.time === time ||
+        ended?.time === time ||
+        (last !== undefined && hasFailed(last.call) && isInStack(last.stack)))
+    );
+  });
+  const request = log.requests[asker?.task ?? -1] ??
+    thrower ?? { kind: "start", name: "the process", node, time, record, steps: [] };
+  return { request, time, stack, text: `throws ${message.split("\n", 1).join("")}`, isBad: true };
+}
+
+/** The requests that a failed one was waiting for, across services, and the moment of the failure. */
+function followFailure({
+  damage,
+  violation,
+}: Evidence): { readonly chain: Request[]; readonly time: Micros } | undefined {
+  const first = damage.requests.at(-1);
+  if (damage.kind !== "failure" || first === undefined) return undefined;
+  const time = Math.min(violation.time, first.inbound?.call.answered?.time ?? Infinity);
+  const chain = [first];
+  for (
+    let next = findOpenCall(first, time)?.served;
+    next !== undefined && chain.length < 3;
+    next = findOpenCall(next, time)?.served
+  )
+    chain.push(next);
+  return { chain, time };
+}
+
+function findOpenCall(request: Request, time: Micros): CallStep | undefined {
+  return listCalls(request).findLast(
+    ({ time: sent, call }) =>
+      sent <= time &&
+      (call.returned?.time ?? Infinity) >= time &&
+      (call.lost?.time ?? Infinity) >= time &&
+      call.answered?.outcome !== "failed" &&
+      call.returned?.time !== time,
+  );
+}
+
+/** The innermost `await` at which a request stood. */
+function findWait({ origins, log }: Evidence, request: Request, time: Micros): Note | undefined {
+  const open = origins.waits?.filter(
+    ({ task = -1, since, until = Infinity }) => log.requests[task] === request && since <= time && until >= time,
+  );
+  const wait = findBest(open ?? [], ({ stack, since }) => since + 1 + stack.length / 100);
+  return wait && { request, time: wait.since, stack: wait.stack, text: "waits here" };
+}
+
+export function tellPool(evidence: Evidence): Story | undefined {
+  const {
+    origins: { leases = [] },
+    log,
+    damage,
+  } = evidence;
+  const { chain = [], time = evidence.violation.time } = followFailure(evidence) ?? {};
+  const findOwner = ({ task = -1 }: LeaseOrigin): Request | undefined => log.requests[task];
+  const isWaiting = ({ askedAt, takenAt = Infinity }: LeaseOrigin): boolean => askedAt < time && takenAt > time;
+  const wanted = leases.findLast(
+    (lease) => isWaiting(lease) && [...chain, ...damage.requests].includes(findOwner(lease) as Request),
+  );
+  const held = leases.filter(
+    ({ pool, takenAt = Infinity, releasedAt = Infinity }) =>
+      pool === wanted?.pool && takenAt <= time && releasedAt > time,
+  );
+  if (damage.kind !== "failure" || wanted === undefined || held.length < wanted.size) return undefined;
+  const waiter = findOwner(wanted) as Request;
+  const groups = [...groupBy(held, ({ stack }) => JSON.stringify(stack.slice(0, 2))).values()].sort(
+    (a, b) => b.length - a.length,
+  );
+  const shown = [
+    ...new Set([
+      waiter,
+      ...[...groups.map(([first]) => first as LeaseOrigin), ...held].flatMap((one) => findOwner(one) ?? []),
+    ]),
+  ].slice(0, 3);
+  const note = (lease: LeaseOrigin, text: string): Note => ({
+    request: findOwner(lease) ?? waiter,
+    time: lease.takenAt === undefined || lease.takenAt > time ? lease.askedAt : lease.takenAt,
+    stack: lease.stack,
+    text,
+  });
+  const waiting = leases.filter((one) => one.pool === wanted.pool && isWaiting(one));
+  const nested = held.filter((one) => waiting.some(({ task }) => task === one.task));
+  const ended = held.filter((one) => (findOwner(one)?.inbound?.call.answered?.time ?? Infinity) < time);
+  const lastCalls = shown.flatMap((request) =>
+    held.some((one) => findOwner(one) === request)
+      ? (listCalls(request).findLast((step) => step.time <= time) ?? [])
+      : [],
+  );
+  const isShown = (lease: LeaseOrigin): boolean => shown.includes(findOwner(lease) as Request);
+  return {
+    pattern: "exhausted-pool",
+    link: 3,
+    requests: shown,
+    marks: lastCalls.map((step) => ({ step })),
+    notes: [
+      ...held.filter(isShown).map((lease) => ({ ...note(lease, "takes a connection, and keeps it"), isFirst: true })),
+      ...waiting
+        .filter(isShown)
+        .map((lease) => ({ ...note(lease, "waits for a connection of the pool"), isBad: lease === wanted })),
+    ],
+    tell(say, faults) {
+      const [last] = lastCalls;
+      const isIdle = last?.call.answered?.details?.["transaction"] === "open" && last.call.returned !== undefined;
+      const count = (some: readonly unknown[]): string =>
+        some.length === held.length
+          ? held.length === 1
+            ? "That request"
+            : "Each of those requests"
+          : `${some.length} of those requests`;
+      const takers = groups
+        .slice(0, 3)
+        .map(
+          (group) =>
+            `${groups.length === 1 ? "" : `${group.length} `}taken${say.at(note(group[0] as LeaseOrigin, ""))}`,
+        );
+      return [
+        `${say.who(waiter)} **waits for the pool**${say.at(note(wanted, ""))}. All its connections (${held.length}) are in use: ${takers.join(", ")}.`,
+        ...faults,
+        ...(nested.length === 0
+          ? []
+          : [
+              `${count(nested)} waits for a second connection itself${isIdle ? `, idle in a transaction after its call${say.at(last)}` : ""}.`,
+            ]),
+        ...(ended.length === 0 ? [] : [`${count(ended)} had ended without giving the connection back.`]),
+      ];
+    },
+  };
+}
+
+/** Without a pattern: the call or the `await` at which the request stood, or the call whose error it passed on. */
+export function tellFailure(evidence: Evidence): Story | undefined {
+  const { chain = [], time = evidence.violation.time } = followFailure(evidence) ?? {};
+  const error = findErrorNote(evidence);
+  const request = chain.at(-1) ?? error?.request;
+  if (request === undefined) return undefined;
+  const open = error ? undefined : findOpenCall(request, time);
+  const hasAnswered = (request.inbound?.call.answered?.time ?? Infinity) <= time;
+  const wait = open === undefined && !error && !hasAnswered ? findWait(evidence, request, time) : undefined;
+  const isStruck = evidence.hits.some((hit) => hit.request === request && hit.isBefore);
+  const failed =
+    open ??
+    listCalls(request).findLast(
+      ({ time: sent, call }) => sent <= time && hasFailed(call) && call.request.control !== "rollback",
+    );
+  const last = failed ?? (isStruck ? undefined : listCalls(request).findLast((step) => step.time <= time));
+  const locker = open && findLocker(evidence, open);
+  const printed = request.steps.findLast((step) => step.type === "point" && step.point.name === "stderr");
+  const stands = wait !== undefined && !isStruck ? { ...wait, isBad: true } : undefined;
+  return {
+    link: 3,
+    requests: [
+      ...new Set([...(chain.length > 0 ? chain : [request]), ...(locker?.request ? [locker.request] : [])]),
+    ].slice(-3),
+    marks: [
+      ...[...chain.slice(0, -1).map((one) => findOpenCall(one, time)), locker, printed].flatMap((step) =>
+        step ? { step } : [],
+      ),
+      ...(last ? [{ step: last, ...(last === failed && !error && !stands && ({ isBad: true } as const)) }] : []),
+    ],
+    notes: stands ? [stands] : [],
+    tell(say, faults) {
+      const who = say.who(request);
+      if (error)
+        return [
+          ...faults,
+          ...(failed ? [`${who}'s ${say.call(failed)} failed${say.at(failed)}.`] : []),
+          `${who} **threw the error**${say.at(error)}, and nothing caught it.`,
+        ];
+      if (stands)
+        return [
+          ...faults,
+          `${who} had been **waiting${say.at(stands)}** for ${formatLength(time - stands.time)}, with no call under way.`,
+        ];
+      if (failed === undefined) return [...faults];
+      const lock = locker ? ` It waited for the lock that ${say.who(locker)} took${say.at(locker)}.` : "";
+      return [
+        ...faults,
+        `${who}'s ${say.call(failed)}${say.at(failed)} **${open ? "had no answer" : "failed"}**.${lock}`,
+      ];
+    },
+  };
+}

@@ -1,0 +1,197 @@
+// The requests of a run with their steps, across services. The console, the page and the exports all read this.
+import { type Call, nameCall, nameConnection } from "../trace/calls/call.ts";
+import { CallTracker } from "../trace/calls/tracker.ts";
+import { replayTrace } from "../trace/listeners.ts";
+import type { Origins, SourceLine, Task } from "../trace/origins.ts";
+import type { Micros, PointRecord, RecordId, TraceRecord } from "../trace/record.ts";
+
+import type { Trace } from "../trace/trace.ts";
+import { findRunCatalog } from "../lab/catalog/catalog.ts";
+import { Places, type Place } from "./places.ts";
+import type { RunResult } from "../trace/result.ts";
+
+interface StepBase extends Place {
+  readonly time: Micros;
+  readonly record: RecordId;
+  readonly node: string;
+  /** Absent if no explaining run found it. */
+  readonly request?: Request | undefined;
+  readonly stack: readonly SourceLine[];
+}
+
+export interface CallStep extends StepBase {
+  readonly type: "call";
+  readonly call: Call;
+  /** When the program made the call, if it then waited for a connection. */
+  readonly issuedAt?: Micros | undefined;
+  /** The work of the server for it, if that runs Node.js. */
+  readonly served?: Request;
+  /** Of a client that reports the results of its steps: its latest report. The attempts of one step have the same. */
+  readonly report?: Report | undefined;
+}
+
+interface Report {
+  readonly isFailure: boolean;
+}
+
+/** A printed line, or a change of a file. */
+export interface PointStep extends StepBase {
+  readonly type: "point";
+  readonly point: PointRecord;
+}
+
+export type RequestStep = CallStep | PointStep;
+
+/** A request as its server handled it; or a job, a tick, a message or a start. */
+export interface Request extends Omit<Task, "caller"> {
+  /** The call that it answers. */
+  readonly inbound?: CallStep;
+  /** In the order of their records. */
+  readonly steps: readonly RequestStep[];
+}
+
+export interface RequestLog {
+  /** In the order of their beginnings. */
+  readonly requests: readonly Request[];
+  /** Every call, also those of clients and those without a known request. */
+  readonly calls: readonly CallStep[];
+  readonly points: readonly PointStep[];
+  readonly places: Places;
+  /** The record at which each fault started, by its id. */
+  readonly faultStarts: ReadonlyMap<string, RecordId>;
+  /** Set if the steps from this time on were too many to keep. */
+  readonly cutAt?: Micros | undefined;
+}
+
+type Open<Type> = { -readonly [Key in keyof Type]: Type[Key] };
+type OpenRequest = Open<Request> & { readonly steps: RequestStep[] };
+
+const POINTS = ["stdout", "stderr", "disk.write", "disk.rename", "disk.remove", "disk.sync"];
+
+/** A step takes about 2 KB of memory. A run with origins is short enough without this limit. */
+const STEPS_MAX = 500_000;
+
+/** The explanation, the page and the exports of a run share one pass over its records. */
+const built = new WeakMap<Origins, { readonly trace: Trace; readonly log: RequestLog }>();
+
+/** Joins the calls in a run's records with their origins. Without origins it has the calls and points alone. */
+export function buildRequestLog(
+  { result, trace }: { readonly result: RunResult; readonly trace: Trace },
+  stepsMax = trace.origins ? Infinity : STEPS_MAX,
+): RequestLog {
+  const { origins } = trace;
+  const known = origins && stepsMax === Infinity ? built.get(origins) : undefined;
+  if (known?.trace === trace) return known.log;
+  const requests = (origins?.tasks ?? []).map(({ caller: _, ...task }): OpenRequest => ({ ...task, steps: [] }));
+  const findRequest = (task: number | undefined): OpenRequest | undefined =>
+    task === undefined ? undefined : requests[task];
+  const callOrigins = new Map(origins?.calls.map((one) => [nameCall(one), one]));
+  const pointOrigins = new Map(origins?.points.map((one) => [one.record, one]));
+  const byConnection = new Map<string, Open<CallStep>[]>();
+  const calls: CallStep[] = [];
+  const points: PointStep[] = [];
+  const reports = new Map<string, Report>();
+  const faultStarts = new Map<string, RecordId>();
+  let cutAt: Micros | undefined;
+  const isFull = (time: Micros): boolean => {
+    if (calls.length + points.length >= stepsMax) cutAt ??= time;
+    return cutAt !== undefined;
+  };
+  const tracker = new CallTracker(findRunCatalog(result).decoders);
+  tracker.listen((call, phase) => {
+    if (phase !== "sent" || isFull(call.sent.time)) return;
+    const key = nameConnection(call);
+    const earlier = byConnection.get(key) ?? [];
+    const { task, stack = [], issuedAt } = callOrigins.get(call.id) ?? {};
+    const request = findRequest(task);
+    const step: CallStep = {
+      type: "call",
+      ...call.sent,
+      node: call.from,
+      call,
+      request,
+      stack,
+      issuedAt,
+      report: reports.get(call.from),
+    };
+    if (earlier.push(step) === 1) byConnection.set(key, earlier);
+    calls.push(step);
+    request?.steps.push(step);
+  });
+  const onPoint = (point: PointRecord): void => {
+    if (isFull(point.time)) return;
+    const { task, stack = [] } = pointOrigins.get(point.id) ?? {};
+    const request = findRequest(task);
+    const step: PointStep = {
+      type: "point",
+      time: point.time,
+      record: point.id,
+      node: point.node,
+      point,
+      request,
+      stack,
+    };
+    points.push(step);
+    request?.steps.push(step);
+  };
+  const onRecord = (record: TraceRecord): void => {
+    if (record.kind === "point") onPoint(record);
+    else if (record.kind === "state") reports.set(record.node, { isFailure: record.value === "failed" });
+    else if (record.kind === "invoke" && !reports.has(record.node)) reports.set(record.node, { isFailure: false });
+    else if (record.kind === "fault" && record.phase === "start") faultStarts.set(record.fault, record.id);
+  };
+  replayTrace(trace, [
+    tracker,
+    { triggers: [...POINTS.map((name) => `point:${name}`), "state:request", "invoke", "fault"], on: onRecord },
+  ]);
+  const places = choosePlaces([...calls, ...points], requests, origins?.sources);
+  linkServers(origins?.tasks ?? [], requests, byConnection);
+  const log = { requests, calls, points, places, faultStarts, cutAt };
+  if (origins !== undefined && stepsMax === Infinity) built.set(origins, { trace, log });
+  return log;
+}
+
+function choosePlaces(
+  all: readonly RequestStep[],
+  requests: readonly Request[],
+  sources: Origins["sources"] | undefined,
+): Places {
+  const known = all.filter(({ stack }) => stack.length > 0);
+  const places = new Places(
+    known.flatMap((step) => {
+      if (step.type === "point") return [[step.point.name, step.stack] as const];
+      return step.call.request.isHandshake === true ? [] : [[step.call.request.kind, step.stack] as const];
+    }),
+    sources,
+  );
+  const alone = known.filter(({ request }) => request === undefined).map((step) => [step]);
+  for (const steps of [...requests.map((request) => request.steps), ...alone])
+    for (const [i, place] of places.choose(steps.map(({ stack }) => stack)).entries())
+      Object.assign(steps[i] as RequestStep, place);
+  return places;
+}
+
+/** A server takes the requests of a connection in their order. */
+function linkServers(
+  tasks: readonly Task[],
+  requests: OpenRequest[],
+  byConnection: ReadonlyMap<string, Open<CallStep>[]>,
+): void {
+  const next = new Map<string, number>();
+  for (const [i, { node, caller, record }] of tasks.entries()) {
+    if (caller === undefined) continue;
+    const key = nameConnection({ from: caller.node, port: caller.port, to: node });
+    const steps = byConnection.get(key) ?? [];
+    const request = requests[i] as OpenRequest;
+    let at = next.get(key) ?? 0;
+    // Calls that never reached a handler are skipped: a later one is there, and this one has another operation or was lost.
+    const isSkipped = ({ call }: CallStep): boolean =>
+      !call.request.operation.startsWith(request.name.replace(/…$|•••.*/s, "")) || call.received === undefined;
+    while ((steps[at + 1]?.record ?? Infinity) <= record && isSkipped(steps[at] as CallStep)) at++;
+    const inbound = steps[at];
+    if (inbound === undefined || inbound.record > record) continue;
+    next.set(key, at + 1);
+    request.inbound = inbound;
+    inbound.served = request;
+  }
+}

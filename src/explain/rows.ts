@@ -1,0 +1,210 @@
+// The steps of a story's requests in one order: the order in which their servers acted.
+import { nameConnection, type CallEvent } from "../trace/calls/call.ts";
+import type { Row } from "../trace/explanation.ts";
+import { maskSecrets, type Disclosure } from "../trace/secrets/masks.ts";
+import type { Place } from "./places.ts";
+import type { CallStep, Request, RequestStep } from "./request-log.ts";
+import { describeAnswer, describeCall, describePoint } from "./step-text.ts";
+import { isAimedAt, type FaultHit } from "./faults.ts";
+import { formatLength, type Mark, type Note } from "./story.ts";
+import type { Narrator } from "./narrator.ts";
+
+/** More rows than these fold their routine steps. */
+const ROWS_MAX = 18;
+
+type Draft = { -readonly [Key in keyof Row]: Row[Key] } & {
+  isKey?: boolean;
+  order?: number;
+  readonly step?: RequestStep;
+};
+
+export class RowList {
+  readonly #rows: Draft[] = [];
+  readonly #narrator: Narrator;
+  readonly #disclosure: Disclosure;
+
+  constructor(narrator: Narrator, disclosure: Disclosure) {
+    this.#narrator = narrator;
+    this.#disclosure = disclosure;
+    for (const [column, request] of narrator.requests.entries()) {
+      // A server acts on the calls of one connection in their order, whatever the order of its records.
+      const latest = new Map<string, CallEvent>();
+      for (const step of request.steps) {
+        if (step.type === "point") this.#addPoint(step, column);
+        else if (step.call.request.isHandshake !== true) this.#addCall(step, column, latest);
+      }
+      this.#addEnd(request, column);
+    }
+  }
+
+  /** In a transaction, a write takes the lock, and its commit sets the value. @param value  The mark's value, as it may be shown. */
+  mark({ step, isBad, access }: Mark, value: string | undefined): void {
+    const row = this.#find(step);
+    if (row === undefined) return;
+    Object.assign(row, { isKey: true }, isBad && { isBad }, access && { access });
+    const commit = step.type === "call" && step.call.request.isRead !== true ? step.call.commit : undefined;
+    const commitRow = commit && this.#rows.findLast((one) => one.step?.type === "call" && one.step.call === commit);
+    if (commitRow !== undefined) commitRow.isKey = true;
+    if (access === "read" && value !== undefined) row.value = value;
+    if (access !== "write") return;
+    Object.assign(commitRow ?? row, { access, value: value ?? "changed" }, commitRow && { lockedBy: "" });
+    if (commitRow !== undefined) row.lockedBy = this.#narrator.letterOf(step.request);
+  }
+
+  addNote(note: Note): void {
+    const { request, time, text, isBad, isFirst = false } = note;
+    const column = this.#narrator.requests.indexOf(request);
+    const shown = this.#disclosure.isBare ? text.replace(/:.*/s, "") : maskSecrets(text);
+    const record = this.#rows.reduce((most, row) => (row.time <= time ? Math.max(most, row.record) : most), 0);
+
+    this.#rows.push({
+      type: "note",
+      column,
+      time,
+      record: isFirst ? request.record : record,
+      text: shown,
+      answer: "",
+      isKey: true,
+      ...pickPlace(this.#narrator.placeOf(note)),
+      ...(isBad === true && { isBad }),
+    });
+  }
+
+  addHit(hit: FaultHit): void {
+    const { fault, sentence, record, origin, call, request, isBefore } = hit;
+    const { startedAt: time, stoppedAt } = fault;
+    const column = this.#narrator.requests.findIndex((one) => isAimedAt(hit, one));
+    const isOwn = request !== undefined && this.#narrator.requests.includes(request);
+    // The calls that precede the prevented one in its write may be recorded after the fault.
+    const earlier =
+      isOwn && isBefore && call === undefined
+        ? this.#rows.filter((row) => row.column === column && row.type === "call" && row.time === time)
+        : [];
+    const order = Math.max(record, ...earlier.map((row) => row.record)) + 0.5;
+    const common = { column, time, order, isKey: true, ...(isOwn && pickPlace(this.#narrator.placeOf(hit))) };
+    const answer = stoppedAt > time ? `for ${formatLength(stoppedAt - time)}` : "";
+    this.#rows.push({
+      ...common,
+      type: "fault",
+      record,
+      text: sentence,
+      answer,
+      ...(isBefore && { isBeforeCall: true }),
+    });
+    const row = this.#find(call);
+    if (row !== undefined) row.isKey = true;
+    const hasGoneOn =
+      request?.steps.some((step) => step.record > record) === true && origin?.kind.startsWith("disk ") === true;
+    if (
+      !isOwn ||
+      origin === undefined ||
+      call !== undefined ||
+      !isBefore ||
+      hasGoneOn ||
+      origin.kind.startsWith("state ")
+    )
+      return;
+    const text = this.#disclosure.isBare ? origin.kind : maskSecrets(origin.text);
+    this.#rows.push({
+      ...common,
+      type: "unsent",
+      record: record + 1,
+      text,
+      answer: origin.kind.startsWith("disk ") ? "never done" : "never sent",
+    });
+  }
+
+  /** Numbers the key rows, and folds routine ones, first those that lie furthest from any key row. */
+  finish(): { readonly rows: Row[]; readonly omitted: number } {
+    const all = this.#rows.toSorted((a, b) => a.time - b.time || (a.order ?? a.record) - (b.order ?? b.record));
+    const unsent = all.findLast(({ type }) => type === "unsent");
+    if (unsent !== undefined && !all.some(({ isBad }) => isBad)) unsent.isBad = true;
+    const keys = all.flatMap(({ isKey }, i) => (isKey === true ? i : []));
+    const distances = all.map(({ type, isKey }, i) =>
+      isKey === true ? -1 : type === "end" ? 0 : Math.min(...keys.map((key) => Math.abs(key - i))),
+    );
+    const order = [...all.keys()].sort((a, b) => (distances[a] as number) - (distances[b] as number) || a - b);
+    const kept = new Set(order.slice(0, Math.max(ROWS_MAX, keys.length)));
+    let number = 0;
+    const rows = all.flatMap(({ isKey, step: _, order: __, ...row }, i) =>
+      kept.has(i) ? { ...row, ...(isKey === true && { number: ++number }) } : [],
+    );
+    return { rows, omitted: all.length - rows.length };
+  }
+
+  /** The row of a step; of one that waited, the row in which it goes on. */
+  #find(step: RequestStep | undefined): Draft | undefined {
+    return step && this.#rows.findLast((row) => row.step === step);
+  }
+
+  #addPoint(step: RequestStep & { readonly type: "point" }, column: number): void {
+    const { time, record, point } = step;
+    const type = point.name.startsWith("disk.") ? "file" : "printed";
+    this.#rows.push({
+      column,
+      step,
+      type,
+      time,
+      record,
+      text: describePoint(point, this.#disclosure),
+      answer: "",
+      ...pickPlace(this.#narrator.placeOf(step)),
+    });
+  }
+
+  #addCall(step: CallStep, column: number, latest: Map<string, CallEvent>): void {
+    const { call } = step;
+    const common = { column, step, ...pickPlace(this.#narrator.placeOf(step)) };
+    const isService = call.decoder.isForServices === true;
+    const text = `${isService ? `${call.to}: ` : ""}${describeCall(call, this.#disclosure, "brief")}`;
+    const answer = describeAnswer(call, this.#disclosure);
+    const { waited, answered, received = call.sent } = call;
+    const acted = waited !== undefined ? received : (call.effect ?? (isService ? received : (answered ?? call.sent)));
+    const before = latest.get(nameConnection(call));
+    const { time, record } = before !== undefined && before.record > acted.record ? before : acted;
+    latest.set(nameConnection(call), { time, record });
+    if (waited === undefined) {
+      this.#rows.push({ ...common, type: "call", time, record, text, answer });
+      return;
+    }
+    const holder = this.#narrator.requests.find(({ steps }) =>
+      steps.some((one) => one.type === "call" && one.call === waited.holder),
+    );
+    const whose =
+      holder === undefined
+        ? "another transaction's"
+        : holder === step.request
+          ? "its own"
+          : `${this.#narrator.letterOf(holder)}'s`;
+    const wait = `waits ${answered === undefined ? "" : `${formatLength(answered.time - waited.time)} `}for ${whose} lock`;
+    // The holder's answer may be recorded after the wait that it causes.
+    const taken = waited.holder?.answered;
+    const after = taken !== undefined &&
+      taken.time <= waited.time &&
+      taken.record > record && { time: waited.time, order: taken.record + 0.5 };
+    this.#rows.push({ ...common, type: "call", time, record, text, answer: "", wait, ...after });
+    if (answered !== undefined)
+      this.#rows.push({
+        ...common,
+        type: "resumed",
+        time: answered.time,
+        record: answered.record,
+        text: answered.conflict === "deadlock" ? "is aborted" : "goes on",
+        answer,
+      });
+  }
+
+  #addEnd({ inbound }: Request, column: number): void {
+    const { answered, returned, lost, from } = inbound?.call ?? {};
+    const { time, record } = answered ?? lost ?? {};
+    if (time === undefined || record === undefined) return;
+    const unanswered = lost?.by === "caller" ? `${from ?? ""} gives up` : "the connection ends without an answer";
+    const text = answered === undefined ? unanswered : `answers ${answered.text}`;
+    const answer = answered !== undefined && returned === undefined ? `${from ?? ""} never receives it` : "";
+    this.#rows.push({ type: "end", column, time, record, text, answer });
+  }
+}
+
+function pickPlace({ place, caller }: Place): Pick<Row, "place" | "caller"> {
+  return { ...(place && { place }), ...(caller && { caller }) };
+}

@@ -1,0 +1,196 @@
+// The reads and writes of a run by table or key, and what they have to do with each other.
+import type { Access, RowValues } from "../trace/calls/access.ts";
+import type { Call } from "../trace/calls/call.ts";
+import type { RecordId } from "../trace/record.ts";
+import type { CallStep, Request } from "./request-log.ts";
+import { findEffect, groupBy, listCalls, readWhole } from "./requests.ts";
+
+type Values = Readonly<Record<string, readonly string[]>>;
+
+/** One access of one call that its server has answered. */
+export interface Touch extends Access {
+  readonly step: CallStep;
+  /** Identifies the table or key in the run. */
+  readonly target: string;
+  /** The record at which the server carried it out. */
+  readonly at: RecordId;
+  /** Of a change that lasted: the record from which others see it. */
+  readonly visibleAt: RecordId | undefined;
+  /** The first rows of its answer. */
+  readonly rows: readonly RowValues[];
+}
+
+/** `none`: they are about different rows or columns. `proved`: the records show a common row. */
+export type Overlap = "none" | "possible" | "proved";
+
+/** Columns that programs set along with every change. */
+const STAMP = /(updated|modified|changed|seen)_?(at|on)?$/i;
+/** Earlier rows that are read to learn more about a row. */
+const SIGHTINGS_MAX = 20;
+
+export function listTouches(step: CallStep): Touch[] {
+  const { call } = step;
+  const { answered, decoder, request } = call;
+  if (answered === undefined || request.isHandshake === true) return [];
+  const visibleAt = findEffect(call)?.record;
+  return (request.accesses ?? deriveAccesses(call)).map((access) => ({
+    ...access,
+    step,
+    // A replica has the tables of its primary.
+    target: `${decoder.isForServices === true ? call.to : call.protocol} ${access.name}`,
+    at: answered.record,
+    visibleAt: access.mode === "read" ? undefined : visibleAt,
+    rows: decoder.readRows?.(answered, access) ?? [],
+  }));
+}
+
+function deriveAccesses({ request }: Call): Access[] {
+  const { subject, isRead, assigns, change } = request;
+  if (subject === undefined) return [];
+  const name =
+    request.field?.("key") ?? request.field?.("path") ?? [subject.name, ...subject.ids.slice(0, 1)].join(" ");
+  if (isRead === true) return [{ name, mode: "read" }];
+  if (assigns !== undefined) return [{ name, mode: "update", sets: { [assigns.name]: assigns.value } }];
+  return [{ name, mode: change === undefined ? "unknown" : change === "removes" ? "delete" : "insert" }];
+}
+
+export function isLasting(touch: Touch): boolean {
+  return touch.visibleAt !== undefined;
+}
+
+/** The columns that an update changes, apart from time stamps. */
+export function listChanged({ sets = {} }: Access): string[] {
+  return Object.keys(sets).filter((column) => !STAMP.test(column));
+}
+
+/** The number of rows that a call found or changed, if its answer shows it. */
+export function countRows({ step: { call } }: Touch): number | undefined {
+  const count = call.answered?.details?.["rowCount"];
+  return typeof count === "number" ? count : undefined;
+}
+
+export function findIn<Value>(values: Readonly<Record<string, Value>> | undefined, column: string): Value | undefined {
+  return values !== undefined && Object.hasOwn(values, column) ? values[column] : undefined;
+}
+
+/** Many rows share a flag. */
+export function isTelling(value: string | null): value is string {
+  return value !== null && value !== "true" && value !== "false";
+}
+
+export class Touches {
+  readonly byTarget: ReadonlyMap<string, readonly Touch[]>;
+  readonly #byRequest: ReadonlyMap<Request | undefined, readonly Touch[]>;
+  /** Rows that were inserted or returned, by target, column and value. */
+  readonly #sightings = new Map<string, RowValues[]>();
+  readonly #changed = new Set<string>();
+  readonly #described = new Map<Touch, Values>();
+
+  constructor(requests: readonly Request[]) {
+    const all = requests.flatMap(listCalls).flatMap(listTouches);
+    this.#byRequest = groupBy(all, ({ step }) => step.request);
+    this.byTarget = groupBy(
+      all.toSorted((a, b) => a.at - b.at),
+      ({ target }) => target,
+    );
+    for (const touch of all) {
+      for (const column of Object.keys(touch.sets ?? {})) this.#changed.add(`${touch.target} ${column}`);
+      const single = Object.entries(touch.where ?? {}).flatMap(([column, values]) =>
+        values.length === 1 ? [[column, values[0] as string] as const] : [],
+      );
+      const isInserted = touch.mode === "insert" && touch.rows.length === 0;
+      const given = touch.isLoose === true ? {} : Object.fromEntries(single);
+      for (const row of isInserted ? [{}] : touch.rows) this.#addSighting(touch.target, { ...given, ...row });
+    }
+  }
+
+  /** In the order of their calls. */
+  of(request: Request | undefined): readonly Touch[] {
+    return this.#byRequest.get(request) ?? [];
+  }
+
+  /** The overlap between the rows that one access selects and those that another changes. */
+  compare(read: Touch, write: Touch): Overlap {
+    if (read.target !== write.target) return "none";
+    if (
+      write.sets !== undefined &&
+      read.mode === "read" &&
+      !listChanged(write).some((one) => read.columns?.includes(one) ?? true)
+    )
+      return "none";
+    const row = this.describeRow(write);
+    const conditions = Object.entries(read.mode === "read" ? (read.where ?? {}) : this.describeRow(read));
+    let isShared =
+      (conditions.length === 0 && read.isLoose !== true) || (write.mode !== "insert" && write.where === undefined);
+    for (const [column, values] of conditions) {
+      const had = findIn(row, column);
+      const set = findIn(write.sets, column);
+      if (had === undefined) continue;
+      if (had.some((value) => values.includes(value))) isShared ||= values.some(isTelling);
+      else if (set !== null && !values.includes(set ?? "") && read.isLoose !== true && write.isLoose !== true)
+        return "none";
+    }
+    return isShared ? "proved" : this.#compareReturned(read, write);
+  }
+
+  /** True if two changes have a row in common. */
+  isSameRow(one: Touch, other: Touch): boolean {
+    if (one.target !== other.target) return false;
+    if (readWhole(one.step.call) === readWhole(other.step.call)) return true;
+    const covers = (a: Touch, b: Touch): boolean =>
+      a.isLoose !== true &&
+      Object.entries(a.where ?? {}).every(
+        ([column, values]) =>
+          findIn(a.sets, column) !== undefined ||
+          findIn(this.describeRow(b), column)?.some((value) => values.includes(value)) === true,
+      );
+    return covers(one, other) || covers(other, one);
+  }
+
+  /** The values of a change's rows: those that it names, and those of the same rows elsewhere that never change. */
+  describeRow(write: Touch): Values {
+    let described = this.#described.get(write);
+    if (described !== undefined) return described;
+    const where = Object.entries(write.where ?? {});
+    const [column, values] = where.find(([, own]) => own.some(isTelling)) ?? ["", []];
+    const seen =
+      write.mode === "insert"
+        ? []
+        : values.flatMap((value) => this.#sightings.get(`${write.target} ${column} ${value}`) ?? []);
+    const same = seen.filter((row) =>
+      where.every(
+        ([name, own]) => this.#changed.has(`${write.target} ${name}`) || own.includes(findIn(row, name) ?? ""),
+      ),
+    );
+    const cells = [...same, ...write.rows].flatMap((row) => Object.entries(row));
+    const stable = cells.filter(([name, value]) => value !== null && !this.#changed.has(`${write.target} ${name}`));
+    const learned = [...groupBy(stable, ([name]) => name)].map(([name, own]) => [
+      name,
+      [...new Set(own.map(([, value]) => value))],
+    ]);
+    described = { ...(Object.fromEntries(learned) as Values), ...write.where };
+    this.#described.set(write, described);
+    return described;
+  }
+
+  /** The rows of a read's answer may show whether a change is about one of them. */
+  #compareReturned(read: Touch, write: Touch): Overlap {
+    const keys = Object.entries(write.where ?? {}).filter(([column]) => findIn(write.sets, column) === undefined);
+    const [first] = read.rows;
+    if (write.mode === "insert" || keys.length === 0 || !keys.every(([column]) => findIn(first, column) !== undefined))
+      return "possible";
+    if (read.rows.some((row) => keys.every(([column, values]) => values.includes(findIn(row, column) ?? ""))))
+      return "proved";
+    const mayEnter = listChanged(write).some((column) => findIn(read.where, column) !== undefined);
+    return countRows(read) === read.rows.length && !mayEnter ? "none" : "possible";
+  }
+
+  #addSighting(target: string, row: RowValues): void {
+    for (const [column, value] of Object.entries(row)) {
+      if (!isTelling(value)) continue;
+      const key = `${target} ${column} ${value}`;
+      const rows = this.#sightings.get(key) ?? [];
+      if (rows.length < SIGHTINGS_MAX && rows.push(row) === 1) this.#sightings.set(key, rows);
+    }
+  }
+}

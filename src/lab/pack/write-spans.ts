@@ -1,0 +1,37 @@
+// The times at which nodes could write, as pages show them and as the headlines of packs read them.
+import type { Micros } from "../../trace/record.ts";
+
+/** Period with a constant set of writers. */
+export interface WriteSpan {
+  readonly from: Micros;
+  readonly to: Micros;
+  /** Indexes into the names of the run's lanes. */
+  readonly writers: readonly number[];
+}
+
+/** Periods without any writer, with the previous and the next one. */
+export function writeGaps(spans: readonly WriteSpan[]): { from: Micros; to: Micros; before: number; after: number }[] {
+  return spans.flatMap((span, index) => {
+    const before = spans[index - 1]?.writers[0];
+    const after = spans[index + 1]?.writers[0];
+    if (span.writers.length > 0 || before === undefined || after === undefined) return [];
+    return [{ from: span.from, to: span.to, before, after }];
+  });
+}
+
+/** Stretches in which two or more could write, joined where they touch. */
+export function writeOverlaps(spans: readonly WriteSpan[]): { from: Micros; to: Micros; writers: readonly number[] }[] {
+  const joined: { from: Micros; to: Micros; writers: readonly number[] }[] = [];
+  for (const span of spans) {
+    if (span.writers.length < 2) continue;
+    const last = joined[joined.length - 1];
+    if (last?.to === span.from)
+      joined[joined.length - 1] = {
+        from: last.from,
+        to: span.to,
+        writers: [...new Set([...last.writers, ...span.writers])],
+      };
+    else joined.push(span);
+  }
+  return joined;
+}

@@ -1,0 +1,76 @@
+// The one way in which a feature takes part in a run. The run calls each hook of each extension, in the order of this file.
+import type { Cluster } from "../../sim/cluster.ts";
+import type { FaultRun } from "../../sim/faults/schedule.ts";
+import type { CallPlace } from "../../sim/faults/trigger.ts";
+import type { Kernel } from "../../sim/kernel/kernel.ts";
+import type { ProcessWatcher } from "../../sim/node/api/process-watcher.ts";
+import type { Step } from "../../trace/calls/step.ts";
+import type { TraceListener } from "../../trace/listeners.ts";
+import type { FaultOutcome, RunResult } from "../../trace/result.ts";
+import type { TraceWriter } from "../../trace/trace-writer.ts";
+import type { Trace } from "../../trace/trace.ts";
+import type { Verdict } from "../../trace/verdict.ts";
+import type { CheckerSet } from "../checkers/checker-set.ts";
+import type { View } from "../checkers/views/views.ts";
+import type { LoadedScenario, Scenario } from "../scenario/model.ts";
+import type { Machines } from "./machines.ts";
+import type { JudgedExpect } from "./state-expectations.ts";
+
+/** Called before each run, also before a repetition of a starved one, so state in the hooks belongs to one run. */
+export type RunExtension = (scenario: Scenario) => RunHooks | Promise<RunHooks>;
+
+export interface RunHooks {
+  /** True if it calls {@link Steering.addFault}. Rules then prepare for faults that the scenario does not list. */
+  readonly addsFaults?: boolean;
+  /** Views that it reads from the rules, whether or not a rule needs them. */
+  readonly views?: readonly View<TraceListener>[];
+  /** Receive records at the same time as the rules, which may be in batches. */
+  readonly listeners?: readonly TraceListener[];
+  /** Replaces programs before any machine exists. */
+  changeMachines?(machines: Machines): Machines;
+  /** Follows the code of programs. At most one extension of a run may have this hook. */
+  watchCode?(parts: { readonly trace: TraceWriter; readonly checkers: CheckerSet }): CodeObserver;
+  /** Called before the first event. */
+  connect?(steering: Steering): void;
+  /** Called after the last event. Each extension receives the findings of the one before it. */
+  review?(findings: RunFindings, run: EndedRun): RunFindings;
+  /** Called with the finished result, if the run kept its records. */
+  annotate?(trace: Trace, result: RunResult): void;
+}
+
+export interface CodeObserver {
+  readonly watcher: ProcessWatcher;
+  /** Called in the event of the step at which a fault is to start. */
+  readonly onFaultStep: (fault: string, step: Step, place: CallPlace | undefined) => void;
+}
+
+/** Access to a run while it is under way. */
+export interface Steering {
+  readonly cluster: Cluster;
+  readonly faults: Pick<FaultRun, "observe">;
+  /** {@link FaultRun.add}, and the rules learn of the fault. */
+  readonly addFault: FaultRun["add"];
+}
+
+/** The judgement of a run, before its outcome is decided. */
+export interface RunFindings {
+  readonly verdicts: readonly Verdict[];
+  readonly expects: readonly JudgedExpect[];
+  readonly faults: readonly FaultOutcome[];
+  /** Reasons why the run proves less than was asked of it. Any of them leaves it undecided. */
+  readonly unproven: readonly string[];
+  /** Patterns of `observe` that no line matched. */
+  readonly unmatched: readonly string[];
+  /** Remarks that do not change the outcome. */
+  readonly notes: readonly string[];
+}
+
+export interface EndedRun {
+  readonly loaded: LoadedScenario;
+  readonly kernel: Kernel;
+  readonly cluster: Cluster;
+}
+
+export function addNotes(findings: RunFindings, notes: readonly string[]): RunFindings {
+  return { ...findings, notes: [...findings.notes, ...notes] };
+}

@@ -1,0 +1,38 @@
+import { hasJudged } from "../../trace/findings.ts";
+import type { TraceListener } from "../../trace/listeners.ts";
+import type { TraceRecord } from "../../trace/record.ts";
+import type { EndedRun, RunFindings, RunHooks } from "./extension.ts";
+
+/** Leaves a run undecided if no rule had anything to judge, or if a workload did nothing. */
+export class MissingEvidence implements TraceListener, RunHooks {
+  readonly triggers = ["invoke"];
+  readonly listeners = [this];
+  readonly #invokingClients = new Set<string>();
+
+  on({ node }: TraceRecord): void {
+    this.#invokingClients.add(node);
+  }
+
+  review(findings: RunFindings, run: EndedRun): RunFindings {
+    const reasons = [...describeIdleRules(findings, run), ...this.#describeIdleWorkloads(run)];
+    return { ...findings, unproven: [...findings.unproven, ...reasons] };
+  }
+
+  /** A client is active if it began an operation, or sent a message of its own. */
+  #describeIdleWorkloads({ loaded, cluster }: EndedRun): string[] {
+    const active = new Set([...this.#invokingClients, ...cluster.senders()]);
+    return loaded.scenario.nodeList.workloads.flatMap(({ spec: { kind, run }, ids }) => {
+      if (run !== undefined || ids.some((id) => active.has(id))) return [];
+      const clients = ids.length === 1 ? (ids[0] as string) : `${ids[0] as string} … ${ids.at(-1) as string}`;
+      return `The workload "${kind}" (${clients}) made no operation.`;
+    });
+  }
+}
+
+function describeIdleRules({ verdicts, expects }: RunFindings, { loaded: { source, input } }: EndedRun): string[] {
+  const asksForAll = (source?.checks ?? input.checks) === "all";
+  if (!asksForAll || hasJudged({ verdicts, expects: expects.map(({ outcome }) => outcome) })) return [];
+  return [
+    "None of the rules that `checks: all` asks for had anything to judge: name rules about these programs, such as `at-most-one role=leader`.",
+  ];
+}

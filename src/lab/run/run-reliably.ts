@@ -1,0 +1,76 @@
+// The runs behind one result: the set-up of a snapshot, repetitions of a starved run, and the search for an endless loop.
+import type { ProgramError } from "../../sim/process/node-world.ts";
+import type { TraceListener } from "../../trace/listeners.ts";
+import type { LoadedScenario } from "../scenario/model.ts";
+import { ScenarioError } from "../scenario/problems.ts";
+import { runOnce, type FinishedRun, type RunOnceOptions } from "./run-once.ts";
+
+export interface ReliableRunOptions extends Omit<RunOnceOptions, "listeners"> {
+  /** Receive records beside the run's own rules. A function is called again for each start of the run. */
+  readonly listeners?: readonly TraceListener[] | (() => readonly TraceListener[]);
+}
+
+/** Limit on the attempts of a run that the machine starves. */
+const ATTEMPTS_MAX = 3;
+/** Growth of the real time limit with each attempt. */
+const TIMEOUT_GROWTH = 4;
+/** Errors for code of a node that never ended, in real or in virtual time. */
+const ENDLESS_LOOPS = ["DRAIN_WITHOUT_END", "TIME_STANDS_STILL"];
+
+/**
+ * Runs a scenario with the faults that are written in it, from its snapshot if it asks for one.
+ *
+ * If the machine gave the process too little time, the run says nothing about the scenario and is
+ * repeated, unless a listener already received records and cannot be reset.
+ *
+ * @throws {ScenarioError} for a pattern that never ends on a printed line, or a snapshot that breaks the scenario. Other errors during the run are in the result.
+ */
+export async function runReliably(loaded: LoadedScenario, options: ReliableRunOptions): Promise<FinishedRun> {
+  // A diagnostic run reports the calls of all programs, also those of the set-up.
+  const isDiagnostic = options.onNonDeterministicCall !== undefined;
+  if (loaded.scenario.snapshot !== true || isDiagnostic) return runWithRetries(loaded, options);
+  const { runFromSnapshot } = await import("./snapshot/run-from-snapshot.ts");
+  return runFromSnapshot(loaded, options, runWithRetries);
+}
+
+async function runWithRetries(loaded: LoadedScenario, options: ReliableRunOptions): Promise<FinishedRun> {
+  const { listeners = [] } = options;
+  const attemptsMax = canStartAgain(options) ? ATTEMPTS_MAX : 1;
+  let timeoutFactor = options.timeoutFactor ?? 1;
+  for (let attempt = 1; ; attempt++) {
+    let errors: readonly ProgramError[] = [];
+    const attemptOptions: RunOnceOptions = {
+      ...options,
+      timeoutFactor,
+      listeners: typeof listeners === "function" ? listeners() : listeners,
+      onErrors: (thrown) => {
+        errors = thrown;
+      },
+    };
+    const finished = await runOnce(loaded, attemptOptions);
+    const { error } = finished.result;
+    if (error?.code === "SCENARIO_PATTERN") throw createPatternError(loaded, error.message);
+    if (error?.code === "STARVED" && attempt < attemptsMax) {
+      timeoutFactor *= TIMEOUT_GROWTH;
+      continue;
+    }
+    options.onErrors?.(errors);
+    if (error === undefined || !ENDLESS_LOOPS.includes(error.code)) return finished;
+    const { withPlace } = await import("./spinning.ts");
+    const located = await withPlace(error, loaded.scenario, attemptOptions);
+    return { ...finished, result: { ...finished.result, error: located } };
+  }
+}
+
+/** False if the caller watches the run in a way that a second start would confuse. */
+function canStartAgain({ listeners = [], onNonDeterministicCall, betweenBatches }: ReliableRunOptions): boolean {
+  const hasFixedListeners = typeof listeners !== "function" && listeners.length > 0;
+  return !hasFixedListeners && onNonDeterministicCall === undefined && betweenBatches === undefined;
+}
+
+function createPatternError({ source }: LoadedScenario, message: string): ScenarioError {
+  const expected = "a pattern without nested or overlapping repetition, such as .* in place of (\\w+\\s?)*";
+  return new ScenarioError([
+    { code: "SCENARIO_PATTERN", path: [], message, expected, ...(source && { file: source.path }) },
+  ]);
+}

@@ -1,0 +1,219 @@
+// Compares the outcome of an experiment with the outcomes that are allowed.
+import type { ListAnswer } from "../lab/pack/request-list.ts";
+import type { Change, Outcome, Role } from "./experiment.ts";
+import { createMask, joinPlace, writeValue, type Sample, type ValueWriter, isId } from "./noise.ts";
+import { namePlace } from "./call-watch.ts";
+
+/**
+ * From harmless to grave. `bookkeeping` and `answer`: only such a value differs. `error`: a 5xx or no answer that no order gives.
+ * `denied`: a refused request has its effect. `accepted`: both are accepted, where each order refuses one. `read`: a later
+ * read gets another answer. `data`: the stores or the effects differ.
+ */
+export const LEVELS = ["same", "bookkeeping", "answer", "error", "denied", "accepted", "read", "data"] as const;
+export type Level = (typeof LEVELS)[number];
+
+export function isViolation(level: Level): boolean {
+  return level === "read" || level === "data";
+}
+
+export function isWarning(level: Level): boolean {
+  return level === "error" || level === "denied" || level === "accepted";
+}
+
+export function compareLevels(a: Level, b: Level): number {
+  return LEVELS.indexOf(a) - LEVELS.indexOf(b);
+}
+
+/** The values that do not count, and the names of the requests. */
+export interface Tolerance {
+  /** Grows while outcomes are judged. */
+  readonly noise: Set<string>;
+  readonly isIgnored: (place: string) => boolean;
+  readonly isBookkeeping: (place: string) => boolean;
+  readonly requests: readonly { readonly name: string; readonly isDeletion: boolean }[];
+  readonly probes: readonly { readonly name: string }[];
+}
+
+export interface Candidate {
+  readonly outcome: Outcome;
+  /** The requests whose answers do not count, since this outcome lacks them. */
+  readonly without?: readonly Role[];
+}
+
+/** A change as text, in which generated values are masked. */
+export interface Line {
+  readonly change: Change;
+  /** The key, and the column of a `set`. */
+  readonly subject: string;
+  readonly value: string;
+  readonly was: string;
+  readonly text: string;
+}
+
+/** The lines that only the experiment has, and those that only its reference has. */
+export interface Difference {
+  readonly extra: readonly Line[];
+  readonly missing: readonly Line[];
+}
+
+export interface Likeness extends Difference {
+  readonly level: Level;
+  /** The candidate that it is most like. */
+  readonly nearest: Outcome;
+}
+
+export function createWriter(outcome: Outcome, tolerance: Tolerance): ValueWriter {
+  const { noise, isIgnored, isBookkeeping } = tolerance;
+  return { leaf: createMask(outcome, noise), isLeftOut: (place) => isIgnored(place) || isBookkeeping(place) };
+}
+
+export function listLines(changes: readonly Change[], { leaf, isLeftOut }: ValueWriter): Line[] {
+  return changes.flatMap((change) => {
+    const { server, place, type, key, column, value, was = null } = change;
+    const names = [place, `${server} ${place}`, ...(typeof key === "string" ? [key] : [])];
+    if (isLeftOut !== undefined && names.some(isLeftOut)) return [];
+    const write = (part: Change["value"]): string => writeValue(part, joinPlace(place, column), { leaf, isLeftOut });
+    const id = key === null ? "" : writeValue(key, typeof key === "string" ? `${place}#` : place, { leaf });
+    const subject = column === undefined ? id : `${id} ${isId(column) ? leaf(column, `${place}#`) : column}`;
+    // A row that is gone is named by its key.
+    const line = {
+      subject,
+      value: type === "gone" && change.holds === "rows" && id !== "" ? "" : write(value),
+      was: write(was),
+    };
+    const text = `${type} ${server} ${place} ${subject} ${line.value}`;
+    return type === "set" && line.value === line.was ? [] : { change, ...line, text };
+  });
+}
+
+export function subtract(own: readonly Line[], other: readonly Line[]): Difference {
+  const missing = new Map<string, Line[]>();
+  for (const line of other) missing.set(line.text, [...(missing.get(line.text) ?? []), line]);
+  const extra = own.filter(({ text }) => missing.get(text)?.pop() === undefined);
+  return { extra, missing: [...missing.values()].flat() };
+}
+
+/** Returns the mildest way in which the outcome is one of the candidates. */
+export function findLikeness(outcome: Outcome, candidates: readonly Candidate[], tolerance: Tolerance): Likeness {
+  const size = ({ extra, missing }: Difference): number => extra.length + missing.length;
+  const hasError = outcome.answers.some(
+    (answer, role) =>
+      answer?.type === "failed" && candidates.every((one) => one.outcome.answers[role]?.type !== "failed"),
+  );
+  const listOrders = (): Line[] =>
+    candidates.flatMap((one) =>
+      one.without ? [] : listLines(one.outcome.changes, createWriter(one.outcome, tolerance)),
+    );
+  const all = candidates.map((candidate): Likeness => {
+    const whole = compareData(outcome, candidate.outcome, tolerance);
+    const isRefused = candidate.without?.every((role) => outcome.answers[role]?.type === "refused") === true;
+    const data = { nearest: candidate.outcome, ...(isRefused ? withoutTraces(whole, outcome, listOrders()) : whole) };
+    if (size(data) > 0) return { level: "data", ...data };
+    const level = compareAnswers(outcome, candidate, tolerance);
+    return { level: hasError && (level === "denied" || compareLevels(level, "error") < 0) ? "error" : level, ...data };
+  });
+  return all.sort((a, b) => compareLevels(a.level, b.level) || size(a) - size(b))[0] as Likeness;
+}
+
+/**
+ * Leaves out what a refused request may leave: its part in a key with a lifetime, such as a rate limit, and a record of its refusal.
+ *
+ * @param orders  The lines of both orders, in which it is accepted.
+ */
+function withoutTraces({ extra, missing }: Difference, { answers }: Outcome, orders: readonly Line[]): Difference {
+  const read = new Set(answers.flatMap((answer) => answer?.calls.flatMap(({ reads }) => reads) ?? []));
+  const isTrace = ({ change: { server, place, holds, type, expires }, text }: Line): boolean =>
+    orders.some((line) => line.text === text)
+      ? expires === true
+      : holds === "rows" && type === "new" && !read.has(namePlace(server, place));
+  const keys = extra.filter((line) => isTrace(line) && line.change.holds === "keys").map(({ subject }) => subject);
+  return {
+    extra: extra.filter((line) => !isTrace(line)),
+    missing: missing.filter(({ subject }) => !keys.includes(subject)),
+  };
+}
+
+export function compareData(outcome: Outcome, reference: Outcome, tolerance: Tolerance): Difference {
+  const [own, other] = [outcome, reference].map((one) => listLines(one.changes, createWriter(one, tolerance))) as [
+    Line[],
+    Line[],
+  ];
+  const { extra, missing } = subtract(own, other);
+  // A key with a lifetime may be gone at any time.
+  const isWritten = ({ change: { key } }: Line): boolean =>
+    own.some(({ change }) => change.key === key && change.type !== "gone");
+  return {
+    extra: [
+      ...extra.filter((line) => line.change.expires !== true || line.change.type !== "gone" || isWritten(line)),
+      ...listImmortalKeys(outcome, reference, tolerance),
+    ],
+    missing: missing.filter((line) => line.change.expires !== true || line.change.type === "gone" || isWritten(line)),
+  };
+}
+
+export const FOR_EVER = "without a lifetime";
+
+function listImmortalKeys(outcome: Outcome, reference: Outcome, { noise, isIgnored }: Tolerance): Line[] {
+  const isImmortal = ({ type, expires }: Change): boolean => type !== "gone" && expires === false;
+  const changes = outcome.changes.filter((change) => {
+    const usual = isImmortal(change) ? reference.changes.filter(({ place }) => place === change.place) : [];
+    return usual.length > 0 && usual.every(({ expires }) => expires === true);
+  });
+  const lines = listLines(changes, { leaf: createMask(outcome, noise), isLeftOut: isIgnored });
+  return lines.map((line) => ({ ...line, value: FOR_EVER }));
+}
+
+/** The level of an outcome whose data are those of the candidate. */
+function compareAnswers(
+  outcome: Outcome,
+  { outcome: reference, without = [] }: Candidate,
+  tolerance: Tolerance,
+): Level {
+  const listColumns = (one: Outcome): Line[] =>
+    listLines(
+      one.changes.filter(({ holds, type }) => holds === "rows" && type === "set"),
+      { leaf: createMask(one, tolerance.noise) },
+    );
+  const { extra, missing } = subtract(listColumns(outcome), listColumns(reference));
+  // A read may show a column that does not count.
+  const hasOtherColumns = extra.length + missing.length > 0;
+  if (!hasOtherColumns && listWrongProbes(outcome, reference, tolerance).length > 0) return "read";
+  const roles = ([0, 1] as const).filter((role) => !without.includes(role));
+  const isAccepted = ({ answers }: Outcome, role: Role): boolean => answers[role]?.type === "accepted";
+  const surprises = roles.filter((role) => isAccepted(outcome, role) !== isAccepted(reference, role));
+  if (surprises.some((role) => isAccepted(outcome, role) && tolerance.requests[role]?.isDeletion !== true))
+    return "accepted";
+  if (surprises.some((role) => !isAccepted(outcome, role))) return "denied";
+  const write = (one: Outcome, role: Role): string =>
+    writeAnswer(one.answers[role], tolerance.requests[role]?.name ?? "", createWriter(one, tolerance));
+  if (roles.some((role) => write(outcome, role) !== write(reference, role))) return "answer";
+  return hasOtherColumns ? "bookkeeping" : "same";
+}
+
+/** @returns their indexes. */
+export function listWrongProbes(outcome: Outcome, reference: Outcome, tolerance: Tolerance): number[] {
+  return tolerance.probes.flatMap(({ name }, i) => {
+    const [own, other] = [outcome, reference].map((one) =>
+      writeAnswer(one.probes[i], name, createWriter(one, tolerance)),
+    );
+    return own === other || tolerance.isIgnored(name) ? [] : i;
+  });
+}
+
+function writeAnswer(answer: ListAnswer | undefined, name: string, writer: ValueWriter): string {
+  return answer?.type === "accepted" ? writeValue(answer.body, name, writer) : (answer?.status ?? "");
+}
+
+/** All values of an outcome, for learning its noise. */
+export function takeSample(
+  { wallMs, changes, answers, probes }: Pick<Outcome, "wallMs" | "changes" | "answers" | "probes">,
+  names: Pick<Tolerance, "requests" | "probes">,
+): Sample {
+  const ofAnswers = (all: readonly (ListAnswer | undefined)[], own: Tolerance["probes"]): Sample["values"] =>
+    all.flatMap((answer, i) => (answer?.type === "accepted" ? [[own[i]?.name ?? "", answer.body] as const] : []));
+  const ofChanges = changes.flatMap(({ place, type, key, column, value }): Sample["values"] => [
+    [typeof key === "string" ? `${place}#` : place, key],
+    ...(type === "gone" && key !== null && typeof key !== "string" ? [] : [[joinPlace(place, column), value] as const]),
+  ]);
+  return { wallMs, values: [...ofChanges, ...ofAnswers(answers, names.requests), ...ofAnswers(probes, names.probes)] };
+}

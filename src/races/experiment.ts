@@ -1,0 +1,122 @@
+// An experiment sends some steps of a list, and then one or two requests in a way of its own. Its outcome is what they leave.
+import type { Step } from "../trace/calls/step.ts";
+import type { Plain } from "../trace/plain.ts";
+import type { Micros, RecordId } from "../trace/record.ts";
+import type { ListAnswer, ListStep } from "../lab/pack/request-list.ts";
+import type { Store } from "../lab/pack/store.ts";
+
+/** A call by its pattern, and its number among those that match since the request began. */
+export interface Gate {
+  readonly call: string;
+  readonly nth: number;
+}
+
+/** 0 is A, and 1 is B. */
+export type Role = 0 | 1;
+
+export type Schedule =
+  /** `isHurried`: the second request follows the answer of the first without a rest. */
+  | { readonly type: "in-turn"; readonly order: readonly Role[]; readonly isHurried?: boolean }
+  /** The request `first` is held at the gate while the other runs, and for `waitMs` more. Without a gate both start together. */
+  | {
+      readonly type: "overlap";
+      readonly first: Role;
+      readonly gate?: Gate;
+      readonly patienceMs?: number;
+      readonly waitMs?: number;
+    }
+  | {
+      readonly type: "interrupt";
+      readonly gate: Gate;
+      readonly phase: "before" | "after";
+      readonly by: "reset" | "kill";
+      readonly isRetried: boolean;
+    };
+
+/** The part that an experiment shares with its references. */
+export interface Setting {
+  readonly before: readonly ListStep[];
+  /** A and B. For an interruption, B is the repetition of A. */
+  readonly requests: readonly [ListStep, ListStep];
+  /** Reads that are sent afterwards, and whose answers belong to the outcome. */
+  readonly probes: readonly ListStep[];
+  /** Time after an answer in which the service finishes its work. */
+  readonly restMs: number;
+  readonly isSameNode: boolean;
+  /** The places that are not compared, among which stores find their counters of ids. */
+  readonly bookkeeping?: readonly string[] | undefined;
+}
+
+export interface Experiment extends Setting {
+  readonly schedule: Schedule;
+  /** True if it is made again with other random numbers and at another time, to learn which values are noise. */
+  readonly isRepeat?: boolean;
+}
+
+/** A call of a node. */
+export interface SeenCall {
+  readonly step: Step;
+  readonly time: Micros;
+  /** `api -> db UPDATE …`, with the names of groups. */
+  readonly site: string;
+  readonly server: string;
+  /** Places with the name of their server, in lower case: `db orders`. A commit has those of its transaction. */
+  readonly reads: readonly string[];
+  readonly writes: readonly string[];
+}
+
+/** One difference between the stores before and after. */
+export interface Change {
+  /** The group of its store. */
+  readonly server: string;
+  readonly holds: Store["holds"];
+  readonly place: string;
+  readonly type: "new" | "set" | "gone";
+  readonly key: Plain;
+  /** Of `set`, if the value has parts. */
+  readonly column?: string;
+  readonly value: Plain;
+  readonly was?: Plain;
+  readonly expires?: boolean | undefined;
+}
+
+export interface SentRequest extends ListAnswer {
+  /** The node that received it, and the id of the call. */
+  readonly node?: string;
+  readonly call?: string;
+  /** The calls of all nodes from its start until the next request, or until the end of the rest. */
+  readonly calls: readonly SeenCall[];
+  readonly answeredAt: Micros;
+}
+
+/** The facts by which generated values are recognised. */
+export interface ValueContext {
+  readonly wallMs: number;
+  readonly issuedIds: ReadonlySet<string>;
+  /** True if the stores, the kept names or the requests had this text before. */
+  readonly isKnown: (text: string) => boolean;
+}
+
+export interface Outcome extends ValueContext {
+  /** By role; a request that was not sent has none. */
+  readonly answers: readonly (SentRequest | undefined)[];
+  readonly probes: readonly ListAnswer[];
+  readonly changes: readonly Change[];
+  /** The steps of `before` that failed. */
+  readonly failedSteps: readonly ListStep[];
+  /** `missed`: no such call came. `given-up`: the request failed while its call was held, so the hold acted as a fault. */
+  readonly gate?: "hit" | "missed" | "given-up" | undefined;
+  readonly hitCall?: string | undefined;
+  /** The moment at which both requests had ended. */
+  readonly end: { readonly time: Micros; readonly record: RecordId };
+}
+
+/** An experiment that has no outcome, because its run cannot go on. */
+export interface Breakdown {
+  /** `crash`: a process ended. `rollback`: the stores could not be brought back. */
+  readonly breakdown: "crash" | "rollback" | "other";
+  readonly reason: string;
+}
+
+/** A procedure that asks for experiments, whether they take runs of their own or share one. It ends at the first breakdown. */
+export type Study<Result> = Generator<Experiment, Result, Outcome>;

@@ -1,0 +1,179 @@
+// The run of a scenario with an `overlap` or an `interrupt`, judged by further runs of the same steps.
+import type { RunResult } from "../trace/result.ts";
+import type { Verdict } from "../trace/verdict.ts";
+import { createNodeNames } from "../lab/scenario/check-calls.ts";
+import { findListRules, findListWorkload } from "../lab/scenario/check-list-rules.ts";
+import { LIST_RULES, type ListRuleName } from "../lab/scenario/list-rules.ts";
+import type { LoadedScenario } from "../lab/scenario/model.ts";
+import { checkScenario } from "../lab/scenario/validate.ts";
+import { maskFindings } from "../lab/secrets/mask-result.ts";
+import { findScenarioSecrets } from "../lab/secrets/scenario-secrets.ts";
+import { isViolation, isWarning } from "./compare.ts";
+import type { Breakdown, Experiment, Outcome, Study } from "./experiment.ts";
+import { findGaps, findHoldLimit, joinUses, nameGate } from "./gaps.ts";
+import { PATIENCE_MS } from "./performer.ts";
+import { References, type Judgement } from "./references.ts";
+import { describeViolation, describeWarning } from "./violation.ts";
+import { writeExperiment } from "./written.ts";
+import { findEpochMs } from "../lab/run/create-cluster.ts";
+import { exitCodeOf } from "../lab/run/outcome.ts";
+import type { FinishedRun } from "../lab/run/run-once.ts";
+import { runReliably, type ReliableRunOptions } from "../lab/run/run-reliably.ts";
+import { followScript, loadList, OneExperiment, readWrittenExperiment } from "./take-over.ts";
+
+export interface FreshOptions extends Pick<ReliableRunOptions, "seed" | "signal" | "timeoutFactor"> {
+  readonly use: "reference" | "screened";
+}
+
+/** A repetition takes place 65 days, 11 hours and some minutes later. */
+const REPEAT_LATER_MS = 5_656_953_000;
+const GATES_MAX = 12;
+
+/** The same scenario at another time and on a slower network, so that every generated value and every duration differs. */
+export function moveInTime(loaded: LoadedScenario): LoadedScenario {
+  const { scenario } = loaded;
+  const { latency } = scenario.network;
+  const network = {
+    ...scenario.network,
+    latency: "constant" in latency ? { constant: latency.constant + 1_300 } : latency,
+  };
+  return {
+    ...loaded,
+    scenario: { ...scenario, network, date: new Date(findEpochMs(scenario) + REPEAT_LATER_MS).toISOString() },
+  };
+}
+
+/** Gives each experiment of a study a run of its own. */
+export async function studyInFreshRuns<Result>(
+  loaded: LoadedScenario,
+  study: Study<Result>,
+  { use, seed, ...options }: FreshOptions,
+): Promise<{ readonly result: Result } | Breakdown> {
+  let next = study.next();
+  while (next.done !== true) {
+    const script = new OneExperiment(next.value, use);
+    const [scenario, at] =
+      next.value.isRepeat === true ? [moveInTime(loaded), `${seed.slice(0, 40)}-again`] : [loaded, seed];
+    const { result } = await runReliably(scenario, {
+      ...options,
+      seed: at,
+      strict: false,
+      extensions: [followScript(script)],
+    });
+    if (script.outcome === undefined) return script.stage?.breakdown ?? describeEarlyEnd(result);
+    next = study.next(script.outcome);
+  }
+  return { result: next.value };
+}
+
+export function describeEarlyEnd({ error, unproven, verdicts }: RunResult): Breakdown {
+  const reason = error?.message ?? unproven?.[0] ?? verdicts.find(({ violation }) => violation)?.violation?.message;
+  return { breakdown: "other", reason: reason?.replace(/\.$/, "") ?? "the run ended before the requests did" };
+}
+
+/** Runs a scenario with an `overlap` or an `interrupt`, and adds the verdict of its comparison. */
+export async function runCompared(loaded: LoadedScenario, options: ReliableRunOptions): Promise<FinishedRun> {
+  const { scenario } = loaded;
+  const written = readWrittenExperiment(scenario);
+  const rule = written.schedule.type === "interrupt" ? "atomic" : "serializable";
+  const list = await loadList(scenario);
+  const references = new References(written, { list, ...findListRules(scenario)[rule] });
+  const { seed, signal, timeoutFactor } = options;
+  const fresh = {
+    use: "reference",
+    seed,
+    ...(signal && { signal }),
+    ...(timeoutFactor && { timeoutFactor }),
+  } as const;
+  const judge = async (one: LoadedScenario, experiment: Experiment): Promise<Judged> => {
+    const script = new OneExperiment(experiment, "shown");
+    const finished = await runReliably(one, {
+      ...options,
+      extensions: [...(options.extensions ?? []), followScript(script)],
+    });
+    const { outcome, stage } = script;
+    const end = outcome && (await studyInFreshRuns(one, judgeOutcome(references, experiment, outcome), fresh));
+    const reason = ((end ?? stage?.breakdown ?? describeEarlyEnd(finished.result)) as Partial<Breakdown>).reason;
+    return { finished, outcome, ending: end !== undefined && "result" in end ? end.result : (reason ?? "") };
+  };
+  const first = await judge(loaded, written);
+  const { schedule } = written;
+  if (first.outcome?.gate !== "missed" || schedule.type !== "overlap") return finish(loaded, rule, first);
+  // The code has changed since the step was written.
+  const gaps = await studyInFreshRuns(loaded, listOtherGates(references, written, loaded), fresh);
+  const note = `The first request no longer makes the call "${schedule.gate?.call ?? ""}", so each of its gaps was tried.`;
+  let last = first;
+  for (const experiment of "result" in gaps ? gaps.result : []) {
+    const index = findListWorkload(scenario);
+    const entry = { ...loaded.input.workload?.[index], steps: writeExperiment(experiment) };
+    const other = checkScenario({ ...loaded.input, workload: [entry] }, scenario.catalog).loaded as LoadedScenario;
+    last = await judge({ ...loaded, ...other }, experiment);
+    if (last.finished.result.exitCode !== 0 || (typeof last.ending !== "string" && isViolation(last.ending.level)))
+      break;
+  }
+  return finish(loaded, rule, last, [note]);
+}
+
+interface Judged {
+  readonly finished: FinishedRun;
+  readonly outcome: Outcome | undefined;
+  /** A text is the reason why it could not be judged. */
+  readonly ending: Judgement | string;
+}
+
+function* judgeOutcome(references: References, { schedule }: Experiment, outcome: Outcome): Study<Judgement | string> {
+  if (outcome.gate === "given-up") return "the first request gave up its held call; shorten patience or wait";
+  if (outcome.gate === "missed") return "the request made no such call";
+  const refusal =
+    schedule.type === "interrupt" ? (yield* references.inTurn([0])).answers[0] : yield* references.findRefusal();
+  if (refusal !== undefined && refusal.type !== "accepted")
+    return `${refusal.request} gets ${refusal.status} even in turn`;
+  return yield* schedule.type === "interrupt"
+    ? references.judgeInterruption(outcome, schedule)
+    : references.judgeOverlap(outcome);
+}
+
+/** The overlaps at each gap of the first request, and then the one at one moment. */
+function* listOtherGates(
+  references: References,
+  written: Experiment,
+  { scenario }: LoadedScenario,
+): Study<Experiment[]> {
+  const calls = (yield* references.inTurn([0, 1])).answers[0]?.calls ?? [];
+  const other = joinUses((yield* references.inTurn([1, 0])).answers[1]?.calls ?? []);
+  const held = findGaps(calls, other)
+    .slice(0, GATES_MAX)
+    .flatMap((index) => {
+      const gate = nameGate(calls, index, createNodeNames(scenario));
+      return gate === undefined ? [] : { gate, patienceMs: Math.min(PATIENCE_MS, findHoldLimit(calls, index)) };
+    });
+  return [...held, {}].map((hold) => ({ ...written, schedule: { type: "overlap", first: 0, ...hold } }));
+}
+
+function finish(
+  loaded: LoadedScenario,
+  rule: ListRuleName,
+  { finished, ending }: Judged,
+  remarks: string[] = [],
+): FinishedRun {
+  const { result } = finished;
+  const base = { checker: rule, invariant: "", ...LIST_RULES[rule] };
+  let verdict: Verdict = { ...base, verdict: "holds", judged: 1 };
+  if (typeof ending === "string") verdict = { ...base, verdict: "inconclusive", judged: 0, reason: ending };
+  else if (isViolation(ending.level)) {
+    const headline =
+      rule === "atomic" ? "A fault left a request half done" : "Two requests at once ended as no order does";
+    verdict = { ...verdict, verdict: "violated", headline, violation: describeViolation(rule, ending) };
+  } else if (isWarning(ending.level)) remarks.push(`${describeWarning(ending)}.`);
+  const notes = [...(result.notes ?? []), ...remarks];
+  const whole = { ...withVerdict(result, verdict), ...(notes.length > 0 && { notes }) };
+  return { ...finished, result: maskFindings(whole, findScenarioSecrets(loaded.input)) };
+}
+
+/** Adds the verdict on its comparison to the result of a run. */
+export function withVerdict(result: RunResult, verdict: Verdict): RunResult {
+  const verdicts = [...result.verdicts.filter(({ checker }) => checker !== verdict.checker), verdict];
+  const isOverruled = result.error !== undefined || result.outcome === "interrupted" || result.outcome === "violated";
+  if (isOverruled || verdict.verdict === "holds" || verdict.verdict === "not-exercised") return { ...result, verdicts };
+  return { ...result, verdicts, outcome: verdict.verdict, exitCode: exitCodeOf(verdict.verdict) };
+}

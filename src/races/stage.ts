@@ -1,0 +1,190 @@
+// A run whose client follows a script: it sends steps, reads the stores, and rolls them back.
+import type { Cluster } from "../sim/cluster.ts";
+import type { Steering } from "../lab/run/extension.ts";
+import type { Program } from "../system/ports/node.ts";
+import { describeEnd, isCleanExit, isOwnEnd, isProcessRecord } from "../trace/process-ends.ts";
+import type { Micros, TraceRecord } from "../trace/record.ts";
+import type { ListPlayer, ListStep, RequestList } from "../lab/pack/request-list.ts";
+import type { ClientConfig } from "../lab/pack/workload.ts";
+import type { Scenario } from "../lab/scenario/model.ts";
+import { CallWatch } from "./call-watch.ts";
+import type { Breakdown, SeenCall, SentRequest } from "./experiment.ts";
+import { Routines, type Routine } from "./routine.ts";
+import { Stores, type Dumps } from "./stores.ts";
+
+/** Time in which a service that listens finishes its start, and later the work for `setup`. */
+const WARM_UP_MS = 500;
+
+export interface Script {
+  play(stage: Stage): Routine;
+  /** True if the run stops with the script. Otherwise it ends as after any workload. */
+  readonly endsRun: boolean;
+}
+
+/** The state of the stores and of the client. */
+export interface Moment {
+  readonly dumps: Dumps;
+  readonly memory: unknown;
+  readonly time: Micros;
+}
+
+/** A request on its way. */
+export interface Sending {
+  end?: { readonly answer: SentRequest; readonly memory: unknown };
+}
+
+export interface SendSettings {
+  readonly replica?: number;
+  readonly isJudged?: boolean;
+}
+
+/** Ends the script of a run. */
+export class StageBreakdown extends Error implements Breakdown {
+  readonly breakdown: Breakdown["breakdown"];
+  readonly reason: string;
+
+  constructor(breakdown: Breakdown["breakdown"], reason: string) {
+    super(reason);
+    this.breakdown = breakdown;
+    this.reason = reason;
+  }
+}
+
+interface StageOptions {
+  readonly scenario: Scenario;
+  readonly list: RequestList;
+  readonly client: string;
+  readonly script: Script;
+}
+
+export class Stage {
+  /** The kept names and sessions for the next request. */
+  memory: unknown;
+  /** Set if the script could not reach its end. */
+  breakdown: Breakdown | undefined;
+  cluster!: Cluster;
+  routines!: Routines;
+  watch!: CallWatch;
+  stores!: Stores;
+  player!: ListPlayer;
+  /** The wall time of the client, ms. */
+  wallMs!: () => number;
+  readonly #options: StageOptions;
+  /** The first process that ended by itself since the script began. */
+  #crash: string | undefined;
+
+  constructor(options: StageOptions) {
+    this.#options = options;
+  }
+
+  get client(): string {
+    return this.#options.client;
+  }
+
+  get now(): Micros {
+    return this.cluster.kernel.now;
+  }
+
+  /** Returns the program that the client runs in place of this one. */
+  replaceProgram({ name }: Pick<Program, "name">): Program<ClientConfig> {
+    return {
+      name,
+      ambient: "refuse",
+      start: (env, config) => {
+        this.player = this.#options.list.createPlayer(env, config);
+        this.wallMs = () => env.clock.wall();
+        this.routines.start(this.#run(() => env.observer.state("workload", "done")));
+        return {};
+      },
+    };
+  }
+
+  /** Call it before the run starts. */
+  connect({ cluster, faults, addFault }: Steering): void {
+    const { scenario, client } = this.#options;
+    this.cluster = cluster;
+    this.routines = new Routines(cluster);
+    this.watch = new CallWatch({ scenario, client, addFault, now: () => this.now, onHit: this.routines.notify });
+    faults.observe(this.watch.onStep);
+  }
+
+  /** Sends a request, and leaves the memory as it is. */
+  *begin(step: ListStep, { replica = 0, isJudged = false }: SendSettings = {}): Routine<Sending> {
+    const { watch, memory, routines } = this;
+    const sending: Sending = {};
+    const calls: SeenCall[] = (watch.calls = []);
+    const request = watch.awaitRequest();
+    yield* routines.runOn(this.client, () =>
+      this.player.send(step, { memory, replica, isJudged }, (answer, after) => {
+        watch.forgetRequest(request);
+        sending.end = { answer: { ...answer, ...request, calls, answeredAt: this.now }, memory: after };
+        routines.notify();
+      }),
+    );
+    return sending;
+  }
+
+  *finish(sending: Sending): Routine<NonNullable<Sending["end"]>> {
+    yield* this.routines.waitFor(() => sending.end !== undefined);
+    return sending.end as NonNullable<Sending["end"]>;
+  }
+
+  /** Sends a request as a step of the list: later ones get its names and sessions. */
+  *advance(step: ListStep, restMs: number, settings?: SendSettings): Routine<SentRequest> {
+    const { answer, memory } = yield* this.finish(yield* this.begin(step, settings));
+    this.memory = memory;
+    yield* this.routines.sleep(restMs);
+    this.watch.calls = undefined;
+    return answer;
+  }
+
+  /** @throws {StageBreakdown} after a crash, and for a store that does not answer. */
+  *remember(): Routine<Moment> {
+    if (this.#crash !== undefined) throw new StageBreakdown("crash", this.#crash);
+    const dumps = yield* this.stores.dump();
+    if (typeof dumps === "string") throw new StageBreakdown("other", `the data of ${dumps} could not be read`);
+    return { dumps, memory: this.memory, time: this.now };
+  }
+
+  /** @throws {StageBreakdown} */
+  *returnTo({ dumps, memory }: Moment): Routine {
+    const failed = yield* this.stores.restore(dumps);
+    if (failed !== undefined) throw new StageBreakdown("rollback", `the data of ${failed} could not be rolled back`);
+    this.memory = memory;
+  }
+
+  *#run(reportEnd: () => void): Routine {
+    const { script } = this.#options;
+    const { cluster, routines } = this;
+    cluster.trace.listen({ triggers: ["state:process"], on: (record) => this.#onProcess(record) });
+    try {
+      yield* this.#prepare();
+      yield* script.play(this);
+    } catch (error) {
+      if (!(error instanceof StageBreakdown)) throw error;
+      this.breakdown = error;
+    }
+    if (script.endsRun) cluster.kernel.stop();
+    else yield* routines.runOn(this.client, reportEnd);
+  }
+
+  *#prepare(): Routine {
+    let isOver = false;
+    const onEnd = (memory: unknown): void => {
+      [this.memory, isOver] = [memory, true];
+      this.routines.notify();
+    };
+    yield* this.routines.sleep(WARM_UP_MS);
+    this.stores = new Stores(this.#options.scenario, this.cluster, this.routines);
+    yield* this.routines.runOn(this.client, () => this.player.prepare(onEnd));
+    yield* this.routines.waitFor(() => isOver);
+    if (this.memory === undefined) throw new StageBreakdown("other", "a step of setup failed");
+    yield* this.routines.sleep(WARM_UP_MS);
+  }
+
+  #onProcess(record: TraceRecord): void {
+    if (!isProcessRecord(record) || record.value !== "down") return;
+    if (isOwnEnd(record) && !isCleanExit(record)) this.#crash ??= `${record.node} ${describeEnd(record)}`;
+    this.routines.notify();
+  }
+}

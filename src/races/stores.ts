@@ -1,0 +1,143 @@
+// The stores of a run, through their packs: their data at one moment, its changes, and the way back.
+import type { Cluster } from "../sim/cluster.ts";
+import { readDigits } from "../trace/exact-json.ts";
+import type { Plain } from "../trace/plain.ts";
+import { findDefinition } from "../lab/catalog/lookups.ts";
+import type { ProgramDefinition } from "../lab/pack/program.ts";
+import type { Store, StoreDump, StoredItem } from "../lab/pack/store.ts";
+import type { Scenario } from "../lab/scenario/model.ts";
+import type { Change } from "./experiment.ts";
+import type { Routine, Routines } from "./routine.ts";
+
+export interface OpenStore {
+  readonly id: string;
+  /** The name of its group. */
+  readonly server: string;
+  readonly store: Store;
+}
+
+export type Dumps = ReadonlyMap<OpenStore, StoreDump>;
+
+/** A server may be busy for a moment, as with a checkpoint. */
+const ATTEMPTS = 3;
+const PAUSE_MS = 200;
+
+export class Stores {
+  readonly #routines: Routines;
+  readonly all: readonly OpenStore[];
+
+  /** Call it when the nodes have started. */
+  constructor(scenario: Scenario, cluster: Cluster, routines: Routines) {
+    this.#routines = routines;
+    const open = (id: string, { openStore }: ProgramDefinition): Store | undefined => {
+      const { running } = cluster.node(id);
+      return running && openStore?.(running);
+    };
+    this.all = scenario.nodeList.groups.flatMap(({ spec, label, ids }) => {
+      const definition = spec.run === undefined ? findDefinition(scenario, spec.program) : undefined;
+      const stores = ids.flatMap((id) => {
+        const store = definition && open(id, definition);
+        return store === undefined ? [] : { id, server: label, store };
+      });
+      // The nodes of an outside service have one ledger.
+      return stores[0]?.store.holds === "effects" ? stores.slice(0, 1) : stores;
+    });
+  }
+
+  /** @returns the name of a store that does not answer, in place of the dumps. */
+  *dump(): Routine<Dumps | string> {
+    const dumps = new Map<OpenStore, StoreDump>();
+    for (const one of this.all) {
+      const dump = yield* this.#attempt(one, () => one.store.dump());
+      if (dump === undefined) return one.id;
+      dumps.set(one, dump);
+    }
+    return dumps;
+  }
+
+  /** @returns the name of a store that could not be rolled back. */
+  *restore(dumps: Dumps): Routine<string | undefined> {
+    for (const [one, dump] of dumps)
+      if ((yield* this.#attempt(one, () => one.store.restore?.(dump) === true || undefined)) === undefined)
+        return one.id;
+    return undefined;
+  }
+
+  *markIds(bookkeeping: readonly string[] = []): Routine {
+    for (const { id, store } of this.all)
+      if (store.markIds !== undefined) yield* this.#routines.runOn(id, () => store.markIds?.(bookkeeping));
+  }
+
+  *#attempt<Result>({ id }: OpenStore, work: () => Result | undefined): Routine<Result | undefined> {
+    for (let attempt = 1; ; attempt++) {
+      const result = yield* this.#routines.runOn(id, work);
+      if (result !== undefined || attempt === ATTEMPTS) return result;
+      yield* this.#routines.sleep(PAUSE_MS);
+    }
+  }
+}
+
+/** The differences of two dumps, outside the packs' own noise. A changed row has one for each changed column. */
+export function listChanges(before: Dumps, after: Dumps): Change[] {
+  const none = new Map<string, StoredItem>();
+  return [...after].flatMap(([open, { places }]) => {
+    const { server, store } = open;
+    const earlier = before.get(open)?.places;
+    return [...new Set([...places.keys(), ...(earlier?.keys() ?? [])])].flatMap((place) => {
+      const [old = none, now = none] = [earlier?.get(place), places.get(place)];
+      if (old === now || store.isNoise?.(place) === true) return [];
+      return compareItems(old, now).map((change) => ({ server, holds: store.holds, place, ...change }));
+    });
+  });
+}
+
+type ItemChange = Omit<Change, "server" | "holds" | "place">;
+
+function compareItems(before: ReadonlyMap<string, StoredItem>, after: ReadonlyMap<string, StoredItem>): ItemChange[] {
+  const changes: ItemChange[] = [];
+  for (const [id, item] of after) {
+    const old = before.get(id);
+    const { key, expires } = item;
+    if (old === undefined) changes.push({ type: "new", key, value: parseValue(item.value), expires });
+    else if (old !== item && !isEqual(old.value, item.value)) {
+      const [was, value] = [parseValue(old.value), parseValue(item.value)];
+      if (!hasColumns(was) || !hasColumns(value)) changes.push({ type: "set", key, value, was, expires });
+      else
+        for (const column of Object.keys({ ...was, ...value }).filter((name) => !isEqual(was[name], value[name])))
+          changes.push({ type: "set", key, column, value: value[column] ?? null, was: was[column] ?? null, expires });
+    }
+  }
+  for (const [id, { key, value, expires }] of before)
+    if (!after.has(id)) changes.push({ type: "gone", key, value: parseValue(value), expires });
+  return changes;
+}
+
+function isEqual(a: Plain | undefined, b: Plain | undefined): boolean {
+  return a === b || JSON.stringify(a) === JSON.stringify(b);
+}
+
+export function hasColumns(value: Plain | undefined): value is Readonly<Record<string, Plain>> {
+  return typeof value === "object" && value !== null && !Array.isArray(value) && readDigits(value) === undefined;
+}
+
+/** Programs keep documents as text. */
+export function parseValue(value: Plain): Plain {
+  if (typeof value !== "string" || !/^[[{]/.test(value)) return value;
+  try {
+    return JSON.parse(value) as Plain;
+  } catch {
+    return value;
+  }
+}
+
+const texts = new WeakMap<object, string>();
+
+/** True if a key or a value of the dumps contains the text. */
+export function hasText(dumps: Dumps, text: string): boolean {
+  const format = (items: ReadonlyMap<string, StoredItem>): string => {
+    const known = texts.get(items) ?? JSON.stringify([...items.values()].map(({ key, value }) => [key, value]));
+    texts.set(items, known);
+    return known;
+  };
+  return [...dumps.values()].some(({ places }) => [...places.values()].some((items) => format(items).includes(text)));
+}

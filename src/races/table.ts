@@ -1,0 +1,171 @@
+// The values in which an outcome differs from others, as the rows of a table.
+import type { ComparedRow } from "../trace/comparison.ts";
+import { truncate } from "../trace/decoder.ts";
+import type { Plain } from "../trace/plain.ts";
+import {
+  compareData,
+  createWriter,
+  FOR_EVER,
+  listLines,
+  listWrongProbes,
+  type Line,
+  type Tolerance,
+} from "./compare.ts";
+import type { Outcome } from "./experiment.ts";
+import { joinPlace, LEFT_OUT, NEW, writeValue, type ValueWriter } from "./noise.ts";
+import { hasColumns, parseValue } from "./stores.ts";
+
+const VALUE_MAX = 60;
+const KEY_MAX = 24;
+const SAMPLE_MAX = 80;
+
+export interface PlacedRow extends ComparedRow {
+  /** As `ignore` takes it. */
+  readonly place: string;
+}
+
+/** An outcome with its lines. */
+interface Column {
+  readonly outcome: Outcome;
+  readonly writer: ValueWriter;
+  readonly lines: readonly Line[];
+}
+
+/** @param outcomes  One for each column. The first is compared with the others. */
+export function listRows(outcomes: readonly Outcome[], tolerance: Tolerance, of: "data" | "read"): PlacedRow[] {
+  const columns = outcomes.map((outcome): Column => {
+    const writer = createWriter(outcome, tolerance);
+    return { outcome, writer, lines: listLines(outcome.changes, writer) };
+  });
+  return of === "read" ? listProbeRows(columns, tolerance) : listDataRows(columns, tolerance);
+}
+
+function listDataRows(columns: readonly Column[], tolerance: Tolerance): PlacedRow[] {
+  const [{ outcome }, ...others] = columns as [Column, ...Column[]];
+  const name = ({ change: { server, place, type }, subject, value }: Line): string =>
+    `${server} ${place} ${value === FOR_EVER ? value : type} ${type === "set" ? subject : ""}`;
+  const differing = new Map<string, Line>();
+  for (const { extra, missing } of others.map((other) => compareData(outcome, other.outcome, tolerance)))
+    for (const line of [...extra, ...missing]) if (!differing.has(name(line))) differing.set(name(line), line);
+  return [...differing.values()].flatMap((line) => {
+    const { change, subject, was } = line;
+    const { place, column, holds } = change;
+    const own = columns.map(({ lines }) => lines.filter((one) => name(one) === name(line)));
+    if (line.value === FOR_EVER)
+      return {
+        place,
+        label: `lifetime of ${subject}`,
+        values: own.map((_, i) => (i === 0 ? "none" : "set")),
+        remark: "",
+      };
+    if (change.type !== "set") return listItemRows(line, own, columns);
+    const values = own.map((lines) => truncate(lines[0]?.value ?? was, VALUE_MAX));
+    const label = holds === "rows" ? `${place} ${formatKey(subject)}` : formatKey(subject);
+    return { place: joinPlace(place, column), label, values, remark: `was ${truncate(was, VALUE_MAX)}` };
+  });
+}
+
+/** `{id: 1} balance` becomes `id=1 balance`. */
+function formatKey(subject: string): string {
+  return subject
+    .replace(/(?=[\w-]*\d)[\w-]{20,}/g, (id) => `${id.slice(0, 8)}…`)
+    .replace(/^\{(.*)\}/, (_all, inner: string) =>
+      truncate(inner.includes(", ") ? inner.replace(/\w+: /g, "") : inner.replace(": ", "="), KEY_MAX),
+    );
+}
+
+/**
+ * Rows or keys that are new or gone: their number, and the columns in which equally many differ.
+ *
+ * @param own  The lines of this kind in each column.
+ */
+function listItemRows(line: Line, own: readonly (readonly Line[])[], columns: readonly Column[]): PlacedRow[] {
+  const { server, holds, place, type, value } = line.change;
+  const join = (texts: readonly string[]): string => truncate(texts.toSorted().join(", ") || "none", VALUE_MAX);
+  const isOneKey = own.every((lines) => lines.length === 1 && lines[0]?.subject === line.subject);
+  if (holds === "keys" && type === "new" && !hasColumns(value) && isOneKey)
+    return [
+      {
+        place,
+        label: formatKey(line.subject),
+        values: own.map((lines) => join(lines.map((one) => one.value))),
+        remark: "was absent",
+      },
+    ];
+  const state = type === "new" ? "new" : "deleted";
+  const items = {
+    effects: `calls of ${server} ${place}`,
+    rows: `${state} rows of ${place}`,
+    keys: `${state} in ${place}`,
+  }[holds];
+  const names = hasColumns(value) && type === "new" ? Object.keys(value) : [];
+  const write = ({ change }: Line, name: string, i: number): string =>
+    writeValue(
+      hasColumns(change.value) ? (change.value[name] ?? null) : null,
+      joinPlace(place, name),
+      (columns[i] as Column).writer,
+    );
+  const whole = (one: Line): string => `${formatKey(one.subject)} ${one.value}`.trim();
+  const at = own.findIndex((lines) => lines.some(({ text }) => text === line.text));
+  const parts = names
+    .map((name) => [name, write(line, name, Math.max(0, at))] as const)
+    .filter(([, text]) => isTelling(text));
+  const sample = parts.map(([name, text]) => `${name}=${truncate(text, VALUE_MAX)}`).join(", ") || whole(line);
+  const counts = own.map(({ length }) => `${length}`);
+  const counted =
+    new Set(counts).size > 1 ? [{ place, label: items, values: counts, remark: truncate(sample, SAMPLE_MAX) }] : [];
+  const differs = ({ values }: ComparedRow): boolean =>
+    values.some((text, i) => counts[i] === counts[0] && text !== values[0]);
+  const ofColumns = names.map((name) => ({
+    place: joinPlace(place, name),
+    label: `${name} in ${items}`,
+    values: own.map((lines, i) => join(lines.map((one) => write(one, name, i)))),
+    remark: "",
+  }));
+  const rows = [...counted, ...ofColumns.filter(differs)];
+  return rows.length > 0
+    ? rows
+    : [{ place, label: items, values: own.map((lines) => join(lines.map(whole))), remark: "" }];
+}
+
+function isTelling(text: string): boolean {
+  return ![NEW, LEFT_OUT, "null", "", "{}", "[]"].includes(text) && !/^<now|^[\w$./-]{20,}$/.test(text);
+}
+
+/** The parts of later answers that differ. */
+function listProbeRows(columns: readonly Column[], tolerance: Tolerance): PlacedRow[] {
+  const [own, ...others] = columns as [Column, ...Column[]];
+  const wrong = new Set(others.flatMap(({ outcome }) => listWrongProbes(own.outcome, outcome, tolerance)));
+  return [...wrong].flatMap((index) => {
+    const name = tolerance.probes[index]?.name ?? "";
+    const answers = columns.map(({ outcome }) => outcome.probes[index]);
+    const label = `then ${answers[0]?.request ?? name}`;
+    if (answers.some((answer) => answer?.type !== "accepted"))
+      return { place: name, label, values: answers.map((answer) => answer?.status ?? ""), remark: "" };
+    const descend = (parts: readonly Plain[], place: string): PlacedRow[] => {
+      const values = parts.map((part, i) => writeValue(part, place, (columns[i] as Column).writer));
+      const objects = parts.map(parseValue).filter(hasColumns);
+      if (new Set(values).size === 1) return [];
+      if (objects.length < parts.length)
+        return [
+          {
+            place: name,
+            label: `${label} ${place.slice(name.length + 1)}`.trim(),
+            values: values.map((text) => truncate(text, VALUE_MAX)),
+            remark: "",
+          },
+        ];
+      const keys = new Set(objects.flatMap((object) => Object.keys(object)));
+      return [...keys].flatMap((key) =>
+        descend(
+          objects.map((object) => object[key] ?? null),
+          joinPlace(place, key),
+        ),
+      );
+    };
+    return descend(
+      answers.map((answer) => answer?.body ?? null),
+      name,
+    );
+  });
+}

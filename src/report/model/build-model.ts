@@ -1,0 +1,190 @@
+import { groupByCluster } from "../../trace/clusters.ts";
+import type { Micros } from "../../trace/record.ts";
+import type { RunResult } from "../../trace/result.ts";
+import type { Trace } from "../../trace/trace.ts";
+import { describeRun } from "./describe-run.ts";
+import { electionTimeout, firstCursor, firstWindow } from "./first-window.ts";
+import { foldMessages } from "./fold-messages.ts";
+import { foldEffects, OperationFold } from "./fold-operations.ts";
+import { PointFold } from "./fold-points.ts";
+import { foldStamps } from "./fold-stamps.ts";
+import { arrangeRows, NodeStates } from "./fold-states.ts";
+import { foldGlance } from "./glance.ts";
+import { createHeadline } from "./headline.ts";
+import type { ClientLane, Histogram, NodeLane, ReportModel } from "./model.ts";
+import { findOrigin } from "./origin.ts";
+import { byNumberedName, faultWindows, laneOrder, LinkFold } from "./partitions.ts";
+import { bandsOf } from "./state-at.ts";
+import { findRunCatalog } from "../../lab/catalog/catalog.ts";
+import { findMainRow, foldWriteRows } from "./write-row.ts";
+import { Column, Kind, KIND_MASK } from "../../trace/column.ts";
+import type { Pack } from "../../lab/pack/pack.ts";
+
+/** Findings around which messages are kept when there is no room for all. */
+const MOMENTS_MAX = 20;
+
+export interface ModelOptions {
+  /** More messages than this are cut to those around the findings; default 5 million. */
+  readonly messagesMax?: number;
+  /** Two runs shown together, this one among them: the lanes of both are then in one order. */
+  readonly together?: readonly [RunResult, RunResult];
+}
+
+/** Folds a run into what its report shows. Pure: equal runs give equal models. */
+export function buildModel(result: RunResult, trace: Trace, options: ModelOptions = {}): ReportModel {
+  const { packs, decoders } = findRunCatalog(result);
+  const own = laneOrder(result);
+  const nodeIds =
+    options.together === undefined ? own : laneOrder(...options.together).filter((id) => own.includes(id));
+  const points = new PointFold(new Map(nodeIds.map((id, lane) => [id, lane])));
+  const { states, operations, links } = foldRecords(trace, points, packs);
+  const clientIds = clientOrder(result, nodeIds, operations.callers());
+  const names = [...nodeIds, ...clientIds];
+  const endTime = result.endTime;
+  const clients = clientIds.map((id): ClientLane => ({ id, operations: operations.of(id, endTime) }));
+
+  const folds = nodeIds.map((id) => (states.get(id) ?? new NodeStates()).fold(endTime));
+  const partitions = links.partitions(result.faults, nodeIds, endTime);
+  const faults = faultWindows(result.faults, nodeIds, endTime);
+  const groups = partitions[0]?.groups ?? [];
+  const bare = folds.map((fold, index): NodeLane => ({
+    id: nodeIds[index] as string,
+    note: "",
+    group: groups.findIndex((group) => group.includes(index)),
+    mainKey: fold.mainKey,
+    rows: arrangeRows(fold, endTime),
+    states: fold.tracks,
+    process: fold.process,
+    clock: fold.clock,
+    commit: fold.commit,
+  }));
+  const firstFault = faults.length === 0 ? undefined : Math.min(...faults.map((fault) => fault.from));
+  const clusters = new Map([...groupByCluster(result.nodes)].map(([name, all]) => [name, all.map(({ id }) => id)]));
+  const nodes = [...clusters.values()].reduce((lanes, ids) => withNotes(lanes, ids, firstFault), bare);
+  const writeRows = foldWriteRows(nodes, clusters, endTime);
+  const writers = findMainRow(writeRows, firstFault)?.spans;
+  const mainRecords = folds.flatMap((fold) => fold.mainRecords);
+  const described = describeRun(result, names, trace);
+  const firstViolation = described.findings[0]?.time;
+  const { messages, messageTypes, dropCauses, droppedAt, left } = foldMessages(trace, {
+    names: new Map(names.map((name, index) => [name, index])),
+    decoders,
+    bareProtocols: packs.flatMap(({ page }) => page?.bareProtocols ?? []),
+    nodeCount: nodes.length,
+    endTime,
+    mainRecords,
+    moments: [firstFault ?? 0, ...described.findings.slice(0, MOMENTS_MAX).map((finding) => finding.time)],
+    ...(options.messagesMax === undefined ? {} : { rowsMax: options.messagesMax }),
+  });
+  const { stamps, left: stampsLeft } = foldStamps(trace, nodes);
+  const acknowledged = operations.acknowledged();
+  // The clients of another cluster would hide the wait.
+  const ownAcknowledged = writeRows.length > 1 ? [] : acknowledged;
+  const window = firstWindow(result, {
+    firstFault,
+    firstViolation,
+    timeout: electionTimeout(result, { messages, messageTypes }),
+    hasWriters: writers !== undefined,
+  });
+  const model: ReportModel = {
+    scenario: result.scenarioName,
+    seed: result.seed,
+    outcome: result.outcome,
+    ...described,
+    ...createHeadline(result, { names, writers, acknowledged: ownAcknowledged, firstFault, trace }),
+    endTime,
+    window,
+    cursor: firstCursor(window, { writers, firstFault, firstViolation }),
+    names,
+    nodes,
+    clients,
+    operationWords: operations.words.texts,
+    effects: foldEffects(result.verdicts, clients),
+    faults,
+    partitions,
+    writeRows,
+    writers,
+    messageTypes,
+    dropCauses,
+    messages,
+    points: points.fold(),
+    stamps,
+    left: { ...left, stamps: stampsLeft },
+    acknowledged,
+    acknowledgedPerSecond: histogram(acknowledged, endTime),
+    droppedPerSecond: histogram(droppedAt, endTime),
+  };
+  const components = packs.flatMap(({ page }) => page?.components ?? []);
+  const glance = foldGlance(result, model, components);
+  return glance.length === 0 ? model : { ...model, glance };
+}
+
+function foldRecords(
+  trace: Trace,
+  points: PointFold,
+  packs: readonly Pack[],
+): {
+  states: Map<string, NodeStates>;
+  operations: OperationFold;
+  links: LinkFold;
+} {
+  const states = new Map<string, NodeStates>();
+  const of = (node: string): NodeStates => {
+    let fold = states.get(node);
+    if (fold === undefined) states.set(node, (fold = new NodeStates()));
+    return fold;
+  };
+  const operations = new OperationFold();
+  const links = new LinkFold();
+  const commitPoints = packs.map(({ page }) => page?.commitPoint);
+  for (let id = 0; id < trace.count; id++) {
+    const kind = trace.cell(id, Column.head) & KIND_MASK;
+    // Messages and timers are most of a trace and are read by column elsewhere.
+    if (kind < Kind.state || kind === Kind.timer) continue;
+    const record = trace.record(id);
+    if (record.kind === "state") {
+      if (record.origin === "world" && record.key.startsWith("link>")) links.state(record);
+      else of(record.node).state(record, findOrigin(trace, id));
+    } else if (record.kind === "point") {
+      if (commitPoints.includes(record.name)) of(record.node).commit(record);
+      points.point(record, findOrigin(trace, id));
+    } else if (record.kind === "invoke") operations.invoke(record);
+    else if (record.kind === "complete") operations.complete(record, findOrigin(trace, id));
+  }
+  return { states, operations, links };
+}
+
+function clientOrder(result: RunResult, nodeIds: readonly string[], callers: ReadonlySet<string>): string[] {
+  const clients = new Set(result.nodes.filter((node) => node.role === "client").map((node) => node.id));
+  for (const caller of callers) if (!nodeIds.includes(caller)) clients.add(caller);
+  return [...clients].sort(byNumberedName);
+}
+
+/** Names the leader of a cluster before the first fault and the first other one after it. */
+function withNotes(nodes: readonly NodeLane[], ids: readonly string[], firstFault: Micros | undefined): NodeLane[] {
+  if (firstFault === undefined) return [...nodes];
+  const leads = nodes.flatMap((lane, index) =>
+    bandsOf(lane)
+      .filter((band) => band.tone === "leader" && ids.includes(lane.id))
+      .map((band) => ({ index, band })),
+  );
+  const old = leads.find(({ band }) => band.from <= firstFault && band.to > firstFault);
+  const next = leads
+    .filter(({ index, band }) => band.from > firstFault && index !== old?.index)
+    .sort((a, b) => a.band.from - b.band.from)[0];
+  return nodes.map((lane, index) => {
+    const note = index === old?.index && next !== undefined ? "old leader" : index === next?.index ? "new leader" : "";
+    return note === "" ? lane : { ...lane, note };
+  });
+}
+
+/** Counts per second; per more than a second when the run is longer than ten minutes, so that a picture can show it. */
+function histogram(times: readonly Micros[], endTime: Micros): Histogram {
+  const bucket = 1_000_000 * Math.max(1, Math.ceil(endTime / 600_000_000));
+  const counts = new Array<number>(Math.max(1, Math.ceil(endTime / bucket))).fill(0);
+  for (const time of times) {
+    const place = Math.min(counts.length - 1, Math.floor(time / bucket));
+    counts[place] = (counts[place] ?? 0) + 1;
+  }
+  return { bucket, counts };
+}

@@ -1,0 +1,100 @@
+import { hasJudged } from "../../trace/findings.ts";
+import { describeViolation } from "../../trace/headline.ts";
+import type { RunResult } from "../../trace/result.ts";
+import { formatSeconds } from "../../trace/units.ts";
+import { formatCount, listWords, plural, sentence, shorten } from "../../trace/words.ts";
+import type { Headline, HeadlineFacts } from "../../lab/pack/page.ts";
+import { findRunCatalog } from "../../lab/catalog/catalog.ts";
+
+/** The verdict in a few words, and why, in one or two sentences. */
+export function createHeadline(
+  result: RunResult,
+  facts: HeadlineFacts,
+): { readonly headline: string; readonly lede: string } {
+  const own: Headline = findRunCatalog(result).packs.reduce(
+    (all, { page }) => ({ ...all, ...page?.headline?.(result, facts) }),
+    {},
+  );
+  switch (result.outcome) {
+    case "holds":
+      return hasJudged(result)
+        ? { headline: own.headline ?? "Every rule held", lede: heldLede(result, own) }
+        : {
+            headline: "Nothing was judged",
+            lede: "No rule had anything to check in this run. Add a workload, or say under checks or finally what must hold.",
+          };
+    case "violated":
+      return violatedHeadline(result, own);
+    case "inconclusive": {
+      const open = result.verdicts.filter((verdict) => verdict.verdict === "inconclusive");
+      const [first] = open;
+      const [unproven] = result.unproven ?? [];
+      if (first === undefined && unproven !== undefined) return { headline: "Not decided", lede: unproven };
+      const reason = first?.reason ?? "a rule could not be judged";
+      return {
+        headline: shorten(`Not decided: ${first?.title ?? "the run"}`, 70),
+        lede: sentence(`${plural(open.length, "rule")} could not be decided. The first: ${reason}`),
+      };
+    }
+    case "inert-fault": {
+      const inert = result.faults.filter((fault) => fault.touched === 0 && !fault.optional).map((fault) => fault.id);
+      return {
+        headline:
+          inert.length < 2 ? "The fault touched nothing" : `${formatCount(inert.length)} faults touched nothing`,
+        lede: sentence(
+          `${listWords(inert)} changed nothing in this run, so what the rules say about it proves nothing`,
+        ),
+      };
+    }
+    case "non-deterministic":
+      return {
+        headline: "The same seed gave two different runs",
+        lede: sentence(result.error?.message ?? "The second run's digest differs from the first"),
+      };
+    case "interrupted":
+      return {
+        headline: "The run was interrupted",
+        lede: `What happened up to ${formatSeconds(result.endTime)} is below; nothing is decided.`,
+      };
+    case "internal-error":
+      return {
+        headline: "The run broke off",
+        lede: sentence(
+          result.error === undefined ? "Faultline itself failed" : `${result.error.code}: ${result.error.message}`,
+        ),
+      };
+  }
+}
+
+function violatedHeadline(result: RunResult, own: Headline): { readonly headline: string; readonly lede: string } {
+  const violated = result.verdicts
+    .filter((verdict) => verdict.verdict === "violated")
+    .sort((a, b) => (a.violation?.time ?? 0) - (b.violation?.time ?? 0));
+  const unmet = result.expects.filter((expect) => !expect.held);
+  const [first] = violated;
+  if (first === undefined) {
+    const expect = unmet[0];
+    const headline =
+      unmet.length < 2
+        ? "An expected step did not happen"
+        : `${formatCount(unmet.length)} expected steps did not happen`;
+    return { headline, lede: expect === undefined ? "" : sentence(expect.reason ?? expect.text) };
+  }
+  const { from = Infinity, to = 0 } = own.during ?? {};
+  const shown =
+    violated.find(({ violation }) => violation !== undefined && violation.time >= from && violation.time <= to) ??
+    first;
+  const count = violated.length > 1 ? ` ${plural(violated.length, "rule")} were broken in all.` : "";
+  return {
+    headline: own.headline ?? describeViolation(first, result),
+    lede: own.lede ?? sentence(shown.violation?.message ?? shown.rule) + count,
+  };
+}
+
+function heldLede({ verdicts }: RunResult, { opening, lede }: Headline): string {
+  if (lede !== undefined) return opening === undefined ? lede : `${lede} ${opening}`;
+  const held = verdicts.filter((verdict) => verdict.verdict === "holds");
+  const judged = held.reduce((sum, verdict) => sum + verdict.judged, 0);
+  const usual = `${plural(held.length, "rule")} made ${plural(judged, "check")} and found nothing wrong.`;
+  return opening === undefined ? usual : `${opening} ${usual}`;
+}

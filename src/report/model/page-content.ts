@@ -1,0 +1,85 @@
+// Everything that the page of a run shows. All of it has passed the masks here, so the renderers need none.
+import type { Explanation } from "../../trace/explanation.ts";
+import type { RunResult } from "../../trace/result.ts";
+import type { Trace } from "../../trace/trace.ts";
+import { explainViolation } from "../../explain/explain.ts";
+import { foldRequests, type FoldedRequests } from "../requests/fold-requests.ts";
+import { maskSource, type Disclosure } from "../../trace/secrets/masks.ts";
+import { buildRequestLog, type RequestLog } from "../../explain/request-log.ts";
+import { findSecrets } from "../../lab/secrets/find-secrets.ts";
+import { maskTexts, type Secrets } from "../../trace/secrets/secrets.ts";
+import { buildSpans } from "../requests/spans.ts";
+import { stripModel } from "./bare-model.ts";
+import { buildModel } from "./build-model.ts";
+import { findLull, foldLatency, type Latency } from "./fold-latency.ts";
+import type { ReportModel } from "./model.ts";
+import type { OutcomeComparison } from "../../trace/comparison.ts";
+
+export interface PageContent {
+  readonly model: ReportModel;
+  readonly explanation?: Explanation | undefined;
+  /** Of a finding of `serializable` or `atomic`; a bare page has none. */
+  readonly comparison?: OutcomeComparison | undefined;
+  /** Absent if the run has neither requests nor printed lines. */
+  readonly requests?: FoldedRequests | undefined;
+  /** Absent if no client made a request. */
+  readonly latency?: Latency | undefined;
+}
+
+export function buildPageContent(result: RunResult, trace: Trace, disclosure: Disclosure): PageContent {
+  const log = buildRequestLog({ result, trace });
+  const secrets = findSecrets({ result, trace });
+  const whole = buildModel(result, trace);
+  const told = disclosure.isBare ? explainBarely(result, trace, log) : result.explanation;
+  const [comparison] = disclosure.isBare ? [] : result.verdicts.flatMap(({ violation }) => violation?.comparison ?? []);
+  const roots = buildSpans(result, log, disclosure);
+  const requests = foldRequests({ ...disclosure, log, roots, secrets, faults: whole.faults, explanation: told });
+  const lull = whole.writers === undefined && log.cutAt === undefined ? findLull(roots, whole) : undefined;
+  const shown = { ...(disclosure.isBare ? stripModel(whole, result) : whole), ...(lull && { lull }) };
+  const latency = foldLatency(roots, requests.table, shown);
+  // Requests replace the counts of writes, unless programs record who may write.
+  const counted = latency === undefined || shown.writers !== undefined ? shown : withoutWrites(shown);
+  return {
+    model: maskTexts(told === undefined ? counted : focusOn(told, log, counted), secrets.mask),
+    explanation: told && maskExplanation(told, secrets),
+    comparison: comparison && maskTexts(comparison, secrets.mask),
+    requests: roots.length + requests.table.lines.time.length > 0 ? requests : undefined,
+    latency,
+  };
+}
+
+function explainBarely(result: RunResult, { origins }: Trace, log: RequestLog): Explanation | undefined {
+  return origins && result.explanation && explainViolation({ result, log, origins }, { isBare: true });
+}
+
+function maskExplanation(explanation: Explanation, secrets: Secrets): Explanation {
+  const excerpts = maskTexts(explanation.excerpts, (line) => maskSource(secrets.maskValues(line)));
+  return { ...maskTexts(explanation, secrets.mask), excerpts };
+}
+
+function withoutWrites(model: ReportModel): ReportModel {
+  return { ...model, acknowledged: [], acknowledgedPerSecond: { ...model.acknowledgedPerSecond, counts: [] } };
+}
+
+/** The timeline starts with the steps of the first screen, and the messages of its requests are dark. */
+function focusOn({ rows, columns }: Explanation, log: RequestLog, model: ReportModel): ReportModel {
+  const numbered = rows.filter(({ number }) => number !== undefined);
+  const times = (numbered.length > 1 ? numbered : rows).map(({ time }) => time);
+  if (times.length === 0) return model;
+  const [first, last] = [Math.min(...times), Math.max(...times)];
+  const margin = Math.max(5_000, Math.round((last - first) / 8));
+  const window = { from: Math.max(0, first - margin), to: Math.min(Math.max(1, model.endTime), last + margin) };
+  const requests = columns.flatMap(({ task }) => log.requests[task] ?? []);
+  const calls = requests.flatMap(({ inbound, steps }) => [inbound, ...steps]).filter((step) => step?.type === "call");
+  const records = new Set(calls.flatMap(({ call }) => [call.sent.record, call.answered?.record]));
+  const flags = Uint8Array.from(
+    model.messages.record,
+    (id, row) => ((model.messages.flags[row] as number) & ~1) | Number(records.has(id)),
+  );
+  return {
+    ...model,
+    messages: { ...model.messages, flags },
+    window,
+    cursor: rows.find(({ isBad }) => isBad)?.time ?? last,
+  };
+}

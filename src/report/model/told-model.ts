@@ -1,0 +1,92 @@
+import type { Micros, RecordId, RecordKind } from "../../trace/record.ts";
+import type { PrintedLine, VerdictKind } from "../../trace/verdict.ts";
+
+// The texts of a report: facts, the story, findings with their reasons, and rules.
+
+export interface StoryItem {
+  readonly number: number;
+  readonly time: Micros;
+  /** −1 for none. */
+  readonly since: Micros;
+  readonly text: string;
+  readonly limit: string;
+  readonly isBad: boolean;
+  readonly record: RecordId;
+  readonly component?: string;
+}
+
+export interface GlanceBand {
+  readonly from: Micros;
+  readonly to: Micros;
+  /** The subject of its words: a node, or those that a fault hits. */
+  readonly node: string;
+  readonly words: string;
+}
+
+/** A row of the chart under the headline. */
+export interface GlanceRow {
+  readonly kind: "fault" | "leader" | "component";
+  readonly name: string;
+  readonly bands: readonly GlanceBand[];
+  /** The first step of the story about a component. */
+  readonly step?: StoryItem;
+}
+
+/** One record on the way to a violation. */
+export interface WhyStep {
+  readonly record: RecordId;
+  readonly time: Micros;
+  readonly kind: RecordKind;
+  /** `""` for what the world did. */
+  readonly node: string;
+  /** The other end of a message; `""` for what is none. */
+  readonly other: string;
+  readonly text: string;
+  readonly because: string;
+  /** Place of the step it led to; −1 for none. */
+  readonly explains: number;
+  /** True if it belongs to the few that are shown first. */
+  readonly isShown: boolean;
+  /** True for the violating record. */
+  readonly isLast: boolean;
+}
+
+export interface Why {
+  readonly steps: readonly WhyStep[];
+  /** Records that belong to it and had no room. */
+  readonly left: number;
+}
+
+export interface Finding {
+  readonly checker: string;
+  readonly title: string;
+  readonly rule: string;
+  readonly time: Micros;
+  /** Places among the names of the model. */
+  readonly nodes: readonly number[];
+  readonly message: string;
+  readonly expected: string;
+  readonly observed: string;
+  readonly record: RecordId;
+  /** Frames of the program's own code, where an error broke the rule. */
+  readonly stack?: readonly string[];
+  /** The last output of its nodes. */
+  readonly lines?: readonly PrintedLine[];
+  /** `undefined` for a step of the story that did not happen. */
+  readonly why?: Why;
+}
+
+export interface Rule {
+  readonly title: string;
+  readonly rule: string;
+  readonly verdict: VerdictKind;
+  readonly judged: number;
+  readonly reason: string;
+}
+
+/** A fact about the run: what, and in small print what qualifies it. */
+export interface Fact {
+  readonly name: string;
+  readonly value: string;
+  readonly small: string;
+}

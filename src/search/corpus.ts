@@ -1,0 +1,79 @@
+import { commandLine, shellWord } from "../trace/replay-line.ts";
+import type { RunResult } from "../trace/result.ts";
+import { MISSING_CALL } from "../lab/run/missing-calls.ts";
+import { runScenario } from "./run-scenario.ts";
+import type { LoadedScenario } from "../lab/scenario/model.ts";
+import { fingerprintOf, isSameSignature } from "./failure.ts";
+import type { Found } from "./shrink/shrunk-file.ts";
+
+/** Folder of the regression cases that `shrink --keep` writes. */
+export const CORPUS_FOLDER = "scenarios/corpus";
+
+/** Result of a regression case's run at its seed. */
+interface RegressionRun {
+  readonly result: RunResult;
+  /** Fingerprint of its failure; `undefined` if it passed. */
+  readonly fingerprint: string | undefined;
+}
+
+/** Comparison of a regression case's run with its file. */
+export interface RegressionVerdict {
+  /** `open`: it still fails. `fixed`: it passes now. */
+  readonly state: "open" | "fixed";
+  readonly isAsKept: boolean;
+  readonly expected: string;
+  readonly observed: string;
+  /** Advice; `""` if nothing changed. */
+  readonly next: string;
+}
+
+/** Runs a regression case at its seed. Only a failing run is repeated with records, for its fingerprint. */
+export async function runRegressionCase(loaded: LoadedScenario, seed: string): Promise<RegressionRun> {
+  const { result } = await runScenario(loaded, { seed });
+  if (result.exitCode === 0) return { result, fingerprint: undefined };
+  const again = await runScenario(loaded, { seed, keepTrace: true });
+  if (again.trace === undefined) throw new Error("A run with records has a trace.");
+  return { result: again.result, fingerprint: fingerprintOf(again.result, again.trace) };
+}
+
+/** An open case must fail with its recorded fingerprint; a fixed one must pass. */
+export function checkRegressionCase(found: Found, { result, fingerprint }: RegressionRun): RegressionVerdict {
+  const [gone] = result.notes?.filter((note) => note.startsWith(MISSING_CALL)) ?? [];
+  const outcome = fingerprint === undefined ? "it passes" : `it fails as ${fingerprint}`;
+  const observed = gone === undefined ? outcome : `${outcome}. ${gone.replace(/\.$/, "")}`;
+  if (found.fixedBy !== undefined) {
+    const isAsKept = fingerprint === undefined;
+    const next = `It was fixed by: ${found.fixedBy}. Find the cause of its return, or remove \`fixedBy\` from the file.`;
+    return { state: "fixed", isAsKept, expected: "it passes", observed, next: isAsKept ? "" : next };
+  }
+  const expected = `it fails as ${found.fingerprint}`;
+  if (fingerprint !== undefined && isSameSignature(found.fingerprint, fingerprint))
+    return { state: "open", isAsKept: true, expected, observed, next: "" };
+  const next =
+    fingerprint === undefined || result.outcome === "inert-fault"
+      ? "Add the fix to the file, as `found.fixedBy`. From then on the scenario must pass."
+      : `Replay it (${commandLine(`replay ${shellWord(result.source?.path ?? result.scenarioName)}`)}), then shrink it again, or add the fix to the file as \`found.fixedBy\`.`;
+  return { state: "open", isAsKept: false, expected, observed, next };
+}
+
+/** The result for a report of regression cases: it passes exactly if the run matches its file. */
+export function asRegressionResult({ result }: RegressionRun, verdict: RegressionVerdict): RunResult {
+  const { isAsKept, state, expected, observed, next } = verdict;
+  // Errors and interruptions of the run itself are reported unchanged.
+  if (!isAsKept && result.error !== undefined) return result;
+  const { error: _, ...rest } = result;
+  const expectation = {
+    text: `kept failure (${state}): ${expected}`,
+    held: isAsKept,
+    at: result.endTime,
+    ...(isAsKept ? {} : { reason: `${observed}. ${next}` }),
+  };
+  return {
+    ...rest,
+    verdicts: [],
+    faults: [],
+    expects: [expectation],
+    outcome: isAsKept ? "holds" : "violated",
+    exitCode: isAsKept ? 0 : 1,
+  };
+}

@@ -1,0 +1,106 @@
+import type { Explanation } from "../trace/explanation.ts";
+import type { RunResult } from "../trace/result.ts";
+import type { Trace } from "../trace/trace.ts";
+import { isStartOrder } from "./plan/generate-plan.ts";
+
+import type { FinishedRun } from "../lab/run/run-once.ts";
+import type { LoadedScenario, Catalog } from "../lab/scenario/model.ts";
+import { checkScenario } from "../lab/scenario/validate.ts";
+import { alone } from "./run-alone.ts";
+import { generatePlan, runWithOrigins } from "./run-scenario.ts";
+import { findRunCatalog } from "../lab/catalog/catalog.ts";
+import { hasComparedStep } from "../lab/scenario/check-list-rules.ts";
+
+/** A run with more records is not repeated: stacks make a run three times as slow. */
+const RECORDS_MAX = 1_000_000;
+/** The size of a run that is worth a comparison with one that passes. */
+const CONTRAST_RECORDS_MAX = 100_000;
+
+const SHOWN = { isBare: false };
+
+export interface ExplainOptions {
+  /** Also repeat a run that passes, for the requests of its page. */
+  readonly isForPage?: boolean;
+  readonly signal?: AbortSignal;
+}
+
+/**
+ * Repeats a run of Node.js programs, and notes the request and the line of code behind each step. A violation then gets its
+ * explanation. Any other run is returned as it is.
+ */
+export async function explainRun<Run extends FinishedRun>(
+  run: Run,
+  { isForPage = false, signal }: ExplainOptions = {},
+): Promise<Run> {
+  const { result } = run;
+  const isWanted = result.outcome === "violated" || (isForPage && run.trace !== undefined);
+  const isWhole = result.error === undefined && result.exitCode < 70 && result.counts.records <= RECORDS_MAX;
+  const loaded =
+    isWanted && isWhole && result.files !== undefined ? load(result.scenario, findRunCatalog(result)) : undefined;
+  if (loaded === undefined) return run;
+  const { result: again, trace } = run.trace?.origins ? run : await runNoting(loaded, result.seed, signal);
+  if (signal?.aborted === true || trace?.origins === undefined) return run;
+  if (again.digest !== result.digest) {
+    const note =
+      "A second run had another digest, so requests and lines of code are unknown. faultline doctor finds the cause.";
+    return { ...run, result: { ...result, notes: [...(result.notes ?? []), note] } };
+  }
+  if (run.trace !== undefined) run.trace.origins = trace.origins;
+  const explanation =
+    result.outcome === "violated" ? await explain({ result, trace: run.trace ?? trace }, loaded, signal) : undefined;
+  return explanation === undefined ? run : { ...run, result: { ...result, explanation } };
+}
+
+function load(input: unknown, catalog: Catalog): LoadedScenario | undefined {
+  return checkScenario(input, catalog).loaded;
+}
+
+function runNoting(loaded: LoadedScenario, seed: string, signal: AbortSignal | undefined): Promise<FinishedRun> {
+  return alone(async () =>
+    runWithOrigins(await generatePlan(loaded, seed), { seed, strict: false, ...(signal && { signal }) }),
+  );
+}
+
+async function explain(
+  { result, trace }: { readonly result: RunResult; readonly trace: Trace },
+  loaded: LoadedScenario,
+  signal: AbortSignal | undefined,
+): Promise<Explanation | undefined> {
+  const { buildRequestLog } = await import("../explain/request-log.ts");
+  const { explainViolation } = await import("../explain/explain.ts");
+  const { compareAnswers } = await import("../explain/contrast.ts");
+  const { origins } = trace;
+  if (origins === undefined) return undefined;
+  const log = buildRequestLog({ result, trace });
+  const first = explainViolation({ result, log, origins }, SHOWN);
+  const hasCalls = first?.rows.some(({ type, number }) => type === "call" && number !== undefined) === true;
+  const passing =
+    hasCalls && !hasComparedStep(loaded.scenario) && trace.count <= CONTRAST_RECORDS_MAX
+      ? await runCalmly(loaded, result.seed, signal)
+      : undefined;
+  if (first === undefined || passing === undefined) return first;
+  const calm = buildRequestLog(passing);
+  const sources = { ...passing.trace.origins?.sources, ...origins.sources };
+  const explanation =
+    (first.pattern === undefined
+      ? explainViolation({ result, log, origins: { ...origins, sources }, calm }, SHOWN)
+      : undefined) ?? first;
+  const differences = compareAnswers(explanation, log, calm);
+  return differences.length === 0
+    ? explanation
+    : { ...explanation, contrast: { run: "same seed, no fault", differences } };
+}
+
+/** The same seed without its faults, if it has any and then passes. */
+async function runCalmly(
+  { input, scenario }: LoadedScenario,
+  seed: string,
+  signal: AbortSignal | undefined,
+): Promise<{ readonly result: RunResult; readonly trace: Trace } | undefined> {
+  const { faults = [] } = input;
+  const kept = faults.filter(isStartOrder);
+  const calm = kept.length < faults.length ? load({ ...input, faults: kept, expect: [] }, scenario.catalog) : undefined;
+  if (calm === undefined || signal?.aborted === true) return undefined;
+  const { result, trace } = await runNoting(calm, seed, signal);
+  return result.exitCode === 0 && trace !== undefined ? { result, trace } : undefined;
+}

@@ -1,0 +1,212 @@
+import { findError } from "../trace/findings.ts";
+import { describeViolation } from "../trace/headline.ts";
+import type { Micros } from "../trace/record.ts";
+import type { Outcome, RunResult } from "../trace/result.ts";
+import type { Trace } from "../trace/trace.ts";
+import type { Verdict, Violation } from "../trace/verdict.ts";
+import { findTrigger } from "../trace/why/causal-chain.ts";
+import { fitsMasked, MASK } from "../trace/secrets/masks.ts";
+import type { RunNumber } from "./sweep/plan.ts";
+import type { SearchFamily } from "../sim/faults/actions.ts";
+import type { FindingRecipe } from "./pairs/model.ts";
+
+/** Stored facts about a failed run. */
+export interface Failure {
+  readonly place: RunNumber;
+  readonly seed: string;
+  readonly outcome: Outcome;
+  readonly exitCode: number;
+  readonly fingerprint: string;
+  /** Failed items: checkers, expectations, inert faults, or the code of an error. */
+  readonly what: readonly string[];
+  /** One sentence about the first of them. */
+  readonly message: string;
+  /** A few words about the violation; absent if no rule was violated. */
+  readonly headline?: string;
+  /** When it was seen first, µs. */
+  readonly time: Micros;
+  readonly records: number;
+  readonly digest: string;
+  /** In a search: the family of its run. */
+  readonly family?: SearchFamily;
+  /** Of a pair: its requests, by their places in the list. */
+  readonly recipe?: FindingRecipe;
+  /** Of a pair: the verdict on its comparison, which takes several runs to reach. */
+  readonly verdict?: Verdict;
+  /** Violated rules other than the one that its fingerprint names. */
+  readonly also?: readonly { readonly rule: string; readonly message: string }[];
+}
+
+export function createFailure(result: RunResult, fingerprint: string): Omit<Failure, "place"> {
+  const { what, message, headline, time } = findReason(result);
+  return {
+    seed: result.seed,
+    outcome: result.outcome,
+    exitCode: result.exitCode,
+    fingerprint,
+    what,
+    message,
+    ...(headline === undefined ? {} : { headline }),
+    time,
+    records: result.counts.records,
+    digest: result.digest,
+  };
+}
+
+interface Reason {
+  readonly what: readonly string[];
+  readonly message: string;
+  readonly headline?: string;
+  readonly time: Micros;
+}
+
+/** The most important reason why a run did not pass. */
+export function findReason(result: RunResult): Reason {
+  const { error } = result;
+  if (error !== undefined) return { what: [error.code], message: error.message, time: result.endTime };
+  const broken = result.verdicts.flatMap((verdict) =>
+    verdict.violation === undefined ? [] : [{ ...verdict, violation: verdict.violation }],
+  );
+  if (broken.length > 0) {
+    const first = broken.reduce((a, b) => (b.violation.record < a.violation.record ? b : a));
+    return {
+      what: broken.map(({ checker }) => checker),
+      message: first.violation.message,
+      headline: describeViolation(first, result),
+      time: first.violation.time,
+    };
+  }
+  const missed = result.expects.filter(({ held }) => !held);
+  const [firstMissed] = missed;
+  if (firstMissed !== undefined) {
+    const message = `Expected ${firstMissed.text}: ${firstMissed.reason ?? "it did not happen"}`;
+    return { what: missed.map(({ text }) => `expect ${writtenExpect(text)}`), message, time: firstMissed.at };
+  }
+  const inert = result.faults.filter((fault) => fault.touched === 0 && !fault.optional);
+  if (result.outcome === "inert-fault") {
+    const message = `Fault ${inert.map(({ id }) => `"${id}"`).join(", ")} touched nothing.`;
+    return { what: inert.map(({ id }) => `fault ${id}`), message, time: result.endTime };
+  }
+  const open = result.verdicts.filter(({ verdict }) => verdict === "inconclusive");
+  const [unproven] = result.unproven ?? [];
+  return {
+    what: open.length === 0 && unproven !== undefined ? ["the run"] : open.map(({ checker }) => checker),
+    message: open[0]?.reason ?? unproven ?? `The run ended ${result.outcome}.`,
+    time: result.endTime,
+  };
+}
+
+/**
+ * Removes the resolved nodes from an expectation's text: `cut.leader (n1) fence=fenced` → `cut.leader fence=fenced`.
+ */
+export function writtenExpect(text: string): string {
+  return text.replace(/ \([^()]*\)/g, "");
+}
+
+/**
+ * Computes the failure signature of a run. One symptom of one bug has the same name for every seed.
+ *
+ * `I05:sent:delivered` means that a message sent in reaction to a message broke the rule first; `I41:overdue` means
+ * that an event did not happen in time. The name includes the rule and the kinds of records. It excludes everything
+ * that depends on a seed, a plan or a shrinker: times, counts, nodes, types of messages, and faults.
+ *
+ * If several rules are broken, the one that a record broke first counts; the consequences differ between seeds. An
+ * exceeded deadline counts only if no record broke a rule.
+ *
+ * @param records All records of the run.
+ */
+export function fingerprintOf(result: RunResult, records: Trace): string {
+  if (result.error !== undefined) return `error:${result.error.code}`;
+  const [first] = listBrokenRules(result, records);
+  if (first !== undefined) return `${ruleOf(first.verdict)}:${shapeOf(first, records)}`;
+  const missed = result.expects.find(({ held, undecided }) => !held && undecided !== true);
+  if (missed !== undefined)
+    return `expect:${withoutNodes(missed.text, result)}${isDisturbed(result, missed.at) ? "" : ":undisturbed"}`;
+  if (result.outcome === "inert-fault") return `inert-fault:${inertKinds(result)}`;
+  const open = result.verdicts.find(({ verdict }) => verdict === "inconclusive");
+  if (open !== undefined) return `${result.outcome}:${ruleOf(open)}`;
+  const unjudged = result.expects.find(({ undecided }) => undecided === true);
+  return unjudged === undefined ? result.outcome : `${result.outcome}:expect:${withoutNodes(unjudged.text, result)}`;
+}
+
+/**
+ * A fingerprint with the program's own words: the uncaught error or the printed line that broke the first rule. All
+ * uncaught errors have the same fingerprint. Words with digits are left out, because they change with times and counts,
+ * and so does the length of a list of them.
+ */
+export function identifyFailure(result: RunResult, trace: Trace): string {
+  const violations = result.verdicts.flatMap(({ violation }) => violation ?? []);
+  const [first] = violations.toSorted((a, b) => a.time - b.time || a.record - b.record);
+  const error = first === undefined ? undefined : findError(result, first);
+  const words = error?.message.split("\n")[0] ?? first?.lines?.findLast(({ isCause }) => isCause)?.text ?? "";
+  return [fingerprintOf(result, trace), error?.place ?? "", maskNumbers(words).replace(/#(?:\W+#)+/g, "#")].join("\n");
+}
+
+export function maskNumbers(text: string, mask = "#"): string {
+  return text.replace(/[\w.:-]*\d[\w.:-]*/g, mask);
+}
+
+/**
+ * An event that is missing without any earlier fault is a wrong expectation. A fault that prevents it is another
+ * failure.
+ */
+function isDisturbed({ faults }: RunResult, before: Micros): boolean {
+  return faults.some(({ touched, startedAt }) => touched > 0 && startedAt <= before);
+}
+
+/**
+ * True if a stored fingerprint names this failure. Fingerprints of release e06ae3f contain counts (`…: 2 of 10 did`),
+ * and do not say if a fault was active. Those up to release 51cd305 contain the secrets of an expectation.
+ */
+export function isSameSignature(kept: string, now: string): boolean {
+  if (now.includes(MASK) && fitsMasked(now, kept)) return true;
+  return kept === now || kept.replace(/: \d+ of \d+ did$/, "") === now.replace(/:undisturbed$/, "");
+}
+
+interface BrokenRule {
+  readonly verdict: Verdict;
+  readonly violation: Violation;
+  /** No record broke it: something had not happened in time. */
+  readonly isOverdue: boolean;
+}
+
+/** The rules a run broke, the one its fingerprint names first. */
+export function listBrokenRules(result: RunResult, records: Trace): BrokenRule[] {
+  return result.verdicts
+    .flatMap((verdict) => {
+      const { violation } = verdict;
+      if (violation === undefined) return [];
+      const { record, time } = violation;
+      return [{ verdict, violation, isOverdue: record < 0 || records.time(record) < time }];
+    })
+    .sort(
+      (a, b) =>
+        Number(a.isOverdue) - Number(b.isOverdue) ||
+        a.violation.time - b.violation.time ||
+        a.violation.record - b.violation.record,
+    );
+}
+
+function ruleOf({ invariant, checker }: Verdict): string {
+  return invariant === "" ? checker : invariant;
+}
+
+/** Kinds of the record that broke a rule and of its cause. */
+function shapeOf({ violation, isOverdue }: BrokenRule, records: Trace): string {
+  if (isOverdue) return "overdue";
+  const { kind } = records.record(violation.record);
+  const trigger = findTrigger(records, violation.record);
+  return trigger < 0 || trigger === violation.record ? kind : `${kind}:${records.record(trigger).kind}`;
+}
+
+/** An expectation's text without the nodes that its roles meant in this run. */
+function withoutNodes(text: string, { nodes }: RunResult): string {
+  const ids = new Set(nodes.map(({ id }) => id));
+  const words = text.split(/([\w-]+)/).map((word) => (ids.has(word) ? "*" : word));
+  return words.join("").replace(/\*( \*)+/g, "*");
+}
+
+function inertKinds({ faults }: RunResult): string {
+  const inert = faults.filter(({ touched, optional }) => touched === 0 && !optional);
+  return [...new Set(inert.map(({ kind }) => kind))].sort().join("+");
+}

@@ -1,0 +1,220 @@
+// The strategy for the seeds of pairs: it screens a batch with rollbacks, and confirms each alarm in runs of its own.
+import type { RunResult } from "../../trace/result.ts";
+import type { Trace } from "../../trace/trace.ts";
+import type { Verdict } from "../../trace/verdict.ts";
+import { buildRequestLog } from "../../explain/request-log.ts";
+import { describeEarlyEnd, studyInFreshRuns } from "../../races/run-compared.ts";
+import { runReliably } from "../../lab/run/run-reliably.ts";
+import { followScript } from "../../races/take-over.ts";
+import { runWritten } from "../run-scenario.ts";
+import { createNodeNames } from "../../lab/scenario/check-calls.ts";
+import { LIST_RULES } from "../../lab/scenario/list-rules.ts";
+import { findScenarioSecrets } from "../../lab/secrets/scenario-secrets.ts";
+import { isViolation } from "../../races/compare.ts";
+import type { Outcome, Study } from "../../races/experiment.ts";
+import { describeWarning, formatSilencer, namePair } from "../../races/violation.ts";
+import { describeFailure } from "../signatures.ts";
+import type { JudgedFailure, Strategy, Trial, TrialOptions } from "../trial.ts";
+import type { List } from "./list.ts";
+import { parsePairSeed } from "./pair-seeds.ts";
+import { Session, type TaskEnd } from "./session.ts";
+import { TaskStudy, type Alarm } from "./study-task.ts";
+import { Variations } from "./variations.ts";
+import type { FindingRecipe, Task, ListSurvey, PairReport } from "./model.ts";
+import { maskTexts } from "../../trace/secrets/secrets.ts";
+import { createMask } from "../../lab/secrets/find-secrets.ts";
+
+type Options = Pick<TrialOptions, "seed" | "signal">;
+
+/** Frames that identify the line of a call, through a wrapper or two. */
+const FRAMES_COMPARED = 3;
+
+export class PairSearch implements Strategy {
+  readonly #list: List;
+  readonly #survey: ListSurvey;
+  readonly #createStudy: () => TaskStudy;
+  /** For all other seeds. */
+  readonly #others: Strategy;
+  readonly writtenFaults: ReadonlySet<string>;
+
+  constructor(list: List, survey: ListSurvey, others: Strategy) {
+    [this.#list, this.#survey, this.#others] = [list, survey, others];
+    this.writtenFaults = others.writtenFaults ?? new Set();
+    const shared = {
+      list,
+      survey,
+      variations: new Variations(list, survey),
+      names: createNodeNames(list.stage.scenario),
+    };
+    this.#createStudy = () => new TaskStudy(shared);
+  }
+
+  async run(given: TrialOptions): Promise<Trial> {
+    const tasks = this.#survey.batches[parsePairSeed(given.seed) ?? -1];
+    if (tasks === undefined) return this.#others.run(given);
+    const options = { seed: given.seed, ...(given.signal && { signal: given.signal }) };
+    const { ends, result } = await this.#screen(tasks, options);
+    const confirmed = new Map<string, JudgedFailure | undefined>();
+    const pairs: Record<string, PairReport> = {};
+    for (const [i, task] of tasks.entries()) {
+      if (options.signal?.aborted === true) break;
+      const screened = ends[i] as TaskEnd;
+      const isFresh = screened.breakdown?.breakdown === "rollback";
+      const end = isFresh ? await this.#studyAlone(task, options) : screened;
+      pairs[task.join("+")] = { ...(await this.#report(task, end, confirmed, options)), ...(isFresh && { isFresh }) };
+    }
+    const failures = [
+      ...new Map(
+        [...confirmed.values()].flatMap((one) => (one ? [[one.failure.fingerprint, one] as const] : [])),
+      ).values(),
+    ];
+    const judgement = { result: summarize(result, Object.values(pairs)), failures };
+    return {
+      result: judgement.result,
+      family: tasks[0]?.length === 1 ? "mixed" : "collisions",
+      written: () => this.#list.stage,
+      judgement,
+      pairs,
+    };
+  }
+
+  /** A run that breaks down leaves the remaining tasks to another one. */
+  async #screen(tasks: readonly Task[], options: Options): Promise<{ ends: TaskEnd[]; result: RunResult }> {
+    const ends: TaskEnd[] = [];
+    for (;;) {
+      const script = new Session({
+        list: this.#list,
+        survey: this.#survey,
+        tasks: tasks.slice(ends.length),
+        createStudy: this.#createStudy,
+      });
+      const { result } = await runReliably(this.#list.stage, {
+        ...options,
+        extensions: [followScript(script)],
+        strict: false,
+      });
+      ends.push(...script.ends);
+      if (script.ends.length === 0 || (result.error !== undefined && ends.length < tasks.length))
+        ends.push({ result: { tried: 0 }, breakdown: script.stage?.breakdown ?? describeEarlyEnd(result) });
+      if (ends.length >= tasks.length || options.signal?.aborted === true) return { ends, result };
+    }
+  }
+
+  async #studyAlone(task: Task, options: Options): Promise<TaskEnd> {
+    const study = this.#createStudy();
+    const end = await studyInFreshRuns(this.#list.stage, study.run(task), {
+      ...options,
+      use: "screened",
+    });
+    return { result: study.result, ...("breakdown" in end && { breakdown: end }) };
+  }
+
+  /** @param confirmed  The failures of this batch so far, by the call at which their alarms arose. */
+  async #report(
+    task: Task,
+    end: TaskEnd,
+    confirmed: Map<string, JudgedFailure | undefined>,
+    options: Options,
+  ): Promise<PairReport> {
+    const { tried, alarm, obstacle = "its calls have no gap in which the other request fits", latest } = end.result;
+    const facts = task.map((index) => this.#list.facts[index] ?? { name: "" });
+    const rule = task.length === 1 ? "atomic" : "serializable";
+    const base = { name: rule === "atomic" ? (facts[0]?.name ?? "") : namePair(facts), rule, tried } as const;
+    const { maskValues } = findScenarioSecrets(this.#list.stage.input);
+    const crash = end.breakdown?.breakdown === "crash" ? latest : undefined;
+    const isGrave = alarm !== undefined && isViolation(alarm.judgement.level);
+    if (isGrave || crash !== undefined) {
+      const key = isGrave && alarm.site !== "" ? alarm.site : base.name;
+      const failure =
+        confirmed.get(key) ?? (await this.#confirm(isGrave ? alarm.recipes : [crash as FindingRecipe], key, options));
+      confirmed.set(key, failure);
+      if (failure !== undefined) return { ...base, verdict: "violated" };
+    }
+    if (end.breakdown !== undefined) return { ...base, verdict: "not-decided", text: maskValues(end.breakdown.reason) };
+    if (alarm !== undefined && !isGrave && (await this.#confirmWarning(alarm, options)))
+      return {
+        ...base,
+        verdict: "warning",
+        text: describeWarning(alarm.judgement),
+        silencer: formatSilencer(rule, [facts.at(-1)?.name ?? ""]),
+      };
+    return tried === 0 ? { ...base, verdict: "not-tried", text: obstacle } : { ...base, verdict: "holds" };
+  }
+
+  async #confirm(
+    recipes: readonly FindingRecipe[],
+    site: string,
+    options: Options,
+  ): Promise<JudgedFailure | undefined> {
+    for (const recipe of recipes) {
+      const written = this.#list.write(recipe);
+      const { result, trace } = await runWritten(written, { ...options, keepTrace: true, notesOrigins: true });
+      if (result.outcome !== "violated" || trace === undefined) continue;
+      const { failure, identity } = describeFailure(result, trace);
+      const fingerprint = findSignature({ result, trace }, site) ?? failure.fingerprint;
+      const hidden = JSON.parse(
+        findScenarioSecrets(written.input).replace(JSON.stringify(recipe), () => "*"),
+      ) as FindingRecipe;
+      const compared = result.verdicts.find(({ violation }) => violation?.comparison !== undefined);
+      const verdict = compared && { verdict: maskTexts(compared, createMask({ result, trace })) };
+      return { failure: { ...failure, fingerprint, recipe: hidden, ...verdict }, identity, written: () => written };
+    }
+    return undefined;
+  }
+
+  /** A warning is about the answers, so one run that gives the same ones confirms it. */
+  async #confirmWarning({ recipes: [recipe], judgement }: Alarm, options: Options): Promise<boolean> {
+    const { schedule, bookkeeping } = recipe as FindingRecipe;
+    const setting = this.#list.toSetting(recipe as FindingRecipe);
+    const study = (function* (): Study<Outcome> {
+      return yield { ...setting, schedule, bookkeeping };
+    })();
+    const end = await studyInFreshRuns(this.#list.stage, study, { ...options, use: "screened" });
+    const format = ({ answers }: Outcome): string =>
+      answers
+        .map((answer) => answer?.status)
+        .sort()
+        .join();
+    return "result" in end && format(end.result) === format(judgement.outcome);
+  }
+}
+
+/** Findings at one line of code are one. @returns `undefined` if another rule broke, as at a crash. */
+function findSignature(run: { readonly result: RunResult; readonly trace: Trace }, site: string): string | undefined {
+  const [verdict, other] = run.result.verdicts.filter(({ violation }) => violation !== undefined);
+  const { hitCall } = verdict?.violation?.comparison ?? {};
+  if (verdict?.violation?.comparison === undefined || other !== undefined) return undefined;
+  const { calls } = buildRequestLog(run);
+  const hit = calls.find(({ call }) => call.id === hitCall);
+  // All transactions of a service may end at one line.
+  const { stack = [] } = calls.find(({ call }) => call === hit?.call.commits?.at(-1)) ?? hit ?? {};
+  const lines = stack.slice(0, FRAMES_COMPARED).map(({ file, line }) => `${file}:${line}`);
+  return `${verdict.checker}:${lines.join(" ") || site}`;
+}
+
+/** The result of a batch: its last run, with a verdict for all of its tasks. */
+function summarize(run: RunResult, reports: readonly PairReport[]): RunResult {
+  const { rule = "serializable" } = reports[0] ?? {};
+  const open = reports.find(({ verdict }) => verdict === "not-decided");
+  const isViolated = reports.some(({ verdict }) => verdict === "violated");
+  const judged = reports.reduce((sum, { tried }) => sum + tried, 0);
+  const outcome = isViolated ? "violated" : open === undefined ? "holds" : "inconclusive";
+  const reason = open && `${open.name} could not be judged: ${open.text ?? ""}.`;
+  const kind = outcome === "holds" && judged === 0 ? "not-exercised" : outcome;
+  const verdict: Verdict = {
+    checker: rule,
+    invariant: "",
+    ...LIST_RULES[rule],
+    verdict: kind,
+    judged,
+    ...(reason && { reason }),
+  };
+  const { error: _, unproven: __, ...rest } = run;
+  return {
+    ...rest,
+    faults: [],
+    verdicts: [verdict],
+    outcome,
+    exitCode: { holds: 0, violated: 1, inconclusive: 3 }[outcome],
+  };
+}

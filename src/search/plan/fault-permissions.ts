@@ -1,0 +1,95 @@
+import { findDefinition } from "../../lab/catalog/lookups.ts";
+import type { Scenario } from "../../lab/scenario/model.ts";
+import { type NodeGroup } from "../../lab/scenario/nodes.ts";
+import type { NodeSurvey, Survey } from "./survey.ts";
+
+/** The generated faults that are fair to a machine. */
+export interface FaultPermissions {
+  /** The nodes that replace each other; empty for a client. */
+  readonly group: readonly string[];
+  /** Its calls may be delayed. */
+  readonly mayDelay: boolean;
+  /** Its connections may be reset. */
+  readonly mayReset: boolean;
+  /** It may be paused or cut off. */
+  readonly mayStall: boolean;
+  /** Its process may end. */
+  readonly mayEnd: boolean;
+  readonly mayStepClock: boolean;
+  /** The program of a pack that it runs. */
+  readonly program?: string | undefined;
+  /** Of a member of a replicated server: the time in which its group replaces it, ms. */
+  readonly failoverMs?: number | undefined;
+  /** Kinds of faults that cannot act on it. */
+  readonly refuses: readonly string[];
+}
+
+const UNTOUCHED: FaultPermissions = {
+  group: [],
+  mayDelay: false,
+  mayReset: false,
+  mayStall: false,
+  mayEnd: false,
+  mayStepClock: false,
+  refuses: [],
+};
+
+/** Returns the permissions of each machine. Devices, one-off nodes and the entries of `finally` are never touched. */
+export type FindPermissions = (node: string) => FaultPermissions;
+
+export function createPermissions(scenario: Scenario, survey: Survey): FindPermissions {
+  const { allow = [], spare = [] } = scenario.explore ?? {};
+  const list = scenario.nodeList;
+  const spared = new Set(spare.flatMap((name) => list.findMembers(name)));
+  const stores = findStores(scenario);
+  const seen = new Map<string, NodeSurvey>(survey.nodes.map((node) => [node.id, node]));
+  const permissions = new Map<string, FaultPermissions>();
+  for (const { spec, ids } of list.workloads) {
+    const mayReset = spec.run === undefined || allow.includes("client-resets");
+    for (const id of ids) permissions.set(id, { ...UNTOUCHED, mayDelay: true, mayReset });
+  }
+  for (const { spec, ids } of list.groups) {
+    const definition = spec.run === undefined ? findDefinition(scenario, spec.program) : undefined;
+    const atEnd = definition?.atEnd?.(spec.config) ?? "recovers";
+    for (const id of ids) {
+      const { isOneOff = false, gaps } = seen.get(id) ?? {};
+      if (isOneOff) continue;
+      const mayStall = !spared.has(id);
+      const forgets = atEnd === "forgets" || stores.includes(id);
+      const mayEnd = mayStall && atEnd !== "is-outside" && (!forgets || allow.includes("data-loss"));
+      const refuses = definition?.refuses?.kinds ?? [];
+      const mayStepClock = mayEnd && (gaps === undefined || gaps.clock !== undefined);
+      permissions.set(id, {
+        group: ids,
+        mayDelay: true,
+        mayReset: true,
+        mayStall,
+        mayEnd,
+        mayStepClock,
+        refuses,
+        program: spec.program,
+        failoverMs: ids.length > 1 ? definition?.findFailoverMs?.(spec.config) : undefined,
+      });
+    }
+  }
+  return (node) => permissions.get(node) ?? UNTOUCHED;
+}
+
+/** True if the nodes of a group run a file of Node.js. */
+export function runsFile(scenario: Scenario, { run, program }: NodeGroup): boolean {
+  return run !== undefined || "file" in (scenario.catalog.code.program.get(program) ?? {});
+}
+
+/** True unless the plans for a cluster with a leader and a quorum fit: for our own programs, and for those on ports with a leader. */
+export function isServiceStack(scenario: Scenario, { hasLeader }: Survey): boolean {
+  return hasProjectNodes(scenario) && (!hasLeader || scenario.nodes.some((group) => runsFile(scenario, group)));
+}
+
+export function hasProjectNodes(scenario: Scenario): boolean {
+  return scenario.nodes.some(({ run, program }) => run !== undefined || scenario.catalog.code.program.has(program));
+}
+
+/** Nodes that may not forget, as the packs know them. */
+export function findStores(scenario: Scenario): readonly string[] {
+  return scenario.catalog.packs.flatMap(({ draws }) => draws?.stores?.(scenario) ?? []);
+}

@@ -1,0 +1,180 @@
+import type { Step } from "../../trace/calls/step.ts";
+import { isCleanExit, isProcessRecord, isStart } from "../../trace/process-ends.ts";
+import type { Micros, TraceRecord } from "../../trace/record.ts";
+import { StepLog } from "./step-log.ts";
+import type { Activity, NodeSurvey, Site, Survey } from "./survey.ts";
+import type { Scenario } from "../../lab/scenario/model.ts";
+import type { Steering } from "../../lab/run/extension.ts";
+import { findWindow, type ClientAction } from "./survey-window.ts";
+
+/** More sites are paths with names in them. The most frequent stay; a search meets the others as new ones. */
+const SITES_MAX = 1_000;
+const SUBJECTS_MAX = 64;
+const DURATIONS_MAX = 12;
+const [SHORTEST_MS, LONGEST_MS] = [100, 120_000];
+/** Timers that a search waits for: up to a good hour, while the most frequent one fires at most so often. */
+const [LATE_MIN_MS, LATE_MAX_MS, LATE_TICKS_MAX] = [1_000, 3_700_000, 2_000];
+
+interface Seen {
+  readonly step: Step;
+  readonly times: Micros[];
+  readonly marks: string[];
+  /** Of its first calls. */
+  readonly subjects: Set<string>;
+}
+
+/** Watches a run without generated faults, and derives its {@link Survey}. */
+export class Surveyor {
+  readonly #scenario: Scenario;
+  readonly #log: StepLog;
+  /** For each client: true if it runs a script. */
+  readonly #clients: ReadonlyMap<string, boolean>;
+  readonly #members: ReadonlySet<string>;
+  readonly #actions: ClientAction[] = [];
+  readonly #sites = new Map<string, Seen>();
+  /** Times of each node's activities. */
+  readonly #activities = new Map<string, Partial<Record<Activity, Micros[]>>>();
+  readonly #durationsMs = new Set<number>();
+  /** Number of writes to each subject. */
+  readonly #writes = new Map<string, number>();
+  readonly #oneOffs = new Set<string>();
+  readonly #leaders = new Set<string>();
+  /** Clients that are in the setup of their workload. */
+  readonly #preparing = new Set<string>();
+  /** The last time at which a timer of each length was due, by its seconds. */
+  readonly #timers = new Map<number, Micros>();
+  #startedAt: Micros = 0;
+
+  constructor(scenario: Scenario, { cluster, faults }: Steering) {
+    const { workloads, memberIds } = scenario.nodeList;
+    this.#scenario = scenario;
+    this.#log = new StepLog(scenario);
+    this.#members = new Set(memberIds);
+    this.#clients = new Map(workloads.flatMap(({ spec, ids }) => ids.map((id) => [id, spec.run !== undefined])));
+    faults.observe((step) => this.#onStep(step, cluster.kernel.now));
+    cluster.trace.listen({ triggers: ["state:process"], on: (record) => this.#onProcess(record) });
+    cluster.trace.listen({ triggers: ["state:workload"], on: (record) => this.#onWorkload(record) });
+    for (const id of memberIds) {
+      const node = cluster.node(id);
+      node.onTimer = (_name, delayMs) => {
+        this.#noteDuration(delayMs);
+        if (delayMs >= LATE_MIN_MS && delayMs <= LATE_MAX_MS)
+          this.#timers.set(Math.ceil(delayMs / 1_000), cluster.kernel.now + delayMs * 1_000);
+      };
+      node.clock.onRead = () => this.#note(id, "clock", cluster.kernel.now);
+    }
+  }
+
+  finish(): Survey {
+    const own = [...this.#sites].filter(([, { step }]) => !this.#oneOffs.has(step.from));
+    const lastSteps = own.flatMap(([, { step, times }]) => (step.request?.isRead === true ? [] : (times.at(-1) ?? [])));
+    const timing = findWindow(this.#scenario, { clients: this.#actions, lastSteps, startedAt: this.#startedAt });
+    const [from, to] = timing.window;
+    const sites = own.flatMap(([name, { step, times, marks, subjects }]): Site[] => {
+      const inside = marks.filter((_, i) => (times[i] as Micros) >= from && (times[i] as Micros) < to);
+      const access = step.request?.isRead === true ? "read" : "write";
+      const isContested = [...subjects].some((one) => (this.#writes.get(one) ?? 0) > (access === "read" ? 0 : 1));
+      const site = {
+        name,
+        type: step.type,
+        ...(step.protocol !== undefined && { protocol: step.protocol }),
+        from: step.from,
+        to: step.to,
+        ...(this.#clients.has(step.from) && ({ isOfClient: true } as const)),
+        ...(isContested && ({ contested: access } as const)),
+      };
+      return inside.length === 0 ? [] : [{ ...site, count: inside.length, marks: [...new Set(inside)] }];
+    });
+    const frequent = new Set(sites.toSorted((a, b) => b.count - a.count).slice(0, SITES_MAX));
+    const reach = to + LATE_TICKS_MAX * 1_000 * Math.min(LATE_MAX_MS, ...this.#durationsMs);
+    const lastTimer = Math.max(0, ...[...this.#timers.values()].filter((due) => due <= reach));
+    return {
+      ...timing,
+      ...(lastTimer > to && { lastTimer }),
+      sites: sites.filter((site) => frequent.has(site)),
+      durations: thinOut([...this.#durationsMs].sort((a, b) => a - b)).map((ms) => ms * 1_000),
+      nodes: [...this.#members].map((id) => this.#describeNode(id, timing.window)),
+      hasLeader: this.#leaders.size > 0,
+    };
+  }
+
+  #onStep(step: Step, time: Micros): void {
+    const { type, from, to, request } = step;
+    const { site, marks } = this.#log.note(step, time);
+    const isScript = this.#clients.get(from);
+    if (step.operation === "state role=leader") this.#leaders.add(from);
+    for (const node of from === to ? [] : [from, to]) {
+      this.#note(node, "traffic", time);
+      if (this.#members.has(from) && this.#members.has(to)) this.#note(node, "members", time);
+    }
+    if (request?.isHandshake === true || !this.#isKnown(from) || !this.#isKnown(to)) return;
+    if (from === to && (isScript !== undefined || (type !== "disk" && type !== "state"))) return;
+    if (isScript !== undefined && !this.#preparing.has(from))
+      this.#actions.push({ time, isScript, isChange: request !== undefined && request.isRead !== true });
+    if (type === "disk") this.#note(from, "disk", time);
+    for (const lifetimeMs of request?.lifetimesMs ?? []) this.#noteDuration(lifetimeMs);
+    let seen = this.#sites.get(site);
+    if (seen === undefined) this.#sites.set(site, (seen = { step, times: [], marks: [], subjects: new Set() }));
+    seen.times.push(time);
+    seen.marks.push(marks);
+    // A client's request races through the calls that its server makes.
+    const { name = "", ids = [] } = request?.subject ?? {};
+    for (const subject of request === undefined || isScript !== undefined
+      ? []
+      : ids.length === 0
+        ? [name || site]
+        : ids) {
+      if (seen.subjects.size < SUBJECTS_MAX) seen.subjects.add(subject);
+      if (request?.isRead !== true) this.#writes.set(subject, (this.#writes.get(subject) ?? 0) + 1);
+    }
+  }
+
+  #onWorkload(record: TraceRecord): void {
+    if (record.kind !== "state") return;
+    if (record.value === "setup") this.#preparing.add(record.node);
+    // Faults begin after the last setup, also for the clients of other workloads.
+    else if (this.#preparing.delete(record.node)) this.#actions.length = 0;
+  }
+
+  #onProcess(record: TraceRecord): void {
+    if (!isProcessRecord(record)) return;
+    const { node, time, fields } = record;
+    if (isStart(record) && fields["reason"] === "restart") this.#log.noteRestart(node, time);
+    else if (isStart(record) && this.#members.has(node)) this.#startedAt = time;
+    if (isStart(record)) this.#oneOffs.delete(node);
+    if (!isCleanExit(record)) return;
+    if (this.#clients.get(node) === true) this.#actions.push({ time, isScript: true, isChange: false });
+    else if (this.#members.has(node)) this.#oneOffs.add(node);
+  }
+
+  #isKnown(node: string): boolean {
+    return this.#members.has(node) || this.#clients.has(node);
+  }
+
+  #note(node: string, activity: Activity, time: Micros): void {
+    let own = this.#activities.get(node);
+    if (own === undefined) this.#activities.set(node, (own = {}));
+    const times = (own[activity] ??= []);
+    if (times.at(-1) !== time) times.push(time);
+  }
+
+  #noteDuration(delayMs: number): void {
+    if (delayMs >= SHORTEST_MS && delayMs <= LONGEST_MS) this.#durationsMs.add(Math.ceil(delayMs / 100) * 100);
+  }
+
+  #describeNode(id: string, [from, to]: Survey["window"]): NodeSurvey {
+    const gaps = Object.entries(this.#activities.get(id) ?? {}).flatMap(([activity, all]) => {
+      const times = [from, ...all.filter((time) => time >= from && time < to), to];
+      const gap = times.reduce((most, time, i) => Math.max(most, time - (times[i - 1] ?? time)), 0);
+      return times.length === 2 ? [] : [[activity, gap] as const];
+    });
+    return { id, isOneOff: this.#oneOffs.has(id), hasLed: this.#leaders.has(id), gaps: Object.fromEntries(gaps) };
+  }
+}
+
+/** Of sorted durations, keeps the longest of those that lie close together. */
+function thinOut(sorted: readonly number[]): number[] {
+  const kept: number[] = [];
+  for (const one of sorted.toReversed()) if (one * 1.5 <= (kept.at(-1) ?? Infinity)) kept.push(one);
+  return kept.slice(0, DURATIONS_MAX).reverse();
+}

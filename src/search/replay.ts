@@ -1,0 +1,53 @@
+import type { RunResult } from "../trace/result.ts";
+import { computeDigest, type Trace } from "../trace/trace.ts";
+import { runScenario } from "./run-scenario.ts";
+import type { FinishedRun } from "../lab/run/run-once.ts";
+import { firstDivergence, type Divergence } from "./verify.ts";
+import type { ScenarioInput } from "../lab/scenario/model.ts";
+import { findWholeScenario } from "../lab/secrets/whole-scenario.ts";
+
+/** The result of a run, and its records if they were kept. */
+export interface RecordedRun {
+  readonly result: Pick<RunResult, "digest">;
+  readonly trace?: Trace | undefined;
+}
+
+/** Result of comparing two runs, with their first difference. */
+export interface Comparison {
+  readonly isSame: boolean;
+  /** Where records were kept of both. */
+  readonly divergence?: Divergence;
+  /** One of the files contradicts itself: its digest is not that of its records. */
+  readonly contradiction?: "first" | "second";
+}
+
+/** Compares two runs by digest and, where both have them, by every record. */
+export function compareRuns(first: RecordedRun, second: RecordedRun): Comparison {
+  const divergence =
+    first.trace === undefined || second.trace === undefined ? undefined : firstDivergence(first.trace, second.trace);
+  if (divergence !== undefined) return { isSame: false, divergence };
+  for (const [which, { result, trace }] of [
+    ["first", first],
+    ["second", second],
+  ] as const)
+    if (trace !== undefined && computeDigest(trace) !== result.digest) return { isSame: false, contradiction: which };
+  return { isSame: first.result.digest === second.result.digest };
+}
+
+/** A run that was made again, and whether it was the same. */
+export interface Replayed extends Comparison {
+  readonly run: FinishedRun;
+}
+
+/**
+ * Replays a run from its result, and compares the two: by digest, and record by record if the first one's records are
+ * given.
+ *
+ * @throws {ScenarioError} when the result names code that this process does not know, or its secrets are not at hand.
+ */
+export async function replayRun(first: RecordedRun & { readonly result: RunResult }): Promise<Replayed> {
+  const { seed } = first.result;
+  const scenario = await findWholeScenario(first);
+  const run = await runScenario(scenario as unknown as ScenarioInput, { seed, keepTrace: true });
+  return { ...compareRuns(first, run), run };
+}

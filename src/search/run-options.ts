@@ -1,0 +1,30 @@
+import type { AssembleOptions } from "../lab/run/assemble.ts";
+import type { ReliableRunOptions } from "../lab/run/run-reliably.ts";
+
+export interface RunOptions extends ReliableRunOptions {
+  /** With `keepTrace`: notes the request and the line of code behind each step in `trace.origins`. The digest stays the same. */
+  readonly notesOrigins?: boolean;
+  /** The earlier name of `timeoutFactor`. */
+  readonly patience?: number;
+  /** The earlier name of `batchEvents`. */
+  readonly sliceEvents?: number;
+  /** The earlier name of `betweenBatches`. */
+  readonly betweenSlices?: () => Promise<void>;
+  /** The earlier name of `onNonDeterministicCall`. */
+  readonly onEscape?: NonNullable<AssembleOptions["onNonDeterministicCall"]>;
+}
+
+/** Translates the earlier names of options, and turns `notesOrigins` into its extension. */
+export async function resolveRunOptions(options: RunOptions): Promise<ReliableRunOptions> {
+  const { notesOrigins, patience, sliceEvents, betweenSlices, onEscape, ...current } = options;
+  const extensions = [...(current.extensions ?? [])];
+  if (notesOrigins === true) extensions.push((await import("../explain/origins/origin-log.ts")).noteOrigins);
+  return {
+    ...(patience !== undefined && { timeoutFactor: patience }),
+    ...(sliceEvents !== undefined && { batchEvents: sliceEvents }),
+    ...(betweenSlices !== undefined && { betweenBatches: betweenSlices }),
+    ...(onEscape !== undefined && { onNonDeterministicCall: onEscape }),
+    ...current,
+    extensions,
+  };
+}

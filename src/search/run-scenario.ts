@@ -1,0 +1,95 @@
+import type { RunResult } from "../trace/result.ts";
+import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
+import { ScenarioError } from "../lab/scenario/problems.ts";
+import { checkScenario } from "../lab/scenario/validate.ts";
+import { findCatalog } from "../lab/catalog/catalog.ts";
+import { hasProjectNodes } from "./plan/fault-permissions.ts";
+import { undrawn, withoutWrittenFaults } from "./plan/generate-plan.ts";
+import { StartUpCost } from "./plan/start-up-cost.ts";
+import { SURVEY_SEED, type Survey } from "./plan/survey.ts";
+import type { Steering } from "../lab/run/extension.ts";
+import { runReliably, type ReliableRunOptions } from "../lab/run/run-reliably.ts";
+import { hasComparedStep } from "../lab/scenario/check-list-rules.ts";
+import type { FinishedRun } from "../lab/run/run-once.ts";
+import { resolveRunOptions, type RunOptions } from "./run-options.ts";
+import type { Surveyor } from "./plan/surveyor.ts";
+
+/**
+ * Runs a scenario once. If it has a `plan`, its faults are generated from the seed first, and the result contains them.
+ *
+ * @throws {ScenarioError} for an invalid scenario that was not loaded before; or a pattern that never ends on a printed
+ * line. Other errors during the run are in the result.
+ */
+export async function runScenario(scenario: LoadedScenario | ScenarioInput, options: RunOptions): Promise<FinishedRun> {
+  return runWritten(await generatePlan(loadedOf(scenario), options.seed), options);
+}
+
+/** Runs a scenario with the faults that are written in it. Further runs judge its `overlap` or `interrupt`. */
+export async function runWritten(loaded: LoadedScenario, options: RunOptions): Promise<FinishedRun> {
+  const resolved = await resolveRunOptions(options);
+  if (!hasComparedStep(loaded.scenario)) return runReliably(loaded, resolved);
+  const { runCompared } = await import("../races/run-compared.ts");
+  return runCompared(loaded, resolved);
+}
+
+/** Repeats a written scenario with its records and their origins. An `overlap` or `interrupt` is carried out, but not judged. */
+export async function runWithOrigins(loaded: LoadedScenario, options: ReliableRunOptions): Promise<FinishedRun> {
+  const extensions = hasComparedStep(loaded.scenario)
+    ? [(await import("../races/take-over.ts")).followWrittenExperiment]
+    : [];
+  return runReliably(loaded, await resolveRunOptions({ ...options, extensions, keepTrace: true, notesOrigins: true }));
+}
+
+/**
+ * Checks a scenario as written; one that was loaded already stays as it is.
+ *
+ * @throws {ScenarioError} for an invalid scenario.
+ */
+export function loadedOf(scenario: LoadedScenario | ScenarioInput): LoadedScenario {
+  if ("scenario" in scenario) return scenario;
+  const { loaded, problems } = checkScenario(scenario, findCatalog(scenario));
+  if (loaded === undefined) throw new ScenarioError(problems);
+  return loaded;
+}
+
+/** The scenario that a seed runs: of one with a `plan`, its faults drawn; any other as it is. */
+export async function generatePlan(loaded: LoadedScenario, seed: string): Promise<LoadedScenario> {
+  return loaded.scenario.plan === undefined ? loaded : regeneratePlan(loaded, seed);
+}
+
+/** The scenario with faults that its seed draws. Only a run shows what a project's programs do, so they are surveyed first. */
+export async function regeneratePlan(loaded: LoadedScenario, seed: string): Promise<LoadedScenario> {
+  // fast-check is loaded only for random faults.
+  const { drawPlan } = await import("./plan/random-plan.ts");
+  const survey = hasProjectNodes(loaded.scenario) ? (await surveyScenario(loaded)).survey : undefined;
+  return drawPlan(loaded, seed, undefined, survey);
+}
+
+export interface Surveyed {
+  readonly survey: Survey;
+  readonly result: RunResult;
+  /** Share of the real time before the clients started, if `snapshot: true` would save much of it. */
+  readonly startUpShare?: number | undefined;
+}
+
+const surveys = new WeakMap<LoadedScenario, Promise<Surveyed>>();
+
+/** Lists the sites of a scenario, from a run without generated faults. Each loaded scenario is surveyed once. */
+export function surveyScenario(loaded: LoadedScenario): Promise<Surveyed> {
+  const survey = surveys.get(loaded) ?? runSurvey(withoutWrittenFaults(loaded));
+  surveys.set(loaded, survey);
+  return survey;
+}
+
+async function runSurvey(template: LoadedScenario): Promise<Surveyed> {
+  const { Surveyor } = await import("./plan/surveyor.ts");
+  let surveyor: Surveyor | undefined;
+  const connect = (steering: Steering): void => {
+    surveyor = new Surveyor(template.scenario, steering);
+  };
+  const extensions = [() => ({ addsFaults: true, connect })];
+  let startUp: StartUpCost | undefined;
+  const listeners = (): StartUpCost[] => [(startUp = new StartUpCost(template.scenario))];
+  const { result } = await runWritten(undrawn(template), { seed: SURVEY_SEED, extensions, listeners });
+  return { survey: (surveyor as Surveyor).finish(), result, startUpShare: startUp?.findAvoidableShare(result) };
+}

@@ -1,0 +1,117 @@
+import { hashText } from "../trace/hash.ts";
+import type { Budget } from "./plan/budget.ts";
+import { loadedOf, surveyScenario } from "./run-scenario.ts";
+import type { FinishedRun } from "../lab/run/run-once.ts";
+import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
+import { ScenarioError } from "../lab/scenario/problems.ts";
+import type { Failure } from "./failure.ts";
+import { alone } from "./run-alone.ts";
+import { sweep } from "./sweep/sweep.ts";
+import { runsIn } from "./sweep/result.ts";
+import { findListSurvey, listPairSeeds, parsePairSeed } from "./pairs/pair-seeds.ts";
+
+export interface SearchOptions {
+  /** The same seed gives the same runs. Any integer of 32 bits. */
+  readonly seed: number;
+  /** The number of the run to begin with, from 0, as a failure reports it. Of `3:0:1` only the first number counts. */
+  readonly path?: string | undefined;
+  /** Runs at most; default 100. */
+  readonly runs?: number | undefined;
+  /** Limit on the runs for shrinking; default 200. */
+  readonly shrinkRuns?: number | undefined;
+  /** Instead of the budget of the scenario's own plan. */
+  readonly budget?: Budget | undefined;
+  /** Aborts the search. */
+  readonly signal?: AbortSignal | undefined;
+  /** Judges a run that passed; what it throws is a failure too. */
+  readonly judge?: (run: Required<FinishedRun> & { readonly seed: string }) => void | Promise<void>;
+}
+
+/** A failing fault schedule, after shrinking. */
+export interface FoundPlan {
+  /** The scenario with the generated faults; it fails without its plan. */
+  readonly input: ScenarioInput;
+  readonly seed: string;
+  readonly run: Required<FinishedRun>;
+  /** Fingerprint of the failure; all shrunk versions have the same one. */
+  readonly fingerprint: string;
+  /** Error thrown by `judge`. */
+  readonly thrown?: unknown;
+}
+
+export interface Search {
+  /** Number of plans that ran, without shrinking attempts. */
+  readonly runs: number;
+  /** Runs that a generated fault left undecided, each with the `path` that repeats it. Absent if there are none. */
+  readonly undecided?: readonly { readonly seed: string; readonly path: string; readonly reason: string }[];
+  /** Absent when every plan held. */
+  readonly found?: FoundPlan & {
+    /** With the seed of the search, it leads to this very run. */
+    readonly path: string;
+    /** Number of successful shrink steps. */
+    readonly shrinks: number;
+  };
+}
+
+const RUNS = 100;
+
+/**
+ * Searches for faults that break a scenario, as `faultline explore` does, and shrinks the first failure.
+ *
+ * @throws {ScenarioError} for an invalid scenario; `EXPLORE_NO_SITES` if no fault can act on it; `EXPLORE_UNDECIDED` if
+ * most runs prove nothing.
+ */
+export async function searchPlans(scenario: LoadedScenario | ScenarioInput, options: SearchOptions): Promise<Search> {
+  const [{ findObstacle }, { chooseFinding, shrinkRun }] = await Promise.all([
+    import("./sites/search-run.ts"),
+    import("./findings.ts"),
+  ]);
+  const template = loadedOf(scenario);
+  const { runs: wanted = RUNS, shrinkRuns, signal, judge: assert, budget } = options;
+  if (signal?.aborted === true || wanted < 1) return { runs: 0 };
+  const obstacle = findObstacle(template, await alone(() => surveyScenario(template)));
+  if (obstacle !== undefined) throw new ScenarioError(obstacle);
+  // The runs of pairs come first, with the paths `pairs-1` and so on.
+  const allPairs = listPairSeeds([await alone(() => findListSurvey(template))]);
+  const pairs = options.path === undefined ? allPairs : allPairs.slice(parsePairSeed(options.path) ?? Infinity);
+  const first = Number.parseInt(options.path ?? "0", 10) || 0;
+  const seeds = [...pairs, ...Array.from({ length: wanted }, (_, i) => nameSeed(options.seed, first + i))].join();
+  const local = { budget, assert };
+  const result = await sweep([template], { seeds, plans: "search", bail: 1, local, ...(signal && { signal }) });
+  const runs = runsIn(result);
+  const pathOf = ({ place }: Failure): string => pairs[place] ?? String(first + place - pairs.length);
+  const open = result.undecided?.map((run) => ({ seed: run.seed, path: pathOf(run), reason: run.message }));
+  const counts = { runs, ...(open && { undecided: open }) };
+  // Of a crash and a broken rule, the rule says more.
+  const failure = result.failures.find(({ recipe }) => recipe !== undefined) ?? result.failures.at(-1);
+  if (failure === undefined) {
+    if (open === undefined || 2 * open.length <= runs) return counts;
+    const message = `${open.length} of ${runs} runs were not decided. The first: ${open[0]?.reason ?? ""}`;
+    throw new ScenarioError({
+      code: "EXPLORE_UNDECIDED",
+      message,
+      expected: "clients that retry and outlast the faults",
+    });
+  }
+  const source = { plan: result.plan, scenarios: [template], local };
+  const finding = await chooseFinding(result.failures, failure.fingerprint, (one) =>
+    shrinkRun(source, one, { runs: shrinkRuns, signal }),
+  );
+  if (finding === undefined) {
+    const message = `The failure of seed ${failure.seed} did not occur again: ${failure.message}`;
+    throw new ScenarioError({
+      code: "EXPLORE_UNDECIDED",
+      message,
+      expected: "a deterministic run; see faultline doctor",
+    });
+  }
+  const { input, run, shrinks, thrown } = finding;
+  const { seed, fingerprint } = input.found;
+  const found = { input, seed, run, fingerprint, shrinks, path: pathOf(failure) };
+  return { ...counts, found: thrown === undefined ? found : { ...found, thrown: thrown.error } };
+}
+
+/** The seed of a run: its last number counts the runs, and so selects the family. */
+function nameSeed(seed: number, index: number): string {
+  return `${(hashText(`search/${seed}`)[0] >>> 0) % 1_000_000}-${index + 1}`;
+}

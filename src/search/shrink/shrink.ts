@@ -1,0 +1,400 @@
+import { isAtCall, readAtCall } from "../../sim/faults/trigger.ts";
+import type { Plain } from "../../trace/plain.ts";
+import { formatDuration, parseDuration } from "../../trace/units.ts";
+import { isStartOrder } from "../plan/generate-plan.ts";
+import { isStateRule } from "../../lab/scenario/check-schema.ts";
+import type { FaultInput, ScenarioInput } from "../../lab/scenario/model.ts";
+import { UNTIL } from "../../lab/scenario/timeline.ts";
+import { ddmin } from "./ddmin.ts";
+import { shorterDurations, weakerFaults, withCallShifted } from "./weaken.ts";
+
+/** Result of a candidate's run. */
+export interface Attempt {
+  /** Equal for runs that fail in the same way. */
+  readonly fingerprint: string;
+  /** When the failure was seen, µs; the end of the run where it is only seen then. */
+  readonly time: number;
+}
+
+interface ShrinkOptions {
+  /** The scenario that fails, its faults with their ids. */
+  readonly input: ScenarioInput;
+  /** Failure to preserve. */
+  readonly target: Attempt;
+  /** Runs a candidate. */
+  attempt(input: ScenarioInput): Promise<Attempt | "passes" | "invalid">;
+  /** Runs at most; default 500. */
+  readonly runsMax?: number;
+  /** True if no node may go. */
+  readonly keepsNodes?: boolean;
+  /** Patterns of the calls in a run without faults, to which a fault may move. */
+  readonly sites?: readonly string[];
+  readonly signal?: AbortSignal;
+  onStep?(step: ShrinkStep): void;
+}
+
+/** A candidate that fails as the whole did. */
+export interface ShrinkStep {
+  readonly runs: number;
+  readonly faults: number;
+  readonly what: string;
+}
+
+export interface Shrunk {
+  readonly input: ScenarioInput;
+  readonly runs: number;
+  /** True if no fault can be removed; false if the run limit was reached or the user interrupted. */
+  readonly isMinimal: boolean;
+}
+
+const RUNS_MAX = 500;
+/** So many faults at one site were meant to repeat an error. */
+const REPEATS_MIN = 8;
+const [CALLS_TRIED, FAULTS_TRIED] = [8, 5];
+/** Numbers of the calls at which a pair of faults is tried. The second fault often hits the retry that the first one causes. */
+const FIRST_CALLS = [
+  [1, 2],
+  [1, 1],
+  [2, 1],
+];
+
+/**
+ * Shrinks a failing scenario while its failure signature stays the same: fewer faults, then less of everything else.
+ */
+export async function shrink(options: ShrinkOptions): Promise<Shrunk> {
+  const shrinker = new Shrinker(options);
+  let isMinimal = true;
+  try {
+    await shrinker.all();
+  } catch (error) {
+    if (!(error instanceof NoMoreRuns)) throw error;
+    isMinimal = false;
+  }
+  return { input: shrinker.best, runs: shrinker.runs, isMinimal };
+}
+
+/** Thrown to end the search. */
+class NoMoreRuns extends Error {}
+
+class Shrinker {
+  best: ScenarioInput;
+  runs = 0;
+  #time: number;
+  readonly #options: ShrinkOptions;
+  /** Candidates that were rejected; later passes would try most of them again. */
+  readonly #refused = new Set<string>();
+
+  constructor(options: ShrinkOptions) {
+    this.#options = options;
+    this.best = options.input;
+    this.#time = options.target.time;
+  }
+
+  async all(): Promise<void> {
+    // Cheap reductions come first: fewer faults and a shorter run make every later step faster.
+    await this.#cutTail();
+    await this.#dropExpects();
+    await this.#dropRules();
+    const isCounted = await this.#keepOneSite();
+    for (let before = ""; before !== JSON.stringify(this.best);) {
+      before = JSON.stringify(this.best);
+      if (!isCounted) await this.#dropFaults();
+      if (!isRepetition(this.best)) {
+        await this.#dropShifting();
+        await this.#aimAtRecovery();
+        await this.#aimAlone();
+        await this.#aimPairs();
+      }
+      await this.#cutTail();
+      if (!isRepetition(this.best)) await this.#weakenFaults();
+      await this.#dropSurroundings();
+    }
+  }
+
+  /** Runs a candidate and keeps it if it fails in the same way. */
+  async #try(candidate: ScenarioInput, what: string, isCheckedWithoutFaults = false): Promise<boolean> {
+    const outcome = await this.#run(candidate);
+    if (outcome === undefined) return false;
+    // A failure that needed faults, and now occurs without them, is another one: a part that the programs need is missing.
+    const calm = withoutFaults(candidate);
+    const hasFaults = calm.faults?.length !== candidate.faults?.length;
+    if (isCheckedWithoutFaults && hasFaults && (await this.#run(calm)) !== undefined) return false;
+    this.best = candidate;
+    this.#time = outcome.time;
+    this.#options.onStep?.({ runs: this.runs, faults: candidate.faults?.length ?? 0, what });
+    return true;
+  }
+
+  /** @returns `undefined` unless the candidate fails in the same way. */
+  async #run(candidate: ScenarioInput): Promise<Attempt | undefined> {
+    const { target, runsMax = RUNS_MAX, signal } = this.#options;
+    const text = JSON.stringify(candidate);
+    if (this.#refused.has(text)) return undefined;
+    if (this.runs >= runsMax || signal?.aborted === true) throw new NoMoreRuns();
+    const outcome = await this.#options.attempt(candidate);
+    if (outcome !== "invalid") this.runs++;
+    if (typeof outcome === "object" && outcome.fingerprint === target.fingerprint) return outcome;
+    this.#refused.add(text);
+    return undefined;
+  }
+
+  async #dropFaults(): Promise<void> {
+    const faults = (this.best.faults ?? []).filter((fault) => !isStartOrder(fault));
+    if (faults.length === 0 || (await this.#try(withoutFaults(this.best), "no fault"))) return;
+    await ddmin(faults, (kept) => {
+      if (kept.length === 0) return Promise.resolve(false);
+      const all = (this.best.faults ?? []).filter((fault) => isStartOrder(fault) || kept.includes(fault));
+      return this.#try(withFaults(this.best, all), `faults ${all.map(({ id }) => id ?? "?").join(", ")}`);
+    });
+  }
+
+  /** A leak needs many equal faults at one site. Tries those of each site alone, and then only the first of them. @returns true if that many remain. */
+  async #keepOneSite(): Promise<boolean> {
+    const calm = withoutFaults(this.best);
+    const bySite = new Map<string, FaultInput[]>();
+    for (const fault of this.best.faults ?? []) {
+      const site = nameRepeatable(fault);
+      bySite.set(site, [...(bySite.get(site) ?? []), fault]);
+    }
+    for (const [site, faults] of bySite) {
+      const first = (count: number): Promise<boolean> =>
+        this.#try({ ...calm, faults: [...(calm.faults ?? []), ...faults.slice(0, count)] }, "one site");
+      if (site === "" || faults.length < REPEATS_MIN || !(await first(faults.length))) continue;
+      for (let [low, high] = [0, faults.length]; high - low > 1;) {
+        const middle = (low + high) >> 1;
+        [low, high] = (await first(middle)) ? [low, middle] : [middle, high];
+      }
+      return isRepetition(this.best);
+    }
+    return false;
+  }
+
+  /** A fault that causes a retry moves the numbers of later calls, so it can only go with that shift. */
+  async #dropShifting(): Promise<void> {
+    for (let i = 0; i < (this.best.faults?.length ?? 0) - 1; i++) {
+      const faults = this.best.faults ?? [];
+      if (isStartOrder(faults[i] as FaultInput)) continue;
+      for (const shift of faults.length > 3 ? [1, 2, -1, 3] : [1]) {
+        const later = faults.slice(i + 1).map((fault) => withCallShifted(fault, -shift));
+        const kept = withFaults(this.best, faults.toSpliced(i, 1));
+        if (!(await this.#try({ ...kept, faults: [...faults.slice(0, i), ...later] }, "fewer faults"))) continue;
+        i--;
+        break;
+      }
+    }
+  }
+
+  /** Several faults often only bring one of them to the right call. Tries each alone, at the first calls that it matches. */
+  async #aimAlone(): Promise<void> {
+    const faults = this.best.faults ?? [];
+    if (faults.length < 3) return;
+    for (let nth = 1; nth <= CALLS_TRIED; nth++) {
+      for (const fault of faults.slice(-FAULTS_TRIED).reverse()) {
+        if (!isAtCall(fault.at)) continue;
+        const alone = withoutFaults(this.best);
+        const moved = atNthCall(fault, nth);
+        if (await this.#try({ ...alone, faults: [...(alone.faults ?? []), moved] }, "one fault")) return;
+      }
+    }
+  }
+
+  /** The same for a failure that needs two faults. */
+  async #aimPairs(): Promise<void> {
+    const faults = this.best.faults ?? [];
+    if (faults.length < 4) return;
+    const calm = withoutFaults(this.best);
+    const last = faults.filter(({ at }) => isAtCall(at)).slice(-FAULTS_TRIED);
+    const pairs = last.flatMap((second, i) => last.slice(0, i).map((first) => [first, second])).reverse();
+    for (const numbers of FIRST_CALLS) {
+      for (const pair of pairs) {
+        const moved = pair.map((fault, i) => atNthCall(fault, numbers[i] ?? 1));
+        if (await this.#try({ ...calm, faults: [...(calm.faults ?? []), ...moved] }, "two faults")) return;
+      }
+    }
+  }
+
+  /** A fault in a recovery needs one earlier fault that leaves work open. Tries it at each other call of the same caller. */
+  async #aimAtRecovery(): Promise<void> {
+    const faults = this.best.faults ?? [];
+    if (faults.length < 4) return;
+    const calm = withoutFaults(this.best);
+    const onCaller = faults.filter((fault) => ["kill", "restart", "crash"].includes(fault.kind) && !("node" in fault));
+    for (const last of onCaller.slice(-3).reverse()) {
+      if (!isAtCall(last.at)) continue;
+      const [caller] = readAtCall(last.at).text.split(" -> ");
+      const sites = (this.#options.sites ?? []).filter((site) => site.startsWith(`${caller ?? ""} -> `));
+      for (const site of sites.slice(0, CALLS_TRIED)) {
+        const pair = [{ ...last, id: `${last.kind}-0`, at: { before: site } }, atNthCall(last, 2)] as FaultInput[];
+        if (await this.#try({ ...calm, faults: [...(calm.faults ?? []), ...pair] }, "two faults")) return;
+      }
+    }
+  }
+
+  /** Ends each workload with an own end sooner. */
+  async #dropRequests(): Promise<void> {
+    const { workload = [], duration, finally: finals = [] } = this.best;
+    if (duration !== undefined && finals.length === 0) return;
+    for (const [i, entry] of workload.entries()) {
+      if (entry.run !== undefined) continue;
+      const until = parseDuration(entry.until ?? "") ?? UNTIL;
+      const needed = Math.ceil((this.#time + 1) / 100_000) * 100_000;
+      for (const end of [needed, ...shorterDurations(until)]
+        .filter((one) => one < until && one >= 10_000)
+        .sort((a, b) => a - b)) {
+        const changed = workload.with(i, { ...entry, until: formatDuration(end) });
+        // A final check that counts requests fails with fewer of them, whatever the faults.
+        if (await this.#try({ ...this.best, workload: changed }, "fewer requests", finals.length > 0))
+          return this.#dropRequests();
+      }
+    }
+  }
+
+  /** Ends the run soon after the failure. */
+  async #cutTail(): Promise<void> {
+    // The end of a run with `finally`, or without `duration`, follows from its workloads.
+    if (this.best.duration === undefined || (this.best.finally ?? []).length > 0) return;
+    const duration = parseDuration(this.best.duration) ?? 0;
+    for (const unit of [100_000, 1_000_000]) {
+      const end = Math.ceil((this.#time + 1) / unit) * unit;
+      if (end < duration && (await this.#try(endingAt(this.best, end), `${formatDuration(end)} long`))) return;
+    }
+    // A rule about what must happen moves with the end.
+    for (const shorter of shorterDurations(duration).reverse())
+      if (await this.#try(endingAt(this.best, shorter), `${formatDuration(shorter)} long`)) return this.#cutTail();
+  }
+
+  async #dropExpects(): Promise<void> {
+    const expects = this.best.expect ?? [];
+    if (expects.length === 0 || (await this.#try({ ...this.best, expect: [] }, "no expectation"))) return;
+    await ddmin(expects, (kept) =>
+      kept.length === 0 ? Promise.resolve(false) : this.#try({ ...this.best, expect: [...kept] }, "fewer expectations"),
+    );
+  }
+
+  /** Rules about states name faults and nodes, which could not go as long as a rule needs them. */
+  async #dropRules(): Promise<void> {
+    const { checks } = this.best;
+    if (typeof checks !== "object" || checks.length < 2) return;
+    for (const rule of checks.filter(isStateRule)) {
+      const kept = (this.best.checks as typeof checks).filter((other) => other !== rule);
+      await this.#try({ ...this.best, checks: kept }, "fewer rules");
+    }
+  }
+
+  async #weakenFaults(): Promise<void> {
+    for (let i = 0; i < (this.best.faults?.length ?? 0); i++) {
+      let isWeaker = !isStartOrder(this.best.faults?.[i] as FaultInput);
+      while (isWeaker) {
+        isWeaker = false;
+        const faults = this.best.faults ?? [];
+        const fault = faults[i] as Readonly<Record<string, Plain>>;
+        for (const weaker of weakerFaults(fault)) {
+          const changed = faults.map((other, place) => (place === i ? (weaker as unknown as FaultInput) : other));
+          isWeaker = await this.#try({ ...this.best, faults: changed }, `a weaker ${faults[i]?.id ?? "fault"}`);
+          if (isWeaker) break;
+        }
+      }
+    }
+  }
+
+  async #dropSurroundings(): Promise<void> {
+    await this.#dropClients();
+    await this.#dropRequests();
+    if (this.#options.keepsNodes !== true) await this.#dropNodes();
+    if (this.best.network !== undefined) await this.#try(without(this.best, "network"), "the default network");
+    if (this.best.disk !== undefined) await this.#try(without(this.best, "disk"), "the default disks");
+  }
+
+  async #dropClients(): Promise<void> {
+    for (let i = (this.best.workload?.length ?? 0) - 1; i >= 0; i--) {
+      const workload = this.best.workload ?? [];
+      const one = workload[i];
+      if (one === undefined) continue;
+      const others = workload.filter((_, other) => other !== i);
+      if (others.length > 0 && (await this.#try({ ...this.best, workload: others }, "fewer clients", true))) continue;
+      for (const clients of smallerCounts(one.clients ?? one.count ?? 1)) {
+        const changed = workload.map((other, place) =>
+          place === i ? { ...other, [one.count === undefined ? "clients" : "count"]: clients } : other,
+        );
+        if (await this.#try({ ...this.best, workload: changed }, "fewer clients", true)) break;
+      }
+    }
+  }
+
+  async #dropNodes(): Promise<void> {
+    for (let i = this.best.nodes.length - 1; i >= 0; i--) {
+      const { nodes } = this.best;
+      const group = nodes[i];
+      if (group === undefined) continue;
+      if (
+        nodes.length > 1 &&
+        (await this.#try({ ...this.best, nodes: nodes.filter((_, o) => o !== i) }, "fewer nodes", true))
+      )
+        continue;
+      for (const count of smallerCounts(group.count ?? 1)) {
+        const changed = nodes.map((other, place) => (place === i ? { ...other, count } : other));
+        if (await this.#try({ ...this.best, nodes: changed }, "fewer nodes", true)) break;
+      }
+    }
+  }
+}
+
+/** True if many faults repeat one error at one site, so that their number is the cause. */
+export function isRepetition({ faults = [] }: ScenarioInput): boolean {
+  const sites = faults.filter((fault) => !isStartOrder(fault)).map(nameRepeatable);
+  return sites.length >= REPEATS_MIN / 2 && new Set(sites).size === 1 && sites[0] !== "";
+}
+
+/** The kind and site of a fault that acts on one call and takes no time; empty for any other. */
+function nameRepeatable(fault: FaultInput): string {
+  const lasts = ["for", "down", "until"].some((key) => key in fault);
+  return isAtCall(fault.at) && !lasts ? `${fault.kind} ${readAtCall(fault.at).text}` : "";
+}
+
+function atNthCall(fault: FaultInput, nth: number): FaultInput {
+  return isAtCall(fault.at) ? withCallShifted(fault, nth - (fault.at.nth ?? 1)) : fault;
+}
+
+function withoutFaults(input: ScenarioInput): ScenarioInput {
+  return withFaults(input, (input.faults ?? []).filter(isStartOrder));
+}
+
+/** 1, 2, … below a count, at most six of them. */
+function smallerCounts(count: number): number[] {
+  return Array.from({ length: Math.min(6, count - 1) }, (_, i) => i + 1);
+}
+
+function without(input: ScenarioInput, key: "network" | "disk"): ScenarioInput {
+  return Object.fromEntries(Object.entries(input).filter(([name]) => name !== key)) as unknown as ScenarioInput;
+}
+
+/** The scenario with fewer faults, and without what it expects of those that are gone. */
+function withFaults(input: ScenarioInput, faults: readonly FaultInput[]): ScenarioInput {
+  const gone = (input.faults ?? []).filter((fault) => !faults.includes(fault)).map(({ id }) => id ?? "");
+  const expect = (input.expect ?? []).filter((one) => {
+    const text = JSON.stringify(one);
+    return !gone.some((id) => id !== "" && text.includes(`${id}.`));
+  });
+  return { ...input, faults: [...faults], ...(input.expect === undefined ? {} : { expect }) };
+}
+
+/** The scenario that ends earlier, without the faults that would start later. */
+function endingAt(input: ScenarioInput, end: number): ScenarioInput {
+  const later = (fault: FaultInput): boolean => {
+    if (fault.at === undefined || isAtCall(fault.at)) return false;
+    const [first, last] = typeof fault.at === "string" ? [fault.at, fault.at] : fault.at;
+    return (parseDuration(last) ?? 0) >= end || (parseDuration(first) ?? 0) >= end;
+  };
+  const kept = (input.faults ?? []).filter((fault) => !later(fault));
+  const until = formatDuration(end);
+  // Clients without `until` stop a few seconds before the end. An explicit `until` keeps their behaviour when the run
+  // gets shorter.
+  const workload = input.workload?.map((clients) =>
+    clients.until !== undefined && (parseDuration(clients.until) ?? 0) < end ? clients : { ...clients, until },
+  );
+  return {
+    ...withFaults(input, kept),
+    ...(workload === undefined ? {} : { workload }),
+    duration: until,
+  };
+}

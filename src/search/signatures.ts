@@ -1,0 +1,63 @@
+// Signatures: names that are equal for the failures of one cause, by which a sweep groups its runs.
+import { truncate } from "../trace/decoder.ts";
+import { ALWAYS_JUDGED, findError } from "../trace/findings.ts";
+import type { RunResult } from "../trace/result.ts";
+import type { Trace } from "../trace/trace.ts";
+import {
+  createFailure,
+  findReason,
+  fingerprintOf,
+  identifyFailure,
+  listBrokenRules,
+  maskNumbers,
+  type Failure,
+} from "./failure.ts";
+import type { JudgedFailure } from "./trial.ts";
+import { createMask } from "../lab/secrets/find-secrets.ts";
+
+const CRASH_RULES = [ALWAYS_JUDGED, "no-failed-exit"];
+
+export function hasCrashed({ verdicts }: RunResult): boolean {
+  return verdicts.some(({ checker, violation }) => violation !== undefined && CRASH_RULES.includes(checker));
+}
+
+/** A failed run as one result for its crash and one for the other rules, if it has both. */
+export function separateCrash(result: RunResult): RunResult[] {
+  const isCrash = ({ checker }: RunResult["verdicts"][number]): boolean => CRASH_RULES.includes(checker);
+  const broken = result.verdicts.filter(({ violation }) => violation !== undefined);
+  if (result.error !== undefined || broken.every(isCrash) || !broken.some(isCrash)) return [result];
+  return [broken.filter(isCrash), broken.filter((one) => !isCrash(one))].map((verdicts) => ({ ...result, verdicts }));
+}
+
+export function describeFailure(result: RunResult, trace: Trace): JudgedFailure {
+  const broken = listBrokenRules(result, trace).slice(result.error === undefined ? 1 : 0);
+  // Some secrets are known only from the records.
+  const mask = createMask({ result, trace });
+  const also = broken.map(({ verdict, violation }) => ({ rule: verdict.checker, message: mask(violation.message) }));
+  const plain = createFailure(result, findSignature(result, trace));
+  const headline = plain.headline === undefined ? {} : { headline: mask(plain.headline) };
+  const failure = { ...plain, ...headline, message: mask(plain.message), ...(also.length > 0 && { also }) };
+  return { failure, identity: identifyFailure(result, trace) };
+}
+
+/** Crashes differ by their places. In a project's code, the event that happened to precede a violation says nothing. */
+function findSignature(result: RunResult, trace: Trace): string {
+  const [first] = listBrokenRules(result, trace);
+  if (first === undefined || result.error !== undefined) return fingerprintOf(result, trace);
+  const { verdict, violation } = first;
+  const error = findError(result, violation);
+  if (error !== undefined) return `${ALWAYS_JUDGED}:${error.place ?? maskNumbers(error.message.split("\n")[0] ?? "")}`;
+  const fingerprint = fingerprintOf(result, trace);
+  if (result.files === undefined || first.isOverdue) return fingerprint;
+  const check = violation.facts?.["check"];
+  return typeof check === "string"
+    ? `${verdict.checker}:${truncate(check, 80)}`
+    : fingerprint.replace(new RegExp(`(?<=:${trace.record(violation.record).kind}):[a-z]+$`), "");
+}
+
+/** A run that was not decided, under a reason that other runs share. The status of an answer is a part of the reason. */
+export function describeUndecided(result: RunResult): Omit<Failure, "place"> {
+  const parts = findReason(result).message.split(/((?<=got )\d{3}\b)/);
+  const reason = parts.map((part, i) => (i % 2 === 0 ? maskNumbers(part, "…") : part)).join("");
+  return createFailure(result, truncate(reason, 200));
+}

@@ -1,0 +1,179 @@
+// One run of a search. It depends only on its seed and on the survey.
+import { Rng } from "../../sim/kernel/rng.ts";
+import type { Micros } from "../../trace/record.ts";
+import type { Budget } from "../plan/budget.ts";
+import { isServiceStack } from "../plan/fault-permissions.ts";
+import { recheck, undrawn, withoutWrittenFaults } from "../plan/generate-plan.ts";
+import { withTimeToSettle } from "../plan/settling.ts";
+import type { Survey } from "../plan/survey.ts";
+import type { Surveyed } from "../run-scenario.ts";
+import type { Steering } from "../../lab/run/extension.ts";
+import { runWritten } from "../run-scenario.ts";
+import type { LoadedScenario } from "../../lab/scenario/model.ts";
+import type { Problem } from "../../lab/scenario/problems.ts";
+import { endsWithWorkloads } from "../../lab/scenario/timeline.ts";
+import { findReason } from "../failure.ts";
+import { pickFamily } from "./families.ts";
+import { Injector, type Hit } from "./injector.ts";
+import { drawRunStrategy, findOutage, type RunStrategy } from "./run-strategy.ts";
+import { Limits, SearchSpace } from "./search-space.ts";
+import type { Strategy, Trial, TrialOptions } from "../trial.ts";
+import type { SearchFamily } from "../../sim/faults/actions.ts";
+import { createReference, isSound, withEvenLatency, withWindow, type Searched } from "./variations.ts";
+
+export interface SearchedRun extends Trial {
+  readonly family: SearchFamily;
+  /** The generated faults that started. */
+  readonly hits: readonly Hit[];
+}
+
+/** The reason why a scenario cannot be searched, if there is one. */
+export function findObstacle(
+  loaded: LoadedScenario,
+  { survey, result }: Surveyed,
+): (Omit<Problem, "path"> & { readonly expected: string }) | undefined {
+  const { name, plan } = loaded.scenario;
+  // The survey has none of the variations, and one of them may supply what it lacks.
+  const isLeftToRuns = result.exitCode === 3 && plan?.vary !== undefined;
+  if (result.exitCode !== 0 && result.outcome !== "violated" && !isLeftToRuns) {
+    const message = `${name} is not decided even without generated faults: ${findReason(result).message}`;
+    return { code: "EXPLORE_UNDECIDED", message, expected: "a scenario that passes with faultline run" };
+  }
+  // A failure without faults is a finding.
+  if (result.exitCode !== 0 || plan !== undefined || new ScenarioSearch(loaded, survey).space.targets.length > 0)
+    return undefined;
+  if (survey.sites.length > 0) {
+    const message = `No family of faults is left that can act on the calls of ${name}.`;
+    return { code: "EXPLORE_NO_SITES", message, expected: "fewer entries under explore.without and explore.spare" };
+  }
+  const message = `${name} has no site for a fault: its programs made no call, sent no message and wrote no file.`;
+  const expected =
+    "a workload that sends requests, such as { kind: http, target: http://api:3000, steps: [{ request: GET / }] }";
+  return { code: "EXPLORE_NO_SITES", message, expected };
+}
+
+const AFTER_POWER_LOSS = 10_000_000;
+/** Time by which clients go on in the second try of a run that its faults left undecided: more than their usual timeouts. */
+const AFTER_DOUBT: Micros = 30_000_000;
+
+/** The search of one scenario. */
+export class ScenarioSearch implements Strategy {
+  readonly space: SearchSpace;
+  readonly #template: LoadedScenario;
+  readonly #searched: Searched;
+  readonly #budget: Budget | undefined;
+
+  /** @param budget  Replaces the budget of the scenario's plan. */
+  constructor(loaded: LoadedScenario, survey: Survey, budget?: Budget) {
+    this.#template = withoutWrittenFaults(loaded);
+    this.#budget = budget;
+    this.#searched = { template: this.#template, survey };
+    this.space = new SearchSpace(this.#searched);
+  }
+
+  async run(options: TrialOptions): Promise<SearchedRun> {
+    const run = await this.#runToVerdict(options);
+    const { seed, signal } = options;
+    const reference =
+      run.result.exitCode === 0 || signal?.aborted === true
+        ? undefined
+        : createReference(run.written(), this.#searched);
+    if (reference === undefined) return run;
+    const { result } = await runWritten(reference, { seed, strict: false, ...(signal && { signal }) });
+    return isSound(result, run.result, this.#searched)
+      ? run
+      : { ...(await this.#run(options, false)), isVariationDropped: true };
+  }
+
+  /** A fault can take up all the time that the clients have, so that nothing is judged. Then they get more. */
+  async #runToVerdict(options: TrialOptions): Promise<SearchedRun> {
+    const run = await this.#run(options, true);
+    const canGoOn = endsWithWorkloads(this.#template.scenario) && !this.space.survey.isHealingFixed;
+    const isLeftOpen = run.result.exitCode === 3 && run.hits.length > 0 && options.signal?.aborted !== true;
+    return canGoOn && isLeftOpen ? this.#run(options, true, AFTER_DOUBT) : run;
+  }
+
+  /** @param isVaried  False for a run with the clients and the end of the scenario as it is written. */
+  async #run(options: TrialOptions, isVaried: boolean, extraLoad: Micros = 0): Promise<SearchedRun> {
+    const { space } = this;
+    const { seed } = options;
+    const { family: due, ordinal, turn } = pickFamily(seed, space);
+    const rng = new Rng(seed);
+    const { base, limits, hasPlan } = await this.#drawBase(due, seed);
+    // A plan's own faults are of all families.
+    const family = hasPlan ? "mixed" : due;
+    const strategy = drawRunStrategy(space, { family, ordinal, turn, random: rng.open("search/recipe"), hasPlan });
+    const varied = isVaried && !hasPlan ? this.#vary(base, family, turn) : base;
+    const loaded = this.#prepare(varied, strategy, { isVaried, extraLoad });
+    let injector: Injector | undefined;
+    const connect = (steering: Steering): void => {
+      const random = rng.open("search/steps");
+      injector = new Injector(steering, { scenario: loaded.scenario, space, limits, strategy, random });
+    };
+    const extensions = strategy.actions.length > 0 ? [() => ({ addsFaults: true, connect })] : [];
+    const run = await runWritten(loaded, { ...options, extensions });
+    const started = new Set(run.result.faults.flatMap(({ id, startedAt }) => (startedAt < 0 ? [] : id)));
+    const hits = injector?.hits.filter(({ fault }) => started.has(fault.id)) ?? [];
+    const faults = [...(loaded.input.faults ?? []), ...hits.map(({ fault }) => fault)];
+    return { ...run, family, hits, written: () => recheck(loaded, { ...loaded.input, faults }) };
+  }
+
+  /** A cluster with a plan has its faults in every run. Otherwise only the family `mixed` has faults at random times. */
+  async #drawBase(
+    family: SearchFamily,
+    seed: string,
+  ): Promise<{ base: LoadedScenario; limits: Limits; hasPlan: boolean }> {
+    const { survey } = this.space;
+    const template = this.#template;
+    const { plan, explore } = template.scenario;
+    const isStack = isServiceStack(template.scenario, survey);
+    const isPlanned =
+      plan === undefined ? !isStack && explore === undefined && family === "mixed" : !isStack || family === "mixed";
+    if (plan === undefined && !isPlanned)
+      return { base: template, limits: new Limits(template.scenario, survey), hasPlan: false };
+    const [{ drawPlan }, { varied }] = await Promise.all([
+      import("../plan/random-plan.ts"),
+      import("../plan/variation.ts"),
+    ]);
+    const own = varied(template, seed);
+    const base = isPlanned ? drawPlan(own, seed, this.#budget, survey) : undrawn(own);
+    return { base, limits: new Limits(own.scenario, survey), hasPlan: isPlanned };
+  }
+
+  /** Collisions have runs of their own, and a share of those with delays. */
+  #vary(base: LoadedScenario, family: SearchFamily, turn: number): LoadedScenario {
+    const { collisions } = this.space;
+    const [first] = collisions;
+    if (family === "timers" && turn % 2 === 0) return recheck(base, withEvenLatency(base.input));
+    if (first === undefined) return base;
+    const { plan: _, ...chosen } = family === "delays" ? first : (collisions[turn % collisions.length] ?? first);
+    if (family === "delays") return turn % 4 === 1 ? recheck(base, chosen) : base;
+    if (family !== "collisions") return base;
+    return recheck(base, Math.floor(turn / collisions.length) % 2 === 0 ? withEvenLatency(chosen) : chosen);
+  }
+
+  #prepare(
+    base: LoadedScenario,
+    strategy: RunStrategy,
+    { isVaried, extraLoad }: { isVaried: boolean; extraLoad: Micros },
+  ): LoadedScenario {
+    const { survey } = this.space;
+    const { family, long, isLongKnown, actions, healedBy } = strategy;
+    const endsProcesses = actions.some(({ needs }) => needs === "mayEnd");
+    // Clients go on while a long pause lasts, and for a while after the last restart.
+    const afterRestart = endsProcesses
+      ? Math.min(1_000_000, Math.ceil((survey.window[1] - survey.window[0]) / 400_000) * 100_000)
+      : 0;
+    // A connection whose server lost its power fails in silence, which shows only in requests long after it.
+    const usual = family === "power-loss" ? 2 * findOutage(strategy) + AFTER_POWER_LOSS : afterRestart;
+    const moreLoad = strategy.moreLoad ?? (family === "pauses" && isLongKnown ? long : usual);
+    const input = withTimeToSettle(base, survey, {
+      outage: findOutage(strategy),
+      endsProcesses,
+      overrun: survey.healedBy === undefined ? 0 : healedBy - survey.healedBy,
+      moreLoad: survey.isHealingFixed || !isVaried ? 0 : moreLoad + extraLoad,
+    });
+    if (family === "timers" && isVaried) return recheck(base, withWindow(input, strategy.window));
+    return recheck(base, survey.outlastsClients && actions.length > 0 ? withWindow(input, survey.window) : input);
+  }
+}

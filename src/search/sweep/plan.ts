@@ -1,0 +1,200 @@
+import { createHash } from "node:crypto";
+import { canonicalJson } from "../../trace/plain.ts";
+import { describeSoftware } from "../../lab/catalog/lookups.ts";
+import type { Survey } from "../plan/survey.ts";
+import { fileKind } from "../../lab/scenario/load-kinds.ts";
+import type { LoadedScenario } from "../../lab/scenario/model.ts";
+import { ScenarioError } from "../../lab/scenario/problems.ts";
+import { parseSeeds, type SeedList } from "../seeds.ts";
+import type { SearchFamily } from "../../sim/faults/actions.ts";
+import type { ListSurvey } from "../pairs/model.ts";
+
+/**
+ * Source of a sweep's faults. `scenario`: as each scenario says, drawn if it has a `plan`. `written`: only written
+ * faults. `random`: drawn for each seed; in a scenario without a `plan` they replace the written ones. `search`: aimed at
+ * the sites of each scenario, as `faultline explore` does.
+ */
+export type PlanMode = "scenario" | "written" | "random" | "search";
+
+/** One scenario of a sweep. */
+export interface SweptScenario {
+  readonly name: string;
+  /** Path from the working directory; ignored when plans are compared. */
+  readonly path: string;
+  /** Hash of everything that decides its runs, as far as this package can see it. */
+  readonly hash: string;
+  /** Rules asked for in place of the file's own, as `--checks` writes them. */
+  readonly checks?: string;
+  /** Installed software that its nodes run, such as `PostgreSQL 15.18`. All parts of a sweep need the same. */
+  readonly software?: string;
+  /** In a search: the facts of its run without faults. */
+  readonly survey?: Survey;
+  /** In a search with `serializable` or `atomic`: the facts of its list, and its pairs. */
+  readonly list?: ListSurvey;
+  /** In a search: sites, grouped by the actions that can hit them. */
+  readonly aims?: readonly { readonly actions: readonly string[]; readonly sites: readonly string[] }[];
+  /** In a search: those of the actions that packs and the project declare. */
+  readonly ownActions?: readonly { readonly name: string; readonly family: SearchFamily }[];
+}
+
+/** Request of a sweep as plain data, equal for all its shards. */
+export interface SweepPlan {
+  readonly scenarios: readonly SweptScenario[];
+  /** Seeds as {@link SeedList} writes them. */
+  readonly seeds: string;
+  readonly plans: PlanMode;
+}
+
+export function createSweepPlan(
+  scenarios: readonly LoadedScenario[],
+  { seeds, plans }: Pick<SweepPlan, "seeds" | "plans">,
+  searches: readonly Pick<SweptScenario, "survey" | "list" | "aims" | "ownActions">[] = [],
+): SweepPlan {
+  const swept = scenarios.map((loaded, i) => ({
+    ...searches[i],
+    name: loaded.scenario.name,
+    path: loaded.source?.path ?? "",
+    hash: hashScenario(loaded),
+    ...(loaded.source?.checks === undefined ? {} : { checks: loaded.source.checks }),
+  }));
+  return { scenarios: swept, seeds: parseSeeds(seeds).text, plans };
+}
+
+/** Adds the software that the scenarios run on this machine. */
+export async function withSoftware(plan: SweepPlan, scenarios: readonly LoadedScenario[]): Promise<SweepPlan> {
+  const found = await Promise.all(scenarios.map(({ scenario }) => describeSoftware(scenario)));
+  return {
+    ...plan,
+    scenarios: plan.scenarios.map((swept, i) => (found[i] ? { ...swept, software: found[i] } : swept)),
+  };
+}
+
+/** Comments and spelling of a data file do not count; every byte of a code file does, since it holds what runs. */
+export function hashScenario({ input, source }: LoadedScenario): string {
+  const isCode = source !== undefined && fileKind(source.path) === "code";
+  return createHash("sha256")
+    .update(canonicalJson(input) + (isCode ? source.sha256 : ""))
+    .digest("hex");
+}
+
+/** Number of a run in a sweep: all seeds of the first scenario, then those of the second. In a search they take turns. */
+export type RunNumber = number;
+
+/** A half-open range of run numbers. */
+export interface RunRange {
+  readonly from: RunNumber;
+  readonly to: RunNumber;
+}
+
+/** Maps run numbers to scenarios and seeds. */
+export class RunIndex {
+  readonly total: number;
+  readonly #seeds: SeedList;
+  /** Number of scenarios that take turns, so that a search that ends early has tried each. */
+  readonly #turns: number;
+
+  constructor(plan: SweepPlan) {
+    this.#seeds = parseSeeds(plan.seeds);
+    this.#turns = plan.plans === "search" ? plan.scenarios.length : 1;
+    this.total = this.#seeds.count * plan.scenarios.length;
+  }
+
+  resolveScenario(place: RunNumber): number {
+    return this.#turns > 1 ? place % this.#turns : Math.floor(place / this.#seeds.count);
+  }
+
+  /** Index of a run's seed in the list. */
+  findSeedIndex(place: RunNumber): number {
+    return Math.floor(place / this.#turns) % this.#seeds.count;
+  }
+
+  /** Number of the first run of a scenario with this seed or a later one. */
+  findPlace(scenario: number, seedIndex: number): RunNumber {
+    return this.#turns > 1 ? seedIndex * this.#turns + scenario : scenario * this.#seeds.count + seedIndex;
+  }
+
+  /** Number of a scenario's runs in a range. */
+  countRunsOf(scenario: number, { from, to }: RunRange): number {
+    const first = this.findPlace(scenario, 0);
+    const before = (place: RunNumber): number =>
+      Math.max(0, Math.min(this.#seeds.count, Math.ceil((place - first) / this.#turns)));
+    return Math.max(0, before(to) - before(from));
+  }
+
+  seedOf(place: RunNumber): string {
+    return this.#seeds.at(this.findSeedIndex(place));
+  }
+}
+
+/** Limit on the runs of a batch. It bounds the cost of a lost batch, and keeps the journal short. */
+const BATCH_MAX = 1_000;
+/** Number of batches of a small sweep, so that every worker and shard gets some. */
+const BATCHES_WANTED = 100;
+
+/** Size of every batch but the last. It depends only on the number of runs, so all shards agree on it. */
+export function computeBatchSize(total: number): number {
+  return Math.max(1, Math.min(BATCH_MAX, Math.ceil(total / BATCHES_WANTED)));
+}
+
+/** Splits ranges into batches, at boundaries that all shards share. */
+export function* splitIntoBatches(spans: readonly RunRange[], total: number, most = Infinity): Generator<RunRange> {
+  const length = Math.min(most, computeBatchSize(total));
+  for (const { from, to } of spans) {
+    for (let at = from; at < to;) {
+      const end = Math.min(to, (Math.floor(at / length) + 1) * length);
+      yield { from: at, to: end };
+      at = end;
+    }
+  }
+}
+
+const SHARDS_MAX = 10_000;
+
+/**
+ * Runs of one shard, such as `2/4`: consecutive whole batches, or none. Without a shard, all runs.
+ *
+ * @throws {ScenarioError} `SHARD` for anything else.
+ */
+export function selectShard(total: number, shard = "1/1"): RunRange {
+  const [, index, of] = (/^([1-9]\d{0,4})\/([1-9]\d{0,4})$/.exec(shard) ?? []).map(Number);
+  if (index === undefined || of === undefined || index > of || of > SHARDS_MAX)
+    throw new ScenarioError({
+      code: "SHARD",
+      file: "--shard",
+      message: "Invalid shard.",
+      expected: `INDEX/COUNT, such as 2/4, with at most ${SHARDS_MAX} shards`,
+      got: JSON.stringify(shard),
+    });
+  const length = computeBatchSize(total);
+  const units = Math.ceil(total / length);
+  const border = (i: number): number => Math.min(total, Math.floor((units * i) / of) * length);
+  return { from: border(index - 1), to: border(index) };
+}
+
+export function countRuns(spans: readonly RunRange[]): number {
+  return spans.reduce((sum, { from, to }) => sum + to - from, 0);
+}
+
+/** Sorts ranges, and joins adjacent ones. */
+export function joinRanges(spans: readonly RunRange[]): RunRange[] {
+  const joined: RunRange[] = [];
+  for (const { from, to } of spans.toSorted((a, b) => a.from - b.from)) {
+    const last = joined.at(-1);
+    if (last?.to === from) joined[joined.length - 1] = { from: last.from, to };
+    else if (from < to) joined.push({ from, to });
+  }
+  return joined;
+}
+
+/** Parts of `whole` that no range covers. The ranges must not overlap. */
+export function findGaps(whole: RunRange, spans: readonly RunRange[]): RunRange[] {
+  const gaps: RunRange[] = [];
+  let at = whole.from;
+  for (const span of joinRanges(spans)) {
+    if (span.to <= whole.from || span.from >= whole.to) continue;
+    if (span.from > at) gaps.push({ from: at, to: span.from });
+    at = Math.max(at, span.to);
+  }
+  if (at < whole.to) gaps.push({ from: at, to: whole.to });
+  return gaps;
+}

@@ -1,0 +1,164 @@
+import type { RunResult } from "../../trace/result.ts";
+import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
+import type { Failure } from "../failure.ts";
+import { describeUndecided } from "../signatures.ts";
+import { RunIndex, type RunNumber, type RunRange, type SweepPlan } from "./plan.ts";
+import { ProbeSet } from "./probes.ts";
+import { sumOutcomes, countRun, type Outcomes, type BatchResult, type RunStatistics } from "./statistics.ts";
+import type { Budget } from "../plan/budget.ts";
+import { judgeEveryExit, judgeViolations, withAssertion, type Assertion } from "../judges.ts";
+import { alone } from "../run-alone.ts";
+import { createStrategy } from "../strategies.ts";
+import { createRerun, type Judge, type Strategy, type Trial, type JudgedFailure } from "../trial.ts";
+import { describeDraft, shrunkName } from "../shrink/shrunk-file.ts";
+
+/** Plan and scenarios of a sweep, in the process that runs them. */
+export interface SweepSource {
+  readonly plan: SweepPlan;
+  /** In the plan's order. */
+  readonly scenarios: readonly LoadedScenario[];
+  /** @internal Settings of a search in a test, which only this process can run. */
+  readonly local?: { readonly budget?: Budget | undefined; readonly assert?: Assertion | undefined } | undefined;
+}
+
+interface BatchOptions {
+  /** Aborts the current run and ends the batch. */
+  readonly signal?: AbortSignal;
+  onStart?(place: RunNumber): void;
+  onRun?(run: RunEvent): void;
+}
+
+/** A run of a sweep has ended. */
+export interface RunEvent {
+  readonly place: RunNumber;
+  readonly exitCode: number;
+  /** First failed item: a checker or an expectation; `""` for a passing run. */
+  readonly what: string;
+  /** In a search: the sites that the run hit, each after the index of its scenario, and the signatures of its failures. */
+  readonly sites?: readonly string[];
+  readonly found?: readonly string[];
+  /** @internal In a search: its failures, each with the run as a finding that is not yet shrunk. */
+  readonly drafts?: readonly { readonly failure: Failure; readonly input: ScenarioInput }[];
+}
+
+/**
+ * One run in so many freezes its messages, which detects programs that change a message after sending it, and costs a
+ * third of the time. It is chosen by its place, so that every way to cut a sweep into shards gives the same runs.
+ */
+const STRICT_EVERY = 50;
+
+/** Runs a batch. @returns its result; partial only after an abort. */
+export async function runBatch(source: SweepSource, unit: RunRange, options: BatchOptions = {}): Promise<BatchResult> {
+  const places = new RunIndex(source.plan);
+  const signal = options.signal ?? new AbortController().signal;
+  const outcomes: Outcomes[] = [];
+  let place = unit.from;
+  for (; place < unit.to && !signal.aborted; place++) {
+    options.onStart?.(place);
+    const scenario = places.resolveScenario(place);
+    const run = await runSeed(source, { scenario, place, seed: places.seedOf(place), signal });
+    if (run === undefined) break;
+    outcomes.push(run.outcomes);
+    options.onRun?.(run.event);
+  }
+  return { from: unit.from, to: place, ...sumOutcomes(outcomes) };
+}
+
+interface SeedOptions {
+  /** Its index in the plan. */
+  readonly scenario: number;
+  readonly place: RunNumber;
+  readonly seed: string;
+  readonly signal: AbortSignal;
+}
+
+/** One turn of the loop: run, judge and count. @returns `undefined` if it was aborted. */
+async function runSeed(
+  source: SweepSource,
+  { scenario, place, seed, signal }: SeedOptions,
+): Promise<{ readonly outcomes: Outcomes; readonly event: RunEvent } | undefined> {
+  const strategy = await findStrategy(source, scenario);
+  const judge = createJudge(source);
+  const isOver = (): boolean => signal.aborted;
+  let probes: ProbeSet | undefined;
+  // A starved run starts again, with new probes.
+  const listeners = (): ProbeSet["listeners"] =>
+    (probes = new ProbeSet((source.scenarios[scenario] as LoadedScenario).scenario)).listeners;
+  const [strict, keepTrace] = [place % STRICT_EVERY === 0, judge.readsAllRecords === true];
+  const trial = await alone(() => strategy.run({ seed, signal, strict, keepTrace, listeners }));
+  if (isOver()) return undefined;
+  checkMachine(trial.result);
+  const { result, failures: judged } = trial.judgement ?? (await judge.judge(trial, createRerun(seed, signal)));
+  if (isOver()) return undefined;
+  checkMachine(result);
+  const { family } = trial;
+  const failures = judged.map(({ failure }) => ({ place, ...failure, ...(family && { family }) }));
+  const undecided = failures.length > 0 || result.exitCode === 0 ? [] : [{ place, ...describeUndecided(result) }];
+  const counted = { probes: probes?.happened() ?? {}, sometimes: probes?.ownHappened() ?? {} };
+  const tally = countRun({ place, result, ...counted, written: strategy.writtenFaults });
+  const coverage = family && countCoverage(trial, result, undecided);
+  const search = coverage && {
+    sites: Object.keys(coverage.sites).map((site) => `${scenario} ${site}`),
+    found: failures.map(({ fingerprint }) => fingerprint),
+    ...(failures.length > 0 && { drafts: listDrafts(trial, judged, failures) }),
+  };
+  return {
+    outcomes: {
+      tallies: { [scenario]: { ...tally, ...coverage, ...(trial.pairs && { pairs: trial.pairs }) } },
+      failures,
+      undecided,
+    },
+    event: { place, exitCode: result.exitCode, what: failures[0]?.what[0] ?? "", ...search },
+  };
+}
+
+/** A failure of the real machine says nothing about a seed, so it ends the sweep instead of becoming a finding. */
+function checkMachine({ error, seed }: RunResult): void {
+  if (error?.code === "MACHINE_FAILED") throw new Error(`Seed ${seed} broke off. ${error.message}`);
+}
+
+function listDrafts(
+  trial: Trial,
+  judged: readonly JudgedFailure[],
+  failures: readonly Failure[],
+): NonNullable<RunEvent["drafts"]> {
+  return failures.map((failure, i) => {
+    const { seed, what } = failure;
+    const { input } = (judged[i]?.written ?? trial.written)();
+    const name = shrunkName(input.name, seed, what[0] ?? "");
+    return { failure, input: describeDraft(input, { name, seed }, judged[i] as JudgedFailure) };
+  });
+}
+
+function countCoverage(
+  { family = "mixed", hits = [], isVariationDropped }: Trial,
+  { outcome }: RunResult,
+  undecided: readonly Failure[],
+): Required<Pick<RunStatistics, "families" | "sites" | "undecided">> {
+  const sites: Record<string, Record<string, number>> = {};
+  for (const { site, action } of hits) (sites[site] ??= {})[action.name] = (sites[site][action.name] ?? 0) + 1;
+  const reasons = Object.fromEntries(undecided.map(({ fingerprint }) => [fingerprint, 1]));
+  return {
+    sites,
+    families: { [family]: { [outcome]: 1, ...(isVariationDropped === true && { dropped: 1 }) } },
+    undecided: reasons,
+  };
+}
+
+export function createJudge({ plan, local }: SweepSource): Judge {
+  const judge = plan.plans === "search" ? judgeViolations : judgeEveryExit;
+  return local?.assert === undefined ? judge : withAssertion(judge, local.assert);
+}
+
+const strategies = new WeakMap<SweepSource, Promise<Strategy>[]>();
+
+/** @param index  Of the scenario in the plan. */
+export function findStrategy(source: SweepSource, index: number): Promise<Strategy> {
+  const { plan, scenarios, local } = source;
+  const loaded = scenarios[index];
+  if (loaded === undefined) throw new RangeError(`The sweep has no scenario ${index}.`);
+  const known = strategies.get(source) ?? [];
+  strategies.set(source, known);
+  const { survey, list } = plan.scenarios[index] ?? {};
+  return (known[index] ??= createStrategy(loaded, { plans: plan.plans, survey, list, budget: local?.budget }));
+}

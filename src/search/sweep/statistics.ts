@@ -1,0 +1,180 @@
+import { hashText } from "../../trace/hash.ts";
+import { byCodeUnit } from "../../trace/plain.ts";
+import type { Outcome, RunResult } from "../../trace/result.ts";
+import type { VerdictKind } from "../../trace/verdict.ts";
+import { writtenExpect, type Failure } from "../failure.ts";
+import type { RunNumber, RunRange } from "./plan.ts";
+import type { PairReport } from "../pairs/model.ts";
+
+type Counts = Readonly<Record<string, number>>;
+type Rows = Readonly<Record<string, Counts>>;
+
+/** Sums over many runs of one scenario. The order of the runs does not matter. */
+export interface RunStatistics {
+  readonly runs: number;
+  readonly outcomes: Counts;
+  /** Sums of the runs' own counts. */
+  readonly counts: Counts;
+  /** For each checker: the number of checks, and the runs with each verdict. */
+  readonly checkers: Rows;
+  /**
+   * For each written fault or generated kind: runs in which it was planned, started and had an effect, and its total
+   * effects.
+   */
+  readonly faults: Rows;
+  /** Of each expectation: in how many runs it held and failed. */
+  readonly expects: Rows;
+  /** Of each probe of the package: in how many runs it happened. */
+  readonly probes: Counts;
+  /** The same of what the scenario says should happen sometimes. */
+  readonly sometimes: Counts;
+  /** In a search: the runs of each family with each outcome. */
+  readonly families?: Rows;
+  /** In a search: for each site, the faults that each action made there. */
+  readonly sites?: Rows;
+  /** In a search: the runs that were not decided, by reason. */
+  readonly undecided?: Counts;
+  /** In a search: the results of `serializable` and `atomic`, by the indexes of the steps. */
+  readonly pairs?: Readonly<Record<string, PairReport>>;
+  /** Combines every run's digest with its run number; 16 hex digits. */
+  readonly digest: string;
+}
+
+/** Statistics and failures of any runs, as plain data. */
+export interface Outcomes {
+  /** By the scenario's index in the plan. */
+  readonly tallies: Readonly<Record<number, RunStatistics>>;
+  /** In order of run numbers. */
+  readonly failures: readonly Failure[];
+  /** In a search: the runs that a generated fault left undecided, each with its reason as its fingerprint. */
+  readonly undecided?: readonly Failure[];
+}
+
+/** Statistics of a batch, or of its finished part. */
+export interface BatchResult extends RunRange, Outcomes {}
+
+/** Adds up any number of outcomes, in any order. */
+export function sumOutcomes(all: readonly Outcomes[]): Outcomes {
+  const tallies: Record<number, RunStatistics> = {};
+  for (const one of all)
+    for (const [scenario, tally] of Object.entries(one.tallies))
+      tallies[Number(scenario)] = addStatistics(tallies[Number(scenario)] ?? EMPTY_STATISTICS, tally);
+  const inOrder = (runs: readonly Failure[]): Failure[] => runs.toSorted((a, b) => a.place - b.place);
+  const undecided = inOrder(all.flatMap((one) => one.undecided ?? []));
+  return {
+    tallies,
+    failures: inOrder(all.flatMap(({ failures }) => failures)),
+    ...(undecided.length > 0 && { undecided }),
+  };
+}
+
+export const EMPTY_STATISTICS: RunStatistics = {
+  runs: 0,
+  outcomes: {},
+  counts: {},
+  checkers: {},
+  faults: {},
+  expects: {},
+  probes: {},
+  sometimes: {},
+  digest: "0000000000000000",
+};
+
+/** Facts of one run to count. */
+interface CountedRun {
+  readonly place: RunNumber;
+  readonly result: RunResult;
+  /** Probes, and whether each happened. */
+  readonly probes: Readonly<Record<string, boolean>>;
+  /** Those of the scenario itself. */
+  readonly sometimes?: Readonly<Record<string, boolean>>;
+  /** Names of the faults that are not drawn: all others are counted by their kind. Absent where none is drawn. */
+  readonly written?: ReadonlySet<string> | undefined;
+}
+
+export function countRun({ place, result, probes, sometimes = {}, written }: CountedRun): RunStatistics {
+  const [a, b] = hashText(`${place} ${result.digest}`);
+  let faults: Rows = {};
+  for (const fault of result.faults) {
+    const row = {
+      planned: 1,
+      started: fault.startedAt < 0 ? 0 : 1,
+      touched: fault.touched > 0 ? 1 : 0,
+      touches: fault.touched,
+    };
+    faults = addRows(faults, { [written?.has(fault.id) === false ? fault.kind : fault.id]: row });
+  }
+  return {
+    runs: 1,
+    outcomes: { [result.outcome satisfies Outcome]: 1 },
+    counts: result.counts,
+    checkers: Object.fromEntries(
+      result.verdicts.map(({ checker, verdict, judged }) => [checker, { ...NO_VERDICT, judged, [verdict]: 1 }]),
+    ),
+    faults,
+    expects: Object.fromEntries(
+      result.expects.map(({ text, held }) => [writtenExpect(text), { held: held ? 1 : 0, failed: held ? 0 : 1 }]),
+    ),
+    probes: countsOf(probes),
+    sometimes: countsOf(sometimes),
+    digest: hex(a) + hex(b),
+  };
+}
+
+function countsOf(happened: Readonly<Record<string, boolean>>): Counts {
+  return Object.fromEntries(Object.entries(happened).map(([name, is]) => [name, is ? 1 : 0]));
+}
+
+const NO_VERDICT: Readonly<Record<VerdictKind, number>> = {
+  holds: 0,
+  violated: 0,
+  inconclusive: 0,
+  "not-exercised": 0,
+};
+
+/** Sorts the rows of statistics by name. */
+export function sortRows<Row>(rows: Readonly<Record<string, Row>>): [string, Row][] {
+  return Object.entries(rows).sort(([a], [b]) => byCodeUnit(a, b));
+}
+
+/** Both together. Associative and commutative. */
+export function addStatistics(a: RunStatistics, b: RunStatistics): RunStatistics {
+  return {
+    runs: a.runs + b.runs,
+    outcomes: addCounts(a.outcomes, b.outcomes),
+    counts: addCounts(a.counts, b.counts),
+    checkers: addRows(a.checkers, b.checkers),
+    faults: addRows(a.faults, b.faults),
+    expects: addRows(a.expects, b.expects),
+    probes: addCounts(a.probes, b.probes),
+    sometimes: addCounts(a.sometimes, b.sometimes),
+    ...((a.families ?? b.families) && {
+      families: addRows(a.families ?? {}, b.families ?? {}),
+      sites: addRows(a.sites ?? {}, b.sites ?? {}),
+      undecided: addCounts(a.undecided ?? {}, b.undecided ?? {}),
+    }),
+    ...((a.pairs ?? b.pairs) && { pairs: { ...a.pairs, ...b.pairs } }),
+    digest: xorHex(a.digest, b.digest),
+  };
+}
+
+function addCounts(a: Counts, b: Counts): Counts {
+  const sum: Record<string, number> = { ...a };
+  for (const [key, value] of Object.entries(b)) sum[key] = (sum[key] ?? 0) + value;
+  return sum;
+}
+
+function addRows(a: Rows, b: Rows): Rows {
+  const sum: Record<string, Counts> = { ...a };
+  for (const [key, row] of Object.entries(b)) sum[key] = addCounts(sum[key] ?? {}, row);
+  return sum;
+}
+
+function xorHex(a: string, b: string): string {
+  const half = (text: string, at: number): number => Number.parseInt(text.slice(at, at + 8), 16);
+  return hex(half(a, 0) ^ half(b, 0)) + hex(half(a, 8) ^ half(b, 8));
+}
+
+function hex(x: number): string {
+  return (x >>> 0).toString(16).padStart(8, "0");
+}

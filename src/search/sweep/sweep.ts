@@ -1,0 +1,190 @@
+import { loadedOf, surveyScenario } from "../run-scenario.ts";
+import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
+import { inProcess, WorkerLostError, type Executor } from "./executor.ts";
+import { Journal } from "./journal.ts";
+import {
+  findGaps,
+  RunIndex,
+  createSweepPlan,
+  selectShard,
+  splitIntoBatches,
+  withSoftware,
+  type PlanMode,
+  type RunRange,
+  type SweptScenario,
+} from "./plan.ts";
+import { createSweepResult, type SweepResult } from "./result.ts";
+import type { RunEvent, SweepSource } from "./run-batch.ts";
+import type { BatchResult } from "./statistics.ts";
+import { alone } from "../run-alone.ts";
+import { describeBrokenList, findListSurvey } from "../pairs/pair-seeds.ts";
+import { ScenarioError } from "../../lab/scenario/problems.ts";
+
+export interface SweepScenarioOptions {
+  /** `"1..200"`, `"7,nightly-3"`. */
+  readonly seeds: string;
+  /** `random` generates the faults of every seed; default `written`. */
+  readonly plans?: PlanMode;
+  /** Ends the sweep; what was done until then is in the result. */
+  readonly signal?: AbortSignal;
+  /** Called for each finished run. */
+  readonly onRun?: (run: RunEvent) => void;
+}
+
+/** Remaining work of a sweep, for its executor. */
+export interface SweepWork extends SweepSource {
+  /** Runs that are still to be done. */
+  readonly open: readonly RunRange[];
+  /** True if the sweep continues an interrupted one. */
+  readonly isResumed: boolean;
+}
+
+export interface SweepOptions extends SweepScenarioOptions, Pick<SweepSource, "local"> {
+  /** Runs one part of several, as `2/4`; `faultline merge` makes the whole of all of them. */
+  readonly shard?: string | undefined;
+  /** File that logs finished batches, so that an interrupted sweep can resume. It remains after the sweep. */
+  readonly journal?: string | undefined;
+  /** Resumes from the journal. */
+  readonly resume?: boolean;
+  /** Number of failed runs after which no new batch starts; 0 for no limit. */
+  readonly bail?: number;
+  /** Creates the executor; default: this process, one run after another. */
+  readonly executor?: (work: SweepWork) => Executor | Promise<Executor>;
+}
+
+/** The executor failed before the sweep was complete. */
+export class SweepCutError extends Error {
+  override name = "SweepCutError";
+  readonly code: string;
+  /** Results until then. */
+  readonly result: SweepResult;
+  constructor(result: SweepResult, cause: WorkerLostError) {
+    super(cause.message, { cause });
+    this.code = cause.code;
+    this.result = result;
+  }
+}
+
+/**
+ * Runs scenarios with many seeds, and groups failures by their signature. The result does not depend on the machine:
+ * any executor and any number of shards give the same bytes.
+ *
+ * @throws {ScenarioError} for an invalid scenario, and for invalid seeds.
+ * @throws {SweepCutError} with the results so far, if the executor fails.
+ */
+export async function sweep(
+  scenarios: readonly (LoadedScenario | ScenarioInput)[],
+  options: SweepOptions,
+): Promise<SweepResult> {
+  const loaded = scenarios.map(loadedOf);
+  const { seeds, plans = "written", shard, journal: path, local } = options;
+  const searches = plans === "search" ? await prepareSearches(loaded) : [];
+  const plan = await withSoftware(createSweepPlan(loaded, { seeds, plans }, searches), loaded);
+  const { total } = new RunIndex(plan);
+  const earlier = options.resume === true && path !== undefined ? Journal.resume(path, plan) : undefined;
+  const parts = [...(earlier?.parts ?? [])];
+  const open = findGaps(selectShard(total, shard), parts);
+  const work: SweepWork = { plan, scenarios: loaded, open, isResumed: earlier !== undefined, ...(local && { local }) };
+  const executor = await (options.executor ?? inProcess)(work);
+  let lost: WorkerLostError | undefined;
+  try {
+    const journal = earlier?.journal ?? (path === undefined ? undefined : Journal.begin(path, plan));
+    for await (const part of runBatches(splitIntoBatches(open, total, executor.batchMax), executor, options)) {
+      journal?.add(part);
+      executor.forget?.(part);
+      parts.push(part);
+    }
+  } catch (error) {
+    if (!(error instanceof WorkerLostError)) throw error;
+    lost = error;
+  } finally {
+    await executor.close();
+  }
+  const result = createSweepResult(plan, parts, { spans: parts, shard });
+  if (lost !== undefined) throw new SweepCutError(result, lost);
+  return result;
+}
+
+async function prepareSearches(
+  scenarios: readonly LoadedScenario[],
+): Promise<Pick<SweptScenario, "survey" | "list" | "aims" | "ownActions">[]> {
+  const { ScenarioSearch } = await import("../sites/search-run.ts");
+  const searches = [];
+  for (const loaded of scenarios) {
+    const { survey } = await alone(() => surveyScenario(loaded));
+    const list = await alone(() => findListSurvey(loaded));
+    if (typeof list === "string") throw new ScenarioError(describeBrokenList(list));
+    searches.push({ ...new ScenarioSearch(loaded, survey).space.describe(), ...(list && { list }) });
+  }
+  return searches;
+}
+
+/**
+ * Runs batches concurrently, and yields their results in order of completion. After an abort or enough failures no
+ * batch starts, but running ones still yield.
+ *
+ * @throws the executor's error, after the running batches have ended.
+ */
+export async function* runBatches(
+  units: Iterable<RunRange>,
+  executor: Executor,
+  { signal, onRun, bail }: Pick<SweepOptions, "signal" | "onRun" | "bail"> = {},
+): AsyncGenerator<BatchResult, void> {
+  const waiting = units[Symbol.iterator]();
+  const running = new Map<
+    RunRange,
+    Promise<{ readonly unit: RunRange; readonly part?: BatchResult; readonly error?: unknown }>
+  >();
+  let isOver = signal?.aborted === true;
+  let lost: { readonly error: unknown } | undefined;
+  let failures = 0;
+  const stop = (): void => {
+    isOver = true;
+    executor.stop();
+  };
+  const hear = (run: RunEvent): void => {
+    onRun?.(run);
+    if (run.what !== "" && ++failures === bail) stop();
+  };
+  const begin = (): void => {
+    while (!isOver && running.size < executor.width) {
+      const next = waiting.next();
+      if (next.done === true) return;
+      const unit = next.value;
+      const ended = executor.run(unit, hear).then(
+        (part) => ({ unit, part }),
+        (error: unknown) => ({ unit, error }),
+      );
+      running.set(unit, ended);
+    }
+  };
+  signal?.addEventListener("abort", stop);
+  try {
+    begin();
+    while (running.size > 0) {
+      const { unit, part, error } = await Promise.race(running.values());
+      running.delete(unit);
+      if (part === undefined) {
+        lost ??= { error };
+        stop();
+      } else if (part.from < part.to) yield part;
+      begin();
+    }
+    if (lost !== undefined) throw lost.error;
+  } finally {
+    signal?.removeEventListener("abort", stop);
+  }
+}
+
+/**
+ * Runs a scenario at many seeds, one after another in this process, and groups failures by their signature.
+ *
+ * @remarks `faultline sweep` gives the same result, byte for byte, from all processors of a machine.
+ * @throws {ScenarioError} for an invalid scenario or invalid seeds.
+ */
+export function sweepScenario(
+  scenario: LoadedScenario | ScenarioInput,
+  options: SweepScenarioOptions,
+): Promise<SweepResult> {
+  return sweep([scenario], options);
+}

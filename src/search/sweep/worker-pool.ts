@@ -1,0 +1,267 @@
+import { fork, type ChildProcess } from "node:child_process";
+import { ScenarioError, type Problem } from "../../lab/scenario/problems.ts";
+import { WorkerLostError, type Executor } from "./executor.ts";
+import { RunIndex, type RunNumber, type RunRange, type SweepPlan } from "./plan.ts";
+import type { RunEvent } from "./run-batch.ts";
+import type { BatchResult } from "./statistics.ts";
+import type { FromWorker, SentFinding, ShrinkJob, ShrinkNews, ToWorker } from "./worker-process.ts";
+import { decodeTrace } from "../../trace/codec.ts";
+import type { SearchFinding } from "../findings.ts";
+
+interface PoolOptions {
+  readonly plan: SweepPlan;
+  readonly workers: number;
+  /** The script of a worker, which calls `serveBatches`. */
+  readonly script: string;
+  /** True if the runs are mostly the start-up of a large application. */
+  readonly isMostlyStartUp?: boolean;
+  /** Reports a worker that ended unexpectedly; another one repeats its runs. */
+  readonly onLost?: (text: string) => void;
+}
+
+/**
+ * Every processor has a worker, so none is left for the collector. Most of what a run allocates is young when it dies.
+ * The rest is collected when the heap has grown by half, where V8 would wait until it is four times as large.
+ */
+const WORKER_FLAGS = ["--max-semi-space-size=32", "--single-threaded-gc", "--heap-growing-percent=50"];
+/** Each run loads its modules again, which discards their optimized code. Start-up code ends before a new optimization pays off. */
+const START_UP_FLAGS = parseInt(process.versions.node) >= 22 ? ["--invocation-count-for-turbofan=100000"] : [];
+/** Time limit for a run to react to a stop, real ms. */
+const STOP_GRACE_MS = 3_000;
+/** A search loses only the current run with its worker. */
+const SEARCH_GRACE_MS = 800;
+/** Attempts for each batch. */
+const TRIES = 2;
+
+/**
+ * Runs batches, and shrinks failures, in separate processes. Threads would not do: a run patches the globals of its process, and running out
+ * of memory ends the whole process.
+ */
+export class WorkerPool implements Executor {
+  readonly width: number;
+  /** The batches of a search are single runs, so that a finding never waits long for a worker. */
+  readonly batchMax: number | undefined;
+  readonly #options: PoolOptions;
+  readonly #idle: Worker[] = [];
+  readonly #all = new Set<Worker>();
+  /** Work that waits for a worker, and the number of those that are free or not yet started. */
+  readonly #queue: (() => void)[] = [];
+  #free: number;
+  readonly #shrinking = new Set<Worker>();
+  #isStopped = false;
+  #isClosed = false;
+  #graceTimer: NodeJS.Timeout | undefined;
+
+  constructor(options: PoolOptions) {
+    this.#options = options;
+    this.width = options.workers;
+    this.#free = options.workers;
+    this.batchMax = options.plan.plans === "search" ? 1 : undefined;
+  }
+
+  run(unit: RunRange, onRun: (run: RunEvent) => void): Promise<BatchResult> {
+    return this.#inTurn("push", () => this.#run(unit, onRun));
+  }
+
+  /**
+   * Shrinks a failure in the next free worker, before any batch that waits.
+   *
+   * @param limitMs  Real time after which the smallest scenario so far is explained.
+   * @returns `undefined` if it did not fail so again, or if its worker ended.
+   */
+  shrink(job: ShrinkJob, limitMs: number, onNews: (news: ShrinkNews) => void): Promise<SearchFinding | undefined> {
+    return this.#inTurn("unshift", async () => {
+      if (this.#isClosed) return undefined;
+      const worker = this.#idle.pop() ?? this.#start();
+      const timer = setTimeout(() => worker.send({ type: "enough" }), limitMs);
+      this.#shrinking.add(worker);
+      const outcome = await worker.work({ type: "shrink", job }, (message) => {
+        if (message.type === "smaller" || message.type === "explaining") onNews(message);
+      });
+      clearTimeout(timer);
+      this.#shrinking.delete(worker);
+      if ("reason" in outcome) {
+        this.#all.delete(worker);
+        this.#reportLoss(`A worker process exited while it shrank seed ${job.failure.seed} (${outcome.reason}).`);
+        return undefined;
+      }
+      this.#idle.push(worker);
+      return outcome.type === "shrunk" && outcome.finding !== undefined ? receiveFinding(outcome.finding) : undefined;
+    });
+  }
+
+  #reportLoss(text: string): void {
+    if (!this.#isClosed) this.#options.onLost?.(text);
+  }
+
+  /** Ends all shrinking at once, and starts no more work. */
+  interrupt(): void {
+    this.stop();
+    this.#isClosed = true;
+    for (const worker of this.#shrinking) worker.kill();
+  }
+
+  async #inTurn<Result>(place: "push" | "unshift", work: () => Promise<Result>): Promise<Result> {
+    if (this.#free > 0) this.#free--;
+    else await new Promise<void>((resolve) => this.#queue[place](resolve));
+    try {
+      return await work();
+    } finally {
+      const next = this.#queue.shift();
+      if (next === undefined) this.#free++;
+      else next();
+    }
+  }
+
+  async #run(unit: RunRange, onRun: (run: RunEvent) => void): Promise<BatchResult> {
+    const nothing = { ...unit, to: unit.from, tallies: {}, failures: [] };
+    const isStopped = (): boolean => this.#isStopped;
+    if (isStopped()) return nothing;
+    // A second worker reports the same runs again; listeners receive each run once.
+    const reported = new Set<RunNumber>();
+    const once = (run: RunEvent): void => {
+      if (!reported.has(run.place)) onRun(run);
+      reported.add(run.place);
+    };
+    for (let attempt = 1; ; attempt++) {
+      const worker = this.#idle.pop() ?? this.#start();
+      const outcome = await worker.work({ type: "unit", unit }, (message) => {
+        if (message.type === "run") once(message.run);
+      });
+      if (!("reason" in outcome)) {
+        this.#idle.push(worker);
+        return outcome.type === "done" ? outcome.part : nothing;
+      }
+      this.#all.delete(worker);
+      // A stopped pool starts no new workers.
+      if (isStopped()) return nothing;
+      const place =
+        outcome.place === undefined ? "while it started" : `in ${nameOf(this.#options.plan, outcome.place)}`;
+      const text = `A worker process exited ${place} (${outcome.reason})`;
+      if (outcome.problems !== undefined && outcome.place !== undefined) throw new ScenarioError(outcome.problems);
+      if (outcome.isFinal) throw new WorkerLostError(outcome.reason, { isRefusal: outcome.place === undefined });
+      if (attempt >= TRIES) throw new WorkerLostError(`${text}, twice.`);
+      this.#options.onLost?.(`${text}. Another one repeats its runs.`);
+    }
+  }
+
+  stop(): void {
+    if (this.#isStopped) return;
+    this.#isStopped = true;
+    for (const worker of this.#all) worker.send({ type: "stop" });
+    const killLate = (): void => {
+      for (const worker of this.#all) if (!this.#shrinking.has(worker) && !this.#idle.includes(worker)) worker.kill();
+    };
+    this.#graceTimer = setTimeout(killLate, this.batchMax === undefined ? STOP_GRACE_MS : SEARCH_GRACE_MS);
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    clearTimeout(this.#graceTimer);
+    await Promise.all([...this.#all].map((worker) => worker.end()));
+  }
+
+  #start(): Worker {
+    if (this.#isClosed) throw new Error("The pool is closed.");
+    const worker = new Worker(this.#options);
+    this.#all.add(worker);
+    if (this.#isStopped) worker.send({ type: "stop" });
+    return worker;
+  }
+}
+
+function receiveFinding({ result, trace: bytes, origins, ...finding }: SentFinding): SearchFinding {
+  const trace = decodeTrace(Buffer.from(bytes, "base64"));
+  if (origins !== undefined) trace.origins = origins;
+  return { ...finding, run: { result, trace } };
+}
+
+function nameOf(plan: SweepPlan, place: RunNumber): string {
+  const places = new RunIndex(plan);
+  return `${plan.scenarios[places.resolveScenario(place)]?.name ?? "?"} seed ${places.seedOf(place)}`;
+}
+
+type WorkerOutcome =
+  | Extract<FromWorker, { readonly type: "done" | "shrunk" }>
+  /** The worker ended. It is final if the worker reported an error that a retry would repeat. */
+  | {
+      readonly reason: string;
+      readonly isFinal: boolean;
+      readonly problems?: readonly Problem[] | undefined;
+      readonly place: RunNumber | undefined;
+    };
+
+class Worker {
+  readonly #child: ChildProcess;
+  #ended: WorkerOutcome | undefined;
+  #onOutcome: ((outcome: WorkerOutcome) => void) | undefined;
+  #onMessage: ((message: FromWorker) => void) | undefined;
+  #place: RunNumber | undefined;
+
+  constructor({ script, plan, isMostlyStartUp = false }: PoolOptions) {
+    const flags = isMostlyStartUp ? [...WORKER_FLAGS, ...START_UP_FLAGS] : WORKER_FLAGS;
+    const execArgv = [...flags, ...(script.endsWith(".ts") ? ["--import", "jiti/register"] : [])];
+    this.#child = fork(script, [], { execArgv, stdio: ["ignore", "ignore", "inherit", "ipc"] });
+    this.#child.on("message", (message: FromWorker) => {
+      this.#receive(message);
+    });
+    this.#child.on("error", (error) => {
+      this.#lose(error.message, false);
+    });
+    this.#child.on("exit", (code, signal) => {
+      this.#lose(signal ?? `exit ${String(code)}`, false);
+    });
+    this.send({ type: "plan", plan });
+  }
+
+  work(order: ToWorker, onMessage: (message: FromWorker) => void): Promise<WorkerOutcome> {
+    return new Promise((resolve) => {
+      if (this.#ended !== undefined) {
+        resolve(this.#ended);
+        return;
+      }
+      this.#onOutcome = resolve;
+      this.#onMessage = onMessage;
+      this.#place = undefined;
+      this.send(order);
+    });
+  }
+
+  send(message: ToWorker): void {
+    // A child that is going away says so by itself.
+    if (this.#child.connected) this.#child.send(message, () => undefined);
+  }
+
+  kill(): void {
+    this.#child.kill("SIGKILL");
+  }
+
+  end(): Promise<void> {
+    if (this.#child.exitCode !== null || this.#child.signalCode !== null) return Promise.resolve();
+    return new Promise((resolve) => {
+      this.#child.once("exit", () => {
+        resolve();
+      });
+      if (this.#child.connected) this.#child.disconnect();
+      else this.kill();
+    });
+  }
+
+  #receive(message: FromWorker): void {
+    if (message.type === "start") this.#place = message.place;
+    else if (message.type === "done" || message.type === "shrunk") this.#send(message);
+    else if (message.type === "broken") this.#lose(message.message, true, message.problems);
+    else this.#onMessage?.(message);
+  }
+
+  #lose(reason: string, isFinal: boolean, problems?: readonly Problem[]): void {
+    this.#ended ??= { reason, isFinal, problems, place: this.#place };
+    this.#send(this.#ended);
+  }
+
+  #send(outcome: WorkerOutcome): void {
+    const send = this.#onOutcome;
+    this.#onOutcome = undefined;
+    send?.(outcome);
+  }
+}

@@ -1,0 +1,109 @@
+import { ScenarioError, type Problem } from "../../lab/scenario/problems.ts";
+import type { RunNumber, RunRange, SweepPlan } from "./plan.ts";
+import { runBatch, type RunEvent, type SweepSource } from "./run-batch.ts";
+import type { BatchResult } from "./statistics.ts";
+import { encodeTrace } from "../../trace/codec.ts";
+import type { Origins } from "../../trace/origins.ts";
+import type { RunResult } from "../../trace/result.ts";
+import type { ScenarioInput } from "../../lab/scenario/model.ts";
+import type { Failure } from "../failure.ts";
+import type { SearchFinding } from "../findings.ts";
+import type { ShrinkStep } from "../shrink/shrink.ts";
+
+/** A failed run of a search that is to be shrunk, and the name of the result. */
+export interface ShrinkJob {
+  readonly failure: Failure;
+  readonly name: string;
+}
+
+export type ShrinkNews =
+  | { readonly type: "smaller"; readonly step: ShrinkStep | undefined; readonly input: ScenarioInput }
+  | { readonly type: "explaining" };
+
+/** A finding as JSON, with its records in base64. */
+export interface SentFinding extends Omit<SearchFinding, "run"> {
+  readonly result: RunResult;
+  readonly trace: string;
+  readonly origins: Origins | undefined;
+}
+
+/** Messages to a worker process. It ends when the channel closes. */
+export type ToWorker =
+  | { readonly type: "plan"; readonly plan: SweepPlan }
+  | { readonly type: "unit"; readonly unit: RunRange }
+  /** Ends the batch before its next run. */
+  | { readonly type: "stop" }
+  | { readonly type: "shrink"; readonly job: ShrinkJob }
+  /** Ends the shrinking with the smallest scenario so far. */
+  | { readonly type: "enough" };
+
+/** Messages from a worker process. */
+export type FromWorker =
+  | { readonly type: "start"; readonly place: RunNumber }
+  | { readonly type: "run"; readonly run: RunEvent }
+  | { readonly type: "done"; readonly part: BatchResult }
+  | ShrinkNews
+  | { readonly type: "shrunk"; readonly finding: SentFinding | undefined }
+  /** It failed, and exits. */
+  | { readonly type: "broken"; readonly message: string; readonly problems?: readonly Problem[] };
+
+/**
+ * Main loop of a worker process: receives a plan, and then runs one batch or shrinks one failure at a time, until its parent disconnects.
+ *
+ * @param open  Loads the plan's scenarios.
+ */
+export function serveBatches(open: (plan: SweepPlan) => Promise<SweepSource>): void {
+  const controller = new AbortController();
+  let shrinking = new AbortController();
+  let source: Promise<SweepSource> | undefined;
+  const send = (message: FromWorker): void => {
+    process.send?.(message);
+  };
+  const answer = async (message: ToWorker): Promise<void> => {
+    if (message.type === "stop") controller.abort(130);
+    else if (message.type === "plan") await (source = open(message.plan));
+    else if (message.type === "enough") shrinking.abort(130);
+    else if (source === undefined) return;
+    else if (message.type === "shrink") {
+      const { signal } = (shrinking = new AbortController());
+      send({ type: "shrunk", finding: await shrink(await source, message.job, { signal, send }) });
+    } else {
+      const part = await runBatch(await source, message.unit, {
+        signal: controller.signal,
+        onStart: (place) => send({ type: "start", place }),
+        onRun: (run) => send({ type: "run", run }),
+      });
+      send({ type: "done", part });
+    }
+  };
+  // A signal from the terminal reaches the whole group; the parent decides what ends.
+  for (const signal of ["SIGINT", "SIGTERM"] as const) process.on(signal, () => undefined);
+  process.on("disconnect", () => process.exit(0));
+  process.on("message", (message: ToWorker) => {
+    void answer(message).catch((error: unknown) => {
+      const problems = error instanceof ScenarioError ? { problems: error.problems } : {};
+      send({ type: "broken", message: error instanceof Error ? error.message : String(error), ...problems });
+      process.disconnect();
+    });
+  });
+}
+
+async function shrink(
+  source: SweepSource,
+  { failure, name }: ShrinkJob,
+  { signal, send }: { readonly signal: AbortSignal; readonly send: (news: ShrinkNews) => void },
+): Promise<SentFinding | undefined> {
+  const { shrinkRun } = await import("../findings.ts");
+  let step: ShrinkStep | undefined;
+  const finding = await shrinkRun(source, failure, {
+    name,
+    signal,
+    onStep: (latest) => (step = latest),
+    onSmaller: (input) => send({ type: "smaller", step, input }),
+    onExplain: () => send({ type: "explaining" }),
+  });
+  if (finding === undefined) return undefined;
+  const { run, ...rest } = finding;
+  const trace = Buffer.from(encodeTrace(run.trace)).toString("base64");
+  return { ...rest, result: run.result, trace, origins: run.trace.origins };
+}

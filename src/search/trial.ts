@@ -1,0 +1,65 @@
+// The two seams of the loop over seeds: a strategy makes a run, and a judge names its failures. Sweeps, searches and the
+// shrinker differ only in these two.
+import type { RunResult } from "../trace/result.ts";
+import type { FinishedRun } from "../lab/run/run-once.ts";
+import type { RunOptions } from "./run-options.ts";
+import type { LoadedScenario } from "../lab/scenario/model.ts";
+import type { Failure } from "./failure.ts";
+import { runAlone } from "./run-alone.ts";
+import type { SearchFamily } from "../sim/faults/actions.ts";
+import type { PairReport } from "./pairs/model.ts";
+
+/** A run that a strategy made. */
+export interface Trial extends FinishedRun {
+  /** Returns the run as an ordinary scenario, which gives the same digest at the same seed. */
+  readonly written: () => LoadedScenario;
+  /** In a search: the family of the run, and the generated faults that started. */
+  readonly family?: SearchFamily;
+  /** True if the run was made again with the clients as they are written, since changed ones fail in any order. */
+  readonly isVariationDropped?: boolean;
+  /** Set if the strategy has judged it, since it stands for many runs. */
+  readonly judgement?: Judgement;
+  /** Of such a trial: the results of its pairs, by the indexes of their steps. */
+  readonly pairs?: Readonly<Record<string, PairReport>>;
+  readonly hits?: readonly { readonly site: string; readonly action: { readonly name: string } }[];
+}
+
+export type TrialOptions = Omit<RunOptions, "extensions">;
+
+export interface Strategy {
+  /** The trial depends on the seed alone. */
+  run(options: TrialOptions): Promise<Trial>;
+  /** Names of the faults that every run has; absent if no fault is generated. */
+  readonly writtenFaults?: ReadonlySet<string>;
+}
+
+/** Runs a scenario at the seed of the trial, and keeps its records. */
+export type Rerun = (scenario: LoadedScenario) => Promise<Required<FinishedRun>>;
+
+export interface Judge {
+  /** True if it reads the records of runs that pass, so that a second run would cost more than keeping them. */
+  readonly readsAllRecords?: boolean;
+  judge(trial: Trial, rerun: Rerun): Promise<Judgement>;
+}
+
+export interface Judgement {
+  /** The result that counts, which a second run may have corrected. */
+  readonly result: RunResult;
+  /** Empty for a run that passed, or that a generated fault left undecided. */
+  readonly failures: readonly JudgedFailure[];
+}
+
+export interface JudgedFailure {
+  readonly failure: Omit<Failure, "place">;
+  /** Finer than the fingerprint, with the program's own words. A shrunk scenario must keep it. */
+  readonly identity: string;
+  /** The error that a test's own judge threw. */
+  readonly thrown?: { readonly error: unknown };
+  /** Its scenario, where that is not the one of the trial. */
+  readonly written?: () => LoadedScenario;
+}
+
+export function createRerun(seed: string, signal?: AbortSignal): Rerun {
+  return async (scenario) =>
+    (await runAlone(scenario, { seed, keepTrace: true, ...(signal && { signal }) })) as Required<FinishedRun>;
+}

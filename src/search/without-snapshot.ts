@@ -1,0 +1,33 @@
+// A snapshot hides the first start of a stack from every fault, and from replicas that race to migrate. So a search makes a few runs
+// without it.
+import { hashText } from "../trace/hash.ts";
+import type { Budget } from "./plan/budget.ts";
+import { recheck } from "./plan/generate-plan.ts";
+import { surveyScenario } from "./run-scenario.ts";
+import { SURVEY_SEED } from "./plan/survey.ts";
+import type { LoadedScenario } from "../lab/scenario/model.ts";
+import { ScenarioSearch } from "./sites/search-run.ts";
+import type { Strategy } from "./trial.ts";
+
+/** A prime, so that these runs fall on all families in turn. */
+const PERIOD = 11;
+
+/** True for the seeds 7, 18, 29 and so on, and for as many of the seeds that are no numbers. */
+export function skipsSnapshot(seed: string): boolean {
+  const index = /^\d{1,15}$/.test(seed) ? Number(seed) : hashText(seed)[0] >>> 0;
+  return seed !== SURVEY_SEED && index % PERIOD === 7;
+}
+
+/** Gives some seeds of a search to the scenario without its snapshot, which has a survey of its own. */
+export function mixInFirstStarts(loaded: LoadedScenario, search: Strategy, budget?: Budget): Strategy["run"] {
+  let plain: Promise<Strategy> | undefined;
+  const createPlain = async (): Promise<Strategy> => {
+    const { snapshot: _, ...input } = loaded.input;
+    const scenario = recheck(loaded, input);
+    return new ScenarioSearch(scenario, (await surveyScenario(scenario)).survey, budget);
+  };
+  return async (options) => {
+    const isPlain = loaded.scenario.snapshot === true && skipsSnapshot(options.seed);
+    return (isPlain ? await (plain ??= createPlain()) : search).run(options);
+  };
+}

@@ -1,0 +1,33 @@
+// Small pieces of English that rules, stories, the console and pages share.
+import { formatSeconds } from "./units.ts";
+
+/** An integer with commas between thousands. */
+export function formatCount(count: number): string {
+  return String(count).replace(/\B(?=(\d{3})+(?!\d))/g, ",");
+}
+
+/** `1 rule`, `3 rules`. */
+export function plural(count: number, one: string, many = `${one}s`): string {
+  return `${formatCount(count)} ${count === 1 ? one : many}`;
+}
+
+/** `n1`, `n1 and n2`, `n1, n2 and n3`. */
+export function listWords(names: readonly string[]): string {
+  if (names.length < 2) return names.join("");
+  return `${names.slice(0, -1).join(", ")} and ${names[names.length - 1] ?? ""}`;
+}
+
+/** Cuts a text that a user's program made to what fits in a drawing. */
+export function shorten(text: string, length: number): string {
+  return text.length <= length ? text : `${text.slice(0, length - 1)}…`;
+}
+
+/** A moment without superfluous zeros for captions: `10 s`, `10.25 s`. */
+export function shortSeconds(micros: number): string {
+  return formatSeconds(micros).replace(/\.?0+ s$/, " s");
+}
+
+/** A text with a full stop, unless it ends in a mark of its own. */
+export function sentence(text: string): string {
+  return /[.!?…]$/.test(text) ? text : `${text}.`;
+}

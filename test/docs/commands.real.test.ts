@@ -1,0 +1,97 @@
+import { spawn } from "node:child_process";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:net";
+import { join } from "node:path";
+import { afterAll, describe, expect, it } from "vitest";
+import { faultline } from "../e2e/run-cli.ts";
+import { readersFolder } from "./readers-folder.ts";
+import { commandsOf, missingLine } from "./snippets.ts";
+import { hasServer } from "../packs/threaded/installed.ts";
+
+const { folder, snippets, of } = readersFolder();
+afterAll(() => rmSync(folder, { recursive: true }));
+
+describe("commands", () => {
+  // Those of a fleet need a Redis, and run in test/e2e/cli-fleet.real.test.ts.
+  // Those of a database need nodes, and run in database.test.ts.
+  const skipped = [
+    "docs/components/replicated-database.md",
+    ...(hasServer("mongodb") ? [] : ["docs/guides/mongodb.md"]),
+  ];
+  const alone = of("sh").filter(([, { page, text }]) => !text.includes("--queue") && !skipped.includes(page));
+  it.each(alone)("at %s end as they say, and print what the page shows", (_, snippet) => {
+    const next = snippets[snippets.indexOf(snippet) + 1];
+    let output = "";
+    for (const { args, exit, line } of commandsOf(snippet)) {
+      // Commands in a new project run in tutorials.test.ts.
+      if (args[0] === "init") break;
+      // With CI set, `--open` starts no browser.
+      const { code, stdout, stderr } = faultline(folder, args, {
+        CI: "true",
+        FAULTLINE_MONGODB: process.env["FAULTLINE_MONGODB"] ?? "",
+      });
+      output = `${stdout}\n${stderr}`;
+      expect(code, `${line}\n${output}`).toBe(exit);
+    }
+    if (next?.page === snippet.page && next.language === "text")
+      expect(missingLine(output, next.text), output).toBeUndefined();
+  });
+});
+
+it("the guide's service sells a ticket twice without the line that the guide takes out", () => {
+  const [, service] = of("ts").find(([, { file }]) => file === "tickets.ts") ?? [];
+  const lines = service?.text.split("\n") ?? [];
+  const rest = lines.filter((line) => !line.includes(".sync("));
+  expect(rest).toHaveLength(lines.length - 1);
+  mkdirSync(join(folder, "twice"));
+  writeFileSync(join(folder, "twice/tickets.ts"), rest.join("\n"));
+  const { code, stdout } = faultline(join(folder, "twice"), ["run", "tickets.ts"]);
+  expect(code).toBe(1);
+  const shown = of("text").find(([, { text }]) => text.includes("sold twice"))?.[1].text ?? "no text";
+  expect(missingLine(stdout, shown), stdout).toBeUndefined();
+});
+
+describe("live", () => {
+  it("runs the guide's program on this machine, a process a node", async () => {
+    const text = readFileSync("examples/nodes/live.mjs", "utf8");
+    // The ports of the page may be taken here.
+    const free = await Promise.all([freePort(), freePort()]);
+    const script = text
+      .replace("127.0.0.1:7001", `127.0.0.1:${String(free[0])}`)
+      .replace("127.0.0.1:7002", `127.0.0.1:${String(free[1])}`);
+    writeFileSync(join(folder, "live.mjs"), script);
+    const heard = await Promise.all(["n1", "n2"].map((id) => firstLine("live.mjs", id)));
+    expect(heard.map((line) => JSON.parse(line) as object)).toMatchObject([
+      { node: "n1", incarnation: 1, key: "heard", value: "n2" },
+      { node: "n2", incarnation: 1, key: "heard", value: "n1" },
+    ]);
+    for (const child of children) child.kill();
+  });
+});
+
+const children: ReturnType<typeof spawn>[] = [];
+
+function firstLine(file: string, id: string): Promise<string> {
+  return new Promise((done, fail) => {
+    const child = spawn(process.execPath, [file, id], { cwd: folder, stdio: ["ignore", "pipe", "pipe"] });
+    children.push(child);
+    let seen = "";
+    let errors = "";
+    child.stderr.setEncoding("utf8").on("data", (text: string) => (errors += text));
+    child.stdout.setEncoding("utf8").on("data", (text: string) => {
+      seen += text;
+      const [line, rest] = seen.split("\n");
+      if (rest !== undefined) done(line ?? "");
+    });
+    child.on("exit", () => fail(new Error(`${id} ended: ${errors}`)));
+  });
+}
+
+function freePort(): Promise<number> {
+  return new Promise((done) => {
+    const server = createServer().listen(0, "127.0.0.1", () => {
+      const { port } = server.address() as { port: number };
+      server.close(() => done(port));
+    });
+  });
+}

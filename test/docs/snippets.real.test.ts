@@ -1,0 +1,123 @@
+import { readdirSync, readFileSync, rmSync } from "node:fs";
+import { join, resolve } from "node:path";
+import ts from "typescript";
+import { afterAll, describe, expect, it } from "vitest";
+import { parse } from "yaml";
+import { loadScenarioFile } from "../../src/lab/scenario/load.ts";
+import { checkScenario } from "../../src/lab/scenario/validate.ts";
+import { TICKETS } from "../../src/adopt/init/tickets-template.ts";
+import { placeOf, readersFolder } from "./readers-folder.ts";
+import { missingLine } from "./snippets.ts";
+import { createCatalog, findCatalog } from "../../src/lab/catalog/catalog.ts";
+
+const { folder, snippets, of } = readersFolder();
+afterAll(() => rmSync(folder, { recursive: true }));
+
+/** A scenario in which a list of faults, or a few keys, stand for themselves. */
+const AROUND = {
+  name: "around",
+  nodes: [{ program: "ha-node", count: 5 }],
+  faults: [
+    { id: "cut", kind: "partition", shape: "split", groups: [["leader", "n5"], ["rest"]], at: "10s", for: "10s" },
+  ],
+  duration: "60s",
+};
+
+/** The same for the keys that compare requests, which need a list of them and no faults. */
+const SERVICE = {
+  name: "around",
+  nodes: [{ name: "api", program: "http-stub" }],
+  workload: [{ kind: "http", target: "http://api", steps: [{ request: "POST /views" }] }],
+  duration: "60s",
+};
+
+describe("the pages", () => {
+  it("have no block of a kind that nothing tests", () => {
+    const known = ["yaml", "ts", "js", "sh", "text", ""];
+    expect(snippets.filter(({ language }) => !known.includes(language)).map(placeOf)).toEqual([]);
+  });
+
+  it("name each file once", () => {
+    const files = snippets.flatMap(({ file }) => file ?? []);
+    expect(files).toEqual([...new Set(files)]);
+  });
+
+  it("show the program that init writes as it is", () => {
+    expect(snippets.find(({ file }) => file === "tickets.ts")?.text.replace(/^.*\n/, "")).toBe(TICKETS);
+  });
+});
+
+/** The file of the repository that a block shows, named by its first line. */
+const SHOWN = /^(?:#|\/\/) ((?:examples|scenarios)\/\S+)\n/;
+
+describe("YAML", () => {
+  // Workflows and manifests are for other loaders: ci.test.ts has them.
+  const scenarios = of("yaml").filter(([, { text }]) => !/^(jobs|steps|apiVersion):/m.test(text));
+  it.each(scenarios.filter(([, { text }]) => SHOWN.test(text)))("at %s is part of the example", (_, { text }) => {
+    const example = readFileSync(SHOWN.exec(text)?.[1] ?? "", "utf8");
+    expect(example.replace(/^about: .*\n/m, "")).toContain(text.replace(SHOWN, ""));
+  });
+
+  it.each(scenarios.filter(([, { text }]) => !SHOWN.test(text)))(
+    "at %s is what the loader takes",
+    async (_, { text, file }) => {
+      const value: unknown = parse(text);
+      if (file !== undefined) {
+        const load = loadScenarioFile({
+          path: join(folder, file),
+          findCatalog,
+          packageModule: () => import("../../src/index.ts"),
+        });
+        // The one that shows an error is run, and its message compared, with the commands.
+        await (file === "typo.yaml" ? expect(load).rejects.toThrow("SCENARIO_UNKNOWN_NODE") : load);
+      } else if (value !== null) {
+        const base = /\b(serializable|overlap)\b/.test(text) ? SERVICE : AROUND;
+        // A fault of a real server needs that server.
+        const nodes = [
+          ...base.nodes,
+          ...(text.includes("kind: mongodb-") ? [{ program: "mongodb", name: "mongo" }] : []),
+        ];
+        const around = Array.isArray(value) ? { ...base, nodes, faults: value as unknown[] } : { ...base, ...value };
+        expect(checkScenario(around, createCatalog()).problems).toEqual([]);
+      }
+    },
+  );
+});
+
+describe("TypeScript", () => {
+  const parts = of("ts", "js").filter(([, { text }]) => SHOWN.test(text));
+  it.each(parts)("at %s is a part of the example", (_, { text }) => {
+    const example = readFileSync(SHOWN.exec(text)?.[1] ?? "", "utf8");
+    expect(missingLine(example, text.replace(SHOWN, ""))).toBeUndefined();
+  });
+
+  it("compiles against the package as a reader's strict project would", () => {
+    const examples = ["components", "clients", "faults", "checkers", "nodes"].flatMap((name) =>
+      readdirSync(`examples/${name}`).flatMap((file) => (file.endsWith(".ts") ? resolve("examples", name, file) : [])),
+    );
+    const files = snippets
+      .filter(({ language, text }) => language === "ts" && !SHOWN.test(text))
+      .map(({ file, page, line }) => {
+        expect(file, `${page}:${String(line)} names its file`).toBeDefined();
+        return join(folder, file ?? "");
+      });
+    const program = ts.createProgram([...files, ...examples], {
+      target: ts.ScriptTarget.ES2023,
+      lib: ["lib.es2023.d.ts"],
+      module: ts.ModuleKind.NodeNext,
+      moduleResolution: ts.ModuleResolutionKind.NodeNext,
+      types: ["node"],
+      typeRoots: [resolve("node_modules/@types")],
+      strict: true,
+      noUncheckedIndexedAccess: true,
+      exactOptionalPropertyTypes: true,
+      allowImportingTsExtensions: true,
+      skipLibCheck: true,
+      noEmit: true,
+    });
+    const problems = ts.getPreEmitDiagnostics(program).map(({ file, messageText }) => {
+      return `${file?.fileName ?? ""}: ${ts.flattenDiagnosticMessageText(messageText, "\n")}`;
+    });
+    expect(problems).toEqual([]);
+  });
+});

@@ -1,8 +1,0 @@
-import { expect, it } from "vitest";
-import { pageScript } from "../../../src/lab/report/page/html-page.ts";
-
-it("takes little of a page", () => {
-  const { html, sources } = pageScript();
-  expect(html.length).toBeLessThan(58_000);
-  expect(sources.match(/'sha256-[\w+/=]{44}'/g)).toHaveLength(2);
-});

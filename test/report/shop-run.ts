@@ -1,0 +1,15 @@
+import { join } from "node:path";
+import { loadFile } from "../../src/cli/scenario-files.ts";
+import { explainRun } from "../../src/search/explain-run.ts";
+import { runScenario } from "../../src/search/run-scenario.ts";
+import type { RunResult } from "../../src/trace/result.ts";
+import type { Trace } from "../../src/trace/trace.ts";
+
+export const SHOP = join(import.meta.dirname, "shop/shop.yaml");
+
+/** An explained run of two services and Redis, which charges one order twice. */
+export async function runShop(): Promise<{ result: RunResult; trace: Trace }> {
+  const [loaded] = await loadFile(SHOP);
+  const { result, trace } = await explainRun(await runScenario(loaded!, { seed: "1", keepTrace: true }));
+  return { result, trace: trace! };
+}
