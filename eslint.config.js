@@ -1,6 +1,7 @@
 import js from "@eslint/js";
 import { defineConfig, globalIgnores } from "eslint/config";
 import tseslint from "typescript-eslint";
+import { plainCode } from "./scripts/plain-code.mjs";
 import { fieldWords, plainEnglish } from "./scripts/plain-english.mjs";
 
 /** Folders whose comments still use the words that `field-words` rejects. */
@@ -13,24 +14,46 @@ const SIMULATED_ROOMS = ["system/components", "system/programs", "sim", "history
 
 const ASK_A_PORT = "Take time, timers and random numbers from a port.";
 const BANNED_GLOBALS = [
-  ...[
-    "Date",
-    "performance",
-    "crypto",
-    "setTimeout",
-    "setInterval",
-    "setImmediate",
-    "clearTimeout",
-    "clearInterval",
-    "clearImmediate",
-  ],
-  ...["queueMicrotask", "fetch", "WebSocket", "Intl"],
+  "Date",
+  "performance",
+  "crypto",
+  "setTimeout",
+  "setInterval",
+  "setImmediate",
+  "clearTimeout",
+  "clearInterval",
+  "clearImmediate",
+  "queueMicrotask",
+  "fetch",
+  "WebSocket",
+  "Intl",
 ].map((name) => ({ name, message: `${ASK_A_PORT} "${name}" is the real world's.` }));
 
 // Transcendental functions are the implementation's own; pow differs in its last bits between Node 22 and 24.
 const BANNED_MATH = [
-  ...["random", "pow", "exp", "expm1", "log", "log1p", "log2", "log10", "cbrt", "hypot"],
-  ...["sin", "cos", "tan", "asin", "acos", "atan", "atan2", "sinh", "cosh", "tanh", "asinh", "acosh", "atanh"],
+  "random",
+  "pow",
+  "exp",
+  "expm1",
+  "log",
+  "log1p",
+  "log2",
+  "log10",
+  "cbrt",
+  "hypot",
+  "sin",
+  "cos",
+  "tan",
+  "asin",
+  "acos",
+  "atan",
+  "atan2",
+  "sinh",
+  "cosh",
+  "tanh",
+  "asinh",
+  "acosh",
+  "atanh",
 ];
 const BANNED_PROPERTIES = [
   ...BANNED_MATH.map((property) => ({
@@ -131,7 +154,7 @@ export default defineConfig(
   },
   {
     plugins: {
-      faultline: { rules: { "plain-english": plainEnglish, "field-words": fieldWords } },
+      faultline: { rules: { "plain-english": plainEnglish, "field-words": fieldWords, "plain-code": plainCode } },
     },
   },
   {
@@ -141,7 +164,7 @@ export default defineConfig(
   {
     files: ["{src,test,scripts,bench}/**/*.{ts,mjs}"],
     ignores: OLD_VOCABULARY,
-    rules: { "faultline/field-words": "error" },
+    rules: { "faultline/field-words": "error", "faultline/plain-code": "error" },
   },
   {
     files: SIMULATED_ROOMS,

@@ -82,7 +82,8 @@ for (const load of LOADS) {
     rates.real.push(await real(load, 20_000 + Math.floor(Math.random() * 10_000)));
     rates.simulated.push(await simulated(load));
   }
-  const [virtual, loopback] = [median(rates.simulated), median(rates.real)];
+  const virtual = median(rates.simulated);
+  const loopback = median(rates.real);
   const ratio = virtual / loopback;
   console.log(
     `${load.name.padEnd(32)} ${Math.round(virtual).toLocaleString("en").padStart(9)}/s on nodes, ${Math.round(loopback).toLocaleString("en").padStart(9)}/s on loopback: ${ratio.toFixed(2)}`,

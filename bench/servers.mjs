@@ -5,7 +5,8 @@ import { join } from "node:path";
 import { loadScenarios } from "../dist/cli/scenario-files.js";
 import { runScenario } from "../dist/index.js";
 
-const [WARM_UP, RUNS] = [2, 10];
+const WARM_UP = 2;
+const RUNS = 10;
 const TICK_MS = 10;
 const named = process.argv.slice(2);
 

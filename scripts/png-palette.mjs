@@ -103,7 +103,10 @@ function nearest(colour, palette) {
       (sum, shift) => sum + (((colour >> shift) & 255) - ((other >> shift) & 255)) ** 2,
       0,
     );
-    if (distance < least) [best, least] = [i, distance];
+    if (distance < least) {
+      best = i;
+      least = distance;
+    }
   });
   return best;
 }

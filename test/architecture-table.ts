@@ -13,8 +13,17 @@ const TRACE = "trace";
 
 /** A component may know those to its left, so that each can be read, tested and used without those to its right. */
 const COMPONENTS_LEFT_TO_RIGHT = [
-  ...["hlc", "circuit-breaker", "failure-detector", "lock", "raft", "split-brain", "failover"],
-  ...["replication", "receipts", "proxy", "guard"],
+  "hlc",
+  "circuit-breaker",
+  "failure-detector",
+  "lock",
+  "raft",
+  "split-brain",
+  "failover",
+  "replication",
+  "receipts",
+  "proxy",
+  "guard",
 ].map((name) => `system/components/${name}`);
 
 /** Of Node's own modules the ports use this one: a checksum is the same everywhere. */

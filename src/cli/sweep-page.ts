@@ -117,7 +117,8 @@ function cellsOf(result: SweepResult, scenario: number, options: CellOptions): R
   for (let from = 0; from < perScenario; from += size) {
     const to = Math.min(perScenario, from + size);
     const inside = failed.get(cells.length) ?? [];
-    const [first, end] = [places.findPlace(scenario, from), places.findPlace(scenario, to)];
+    const first = places.findPlace(scenario, from);
+    const end = places.findPlace(scenario, to);
     const runs = result.spans.reduce(
       (sum, span) =>
         sum + places.countRunsOf(scenario, { from: Math.max(span.from, first), to: Math.min(span.to, end) }),

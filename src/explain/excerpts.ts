@@ -24,7 +24,8 @@ export function cutExcerpts(rows: readonly Row[], sources: Origins["sources"]): 
     const all = (sources[file] as string).replace(/\r?\n$/, "").split(/\r?\n/);
     const marked = places.flatMap((place) => (place.file === file ? place.line : []));
     // Lines after a call hold its arguments, and those between two calls the logic, so both rank before those above.
-    const [first, last] = [Math.min(...marked), Math.max(...marked)];
+    const first = Math.min(...marked);
+    const last = Math.max(...marked);
     const distance = (line: number): number =>
       Math.min(...marked.map((mark) => Math.abs(line - mark) + (line < mark ? 0.5 : 0))) -
       (line > first && line < last ? 1 : 0) -

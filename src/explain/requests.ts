@@ -42,7 +42,8 @@ export function readWhole({ request }: Call): string {
 
 /** True if `later` sends the request of `earlier` again, because that got no answer or an error. */
 export function isRetry(earlier: Request, later: Request): boolean {
-  const [first, second] = [earlier.inbound, later.inbound];
+  const first = earlier.inbound;
+  const second = later.inbound;
   if (first === undefined || second === undefined || first.record >= second.record) return false;
   if (first.node !== second.node || readWhole(first.call) !== readWhole(second.call)) return false;
   if (first.report !== second.report || !hasFailed(first.call)) return false;
@@ -81,10 +82,14 @@ export function groupBy<Item, Key>(items: Iterable<Item>, findKey: (item: Item) 
 
 /** The first of the items with the highest score above 0. */
 export function findBest<Item>(items: Iterable<Item>, score: (item: Item) => number): Item | undefined {
-  let [best, highest]: [Item | undefined, number] = [undefined, 0];
+  let best: Item | undefined = undefined;
+  let highest: number = 0;
   for (const item of items) {
     const own = score(item);
-    if (own > highest) [best, highest] = [item, own];
+    if (own > highest) {
+      best = item;
+      highest = own;
+    }
   }
   return best;
 }

@@ -70,7 +70,8 @@ export function createTitle(story: Story, titled: Titled): string {
   const { comparison } = titled.verdict.violation ?? {};
   if (comparison !== undefined && story.pattern === undefined)
     return describeViolation(titled.verdict, titled.result, titled.disclosure);
-  const [pattern, damage] = [namePattern(story), truncateWords(describeDamage(titled), DAMAGE_MAX)];
+  const pattern = namePattern(story);
+  const damage = truncateWords(describeDamage(titled), DAMAGE_MAX);
   if (pattern === undefined || (story.pattern === "effect-twice" && titled.damage.kind === "twice")) return damage;
   const route = `${nameRoute(story.requests[0] as Request)} `;
   const isAboutRoute = titled.damage.kind === "failure" && damage.startsWith(route);

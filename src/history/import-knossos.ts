@@ -62,8 +62,12 @@ function eventOf({ line, value: event }: EdnAt): ClientEvent | undefined {
   if (type === undefined)
     throw new HistoryFormatError(line, `invalid :type in ${printEdn(event)}; expected :invoke, :ok, :fail or :info`);
   return {
-    ...{ line, client, type: type as ClientEvent["type"], f: printEdn(event.get(":f") ?? null) },
-    ...{ value: event.get(":value") ?? null, hasError: (event.get(":error") ?? null) !== null },
+    line,
+    client,
+    type: type as ClientEvent["type"],
+    f: printEdn(event.get(":f") ?? null),
+    value: event.get(":value") ?? null,
+    hasError: (event.get(":error") ?? null) !== null,
   };
 }
 

@@ -66,7 +66,8 @@ export class RegisterZones {
     if (wrong !== undefined) return wrong;
     const { forward, backward } = zonesOf(clusters.values());
     for (let i = 1; i < forward.length; i++) {
-      const [a, b] = [forward[i - 1] as Cluster, forward[i] as Cluster];
+      const a = forward[i - 1] as Cluster;
+      const b = forward[i] as Cluster;
       if (b.first < a.last) return conflict("two values were each there before and after the other", a, b);
     }
     return insideForward(forward, backward);

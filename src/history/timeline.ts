@@ -58,7 +58,8 @@ function returnOf<Op>(operations: readonly Operation<Op>[], id: number): number 
 function inOrderOfCalls<Op>(history: History<Op>, places: readonly number[]): readonly number[] {
   const callOf = (place: number): number => (history[place] as Operation<Op>).call;
   for (let i = 1; i < places.length; i++) {
-    const [before, after] = [places[i - 1] as number, places[i] as number];
+    const before = places[i - 1] as number;
+    const after = places[i] as number;
     if ((history[before] as Operation<Op>).call > (history[after] as Operation<Op>).call)
       return [...places].sort((a, b) => callOf(a) - callOf(b) || a - b);
   }

@@ -65,7 +65,8 @@ export class References {
   }
 
   *judgeOverlap(outcome: Outcome): Study<Judgement> {
-    const [ab, ba] = [yield* this.inTurn([0, 1]), yield* this.inTurn([1, 0])];
+    const ab = yield* this.inTurn([0, 1]);
+    const ba = yield* this.inTurn([1, 0]);
     const candidates: Candidate[] = [{ outcome: ab }, { outcome: ba }];
     const judge = (): Likeness => findLikeness(outcome, candidates, this.#tolerance);
     const isAlarm = (): boolean => isViolation(judge().level) || isWarning(judge().level);

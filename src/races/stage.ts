@@ -171,7 +171,8 @@ export class Stage {
   *#prepare(): Routine {
     let isOver = false;
     const onEnd = (memory: unknown): void => {
-      [this.memory, isOver] = [memory, true];
+      this.memory = memory;
+      isOver = true;
       this.routines.notify();
     };
     yield* this.routines.sleep(WARM_UP_MS);

@@ -84,7 +84,8 @@ export function listChanges(before: Dumps, after: Dumps): Change[] {
     const { server, store } = open;
     const earlier = before.get(open)?.places;
     return [...new Set([...places.keys(), ...(earlier?.keys() ?? [])])].flatMap((place) => {
-      const [old = none, now = none] = [earlier?.get(place), places.get(place)];
+      const old = earlier?.get(place) ?? none;
+      const now = places.get(place) ?? none;
       if (old === now || store.isNoise?.(place) === true) return [];
       return compareItems(old, now).map((change) => ({ server, holds: store.holds, place, ...change }));
     });
@@ -100,7 +101,8 @@ function compareItems(before: ReadonlyMap<string, StoredItem>, after: ReadonlyMa
     const { key, expires } = item;
     if (old === undefined) changes.push({ type: "new", key, value: parseValue(item.value), expires });
     else if (old !== item && !isEqual(old.value, item.value)) {
-      const [was, value] = [parseValue(old.value), parseValue(item.value)];
+      const was = parseValue(old.value);
+      const value = parseValue(item.value);
       if (!hasColumns(was) || !hasColumns(value)) changes.push({ type: "set", key, value, was, expires });
       else
         for (const column of Object.keys({ ...was, ...value }).filter((name) => !isEqual(was[name], value[name])))

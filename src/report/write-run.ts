@@ -52,7 +52,8 @@ export async function writeRun(
   await mkdir(directory, { recursive: true });
   await writeWhole(join(directory, "result.json"), `${JSON.stringify(result, undefined, 2)}\n`);
   if (trace === undefined) return { directory };
-  const [scenario, keys] = [result.masked && whole.scenario, listSourceKeys(trace)];
+  const scenario = result.masked && whole.scenario;
+  const keys = listSourceKeys(trace);
   const withheld = scenario === undefined && keys.length === 0 ? undefined : { scenario, keys };
   await writeWhole(join(directory, "trace.bin"), encodeTrace(trace, withheld));
   const origins = join(directory, "origins.json");

@@ -106,7 +106,8 @@ class Doctor {
     const { digest } = run.result;
     const { scenario } = this.#loaded;
     const { seed } = this.#options;
-    const [checks, partings] = [this.#checks, this.#partings];
+    const checks = this.#checks;
+    const partings = this.#partings;
     const shown = maskTexts({ leaks, partings }, (text) => this.#mask(text));
     return { scenario: scenario.name, path: this.#path, seed, digest, events, checks, ...shown };
   }

@@ -55,7 +55,8 @@ export function parseSeeds(text: string): SeedList {
 function parseRange(piece: string): SeedRange | undefined {
   const range = RANGE.exec(piece);
   if (range !== null) {
-    const [from, to] = [Number(range[1]), Number(range[2])];
+    const from = Number(range[1]);
+    const to = Number(range[2]);
     return Number.isSafeInteger(to) && from <= to ? { from, count: to - from + 1 } : undefined;
   }
   if (!SEED_PATTERN.test(piece) || piece.includes("..")) return undefined;

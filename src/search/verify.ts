@@ -34,7 +34,8 @@ const TEXT_COLUMNS: ReadonlySet<number> = new Set([
 function isSameRecord(a: Trace, b: Trace, id: number): boolean {
   for (let column = 0; column < RECORD_WIDTH; column++) {
     if (column === Column.body) continue;
-    const [x, y] = [a.cell(id, column), b.cell(id, column)];
+    const x = a.cell(id, column);
+    const y = b.cell(id, column);
     if (TEXT_COLUMNS.has(column) ? a.strings[x] !== b.strings[y] : x !== y) return false;
   }
   return JSON.stringify(a.body(id)) === JSON.stringify(b.body(id));

@@ -7,7 +7,14 @@ import type { Body, NameId } from "./trace.ts";
 export const BATCH_RECORDS = 4_096;
 /** Integers of a batched record: the columns from `head` to `fault`. */
 const WIDTH = 8;
-const [HEAD, NODE, CAUSE, SUBJECT, NAME, LINK, REASON, FAULT] = [0, 1, 2, 3, 4, 5, 6, 7];
+const HEAD = 0;
+const NODE = 1;
+const CAUSE = 2;
+const SUBJECT = 3;
+const NAME = 4;
+const LINK = 5;
+const REASON = 6;
+const FAULT = 7;
 
 /**
  * Buffers records for listeners.

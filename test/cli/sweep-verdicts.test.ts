@@ -32,7 +32,8 @@ describe("the undecided runs of a search", async () => {
   const options = { seeds: "1..12", plans: "search" } as const;
   const result = await sweep([loaded], options);
   const seeds = result.undecided!.map(({ seed }) => seed);
-  const [passed, open] = [12 - seeds.length, seeds.length];
+  const passed = 12 - seeds.length;
+  const open = seeds.length;
 
   it("are never shown as passed", () => {
     expect(result.failures).toEqual([]);

@@ -76,9 +76,13 @@ async function processesOf(): Promise<OrderNode[]> {
       );
       return [name, here(told).replace("localhost:3000", apps[i] as string)];
     });
-    const [proxy, app] = [proxies[i] as string, apps[i] as string];
+    const proxy = proxies[i] as string;
+    const app = apps[i] as string;
     return {
-      ...{ name: service.hostname, proxy, app, command: service.command.split(" ") },
+      name: service.hostname,
+      proxy,
+      app,
+      command: service.command.split(" "),
       directory: here(service.working_dir),
       mount: here(service.environment["LITEFS_MOUNT_PATH"] ?? ""),
       environment: { ...Object.fromEntries(environment), LITEFS_NODE_ID: service.hostname, LITEFS_PROXY_ADDR: proxy },

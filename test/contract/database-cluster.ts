@@ -100,7 +100,10 @@ export class DatabaseCluster {
         ...options,
         program: { ...program, start: (env, config) => program.start(adapt(env), config) },
         config: { electionTimeoutMs: 600, heartbeatMs: 150, ...this.config },
-        ...{ id, peers: this.peers, dataDir: this.dataDir(id), watchdog: false },
+        id,
+        peers: this.peers,
+        dataDir: this.dataDir(id),
+        watchdog: false,
         log: (level, message) => this.logs.push(`${id} ${level} ${message}`),
         exit: () => undefined,
       });

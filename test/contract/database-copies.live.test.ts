@@ -279,7 +279,8 @@ describe.concurrent("a node says what it cannot do", () => {
     const redis = await RedisServer.start();
     t.onTestFinished(() => redis.stop());
     const services = { redis1: `127.0.0.1:${redis.port}` };
-    const [shop, blog] = [await create(t, LEASE, { services }), await create(t, LEASE, { services })];
+    const shop = await create(t, LEASE, { services });
+    const blog = await create(t, LEASE, { services });
     await shop.start();
     await shop.write("a");
     await blog.start();

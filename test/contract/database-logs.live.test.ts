@@ -25,8 +25,10 @@ function shortenSeal(cluster: Cluster): void {
 }
 
 const settingsOf = ({ folder }: Cluster) => ({
-  ...{ PRIMARY_HOSTNAME: "localhost", DATABASE_NAME: "orders.db" },
-  ...{ MOUNT_PATH: join(folder, "n1/db"), DATA_PATH: join(folder, "n1/data") },
+  PRIMARY_HOSTNAME: "localhost",
+  DATABASE_NAME: "orders.db",
+  MOUNT_PATH: join(folder, "n1/db"),
+  DATA_PATH: join(folder, "n1/data"),
 });
 
 describe.for(engineKinds)("$name", ({ open }) => {
@@ -88,7 +90,8 @@ describe.for(engineKinds)("$name", ({ open }) => {
 
   it("goes on after a death in the middle of a checkpoint", async (t) => {
     const cluster = await killedWithLog(t);
-    const [path, seal] = [cluster.file("n1"), join(cluster.dataDir("n1"), "seal")];
+    const path = cluster.file("n1");
+    const seal = join(cluster.dataDir("n1"), "seal");
     const log = fs.readFileSync(`${path}-wal`);
     const file = fs.openSync(path, "r+");
     fs.writeSync(file, log, 32 + 24, 4_096, (log.readUInt32BE(32) - 1) * 4_096);
@@ -182,7 +185,8 @@ describe.for(engineKinds)("$name", ({ open }) => {
 
   it.for(["file", "link", "both"])("follows a symbolic link to a file whose log is beside the %s", async (place, t) => {
     const cluster = await create(t);
-    const [path, link] = [join(cluster.folder, "elsewhere.db"), cluster.file("n1")];
+    const path = join(cluster.folder, "elsewhere.db");
+    const link = cluster.file("n1");
     await leaveWithLog(path, insertItems(OLD), insertItems(["logged"]));
     fs.symlinkSync(`../../${basename(path)}`, link);
     if (place !== "file") (place === "link" ? fs.renameSync : fs.symlinkSync)(`${path}-wal`, `${link}-wal`);

@@ -167,7 +167,8 @@ class Operator {
       await cluster.kill(...(kind === "kill" ? [node] : IDS));
       void writing.catch(() => undefined);
     } else if (kind === "put back folders") {
-      const [folder, old] = [join(cluster.folder, node), join(cluster.folder, "old")];
+      const folder = join(cluster.folder, node);
+      const old = join(cluster.folder, "old");
       await cluster.stop(node);
       cpSync(folder, old, { recursive: true });
       await cluster.start(node);
@@ -220,7 +221,8 @@ class Operator {
     this.#supplied.push(items);
     const suffixes = form === "log" && by !== "symbolic link" ? ["", "-wal"] : [""];
     for (const suffix of suffixes) {
-      const [from, to] = [path + suffix, target + suffix];
+      const from = path + suffix;
+      const to = target + suffix;
       if (by !== "copy") rmSync(to, { force: true });
       if (by === "hard link") this.#untouchable.set(from, readFileSync(from));
       const copy = (): void => {
@@ -233,7 +235,8 @@ class Operator {
 
   /** Follows the advice of a refusal. */
   #moveAway(id: Id): void {
-    const [path, away] = [this.#cluster.file(id), join(this.#cluster.folder, `away-${++this.#count}`)];
+    const path = this.#cluster.file(id);
+    const away = join(this.#cluster.folder, `away-${++this.#count}`);
     mkdirSync(away);
     for (const suffix of ["", "-wal"].filter((one) => existsSync(path + one)))
       renameSync(path + suffix, join(away, `orders.db${suffix}`));

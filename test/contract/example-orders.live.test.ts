@@ -17,7 +17,8 @@ async function startThree(example: string): Promise<OrderCluster> {
   const addresses = await freeAddresses(9);
   const peers = names.map((name, i) => `${name}=${addresses[i] as string}`).join(", ");
   const nodes = names.map((name, i): OrderNode => {
-    const [proxy, app] = [addresses[3 + i] as string, addresses[6 + i] as string];
+    const proxy = addresses[3 + i] as string;
+    const app = addresses[6 + i] as string;
     const mount = join(folder, name, "litefs");
     mkdirSync(mount, { recursive: true });
     const environment = {

@@ -34,13 +34,19 @@ const MODES: Readonly<Record<string, Mode>> = {
   learners: { config: { learners: ["n3"] }, successor: "any" },
   "voters, weights, watchdog, clocks compared, strategy: shutdown_safe": {
     config: {
-      ...{ voters: ["n1", "n2", "n3"], weights: { n1: 2, n2: 2, n3: 2 }, strategy: "shutdown_safe" },
-      ...{ watchdogMs: 20_000, clockOffsetMaxMs: 60_000, transferOnClockOffset: true, electionTimeoutMs: 2_000 },
+      voters: ["n1", "n2", "n3"],
+      weights: { n1: 2, n2: 2, n3: 2 },
+      strategy: "shutdown_safe",
+      watchdogMs: 20_000,
+      clockOffsetMaxMs: 60_000,
+      transferOnClockOffset: true,
+      electionTimeoutMs: 2_000,
     },
   },
   "durability: async": { config: { ...ASYNC, retentionMs: 60_000 } },
   "durability: async, strategy: rollback_to_checkpoint, ryw-proxy": {
-    ...{ program: "ryw-proxy", config: { strategy: "rollback_to_checkpoint" } },
+    program: "ryw-proxy",
+    config: { strategy: "rollback_to_checkpoint" },
   },
   "durability: async, promotion: immediate": { config: { ...ASYNC, promotion: "immediate" } },
   "durability: async, promotion: isolate, isolation": {

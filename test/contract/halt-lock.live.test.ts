@@ -25,7 +25,9 @@ beforeAll(async () => {
         export: "haNode",
         // Slow elections: the machine that runs this may be busy, and the primary shall stay the same.
         config: {
-          ...{ durability: "async", electionTimeoutMs: 1_500, heartbeatMs: 100 },
+          durability: "async",
+          electionTimeoutMs: 1_500,
+          heartbeatMs: 100,
           halt: { ttlMs: TTL_MS, sweepMs: 200, keepMs: 1_000 },
         },
         id,

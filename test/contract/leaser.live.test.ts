@@ -30,7 +30,8 @@ const withLeasers: WithLeasers = async (body) => {
         const standing = () => ({ maxEpoch: 0, epoch: 0, position: START });
         return new LockLeaser({ id: nodeId(id), clock, timers, lock, notes, ttlMs: TTL_MS, standing });
       };
-      const [primary, other] = [leaserOf("n1"), leaserOf("n2")];
+      const primary = leaserOf("n1");
+      const other = leaserOf("n2");
       await body({
         primary: {
           type: primary.type,

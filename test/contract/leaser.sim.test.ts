@@ -11,7 +11,8 @@ import { describeLeaser, type LeasersUnderTest } from "./leaser.contract.ts";
 const IDS = ["n1", "n2", "n3"] as const;
 
 describeLeaser("one designated primary", (body) => {
-  const [primary, other] = [nodeId("n1"), nodeId("n2")];
+  const primary = nodeId("n1");
+  const other = nodeId("n2");
   return body({
     primary: new StaticLeaser({ id: primary, primary }),
     other: new StaticLeaser({ id: other, primary }),

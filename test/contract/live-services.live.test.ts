@@ -56,7 +56,11 @@ async function start<Config>(
   };
   seen = (name) => (before.has(name) ? Promise.resolve() : new Promise((resolve) => waiting.set(name, resolve)));
   return (node = await runLive({
-    ...{ program, config, id: "n1", peers: { n1: "127.0.0.1:0" }, dataDir: mkdtempSync(join(root, "data-")) },
+    program,
+    config,
+    id: "n1",
+    peers: { n1: "127.0.0.1:0" },
+    dataDir: mkdtempSync(join(root, "data-")),
     ...(services && { services }),
     observer: () => ({
       ...silentObserver,
@@ -166,7 +170,8 @@ describe.skipIf(!hasRedis)("an isolation device of a live node", () => {
       restore: (host) => Promise.resolve(moves.push(`${host} on`)),
     };
     const { env } = await start(idle, {}, { outlets, redis1: client });
-    const [device, another] = [isolationOf(env, "outlets"), isolationOf(env, "outlets")];
+    const device = isolationOf(env, "outlets");
+    const another = isolationOf(env, "outlets");
     const n2 = nodeId("n2");
     expect(await device.isolate(n2, 3)).toEqual({ isConfirmed: true });
     expect(await another.isolate(nodeId("n1"), 2)).toEqual({ isConfirmed: false });

@@ -100,7 +100,8 @@ async function problemsOf({ server, isCluster, client, step, fault, at }: Case):
   const problems: string[] = [];
   try {
     await Promise.all(clients.map((one) => new Promise((resolve) => one.once("ready", resolve))));
-    const [mine, others] = [lockOf(broken), lockOf(direct)];
+    const mine = lockOf(broken);
+    const others = lockOf(direct);
     // From here on both know the server's time, and the server the scripts.
     for (const lock of [mine, others]) await (await take(lock, `{${key}}:first`)).release();
     const seen = async (): Promise<[token: string | null, untilMs: number]> =>

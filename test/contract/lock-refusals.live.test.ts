@@ -138,12 +138,14 @@ describe.skipIf(spawnSync("redis-server", ["--version"]).status !== 0)("a lock o
   it.each(TROUBLES)("has one holder at most while the server says $code", async ({ code, start, begin, end }) => {
     const server = await start();
     closing.push(() => server.stop());
-    const [mine, others] = [lockOf(new Redis(server.port)), lockOf(new Redis(server.port))];
+    const mine = lockOf(new Redis(server.port));
+    const others = lockOf(new Redis(server.port));
     const held = await mine.acquire("held", { ttlMs: 60_000, autoExtend: false });
     if (held.outcome !== "granted") throw new Error(held.outcome);
     await others.acquire("known");
     await begin(server);
-    const [second, refused] = [await others.acquire("held"), await others.acquire("job")];
+    const second = await others.acquire("held");
+    const refused = await others.acquire("job");
     await end(server);
     // A server that only refuses writes still knows the holder.
     expect(second.outcome).toBe(code === "MISCONF" ? "busy" : "unavailable");
@@ -161,7 +163,8 @@ describe.skipIf(spawnSync("redis-server", ["--version"]).status !== 0)("a lock o
     const ids = new Map([one, two].map((server) => [server, idOf(server)] as const));
     const slot = String(slotOf("job"));
     const move = async (from: RedisServer, to: RedisServer, keys: readonly string[]): Promise<void> => {
-      const [source, target] = [(await ids.get(from)) ?? "", (await ids.get(to)) ?? ""];
+      const source = (await ids.get(from)) ?? "";
+      const target = (await ids.get(to)) ?? "";
       await to.ask("CLUSTER", "SETSLOT", slot, "IMPORTING", source);
       await from.ask("CLUSTER", "SETSLOT", slot, "MIGRATING", target);
       for (const key of keys) await from.ask("MIGRATE", "127.0.0.1", String(to.port), key, "0", "5000");
@@ -173,7 +176,8 @@ describe.skipIf(spawnSync("redis-server", ["--version"]).status !== 0)("a lock o
     await two.join(one);
 
     const nodes = [{ host: "127.0.0.1", port: one.port }];
-    const [mine, others] = [lockOf(new Cluster(nodes)), lockOf(new Cluster(nodes))];
+    const mine = lockOf(new Cluster(nodes));
+    const others = lockOf(new Cluster(nodes));
     const first = await mine.acquire("job", { ttlMs: 60_000, autoExtend: false });
     if (first.outcome !== "granted") throw new Error(first.outcome);
     // Both keys are there, and the first server still has the slot: it redirects (ASK).

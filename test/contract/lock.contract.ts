@@ -148,7 +148,8 @@ export function describeLock(
     if (options.mayTransfer !== false)
       it("passes a grant from hand to hand under a larger number, and to nobody who does not know it", async () => {
         const seen = await withLocks(async ({ env, lock, second }) => {
-          const [from, to] = [lock as TransferableLock, second as TransferableLock];
+          const from = lock as TransferableLock;
+          const to = second as TransferableLock;
           const first = granted(await from.acquire("job", { ttlMs: 5_000 }));
           const stolen = await to.takeOver("job", "not its token");
           const token = first.offer() as string;
@@ -161,8 +162,13 @@ export function describeLock(
           return { ...seen, aborted: first.signal.aborted, released: [await first.release(), await next.release()] };
         });
         expect(seen).toEqual({
-          ...{ stolen: "busy", after: [false, false, undefined, "busy"], again: "busy", grows: true, isHeld: true },
-          ...{ aborted: false, released: ["lost", "released"] },
+          stolen: "busy",
+          after: [false, false, undefined, "busy"],
+          again: "busy",
+          grows: true,
+          isHeld: true,
+          aborted: false,
+          released: ["lost", "released"],
         });
       });
 

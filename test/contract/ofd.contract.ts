@@ -141,7 +141,9 @@ export function describeOfd(name: string, withOfd: WithOfd): void {
       });
       for (const error of errors)
         expect(error).toMatchObject({
-          ...{ code: "OFD_STALE_TOKEN", definite: true, isBusiness: true },
+          code: "OFD_STALE_TOKEN",
+          definite: true,
+          isBusiness: true,
           facts: { largest: "9007199254740993" },
         });
       expect(equal.isReplay).toBe(false);

@@ -105,7 +105,8 @@ export function describeReplicatedProxy(name: string, withReplication: WithRepli
     it("has a read wait for what is on its way", () =>
       withReplication(async (setup) => {
         const { primary, replicas } = await roles(setup);
-        const [writer, reader] = [new Session(setup, "c1"), new Session(setup, "c2")];
+        const writer = new Session(setup, "c1");
+        const reader = new Session(setup, "c2");
         await writer.done(primary, "k", "old");
         const { txid, epoch } = writer.mark;
         reader.mark = { txid: txid + 1n, epoch };
@@ -156,7 +157,8 @@ export function describeReplicatedProxy(name: string, withReplication: WithRepli
       withReplication(async (setup) => {
         const { primary, replicas } = await roles(setup);
         const [next, third] = replicas as [Id, Id];
-        const [before, after] = [new Session(setup, "c1"), new Session(setup, "c2")];
+        const before = new Session(setup, "c1");
+        const after = new Session(setup, "c2");
         await before.done(third, "k1", "before");
         for (const id of IDS) expect((await before.get(id, "k1")).status).toBe(200);
         setup.transfer(primary, next);

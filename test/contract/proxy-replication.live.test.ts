@@ -77,7 +77,8 @@ const withReplication: WithReplication = async (body, config: ProxyConfig = {}) 
         transfer: (from, to) => running.get(from)?.control?.({ type: "raft.transfer", to }),
         ask: async (id, { method, path, headers = {}, body: content }) => {
           const response = await fetch(`${proxies.get(id)?.url ?? ""}${path}`, {
-            ...{ method, headers },
+            method,
+            headers,
             ...(content === undefined ? {} : { body: content }),
           });
           return {

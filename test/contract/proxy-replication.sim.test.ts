@@ -24,7 +24,10 @@ const withReplication: WithReplication = (body, proxy = {}) => {
             hop: "client",
             session: `client-${String(++asked)}`,
             id: 1,
-            ...{ method, path, headers: Object.entries(headers), body: content },
+            method,
+            path,
+            headers: Object.entries(headers),
+            body: content,
           };
           const answer = await sender.send(nodeId(id), request, new AbortController().signal);
           return {

@@ -58,7 +58,9 @@ const error = (call: Promise<unknown>): Promise<unknown> =>
     (reason: unknown) => reason,
   );
 const ids = (receipts: readonly Receipt[]): string[] => receipts.map(({ id }) => id);
-const [FIRST, SECOND, THIRD] = [receiptOf(1), receiptOf(2), receiptOf(3)];
+const FIRST = receiptOf(1);
+const SECOND = receiptOf(2);
+const THIRD = receiptOf(3);
 
 /** What every {@link ReceiptBuffer} promises. */
 export function describeReceiptBuffer(name: string, withBuffer: WithBuffer): void {
@@ -208,7 +210,8 @@ export function describeReceiptBuffer(name: string, withBuffer: WithBuffer): voi
           );
         return [outcomes, await buffer.settle(FIRST.id, (1n << 62n) + 2n, { status: "failed" })];
       });
-      const [small, large] = ["4611686018427387905", "4611686018427387906"];
+      const small = "4611686018427387905";
+      const large = "4611686018427387906";
       expect(seen).toEqual([["9", "10", "STALE_CLAIM", small, "STALE_CLAIM", large], true]);
     });
 

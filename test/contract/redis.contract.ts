@@ -147,8 +147,13 @@ export function describeRedis(name: string, withRedis: WithRedis): void {
       });
       const { id } = seen;
       expect(seen).toEqual({
-        ...{ word: "server", isHex: true, same: `server ${id}`, id, before: [undefined, undefined] },
-        ...{ granted: "granted 8", isNew: true },
+        word: "server",
+        isHex: true,
+        same: `server ${id}`,
+        id,
+        before: [undefined, undefined],
+        granted: "granted 8",
+        isNew: true,
       });
     });
 

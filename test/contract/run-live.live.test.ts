@@ -96,7 +96,8 @@ describe("a live process", () => {
   );
 
   it("ends as its program says, and tells of an exit code that is not 0", async () => {
-    const [badly, well] = [start("exit"), start("exit-well")];
+    const badly = start("exit");
+    const well = start("exit-well");
     expect([await badly.exited, await well.exited]).toEqual([3, 0]);
     expect([badly.errors, well.errors]).toEqual(["Node n1 (probe) ended itself with exit code 3.\n", ""]);
   });

@@ -28,7 +28,8 @@ interface Started {
 /** Starts a node with folders of its own, looks at it, and ends it. */
 async function see<T>(settings: Settings, look: (started: Started) => T | Promise<T>): Promise<T> {
   const root = mkdtempSync(join(folder, "node-"));
-  const [mount, data] = [join(root, "mount"), join(root, "data")];
+  const mount = join(root, "mount");
+  const data = join(root, "data");
   const checks: string[] = [];
   const options: StartNodeOptions = {
     log: () => undefined,
@@ -185,7 +186,8 @@ const EFFECTS: Readonly<
         const folder = join(data, "files", "replication");
         return readdirSync(folder).reduce((sum, name) => sum + statSync(join(folder, name)).size, 0);
       });
-    const [long, short] = [await kept("1h"), await kept("1ms")];
+    const long = await kept("1h");
+    const short = await kept("1ms");
     return [[short < long / 2, true]];
   },
   DETECT_SPLIT_BRAIN: async () => {

@@ -179,16 +179,19 @@ export function describeSqlEngine({ name, open, isExclusive }: EngineKind): void
           .map(({ x }) => x);
       });
       expect(seen).toEqual([
-        ...[
-          "integer 5",
-          "integer 0",
-          "integer 3000000000",
-          "real 9007199254740992.0",
-          "real 1.5",
-          "real 9.0e+999",
-          "null NULL",
-        ],
-        ...["integer 1", "integer 0", "integer 9223372036854775807", "blob X'00FF'", "text '5'", "null NULL"],
+        "integer 5",
+        "integer 0",
+        "integer 3000000000",
+        "real 9007199254740992.0",
+        "real 1.5",
+        "real 9.0e+999",
+        "null NULL",
+        "integer 1",
+        "integer 0",
+        "integer 9223372036854775807",
+        "blob X'00FF'",
+        "text '5'",
+        "null NULL",
       ]);
     });
 
@@ -274,12 +277,13 @@ export function describeSqlEngine({ name, open, isExclusive }: EngineKind): void
         const before = engine.all(fixed, ["2024-01-01"]);
         engine.exec("INSERT INTO t (b) VALUES ('now')");
         const clock = [
-          ...["SELECT datetime()", "SELECT time('NOW')", "SELECT unixepoch('subsec')", "SELECT strftime('%s')"],
-          ...[
-            "SELECT date(b) FROM t",
-            "SELECT datetime(0, 'unixepoch', 'localtime')",
-            "SELECT timediff('2024-01-01', 'now')",
-          ],
+          "SELECT datetime()",
+          "SELECT time('NOW')",
+          "SELECT unixepoch('subsec')",
+          "SELECT strftime('%s')",
+          "SELECT date(b) FROM t",
+          "SELECT datetime(0, 'unixepoch', 'localtime')",
+          "SELECT timediff('2024-01-01', 'now')",
         ];
         return {
           before,

@@ -58,7 +58,8 @@ export function describeStateMachine(name: string, withMachines: WithMachines): 
 
     it("is made the same by a snapshot of another copy, whatever it held before", () =>
       withMachines(async (open) => {
-        const [one, other] = [await open(), await open()];
+        const one = await open();
+        const other = await open();
         for (const step of chainOf([one.set("a", "1"), one.set("b", "x'y\"z")])) one.machine.apply(step);
         for (const step of chainOf([other.set("a", "2"), other.set("c", "3")])) other.machine.apply(step);
         const snapshot = JSON.parse(JSON.stringify(one.machine.snapshot())) as Plain;
@@ -70,7 +71,8 @@ export function describeStateMachine(name: string, withMachines: WithMachines): 
 
     it("goes on after a snapshot as the copy does that it came from", () =>
       withMachines(async (open) => {
-        const [one, other] = [await open(), await open()];
+        const one = await open();
+        const other = await open();
         const chain = chainOf([one.set("a", "1"), one.set("b", "2"), one.set("a", "4"), one.set("d", "5")]);
         for (const step of chain.slice(0, 2)) one.machine.apply(step);
         other.machine.restore(one.machine.snapshot(), one.machine.position);
@@ -83,7 +85,8 @@ export function describeStateMachine(name: string, withMachines: WithMachines): 
 
     it("carries every kind of value through a snapshot, and goes on from there as the other does", () =>
       withMachines(async (open) => {
-        const [one, other] = [await open(), await open()];
+        const one = await open();
+        const other = await open();
         const changes = [one.set("a", "1"), ...(one.awkward ?? [one.set("b", "\u0000ä")])];
         const chain = chainOf([...changes, one.set("c", "2")]);
         for (const step of chain.slice(0, -1)) {

@@ -41,24 +41,28 @@ const AWKWARD: readonly SqlStatement[] = [
 
 /** Each would make copies differ: by clock, time zone, chance, connection, file, plan, engine or version. */
 const UNSTEADY: readonly SqlStatement[] = [
-  ...["datetime()", "unixepoch()", "strftime('%s')", "unixepoch('subsec')", "CURRENT_TIMESTAMP", "date('now')"],
-  ...["datetime(0, 'unixepoch', 'localtime')", "datetime(0, 'unixepoch', 'utc')", "julianday()", "julianday('NOW')"],
-  ...[
-    "random()",
-    "hex(randomblob(4))",
-    "changes()",
-    "total_changes()",
-    "sqlite_version()",
-    "sqlite_source_id()",
-    "sin(1)",
-  ],
-  ...[
-    "sqlite_compileoption_get(1)",
-    "printf('%s', '')",
-    "(SELECT value FROM pairs LIMIT 1)",
-    "(SELECT rootpage FROM sqlite_schema)",
-  ],
-  ...["(SELECT count(*) FROM pragma_function_list)"],
+  "datetime()",
+  "unixepoch()",
+  "strftime('%s')",
+  "unixepoch('subsec')",
+  "CURRENT_TIMESTAMP",
+  "date('now')",
+  "datetime(0, 'unixepoch', 'localtime')",
+  "datetime(0, 'unixepoch', 'utc')",
+  "julianday()",
+  "julianday('NOW')",
+  "random()",
+  "hex(randomblob(4))",
+  "changes()",
+  "total_changes()",
+  "sqlite_version()",
+  "sqlite_source_id()",
+  "sin(1)",
+  "sqlite_compileoption_get(1)",
+  "printf('%s', '')",
+  "(SELECT value FROM pairs LIMIT 1)",
+  "(SELECT rootpage FROM sqlite_schema)",
+  "(SELECT count(*) FROM pragma_function_list)",
 ]
   .map((value): SqlStatement => ({ sql: `INSERT INTO pairs (key, value) VALUES ('b', ${value})` }))
   .concat([

@@ -19,7 +19,8 @@ await runLive({
   services: {
     redis1,
     outlets: {
-      ...{ redis: "redis1", key: outlets },
+      redis: "redis1",
+      key: outlets,
       cut: async (host) => {
         const { ok, status } = await fetch(`${outlets}/${host}`, { method: "DELETE" });
         if (!ok) throw new Error(`status ${String(status)}`);

@@ -128,8 +128,16 @@ describe("a till behind HTTP", () => {
       await create(till, "b", "{}"),
     ];
     expect(answers.map(({ status, body }) => `${String(status)} ${String(body["code"])}`)).toEqual([
-      ...["404 NOT_FOUND", "405 METHOD_NOT_ALLOWED", "405 METHOD_NOT_ALLOWED", "415 CONTENT_TYPE", "400 NO_KEY"],
-      ...["400 RECEIPT_INVALID", "400 NO_JSON", "413 TOO_LARGE", "201 undefined", "503 BUFFER_FULL"],
+      "404 NOT_FOUND",
+      "405 METHOD_NOT_ALLOWED",
+      "405 METHOD_NOT_ALLOWED",
+      "415 CONTENT_TYPE",
+      "400 NO_KEY",
+      "400 RECEIPT_INVALID",
+      "400 NO_JSON",
+      "413 TOO_LARGE",
+      "201 undefined",
+      "503 BUFFER_FULL",
     ]);
     expect(answers[1]?.headers.get("allow")).toBe("POST");
     expect(answers.at(-1)?.headers.get("retry-after")).toBe("5");
@@ -201,7 +209,8 @@ describe.skipIf(!hasRedis)("tills that share a Redis", () => {
       config: { lockWaitMs: 0 },
       log: (level) => void away.push(level),
     };
-    const [one, two] = [await start({ ...shared, id: "pos-1" }), await start({ ...shared, id: "pos-2" })];
+    const one = await start({ ...shared, id: "pos-1" });
+    const two = await start({ ...shared, id: "pos-2" });
     for (const [till, key] of [
       [one, "a"],
       [two, "b"],

@@ -42,7 +42,11 @@ export class VirtualHost {
     const isUp = (): boolean => this.#handlers.get(id) === handlers;
     const running = options.program.start(
       {
-        ...{ id: nodeId(id), incarnation, disk, log, dataFolder: fsDataFolder(dataDir) },
+        id: nodeId(id),
+        incarnation,
+        disk,
+        log,
+        dataFolder: fsDataFolder(dataDir),
         peers: Object.keys(options.peers).flatMap((peer) => (peer === id ? [] : [nodeId(peer)])),
         // `restoreNode` reads the real wall clock.
         clock: { wall: () => Date.now(), monotonic: () => this.#nowMs },

@@ -61,7 +61,8 @@ describe("a live watchdog", () => {
   it("spares whom it was disarmed for, and bites whom it was armed for again", async () => {
     const live = (): ChildProcess =>
       spawn(process.execPath, ["-e", "setInterval(() => {}, 1_000)"], { stdio: "ignore" });
-    const [spared, bitten] = [live(), live()];
+    const spared = live();
+    const bitten = live();
     const spare = await ProcessWatchdog.start({ pid: spared.pid as number });
     const bite = await ProcessWatchdog.start({ pid: bitten.pid as number });
     spare.arm(100);
@@ -82,7 +83,8 @@ describe("a live watchdog", () => {
   it("holds timeouts that are longer than a timeout of the runtime", async () => {
     const live = (): ChildProcess =>
       spawn(process.execPath, ["-e", "setInterval(() => {}, 1_000)"], { stdio: "ignore" });
-    const [spared, bitten] = [live(), live()];
+    const spared = live();
+    const bitten = live();
     const long = await ProcessWatchdog.start({ pid: spared.pid as number });
     const short = await ProcessWatchdog.start({ pid: bitten.pid as number });
     long.arm(30 * 86_400_000);

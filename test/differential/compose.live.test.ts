@@ -131,8 +131,11 @@ function select({
   deploy,
 }: Printed) {
   return {
-    ...{ image, build: build && { dockerfile: "Dockerfile", ...build }, replicas: deploy?.replicas },
-    ...{ command: command ?? undefined, entrypoint: entrypoint ?? undefined },
+    image,
+    build: build && { dockerfile: "Dockerfile", ...build },
+    replicas: deploy?.replicas,
+    command: command ?? undefined,
+    entrypoint: entrypoint ?? undefined,
     environment: Object.fromEntries(Object.entries(environment ?? {}).filter(([, value]) => value !== null)),
     awaited: Object.entries(awaited ?? {})
       .map(([name, { condition }]) => `${name} ${condition}`)

@@ -26,7 +26,8 @@ export async function startServer(settings: Record<string, string | number> = {}
     const [command = "", ...rest] = [...inside, ...(holder ? ["unshare", "-U"] : []), join(bin, tool), ...args];
     return spawn(command, rest, { ...(holder ? {} : user), cwd: "/", stdio: ["ignore", "ignore", "pipe"] });
   };
-  const [data, port] = [join(folder, "data"), await findFreePort()];
+  const data = join(folder, "data");
+  const port = await findFreePort();
   await once(spawnOwn("initdb", "-U", "postgres", "-A", "trust", "-E", "UTF8", "--locale=C", "-N", data), "exit");
   const all = { ...settings, port, listen_addresses: "127.0.0.1", unix_socket_directories: "", fsync: "off" };
   appendFileSync(join(data, "pg_hba.conf"), "host all all 10.9.0.0/24 trust\n");

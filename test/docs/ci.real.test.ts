@@ -118,7 +118,9 @@ describe("the action", () => {
     inputs: Readonly<Record<string, string>>,
     code = 0,
     job: { readonly id: string; readonly index: number; readonly total: number; readonly temp: string } = {
-      ...{ id: "scenarios", index: 0, total: 1 },
+      id: "scenarios",
+      index: 0,
+      total: 1,
       temp: mkdtempSync(join(bin, "temp-")),
     },
   ): ReturnType<typeof called> {
@@ -190,8 +192,12 @@ describe("the action", () => {
       }
     }
     expect(names).toEqual([
-      ...["faultline-scenarios", "faultline-scenarios.2"],
-      ...["faultline-sweep.1", "faultline-sweep.1.2", "faultline-sweep.2", "faultline-sweep.2.2"],
+      "faultline-scenarios",
+      "faultline-scenarios.2",
+      "faultline-sweep.1",
+      "faultline-sweep.1.2",
+      "faultline-sweep.2",
+      "faultline-sweep.2.2",
     ]);
     run({ artifact: "faultline" });
     expect(artifact()).toBe("faultline");

@@ -88,7 +88,8 @@ it("backs up, starts a new cluster and sets one back with the commands of the pa
     const sql = "INSERT INTO orders SELECT ?1 WHERE ?1 NOT IN orders";
     await vi.waitFor(() => nodes.find(({ isPrimary }) => isPrimary)!.write(sql, [item]), WAIT);
   };
-  const [old, fresh] = [await createEnvironments("old"), await createEnvironments("new")];
+  const old = await createEnvironments("old");
+  const fresh = await createEnvironments("new");
   const nodes = await Promise.all(old.map(start));
   await write(nodes, "tea");
   await expectItems(nodes, ["tea"]);
@@ -113,7 +114,8 @@ it("backs up, starts a new cluster and sets one back with the commands of the pa
 });
 
 it("takes a node's folders or its settings file instead of its variables", async () => {
-  const [data, database] = [join(folder, "alone/data"), join(folder, "alone/db.sqlite3")];
+  const data = join(folder, "alone/data");
+  const database = join(folder, "alone/db.sqlite3");
   const settings = { PRIMARY_HOSTNAME: "localhost", MOUNT_PATH: join(folder, "alone"), DATA_PATH: data };
   writeFileSync(join(folder, "litefs.json"), JSON.stringify(settings));
   const node = await start(settings);

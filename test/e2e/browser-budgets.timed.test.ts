@@ -183,10 +183,8 @@ describe.skipIf(!hasChromium)("the timeline's budgets in a browser", () => {
   }, 600_000);
 
   it("opens two runs of 100,000 messages that part early within their budget, and pans both", async () => {
-    const [first, second] = [
-      { ...bigRun(100_000), label: "a" },
-      { ...bigRun(100_000, 0.1), label: "b" },
-    ];
+    const first = { ...bigRun(100_000), label: "a" };
+    const second = { ...bigRun(100_000, 0.1), label: "b" };
     const record = firstDivergence(first.trace, second.trace)?.record ?? -1;
     const html = await writeDiff(join(directory, "two"), { first, second }, { record, facts: [] });
     expect((await stat(html)).size).toBeLessThanOrEqual(2_000_000);

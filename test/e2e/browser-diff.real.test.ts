@@ -31,7 +31,8 @@ describe.skipIf(!hasChromium)("the page of two runs in a browser", () => {
   const written = new Map<string, { html: string; time: number }>();
 
   async function write(first: SyntheticOptions, second: SyntheticOptions): Promise<{ html: string; time: number }> {
-    const [a, b] = [syntheticRun(first), syntheticRun(second)];
+    const a = syntheticRun(first);
+    const b = syntheticRun(second);
     const record = firstDivergence(a.trace, b.trace)?.record ?? -1;
     const runs = { first: { ...a, label: "a" }, second: { ...b, label: "b" } };
     const facts = [{ name: "outcome", first: a.result.outcome, second: b.result.outcome }];

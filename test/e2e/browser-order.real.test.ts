@@ -135,8 +135,13 @@ describe.skipIf(!hasChromium)("time and order in a browser", () => {
     );
     const withOrder = (order: EffectOrder): RunResult => {
       const verdict: Verdict = {
-        ...{ checker: "linearizable", invariant: "I12", rule: "", title: "" },
-        ...{ verdict: "holds", judged: 1, orders: [order] },
+        checker: "linearizable",
+        invariant: "I12",
+        rule: "",
+        title: "",
+        verdict: "holds",
+        judged: 1,
+        orders: [order],
       };
       return { ...result, verdicts: [verdict] };
     };

@@ -156,7 +156,10 @@ function readPng(bytes: Buffer): {
   readonly inkIn: (from: number, to: number) => number;
 } {
   expect(bytes.subarray(0, 8).toString("latin1")).toBe("\x89PNG\r\n\x1a\n");
-  const [width, height, depth, colour] = [bytes.readUInt32BE(16), bytes.readUInt32BE(20), bytes[24], bytes[25]];
+  const width = bytes.readUInt32BE(16);
+  const height = bytes.readUInt32BE(20);
+  const depth = bytes[24];
+  const colour = bytes[25];
   expect(depth).toBe(8);
   const channels = colour === 6 ? 4 : 3;
   const parts: Buffer[] = [];
@@ -186,6 +189,8 @@ function readPng(bytes: Buffer): {
 }
 
 function paeth(left: number, up: number, corner: number): number {
-  const [a, b, c] = [Math.abs(up - corner), Math.abs(left - corner), Math.abs(left + up - 2 * corner)];
+  const a = Math.abs(up - corner);
+  const b = Math.abs(left - corner);
+  const c = Math.abs(left + up - 2 * corner);
   return a <= b && a <= c ? left : b <= c ? up : corner;
 }

@@ -10,8 +10,15 @@ const folder = testFolder();
 
 /** An example of each folder but the slow `elector`, and two scenarios of which only one has the decoder of their calls. */
 const FILES = [
-  ...["cache/stale", "checkout/charged-twice", "deploy/abrupt", "faults/collecting"],
-  ...["job-worker/one-worker", "lost-answer/jobs", "pack/tickets", "stack/counter", "transfer/lost-update"],
+  "cache/stale",
+  "checkout/charged-twice",
+  "deploy/abrupt",
+  "faults/collecting",
+  "job-worker/one-worker",
+  "lost-answer/jobs",
+  "pack/tickets",
+  "stack/counter",
+  "transfer/lost-update",
 ].map((name) => resolve(`examples/${name}.yaml`));
 FILES.push(
   resolve("test/packs/fixtures/notes/notes.yaml"),

@@ -6,9 +6,20 @@ import { emptyProject, isUnreachable, linkPackages, type Ended } from "./npm.ts"
 import { testFolder } from "./run-cli.ts";
 
 const PACKAGES = [
-  ...["pino@10", "pino-pretty@13", "@grpc/grpc-js@1", "bcrypt@6", "bcryptjs@3", "piscina@5", "prom-client@15"],
-  ...["argon2@0.44", "@node-rs/argon2@2"],
-  ...["@nestjs/common@11", "@nestjs/core@11", "@nestjs/platform-express@11", "reflect-metadata@0.2", "rxjs@7"],
+  "pino@10",
+  "pino-pretty@13",
+  "@grpc/grpc-js@1",
+  "bcrypt@6",
+  "bcryptjs@3",
+  "piscina@5",
+  "prom-client@15",
+  "argon2@0.44",
+  "@node-rs/argon2@2",
+  "@nestjs/common@11",
+  "@nestjs/core@11",
+  "@nestjs/platform-express@11",
+  "reflect-metadata@0.2",
+  "rxjs@7",
 ];
 const INSTALL_MS = 600_000;
 

@@ -6,31 +6,28 @@ import { faultline, testFolder } from "./run-cli.ts";
 
 /** Parts of the package that a run of its own programs has no use for. Every start would compile them. */
 const UNUSED = [
-  ...[
-    "sim/node/api/",
-    "system/live/",
-    "system/lua/",
-    "system/programs/redis/server.ts",
-    "system/programs/pos-adapter/",
-  ],
-  ...[
-    "sim/node/loader/hosted-program.ts",
-    "sim/node/loader/modules.ts",
-    "report/page/runs-page.ts",
-    "report/write-report.ts",
-    "report/picture/overview-thread.ts",
-    "search/sweep",
-    "search/verify.ts",
-    "lab/run/spinning.ts",
-  ],
-  ...["integrations/", "cli/reporters/html.ts", "cli/reporters/junit.ts", "cli/sweep"],
-  ...[
-    "node_modules/jiti/",
-    "node_modules/fast-check/",
-    "node_modules/acorn/",
-    "node_modules/yargs/",
-    "node_modules/tinyglobby/",
-  ],
+  "sim/node/api/",
+  "system/live/",
+  "system/lua/",
+  "system/programs/redis/server.ts",
+  "system/programs/pos-adapter/",
+  "sim/node/loader/hosted-program.ts",
+  "sim/node/loader/modules.ts",
+  "report/page/runs-page.ts",
+  "report/write-report.ts",
+  "report/picture/overview-thread.ts",
+  "search/sweep",
+  "search/verify.ts",
+  "lab/run/spinning.ts",
+  "integrations/",
+  "cli/reporters/html.ts",
+  "cli/reporters/junit.ts",
+  "cli/sweep",
+  "node_modules/jiti/",
+  "node_modules/fast-check/",
+  "node_modules/acorn/",
+  "node_modules/yargs/",
+  "node_modules/tinyglobby/",
 ];
 
 const folder = testFolder();

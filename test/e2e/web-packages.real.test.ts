@@ -7,8 +7,21 @@ import { emptyProject, isUnreachable, linkPackages, type Ended } from "./npm.ts"
 import { testFolder } from "./run-cli.ts";
 
 const PACKAGES = [
-  ...["express@5", "compression@1", "multer@2", "fastify@5", "axios@1", "got@14", "node-fetch@3", "undici@7", "ws@8"],
-  ...["socket.io@4", "socket.io-client@4", "hono@4", "@hono/node-server@1", "koa@3", "supertest@7"],
+  "express@5",
+  "compression@1",
+  "multer@2",
+  "fastify@5",
+  "axios@1",
+  "got@14",
+  "node-fetch@3",
+  "undici@7",
+  "ws@8",
+  "socket.io@4",
+  "socket.io-client@4",
+  "hono@4",
+  "@hono/node-server@1",
+  "koa@3",
+  "supertest@7",
 ];
 const INSTALL_MS = 600_000;
 

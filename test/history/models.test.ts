@@ -54,7 +54,8 @@ describe("models", () => {
   });
 
   it("of a lock with owners: released by its holder alone, tried in vain only while another holds it", () => {
-    const [acquire, release] = [{ f: "acquire", owner: "a" } as const, { f: "release", owner: "a" } as const];
+    const acquire = { f: "acquire", owner: "a" } as const;
+    const release = { f: "release", owner: "a" } as const;
     expect(after(ownedLock(), acquire, { f: "release", owner: "b" })).toBe("not legal: release by b");
     expect(after(ownedLock(), acquire, { f: "try", owner: "b", isOk: false }, release)).toBe("free");
     expect(after(ownedLock(), { f: "try", owner: "b", isOk: false })).toBe("not legal: try by b → refused");

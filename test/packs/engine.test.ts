@@ -157,7 +157,8 @@ describe("two scenarios whose code has the same names", () => {
     });
 
   it("each run their own, also when patched, varied or stored in a result", async () => {
-    const [tea, rice] = [shop("tea"), shop("rice")];
+    const tea = shop("tea");
+    const rice = shop("rice");
     const plan = { kinds: ["skew"], vary: { "nodes[0].count": "1..2" } };
     const stored = (await runScenario(rice, { seed: "1" })).result.scenario as ScenarioInput;
     for (const scenario of [tea, rice, patchScenario(rice, { nodes: 2 }), { ...rice, plan }, stored]) {
@@ -175,7 +176,9 @@ describe("two scenarios whose code has the same names", () => {
 describe("the context of a user's rule", () => {
   it("has the cluster and the named views", async () => {
     const rule = defineChecker("one-leader-seen", {
-      ...{ title: "Leaders", rule: "A leader is seen.", triggers: ["state:role"] },
+      title: "Leaders",
+      rule: "A leader is seen.",
+      triggers: ["state:role"],
       premises: (_, cluster) => (cluster.quorum === 2 ? undefined : "another size"),
       create(context) {
         const { claims, receipts, deadlines } = context.views;

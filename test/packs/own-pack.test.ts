@@ -50,7 +50,9 @@ const tea = definePack({
   workloads: [{ name: "drinkers", serves: "kettle", program: drinker }],
   checkers: [
     defineChecker("water-boils", {
-      ...{ title: "Water boils", rule: "A kettle that has an order boils water.", triggers: ["state:water"] },
+      title: "Water boils",
+      rule: "A kettle that has an order boils water.",
+      triggers: ["state:water"],
       create: (context) => ({ on: () => context.judged() }),
     }),
   ],

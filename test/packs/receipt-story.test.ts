@@ -124,7 +124,11 @@ describe("the story of receipts", () => {
     const token = ((2n << 32n) + 3n).toString();
     const run = new Run().create(1, "pos1", "a").attempt(2, "pos1", "a", token);
     run.at(3).point(0, "ofd1", "ofd.refuse", {
-      ...{ key: "a", fencing: "17", by: "pos2", reason: "OFD_STALE_TOKEN", largest: token },
+      key: "a",
+      fencing: "17",
+      by: "pos2",
+      reason: "OFD_STALE_TOKEN",
+      largest: token,
     });
     const { lines, figures } = run.told();
     expect(lines.slice(0, 2)).toEqual([

@@ -126,7 +126,8 @@ describe("serializable", () => {
 
   it("gives the same result in two shards", async () => {
     const loaded = shop([...all.slice(0, 10), "POST /codes", "POST /redeem", "POST /renew"]);
-    const [whole, ...parts] = [await tryPairs(loaded), await tryPairs(loaded, "1/2"), await tryPairs(loaded, "2/2")];
+    const whole = await tryPairs(loaded);
+    const parts = [await tryPairs(loaded, "1/2"), await tryPairs(loaded, "2/2")];
     expect(parts.map(({ reports }) => reports.length > 0)).toEqual([true, true]);
     expect(sweepJson(mergeSweeps(parts.map(({ result }) => ({ file: "", result }))))).toBe(sweepJson(whole.result));
   });

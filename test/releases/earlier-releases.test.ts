@@ -81,7 +81,9 @@ it.each(RELEASES)("receipts and the clock that %s stored open whole, in order", 
   const folder = join(copy, release, "till");
   cpSync(join(here, release, "stored/till"), folder, { recursive: true });
   const observer = silentObserver;
-  const [clock, timers, disk] = [new SystemClock(), new SystemTimers(), await FsDisk.open(folder)];
+  const clock = new SystemClock();
+  const timers = new SystemTimers();
+  const disk = await FsDisk.open(folder);
   const engine = await openWasmSqlite(join(folder, "receipts.db"));
   const buffer = SqliteReceiptBuffer.open({ engine, observer, capacity: 50_000 });
   const journal = await JournalReceiptBuffer.open({ disk, observer, capacity: 1_000 });

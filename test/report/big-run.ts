@@ -40,7 +40,8 @@ export function bigRun(messages: number, otherFrom = Infinity): { readonly trace
   const arrive = ({ at, from, to, sent, type }: Arrival & { readonly type: string }): void => {
     writer.time = at;
     writer.cause = -1;
-    const [a, b] = [NODES[from] as string, NODES[to] as string];
+    const a = NODES[from] as string;
+    const b = NODES[to] as string;
     const message = { type, seq: sent };
     if (isCut(from, to, at)) writer.dropped(b, a, sent, message, "partition", "cut");
     else {

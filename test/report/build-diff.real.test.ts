@@ -8,7 +8,8 @@ import { firstDivergence } from "../../src/search/verify.ts";
 import { syntheticRun, type SyntheticOptions } from "./synthetic.ts";
 
 function diffOf(first: SyntheticOptions, second: SyntheticOptions): DiffModel {
-  const [a, b] = [syntheticRun(first), syntheticRun(second)];
+  const a = syntheticRun(first);
+  const b = syntheticRun(second);
   const record = firstDivergence(a.trace, b.trace)?.record ?? -1;
   return buildDiff({ ...a, label: "runs/a" }, { ...b, label: "runs/b" }, { record, facts: [] });
 }
@@ -83,7 +84,8 @@ describe("the page of two runs", () => {
   });
 
   it("keeps a run's lanes in the order of the other's partition when it has none itself", () => {
-    const [a, b] = [syntheticRun({}), syntheticRun({ isFailing: true })];
+    const a = syntheticRun({});
+    const b = syntheticRun({ isFailing: true });
     const whole = { ...a, result: { ...a.result, faults: [] } };
     const record = firstDivergence(a.trace, b.trace)?.record ?? -1;
     const { runs } = buildDiff({ ...whole, label: "a" }, { ...b, label: "b" }, { record, facts: [] });
@@ -91,7 +93,8 @@ describe("the page of two runs", () => {
   });
 
   it("tells both stories with the time of each step in each run, and why as far as it is known", () => {
-    const [a, b] = [syntheticRun({}), syntheticRun({ isFailing: true })];
+    const a = syntheticRun({});
+    const b = syntheticRun({ isFailing: true });
     const record = firstDivergence(a.trace, b.trace)?.record ?? -1;
     const facts = [
       { name: "scenario.faults.0.at", first: "10s", second: "12s", isGiven: true },

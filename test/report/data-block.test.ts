@@ -68,7 +68,8 @@ describe("a run in a page", () => {
     const count = 40;
     const column = (valueAt: (index: number) => number): number[] =>
       Array.from({ length: count }, (_, i) => valueAt(i));
-    const [at, record] = [column((i) => 1_000_777 * i), column((i) => 5 * i + 3)];
+    const at = column((i) => 1_000_777 * i);
+    const record = column((i) => 5 * i + 3);
     const node = column((i) => i % 5);
     const points = {
       at,

@@ -6,7 +6,8 @@ import { searchRun, type SearchResult } from "../../src/report/viewer/search.ts"
 import { firstDivergence } from "../../src/search/verify.ts";
 import { syntheticRun } from "./synthetic.ts";
 
-const [a, b] = [syntheticRun({ seconds: 20 }), syntheticRun({ seconds: 20, isFailing: true })];
+const a = syntheticRun({ seconds: 20 });
+const b = syntheticRun({ seconds: 20, isFailing: true });
 const record = firstDivergence(a.trace, b.trace)?.record ?? -1;
 const diff: DiffModel = buildDiff({ ...a, label: "a" }, { ...b, label: "b" }, { record, facts: [] });
 

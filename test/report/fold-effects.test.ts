@@ -27,8 +27,13 @@ function modelOf(calls: readonly Call[], order: readonly number[], misfit = -1):
     misfit: misfit < 0 ? -1 : (ids[misfit] as number),
   };
   const verdict: Verdict = {
-    ...{ checker: "linearizable", invariant: "I12", rule: "", title: "" },
-    ...{ verdict: "holds", judged: 1, orders: [told] },
+    checker: "linearizable",
+    invariant: "I12",
+    rule: "",
+    title: "",
+    verdict: "holds",
+    judged: 1,
+    orders: [told],
   };
   const { result } = syntheticRun({ seconds: 1 });
   return buildModel({ ...result, story: [], faults: [], verdicts: [verdict] }, writer.trace as Trace);

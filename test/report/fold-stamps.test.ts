@@ -25,7 +25,8 @@ class Clocks {
     return this;
   }
   gives(node: string, ms: number, counter = 0, remote = ""): this {
-    const [stamp, wallMs] = [EPOCH + ms, EPOCH + this.#writer.time / 1_000];
+    const stamp = EPOCH + ms;
+    const wallMs = EPOCH + this.#writer.time / 1_000;
     const fields = { stamp: textOf(stamp, counter, node), ms: stamp, counter, wallMs };
     this.#writer.point(0, node, "hlc", {
       ...fields,

@@ -62,8 +62,13 @@ describe("kinds of faults that plans draw", () => {
     expect(plain).not.toContain("wipe");
     const pos = namesOf(listGeneratedKinds(new Set(["pos-adapter", "redis", "ofd"]), BUILT_IN_FAULTS));
     expect(pos.filter((kind) => !plain.includes(kind))).toEqual([
-      ...["redis-down", "redis-slow", "redis-failover"],
-      ...["ofd-fails", "ofd-timeout-after-accept", "ofd-slow", "ofd-duplicate-delivery"],
+      "redis-down",
+      "redis-slow",
+      "redis-failover",
+      "ofd-fails",
+      "ofd-timeout-after-accept",
+      "ofd-slow",
+      "ofd-duplicate-delivery",
     ]);
   });
 

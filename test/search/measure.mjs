@@ -7,7 +7,8 @@ import { isMain, spread } from "../pool.mjs";
 const FOLDER = fileURLToPath(new URL("services/", import.meta.url));
 const SEARCHES = Number(process.env.SEARCHES ?? 5);
 const RUNS = Number(process.env.RUNS ?? 200);
-const [MEDIAN_MAX, FAULTS_MAX] = [100, 3];
+const MEDIAN_MAX = 100;
+const FAULTS_MAX = 3;
 
 const dist = (path) => import(new URL(`../../dist/${path}`, import.meta.url).href);
 

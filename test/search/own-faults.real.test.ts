@@ -47,8 +47,11 @@ describe("a kind of fault that a project defines", () => {
 
   it("has its section in the reference", () => {
     const pages = referencePages({
-      ...{ known: { programs: new Map(), workloads: new Map() }, checkers: createCatalog().checkers },
-      ...{ faultKinds: [gcPauses], scenarioSchema, describeConnectivity: exampleConnectivity },
+      known: { programs: new Map(), workloads: new Map() },
+      checkers: createCatalog().checkers,
+      faultKinds: [gcPauses],
+      scenarioSchema,
+      describeConnectivity: exampleConnectivity,
     });
     const section = (pages["docs/reference/faults.md"] ?? "").split("\n| **gc-pauses** |")[1];
     expect(section).toContain(gcPauses.about);
@@ -82,7 +85,9 @@ describe("a kind of fault that a project defines", () => {
 
   it("has a name that no other kind has", () => {
     const definition = {
-      ...{ family: "clocks" as const, about: "Does nothing.", touches: "Nothing." },
+      family: "clocks" as const,
+      about: "Does nothing.",
+      touches: "Nothing.",
       start: () => undefined,
     };
     expect(() => defineFault({ ...definition, kind: "crash" })).toThrow(ScenarioError);

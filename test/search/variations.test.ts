@@ -81,7 +81,8 @@ describe("clients that collide", () => {
   };
 
   it("send one step at one moment, with the same values or their own", async () => {
-    const [same, own] = [await send("collide: same-values"), await send("collide: same-step")];
+    const same = await send("collide: same-values");
+    const own = await send("collide: same-step");
     expect([same.order, own.order]).toEqual(["/a /a en en /b /b en en", "/a /a en en /b /b en en"]);
     expect([new Set(same.paths).size, new Set(own.paths).size]).toEqual([2, 4]);
   });
@@ -93,7 +94,8 @@ describe("clients that collide", () => {
   });
 
   it("send the same requests one after another with inTurn", async () => {
-    const [together, inTurn] = [await send("collide: same-values"), await send("collide: same-values, inTurn: true")];
+    const together = await send("collide: same-values");
+    const inTurn = await send("collide: same-values, inTurn: true");
     expect(inTurn).toEqual({ order: "/a en /a en /b en /b en", paths: together.paths });
   });
 });

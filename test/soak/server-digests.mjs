@@ -64,7 +64,8 @@ async function runPass(file, isBackwards) {
   const { loadScenarios } = await import("../../dist/cli/scenario-files.js");
   const { runScenario } = await import("../../dist/index.js");
   const [scenario] = await loadScenarios([file]);
-  const [runs, resources] = [{}, []];
+  const runs = {};
+  const resources = [];
   let software;
   for (let i = 1; i <= count; i++) {
     const seed = String(isBackwards ? count + 1 - i : i);

@@ -11,7 +11,8 @@ const into = (seen: TraceRecord[]): TraceListener => ({
 
 describe("a batched listener", () => {
   it("sees what another sees at once, over several batches and past 2^32 µs", () => {
-    const [now, later]: [TraceRecord[], TraceRecord[]] = [[], []];
+    const now: TraceRecord[] = [];
+    const later: TraceRecord[] = [];
     const writer = new TraceWriter({ keep: false, listeners: [into(now)], batched: [into(later)] });
     while (writer.count < 2.5 * BATCH_RECORDS) {
       const message = { type: "m", n: writer.count };

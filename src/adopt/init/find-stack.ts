@@ -58,7 +58,8 @@ export function findStack(folder: string, from: readonly string[]): FoundStack {
       const expected = "a service that is built from Node.js code, or a start script in package.json";
       throw new ScenarioError({ code: "COMPOSE", file: from.join(", "), message, expected });
     }
-    [parts, front] = [[...parts, ...local.parts], local.front];
+    parts = [...parts, ...local.parts];
+    front = local.front;
   }
   const joined = joinParts(withMigrations(parts, front), project, isLocal);
   const files = [compose?.dotEnv ?? [], joined.nodes.flatMap(({ envFile = [] }) => envFile)].flat();

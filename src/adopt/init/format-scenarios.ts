@@ -72,13 +72,20 @@ function formatNodes(nodes: readonly NodeDraft[], folder: string): object[] {
   return nodes.map(({ name, program, run, args, cwd, count, aliases, after, ready, restart, localhost, ...node }) => {
     const init = (node.init ?? []).map(toPath);
     const all = {
-      ...{ name, program, run: run && toPath(run), args },
+      name,
+      program,
+      run: run && toPath(run),
+      args,
       cwd:
         cwd === undefined || (cwd === findPackageFolder(run ?? "") && run?.includes("node_modules") !== true)
           ? undefined
           : toPath(cwd),
       count: count === 1 ? undefined : count,
-      ...{ aliases, after, ready, restart, localhost },
+      aliases,
+      after,
+      ready,
+      restart,
+      localhost,
       envFile: node.envFile?.map(toPath),
       files: Object.fromEntries(Object.entries(node.files ?? {}).map(([path, source]) => [path, toPath(source)])),
       env: shared.get(JSON.stringify(node.env)),

@@ -118,7 +118,11 @@ function toExchange({ startedDateTime, time, request, response }: Entry): Exchan
   const { "set-cookie": _, ...answerHeaders } = toHeaders(response.headers);
   const start = Date.parse(startedDateTime);
   return {
-    ...{ type: "exchange", start, end: start + (time ?? 0), method: request.method.toUpperCase(), url: request.url },
+    type: "exchange",
+    start,
+    end: start + (time ?? 0),
+    method: request.method.toUpperCase(),
+    url: request.url,
     headers: {
       ...(mimeType && { "content-type": mimeType }),
       ...toHeaders(request.headers),

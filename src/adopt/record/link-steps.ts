@@ -125,7 +125,10 @@ class Linker {
       shape: [method, route, status, describeShape(call.body, ""), ...changed].join(" "),
       jar: session?.jar ?? (call.setCookies.length > 0 ? {} : undefined),
       isWrite: changed.length > 0 || (status < 400 && !/^(GET|HEAD|OPTIONS)$/.test(method)),
-      ...{ session, status, changes, resource },
+      session,
+      status,
+      changes,
+      resource,
     };
   }
 

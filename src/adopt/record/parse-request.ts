@@ -96,7 +96,9 @@ function parseMultipart(bytes: string, boundary: string): Plain {
     .map((part) => {
       const [head = "", content = ""] = part.slice(2, -2).split(/\r\n\r\n(.*)/s);
       const read = (pattern: RegExp): string | undefined => pattern.exec(toText(head) ?? head)?.[1];
-      const [filename, type, text] = [read(/filename="([^"]*)"/), read(/^content-type: *(.*)/im), toText(content)];
+      const filename = read(/filename="([^"]*)"/);
+      const type = read(/^content-type: *(.*)/im);
+      const text = toText(content);
       const data =
         text === undefined ? { base64: Buffer.from(content, "latin1").toString("base64") } : { content: text };
       const value =

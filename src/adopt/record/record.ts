@@ -188,14 +188,12 @@ class ScenarioBuilder {
     const hasSetUp = nodes.some(({ run: file, name = "" }) => file !== undefined && awaited.includes(name));
     return {
       workload: {
-        ...{
-          kind: "http",
-          target: this.#stack.target,
-          ...(database !== undefined && { database }),
-          clients: 1,
-          rounds: 1,
-          mayEndEarly: true,
-        },
+        kind: "http",
+        target: this.#stack.target,
+        ...(database !== undefined && { database }),
+        clients: 1,
+        rounds: 1,
+        mayEndEarly: true,
         ...(first > 0 && { setup: all.slice(0, first) }),
         steps: all.slice(first),
       },

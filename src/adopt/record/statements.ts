@@ -23,7 +23,8 @@ function toOneLine(sql: string): string {
   for (let at = 0, wasSpace = false; at < sql.length;) {
     const { kind, text } = readToken(sql, at);
     line += kind !== "space" ? text : wasSpace ? "" : " ";
-    [at, wasSpace] = [at + text.length, kind === "space"];
+    at = at + text.length;
+    wasSpace = kind === "space";
   }
   return line.trim();
 }
@@ -46,7 +47,9 @@ export function mapLiterals(sql: string, change: (value: string, column: string)
   const [head = "", list] = /^\s*INSERT\s+INTO\s[^(]*\(([^)]*)\)\s*VALUES/i.exec(sql) ?? [];
   const columns = list?.split(",").map((name) => name.replace(/["\s]/g, ""));
   const table = /\b(?:INTO|UPDATE|FROM)\s+(?:"?\w+"?\.)?"?(\w+)/i.exec(sql)?.[1] ?? "";
-  let [depth, index, compared] = [0, 0, ""];
+  let depth = 0;
+  let index = 0;
+  let compared = "";
   const tokens = /'((?:[^']|'')*)'|"?([A-Za-z_]\w*)"?\s*(?:=|IN\b)|"[^"]*"|[A-Za-z_]\w*|([\d.]+)|[(),]/gi;
   const tail = sql.slice(head.length).replace(tokens, (text, quoted?: string, name?: string, digits?: string) => {
     if (name !== undefined) compared = name;

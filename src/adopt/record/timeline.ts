@@ -110,7 +110,8 @@ export function readTimeline(recording: readonly Lane[], { isService, ownFiles }
 function withRestorations(calls: readonly Call[], undone: readonly Undone[]): readonly Call[] {
   const all: Call[] = [];
   let base: Call[] = [];
-  let [index, isDirty] = [0, false];
+  let index = 0;
+  let isDirty = false;
   for (const call of calls) {
     for (; (undone[index]?.end ?? Infinity) < call.start; index++) isDirty = true;
     const isLasting = call.start < (undone[index]?.start ?? Infinity);

@@ -90,7 +90,8 @@ class OriginLog implements CodeObserver {
   finish({ digest, faults, errors = [] }: RunResult): Origins {
     const started = new Set(faults.filter(({ startedAt }) => startedAt >= 0).map(({ id }) => id));
     const startedFaults = this.#faults.filter(([, { fault }]) => started.has(fault));
-    const [waits, leases] = [this.watcher.tasks.waits.listWaits(), this.watcher.tasks.waits.listLeases()];
+    const waits = this.watcher.tasks.waits.listWaits();
+    const leases = this.watcher.tasks.waits.listLeases();
     const notes = [...this.#calls, ...this.#points, ...startedFaults, ...waits, ...leases].flatMap(
       ([note]) => note ?? [],
     );

@@ -102,7 +102,8 @@ export class ProjectCode {
   }
 
   #createFrame(file: LoadedFile, site: NodeJS.CallSite): Frame | undefined {
-    const [row, column] = [site.getLineNumber() ?? 1, (site.getColumnNumber() ?? 1) - 1];
+    const row = site.getLineNumber() ?? 1;
+    const column = (site.getColumnNumber() ?? 1) - 1;
     const source = this.#findSource(file, row, column);
     return source && { path: file.path, row, column, isAsync: site.isAsync(), isImported: file.isImported, source };
   }

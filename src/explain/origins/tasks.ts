@@ -109,7 +109,8 @@ export class Tasks implements Guide {
     if (frames[0]?.isAsync !== false || hasReason(scope.task) || scope.timer?.isRepeated === true) return;
     const places = frames.map(({ path, row, column }) => this.#code.findLoops(path)?.find(row, column));
     const depth = places.findLastIndex((one) => one !== undefined);
-    const [frame, place] = [frames[depth], places[depth]];
+    const frame = frames[depth];
+    const place = places[depth];
     if (frame === undefined || place === undefined) {
       // The code that has started a loop goes on.
       if (round?.turn === turn) flow.scope = round.outer;

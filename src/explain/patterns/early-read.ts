@@ -42,7 +42,8 @@ export function tellEarlyRead(evidence: Evidence): Story | undefined {
 
 /** The call outside the writer's transaction that led to a read; the write itself if one request made both. */
 function findSignal({ touches }: Evidence, read: Touch, write: Touch): CallStep | undefined {
-  const [reader, writer] = [requestOf(read), requestOf(write)];
+  const reader = requestOf(read);
+  const writer = requestOf(write);
   if (reader === writer) return read.at > write.at && countRows(read) === 0 ? write.step : undefined;
   if (reader.inbound?.request === writer) return reader.inbound;
   const values = Object.values(read.where ?? {})

@@ -53,7 +53,8 @@ export function findRace(evidence: Evidence): Rated | undefined {
   const byClient = groupBy(requests, ({ inbound }) => inbound?.node);
   const spanning = search((request) => {
     const earlier = request.inbound && byClient.get(request.inbound.node);
-    const [before, mine] = [touches.of(earlier?.[earlier.indexOf(request) - 1]), touches.of(request)];
+    const before = touches.of(earlier?.[earlier.indexOf(request) - 1]);
+    const mine = touches.of(request);
     const isUpdate = (one: Touch): boolean => one.mode === "update" && isLasting(one) && links.ofTouch(one) > 0;
     const continues = before.some(
       (one) => one.mode === "update" && mine.some((other) => isUpdate(other) && touches.isSameRow(one, other)),
@@ -105,7 +106,8 @@ class RaceFinder {
   #listMissed(read: Touch, end: number): Touch[] {
     if (read.mode === "unknown" || (read.mode !== "read" && !isLasting(read))) return [];
     const changes = this.#changes.get(read.target) ?? [];
-    let [low, high] = [0, changes.length];
+    let low = 0;
+    let high = changes.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       if ((changes[middle]?.visibleAt ?? 0) > read.at) high = middle;

@@ -94,7 +94,8 @@ function describeChange(touch: Touch, wanted: string | undefined, say: Voice): s
 function describeWrites(race: Race, say: Voice): string {
   const { pattern, read, missed, write, otherWrite, column } = race;
   const next = requestOf(read) === requestOf(write) ? "" : `, the next request of ${say.who(read.step)}'s client,`;
-  const [other, own] = [say.who(missed.step), `${say.who(write.step)}${next}`];
+  const other = say.who(missed.step);
+  const own = `${say.who(write.step)}${next}`;
   const change = (touch: Touch): string => describeChange(touch, column, say);
   const also =
     pattern === "stale-write" && otherWrite !== undefined

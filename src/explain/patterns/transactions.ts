@@ -70,7 +70,8 @@ export function tellDeadlock(evidence: Evidence): Story | undefined {
       nameSession(call.waited.holder) === nameSession(victim.call) &&
       (call.answered?.time ?? Infinity) >= (victim.call.waited?.time ?? 0),
   );
-  const [victimLock, otherLock] = [other && findLocker(evidence, other), findLocker(evidence, victim)];
+  const victimLock = other && findLocker(evidence, other);
+  const otherLock = findLocker(evidence, victim);
   return {
     pattern: "deadlock",
     link: evidence.links.ofRequest(victim.request as Request),

@@ -74,18 +74,20 @@ function validate(input: unknown): void {
   const code = z.custom((value) => typeof value === "function", { error: "a function" }).optional();
   const list = z.array(z.unknown()).optional();
   const schema = z.strictObject({
-    ...{ name: z.string().min(1), programs: named, workloads: named, checkers: named, probes: named },
-    ...{
-      finals: list,
-      faults: list,
-      caveats: list,
-      page: any,
-      notes: any,
-      story: any,
-      draws: any,
-      device: any,
-      drivers: code,
-    },
+    name: z.string().min(1),
+    programs: named,
+    workloads: named,
+    checkers: named,
+    probes: named,
+    finals: list,
+    faults: list,
+    caveats: list,
+    page: any,
+    notes: any,
+    story: any,
+    draws: any,
+    device: any,
+    drivers: code,
     decoders: z
       .array(z.looseObject({ protocol: z.string().min(1), describe: code, readCalls: code, readValue: code }))
       .optional(),

@@ -56,7 +56,13 @@ export async function runElsewhere(run: Elsewhere): Promise<RunAnswer & { readon
     const file = join(directory, "trace.bin");
     const { path, scenarioName, seed, checks, script, runtime, surroundings = [], writerOf } = run;
     const task: RunTask = {
-      ...{ task: "run", path, scenarioName, seed, checks, inside: insideOf(surroundings), file },
+      task: "run",
+      path,
+      scenarioName,
+      seed,
+      checks,
+      inside: insideOf(surroundings),
+      file,
       ...(writerOf === undefined ? {} : { writerOf }),
     };
     const args = [

@@ -31,7 +31,8 @@ function restore(masked: unknown, originals: readonly unknown[]): unknown {
 
 function fits(masked: unknown, original: unknown): boolean {
   if (isContainer(masked) && isContainer(original)) {
-    const [own, other] = [Object.entries(masked), Object.entries(original)];
+    const own = Object.entries(masked);
+    const other = Object.entries(original);
     return (
       own.length === other.length &&
       own.every(([key, value], i) => fits(key, other[i]?.[0]) && fits(value, other[i]?.[1]))

@@ -103,8 +103,10 @@ export class ClientConnection {
     const isRequest = this.#serverHello === undefined;
     const data = isRequest ? this.#unsent : (this.#hello ?? "");
     if (data === "") return;
-    if (isRequest) [this.#unsent, this.#requestAt] = ["", this.#bytesWritten];
-    else this.#hello = undefined;
+    if (isRequest) {
+      this.#unsent = "";
+      this.#requestAt = this.#bytesWritten;
+    } else this.#hello = undefined;
     this.#bytesWritten += data.length;
     this.#socket.write(data);
   }

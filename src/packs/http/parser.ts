@@ -215,7 +215,8 @@ function isKeptAlive(headers: Head["headers"], minorVersion: string | undefined)
 
 /** Unlike `trim`, it keeps the byte 0xA0, which is part of many UTF-8 characters. */
 function trimSpaces(line: string, from: number): string {
-  let [start, end] = [from, line.length];
+  let start = from;
+  let end = line.length;
   while (line[start] === " " || line[start] === "\t") start++;
   while (end > start && (line[end - 1] === " " || line[end - 1] === "\t")) end--;
   return line.slice(start, end);

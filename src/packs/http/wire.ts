@@ -8,11 +8,26 @@ export type HeaderList = readonly (readonly [name: string, value: string])[];
 
 /** Reason phrases of common statuses. HTTP permits an empty one. */
 const REASONS: Readonly<Record<number, string>> = {
-  ...{ 100: "Continue", 200: "OK", 201: "Created", 202: "Accepted", 204: "No Content" },
-  ...{ 301: "Moved Permanently", 302: "Found", 304: "Not Modified" },
-  ...{ 400: "Bad Request", 401: "Unauthorized", 402: "Payment Required", 403: "Forbidden", 404: "Not Found" },
-  ...{ 409: "Conflict", 422: "Unprocessable Entity", 429: "Too Many Requests" },
-  ...{ 500: "Internal Server Error", 502: "Bad Gateway", 503: "Service Unavailable", 504: "Gateway Timeout" },
+  100: "Continue",
+  200: "OK",
+  201: "Created",
+  202: "Accepted",
+  204: "No Content",
+  301: "Moved Permanently",
+  302: "Found",
+  304: "Not Modified",
+  400: "Bad Request",
+  401: "Unauthorized",
+  402: "Payment Required",
+  403: "Forbidden",
+  404: "Not Found",
+  409: "Conflict",
+  422: "Unprocessable Entity",
+  429: "Too Many Requests",
+  500: "Internal Server Error",
+  502: "Bad Gateway",
+  503: "Service Unavailable",
+  504: "Gateway Timeout",
 };
 const NOT_ASCII = /[\u0080-\uffff]/;
 

@@ -46,8 +46,13 @@ const ARRIVALS_MAX = 10_000;
 
 /** Programs of this package that keep no hybrid clock. Following all their messages for one would be waste. */
 export const PROGRAMS_WITHOUT_HLC: readonly string[] = [
-  ...["ha-node", "kv", "kv-client", "isolation-device", "redis"],
-  ...["ryw-proxy", "sessions-client"],
+  "ha-node",
+  "kv",
+  "kv-client",
+  "isolation-device",
+  "redis",
+  "ryw-proxy",
+  "sessions-client",
 ];
 
 /** Premise of rules that follow messages: some node may keep a hybrid clock. */

@@ -15,8 +15,12 @@ const FIXED_PARAMETERS: Readonly<Record<string, string>> = {
 
 /** Keys of `settings` that belong to the replica set. All others are server parameters. */
 export const SET_SETTINGS: readonly string[] = [
-  ...["chainingAllowed", "heartbeatIntervalMillis", "heartbeatTimeoutSecs", "electionTimeoutMillis"],
-  ...["catchUpTimeoutMillis", "catchUpTakeoverDelayMillis"],
+  "chainingAllowed",
+  "heartbeatIntervalMillis",
+  "heartbeatTimeoutSecs",
+  "electionTimeoutMillis",
+  "catchUpTimeoutMillis",
+  "catchUpTakeoverDelayMillis",
 ];
 
 export const mongodbConfig = z

@@ -18,7 +18,8 @@ import { runScript, type ScriptResult } from "./shell/run-script.ts";
 /** The time for which drivers look for a primary. A script that still waits by then, as for a transaction, has failed too. */
 const TIMEOUT_MS = 30_000;
 /** Time for a member's first answer, and between two members. */
-const [HELLO_MS, PAUSE_MS] = [1_000, 100];
+const HELLO_MS = 1_000;
+const PAUSE_MS = 100;
 /** A script runs again from its start for each reply, so its cost grows with the square of this number. */
 const COMMANDS_MAX = 200;
 

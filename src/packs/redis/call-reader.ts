@@ -193,7 +193,10 @@ export class RespCallReader implements CallReader {
       this.#isUnpaired =
         reply.type !== "-" && UNPAIRED.test(command.name === "CLIENT" ? command.operation : command.name);
       if (this.#isUnpaired) break;
-      if (++this.#next === this.#unanswered.length) [this.#unanswered, this.#next] = [[], 0];
+      if (++this.#next === this.#unanswered.length) {
+        this.#unanswered = [];
+        this.#next = 0;
+      }
       if (reply.type === "+" && reply.text === "QUEUED") {
         this.#queued.push(command);
         continue;

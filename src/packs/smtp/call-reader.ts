@@ -74,7 +74,8 @@ export class SmtpCallReader implements CallReader {
       return expect(prepare("FROM", this.#envelope.from));
     }
     if (verb === "RCPT") {
-      const [{ to }, address] = [this.#envelope, parseAddress("TO", argument) ?? ""];
+      const { to } = this.#envelope;
+      const address = parseAddress("TO", argument) ?? "";
       to.push(address);
       return expect(prepare(verb, address), () => to.splice(to.indexOf(address), 1));
     }

@@ -32,7 +32,8 @@ export class CommandParser {
 
   next(): ClientPart | undefined {
     for (let end = this.#buffer.indexOf("\r\n"); end >= 0; end = this.#buffer.indexOf("\r\n")) {
-      const [line, offset] = [this.#buffer.slice(0, end), this.#offset];
+      const line = this.#buffer.slice(0, end);
+      const offset = this.#offset;
       this.#buffer = this.#buffer.slice(end + 2);
       this.#offset += end + 2;
       const message = this.#message;
@@ -50,7 +51,8 @@ export class CommandParser {
     if (this.#credentialsLeft > 0)
       return { type: "credential", offset, text: line, isLast: --this.#credentialsLeft === 0 };
     const [word = ""] = line.split(" ", 1);
-    const [verb, argument] = [word.toUpperCase(), line.slice(word.length).trim()];
+    const verb = word.toUpperCase();
+    const argument = line.slice(word.length).trim();
     if (verb === "DATA") this.#message = { offset: this.#offset, lines: [] };
     if (verb === "AUTH") this.#credentialsLeft = countCredentials(argument) ?? 0;
     return { type: "command", offset, verb, argument };

@@ -62,7 +62,7 @@ function cutSubqueries(sql: string): string[] {
 }
 
 function findClosing(text: string, start: number): number {
-  for (let [at, depth] = [start, 0]; at < text.length; at++) {
+  for (let at = start, depth = 0; at < text.length; at++) {
     depth += text[at] === "(" ? 1 : text[at] === ")" ? -1 : 0;
     if (depth === 0) return at;
   }
@@ -113,7 +113,8 @@ function readInsert(
   const tuples = /^ ?VALUES ?(.*)$/.exec(source)?.[1];
   for (const tuple of splitList(tuples ?? ""))
     for (const [i, text] of splitList(tuple.slice(1, -1)).entries()) {
-      const [column, value] = [columns[i], CONSTANT.exec(text)?.[1]];
+      const column = columns[i];
+      const value = CONSTANT.exec(text)?.[1];
       if (column && value !== undefined) (where[column] ??= []).push(read(value));
     }
   const sources = tuples === undefined ? readTables(source.trim(), read) : [];
@@ -131,13 +132,11 @@ function readInsert(
 /** A read of each table in a query. A condition without a table counts for all of them. */
 function readTables(sql: string, read: (value: string) => string): Access[] {
   const from = sql.search(/\bFROM /);
-  const [result, tail] = [
-    sql
-      .slice(0, Math.max(0, from))
-      .replace(/^\w+ ?(DISTINCT )?/, "")
-      .trim(),
-    sql.slice(from),
-  ];
+  const result = sql
+    .slice(0, Math.max(0, from))
+    .replace(/^\w+ ?(DISTINCT )?/, "")
+    .trim();
+  const tail = sql.slice(from);
   const certain = removeAlternatives(tail.replace(/ (GROUP|ORDER) BY .*/, ""));
   const conditions = [...certain.matchAll(CONDITION)];
   const joins = [...tail.matchAll(/(\w+)\.(\w+) ?= ?(\w+)\.(\w+)/g)];

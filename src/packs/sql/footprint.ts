@@ -31,7 +31,8 @@ export function findFootprint(sql: string): Footprint {
     );
     return [...new Set(all)];
   };
-  const [reads, writes] = [find(READ), find(WRITE)];
+  const reads = find(READ);
+  const writes = find(WRITE);
   if (reads.length + writes.length === 0 && OPAQUE.test(text)) return { reads: ANY, writes: ANY };
   // These statements depend on the rows that are there.
   const isConditional = /\b(UPDATE|DELETE|MERGE|ON CONFLICT)\b/i.test(text);

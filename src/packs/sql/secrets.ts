@@ -20,7 +20,8 @@ export function findColumnValues(sql: string, getParameter: (n: string) => strin
   for (const [, name = "", word = ""] of sql.matchAll(COMPARISON)) add(name, word);
   for (const { 0: head, 1: list = "", index } of sql.matchAll(INSERT)) {
     const names = list.split(",").map((name) => name.replace(/["\s]/g, ""));
-    let [depth, column] = [0, 0];
+    let depth = 0;
+    let column = 0;
     for (let at = index + head.length; at < sql.length;) {
       TOKEN.lastIndex = at;
       const [word = " "] = TOKEN.exec(sql) ?? [];

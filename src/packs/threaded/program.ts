@@ -79,7 +79,8 @@ export function createServerProgram<Config extends ServerFields>(
       return process;
     },
     capture(id): Captured | undefined {
-      const [member, env] = [template?.members.get(id), processes.get(id)?.env];
+      const member = template?.members.get(id);
+      const env = processes.get(id)?.env;
       if (member === undefined || env === undefined) return undefined;
       return {
         serial: ++captureCount,

@@ -40,7 +40,8 @@ export const FOLLOWERS: ReadonlySet<string> = new Set(["delivered", "dropped", "
  */
 export function matchRuns(first: Trace, second: Trace, from: RecordId): RunMatch {
   const openers = pairUp(grouped(first, from, openerKey), grouped(second, from, openerKey), { first, second });
-  const [inFirst, inSecond] = [new Map<RecordId, number>(), new Map<RecordId, number>()];
+  const inFirst = new Map<RecordId, number>();
+  const inSecond = new Map<RecordId, number>();
   for (const [number, [a, b]] of openers.entries()) {
     if (a >= 0) inFirst.set(a, number);
     if (b >= 0) inSecond.set(b, number);
@@ -169,7 +170,10 @@ function pairGroup(
   { first, second }: { readonly first: Trace; readonly second: Trace },
   pairs: Pair[],
 ): void {
-  let [i, j, startA, startB] = [0, 0, 0, 0];
+  let i = 0;
+  let j = 0;
+  let startA = 0;
+  let startB = 0;
   const pairBetween = (): void => {
     for (let k = 0; startA + k < i || startB + k < j; k++)
       pairs.push([
@@ -184,9 +188,11 @@ function pairGroup(
     else {
       pairBetween();
       pairs.push([a[i++] as RecordId, b[j++] as RecordId]);
-      [startA, startB] = [i, j];
+      startA = i;
+      startB = j;
     }
   }
-  [i, j] = [a.length, b.length];
+  i = a.length;
+  j = b.length;
   pairBetween();
 }

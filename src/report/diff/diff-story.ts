@@ -59,9 +59,11 @@ function pairUp(first: readonly StoryItem[], second: readonly StoryItem[]): Pair
           ? (lengths[(i + 1) * width + j + 1] as number) + 1
           : Math.max(lengths[(i + 1) * width + j] as number, lengths[i * width + j + 1] as number);
   const pairs: Pair[] = [];
-  let [i, j] = [0, 0];
+  let i = 0;
+  let j = 0;
   while (i < first.length || j < second.length) {
-    const [a, b] = [first[i], second[j]];
+    const a = first[i];
+    const b = second[j];
     const isPair = a !== undefined && b !== undefined && key(a) === key(b);
     if (isPair) pairs.push([first[i++], second[j++]]);
     else if (

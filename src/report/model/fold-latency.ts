@@ -35,7 +35,8 @@ export function findLull(roots: readonly Span[], { faults, endTime }: ReportMode
   const times = Float64Array.from([0, endTime, ...starts, ...faults.flatMap(({ from, to }) => [from, to])]).sort();
   const next = times.findIndex((time, i) => time - (times[i - 1] ?? 0) > Math.max(LULL_MIN, endTime / 2));
   if (next < 0 || starts.length === 0) return undefined;
-  const [from = 0, to = 0] = [times[next - 1], times[next]];
+  const from = times[next - 1] ?? 0;
+  const to = times[next] ?? 0;
   const margin = Math.max(1_000, Math.round((endTime - (to - from)) / 30));
   return { from: from + margin, to: to - margin };
 }

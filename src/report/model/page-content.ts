@@ -66,7 +66,8 @@ function focusOn({ rows, columns }: Explanation, log: RequestLog, model: ReportM
   const numbered = rows.filter(({ number }) => number !== undefined);
   const times = (numbered.length > 1 ? numbered : rows).map(({ time }) => time);
   if (times.length === 0) return model;
-  const [first, last] = [Math.min(...times), Math.max(...times)];
+  const first = Math.min(...times);
+  const last = Math.max(...times);
   const margin = Math.max(5_000, Math.round((last - first) / 8));
   const window = { from: Math.max(0, first - margin), to: Math.min(Math.max(1, model.endTime), last + margin) };
   const requests = columns.flatMap(({ task }) => log.requests[task] ?? []);

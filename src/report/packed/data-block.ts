@@ -170,7 +170,9 @@ class MomentWriter {
 
   /** @returns Row of the message whose arrival it came from; −1 when it came from none. */
   write(into: Writing, { at, place, record, cause }: MomentColumns, row: number): number {
-    const [time, where, from] = [at[row] as number, place[row] as number, cause[row] as number];
+    const time = at[row] as number;
+    const where = place[row] as number;
+    const from = cause[row] as number;
     const came = this.#cameFrom(from, where, time);
     if (came < 0) {
       into.arrival.push(0);

@@ -125,8 +125,17 @@ export interface SearchExamples {
 const CLUSTER_EXAMPLES: SearchExamples = {
   query: "dropped n1->n3 9s..14s",
   words: [
-    ...["n1->n3", "type:vote", "node:n1", "client:c1", "kind:state", "cause:cut"],
-    ...["term:2", "key:x", "dropped", "violation", "9s..14s"],
+    "n1->n3",
+    "type:vote",
+    "node:n1",
+    "client:c1",
+    "kind:state",
+    "cause:cut",
+    "term:2",
+    "key:x",
+    "dropped",
+    "violation",
+    "9s..14s",
   ],
   relation: "type:append n1->n2 not preceded by kind:state leader within 500ms",
 };

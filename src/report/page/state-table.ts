@@ -48,7 +48,8 @@ export function stateTable(runs: Runs, at: number): StateTable {
     (run) => new Map(run.nodes.map((lane) => [lane.id, columns.map(({ cell }) => cell(run, lane, at))])),
   ) as [Map<string, Cell[]>, Map<string, Cell[]>?];
   const rows = [...new Set([...inA.keys(), ...inB.keys()])].flatMap((node): StateRow[] => {
-    const [a, b] = [inA.get(node), inB.get(node)];
+    const a = inA.get(node);
+    const b = inB.get(node);
     const differs = columns.map((_, place) => a !== undefined && b !== undefined && !isSame(a[place], b[place]));
     const row = (run: StateRow["run"], span: StateRow["span"], cells: readonly Cell[] = []): StateRow => {
       return {

@@ -65,7 +65,8 @@ function edge(
   const effect = places.find(({ step: other }) => other === nearestShown(step, steps));
   if (step.kind === "dropped") {
     const to = laneY(step.node);
-    const [lostX, lostY] = [x + 14, y + (to - y) * 0.6];
+    const lostX = x + 14;
+    const lostY = y + (to - y) * 0.6;
     const lost = `<path d="M${num(x)} ${num(y)}L${num(lostX)} ${num(lostY)}" class="we"/><path d="M${num(lostX - 4)} ${num(lostY - 4)}l8 8m0-8l-8 8" class="wx"/>`;
     if (effect === undefined) return lost;
     return `${lost}<path d="M${num(lostX + 5)} ${num(lostY)}Q${num((lostX + effect.x) / 2)} ${num(lostY)} ${num(effect.x)} ${num(effect.y)}" class="wm"/>`;
@@ -89,8 +90,10 @@ function nearestShown(step: WhyStep, steps: readonly WhyStep[]): WhyStep | undef
 
 function head(x1: number, y1: number, x2: number, y2: number): string {
   const length = Math.hypot(x2 - x1, y2 - y1) || 1;
-  const [dx, dy] = [(x2 - x1) / length, (y2 - y1) / length];
-  const [x, y] = [x2 - dx * (RADIUS + 1), y2 - dy * (RADIUS + 1)];
+  const dx = (x2 - x1) / length;
+  const dy = (y2 - y1) / length;
+  const x = x2 - dx * (RADIUS + 1);
+  const y = y2 - dy * (RADIUS + 1);
   return `<path d="M${num(x)} ${num(y)}L${num(x - 7 * dx - 3 * dy)} ${num(y - 7 * dy + 3 * dx)}L${num(x - 7 * dx + 3 * dy)} ${num(y - 7 * dy - 3 * dx)}Z" class="wh"/>`;
 }
 

@@ -58,7 +58,8 @@ function drawFailures(pen: SvgPen, { all, failures }: Latency, base: number, x: 
   let free = 0;
   for (const [i, count] of counts.entries()) {
     if (count === 0) continue;
-    const [left, right] = [x(i * bucket), Math.min(RIGHT, x((i + 1) * bucket))];
+    const left = x(i * bucket);
+    const right = Math.min(RIGHT, x((i + 1) * bucket));
     const height = Math.max(2, (count / most) * BAR);
     pen.rect(left + 0.5, base - height, right - left - 1, height, "ink2");
     const label = `${formatCount(count)} of ${formatCount(all.counts[i] ?? 0)}`;

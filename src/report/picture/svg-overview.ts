@@ -320,7 +320,8 @@ class Overview {
             { from: lull.to, to: endTime },
           ];
     if (lull !== undefined) {
-      const [left, right] = [this.#x(lull.from), this.#x(lull.to)];
+      const left = this.#x(lull.from);
+      const right = this.#x(lull.to);
       this.#pen.path(`M${num(left)} ${num(y - 19)}H${num(right)}`, "ink3", 1, "2 4");
       this.#pen.text((left + right) / 2, y - 2, `no request for ${Math.round((lull.to - lull.from) / 1e6)} s`, "ink3", {
         anchor: "middle",

@@ -3,7 +3,9 @@ import type { Found } from "./search-events.ts";
 import type { OwnWords, Term } from "./search-words.ts";
 
 /** Marks as their numbers in a {@link DiffModel}. */
-const [ONLY, OTHER, MOVED] = [0, 1, 2];
+const ONLY = 0;
+const OTHER = 1;
+const MOVED = 2;
 
 /** Differences of one run from the other, for records and for items without a record. */
 export class DiffWords {

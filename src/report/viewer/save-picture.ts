@@ -22,11 +22,9 @@ export function pictureOf(canvas: HTMLCanvasElement, { title, words, foot }: Cap
     pen.font = font;
     return wrapped(text, (part) => pen.measureText(part).width <= width);
   };
-  const [large, plain, small] = [
-    `600 16px ${style.fontFamily}`,
-    `13px ${style.fontFamily}`,
-    `11.5px ${style.fontFamily}`,
-  ];
+  const large = `600 16px ${style.fontFamily}`;
+  const plain = `13px ${style.fontFamily}`;
+  const small = `11.5px ${style.fontFamily}`;
   const above = [
     ...lines(title, large).map((text) => ({ text, font: large, ink: "--ink" })),
     ...lines(words, plain).map((text) => ({ text, font: plain, ink: "--ink2" })),

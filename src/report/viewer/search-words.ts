@@ -82,7 +82,8 @@ function linkTerm(model: ReportModel, word: QueryWord, a: string, b: string): Te
   if (a === "" || b === "") return wrong(word, "a link has a name at both ends, as in n1->n3");
   for (const name of [a, b]) if (!isKnown(model, name)) return wrong(word, unknownName(model, name));
   const { from, to } = model.messages;
-  const [sender, receiver] = [laneOf(model, a), laneOf(model, b)];
+  const sender = laneOf(model, a);
+  const receiver = laneOf(model, b);
   return { message: (row) => from[row] === sender && to[row] === receiver, event: () => false };
 }
 

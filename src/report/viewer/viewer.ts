@@ -73,7 +73,8 @@ export class Viewer implements PageView {
     const input = document.getElementById("query");
     if (!(input instanceof HTMLInputElement)) return undefined;
     const runs = this.panes.map(({ model, suffix }, run) => ({
-      ...{ model, suffix },
+      model,
+      suffix,
       ...this.#page.searched?.(run as 0 | 1),
     }));
     return new SearchPanel(input, runs, {

@@ -64,7 +64,8 @@ export class VirtualList {
 
   #draw(): void {
     const top = Math.floor(this.#box.scrollTop / ROW);
-    const [first, end] = [Math.max(0, top - SPARE), Math.min(this.#count, top + IN_SIGHT + SPARE)];
+    const first = Math.max(0, top - SPARE);
+    const end = Math.min(this.#count, top + IN_SIGHT + SPARE);
     for (const [index, row] of this.#rows) {
       if (index >= first && index < end) continue;
       row.remove();

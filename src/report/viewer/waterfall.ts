@@ -35,7 +35,8 @@ export class Waterfall {
   show(request: number): void {
     const { first, end } = this.#index.spansOf(request);
     const { start, took, mark } = this.#index.table.spans;
-    let [to, middle] = [0, 0];
+    let to = 0;
+    let middle = 0;
     for (let span = first; span < end; span++) {
       to = Math.max(to, (start[span] as number) + (took[span] as number));
       if (this.#index.text(mark, span).endsWith("!")) middle = span - first;
@@ -54,7 +55,8 @@ export class Waterfall {
   }
 
   async #showDetails(span: number): Promise<void> {
-    const [panel, hint] = [document.getElementById("fall-details"), document.getElementById("fall-hint")];
+    const panel = document.getElementById("fall-details");
+    const hint = document.getElementById("fall-hint");
     if (panel === null || hint === null) return;
     this.#open = span;
     if (span >= 0) {
@@ -91,8 +93,11 @@ export class Waterfall {
 
   #fillTrack(track: HTMLElement, span: number, isMoment: boolean): void {
     const { spans } = this.#index.table;
-    const [start = 0, took = 0, queued = 0] = [spans.start[span], spans.took[span], spans.queued[span]];
-    const [lockedAfter = 0, locked = 0] = [spans.lockedAfter[span], spans.locked[span]];
+    const start = spans.start[span] ?? 0;
+    const took = spans.took[span] ?? 0;
+    const queued = spans.queued[span] ?? 0;
+    const lockedAfter = spans.lockedAfter[span] ?? 0;
+    const locked = spans.locked[span] ?? 0;
     const part = (after: number): number => (start + after - this.#from) / this.#length;
     const bar = (className: string, after: number, length: number): void => {
       const { style } = addCell(track, "", className, "i");

@@ -19,7 +19,8 @@ export function findBookkeeping({ facts }: List, { visits, revisits, idle }: Wal
     holds === "rows" && !read.has(namePlace(server, place));
   const sideEffects = facts.flatMap(({ isRead, isFixture }, i) => {
     const { first, second } = revisits[i] ?? {};
-    const [own, again] = [visits[i], first?.answer.type === "accepted" ? second : undefined];
+    const own = visits[i];
+    const again = first?.answer.type === "accepted" ? second : undefined;
     const fills =
       isRead && own?.answer.type === "accepted"
         ? own.changes.filter(({ holds, type }) => holds === "keys" && type !== "gone")

@@ -64,7 +64,8 @@ function rankPairs(list: List, steps: readonly SurveyedStep[], calls: readonly (
   for (const [index = 0] of routes)
     for (const place of stepAt(index).reads) readers.set(place, (readers.get(place) ?? 0) + 1);
   const score = (a: number, b: number): number => {
-    const [x, y] = [stepAt(a), stepAt(b)];
+    const x = stepAt(a);
+    const y = stepAt(b);
     const areHidden = x.hasHiddenState && y.hasHiddenState;
     if (!meet(x, y) && !areHidden) return 0;
     if (!areHidden && listGaps(calls[a] ?? [], x, y).length + listGaps(calls[b] ?? [], y, x).length === 0) return 0;

@@ -38,7 +38,9 @@ export class PairSearch implements Strategy {
   readonly writtenFaults: ReadonlySet<string>;
 
   constructor(list: List, survey: ListSurvey, others: Strategy) {
-    [this.#list, this.#survey, this.#others] = [list, survey, others];
+    this.#list = list;
+    this.#survey = survey;
+    this.#others = others;
     this.writtenFaults = others.writtenFaults ?? new Set();
     const shared = {
       list,

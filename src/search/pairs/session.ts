@@ -39,7 +39,8 @@ export class Session implements Script {
   }
 
   *play(stage: Stage): Routine {
-    [this.stage, this.ends] = [stage, []];
+    this.stage = stage;
+    this.ends = [];
     const performer = new Performer(stage, { lateMs: 0, isJudged: false });
     const endsAt = stage.now + LENGTH_MAX;
     for (const task of this.#options.tasks) {

@@ -235,7 +235,8 @@ export class TaskStudy {
 /** The number of entries of {@link REPEATS} that are worth trying, after a request was accepted twice. */
 function countStages({ changes }: Outcome): number {
   const counters = changes.flatMap(({ type, value, was }) => {
-    const [from, to] = [Number(was ?? NaN), Number(value ?? NaN)];
+    const from = Number(was ?? NaN);
+    const to = Number(value ?? NaN);
     return type === "set" && Number.isFinite(from - to) && typeof value !== "boolean"
       ? { from, step: (from - to) / 2 }
       : [];

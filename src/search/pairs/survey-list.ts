@@ -156,7 +156,8 @@ function createFilter(
   const uses = visits.map(({ answer }) => joinUses(answer.calls));
   const names = [...new Set(uses.flatMap(({ reads, writes }) => [...reads, ...writes]))];
   const known = new Set([...tables].flatMap(([server, places]) => places.map((place) => namePlace(server, place))));
-  const [isIgnored, isBookkeeping] = [createPlaceMatcher(rules.serializable?.ignore), createPlaceMatcher(bookkeeping)];
+  const isIgnored = createPlaceMatcher(rules.serializable?.ignore);
+  const isBookkeeping = createPlaceMatcher(bookkeeping);
   const countRoutes = (name?: string): number =>
     new Set(facts.filter((_, i) => name === undefined || uses[i]?.writes.includes(name)).map(({ route }) => route))
       .size;

@@ -62,7 +62,8 @@ export class Variations {
 
   /** Two steps: with the second aimed at the object of the first, and as they are. Of each inner list, the first that works counts. */
   listAcross(a: number, b: number): Recipe[][] {
-    const [{ uses: first }, { uses: second }] = [this.#facts(a), this.#facts(b)];
+    const { uses: first } = this.#facts(a);
+    const { uses: second } = this.#facts(b);
     const aims = second.flatMap((name) => {
       const other = first.includes(name)
         ? undefined

@@ -56,7 +56,9 @@ export class Walk implements Script {
   }
 
   *play(stage: Stage): Routine {
-    [this.stage, this.visits, this.revisits] = [stage, [], []];
+    this.stage = stage;
+    this.visits = [];
+    this.revisits = [];
     const { facts } = this.#list;
     const moments = [this.#isFirst ? yield* this.#watchIdle(stage) : yield* stage.remember()];
     const longMs = Math.max(this.restMs, Math.min(LONG_REST_MS, Math.ceil(RESTS_MAX_MS / facts.length)));

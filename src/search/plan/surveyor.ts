@@ -11,9 +11,12 @@ import { findWindow, type ClientAction } from "./survey-window.ts";
 const SITES_MAX = 1_000;
 const SUBJECTS_MAX = 64;
 const DURATIONS_MAX = 12;
-const [SHORTEST_MS, LONGEST_MS] = [100, 120_000];
+const SHORTEST_MS = 100;
+const LONGEST_MS = 120_000;
 /** Timers that a search waits for: up to a good hour, while the most frequent one fires at most so often. */
-const [LATE_MIN_MS, LATE_MAX_MS, LATE_TICKS_MAX] = [1_000, 3_700_000, 2_000];
+const LATE_MIN_MS = 1_000;
+const LATE_MAX_MS = 3_700_000;
+const LATE_TICKS_MAX = 2_000;
 
 interface Seen {
   readonly step: Step;

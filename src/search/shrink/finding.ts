@@ -87,10 +87,14 @@ export async function shrinkFailure(written: LoadedScenario, options: FindingOpt
     references.set(key, result);
     return isSound(result, judged.run.result, searched) ? same : undefined;
   };
-  let [start, target] = [written.input, first];
+  let start = written.input;
+  let target = first;
   for (const milder of runsMax === 0 || searched === undefined ? [] : listMilder(written, searched)) {
     const same = await confirm(await run(milder, signal));
-    if (same !== undefined) [start, target] = [milder, same];
+    if (same !== undefined) {
+      start = milder;
+      target = same;
+    }
     if (same !== undefined || signal?.aborted === true) break;
   }
   const name = options.name ?? shrunkName(written.scenario.name, seed, target.failure.what[0] ?? "");

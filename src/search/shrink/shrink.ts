@@ -50,7 +50,8 @@ export interface Shrunk {
 const RUNS_MAX = 500;
 /** So many faults at one site were meant to repeat an error. */
 const REPEATS_MIN = 8;
-const [CALLS_TRIED, FAULTS_TRIED] = [8, 5];
+const CALLS_TRIED = 8;
+const FAULTS_TRIED = 5;
 /** Numbers of the calls at which a pair of faults is tried. The second fault often hits the retry that the first one causes. */
 const FIRST_CALLS = [
   [1, 2],
@@ -160,7 +161,7 @@ class Shrinker {
       const first = (count: number): Promise<boolean> =>
         this.#try({ ...calm, faults: [...(calm.faults ?? []), ...faults.slice(0, count)] }, "one site");
       if (site === "" || faults.length < REPEATS_MIN || !(await first(faults.length))) continue;
-      for (let [low, high] = [0, faults.length]; high - low > 1;) {
+      for (let low = 0, high = faults.length; high - low > 1;) {
         const middle = (low + high) >> 1;
         [low, high] = (await first(middle)) ? [low, middle] : [middle, high];
       }

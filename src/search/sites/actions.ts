@@ -117,8 +117,15 @@ export const ENGINE_ACTIONS: readonly Action[] = TABLE.map(([name, shape, phase,
 }));
 
 const NEEDS: Readonly<Record<FaultAction["family"], Action["needs"]>> = {
-  ...{ delays: "mayDelay", losses: "mayReset", errors: "mayStall", pauses: "mayStall", partitions: "mayStall" },
-  ...{ clocks: "mayStepClock", deployments: "mayEnd", kills: "mayEnd", "power-loss": "mayEnd" },
+  delays: "mayDelay",
+  losses: "mayReset",
+  errors: "mayStall",
+  pauses: "mayStall",
+  partitions: "mayStall",
+  clocks: "mayStepClock",
+  deployments: "mayEnd",
+  kills: "mayEnd",
+  "power-loss": "mayEnd",
 };
 
 /** The actions of the engine, and those that the definitions of kinds declare. */

@@ -224,7 +224,10 @@ function drawLate(space: SearchSpace, { family, turn, random }: RunStrategyOptio
   const families = turn % 2 === 0 ? [] : listFamilies(space, "mixed", random);
   return {
     ...PLAIN,
-    ...{ followUpsMax: FOLLOW_UPS_MAX, followUpPpm: PPM.followUp, followedSitesPpm: 1_000_000, hitsNewSites: true },
+    followUpsMax: FOLLOW_UPS_MAX,
+    followUpPpm: PPM.followUp,
+    followedSitesPpm: 1_000_000,
+    hitsNewSites: true,
     family,
     actions: space.actions.filter((action) => families.includes(action.family)),
     targets: new Map(),

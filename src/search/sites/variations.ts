@@ -65,7 +65,8 @@ export function createReference({ scenario, input }: LoadedScenario, searched: S
   const { template, survey } = searched;
   const turns = listTurns(scenario, searched);
   const workload = input.workload?.map((entry, i) => ({ ...entry, ...turns[i] }));
-  const [collides, isLate] = [turns.some((keys) => keys !== undefined), waitsForTimers(scenario, searched)];
+  const collides = turns.some((keys) => keys !== undefined);
+  const isLate = waitsForTimers(scenario, searched);
   const amounts = (one: Scenario): string => JSON.stringify(one.workload.map(({ clients, until }) => [clients, until]));
   const faults = input.faults?.filter(({ id }) => template.input.faults?.some((one) => one.id === id)) ?? [];
   const hasFaults = faults.length < (input.faults?.length ?? 0);

@@ -75,7 +75,8 @@ export class Journal {
 function differenceOf(header: Header, plan: SweepPlan): string | undefined {
   if (header.version !== toolVersion())
     return `was written by version ${header.version}; this is version ${toolVersion()}`;
-  const [was, is] = [header.plan, plan];
+  const was = header.plan;
+  const is = plan;
   if (was.seeds !== is.seeds) return `has the seeds ${was.seeds}; this sweep has ${is.seeds}`;
   if (was.plans !== is.plans) return `has --plans ${was.plans}; this sweep has ${is.plans}`;
   const scenarios = ({ scenarios: list }: SweepPlan): string =>

@@ -32,7 +32,8 @@ function refuse(problems: readonly Problem[]): void {
 }
 
 function differencesOf(a: MergePart, b: MergePart): Problem[] {
-  const [one, other] = [a.result, b.result];
+  const one = a.result;
+  const other = b.result;
   const found: Problem[] = [];
   const compare = (code: string, what: string, x: string, y: string): void => {
     if (x === y) return;
@@ -71,7 +72,8 @@ function overlapsOf(part: MergePart, before: readonly MergePart[]): Problem[] {
 function firstOverlap(a: readonly RunRange[], b: readonly RunRange[]): RunRange | undefined {
   for (const one of a)
     for (const other of b) {
-      const [from, to] = [Math.max(one.from, other.from), Math.min(one.to, other.to)];
+      const from = Math.max(one.from, other.from);
+      const to = Math.min(one.to, other.to);
       if (from < to) return { from, to };
     }
   return undefined;
@@ -103,7 +105,8 @@ export function runsText(plan: SweepPlan, { from, to }: RunRange): string {
   for (let at = from; at < to;) {
     const scenario = places.resolveScenario(at);
     const end = Math.min(to, ((scenario + 1) * places.total) / plan.scenarios.length);
-    const [a, b] = [places.seedOf(at), places.seedOf(end - 1)];
+    const a = places.seedOf(at);
+    const b = places.seedOf(end - 1);
     const name = plan.scenarios.length === 1 ? "" : ` of ${plan.scenarios[scenario]?.name ?? "?"}`;
     texts.push(`${a === b ? a : `${a}..${b}`}${name}`);
     at = end;

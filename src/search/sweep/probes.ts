@@ -99,7 +99,8 @@ export class ProbeSet {
 
   /** A scenario's own probes, and those of the lines that it should print, are asked of every run. They hide others of their names. */
   constructor(scenario: Scenario) {
-    const [own, lines] = [ownProbes(scenario), lineProbes(scenario)];
+    const own = ownProbes(scenario);
+    const lines = lineProbes(scenario);
     this.#own = new Set(own.map(({ name }) => name));
     for (const { name } of [...own, ...lines]) this.#seen.set(name, false);
     const usual = [...scenario.catalog.packs.flatMap(({ probes = [] }) => probes), ...PROBES];

@@ -84,7 +84,8 @@ async function runSeed(
   // A starved run starts again, with new probes.
   const listeners = (): ProbeSet["listeners"] =>
     (probes = new ProbeSet((source.scenarios[scenario] as LoadedScenario).scenario)).listeners;
-  const [strict, keepTrace] = [place % STRICT_EVERY === 0, judge.readsAllRecords === true];
+  const strict = place % STRICT_EVERY === 0;
+  const keepTrace = judge.readsAllRecords === true;
   const trial = await alone(() => strategy.run({ seed, signal, strict, keepTrace, listeners }));
   if (isOver()) return undefined;
   checkMachine(trial.result);

@@ -4,8 +4,19 @@ import type { Phase } from "./trigger.ts";
 
 /** The families of faults that a search tries, from mild to harsh. */
 export const SEARCH_FAMILIES = [
-  ...["no-faults", "collisions", "timers", "delays", "losses", "errors", "pauses", "partitions"],
-  ...["clocks", "deployments", "kills", "power-loss", "mixed"],
+  "no-faults",
+  "collisions",
+  "timers",
+  "delays",
+  "losses",
+  "errors",
+  "pauses",
+  "partitions",
+  "clocks",
+  "deployments",
+  "kills",
+  "power-loss",
+  "mixed",
 ] as const;
 export type SearchFamily = (typeof SEARCH_FAMILIES)[number];
 

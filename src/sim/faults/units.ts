@@ -37,8 +37,24 @@ export function durationSchema(options: { readonly min?: Micros } = {}): z.ZodCo
 }
 
 const WORDS: Readonly<Record<string, string>> = {
-  ...{ us: "us", µs: "us", μs: "us", ms: "ms", msec: "ms", millisecond: "ms", millisecs: "ms" },
-  ...{ s: "s", sec: "s", second: "s", m: "m", min: "m", minute: "m", h: "h", hr: "h", hour: "h", d: "d", day: "d" },
+  us: "us",
+  µs: "us",
+  μs: "us",
+  ms: "ms",
+  msec: "ms",
+  millisecond: "ms",
+  millisecs: "ms",
+  s: "s",
+  sec: "s",
+  second: "s",
+  m: "m",
+  min: "m",
+  minute: "m",
+  h: "h",
+  hr: "h",
+  hour: "h",
+  d: "d",
+  day: "d",
 };
 const TYPED = /^\s*(?:\d+(?:[.,]\d+)?\s*[a-zµμ]+[\s,]*)+$/i;
 

@@ -397,7 +397,8 @@ export class SimNetwork {
 
   /** The receiver checks checksum and address before its own state matters. */
   #onRejected(link: number, sent: RecordId, { message, reason, fault }: Rejected): void {
-    const [from, to] = [this.#sender(link), this.#receiver(link)];
+    const from = this.#sender(link);
+    const to = this.#receiver(link);
     if (this.#effects.isCut(link))
       this.#drop(to, from, sent, message, "partition", countCutHits(this.#effects.on(link)));
     else this.#drop(to, from, sent, message, reason, fault);

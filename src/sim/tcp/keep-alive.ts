@@ -70,7 +70,8 @@ export class KeepAlive {
   #onTimer(): void {
     const { idleMs, intervalMs, probes } = this.#options as KeepAliveOptions;
     if (!this.#host.isIdle()) return this.#restart();
-    const [sent, limitMs] = [this.#unanswered++, this.#host.userTimeoutMs()];
+    const sent = this.#unanswered++;
+    const limitMs = this.#host.userTimeoutMs();
     if (limitMs === 0 ? sent === probes : sent > 0 && idleMs + sent * intervalMs >= limitMs)
       return this.#host.onTimeout();
     this.#probingSince ??= this.#env.clock.monotonic();

@@ -55,8 +55,17 @@ interface ForwardedRequest {
 
 /** Headers that belong to one connection (RFC 9110 §7.6.1), or that the next one writes again. */
 const PER_HOP = [
-  ...["connection", "keep-alive", "proxy-authenticate", "proxy-authorization", "proxy-connection", "te", "trailer"],
-  ...["transfer-encoding", "upgrade", "host", "expect"],
+  "connection",
+  "keep-alive",
+  "proxy-authenticate",
+  "proxy-authorization",
+  "proxy-connection",
+  "te",
+  "trailer",
+  "transfer-encoding",
+  "upgrade",
+  "host",
+  "expect",
 ];
 
 export function isWriteTo(request: { method: string; path: string }, options: GuardHttpOptions): boolean {

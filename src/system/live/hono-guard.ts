@@ -50,7 +50,9 @@ export function honoGuardErrors<C extends Context>(
 async function refuse(refusal: FaultlineError, request: Request, options: GuardHttpOptions): Promise<Response> {
   const { method, headers, body, bodyUsed } = request;
   const refused = {
-    ...{ method, path: pathOf(request), hasBody: !bodyUsed },
+    method,
+    path: pathOf(request),
+    hasBody: !bodyUsed,
     headerOf: (name: string) => headers.get(name),
     content: () => ({ headers, body }),
   };

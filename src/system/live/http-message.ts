@@ -3,8 +3,17 @@ import { LiteFSConfigError } from "../ports/errors.ts";
 
 /** Headers that belong to one connection (RFC 9110 §7.6.1), or that the next one writes again. */
 const PER_HOP: readonly string[] = [
-  ...["connection", "keep-alive", "proxy-authenticate", "proxy-authorization", "proxy-connection", "te", "trailer"],
-  ...["transfer-encoding", "upgrade", "http2-settings", "expect"],
+  "connection",
+  "keep-alive",
+  "proxy-authenticate",
+  "proxy-authorization",
+  "proxy-connection",
+  "te",
+  "trailer",
+  "transfer-encoding",
+  "upgrade",
+  "http2-settings",
+  "expect",
 ];
 
 export type HeaderList = [name: string, value: string][];

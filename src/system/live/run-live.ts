@@ -127,7 +127,17 @@ async function start<Config>(options: RunLiveOptions<Config>, place: Place): Pro
   const watchdog = options.watchdog === true ? await ProcessWatchdog.start() : new WatchdogOnDemand();
   const services = new LiveServices({ services: named, log });
   const env: NodeEnv = {
-    ...{ id, incarnation, peers, clock, timers, transport, disk, observer, services, log, dataFolder },
+    id,
+    incarnation,
+    peers,
+    clock,
+    timers,
+    transport,
+    disk,
+    observer,
+    services,
+    log,
+    dataFolder,
     random: new SystemRandom(),
     ...(options.watchdog === false ? {} : { watchdog }),
   };

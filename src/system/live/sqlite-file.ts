@@ -263,7 +263,8 @@ export class SqliteFile implements SqlFile {
   }
 
   #trust(stamp: string): void {
-    [this.#stamp, this.#mayLackCommits] = [stamp, false];
+    this.#stamp = stamp;
+    this.#mayLackCommits = false;
   }
 
   #readStamp(): string {
@@ -285,11 +286,13 @@ export class SqliteFile implements SqlFile {
   #follow(): void {
     if (this.#wal === undefined && existsSync(`${this.path}-wal`)) this.#wal = openSync(`${this.path}-wal`, "r");
     if (this.#wal === undefined) return;
-    const [{ salt }, { checksum }] = [this.#log, this.#sum];
+    const { salt } = this.#log;
+    const { checksum } = this.#sum;
     const checksums = this.#log.follow(this.#wal, this.#sum);
     // SQLite starts the log again only when the file has all of it.
     if (salt !== this.#log.salt) {
-      [this.#states, this.#isCheckpointing] = [[checksum], false];
+      this.#states = [checksum];
+      this.#isCheckpointing = false;
       if (this.#isShared) this.#mayLackCommits = true;
     }
     for (const one of checksums) this.#states.push(one);
@@ -304,8 +307,10 @@ export class SqliteFile implements SqlFile {
         this.#host.connection().driver,
         `PRAGMA wal_checkpoint(${mode})`,
       );
-      if (Number(busy) === 0 && log === checkpointed)
-        [this.#states, this.#isCheckpointing] = [[this.#sum.checksum], false];
+      if (Number(busy) === 0 && log === checkpointed) {
+        this.#states = [this.#sum.checksum];
+        this.#isCheckpointing = false;
+      }
     } catch {
       // The disk may be full.
     }

@@ -136,7 +136,8 @@ export class SqliteFiles {
 
   /** Gives a log a name under which no engine pairs it with a database. */
   setAside(log: string): void {
-    const [name, kind] = [log.slice(0, log.lastIndexOf("-")), log.slice(log.lastIndexOf("-") + 1)];
+    const name = log.slice(0, log.lastIndexOf("-"));
+    const kind = log.slice(log.lastIndexOf("-") + 1);
     const path = freePath((number) => `${name}.stray-${number}.${kind}`);
     fs.renameSync(log, path);
     fs.rmSync(`${name}-shm`, { force: true });

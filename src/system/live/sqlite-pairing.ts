@@ -113,8 +113,11 @@ function word(header: Buffer, field: keyof typeof AT): number {
 export function isJournalOfSwitch(file: number, journal: number): boolean {
   const header = readBytes(journal, 0, 28);
   if (header.length < 28) return false;
-  const [pages, sectorBytes, pageBytes] = [header.readUInt32BE(16), header.readUInt32BE(20), header.readUInt32BE(24)];
-  const [fileBytes, journalBytes] = [fstatSync(file).size, fstatSync(journal).size];
+  const pages = header.readUInt32BE(16);
+  const sectorBytes = header.readUInt32BE(20);
+  const pageBytes = header.readUInt32BE(24);
+  const fileBytes = fstatSync(file).size;
+  const journalBytes = fstatSync(journal).size;
   if (pageBytes < 512 || pageBytes > 65_536 || journalBytes >= sectorBytes + 2 * pageBytes) return false;
   if (pages === 0) return fileBytes <= pageBytes;
   const record = readBytes(journal, sectorBytes, 4 + pageBytes);

@@ -44,7 +44,8 @@ export function tryWal(
 
 /** Removes the temporary copies of a killed process. */
 export function removeTemporaries(path: string): void {
-  const [folder, own] = [dirname(path), basename(path)];
+  const folder = dirname(path);
+  const own = basename(path);
   const pattern = /^\.(?:image-\d+(?:-wal|-shm|\.lock)?|(?:image|kept)-\d+(?:-wal)?\.[\da-f]{8}\.part)$/;
   for (const name of readdirSync(folder))
     if (name.startsWith(own) && pattern.test(name.slice(own.length)))

@@ -83,7 +83,9 @@ export class TcpLink {
     const { own, cluster, peer, limits, counters, lookup, onMessage } = this.#options;
     const socket = new TcpSocket({
       socket: connect({ ...this.#address, lookup }),
-      ...{ limits, counters, onMessage },
+      limits,
+      counters,
+      onMessage,
       onHello: (hello) => {
         if (hello.from !== peer || hello.to !== own || !isOfCluster(hello, cluster)) {
           this.#onStranger(hello);
@@ -104,7 +106,8 @@ export class TcpLink {
     this.#isStranger = true;
     const { host, port } = this.#address;
     const { peer, cluster } = this.#options;
-    const [got, expected] = [nameOf(hello.from, hello.cluster), nameOf(peer, cluster)];
+    const got = nameOf(hello.from, hello.cluster);
+    const expected = nameOf(peer, cluster);
     const facts = { host, port, got, expected };
     this.#options.log("warning", `${got} answers at ${host}:${String(port)}; expected ${expected}`, facts);
   }

@@ -124,7 +124,8 @@ export class TcpSocket {
   greet({ from, to, cluster }: { from: string; to: string; cluster: string | undefined }): void {
     const hello: Hello = {
       faultline: 1,
-      ...{ from, to },
+      from,
+      to,
       acknowledges: true,
       frameBytesMax: this.#limits.frameBytesMax,
       ...(cluster === undefined ? {} : { cluster }),

@@ -29,7 +29,9 @@ export type BackupSource =
  */
 export async function backUpNode(path: string, source: BackupSource): Promise<Backup> {
   const { id, address } = await locate(source);
-  const [clock, timers, random] = [new SystemClock(), new SystemTimers(), new SystemRandom()];
+  const clock = new SystemClock();
+  const timers = new SystemTimers();
+  const random = new SystemRandom();
   const own = nodeId(`backup-${random.uint32().toString(16)}`);
   const transport = await TcpTransport.listen({ id: own, listen: "127.0.0.1:0", peers: { [id]: address } });
   try {
@@ -46,7 +48,8 @@ export async function backUpNode(path: string, source: BackupSource): Promise<Ba
 async function locate(source: BackupSource): Promise<{ readonly id: string; readonly address: string }> {
   if ("address" in source) return source;
   const dataDir = "dataDir" in source ? source.dataDir : (await readPlan(source.settings)).known.dataPath;
-  const [id, address] = [nodeOf(dataDir), fsDataFolder(dataDir).read(ADDRESS_FILE)?.trim()];
+  const id = nodeOf(dataDir);
+  const address = fsDataFolder(dataDir).read(ADDRESS_FILE)?.trim();
   if (id === undefined || address === undefined)
     throw new FaultlineError(
       "DATABASE_BACKUP",

@@ -53,7 +53,8 @@ export async function restoreNode(file: string, target: RestoreTarget): Promise<
   await requireDatabase(file);
   mkdirSync(dirname(database), { recursive: true });
   mkdirSync(dataDir, { recursive: true });
-  const [source, former] = [new SqliteFiles(resolve(file)), new SqliteFiles(database)];
+  const source = new SqliteFiles(resolve(file));
+  const former = new SqliteFiles(database);
   const releases = [() => source.close(), () => former.close()];
   try {
     const id = nodeOf(dataDir);

@@ -112,7 +112,11 @@ async function start({ settings, plan, options, ends, close }: Start): Promise<C
     },
   });
   const live = await runLive({
-    ...{ id, peers, listen, dataDir: settings.dataPath, log },
+    id,
+    peers,
+    listen,
+    dataDir: settings.dataPath,
+    log,
     program: { ...program, start: (env, config: SqlNodeConfig) => (running = program.start(env, config)) },
     observer: (one) => withStrangerLog(options.observer?.(one) ?? silentObserver, log),
     config: {
@@ -218,7 +222,9 @@ function startProxy(
   config: ProxyConfig = {},
 ): Promise<HttpProxy> {
   return startHttpProxy({
-    ...{ node, target, config },
+    node,
+    target,
+    config,
     primaryUrl: (name) => node.http.primaryUrl?.(name) ?? "",
     ...partsOf(address),
   });

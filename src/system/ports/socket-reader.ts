@@ -61,7 +61,8 @@ export class SocketReader {
   }
 
   #poll(): void {
-    const [socket, options] = [this.#socket, this.#options];
+    const socket = this.#socket;
+    const options = this.#options;
     if (this.#reported === "nothing" && socket.failure === undefined) {
       this.#reported = "connect";
       options.onConnect?.();
@@ -82,7 +83,9 @@ export class SocketReader {
   }
 
   #reportEnd(): void {
-    const [{ failure }, options, before] = [this.#socket, this.#options, this.#reported];
+    const { failure } = this.#socket;
+    const options = this.#options;
+    const before = this.#reported;
     if (!this.#isAttached || !this.isOver || before === "failure") return;
     this.#reported = failure === undefined ? "end" : "failure";
     if (failure !== undefined && options.onFailure !== undefined) options.onFailure(failure);

@@ -11,7 +11,8 @@ export function findIds(text: string): string[] {
 
 /** True if two calls may be about the same key, row or resource, also in different protocols. */
 export function sharesSubject(first: CallRequest, second: CallRequest): boolean {
-  const [one, other] = [first.subject, second.subject];
+  const one = first.subject;
+  const other = second.subject;
   if (one === undefined || other === undefined) return first.kind === second.kind;
   if (one.ids.length === 0 || other.ids.length === 0) return one.name === other.name;
   // A short number alone is too common to link two tables.

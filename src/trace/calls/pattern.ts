@@ -30,7 +30,8 @@ export function parseCallPattern(text: string): CallPattern | undefined {
 export function createCallMatcher({ from, to, operation }: CallPattern, names: NodeNames): CallMatcher {
   const source = toSource(upperFirstWord(operation)).replace(/\/:[A-Za-z_]\w*/g, "/[^/ ?]+?");
   const start = new RegExp(`^${source}(?:$|[ ?])`, "s");
-  const [isCaller, isServer] = [createNodeMatcher(from, names), createNodeMatcher(to, names)];
+  const isCaller = createNodeMatcher(from, names);
+  const isServer = createNodeMatcher(to, names);
   return (caller, server, text) => isServer(server) && isCaller(caller) && start.test(upperFirstWord(text));
 }
 

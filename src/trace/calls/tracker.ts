@@ -84,9 +84,15 @@ interface Connection {
  */
 export class CallTracker implements TraceListener {
   readonly triggers = [
-    ...["sent:tcp.connect", "sent:tcp.data", "sent:tcp.end", "sent:tcp.reset"],
-    ...["delivered:tcp.data", "delivered:tcp.end", "delivered:tcp.reset"],
-    ...["point:call.*", "point:request.end"],
+    "sent:tcp.connect",
+    "sent:tcp.data",
+    "sent:tcp.end",
+    "sent:tcp.reset",
+    "delivered:tcp.data",
+    "delivered:tcp.end",
+    "delivered:tcp.reset",
+    "point:call.*",
+    "point:request.end",
   ];
   readonly #decoders: readonly Decoder[];
   /** By the caller's port, which few connections share. */

@@ -22,15 +22,24 @@ export function listSpellings(value: string): string[] {
 export function listBase64(value: string): string[] {
   return [0, 1, 2].flatMap((shift) => {
     const bytes = Buffer.from(" ".repeat(shift) + value);
-    const [from, to] = [Math.ceil((shift * 4) / 3), Math.floor((bytes.length * 4) / 3)];
+    const from = Math.ceil((shift * 4) / 3);
+    const to = Math.floor((bytes.length * 4) / 3);
     return [bytes.toString("base64").slice(from, to), bytes.toString("base64url").slice(from, to)];
   });
 }
 
 const ESCAPE = /%[\da-f]{2}|\\(?:u[\da-f]{4}|x[\da-f]{2}|[^a-z\d]|[bfnrt])|&(?:#x?[\da-f]{1,4}|amp|lt|gt|quot|apos);/gi;
 const NAMED: Readonly<Record<string, string>> = {
-  ...{ "\\b": "\b", "\\f": "\f", "\\n": "\n", "\\r": "\r", "\\t": "\t" },
-  ...{ "&amp;": "&", "&lt;": "<", "&gt;": ">", "&quot;": '"', "&apos;": "'" },
+  "\\b": "\b",
+  "\\f": "\f",
+  "\\n": "\n",
+  "\\r": "\r",
+  "\\t": "\t",
+  "&amp;": "&",
+  "&lt;": "<",
+  "&gt;": ">",
+  "&quot;": '"',
+  "&apos;": "'",
 };
 
 export interface Unescaped {
@@ -43,7 +52,8 @@ export interface Unescaped {
 export function unescapeOnce(escaped: string): Unescaped | undefined {
   if (escaped.search(ESCAPE) < 0) return undefined;
   const sources = new Int32Array(escaped.length + 1);
-  let [from, to] = [0, 0];
+  let from = 0;
+  let to = 0;
   const text = escaped.replace(ESCAPE, (escape: string, at: number) => {
     while (from <= at) sources[to++] = from++;
     from = at + escape.length;

@@ -110,7 +110,8 @@ export class Secrets {
   /** Replaces each secret of six or more characters. */
   replace(text: string, replacement: (secret: string) => string): string {
     if (this.#index.isEmpty) return text;
-    let [masked, done] = ["", 0];
+    let masked = "";
+    let done = 0;
     for (const [from, to] of joinRanges(this.#find(text, ESCAPES_MAX))) {
       masked += text.slice(done, from) + replacement(text.slice(from, to));
       done = to;

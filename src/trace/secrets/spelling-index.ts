@@ -72,7 +72,8 @@ export class SpellingIndex {
     CUT.lastIndex = at + common;
     const isCut = CUT.test(text) || common >= (looksLikeKey(part) ? PART_MIN : PLAIN_PART_MIN);
     const lengths = [...bucket.lengths].filter((n) => n <= common && this.#reaches.has(part.slice(0, n)));
-    let [from, to] = [at, at + (isCut ? common : Math.max(0, ...lengths))];
+    let from = at;
+    let to = at + (isCut ? common : Math.max(0, ...lengths));
     if (to === from) return undefined;
     const reach = this.#reaches.get(text.slice(from, to));
     if (reach === "word" && (LETTER.test(text[from - 1] ?? "") || LETTER.test(text[to] ?? ""))) return undefined;

@@ -89,9 +89,16 @@ describe("init --from", () => {
     const { nodes, text, gaps } = await init(PROJECTS.variables);
     expect(nodes["api"]).toMatchObject({ envFile: ["../.env"], restart: "always" });
     expect((nodes["api"] as { env?: object }).env).toEqual({
-      ...{ VERSION: "1.1", ZIP: "7", DEBUG: "false", PRICE: "$5", LEVEL: "info", REGION: "" },
-      ...{ JWT_SECRET: "not-a-secret", PAYMENTS: "not-a-secret" },
-      ...{ REDIS_URL: "redis://:not-a-secret@valkey:6379", REDIS_PASSWORD: "not-a-secret" },
+      VERSION: "1.1",
+      ZIP: "7",
+      DEBUG: "false",
+      PRICE: "$5",
+      LEVEL: "info",
+      REGION: "",
+      JWT_SECRET: "not-a-secret",
+      PAYMENTS: "not-a-secret",
+      REDIS_URL: "redis://:not-a-secret@valkey:6379",
+      REDIS_PASSWORD: "not-a-secret",
     });
     expect(`${text}${gaps.join()}${(await init(PROJECTS.prisma)).text}`).not.toMatch(
       /hunter2|swordfish|sk_live|horse|s3cret/,
@@ -123,7 +130,9 @@ describe("init --from", () => {
     ]);
     expect(text).not.toContain("swordfish");
     expect(gaps.map((gap) => gap.split(" not taken over")[0])).toEqual([
-      ...["a: io-threads", "b: maxmemory", "d: /missing.conf, cluster-enabled"],
+      "a: io-threads",
+      "b: maxmemory",
+      "d: /missing.conf, cluster-enabled",
     ]);
   });
 

@@ -16,9 +16,16 @@ const tick = () => ({ start: (clock += 10), end: clock + 5 });
 function http(line: string, json?: unknown, answer: unknown = {}, more: Partial<Exchange> = {}): Exchange {
   const [method = "", path = "", status = "200"] = line.split(" ");
   return {
-    ...{ type: "exchange", ...tick(), method, url: `http://localhost${path}`, status: Number(status) },
+    type: "exchange",
+    ...tick(),
+    method,
+    url: `http://localhost${path}`,
+    status: Number(status),
     body: json === undefined ? "" : Buffer.from(JSON.stringify(json)).toString("latin1"),
-    ...{ answer: JSON.stringify(answer), answerHeaders: {}, cookies: [], ...more },
+    answer: JSON.stringify(answer),
+    answerHeaders: {},
+    cookies: [],
+    ...more,
     headers: { "content-type": "application/json", ...more.headers },
   };
 }
@@ -100,7 +107,8 @@ describe("values that flow", () => {
 
   it("stay within their process, and tests that overlap come one after the other", () => {
     const flow = (name: string, id: number) => [http(`POST /${name} 201`, {}, { id }), http(`DELETE /${name}/${id}`)];
-    const [a, b] = [flow("carts", 1), flow("notes", 1)];
+    const a = flow("carts", 1);
+    const b = flow("notes", 1);
     const overlapping = [a[0]!, b[0]!, a[1]!, b[1]!].map((event, i) => ({ ...event, start: i, end: i + 1.5 }));
     const apart = ["POST /carts", "DELETE /carts/{cart}", "POST /notes", "DELETE /notes/{note}"];
     expect(toLines(toSteps(overlapping))).toEqual(apart);
@@ -119,8 +127,12 @@ describe("a long recording", () => {
     }
     expect(toLines(toSteps(events))).toEqual([
       "POST /login",
-      ...["POST /orders", "POST /orders/{order}/cancel", "POST /orders/{order}/pay"],
-      ...["POST /orders", "POST /orders/{order2}/pay", "POST /orders/{order2}/pay"],
+      "POST /orders",
+      "POST /orders/{order}/cancel",
+      "POST /orders/{order}/pay",
+      "POST /orders",
+      "POST /orders/{order2}/pay",
+      "POST /orders/{order2}/pay",
     ]);
   });
 
@@ -134,7 +146,8 @@ describe("a long recording", () => {
 describe("tests that clear the database", () => {
   /** A service with unique names, and with one item in stock for each INSERT. */
   const replay = (steps: readonly Keys[]): Promise<StepResult[]> => {
-    let [names, stock] = [new Set<unknown>(), 0];
+    let names = new Set<unknown>();
+    let stock = 0;
     const answer = ({ request, sql: text, json }: Keys): number => {
       if (typeof text === "string") [names, stock] = text.startsWith("TRUNCATE") ? [new Set(), 0] : [names, stock + 1];
       if (request === "POST /users") return names.size < names.add(JSON.stringify(json)).size ? 201 : 409;

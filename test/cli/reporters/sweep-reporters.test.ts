@@ -134,7 +134,13 @@ describe("a sweep in other formats", () => {
       .split("\n")
       .map((line) => JSON.parse(line) as Record<string, unknown>);
     expect(lines.map(({ type }) => type)).toEqual([
-      ...["scenario", "scenario", "failure", "way", "uncovered", "uncovered", "end"],
+      "scenario",
+      "scenario",
+      "failure",
+      "way",
+      "uncovered",
+      "uncovered",
+      "end",
     ]);
     expect(lines[2]).toMatchObject({
       scenario: "alpha",

@@ -41,13 +41,11 @@ describe("what a scenario is made of", () => {
   });
 
   it("is what its nodes run, in each spelling, and what that requires", () => {
-    const [yaml, json] = [
-      write(
-        "one.yaml",
-        "nodes:\n  - run: app/worker.js # as in production\n  - { run: './app/server.cjs', count: 2 }\n",
-      ),
-      write("two.json", '{ "nodes": [{ "run": "./app/other.ts" }] }'),
-    ];
+    const yaml = write(
+      "one.yaml",
+      "nodes:\n  - run: app/worker.js # as in production\n  - { run: './app/server.cjs', count: 2 }\n",
+    );
+    const json = write("two.json", '{ "nodes": [{ "run": "./app/other.ts" }] }');
     const programs = [
       write("app/worker.js", 'require("./util")'),
       write("app/util.js", ""),

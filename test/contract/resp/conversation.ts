@@ -62,14 +62,16 @@ function talkToSimulated({ config = {}, lines }: Conversation): Promise<[Transcr
       started.load(() => new Session(started, "loader"));
       return started;
     };
-    let [engine, incarnation] = [start(), 0];
+    let engine = start();
+    let incarnation = 0;
     const peers = new Map<string, Peer & { session?: Session }>();
     const progress: Progress[] = [];
     const endProcess = (): void => peers.forEach((peer) => (peer.isClosed = true));
     for (const { client, words } of parseSteps(lines)) {
       if (words[0] === "restart") {
         endProcess();
-        [engine, incarnation] = [start(), incarnation + 1];
+        engine = start();
+        incarnation = incarnation + 1;
       } else if (client !== "!") {
         const peer = peers.get(nameIn(incarnation, client)) ?? { bytes: "", isClosed: false };
         peers.set(nameIn(incarnation, client), peer);

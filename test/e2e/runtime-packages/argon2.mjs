@@ -8,7 +8,8 @@ const hashes = [await argon2.hash("pw", options), await rust.hash("pw", options)
 console.log("known", ...hashes.map((hash) => hash.endsWith(known)));
 
 const startMs = Date.now();
-const [first, second] = [await argon2.hash("pw", { memoryCost: 4_096 }), await rust.hash("pw")];
+const first = await argon2.hash("pw", { memoryCost: 4_096 });
+const second = await rust.hash("pw");
 const verdicts = [
   rust.verify(first, "pw"),
   rust.verify(first, "no"),

@@ -3,9 +3,13 @@ import grpc from "@grpc/grpc-js";
 
 const codec = { serialize: (value) => Buffer.from(JSON.stringify(value)), deserialize: (bytes) => JSON.parse(bytes) };
 const method = (name, responseStream) => ({
-  ...{ path: `/shop/${name}`, requestStream: false, responseStream },
-  ...{ requestSerialize: codec.serialize, requestDeserialize: codec.deserialize },
-  ...{ responseSerialize: codec.serialize, responseDeserialize: codec.deserialize },
+  path: `/shop/${name}`,
+  requestStream: false,
+  responseStream,
+  requestSerialize: codec.serialize,
+  requestDeserialize: codec.deserialize,
+  responseSerialize: codec.serialize,
+  responseDeserialize: codec.deserialize,
 });
 const service = { double: method("double", false), hang: method("hang", false), count: method("count", true) };
 

@@ -110,7 +110,8 @@ describe("a sweep's side of a queue", () => {
 
   it("stops without what is under way, which stays for who goes on", async () => {
     const other = { from: 10, to: 20 };
-    const [active, waiting] = [fleet.run(unit, () => undefined), fleet.run(other, () => undefined)];
+    const active = fleet.run(unit, () => undefined);
+    const waiting = fleet.run(other, () => undefined);
     queue.take(id);
     fleet.stop();
     expect([await active, await waiting]).toEqual([

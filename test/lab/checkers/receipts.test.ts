@@ -31,7 +31,9 @@ class ReceiptScene {
       ofd1: "ofd",
     };
     const nodes = Object.entries(programs).map(([id, program]) => ({
-      ...{ id, program, role: "node" as const },
+      id,
+      program,
+      role: "node" as const,
       config: program === "pos-adapter" ? storedConfig(program, options.config ?? {}) : {},
     }));
     const run: RunFacts = {
@@ -321,7 +323,9 @@ describe("receipt-order (I36)", () => {
     const later = s.accept("b", "0-2");
     const earlier = s.at(3_000).accept("a", "0-1");
     expect(s.violation()).toMatchObject({
-      ...{ record: earlier, related: [later], observed: "0-1" },
+      record: earlier,
+      related: [later],
+      observed: "0-1",
       message: 'ofd1 accepted receipt "a" of pos1 at 3.000 s, after "b", which has the later stamp',
     });
     const read = scene();

@@ -21,7 +21,9 @@ export function factsOf(id: string, kind: string, written: object = {}): FaultFa
   const parsed = known?.schema.safeParse({ kind, id, at: "1s", ...written });
   if (parsed?.success === true) return faultFacts(parsed.data, createCatalog());
   return {
-    ...{ id, kind, spec: {} },
+    id,
+    kind,
+    spec: {},
     ...(known === undefined ? {} : { family: known.family, disturbs: known.disturbs({} as never) }),
   };
 }

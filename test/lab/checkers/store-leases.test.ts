@@ -58,7 +58,9 @@ describe("cut-off-leader-stops with the lease of a store (I42)", () => {
     scene.at(18_950).claim("n1", "writable", "no", { reason: "no-lease" });
     const late = scene.at(19_200).accept("n1", 1);
     expect(scene.violation()).toMatchObject({
-      ...{ record: late, nodes: ["n1"], expected: "no write after 19.001 s" },
+      record: late,
+      nodes: ["n1"],
+      expected: "no write after 19.001 s",
       message:
         "n1 accepted a write at 19.200 s, but the last question that its lease's store has answered is of 9.000 s",
     });
@@ -113,7 +115,9 @@ describe("no-stale-epoch with the lease of a store (I09)", () => {
     scene.at(500).tellStore("n1", 1, 2)(1);
     const stale = scene.at(900).claim("n3", "role", "leader", { term: 2 });
     expect(scene.violation()).toMatchObject({
-      ...{ record: stale, nodes: ["n1", "n3"], observed: "transaction 1 of a chain without it" },
+      record: stale,
+      nodes: ["n1", "n3"],
+      observed: "transaction 1 of a chain without it",
       message:
         "n3 leads epoch 2 since 0.900 s from transaction 1 of a chain without it, but n1, which led epoch 1, had told the lease's store at 0.500 s that transaction 2 is shared",
     });

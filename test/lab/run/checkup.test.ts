@@ -100,9 +100,21 @@ describe("what leaves the simulation", () => {
     ].join(" ");
     const leaks = await leaksOf("go-on", code, head);
     expect(leaks.map(({ what, times }) => (times === 1 ? what : `${what} ×${String(times)}`))).toEqual([
-      ...["setTimeout", "setTimeout", "setInterval", "setImmediate", "node:http.createServer", "node:http.request"],
-      ...["node:fs/promises.readFile", "node:timers/promises.setTimeout", "AbortSignal.timeout", "process.exit"],
-      ...["Date()", "Math.random", "performance.now", "process.uptime", "crypto.randomUUID"],
+      "setTimeout",
+      "setTimeout",
+      "setInterval",
+      "setImmediate",
+      "node:http.createServer",
+      "node:http.request",
+      "node:fs/promises.readFile",
+      "node:timers/promises.setTimeout",
+      "AbortSignal.timeout",
+      "process.exit",
+      "Date()",
+      "Math.random",
+      "performance.now",
+      "process.uptime",
+      "crypto.randomUUID",
     ]);
   });
 

@@ -56,8 +56,13 @@ describe.each(SEEDS)("POC-5, seed %s", (seed) => {
     expect(new Set(acceptedKeys(records)).size).toBe(10);
     const changes = records.filter((record) => record.kind === "state").filter(({ key }) => key === "breaker>ofd");
     expect(changes.map(({ value }) => value)).toEqual([
-      ...["closed", "open", "half-open", "closed"],
-      ...["open", "half-open", "closed"],
+      "closed",
+      "open",
+      "half-open",
+      "closed",
+      "open",
+      "half-open",
+      "closed",
     ]);
     for (const opened of changes.filter(({ value }) => value === "open")) {
       const next = changes.find(({ time, value }) => time > opened.time && value === "half-open");

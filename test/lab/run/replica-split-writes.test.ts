@@ -6,7 +6,8 @@ import type { RunResult } from "../../../src/trace/result.ts";
 import type { TraceRecord } from "../../../src/trace/record.ts";
 
 const SECOND = 1_000_000;
-const [CUT, HEALED] = [6 * SECOND, 14 * SECOND];
+const CUT = 6 * SECOND;
+const HEALED = 14 * SECOND;
 /** LEASE of ET = 300 ms and what clocks may differ, and the way of an answer that was decided before. */
 const SETTLED = CUT + 2 * SECOND;
 

@@ -107,7 +107,9 @@ describe("GitHub, October 2018 (S14)", () => {
 describe("GitLab, April 2018 (S16)", () => {
   const PATH = "scenarios/incidents/gitlab-2018-rogue.yaml";
   const MISLED = ["misled-1", "misled-2"];
-  const [BLIP, HEALED, FOUND] = [10 * SECOND, 16 * SECOND, 25 * SECOND];
+  const BLIP = 10 * SECOND;
+  const HEALED = 16 * SECOND;
+  const FOUND = 25 * SECOND;
   const told = ({ result }: Played): string => result.story.map(({ text }) => text).join("\n");
 
   it("gives nothing to replicas that ask the rogue, moves them to the true primary, and keeps what it lacks", async () => {
@@ -158,7 +160,8 @@ describe("a designated primary that is down (S08)", () => {
   it("has reads answered and no write done, and nobody takes its place", async () => {
     const run = await play("scenarios/examples/static-primary-down.yaml");
     expect(run.result.outcome).toBe("holds");
-    const [from, to] = [10 * SECOND, 30 * SECOND];
+    const from = 10 * SECOND;
+    const to = 30 * SECOND;
     const reads = answers(run, "read", from, to);
     expect(reads.length).toBeGreaterThan(5);
     expect(reads.every(({ outcome }) => outcome === "ok")).toBe(true);

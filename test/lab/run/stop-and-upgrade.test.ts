@@ -81,8 +81,11 @@ describe("an upgrade", () => {
   it("lasts over later restarts, and its file is hashed", async () => {
     const { result, events } = await run(nodes, upgrade, "{ kind: restart, node: n1, down: 1s, at: 9s }");
     expect(events.filter((event) => / v\d/.test(event))).toEqual([
-      ...["0 n1 v1 a b", "0 n2 v1 a b"],
-      ...["2 n1 v2 a n1", "4 n2 v2 a n2", "10 n1 v2 a n1"],
+      "0 n1 v1 a b",
+      "0 n2 v1 a b",
+      "2 n1 v2 a n1",
+      "4 n2 v2 a n2",
+      "10 n1 v2 a n1",
     ]);
     expect(Object.keys(result.files ?? {}).some((file) => file.endsWith("new/v2.js"))).toBe(true);
   });

@@ -82,8 +82,13 @@ const error = new Error("last"); void error.stack; throw error;`,
       one.kind === "point" && one.name === "stdout" ? one.fields["text"] : [],
     );
     expect(lines).toEqual([
-      ...["Error: mine", "    at make (app.mjs:2:43)", "    at exports.call (node_modules/lib/index.js:1:30)"],
-      ...["    at app.mjs:2:13", "TypeError: fetch failed", "TypeError [ERR_INVALID_ARG_TYPE]", "    at app.mjs:4:10"],
+      "Error: mine",
+      "    at make (app.mjs:2:43)",
+      "    at exports.call (node_modules/lib/index.js:1:30)",
+      "    at app.mjs:2:13",
+      "TypeError: fetch failed",
+      "TypeError [ERR_INVALID_ARG_TYPE]",
+      "    at app.mjs:4:10",
     ]);
     expect(result.errors?.[0]?.place).toMatch(/faultline-host-.*app\.mjs:5:15$/);
   });

@@ -3,9 +3,18 @@ import { gunzipSync, inflateRawSync, inflateSync } from "node:zlib";
 
 /** The made-up secrets of `service/`. */
 export const PLANTED = [
-  ...["dbPass/6Vn3Jc", "made_up_51HxQ7rLm2Zp9Tc4Wb8Nv3Kd", "mail/Key+3Gf=7&Yb ü", 'smtp"Pass\\8Lw<4>Qe'],
-  ...["slackHookWithoutDigits", "encSecret2Mx6Bv", "Tm90aGluZyBpbiB0aGlzIGZpbGUgb3BlbnMgYW55dGhpbmcgYW55d2hlcmUgMTIz"],
-  ...["inlineJwt9Pa4Uc", "clientBearer1Ek5Ti", "bodyPass8Oy3Fn", "literalKey4Tq9Xw2Lp", "columnToken7Hs2Kq"],
+  "dbPass/6Vn3Jc",
+  "made_up_51HxQ7rLm2Zp9Tc4Wb8Nv3Kd",
+  "mail/Key+3Gf=7&Yb ü",
+  'smtp"Pass\\8Lw<4>Qe',
+  "slackHookWithoutDigits",
+  "encSecret2Mx6Bv",
+  "Tm90aGluZyBpbiB0aGlzIGZpbGUgb3BlbnMgYW55dGhpbmcgYW55d2hlcmUgMTIz",
+  "inlineJwt9Pa4Uc",
+  "clientBearer1Ek5Ti",
+  "bodyPass8Oy3Fn",
+  "literalKey4Tq9Xw2Lp",
+  "columnToken7Hs2Kq",
   "cookieValue5Rd8Zm",
 ];
 

@@ -28,7 +28,8 @@ describe("names", () => {
         - { name: two, run: ./ask.mjs, args: ["http://DB.example.com"], after: My_db.local }
         - { name: three, run: ./lookup.mjs }
       duration: 2s`;
-    const [first, second] = [await run(yaml), await run(yaml, "2")];
+    const first = await run(yaml);
+    const second = await run(yaml, "2");
     expect(first.result.nodes.map(({ id }) => id)).toEqual(["api1", "api2", "My_db.local", "one", "two", "three"]);
     expect(new Set(first.lines)).toEqual(new Set(["one: api1", "one: api2", "two: My_db.local", "three: 2"]));
     expect(second.lines).not.toEqual(first.lines);

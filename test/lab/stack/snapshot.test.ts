@@ -137,7 +137,8 @@ describe("a run from a snapshot", () => {
     ["[{ run: ./now.mjs }]", "no node or workload waits for another."],
   ])("is an ordinary run, with a note, for %s", async (nodes, reason) => {
     const yaml = `nodes: ${nodes}\nduration: 1s`;
-    const [plain, { result }] = [await run(yaml), await run(`${yaml}\nsnapshot: true`)];
+    const plain = await run(yaml);
+    const { result } = await run(`${yaml}\nsnapshot: true`);
     expect(result.notes?.at(-1)).toContain(`The run has no snapshot, because ${reason}`);
     expect([result.digest, result.exitCode]).toEqual([plain.result.digest, plain.result.exitCode]);
   });

@@ -28,8 +28,14 @@ class World extends TestWorld {
     };
     const client = (env: NodeEnv): void => {
       kvClient.start(env, {
-        ...{ client: 0, clients: 1, nodes: Object.keys(servers), target: "leader" },
-        ...{ intervalMs: 10_000, keys: 1, fromMs: 0, untilMs: 60_000 },
+        client: 0,
+        clients: 1,
+        nodes: Object.keys(servers),
+        target: "leader",
+        intervalMs: 10_000,
+        keys: 1,
+        fromMs: 0,
+        untilMs: 60_000,
         ...config,
       });
     };

@@ -8,7 +8,10 @@ import { TestWorld } from "../../sim/world.ts";
 type Till = (question: Message, nth: number, env: NodeEnv) => Message | undefined;
 
 const created = (question: Message, outcome: string, receiptHlc = ""): Message => ({
-  ...{ type: "pos.created", id: Number(question["id"]), outcome, receiptHlc },
+  type: "pos.created",
+  id: Number(question["id"]),
+  outcome,
+  receiptHlc,
   error: outcome === "fail" ? "BUFFER_FULL" : "",
 });
 const store: Till = (question) =>
@@ -35,8 +38,14 @@ class World extends TestWorld {
     };
     const client = (index: number) => (env: NodeEnv) => {
       receiptsClient.start(env, {
-        ...{ client: index, clients, nodes: tills, target: "all" },
-        ...{ keys: 0, intervalMs: 100, fromMs: 0, untilMs: 1_000 },
+        client: index,
+        clients,
+        nodes: tills,
+        target: "all",
+        keys: 0,
+        intervalMs: 100,
+        fromMs: 0,
+        untilMs: 1_000,
         ...config,
       });
     };
@@ -61,7 +70,7 @@ class World extends TestWorld {
 describe("a cashier", () => {
   it("makes receipts at the workload's rate from its beginning to its end, each under a name of its own", async () => {
     const world = await new World({ fromMs: 50, untilMs: 350 }).run(1_000);
-    expect(world.begun).toEqual([...["50 c1 create c1:1", "150 c1 create c1:2", "250 c1 create c1:3"]]);
+    expect(world.begun).toEqual(["50 c1 create c1:1", "150 c1 create c1:2", "250 c1 create c1:3"]);
     expect(world.questions[0]).toBe("51 pos1 pos.create c1:1 1");
     expect(world.ended[0]).toBe('52 ok "stamp"');
   });
@@ -75,7 +84,12 @@ describe("a cashier", () => {
   it("interleaves with the others of its workload", async () => {
     const world = await new World({ receipts: 6, intervalMs: 300 }, { clients: 3 }).run(1_000);
     expect(world.begun.map((line) => line.split(" ").slice(0, 2).join(" "))).toEqual([
-      ...["0 c1", "100 c2", "200 c3", "300 c1", "400 c2", "500 c3"],
+      "0 c1",
+      "100 c2",
+      "200 c3",
+      "300 c1",
+      "400 c2",
+      "500 c3",
     ]);
   });
 

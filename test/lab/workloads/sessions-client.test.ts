@@ -15,7 +15,14 @@ const application = ({ transport }: NodeEnv): void => {
 async function requestsWith(reads: number): Promise<string[]> {
   const client = (env: NodeEnv): void => {
     sessionsClient.start(env, {
-      ...{ client: 0, clients: 1, nodes: ["n1"], target: "all", intervalMs: 100, keys: 1, fromMs: 0, untilMs: 500 },
+      client: 0,
+      clients: 1,
+      nodes: ["n1"],
+      target: "all",
+      intervalMs: 100,
+      keys: 1,
+      fromMs: 0,
+      untilMs: 500,
       reads,
     });
   };

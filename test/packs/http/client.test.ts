@@ -186,7 +186,8 @@ describe("redirects", () => {
 describe("cookies", () => {
   const NOW = Date.UTC(2030, 0, 1);
   const sent = (lines: string[], given?: string): string => {
-    const [jar, url] = [new CookieJar(), new URL("http://a.api/x/y")];
+    const jar = new CookieJar();
+    const url = new URL("http://a.api/x/y");
     jar.store(
       url,
       lines.map((line) => ["set-cookie", line] as const),

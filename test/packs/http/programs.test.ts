@@ -104,8 +104,15 @@ describe("load-balancer", () => {
     );
     expect(outcome).toBe("holds");
     expect(lines.filter((line) => line !== "")).toEqual([
-      ...["200 api1", "200 api2", "200", "200 200000,https,4", "first", "ECONNRESET"],
-      ...["504 api1: no answer", "ping", "end"],
+      "200 api1",
+      "200 api2",
+      "200",
+      "200 200000,https,4",
+      "first",
+      "ECONNRESET",
+      "504 api1: no answer",
+      "ping",
+      "end",
     ]);
   });
 

@@ -55,8 +55,12 @@ describe("steps of the workload http", () => {
     );
     expect(outcome).toBe("holds");
     expect(lines).toEqual([
-      ...["POST /login undefined", "GET /gzip a=1", "GET /br b=2; a=1"],
-      ...["GET /deflate a=1", "GET /out a=1", "HEAD /away undefined"],
+      "POST /login undefined",
+      "GET /gzip a=1",
+      "GET /br b=2; a=1",
+      "GET /deflate a=1",
+      "GET /out a=1",
+      "HEAD /away undefined",
     ]);
   });
 

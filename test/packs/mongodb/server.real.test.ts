@@ -68,8 +68,14 @@ describe.runIf(hasServer("mongodb"))("MongoDB alone", () => {
   it("links a transaction with its commit, and with the write that waits for it", async () => {
     const { calls, story } = await runWithDatabase({
       steps: [
-        ...[BEGIN, increment(1, "{ session }"), "t.findOne({ _id: 2 }, { session }).then(() => {})", increment(2)],
-        ...[`void ${increment(1)}`, 100, "session.commitTransaction()", 300],
+        BEGIN,
+        increment(1, "{ session }"),
+        "t.findOne({ _id: 2 }, { session }).then(() => {})",
+        increment(2),
+        `void ${increment(1)}`,
+        100,
+        "session.commitTransaction()",
+        300,
       ],
     });
     const [inside, read, free, waiter, commit] = calls.filter(({ request }) => request.isHandshake !== true);

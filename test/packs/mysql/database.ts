@@ -6,7 +6,8 @@ import type { Call } from "../../../src/trace/calls/call.ts";
 import { CallTracker } from "../../../src/trace/calls/tracker.ts";
 import { hasServer } from "../threaded/installed.ts";
 
-export const [HAS_MARIADB, HAS_MYSQL] = [hasServer("mariadb"), hasServer("mysql")];
+export const HAS_MARIADB = hasServer("mariadb");
+export const HAS_MYSQL = hasServer("mysql");
 /** The programs that can run here. */
 export const PROGRAMS = [...(HAS_MARIADB ? ["mariadb"] : []), ...(HAS_MYSQL ? ["mysql"] : [])];
 

@@ -13,11 +13,9 @@ import { findServer } from "../threaded/installed.ts";
 export async function withFreeServer<Result>(program: string, work: (url: string) => Promise<Result>): Promise<Result> {
   const kind = program === "mysql" ? mysqlKind : mariadbKind;
   const file = findServer(program as "mysql")!;
-  const [base, folder, port] = [
-    dirname(dirname(file)),
-    mkdtempSync(join(tmpdir(), "faultline-free-")),
-    await findPort(),
-  ];
+  const base = dirname(dirname(file));
+  const folder = mkdtempSync(join(tmpdir(), "faultline-free-"));
+  const port = await findPort();
   const version = kind.software.parseVersion(execFileSync(file, ["--version"], { encoding: "utf8" }))!;
   const { installer, describeMember } = kind.createSetup({
     config: { port },

@@ -236,7 +236,13 @@ it("cuts a script as the client mysql does", () => {
   const script =
     'DO \';\'; # ;\n--;\nDO "\\";" /* ; */, `;`;;\ndelimiter $$\nDO 1; DO 2$$ DO 3\\G\nDELIMITER ;\nuse a\nUSE b; DO 4';
   expect([...splitScript(script)].map(({ line, text }) => `${line} ${text}`)).toEqual([
-    ...["1 DO ';'", '3 DO "\\";" /* ; */, `;`', "5 DO 1; DO 2", "5 DO 3", "7 USE a", "8 USE b", "8 DO 4"],
+    "1 DO ';'",
+    '3 DO "\\";" /* ; */, `;`',
+    "5 DO 1; DO 2",
+    "5 DO 3",
+    "7 USE a",
+    "8 USE b",
+    "8 DO 4",
   ]);
 });
 

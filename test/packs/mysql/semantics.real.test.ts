@@ -71,6 +71,7 @@ describe.each(PROGRAMS)("%s", (program) => {
 
 it.runIf(HAS_MARIADB)("transfers with FOR UPDATE keep the sum, with equal digests", async () => {
   const scenario = await load("mariadb-transfers");
-  const [first, second] = [await runInput(scenario), await runInput(scenario)];
+  const first = await runInput(scenario);
+  const second = await runInput(scenario);
   expect([first.result.outcome, first.result.digest]).toEqual(["holds", second.result.digest]);
 });

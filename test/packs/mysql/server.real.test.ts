@@ -36,9 +36,17 @@ describe.each(PROGRAMS)("%s", (program) => {
 
   it("names the holder of each kind of lock", async () => {
     const steps = [
-      ...["a: BEGIN", "a: UPDATE t SET v = 2 WHERE id = 1", "b: BEGIN", "b: SELECT * FROM t WHERE id > 2 FOR UPDATE"],
-      ...["b: DO GET_LOCK('job', 0)", "c: UPDATE t SET v = ? WHERE id = 1 <- [3]", "d: INSERT INTO t VALUES (9, 9)"],
-      ...["e: DO GET_LOCK('job', 9)", "f: DO SLEEP(0.3)", "b: COMMIT", "g: ALTER TABLE t ADD w int"],
+      "a: BEGIN",
+      "a: UPDATE t SET v = 2 WHERE id = 1",
+      "b: BEGIN",
+      "b: SELECT * FROM t WHERE id > 2 FOR UPDATE",
+      "b: DO GET_LOCK('job', 0)",
+      "c: UPDATE t SET v = ? WHERE id = 1 <- [3]",
+      "d: INSERT INTO t VALUES (9, 9)",
+      "e: DO GET_LOCK('job', 9)",
+      "f: DO SLEEP(0.3)",
+      "b: COMMIT",
+      "g: ALTER TABLE t ADD w int",
     ];
     const { calls, story } = await runWithDatabase({ program, steps });
     expect(
@@ -60,34 +68,55 @@ describe.each(PROGRAMS)("%s", (program) => {
     let id = 10;
     const insert = (session = "a"): string => `${session}: INSERT INTO t VALUES (${id++}, 0)`;
     const steps = [
-      ...[insert(), "a: BEGIN", insert(), "a: INSERT INTO t VALUES (1, 0)", "a: SAVEPOINT `Sp`", insert()],
-      ...["a: ROLLBACK TO SAVEPOINT sp", insert(), "a: COMMIT AND CHAIN", insert(), "a: ROLLBACK"],
+      insert(),
+      "a: BEGIN",
+      insert(),
+      "a: INSERT INTO t VALUES (1, 0)",
+      "a: SAVEPOINT `Sp`",
+      insert(),
+      "a: ROLLBACK TO SAVEPOINT sp",
+      insert(),
+      "a: COMMIT AND CHAIN",
+      insert(),
+      "a: ROLLBACK",
       // Implicit commits, one of them by a statement that fails.
-      ...["a: BEGIN", insert(), "a: BEGIN", insert(), "a: CREATE TABLE t (id int)", "a: ROLLBACK"],
-      ...["a: BEGIN", insert(), "a: CREATE TEMPORARY TABLE u (id int)", "a: CREATE nonsense", "a: ROLLBACK"],
-      ...[
-        "a: SET autocommit = 0",
-        insert(),
-        "a: ROLLBACK",
-        insert(),
-        "a: COMMIT",
-        insert(),
-        "a: SET @@autocommit = ON",
-      ],
-      ...[
-        "a: BEGIN",
-        insert(),
-        "a: !reset",
-        `a: BEGIN; ${insert().slice(3)}; COMMIT; SELECT nonsense; ${insert().slice(3)}`,
-      ],
+      "a: BEGIN",
+      insert(),
+      "a: BEGIN",
+      insert(),
+      "a: CREATE TABLE t (id int)",
+      "a: ROLLBACK",
+      "a: BEGIN",
+      insert(),
+      "a: CREATE TEMPORARY TABLE u (id int)",
+      "a: CREATE nonsense",
+      "a: ROLLBACK",
+      "a: SET autocommit = 0",
+      insert(),
+      "a: ROLLBACK",
+      insert(),
+      "a: COMMIT",
+      insert(),
+      "a: SET @@autocommit = ON",
+      "a: BEGIN",
+      insert(),
+      "a: !reset",
+      `a: BEGIN; ${insert().slice(3)}; COMMIT; SELECT nonsense; ${insert().slice(3)}`,
       // After a deadlock, its victim is outside any transaction.
-      ...["a: BEGIN", "b: BEGIN", insert("b"), insert(), insert(), insert(), "a: UPDATE t SET v = 2 WHERE id = 1"],
-      ...[
-        "b: UPDATE t SET v = 2 WHERE id = 2",
-        "a: UPDATE t SET v = 3 WHERE id = 2",
-        "b: UPDATE t SET v = 3 WHERE id = 1",
-      ],
-      ...[insert("b"), "b: ROLLBACK", "a: COMMIT", "a: SELECT id FROM t WHERE id >= 10"],
+      "a: BEGIN",
+      "b: BEGIN",
+      insert("b"),
+      insert(),
+      insert(),
+      insert(),
+      "a: UPDATE t SET v = 2 WHERE id = 1",
+      "b: UPDATE t SET v = 2 WHERE id = 2",
+      "a: UPDATE t SET v = 3 WHERE id = 2",
+      "b: UPDATE t SET v = 3 WHERE id = 1",
+      insert("b"),
+      "b: ROLLBACK",
+      "a: COMMIT",
+      "a: SELECT id FROM t WHERE id >= 10",
     ];
     const { statements, lines } = await runWithDatabase({ program, steps });
     const committed = statements
@@ -183,7 +212,8 @@ describe.runIf(HAS_MYSQL)("caching_sha2_password", () => {
       const url = "mysql://late:a%20password%20of%20more%20than%20twenty%20bytes@db/test";
       const { env } = createScenario({ steps: [500, WHO], url, options }).nodes[1] as { env: object };
       const input = { name: "late", nodes: [db, app, { ...late, env }], duration: "2s" } as never;
-      const [first, second] = [await runInput(input), await runInput(input)];
+      const first = await runInput(input);
+      const second = await runInput(input);
       expect(first.lines).toEqual(["a: late@%"]);
       expect(second.result.digest).toBe(first.result.digest);
     },

@@ -30,7 +30,9 @@ function converse(turns: readonly string[], size = Infinity): string[] {
 }
 
 describe("the reader of calls", () => {
-  const [A, B, C] = [execute("insert a"), execute("insert b"), execute("insert c")];
+  const A = execute("insert a");
+  const B = execute("insert b");
+  const C = execute("insert c");
   it.each<[string, string[], string[]]>([
     [
       "an error undoes and skips the rest of its batch",

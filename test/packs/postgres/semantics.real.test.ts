@@ -2,7 +2,8 @@
 import { describe, expect, it } from "vitest";
 import { runWithDatabase } from "./database.ts";
 
-const [ROW1, ROW2] = ["UPDATE t SET v = v + 1 WHERE id = 1", "UPDATE t SET v = v + 1 WHERE id = 2"];
+const ROW1 = "UPDATE t SET v = v + 1 WHERE id = 1";
+const ROW2 = "UPDATE t SET v = v + 1 WHERE id = 2";
 const skew = (level: string) => [
   `ab: BEGIN ISOLATION LEVEL ${level}; DO 'BEGIN PERFORM sum(v) FROM t; END'`,
   `a: ${ROW1}`,
@@ -115,11 +116,9 @@ describe("PostgreSQL under the scheduler", () => {
       70_000,
       "a: SELECT last_autoanalyze IS NOT NULL FROM pg_stat_user_tables WHERE relname = 'big'",
     ];
-    const [first, other, again] = [
-      await runWithDatabase({ steps }),
-      await runWithDatabase({ steps, seed: "2" }),
-      await runWithDatabase({ steps }),
-    ];
+    const first = await runWithDatabase({ steps });
+    const other = await runWithDatabase({ steps, seed: "2" });
+    const again = await runWithDatabase({ steps });
     expect(first.lines[1]).toContain("Workers Launched: 2");
     expect(first.lines[2]).toBe("a: true");
     expect(again.result.digest).toBe(first.result.digest);

@@ -44,7 +44,9 @@ describe.runIf(IS_SUPPORTED)("a server with threads", () => {
 
   it("starts each run from the same files and memory, with random bytes of the seed", async () => {
     const steps = "append a;increment;read;random";
-    const [first, other, again] = [await run(steps), await run(steps, { seed: "2" }), await run(steps)];
+    const first = await run(steps);
+    const other = await run(steps, { seed: "2" });
+    const again = await run(steps);
     expect(other.lines.slice(0, 3)).toEqual(["1", "1", "a"]);
     expect(other.lines[3]).not.toBe(first.lines[3]);
     expect(again.result.digest).toBe(first.result.digest);

@@ -62,7 +62,10 @@ await once(client, "ready");
 const epochs = await EpochFolder.open(settings.epochs);
 const lock = new RedisLock({
   redis: new IoRedisClient(client),
-  ...{ clock, timers, random, observer },
+  clock,
+  timers,
+  random,
+  observer,
   epochOf: (serverId) => epochs.epochOf(serverId),
 });
 

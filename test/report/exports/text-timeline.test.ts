@@ -48,7 +48,8 @@ describe("the timeline of letters", () => {
 describe("records as JSON", () => {
   it("are those of the slice, one a line", () => {
     const { result, trace } = syntheticRun({ seconds: 12 });
-    const [from, to] = [3_000_000, 4_000_000];
+    const from = 3_000_000;
+    const to = 4_000_000;
     const lines = [...ndjson.pieces(result, trace, { from, to })].join("").trimEnd().split("\n");
     const expected = [...trace].filter(({ time }) => time >= from && time <= to);
     expect(lines.map((line) => JSON.parse(line) as unknown)).toEqual(expected);

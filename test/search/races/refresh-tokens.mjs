@@ -12,7 +12,8 @@ const app = express().use(express.json());
 const hash = (text) => createHash("sha256").update(text).digest("hex");
 
 async function issueTokens(userId, grant) {
-  const [access, refresh] = [randomBytes(24).toString("base64url"), randomBytes(32).toString("base64url")];
+  const access = randomBytes(24).toString("base64url");
+  const refresh = randomBytes(32).toString("base64url");
   const session = JSON.stringify({ userId, issuedAt: Date.now() });
   await redis
     .multi()

@@ -379,7 +379,8 @@ describe("bit-rot", () => {
     for (let seed = 1; seed <= 20; seed++) {
       const world = await new FaultWorld({ n1: body }, [rot({})], { seed: String(seed) }).run(2_000);
       const [record] = world.records("point").filter(({ name }) => name === "disk.rot");
-      const [a, b] = [await readAll(world, "a"), await readAll(world, "d/b")];
+      const a = await readAll(world, "a");
+      const b = await readAll(world, "d/b");
       expect(flippedIn(a) + flippedIn(b)).toBe(1);
       const { path, byte, bit } = record?.fields ?? {};
       expect((path === "a" ? a : b)[Number(byte)]).toBe(120 ^ (1 << Number(bit)));

@@ -85,7 +85,16 @@ describe("ofd-fails", () => {
       { kind: "ofd-slow", by: "100ms", at: "2s", for: "1s" },
     ]).run(5_000);
     expect(told(one).outcomes).toEqual([
-      ...["1 ok", "2 ok", "3 fail", "4 fail", "5 ok", "6 ok", "7 fail", "8 fail", "9 ok", "10 ok"],
+      "1 ok",
+      "2 ok",
+      "3 fail",
+      "4 fail",
+      "5 ok",
+      "6 ok",
+      "7 fail",
+      "8 fail",
+      "9 ok",
+      "10 ok",
     ]);
     expect(one.faults.outcomes().map(({ touched }) => touched)).toEqual([4, 2]);
   });

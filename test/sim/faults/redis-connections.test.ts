@@ -40,7 +40,10 @@ const counter: Program<unknown> = {
 /** `ms what` of everything that the client saw. */
 async function seen(fault: FaultText, untilMs = 3_600): Promise<string[]> {
   const nodes = ["redis1", "n1"].map((name) => ({
-    ...{ id: id(name), role: "node" as const, config: {}, peers: [] },
+    id: id(name),
+    role: "node" as const,
+    config: {},
+    peers: [],
     program: name === "n1" ? counter : redisServer,
   }));
   const bodies = { redis1: () => undefined, n1: () => undefined };
@@ -56,24 +59,33 @@ describe("clients on port 6379", () => {
   it("lose their connection with the server, are refused while it is away, and find it empty", async () => {
     const lines = await seen({ kind: "redis-down", ...SPAN });
     expect(lines.map((line) => line.replace(/^\d+ /, ""))).toEqual([
-      ...["got :1", "got :2", "ended", "lost ECONNREFUSED", "lost ECONNREFUSED"],
-      ...["got :1", "got :2", "got :3"],
+      "got :1",
+      "got :2",
+      "ended",
+      "lost ECONNREFUSED",
+      "lost ECONNREFUSED",
+      "got :1",
+      "got :2",
+      "got :3",
     ]);
   });
 
   it("get every answer late, in order, while the server is slow", async () => {
     const lines = await seen({ kind: "redis-slow", by: "700ms", ...SPAN });
-    expect(lines).toEqual([
-      ...["254 got :1", "752 got :2", "1952 got :3", "2452 got :4 :5"],
-      ...["2752 got :6", "3252 got :7"],
-    ]);
+    expect(lines).toEqual(["254 got :1", "752 got :2", "1952 got :3", "2452 got :4 :5", "2752 got :6", "3252 got :7"]);
   });
 
   it("find a replica after a failover that lacks the last writes", async () => {
     const lines = await seen({ kind: "redis-failover", lose: "500ms", ...SPAN });
     expect(lines.map((line) => line.replace(/^\d+ /, ""))).toEqual([
-      ...["got :1", "got :2", "ended", "lost ECONNREFUSED", "lost ECONNREFUSED"],
-      ...["got :2", "got :3", "got :4"],
+      "got :1",
+      "got :2",
+      "ended",
+      "lost ECONNREFUSED",
+      "lost ECONNREFUSED",
+      "got :2",
+      "got :3",
+      "got :4",
     ]);
   });
 });

@@ -161,7 +161,8 @@ describe("SimNetwork", () => {
     it("lasts until the last of several ends, and records only what changes", async () => {
       const world = pair(6);
       const { network } = world.cluster;
-      const [first, second] = [effect({ fault: "a", cut: true }), effect({ fault: "b", cut: true })];
+      const first = effect({ fault: "a", cut: true });
+      const second = effect({ fault: "b", cut: true });
       let endFirst = (): void => undefined;
       let endSecond = (): void => undefined;
       world.at(0.5, () => (endFirst = network.addEffect(n1, n2, first)));
@@ -240,11 +241,9 @@ describe("SimNetwork", () => {
     it("add up, and do not count a message that is dropped anyway", async () => {
       const world = pair(1);
       const { network } = world.cluster;
-      const [slow, slower, cut] = [
-        effect({ extraLatency: () => 500 }),
-        effect({ extraLatency: () => 700 }),
-        effect({ cut: true }),
-      ];
+      const slow = effect({ extraLatency: () => 500 });
+      const slower = effect({ extraLatency: () => 700 });
+      const cut = effect({ cut: true });
       const ends = [slow, slower, cut].map((each) => network.addEffect(n1, n2, each));
       world.at(1.5, () => {
         ends[2]?.();

@@ -73,9 +73,12 @@ describe("an order", () => {
     world.at(4, () => world.node.crash()).at(5, () => world.node.start("restart"));
     await world.run(10);
     expect(world.points).toEqual([
-      ...["0 n1 start 1", "1 n1 level 1"],
-      ...["3 n1 start 2", "3 n1 level 1"],
-      ...["5 n1 start 3", "5 n1 level 1"],
+      "0 n1 start 1",
+      "1 n1 level 1",
+      "3 n1 start 2",
+      "3 n1 level 1",
+      "5 n1 start 3",
+      "5 n1 level 1",
     ]);
     const causes = new Set(world.records("point").map(({ time, cause }) => `${String(time)} ${String(cause)}`));
     expect([...causes].filter((one) => one.startsWith("3000 "))).toHaveLength(1);
@@ -97,9 +100,16 @@ describe("an order", () => {
     world.at(6, () => world.node.kill()).at(7, () => world.node.start("restart"));
     await world.run(10);
     expect(world.points).toEqual([
-      ...["0 n1 start 1", "1 n1 level 1", "1 n1 other 9", "2 n1 level 2"],
-      ...["4 n1 start 2", "4 n1 level 2", "4 n1 other 9", "5 n1 level 0"],
-      ...["7 n1 start 3", "7 n1 other 9"],
+      "0 n1 start 1",
+      "1 n1 level 1",
+      "1 n1 other 9",
+      "2 n1 level 2",
+      "4 n1 start 2",
+      "4 n1 level 2",
+      "4 n1 other 9",
+      "5 n1 level 0",
+      "7 n1 start 3",
+      "7 n1 other 9",
     ]);
   });
 

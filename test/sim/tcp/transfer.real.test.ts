@@ -102,7 +102,8 @@ describe("a TCP connection carries", () => {
           world.as(node, 204_000, () => peer?.connection.shutdown());
           return inOrder.map(({ piece }) => piece).join("");
         };
-        const [toServer, toClient] = [say(CLIENT, client.peer, asked), say(SERVER, server, answered)];
+        const toServer = say(CLIENT, client.peer, asked);
+        const toClient = say(SERVER, server, answered);
         await world.run(2_000_000);
         expect(server?.text === toServer && client.peer.text === toClient).toBe(true);
         expect([server?.log.at(-1), client.peer.log.at(-1)]).toEqual([

@@ -143,8 +143,12 @@ describe("a guard", () => {
     }
     expect(world.edges.map(({ state }) => state)).toEqual([
       "healthy",
-      ...["split_brain_detected", "resolved", "healthy"],
-      ...["split_brain_detected", "resolved", "healthy"],
+      "split_brain_detected",
+      "resolved",
+      "healthy",
+      "split_brain_detected",
+      "resolved",
+      "healthy",
     ]);
     expect(world.signals[0]).toMatchObject({
       status: { isSplitBrain: true, state: "split_brain_detected" },

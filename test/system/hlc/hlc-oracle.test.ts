@@ -178,7 +178,8 @@ it("is strict per node, causal, bounded and sortable on any message graph with s
             if (order >= 0) expect.unreachable(`${encodeStamp(a.stamp)} happened before ${encodeStamp(b.stamp)}`);
           }
           if (a !== b && order === 0) expect.unreachable(`${encodeStamp(a.stamp)} was given twice`);
-          const [left, right] = [encodeStamp(a.stamp), encodeStamp(b.stamp)];
+          const left = encodeStamp(a.stamp);
+          const right = encodeStamp(b.stamp);
           if ((left < right ? -1 : left > right ? 1 : 0) !== order) expect.unreachable(`${left} against ${right}`);
         }
       }

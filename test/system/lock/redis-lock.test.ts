@@ -272,7 +272,10 @@ describe("holding (§2.4)", () => {
     world.cut("a", "redis", { from: 100, to: 200_000 });
     await world.run(90_000);
     expect(world.holds("job").map((line) => line.replace(/^\d+ /, ""))).toEqual([
-      ...["a held", "b waiting", "a free expired", "b held"],
+      "a held",
+      "b waiting",
+      "a free expired",
+      "b held",
     ]);
     expect(world.complaints()).toEqual([]);
   });

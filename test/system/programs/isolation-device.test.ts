@@ -19,7 +19,9 @@ async function hosts(): Promise<{ world: TestWorld; at: (id: string) => RemoteIs
   };
   const world = new TestWorld({
     isolation: (env) => void isolationDevice.start(env, {}),
-    ...{ n1: host, n2: host, n3: host },
+    n1: host,
+    n2: host,
+    n3: host,
   });
   await world.run(10);
   return {

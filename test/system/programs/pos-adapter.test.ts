@@ -52,9 +52,13 @@ describe("a pos-adapter asked for a receipt", () => {
           .join(" ")
           .replace(/[0-9a-f]{16}-pos1/, "stamp"),
       ),
-    ).toEqual([...["1 ok stamp ", "2 ok stamp ", "3 fail  BUFFER_FULL"], ...["4 drained 2", "5 ok stamp "]]);
+    ).toEqual(["1 ok stamp ", "2 ok stamp ", "3 fail  BUFFER_FULL", "4 drained 2", "5 ok stamp "]);
     expect(world.states("buffer").map((line) => line.split(" ")[2])).toEqual([
-      ...["drained", "backlog", "full", "drained", "backlog"],
+      "drained",
+      "backlog",
+      "full",
+      "drained",
+      "backlog",
     ]);
   });
 
@@ -107,8 +111,11 @@ describe("a pos-adapter asked for a sync", () => {
     world.sync(500, { number: 7, cashier: "c2" }).sync(600, { number: 8 });
     await world.run(800);
     expect(world.answers.map((line) => line.split(" ").slice(1).join(" "))).toEqual([
-      ...["c1 pos.synced 7 drained 0", "c1 pos.synced 7 drained 0", "c1 pos.synced 7 drained 0"],
-      ...["c2 pos.synced 7 drained 0", "c1 pos.synced 8 drained 0"],
+      "c1 pos.synced 7 drained 0",
+      "c1 pos.synced 7 drained 0",
+      "c1 pos.synced 7 drained 0",
+      "c2 pos.synced 7 drained 0",
+      "c1 pos.synced 8 drained 0",
     ]);
     expect(world.named("sync.trigger")).toHaveLength(3);
   });

@@ -24,8 +24,16 @@ describe("a session's cookie", () => {
   });
 
   it.each([
-    ...["", "ff", "00000000000000ff0", "00000000000000fg", "00000000000000ff.", "00000000000000ff.-1"],
-    ...["00000000000000ff.01", "00000000000000ff.1.2", "00000000000000ff.9999999999999999", "0x000000000000ff"],
+    "",
+    "ff",
+    "00000000000000ff0",
+    "00000000000000fg",
+    "00000000000000ff.",
+    "00000000000000ff.-1",
+    "00000000000000ff.01",
+    "00000000000000ff.1.2",
+    "00000000000000ff.9999999999999999",
+    "0x000000000000ff",
   ])("is not read where it is garbled: %s", (value) => {
     expect(markOf(`__txid=${value}`)).toBeUndefined();
     // The first counts: a server cannot know which of two a browser would rather have sent.

@@ -17,7 +17,9 @@ describe("EncodedEntries", () => {
 
   it("forgets an entry for a later one in its place, and keeps no large ones", () => {
     const entries = new EncodedEntries();
-    const [old, young, large] = [entry(1), entry(1 + REMEMBERED), entry(2)];
+    const old = entry(1);
+    const young = entry(1 + REMEMBERED);
+    const large = entry(2);
     entries.keep(old, new Uint8Array(8), 1);
     entries.keep(young, new Uint8Array(8), 2);
     entries.keep(large, new Uint8Array(1_025), 3);

@@ -30,7 +30,8 @@ class Machine {
       this.#state = [];
       const log = new ReplicatedLog({
         ...env,
-        ...{ founding, snapshotEntries: options.snapshotEntries },
+        founding,
+        snapshotEntries: options.snapshotEntries,
         onConfig: () => undefined,
         onApplied: () => undefined,
         apply: ({ command }) => {
@@ -86,7 +87,8 @@ class Machine {
     await this.on((log) => {
       const history = this.#history;
       for (let i = 0; i < count; i++) {
-        const [index, term] = [log.lastIndex + 1, log.lastTerm === 0 ? 1 : log.lastTerm];
+        const index = log.lastIndex + 1;
+        const term = log.lastTerm === 0 ? 1 : log.lastTerm;
         const command = `c${String(index)}/${String(term)}`;
         history.commands.push(command);
         log.append(Object.freeze({ index, term, type: "command", command, client: "", seq: 0 }), () => {

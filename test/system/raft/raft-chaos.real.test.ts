@@ -10,8 +10,13 @@ import { raftWorld, type RaftWorld } from "./raft-world.ts";
 const NODES = 5;
 const IDS = Array.from({ length: NODES }, (_, i) => `n${String(i + 1)}`);
 const SAFETY = [
-  ...["election-safety", "log-matching", "leader-completeness", "state-machine-safety", "vote-durability"],
-  ...["quorum-legality", "lease-disjointness"],
+  "election-safety",
+  "log-matching",
+  "leader-completeness",
+  "state-machine-safety",
+  "vote-durability",
+  "quorum-legality",
+  "lease-disjointness",
 ];
 /** Who is a witness stays one; it is never asked to keep data. */
 const WITNESS = "n3";
@@ -72,9 +77,12 @@ class Chaos {
     this.#checkers = new CheckerSet({
       run: {
         nodes: IDS.map((id) => ({ id, program: "ha-node", role: "node" as const, config: { ...group } })),
-        ...{ faults: [], endTime: 600_000_000, bounds: {} },
+        faults: [],
+        endTime: 600_000_000,
+        bounds: {},
       },
-      ...{ checks: SAFETY, catalogue: createCatalog().checkers },
+      checks: SAFETY,
+      catalogue: createCatalog().checkers,
     });
     this.world = raftWorld({ nodes: NODES, seed, group, snapshotEntries, listeners: this.#checkers.listeners });
   }

@@ -234,7 +234,10 @@ describe("the table", () => {
   });
   const acquire = (token: string, over = 0): object => ({
     operation: "lock.acquire",
-    ...{ key: "k", token, ttlMs: 1_000, over },
+    key: "k",
+    token,
+    ttlMs: 1_000,
+    over,
   });
   const extend = (token: string): object => ({ operation: "lock.extend", key: "k", token, ttlMs: 1_000, over: 0 });
   const request = (token: string) => ({ operation: "lock.acquire" as const, key: "k", token, ttlMs: 1_000 });
@@ -288,7 +291,8 @@ describe("the table", () => {
     );
     fc.assert(
       fc.property(commands, fc.array(fc.nat(5_000)), (list, times) => {
-        const [one, other] = [tableAt(), tableAt()];
+        const one = tableAt();
+        const other = tableAt();
         let isHeld = new Map<string, string>();
         list.forEach((command, i) => {
           other.at(times[i] ?? i);

@@ -200,7 +200,12 @@ describe("a snapshot that is sent", () => {
 describe("the configurations of a log of which a snapshot takes the place", () => {
   const config = (...ids: string[]): GroupConfig => foundingConfig(ids.map(nodeId));
   const entry = (index: number, command: GroupConfig): LogEntry => ({
-    ...{ index, term: 1, type: "config", command: toCommand(command), client: "", seq: 0 },
+    index,
+    term: 1,
+    type: "config",
+    command: toCommand(command),
+    client: "",
+    seq: 0,
   });
   const joint: GroupConfig = { ...config("n1", "n2"), old: config("n1", "n3").members };
 

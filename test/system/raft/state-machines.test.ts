@@ -10,7 +10,12 @@ import type { Plain } from "../../../src/system/ports/transport.ts";
 
 const observer = silentObserver;
 const entry = (index: number, client: string, seq: number, command: object): LogEntry => ({
-  ...{ index, term: 1, type: "command", command: command as Plain, client, seq },
+  index,
+  term: 1,
+  type: "command",
+  command: command as Plain,
+  client,
+  seq,
 });
 const receipt = (id: string, hlc: string): object => ({ id, posId: "pos1", hlc, payload: "p" });
 

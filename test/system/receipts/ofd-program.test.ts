@@ -54,7 +54,10 @@ async function run(env: NodeEnv): Promise<void> {
 
 const ROUGH: Partial<NetworkConfig> = {
   latency: { uniform: { min: 500, max: 40_000 } },
-  ...{ lossPpm: 200_000, duplicatePpm: 100_000, reorderPpm: 200_000, reorderBy: 300_000 },
+  lossPpm: 200_000,
+  duplicatePpm: 100_000,
+  reorderPpm: 200_000,
+  reorderBy: 300_000,
 };
 
 /** The till's clock is ahead, by five seconds unless the test says otherwise. */
@@ -68,7 +71,11 @@ function world(seed: string, network: Partial<NetworkConfig>, aheadUs = 5_000_00
       strict: true,
       cluster: {
         nodes: (["ofd1", "n1"] as const).map((name) => ({
-          ...{ id: id(name), role: "node" as const, program: programs[name], config: {}, peers: [] },
+          id: id(name),
+          role: "node" as const,
+          program: programs[name],
+          config: {},
+          peers: [],
           clock: { offsetUs: name === "n1" ? aheadUs : 0 },
         })),
       },

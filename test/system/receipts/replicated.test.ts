@@ -114,7 +114,8 @@ describe("a replicated buffer", () => {
 
   it("refuses a superseded claim and its settlement wherever they are asked", async () => {
     const cluster = await replicatedWorld();
-    const [old, present] = [cluster.leader(), cluster.follower()];
+    const old = cluster.leader();
+    const present = cluster.follower();
     cluster.on(old, ({ buffer }) => buffer.insert(receiptOf(1)));
     await cluster.pass(200);
     cluster.on(old, ({ buffer }) => buffer.claim({ claim: 1n, limit: 50 }));

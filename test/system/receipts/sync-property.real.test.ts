@@ -14,8 +14,15 @@ type Act =
   | { readonly is: "buffer"; readonly answers: readonly ("ok" | "away" | "late")[] };
 
 const TURNS = [
-  ...["accept", "lost", "hang", "OFD_FAILED", "OFD_UNAVAILABLE", "OFD_LOST", "OFD_TIMEOUT"],
-  ...["OFD_IN_FLIGHT", "OFD_STALE_TOKEN"],
+  "accept",
+  "lost",
+  "hang",
+  "OFD_FAILED",
+  "OFD_UNAVAILABLE",
+  "OFD_LOST",
+  "OFD_TIMEOUT",
+  "OFD_IN_FLIGHT",
+  "OFD_STALE_TOKEN",
 ] as OfdTurn[];
 
 function acts(turns: readonly OfdTurn[]): fc.Arbitrary<Act[]> {

@@ -448,8 +448,14 @@ describe("syncs by themselves", () => {
       await world.pass(Math.min(2 << i, 60) * 1_000);
     }
     expect(world.draws).toEqual([
-      ...["1000…2000", "2000…4000", "4000…8000", "8000…16000", "16000…32000"],
-      ...["30000…60000", "30000…60000", "30000…60000"],
+      "1000…2000",
+      "2000…4000",
+      "4000…8000",
+      "8000…16000",
+      "16000…32000",
+      "30000…60000",
+      "30000…60000",
+      "30000…60000",
     ]);
     expect(world.told.filter((line) => line.includes("backing-off")).slice(0, 2)).toEqual([
       "1000 sync=backing-off",

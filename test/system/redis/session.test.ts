@@ -43,7 +43,9 @@ const popped = (key: string, value: string): string => `*2\r\n$${String(key.leng
 describe("clients that wait for elements", () => {
   it("are served in the order in which they came, each with one element", async () => {
     const seen = await withServer(async (engine) => {
-      const [a, b, c] = [new TestClient(engine), new TestClient(engine), new TestClient(engine)];
+      const a = new TestClient(engine);
+      const b = new TestClient(engine);
+      const c = new TestClient(engine);
       const first = [a.ask("BLPOP q 0"), b.ask("BLPOP other q 0")];
       const pushed = c.ask("RPUSH q 1 2 3");
       return [...first, pushed, a.answers(), b.answers(), c.ask("LRANGE q 0 -1")];
@@ -53,7 +55,8 @@ describe("clients that wait for elements", () => {
 
   it("are served after a whole transaction, and never by a script's passing state", async () => {
     const seen = await withServer(async (engine) => {
-      const [a, b] = [new TestClient(engine), new TestClient(engine)];
+      const a = new TestClient(engine);
+      const b = new TestClient(engine);
       a.ask("BLPOP q 0");
       b.ask("MULTI", "RPUSH q 1", "DEL q", "EXEC", "EVAL \"redis.call('rpush','q','1') redis.call('del','q')\" 0");
       const none = a.answers();
@@ -77,7 +80,8 @@ describe("clients that wait for elements", () => {
 
   it("take nothing with them when they leave", async () => {
     const seen = await withServer(async (engine) => {
-      const [a, b] = [new TestClient(engine), new TestClient(engine)];
+      const a = new TestClient(engine);
+      const b = new TestClient(engine);
       a.ask("BLPOP q 0");
       a.leave();
       b.ask("RPUSH q 1");
@@ -88,7 +92,9 @@ describe("clients that wait for elements", () => {
 
   it("pass an element on from one to the next", async () => {
     const seen = await withServer(async (engine) => {
-      const [a, b, c] = [new TestClient(engine), new TestClient(engine), new TestClient(engine)];
+      const a = new TestClient(engine);
+      const b = new TestClient(engine);
+      const c = new TestClient(engine);
       a.ask("BLMOVE one two LEFT LEFT 0");
       b.ask("BLPOP two 0");
       c.ask("RPUSH one 7");
@@ -99,7 +105,8 @@ describe("clients that wait for elements", () => {
 
   it("hear of a stream's next entry", async () => {
     const seen = await withServer(async (engine) => {
-      const [a, b] = [new TestClient(engine), new TestClient(engine)];
+      const a = new TestClient(engine);
+      const b = new TestClient(engine);
       a.ask("XREAD BLOCK 0 STREAMS s $");
       b.ask("XADD s 5-1 f v");
       return a.answers();
@@ -111,7 +118,8 @@ describe("clients that wait for elements", () => {
 describe("a transaction", () => {
   it("does nothing once another client changed a watched key, or its time ended it", async () => {
     const seen = await withServer(async (engine, { timers }) => {
-      const [a, b] = [new TestClient(engine), new TestClient(engine)];
+      const a = new TestClient(engine);
+      const b = new TestClient(engine);
       a.ask("WATCH k");
       b.ask("SET k 1");
       const changed = a.ask("MULTI", "PING", "EXEC");
@@ -128,7 +136,9 @@ describe("a transaction", () => {
 describe("channels", () => {
   it("tell every listener at once, in the protocol that it speaks", async () => {
     const seen = await withServer(async (engine) => {
-      const [a, b, c] = [new TestClient(engine), new TestClient(engine), new TestClient(engine)];
+      const a = new TestClient(engine);
+      const b = new TestClient(engine);
+      const c = new TestClient(engine);
       a.ask("SUBSCRIBE news");
       b.ask("HELLO 3", "PSUBSCRIBE n*");
       const told = c.ask("PUBLISH news hi", "PUBLISH other hi");
@@ -147,7 +157,8 @@ describe("channels", () => {
 describe("a connection", () => {
   it("ends with the answer to QUIT, and with a complaint about what is no command", async () => {
     const seen = await withServer(async (engine) => {
-      const [a, b] = [new TestClient(engine), new TestClient(engine)];
+      const a = new TestClient(engine);
+      const b = new TestClient(engine);
       const quit = a.ask("QUIT", "PING");
       b.ask('"');
       return [quit, a.isClosed, engine.clients.size];
@@ -201,7 +212,8 @@ describe("a scan", () => {
       const client = new TestClient(engine);
       client.ask(`SADD s ${members.join(" ")}`);
       const found: string[] = [];
-      let [cursor, count] = ["0", 0];
+      let cursor = "0";
+      let count = 0;
       do {
         const words = client
           .ask(`SSCAN s ${cursor}`)

@@ -94,7 +94,10 @@ function open(env: NodeEnv): HaltNode {
   const { id, incarnation, disk, clock, timers, observer, transport } = env;
   const machine = new KvStateMachine();
   const database = new ReplicatedDatabase({
-    ...{ disk, clock, timers, machine },
+    disk,
+    clock,
+    timers,
+    machine,
     onApplied: () => {
       source.pump();
       holder.advance();
@@ -105,18 +108,29 @@ function open(env: NodeEnv): HaltNode {
   const source = new ReplicationSource(ports);
   const replica = new ReplicationReplica({ ...ports, id });
   const lock = new HaltLock({
-    ...{ ...ports, ttlMs: HALT.ttlMs, sweepMs: HALT.sweepMs },
+    ...ports,
+    ttlMs: HALT.ttlMs,
+    sweepMs: HALT.sweepMs,
     mayWrite: () => node.mayWrite,
     onEnd: () => {
       node.ends++;
     },
   });
   const holder = new HaltHolder({
-    ...{ ...ports, replica, acquireTimeoutMs: HALT.acquireTimeoutMs, keepMs: HALT.keepMs },
+    ...ports,
+    replica,
+    acquireTimeoutMs: HALT.acquireTimeoutMs,
+    keepMs: HALT.keepMs,
     life: `${id}.${String(incarnation)}`,
   });
   const node: HaltNode = {
-    ...{ env, machine, database, source, replica, lock, holder },
+    env,
+    machine,
+    database,
+    source,
+    replica,
+    lock,
+    holder,
     outcomes: [],
     ends: 0,
     mayWrite: true,

@@ -31,7 +31,11 @@ class DurableList implements StateMachine {
 }
 
 const entry = (index: number, term: number, changes: Plain = `c${String(index)}`): LogEntry => ({
-  ...{ index, term, type: "command", client: "", seq: 0 },
+  index,
+  term,
+  type: "command",
+  client: "",
+  seq: 0,
   command: { operation: "transaction", changes },
 });
 const LOG = [entry(2, 1), entry(3, 1), entry(5, 3)];

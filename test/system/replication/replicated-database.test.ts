@@ -154,7 +154,9 @@ describe("a replicated database", () => {
     const machine = new KvStateMachine();
     const clock = { wall: () => 0, monotonic: () => Math.floor(bench.trace.time / 1_000) };
     const database = new ReplicatedDatabase({
-      ...{ disk: bench.disk, clock, machine },
+      disk: bench.disk,
+      clock,
+      machine,
       onApplied: ({ epoch }) => told.push(`transaction of ${String(epoch)}`),
       onEpoch: (epoch) => told.push(`epoch ${String(epoch)}`),
     });

@@ -81,7 +81,13 @@ function open(env: NodeEnv, options: ReplicationWorldOptions): Replicated {
   const send = transport.send.bind(transport);
   const source = new ReplicationSource({ database, clock, timers, observer, send });
   const replica = new ReplicationReplica({
-    ...{ id, database, clock, timers, observer, send, resync },
+    id,
+    database,
+    clock,
+    timers,
+    observer,
+    send,
+    resync,
     onStuck: (error) => stuck.push(error),
   });
   transport.subscribe((from, message) => {

@@ -9,7 +9,9 @@ describe("a leader's watchdog", () => {
       n1: ({ watchdog, timers }) => {
         if (watchdog === undefined) throw new Error("no watchdog");
         const guard = new LeaderWatchdog({
-          ...{ watchdog, timers, timeoutMs: 400 },
+          watchdog,
+          timers,
+          timeoutMs: 400,
           isDangerous: () => node.isDangerous,
           isQuorumAcked: () => node.isAcked,
         });

@@ -22,11 +22,17 @@ function pair(own = {}, peers = {}) {
     },
   };
   const peer = new PingFailureDetector({
-    ...{ ...shared, ...peers, id: b, peers: [a] },
+    ...shared,
+    ...peers,
+    id: b,
+    peers: [a],
     send: (_, ack) => (world.isCut ? lost.push(ack) : detector.receive(b, ack)),
   });
   const detector: PingFailureDetector = new PingFailureDetector({
-    ...{ ...shared, ...own, id: a, peers: [b] },
+    ...shared,
+    ...own,
+    id: a,
+    peers: [b],
     claim: () => world.claim,
     send(_, ping) {
       pings.push(world.now);

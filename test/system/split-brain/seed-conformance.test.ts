@@ -330,8 +330,10 @@ describe("HealthStatePort (seed 000)", () => {
     node.wallMs += 1_000;
     health.sample();
     expect(health.getHealthStatus()).toEqual({
-      ...{ isHealthy: true, level: "degraded" },
-      ...{ lastCheck: 1_633_000_001.5, reason: "disk_slow" },
+      isHealthy: true,
+      level: "degraded",
+      lastCheck: 1_633_000_001.5,
+      reason: "disk_slow",
     });
     node.isFull = true;
     expect(health.sample()).toMatchObject({ isHealthy: false, level: "unhealthy", reason: "disk_full" });

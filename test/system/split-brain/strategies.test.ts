@@ -34,7 +34,11 @@ async function node(given: Partial<StrategyActions> = {}) {
     done.push(`${name}${fence.isVerified ? " fenced" : ""}${(await flag.read()) === undefined ? "" : " flagged"}`);
   };
   const strategies = new ResolutionStrategies({
-    ...{ id, fence, flag, timers: time, observer: silentObserver },
+    id,
+    fence,
+    flag,
+    timers: time,
+    observer: silentObserver,
     actions: {
       rollback: async () => {
         await step("rollback")();

@@ -36,9 +36,12 @@ class Application {
       raft: {
         isLeaderElected: () => this.#value("isLeaderElected", () => this.raft.leads),
         isQuorumReached: () => this.#value("isQuorumReached", () => this.raft.hasQuorum),
-        ...{ electAsLeader: () => undefined, demoteFromLeader: () => undefined },
-        ...{ getElectionTimeout: () => 0.3, getHeartbeatInterval: () => 0.05 },
-        ...{ getClusterMembers: () => [], isMemberInCluster: () => true },
+        electAsLeader: () => undefined,
+        demoteFromLeader: () => undefined,
+        getElectionTimeout: () => 0.3,
+        getHeartbeatInterval: () => 0.05,
+        getClusterMembers: () => [],
+        isMemberInCluster: () => true,
       },
       failureDetector: { heartbeat: () => undefined, phi: () => 0, available: () => true, lastHeartbeatFrom: () => 0 },
     }),
@@ -54,13 +57,15 @@ class Application {
       restoreWriteAccess: () => Promise.resolve(),
     },
     failover: this.#failover(),
-    ...{ clock: this.time, observer: silentObserver },
+    clock: this.time,
+    observer: silentObserver,
     isReconciled: () => this.#value("isReconciled", () => true),
     onEvent: () => this.#value("onEvent", () => undefined),
     onReintegrated: () => this.#value("onReintegrated", () => undefined),
   });
   readonly guard = createSplitBrainGuard({
-    ...{ coordinator: this.coordinator, clock: this.time },
+    coordinator: this.coordinator,
+    clock: this.time,
     primary: { isPrimary: () => this.isOpen && this.raft.leads },
   });
 
@@ -198,7 +203,8 @@ describe("neighbours that misbehave at any moment", () => {
     const answers: unknown[] = [true, Promise.resolve(true), true];
     const leaderElection = {
       isLeaderElected: () => answers.shift() as boolean,
-      ...{ electAsLeader: () => undefined, demoteFromLeader: () => undefined },
+      electAsLeader: () => undefined,
+      demoteFromLeader: () => undefined,
     };
     const failover = new FailoverCoordinator({ leaderElection, observer: silentObserver });
     const states = [1, 2, 3].map(() => {
@@ -214,7 +220,10 @@ describe("neighbours that misbehave at any moment", () => {
       throw new Error("the device is away");
     };
     const guard = new PromotionGuard({
-      ...{ policy: "isolate", clock: time, observer: silentObserver, waitMs: 300 },
+      policy: "isolate",
+      clock: time,
+      observer: silentObserver,
+      waitMs: 300,
       isolate,
     });
     expect(guard.mayPromote(2)).toBe(false);

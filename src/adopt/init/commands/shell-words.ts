@@ -34,7 +34,8 @@ export function parseShell(text: string): ShellCommand[] {
     const part = single ?? double?.replace(/\\(["\\$`])/g, "$1") ?? escaped ?? plain;
     if (operator !== undefined && words.length > 0) {
       commands.push({ words, before, after: operator });
-      [words, before] = [[], operator];
+      words = [];
+      before = operator;
     } else if (part !== undefined) words.push(isInWord ? `${words.pop() ?? ""}${part}` : part);
     isInWord = part !== undefined;
   }

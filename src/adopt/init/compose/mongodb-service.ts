@@ -44,7 +44,10 @@ export function readMongodbService(service: Service, image: Image): StoreService
     ...(/atlas-local/.test(image.base) ? ["Atlas Search"] : []),
   ];
   const config = {
-    ...{ user, password: user && password, database: read(isBitnami ? "DATABASE" : "INITDB_DATABASE"), replicaSet },
+    user,
+    password: user && password,
+    database: read(isBitnami ? "DATABASE" : "INITDB_DATABASE"),
+    replicaSet,
     port: port === STORES.mongodb.port ? undefined : port,
     settings: Object.fromEntries(parameters.filter(isAccepted)),
   };

@@ -43,7 +43,10 @@ export function readMysqlService(service: Service, image: Image): StoreService {
   const unknown = [...refused, ...others, ...(/^(|(Etc\/)?UTC)$/.test(env["TZ"] ?? "") ? [] : ["TZ"])];
   const user = read("USER") === "root" ? undefined : read("USER");
   const config = {
-    ...{ user, password: user && read("PASSWORD"), rootPassword: read("ROOT_PASSWORD"), database: read("DATABASE") },
+    user,
+    password: user && read("PASSWORD"),
+    rootPassword: read("ROOT_PASSWORD"),
+    database: read("DATABASE"),
     port: port === STORES.mysql.port ? undefined : port,
     settings,
   };

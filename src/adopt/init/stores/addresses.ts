@@ -101,8 +101,14 @@ export function findAddresses(store: Store, variables: Variables): Address[] {
   return [
     ...inUrls,
     {
-      ...{ key: port?.[0] ?? "", host: host?.[1], hostKey: host?.[0], port: Number(port?.[1]) || undefined },
-      ...{ user: user?.[1], password: password?.[1], passwordKey: password?.[0], database: database?.[1] },
+      key: port?.[0] ?? "",
+      host: host?.[1],
+      hostKey: host?.[0],
+      port: Number(port?.[1]) || undefined,
+      user: user?.[1],
+      password: password?.[1],
+      passwordKey: password?.[0],
+      database: database?.[1],
       isAmbiguous: !keys.some((key) => new RegExp(`^(?:${prefix})`).test(key)),
     },
   ];

@@ -45,7 +45,10 @@ function watchRequest(request: ClientRequest, body: Body): void {
       const { method, protocol, host, path } = request;
       const port = response.socket.remotePort ?? "";
       log({
-        ...{ type: "exchange", start, end: now(), method },
+        type: "exchange",
+        start,
+        end: now(),
+        method,
         url: `${protocol}//${host.includes(":") ? `[${host}]` : host}:${port}${path}`,
         headers: toHeaders(request.getHeaders()),
         body: body.bytes?.toString("latin1"),
@@ -80,7 +83,11 @@ export function tapFetch(): void {
     if (response.headers.get("content-type")?.includes("event-stream") === true) return response;
     const [sent, answer] = await Promise.all([body, readBody(response.clone())]);
     log({
-      ...{ type: "exchange", start, end: now(), method: request.method, url: request.url },
+      type: "exchange",
+      start,
+      end: now(),
+      method: request.method,
+      url: request.url,
       headers: toHeaders(Object.fromEntries(request.headers)),
       body: sent?.toString("latin1"),
       status: response.status,

@@ -100,14 +100,18 @@ class Connection {
     }
     const cycle = this.#open;
     const reader = new BodyReader(body);
-    if (type === "Q") [cycle.sql, cycle.hasRun] = [decodeUtf8(body.slice(0, -1)), true];
-    else if (type === "P") {
+    if (type === "Q") {
+      cycle.sql = decodeUtf8(body.slice(0, -1));
+      cycle.hasRun = true;
+    } else if (type === "P") {
       const [name = "", sql = ""] = body.split("\0");
       this.#statements.set((cycle.name = name), decodeUtf8(sql));
     } else if (type === "B") {
-      const [, name] = [reader.text(), reader.text()];
+      reader.text(); // The portal.
+      const name = reader.text();
       const sql = this.#statements.get((cycle.name = name)) ?? "";
-      [cycle.sql, cycle.hasRun] = [cycle.owner === undefined ? inlineValues(sql, reader) : sql, true];
+      cycle.sql = cycle.owner === undefined ? inlineValues(sql, reader) : sql;
+      cycle.hasRun = true;
     }
     if (type === "Q" || type === "S") this.#open = undefined;
   }

@@ -14,7 +14,8 @@ export function startPulse(): void {
   const { pid } = process;
   const readUsage = process.cpuUsage.bind(process);
   const { eventLoopUtilization } = performance;
-  let [usage, loop] = [readUsage(), eventLoopUtilization()];
+  let usage = readUsage();
+  let loop = eventLoopUtilization();
   touch(`${pid}`);
   touch("busy");
   setInterval(() => {
@@ -22,7 +23,8 @@ export function startPulse(): void {
     const { user, system } = readUsage(usage);
     if (Math.max((user + system) / 1_000 / PULSE_MS, eventLoopUtilization(loop).utilization) > BUSY_SHARE)
       touch("busy");
-    [usage, loop] = [readUsage(), eventLoopUtilization()];
+    usage = readUsage();
+    loop = eventLoopUtilization();
     touch(`${pid}`);
   }, PULSE_MS).unref();
 }

@@ -57,7 +57,8 @@ function watchInjection(request: IncomingMessage & { _lightMyRequest: unknown },
   const start = now();
   const { method = "", url = "" } = request;
   const headers = toHeaders(request.headers);
-  const [body, answer] = [new Body(), new Body()];
+  const body = new Body();
+  const answer = new Body();
   let head: Record<string, unknown> = {};
   let isEnded = false;
   const { payload } = request._lightMyRequest as { readonly payload?: unknown };
@@ -76,7 +77,12 @@ function watchInjection(request: IncomingMessage & { _lightMyRequest: unknown },
     answer.add(chunk, encoding);
     const all = { ...response.getHeaders(), ...head };
     log({
-      ...{ type: "exchange", start, end: now(), method, url: `http://localhost${url}`, headers },
+      type: "exchange",
+      start,
+      end: now(),
+      method,
+      url: `http://localhost${url}`,
+      headers,
       body: body.bytes?.toString("latin1"),
       status: response.statusCode,
       answerHeaders: toHeaders(all),

@@ -25,7 +25,8 @@ export const monotonicReads = defineChecker("monotonic-reads", {
           return;
         }
         context.judged();
-        const [before, shown] = [JSON.stringify(floor?.value ?? null), JSON.stringify(call.value)];
+        const before = JSON.stringify(floor?.value ?? null);
+        const shown = JSON.stringify(call.value);
         context.violated({
           record: record.id,
           time: record.time,

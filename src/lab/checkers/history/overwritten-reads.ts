@@ -98,7 +98,8 @@ class OverwrittenReads implements CheckerFold {
     const value = this.#calls.readValue(read);
     const { pending = 0, acknowledged = -1 } = this.#keys.get(call.key)?.sources.get(value) ?? {};
     if (pending > 0 || acknowledged > floor.call.since.id) return;
-    const [got, wanted] = [describeValue(value), describeValue(floor.call.value)];
+    const got = describeValue(value);
+    const wanted = describeValue(floor.call.value);
     const age = acknowledged < 0 ? "no successful write has that value" : "that value is older";
     this.#context.violated({
       record: read.id,

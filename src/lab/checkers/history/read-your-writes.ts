@@ -31,7 +31,8 @@ export const readYourWrites = defineChecker("read-your-writes", {
         if (floor === undefined) return;
         context.judged();
         if (call.version >= floor.version) return;
-        const [mine, shown] = [JSON.stringify(floor.value), JSON.stringify(call.value)];
+        const mine = JSON.stringify(floor.value);
+        const shown = JSON.stringify(call.value);
         context.violated({
           record: record.id,
           time: record.time,

@@ -129,7 +129,10 @@ export class HalfOpenEnds implements CheckerFold {
         name,
         deadline,
         record: -1,
-        ...{ callTimeoutMs: 0, probesNeeded: Infinity, generation: -1, probes: 0 },
+        callTimeoutMs: 0,
+        probesNeeded: Infinity,
+        generation: -1,
+        probes: 0,
       };
       this.#breakers.set(key, (breaker = made));
     }

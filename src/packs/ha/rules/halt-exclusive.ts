@@ -114,7 +114,8 @@ class HaltExclusive implements CheckerFold {
   #onGrant(record: PointRecord): void {
     const { fields, node, time } = record;
     const other = this.#standing.get(node);
-    const [id, holder] = [textOf(fields["id"]), textOf(fields["by"])];
+    const id = textOf(fields["id"]);
+    const holder = textOf(fields["by"]);
     this.#context.judged();
     if (other !== undefined && time < other.end - ROUNDING)
       this.#violated(record, other, {
@@ -134,7 +135,8 @@ class HaltExclusive implements CheckerFold {
 
   #onPost(record: PointRecord): void {
     const { fields, node, time } = record;
-    const [id, by] = [textOf(fields["id"]), textOf(fields["by"])];
+    const id = textOf(fields["id"]);
+    const by = textOf(fields["by"]);
     const lock = this.#standing.get(node);
     const ended = this.#ended.get(node);
     this.#context.judged();
@@ -224,7 +226,9 @@ class HaltExclusive implements CheckerFold {
       time,
       nodes: lock === undefined || lock.holder === node ? [node] : [node, lock.holder],
       message: `${node} ${what} at ${formatSeconds(time)}${over}${since}`,
-      ...{ expected, observed, related },
+      expected,
+      observed,
+      related,
     });
   }
 }

@@ -55,7 +55,8 @@ export class LeaseLineage implements CheckerFold {
       node,
       txid: String(BigInt(`0x${txid}`)),
       checksum,
-      ...{ time: record.time, record: record.id },
+      time: record.time,
+      record: record.id,
     });
   }
 

@@ -102,7 +102,8 @@ class NoLostAck implements CheckerFold {
 
   #judgeDisks(): void {
     const unsafe = this.#acked.filter(({ command }) => {
-      const [index, term] = [this.#store.index(command), this.#store.term(command)];
+      const index = this.#store.index(command);
+      const term = this.#store.term(command);
       return index === 0 || !this.#group.isQuorum((member) => this.#logs.mayHold(member, index, term));
     });
     this.#context.judged(this.#acked.length - unsafe.length);

@@ -44,7 +44,8 @@ export class TransferCatchUp {
     if (outcome !== "aborted" || running === undefined || running.target < 0) return;
     if (this.#steadySince(leader, running.target) + CAUGHT_UP > running.since) return;
     const { cluster } = this.#context;
-    const [from, to] = [cluster.id(leader), cluster.id(running.target)];
+    const from = cluster.id(leader);
+    const to = cluster.id(running.target);
     this.#context.judged();
     this.#context.violated({
       record: record.id,
@@ -62,7 +63,8 @@ export class TransferCatchUp {
     const running = this.#transferOf(leader);
     if (running === undefined) return;
     const { cluster } = this.#context;
-    const [from, to] = [cluster.id(leader), cluster.id(running.target)];
+    const from = cluster.id(leader);
+    const to = cluster.id(running.target);
     this.#context.judged();
     this.#context.violated({
       record: record.id,

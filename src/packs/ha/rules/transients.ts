@@ -37,36 +37,46 @@ function detectionToFenceMs({ electionTimeoutMs }: MemberSettings): number {
 /** The transient states of an `ha-node`, with their bounds. */
 export const TRANSIENTS: readonly Transient[] = [
   {
-    ...{ key: "role", value: "candidate", waits: "alone" },
+    key: "role",
+    value: "candidate",
+    waits: "alone",
     // The timer of a campaign is below 2·ET, and one that a pause made late is armed once more.
     limitMs: ({ electionTimeoutMs }) => 2 * electionTimeoutMs,
     stayOf: (record) => String(intOf(record.fields["term"])),
   },
   {
-    ...{ key: "role", value: "pre-candidate", waits: "leader" },
+    key: "role",
+    value: "pre-candidate",
+    waits: "leader",
     limitMs: ({ electionTimeoutMs }) => 10 * electionTimeoutMs,
   },
   {
-    ...{ key: "coordinator", value: "split_brain_detected", waits: "alone" },
+    key: "coordinator",
+    value: "split_brain_detected",
+    waits: "alone",
     // A longer stay is reported as failed at one of the next polls.
     limitMs: (settings) => detectionToFenceMs(settings) + 4 * settings.pollMs,
   },
-  { ...{ key: "fence", value: "fencing", waits: "disk" }, limitMs: detectionToFenceMs },
+  { key: "fence", value: "fencing", waits: "disk", limitMs: detectionToFenceMs },
   {
     // A snapshot of the log, in pieces; a follower does not wait for a leader that stopped sending.
-    ...{ key: "snapshot", value: "installing", waits: "leader" },
+    key: "snapshot",
+    value: "installing",
+    waits: "leader",
     limitMs: () => T_REINTEGRATE_MS,
     stayOf: (record) => `${textOf(record.fields["from"])} ${intOf(record.fields["index"])}`,
   },
-  { ...{ key: "replica", value: "restoring", waits: "disk" }, limitMs: () => T_REINTEGRATE_MS },
+  { key: "replica", value: "restoring", waits: "disk", limitMs: () => T_REINTEGRATE_MS },
   {
-    ...{ key: "replica", value: "asking", waits: "primary" },
+    key: "replica",
+    value: "asking",
+    waits: "primary",
     limitMs: () => T_REINTEGRATE_MS,
     stayOf: (record) => `${textOf(record.fields["primary"])} ${intOf(record.fields["epoch"])}`,
   },
-  { ...{ key: "shutdown", value: "under-way", waits: "alone" }, limitMs: () => SHUTDOWN_STEPS_MS },
+  { key: "shutdown", value: "under-way", waits: "alone", limitMs: () => SHUTDOWN_STEPS_MS },
   // Kept by the checker itself: a transfer is recorded as events.
-  { ...{ key: "transfer", value: "running", waits: "alone" }, limitMs: ({ electionTimeoutMs }) => electionTimeoutMs },
+  { key: "transfer", value: "running", waits: "alone", limitMs: ({ electionTimeoutMs }) => electionTimeoutMs },
 ];
 
 /** A stay of one member in one transient state. */

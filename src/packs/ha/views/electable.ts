@@ -8,8 +8,10 @@ import type { LogView } from "./log-view.ts";
 export function canElect(members: readonly number[], group: GroupView, logs: LogView): boolean {
   if (!group.hasWitnesses) return true;
   const isAhead = (a: number, b: number): boolean => {
-    const [lastA, lastB] = [logs.length(a), logs.length(b)];
-    const [termA, termB] = [logs.term(a, lastA), logs.term(b, lastB)];
+    const lastA = logs.length(a);
+    const lastB = logs.length(b);
+    const termA = logs.term(a, lastA);
+    const termB = logs.term(b, lastB);
     return termA === termB ? lastA > lastB : termA > termB;
   };
   return members.some(

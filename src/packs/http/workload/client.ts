@@ -37,7 +37,8 @@ function describeEnd(end: StepEnd): Readonly<Record<string, string | number>> {
 
 export function startClient(env: NodeEnv, config: HttpClientConfig): void {
   const { client, keys, target, fields } = config;
-  const [setup, steps] = [fields.setup?.map(toStep), fields.steps.map(toStep)];
+  const setup = fields.setup?.map(toStep);
+  const steps = fields.steps.map(toStep);
   const team = findTeam(env, config.firstClient ?? env.id);
   const runner = new StepRunner(env, parseHttpUrl(target), client, fields.database);
   const name = crc32(toCanonicalText([target, fields as unknown as Plain])).toString(16);

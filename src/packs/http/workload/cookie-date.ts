@@ -17,10 +17,13 @@ export function parseCookieDate(text: string): number | undefined {
   const [time, dayPart, monthPart, yearPart] = found;
   if (!time || !dayPart || !monthPart || !yearPart) return undefined;
   const [hour = 0, minute = 0, second = 0] = time.slice(1).map(Number);
-  const [day, month, written] = [Number(dayPart[1]), MONTHS.indexOf(monthPart[1] ?? ""), Number(yearPart[1])];
+  const day = Number(dayPart[1]);
+  const month = MONTHS.indexOf(monthPart[1] ?? "");
+  const written = Number(yearPart[1]);
   const year = written + (written < 70 ? 2000 : written < 100 ? 1900 : 0);
   if (day < 1 || year < 1601 || hour > 23 || minute > 59 || second > 59) return undefined;
   // eslint-disable-next-line no-restricted-globals -- The calendar reads no clock.
-  const [ms, nextMonthMs] = [Date.UTC(year, month, day, hour, minute, second), Date.UTC(year, month + 1)];
+  const ms = Date.UTC(year, month, day, hour, minute, second);
+  const nextMonthMs = Date.UTC(year, month + 1);
   return ms < nextMonthMs ? ms : undefined;
 }

@@ -67,7 +67,9 @@ function parseCookie(line: string, { hostname, pathname }: URL, now: number): Co
   const [pair = "", ...attributes] = line.split(";");
   const [name, value] = splitPair(pair);
   if (!pair.includes("=") || name === "") return undefined;
-  let [domain, path, isSecure] = ["", "", false];
+  let domain = "";
+  let path = "";
+  let isSecure = false;
   let maxAge: number | undefined;
   let expires: number | undefined;
   for (const [written, text] of attributes.map(splitPair)) {

@@ -51,7 +51,10 @@ export class Setup {
       verdicts.judge(step, end);
       if (end.type !== "succeeded") return onEnd(undefined);
       for (const name of Object.keys(step.keep ?? {})) this.#prepared.keep(name, names.get(name) ?? null, key);
-      if (key === undefined || ++this.#key === keys) [this.#index, this.#key] = [this.#index + 1, 0];
+      if (key === undefined || ++this.#key === keys) {
+        this.#index = this.#index + 1;
+        this.#key = 0;
+      }
       this.next();
     });
   }

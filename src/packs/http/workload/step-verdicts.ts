@@ -97,7 +97,8 @@ export class StepVerdicts {
     const { settleMs } = this.#options;
     const isOutage = isUnavailable(step, result);
     const attempt = attempts > 1 ? ` at attempt ${attempts}` : "";
-    const [expected, observed] = [describeExpected(step), describeResult(result)];
+    const expected = describeExpected(step);
+    const observed = describeResult(result);
     const message = `${describeRequest(request)} got ${observed}${attempt}; expected ${expected}.`;
     if (isOutage && machine.isDisturbed(exposedMs + settleMs)) {
       // The rule decides whether that fault was the cause.
@@ -116,7 +117,8 @@ export class StepVerdicts {
   #judgeWait(step: Step, { request, result, attempts }: Exchange): void {
     const withinMs = parseMilliseconds(step.within, WITHIN_MS);
     if (requireMachine(this.#env).isDisturbed(withinMs)) return;
-    const [expected = "", observed] = [findAwaited(step, result.answer), describeResult(result)];
+    const expected = findAwaited(step, result.answer) ?? "";
+    const observed = describeResult(result);
     const message = `${describeRequest(request)} still got ${observed} after ${formatDuration(withinMs * 1_000)} without a fault and ${attempts} attempts; expected ${expected}.`;
     this.#env.observer.point("client.violation", { message, expected, observed });
   }

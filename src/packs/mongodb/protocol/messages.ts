@@ -10,8 +10,11 @@ import {
   type Document,
 } from "./bson.ts";
 
-const [OP_REPLY, OP_QUERY, OP_MSG] = [1, 2_004, 2_013];
-const [HAS_CHECKSUM, MORE_TO_COME] = [1, 2];
+const OP_REPLY = 1;
+const OP_QUERY = 2_004;
+const OP_MSG = 2_013;
+const HAS_CHECKSUM = 1;
+const MORE_TO_COME = 2;
 const HEADER_BYTES = 16;
 /** The server's `maxMessageSizeBytes`. */
 const BYTES_MAX = 48_000_000;
@@ -29,7 +32,8 @@ export interface WireMessage {
 /** True if the bytes begin with the header of a message. */
 export function isMessageStart(bytes: string): boolean {
   if (bytes.length < HEADER_BYTES) return false;
-  const [length, code] = [readInt32(bytes, 0), readInt32(bytes, 12)];
+  const length = readInt32(bytes, 0);
+  const code = readInt32(bytes, 12);
   return length > HEADER_BYTES + 4 && length <= BYTES_MAX && [OP_MSG, OP_QUERY, OP_REPLY].includes(code);
 }
 

@@ -12,7 +12,8 @@ const VERBS: ReadonlyMap<string, string> = new Map([
   ["delete", "deleted"],
   ["count", "counted"],
 ]);
-export const [AUTHENTICATION_FAILED, UNAUTHORIZED] = [18, 13];
+export const AUTHENTICATION_FAILED = 18;
+export const UNAUTHORIZED = 13;
 const DUPLICATE_KEY = 11_000;
 /** LockTimeout, NamespaceExists and WriteConflict. */
 const CONFLICTS = [24, 48, 112];

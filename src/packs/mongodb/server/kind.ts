@@ -8,7 +8,8 @@ import { Member } from "./member.ts";
 import { ReplicaSet } from "./replica-set.ts";
 
 /** Time for the boot and for an election. Several members also copy the first one's data. */
-const [LEAD_MS, GROUP_LEAD_MS] = [3_000, 10_000];
+const LEAD_MS = 3_000;
+const GROUP_LEAD_MS = 10_000;
 
 export const mongodbKind: ServerKind<MongodbConfig> = {
   software: {
@@ -51,10 +52,16 @@ function describeMember(config: MongodbConfig, isAlone: boolean): MemberSetup {
     ...settings,
   };
   const args = [
-    ...[`--dbpath=${DATA_FOLDER}/db`, `--port=${port}`, `--replSet=${replicaSet}`, "--bind_ip=127.0.0.1"],
-    ...["--nounixsocket", "--quiet", "--networkMessageCompressors=disabled"],
+    `--dbpath=${DATA_FOLDER}/db`,
+    `--port=${port}`,
+    `--replSet=${replicaSet}`,
+    "--bind_ip=127.0.0.1",
+    "--nounixsocket",
+    "--quiet",
+    "--networkMessageCompressors=disabled",
     // The defaults depend on the real disk and memory, and a large journal would be copied for each run.
-    ...["--oplogSize=990", "--wiredTigerCacheSizeGB=0.25"],
+    "--oplogSize=990",
+    "--wiredTigerCacheSizeGB=0.25",
     "--wiredTigerEngineConfigString=log=(file_max=4MB,prealloc=false)",
     ...(user === undefined ? [] : [`--keyFile=${DATA_FOLDER}/key`]),
     ...Object.entries(parameters)

@@ -18,7 +18,9 @@ import { WaitFinder, type Sent } from "./waits.ts";
 
 const TEXT_MAX = 200;
 /** Ids of log lines, which stay the same in all versions. */
-const [TRANSITION, ELECTED, ROLLED_BACK] = [21_358, 21_450, 21_612];
+const TRANSITION = 21_358;
+const ELECTED = 21_450;
+const ROLLED_BACK = 21_612;
 const WANTED_LINE = new RegExp(`"id":(${TRANSITION}|${ELECTED}|${ROLLED_BACK}),`);
 /** The default of `secondaryCatchUpPeriodSecs`. */
 const CATCH_UP_SECONDS = 10;
@@ -80,7 +82,8 @@ export class Member implements ServerHooks {
 
   admit(client: Client): ClientHooks {
     const tls = new OptionalTls(client.socket);
-    const [requests, replies] = [new MongodbCallReader(), new MessageSplitter()];
+    const requests = new MongodbCallReader();
+    const replies = new MessageSplitter();
     /** A driver sends a connection's next command only after the reply. */
     let current: Command | undefined;
     return {

@@ -8,7 +8,8 @@ import type { RunCommand } from "./exchange.ts";
 
 const SYSTEM_DATABASES = ["admin", "config", "local"];
 /** Limits of one command, which are well below the server's. */
-const [BATCH_MAX, BATCH_BYTES_MAX] = [10_000, 16_000_000];
+const BATCH_MAX = 10_000;
+const BATCH_BYTES_MAX = 16_000_000;
 
 interface StoredDocument extends StoredItem {
   readonly bytes: string;
@@ -100,7 +101,8 @@ export class MongodbStore implements Store<MongodbDump> {
 
   /** Keeps the order of the documents: those that are still in their places are replaced, and the rest are inserted again. */
   #restoreOne(collection: Collection, earlier: Collection | undefined): void {
-    const [present, wanted] = [[...collection.documents.values()], [...(earlier?.documents.values() ?? [])]];
+    const present = [...collection.documents.values()];
+    const wanted = [...(earlier?.documents.values() ?? [])];
     const replaceFirst = (count: number): true => {
       const changed = wanted.slice(0, count).filter(({ bytes }, i) => bytes !== present[i]?.bytes);
       const deletes = present.slice(count).map(({ filter }) => nestDocuments({ q: filter }, { limit: 1 }));

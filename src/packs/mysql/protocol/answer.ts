@@ -6,7 +6,9 @@ import type { ServerError } from "./packets.ts";
 import type { Response, Result } from "./response.ts";
 import { Statement } from "./statement.ts";
 
-export const [DEADLOCK, LOCK_WAIT_TIMEOUT, SYNTAX_ERROR] = [1213, 1205, 1064];
+export const DEADLOCK = 1213;
+export const LOCK_WAIT_TIMEOUT = 1205;
+export const SYNTAX_ERROR = 1064;
 /** A row that has changed since the snapshot, with MariaDB's `innodb_snapshot_isolation`. */
 export const RECORD_CHANGED = 1020;
 const DUPLICATE = [1022, 1062, 1586];

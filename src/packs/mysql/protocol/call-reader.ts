@@ -149,7 +149,9 @@ export class MysqlCallReader implements CallReader {
       case COMMAND.resetConnection:
         return { ...this.#await("text", upkeep("RESET CONNECTION")), isReset: true };
       case COMMAND.changeUser: {
-        const [user, , database] = [reader.text(), reader.bytes(reader.integer(1)), reader.text()];
+        const user = reader.text();
+        reader.bytes(reader.integer(1)); // The proof of the password.
+        const database = reader.text();
         return this.#onLogin({ user, database }, offset);
       }
       default:

@@ -11,9 +11,15 @@ const CLOSINGS: Readonly<Record<string, RegExp>> = {
   "`": /``?/g,
 };
 const ESCAPES: Readonly<Record<string, string>> = {
-  ...{ 0: "\0", b: "\b", n: "\n", r: "\r", t: "\t", Z: "\x1a" },
+  0: "\0",
+  b: "\b",
+  n: "\n",
+  r: "\r",
+  t: "\t",
+  Z: "\x1a",
   // These two keep their backslash, for LIKE.
-  ...{ "%": "\\%", _: "\\_" },
+  "%": "\\%",
+  _: "\\_",
 };
 const OWN_CLAUSE =
   /^(REPLACE|INSERT (?!INTO \S+ ?\()|UPDATE (?!\S+ SET )|DELETE (?!FROM))|\b(DUPLICATE|SHARE|DUAL|true|false|X')/i;
@@ -47,7 +53,9 @@ export interface StandardText {
  * @param database  The connection's own, whose name is left out before that of a table.
  */
 export function toStandard(sql: string, database = ""): StandardText {
-  let [text, at, parameterCount] = ["", 0, 0];
+  let text = "";
+  let at = 0;
+  let parameterCount = 0;
   const own = `\`${database}\`.`;
   for (SPECIAL.lastIndex = 0; ; SPECIAL.lastIndex = at) {
     const { 0: mark, index } = SPECIAL.exec(sql) ?? { index: sql.length };

@@ -74,7 +74,9 @@ export class PacketParser {
   }
 
   next(): Packet | undefined {
-    const [buffer, at, first] = [this.#buffer, this.#at, this.#unfinished];
+    const buffer = this.#buffer;
+    const at = this.#at;
+    const first = this.#unfinished;
     if (buffer.length < Math.max(this.#needed, at + 4)) return undefined;
     const length = readInteger(buffer, at, 3);
     this.#needed = at + 4 + length;
@@ -91,7 +93,10 @@ export class PacketParser {
   /** Removes the bytes that belong to no packet yet. */
   takeRest(): string {
     const rest = this.#buffer.slice(this.#at);
-    [this.#dropped, this.#buffer, this.#at, this.#needed] = [this.#dropped + this.#at, "", 0, 0];
+    this.#dropped = this.#dropped + this.#at;
+    this.#buffer = "";
+    this.#at = 0;
+    this.#needed = 0;
     return rest;
   }
 }
@@ -179,7 +184,9 @@ export interface Greeting {
 
 export function parseGreeting(payload: string): Greeting {
   const reader = new PayloadReader(payload, 1);
-  const [version, connectionId, start] = [reader.text(), reader.integer(4), reader.bytes(8)];
+  const version = reader.text();
+  const connectionId = reader.integer(4);
+  const start = reader.bytes(8);
   reader.bytes(19);
   const nonce = start + reader.bytes(13).slice(0, 12);
   // MariaDB puts an old version first, for the replicas of MySQL.

@@ -1,7 +1,10 @@
 import { PAYLOAD_MAX, parseError, PayloadReader, STATUS, type ServerError } from "./packets.ts";
 import { parseBinaryRow, parseField, parseTextRow, type Field } from "./rows.ts";
 
-const [OK, LOCAL_FILE, EOF, ERROR] = [0x00, 0xfb, 0xfe, 0xff];
+const OK = 0x00;
+const LOCAL_FILE = 0xfb;
+const EOF = 0xfe;
+const ERROR = 0xff;
 /** MariaDB reports the progress of a statement as an error with this number. */
 const PROGRESS = "\xff\xff\xff";
 
@@ -68,7 +71,8 @@ export class Response {
     if (format === "single") this.isComplete = true;
     else if (format === "prepare") {
       [, this.statementId] = [reader.integer(1), reader.integer(4)];
-      const [columns, parameters] = [reader.integer(2), reader.integer(2)];
+      const columns = reader.integer(2);
+      const parameters = reader.integer(2);
       this.#skipped = addEnd(parameters);
       this.#expect(this.#skipped + addEnd(columns));
     } else if (first === OK) this.#onEnd(payload);
@@ -109,7 +113,10 @@ export class Response {
     const status = reader.integer(2);
     const count = hasRows ? this.#count : Number(/Rows matched: (\d+)/.exec(reader.bytes())?.[1] ?? changed);
     this.results.push({ fields: hasRows ? this.#listFields() : [], rows: this.#rows, count, insertId, status });
-    [this.#phase, this.#fields, this.#rows, this.#count] = ["start", [], [], 0];
+    this.#phase = "start";
+    this.#fields = [];
+    this.#rows = [];
+    this.#count = 0;
     this.isComplete = (status & STATUS.moreResults) === 0;
   }
 }

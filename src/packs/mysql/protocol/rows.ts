@@ -2,7 +2,12 @@
 import { decodeUtf8, type Column, type ColumnKind, type Values } from "../../sql/values.ts";
 import { COMMAND, PayloadReader, readInteger } from "./packets.ts";
 
-const [FLOAT, DOUBLE, NULL, DATE, TIME, JSON_TYPE] = [4, 5, 6, 10, 11, 245];
+const FLOAT = 4;
+const DOUBLE = 5;
+const NULL = 6;
+const DATE = 10;
+const TIME = 11;
+const JSON_TYPE = 245;
 /** Sizes of the integer types, YEAR among them. */
 const INTEGER_SIZES: Readonly<Record<number, number>> = { 1: 1, 2: 2, 13: 2, 3: 4, 9: 4, 8: 8 };
 const MOMENTS = [7, DATE, 12];
@@ -87,7 +92,8 @@ export function parseQuery(payload: string): string {
   const reader = new PayloadReader(payload, 1);
   const count = payload.charCodeAt(2) === 1 ? reader.integer(2) & 0xff : 0;
   if (count > 0) {
-    const [nulls] = [reader.bytes((count + 7) >> 3), reader.integer(1)];
+    const nulls = reader.bytes((count + 7) >> 3);
+    reader.integer(1); // The flag that says whether types follow.
     readTypes(reader, count, true).forEach((type, i) => hasBit(nulls, i) || readValue(reader, type));
   }
   return decodeUtf8(reader.bytes());
@@ -95,7 +101,8 @@ export function parseQuery(payload: string): string {
 
 function readTypes(reader: PayloadReader, count: number, hasNames: boolean): ValueType[] {
   return Array.from({ length: Math.min(count, reader.remaining) }, () => {
-    const [type, flags] = [reader.integer(1), reader.integer(1)];
+    const type = reader.integer(1);
+    const flags = reader.integer(1);
     if (hasNames) reader.counted();
     return { type, isUnsigned: flags >= 0x80 };
   });

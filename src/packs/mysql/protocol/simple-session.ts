@@ -17,7 +17,8 @@ const PACKET_MAX = 1 << 30;
 const LOST = 2013;
 
 /** Messages of caching_sha2_password. */
-export const [NEEDS_PASSWORD, REQUEST_KEY] = ["\x01\x04", "\x02"];
+export const NEEDS_PASSWORD = "\x01\x04";
+export const REQUEST_KEY = "\x02";
 
 export interface QueryResult extends SqlResult {
   error?: ServerError;
@@ -84,7 +85,9 @@ export class SimpleSession implements SqlSession {
     const { fields: columns = [], rows = [] } = results.findLast(({ fields }) => fields.length > 0) ?? {};
     const queued = this.#queued;
     this.result = { columns, rows, ...(error && { error }) };
-    [this.#response, this.#queued, this.#isLoggingIn] = [undefined, undefined, false];
+    this.#response = undefined;
+    this.#queued = undefined;
+    this.#isLoggingIn = false;
     if (queued !== undefined && error === undefined) this.query(queued);
   }
 

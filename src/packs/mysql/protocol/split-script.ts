@@ -15,7 +15,9 @@ export interface ScriptStep {
 
 /** Cuts a script into statements by the rules of the client `mysql`. */
 export function* splitScript(script: string): Generator<ScriptStep> {
-  let [line, counted, marks] = [1, 0, createMarks(";")];
+  let line = 1;
+  let counted = 0;
+  let marks = createMarks(";");
   for (let at = skipBlanks(script, 0); at < script.length; at = skipBlanks(script, at)) {
     for (; counted < at; counted++) if (script[counted] === "\n") line++;
     COMMAND.lastIndex = at;

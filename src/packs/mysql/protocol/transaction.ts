@@ -93,7 +93,8 @@ export class FateLog {
       statement.fate = { type: "open" };
       this.#open.add(statement);
     }
-    [this.status, this.#hasFailed] = [result.status, false];
+    this.status = result.status;
+    this.#hasFailed = false;
   }
 
   /** The server has refused a statement, and skips those that follow it. */

@@ -36,7 +36,10 @@ export class Front {
   }
 
   fromClient(bytes: string): string {
-    if (this.#phase === "secure" && isChangeOfUser(bytes)) [this.#phase, this.#shift] = ["login", 0];
+    if (this.#phase === "secure" && isChangeOfUser(bytes)) {
+      this.#phase = "login";
+      this.#shift = 0;
+    }
     if (this.#phase === "plain" || this.#phase === "secure") return bytes;
     if (this.#phase === "hello") return this.#answerHello(bytes);
     this.#requests.push(bytes);
@@ -63,7 +66,8 @@ export class Front {
     const read = readHello((this.#hello += bytes));
     if (read === undefined) return "";
     if (read.hello !== undefined) this.#options.write(encodeHello({ from: "server" }));
-    [this.#phase, this.#shift] = ["login", 1];
+    this.#phase = "login";
+    this.#shift = 1;
     return this.fromClient(read.rest);
   }
 

@@ -57,13 +57,13 @@ export const mysqlKind = defineKind({
     parseVersion: (output) => (output.includes("MariaDB") ? undefined : /\bVer (\d+\.\d+\.\d+)/.exec(output)?.[1]),
   },
   defaults: {
-    ...{
-      loose_mysqlx: "OFF",
-      tls_version: "",
-      auto_generate_certs: "OFF",
-      sha256_password_auto_generate_rsa_keys: "OFF",
-    },
-    ...{ innodb_redo_log_capacity: "8M", innodb_doublewrite: "OFF", log_bin: false },
+    loose_mysqlx: "OFF",
+    tls_version: "",
+    auto_generate_certs: "OFF",
+    sha256_password_auto_generate_rsa_keys: "OFF",
+    innodb_redo_log_capacity: "8M",
+    innodb_doublewrite: "OFF",
+    log_bin: false,
   },
   cachesPasswords: true,
   createInstaller: (args) => ({

@@ -47,7 +47,8 @@ export class MysqlStore implements Store<MysqlDump> {
 
   dump(): MysqlDump | undefined {
     return this.#attempt(() => {
-      const [tables, counters] = [this.#readTables(), readCounters(this.#read)];
+      const tables = this.#readTables();
+      const counters = readCounters(this.#read);
       const issuedIds = [...this.#marks].flatMap(([name, mark]) => {
         const count = Math.min(Number((counters.get(name) ?? mark) - mark), MARK_DISTANCE);
         return Array.from({ length: count }, (_, i) => `${mark + BigInt(i)}`);

@@ -67,7 +67,8 @@ export function listTables(read: ReadRows): Table[] {
     tables.set(sqlName, { database, name, sqlName, columns: [], triggers: [] });
   }
   for (const [database, table, name = "", type = "", key, extra = ""] of read(LIST_COLUMNS)) {
-    const [quoted, isBinary] = [quoteName(name), BINARY.test(type)];
+    const quoted = quoteName(name);
+    const isBinary = BINARY.test(type);
     tables.get(toSqlName(database, table))?.columns.push({
       name,
       // The text of a FLOAT has six digits.

@@ -97,7 +97,8 @@ export class PostgresCallReader implements CallReader {
       case "Q":
         return createPending(new Statement(reader.text(), [], offset), "ready");
       case "P": {
-        const [name, prepared] = [reader.text(), { sql: reader.text() }];
+        const name = reader.text();
+        const prepared = { sql: reader.text() };
         this.#statements.set(name, prepared);
         this.#unbound = { prepared, start };
         return undefined;
@@ -159,7 +160,8 @@ export class PostgresCallReader implements CallReader {
       if (isSync) this.#openBatch().isClosed = true;
       return undefined;
     }
-    const [operation, kind] = [`PREPARE ${normalizeSql(prepared.sql)}`, `PREPARE ${normalizeSql(prepared.sql, true)}`];
+    const operation = `PREPARE ${normalizeSql(prepared.sql)}`;
+    const kind = `PREPARE ${normalizeSql(prepared.sql, true)}`;
     return createPending(
       { operation, kind, offset, isHandshake: true, details: { text: prepared.sql } },
       "parse",

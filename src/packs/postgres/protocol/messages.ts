@@ -8,8 +8,16 @@ export const SSL_REQUEST = encodeMessage("", encodeInt32(80_877_103));
 export const GSS_REQUEST = encodeMessage("", encodeInt32(80_877_104));
 /** By the oid of the type. */
 const KINDS: Readonly<Record<number, ColumnKind>> = {
-  ...{ 16: "boolean", 114: "json", 3802: "json", 21: "integer", 23: "integer" },
-  ...{ 20: "number", 26: "number", 700: "number", 701: "number", 1700: "number" },
+  16: "boolean",
+  114: "json",
+  3802: "json",
+  21: "integer",
+  23: "integer",
+  20: "number",
+  26: "number",
+  700: "number",
+  701: "number",
+  1700: "number",
 };
 
 export interface WireMessage {
@@ -43,7 +51,8 @@ export class MessageParser {
 
   /** @param hasType  False for the first messages of a client. */
   next(hasType = true): WireMessage | undefined {
-    const [buffer, start] = [this.#buffer, this.#at];
+    const buffer = this.#buffer;
+    const start = this.#at;
     const lengthAt = hasType ? start + 1 : start;
     if (buffer.length < Math.max(this.#needed, lengthAt + 4)) return undefined;
     this.#needed = lengthAt + Math.max(4, readInt32(buffer, lengthAt));
@@ -115,15 +124,13 @@ export function parseError(body: string): ServerError {
 export function parseRowDescription(body: string): Column[] {
   const reader = new BodyReader(body);
   return reader.list(() => {
-    const [name, , , type] = [
-      reader.text(),
-      reader.int32(),
-      reader.int16(),
-      reader.int32(),
-      reader.int16(),
-      reader.int32(),
-      reader.int16(),
-    ];
+    const name = reader.text();
+    reader.int32(); // The table.
+    reader.int16(); // The column's number in it.
+    const type = reader.int32();
+    reader.int16(); // The size of the type.
+    reader.int32(); // Its modifier.
+    reader.int16(); // Text or binary.
     return { name, kind: KINDS[type] ?? "text" };
   });
 }
@@ -141,7 +148,8 @@ export interface Bind {
 
 export function parseBind(body: string): Bind {
   const reader = new BodyReader(body);
-  const [portal, statement] = [reader.text(), reader.text()];
+  const portal = reader.text();
+  const statement = reader.text();
   reader.list(() => reader.int16());
   return { portal, statement, values: reader.list(() => reader.value()) };
 }

@@ -12,7 +12,8 @@ export interface ScriptStep extends PsqlCommand {
 
 /** Cuts a script into statements by the rules of psql. */
 export function* splitScript(script: string): Generator<ScriptStep> {
-  let [line, counted] = [1, 0];
+  let line = 1;
+  let counted = 0;
   for (let at = 0; at < script.length;) {
     const first = readToken(script, at);
     if (first.kind === "space" || first.text === ";") {
@@ -40,7 +41,11 @@ export function* splitScript(script: string): Generator<ScriptStep> {
 
 /** A semicolon ends no statement inside parentheses, or inside the `BEGIN ATOMIC … END` of a function. */
 function findStatementEnd(script: string, start: number): { readonly end: number; readonly readsInput: boolean } {
-  let [at, parentheses, blocks, head, readsInput] = [start, 0, 0, "", false];
+  let at = start;
+  let parentheses = 0;
+  let blocks = 0;
+  let head = "";
+  let readsInput = false;
   while (at < script.length) {
     const { kind, text } = readToken(script, at);
     at += text.length;

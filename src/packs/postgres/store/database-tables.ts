@@ -71,7 +71,8 @@ export class DatabaseTables {
     this.#schema = schema;
     const fingerprints = this.#query("EXECUTE fingerprints")[0] ?? [];
     const tables = new Map(this.#tables.map((table, i) => [table, this.#readTable(table, fingerprints[i] ?? "")]));
-    [this.#known, this.#horizon] = [tables, horizon];
+    this.#known = tables;
+    this.#horizon = horizon;
     const sequences = new Map(this.#query("EXECUTE sequences").map(([name = "", last = ""]) => [name, last]));
     return { tables, sequences };
   }

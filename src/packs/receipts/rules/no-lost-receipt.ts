@@ -10,8 +10,12 @@ const SETTLED: Micros = 5_000_000;
 
 /** Legal changes of a status; `""` is a receipt that is not there yet. `syncing` to itself is another claim. */
 const EDGES: ReadonlySet<string> = new Set([
-  ...[" pending", "pending syncing", "syncing syncing"],
-  ...["syncing synced", "syncing pending", "syncing failed"],
+  " pending",
+  "pending syncing",
+  "syncing syncing",
+  "syncing synced",
+  "syncing pending",
+  "syncing failed",
 ]);
 const FINAL: readonly string[] = ["synced", "failed"];
 

@@ -43,7 +43,10 @@ export function childProcesses(node: NodeProcess): Shims {
     return child.once("exit", () => timer.cancel());
   };
   const shims: Shims = {
-    ...{ spawn: withOwnTimeout, exec: withOwnTimeout, execFile: withOwnTimeout, fork: withOwnTimeout },
+    spawn: withOwnTimeout,
+    exec: withOwnTimeout,
+    execFile: withOwnTimeout,
+    fork: withOwnTimeout,
     spawnSync: (args) => ({ error: failSync(args), ...NO_RESULT }),
     execFileSync: (args) => {
       throw Object.assign(failSync(args), NO_RESULT);

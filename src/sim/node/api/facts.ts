@@ -8,8 +8,12 @@ const CORES = 4;
 const MACHINE_MEMORY = { total: 8 * 1_024 ** 3, free: 4 * 1_024 ** 3 };
 const USER = { uid: 1_000, gid: 1_000, username: "node", homedir: "/home/node", shell: "/bin/sh" };
 const LOOPBACK = {
-  ...{ address: "127.0.0.1", netmask: "255.0.0.0", family: "IPv4", mac: "00:00:00:00:00:00" },
-  ...{ internal: true, cidr: "127.0.0.1/8" },
+  address: "127.0.0.1",
+  netmask: "255.0.0.0",
+  family: "IPv4",
+  mac: "00:00:00:00:00:00",
+  internal: true,
+  cidr: "127.0.0.1/8",
 };
 
 /** `node:os` and `navigator`. */
@@ -52,14 +56,27 @@ export function machineFacts({ env, time }: NodeProcess): Shims {
 }
 
 const PROCESS_MEMORY = {
-  ...{ rss: 64 * 1_024 ** 2, heapTotal: 32 * 1_024 ** 2, heapUsed: 16 * 1_024 ** 2 },
-  ...{ external: 1_024 ** 2, arrayBuffers: 16 * 1_024 },
+  rss: 64 * 1_024 ** 2,
+  heapTotal: 32 * 1_024 ** 2,
+  heapUsed: 16 * 1_024 ** 2,
+  external: 1_024 ** 2,
+  arrayBuffers: 16 * 1_024,
 };
 const CPU = { user: 50_000, system: 10_000 };
 const COUNTERS = [
-  ...["sharedMemorySize", "unsharedDataSize", "unsharedStackSize", "minorPageFault", "majorPageFault", "swappedOut"],
-  ...["fsRead", "fsWrite", "ipcSent", "ipcReceived", "signalsCount"],
-  ...["voluntaryContextSwitches", "involuntaryContextSwitches"],
+  "sharedMemorySize",
+  "unsharedDataSize",
+  "unsharedStackSize",
+  "minorPageFault",
+  "majorPageFault",
+  "swappedOut",
+  "fsRead",
+  "fsWrite",
+  "ipcSent",
+  "ipcReceived",
+  "signalsCount",
+  "voluntaryContextSwitches",
+  "involuntaryContextSwitches",
 ];
 
 /** Facts about the process itself. Its memory and processor time never change. */
@@ -74,7 +91,9 @@ export function processFacts({ env, loop }: NodeProcess): Shims {
     "process.cpuUsage": cpu,
     "process.threadCpuUsage": cpu,
     "process.resourceUsage": () => ({
-      ...{ userCPUTime: CPU.user, systemCPUTime: CPU.system, maxRSS: PROCESS_MEMORY.rss / 1_024 },
+      userCPUTime: CPU.user,
+      systemCPUTime: CPU.system,
+      maxRSS: PROCESS_MEMORY.rss / 1_024,
       ...Object.fromEntries(COUNTERS.map((name) => [name, 0])),
     }),
     "process.getActiveResourcesInfo": () => loop.listResources(),
@@ -84,11 +103,20 @@ export function processFacts({ env, loop }: NodeProcess): Shims {
 }
 
 const HEAP = {
-  ...{ total_heap_size: 32 * 1_024 ** 2, used_heap_size: 16 * 1_024 ** 2, heap_size_limit: 2 * 1_024 ** 3 },
-  ...{ total_heap_size_executable: 1_024 ** 2, total_physical_size: 32 * 1_024 ** 2 },
-  ...{ total_available_size: 2 * 1_024 ** 3, malloced_memory: 256 * 1_024, peak_malloced_memory: 1_024 ** 2 },
-  ...{ does_zap_garbage: 0, number_of_native_contexts: 1, number_of_detached_contexts: 0 },
-  ...{ total_global_handles_size: 8_192, used_global_handles_size: 2_048, external_memory: 1_024 ** 2 },
+  total_heap_size: 32 * 1_024 ** 2,
+  used_heap_size: 16 * 1_024 ** 2,
+  heap_size_limit: 2 * 1_024 ** 3,
+  total_heap_size_executable: 1_024 ** 2,
+  total_physical_size: 32 * 1_024 ** 2,
+  total_available_size: 2 * 1_024 ** 3,
+  malloced_memory: 256 * 1_024,
+  peak_malloced_memory: 1_024 ** 2,
+  does_zap_garbage: 0,
+  number_of_native_contexts: 1,
+  number_of_detached_contexts: 0,
+  total_global_handles_size: 8_192,
+  used_global_handles_size: 2_048,
+  external_memory: 1_024 ** 2,
 };
 /** Of `module.constants.compileCacheStatus`. */
 const CACHE_IS_DISABLED = 3;
@@ -106,13 +134,18 @@ export function runtimeFacts({ time }: NodeProcess): Shims {
     "node:v8.getHeapStatistics": () => ({ ...HEAP }),
     "node:v8.getHeapSpaceStatistics": () => [
       {
-        ...{ space_name: "old_space", space_size: HEAP.total_heap_size, space_used_size: HEAP.used_heap_size },
-        ...{ space_available_size: HEAP.total_available_size, physical_space_size: HEAP.total_physical_size },
+        space_name: "old_space",
+        space_size: HEAP.total_heap_size,
+        space_used_size: HEAP.used_heap_size,
+        space_available_size: HEAP.total_available_size,
+        physical_space_size: HEAP.total_physical_size,
       },
     ],
     "node:v8.getHeapCodeStatistics": () => ({
-      ...{ code_and_metadata_size: 1_024 ** 2, bytecode_and_metadata_size: 1_024 ** 2 },
-      ...{ external_script_source_size: 1_024 ** 2, cpu_profiler_metadata_size: 0 },
+      code_and_metadata_size: 1_024 ** 2,
+      bytecode_and_metadata_size: 1_024 ** 2,
+      external_script_source_size: 1_024 ** 2,
+      cpu_profiler_metadata_size: 0,
     }),
     // Packages call it to select the build of a native add-on.
     "process.report.getReport": () => ({ header: { glibcVersionRuntime: "2.36" }, sharedObjects: [] }),
@@ -133,7 +166,10 @@ export function runtimeFacts({ time }: NodeProcess): Shims {
 /** Non-function members of `process`. Writable ones keep the value that the program assigns. */
 function processValues(): Shims {
   const values: Record<string, unknown> = {
-    ...{ argv: ["/usr/local/bin/node", "/program.js"], argv0: "node", execArgv: [], execPath: "/usr/local/bin/node" },
+    argv: ["/usr/local/bin/node", "/program.js"],
+    argv0: "node",
+    execArgv: [],
+    execPath: "/usr/local/bin/node",
     title: "node",
   };
   const members = Object.keys(values).flatMap((name): [string, Shim][] => [
@@ -174,7 +210,13 @@ export function weakReferences(): Shims {
 const LOCALE = "en-US";
 
 const FORMATS = [
-  ...["NumberFormat", "Collator", "PluralRules", "RelativeTimeFormat", "ListFormat", "Segmenter", "DurationFormat"],
+  "NumberFormat",
+  "Collator",
+  "PluralRules",
+  "RelativeTimeFormat",
+  "ListFormat",
+  "Segmenter",
+  "DurationFormat",
   "DisplayNames",
 ];
 /** Methods that take a locale, with the index of that argument. */
@@ -187,7 +229,13 @@ const METHODS: Readonly<Record<string, number>> = {
 };
 
 const TEMPORAL_TYPES = [
-  ...["Instant", "ZonedDateTime", "PlainDateTime", "PlainDate", "PlainTime", "PlainYearMonth", "PlainMonthDay"],
+  "Instant",
+  "ZonedDateTime",
+  "PlainDateTime",
+  "PlainDate",
+  "PlainTime",
+  "PlainYearMonth",
+  "PlainMonthDay",
   "Duration",
 ];
 

@@ -29,7 +29,9 @@ export function commonBody(filename: string, text: string): (scope: Scope, load:
   // Loader hooks may return another text for the same file.
   if (code?.text !== text) {
     const { script } = compileCached({
-      ...{ format: "commonjs", filename, text },
+      format: "commonjs",
+      filename,
+      text,
       rewrite: () => {
         const rewritten = replaceGeneratedImports(withImports(text)).replace(/^#!/, "//");
         // Most files stay as they are, and need no copy in the cache.

@@ -37,7 +37,9 @@ export function esCode(url: string, text: string): EsCode {
   let code = compiled.get(url);
   if (code === undefined) {
     const { script, rewritten } = compileCached({
-      ...{ format: "module", filename: url, text },
+      format: "module",
+      filename: url,
+      text,
       rewrite: () => rewriteModule(text),
       wrap: ({ before, text: body }) => ({ before, rest: `${body}\n} })` }),
     });

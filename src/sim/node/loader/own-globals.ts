@@ -56,9 +56,23 @@ export function ownGlobals(own: Omit<Scope, "globals">): object {
 
 /** Globals of Node.js that a loop over the global object finds. */
 const ENUMERABLE: ReadonlySet<string> = new Set([
-  ...["global", "setTimeout", "setInterval", "setImmediate", "clearTimeout", "clearInterval", "clearImmediate"],
-  ...["queueMicrotask", "structuredClone", "atob", "btoa", "performance", "fetch", "crypto", "navigator"],
-  ...["localStorage", "sessionStorage"],
+  "global",
+  "setTimeout",
+  "setInterval",
+  "setImmediate",
+  "clearTimeout",
+  "clearInterval",
+  "clearImmediate",
+  "queueMicrotask",
+  "structuredClone",
+  "atob",
+  "btoa",
+  "performance",
+  "fetch",
+  "crypto",
+  "navigator",
+  "localStorage",
+  "sessionStorage",
 ]);
 
 /** True if a global belongs to Node.js and was not added by other code of this process. */

@@ -80,7 +80,10 @@ export class OwnProcess {
         this.#warn(warning, type, code);
       },
       // A simulated process has no parent, even if the surrounding one has.
-      ...{ send: undefined, disconnect: undefined, connected: false, channel: undefined },
+      send: undefined,
+      disconnect: undefined,
+      connected: false,
+      channel: undefined,
     });
     Object.defineProperty(this.object, "exitCode", {
       get: () => this.#exitCode,

@@ -46,7 +46,9 @@ export class Runtime {
     const files = new StackFiles(file);
     useOwnStacks(files);
     this.#modules = new Modules({
-      ...{ node, scope, adapt },
+      node,
+      scope,
+      adapt,
       onFile: (path, sha256) => {
         files.add(path);
         if (sha256 !== "") onFile(path, sha256);

@@ -148,8 +148,10 @@ export function hostedProgram(options: HostedProgramOptions): VersionedProgram {
 function saveGlobalSettings(): () => void {
   const { defaultMaxListeners } = EventEmitter;
   const options = { ...inspect.defaultOptions };
-  const [bytes, objects] = [getDefaultHighWaterMark(false), getDefaultHighWaterMark(true)];
-  const [selectsFamily, attemptMs] = [net.getDefaultAutoSelectFamily(), net.getDefaultAutoSelectFamilyAttemptTimeout()];
+  const bytes = getDefaultHighWaterMark(false);
+  const objects = getDefaultHighWaterMark(true);
+  const selectsFamily = net.getDefaultAutoSelectFamily();
+  const attemptMs = net.getDefaultAutoSelectFamilyAttemptTimeout();
   return () => {
     setDefaultHighWaterMark(false, bytes);
     setDefaultHighWaterMark(true, objects);

@@ -8,8 +8,17 @@ type Globals = Record<string, unknown>;
 
 /** The globals that {@link languageRows} and the patches of `Date` read or replace. */
 const NAMES = [
-  ...["Atomics", "BigInt", "Date", "FinalizationRegistry", "Intl", "Math", "Number", "String", "Temporal"],
-  ...["WeakRef", "WebAssembly"],
+  "Atomics",
+  "BigInt",
+  "Date",
+  "FinalizationRegistry",
+  "Intl",
+  "Math",
+  "Number",
+  "String",
+  "Temporal",
+  "WeakRef",
+  "WebAssembly",
 ];
 
 const createPatchedSet = (): WeakSet<object> => new WeakSet();

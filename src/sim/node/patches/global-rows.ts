@@ -45,8 +45,11 @@ export function languageRows(realm: typeof globalThis): PatchRow[] {
     for (const [name, type] of Object.entries(Object.getOwnPropertyDescriptors(Temporal)))
       if (typeof type.value === "function")
         rows.push({
-          ...{ owner: (type.value as { prototype: object }).prototype, name: `Temporal.${name}` },
-          ...{ members: ["toLocaleString"], kind: "read", when: ([locale]) => locale === undefined },
+          owner: (type.value as { prototype: object }).prototype,
+          name: `Temporal.${name}`,
+          members: ["toLocaleString"],
+          kind: "read",
+          when: ([locale]) => locale === undefined,
         });
   }
   return rows;
@@ -62,18 +65,43 @@ export const MARKS: Omit<PatchRow, "owner"> = {
   when: (args) => (args[1] as { startTime?: unknown } | undefined)?.startTime === undefined,
 };
 const GLOBAL_ACTS = [
-  ...["setTimeout", "setInterval", "setImmediate", "fetch"],
-  ...["EventSource", "MessageChannel", "BroadcastChannel"],
+  "setTimeout",
+  "setInterval",
+  "setImmediate",
+  "fetch",
+  "EventSource",
+  "MessageChannel",
+  "BroadcastChannel",
 ];
 const PERFORMANCE = ["now", "mark", "measure", "toJSON", "timeOrigin", "nodeTiming", "eventLoopUtilization"];
 /** These read only the node's own performance entries. */
 const PERFORMANCE_ENTRIES = [
-  ...["getEntries", "getEntriesByName", "getEntriesByType", "clearMarks", "clearMeasures", "markResourceTiming"],
+  "getEntries",
+  "getEntriesByName",
+  "getEntriesByType",
+  "clearMarks",
+  "clearMeasures",
+  "markResourceTiming",
 ];
 const PROCESS_READS = [
-  ...["pid", "ppid", "cwd", "hrtime", "uptime", "cpuUsage", "memoryUsage", "resourceUsage", "getActiveResourcesInfo"],
-  ...["availableMemory", "constrainedMemory", "threadCpuUsage"],
-  ...["getuid", "geteuid", "getgid", "getegid", "getgroups", "umask"],
+  "pid",
+  "ppid",
+  "cwd",
+  "hrtime",
+  "uptime",
+  "cpuUsage",
+  "memoryUsage",
+  "resourceUsage",
+  "getActiveResourcesInfo",
+  "availableMemory",
+  "constrainedMemory",
+  "threadCpuUsage",
+  "getuid",
+  "geteuid",
+  "getgid",
+  "getegid",
+  "getgroups",
+  "umask",
 ];
 const WASM = ["compile", "instantiate", "compileStreaming", "instantiateStreaming"];
 const NAVIGATOR = ["hardwareConcurrency", "language", "languages", "platform", "userAgent"];
@@ -115,6 +143,12 @@ function localeRows({ BigInt, Date, Intl, Number, String }: typeof globalThis): 
 }
 
 const INTL = [
-  ...["NumberFormat", "Collator", "PluralRules", "RelativeTimeFormat", "ListFormat", "Segmenter", "DurationFormat"],
+  "NumberFormat",
+  "Collator",
+  "PluralRules",
+  "RelativeTimeFormat",
+  "ListFormat",
+  "Segmenter",
+  "DurationFormat",
   "DisplayNames",
 ];

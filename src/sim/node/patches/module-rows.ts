@@ -23,11 +23,9 @@ export function moduleRows(load: (name: string) => object): PatchRow[] {
     },
     {
       ...row("node:crypto", ["sign"], "read"),
-      ...{
-        owner: prototypeOf("node:crypto", "Sign"),
-        name: "node:crypto.Sign",
-        when: ([key]) => isRandomSignature(key),
-      },
+      owner: prototypeOf("node:crypto", "Sign"),
+      name: "node:crypto.Sign",
+      when: ([key]) => isRandomSignature(key),
     },
     { ...row("node:crypto", ["update"], "own"), owner: prototypeOf("node:crypto", "Sign"), name: "node:crypto.Sign" },
     row("node:crypto", ["createSign", "pbkdf2Sync", "scryptSync"], "own"),
@@ -102,14 +100,36 @@ function isRandomSignature(given: unknown): boolean {
 }
 
 const CRYPTO_READS = [
-  ...["randomUUID", "randomUUIDv7", "randomBytes", "randomInt", "randomFillSync", "getRandomValues"],
-  ...["pseudoRandomBytes", "prng", "rng"],
-  ...["generateKeyPairSync", "generateKeySync", "generatePrimeSync"],
+  "randomUUID",
+  "randomUUIDv7",
+  "randomBytes",
+  "randomInt",
+  "randomFillSync",
+  "getRandomValues",
+  "pseudoRandomBytes",
+  "prng",
+  "rng",
+  "generateKeyPairSync",
+  "generateKeySync",
+  "generatePrimeSync",
 ];
 const CRYPTO_ACTS = [
-  ...["randomFill", "generateKeyPair", "generateKey", "generatePrime", "checkPrime", "pbkdf2", "scrypt", "hkdf"],
+  "randomFill",
+  "generateKeyPair",
+  "generateKey",
+  "generatePrime",
+  "checkPrime",
+  "pbkdf2",
+  "scrypt",
+  "hkdf",
 ];
 /** File system calls that only read. */
 const SYNC_READS: ReadonlySet<string> = new Set([
-  ...["readFileSync", "existsSync", "statSync", "lstatSync", "accessSync", "readdirSync", "realpathSync"],
+  "readFileSync",
+  "existsSync",
+  "statSync",
+  "lstatSync",
+  "accessSync",
+  "readdirSync",
+  "realpathSync",
 ]);

@@ -31,9 +31,35 @@ const { is } = Object;
 
 /** Globals of the language, and those of Node.js that load nothing when they are read. */
 const GLOBALS = [
-  ...["Object", "Function", "Array", "String", "Number", "Boolean", "BigInt", "Symbol", "Date", "RegExp", "Promise"],
-  ...["Error", "TypeError", "RangeError", "Map", "Set", "WeakMap", "WeakSet", "ArrayBuffer", "Uint8Array", "Buffer"],
-  ...["URL", "URLSearchParams", "EventTarget", "Math", "JSON", "Reflect", "Intl", "Atomics"],
+  "Object",
+  "Function",
+  "Array",
+  "String",
+  "Number",
+  "Boolean",
+  "BigInt",
+  "Symbol",
+  "Date",
+  "RegExp",
+  "Promise",
+  "Error",
+  "TypeError",
+  "RangeError",
+  "Map",
+  "Set",
+  "WeakMap",
+  "WeakSet",
+  "ArrayBuffer",
+  "Uint8Array",
+  "Buffer",
+  "URL",
+  "URLSearchParams",
+  "EventTarget",
+  "Math",
+  "JSON",
+  "Reflect",
+  "Intl",
+  "Atomics",
 ];
 
 /** Takes the place of another process's addition. Deleting a member of a prototype at each switch costs V8 its caches. */

@@ -5,7 +5,10 @@ type Load = (name: string) => object;
 /** Rarely used calls that reach the real world or another node. */
 export function rareRows(load: Load): PatchRow[] {
   const row = (name: string, members: PatchRow["members"], kind: PatchRow["kind"] = "act"): PatchRow => ({
-    ...{ owner: load(name), name, members, kind },
+    owner: load(name),
+    name,
+    members,
+    kind,
   });
   /** Methods of a class of a module. */
   const methods = (name: string, type: string, members: PatchRow["members"], kind?: PatchRow["kind"]): PatchRow => ({
@@ -14,7 +17,10 @@ export function rareRows(load: Load): PatchRow[] {
     name: `${name}.${type}`,
   });
   const native = (name: string, kind: PatchRow["kind"]): PatchRow => ({
-    ...{ owner: Reflect.get(load("node:fs"), name) as object, name: `node:fs.${name}`, members: ["native"], kind },
+    owner: Reflect.get(load("node:fs"), name) as object,
+    name: `node:fs.${name}`,
+    members: ["native"],
+    kind,
   });
   return [
     // Events of one batch share the values that these return.
@@ -77,7 +83,10 @@ export function rareRows(load: Load): PatchRow[] {
 
 const V8_READS = /^(?:get|query|takeCoverage)/;
 const V8_PURE: ReadonlySet<string> = new Set([
-  ...["serialize", "deserialize", "cachedDataVersionTag", "isStringOneByteRepresentation"],
+  "serialize",
+  "deserialize",
+  "cachedDataVersionTag",
+  "isStringOneByteRepresentation",
 ]);
 
 const REPORTS = ["getReport", "writeReport", "register", "registerBeforeExit"];
@@ -89,7 +98,10 @@ export function rareGlobalRows(realm: typeof globalThis, load: Load): PatchRow[]
 
 function processRows({ process }: typeof globalThis): PatchRow[] {
   const of = (members: readonly string[], kind: PatchRow["kind"]): PatchRow => ({
-    ...{ owner: process, name: "process", members, kind },
+    owner: process,
+    name: "process",
+    members,
+    kind,
   });
   return [
     of(["argv", "argv0", "execArgv", "execPath", "title"], "own"),
@@ -117,16 +129,20 @@ function globalRows(realm: typeof globalThis, load: Load): PatchRow[] {
     { owner: load("node:perf_hooks"), name: "", members: ["PerformanceObserver"], kind: "own", isLazy: true },
     { owner: PerformanceObserver.prototype, name: "PerformanceObserver", members: ["observe"], kind: "act" },
     {
-      ...{ owner: PerformanceObserver.prototype, name: "PerformanceObserver" },
-      ...{ members: ["disconnect", "takeRecords"], kind: "own" },
+      owner: PerformanceObserver.prototype,
+      name: "PerformanceObserver",
+      members: ["disconnect", "takeRecords"],
+      kind: "own",
     },
     { owner: Event.prototype, name: "Event", members: ["timeStamp"], kind: "own" },
   ];
   const { locks } = load("node:worker_threads") as { locks?: object };
   if (locks !== undefined)
     rows.push({
-      ...{ owner: Object.getPrototypeOf(locks) as object, name: "navigator.locks" },
-      ...{ members: ["request", "query"], kind: "act" },
+      owner: Object.getPrototypeOf(locks) as object,
+      name: "navigator.locks",
+      members: ["request", "query"],
+      kind: "act",
     });
   return rows;
 }

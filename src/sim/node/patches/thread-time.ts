@@ -2,7 +2,8 @@ import { openSync, readSync } from "node:fs";
 import { sandbox } from "./sandbox.ts";
 
 /** Captured before the patches are installed. */
-const [open, read] = [openSync, readSync];
+const open = openSync;
+const read = readSync;
 export const realTimeMs = performance.now.bind(performance);
 const processUsage = process.cpuUsage.bind(process);
 const threadUsage = (process as { threadCpuUsage?: () => NodeJS.CpuUsage }).threadCpuUsage?.bind(process);

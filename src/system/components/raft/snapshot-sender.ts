@@ -28,7 +28,8 @@ export class SnapshotSender {
   next(now: number, patienceMs: number): Piece | undefined {
     if (this.#sentAtMs >= 0 && now - this.#sentAtMs < patienceMs) return undefined;
     this.#sentAtMs = now;
-    const [offset, size] = [this.#offset, this.#text.length];
+    const offset = this.#offset;
+    const size = this.#text.length;
     const piece = this.#text.slice(offset, offset + PIECE_UNITS);
     return { index: this.index, lastTerm: this.#lastTerm, offset, size, piece, sentAtMs: now };
   }

@@ -154,7 +154,10 @@ export class ReceiptTable {
       posId,
       hlc,
       payload,
-      ...{ status: "pending", retryCount: 0, claim: "", serverHlc: "" },
+      status: "pending",
+      retryCount: 0,
+      claim: "",
+      serverHlc: "",
     });
     this.#put({ receipt: stored });
     this.#changed({ from: "", receipt: stored });

@@ -158,7 +158,9 @@ export class HaltHolder {
       epoch,
       phase: "asked",
       position: this.#options.database.position,
-      ...{ deadlineMs: 0, usedAtMs: Infinity, idleSinceMs: 0 },
+      deadlineMs: 0,
+      usedAtMs: Infinity,
+      idleSinceMs: 0,
     };
     this.#say("asked", this.#lock);
     this.#sendAsk(this.#lock);

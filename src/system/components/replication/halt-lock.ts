@@ -184,7 +184,13 @@ export class HaltLock {
       if (this.#epoch !== leadership || !this.#options.mayWrite()) return;
       const position = formatPosition(posted.position);
       this.#options.send(to, {
-        ...{ type: "repl.halt-answer", epoch, id, position, outcome: "committed", reason: "", result },
+        type: "repl.halt-answer",
+        epoch,
+        id,
+        position,
+        outcome: "committed",
+        reason: "",
+        result,
       });
     } catch (error) {
       // Refused before it took its place.

@@ -3,8 +3,14 @@ import { hostText } from "./host-name.ts";
 type Reader = (value: unknown) => unknown;
 
 const SWITCHES: Readonly<Record<string, boolean>> = {
-  ...{ true: true, yes: true, on: true, "1": true },
-  ...{ false: false, no: false, off: false, "0": false },
+  true: true,
+  yes: true,
+  on: true,
+  "1": true,
+  false: false,
+  no: false,
+  off: false,
+  "0": false,
 };
 const UNITS: readonly (readonly [RegExp, string])[] = [
   [/(\d)(?:minutes?|mins?)/g, "$1m"],

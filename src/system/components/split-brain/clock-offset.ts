@@ -42,7 +42,8 @@ export class ClockOffset {
     const fresh = [...this.#readings.values()].filter(({ atMs }) => atMs >= oldest).map(certain);
     if ((fresh.length + 1) * 2 <= this.#membersCount) return 0;
     const all = [...fresh, 0].sort((a, b) => a - b);
-    const [low = 0, high = 0] = [all[(all.length - 1) >> 1], all[all.length >> 1]];
+    const low = all[(all.length - 1) >> 1] ?? 0;
+    const high = all[all.length >> 1] ?? 0;
     // Between two middle values the smaller one counts, because half of the clocks prove nothing.
     return Math.abs(low) < Math.abs(high) ? low : high;
   }

@@ -60,12 +60,24 @@ export function resolvePosAdapterConfig(config: PosAdapterConfig): object {
   const { electionTimeoutMs = raftConfig().electionTimeoutMs } = config;
   const { heartbeatMs, leaseMs, snapshotEntries } = raftConfig({ electionTimeoutMs });
   return {
-    ...{ ofd: POS_SERVICES.ofd, buffer: "own", lock: "redis" },
+    ofd: POS_SERVICES.ofd,
+    buffer: "own",
+    lock: "redis",
     // The lock of a replicated buffer needs no server.
     ...(config.lock === "raft" ? {} : { redis: POS_SERVICES.redis }),
-    ...{ syncIntervalMs, lockTtlMs, lockWaitMs, batchMax, retriesMax },
-    ...{ failureThreshold, recoveryTimeoutMs, successThreshold, callTimeoutMs },
-    ...{ electionTimeoutMs, heartbeatMs, leaseMs, snapshotEntries },
+    syncIntervalMs,
+    lockTtlMs,
+    lockWaitMs,
+    batchMax,
+    retriesMax,
+    failureThreshold,
+    recoveryTimeoutMs,
+    successThreshold,
+    callTimeoutMs,
+    electionTimeoutMs,
+    heartbeatMs,
+    leaseMs,
+    snapshotEntries,
     ...config,
   };
 }

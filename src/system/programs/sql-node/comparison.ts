@@ -120,7 +120,10 @@ export class Comparison {
       .then((image) => image.digest().finally(() => image.remove()))
       .then((digest) => {
         const lateAtMs = startMs + 3 * tookMs() + RETRY_MS_MIN;
-        if (this.#due === round) [this.#result, this.#due] = [{ round, digest, lateAtMs }, undefined];
+        if (this.#due === round) {
+          this.#result = { round, digest, lateAtMs };
+          this.#due = undefined;
+        }
       })
       .catch((error: unknown) => {
         if (this.#due !== round) return;
@@ -214,7 +217,8 @@ export class Comparison {
 
   #startRound(members: readonly Member[]): void {
     const { env, copy } = this.#options;
-    const [id, { position }] = [env.random.uint32(), copy];
+    const id = env.random.uint32();
+    const { position } = copy;
     const origin = copy.record.origin?.id ?? "";
     for (const peer of env.peers)
       env.transport.send(peer, { type: COMPARE, origin, round: id, position: formatPosition(position) });

@@ -236,7 +236,8 @@ export class CopyKeeper {
     const { id } = this.#env;
     const { fresh: peers, silent, earlier } = this.#reports;
     const { awaited = [] } = this.#copy.record;
-    const [isGraceOver, hasVotes] = [this.#isGraceOver, this.#config.election === "raft"];
+    const isGraceOver = this.#isGraceOver;
+    const hasVotes = this.#config.election === "raft";
     const step = decideStep({ id, own: this.#report(), peers, silent, earlier, awaited, isGraceOver, hasVotes });
     if (step.action === "wait") this.#waitsFor = step.reason;
     else if (step.action === "join") this.#work(step.source, () => this.#changes.join(step));
@@ -283,10 +284,8 @@ export class CopyKeeper {
         copy.record.isWritten === true ||
         copy.content > Math.max(origin.content, CONTENT.tables) ||
         peers.some(([, report]) => report.origin?.id === origin.id && report.isWritten);
-      const [own, rival] = [
-        { origin, isWritten },
-        { origin: other, isWritten: isOtherWritten },
-      ];
+      const own = { origin, isWritten };
+      const rival = { origin: other, isWritten: isOtherWritten };
       if (yieldsTo(own, rival)) {
         this.#endSession();
         this.#neededTxid = this.#doubt = undefined;
@@ -386,7 +385,9 @@ export class CopyKeeper {
 
   #startSession(origin: Origin): void {
     const machine = new SessionMachine({
-      ...{ copy: this.#copy, changes: this.#changes, origin },
+      copy: this.#copy,
+      changes: this.#changes,
+      origin,
       hasEarlierPeer: () => this.#reports.earlier.length > 0,
       isServingPeer: () => this.#server.isServingPeer,
       onApplied: () => this.#comparison.onPosition(),

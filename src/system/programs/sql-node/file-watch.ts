@@ -23,7 +23,8 @@ export class FileWatch {
   }
 
   tick(): void {
-    const [{ clock }, copy] = [this.#env, this.#copy];
+    const { clock } = this.#env;
+    const copy = this.#copy;
     const startMs = clock.monotonic();
     if (!copy.isSealed || (startMs < this.#nextAtMs && !copy.file.isTouched)) return;
     void copy.file

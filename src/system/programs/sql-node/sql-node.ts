@@ -287,7 +287,8 @@ function startCopy(options: {
 }): RunningProgram & { readonly copy: CopyHost } {
   const { env, engine, host } = options;
   const config = (): HaNodeConfig => ({ ...options.config, ...(host.voters && { voters: host.voters() }) });
-  const [{ file }, { dataFolder: folder }] = [engine, env];
+  const { file } = engine;
+  const { dataFolder: folder } = env;
   if (file === undefined || folder === undefined) {
     if (readStoredPosition(engine) === undefined && readContent(engine) === CONTENT.rows)
       throw new FailStopError(
@@ -298,7 +299,9 @@ function startCopy(options: {
   }
   Session.checkConfig(env, config());
   const keeper = new CopyKeeper({
-    ...{ env, config, copy: new LocalCopy({ engine, file, folder }) },
+    env,
+    config,
+    copy: new LocalCopy({ engine, file, folder }),
     onNewHistory: () => host.onNewHistory?.(),
     onRefused: (error) => {
       if (host.onRefused === undefined) throw error;

@@ -29,8 +29,16 @@ describe("AsyncLocalStorage of a node", () => {
       setTimeout(tell("set after"), 7);
     });
     expect(notes).toEqual([
-      ...["0 tick a", "0 immediate a", "1 set before undefined", "2 timeout a", "2 other b", "3 interval a"],
-      ...["4 set by it a", "5 signal a", "6 promise a", "7 set after undefined"],
+      "0 tick a",
+      "0 immediate a",
+      "1 set before undefined",
+      "2 timeout a",
+      "2 other b",
+      "3 interval a",
+      "4 set by it a",
+      "5 signal a",
+      "6 promise a",
+      "7 set after undefined",
     ]);
   });
 

@@ -55,8 +55,10 @@ describe("observe", () => {
   it("takes every state of a line, in the order of the patterns", () => {
     const observe = { role: "is (\\w+)", "writable=yes": "leader", "writable=no": "follower" };
     expect(statesOf(observe, "is leader", "is follower")).toEqual([
-      ...["role=leader", "writable=yes"],
-      ...["role=follower", "writable=no"],
+      "role=leader",
+      "writable=yes",
+      "role=follower",
+      "writable=no",
     ]);
   });
 });

@@ -11,7 +11,11 @@ export interface Member {
 
 /** What every function has. */
 const OF_FUNCTIONS: ReadonlySet<string> = new Set([
-  ...["length", "name", "prototype", "arguments", "caller"],
+  "length",
+  "name",
+  "prototype",
+  "arguments",
+  "caller",
   // Node's own twin of some.
   "withoutStackTrace",
 ]);

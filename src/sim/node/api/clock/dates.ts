@@ -125,7 +125,8 @@ export function readings(process: NodeProcess): Shims {
       const now = [Math.floor(us / SECOND_US), (us % SECOND_US) * 1_000] as const;
       if (before === undefined) return [...now];
       if (!isPair(before)) return original(before);
-      const [seconds, nanos] = [now[0] - before[0], now[1] - before[1]];
+      const seconds = now[0] - before[0];
+      const nanos = now[1] - before[1];
       return nanos < 0 ? [seconds - 1, nanos + SECOND_NS] : [seconds, nanos];
     },
     "process.hrtime.bigint": () => BigInt(time.sinceBootUs()) * 1_000n,

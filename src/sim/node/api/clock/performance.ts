@@ -22,8 +22,12 @@ const IDLE = { idle: 0, active: 0, utilization: 0 };
 /** `performance`, with marks and measures of this process alone. */
 export function performanceReadings({ time, timeline }: NodeProcess): Shims {
   const nodeTiming = (): object => ({
-    ...{ name: "node", entryType: "node", startTime: 0, duration: time.now() },
-    ...{ ...MILESTONES, idleTime: 0 },
+    name: "node",
+    entryType: "node",
+    startTime: 0,
+    duration: time.now(),
+    ...MILESTONES,
+    idleTime: 0,
   });
 
   /** Creates a mark. Node.js itself rejects invalid names and options. */
@@ -69,7 +73,11 @@ export function performanceReadings({ time, timeline }: NodeProcess): Shims {
       const { start, end } = spanOf(from ?? undefined, to);
       const detail = copyOf((from as MeasureOptions | undefined)?.detail);
       return timeline.add(PerformanceMeasure, {
-        ...{ name, entryType: "measure", startTime: start, duration: end - start, detail },
+        name,
+        entryType: "measure",
+        startTime: start,
+        duration: end - start,
+        detail,
       });
     },
     "performance.getEntries": () => timeline.find({}),

@@ -42,7 +42,8 @@ export class TimeZone {
 
   /** The moment of a local time. A skipped or repeated one counts with the offset before the change, as in ECMAScript. */
   toUtc(localMs: number): number {
-    const [before, after] = [this.offsetAt(localMs - DAY_MS), this.offsetAt(localMs + DAY_MS)];
+    const before = this.offsetAt(localMs - DAY_MS);
+    const after = this.offsetAt(localMs + DAY_MS);
     const isAfter = this.offsetAt(localMs - before) !== before && this.offsetAt(localMs - after) === after;
     return localMs - (isAfter ? after : before);
   }

@@ -68,7 +68,10 @@ export function passwordHashes(): Shims {
   return {
     "node:crypto.pbkdf2Sync": derive((args) => ["pbkdf2", ...args]),
     "node:crypto.scryptSync": derive(([password, salt, length, options]) => [
-      ...["scrypt", password, salt, length],
+      "scrypt",
+      password,
+      salt,
+      length,
       ...(typeof options === "object" && options !== null
         ? SCRYPT_OPTIONS.map((name): unknown => Reflect.get(options, name))
         : [options]),

@@ -83,7 +83,8 @@ export class UdpStack implements MachineService {
 
   /** {@link MachineService} */
   receive(from: NodeId, message: Message): void {
-    const [sport, dport] = [message["sport"] as number, message["dport"] as number];
+    const sport = message["sport"] as number;
+    const dport = message["dport"] as number;
     const open = this.#open.get(dport);
     if (open === undefined) {
       if (message["isConnected"] === true) this.env.send(from, { type: "udp.unreachable", sport: dport, dport: sport });

@@ -43,8 +43,12 @@ export class Dispatcher {
     const sent = options as Sent;
     const { protocol, hostname, port, host } = new URL(sent.origin);
     const given = {
-      ...{ host: hostname.replace(/^\[|\]$/g, ""), port, path: sent.path, method: sent.method },
-      ...{ agent: this.#agentFor(protocol), headers: listHeaders(sent, host) as unknown as OutgoingHttpHeaders },
+      host: hostname.replace(/^\[|\]$/g, ""),
+      port,
+      path: sent.path,
+      method: sent.method,
+      agent: this.#agentFor(protocol),
+      headers: listHeaders(sent, host) as unknown as OutgoingHttpHeaders,
     };
     const request = protocol === "https:" ? https.request(given) : http.request(given);
     new Exchange(request, adaptHandler(handler), this.#deadlines).begin();

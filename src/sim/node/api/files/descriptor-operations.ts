@@ -67,7 +67,9 @@ export function descriptorOperations(files: OpenFiles) {
   }
   return {
     *open(given: unknown, how?: unknown, permissions?: unknown): Steps<number> {
-      const [path, flags, mode] = [parsePath(given), parseFlags(how), parseMode(permissions, 0o666)];
+      const path = parsePath(given);
+      const flags = parseFlags(how);
+      const mode = parseMode(permissions, 0o666);
       return yield* call({ syscall: "open", path }, () => files.open(path, flags, mode));
     },
     close: (fd: unknown) => on("close", fd, (open) => files.close(open)),

@@ -27,7 +27,9 @@ export function fileError(code: string, { syscall, path, dest }: Where): NodeJS.
   const { errno = -1, text = "unknown error" } = KNOWN.get(code) ?? {};
   const paths = (path === undefined ? "" : ` '${path}'`) + (dest === undefined ? "" : ` -> '${dest}'`);
   return Object.assign(new Error(`${code}: ${text}, ${syscall}${paths}`), {
-    ...{ errno, code, syscall },
+    errno,
+    code,
+    syscall,
     ...(path === undefined ? {} : { path }),
     ...(dest === undefined ? {} : { dest }),
   });

@@ -30,9 +30,12 @@ export class FileCalls {
       return { path, get: () => system.get(path, prefix === "") };
     };
     this.#operations = {
-      ...{ ...readingOperations(system), ...namingOperations(system, files) },
-      ...{ ...descriptorOperations(files), ...wholeFileOperations(files) },
-      ...{ ...removingOperations(system), ...copyingOperations(system, files) },
+      ...readingOperations(system),
+      ...namingOperations(system, files),
+      ...descriptorOperations(files),
+      ...wholeFileOperations(files),
+      ...removingOperations(system),
+      ...copyingOperations(system, files),
       ...attributeOperations(system, findTarget),
       opendir: (path: unknown, how: unknown) => readDirectory(system, path, how, "opendir"),
     } as Record<string, unknown> as Record<string, Operation>;

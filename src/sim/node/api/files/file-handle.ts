@@ -11,8 +11,14 @@ const fs = createRequire(import.meta.url)("node:fs") as typeof import("node:fs")
 
 /** Methods of a handle that are operations on its descriptor, with the same arguments. */
 const ON_DESCRIPTOR = {
-  ...{ readFile: "readFile", stat: "fstat", truncate: "ftruncate", sync: "fsync", datasync: "fdatasync" },
-  ...{ utimes: "futimes", chmod: "fchmod", chown: "fchown" },
+  readFile: "readFile",
+  stat: "fstat",
+  truncate: "ftruncate",
+  sync: "fsync",
+  datasync: "fdatasync",
+  utimes: "futimes",
+  chmod: "fchmod",
+  chown: "fchown",
 };
 
 /** Result of `fs.promises.open`. */

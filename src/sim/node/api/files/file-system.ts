@@ -73,7 +73,8 @@ export class FileSystem {
   }
 
   link(from: string, to: string): void {
-    const [source, place] = [this.get(from, false), this.tree.locate(to, false)];
+    const source = this.get(from, false);
+    const place = this.tree.locate(to, false);
     if (place.kind !== undefined) throw new Errno("EEXIST");
     if (source.kind === "directory") throw new Errno("EPERM");
     this.#checkParent(place);
@@ -94,7 +95,8 @@ export class FileSystem {
   }
 
   rename(from: string, to: string): void {
-    const [source, place] = [this.get(from, false), this.tree.locate(to, false)];
+    const source = this.get(from, false);
+    const place = this.tree.locate(to, false);
     if (source.path === place.path || (source.file !== undefined && source.file === place.file)) return;
     if (source.kind === "directory" && isBelow(source.path, place.path)) throw new Errno("EINVAL");
     if (source.kind !== "directory" && place.kind === "directory") throw new Errno("EISDIR");

@@ -40,7 +40,8 @@ export function readingOperations(system: FileSystem) {
     realpath: (path: unknown, how?: unknown) => realpath("lstat", path, how),
     "realpath.native": (path: unknown, how?: unknown) => realpath("realpath", path, how),
     *access(given: unknown, mode?: unknown): Steps<void> {
-      const [path, bits] = [parsePath(given), parseBits(mode)];
+      const path = parsePath(given);
+      const bits = parseBits(mode);
       yield* call({ syscall: "access", path }, () => system.checkAccess(system.get(path), bits));
     },
     *exists(given: unknown): Steps<boolean> {
@@ -68,10 +69,8 @@ export function readingOperations(system: FileSystem) {
       const path = parsePath(given);
       yield* call({ syscall: "statfs", path }, () => tree.get(path));
       const capacity = Math.min(volume.space.capacity, DISK_BYTES);
-      const [blocks, bfree] = [
-        Math.floor(capacity / BLOCK),
-        Math.max(0, Math.floor((capacity - volume.space.used) / BLOCK)),
-      ];
+      const blocks = Math.floor(capacity / BLOCK);
+      const bfree = Math.max(0, Math.floor((capacity - volume.space.used) / BLOCK));
       const numbers = Object.entries({
         type: EXT4,
         bsize: BLOCK,
@@ -132,7 +131,8 @@ export function namingOperations(system: FileSystem, files: OpenFiles) {
       const path = parsePath(given);
       const options = (typeof how === "object" ? (how ?? {}) : { mode: how }) as Readonly<Record<string, unknown>>;
       const { recursive = false } = options;
-      const [isRecursive, mode] = [parseBoolean("options.recursive", recursive), parseMode(options["mode"], 0o777)];
+      const isRecursive = parseBoolean("options.recursive", recursive);
+      const mode = parseMode(options["mode"], 0o777);
       return yield* call({ syscall: "mkdir", path }, () =>
         isRecursive ? makeAll(path, mode) : void system.create(tree.locate(path, false), "directory", { mode }),
       );
@@ -151,7 +151,8 @@ export function namingOperations(system: FileSystem, files: OpenFiles) {
       yield* call({ syscall: "unlink", path }, () => system.unlink(path));
     },
     *rename(from: unknown, to: unknown): Steps<void> {
-      const [path, dest] = [parsePath(from, "oldPath"), parsePath(to, "newPath")];
+      const path = parsePath(from, "oldPath");
+      const dest = parsePath(to, "newPath");
       yield* call({ syscall: "rename", path, dest }, () => {
         const before = tree.get(path, false).path;
         system.rename(path, dest);
@@ -159,11 +160,13 @@ export function namingOperations(system: FileSystem, files: OpenFiles) {
       });
     },
     *link(from: unknown, to: unknown): Steps<void> {
-      const [path, dest] = [parsePath(from, "existingPath"), parsePath(to, "newPath")];
+      const path = parsePath(from, "existingPath");
+      const dest = parsePath(to, "newPath");
       yield* call({ syscall: "link", path, dest }, () => system.link(path, dest));
     },
     *symlink(to: unknown, given: unknown, type?: unknown): Steps<void> {
-      const [target, dest] = [parsePath(to, "target"), parsePath(given)];
+      const target = parsePath(to, "target");
+      const dest = parsePath(given);
       if (typeof type === "string" && !["dir", "file", "junction"].includes(type))
         throw invalidValue("type", type, "must be one of: 'dir', 'file', 'junction', null, undefined");
       yield* call({ syscall: "symlink", path: target, dest }, () => {
@@ -179,7 +182,8 @@ export function attributeOperations(system: FileSystem, find: (prefix: string, g
   const withPrefix = (prefix: string) =>
     Object.entries({
       *chmod(given: unknown, how: unknown): Steps<void> {
-        const [{ path, get }, mode] = [find(prefix, given), parseMode(how)];
+        const { path, get } = find(prefix, given);
+        const mode = parseMode(how);
         yield* call({ syscall: `${prefix}chmod`, path }, () => system.change(get(), { mode }));
       },
       *chown(given: unknown, uid: unknown, gid: unknown): Steps<void> {
@@ -191,7 +195,8 @@ export function attributeOperations(system: FileSystem, find: (prefix: string, g
         });
       },
       *utimes(given: unknown, accessed: unknown, modified: unknown): Steps<void> {
-        const [atimeMs, mtimeMs] = [parseTime(accessed, "atime"), parseTime(modified, "mtime")];
+        const atimeMs = parseTime(accessed, "atime");
+        const mtimeMs = parseTime(modified, "mtime");
         const { path, get } = find(prefix, given);
         yield* call({ syscall: `${prefix}utime`, path }, () =>
           system.change(get(), { atimeMs: atimeMs ?? system.now(), mtimeMs: mtimeMs ?? system.now() }),

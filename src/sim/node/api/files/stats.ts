@@ -67,8 +67,20 @@ function listNumbers(given: Place | undefined): Record<string, number> {
   const size = sizeOf(place);
   const nlink = place.kind === "directory" ? 2 : (place.file?.links ?? 1);
   return {
-    ...{ dev: 1, mode: KINDS[place.kind ?? "file"][0] | mode, nlink, uid: USER_ID, gid: USER_ID, rdev: 0 },
-    ...{ blksize: BLOCK, ino, size, blocks: Math.ceil(size / BLOCK) * 8, atimeMs, mtimeMs, ctimeMs, birthtimeMs },
+    dev: 1,
+    mode: KINDS[place.kind ?? "file"][0] | mode,
+    nlink,
+    uid: USER_ID,
+    gid: USER_ID,
+    rdev: 0,
+    blksize: BLOCK,
+    ino,
+    size,
+    blocks: Math.ceil(size / BLOCK) * 8,
+    atimeMs,
+    mtimeMs,
+    ctimeMs,
+    birthtimeMs,
   };
 }
 

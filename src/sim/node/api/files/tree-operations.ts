@@ -75,8 +75,12 @@ export function removingOperations(system: FileSystem) {
 }
 
 const CP_USUAL = {
-  ...{ dereference: false, errorOnExist: false, force: true },
-  ...{ preserveTimestamps: false, recursive: false, verbatimSymlinks: false },
+  dereference: false,
+  errorOnExist: false,
+  force: true,
+  preserveTimestamps: false,
+  recursive: false,
+  verbatimSymlinks: false,
 };
 export type CopyOptions = typeof CP_USUAL & { readonly mode?: unknown; readonly filter?: unknown };
 
@@ -96,7 +100,9 @@ export function copyingOperations(system: FileSystem, files: OpenFiles) {
   const names = namingOperations(system, files);
   const reads = readingOperations(system);
   function* copyFile(from: unknown, to: unknown, how?: unknown): Steps<void> {
-    const [path, dest, bits] = [parsePath(from, "src"), parsePath(to, "dest"), parseBits(how)];
+    const path = parsePath(from, "src");
+    const dest = parsePath(to, "dest");
+    const bits = parseBits(how);
     const using = <T>(fd: number, work: (fd: number) => T): T => {
       try {
         return work(fd);

@@ -130,7 +130,8 @@ class StatWatcher extends Watcher {
     /** libuv reports the last existing state as the previous one. */
     let previous = last;
     const poll = (): void => {
-      const [before, current] = [last, read()];
+      const before = last;
+      const current = read();
       last = current;
       if (COMPARED.every((name) => before[name] === current[name])) return;
       if (exists(before)) previous = before;

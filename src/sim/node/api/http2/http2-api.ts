@@ -64,7 +64,10 @@ function adaptServer(process: NodeProcess, server: Http2Server & { timeout?: num
   server.removeListener(event, createSession).prependListener(event, (socket: Socket & { alpnProtocol?: unknown }) => {
     const isOther = socket.alpnProtocol === false || socket.alpnProtocol === "http/1.1";
     // Node.js would start a real timer for the server's timeout.
-    if (!isOther) [timeout, server.timeout] = [server.timeout ?? 0, 0];
+    if (!isOther) {
+      timeout = server.timeout ?? 0;
+      server.timeout = 0;
+    }
     createSession.call(server, isOther ? Object.assign(socket, { server }) : wrapSocket(socket));
   });
   // Without a listener, Node.js would start a real timer here, too.
@@ -102,7 +105,8 @@ function adaptSession(process: NodeProcess, session: Http2Session): Http2Session
 function adaptStream(process: NodeProcess, stream: ServerHttp2Stream): Http2Stream {
   NativeOwners.of(process).add(withOwnTimeout(stream));
   if (!("respond" in (stream as object))) return stream;
-  const [respond, pushStream] = [stream.respond.bind(stream) as Original, stream.pushStream.bind(stream) as Original];
+  const respond = stream.respond.bind(stream) as Original;
+  const pushStream = stream.pushStream.bind(stream) as Original;
   const refuseFile = (): never => {
     throw notSimulated("node:http2 respond", "a file", "Pipe fs.createReadStream into the stream.");
   };
@@ -114,7 +118,8 @@ function adaptStream(process: NodeProcess, stream: ServerHttp2Stream): Http2Stre
         if (pushed !== undefined) adaptStream(process, pushed);
         (args.at(-1) as Callback)(error, pushed, headers);
       }),
-    ...{ respondWithFile: refuseFile, respondWithFD: refuseFile },
+    respondWithFile: refuseFile,
+    respondWithFD: refuseFile,
   });
 }
 

@@ -7,8 +7,16 @@ type Wrapper = new (stream: Duplex) => Socket;
 
 /** Members that a session and its users read from the connection. */
 const FACTS = [
-  ...["encrypted", "authorized", "alpnProtocol", "servername", "secureConnecting"],
-  ...["remoteAddress", "remoteFamily", "remotePort", "localAddress", "localPort"],
+  "encrypted",
+  "authorized",
+  "alpnProtocol",
+  "servername",
+  "secureConnecting",
+  "remoteAddress",
+  "remoteFamily",
+  "remotePort",
+  "localAddress",
+  "localPort",
 ];
 const METHODS = ["ref", "unref", "setKeepAlive", "address", "getCipher", "getPeerCertificate", "getProtocol"];
 

@@ -65,7 +65,8 @@ function prepared(socket: NativeSocket, args: readonly unknown[], network: Netwo
   const lookUpAll: runtimeNet.LookupFunction = (host, given, done) => {
     (lookup as runtimeNet.LookupFunction)(host, { ...given, all: true }, (error, found, family) => {
       const addresses = Array.isArray(found) ? found : [{ address: found, family }];
-      const [first, others] = [addresses.at(0), addresses.slice(1)];
+      const first = addresses.at(0);
+      const others = addresses.slice(1);
       handle.fallBackTo(
         others.map(({ address }) => address),
         Number(autoSelectFamilyAttemptTimeout),

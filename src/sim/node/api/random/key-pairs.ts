@@ -23,11 +23,19 @@ const EDWARDS: Readonly<Record<string, readonly [string, number]>> = {
 };
 /** Curves whose keys can be imported from the private scalar alone. */
 const CURVES: Readonly<Record<string, string>> = {
-  ...{ "P-256": "prime256v1", "P-384": "secp384r1", "P-521": "secp521r1" },
-  ...{ prime256v1: "prime256v1", secp384r1: "secp384r1", secp521r1: "secp521r1", secp256k1: "secp256k1" },
+  "P-256": "prime256v1",
+  "P-384": "secp384r1",
+  "P-521": "secp521r1",
+  prime256v1: "prime256v1",
+  secp384r1: "secp384r1",
+  secp521r1: "secp521r1",
+  secp256k1: "secp256k1",
 };
 const CURVE_IDS: Readonly<Record<string, string>> = {
-  ...{ prime256v1: "P-256", secp384r1: "P-384", secp521r1: "P-521", secp256k1: "secp256k1" },
+  prime256v1: "P-256",
+  secp384r1: "P-384",
+  secp521r1: "P-521",
+  secp256k1: "secp256k1",
 };
 
 export interface KeyPairOptions {
@@ -73,17 +81,18 @@ function ellipticKey(source: RandomSource, curve: string): JsonWebKey {
   const half = point.length / 2;
   const text = (bytes: Buffer): string => bytes.toString("base64url");
   return {
-    ...{ kty: "EC", crv: CURVE_IDS[curve] as string, d: text(toBytes(bigintOf(ecdh.getPrivateKey()), half)) },
-    ...{ x: text(point.subarray(0, half)), y: text(point.subarray(half)) },
+    kty: "EC",
+    crv: CURVE_IDS[curve] as string,
+    d: text(toBytes(bigintOf(ecdh.getPrivateKey()), half)),
+    x: text(point.subarray(0, half)),
+    y: text(point.subarray(half)),
   };
 }
 
 function rsaKey(source: RandomSource, bits: number, e: bigint): JsonWebKey {
   for (;;) {
-    const [p, q] = [
-      generateSeededPrime(source, Math.ceil(bits / 2)),
-      generateSeededPrime(source, Math.floor(bits / 2)),
-    ];
+    const p = generateSeededPrime(source, Math.ceil(bits / 2));
+    const q = generateSeededPrime(source, Math.floor(bits / 2));
     const phi = (p - 1n) * (q - 1n);
     if (p === q || phi % e === 0n) continue;
     const d = inverse(e, phi);
@@ -133,7 +142,10 @@ export function toBytes(value: bigint, length = 0): Buffer {
 
 /** The number x with `value · x ≡ 1` modulo `modulus`. */
 export function inverse(value: bigint, modulus: bigint): bigint {
-  let [a, b, x, y] = [((value % modulus) + modulus) % modulus, modulus, 1n, 0n];
+  let a = ((value % modulus) + modulus) % modulus;
+  let b = modulus;
+  let x = 1n;
+  let y = 0n;
   while (a > 1n) {
     const quotient = a / b;
     [a, b, x, y] = [b, a % b, y, x - quotient * y];

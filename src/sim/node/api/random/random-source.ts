@@ -10,7 +10,8 @@ export class RandomSource {
 
   /** Uniform, 0 ≤ x < 1, in steps of 2^−53. */
   float(): number {
-    const [high, low] = [this.#random.uint32() >>> 5, this.#random.uint32() >>> 6];
+    const high = this.#random.uint32() >>> 5;
+    const low = this.#random.uint32() >>> 6;
     return (high * 67_108_864 + low) / 9_007_199_254_740_992;
   }
 

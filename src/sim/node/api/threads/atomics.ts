@@ -71,7 +71,8 @@ function wait(thread: NodeProcess, cell: Omit<Waiter, "wake">, limitMs: number):
 function isSameCell(waiter: Waiter, cells: Cells, index: number): boolean {
   const toBytes = (of: Cells, at: number): Uint8Array =>
     new Uint8Array(of.buffer, of.byteOffset + at * of.BYTES_PER_ELEMENT, 1);
-  const [a, b] = [toBytes(waiter.cells, waiter.index), toBytes(cells, index)];
+  const a = toBytes(waiter.cells, waiter.index);
+  const b = toBytes(cells, index);
   const before = a[0] ?? 0;
   if (b[0] !== before) return false;
   a[0] = before ^ 1;

@@ -14,7 +14,8 @@ type PortInbox = Inbox<Parcel | "close">;
 
 /** Returns both ends of a new channel. */
 export function createChannel(first: NodeProcess, second = first): [MessagePort, MessagePort] {
-  const [a, b]: [PortInbox, PortInbox] = [new Inbox(), new Inbox()];
+  const a: PortInbox = new Inbox();
+  const b: PortInbox = new Inbox();
   return [new MessagePort(first, { inbox: a, peer: b }), new MessagePort(second, { inbox: b, peer: a })];
 }
 

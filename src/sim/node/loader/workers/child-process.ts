@@ -59,7 +59,9 @@ class NodeChild {
   readonly #pipes: Partial<Record<OutputName, PassThrough>> = {};
 
   constructor({ parent, child, options, pid }: ChildOptions) {
-    [this.#parent, this.#child, this.#options] = [parent, child, options];
+    this.#parent = parent;
+    this.#child = child;
+    this.#options = options;
     const pairs = options.envPairs?.map((pair) => /^([^=]*)=(.*)$/s.exec(pair)?.slice(1) ?? [pair, ""]);
     const variables = Object.fromEntries(pairs ?? []) as Record<string, string>;
     const subprocess = new Subprocess({ parent: parent.shims, variables, onEnd: (ending) => this.#onEnd(ending) });
@@ -78,7 +80,8 @@ class NodeChild {
   }
 
   start({ execArgv, script, isSource, args }: NodeCommand): void {
-    const [subprocess, child] = [this.#subprocess, this.#child];
+    const subprocess = this.#subprocess;
+    const child = this.#child;
     const { stdio } = this.#options;
     const hasChannel = Array.isArray(stdio) && stdio.includes("ipc");
     const send = (deliver: (message: unknown) => void, end: { readonly connected: boolean }): unknown =>
@@ -127,7 +130,8 @@ class NodeChild {
   }
 
   #connectStreams(): void {
-    const [subprocess, child] = [this.#subprocess, this.#child];
+    const subprocess = this.#subprocess;
+    const child = this.#child;
     const { stdio = "pipe" } = this.#options;
     const [input, stdout, stderr] = Array.isArray(stdio) ? (stdio as unknown[]) : [stdio, stdio, stdio];
     const forward = (work: () => void, done: () => void): void => {
@@ -174,7 +178,8 @@ class NodeChild {
   }
 
   #onEnd({ code, signal: given, uncaught }: Ending): void {
-    const [child, signal] = [this.#child, given ?? null];
+    const child = this.#child;
+    const signal = given ?? null;
     if (uncaught !== undefined) {
       const { error } = uncaught;
       const text = error instanceof Error ? `${error.name}: ${error.message}` : inspect(error);

@@ -67,9 +67,15 @@ export class ClusterChild {
       this.#worker.process?.exit(0);
     };
     this.#worker = Object.assign(new EventEmitter(), {
-      ...{ id, process: undefined as NodeJS.Process | undefined, exitedAfterDisconnect: undefined as true | undefined },
-      ...{ send: createSend(settings, { isConnected, deliver }), isConnected, isDead: () => false },
-      ...{ disconnect: () => this.disconnect(), kill: destroy, destroy },
+      id,
+      process: undefined as NodeJS.Process | undefined,
+      exitedAfterDisconnect: undefined as true | undefined,
+      send: createSend(settings, { isConnected, deliver }),
+      isConnected,
+      isDead: () => false,
+      disconnect: () => this.disconnect(),
+      kill: destroy,
+      destroy,
     });
     const role = { isPrimary: false, isMaster: false, isWorker: true, worker: this.#worker, ...SCHEDULING };
     this.cluster = Object.assign(new EventEmitter(), role);

@@ -43,8 +43,18 @@ export function createPrimary(parent: Parent): EventEmitter {
     void Promise.all(waits).then(() => onDone?.());
   };
   const cluster: Cluster = Object.assign(new EventEmitter(), {
-    ...{ isPrimary: true, isMaster: true, isWorker: false, worker: undefined, Worker: ClusterWorker, ...SCHEDULING },
-    ...{ workers, settings: {}, setupPrimary, setupMaster: setupPrimary, fork, disconnect },
+    isPrimary: true,
+    isMaster: true,
+    isWorker: false,
+    worker: undefined,
+    Worker: ClusterWorker,
+    ...SCHEDULING,
+    workers,
+    settings: {},
+    setupPrimary,
+    setupMaster: setupPrimary,
+    fork,
+    disconnect,
   });
   return cluster;
 }
@@ -88,7 +98,8 @@ class ClusterWorker extends EventEmitter {
     const { settings } = cluster;
     const subprocess = new Subprocess({ ...options, parent: parent.shims, onEnd: (ending) => this.#onEnd(ending) });
     const { node } = subprocess;
-    const [pid, ppid] = [PIDS_AN_INCARNATION * node.env.incarnation + id, parent.own.object.pid];
+    const pid = PIDS_AN_INCARNATION * node.env.incarnation + id;
+    const ppid = parent.own.object.pid;
     subprocess.shims.add({ "process.pid": () => pid, "process.ppid": () => ppid });
     node.cwd = resolve(node.cwd, settings.cwd ?? "");
     this.#subprocess = subprocess;
@@ -98,8 +109,14 @@ class ClusterWorker extends EventEmitter {
       deliver: (message) => subprocess.toChild(() => this.#child.receive(message)),
     });
     this.process = Object.assign(new EventEmitter(), {
-      ...{ pid, connected: true, exitCode: null as number | null, signalCode: null as string | null },
-      ...{ send: this.send, kill: (signal?: string | number) => this.#signal(signal), stdout: null, stderr: null },
+      pid,
+      connected: true,
+      exitCode: null as number | null,
+      signalCode: null as string | null,
+      send: this.send,
+      kill: (signal?: string | number) => this.#signal(signal),
+      stdout: null,
+      stderr: null,
     });
     subprocess.toChild(() => {
       const file = resolveRequire(resolve(node.cwd, settings.exec ?? parent.file), undefined);

@@ -10,7 +10,10 @@ import { createWorkerClass } from "./worker.ts";
 export function createRuntime(shims: ProcessShims, options: Launch & Pick<RuntimeOptions, "onFile">): Runtime {
   const { file, args, onFile } = options;
   const createParent = (): Parent => ({
-    ...{ shims, file, args, own: runtime.own },
+    shims,
+    file,
+    args,
+    own: runtime.own,
     launch: (child, launch) => (child.runtime = createRuntime(child.shims, { ...launch, onFile })),
   });
   const adapt = (name: string, copy: unknown): unknown => {

@@ -71,7 +71,8 @@ export class User {
     const refuse = (reason: string): never => {
       throw new SettingError(`Error in ACL SETUSER modifier '${written}': ${reason}`);
     };
-    const [sign = "", rest] = [rule[0], rule.slice(1)];
+    const sign = rule[0] ?? "";
+    const rest = rule.slice(1);
     if (sign === "" || this.#applyWord(rule.toLowerCase())) return;
     if ("><#!".includes(sign)) {
       const digest = "><".includes(sign) ? sha256(rest) : rest;

@@ -21,7 +21,9 @@ export const ACCESS_COMMANDS: readonly (Command | CommandGroup)[] = [
     return OK;
   }),
   {
-    ...{ name: "acl", arity: -2, flags: "" },
+    name: "acl",
+    arity: -2,
+    flags: "",
     subcommands: [
       command(`acl|whoami 2 ${OPEN}`, NO_KEYS, ({ client }) => client.user),
       command(`acl|cat -2 ${OPEN}`, NO_KEYS, listCategory),
@@ -77,9 +79,14 @@ const withSign = (sign: string, names: Iterable<string>): string[] => [...names]
 
 function formatUser(user: User): string {
   return [
-    ...["user", user.name, ...listFlags(user), ...withSign("#", user.hashes), ...withSign("~", user.keys.keys())],
+    "user",
+    user.name,
+    ...listFlags(user),
+    ...withSign("#", user.hashes),
+    ...withSign("~", user.keys.keys()),
     ...(user.channels.has("*") ? [] : ["resetchannels"]),
-    ...[...withSign("&", user.channels.keys()), ...user.commands],
+    ...withSign("&", user.channels.keys()),
+    ...user.commands,
   ].join(" ");
 }
 

@@ -15,7 +15,9 @@ const ADMIN = "admin noscript no_async_loading";
 /** Commands of operators: settings, persistence and the role of the server. */
 export const ADMINISTRATION_COMMANDS: readonly (Command | CommandGroup)[] = [
   {
-    ...{ name: "config", arity: -2, flags: "" },
+    name: "config",
+    arity: -2,
+    flags: "",
     subcommands: [
       command(`config|get -3 ${CONFIG}`, NO_KEYS, ({ host }, patterns) => {
         const tests = patterns.map((pattern) => matcher(pattern.toLowerCase()));
@@ -68,7 +70,8 @@ export const ADMINISTRATION_COMMANDS: readonly (Command | CommandGroup)[] = [
       throw new ReplyError(
         "ERR WAIT cannot be used with replica instances. Please also note that since Redis 4.0 if a replica is configured to be writable (which is not the default) writes to replicas are just local and are not propagated.",
       );
-    const [replicas, timeoutMs] = [parseInteger(count, NOT_AN_INTEGER), parseTimeoutMs(time)];
+    const replicas = parseInteger(count, NOT_AN_INTEGER);
+    const timeoutMs = parseTimeoutMs(time);
     return replicas <= 0 ? 0 : new Wait({ keys: [], timeoutMs, attempt: () => undefined, late: 0 });
   }),
   command("cluster -2", NO_KEYS, ({ host }, [name]) => {

@@ -8,7 +8,9 @@ const OPEN = "noscript loading stale";
 const ADMIN = `admin ${OPEN}`;
 
 export const CLIENT_COMMAND: CommandGroup = {
-  ...{ name: "client", arity: -2, flags: "" },
+  name: "client",
+  arity: -2,
+  flags: "",
   subcommands: [
     command(`client|id 2 ${OPEN}`, NO_KEYS, ({ client }) => client.id),
     command(`client|getname 2 ${OPEN}`, NO_KEYS, ({ client }) => (client.name === "" ? null : client.name)),
@@ -82,10 +84,20 @@ function describe({ clock }: Host, clients: readonly Client[]): Reply {
     const { channel, pattern, shard } = client.subscriptions;
     const flags = `${client.isListening ? "P" : ""}${client.isQueueing ? "x" : ""}${client.isWaiting ? "b" : ""}`;
     const facts = {
-      ...{ id: client.id, addr: client.address, name: client.name },
-      ...{ age: secondsSince(client.openedMs), idle: secondsSince(client.activeMs), flags: flags || "N" },
-      ...{ db: client.database, sub: channel.size, psub: pattern.size, ssub: shard.size },
-      ...{ multi: client.isQueueing ? 0 : -1, omem: client.unsentBytes, user: client.user, resp: client.version },
+      id: client.id,
+      addr: client.address,
+      name: client.name,
+      age: secondsSince(client.openedMs),
+      idle: secondsSince(client.activeMs),
+      flags: flags || "N",
+      db: client.database,
+      sub: channel.size,
+      psub: pattern.size,
+      ssub: shard.size,
+      multi: client.isQueueing ? 0 : -1,
+      omem: client.unsentBytes,
+      user: client.user,
+      resp: client.version,
     };
     return Object.entries(facts).map(([name, value]) => `${name}=${value}`);
   });

@@ -14,7 +14,9 @@ const KEY_AFTER = [2, 2, 1] as const;
 
 export const CONSUMER_GROUP_COMMANDS: readonly (Command | CommandGroup)[] = [
   {
-    ...{ name: "xgroup", arity: -2, flags: "" },
+    name: "xgroup",
+    arity: -2,
+    flags: "",
     subcommands: [
       command("xgroup|create -5 write denyoom", KEY_AFTER, ({ db }, words) => create(db, words)),
       command("xgroup|setid -5 write", KEY_AFTER, ({ db }, [key, name, id]) => {
@@ -42,7 +44,9 @@ export const CONSUMER_GROUP_COMMANDS: readonly (Command | CommandGroup)[] = [
   }),
   command("xpending -3 readonly", ONE_KEY, ({ db }, words) => pending(db, words)),
   {
-    ...{ name: "xinfo", arity: -2, flags: "" },
+    name: "xinfo",
+    arity: -2,
+    flags: "",
     subcommands: [
       command("xinfo|stream -3 readonly", KEY_AFTER, ({ db }, [key]) => aboutStream(streamOf(db, key))),
       command("xinfo|groups 3 readonly", KEY_AFTER, ({ db }, [key]) => aboutGroups(streamOf(db, key))),
@@ -94,7 +98,8 @@ function create(db: Db, [key, name, id, ...rest]: Words): Reply {
 function readAs(db: Db, words: readonly string[]): Reply | Wait {
   const options = new Options(words);
   if (!options.takes("GROUP")) throw new ReplyError(SYNTAX);
-  const [name, consumer] = [options.word(), options.word()];
+  const name = options.word();
+  const consumer = options.word();
   const form = takeReadForm(options, "xreadgroup");
   for (const key of form.keys) findGroup(db, key, name, " in XREADGROUP with GROUP option");
   const attempt = (): Reply | undefined => {
@@ -145,7 +150,8 @@ function pending(db: Db, [key, name, ...rest]: Words): Reply {
   const { group } = findGroup(db, key, name);
   if (options.isEmpty) return summary(group.pending);
   const idleMs = options.takes("IDLE") ? parseInteger(options.word()) : 0;
-  const [first, last] = [parseLimit(options.word(), "first"), parseLimit(options.word(), "last")];
+  const first = parseLimit(options.word(), "first");
+  const last = parseLimit(options.word(), "last");
   const count = parseInteger(options.word());
   const [consumer] = options.rest;
   return group.pending
@@ -156,7 +162,8 @@ function pending(db: Db, [key, name, ...rest]: Words): Reply {
 }
 
 function summary(all: readonly Pending[]): Reply {
-  const [first, last] = [all[0], all.at(-1)];
+  const first = all[0];
+  const last = all.at(-1);
   if (first === undefined || last === undefined) return [0, null, null, NO_ARRAY];
   const consumers = [...new Set(all.map(({ consumer }) => consumer))].sort();
   const counts = consumers.map((name) => [name, String(all.filter(({ consumer }) => consumer === name).length)]);
@@ -164,7 +171,8 @@ function summary(all: readonly Pending[]): Reply {
 }
 
 function aboutStream({ entries, groups, lastId, size }: StreamValue): Reply {
-  const [first, last] = [entries[0], entries.at(-1)];
+  const first = entries[0];
+  const last = entries.at(-1);
   return new MapReply([
     ["length", size],
     ["last-generated-id", idText(lastId)],

@@ -24,7 +24,8 @@ export const LIST_COMMANDS: readonly Command[] = [
   command("rpop -2 write fast", ONE_KEY, ({ db }, [key, ...rest]) => popSome(db, key, "right", rest)),
   command("llen 2 readonly fast", ONE_KEY, ({ db }, [key]) => elementsOf(db, key).length),
   command("lrange 4 readonly", ONE_KEY, ({ db }, [key, start, end]) => {
-    const [first, last] = [parseInteger(start), parseInteger(end)];
+    const first = parseInteger(start);
+    const last = parseInteger(end);
     const elements = elementsOf(db, key);
     return elements.slice(...span(elements.length, first, last));
   }),
@@ -56,7 +57,8 @@ export const LIST_COMMANDS: readonly Command[] = [
     return db.update(key, ListValue, (list) => remove(list, value, count));
   }),
   command("ltrim 4 write", ONE_KEY, ({ db }, [key, start, end]) => {
-    const [first, last] = [parseInteger(start), parseInteger(end)];
+    const first = parseInteger(start);
+    const last = parseInteger(end);
     db.update(key, ListValue, (list) => {
       const kept = list.elements.slice(...span(list.size, first, last));
       // Redis counts it as a write even if it removes nothing.
@@ -105,7 +107,8 @@ function remove(list: ListValue, value: string, count: number): number {
 
 function positions(read: () => readonly string[], value: string, words: readonly string[]): Reply {
   const options = new Options(words);
-  let [rank, length] = [1, 0];
+  let rank = 1;
+  let length = 0;
   let count: number | undefined;
   while (!options.isEmpty) {
     if (options.takes("RANK")) {
@@ -188,7 +191,9 @@ function moved(db: Db, { from, to, take, put }: Move): string | undefined {
 function blockingPop(db: Db, end: End, words: readonly string[]): Wait {
   const keys = words.slice(0, -1);
   return new Wait({
-    ...{ keys, timeoutMs: timeoutMs(words.at(-1) ?? ""), late: NO_ARRAY },
+    keys,
+    timeoutMs: timeoutMs(words.at(-1) ?? ""),
+    late: NO_ARRAY,
     attempt: () => {
       for (const key of keys) {
         const [element] = pop(db, key, end, 1);

@@ -60,12 +60,15 @@ function classOf(text: string): (character: string) => boolean {
 
 /** Backtracks only to the last `*`, because an earlier one cannot succeed where that one fails. */
 function matches(parts: readonly Part[], text: string): boolean {
-  let [part, at] = [0, 0];
-  let [anyPart, anyAt] = [-1, 0];
+  let part = 0;
+  let at = 0;
+  let anyPart = -1;
+  let anyAt = 0;
   while (at < text.length) {
     const test = parts[part];
     if (test === "any") {
-      [anyPart, anyAt] = [part++, at];
+      anyPart = part++;
+      anyAt = at;
     } else if (test?.(text[at] as string) === true) {
       part++;
       at++;

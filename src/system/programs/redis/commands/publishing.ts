@@ -13,7 +13,9 @@ export const PUBLISHING_COMMANDS: readonly (Command | CommandGroup)[] = [
   ...createSubscriptionCommands("p", "pattern"),
   ...createSubscriptionCommands("s", "shard"),
   {
-    ...{ name: "pubsub", arity: -2, flags: "" },
+    name: "pubsub",
+    arity: -2,
+    flags: "",
     subcommands: [
       ...createQueries("", "channel"),
       ...createQueries("shard", "shard"),

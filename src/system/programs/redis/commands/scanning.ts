@@ -68,7 +68,8 @@ function hash(name: string): number {
 
 /** Index of the first slot at or after a cursor. */
 function findSlot(slots: readonly Slot[], cursor: number): number {
-  let [low, high] = [0, slots.length];
+  let low = 0;
+  let high = slots.length;
   while (low < high) {
     const middle = (low + high) >> 1;
     if ((slots[middle] as Slot).at < cursor) low = middle + 1;
@@ -84,7 +85,8 @@ function parseOptions(
 ): { readonly matches: (name: string) => boolean; readonly type: string | undefined; readonly count: number } {
   if (!/^\d{1,20}$/.test(cursor)) throw new ReplyError("ERR invalid cursor");
   const options = new Options(words);
-  let [count, matches] = [10, matcher("*")];
+  let count = 10;
+  let matches = matcher("*");
   let type: string | undefined;
   while (!options.isEmpty) {
     if (options.takes("COUNT")) {

@@ -16,7 +16,9 @@ export const SCRIPTING_COMMANDS: readonly (Command | CommandGroup)[] = [
     run(call, textOf(call, digest), words, true),
   ),
   {
-    ...{ name: "script", arity: -2, flags: "" },
+    name: "script",
+    arity: -2,
+    flags: "",
     subcommands: [
       command("script|load 3 noscript stale", NO_KEYS, ({ host }, [text]) => {
         const { digest } = scriptRunner.compile(text);
@@ -50,7 +52,8 @@ function run(call: Call, text: string, [count = "", ...rest]: readonly string[],
   const length = parseInteger(count);
   if (length > rest.length) throw new ReplyError("ERR Number of keys can't be greater than number of args");
   if (length < 0) throw new ReplyError("ERR Number of keys can't be negative");
-  const [keys, args] = [rest.slice(0, length), rest.slice(length)];
+  const keys = rest.slice(0, length);
+  const args = rest.slice(length);
   call.host.scripts.add(scriptRunner.compile(text).digest, text);
   call.host.ledger.actor(call.client.by, args);
   const reply = scriptRunner.run(call, { text, keys, args, isReadOnly });
@@ -76,7 +79,8 @@ const GRANTING: ReadonlyMap<string, number> = new Map([
  */
 function noteGrant({ host, db, client }: Call, { text, keys, args }: GivenScript, reply: Reply): void {
   const time = GRANTING.get(text);
-  const [key, [token]] = [keys[0], args];
+  const key = keys[0];
+  const [token] = args;
   const [, word, fencing] = isList(reply) ? reply : [];
   if (time === undefined || word !== "granted" || typeof fencing !== "string") return;
   if (key === undefined || token === undefined) return;

@@ -13,7 +13,9 @@ export const SERVER_COMMANDS: readonly (Command | CommandGroup)[] = [
   ]),
   command("command -1 loading stale", NO_KEYS, ({ host }, words) => describeCommands(host, words)),
   {
-    ...{ name: "object", arity: -2, flags: "" },
+    name: "object",
+    arity: -2,
+    flags: "",
     subcommands: [
       command("object|encoding 3 readonly", [2, 2, 1], ({ db }, [key]) => {
         const entry = db.find(key);
@@ -23,7 +25,9 @@ export const SERVER_COMMANDS: readonly (Command | CommandGroup)[] = [
     ],
   },
   {
-    ...{ name: "memory", arity: -2, flags: "" },
+    name: "memory",
+    arity: -2,
+    flags: "",
     subcommands: [
       command("memory|usage -3 readonly", [2, 2, 1], ({ db }, [key]) => {
         const entry = db.find(key);
@@ -36,8 +40,13 @@ export const SERVER_COMMANDS: readonly (Command | CommandGroup)[] = [
 /** Sections of `INFO` that clients and scripts read. */
 const SECTIONS: Readonly<Record<string, (host: Host, client: Client) => readonly string[]>> = {
   Server: ({ runId, clock, startedMs, settings }) => [
-    ...[`redis_version:${REDIS_VERSION}`, "redis_mode:standalone", "os:Faultline", "arch_bits:64", "process_id:1"],
-    ...[`run_id:${runId}`, `tcp_port:${settings.port}`],
+    `redis_version:${REDIS_VERSION}`,
+    "redis_mode:standalone",
+    "os:Faultline",
+    "arch_bits:64",
+    "process_id:1",
+    `run_id:${runId}`,
+    `tcp_port:${settings.port}`,
     `uptime_in_seconds:${Math.floor((clock.monotonic() - startedMs) / 1_000)}`,
   ],
   Clients: ({ clients }) => [
@@ -51,10 +60,13 @@ const SECTIONS: Readonly<Record<string, (host: Host, client: Client) => readonly
     `maxmemory_policy:${settings["maxmemory-policy"]}`,
   ],
   Persistence: ({ snapshots, appendLog, settings }) => [
-    ...["loading:0", `rdb_changes_since_last_save:${snapshots.changes}`, "rdb_bgsave_in_progress:0"],
+    "loading:0",
+    `rdb_changes_since_last_save:${snapshots.changes}`,
+    "rdb_bgsave_in_progress:0",
     `rdb_last_save_time:${Math.floor(snapshots.savedAt / 1_000)}`,
     `rdb_last_bgsave_status:${snapshots.hasFailed ? "err" : "ok"}`,
-    ...[`aof_enabled:${Number(settings.appendonly)}`, "aof_rewrite_in_progress:0"],
+    `aof_enabled:${Number(settings.appendonly)}`,
+    "aof_rewrite_in_progress:0",
     `aof_last_write_status:${appendLog.refusal === undefined ? "ok" : "err"}`,
   ],
   Stats: ({ memory }) => [`evicted_keys:${memory.evictions}`],
@@ -64,7 +76,9 @@ const SECTIONS: Readonly<Record<string, (host: Host, client: Client) => readonly
       ...(primary === undefined
         ? ["role:master"]
         : ["role:slave", `master_host:${primary.host}`, `master_port:${primary.port}`, "master_link_status:down"]),
-      ...["connected_slaves:0", `master_replid:${runId}`, "master_repl_offset:0"],
+      "connected_slaves:0",
+      `master_replid:${runId}`,
+      "master_repl_offset:0",
     ];
   },
   Cluster: () => ["cluster_enabled:0"],

@@ -21,14 +21,19 @@ const names = ["union", "inter", "diff"] as const;
 
 export const SORTED_SET_ALGEBRA: readonly Command[] = [
   ...names.map((how): Command => ({
-    ...{ name: `z${how}`, arity: -3, flags: "readonly movablekeys" },
+    name: `z${how}`,
+    arity: -3,
+    flags: "readonly movablekeys",
     run: ({ db }, words) => {
       const { entries, isWithScores } = combine(db, words, { how, command: `z${how}`, mayShowScores: true });
       return isWithScores ? scored(entries) : entries.map(({ member }): Reply => member);
     },
   })),
   ...names.map((how): Command => ({
-    ...{ name: `z${how}store`, arity: -4, flags: "write denyoom movablekeys", keys: ONE_KEY },
+    name: `z${how}store`,
+    arity: -4,
+    flags: "write denyoom movablekeys",
+    keys: ONE_KEY,
     run: ({ db }, [to, ...words]) =>
       storeEntries(db, to, combine(db, words, { how, command: `z${how}store`, mayShowScores: false }).entries),
   })),

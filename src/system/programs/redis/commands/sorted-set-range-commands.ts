@@ -34,11 +34,13 @@ function lexBound(text: string, isUpper: boolean): Bound {
 /** Parses a range into a function that finds its ranks in a set. @throws {ReplyError} */
 function parseRange(kind: "rank" | "score" | "lex", min: string, max: string): (set: SortedSetValue) => RankRange {
   if (kind === "rank") {
-    const [start, end] = [parseInteger(min), parseInteger(max)];
+    const start = parseInteger(min);
+    const end = parseInteger(max);
     return (set) => span(set.size, start, end);
   }
   const bound = kind === "score" ? scoreBound : lexBound;
-  const [first, afterLast] = [bound(min, false), bound(max, true)];
+  const first = bound(min, false);
+  const afterLast = bound(max, true);
   return (set) => {
     const from = set.countBefore(first);
     return [from, Math.max(from, set.countBefore(afterLast))];
@@ -100,7 +102,8 @@ function select(
   { kind: given, isReverse: isGivenReverse, isOpen = false }: Query,
 ): { readonly entries: readonly Scored[]; readonly isWithScores: boolean } {
   const options = new Options(rest);
-  let [kind, isReverse] = [given, isGivenReverse];
+  let kind = given;
+  let isReverse = isGivenReverse;
   let isWithScores = false;
   let limit: readonly [offset: number, count: number] | undefined;
   while (!options.isEmpty) {

@@ -77,7 +77,8 @@ function add(db: Db, key: string, words: readonly string[]): Reply {
   for (let i = 0; i < rest.length; i += 2)
     entries.push({ score: parseFloat64(rest[i] as string, NOT_A_FLOAT), member: rest[i + 1] as string });
 
-  let [added, changed] = [0, 0];
+  let added = 0;
+  let changed = 0;
   let result: number | undefined;
   db.update(key, SortedSetValue, (set) => {
     for (const { member, score: given } of entries) {
@@ -127,7 +128,9 @@ function popSome(db: Db, key: string, side: Side, rest: readonly string[]): Repl
 function blockingPop(db: Db, side: Side, words: readonly string[]): Wait {
   const keys = words.slice(0, -1);
   return new Wait({
-    ...{ keys, timeoutMs: timeoutMs(words.at(-1) ?? ""), late: NO_ARRAY },
+    keys,
+    timeoutMs: timeoutMs(words.at(-1) ?? ""),
+    late: NO_ARRAY,
     attempt: () => {
       for (const key of keys) {
         const [entry] = pop(db, key, side, 1);

@@ -57,7 +57,8 @@ function claimNext(db: Db, [key, name, consumer, idle, start, ...rest]: Words): 
   options.end();
   const { stream, group } = findGroup(db, key, name);
   group.see(consumer, db.now);
-  const [claimed, deleted]: [Reply[], Reply[]] = [[], []];
+  const claimed: Reply[] = [];
+  const deleted: Reply[] = [];
   const all = group.pending.filter(({ id }) => compareIds(id, first) >= 0);
   let next = FIRST_ID;
   for (const one of all) {

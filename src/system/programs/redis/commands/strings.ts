@@ -161,7 +161,8 @@ export function span(length: number, start: number, end: number): readonly [from
 }
 
 function range(db: Db, key: string, [first, last]: readonly [string, string]): string {
-  const [start, end] = [parseInteger(first), parseInteger(last)];
+  const start = parseInteger(first);
+  const end = parseInteger(last);
   const text = db.text(key) ?? "";
   if (start < 0 && end < 0 && start > end) return "";
   return text.slice(...span(text.length, start, Math.max(end, -text.length)));

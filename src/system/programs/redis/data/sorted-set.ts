@@ -47,7 +47,8 @@ export class SortedSetValue extends Collection {
 
   /** Number of entries before the first one for which `isAtOrAfter` is true; it is true for all later ones. */
   countBefore(isAtOrAfter: (entry: Scored) => boolean): number {
-    let [low, high] = [0, this.#order.length];
+    let low = 0;
+    let high = this.#order.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       if (isAtOrAfter(this.#order[middle] as Scored)) high = middle;

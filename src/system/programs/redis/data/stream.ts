@@ -174,7 +174,8 @@ export class StreamValue extends Collection {
 
   /** Index of the first entry with this id or a later one. */
   #findIndex(id: StreamId): number {
-    let [low, high] = [0, this.#entries.length];
+    let low = 0;
+    let high = this.#entries.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       if (compareIds((this.#entries[middle] as StreamEntry).id, id) < 0) low = middle + 1;

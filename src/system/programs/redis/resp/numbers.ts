@@ -59,7 +59,8 @@ const EXPONENT_MAX = 400;
 
 /** Adds decimal texts as `INCRBYFLOAT` does, to the last digit. @returns nothing when the sum is no finite number. */
 export function addDecimals(a: string, b: string): string | undefined {
-  const [left, right] = [parse(a), parse(b)];
+  const left = parse(a);
+  const right = parse(b);
   if (left === undefined || right === undefined) return undefined;
   const power = Math.min(left.power, right.power);
   const at = ({ digits, power: own }: LongDouble): bigint => digits << BigInt(own - power);

@@ -9,7 +9,9 @@ describe("clocks of a process", () => {
     const notes = await notesOf(
       (note, { transport, id }) => {
         const [seconds, nanos] = process.hrtime();
-        const [performanceAt, bigint, uptime] = [performance.now(), process.hrtime.bigint(), process.uptime()];
+        const performanceAt = performance.now();
+        const bigint = process.hrtime.bigint();
+        const uptime = process.uptime();
         note([seconds, nanos, performanceAt, bigint, uptime, imported.now() === performanceAt].join());
         transport.subscribe(() => {
           const gone = process.hrtime([seconds, nanos]);
@@ -94,8 +96,14 @@ describe("marks and measures of a process", () => {
     expect(notes).toEqual(
       [
         `0 25,true,{"n":1}`,
-        ...["all,25,100", "from start,0,125", "given,5,10", "back,115,10"],
-        ...["from start,given,begin,all,back,end", "1", "end", "125,3"],
+        "all,25,100",
+        "from start,0,125",
+        "given,5,10",
+        "back,115,10",
+        "from start,given,begin,all,back,end",
+        "1",
+        "end",
+        "125,3",
       ].map((note, i) => (i === 0 ? note : `100 ${note}`)),
     );
     expect(performance.getEntriesByName("begin")).toEqual([]);

@@ -53,8 +53,17 @@ describe("timers of a node", () => {
       setTimeout(() => clearInterval(interval), 11);
     });
     expect(notes).toEqual([
-      ...["0 immediate 1", "0 tick", "0 promise", "0 immediate 2", "0 immediate 3", "1 timeout 1", "1 timeout 2"],
-      ...["5 interval", "10 set by it", "10 interval", "15 set by it"],
+      "0 immediate 1",
+      "0 tick",
+      "0 promise",
+      "0 immediate 2",
+      "0 immediate 3",
+      "1 timeout 1",
+      "1 timeout 2",
+      "5 interval",
+      "10 set by it",
+      "10 interval",
+      "15 set by it",
     ]);
   });
 
@@ -65,7 +74,8 @@ describe("timers of a node", () => {
     });
     expect(notes).toEqual([
       ...["undefined", "null", "NaN", "-1", "0", "0.5", "2147483648"].map((delay) => `1 ${delay}`),
-      ...["2 2.9", "3 3"],
+      "2 2.9",
+      "3 3",
     ]);
   });
 

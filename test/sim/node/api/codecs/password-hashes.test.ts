@@ -36,7 +36,8 @@ describe("password hashes", () => {
     const pbkdf2 = pbkdf2Sync("a", salt, 9000, 8, "sha256").toString("hex");
     expect(cold.printed.map((line) => line.split(" ")[2])).toEqual([scrypt, scrypt, pbkdf2, pbkdf2, pbkdf2]);
     expect([warm.digest, warm.printed]).toEqual([cold.digest, cold.printed]);
-    const [first, second] = [shimmed("scryptSync"), shimmed("pbkdf2Sync")];
+    const first = shimmed("scryptSync");
+    const second = shimmed("pbkdf2Sync");
     first.call("a", salt, 8, { N: 1024 });
     second.call("a", salt, 9000, 8, "sha256");
     expect([...first.real.mock.calls, ...second.real.mock.calls]).toEqual([]);
@@ -82,7 +83,8 @@ describe("password hashes", () => {
   it("of bcryptjs are remembered only after their last round", () => {
     const salt = [...Buffer.from(randomUUID())];
     const run = (steps: number) => {
-      const [P, S] = [new Int32Array(1), new Int32Array(1)];
+      const P = new Int32Array(1);
+      const S = new Int32Array(1);
       const expand = vi.fn(() => P.set([(P[0] as number) + 1]));
       const step = createBcryptRounds({ password: [1], salt, rounds: 4, P, S, expand });
       for (let i = 0; i < steps; i++) step();

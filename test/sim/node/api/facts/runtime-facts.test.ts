@@ -23,7 +23,11 @@ describe("what a program learns of its runtime", () => {
       );
     });
     expect(notes.map((note) => note.slice(2))).toEqual([
-      ...["true,0,null,null,false", "/usr/local/bin/node /program.js,0,node", "mine", "true", `{"status":3}`],
+      "true,0,null,null,false",
+      "/usr/local/bin/node /program.js,0,node",
+      "mine",
+      "true",
+      `{"status":3}`,
     ]);
     expect(process.title).toBe(before);
   });

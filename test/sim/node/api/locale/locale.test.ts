@@ -21,8 +21,17 @@ it("formats for en-US and UTC on every machine, unless a call names another", as
       note(Intl.Collator().compare("a", "b"));
     });
     expect(notes.map((note) => note.slice(2))).toEqual([
-      ...["1,234.5", "1.234,5", "12,345", "50%", "7/4/2026", "5.7.2026", "23:05:00"],
-      ...["en-US,UTC,UTC", "a,b,C", "I", "-1"],
+      "1,234.5",
+      "1.234,5",
+      "12,345",
+      "50%",
+      "7/4/2026",
+      "5.7.2026",
+      "23:05:00",
+      "en-US,UTC,UTC",
+      "a,b,C",
+      "I",
+      "-1",
     ]);
   } finally {
     if (zone === undefined) delete process.env["TZ"];

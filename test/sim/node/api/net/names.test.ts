@@ -144,7 +144,8 @@ describe("dns on a node", () => {
   });
 
   it("leaves the settings of the process around alone", async () => {
-    const [servers, order] = [dns.getServers(), dns.getDefaultResultOrder()];
+    const servers = dns.getServers();
+    const order = dns.getDefaultResultOrder();
     const log = await noted((note) => {
       dns.setServers(["192.0.2.53"]);
       dns.setDefaultResultOrder("ipv4first");
@@ -177,7 +178,8 @@ describe("dns on a node", () => {
           note(String((error as { code?: string }).code));
         }
     });
-    const [type, value] = ["ERR_INVALID_ARG_TYPE", "ERR_INVALID_ARG_VALUE"];
+    const type = "ERR_INVALID_ARG_TYPE";
+    const value = "ERR_INVALID_ARG_VALUE";
     expect(log).toEqual([type, value, type, value].map((code) => `0 n1 ${code}`));
   });
 });

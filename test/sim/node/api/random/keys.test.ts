@@ -40,11 +40,9 @@ function drawKeys(note: Note): void {
 
 describe("keys of a node", () => {
   it("are the seed's, and work", async () => {
-    const [first, again, other] = [
-      await notesOf(drawKeys),
-      await notesOf(drawKeys),
-      await notesOf(drawKeys, { seed: "2" }),
-    ];
+    const first = await notesOf(drawKeys);
+    const again = await notesOf(drawKeys);
+    const other = await notesOf(drawKeys, { seed: "2" });
     expect(again).toEqual(first);
     const same = first.filter((note) => other.includes(note));
     expect(same).toEqual([

@@ -23,11 +23,9 @@ function drawAll(note: Note): void {
 
 describe("randomness of a node", () => {
   it("is the seed's, and comes by callback in a later event", async () => {
-    const [first, again, other] = [
-      await notesOf(drawAll),
-      await notesOf(drawAll),
-      await notesOf(drawAll, { seed: "2" }),
-    ];
+    const first = await notesOf(drawAll);
+    const again = await notesOf(drawAll);
+    const other = await notesOf(drawAll, { seed: "2" });
     expect(again).toEqual(first);
     const same = first.filter((note, i) => note === other[i]);
     // A small integer may be drawn by both.

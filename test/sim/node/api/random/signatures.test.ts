@@ -10,13 +10,11 @@ function signAll(note: Note): void {
     note(`${name} ${String(isRight)} ${signature.toString("hex")}`);
   };
   for (const [namedCurve, hash] of [
-    ...[
-      ["P-256", "sha256"],
-      ["P-384", "sha384"],
-      ["P-521", "sha512"],
-      ["secp256k1", "sha512"],
-      ["P-521", "sha1"],
-    ],
+    ["P-256", "sha256"],
+    ["P-384", "sha384"],
+    ["P-521", "sha512"],
+    ["secp256k1", "sha512"],
+    ["P-521", "sha1"],
   ] as [string, string][]) {
     const { publicKey, privateKey } = crypto.generateKeyPairSync("ec", { namedCurve });
     for (const dsaEncoding of ["der", "ieee-p1363"] as const) {
