@@ -1,7 +1,10 @@
 // Simulated TLS: one hello in each direction, and plain bytes after it.
 
-/** First byte of every record of a TLS handshake. */
-const RECORD = "\u0016";
+/**
+ * The start of every hello: the record type and version of TLS, and a word. Its first byte alone proves nothing, because messages of
+ * MongoDB and MySQL begin with their length.
+ */
+const OPENING = "\u0016\u0003\u0003tls ";
 const END = "\n";
 
 /** ClientHello or ServerHello. */
@@ -16,7 +19,7 @@ export interface Hello {
 /** Encodes a hello as one record that is readable in the timeline, without ciphers or certificates. */
 export function encodeHello(hello: Hello): string {
   const { from, servername = "", alpn = [] } = hello;
-  return `${RECORD}\u0003\u0003tls ${from} hello servername=${servername} alpn=${alpn.join(",")}${END}`;
+  return `${OPENING}${from} hello servername=${servername} alpn=${alpn.join(",")}${END}`;
 }
 
 function parseHello(text: string): Hello | undefined {
@@ -31,7 +34,7 @@ function parseHello(text: string): Hello | undefined {
  * @returns `undefined` while it is incomplete; a result without `hello` if the stream begins with anything else.
  */
 export function readHello(text: string): { readonly hello: Hello | undefined; readonly rest: string } | undefined {
-  if (text !== "" && !text.startsWith(RECORD)) return { hello: undefined, rest: text };
+  if (!OPENING.startsWith(text.slice(0, OPENING.length))) return { hello: undefined, rest: text };
   const end = text.indexOf(END);
   return end < 0 ? undefined : { hello: parseHello(text.slice(0, end)), rest: text.slice(end + 1) };
 }
