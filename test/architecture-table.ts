@@ -74,7 +74,7 @@ const PACK_NEEDS = [...SYSTEM, TRACE, HISTORY, "sim", TCP, "sim/faults", "lab/sc
 export const ROOMS: readonly Room[] = [
   // The ground floor.
   { room: PORTS, mayImport: [], packages: PURE },
-  { room: TRACE, mayImport: [], packages: ["node:zlib"] },
+  { room: TRACE, mayImport: [HISTORY], packages: ["node:zlib"] },
 
   // The system: production code, which no simulator is known to.
   ...COMPONENTS_LEFT_TO_RIGHT.map((room, place) => ({

@@ -1,3 +1,4 @@
+import type { Anomaly } from "../history/anomaly.ts";
 import type { OutcomeComparison } from "./comparison.ts";
 import type { Fields } from "./plain.ts";
 import type { Micros, RecordId } from "./record.ts";
@@ -26,6 +27,8 @@ export interface Violation {
   readonly lines?: readonly PrintedLine[];
   /** Of `serializable` and `atomic`: this outcome beside those that are allowed. */
   readonly comparison?: OutcomeComparison;
+  /** Of a rule that judges a history: the operations that contradict each other. */
+  readonly anomaly?: Anomaly;
 }
 
 /** A line of a program's stdout or stderr. */

@@ -1,0 +1,62 @@
+import { Findings, type HistoryVerdict } from "../anomaly.ts";
+import {
+  invalidValue,
+  lastFinalReads,
+  precedes,
+  requireFunctions,
+  splitByKey,
+  type ClientHistory,
+  type ClientOperation,
+} from "../client-operation.ts";
+import { returned } from "../phrases.ts";
+import { showBounds, SumBounds } from "./sum-bounds.ts";
+
+export interface CounterOptions {
+  /** Only the last final read at each node must include all acknowledged additions. Default false. */
+  readonly allowsStaleReads?: boolean;
+}
+
+/** Judges `add` and `read` of a counter that starts at 0: each read lies between the certain and the possible sum. */
+export function checkCounter(history: ClientHistory, options: CounterOptions = {}): HistoryVerdict {
+  requireFunctions(history, "counter", ["add", "read"]);
+  const findings = new Findings(["lost-write", "unexpected-value", "stale-read"]);
+  for (const operations of splitByKey(history)) judgeCounter(operations, options, findings);
+  return findings.conclude("no read succeeded after an acknowledged add");
+}
+
+function judgeCounter(operations: ClientHistory, options: CounterOptions, findings: Findings): void {
+  const adds = operations.filter(({ f }) => f === "add");
+  const sums = new SumBounds(adds.map((operation) => ({ operation, amount: numberOf(operation) })));
+  const finals = new Set(lastFinalReads(operations));
+  const firstAdd = adds.find(({ outcome }) => outcome === "ok");
+  if (options.allowsStaleReads === true && finals.size === 0 && firstAdd !== undefined)
+    findings.doubt("no final read of the counter succeeded");
+  for (const read of operations) {
+    if (read.f !== "read" || read.outcome !== "ok") continue;
+    // A final read that was repeated is part of the wait for the replicas.
+    const mayBeStale = !finals.has(read) && (options.allowsStaleReads === true || read.isFinal === true);
+    const bounds = mayBeStale ? sums.ofStaleRead(read) : sums.ofFreshRead(read);
+    const value = read.value === null ? 0 : numberOf(read);
+    if (firstAdd !== undefined && precedes(firstAdd, read)) findings.judged++;
+    if (value >= bounds.least && value <= bounds.most) continue;
+    const possible = sums.ofStaleRead(read);
+    const isImpossible = value < possible.least || value > possible.most;
+    const missing = finals.has(read) ? "lost-write" : "stale-read";
+    findings.add(isImpossible ? "unexpected-value" : missing, () => {
+      const lastAdd = adds.findLast((add) => precedes(add, read));
+      const limit = value < bounds.least ? `at least ${bounds.least}` : `at most ${bounds.most}`;
+      return {
+        headline: `${returned(read)} ${value} for a counter whose adds came to ${limit}`,
+        expected: showBounds(bounds),
+        observed: String(value),
+        culprit: [read, `should be ${showBounds(bounds)}`],
+        others: lastAdd === undefined ? [] : [[lastAdd, "the last acknowledged add"]],
+      };
+    });
+  }
+}
+
+function numberOf(operation: ClientOperation): number {
+  if (typeof operation.value !== "number") throw invalidValue(operation, "a number");
+  return operation.value;
+}

@@ -1,0 +1,128 @@
+import { Findings, type Citation, type HistoryVerdict } from "../anomaly.ts";
+import {
+  acknowledgedAt,
+  invalidValue,
+  precedes,
+  requireFunctions,
+  splitByKey,
+  type ClientHistory,
+  type ClientOperation,
+} from "../client-operation.ts";
+import { atNode, clientOf } from "../phrases.ts";
+
+export interface LockOptions {
+  /** Time after the call of `acquire` at which a grant may expire. */
+  readonly leaseMicros?: number;
+}
+
+/** A successful `acquire`, and the first attempt of its client to release the lock. */
+interface Grant {
+  readonly acquire: ClientOperation;
+  readonly token: bigint | undefined;
+  release?: ClientOperation;
+}
+
+/**
+ * Judges `acquire` and `release` of a lock. A client holds it from the return of the first to the call of the second.
+ *
+ * Without fencing tokens, no two clients may hold it at once. With tokens, each must be larger than those granted before.
+ * They make a second holder harmless (Kleppmann 2016), so one counts only within a lease that the options state.
+ */
+export function checkLock(history: ClientHistory, options: LockOptions = {}): HistoryVerdict {
+  requireFunctions(history, "lock", ["acquire", "release"]);
+  const findings = new Findings(["two-holders", "token-order"]);
+  for (const operations of splitByKey(history)) {
+    const grants = grantsOf(operations);
+    findings.judged += Math.max(0, grants.length - 1);
+    judgeHolders(grants, options, findings);
+    judgeTokens(grants, findings);
+  }
+  return findings.conclude("the lock was not granted twice");
+}
+
+/** In the order of their acknowledgements. */
+function grantsOf(operations: ClientHistory): Grant[] {
+  const grants: Grant[] = [];
+  const held = new Map<string, Grant>();
+  for (const operation of operations) {
+    const grant = held.get(operation.process);
+    if (operation.f === "release") {
+      if (grant !== undefined) grant.release = operation;
+      held.delete(operation.process);
+    } else if (operation.outcome === "ok") {
+      const granted = { acquire: operation, token: tokenOf(operation) };
+      held.set(operation.process, granted);
+      grants.push(granted);
+    }
+  }
+  return grants.sort((a, b) => acknowledgedAt(a.acquire) - acknowledgedAt(b.acquire));
+}
+
+function tokenOf(acquire: ClientOperation): bigint | undefined {
+  const { value } = acquire;
+  if (value === null || value === true) return undefined;
+  if (typeof value === "number" && Number.isInteger(value)) return BigInt(value);
+  if (typeof value === "string" && /^\d+$/.test(value)) return BigInt(value);
+  throw invalidValue(acquire, "an integer as the fencing token, or no value");
+}
+
+function judgeHolders(grants: readonly Grant[], { leaseMicros }: LockOptions, findings: Findings): void {
+  const isHeldAt = ({ acquire, release, token }: Grant, moment: ClientOperation): boolean => {
+    // A client that never tried to release the lock may have died, and its grant with it.
+    if (release === undefined || release.call < acknowledgedAt(moment)) return false;
+    if (leaseMicros === undefined) return token === undefined;
+    return (moment.end ?? Infinity) < (acquire.start ?? -Infinity) + leaseMicros;
+  };
+  let holders: Grant[] = [];
+  for (const grant of grants) {
+    const { acquire } = grant;
+    holders = holders.filter((holder) => isHeldAt(holder, acquire));
+    // The answer to an acquire can arrive after its lease has ended, and then the client holds nothing.
+    if (leaseMicros !== undefined && (acquire.end ?? 0) >= (acquire.start ?? 0) + leaseMicros) continue;
+    const holder = holders.find((other) => other.acquire.process !== acquire.process);
+    holders.push(grant);
+    if (holder === undefined) continue;
+    findings.add("two-holders", () => ({
+      headline: `${clientOf(acquire)} was granted the lock${atNode(acquire)} while ${clientOf(holder.acquire)} still held it`,
+      expected: "one holder at a time",
+      observed: `${clientOf(holder.acquire)} and ${clientOf(acquire)}`,
+      culprit: [acquire, "granted too"],
+      others: [
+        [holder.acquire, "granted"],
+        [holder.release as ClientOperation, "released only now"],
+      ],
+    }));
+  }
+}
+
+function judgeTokens(grants: readonly Grant[], findings: Findings): void {
+  const fenced = grants.filter((grant): grant is Grant & { token: bigint } => grant.token !== undefined);
+  const byToken = new Map<bigint, (typeof fenced)[number]>();
+  let largest: (typeof fenced)[number] | undefined;
+  let acknowledged = 0;
+  for (const grant of [...fenced].sort((a, b) => a.acquire.call - b.acquire.call)) {
+    const { acquire, token } = grant;
+    let earlier = fenced[acknowledged];
+    while (earlier !== undefined && precedes(earlier.acquire, acquire)) {
+      if (largest === undefined || earlier.token > largest.token) largest = earlier;
+      earlier = fenced[++acknowledged];
+    }
+    const rival = largest !== undefined && largest.token > token ? largest : byToken.get(token);
+    byToken.set(token, grant);
+    if (rival === undefined || isReentry(rival, grant)) continue;
+    const other: Citation = [rival.acquire, `token ${String(rival.token)}`];
+    findings.add("token-order", () => ({
+      headline: `${clientOf(acquire)} was granted the fencing token ${String(token)}${atNode(acquire)}, although ${clientOf(rival.acquire)} had been granted ${String(rival.token)}`,
+      expected: `a token above ${String(rival.token)}`,
+      observed: String(token),
+      culprit: [acquire, `token ${String(token)}`],
+      others: [other],
+    }));
+  }
+}
+
+/** A client that acquires a lock again before it has surely released it may keep its token. */
+function isReentry(first: Grant, second: Grant): boolean {
+  const wasReleased = first.release !== undefined && precedes(first.release, second.acquire);
+  return first.token === second.token && first.acquire.process === second.acquire.process && !wasReleased;
+}

@@ -1,0 +1,20 @@
+import type { Anomaly, CitedOperation } from "../../../history/anomaly.ts";
+import type { Violation } from "../../../trace/verdict.ts";
+
+/** The violation for an anomaly of a run, in whose history `call` and `return` are the ids of records. */
+export function violationOf(anomaly: Anomaly): Violation {
+  const { operations, headline, expected, observed, kind, key } = anomaly;
+  const culprit = operations[anomaly.culprit] as CitedOperation;
+  const recordOf = (operation: CitedOperation): number => operation.return ?? operation.call;
+  return {
+    record: recordOf(culprit),
+    time: culprit.end ?? culprit.start ?? 0,
+    nodes: culprit.node === undefined ? [culprit.process] : [culprit.process, culprit.node],
+    message: headline,
+    expected,
+    observed,
+    related: operations.filter((operation) => operation !== culprit).map(recordOf),
+    facts: key === undefined ? { anomaly: kind } : { anomaly: kind, key },
+    anomaly,
+  };
+}
