@@ -102,6 +102,7 @@ export default defineConfig(
     "test/releases/e06ae3f",
     "test/releases/68d8a50",
     "test/releases/51cd305",
+    "test/releases/3714287",
     "dist/",
     "coverage/",
     "reports/",

@@ -1,31 +1,54 @@
 // Command lines that worked with an earlier release, on the files of that time.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { faultline, testFolder } from "../e2e/run-cli.ts";
 
-const release = join(import.meta.dirname, "51cd305");
 const folder = testFolder();
 
-/** Each line of `exits.txt` has a file and its exit code at seed 1. */
-const exits = readFileSync(join(release, "programs/exits.txt"), "utf8")
-  .trim()
-  .split("\n")
-  .map((line) => line.split(" "));
+const RELEASES = [
+  {
+    commit: "51cd305",
+    regressionCase: "charged-twice",
+    search: "explore-shop-plain",
+    merged: { failures: [{ seed: "5" }, { seed: "11" }], groups: [{ count: 2 }] },
+  },
+  {
+    commit: "3714287",
+    regressionCase: "points-at-once",
+    search: "explore-bikes-list",
+    merged: { failures: [{ seed: "pairs-1" }], groups: [{ count: 1 }] },
+  },
+];
 
-it.each(exits)("runs %s, which exits with %s", (file, code) => {
-  const outcome = faultline(folder.path, ["run", join(release, "programs", file), "--seed", "1", "--no-report"]);
-  expect(outcome.code, outcome.stdout + outcome.stderr).toBe(Number(code));
+describe.each(RELEASES)("the release $commit", ({ commit, regressionCase, search, merged }) => {
+  const release = join(import.meta.dirname, commit);
+  /** Each line of `exits.txt` has a file and its exit code at seed 1. */
+  const exits = readFileSync(join(release, "programs/exits.txt"), "utf8")
+    .trim()
+    .split("\n")
+    .map((line) => line.split(" "));
+
+  it.each(exits)("runs %s, which exits with %s", (file, code) => {
+    const outcome = faultline(folder.path, ["run", join(release, "programs", file), "--seed", "1", "--no-report"]);
+    expect(outcome.code, outcome.stdout + outcome.stderr).toBe(Number(code));
+  });
+
+  it("passes the finding of a search as a regression case", () => {
+    const outcome = faultline(folder.path, ["corpus", join(release, "corpus")]);
+    expect(outcome.code, outcome.stdout + outcome.stderr).toBe(0);
+    expect(outcome.stdout).toContain(regressionCase);
+  });
+
+  it("merges the result of a search", () => {
+    const { code, stdout } = faultline(folder.path, ["merge", join(release, "sweeps", search), "--json"]);
+    expect(code).toBe(1);
+    expect(JSON.parse(stdout)).toMatchObject(merged);
+  });
 });
 
-it("passes the finding of a search as a regression case", () => {
-  const outcome = faultline(folder.path, ["corpus", join(release, "corpus")]);
-  expect(outcome.code, outcome.stdout + outcome.stderr).toBe(0);
-  expect(outcome.stdout).toContain("charged-twice");
-});
-
-it("merges the result of a search", () => {
-  const { code, stdout } = faultline(folder.path, ["merge", join(release, "sweeps/explore-shop-plain"), "--json"]);
-  expect(code).toBe(1);
-  expect(JSON.parse(stdout)).toMatchObject({ failures: [{ seed: "5" }, { seed: "11" }], groups: [{ count: 2 }] });
+it("finds the race in a list of requests that 3714287 could search", () => {
+  const list = join(import.meta.dirname, "3714287/programs/bikes-list.yaml");
+  const outcome = faultline(folder.path, ["explore", list, "--runs", "0", "--workers", "1"]);
+  expect(outcome.code, outcome.stdout + outcome.stderr).toBe(1);
 });

@@ -19,7 +19,7 @@ import {
 } from "../../src/system/components/receipts/index.ts";
 import { FsDisk, openWasmSqlite, SystemClock, SystemTimers } from "../../src/system/live/index.ts";
 
-const RELEASES = ["e06ae3f", "68d8a50", "51cd305"];
+const RELEASES = ["e06ae3f", "68d8a50", "51cd305", "3714287"];
 const OUTCOMES = ["holds", "violated"];
 const here = import.meta.dirname;
 const copy = mkdtempSync(join(tmpdir(), "faultline-release-"));
@@ -50,7 +50,7 @@ describe("a file of an earlier release", () => {
     const [loaded] = await loadFile(join(here, file));
     const { found } = loaded!.input;
     expect(checkRegressionCase(found!, await runRegressionCase(loaded!, found!.seed))).toMatchObject({
-      state: file.startsWith("51cd305") ? "open" : "fixed",
+      state: /^(e06ae3f|68d8a50)/.test(file) ? "fixed" : "open",
       isAsKept: true,
     });
   });

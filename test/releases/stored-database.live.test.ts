@@ -18,6 +18,8 @@ it.each([
   ["68d8a50", "async"],
   ["51cd305", "quorum"],
   ["51cd305", "async"],
+  ["3714287", "quorum"],
+  ["3714287", "async"],
 ] as const)("a database that %s stored goes on: %s", async (release, durability) => {
   const folder = join(copy, release, durability);
   cpSync(join(import.meta.dirname, release, "stored", durability), folder, { recursive: true });
@@ -36,9 +38,14 @@ it.each([
   engine.close();
 });
 
-it.each(["quorum", "async"])("a cluster of 51cd305 that began with rows, and its backup, go on: %s", async (mode) => {
-  const stored = join(import.meta.dirname, "51cd305/stored");
-  const folder = join(copy, `taken-over-${mode}`);
+it.each([
+  ["51cd305", "quorum"],
+  ["51cd305", "async"],
+  ["3714287", "quorum"],
+  ["3714287", "async"],
+])("a cluster of %s that began with rows, and its backup, go on: %s", async (release, mode) => {
+  const stored = join(import.meta.dirname, release, "stored");
+  const folder = join(copy, release, `taken-over-${mode}`);
   cpSync(join(stored, `taken-over-${mode}`), folder, { recursive: true });
   cpSync(join(stored, `backup-${mode}.db`), join(folder, "backup.db"));
   const ids = ["n1", "n2", "n3"];
