@@ -18,6 +18,7 @@ import { formatPrinted } from "./failure-lines.ts";
 import { pc } from "./output.ts";
 import { whyLines } from "./why-lines.ts";
 import { formatComparison } from "./comparison-lines.ts";
+import { formatRuleLines, type RuleRow } from "./rule-lines.ts";
 
 interface ConsoleReport {
   readonly result: RunResult;
@@ -25,6 +26,8 @@ interface ConsoleReport {
   readonly reportPath?: string | undefined;
   /** The records, if they were kept; they explain why a rule was broken. */
   readonly trace?: Trace | undefined;
+  /** Gives every rule a line. */
+  readonly isVerbose?: boolean;
 }
 
 /** Formats a run for the console: story, expectations, rules, and the command that repeats it. */
@@ -36,7 +39,7 @@ export function consoleReport(given: ConsoleReport): string {
     story(result),
     summary(result),
     expectations(report),
-    rules(result),
+    rules(report),
     formatProblems(report),
     foot(report),
   ];
@@ -92,23 +95,21 @@ function seeLines({ reportPath }: ConsoleReport, place: Parameters<typeof report
   return reportPath?.endsWith(".html") === true ? [`  see ${reportLink(reportPath, place)}`] : [];
 }
 
-const MARKS: Readonly<Record<Verdict["verdict"], () => string>> = {
-  holds: () => pc.green("✓"),
-  violated: () => pc.red("✗"),
-  inconclusive: () => pc.yellow("?"),
-  "not-exercised": () => pc.dim("–"),
-};
+function rules({ result, isVerbose = false }: ConsoleReport): string[] {
+  return formatRuleLines(result.verdicts.map(toRuleRow), { isVerbose });
+}
 
-function rules(result: RunResult): string[] {
-  const told = result.verdicts.filter((verdict) => verdict.verdict !== "not-exercised");
-  const width = Math.max(0, ...told.map((verdict) => verdict.checker.length));
-  const lines = told.map((verdict) => {
-    const detail =
-      verdict.verdict === "inconclusive" ? `not decided: ${verdict.reason ?? ""}` : describeChecks(verdict.judged);
-    return `  ${MARKS[verdict.verdict]()} ${verdict.checker.padEnd(width)}  ${pc.dim(detail)}`;
-  });
-  const silent = result.verdicts.filter((verdict) => verdict.verdict === "not-exercised");
-  return [...lines, ...silentRules(silent.map((verdict) => verdict.checker))];
+function toRuleRow({ checker: name, verdict, judged, reason = "" }: Verdict): RuleRow {
+  switch (verdict) {
+    case "holds":
+      return { name, state: "held", detail: describeChecks(judged) };
+    case "violated":
+      return { name, state: "violated", detail: `violated, ${describeChecks(judged)}` };
+    case "inconclusive":
+      return { name, state: "undecided", detail: `not decided: ${reason}` };
+    case "not-exercised":
+      return { name, state: "idle", detail: reason === "" ? "nothing to check" : `nothing to check: ${reason}` };
+  }
 }
 
 /** Errors, notes and violations of a run. @param options.hasTitle  The caller has printed the title of the explanation. */
@@ -221,16 +222,6 @@ function foot({ result, verification, reportPath }: ConsoleReport): string[] {
       "  next   add a workload, and say under checks or finally what must hold; faultline init writes such a scenario",
     );
   return lines;
-}
-
-/** Rules without a subject that are named; more are listed in the report. */
-const NAMED_MAX = 4;
-
-/** The line about rules that were not put to the test; none for none. */
-export function silentRules(checkers: readonly string[], what = "had nothing to check"): string[] {
-  if (checkers.length === 0) return [];
-  const names = checkers.length > NAMED_MAX ? "" : `: ${checkers.join(", ")}`;
-  return [pc.dim(`  – ${String(checkers.length)} ${checkers.length === 1 ? "rule" : "rules"} ${what}${names}`)];
 }
 
 /**

@@ -38,7 +38,7 @@ export function exploreReport(report: ReportedSweep): string {
     ...plan.scenarios.flatMap((scenario, i) => {
       const tally = tallies[i];
       if (tally === undefined || tally.runs === 0) return [];
-      const head = [formatHead(scenario, tally), ...formatRules(tally), ...formatUndecided(report, i)];
+      const head = [formatHead(scenario, tally), ...formatRules(tally, report), ...formatUndecided(report, i)];
       const pairs = formatPairs(scenario, tally, groups.length === 0);
       const hasFaults = tally.runs > (scenario.list?.batches.length ?? 0);
       if (groups.length > 0 || !hasFaults) return [head, pairs];

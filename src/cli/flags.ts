@@ -82,7 +82,7 @@ export const RUN = table({
   reporter: {
     type: "string",
     requiresArg: true,
-    describe: "output formats, separated by commas: default, dot, github, json, jsonl, junit",
+    describe: "output formats, separated by commas: default, verbose, dot, github, json, jsonl, junit",
   },
   "output-file": OUTPUT_FILE,
   json: JSON_RESULT,
@@ -111,7 +111,7 @@ const SUMMARY_FLAGS = {
     type: "string",
     default: "default",
     requiresArg: true,
-    describe: "output formats, separated by commas: default, github, json, jsonl, junit",
+    describe: "output formats, separated by commas: default, verbose, github, json, jsonl, junit",
   },
   "output-file": OUTPUT_FILE,
   json: JSON_RESULT,

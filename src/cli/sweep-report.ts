@@ -5,9 +5,9 @@ import { describeChecks } from "../report/words.ts";
 import { formatCount, plural } from "../trace/words.ts";
 import { ALWAYS_JUDGED } from "../trace/findings.ts";
 import { commandLine, runLine, shellWord } from "../trace/replay-line.ts";
-import { silentRules } from "./console-report.ts";
 import type { WrittenFinding, Found } from "./explore-findings.ts";
 import { pc } from "./output.ts";
+import { formatRuleLines, type RuleRow } from "./rule-lines.ts";
 
 /** Everything about a sweep that has ended, or shards that were merged. */
 export interface ReportedSweep {
@@ -29,6 +29,8 @@ export interface ReportedSweep {
   readonly drafts?: Found["drafts"];
   /** True if a time limit decided the number of runs. */
   readonly isTimed?: boolean;
+  /** Gives every rule a line. */
+  readonly isVerbose?: boolean;
 }
 
 /** Command that repeats a failed run. */
@@ -75,7 +77,7 @@ export function sweepReport(report: ReportedSweep): string {
   const sections = [
     ...result.plan.scenarios.flatMap(({ name }, i) => {
       const tally = result.tallies[i];
-      return tally === undefined || tally.runs === 0 ? [] : [coverage(name, tally)];
+      return tally === undefined || tally.runs === 0 ? [] : [coverage(name, tally, report)];
     }),
     failures(report),
     foot(report),
@@ -86,33 +88,26 @@ export function sweepReport(report: ReportedSweep): string {
     .join("\n\n")}\n`;
 }
 
-function coverage(name: string, tally: RunStatistics): string[] {
+function coverage(name: string, tally: RunStatistics, report: ReportedSweep): string[] {
   const head = `${pc.bold(name)}  ${plural(tally.runs, "run")}  ${pc.dim(`digest ${tally.digest}`)}`;
-  return [head, ...formatRules(tally), ...faults(tally), ...probes(tally)];
+  return [head, ...formatRules(tally, report), ...faults(tally), ...probes(tally)];
 }
 
-/** A line for each rule and expectation. */
-export function formatRules(tally: RunStatistics): string[] {
-  const lines: string[] = [];
-  const checkers = sortRows(tally.checkers);
-  const width = Math.max(0, ...checkers.map(([checker]) => checker.length));
-  const silent: string[] = [];
-  for (const [checker, row] of checkers) {
+/** The rules, and a line for each expectation. */
+export function formatRules(tally: RunStatistics, { isVerbose = false }: ReportedSweep): string[] {
+  const rows = sortRows(tally.checkers).map(([name, row]): RuleRow => {
     const { judged = 0, violated = 0, inconclusive = 0, holds = 0 } = row;
-    if (holds + violated + inconclusive === 0) {
-      silent.push(checker);
-      continue;
-    }
-    const mark = violated > 0 ? pc.red("✗") : inconclusive > 0 ? pc.yellow("?") : pc.green("✓");
+    const runs = holds + violated + inconclusive;
+    if (runs === 0) return { name, state: "idle", detail: "nothing to check in any run" };
     const notes = [
       ...(violated > 0 ? [`violated in ${plural(violated, "run")}`] : []),
       ...(inconclusive > 0 ? [`not decided in ${plural(inconclusive, "run")}`] : []),
-      describeChecks(judged, holds + violated + inconclusive),
+      describeChecks(judged, runs),
     ];
-    lines.push(`  ${mark} ${checker.padEnd(width)}  ${pc.dim(notes.join(", "))}`);
-  }
-  lines.push(...silentRules(silent, "never had anything to check"));
-  return [...lines, ...expectations(tally)];
+    const state = violated > 0 ? "violated" : inconclusive > 0 ? "undecided" : "held";
+    return { name, state, detail: notes.join(", ") };
+  });
+  return [...formatRuleLines(rows, { isVerbose }), ...expectations(tally)];
 }
 
 function expectations(tally: RunStatistics): string[] {
@@ -140,7 +135,7 @@ function probes(tally: RunStatistics): string[] {
     .filter(([, runs]) => runs > 0)
     .map(([name, runs]) => `  ${pc.green("✓")} sometimes ${name}  ${pc.dim(`in ${plural(runs, "run")}`)}`);
   const never = rows.filter(([, runs]) => runs === 0).map(([name]) => name);
-  return [...lines, ...(never.length === 0 ? [] : [`  ${pc.yellow("!")} never ${never.join("; ")}`])];
+  return [...lines, ...(never.length === 0 ? [] : [`  ${pc.yellow("!")} in no run: ${never.join("; ")}`])];
 }
 
 function failures(told: ReportedSweep): string[] {

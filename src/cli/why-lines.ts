@@ -21,7 +21,7 @@ export function whyLines(result: RunResult, trace: Trace, violation: Violation):
   const { maskValues } = findSecrets({ result, trace });
   const slice = whySlice(trace, violation);
   const records = withoutPast(trace, slice).filter(({ index }) => !isEndOfEventLoop(trace.record(index)));
-  const told = (Object.keys(SHOWN) as WhyRole[])
+  const shown = (Object.keys(SHOWN) as WhyRole[])
     .flatMap((role) => lastOf(records, role, violation.record))
     .sort((a, b) => a.index - b.index);
   const unlinked = new Set(slice.faults.filter(({ isOnTheWay }) => !isOnTheWay).map(({ id }) => id));
@@ -35,16 +35,16 @@ export function whyLines(result: RunResult, trace: Trace, violation: Violation):
         `  ${(i === 0 ? label : "").padEnd(7)}  ${formatSeconds(trace.time(index))}  ${truncate(maskValues(textOf(trace, index, decoders)), TEXT_MAX)}  ${pc.dim(maskValues(because))}`,
     );
   const lines = [
-    ...format("context", told.filter(isContext)),
+    ...format("context", shown.filter(isContext)),
     ...format(
       "because",
-      told.filter((one) => !isContext(one)),
+      shown.filter((one) => !isContext(one)),
     ),
   ];
-  const rest = slice.records.length - told.length;
+  const rest = slice.records.length - shown.length;
   return rest === 0 || lines.length === 0
     ? lines
-    : [...lines, pc.dim(`           ${String(rest)} more records belong to it`)];
+    : [...lines, pc.dim(`           ${String(rest)} more records lead to it; the report has them all`)];
 }
 
 /** This timer precedes every natural exit, so it explains none. */
@@ -69,17 +69,23 @@ function lastOf(records: readonly WhyRecord[], role: WhyRole, violating: number)
   return count === 0 ? [] : all.slice(-count);
 }
 
-/** A message of a connection, as its ends read it. */
-function decodedText(trace: Trace, record: TraceRecord, decoders: readonly Decoder[]): string | undefined {
+/** A message as its ends read it. The reason of a loss stands beside it already. */
+function describeMessage(trace: Trace, record: TraceRecord, decoders: readonly Decoder[]): string | undefined {
   const decoded = decodeRecord(decoders, trace, record);
-  if (decoded === undefined) return undefined;
-  if (record.kind === "sent") return `${record.node} -> ${record.to} ${decoded.text}`;
-  if (record.kind === "delivered") return `${record.node} <- ${record.from} ${decoded.text}`;
-  if (record.kind !== "dropped") return undefined;
-  const by = record.fault === "" ? record.reason : `${record.reason} by ${record.fault}`;
-  return decoded.kind === "connect"
-    ? `${record.from} cannot connect to ${record.node}: ${by}`
-    : `${record.node} x- ${record.from} ${decoded.text} ${by}`;
+  switch (record.kind) {
+    case "sent":
+      return decoded && `${record.node} -> ${record.to} ${decoded.text}`;
+    case "delivered":
+      return `${record.node} receives ${decoded?.text ?? record.type} from ${record.from}`;
+    case "duplicated":
+      return `${record.node} receives ${record.type} from ${record.from} once more`;
+    case "dropped":
+      return decoded?.kind === "connect"
+        ? `${record.from} cannot connect to ${record.node}`
+        : `${record.node} misses ${decoded?.text ?? record.type} from ${record.from}`;
+    default:
+      return undefined;
+  }
 }
 
 function textOf(trace: Trace, index: number, decoders: readonly Decoder[]): string {
@@ -89,5 +95,5 @@ function textOf(trace: Trace, index: number, decoders: readonly Decoder[]): stri
     return typeof kind === "string" ? `fault ${record.fault} (${kind})` : `fault ${record.fault} ${record.phase}`;
   }
   // The time stands before it already.
-  return decodedText(trace, record, decoders) ?? recordText(record).replace(/^\S+ /, "");
+  return describeMessage(trace, record, decoders) ?? recordText(record).replace(/^\S+ /, "");
 }

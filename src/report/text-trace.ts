@@ -1,5 +1,6 @@
 import type { Fields, Plain } from "../trace/plain.ts";
 import type { Micros, TraceRecord } from "../trace/record.ts";
+import { describeDropCause } from "../trace/words.ts";
 
 /**
  * One record as one line, to the microsecond: `t=12.408113 n1 -> n2 vote term=3 …`.
@@ -17,7 +18,7 @@ function bodyText(record: TraceRecord): string {
     case "delivered":
       return `${record.node} <- ${record.from} ${record.type} #${record.sent}`;
     case "dropped":
-      return `${record.node} x- ${record.from} ${record.type} #${record.sent} ${record.reason}${record.fault === "" ? "" : ` by ${record.fault}`}`;
+      return `${record.node} misses ${record.type} #${record.sent} from ${record.from}: ${describeDropCause(record.reason, record.fault)}`;
     case "duplicated":
       return `${record.node} <= ${record.from} ${record.type} #${record.sent} once more${record.fault === "" ? "" : ` by ${record.fault}`}`;
     case "state":

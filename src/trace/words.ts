@@ -1,4 +1,5 @@
 // Small pieces of English that rules, stories, the console and pages share.
+import type { DropReason } from "./record.ts";
 import { formatSeconds } from "./units.ts";
 
 /** An integer with commas between thousands. */
@@ -30,4 +31,21 @@ export function shortSeconds(micros: number): string {
 /** A text with a full stop, unless it ends in a mark of its own. */
 export function sentence(text: string): string {
   return /[.!?…]$/.test(text) ? text : `${text}.`;
+}
+
+const DROP_CAUSES: Readonly<Record<DropReason, string>> = {
+  partition: "the link was cut",
+  loss: "the network lost it",
+  crashed: "the receiver was down",
+  "stale-connection": "its connection had ended",
+  "queue-full": "a queue was full",
+  "unknown-node": "no node has that name",
+  blackhole: "the link dropped it silently",
+  corrupt: "it was damaged",
+};
+
+/** The reason why a message did not arrive, as a clause: `the fault "cut" dropped it`. */
+export function describeDropCause(reason: DropReason, fault: string): string {
+  if (fault === "") return DROP_CAUSES[reason];
+  return reason === "crashed" ? `the fault "${fault}" had stopped the receiver` : `the fault "${fault}" dropped it`;
 }

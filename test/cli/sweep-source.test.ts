@@ -26,7 +26,7 @@ describe("scenarios that came with a unit", () => {
     folder.write("plain.json", plain);
     expect(order.plan.carried.map((carried) => carried?.input.name)).toEqual(["plain", undefined]);
     const parsed = (all: readonly { scenario: object }[]) =>
-      all.map(({ scenario }) => ({ ...scenario, catalog: undefined }));
+      all.map(({ scenario }) => ({ ...scenario, catalog: undefined, nodeList: undefined }));
     expect(parsed(source.scenarios)).toEqual(parsed(scenarios));
   });
 

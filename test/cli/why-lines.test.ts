@@ -10,12 +10,12 @@ describe("the console's report of a violation", () => {
     const lines = stripVTControlCharacters(consoleReport({ result, trace })).split("\n");
     const first = lines.findIndex((line) => line.startsWith("  observed "));
     expect(lines.slice(first + 1, first + 5)).toEqual([
-      "  because  2.000 s  fault cut (partition)  what it did leads to the violation; in force then",
+      "  because  2.000 s  fault cut (partition)  this fault leads to the violation, and it was still active",
       expect.stringMatching(
-        /^ {11}2\.\d{3} s {2}n2 x- n1 bully\.alive #\d+ partition by cut {2}the last of \d messages/,
+        /^ {11}2\.\d{3} s {2}n2 misses bully\.alive from n1 {2}the fault "cut" dropped it, the last of \d lost messages/,
       ),
       expect.stringMatching(/^ {11}2\.\d{3} s {2}n2 timer beat {2}n2 acted because this timer fired$/),
-      expect.stringMatching(/^ {11}\d+ more records belong to it$/),
+      expect.stringMatching(/^ {11}\d+ more records lead to it; the report has them all$/),
     ]);
   });
 

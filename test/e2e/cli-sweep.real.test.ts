@@ -68,7 +68,7 @@ describe("what a sweep asks for and tells", () => {
   it("fails by what never happened only where it is asked to, and says so by name in every format", () => {
     const asked = faultline(folder.path, [...calm, "--require-coverage", "--json", "--output-file.junit=calm/j.xml"]);
     expect(asked.code).toBe(3);
-    expect(asked.stderr).toContain("calm: never a node flew");
+    expect(asked.stderr).toContain("calm: in no run: a node flew");
     expect((JSON.parse(asked.stdout) as SweepResult).tallies[0]?.sometimes).toEqual({
       "a node flew": 0,
       "a node led": 2,

@@ -5,10 +5,13 @@ import { surfaceOf } from "./surface.mjs";
 
 const now = surfaceOf(".");
 
-it.each(["e06ae3f", "68d8a50", "51cd305", "3714287"])("nothing that %s exports, takes or prints has disappeared", (release) => {
-  const then = JSON.parse(readFileSync(join(import.meta.dirname, release, "surface.json"), "utf8")) as unknown;
-  expect(missing(then, now)).toEqual([]);
-});
+it.each(["e06ae3f", "68d8a50", "51cd305", "3714287"])(
+  "nothing that %s exports, takes or prints has disappeared",
+  (release) => {
+    const then = JSON.parse(readFileSync(join(import.meta.dirname, release, "surface.json"), "utf8")) as unknown;
+    expect(missing(then, now)).toEqual([]);
+  },
+);
 
 it("whatever the pages name of the code can be imported", () => {
   const source = readdirSync("src", { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".ts"));

@@ -24,7 +24,7 @@ describe("the text of a trace", () => {
       [
         "t=0.000000 n1 process=up incarnation=1 reason=start",
         "t=0.152000 n1 -> n2 raft.vote term=1",
-        "t=0.153500 n2 x- n1 raft.vote #1 partition by cut",
+        't=0.153500 n2 misses raft.vote #1 from n1: the fault "cut" dropped it',
         "t=0.311000 n2 role=leader term=1 votes=n2,n3",
         't=0.311000 c1 calls write k1 {"value":"a"}',
         "t=0.311000 c1 gets ok #4",

@@ -4,7 +4,7 @@ import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { makeFolder } from "../reports-folder.ts";
 
 /** Formats for people and for annotations: they may share stdout. */
-const FOR_PEOPLE = ["default", "dot", "github"] as const;
+const FOR_PEOPLE = ["default", "verbose", "dot", "github"] as const;
 /** Formats for programs: one of them may have stdout, and then people's text goes to stderr. */
 const FOR_PROGRAMS = ["html", "json", "jsonl", "junit"] as const;
 export const REPORTER_NAMES = [...FOR_PEOPLE, ...FOR_PROGRAMS] as const;
@@ -12,12 +12,17 @@ export const REPORTER_NAMES = [...FOR_PEOPLE, ...FOR_PROGRAMS] as const;
 export type ReporterName = (typeof REPORTER_NAMES)[number];
 
 /** Formats for a sweep and a merge, which are reported as a whole. */
-export const SWEEP_REPORTERS = ["default", "github", "html", "json", "jsonl", "junit"] as const;
+export const SWEEP_REPORTERS = ["default", "verbose", "github", "html", "json", "jsonl", "junit"] as const;
 
 /** Selected reporters in their order of output, and the files of those that have one. */
 export interface ReporterChoice {
   readonly names: readonly ReporterName[];
   readonly files: Readonly<Partial<Record<ReporterName, string>>>;
+}
+
+/** True for a reporter that shows people the outcome. Every command has one. */
+export function isStory(name: ReporterName): boolean {
+  return name === "default" || name === "verbose" || name === "dot";
 }
 
 export function isForPrograms(name: ReporterName): boolean {

@@ -2,7 +2,7 @@ import { appendFile } from "node:fs/promises";
 import { writeWhole } from "../../report/write-whole.ts";
 import { writing } from "../reports-folder.ts";
 import { maskRun } from "../../lab/secrets/find-secrets.ts";
-import { isForPrograms, type ReporterChoice, type ReporterName } from "./names.ts";
+import { isForPrograms, isStory, type ReporterChoice, type ReporterName } from "./names.ts";
 import type { ReportedRun, Reporter, RunsEnd } from "./reporter.ts";
 
 /** Where text goes that is in no file. */
@@ -44,7 +44,7 @@ export class Reporters {
   static async open({ names, files }: ReporterChoice, streams: Streams, env: ReporterEnv): Promise<Reporters> {
     const isStdoutTaken = names.some((name) => isForPrograms(name) && files[name] === undefined);
     const forPeople = isStdoutTaken ? streams.stderr : streams.stdout;
-    const hasStory = names.some((name) => name === "default" || name === "dot");
+    const hasStory = names.some(isStory);
     const open = async (name: ReporterName): Promise<Channel> => {
       const file = files[name];
       const people = name === "github" ? (streams.commands ?? forPeople) : forPeople;
@@ -89,7 +89,8 @@ async function reporterOf(
 ): Promise<Reporter> {
   switch (name) {
     case "default":
-      return new (await import("./story.ts")).StoryReporter(endsWithTally);
+    case "verbose":
+      return new (await import("./story.ts")).StoryReporter({ endsWithTally, isVerbose: name === "verbose" });
     case "dot":
       return new (await import("./dot.ts")).DotReporter();
     case "github":

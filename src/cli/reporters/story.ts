@@ -1,23 +1,29 @@
 import { consoleReport } from "../console-report.ts";
 import type { ReportedRun, Reporter, RunsEnd } from "./reporter.ts";
 
+interface StoryOptions {
+  /** Print a total after several runs. */
+  readonly endsWithTally: boolean;
+  /** Give every rule a line. */
+  readonly isVerbose: boolean;
+}
+
 /** The default reporter: prints the story of each run, its rules, and the command that repeats it. */
 export class StoryReporter implements Reporter {
   readonly #tally = new Tally();
-  readonly #endsWithTally: boolean;
+  readonly #options: StoryOptions;
 
-  /** @param endsWithTally  Print a total after several runs. */
-  constructor(endsWithTally: boolean) {
-    this.#endsWithTally = endsWithTally;
+  constructor(options: StoryOptions) {
+    this.#options = options;
   }
 
   run(run: ReportedRun): string {
     this.#tally.add(run);
-    return consoleReport(run);
+    return consoleReport({ ...run, isVerbose: this.#options.isVerbose });
   }
 
   end({ planned }: RunsEnd): string {
-    return this.#endsWithTally && planned > 1 ? this.#tally.line(planned) : "";
+    return this.#options.endsWithTally && planned > 1 ? this.#tally.line(planned) : "";
   }
 }
 

@@ -18,7 +18,7 @@ import { sweepPageModel } from "../sweep-page.ts";
 import { replayOf, sweepReport, type ReportedSweep } from "../sweep-report.ts";
 import { cell, formatAnnotations, formatRow } from "./github-text.ts";
 import { formatJunit } from "./junit.ts";
-import { isForPrograms, type ReporterChoice, type ReporterName } from "./names.ts";
+import { isForPrograms, isStory, type ReporterChoice, type ReporterName } from "./names.ts";
 import type { ReporterEnv, Streams } from "./reporters.ts";
 import { createSweepSuites } from "./sweep-cases.ts";
 
@@ -28,7 +28,7 @@ export async function reportSweep(
   { choice, streams, env }: { readonly choice: ReporterChoice; readonly streams: Streams; readonly env: ReporterEnv },
 ): Promise<void> {
   const isTaken = choice.names.some((name) => isForPrograms(name) && choice.files[name] === undefined);
-  const names: readonly ReporterName[] = choice.names.includes("default") ? choice.names : ["default", ...choice.names];
+  const names: readonly ReporterName[] = choice.names.some(isStory) ? choice.names : ["default", ...choice.names];
   for (const name of names) {
     const text = textOf(name, told, { env, file: choice.files[name] });
     const file = choice.files[name];
@@ -59,7 +59,7 @@ function textOf(
     case "junit":
       return sweepJunit(told);
     default:
-      return sweepText(told);
+      return sweepText({ ...told, isVerbose: name === "verbose" });
   }
 }
 
@@ -67,7 +67,9 @@ function textOf(
 export function sweepText(told: ReportedSweep): string {
   const missing = told.isCoverageRequired ? uncovered(told.result) : [];
   const lines = missing.map(({ scenario, kind, name }) =>
-    kind === "fault" ? `  ${scenario}: fault ${name} touched nothing in any run\n` : `  ${scenario}: never ${name}\n`,
+    kind === "fault"
+      ? `  ${scenario}: fault ${name} touched nothing in any run\n`
+      : `  ${scenario}: in no run: ${name}\n`,
   );
   const more = "Run more seeds. If that does not help, change the scenario.";
   return `${(told.result.plan.plans === "search" ? exploreReport : sweepReport)(told)}${lines.length === 0 ? "" : `Not covered, but required by --require-coverage:\n${lines.join("")}  ${more}\n`}`;

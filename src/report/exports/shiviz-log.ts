@@ -3,6 +3,7 @@ import type { RecordId, TraceRecord } from "../../trace/record.ts";
 import type { Trace } from "../../trace/trace.ts";
 import type { ExportFormat, ExportSlice } from "./export-format.ts";
 import { Column, Kind, KIND_MASK } from "../../trace/column.ts";
+import { describeDropCause } from "../../trace/words.ts";
 
 /** The expression ShiViz splits such a log with; it stands at the head of the file, as ShiViz takes it. */
 export const SHIVIZ_EXPRESSION = String.raw`(?<event>.*)\n(?<host>\S*) (?<clock>{.*})`;
@@ -58,7 +59,7 @@ function fatesOf(trace: Trace): ReadonlyMap<RecordId, string> {
     const record = trace.record(id);
     if (record.kind === "delivered") arrived.add(record.sent);
     else if (record.kind === "dropped")
-      lost.set(record.sent, `lost: ${record.reason}${record.fault === "" ? "" : ` by ${record.fault}`}`);
+      lost.set(record.sent, `lost: ${describeDropCause(record.reason, record.fault)}`);
   }
   for (const [sent, words] of lost) if (arrived.has(sent)) lost.set(sent, `one copy ${words}`);
   return lost;

@@ -148,7 +148,8 @@ function foldRepeated<Line extends Omit<StoryItem, "number">>(lines: readonly Li
 
 function rulesOf(result: RunResult): Rule[] {
   return result.verdicts
-    .map(({ title, rule, verdict, judged, reason }) => ({
+    .map(({ checker, title, rule, verdict, judged, reason }) => ({
+      name: checker,
       title,
       rule,
       verdict,

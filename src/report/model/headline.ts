@@ -32,7 +32,7 @@ export function createHeadline(
       if (first === undefined && unproven !== undefined) return { headline: "Not decided", lede: unproven };
       const reason = first?.reason ?? "a rule could not be judged";
       return {
-        headline: shorten(`Not decided: ${first?.title ?? "the run"}`, 70),
+        headline: shorten(`Not decided: ${first?.checker ?? "the run"}`, 70),
         lede: sentence(`${plural(open.length, "rule")} could not be decided. The first: ${reason}`),
       };
     }

@@ -77,6 +77,8 @@ export interface Finding {
 }
 
 export interface Rule {
+  /** As scenarios and the console write it. */
+  readonly name: string;
   readonly title: string;
   readonly rule: string;
   readonly verdict: VerdictKind;

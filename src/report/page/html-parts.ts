@@ -134,7 +134,7 @@ function findingHtml(finding: Finding, names: readonly string[]): string {
   const row = (name: string, text: string): string =>
     text === "" ? "" : `<dt>${name}</dt><dd>${escapeHtml(text)}</dd>`;
   const place = finding.record < 0 ? "" : `&amp;sel=e${String(finding.record)}`;
-  return `<article class="card"><h3><a href="#t=${String(finding.time)}${place}" data-time="${String(finding.time)}" data-record="${String(finding.record)}">${escapeHtml(finding.message)}</a></h3><dl>${row("rule", finding.rule)}${row("expected", finding.expected)}${row("observed", finding.observed)}${stackRow(finding)}${printedRow(finding)}</dl>${finding.why === undefined ? "" : whyHtml(finding.why, names)}</article>`;
+  return `<article class="card"><h3><a href="#t=${String(finding.time)}${place}" data-time="${String(finding.time)}" data-record="${String(finding.record)}">${escapeHtml(finding.message)}</a></h3><dl>${row("rule", `${finding.checker}: ${finding.rule}`)}${row("expected", finding.expected)}${row("observed", finding.observed)}${stackRow(finding)}${printedRow(finding)}</dl>${finding.why === undefined ? "" : whyHtml(finding.why, names)}</article>`;
 }
 
 function printedRow({ lines = [] }: Finding): string {
@@ -191,8 +191,8 @@ function rulesHtml(rules: readonly Rule[]): string {
   const idle = rules.filter((rule) => !isExercised(rule));
   const grid = `<div class="rules">${rules.filter(isExercised).map(ruleHtml).join("")}</div>`;
   if (idle.length === 0) return grid;
-  const reasons = idle.map(({ title, rule, reason }) => {
-    return `<li title="${escapeHtml(rule)}">${escapeHtml(title)}: ${escapeHtml(reason)}</li>`;
+  const reasons = idle.map(({ name, rule, reason }) => {
+    return `<li title="${escapeHtml(rule)}">${escapeHtml(name)}: ${escapeHtml(reason)}</li>`;
   });
   return `${grid}<details class="idle"><summary>${plural(idle.length, "rule")} had nothing to check, and why</summary><ul>${reasons.join("")}</ul></details>`;
 }
@@ -209,5 +209,5 @@ function ruleHtml(rule: ExercisedRule): string {
     rule.verdict === "violated" ? "violated" : rule.verdict === "holds" ? formatCount(rule.judged) : "not decided";
   // A reason is a sentence, and the cell a number wide.
   const title = rule.reason === "" ? rule.rule : `${rule.rule}\n\n${count}: ${rule.reason}`;
-  return `<div${kind} title="${escapeHtml(title)}"><span class="v"><svg width="10" height="9" viewBox="0 0 10 9" role="img" aria-label="${rule.verdict}">${RULE_MARKS[rule.verdict]}</svg></span><span>${escapeHtml(rule.title)}</span><span class="c">${escapeHtml(count)}</span></div>`;
+  return `<div${kind} title="${escapeHtml(title)}"><span class="v"><svg width="10" height="9" viewBox="0 0 10 9" role="img" aria-label="${rule.verdict}">${RULE_MARKS[rule.verdict]}</svg></span><span>${escapeHtml(rule.name)}<small>${escapeHtml(rule.title)}</small></span><span class="c">${escapeHtml(count)}</span></div>`;
 }

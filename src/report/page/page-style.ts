@@ -46,6 +46,7 @@ dl.figures dd.bad{color:var(--badtext)}
 .rules{columns:4;column-gap:36px;font-size:13px}
 .rules div{break-inside:avoid;display:flex;gap:9px;padding:3.5px 0;border-bottom:1px solid var(--rule);align-items:baseline}
 .rules .v{width:10px;flex:none}
+.rules small{display:block;color:var(--ink3);font-size:12px;font-weight:400}
 .rules .c{margin-left:auto;color:var(--ink3);font-size:12px;text-align:right}
 .idle{margin-top:10px;font-size:13px;color:var(--ink3)}
 .idle summary,.more summary{cursor:pointer}

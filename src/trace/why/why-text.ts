@@ -1,6 +1,7 @@
-import type { RecordId } from "../record.ts";
+import type { DropReason, RecordId } from "../record.ts";
 import type { Trace } from "../trace.ts";
 import { formatSeconds } from "../units.ts";
+import { describeDropCause } from "../words.ts";
 import {
   DELIVERED,
   DROPPED,
@@ -30,14 +31,15 @@ export function stepText(trace: Trace, id: RecordId, explains: RecordId): string
       if (effect !== DELIVERED && effect !== DROPPED) return `${node} was sending`;
       return `the message was sent here, ${lapse(trace, id, explains)} before`;
     case DELIVERED:
-      if (effect === TIMER) return `${node} armed the timer when it heard this, ${lapse(trace, id, explains)} before`;
+      if (effect === TIMER)
+        return `${node} armed the timer when it received this, ${lapse(trace, id, explains)} before`;
       return `${node} was handling this message`;
     case TIMER:
       if (effect === TIMER) return `${node} armed the timer when this one fired, ${lapse(trace, id, explains)} before`;
       return `${node} acted because this timer fired`;
     case STATE:
       if (ownName(trace, id) === "process") return `${node} was starting`;
-      return effect === TIMER ? armed(trace, id, explains) : `${node} said this on the way`;
+      return effect === TIMER ? armed(trace, id, explains) : `${node} changed this state just before`;
     default:
       return effect === TIMER ? armed(trace, id, explains) : `it led to the next (${kindName(trace, id)})`;
   }
@@ -54,22 +56,19 @@ function lapse(trace: Trace, from: RecordId, to: RecordId): string {
 /** Describes messages that did not arrive. */
 export function describeLoss(trace: Trace, { drop, count }: LossBurst): string {
   const link = `${subjectName(trace, drop)} to ${nodeName(trace, drop)}`;
-  const fault = faultOf(trace, drop);
-  const by = fault === "" ? dropReason(trace, drop) : `${dropReason(trace, drop)}, by ${fault}`;
-  return count === 1
-    ? `it did not arrive (${by})`
-    : `the last of ${count} messages in a row from ${link} that did not arrive (${by})`;
+  const cause = describeDropCause(dropReason(trace, drop) as DropReason, faultOf(trace, drop));
+  return count === 1 ? cause : `${cause}, the last of ${count} lost messages in a row from ${link}`;
 }
 
 /** Describes an outage or clock change of a node. */
 export function eventText(trace: Trace, id: RecordId, fault: string): string {
-  return `what became of ${nodeName(trace, id)} before${fault === "" ? "" : `, by ${fault}`}`;
+  return `this happened to ${nodeName(trace, id)} earlier${fault === "" ? "" : `, because of the fault "${fault}"`}`;
 }
 
 /** Describes the relation between a fault and the failure. */
 export function faultText(trace: Trace, interval: FaultInterval, isOnTheWay: boolean): string {
-  const what = isOnTheWay ? "what it did leads to the violation" : "no record links it to the violation";
+  const what = isOnTheWay ? "this fault leads to the violation" : "no record links this fault to the violation";
   return interval.stop < 0
-    ? `${what}; in force then`
-    : `${what}; in force until ${formatSeconds(trace.time(interval.stop))}`;
+    ? `${what}, and it was still active`
+    : `${what}, and it ended at ${formatSeconds(trace.time(interval.stop))}`;
 }

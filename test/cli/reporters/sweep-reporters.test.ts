@@ -164,7 +164,7 @@ describe("a sweep in other formats", () => {
     expect(annotations).toHaveLength(2);
     expect(annotations[0]).toContain("file=scenarios/alpha.yaml");
     expect(annotations[0]).toContain("title=alpha%3A no-lost-ack (seeds 1..10)::Violated in 1 run.%0A");
-    expect(out.stdout).toContain("never two led");
+    expect(out.stdout).toContain("in no run: two led");
   });
 
   it("is a page, whose cells lead to the timelines that were written", async () => {
@@ -204,7 +204,7 @@ describe("a sweep in other formats", () => {
   });
 
   it("refuses a reporter that tells single runs, with the nearest that a sweep has", () => {
-    expect(() => reporterChoice("dot", undefined, SWEEP_REPORTERS)).toThrow(/one of default, github/);
+    expect(() => reporterChoice("dot", undefined, SWEEP_REPORTERS)).toThrow(/one of default, verbose, github/);
     expect(() => reporterChoice("junitt", undefined, SWEEP_REPORTERS)).toThrow('Did you mean "junit"?');
   });
 });
@@ -222,7 +222,7 @@ describe("coverage", () => {
   });
 
   it("is told by name where it is asked for", () => {
-    expect(sweepText(told({ isCoverageRequired: true }))).toContain("  alpha: never two led\n");
+    expect(sweepText(told({ isCoverageRequired: true }))).toContain("  alpha: in no run: two led\n");
     expect(sweepText(told())).not.toContain("--require-coverage");
   });
 });

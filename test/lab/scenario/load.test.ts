@@ -87,7 +87,11 @@ describe("loading a scenario file", () => {
   it("reads back what it stored", async () => {
     const [loaded] = await load(GOOD);
     const [again] = await load(JSON.stringify(loaded?.input), "t.json");
-    expect({ ...again?.scenario, catalog: undefined }).toEqual({ ...loaded?.scenario, catalog: undefined });
+    expect({ ...again?.scenario, catalog: undefined, nodeList: undefined }).toEqual({
+      ...loaded?.scenario,
+      catalog: undefined,
+      nodeList: undefined,
+    });
   });
 
   it.each([

@@ -59,7 +59,7 @@ describe("the ShiViz log of a run", () => {
   });
 
   it("says at its sending how a message was lost", () => {
-    const lost = log.filter(({ text }) => text.includes("(lost: partition by cut)"));
+    const lost = log.filter(({ text }) => text.includes('(lost: the fault "cut" dropped it)'));
     expect(lost.length).toBe(result.counts.dropped);
     for (const { text } of lost) expect(text).toMatch(/ sends \S+ to n\d /);
   });
@@ -89,7 +89,7 @@ describe("the ShiViz log of a run", () => {
     writer.dropped("b", "a", sent, { type: "hello" }, "loss", "");
     writer.delivered("b", "a", sent, { type: "hello" });
     expect(logOf(result, writer.trace as Trace).map(({ text }) => text)).toEqual([
-      "0.000000 sends hello to b (one copy lost: loss)",
+      "0.000000 sends hello to b (one copy lost: the network lost it)",
       "0.000000 receives hello from a",
     ]);
   });

@@ -28,7 +28,9 @@ describe("why planted bugs of user programs show", () => {
   it("two leaders: the beat after which n2 leads, what n2 did not hear from n1, and the cut", async () => {
     const why = await slice(bullies);
     expect(why.decisive).toEqual(["n2 timer beat", "n2 role=leader"]);
-    expect(why.missing).toContainEqual(expect.stringMatching(/^n2 x- n1 bully\.alive #\d+ partition by cut$/));
+    expect(why.missing).toContainEqual(
+      expect.stringMatching(/^n2 misses bully\.alive #\d+ from n1: the fault "cut" dropped it$/),
+    );
     expect(why.faults).toEqual(["cut"]);
   });
 

@@ -32,7 +32,7 @@ describe("whySlice", () => {
     expect(told(slice, ids.vote).because).toBe("n3 was handling this message");
     expect(told(slice, ids.heard)).toMatchObject({
       explains: ids.timer,
-      because: "n2 armed the timer when it heard this, 0.039 s before",
+      because: "n2 armed the timer when it received this, 0.039 s before",
     });
   });
 
@@ -51,7 +51,7 @@ describe("whySlice", () => {
       index: ids.drop,
       role: "missing",
       explains: ids.timer,
-      because: "the last of 2 messages in a row from n1 to n2 that did not arrive (partition, by cut)",
+      because: 'the fault "cut" dropped it, the last of 2 lost messages in a row from n1 to n2',
     });
     expect(told(slice, ids.cut)).toMatchObject({ role: "fault", explains: ids.drop });
     expect(slice.faults).toEqual([{ id: "cut", kind: "partition", isOnTheWay: true, isPast: false }]);
@@ -139,7 +139,7 @@ describe("whySlice", () => {
     scene.faultStop(12, "slow", slow);
     const slice = scene.why(scene.state(20, "n1", "role", "leader", start));
     expect(slice.faults).toEqual([{ id: "slow", kind: "delay", isOnTheWay: false, isPast: true }]);
-    expect(told(slice, slow).because).toBe("no record links it to the violation; in force until 0.012 s");
+    expect(told(slice, slow).because).toBe("no record links this fault to the violation, and it ended at 0.012 s");
     expect(rolesOf(slice)[inert]).toBeUndefined();
     expect(rolesOf(slice)[elsewhere]).toBeUndefined();
   });

@@ -1,0 +1,47 @@
+// The rules of a run or a sweep in the terminal. Those that held share one line, unless the reporter is `verbose`.
+import { plural } from "../trace/words.ts";
+import { pc } from "./output.ts";
+
+export interface RuleRow {
+  readonly name: string;
+  readonly state: "held" | "violated" | "undecided" | "idle";
+  /** The facts after its name, such as `checked 12 times`. */
+  readonly detail: string;
+}
+
+/** More rules than this are only counted. */
+const NAMED_MAX = 4;
+
+const MARKS: Readonly<Record<RuleRow["state"], () => string>> = {
+  held: () => pc.green("✓"),
+  violated: () => pc.red("✗"),
+  undecided: () => pc.yellow("?"),
+  idle: () => pc.dim("–"),
+};
+
+export function formatRuleLines(rows: readonly RuleRow[], { isVerbose }: { readonly isVerbose: boolean }): string[] {
+  const listed = isVerbose ? rows : rows.filter(({ state }) => state === "violated" || state === "undecided");
+  const width = Math.max(0, ...listed.map(({ name }) => name.length));
+  const lines = listed.map(({ name, state, detail }) => `  ${MARKS[state]()} ${name.padEnd(width)}  ${pc.dim(detail)}`);
+  return isVerbose ? lines : [...lines, ...summarize(rows)];
+}
+
+/** `✓ 42 rules held, and 6 had nothing to check`, with the names where they are few. */
+function summarize(rows: readonly RuleRow[]): string[] {
+  const held = rows.filter(({ state }) => state === "held");
+  const idle = rows.filter(({ state }) => state === "idle");
+  const parts: string[] = [];
+  if (held.length > 0) parts.push(`${plural(held.length, "rule")} held${listNames(held)}`);
+  if (idle.length > 0) {
+    const count = held.length > 0 ? String(idle.length) : plural(idle.length, "rule");
+    parts.push(`${count} had nothing to check${listNames(idle)}`);
+  }
+  if (parts.length === 0) return [];
+  const hasUnnamed = held.length > NAMED_MAX || idle.length > NAMED_MAX;
+  const hint = hasUnnamed ? `  ${pc.dim("--reporter verbose lists them")}` : "";
+  return [`  ${MARKS[held.length > 0 ? "held" : "idle"]()} ${parts.join(", and ")}${hint}`];
+}
+
+function listNames(rows: readonly RuleRow[]): string {
+  return rows.length > NAMED_MAX ? "" : ` (${rows.map(({ name }) => name).join(", ")})`;
+}
