@@ -8,13 +8,13 @@ import type { Step } from "../trace/calls/step.ts";
 import type { Micros } from "../trace/record.ts";
 import { createNodeNames } from "../lab/scenario/check-calls.ts";
 import type { Scenario } from "../lab/scenario/model.ts";
-import type { Gate, SeenCall } from "./experiment.ts";
+import type { Breakpoint, SeenCall } from "./experiment.ts";
 
 /** A fault as a scenario writes it, without its start. */
-export type GateFault = Readonly<Record<string, string>>;
+export type BreakpointFault = Readonly<Record<string, string>>;
 
-/** A gate that waits for its call. */
-export interface ArmedGate {
+/** A breakpoint that waits for its call. */
+export interface ArmedBreakpoint {
   /** Set when the call has come. */
   hit?: { readonly call: string; readonly isOpen: () => boolean; readonly release: () => void };
 }
@@ -37,11 +37,11 @@ export class CallWatch {
   calls: SeenCall[] | undefined;
   /** The client's requests whose first call has not been seen, oldest first. */
   #unsent: ClientCall[] = [];
-  /** The places that each named transaction has written. */
+  /** The locations that each named transaction has written. */
   readonly #uncommitted = new Map<string, readonly string[]>();
   readonly #options: WatchOptions;
   readonly #names: NodeNames;
-  #awaited: ((step: Step, place: CallPlace) => void) | undefined;
+  #awaited: ((step: Step, position: CallPlace) => void) | undefined;
   #faults = 0;
 
   constructor(options: WatchOptions) {
@@ -49,16 +49,17 @@ export class CallWatch {
     this.#names = createNodeNames(options.scenario);
   }
 
-  readonly onStep = (step: Step, place: CallPlace | undefined): void => {
+  readonly onStep = (step: Step, position: CallPlace | undefined): void => {
     const { request, from, to } = step;
-    if (request === undefined || place === undefined || request.isHandshake === true) return;
+    if (request === undefined || position === undefined || request.isHandshake === true) return;
     if (from === this.#options.client)
-      return void Object.assign(this.#unsent.shift() ?? {}, { node: to, call: findCallId(step, place) });
-    this.#awaited?.(step, place);
+      return void Object.assign(this.#unsent.shift() ?? {}, { node: to, call: findCallId(step, position) });
+    this.#awaited?.(step, position);
     if (this.calls === undefined) return;
     const [caller, server] = [from, to].map((node) => this.#names(node)[1] ?? node) as [string, string];
     const { reads, writes } = this.#followTransaction(request, findFootprint(request));
-    const qualify = (names: readonly string[]): string[] => [...new Set(names)].map((name) => namePlace(server, name));
+    const qualify = (names: readonly string[]): string[] =>
+      [...new Set(names)].map((name) => qualifyLocation(server, name));
     const site = `${caller} -> ${server} ${step.kind}`;
     this.calls.push({ step, time: this.#options.now(), site, server, reads: qualify(reads), writes: qualify(writes) });
   };
@@ -83,19 +84,23 @@ export class CallWatch {
     this.#unsent = this.#unsent.filter((one) => one !== request);
   }
 
-  arm({ call, nth }: Gate, phase: "before" | "after", fault: GateFault): ArmedGate {
+  arm({ call, nth }: Breakpoint, phase: "before" | "after", fault: BreakpointFault): ArmedBreakpoint {
     const { scenario, addFault, onHit } = this.#options;
-    const matches = createGateMatcher(call, this.#names);
-    const armed: ArmedGate = {};
+    const matches = createCallMatcher(call, this.#names);
+    const armed: ArmedBreakpoint = {};
     let left = nth;
-    this.#awaited = (step, place) => {
+    this.#awaited = (step, position) => {
       if (!matches(step) || --left > 0) return;
       this.#awaited = undefined;
       const id = `${fault["kind"] ?? ""}${++this.#faults === 1 ? "" : `-${this.#faults}`}`;
       const written = { id, ...fault, at: { [phase]: call }, optional: true } as unknown as FaultSpec;
       const spec = scenario.catalog.faultKinds.of(written).schema.parse(written, { jitless: true });
       const release = addFault(spec as FaultSpec & { readonly id: string });
-      armed.hit = { call: findCallId(step, place), isOpen: () => place.connection.state === "ESTABLISHED", release };
+      armed.hit = {
+        call: findCallId(step, position),
+        isOpen: () => position.connection.state === "ESTABLISHED",
+        release,
+      };
       onHit();
     };
     return armed;
@@ -106,11 +111,11 @@ export class CallWatch {
   }
 }
 
-export function namePlace(server: string, place: string): string {
-  return `${server} ${place}`.toLowerCase();
+export function qualifyLocation(server: string, location: string): string {
+  return `${server} ${location}`.toLowerCase();
 }
 
-export function createGateMatcher(call: string, names: NodeNames): (step: Step) => boolean {
+export function createCallMatcher(call: string, names: NodeNames): (step: Step) => boolean {
   const pattern = parseCallPattern(call);
   return pattern === undefined ? () => false : createStepMatcher(pattern, names);
 }

@@ -1,8 +1,8 @@
-// Compares the outcome of an experiment with the outcomes that are allowed.
+// Compares the observation of an experiment with the observations that are allowed.
 import type { ListAnswer } from "../lab/pack/request-list.ts";
-import type { Change, Outcome, Role } from "./experiment.ts";
-import { createMask, joinPlace, writeValue, type Sample, type ValueWriter, isId } from "./noise.ts";
-import { namePlace } from "./call-watch.ts";
+import type { Change, Observation, Role } from "./experiment.ts";
+import { createMask, joinLocation, writeValue, type Sample, type ValueWriter, isId } from "./noise.ts";
+import { qualifyLocation } from "./call-watch.ts";
 
 /**
  * From harmless to grave. `bookkeeping` and `answer`: only such a value differs. `error`: a 5xx or no answer that no order gives.
@@ -26,17 +26,17 @@ export function compareLevels(a: Level, b: Level): number {
 
 /** The values that do not count, and the names of the requests. */
 export interface Tolerance {
-  /** Grows while outcomes are judged. */
+  /** Grows while observations are judged. */
   readonly noise: Set<string>;
-  readonly isIgnored: (place: string) => boolean;
-  readonly isBookkeeping: (place: string) => boolean;
+  readonly isIgnored: (location: string) => boolean;
+  readonly isBookkeeping: (location: string) => boolean;
   readonly requests: readonly { readonly name: string; readonly isDeletion: boolean }[];
   readonly probes: readonly { readonly name: string }[];
 }
 
 export interface Candidate {
-  readonly outcome: Outcome;
-  /** The requests whose answers do not count, since this outcome lacks them. */
+  readonly observation: Observation;
+  /** The requests whose answers do not count, since this observation lacks them. */
   readonly without?: readonly Role[];
 }
 
@@ -56,32 +56,36 @@ export interface Difference {
   readonly missing: readonly Line[];
 }
 
-export interface Likeness extends Difference {
+export interface Match extends Difference {
   readonly level: Level;
   /** The candidate that it is most like. */
-  readonly nearest: Outcome;
+  readonly nearest: Observation;
 }
 
-export function createWriter(outcome: Outcome, tolerance: Tolerance): ValueWriter {
+export function createWriter(observation: Observation, tolerance: Tolerance): ValueWriter {
   const { noise, isIgnored, isBookkeeping } = tolerance;
-  return { leaf: createMask(outcome, noise), isLeftOut: (place) => isIgnored(place) || isBookkeeping(place) };
+  return {
+    leaf: createMask(observation, noise),
+    isLeftOut: (location) => isIgnored(location) || isBookkeeping(location),
+  };
 }
 
 export function listLines(changes: readonly Change[], { leaf, isLeftOut }: ValueWriter): Line[] {
   return changes.flatMap((change) => {
-    const { server, place, type, key, column, value, was = null } = change;
-    const names = [place, `${server} ${place}`, ...(typeof key === "string" ? [key] : [])];
+    const { server, location, type, key, column, value, was = null } = change;
+    const names = [location, `${server} ${location}`, ...(typeof key === "string" ? [key] : [])];
     if (isLeftOut !== undefined && names.some(isLeftOut)) return [];
-    const write = (part: Change["value"]): string => writeValue(part, joinPlace(place, column), { leaf, isLeftOut });
-    const id = key === null ? "" : writeValue(key, typeof key === "string" ? `${place}#` : place, { leaf });
-    const subject = column === undefined ? id : `${id} ${isId(column) ? leaf(column, `${place}#`) : column}`;
+    const write = (part: Change["value"]): string =>
+      writeValue(part, joinLocation(location, column), { leaf, isLeftOut });
+    const id = key === null ? "" : writeValue(key, typeof key === "string" ? `${location}#` : location, { leaf });
+    const subject = column === undefined ? id : `${id} ${isId(column) ? leaf(column, `${location}#`) : column}`;
     // A row that is gone is named by its key.
     const line = {
       subject,
       value: type === "gone" && change.holds === "rows" && id !== "" ? "" : write(value),
       was: write(was),
     };
-    const text = `${type} ${server} ${place} ${subject} ${line.value}`;
+    const text = `${type} ${server} ${location} ${subject} ${line.value}`;
     return type === "set" && line.value === line.was ? [] : { change, ...line, text };
   });
 }
@@ -93,26 +97,33 @@ export function subtract(own: readonly Line[], other: readonly Line[]): Differen
   return { extra, missing: [...missing.values()].flat() };
 }
 
-/** Returns the mildest way in which the outcome is one of the candidates. */
-export function findLikeness(outcome: Outcome, candidates: readonly Candidate[], tolerance: Tolerance): Likeness {
+/** Returns the mildest way in which the observation is one of the candidates. */
+export function findNearestMatch(
+  observation: Observation,
+  candidates: readonly Candidate[],
+  tolerance: Tolerance,
+): Match {
   const size = ({ extra, missing }: Difference): number => extra.length + missing.length;
-  const hasError = outcome.answers.some(
+  const hasError = observation.answers.some(
     (answer, role) =>
-      answer?.type === "failed" && candidates.every((one) => one.outcome.answers[role]?.type !== "failed"),
+      answer?.type === "failed" && candidates.every((one) => one.observation.answers[role]?.type !== "failed"),
   );
   const listOrders = (): Line[] =>
     candidates.flatMap((one) =>
-      one.without ? [] : listLines(one.outcome.changes, createWriter(one.outcome, tolerance)),
+      one.without ? [] : listLines(one.observation.changes, createWriter(one.observation, tolerance)),
     );
-  const all = candidates.map((candidate): Likeness => {
-    const whole = compareData(outcome, candidate.outcome, tolerance);
-    const isRefused = candidate.without?.every((role) => outcome.answers[role]?.type === "refused") === true;
-    const data = { nearest: candidate.outcome, ...(isRefused ? withoutTraces(whole, outcome, listOrders()) : whole) };
+  const all = candidates.map((candidate): Match => {
+    const whole = compareData(observation, candidate.observation, tolerance);
+    const isRefused = candidate.without?.every((role) => observation.answers[role]?.type === "refused") === true;
+    const data = {
+      nearest: candidate.observation,
+      ...(isRefused ? withoutTraces(whole, observation, listOrders()) : whole),
+    };
     if (size(data) > 0) return { level: "data", ...data };
-    const level = compareAnswers(outcome, candidate, tolerance);
+    const level = compareAnswers(observation, candidate, tolerance);
     return { level: hasError && (level === "denied" || compareLevels(level, "error") < 0) ? "error" : level, ...data };
   });
-  return all.sort((a, b) => compareLevels(a.level, b.level) || size(a) - size(b))[0] as Likeness;
+  return all.sort((a, b) => compareLevels(a.level, b.level) || size(a) - size(b))[0] as Match;
 }
 
 /**
@@ -120,12 +131,12 @@ export function findLikeness(outcome: Outcome, candidates: readonly Candidate[],
  *
  * @param orders  The lines of both orders, in which it is accepted.
  */
-function withoutTraces({ extra, missing }: Difference, { answers }: Outcome, orders: readonly Line[]): Difference {
+function withoutTraces({ extra, missing }: Difference, { answers }: Observation, orders: readonly Line[]): Difference {
   const read = new Set(answers.flatMap((answer) => answer?.calls.flatMap(({ reads }) => reads) ?? []));
-  const isTrace = ({ change: { server, place, holds, type, expires }, text }: Line): boolean =>
+  const isTrace = ({ change: { server, location, holds, type, expires }, text }: Line): boolean =>
     orders.some((line) => line.text === text)
       ? expires === true
-      : holds === "rows" && type === "new" && !read.has(namePlace(server, place));
+      : holds === "rows" && type === "new" && !read.has(qualifyLocation(server, location));
   const keys = extra.filter((line) => isTrace(line) && line.change.holds === "keys").map(({ subject }) => subject);
   return {
     extra: extra.filter((line) => !isTrace(line)),
@@ -133,8 +144,8 @@ function withoutTraces({ extra, missing }: Difference, { answers }: Outcome, ord
   };
 }
 
-export function compareData(outcome: Outcome, reference: Outcome, tolerance: Tolerance): Difference {
-  const [own, other] = [outcome, reference].map((one) => listLines(one.changes, createWriter(one, tolerance))) as [
+export function compareData(observation: Observation, reference: Observation, tolerance: Tolerance): Difference {
+  const [own, other] = [observation, reference].map((one) => listLines(one.changes, createWriter(one, tolerance))) as [
     Line[],
     Line[],
   ];
@@ -145,7 +156,7 @@ export function compareData(outcome: Outcome, reference: Outcome, tolerance: Tol
   return {
     extra: [
       ...extra.filter((line) => line.change.expires !== true || line.change.type !== "gone" || isWritten(line)),
-      ...listImmortalKeys(outcome, reference, tolerance),
+      ...listImmortalKeys(observation, reference, tolerance),
     ],
     missing: missing.filter((line) => line.change.expires !== true || line.change.type === "gone" || isWritten(line)),
   };
@@ -153,47 +164,47 @@ export function compareData(outcome: Outcome, reference: Outcome, tolerance: Tol
 
 export const FOR_EVER = "without a lifetime";
 
-function listImmortalKeys(outcome: Outcome, reference: Outcome, { noise, isIgnored }: Tolerance): Line[] {
+function listImmortalKeys(observation: Observation, reference: Observation, { noise, isIgnored }: Tolerance): Line[] {
   const isImmortal = ({ type, expires }: Change): boolean => type !== "gone" && expires === false;
-  const changes = outcome.changes.filter((change) => {
-    const usual = isImmortal(change) ? reference.changes.filter(({ place }) => place === change.place) : [];
+  const changes = observation.changes.filter((change) => {
+    const usual = isImmortal(change) ? reference.changes.filter(({ location }) => location === change.location) : [];
     return usual.length > 0 && usual.every(({ expires }) => expires === true);
   });
-  const lines = listLines(changes, { leaf: createMask(outcome, noise), isLeftOut: isIgnored });
+  const lines = listLines(changes, { leaf: createMask(observation, noise), isLeftOut: isIgnored });
   return lines.map((line) => ({ ...line, value: FOR_EVER }));
 }
 
-/** The level of an outcome whose data are those of the candidate. */
+/** The level of an observation whose data are those of the candidate. */
 function compareAnswers(
-  outcome: Outcome,
-  { outcome: reference, without = [] }: Candidate,
+  observation: Observation,
+  { observation: reference, without = [] }: Candidate,
   tolerance: Tolerance,
 ): Level {
-  const listColumns = (one: Outcome): Line[] =>
+  const listColumns = (one: Observation): Line[] =>
     listLines(
       one.changes.filter(({ holds, type }) => holds === "rows" && type === "set"),
       { leaf: createMask(one, tolerance.noise) },
     );
-  const { extra, missing } = subtract(listColumns(outcome), listColumns(reference));
+  const { extra, missing } = subtract(listColumns(observation), listColumns(reference));
   // A read may show a column that does not count.
   const hasOtherColumns = extra.length + missing.length > 0;
-  if (!hasOtherColumns && listWrongProbes(outcome, reference, tolerance).length > 0) return "read";
+  if (!hasOtherColumns && listWrongProbes(observation, reference, tolerance).length > 0) return "read";
   const roles = ([0, 1] as const).filter((role) => !without.includes(role));
-  const isAccepted = ({ answers }: Outcome, role: Role): boolean => answers[role]?.type === "accepted";
-  const surprises = roles.filter((role) => isAccepted(outcome, role) !== isAccepted(reference, role));
-  if (surprises.some((role) => isAccepted(outcome, role) && tolerance.requests[role]?.isDeletion !== true))
+  const isAccepted = ({ answers }: Observation, role: Role): boolean => answers[role]?.type === "accepted";
+  const surprises = roles.filter((role) => isAccepted(observation, role) !== isAccepted(reference, role));
+  if (surprises.some((role) => isAccepted(observation, role) && tolerance.requests[role]?.isDeletion !== true))
     return "accepted";
-  if (surprises.some((role) => !isAccepted(outcome, role))) return "denied";
-  const write = (one: Outcome, role: Role): string =>
+  if (surprises.some((role) => !isAccepted(observation, role))) return "denied";
+  const write = (one: Observation, role: Role): string =>
     writeAnswer(one.answers[role], tolerance.requests[role]?.name ?? "", createWriter(one, tolerance));
-  if (roles.some((role) => write(outcome, role) !== write(reference, role))) return "answer";
+  if (roles.some((role) => write(observation, role) !== write(reference, role))) return "answer";
   return hasOtherColumns ? "bookkeeping" : "same";
 }
 
 /** @returns their indexes. */
-export function listWrongProbes(outcome: Outcome, reference: Outcome, tolerance: Tolerance): number[] {
+export function listWrongProbes(observation: Observation, reference: Observation, tolerance: Tolerance): number[] {
   return tolerance.probes.flatMap(({ name }, i) => {
-    const [own, other] = [outcome, reference].map((one) =>
+    const [own, other] = [observation, reference].map((one) =>
       writeAnswer(one.probes[i], name, createWriter(one, tolerance)),
     );
     return own === other || tolerance.isIgnored(name) ? [] : i;
@@ -204,16 +215,18 @@ function writeAnswer(answer: ListAnswer | undefined, name: string, writer: Value
   return answer?.type === "accepted" ? writeValue(answer.body, name, writer) : (answer?.status ?? "");
 }
 
-/** All values of an outcome, for learning its noise. */
+/** All values of an observation, for learning its noise. */
 export function takeSample(
-  { wallMs, changes, answers, probes }: Pick<Outcome, "wallMs" | "changes" | "answers" | "probes">,
+  { wallMs, changes, answers, probes }: Pick<Observation, "wallMs" | "changes" | "answers" | "probes">,
   names: Pick<Tolerance, "requests" | "probes">,
 ): Sample {
   const ofAnswers = (all: readonly (ListAnswer | undefined)[], own: Tolerance["probes"]): Sample["values"] =>
     all.flatMap((answer, i) => (answer?.type === "accepted" ? [[own[i]?.name ?? "", answer.body] as const] : []));
-  const ofChanges = changes.flatMap(({ place, type, key, column, value }): Sample["values"] => [
-    [typeof key === "string" ? `${place}#` : place, key],
-    ...(type === "gone" && key !== null && typeof key !== "string" ? [] : [[joinPlace(place, column), value] as const]),
+  const ofChanges = changes.flatMap(({ location, type, key, column, value }): Sample["values"] => [
+    [typeof key === "string" ? `${location}#` : location, key],
+    ...(type === "gone" && key !== null && typeof key !== "string"
+      ? []
+      : [[joinLocation(location, column), value] as const]),
   ]);
   return { wallMs, values: [...ofChanges, ...ofAnswers(answers, names.requests), ...ofAnswers(probes, names.probes)] };
 }

@@ -1,4 +1,4 @@
-// An experiment sends some steps of a list, and then one or two requests in a way of its own. Its outcome is what they leave.
+// An experiment sends some steps of a list, and then one or two requests in a way of its own. Its observation is what they leave.
 import type { Step } from "../trace/calls/step.ts";
 import type { Plain } from "../trace/plain.ts";
 import type { Micros, RecordId } from "../trace/record.ts";
@@ -6,7 +6,7 @@ import type { ListAnswer, ListStep } from "../lab/pack/request-list.ts";
 import type { Store } from "../lab/pack/store.ts";
 
 /** A call by its pattern, and its number among those that match since the request began. */
-export interface Gate {
+export interface Breakpoint {
   readonly call: string;
   readonly nth: number;
 }
@@ -17,37 +17,37 @@ export type Role = 0 | 1;
 export type Schedule =
   /** `isHurried`: the second request follows the answer of the first without a rest. */
   | { readonly type: "in-turn"; readonly order: readonly Role[]; readonly isHurried?: boolean }
-  /** The request `first` is held at the gate while the other runs, and for `waitMs` more. Without a gate both start together. */
+  /** The request `first` is held at the breakpoint while the other runs, and for `waitMs` more. Without a breakpoint both start together. */
   | {
       readonly type: "overlap";
       readonly first: Role;
-      readonly gate?: Gate;
+      readonly gate?: Breakpoint;
       readonly patienceMs?: number;
       readonly waitMs?: number;
     }
   | {
       readonly type: "interrupt";
-      readonly gate: Gate;
+      readonly gate: Breakpoint;
       readonly phase: "before" | "after";
       readonly by: "reset" | "kill";
       readonly isRetried: boolean;
     };
 
 /** The part that an experiment shares with its references. */
-export interface Setting {
+export interface TestCase {
   readonly before: readonly ListStep[];
   /** A and B. For an interruption, B is the repetition of A. */
   readonly requests: readonly [ListStep, ListStep];
-  /** Reads that are sent afterwards, and whose answers belong to the outcome. */
+  /** Reads that are sent afterwards, and whose answers belong to the observation. */
   readonly probes: readonly ListStep[];
   /** Time after an answer in which the service finishes its work. */
   readonly restMs: number;
   readonly isSameNode: boolean;
-  /** The places that are not compared, among which stores find their counters of ids. */
+  /** The locations that are not compared, among which stores find their counters of ids. */
   readonly bookkeeping?: readonly string[] | undefined;
 }
 
-export interface Experiment extends Setting {
+export interface Experiment extends TestCase {
   readonly schedule: Schedule;
   /** True if it is made again with other random numbers and at another time, to learn which values are noise. */
   readonly isRepeat?: boolean;
@@ -60,7 +60,7 @@ export interface SeenCall {
   /** `api -> db UPDATE …`, with the names of groups. */
   readonly site: string;
   readonly server: string;
-  /** Places with the name of their server, in lower case: `db orders`. A commit has those of its transaction. */
+  /** Locations with the name of their server, in lower case: `db orders`. A commit has those of its transaction. */
   readonly reads: readonly string[];
   readonly writes: readonly string[];
 }
@@ -70,7 +70,7 @@ export interface Change {
   /** The group of its store. */
   readonly server: string;
   readonly holds: Store["holds"];
-  readonly place: string;
+  readonly location: string;
   readonly type: "new" | "set" | "gone";
   readonly key: Plain;
   /** Of `set`, if the value has parts. */
@@ -97,7 +97,7 @@ export interface ValueContext {
   readonly isKnown: (text: string) => boolean;
 }
 
-export interface Outcome extends ValueContext {
+export interface Observation extends ValueContext {
   /** By role; a request that was not sent has none. */
   readonly answers: readonly (SentRequest | undefined)[];
   readonly probes: readonly ListAnswer[];
@@ -105,13 +105,13 @@ export interface Outcome extends ValueContext {
   /** The steps of `before` that failed. */
   readonly failedSteps: readonly ListStep[];
   /** `missed`: no such call came. `given-up`: the request failed while its call was held, so the hold acted as a fault. */
-  readonly gate?: "hit" | "missed" | "given-up" | undefined;
+  readonly breakpoint?: "hit" | "missed" | "given-up" | undefined;
   readonly hitCall?: string | undefined;
   /** The moment at which both requests had ended. */
   readonly end: { readonly time: Micros; readonly record: RecordId };
 }
 
-/** An experiment that has no outcome, because its run cannot go on. */
+/** An experiment that has no observation, because its run cannot go on. */
 export interface Breakdown {
   /** `crash`: a process ended. `rollback`: the stores could not be brought back. */
   readonly breakdown: "crash" | "rollback" | "other";
@@ -119,4 +119,4 @@ export interface Breakdown {
 }
 
 /** A procedure that asks for experiments, whether they take runs of their own or share one. It ends at the first breakdown. */
-export type Study<Result> = Generator<Experiment, Result, Outcome>;
+export type Analysis<Result> = Generator<Experiment, Result, Observation>;

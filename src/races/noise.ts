@@ -1,4 +1,4 @@
-// Writes values so that equal outcomes get equal texts. Generated values are found by their shapes, and by the places in which
+// Writes values so that equal observations get equal texts. Generated values are found by their shapes, and by the locations in which
 // two runs of the same requests differ.
 import { readDigits } from "../trace/exact-json.ts";
 import type { Plain } from "../trace/plain.ts";
@@ -22,34 +22,34 @@ const DAY_OFFSET = 0.563;
 /** Shorter values, such as durations, equal earlier ones by chance. */
 const IDENTITY_MIN = 8;
 
-/** Receives the text of a value, and its place: `users.settings.theme`. */
-export type WriteLeaf = (text: string, place: string) => string;
+/** Receives the text of a value, and its location: `users.test cases.theme`. */
+export type WriteLeaf = (text: string, location: string) => string;
 
 export interface ValueWriter {
   readonly leaf: WriteLeaf;
-  readonly isLeftOut?: ((place: string) => boolean) | undefined;
+  readonly isLeftOut?: ((location: string) => boolean) | undefined;
 }
 
 /** Writes a value with sorted keys. A list is a set whose members may repeat. */
-export function writeValue(given: Plain, place: string, writer: ValueWriter): string {
+export function writeValue(given: Plain, location: string, writer: ValueWriter): string {
   const value = parseValue(given);
-  if (writer.isLeftOut?.(place) === true) return LEFT_OUT;
+  if (writer.isLeftOut?.(location) === true) return LEFT_OUT;
   if (value === null) return "null";
   if (hasColumns(value)) {
     const parts = Object.entries(value).map(([key, part]) => {
-      const name = isId(key) ? writer.leaf(key, `${place}#`) : key;
-      return `${name}: ${writeValue(part, joinPlace(place, key), writer)}`;
+      const name = isId(key) ? writer.leaf(key, `${location}#`) : key;
+      return `${name}: ${writeValue(part, joinLocation(location, key), writer)}`;
     });
     return `{${parts.sort().join(", ")}}`;
   }
   if (!Array.isArray(value))
-    return writer.leaf(typeof value === "object" ? (readDigits(value) ?? "") : String(value), place);
-  const items = value.map((item: Plain) => writeValue(item, `${place}[]`, writer));
+    return writer.leaf(typeof value === "object" ? (readDigits(value) ?? "") : String(value), location);
+  const items = value.map((item: Plain) => writeValue(item, `${location}[]`, writer));
   return `[${items.sort().join(", ")}]`;
 }
 
-export function joinPlace(place: string, key: string | undefined): string {
-  return key === undefined ? place : `${place}.${isId(key) ? "*" : key}`;
+export function joinLocation(location: string, key: string | undefined): string {
+  return key === undefined ? location : `${location}.${isId(key) ? "*" : key}`;
 }
 
 export function isId(key: string): boolean {
@@ -61,8 +61,8 @@ export function createMask(context: ValueContext, noise: ReadonlySet<string>): W
   const { wallMs, issuedIds, isKnown } = context;
   const keepKnown = (text: string): string =>
     text.length >= IDENTITY_MIN && !/^-?\d+\.\d+$/.test(text) && isKnown(text) ? text : NEW;
-  return (text, place) => {
-    if (noise.has(place)) return maskTimes(text, wallMs) === text ? keepKnown(text) : NEW;
+  return (text, location) => {
+    if (noise.has(location)) return maskTimes(text, wallMs) === text ? keepKnown(text) : NEW;
     const shaped = maskTimes(text.replace(GENERATED, keepKnown), wallMs);
     return issuedIds.size === 0 ? shaped : shaped.replace(/[1-9]\d{7,}/g, (id) => (issuedIds.has(id) ? NEW : id));
   };
@@ -85,36 +85,36 @@ function maskTimes(text: string, wallMs: number): string {
     });
 }
 
-/** Values with their places. */
+/** Values with their locations. */
 export interface Sample {
   readonly wallMs: number;
-  readonly values: readonly (readonly [place: string, value: Plain])[];
+  readonly values: readonly (readonly [location: string, value: Plain])[];
 }
 
-/** Returns the places in which two runs of the same requests differ, other than by their clocks. */
+/** Returns the locations in which two runs of the same requests differ, other than by their clocks. */
 export function findNoise(first: Sample, second: Sample): string[] {
   const collect = ({ values }: Sample): Map<string, string[]> => {
     const texts = new Map<string, string[]>();
-    const leaf: WriteLeaf = (text, place) => {
-      const known = texts.get(place) ?? [];
-      if (known.push(text) === 1) texts.set(place, known);
+    const leaf: WriteLeaf = (text, location) => {
+      const known = texts.get(location) ?? [];
+      if (known.push(text) === 1) texts.set(location, known);
       return "";
     };
-    for (const [place, value] of values) writeValue(value, place, { leaf });
+    for (const [location, value] of values) writeValue(value, location, { leaf });
     return texts;
   };
   const join = (texts: readonly string[]): string => texts.toSorted().join("\n");
   const others = collect(second);
-  return [...collect(first)].flatMap(([place, own]) => {
-    const other = others.get(place);
+  return [...collect(first)].flatMap(([location, own]) => {
+    const other = others.get(location);
     if (other === undefined || join(own) === join(other)) return [];
     const timeless = join(own.map((text) => maskTimes(text, first.wallMs)));
-    return timeless === join(other.map((text) => maskTimes(text, second.wallMs))) ? [] : place;
+    return timeless === join(other.map((text) => maskTimes(text, second.wallMs))) ? [] : location;
   });
 }
 
-/** Returns a test for places, as `ignore` names them. An entry also covers the parts of its place. */
-export function createPlaceMatcher(entries: readonly string[] = []): (place: string) => boolean {
+/** Returns a test for locations, as `ignore` names them. An entry also covers the parts of its location. */
+export function createLocationMatcher(entries: readonly string[] = []): (location: string) => boolean {
   if (entries.length === 0) return () => false;
   const toSource = (entry: string): string =>
     entry
@@ -123,5 +123,5 @@ export function createPlaceMatcher(entries: readonly string[] = []): (place: str
       .replace(/[\\^$.+?()[\]{}|]/g, "\\$&")
       .replace(/\*+/g, ".*");
   const pattern = new RegExp(`^(?:${entries.map(toSource).join("|")})(?:$|[.[#])`, "is");
-  return (place) => pattern.test(place);
+  return (location) => pattern.test(location);
 }

@@ -9,17 +9,17 @@ import { checkScenario } from "../lab/scenario/validate.ts";
 import { maskFindings } from "../lab/secrets/mask-result.ts";
 import { findScenarioSecrets } from "../lab/secrets/scenario-secrets.ts";
 import { isViolation, isWarning } from "./compare.ts";
-import type { Breakdown, Experiment, Outcome, Study } from "./experiment.ts";
-import { findGaps, findHoldLimit, joinUses, nameGate } from "./gaps.ts";
-import { PATIENCE_MS } from "./performer.ts";
-import { References, type Judgement } from "./references.ts";
+import type { Breakdown, Experiment, Observation, Analysis } from "./experiment.ts";
+import { findGaps, findHoldLimit, joinFootprints, nameBreakpoint } from "./gaps.ts";
+import { PATIENCE_MS } from "./experiment-runner.ts";
+import { References, type ExperimentVerdict } from "./references.ts";
 import { describeViolation, describeWarning } from "./violation.ts";
 import { writeExperiment } from "./written.ts";
 import { findEpochMs } from "../lab/run/create-cluster.ts";
 import { exitCodeOf } from "../lab/run/outcome.ts";
 import type { FinishedRun } from "../lab/run/run-once.ts";
 import { runReliably, type ReliableRunOptions } from "../lab/run/run-reliably.ts";
-import { followScript, loadList, OneExperiment, readWrittenExperiment } from "./take-over.ts";
+import { followScript, loadList, OneExperiment, readWrittenExperiment } from "./scripted-client.ts";
 
 export interface FreshOptions extends Pick<ReliableRunOptions, "seed" | "signal" | "timeoutFactor"> {
   readonly use: "reference" | "screened";
@@ -27,7 +27,7 @@ export interface FreshOptions extends Pick<ReliableRunOptions, "seed" | "signal"
 
 /** A repetition takes place 65 days, 11 hours and some minutes later. */
 const REPEAT_LATER_MS = 5_656_953_000;
-const GATES_MAX = 12;
+const BREAKPOINTS_MAX = 12;
 
 /** The same scenario at another time and on a slower network, so that every generated value and every duration differs. */
 export function moveInTime(loaded: LoadedScenario): LoadedScenario {
@@ -43,13 +43,13 @@ export function moveInTime(loaded: LoadedScenario): LoadedScenario {
   };
 }
 
-/** Gives each experiment of a study a run of its own. */
-export async function studyInFreshRuns<Result>(
+/** Gives each experiment of a analysis a run of its own. */
+export async function analyzeInFreshRuns<Result>(
   loaded: LoadedScenario,
-  study: Study<Result>,
+  analysis: Analysis<Result>,
   { use, seed, ...options }: FreshOptions,
 ): Promise<{ readonly result: Result } | Breakdown> {
-  let next = study.next();
+  let next = analysis.next();
   while (next.done !== true) {
     const script = new OneExperiment(next.value, use);
     const [scenario, at] =
@@ -60,8 +60,8 @@ export async function studyInFreshRuns<Result>(
       strict: false,
       extensions: [followScript(script)],
     });
-    if (script.outcome === undefined) return script.stage?.breakdown ?? describeEarlyEnd(result);
-    next = study.next(script.outcome);
+    if (script.observation === undefined) return script.testbed?.breakdown ?? describeEarlyEnd(result);
+    next = analysis.next(script.observation);
   }
   return { result: next.value };
 }
@@ -91,16 +91,17 @@ export async function runCompared(loaded: LoadedScenario, options: ReliableRunOp
       ...options,
       extensions: [...(options.extensions ?? []), followScript(script)],
     });
-    const { outcome, stage } = script;
-    const end = outcome && (await studyInFreshRuns(one, judgeOutcome(references, experiment, outcome), fresh));
-    const reason = ((end ?? stage?.breakdown ?? describeEarlyEnd(finished.result)) as Partial<Breakdown>).reason;
-    return { finished, outcome, ending: end !== undefined && "result" in end ? end.result : (reason ?? "") };
+    const { observation, testbed } = script;
+    const end =
+      observation && (await analyzeInFreshRuns(one, judgeObservation(references, experiment, observation), fresh));
+    const reason = ((end ?? testbed?.breakdown ?? describeEarlyEnd(finished.result)) as Partial<Breakdown>).reason;
+    return { finished, observation, ending: end !== undefined && "result" in end ? end.result : (reason ?? "") };
   };
   const first = await judge(loaded, written);
   const { schedule } = written;
-  if (first.outcome?.gate !== "missed" || schedule.type !== "overlap") return finish(loaded, rule, first);
+  if (first.observation?.breakpoint !== "missed" || schedule.type !== "overlap") return finish(loaded, rule, first);
   // The code has changed since the step was written.
-  const gaps = await studyInFreshRuns(loaded, listOtherGates(references, written, loaded), fresh);
+  const gaps = await analyzeInFreshRuns(loaded, listOtherBreakpoints(references, written, loaded), fresh);
   const note = `The first request no longer makes the call "${schedule.gate?.call ?? ""}", so each of its gaps was tried.`;
   let last = first;
   for (const experiment of "result" in gaps ? gaps.result : []) {
@@ -116,35 +117,39 @@ export async function runCompared(loaded: LoadedScenario, options: ReliableRunOp
 
 interface Judged {
   readonly finished: FinishedRun;
-  readonly outcome: Outcome | undefined;
+  readonly observation: Observation | undefined;
   /** A text is the reason why it could not be judged. */
-  readonly ending: Judgement | string;
+  readonly ending: ExperimentVerdict | string;
 }
 
-function* judgeOutcome(references: References, { schedule }: Experiment, outcome: Outcome): Study<Judgement | string> {
-  if (outcome.gate === "given-up") return "the first request gave up its held call; shorten patience or wait";
-  if (outcome.gate === "missed") return "the request made no such call";
+function* judgeObservation(
+  references: References,
+  { schedule }: Experiment,
+  observation: Observation,
+): Analysis<ExperimentVerdict | string> {
+  if (observation.breakpoint === "given-up") return "the first request gave up its held call; shorten patience or wait";
+  if (observation.breakpoint === "missed") return "the request made no such call";
   const refusal =
     schedule.type === "interrupt" ? (yield* references.inTurn([0])).answers[0] : yield* references.findRefusal();
   if (refusal !== undefined && refusal.type !== "accepted")
     return `${refusal.request} gets ${refusal.status} even in turn`;
   return yield* schedule.type === "interrupt"
-    ? references.judgeInterruption(outcome, schedule)
-    : references.judgeOverlap(outcome);
+    ? references.judgeInterruption(observation, schedule)
+    : references.judgeOverlap(observation);
 }
 
 /** The overlaps at each gap of the first request, and then the one at one moment. */
-function* listOtherGates(
+function* listOtherBreakpoints(
   references: References,
   written: Experiment,
   { scenario }: LoadedScenario,
-): Study<Experiment[]> {
+): Analysis<Experiment[]> {
   const calls = (yield* references.inTurn([0, 1])).answers[0]?.calls ?? [];
-  const other = joinUses((yield* references.inTurn([1, 0])).answers[1]?.calls ?? []);
+  const other = joinFootprints((yield* references.inTurn([1, 0])).answers[1]?.calls ?? []);
   const held = findGaps(calls, other)
-    .slice(0, GATES_MAX)
+    .slice(0, BREAKPOINTS_MAX)
     .flatMap((index) => {
-      const gate = nameGate(calls, index, createNodeNames(scenario));
+      const gate = nameBreakpoint(calls, index, createNodeNames(scenario));
       return gate === undefined ? [] : { gate, patienceMs: Math.min(PATIENCE_MS, findHoldLimit(calls, index)) };
     });
   return [...held, {}].map((hold) => ({ ...written, schedule: { type: "overlap", first: 0, ...hold } }));

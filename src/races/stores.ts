@@ -7,7 +7,7 @@ import type { ProgramDefinition } from "../lab/pack/program.ts";
 import type { Store, StoreDump, StoredItem } from "../lab/pack/store.ts";
 import type { Scenario } from "../lab/scenario/model.ts";
 import type { Change } from "./experiment.ts";
-import type { Routine, Routines } from "./routine.ts";
+import type { Coroutine, Scheduler } from "./coroutine.ts";
 
 export interface OpenStore {
   readonly id: string;
@@ -23,12 +23,12 @@ const ATTEMPTS = 3;
 const PAUSE_MS = 200;
 
 export class Stores {
-  readonly #routines: Routines;
+  readonly #scheduler: Scheduler;
   readonly all: readonly OpenStore[];
 
   /** Call it when the nodes have started. */
-  constructor(scenario: Scenario, cluster: Cluster, routines: Routines) {
-    this.#routines = routines;
+  constructor(scenario: Scenario, cluster: Cluster, scheduler: Scheduler) {
+    this.#scheduler = scheduler;
     const open = (id: string, { openStore }: ProgramDefinition): Store | undefined => {
       const { running } = cluster.node(id);
       return running && openStore?.(running);
@@ -45,7 +45,7 @@ export class Stores {
   }
 
   /** @returns the name of a store that does not answer, in place of the dumps. */
-  *dump(): Routine<Dumps | string> {
+  *dump(): Coroutine<Dumps | string> {
     const dumps = new Map<OpenStore, StoreDump>();
     for (const one of this.all) {
       const dump = yield* this.#attempt(one, () => one.store.dump());
@@ -56,23 +56,23 @@ export class Stores {
   }
 
   /** @returns the name of a store that could not be rolled back. */
-  *restore(dumps: Dumps): Routine<string | undefined> {
+  *restore(dumps: Dumps): Coroutine<string | undefined> {
     for (const [one, dump] of dumps)
       if ((yield* this.#attempt(one, () => one.store.restore?.(dump) === true || undefined)) === undefined)
         return one.id;
     return undefined;
   }
 
-  *markIds(bookkeeping: readonly string[] = []): Routine {
+  *markIds(bookkeeping: readonly string[] = []): Coroutine {
     for (const { id, store } of this.all)
-      if (store.markIds !== undefined) yield* this.#routines.runOn(id, () => store.markIds?.(bookkeeping));
+      if (store.markIds !== undefined) yield* this.#scheduler.runOn(id, () => store.markIds?.(bookkeeping));
   }
 
-  *#attempt<Result>({ id }: OpenStore, work: () => Result | undefined): Routine<Result | undefined> {
+  *#attempt<Result>({ id }: OpenStore, work: () => Result | undefined): Coroutine<Result | undefined> {
     for (let attempt = 1; ; attempt++) {
-      const result = yield* this.#routines.runOn(id, work);
+      const result = yield* this.#scheduler.runOn(id, work);
       if (result !== undefined || attempt === ATTEMPTS) return result;
-      yield* this.#routines.sleep(PAUSE_MS);
+      yield* this.#scheduler.sleep(PAUSE_MS);
     }
   }
 }
@@ -80,19 +80,19 @@ export class Stores {
 /** The differences of two dumps, outside the packs' own noise. A changed row has one for each changed column. */
 export function listChanges(before: Dumps, after: Dumps): Change[] {
   const none = new Map<string, StoredItem>();
-  return [...after].flatMap(([open, { places }]) => {
+  return [...after].flatMap(([open, { places: locations }]) => {
     const { server, store } = open;
     const earlier = before.get(open)?.places;
-    return [...new Set([...places.keys(), ...(earlier?.keys() ?? [])])].flatMap((place) => {
-      const old = earlier?.get(place) ?? none;
-      const now = places.get(place) ?? none;
-      if (old === now || store.isNoise?.(place) === true) return [];
-      return compareItems(old, now).map((change) => ({ server, holds: store.holds, place, ...change }));
+    return [...new Set([...locations.keys(), ...(earlier?.keys() ?? [])])].flatMap((location) => {
+      const old = earlier?.get(location) ?? none;
+      const now = locations.get(location) ?? none;
+      if (old === now || store.isNoise?.(location) === true) return [];
+      return compareItems(old, now).map((change) => ({ server, holds: store.holds, location, ...change }));
     });
   });
 }
 
-type ItemChange = Omit<Change, "server" | "holds" | "place">;
+type ItemChange = Omit<Change, "server" | "holds" | "location">;
 
 function compareItems(before: ReadonlyMap<string, StoredItem>, after: ReadonlyMap<string, StoredItem>): ItemChange[] {
   const changes: ItemChange[] = [];
@@ -141,5 +141,7 @@ export function hasText(dumps: Dumps, text: string): boolean {
     texts.set(items, known);
     return known;
   };
-  return [...dumps.values()].some(({ places }) => [...places.values()].some((items) => format(items).includes(text)));
+  return [...dumps.values()].some(({ places: locations }) =>
+    [...locations.values()].some((items) => format(items).includes(text)),
+  );
 }

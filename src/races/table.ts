@@ -1,4 +1,4 @@
-// The values in which an outcome differs from others, as the rows of a table.
+// The values in which an observation differs from others, as the rows of a table.
 import type { ComparedRow } from "../trace/comparison.ts";
 import { truncate } from "../trace/decoder.ts";
 import type { Plain } from "../trace/plain.ts";
@@ -11,57 +11,61 @@ import {
   type Line,
   type Tolerance,
 } from "./compare.ts";
-import type { Outcome } from "./experiment.ts";
-import { joinPlace, LEFT_OUT, NEW, writeValue, type ValueWriter } from "./noise.ts";
+import type { Observation } from "./experiment.ts";
+import { joinLocation, LEFT_OUT, NEW, writeValue, type ValueWriter } from "./noise.ts";
 import { hasColumns, parseValue } from "./stores.ts";
 
 const VALUE_MAX = 60;
 const KEY_MAX = 24;
 const SAMPLE_MAX = 80;
 
-export interface PlacedRow extends ComparedRow {
+export interface LocatedRow extends ComparedRow {
   /** As `ignore` takes it. */
-  readonly place: string;
+  readonly location: string;
 }
 
-/** An outcome with its lines. */
+/** An observation with its lines. */
 interface Column {
-  readonly outcome: Outcome;
+  readonly observation: Observation;
   readonly writer: ValueWriter;
   readonly lines: readonly Line[];
 }
 
-/** @param outcomes  One for each column. The first is compared with the others. */
-export function listRows(outcomes: readonly Outcome[], tolerance: Tolerance, of: "data" | "read"): PlacedRow[] {
-  const columns = outcomes.map((outcome): Column => {
-    const writer = createWriter(outcome, tolerance);
-    return { outcome, writer, lines: listLines(outcome.changes, writer) };
+/** @param observations  One for each column. The first is compared with the others. */
+export function listRows(
+  observations: readonly Observation[],
+  tolerance: Tolerance,
+  of: "data" | "read",
+): LocatedRow[] {
+  const columns = observations.map((observation): Column => {
+    const writer = createWriter(observation, tolerance);
+    return { observation, writer, lines: listLines(observation.changes, writer) };
   });
   return of === "read" ? listProbeRows(columns, tolerance) : listDataRows(columns, tolerance);
 }
 
-function listDataRows(columns: readonly Column[], tolerance: Tolerance): PlacedRow[] {
-  const [{ outcome }, ...others] = columns as [Column, ...Column[]];
-  const name = ({ change: { server, place, type }, subject, value }: Line): string =>
-    `${server} ${place} ${value === FOR_EVER ? value : type} ${type === "set" ? subject : ""}`;
+function listDataRows(columns: readonly Column[], tolerance: Tolerance): LocatedRow[] {
+  const [{ observation }, ...others] = columns as [Column, ...Column[]];
+  const name = ({ change: { server, location, type }, subject, value }: Line): string =>
+    `${server} ${location} ${value === FOR_EVER ? value : type} ${type === "set" ? subject : ""}`;
   const differing = new Map<string, Line>();
-  for (const { extra, missing } of others.map((other) => compareData(outcome, other.outcome, tolerance)))
+  for (const { extra, missing } of others.map((other) => compareData(observation, other.observation, tolerance)))
     for (const line of [...extra, ...missing]) if (!differing.has(name(line))) differing.set(name(line), line);
   return [...differing.values()].flatMap((line) => {
     const { change, subject, was } = line;
-    const { place, column, holds } = change;
+    const { location, column, holds } = change;
     const own = columns.map(({ lines }) => lines.filter((one) => name(one) === name(line)));
     if (line.value === FOR_EVER)
       return {
-        place,
+        location,
         label: `lifetime of ${subject}`,
         values: own.map((_, i) => (i === 0 ? "none" : "set")),
         remark: "",
       };
     if (change.type !== "set") return listItemRows(line, own, columns);
     const values = own.map((lines) => truncate(lines[0]?.value ?? was, VALUE_MAX));
-    const label = holds === "rows" ? `${place} ${formatKey(subject)}` : formatKey(subject);
-    return { place: joinPlace(place, column), label, values, remark: `was ${truncate(was, VALUE_MAX)}` };
+    const label = holds === "rows" ? `${location} ${formatKey(subject)}` : formatKey(subject);
+    return { location: joinLocation(location, column), label, values, remark: `was ${truncate(was, VALUE_MAX)}` };
   });
 }
 
@@ -79,14 +83,14 @@ function formatKey(subject: string): string {
  *
  * @param own  The lines of this kind in each column.
  */
-function listItemRows(line: Line, own: readonly (readonly Line[])[], columns: readonly Column[]): PlacedRow[] {
-  const { server, holds, place, type, value } = line.change;
+function listItemRows(line: Line, own: readonly (readonly Line[])[], columns: readonly Column[]): LocatedRow[] {
+  const { server, holds, location, type, value } = line.change;
   const join = (texts: readonly string[]): string => truncate(texts.toSorted().join(", ") || "none", VALUE_MAX);
   const isOneKey = own.every((lines) => lines.length === 1 && lines[0]?.subject === line.subject);
   if (holds === "keys" && type === "new" && !hasColumns(value) && isOneKey)
     return [
       {
-        place,
+        location,
         label: formatKey(line.subject),
         values: own.map((lines) => join(lines.map((one) => one.value))),
         remark: "was absent",
@@ -94,15 +98,15 @@ function listItemRows(line: Line, own: readonly (readonly Line[])[], columns: re
     ];
   const state = type === "new" ? "new" : "deleted";
   const items = {
-    effects: `calls of ${server} ${place}`,
-    rows: `${state} rows of ${place}`,
-    keys: `${state} in ${place}`,
+    effects: `calls of ${server} ${location}`,
+    rows: `${state} rows of ${location}`,
+    keys: `${state} in ${location}`,
   }[holds];
   const names = hasColumns(value) && type === "new" ? Object.keys(value) : [];
   const write = ({ change }: Line, name: string, i: number): string =>
     writeValue(
       hasColumns(change.value) ? (change.value[name] ?? null) : null,
-      joinPlace(place, name),
+      joinLocation(location, name),
       (columns[i] as Column).writer,
     );
   const whole = (one: Line): string => `${formatKey(one.subject)} ${one.value}`.trim();
@@ -113,11 +117,11 @@ function listItemRows(line: Line, own: readonly (readonly Line[])[], columns: re
   const sample = parts.map(([name, text]) => `${name}=${truncate(text, VALUE_MAX)}`).join(", ") || whole(line);
   const counts = own.map(({ length }) => `${length}`);
   const counted =
-    new Set(counts).size > 1 ? [{ place, label: items, values: counts, remark: truncate(sample, SAMPLE_MAX) }] : [];
+    new Set(counts).size > 1 ? [{ location, label: items, values: counts, remark: truncate(sample, SAMPLE_MAX) }] : [];
   const differs = ({ values }: ComparedRow): boolean =>
     values.some((text, i) => counts[i] === counts[0] && text !== values[0]);
   const ofColumns = names.map((name) => ({
-    place: joinPlace(place, name),
+    location: joinLocation(location, name),
     label: `${name} in ${items}`,
     values: own.map((lines, i) => join(lines.map((one) => write(one, name, i)))),
     remark: "",
@@ -125,7 +129,7 @@ function listItemRows(line: Line, own: readonly (readonly Line[])[], columns: re
   const rows = [...counted, ...ofColumns.filter(differs)];
   return rows.length > 0
     ? rows
-    : [{ place, label: items, values: own.map((lines) => join(lines.map(whole))), remark: "" }];
+    : [{ location, label: items, values: own.map((lines) => join(lines.map(whole))), remark: "" }];
 }
 
 function isTelling(text: string): boolean {
@@ -133,24 +137,24 @@ function isTelling(text: string): boolean {
 }
 
 /** The parts of later answers that differ. */
-function listProbeRows(columns: readonly Column[], tolerance: Tolerance): PlacedRow[] {
+function listProbeRows(columns: readonly Column[], tolerance: Tolerance): LocatedRow[] {
   const [own, ...others] = columns as [Column, ...Column[]];
-  const wrong = new Set(others.flatMap(({ outcome }) => listWrongProbes(own.outcome, outcome, tolerance)));
+  const wrong = new Set(others.flatMap(({ observation }) => listWrongProbes(own.observation, observation, tolerance)));
   return [...wrong].flatMap((index) => {
     const name = tolerance.probes[index]?.name ?? "";
-    const answers = columns.map(({ outcome }) => outcome.probes[index]);
+    const answers = columns.map(({ observation }) => observation.probes[index]);
     const label = `then ${answers[0]?.request ?? name}`;
     if (answers.some((answer) => answer?.type !== "accepted"))
-      return { place: name, label, values: answers.map((answer) => answer?.status ?? ""), remark: "" };
-    const descend = (parts: readonly Plain[], place: string): PlacedRow[] => {
-      const values = parts.map((part, i) => writeValue(part, place, (columns[i] as Column).writer));
+      return { location: name, label, values: answers.map((answer) => answer?.status ?? ""), remark: "" };
+    const descend = (parts: readonly Plain[], location: string): LocatedRow[] => {
+      const values = parts.map((part, i) => writeValue(part, location, (columns[i] as Column).writer));
       const objects = parts.map(parseValue).filter(hasColumns);
       if (new Set(values).size === 1) return [];
       if (objects.length < parts.length)
         return [
           {
-            place: name,
-            label: `${label} ${place.slice(name.length + 1)}`.trim(),
+            location: name,
+            label: `${label} ${location.slice(name.length + 1)}`.trim(),
             values: values.map((text) => truncate(text, VALUE_MAX)),
             remark: "",
           },
@@ -159,7 +163,7 @@ function listProbeRows(columns: readonly Column[], tolerance: Tolerance): Placed
       return [...keys].flatMap((key) =>
         descend(
           objects.map((object) => object[key] ?? null),
-          joinPlace(place, key),
+          joinLocation(location, key),
         ),
       );
     };

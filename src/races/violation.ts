@@ -3,8 +3,8 @@ import type { ComparedRow, OutcomeComparison } from "../trace/comparison.ts";
 import type { Violation } from "../trace/verdict.ts";
 import type { ListRuleName } from "../lab/scenario/list-rules.ts";
 import { compareData } from "./compare.ts";
-import type { Outcome } from "./experiment.ts";
-import type { Judgement } from "./references.ts";
+import type { Observation } from "./experiment.ts";
+import type { ExperimentVerdict } from "./references.ts";
 import { listRows } from "./table.ts";
 
 const ROWS_MAX = 8;
@@ -15,19 +15,19 @@ export function namePair([a, b]: readonly { readonly name: string }[]): string {
   return a?.name === b?.name ? `${a?.name ?? ""} twice` : `${a?.name ?? ""} with ${b?.name ?? ""}`;
 }
 
-export function describeViolation(rule: ListRuleName, judgement: Judgement): Violation {
-  const { outcome, shown, nearest, tolerance, level } = judgement;
-  const outcomes = [outcome, ...shown.map(([, one]) => one)];
+export function describeViolation(rule: ListRuleName, judgement: ExperimentVerdict): Violation {
+  const { observation, shown, nearest, tolerance, level } = judgement;
+  const observations = [observation, ...shown.map(([, one]) => one)];
   const subject = level === "read" ? level : "data";
-  const all = listRows(outcomes, tolerance, subject);
+  const all = listRows(observations, tolerance, subject);
   // A value that one of the orders leaves too says least.
   const isAlone = ({ values: [own, ...others] }: ComparedRow): boolean => !others.includes(own ?? "");
   const rows = [...all.filter(isAlone), ...all.filter((row) => !isAlone(row))].slice(0, ROWS_MAX);
-  const places = [...new Set(listRows([outcome, nearest], tolerance, subject).map(({ place }) => place))];
-  const statuses = outcomes.map(({ answers }) => answers.flatMap((one) => one?.status ?? []).join(", ") || "–");
-  const sent = outcome.answers.slice(0, rule === "atomic" ? 1 : 2);
+  const locations = [...new Set(listRows([observation, nearest], tolerance, subject).map(({ location }) => location))];
+  const statuses = observations.map(({ answers }) => answers.flatMap((one) => one?.status ?? []).join(", ") || "–");
+  const sent = observation.answers.slice(0, rule === "atomic" ? 1 : 2);
   const comparison: OutcomeComparison = {
-    headline: writeHeadline(rule, judgement, places),
+    headline: writeHeadline(rule, judgement, locations),
     requests: sent.flatMap((one, i) =>
       one === undefined
         ? []
@@ -37,11 +37,11 @@ export function describeViolation(rule: ListRuleName, judgement: Judgement): Vio
             ...(one.node && one.call && { node: one.node, call: one.call }),
           },
     ),
-    ...(outcome.hitCall !== undefined && { hitCall: outcome.hitCall }),
+    ...(observation.hitCall !== undefined && { hitCall: observation.hitCall }),
     headings: [rule === "atomic" ? "interrupted" : "at once", ...shown.map(([heading]) => heading)],
-    rows: [{ label: "answers", values: statuses, remark: "" }, ...rows.map(({ place: _, ...row }) => row)],
-    places,
-    silencer: formatSilencer(rule, places),
+    rows: [{ label: "answers", values: statuses, remark: "" }, ...rows.map(({ location: _, ...row }) => row)],
+    places: locations,
+    silencer: formatSilencer(rule, locations),
   };
   const [first = comparison.rows[0] as ComparedRow] = rows;
   const [observed = "", ...others] = first.values;
@@ -53,7 +53,7 @@ export function describeViolation(rule: ListRuleName, judgement: Judgement): Vio
         .join(", and ")}`
     : `${first.label}: ${observed} instead of ${expected}`;
   return {
-    ...outcome.end,
+    ...observation.end,
     nodes: [...new Set(comparison.requests.flatMap(({ node }) => node ?? []))],
     message: `${comparison.headline}. ${detail}.`,
     expected: `${first.label}: ${expected}`,
@@ -62,40 +62,40 @@ export function describeViolation(rule: ListRuleName, judgement: Judgement): Vio
   };
 }
 
-/** One sentence without a full stop, about an outcome whose data are those of an order. */
-export function describeWarning({ level, outcome, shown, tolerance }: Judgement): string {
-  const format = ({ answers }: Outcome): string => answers.map((answer) => answer?.status).join(" and ");
+/** One sentence without a full stop, about an observation whose data are those of an order. */
+export function describeWarning({ level, observation, shown, tolerance }: ExperimentVerdict): string {
+  const format = ({ answers }: Observation): string => answers.map((answer) => answer?.status).join(" and ");
   const what =
     level === "accepted" ? "both are accepted" : level === "denied" ? "a refused request takes effect" : "one fails";
   const orders = [...new Set(shown.map(([, one]) => format(one)))].join(", or ");
-  return `${namePair(tolerance.requests)}: ${what}, with ${format(outcome)} at once, but ${orders} in turn`;
+  return `${namePair(tolerance.requests)}: ${what}, with ${format(observation)} at once, but ${orders} in turn`;
 }
 
-/** The entry of `checks` that ignores these places, in YAML. */
-export function formatSilencer(rule: ListRuleName, places: readonly string[]): string {
-  const quote = (place: string): string => (/^\w[\w ./-]*$/.test(place) ? place : JSON.stringify(place));
-  return `{ ${rule}: { ignore: [${places.map(quote).join(", ")}] } }`;
+/** The entry of `checks` that ignores these locations, in YAML. */
+export function formatSilencer(rule: ListRuleName, locations: readonly string[]): string {
+  const quote = (location: string): string => (/^\w[\w ./-]*$/.test(location) ? location : JSON.stringify(location));
+  return `{ ${rule}: { ignore: [${locations.map(quote).join(", ")}] } }`;
 }
 
 function writeHeadline(
   rule: ListRuleName,
-  { outcome, shown, tolerance, level, extra, missing }: Judgement,
-  places: readonly string[],
+  { observation, shown, tolerance, level, extra, missing }: ExperimentVerdict,
+  locations: readonly string[],
 ): string {
   const [a = "", b = ""] = tolerance.requests.map(({ name }) => shorten(name));
   if (rule === "atomic") {
     const [, [, twice] = []] = shown;
-    const rest = twice && compareData(outcome, twice, tolerance);
+    const rest = twice && compareData(observation, twice, tolerance);
     return rest?.extra.length === 0 && rest.missing.length === 0 && level === "data"
       ? `A fault makes ${a} take effect twice`
       : `A fault leaves ${a} half done`;
   }
-  const isOneText = outcome.answers[0]?.request === outcome.answers[1]?.request;
+  const isOneText = observation.answers[0]?.request === observation.answers[1]?.request;
   const [subject, s] =
     a === b
       ? [`${a}, sent ${isOneText ? "twice" : "by two clients"} at once,`, "s"]
       : [`${a} and ${b}, sent at once,`, ""];
-  if (level === "read") return `${subject} leave${s} ${shorten(places[0] ?? "a read")} with a wrong answer`;
+  if (level === "read") return `${subject} leave${s} ${shorten(locations[0] ?? "a read")} with a wrong answer`;
   const isOutside = [...extra, ...missing].every(({ change }) => change.holds === "effects");
   return isOutside
     ? `${subject} ${s ? "has" : "have"} effects that no order has`

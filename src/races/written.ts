@@ -3,8 +3,8 @@ import type { Plain } from "../trace/plain.ts";
 import { formatDuration, parseDuration } from "../trace/units.ts";
 import type { ListStep } from "../lab/pack/request-list.ts";
 import { findComparedStep } from "../lab/scenario/list-rules.ts";
-import type { Experiment, Gate } from "./experiment.ts";
-import { PATIENCE_MS, WAIT_MS } from "./performer.ts";
+import type { Experiment, Breakpoint } from "./experiment.ts";
+import { PATIENCE_MS, WAIT_MS } from "./experiment-runner.ts";
 
 export const REST_MS = 1_000;
 
@@ -61,7 +61,7 @@ export function readExperiment(fields: Readonly<Record<string, unknown>>): Exper
 export function writeExperiment({ before, requests, probes, restMs, isSameNode, schedule }: Experiment): ListStep[] {
   const duration = (key: string, ms: number | undefined, usual: number): Record<string, Plain> =>
     ms === undefined || ms === usual ? {} : { [key]: formatDuration(ms * 1_000) };
-  const at = (key: string, gate: Gate | undefined): Record<string, Plain> =>
+  const at = (key: string, gate: Breakpoint | undefined): Record<string, Plain> =>
     gate === undefined ? {} : { [key]: gate.call, ...(gate.nth > 1 && { nth: gate.nth }) };
   if (schedule.type === "in-turn") throw new RangeError("Requests in turn need no step of their own.");
   const step: ListStep =

@@ -8,7 +8,7 @@ import { findTrigger } from "../trace/why/causal-chain.ts";
 import { fitsMasked, MASK } from "../trace/secrets/masks.ts";
 import type { RunNumber } from "./sweep/plan.ts";
 import type { SearchFamily } from "../sim/faults/actions.ts";
-import type { FindingRecipe } from "./pairs/model.ts";
+import type { ExperimentRef } from "./pairs/model.ts";
 
 /** Stored facts about a failed run. */
 export interface Failure {
@@ -30,7 +30,7 @@ export interface Failure {
   /** In a search: the family of its run. */
   readonly family?: SearchFamily;
   /** Of a pair: its requests, by their places in the list. */
-  readonly recipe?: FindingRecipe;
+  readonly recipe?: ExperimentRef;
   /** Of a pair: the verdict on its comparison, which takes several runs to reach. */
   readonly verdict?: Verdict;
   /** Violated rules other than the one that its fingerprint names. */

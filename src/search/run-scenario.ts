@@ -35,7 +35,7 @@ export async function runWritten(loaded: LoadedScenario, options: RunOptions): P
 /** Repeats a written scenario with its records and their origins. An `overlap` or `interrupt` is carried out, but not judged. */
 export async function runWithOrigins(loaded: LoadedScenario, options: ReliableRunOptions): Promise<FinishedRun> {
   const extensions = hasComparedStep(loaded.scenario)
-    ? [(await import("../races/take-over.ts")).followWrittenExperiment]
+    ? [(await import("../races/scripted-client.ts")).followWrittenExperiment]
     : [];
   return runReliably(loaded, await resolveRunOptions({ ...options, extensions, keepTrace: true, notesOrigins: true }));
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { createMask, createPlaceMatcher, findNoise, writeValue } from "../../src/races/noise.ts";
+import { createMask, createLocationMatcher, findNoise, writeValue } from "../../src/races/noise.ts";
 import { findFootprint } from "../../src/packs/sql/footprint.ts";
 import { normalizeSql } from "../../src/packs/sql/text.ts";
 import { pinRound } from "../../src/packs/http/list/pin.ts";
@@ -47,7 +47,7 @@ it("noise is what differs between two runs, other than by their clocks", () => {
 });
 
 it("an entry of ignore covers the parts of its place, in any letter case", () => {
-  const matches = createPlaceMatcher(["Users.settings", "rate:*", "POST /orders/:id/pay"]);
+  const matches = createLocationMatcher(["Users.settings", "rate:*", "POST /orders/:id/pay"]);
   const places = ["users.settings.theme", "users.settings_version", "rate:*:*", "POST /orders/{order}/pay", "users"];
   expect(places.map(matches)).toEqual([true, false, true, true, false]);
 });

@@ -9,10 +9,10 @@ import { afterAll, describe, expect, it } from "vitest";
 import { loadFile } from "../../src/cli/scenario-files.ts";
 import { recheck } from "../../src/search/plan/generate-plan.ts";
 import { runReliably } from "../../src/lab/run/run-reliably.ts";
-import { followScript } from "../../src/races/take-over.ts";
+import { followScript } from "../../src/races/scripted-client.ts";
 import { List } from "../../src/search/pairs/list.ts";
 import { writeFinding } from "../../src/search/shrink/write-finding.ts";
-import type { Stage } from "../../src/races/stage.ts";
+import type { Testbed } from "../../src/races/testbed.ts";
 import { listChanges } from "../../src/races/stores.ts";
 import { project } from "../lab/stack/project.ts";
 import { tryPairs } from "./shop.ts";
@@ -41,25 +41,25 @@ describe("the store of PostgreSQL", () => {
       nodes: [{ name: db, program: postgres, config: { init: ./schema.sql } }, { name: api, run: ./idle.mjs, after: db }]
       workload: [{ kind: http, target: "http://api", database: "postgres://postgres@db/postgres", steps: [{ request: GET / }] }]`);
     const seen: Record<string, unknown> = {};
-    function* play(stage: Stage) {
-      const send = (sql: string) => stage.advance({ sql }, 1);
-      const before = yield* stage.remember();
+    function* run(testbed: Testbed) {
+      const send = (sql: string) => testbed.advance({ sql }, 1);
+      const before = yield* testbed.takeCheckpoint();
       seen["before"] = (yield* send(CONTENT)).body;
-      yield* stage.stores.markIds();
+      yield* testbed.stores.markIds();
       yield* send(`DELETE FROM "Line" WHERE id = 1; UPDATE "Line" SET t = 'x'; INSERT INTO "Line" (t) VALUES ('y')`);
-      const { dumps } = yield* stage.remember();
+      const { dumps } = yield* testbed.takeCheckpoint();
       seen["changes"] = listChanges(before.dumps, dumps)
-        .map(({ type, place, column = "" }) => `${type} ${place} ${column}`.trim())
+        .map(({ type, location, column = "" }) => `${type} ${location} ${column}`.trim())
         .sort();
       seen["ids"] = [...dumps.values()].flatMap(({ issuedIds = [] }) => issuedIds);
-      yield* stage.returnTo(before);
+      yield* testbed.rollBack(before);
       seen["after"] = (yield* send(CONTENT)).body;
       yield* send("CREATE TABLE late ()");
-      seen["failed"] = yield* stage.stores.restore(before.dumps);
+      seen["failed"] = yield* testbed.stores.restore(before.dumps);
     }
-    const { result } = await runReliably((await List.load(loaded)).stage, {
+    const { result } = await runReliably((await List.load(loaded)).testbedScenario, {
       seed: "1",
-      extensions: [followScript({ endsRun: true, play })],
+      extensions: [followScript({ endsRun: true, run })],
     });
     expect(result.error).toBeUndefined();
     expect(JSON.stringify(seen["before"])).toContain("ü");

@@ -1,25 +1,25 @@
-import { namePlace } from "../../races/call-watch.ts";
+import { qualifyLocation } from "../../races/call-watch.ts";
 import type { Change } from "../../races/experiment.ts";
-import { joinPlace } from "../../races/noise.ts";
+import { joinLocation } from "../../races/noise.ts";
 import type { List } from "./list.ts";
-import type { Visit, Walk } from "./walk.ts";
+import type { StepResult, SequentialRun } from "./sequential-run.ts";
 
-/** Share of the writing routes above which a place is written by all. */
+/** Share of the writing routes above which a location is written by all. */
 export const COMMON_SHARE = 0.6;
 const LOG_NAME = /audit|(^|[_:.])logs?([_:]|$)|history|activit|telemetry|metrics/i;
 const COUNTER_NAME = /(^|[^a-z])(ids?|seq(uence)?|next|serial|metrics|hits)([^a-z]|$)|[a-z]Id$|^next[A-Z]/;
 
 /**
- * Places that say nothing about the service's data: those that the idle stack, a repeated read or a refused request writes, the
+ * Locations that say nothing about the service's data: those that the idle stack, a repeated read or a refused request writes, the
  * keys that a read fills, logs, and counters of ids or statistics.
  */
-export function findBookkeeping({ facts }: List, { visits, revisits, idle }: Walk): string[] {
-  const read = new Set(visits.flatMap(({ answer }) => answer.calls.flatMap(({ reads }) => reads)));
-  const isUnread = ({ server, place, holds }: Change): boolean =>
-    holds === "rows" && !read.has(namePlace(server, place));
+export function findBookkeeping({ facts }: List, { results, replays, idle }: SequentialRun): string[] {
+  const read = new Set(results.flatMap(({ answer }) => answer.calls.flatMap(({ reads }) => reads)));
+  const isUnread = ({ server, location, holds }: Change): boolean =>
+    holds === "rows" && !read.has(qualifyLocation(server, location));
   const sideEffects = facts.flatMap(({ isRead, isFixture }, i) => {
-    const { first, second } = revisits[i] ?? {};
-    const own = visits[i];
+    const { first, second } = replays[i] ?? {};
+    const own = results[i];
     const again = first?.answer.type === "accepted" ? second : undefined;
     const fills =
       isRead && own?.answer.type === "accepted"
@@ -31,36 +31,42 @@ export function findBookkeeping({ facts }: List, { visits, revisits, idle }: Wal
   const incidental = [...idle.changes, ...sideEffects].filter(
     (change) => change.column !== undefined || change.holds === "keys" || isUnread(change),
   );
-  const writers = visits.flatMap(({ changes }, i) =>
+  const writers = results.flatMap(({ changes }, i) =>
     changes.length === 0 || facts[i]?.isFixture ? [] : { route: facts[i]?.route, changes },
   );
   const countRoutes = (isMeant: (change: Change) => boolean): number =>
     new Set(writers.filter(({ changes }) => changes.some(isMeant)).map(({ route }) => route)).size;
   const added = new Set(
-    writers.flatMap(({ changes }) => changes.filter(({ holds }) => holds !== "effects").map(({ place }) => place)),
+    writers.flatMap(({ changes }) =>
+      changes.filter(({ holds }) => holds !== "effects").map(({ location }) => location),
+    ),
   );
   const common = Math.max(3, COMMON_SHARE * countRoutes(() => true));
   const logs = [...added].filter(
-    (place) =>
-      (LOG_NAME.test(place) || countRoutes((change) => change.place === place) > common) &&
-      countRoutes((change) => change.place === place && change.type !== "new") === 0,
+    (location) =>
+      (LOG_NAME.test(location) || countRoutes((change) => change.location === location) > common) &&
+      countRoutes((change) => change.location === location && change.type !== "new") === 0,
   );
-  return [...incidental.map(({ place, column }) => joinPlace(place, column)), ...logs, ...listCounters(visits)];
+  return [
+    ...incidental.map(({ location, column }) => joinLocation(location, column)),
+    ...logs,
+    ...listCounters(results),
+  ];
 }
 
 /** Keys with such a name that requests only ever increment. A number that a refused request has used up is no damage. */
-function listCounters(visits: readonly Visit[]): string[] {
-  const calls = visits.flatMap(({ answer }) => answer.calls);
+function listCounters(results: readonly StepResult[]): string[] {
+  const calls = results.flatMap(({ answer }) => answer.calls);
   const isOnlyIncremented = (name: string): boolean =>
     calls.every(({ writes, step }) => !writes.includes(name) || step.request?.change === "adds");
-  return visits
+  return results
     .flatMap(({ changes }) => changes)
     .filter(
-      ({ server, place, holds, value }) =>
+      ({ server, location, holds, value }) =>
         holds === "keys" &&
-        COUNTER_NAME.test(place) &&
+        COUNTER_NAME.test(location) &&
         /^\d+$/.test(typeof value === "string" ? value : "") &&
-        isOnlyIncremented(namePlace(server, place)),
+        isOnlyIncremented(qualifyLocation(server, location)),
     )
-    .map(({ place }) => place);
+    .map(({ location }) => location);
 }

@@ -1,9 +1,9 @@
 // Chooses the pairs of a list that may race, by the tables and keys that their calls use, and shares them among runs.
 import type { SeenCall } from "../../races/experiment.ts";
-import { findGaps, meet, sharePlace, type Use } from "../../races/gaps.ts";
-import { createPlaceMatcher } from "../../races/noise.ts";
+import { findGaps, conflict, shareLocation, type Footprint } from "../../races/gaps.ts";
+import { createLocationMatcher } from "../../races/noise.ts";
 import type { List } from "./list.ts";
-import type { Task, SurveyedStep, ListSurvey } from "./model.ts";
+import type { PairTask, SurveyedStep, ListSurvey } from "./model.ts";
 
 /** The default limit grows with the list, and not with its square. */
 const PAIRS = 120;
@@ -18,12 +18,16 @@ export function findPairLimit({ rules, facts }: Pick<List, "rules" | "facts">): 
 }
 
 /** The calls of a request before which another one may run. @returns their indexes. */
-export function listGaps(calls: readonly SeenCall[], own: SurveyedStep, other: Use & Partial<SurveyedStep>): number[] {
+export function listGaps(
+  calls: readonly SeenCall[],
+  own: SurveyedStep,
+  other: Footprint & Partial<SurveyedStep>,
+): number[] {
   if (own.hasHiddenState) return calls.map((_, i) => i);
   const gaps = findGaps(calls, other);
   if (gaps.length > 0 || other.deletesRows !== true) return gaps;
   // A foreign key ties a new row to one that the other request deletes.
-  const first = calls.findIndex((call) => meet(call, other));
+  const first = calls.findIndex((call) => conflict(call, other));
   return first < 0 ? [] : calls.flatMap(({ writes }, i) => (i > first && writes.length > 0 ? i : [])).slice(0, 1);
 }
 
@@ -36,7 +40,7 @@ export function choosePairs(
   const ranked = rules.serializable === undefined ? [] : rankPairs(list, steps, calls);
   const pairs = ranked.slice(0, findPairLimit(list));
   const writers = rules.atomic === undefined ? [] : [...groupByRoute(list, steps, rules.atomic.ignore)];
-  const singles = writers.flatMap(([index = 0]): Task[] => (list.facts[index]?.isRead === true ? [] : [[index]]));
+  const singles = writers.flatMap(([index = 0]): PairTask[] => (list.facts[index]?.isRead === true ? [] : [[index]]));
   return { batches: [...split(pairs), ...split(singles)], skipped: ranked.length - pairs.length };
 }
 
@@ -46,7 +50,7 @@ function groupByRoute(
   steps: readonly SurveyedStep[],
   ignore: readonly string[] | undefined,
 ): Iterable<number[]> {
-  const isIgnored = createPlaceMatcher(ignore);
+  const isIgnored = createLocationMatcher(ignore);
   const routes = new Map<string, number[]>();
   for (const [i, { name, route, isFixture }] of facts.entries()) {
     const step = steps[i] as SurveyedStep;
@@ -57,29 +61,29 @@ function groupByRoute(
 }
 
 /** One pair for two routes, and one for each way in which a route works. */
-function rankPairs(list: List, steps: readonly SurveyedStep[], calls: readonly (readonly SeenCall[])[]): Task[] {
+function rankPairs(list: List, steps: readonly SurveyedStep[], calls: readonly (readonly SeenCall[])[]): PairTask[] {
   const routes = [...groupByRoute(list, steps, list.rules.serializable?.ignore)];
   const stepAt = (index: number): SurveyedStep => steps[index] as SurveyedStep;
   const readers = new Map<string, number>();
   for (const [index = 0] of routes)
-    for (const place of stepAt(index).reads) readers.set(place, (readers.get(place) ?? 0) + 1);
+    for (const location of stepAt(index).reads) readers.set(location, (readers.get(location) ?? 0) + 1);
   const score = (a: number, b: number): number => {
     const x = stepAt(a);
     const y = stepAt(b);
     const areHidden = x.hasHiddenState && y.hasHiddenState;
-    if (!meet(x, y) && !areHidden) return 0;
+    if (!conflict(x, y) && !areHidden) return 0;
     if (!areHidden && listGaps(calls[a] ?? [], x, y).length + listGaps(calls[b] ?? [], y, x).length === 0) return 0;
-    const isMutual = sharePlace(x.writes, y.reads) && sharePlace(y.writes, x.reads);
-    // A place that every route reads, such as the sessions, says little.
+    const isMutual = shareLocation(x.writes, y.reads) && shareLocation(y.writes, x.reads);
+    // A location that every route reads, such as the sessions, says little.
     const shared = [
       ...x.writes.filter((one) => y.reads.includes(one)),
       ...y.writes.filter((one) => x.reads.includes(one)),
     ];
-    const rarity = Math.max(0, ...shared.map((place) => 1 / (1 + (readers.get(place) ?? 0))));
+    const rarity = Math.max(0, ...shared.map((location) => 1 / (1 + (readers.get(location) ?? 0))));
     // Two requests seldom fit together if one makes the object of the other.
     if (a !== b && list.facts[b]?.uses.some((name) => name in (list.facts[a]?.keeps ?? {})) === true)
       return 0.5 + rarity;
-    return (a === b ? 4 : isMutual ? 2 : 1) + (sharePlace(x.writes, y.writes) ? 0.5 : 0) + rarity;
+    return (a === b ? 4 : isMutual ? 2 : 1) + (shareLocation(x.writes, y.writes) ? 0.5 : 0) + rarity;
   };
   const scored = routes.flatMap((own, i) => {
     const ways = new Map(
@@ -111,7 +115,7 @@ function listNearest(first: readonly number[], second: readonly number[]): (read
 }
 
 /** The first batches are smaller, so that the likeliest pairs have their results soon. */
-function split(tasks: readonly Task[]): Task[][] {
+function split(tasks: readonly PairTask[]): PairTask[][] {
   const count = Math.min(BATCHES_MAX, Math.ceil(tasks.length / BATCH_MIN));
   const border = (i: number): number => Math.round((tasks.length * i * (i + count)) / (2 * count * count));
   const batches = Array.from({ length: count }, (_, i) => tasks.slice(border(i), border(i + 1)));

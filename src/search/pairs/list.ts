@@ -2,14 +2,14 @@
 import type { Plain } from "../../trace/plain.ts";
 import type { ListStep, PinnedRound, RequestList, StepFacts } from "../../lab/pack/request-list.ts";
 import { isStartOrder, recheck } from "../plan/generate-plan.ts";
-import { loadList } from "../../races/take-over.ts";
+import { loadList } from "../../races/scripted-client.ts";
 import { findListRules, findListWorkload } from "../../lab/scenario/check-list-rules.ts";
 import type { ListRuleName, ListRuleOptions } from "../../lab/scenario/list-rules.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import type { Experiment } from "../../races/experiment.ts";
 import { writeExperiment } from "../../races/written.ts";
 import { withEvenLatency } from "../sites/variations.ts";
-import type { StepRef, Recipe, FindingRecipe } from "./model.ts";
+import type { StepRef, TestCaseRef, ExperimentRef } from "./model.ts";
 
 /** Virtual time of a run that holds many experiments. */
 const DURATION = "10h";
@@ -27,10 +27,10 @@ export class List {
   readonly setup: readonly StepFacts[];
   readonly rules: Partial<Record<ListRuleName, ListRuleOptions>>;
   /** The scenario for runs whose client follows a script. */
-  readonly stage: LoadedScenario;
+  readonly testbedScenario: LoadedScenario;
   readonly #loaded: LoadedScenario;
   readonly #round: PinnedRound;
-  /** Equal references give the same object, by which a performer finds the moments that it has kept. */
+  /** Equal references give the same object, by which a runner finds the moments that it has kept. */
   readonly #resolved = new Map<string, ListStep>();
 
   static async load(loaded: LoadedScenario): Promise<List> {
@@ -46,7 +46,7 @@ export class List {
     this.facts = this.#round.steps.map((step) => pack.describe(step));
     const { setup = [] } = scenario.workload[findListWorkload(scenario)]?.fields ?? {};
     this.setup = (setup as readonly ListStep[]).map((step) => pack.describe(step));
-    this.stage = recheck(loaded, { ...this.#createInput(this.#round.steps), duration: DURATION, checks: [] });
+    this.testbedScenario = recheck(loaded, { ...this.#createInput(this.#round.steps), duration: DURATION, checks: [] });
   }
 
   resolve(ref: StepRef): ListStep {
@@ -68,21 +68,21 @@ export class List {
     return JSON.stringify(this.#round.renew(index, 0, 1)) !== JSON.stringify(this.#round.steps[index]);
   }
 
-  toSetting({ before, requests, probes, restMs, isSameNode }: Recipe): Omit<Experiment, "schedule"> {
+  resolveCase({ before, requests, probes, restMs, isSameNode }: TestCaseRef): Omit<Experiment, "schedule"> {
     const once = (ref: StepRef): ListStep => this.resolve(typeof ref === "number" ? { index: ref } : ref);
     const steps = { before: before.map((ref) => this.resolve(ref)), probes: probes.map(once) };
     return { ...steps, requests: [once(requests[0]), once(requests[1])], restMs, isSameNode };
   }
 
   /** Returns a finding as an ordinary scenario. */
-  write(recipe: FindingRecipe): LoadedScenario {
-    const { schedule, bookkeeping, before, restMs } = recipe;
+  write(testCase: ExperimentRef): LoadedScenario {
+    const { schedule, bookkeeping, before, restMs } = testCase;
     const rule = schedule.type === "interrupt" ? "atomic" : "serializable";
     const { ignore } = this.rules[rule] ?? {};
     const options = { ...(ignore && { ignore }), ...(bookkeeping.length > 0 && { bookkeeping: [...bookkeeping] }) };
     const lengthMs = before.length * restMs;
     const until = lengthMs > USUAL_LENGTH_MS ? { until: `${lengthMs + USUAL_LENGTH_MS}ms` } : {};
-    const input = this.#createInput(writeExperiment({ ...this.toSetting(recipe), schedule }), until);
+    const input = this.#createInput(writeExperiment({ ...this.resolveCase(testCase), schedule }), until);
     return recheck(this.#loaded, {
       ...input,
       checks: [Object.keys(options).length === 0 ? rule : { [rule]: options }],

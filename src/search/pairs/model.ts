@@ -1,14 +1,14 @@
 // The plain data of a search for pairs: its survey, its work, and its results. They are stored in sweep.json.
 import type { StepChange } from "../../lab/pack/request-list.ts";
 import type { Schedule } from "../../races/experiment.ts";
-import type { Use } from "../../races/gaps.ts";
+import type { Footprint } from "../../races/gaps.ts";
 
 /** A step of the list by its index, or a variation of it. */
 export type StepRef =
   number | ({ readonly index: number; readonly round?: number; readonly client?: number } & StepChange);
 
 /** An experiment as plain data, without any value of its steps. */
-export interface Recipe {
+export interface TestCaseRef {
   readonly before: readonly StepRef[];
   readonly requests: readonly [StepRef, StepRef];
   readonly probes: readonly number[];
@@ -17,16 +17,16 @@ export interface Recipe {
 }
 
 /** The overlap or interruption of a finding. */
-export interface FindingRecipe extends Recipe {
+export interface ExperimentRef extends TestCaseRef {
   readonly schedule: Schedule;
-  /** The learned places that its requests write. */
+  /** The learned locations that its requests write. */
   readonly bookkeeping: readonly string[];
 }
 
 /** The indexes of two steps to overlap, in their order; or of one step to interrupt. */
-export type Task = readonly [number, number] | readonly [number];
+export type PairTask = readonly [number, number] | readonly [number];
 
-export interface SurveyedStep extends Use {
+export interface SurveyedStep extends Footprint {
   readonly isAccepted: boolean;
   readonly opensSession: boolean;
   /** True if it acts otherwise after a rollback, because it has state outside the stores. */
@@ -40,7 +40,7 @@ export interface SurveyedStep extends Use {
 export interface CallFilter {
   /** Hashes of the calls of the idle stack. */
   readonly background: readonly string[];
-  /** Places that make no two requests meet. */
+  /** Locations that make no two requests conflict. */
   readonly unused: readonly string[];
   /** Names that are no tables, such as views. They stand for any table. */
   readonly unknown: readonly string[];
@@ -57,7 +57,7 @@ export interface ListSurvey extends CallFilter {
   readonly noise: readonly string[];
   readonly bookkeeping: readonly string[];
   /** The work of each run, the likeliest pairs first. */
-  readonly batches: readonly (readonly Task[])[];
+  readonly batches: readonly (readonly PairTask[])[];
   /** Pairs beyond the limit. */
   readonly skipped: number;
   readonly notes: readonly string[];

@@ -1,4 +1,4 @@
-// The finding of a pair. Its study has already left out the steps that it does not need.
+// The finding of a pair. Its analysis has already left out the steps that it does not need.
 import type { RunResult } from "../../trace/result.ts";
 import { toolVersion } from "../../lab/run/tool-version.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
@@ -7,7 +7,7 @@ import type { Finding } from "../shrink/finding.ts";
 import { asFound, nameFinding } from "../shrink/shrunk-file.ts";
 import { recheck } from "../plan/generate-plan.ts";
 import { List } from "./list.ts";
-import type { FindingRecipe } from "./model.ts";
+import type { ExperimentRef } from "./model.ts";
 import { alone } from "../run-alone.ts";
 import { runWithOrigins } from "../run-scenario.ts";
 import { withVerdict } from "../../races/run-compared.ts";
@@ -19,7 +19,7 @@ export async function createPairFinding(
   given?: string,
 ): Promise<Finding | undefined> {
   const { seed, headline, verdict } = failure;
-  const written = (await List.load(loaded)).write(failure.recipe as FindingRecipe);
+  const written = (await List.load(loaded)).write(failure.recipe as ExperimentRef);
   const name = given ?? nameFinding(loaded.scenario.name, failure);
   const create = (fingerprint: string): Finding["input"] => ({
     ...asFound(written.input, name, { seed, fingerprint, version: toolVersion() }),

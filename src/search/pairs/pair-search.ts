@@ -3,24 +3,24 @@ import type { RunResult } from "../../trace/result.ts";
 import type { Trace } from "../../trace/trace.ts";
 import type { Verdict } from "../../trace/verdict.ts";
 import { buildRequestLog } from "../../explain/request-log.ts";
-import { describeEarlyEnd, studyInFreshRuns } from "../../races/run-compared.ts";
+import { describeEarlyEnd, analyzeInFreshRuns } from "../../races/run-compared.ts";
 import { runReliably } from "../../lab/run/run-reliably.ts";
-import { followScript } from "../../races/take-over.ts";
+import { followScript } from "../../races/scripted-client.ts";
 import { runWritten } from "../run-scenario.ts";
 import { createNodeNames } from "../../lab/scenario/check-calls.ts";
 import { LIST_RULES } from "../../lab/scenario/list-rules.ts";
 import { findScenarioSecrets } from "../../lab/secrets/scenario-secrets.ts";
 import { isViolation } from "../../races/compare.ts";
-import type { Outcome, Study } from "../../races/experiment.ts";
+import type { Observation, Analysis } from "../../races/experiment.ts";
 import { describeWarning, formatSilencer, namePair } from "../../races/violation.ts";
 import { describeFailure } from "../signatures.ts";
 import type { JudgedFailure, Strategy, Trial, TrialOptions } from "../trial.ts";
 import type { List } from "./list.ts";
 import { parsePairSeed } from "./pair-seeds.ts";
-import { Session, type TaskEnd } from "./session.ts";
-import { TaskStudy, type Alarm } from "./study-task.ts";
-import { Variations } from "./variations.ts";
-import type { FindingRecipe, Task, ListSurvey, PairReport } from "./model.ts";
+import { SharedRun, type TaskEnd } from "./shared-run.ts";
+import { PairJudge, type Alarm } from "./pair-judge.ts";
+import { TestCases } from "./test-cases.ts";
+import type { ExperimentRef, PairTask, ListSurvey, PairReport } from "./model.ts";
 import { maskTexts } from "../../trace/secrets/secrets.ts";
 import { createMask } from "../../lab/secrets/find-secrets.ts";
 
@@ -32,7 +32,7 @@ const FRAMES_COMPARED = 3;
 export class PairSearch implements Strategy {
   readonly #list: List;
   readonly #survey: ListSurvey;
-  readonly #createStudy: () => TaskStudy;
+  readonly #createJudge: () => PairJudge;
   /** For all other seeds. */
   readonly #others: Strategy;
   readonly writtenFaults: ReadonlySet<string>;
@@ -45,10 +45,10 @@ export class PairSearch implements Strategy {
     const shared = {
       list,
       survey,
-      variations: new Variations(list, survey),
-      names: createNodeNames(list.stage.scenario),
+      cases: new TestCases(list, survey),
+      names: createNodeNames(list.testbedScenario.scenario),
     };
-    this.#createStudy = () => new TaskStudy(shared);
+    this.#createJudge = () => new PairJudge(shared);
   }
 
   async run(given: TrialOptions): Promise<Trial> {
@@ -62,7 +62,7 @@ export class PairSearch implements Strategy {
       if (options.signal?.aborted === true) break;
       const screened = ends[i] as TaskEnd;
       const isFresh = screened.breakdown?.breakdown === "rollback";
-      const end = isFresh ? await this.#studyAlone(task, options) : screened;
+      const end = isFresh ? await this.#judgeAlone(task, options) : screened;
       pairs[task.join("+")] = { ...(await this.#report(task, end, confirmed, options)), ...(isFresh && { isFresh }) };
     }
     const failures = [
@@ -74,46 +74,46 @@ export class PairSearch implements Strategy {
     return {
       result: judgement.result,
       family: tasks[0]?.length === 1 ? "mixed" : "collisions",
-      written: () => this.#list.stage,
+      written: () => this.#list.testbedScenario,
       judgement,
       pairs,
     };
   }
 
   /** A run that breaks down leaves the remaining tasks to another one. */
-  async #screen(tasks: readonly Task[], options: Options): Promise<{ ends: TaskEnd[]; result: RunResult }> {
+  async #screen(tasks: readonly PairTask[], options: Options): Promise<{ ends: TaskEnd[]; result: RunResult }> {
     const ends: TaskEnd[] = [];
     for (;;) {
-      const script = new Session({
+      const script = new SharedRun({
         list: this.#list,
         survey: this.#survey,
         tasks: tasks.slice(ends.length),
-        createStudy: this.#createStudy,
+        createJudge: this.#createJudge,
       });
-      const { result } = await runReliably(this.#list.stage, {
+      const { result } = await runReliably(this.#list.testbedScenario, {
         ...options,
         extensions: [followScript(script)],
         strict: false,
       });
       ends.push(...script.ends);
       if (script.ends.length === 0 || (result.error !== undefined && ends.length < tasks.length))
-        ends.push({ result: { tried: 0 }, breakdown: script.stage?.breakdown ?? describeEarlyEnd(result) });
+        ends.push({ result: { tried: 0 }, breakdown: script.testbed?.breakdown ?? describeEarlyEnd(result) });
       if (ends.length >= tasks.length || options.signal?.aborted === true) return { ends, result };
     }
   }
 
-  async #studyAlone(task: Task, options: Options): Promise<TaskEnd> {
-    const study = this.#createStudy();
-    const end = await studyInFreshRuns(this.#list.stage, study.run(task), {
+  async #judgeAlone(task: PairTask, options: Options): Promise<TaskEnd> {
+    const analysis = this.#createJudge();
+    const end = await analyzeInFreshRuns(this.#list.testbedScenario, analysis.run(task), {
       ...options,
       use: "screened",
     });
-    return { result: study.result, ...("breakdown" in end && { breakdown: end }) };
+    return { result: analysis.result, ...("breakdown" in end && { breakdown: end }) };
   }
 
   /** @param confirmed  The failures of this batch so far, by the call at which their alarms arose. */
   async #report(
-    task: Task,
+    task: PairTask,
     end: TaskEnd,
     confirmed: Map<string, JudgedFailure | undefined>,
     options: Options,
@@ -122,13 +122,13 @@ export class PairSearch implements Strategy {
     const facts = task.map((index) => this.#list.facts[index] ?? { name: "" });
     const rule = task.length === 1 ? "atomic" : "serializable";
     const base = { name: rule === "atomic" ? (facts[0]?.name ?? "") : namePair(facts), rule, tried } as const;
-    const { maskValues } = findScenarioSecrets(this.#list.stage.input);
+    const { maskValues } = findScenarioSecrets(this.#list.testbedScenario.input);
     const crash = end.breakdown?.breakdown === "crash" ? latest : undefined;
     const isGrave = alarm !== undefined && isViolation(alarm.judgement.level);
     if (isGrave || crash !== undefined) {
       const key = isGrave && alarm.site !== "" ? alarm.site : base.name;
       const failure =
-        confirmed.get(key) ?? (await this.#confirm(isGrave ? alarm.recipes : [crash as FindingRecipe], key, options));
+        confirmed.get(key) ?? (await this.#confirm(isGrave ? alarm.testCases : [crash as ExperimentRef], key, options));
       confirmed.set(key, failure);
       if (failure !== undefined) return { ...base, verdict: "violated" };
     }
@@ -144,19 +144,19 @@ export class PairSearch implements Strategy {
   }
 
   async #confirm(
-    recipes: readonly FindingRecipe[],
+    testCases: readonly ExperimentRef[],
     site: string,
     options: Options,
   ): Promise<JudgedFailure | undefined> {
-    for (const recipe of recipes) {
-      const written = this.#list.write(recipe);
+    for (const testCase of testCases) {
+      const written = this.#list.write(testCase);
       const { result, trace } = await runWritten(written, { ...options, keepTrace: true, notesOrigins: true });
       if (result.outcome !== "violated" || trace === undefined) continue;
       const { failure, identity } = describeFailure(result, trace);
       const fingerprint = findSignature({ result, trace }, site) ?? failure.fingerprint;
       const hidden = JSON.parse(
-        findScenarioSecrets(written.input).replace(JSON.stringify(recipe), () => "*"),
-      ) as FindingRecipe;
+        findScenarioSecrets(written.input).replace(JSON.stringify(testCase), () => "*"),
+      ) as ExperimentRef;
       const compared = result.verdicts.find(({ violation }) => violation?.comparison !== undefined);
       const verdict = compared && { verdict: maskTexts(compared, createMask({ result, trace })) };
       return { failure: { ...failure, fingerprint, recipe: hidden, ...verdict }, identity, written: () => written };
@@ -165,19 +165,19 @@ export class PairSearch implements Strategy {
   }
 
   /** A warning is about the answers, so one run that gives the same ones confirms it. */
-  async #confirmWarning({ recipes: [recipe], judgement }: Alarm, options: Options): Promise<boolean> {
-    const { schedule, bookkeeping } = recipe as FindingRecipe;
-    const setting = this.#list.toSetting(recipe as FindingRecipe);
-    const study = (function* (): Study<Outcome> {
-      return yield { ...setting, schedule, bookkeeping };
+  async #confirmWarning({ testCases: [ref], judgement }: Alarm, options: Options): Promise<boolean> {
+    const { schedule, bookkeeping } = ref as ExperimentRef;
+    const testCase = this.#list.resolveCase(ref as ExperimentRef);
+    const analysis = (function* (): Analysis<Observation> {
+      return yield { ...testCase, schedule, bookkeeping };
     })();
-    const end = await studyInFreshRuns(this.#list.stage, study, { ...options, use: "screened" });
-    const format = ({ answers }: Outcome): string =>
+    const end = await analyzeInFreshRuns(this.#list.testbedScenario, analysis, { ...options, use: "screened" });
+    const format = ({ answers }: Observation): string =>
       answers
         .map((answer) => answer?.status)
         .sort()
         .join();
-    return "result" in end && format(end.result) === format(judgement.outcome);
+    return "result" in end && format(end.result) === format(judgement.observation);
   }
 }
 

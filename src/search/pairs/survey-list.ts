@@ -3,17 +3,17 @@ import { hashText } from "../../trace/hash.ts";
 import { SURVEY_SEED } from "../plan/survey.ts";
 import { describeEarlyEnd, moveInTime } from "../../races/run-compared.ts";
 import { runReliably } from "../../lab/run/run-reliably.ts";
-import { followScript } from "../../races/take-over.ts";
+import { followScript } from "../../races/scripted-client.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { findScenarioSecrets } from "../../lab/secrets/scenario-secrets.ts";
-import { namePlace } from "../../races/call-watch.ts";
+import { qualifyLocation } from "../../races/call-watch.ts";
 import { compareData, takeSample, type Tolerance, createWriter } from "../../races/compare.ts";
-import type { Change, Outcome, SeenCall } from "../../races/experiment.ts";
-import { joinUses } from "../../races/gaps.ts";
-import { createPlaceMatcher, findNoise, joinPlace, writeValue } from "../../races/noise.ts";
+import type { Change, Observation, SeenCall } from "../../races/experiment.ts";
+import { joinFootprints } from "../../races/gaps.ts";
+import { createLocationMatcher, findNoise, joinLocation, writeValue } from "../../races/noise.ts";
 import { choosePairs } from "./choose-pairs.ts";
 import { List } from "./list.ts";
-import { findLag, nameBackground, Walk, type Visit } from "./walk.ts";
+import { findLag, nameBackground, SequentialRun, type StepResult } from "./sequential-run.ts";
 import type { SurveyedStep, CallFilter, ListSurvey } from "./model.ts";
 import { COMMON_SHARE, findBookkeeping } from "./bookkeeping.ts";
 
@@ -29,29 +29,29 @@ export function surveyList(loaded: LoadedScenario): Promise<ListSurvey | string>
 async function runSurvey(loaded: LoadedScenario): Promise<ListSurvey | string> {
   const list = await List.load(loaded);
   const secrets = findScenarioSecrets(loaded.input);
-  const walk = async (script: Walk, scenario: LoadedScenario, seed: string): Promise<string | undefined> => {
+  const run = async (script: SequentialRun, scenario: LoadedScenario, seed: string): Promise<string | undefined> => {
     const { result } = await runReliably(scenario, { seed, extensions: [followScript(script)], strict: false });
     if (script.isWhole) return undefined;
-    const { length } = script.visits;
-    const problem = script.visits.at(-1)?.answer.problem;
+    const { length } = script.results;
+    const problem = script.results.at(-1)?.answer.problem;
     const at = problem === undefined ? length : length - 1;
-    const reason = problem ?? (script.stage?.breakdown ?? describeEarlyEnd(result)).reason;
+    const reason = problem ?? (script.testbed?.breakdown ?? describeEarlyEnd(result)).reason;
     return secrets.maskValues(
       `The list fails in sequence at its step ${at + 1}, ${list.facts[at]?.name ?? ""}: ${reason}.`,
     );
   };
-  const first = new Walk(list);
-  const problem = await walk(first, list.stage, SURVEY_SEED);
-  const second = new Walk(list, first.restMs);
-  const failure = problem ?? (await walk(second, moveInTime(list.stage), "second-survey"));
+  const first = new SequentialRun(list);
+  const problem = await run(first, list.testbedScenario, SURVEY_SEED);
+  const second = new SequentialRun(list, first.restMs);
+  const failure = problem ?? (await run(second, moveInTime(list.testbedScenario), "second-survey"));
   if (failure !== undefined) return failure;
-  const hide = (places: Iterable<string>): string[] => [
-    ...new Set([...places].map((place) => secrets.replace(place, () => "*"))),
+  const hide = (locations: Iterable<string>): string[] => [
+    ...new Set([...locations].map((location) => secrets.replace(location, () => "*"))),
   ];
   const noise = hide(
     list.facts.flatMap((facts, i) => {
-      const [a, b] = [first, second].map(({ visits }) =>
-        takeSample(toOutcome(visits[i] as Visit), { requests: [facts], probes: [] }),
+      const [a, b] = [first, second].map(({ results }) =>
+        takeSample(toObservation(results[i] as StepResult), { requests: [facts], probes: [] }),
       );
       return a === undefined || b === undefined ? [] : findNoise(a, b);
     }),
@@ -60,21 +60,21 @@ async function runSurvey(loaded: LoadedScenario): Promise<ListSurvey | string> {
   const filter = createFilter(list, first, bookkeeping);
   const tolerance = {
     noise: new Set(noise),
-    isIgnored: createPlaceMatcher(list.rules.serializable?.ignore),
-    isBookkeeping: createPlaceMatcher(bookkeeping),
+    isIgnored: createLocationMatcher(list.rules.serializable?.ignore),
+    isBookkeeping: createLocationMatcher(bookkeeping),
   };
-  const calls = first.visits.map(({ answer }) => filterCalls(answer.calls, filter));
+  const calls = first.results.map(({ answer }) => filterCalls(answer.calls, filter));
   const steps = calls.map((own, i) =>
-    surveyStep({ list, walk: first, tolerance: { ...tolerance, requests: [], probes: [] } }, i, own),
+    surveyStep({ list, run: first, tolerance: { ...tolerance, requests: [], probes: [] } }, i, own),
   );
-  const isSameNode = first.revisits.some(
+  const isSameNode = first.replays.some(
     (one) => one?.onSameNode !== undefined && one.onSameNode.answer.problem === undefined,
   );
   return {
     ...filter,
     steps,
     restMs: first.restMs,
-    hasJobs: findLag(first.visits, new Set(first.idle.calls.map(nameBackground))) > 0,
+    hasJobs: findLag(first.results, new Set(first.idle.calls.map(nameBackground))) > 0,
     isSameNode,
     noise,
     bookkeeping,
@@ -83,7 +83,7 @@ async function runSurvey(loaded: LoadedScenario): Promise<ListSurvey | string> {
   };
 }
 
-function toOutcome({ answer, changes, wallMs }: Visit): Outcome {
+function toObservation({ answer, changes, wallMs }: StepResult): Observation {
   const end = { time: answer.answeredAt, record: -1 };
   return {
     answers: [answer],
@@ -98,48 +98,49 @@ function toOutcome({ answer, changes, wallMs }: Visit): Outcome {
 }
 
 function surveyStep(
-  { list, walk, tolerance }: { readonly list: List; readonly walk: Walk; readonly tolerance: Tolerance },
+  { list, run, tolerance }: { readonly list: List; readonly run: SequentialRun; readonly tolerance: Tolerance },
   index: number,
   calls: readonly SeenCall[],
 ): SurveyedStep {
-  const visit = walk.visits[index] as Visit;
+  const stepResult = run.results[index] as StepResult;
   const { name = "", isRead = false, isFixture = false } = list.facts[index] ?? {};
-  const dataServers = listDataServers(walk);
+  const dataServers = listDataServers(run);
   const isFromMemory = calls.every(({ server }) => !dataServers.includes(server));
-  const { first, onSameNode = first } = walk.revisits[index] ?? {};
-  const count = ({ answer }: Visit): number =>
+  const { first, onSameNode = first } = run.replays[index] ?? {};
+  const count = ({ answer }: StepResult): number =>
     answer.calls.filter(({ site }) => calls.some((call) => call.site === site)).length;
-  const differs = (again: Visit): boolean => {
-    const { extra, missing } = compareData(toOutcome(again), toOutcome(visit), tolerance);
-    const write = (one: Visit): string => writeValue(one.answer.body, name, createWriter(toOutcome(one), tolerance));
+  const differs = (again: StepResult): boolean => {
+    const { extra, missing } = compareData(toObservation(again), toObservation(stepResult), tolerance);
+    const write = (one: StepResult): string =>
+      writeValue(one.answer.body, name, createWriter(toObservation(one), tolerance));
     // An answer that rests on a store may also have a counter of requests, or the like.
     return (
-      (isFromMemory && write(again) !== write(visit)) ||
-      again.answer.status !== visit.answer.status ||
+      (isFromMemory && write(again) !== write(stepResult)) ||
+      again.answer.status !== stepResult.answer.status ||
       extra.length + missing.length > 0 ||
-      (isRead && count(again) < count(visit))
+      (isRead && count(again) < count(stepResult))
     );
   };
-  const onlyReads = isRead && visit.changes.every((change) => isMinor(change, tolerance));
-  const isSecondCheaper = onlyReads && count(walk.revisits[index]?.second ?? visit) < count(visit);
+  const onlyReads = isRead && stepResult.changes.every((change) => isMinor(change, tolerance));
+  const isSecondCheaper = onlyReads && count(run.replays[index]?.second ?? stepResult) < count(stepResult);
   const hasHiddenState = !isFixture && (onSameNode === undefined || differs(onSameNode) || (isFromMemory && !isRead));
-  const readsOnlyRows = calls.length > 0 && calls.every(({ server }) => walk.tables.has(server));
+  const readsOnlyRows = calls.length > 0 && calls.every(({ server }) => run.tables.has(server));
   return {
-    ...joinUses(calls),
-    isAccepted: visit.answer.type === "accepted",
-    opensSession: visit.answer.opensSession,
+    ...joinFootprints(calls),
+    isAccepted: stepResult.answer.type === "accepted",
+    opensSession: stepResult.answer.opensSession,
     hasHiddenState: hasHiddenState || (isSecondCheaper && readsOnlyRows),
     isProbe: onlyReads && (hasHiddenState || isSecondCheaper || !readsOnlyRows),
-    deletesRows: visit.changes.some(({ holds, type }) => holds === "rows" && type === "gone"),
+    deletesRows: stepResult.changes.some(({ holds, type }) => holds === "rows" && type === "gone"),
   };
 }
 
-function listDataServers({ stage }: Walk): string[] {
-  return stage?.stores.all.flatMap(({ store, server }) => (store.holds === "effects" ? [] : server)) ?? [];
+function listDataServers({ testbed }: SequentialRun): string[] {
+  return testbed?.stores.all.flatMap(({ store, server }) => (store.holds === "effects" ? [] : server)) ?? [];
 }
 
-function isMinor({ place, column }: Change, { isIgnored, isBookkeeping }: Tolerance): boolean {
-  return isIgnored(joinPlace(place, column)) || isBookkeeping(joinPlace(place, column));
+function isMinor({ location, column }: Change, { isIgnored, isBookkeeping }: Tolerance): boolean {
+  return isIgnored(joinLocation(location, column)) || isBookkeeping(joinLocation(location, column));
 }
 
 function hashCall(call: SeenCall): string {
@@ -150,22 +151,24 @@ function hashCall(call: SeenCall): string {
 
 function createFilter(
   { facts, rules }: List,
-  { visits, idle, tables }: Walk,
+  { results, idle, tables }: SequentialRun,
   bookkeeping: readonly string[],
 ): CallFilter {
-  const uses = visits.map(({ answer }) => joinUses(answer.calls));
+  const uses = results.map(({ answer }) => joinFootprints(answer.calls));
   const names = [...new Set(uses.flatMap(({ reads, writes }) => [...reads, ...writes]))];
-  const known = new Set([...tables].flatMap(([server, places]) => places.map((place) => namePlace(server, place))));
-  const isIgnored = createPlaceMatcher(rules.serializable?.ignore);
-  const isBookkeeping = createPlaceMatcher(bookkeeping);
+  const known = new Set(
+    [...tables].flatMap(([server, locations]) => locations.map((location) => qualifyLocation(server, location))),
+  );
+  const isIgnored = createLocationMatcher(rules.serializable?.ignore);
+  const isBookkeeping = createLocationMatcher(bookkeeping);
   const countRoutes = (name?: string): number =>
     new Set(facts.filter((_, i) => name === undefined || uses[i]?.writes.includes(name)).map(({ route }) => route))
       .size;
   const common = Math.max(3, COMMON_SHARE * countRoutes());
   const isUnused = (name: string): boolean => {
-    const place = name.slice(name.indexOf(" ") + 1);
-    // A cache is bookkeeping too, and the requests that use one do meet.
-    return isIgnored(place) || (isBookkeeping(place) && (known.has(name) || countRoutes(name) > common));
+    const location = name.slice(name.indexOf(" ") + 1);
+    // A cache is bookkeeping too, and the requests that use one do conflict.
+    return isIgnored(location) || (isBookkeeping(location) && (known.has(name) || countRoutes(name) > common));
   };
   const servers = new Set([...tables.keys()].map((server) => server.toLowerCase()));
   return {
@@ -181,26 +184,28 @@ export function filterCalls(calls: readonly SeenCall[], { background, unused, un
     const keep = (names: readonly string[]): string[] =>
       names
         .filter((name) => !unused.includes(name))
-        .map((name) => (unknown.includes(name) ? namePlace(call.server, "*") : name));
+        .map((name) => (unknown.includes(name) ? qualifyLocation(call.server, "*") : name));
     return { ...call, reads: keep(call.reads), writes: keep(call.writes) };
   });
 }
 
-function listNotes({ facts, rules }: List, walk: Walk, isSameNode: boolean): string[] {
-  const changes = walk.visits.flatMap((visit) => visit.changes);
+function listNotes({ facts, rules }: List, run: SequentialRun, isSameNode: boolean): string[] {
+  const changes = run.results.flatMap((stepResult) => stepResult.changes);
   const names = [
     ...facts.flatMap(({ name, route }) => [name, route]),
-    ...changes.flatMap(({ server, place, column, key }) => [
-      joinPlace(place, column),
-      `${server} ${place}`,
+    ...changes.flatMap(({ server, location, column, key }) => [
+      joinLocation(location, column),
+      `${server} ${location}`,
       ...(typeof key === "string" ? [key] : []),
     ]),
   ];
-  // An entry may name a part of a place, such as a column of a new row.
+  // An entry may name a part of a location, such as a column of a new row.
   const isKnown = (entry: string): boolean =>
-    names.some((name) => createPlaceMatcher([entry])(name) || entry.toLowerCase().startsWith(`${name.toLowerCase()}.`));
+    names.some(
+      (name) => createLocationMatcher([entry])(name) || entry.toLowerCase().startsWith(`${name.toLowerCase()}.`),
+    );
   const strangers = Object.values(rules).flatMap(({ ignore = [] }) => ignore.filter((entry) => !isKnown(entry)));
-  const hasData = listDataServers(walk).length > 0;
+  const hasData = listDataServers(run).length > 0;
   return [
     ...strangers.map(
       (entry) => `"${entry}" under ignore is no route of the list, and no table, column or key that it changes.`,

@@ -2,9 +2,9 @@ import { describe, expect, it } from "vitest";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
 import { loadedOf } from "../../../src/search/run-scenario.ts";
 import { runReliably } from "../../../src/lab/run/run-reliably.ts";
-import { followScript } from "../../../src/races/take-over.ts";
+import { followScript } from "../../../src/races/scripted-client.ts";
 import { List } from "../../../src/search/pairs/list.ts";
-import type { Stage } from "../../../src/races/stage.ts";
+import type { Testbed } from "../../../src/races/testbed.ts";
 import { listChanges } from "../../../src/races/stores.ts";
 import { explainFailure, listLines } from "../../explain/screen.ts";
 import { tryPairs } from "../../races/shop.ts";
@@ -35,34 +35,34 @@ function createShop(steps: readonly object[], count = 1): ScenarioInput {
 describe.runIf(hasServer("mongodb"))("MongoDB under a search", () => {
   it.each([1, 3])("shows each change, and brings back every document in its place, with %i members", async (count) => {
     const seen: Record<string, unknown> = {};
-    function* play(stage: Stage) {
+    function* run(testbed: Testbed) {
       function* send(...texts: string[]) {
-        for (const text of texts) yield* stage.advance({ request: `POST /eval/${encodeURIComponent(text)}` }, 1);
+        for (const text of texts) yield* testbed.advance({ request: `POST /eval/${encodeURIComponent(text)}` }, 1);
       }
       function* read() {
-        const { dumps } = yield* stage.remember();
+        const { dumps } = yield* testbed.takeCheckpoint();
         return [...dumps.values()].flatMap(({ places }) => [...(places.get("t")?.values() ?? [])]);
       }
       const update = (id: number, n: number): string =>
         `db.collection("t").updateOne({ _id: ${id} }, { $set: { n: ${n} } })`;
-      const before = yield* stage.remember();
+      const before = yield* testbed.takeCheckpoint();
       seen["before"] = yield* read();
       yield* send(update(2, 5), 'db.collection("t").deleteOne({ _id: 1 })', 'db.collection("late").insertOne({})');
-      const changes = listChanges(before.dumps, (yield* stage.remember()).dumps);
-      seen["changes"] = changes.map(({ type, place, column = "" }) => `${type} ${place} ${column}`.trim()).sort();
-      yield* stage.returnTo(before);
-      seen["left"] = listChanges(before.dumps, (yield* stage.remember()).dumps);
+      const changes = listChanges(before.dumps, (yield* testbed.takeCheckpoint()).dumps);
+      seen["changes"] = changes.map(({ type, location, column = "" }) => `${type} ${location} ${column}`.trim()).sort();
+      yield* testbed.rollBack(before);
+      seen["left"] = listChanges(before.dumps, (yield* testbed.takeCheckpoint()).dumps);
       seen["after"] = yield* read();
       yield* send(update(1, 3), update(2, 1), update(1, 2));
-      yield* stage.returnTo(before);
+      yield* testbed.rollBack(before);
       seen["afterSwap"] = yield* read();
       yield* send('db.collection("t").drop()');
-      seen["failed"] = yield* stage.stores.restore(before.dumps);
+      seen["failed"] = yield* testbed.stores.restore(before.dumps);
     }
     const list = await List.load(loadedOf(createShop([{ request: "GET /" }], count)));
-    const { result } = await runReliably(list.stage, {
+    const { result } = await runReliably(list.testbedScenario, {
       seed: "1",
-      extensions: [followScript({ endsRun: true, play })],
+      extensions: [followScript({ endsRun: true, run })],
     });
     expect(result.error).toBeUndefined();
     expect(seen["before"]).toMatchObject([{}, { key: { _id: 2 } }, { value: { at: "1970-01-01T00:00:00.000Z" } }]);

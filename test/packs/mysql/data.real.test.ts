@@ -4,9 +4,9 @@ import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
 import { runReliably } from "../../../src/lab/run/run-reliably.ts";
-import { followScript } from "../../../src/races/take-over.ts";
+import { followScript } from "../../../src/races/scripted-client.ts";
 import { List } from "../../../src/search/pairs/list.ts";
-import type { Stage } from "../../../src/races/stage.ts";
+import type { Testbed } from "../../../src/races/testbed.ts";
 import { listChanges } from "../../../src/races/stores.ts";
 import { faultline, testFolder } from "../../e2e/run-cli.ts";
 import { project } from "../../lab/stack/project.ts";
@@ -74,27 +74,27 @@ describe.each(PROGRAMS)("the store of %s", (program) => {
       nodes: [${JSON.stringify({ name: "db", program, config: CONFIG })}, { name: api, run: ./idle.mjs, after: db }]
       workload: [{ kind: http, target: "http://api", database: "mysql://root@db/test", steps: [{ request: GET / }] }]`);
     const seen: Record<string, unknown> = {};
-    function* play(stage: Stage) {
-      const send = (sql: string) => stage.advance({ sql }, 1);
+    function* run(testbed: Testbed) {
+      const send = (sql: string) => testbed.advance({ sql }, 1);
       for (const sql of SCHEMA) yield* send(sql);
-      const before = yield* stage.remember();
+      const before = yield* testbed.takeCheckpoint();
       seen["before"] = (yield* send(CONTENT)).body;
-      yield* stage.returnTo(before);
-      yield* stage.stores.markIds();
+      yield* testbed.rollBack(before);
+      yield* testbed.stores.markIds();
       yield* send("DELETE FROM Line WHERE id = 1; UPDATE Line SET e = '2'; INSERT INTO Line (t) VALUES ('y')");
-      const { dumps } = yield* stage.remember();
+      const { dumps } = yield* testbed.takeCheckpoint();
       seen["changes"] = listChanges(before.dumps, dumps)
-        .map(({ type, place, column = "" }) => `${type} ${place} ${column}`.trim())
+        .map(({ type, location, column = "" }) => `${type} ${location} ${column}`.trim())
         .sort();
       seen["ids"] = [...dumps.values()].flatMap(({ issuedIds = [] }) => issuedIds);
-      yield* stage.returnTo(before);
+      yield* testbed.rollBack(before);
       seen["after"] = (yield* send(CONTENT)).body;
       yield* send("ALTER TABLE t ADD late int");
-      seen["failed"] = yield* stage.stores.restore(before.dumps);
+      seen["failed"] = yield* testbed.stores.restore(before.dumps);
     }
-    const { result } = await runReliably((await List.load(loaded)).stage, {
+    const { result } = await runReliably((await List.load(loaded)).testbedScenario, {
       seed: "1",
-      extensions: [followScript({ endsRun: true, play })],
+      extensions: [followScript({ endsRun: true, run })],
     });
     expect(result.error).toBeUndefined();
     expect(JSON.stringify(seen["before"])).toContain("1.2345677614212036|00FF|257|1");

@@ -1,15 +1,15 @@
-// The settings in which two steps can be sent. A test gives each request an object of its own, so some variations aim them at one.
+// The test cases in which two steps can be sent. A test gives each request an object of its own, so some variations aim them at one.
 import type { StepFacts } from "../../lab/pack/request-list.ts";
-import { meet, sharePlace } from "../../races/gaps.ts";
+import { conflict, shareLocation } from "../../races/gaps.ts";
 import { indexOf, type List } from "./list.ts";
-import type { StepRef, Recipe, SurveyedStep, ListSurvey } from "./model.ts";
+import type { StepRef, TestCaseRef, SurveyedStep, ListSurvey } from "./model.ts";
 
 const PROBES_MAX = 3;
 const SIBLINGS_MAX = 3;
 /** Steps between two requests above which the list is not sent again without the first one. */
 const DETOUR_MAX = 40;
 
-export class Variations {
+export class TestCases {
   readonly #list: List;
   readonly #survey: ListSurvey;
   readonly #needs = new Map<number, readonly number[]>();
@@ -20,7 +20,7 @@ export class Variations {
   }
 
   /** A step twice: as it is, with new unique values, and about a sibling of its object or as another user. */
-  listTwice(index: number): Recipe[] {
+  listTwice(index: number): TestCaseRef[] {
     const { uses, user } = this.#facts(index);
     const before = range(index);
     const { setup, facts } = this.#list;
@@ -51,7 +51,7 @@ export class Variations {
   }
 
   /** Two steps of one route that the list sends with other values or as other users. */
-  #listTwins(index: number): Recipe[] {
+  #listTwins(index: number): TestCaseRef[] {
     const { route } = this.#facts(index);
     const text = JSON.stringify(this.#list.resolve(index));
     const twin = this.#list.facts.findIndex(
@@ -61,7 +61,7 @@ export class Variations {
   }
 
   /** Two steps: with the second aimed at the object of the first, and as they are. Of each inner list, the first that works counts. */
-  listAcross(a: number, b: number): Recipe[][] {
+  listAcross(a: number, b: number): TestCaseRef[][] {
     const { uses: first } = this.#facts(a);
     const { uses: second } = this.#facts(b);
     const aims = second.flatMap((name) => {
@@ -86,12 +86,14 @@ export class Variations {
     });
   }
 
-  create(before: readonly StepRef[], requests: readonly [StepRef, StepRef]): Recipe {
+  create(before: readonly StepRef[], requests: readonly [StepRef, StepRef]): TestCaseRef {
     const { restMs, isSameNode, steps } = this.#survey;
     const pair = requests.map((ref) => steps[indexOf(ref)] as SurveyedStep);
     const sent = new Set([...before, ...requests].map(indexOf));
     const isConcerned = (probe: SurveyedStep): boolean =>
-      probe.hasHiddenState || probe.reads.length === 0 || pair.some((step) => meet(step, probe) || step.hasHiddenState);
+      probe.hasHiddenState ||
+      probe.reads.length === 0 ||
+      pair.some((step) => conflict(step, probe) || step.hasHiddenState);
     const distance = (i: number): number => Math.abs(i - indexOf(requests[1]));
     const usable = steps
       .flatMap((step, i) =>
@@ -105,20 +107,21 @@ export class Variations {
     return { before, requests, probes, restMs, isSameNode };
   }
 
-  /** Shorter lists of steps before a recipe's requests: those whose names and sessions they use, and also those whose data they read. */
-  listShorter({ before, requests, probes }: Recipe): StepRef[][] {
+  /** Shorter lists of steps before a test case's requests: those whose names and sessions they use, and also those whose data they read. */
+  listShorter({ before, requests, probes }: TestCaseRef): StepRef[][] {
     const { steps } = this.#survey;
     const named = new Set(this.listNeeded([...requests, ...probes]));
     const isRepeat = (ref: StepRef): boolean => typeof ref !== "number";
     const read = new Set(named);
-    const places = [...requests, ...probes].flatMap((ref) => steps[indexOf(ref)]?.reads ?? []);
+    const locations = [...requests, ...probes].flatMap((ref) => steps[indexOf(ref)]?.reads ?? []);
     const readsByNames = [...named].flatMap((i) => steps[i]?.reads ?? []);
     const created = new Set(named);
     for (const index of before.map(indexOf).reverse()) {
       const { reads, writes } = steps[index] as SurveyedStep;
       const add = (to: Set<number>): void => [index, ...this.#listNeeds(index)].forEach((i) => to.add(i));
-      if (sharePlace(writes, [...places, ...readsByNames]) && !sharePlace(writes, reads.slice(1))) add(created);
-      if (sharePlace(writes, [...places, ...readsByNames]) || this.#facts(index).isFixture) add(read);
+      if (shareLocation(writes, [...locations, ...readsByNames]) && !shareLocation(writes, reads.slice(1)))
+        add(created);
+      if (shareLocation(writes, [...locations, ...readsByNames]) || this.#facts(index).isFixture) add(read);
     }
     const all = [named, created, read].map((kept) => before.filter((ref) => isRepeat(ref) || kept.has(indexOf(ref))));
     return all.filter(({ length }, i) => length < before.length && length !== all[i - 1]?.length);

@@ -1,11 +1,11 @@
-// Gives the client of a list to a stage: for a script of the caller, or for a step that is an `overlap` or an `interrupt`.
+// Gives the client of a list to a testbed: for a script of the caller, or for a step that is an `overlap` or an `interrupt`.
 import { findWorkload } from "../lab/catalog/lookups.ts";
 import type { RequestList } from "../lab/pack/request-list.ts";
 import { findListWorkload, findListRules } from "../lab/scenario/check-list-rules.ts";
 import type { Scenario } from "../lab/scenario/model.ts";
-import type { Experiment, Outcome } from "./experiment.ts";
-import { Performer } from "./performer.ts";
-import { Stage, type Script } from "./stage.ts";
+import type { Experiment, Observation } from "./experiment.ts";
+import { ExperimentRunner } from "./experiment-runner.ts";
+import { Testbed, type Script } from "./testbed.ts";
 import { readExperiment } from "./written.ts";
 import type { RunExtension } from "../lab/run/extension.ts";
 
@@ -27,8 +27,8 @@ export function readWrittenExperiment(scenario: Scenario): Experiment {
 /** The script of a run that is one experiment. */
 export class OneExperiment implements Script {
   readonly endsRun: boolean;
-  outcome: Outcome | undefined;
-  stage: Stage | undefined;
+  observation: Observation | undefined;
+  testbed: Testbed | undefined;
   readonly #experiment: Experiment;
   readonly #lateMs: number;
 
@@ -39,9 +39,9 @@ export class OneExperiment implements Script {
     this.#lateMs = use === "screened" ? 0 : LATE_MS;
   }
 
-  *play(stage: Stage): ReturnType<Script["play"]> {
-    this.stage = stage;
-    this.outcome = yield* new Performer(stage, { lateMs: this.#lateMs, isJudged: !this.endsRun }).perform(
+  *run(testbed: Testbed): ReturnType<Script["run"]> {
+    this.testbed = testbed;
+    this.observation = yield* new ExperimentRunner(testbed, { lateMs: this.#lateMs, isJudged: !this.endsRun }).run(
       this.#experiment,
     );
   }
@@ -51,16 +51,16 @@ export class OneExperiment implements Script {
 export function followScript(script: Script): RunExtension {
   return async (scenario) => {
     const [client = ""] = scenario.nodeList.workloads[findListWorkload(scenario)]?.ids ?? [];
-    const stage = new Stage({ scenario, client, script, list: await loadList(scenario) });
+    const testbed = new Testbed({ scenario, client, script, list: await loadList(scenario) });
     return {
       addsFaults: !script.endsRun,
       changeMachines: (machines) => ({
         ...machines,
         specs: machines.specs.map((spec) =>
-          spec.id === client ? { ...spec, program: stage.replaceProgram(spec.program) } : spec,
+          spec.id === client ? { ...spec, program: testbed.replaceProgram(spec.program) } : spec,
         ),
       }),
-      connect: (steering) => stage.connect(steering),
+      connect: (steering) => testbed.connect(steering),
     };
   };
 }

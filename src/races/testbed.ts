@@ -9,20 +9,20 @@ import type { ClientConfig } from "../lab/pack/workload.ts";
 import type { Scenario } from "../lab/scenario/model.ts";
 import { CallWatch } from "./call-watch.ts";
 import type { Breakdown, SeenCall, SentRequest } from "./experiment.ts";
-import { Routines, type Routine } from "./routine.ts";
+import { Scheduler, type Coroutine } from "./coroutine.ts";
 import { Stores, type Dumps } from "./stores.ts";
 
 /** Time in which a service that listens finishes its start, and later the work for `setup`. */
 const WARM_UP_MS = 500;
 
 export interface Script {
-  play(stage: Stage): Routine;
+  run(testbed: Testbed): Coroutine;
   /** True if the run stops with the script. Otherwise it ends as after any workload. */
   readonly endsRun: boolean;
 }
 
 /** The state of the stores and of the client. */
-export interface Moment {
+export interface Checkpoint {
   readonly dumps: Dumps;
   readonly memory: unknown;
   readonly time: Micros;
@@ -39,7 +39,7 @@ export interface SendSettings {
 }
 
 /** Ends the script of a run. */
-export class StageBreakdown extends Error implements Breakdown {
+export class BreakdownError extends Error implements Breakdown {
   readonly breakdown: Breakdown["breakdown"];
   readonly reason: string;
 
@@ -50,30 +50,30 @@ export class StageBreakdown extends Error implements Breakdown {
   }
 }
 
-interface StageOptions {
+interface TestbedOptions {
   readonly scenario: Scenario;
   readonly list: RequestList;
   readonly client: string;
   readonly script: Script;
 }
 
-export class Stage {
+export class Testbed {
   /** The kept names and sessions for the next request. */
   memory: unknown;
   /** Set if the script could not reach its end. */
   breakdown: Breakdown | undefined;
   cluster!: Cluster;
-  routines!: Routines;
+  scheduler!: Scheduler;
   watch!: CallWatch;
   stores!: Stores;
   player!: ListPlayer;
   /** The wall time of the client, ms. */
   wallMs!: () => number;
-  readonly #options: StageOptions;
+  readonly #options: TestbedOptions;
   /** The first process that ended by itself since the script began. */
   #crash: string | undefined;
 
-  constructor(options: StageOptions) {
+  constructor(options: TestbedOptions) {
     this.#options = options;
   }
 
@@ -93,7 +93,7 @@ export class Stage {
       start: (env, config) => {
         this.player = this.#options.list.createPlayer(env, config);
         this.wallMs = () => env.clock.wall();
-        this.routines.start(this.#run(() => env.observer.state("workload", "done")));
+        this.scheduler.start(this.#runScript(() => env.observer.state("workload", "done")));
         return {};
       },
     };
@@ -103,89 +103,89 @@ export class Stage {
   connect({ cluster, faults, addFault }: Steering): void {
     const { scenario, client } = this.#options;
     this.cluster = cluster;
-    this.routines = new Routines(cluster);
-    this.watch = new CallWatch({ scenario, client, addFault, now: () => this.now, onHit: this.routines.notify });
+    this.scheduler = new Scheduler(cluster);
+    this.watch = new CallWatch({ scenario, client, addFault, now: () => this.now, onHit: this.scheduler.notify });
     faults.observe(this.watch.onStep);
   }
 
   /** Sends a request, and leaves the memory as it is. */
-  *begin(step: ListStep, { replica = 0, isJudged = false }: SendSettings = {}): Routine<Sending> {
-    const { watch, memory, routines } = this;
+  *begin(step: ListStep, { replica = 0, isJudged = false }: SendSettings = {}): Coroutine<Sending> {
+    const { watch, memory, scheduler } = this;
     const sending: Sending = {};
     const calls: SeenCall[] = (watch.calls = []);
     const request = watch.awaitRequest();
-    yield* routines.runOn(this.client, () =>
+    yield* scheduler.runOn(this.client, () =>
       this.player.send(step, { memory, replica, isJudged }, (answer, after) => {
         watch.forgetRequest(request);
         sending.end = { answer: { ...answer, ...request, calls, answeredAt: this.now }, memory: after };
-        routines.notify();
+        scheduler.notify();
       }),
     );
     return sending;
   }
 
-  *finish(sending: Sending): Routine<NonNullable<Sending["end"]>> {
-    yield* this.routines.waitFor(() => sending.end !== undefined);
+  *finish(sending: Sending): Coroutine<NonNullable<Sending["end"]>> {
+    yield* this.scheduler.waitFor(() => sending.end !== undefined);
     return sending.end as NonNullable<Sending["end"]>;
   }
 
   /** Sends a request as a step of the list: later ones get its names and sessions. */
-  *advance(step: ListStep, restMs: number, settings?: SendSettings): Routine<SentRequest> {
+  *advance(step: ListStep, restMs: number, settings?: SendSettings): Coroutine<SentRequest> {
     const { answer, memory } = yield* this.finish(yield* this.begin(step, settings));
     this.memory = memory;
-    yield* this.routines.sleep(restMs);
+    yield* this.scheduler.sleep(restMs);
     this.watch.calls = undefined;
     return answer;
   }
 
-  /** @throws {StageBreakdown} after a crash, and for a store that does not answer. */
-  *remember(): Routine<Moment> {
-    if (this.#crash !== undefined) throw new StageBreakdown("crash", this.#crash);
+  /** @throws {BreakdownError} after a crash, and for a store that does not answer. */
+  *takeCheckpoint(): Coroutine<Checkpoint> {
+    if (this.#crash !== undefined) throw new BreakdownError("crash", this.#crash);
     const dumps = yield* this.stores.dump();
-    if (typeof dumps === "string") throw new StageBreakdown("other", `the data of ${dumps} could not be read`);
+    if (typeof dumps === "string") throw new BreakdownError("other", `the data of ${dumps} could not be read`);
     return { dumps, memory: this.memory, time: this.now };
   }
 
-  /** @throws {StageBreakdown} */
-  *returnTo({ dumps, memory }: Moment): Routine {
+  /** @throws {BreakdownError} */
+  *rollBack({ dumps, memory }: Checkpoint): Coroutine {
     const failed = yield* this.stores.restore(dumps);
-    if (failed !== undefined) throw new StageBreakdown("rollback", `the data of ${failed} could not be rolled back`);
+    if (failed !== undefined) throw new BreakdownError("rollback", `the data of ${failed} could not be rolled back`);
     this.memory = memory;
   }
 
-  *#run(reportEnd: () => void): Routine {
+  *#runScript(reportEnd: () => void): Coroutine {
     const { script } = this.#options;
-    const { cluster, routines } = this;
+    const { cluster, scheduler } = this;
     cluster.trace.listen({ triggers: ["state:process"], on: (record) => this.#onProcess(record) });
     try {
       yield* this.#prepare();
-      yield* script.play(this);
+      yield* script.run(this);
     } catch (error) {
-      if (!(error instanceof StageBreakdown)) throw error;
+      if (!(error instanceof BreakdownError)) throw error;
       this.breakdown = error;
     }
     if (script.endsRun) cluster.kernel.stop();
-    else yield* routines.runOn(this.client, reportEnd);
+    else yield* scheduler.runOn(this.client, reportEnd);
   }
 
-  *#prepare(): Routine {
+  *#prepare(): Coroutine {
     let isOver = false;
     const onEnd = (memory: unknown): void => {
       this.memory = memory;
       isOver = true;
-      this.routines.notify();
+      this.scheduler.notify();
     };
-    yield* this.routines.sleep(WARM_UP_MS);
-    this.stores = new Stores(this.#options.scenario, this.cluster, this.routines);
-    yield* this.routines.runOn(this.client, () => this.player.prepare(onEnd));
-    yield* this.routines.waitFor(() => isOver);
-    if (this.memory === undefined) throw new StageBreakdown("other", "a step of setup failed");
-    yield* this.routines.sleep(WARM_UP_MS);
+    yield* this.scheduler.sleep(WARM_UP_MS);
+    this.stores = new Stores(this.#options.scenario, this.cluster, this.scheduler);
+    yield* this.scheduler.runOn(this.client, () => this.player.prepare(onEnd));
+    yield* this.scheduler.waitFor(() => isOver);
+    if (this.memory === undefined) throw new BreakdownError("other", "a step of setup failed");
+    yield* this.scheduler.sleep(WARM_UP_MS);
   }
 
   #onProcess(record: TraceRecord): void {
     if (!isProcessRecord(record) || record.value !== "down") return;
     if (isOwnEnd(record) && !isCleanExit(record)) this.#crash ??= `${record.node} ${describeEnd(record)}`;
-    this.routines.notify();
+    this.scheduler.notify();
   }
 }

@@ -1,28 +1,28 @@
 // Runs that send the list in its own order, and note what each step calls and changes.
 import type { Micros } from "../../trace/record.ts";
 import type { Change, SeenCall, SentRequest } from "../../races/experiment.ts";
-import type { Routine } from "../../races/routine.ts";
-import { StageBreakdown, type Moment, type Script, type Stage } from "../../races/stage.ts";
+import type { Coroutine } from "../../races/coroutine.ts";
+import { BreakdownError, type Checkpoint, type Script, type Testbed } from "../../races/testbed.ts";
 import { listChanges } from "../../races/stores.ts";
 import type { List } from "./list.ts";
 
-export interface Visit {
+export interface StepResult {
   readonly answer: SentRequest;
   readonly changes: readonly Change[];
   readonly wallMs: number;
 }
 
 /** A step that is sent again after a rollback: once, and then once more. */
-export interface Revisit {
-  readonly first: Visit;
-  readonly second: Visit;
+export interface StepReplay {
+  readonly first: StepResult;
+  readonly second: StepResult;
   /** The first one again, on the other node, if it was not accepted there. */
-  readonly onSameNode?: Visit;
+  readonly onSameNode?: StepResult;
 }
 
 /** Time for which the idle stack is watched. Work with a longer period is not awaited. */
 const IDLE_MS = 11_000;
-/** The first walk waits so long after each step, but not longer than tokens live after all of them. */
+/** The first run waits so long after each step, but not longer than tokens live after all of them. */
 const LONG_REST_MS = 2_000;
 const RESTS_MAX_MS = 120_000;
 export const SHORT_REST_MS = 50;
@@ -32,15 +32,15 @@ export function nameBackground({ site, writes }: SeenCall): string {
   return `${site} ${writes.join()}`;
 }
 
-export class Walk implements Script {
+export class SequentialRun implements Script {
   readonly endsRun = true;
-  stage: Stage | undefined;
+  testbed: Testbed | undefined;
   /** Up to the first step that failed. */
-  visits: Visit[] = [];
+  results: StepResult[] = [];
   /** By index; empty if the stores cannot be rolled back. */
-  revisits: (Revisit | undefined)[] = [];
+  replays: (StepReplay | undefined)[] = [];
   idle: { readonly calls: readonly SeenCall[]; readonly changes: readonly Change[] } = { calls: [], changes: [] };
-  /** The places of the stores that list their empty ones too, by server. */
+  /** The locations of the stores that list their empty ones too, by server. */
   tables = new Map<string, string[]>();
   /** Time after an answer in which the service finishes its work. */
   restMs: number;
@@ -48,87 +48,93 @@ export class Walk implements Script {
   readonly #list: List;
   readonly #isFirst: boolean;
 
-  /** @param restMs  Without it, the walk measures that time, and tries the rollback. */
+  /** @param restMs  Without it, the run measures that time, and tries the rollback. */
   constructor(list: List, restMs?: number) {
     this.#list = list;
     this.#isFirst = restMs === undefined;
     this.restMs = restMs ?? SHORT_REST_MS;
   }
 
-  *play(stage: Stage): Routine {
-    this.stage = stage;
-    this.visits = [];
-    this.revisits = [];
+  *run(testbed: Testbed): Coroutine {
+    this.testbed = testbed;
+    this.results = [];
+    this.replays = [];
     const { facts } = this.#list;
-    const moments = [this.#isFirst ? yield* this.#watchIdle(stage) : yield* stage.remember()];
+    const checkpoints = [this.#isFirst ? yield* this.#watchIdle(testbed) : yield* testbed.takeCheckpoint()];
     const longMs = Math.max(this.restMs, Math.min(LONG_REST_MS, Math.ceil(RESTS_MAX_MS / facts.length)));
     for (const index of facts.keys()) {
       const restMs = this.#isFirst ? longMs : this.restMs;
-      const { visit, moment } = yield* this.#visit(stage, moments[index] as Moment, { index, restMs });
-      this.visits.push(visit);
-      moments.push(moment);
-      if (visit.answer.problem !== undefined) return;
+      const { stepResult, checkpoint } = yield* this.#sendStep(testbed, checkpoints[index] as Checkpoint, {
+        index,
+        restMs,
+      });
+      this.results.push(stepResult);
+      checkpoints.push(checkpoint);
+      if (stepResult.answer.problem !== undefined) return;
     }
     this.isWhole = true;
     if (!this.#isFirst) return;
-    for (const [{ server, store }, { places }] of (moments.at(-1) as Moment).dumps)
-      if (store.holds === "rows") this.tables.set(server, [...places.keys()]);
-    this.restMs = Math.max(this.restMs, roundUp(findLag(this.visits, new Set(this.idle.calls.map(nameBackground)))));
-    yield* this.#revisitAll(stage, moments);
+    for (const [{ server, store }, { places: locations }] of (checkpoints.at(-1) as Checkpoint).dumps)
+      if (store.holds === "rows") this.tables.set(server, [...locations.keys()]);
+    this.restMs = Math.max(this.restMs, roundUp(findLag(this.results, new Set(this.idle.calls.map(nameBackground)))));
+    yield* this.#replayAll(testbed, checkpoints);
   }
 
-  *#watchIdle(stage: Stage): Routine<Moment> {
+  *#watchIdle(testbed: Testbed): Coroutine<Checkpoint> {
     // A service may still be busy with its start.
-    yield* stage.routines.sleep(LONG_REST_MS);
-    const before = yield* stage.remember();
-    const calls: SeenCall[] = (stage.watch.calls = []);
-    yield* stage.routines.sleep(IDLE_MS);
-    stage.watch.calls = undefined;
-    const after = yield* stage.remember();
+    yield* testbed.scheduler.sleep(LONG_REST_MS);
+    const before = yield* testbed.takeCheckpoint();
+    const calls: SeenCall[] = (testbed.watch.calls = []);
+    yield* testbed.scheduler.sleep(IDLE_MS);
+    testbed.watch.calls = undefined;
+    const after = yield* testbed.takeCheckpoint();
     this.idle = { calls, changes: listChanges(before.dumps, after.dumps) };
     this.restMs = Math.max(SHORT_REST_MS, roundUp(findPeriod(calls)));
     return after;
   }
 
   /** From the last step to the first, so that state outside the stores shows. */
-  *#revisitAll(stage: Stage, moments: readonly Moment[]): Routine {
+  *#replayAll(testbed: Testbed, checkpoints: readonly Checkpoint[]): Coroutine {
     const { restMs } = this;
     try {
       for (const [index, { isFixture }] of [...this.#list.facts.entries()].reverse()) {
         if (isFixture) continue;
-        const before = moments[index] as Moment;
-        yield* stage.returnTo(before);
-        const { visit: first, moment } = yield* this.#visit(stage, before, { index, restMs, replica: 1 });
-        stage.memory = before.memory;
-        const { visit: second } = yield* this.#visit(stage, moment, { index, restMs, isOnce: true });
-        this.revisits[index] = { first, second };
+        const before = checkpoints[index] as Checkpoint;
+        yield* testbed.rollBack(before);
+        const { stepResult: first, checkpoint } = yield* this.#sendStep(testbed, before, { index, restMs, replica: 1 });
+        testbed.memory = before.memory;
+        const { stepResult: second } = yield* this.#sendStep(testbed, checkpoint, { index, restMs, isOnce: true });
+        this.replays[index] = { first, second };
         if (first.answer.problem === undefined) continue;
-        yield* stage.returnTo(before);
-        this.revisits[index] = {
+        yield* testbed.rollBack(before);
+        this.replays[index] = {
           first,
           second,
-          onSameNode: (yield* this.#visit(stage, before, { index, restMs })).visit,
+          onSameNode: (yield* this.#sendStep(testbed, before, { index, restMs })).stepResult,
         };
       }
     } catch (error) {
       // The remaining steps get runs of their own, which also show a crash.
-      if (!(error instanceof StageBreakdown)) throw error;
+      if (!(error instanceof BreakdownError)) throw error;
     }
   }
 
-  *#visit(
-    stage: Stage,
-    before: Moment,
+  *#sendStep(
+    testbed: Testbed,
+    before: Checkpoint,
     {
       index,
       restMs,
       replica = 0,
       isOnce = false,
     }: { index: number; restMs: number; replica?: number; isOnce?: boolean },
-  ): Routine<{ readonly visit: Visit; readonly moment: Moment }> {
-    const answer = yield* stage.advance(this.#list.resolve(isOnce ? { index } : index), restMs, { replica });
-    const moment = yield* stage.remember();
-    return { moment, visit: { answer, changes: listChanges(before.dumps, moment.dumps), wallMs: stage.wallMs() } };
+  ): Coroutine<{ readonly stepResult: StepResult; readonly checkpoint: Checkpoint }> {
+    const answer = yield* testbed.advance(this.#list.resolve(isOnce ? { index } : index), restMs, { replica });
+    const checkpoint = yield* testbed.takeCheckpoint();
+    return {
+      checkpoint,
+      stepResult: { answer, changes: listChanges(before.dumps, checkpoint.dumps), wallMs: testbed.wallMs() },
+    };
   }
 }
 
@@ -149,8 +155,8 @@ function findPeriod(calls: readonly SeenCall[]): Micros {
 }
 
 /** The longest time from an answer to a call that its request led to. */
-export function findLag(visits: readonly Visit[], background: ReadonlySet<string>): Micros {
-  const lags = visits.flatMap(({ answer: { calls, answeredAt } }) =>
+export function findLag(results: readonly StepResult[], background: ReadonlySet<string>): Micros {
+  const lags = results.flatMap(({ answer: { calls, answeredAt } }) =>
     calls
       .filter((call) => call.writes.length > 0 && !background.has(nameBackground(call)))
       .map(({ time }) => time - answeredAt),

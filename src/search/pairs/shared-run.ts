@@ -1,11 +1,11 @@
 // One run for the experiments of many pairs, with a rollback between two of them.
-import type { Breakdown, Experiment, Outcome } from "../../races/experiment.ts";
-import { Performer } from "../../races/performer.ts";
-import type { Routine } from "../../races/routine.ts";
-import { StageBreakdown, type Script, type Stage } from "../../races/stage.ts";
+import type { Breakdown, Experiment, Observation } from "../../races/experiment.ts";
+import { ExperimentRunner } from "../../races/experiment-runner.ts";
+import type { Coroutine } from "../../races/coroutine.ts";
+import { BreakdownError, type Script, type Testbed } from "../../races/testbed.ts";
 import type { List } from "./list.ts";
-import type { TaskResult, TaskStudy } from "./study-task.ts";
-import type { Task, ListSurvey } from "./model.ts";
+import type { TaskResult, PairJudge } from "./pair-judge.ts";
+import type { PairTask, ListSurvey } from "./model.ts";
 
 /** A result without a breakdown is whole. After a failed rollback, the task needs runs of its own. */
 export interface TaskEnd {
@@ -16,65 +16,65 @@ export interface TaskEnd {
 /** The tokens of `setup` expire, so no task begins after this time. µs. */
 const LENGTH_MAX = 300_000_000;
 
-export interface SessionOptions {
+export interface SharedRunOptions {
   readonly list: List;
   readonly survey: ListSurvey;
-  readonly tasks: readonly Task[];
-  readonly createStudy: () => TaskStudy;
+  readonly tasks: readonly PairTask[];
+  readonly createJudge: () => PairJudge;
 }
 
-export class Session implements Script {
+export class SharedRun implements Script {
   readonly endsRun = true;
   /** For the first tasks, as far as the run got. */
   ends: TaskEnd[] = [];
-  stage: Stage | undefined;
-  readonly #options: SessionOptions;
+  testbed: Testbed | undefined;
+  readonly #options: SharedRunOptions;
   readonly #hiddenRoutes: ReadonlySet<string>;
 
-  constructor(options: SessionOptions) {
+  constructor(options: SharedRunOptions) {
     const { list, survey } = (this.#options = options);
     this.#hiddenRoutes = new Set(
       list.facts.filter((_, i) => survey.steps[i]?.hasHiddenState).map(({ route }) => route),
     );
   }
 
-  *play(stage: Stage): Routine {
-    this.stage = stage;
+  *run(testbed: Testbed): Coroutine {
+    this.testbed = testbed;
     this.ends = [];
-    const performer = new Performer(stage, { lateMs: 0, isJudged: false });
-    const endsAt = stage.now + LENGTH_MAX;
+    const runner = new ExperimentRunner(testbed, { lateMs: 0, isJudged: false });
+    const endsAt = testbed.now + LENGTH_MAX;
     for (const task of this.#options.tasks) {
-      const study = this.#options.createStudy();
-      const { result } = study;
+      const analysis = this.#options.createJudge();
+      const { result } = analysis;
       try {
-        const reason = yield* this.#study(performer, study, task);
+        const reason = yield* this.#judgeTask(runner, analysis, task);
         this.ends.push(reason === undefined ? { result } : { result, breakdown: { breakdown: "rollback", reason } });
       } catch (error) {
-        if (!(error instanceof StageBreakdown)) throw error;
+        if (!(error instanceof BreakdownError)) throw error;
         return void this.ends.push({ result, breakdown: error });
       }
-      if (stage.now > endsAt) return;
+      if (testbed.now > endsAt) return;
     }
   }
 
   /** @returns the reason why a rollback is not enough for this task. */
-  *#study(performer: Performer, study: TaskStudy, task: Task): Routine<string | undefined> {
+  *#judgeTask(runner: ExperimentRunner, analysis: PairJudge, task: PairTask): Coroutine<string | undefined> {
     const { pack } = this.#options.list;
-    const experiments = study.run(task);
+    const experiments = analysis.run(task);
     let next = experiments.next();
     while (next.done !== true) {
       const { requests, probes } = next.value;
       if ([...requests, ...probes].some((step) => this.#hiddenRoutes.has(pack.describe(step).route)))
         return "a request has state outside the stores";
-      const outcome = yield* performer.perform(next.value);
-      if (this.#hasDrifted(next.value, outcome)) return "a step of the list fails after a rollback";
-      next = experiments.next(outcome);
+      const observation = yield* runner.run(next.value);
+      if (this.#hasDrifted(next.value, observation)) return "a step of the list fails after a rollback";
+      next = experiments.next(observation);
     }
     return undefined;
   }
 
   /** True if a step fails where the list has it succeed, as when a limit of requests in memory is reached. */
-  #hasDrifted({ before, requests, schedule }: Experiment, { failedSteps, answers }: Outcome): boolean {
+  #hasDrifted({ before, requests, schedule }: Experiment, { failedSteps, answers }: Observation): boolean {
     const { list } = this.#options;
     const own = before.findIndex((step, i) => step !== list.resolve(i));
     if (before.slice(0, own < 0 ? undefined : own).some((step) => failedSteps.includes(step))) return true;

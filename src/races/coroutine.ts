@@ -3,9 +3,9 @@ import type { Cluster } from "../sim/cluster.ts";
 
 /** Calls `resume` once, in any event. */
 type Wait = (resume: () => void) => void;
-export type Routine<Result = void> = Generator<Wait, Result, undefined>;
+export type Coroutine<Result = void> = Generator<Wait, Result, undefined>;
 
-export class Routines {
+export class Scheduler {
   readonly #cluster: Cluster;
   #wake: (() => void) | undefined;
 
@@ -13,22 +13,22 @@ export class Routines {
     this.#cluster = cluster;
   }
 
-  /** Runs each part of a routine in an event of the world. Only one routine may run. */
-  start(routine: Routine): void {
+  /** Runs each part of a coroutine in an event of the world. Only one coroutine may run. */
+  start(coroutine: Coroutine): void {
     const cluster = this.#cluster;
     const resume = (): void =>
       cluster.at(cluster.kernel.now, () => {
-        const next = routine.next();
+        const next = coroutine.next();
         if (next.done !== true) next.value(resume);
       });
     resume();
   }
 
-  /** Lets a waiting routine test its condition again. */
+  /** Lets a waiting coroutine test its condition again. */
   readonly notify = (): void => this.#wake?.();
 
   /** @returns false if the condition did not come true in time. */
-  *waitFor(isMet: () => boolean, limitMs = Infinity): Routine<boolean> {
+  *waitFor(isMet: () => boolean, limitMs = Infinity): Coroutine<boolean> {
     const cluster = this.#cluster;
     const deadline = cluster.kernel.now + limitMs * 1_000;
     if (!isMet() && deadline < Infinity) cluster.at(deadline, this.notify);
@@ -42,12 +42,12 @@ export class Routines {
     return isMet();
   }
 
-  *sleep(ms: number): Routine {
+  *sleep(ms: number): Coroutine {
     yield* this.waitFor(() => false, ms);
   }
 
   /** Runs work in an event of a node's process. @returns `undefined` if that process does not run. */
-  *runOn<Result>(id: string, work: () => Result): Routine<Result | undefined> {
+  *runOn<Result>(id: string, work: () => Result): Coroutine<Result | undefined> {
     const node = this.#cluster.node(id);
     let end: { readonly result?: Result; readonly error?: unknown } | undefined;
     node.wake(() => {

@@ -1,22 +1,22 @@
 // The experiments for one pair, or for one request that is interrupted.
 import type { NodeNames } from "../../trace/calls/pattern.ts";
 import { compareLevels, isViolation, isWarning } from "../../races/compare.ts";
-import type { Outcome, Role, Schedule, SeenCall, Study } from "../../races/experiment.ts";
-import { findHoldLimit, joinUses, nameGate } from "../../races/gaps.ts";
-import { createPlaceMatcher, joinPlace } from "../../races/noise.ts";
-import { PATIENCE_MS, WAIT_MS } from "../../races/performer.ts";
-import { References, type Judgement } from "../../races/references.ts";
+import type { Observation, Role, Schedule, SeenCall, Analysis } from "../../races/experiment.ts";
+import { findHoldLimit, joinFootprints, nameBreakpoint } from "../../races/gaps.ts";
+import { createLocationMatcher, joinLocation } from "../../races/noise.ts";
+import { PATIENCE_MS, WAIT_MS } from "../../races/experiment-runner.ts";
+import { References, type ExperimentVerdict } from "../../races/references.ts";
 import { listGaps } from "./choose-pairs.ts";
 import { indexOf, type List } from "./list.ts";
 import { filterCalls } from "./survey-list.ts";
-import { range, type Variations } from "./variations.ts";
-import type { StepRef, Recipe, FindingRecipe, Task, SurveyedStep, ListSurvey } from "./model.ts";
+import { range, type TestCases } from "./test-cases.ts";
+import type { StepRef, TestCaseRef, ExperimentRef, PairTask, SurveyedStep, ListSurvey } from "./model.ts";
 
-/** An outcome that no order has, before a run of its own has confirmed it. */
+/** An observation that no order has, before a run of its own has confirmed it. */
 export interface Alarm {
-  readonly judgement: Judgement;
+  readonly judgement: ExperimentVerdict;
   /** The shortest first. */
-  readonly recipes: readonly FindingRecipe[];
+  readonly testCases: readonly ExperimentRef[];
   /** The call that was held or interrupted; empty without one. */
   readonly site: string;
 }
@@ -26,95 +26,95 @@ export interface TaskResult {
   tried: number;
   /** The worst one. */
   alarm?: Alarm;
-  /** Why a setting did not work. */
+  /** Why a test case did not work. */
   obstacle?: string;
   /** The latest overlap or interruption, which may have ended a process. */
-  latest?: FindingRecipe | undefined;
+  latest?: ExperimentRef | undefined;
 }
 
-interface Placement {
+interface ScheduleAtSite {
   readonly schedule: Exclude<Schedule, { type: "in-turn" }>;
   readonly site: string;
 }
 
 /** Gaps of one request that are tried. */
 const GAPS_MAX = 8;
-/** Numbers of repetitions within which a request may meet a limit: of rows, of a counter, and of a counter that falls. */
+/** Numbers of repetitions within which a request may reach a limit: of rows, of a counter, and of a counter that falls. */
 const REPEATS = [4, 12, 60, 200];
 
-export class TaskStudy {
+export class PairJudge {
   readonly result: TaskResult = { tried: 0 };
   readonly #list: List;
   readonly #survey: ListSurvey;
-  readonly #variations: Variations;
+  readonly #cases: TestCases;
   readonly #names: NodeNames;
 
-  constructor(options: { list: List; survey: ListSurvey; variations: Variations; names: NodeNames }) {
+  constructor(options: { list: List; survey: ListSurvey; cases: TestCases; names: NodeNames }) {
     this.#list = options.list;
     this.#survey = options.survey;
-    this.#variations = options.variations;
+    this.#cases = options.cases;
     this.#names = options.names;
   }
 
-  *run([a, b]: Task): Study<void> {
-    const variations = this.#variations;
-    if (b === undefined) return yield* this.#interrupt({ ...variations.create(range(a), [a, a]), isSameNode: true });
+  *run([a, b]: PairTask): Analysis<void> {
+    const cases = this.#cases;
+    if (b === undefined) return yield* this.#interrupt({ ...cases.create(range(a), [a, a]), isSameNode: true });
     if (a === b) return yield* this.#twice(a);
-    for (const recipes of variations.listAcross(a, b))
-      for (const recipe of recipes) if (this.#isSettled || (yield* this.#overlap(recipe)) !== undefined) break;
+    for (const testCases of cases.listAcross(a, b))
+      for (const testCase of testCases) if (this.#isSettled || (yield* this.#overlap(testCase)) !== undefined) break;
   }
 
   get #isSettled(): boolean {
     return isViolation(this.result.alarm?.judgement.level ?? "same");
   }
 
-  *#twice(index: number): Study<void> {
+  *#twice(index: number): Analysis<void> {
     const isRenewable = this.#list.isRenewable(index);
-    let repeated: Outcome | undefined;
-    for (const [i, recipe] of this.#variations.listTwice(index).entries()) {
-      const inTurn = this.#isSettled ? undefined : yield* this.#overlap(recipe);
+    let repeated: Observation | undefined;
+    for (const [i, testCase] of this.#cases.listTwice(index).entries()) {
+      const inTurn = this.#isSettled ? undefined : yield* this.#overlap(testCase);
       if (i === (isRenewable ? 1 : 0)) repeated = inTurn;
     }
     if (this.#isSettled || repeated?.answers[1]?.type !== "accepted" || this.#list.facts[index]?.isRead === true)
       return;
     // The last one: it is repeated until it is refused, and two race for the last success.
     const repeat = (round: number): StepRef => ({ index, round });
-    for (const count of REPEATS.slice(0, countStages(repeated))) {
+    for (const count of REPEATS.slice(0, countRepeatRounds(repeated))) {
       const repeats = range(count).map(repeat);
-      const setting = this.#list.toSetting(this.#variations.create([...range(index), ...repeats], [index, index]));
-      const { failedSteps } = yield { ...setting, probes: [], schedule: { type: "in-turn", order: [] } };
+      const testCase = this.#list.resolveCase(this.#cases.create([...range(index), ...repeats], [index, index]));
+      const { failedSteps } = yield { ...testCase, probes: [], schedule: { type: "in-turn", order: [] } };
       const refused = repeats.findIndex((ref) => failedSteps.includes(this.#list.resolve(ref)));
       if (refused < 0) continue;
       const before = [...range(index), ...repeats.slice(0, Math.max(0, refused - 1))];
-      if (refused > 1) yield* this.#overlap(this.#variations.create(before, [repeat(refused - 1), repeat(refused)]));
+      if (refused > 1) yield* this.#overlap(this.#cases.create(before, [repeat(refused - 1), repeat(refused)]));
       return;
     }
   }
 
-  /** @returns the outcome of A and then B; `undefined` if no order accepts one of them. */
-  *#overlap(recipe: Recipe): Study<Outcome | undefined> {
-    const references = this.#createReferences(recipe, "serializable");
+  /** @returns the observation of A and then B; `undefined` if no order accepts one of them. */
+  *#overlap(testCase: TestCaseRef): Analysis<Observation | undefined> {
+    const references = this.#createReferences(testCase, "serializable");
     const refusal = yield* references.findRefusal();
     if (refusal !== undefined) {
       this.result.obstacle ??= `no order accepts both; one gets ${refusal.status}`;
       return undefined;
     }
     const orders = [yield* references.inTurn([0, 1]), yield* references.inTurn([1, 0])] as const;
-    const [a, b] = references.setting.requests.map((step) => JSON.stringify(step));
+    const [a, b] = references.testCase.requests.map((step) => JSON.stringify(step));
     const held = (a === b ? ([0] as const) : ([0, 1] as const)).flatMap((role) =>
-      this.#listHolds(recipe, orders, role),
+      this.#listHolds(testCase, orders, role),
     );
-    yield* this.#try(recipe, references, [...held, { schedule: { type: "overlap", first: 0 }, site: "" }]);
+    yield* this.#try(testCase, references, [...held, { schedule: { type: "overlap", first: 0 }, site: "" }]);
     return orders[0];
   }
 
-  #listHolds({ requests }: Recipe, orders: readonly [Outcome, Outcome], first: Role): Placement[] {
+  #listHolds({ requests }: TestCaseRef, orders: readonly [Observation, Observation], first: Role): ScheduleAtSite[] {
     const { steps, hasJobs, restMs } = this.#survey;
     const second = first === 0 ? 1 : 0;
     // A request that only the other one makes possible has its calls in the second place.
     const { calls = [] } = orders[first].answers[first] ?? {};
     const own = filterCalls(calls, this.#survey);
-    const theirs = joinUses(
+    const theirs = joinFootprints(
       filterCalls(
         orders.flatMap(({ answers }) => answers[second]?.calls ?? []),
         this.#survey,
@@ -129,7 +129,7 @@ export class TaskStudy {
       .flatMap((gap) => {
         const { site, step: call } = own[gap] as SeenCall;
         const index = calls.findIndex((one) => one.step === call);
-        const gate = nameGate(calls, index, this.#names);
+        const gate = nameBreakpoint(calls, index, this.#names);
         const limitMs = findHoldLimit(own, gap);
         const patienceMs = Math.min(PATIENCE_MS, limitMs);
         const waitMs = Math.min(hasJobs ? restMs : WAIT_MS, limitMs - patienceMs);
@@ -140,14 +140,14 @@ export class TaskStudy {
   }
 
   /** A reset or a kill around each write that lasts. */
-  *#interrupt(recipe: Recipe): Study<void> {
-    const references = this.#createReferences(recipe, "atomic");
+  *#interrupt(testCase: TestCaseRef): Analysis<void> {
+    const references = this.#createReferences(testCase, "atomic");
     const { calls = [] } = (yield* references.inTurn([0])).answers[0] ?? {};
     const lasting = filterCalls(calls, this.#survey).filter(
       ({ writes, step }) => writes.length > 0 && step.request?.isTentative !== true,
     );
-    const placements = lasting.slice(0, GAPS_MAX).flatMap(({ step, site }, i) => {
-      const gate = nameGate(
+    const schedules = lasting.slice(0, GAPS_MAX).flatMap(({ step, site }, i) => {
+      const gate = nameBreakpoint(
         calls,
         calls.findIndex((one) => one.step === step),
         this.#names,
@@ -165,13 +165,13 @@ export class TaskStudy {
             schedule: { type: "interrupt", gate, phase, by, isRetried: true } as const,
           }));
     });
-    yield* this.#try(recipe, references, placements);
+    yield* this.#try(testCase, references, schedules);
   }
 
-  *#try(recipe: Recipe, references: References, placements: readonly Placement[]): Study<void> {
+  *#try(testCase: TestCaseRef, references: References, schedules: readonly ScheduleAtSite[]): Analysis<void> {
     const { result } = this;
-    for (const { schedule, site } of placements) {
-      const judgement = yield* this.#judge(recipe, references, schedule);
+    for (const { schedule, site } of schedules) {
+      const judgement = yield* this.#judge(testCase, references, schedule);
       if (judgement === undefined) continue;
       result.tried++;
       const { level } = judgement;
@@ -180,60 +180,64 @@ export class TaskStudy {
         compareLevels(level, result.alarm?.judgement.level ?? "same") <= 0
       )
         continue;
-      const whole = this.#describe(recipe, schedule, judgement);
-      result.alarm = { judgement, site, recipes: [whole] };
+      const whole = this.#describe(testCase, schedule, judgement);
+      result.alarm = { judgement, site, testCases: [whole] };
       if (!isViolation(level)) continue;
       const shorter = yield* this.#shorten(whole, judgement);
-      if (shorter !== undefined) result.alarm = { judgement, site, recipes: [shorter, whole] };
+      if (shorter !== undefined) result.alarm = { judgement, site, testCases: [shorter, whole] };
       return;
     }
   }
 
-  *#judge(recipe: Recipe, references: References, schedule: Placement["schedule"]): Study<Judgement | undefined> {
-    this.result.latest = { ...recipe, schedule, bookkeeping: this.#survey.bookkeeping };
-    const outcome = yield { ...references.setting, schedule };
+  *#judge(
+    testCase: TestCaseRef,
+    references: References,
+    schedule: ScheduleAtSite["schedule"],
+  ): Analysis<ExperimentVerdict | undefined> {
+    this.result.latest = { ...testCase, schedule, bookkeeping: this.#survey.bookkeeping };
+    const observation = yield { ...references.testCase, schedule };
     this.result.latest = undefined;
-    if (outcome.gate === "missed" || outcome.gate === "given-up") return undefined;
+    if (observation.breakpoint === "missed" || observation.breakpoint === "given-up") return undefined;
     return yield* schedule.type === "overlap"
-      ? references.judgeOverlap(outcome)
-      : references.judgeInterruption(outcome, schedule);
+      ? references.judgeOverlap(observation)
+      : references.judgeInterruption(observation, schedule);
   }
 
-  /** Returns the recipe with fewer steps before its requests, if the same damage remains. */
-  *#shorten(whole: FindingRecipe, { level }: Judgement): Study<FindingRecipe | undefined> {
-    const schedule = whole.schedule as Placement["schedule"];
+  /** Returns the test case with fewer steps before its requests, if the same damage remains. */
+  *#shorten(whole: ExperimentRef, { level }: ExperimentVerdict): Analysis<ExperimentRef | undefined> {
+    const schedule = whole.schedule as ScheduleAtSite["schedule"];
     const probes = level === "read" ? whole.probes : [];
     for (const before of [
-      ...this.#variations.listShorter({ ...whole, probes }),
+      ...this.#cases.listShorter({ ...whole, probes }),
       ...(probes.length < whole.probes.length ? [whole.before] : []),
     ]) {
-      const recipe = { ...whole, before, probes };
-      const references = this.#createReferences(recipe, schedule.type === "overlap" ? "serializable" : "atomic");
+      const testCase = { ...whole, before, probes };
+      const references = this.#createReferences(testCase, schedule.type === "overlap" ? "serializable" : "atomic");
       const { failedSteps, answers } = yield* references.inTurn([0, 1]);
       if (failedSteps.length > 0 || answers.every((answer) => answer?.type !== "accepted")) continue;
-      if ((yield* this.#judge(recipe, references, schedule))?.level === level) return recipe;
+      if ((yield* this.#judge(testCase, references, schedule))?.level === level) return testCase;
     }
     return undefined;
   }
 
-  #describe(recipe: Recipe, schedule: Schedule, { outcome, shown }: Judgement): FindingRecipe {
-    const changes = [outcome, ...shown.map(([, one]) => one)].flatMap((one) => one.changes);
-    const places = changes.map(({ place, column }) => joinPlace(place, column));
-    const bookkeeping = this.#survey.bookkeeping.filter((entry) => places.some(createPlaceMatcher([entry])));
-    const before = recipe.before.filter((ref) => !outcome.failedSteps.includes(this.#list.resolve(ref)));
-    return { ...recipe, before, schedule, bookkeeping };
+  #describe(testCase: TestCaseRef, schedule: Schedule, { observation, shown }: ExperimentVerdict): ExperimentRef {
+    const changes = [observation, ...shown.map(([, one]) => one)].flatMap((one) => one.changes);
+    const locations = changes.map(({ location, column }) => joinLocation(location, column));
+    const bookkeeping = this.#survey.bookkeeping.filter((entry) => locations.some(createLocationMatcher([entry])));
+    const before = testCase.before.filter((ref) => !observation.failedSteps.includes(this.#list.resolve(ref)));
+    return { ...testCase, before, schedule, bookkeeping };
   }
 
-  #createReferences(recipe: Recipe, rule: "serializable" | "atomic"): References {
+  #createReferences(testCase: TestCaseRef, rule: "serializable" | "atomic"): References {
     const { pack, rules } = this.#list;
     const bookkeeping = [...this.#survey.bookkeeping, ...(rules[rule]?.bookkeeping ?? [])];
-    const knowledge = { list: pack, ignore: rules[rule]?.ignore, bookkeeping, noise: this.#survey.noise };
-    return new References(this.#list.toSetting(recipe), knowledge);
+    const options = { list: pack, ignore: rules[rule]?.ignore, bookkeeping, noise: this.#survey.noise };
+    return new References(this.#list.resolveCase(testCase), options);
   }
 }
 
 /** The number of entries of {@link REPEATS} that are worth trying, after a request was accepted twice. */
-function countStages({ changes }: Outcome): number {
+function countRepeatRounds({ changes }: Observation): number {
   const counters = changes.flatMap(({ type, value, was }) => {
     const from = Number(was ?? NaN);
     const to = Number(value ?? NaN);
