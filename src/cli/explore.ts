@@ -8,9 +8,10 @@ import { Findings } from "./explore-findings.ts";
 import type { EXPLORE, FlagsOf } from "./flags.ts";
 import { pc, stderr } from "./output.ts";
 import { runMany } from "./many-runs.ts";
-import { describeBrokenList, findListSurvey, listPairSeeds } from "../search/pairs/pair-seeds.ts";
+import { findListSurvey, listPairSeeds } from "../search/pairs/pair-seeds.ts";
 import { findListRules, findListWorkload, hasComparedStep } from "../lab/scenario/check-list-rules.ts";
 import { listedRules } from "../lab/catalog/lookups.ts";
+import { ScenarioError } from "../lab/scenario/problems.ts";
 
 const RUNS = 100;
 const SHRINK_MS = 120_000;
@@ -74,9 +75,12 @@ function hasOnlyListRules({ scenario }: LoadedScenario): boolean {
 async function surveyAll(scenarios: readonly LoadedScenario[]): Promise<number> {
   for (const loaded of scenarios) {
     const { name } = loaded.scenario;
-    const list = await findListSurvey(loaded);
-    if (typeof list === "string") {
-      stderr.write(`${pc.yellow("?")} ${list}\n  Expected ${describeBrokenList(list).expected}.\n`);
+    try {
+      await findListSurvey(loaded);
+    } catch (error) {
+      const [problem] = error instanceof ScenarioError && error.code === "EXPLORE_UNDECIDED" ? error.problems : [];
+      if (problem === undefined) throw error;
+      stderr.write(`${pc.yellow("?")} ${problem.message}\n  Expected ${problem.expected ?? ""}.\n`);
       return 3;
     }
     const surveyed = await surveyScenario(loaded);

@@ -52,11 +52,15 @@ export class CallWatch {
   readonly onStep = (step: Step, position: CallPlace | undefined): void => {
     const { request, from, to } = step;
     if (request === undefined || position === undefined || request.isHandshake === true) return;
-    if (from === this.#options.client)
-      return void Object.assign(this.#unsent.shift() ?? {}, { node: to, call: findCallId(step, position) });
+    if (from === this.#options.client) {
+      const oldest = this.#unsent.shift();
+      if (oldest !== undefined) Object.assign(oldest, { node: to, call: findCallId(step, position) });
+      return;
+    }
     this.#awaited?.(step, position);
     if (this.calls === undefined) return;
-    const [caller, server] = [from, to].map((node) => this.#names(node)[1] ?? node) as [string, string];
+    const caller = this.#names(from)[1] ?? from;
+    const server = this.#names(to)[1] ?? to;
     const { reads, writes } = this.#followTransaction(request, findFootprint(request));
     const qualify = (names: readonly string[]): string[] =>
       [...new Set(names)].map((name) => qualifyLocation(server, name));
@@ -90,9 +94,13 @@ export class CallWatch {
     const armed: ArmedBreakpoint = {};
     let left = nth;
     this.#awaited = (step, position) => {
-      if (!matches(step) || --left > 0) return;
+      if (!matches(step)) return;
+      left--;
+      if (left > 0) return;
       this.#awaited = undefined;
-      const id = `${fault["kind"] ?? ""}${++this.#faults === 1 ? "" : `-${this.#faults}`}`;
+      this.#faults++;
+      const kind = fault["kind"] ?? "";
+      const id = this.#faults === 1 ? kind : `${kind}-${this.#faults}`;
       const written = { id, ...fault, at: { [phase]: call }, optional: true } as unknown as FaultSpec;
       const spec = scenario.catalog.faultKinds.of(written).schema.parse(written, { jitless: true });
       const release = addFault(spec as FaultSpec & { readonly id: string });

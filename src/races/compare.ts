@@ -3,6 +3,7 @@ import type { ListAnswer } from "../lab/pack/request-list.ts";
 import type { Change, Observation, Role } from "./experiment.ts";
 import { createMask, joinLocation, writeValue, type Sample, type ValueWriter, isId } from "./noise.ts";
 import { qualifyLocation } from "./call-watch.ts";
+import { assert } from "../system/ports/errors.ts";
 
 /**
  * From harmless to grave. `bookkeeping` and `answer`: only such a value differs. `error`: a 5xx or no answer that no order gives.
@@ -121,9 +122,12 @@ export function findNearestMatch(
     };
     if (size(data) > 0) return { level: "data", ...data };
     const level = compareAnswers(observation, candidate, tolerance);
-    return { level: hasError && (level === "denied" || compareLevels(level, "error") < 0) ? "error" : level, ...data };
+    const isError = hasError && (level === "denied" || compareLevels(level, "error") < 0);
+    return { level: isError ? "error" : level, ...data };
   });
-  return all.sort((a, b) => compareLevels(a.level, b.level) || size(a) - size(b))[0] as Match;
+  const [nearest] = all.sort((a, b) => compareLevels(a.level, b.level) || size(a) - size(b));
+  assert(nearest !== undefined, "an observation is compared with at least one reference");
+  return nearest;
 }
 
 /**
@@ -145,10 +149,8 @@ function withoutTraces({ extra, missing }: Difference, { answers }: Observation,
 }
 
 export function compareData(observation: Observation, reference: Observation, tolerance: Tolerance): Difference {
-  const [own, other] = [observation, reference].map((one) => listLines(one.changes, createWriter(one, tolerance))) as [
-    Line[],
-    Line[],
-  ];
+  const own = listLines(observation.changes, createWriter(observation, tolerance));
+  const other = listLines(reference.changes, createWriter(reference, tolerance));
   const { extra, missing } = subtract(own, other);
   // A key with a lifetime may be gone at any time.
   const isWritten = ({ change: { key } }: Line): boolean =>

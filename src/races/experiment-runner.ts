@@ -1,17 +1,18 @@
-// Carries out experiments on a testbed. Between two of them it rolls the stores back to the nearest moment that it has kept.
+// Carries out experiments on a testbed. Between two of them it rolls the stores back to the nearest checkpoint.
 import type { ListAnswer, ListStep } from "../lab/pack/request-list.ts";
 import type { ArmedBreakpoint } from "./call-watch.ts";
 import type { Experiment, Observation, Role, Schedule, SentRequest, TestCase } from "./experiment.ts";
 import type { Coroutine } from "./coroutine.ts";
 import type { Checkpoint, Sending, Testbed } from "./testbed.ts";
 import { hasText, listChanges } from "./stores.ts";
+import { assert } from "../system/ports/errors.ts";
 
 /** Time for which the second request may wait, as for a lock of the first, before the held call goes on. */
 export const PATIENCE_MS = 250;
 export const WAIT_MS = 5;
-/** Tokens expire, so an older moment is reached again from the start. µs. */
+/** Tokens expire, so an older checkpoint is reached again from the start. µs. */
 const CHECKPOINT_AGE_MAX = 120_000_000;
-/** A long run through the list keeps a moment after so many steps. */
+/** A long run through the list takes a checkpoint after so many steps. */
 const CHECKPOINT_EVERY = 10;
 /** A client that repeats a request waits for a restart, and then for leases to end. */
 const RETRY_PAUSES_MS = [2_000, 8_000, 55_000];
@@ -21,10 +22,16 @@ const FAULTS = {
   kill: { kind: "restart", how: "kill", down: "300ms" },
 };
 
-/** The moment after some steps, as a tree by the next step. */
+/** The checkpoint after some steps, as a tree by the next step. */
 interface CheckpointTree {
   readonly next: Map<ListStep, CheckpointTree>;
-  kept?: { readonly checkpoint: Checkpoint; readonly failedSteps: readonly ListStep[] };
+  kept?: PreparedState;
+}
+
+/** The stores and the client after some steps. */
+interface PreparedState {
+  readonly checkpoint: Checkpoint;
+  readonly failedSteps: readonly ListStep[];
 }
 
 type End = NonNullable<Sending["end"]>;
@@ -46,7 +53,7 @@ export class ExperimentRunner {
   readonly #testbed: Testbed;
   readonly #options: RunnerOptions;
   readonly #root: CheckpointTree = { next: new Map() };
-  /** The moment at which the stores are, if it was kept. */
+  /** The checkpoint that the stores equal now, if there is one. */
   #present: Checkpoint | undefined;
 
   constructor(testbed: Testbed, options: RunnerOptions) {
@@ -68,7 +75,11 @@ export class ExperimentRunner {
     for (const one of ends.toReversed())
       if (one?.answer.type === "accepted") testbed.memory = player.addNames(testbed.memory, one.memory);
     const probes: ListAnswer[] = [];
-    for (const probe of experiment.probes) probes.push((yield* testbed.finish(yield* testbed.begin(probe))).answer);
+    for (const probe of experiment.probes) {
+      const sending = yield* testbed.begin(probe);
+      const { answer } = yield* testbed.finish(sending);
+      probes.push(answer);
+    }
     watch.calls = undefined;
     yield* scheduler.sleep(
       probes.length === 0 ? this.#options.lateMs : Math.max(this.#options.lateMs, experiment.restMs),
@@ -90,35 +101,45 @@ export class ExperimentRunner {
   }
 
   /** Brings the stores and the client to their state after the steps `before`. */
-  *#reach({ before, restMs }: Pick<TestCase, "before" | "restMs">): Coroutine<NonNullable<CheckpointTree["kept"]>> {
+  *#reach({ before, restMs }: Pick<TestCase, "before" | "restMs">): Coroutine<PreparedState> {
     const testbed = this.#testbed;
-    const root = this.#root;
-    if (root.kept === undefined)
-      root.kept = { checkpoint: (this.#present = yield* testbed.takeCheckpoint()), failedSteps: [] };
-    const paths = [root];
-    for (const step of before) {
-      const { next } = paths.at(-1) as CheckpointTree;
-      paths.push(next.get(step) ?? { next: new Map() });
-      next.set(step, paths.at(-1) as CheckpointTree);
+    if (this.#root.kept === undefined) {
+      this.#present = yield* testbed.takeCheckpoint();
+      this.#root.kept = { checkpoint: this.#present, failedSteps: [] };
     }
-    for (const path of paths.slice(1))
-      if (testbed.now - (path.kept?.checkpoint.time ?? Infinity) > CHECKPOINT_AGE_MAX) delete path.kept;
-    const start = paths.findLastIndex(({ kept }) => kept !== undefined);
-    let kept = paths[start]?.kept ?? root.kept;
-    if (this.#present !== kept.checkpoint) yield* testbed.rollBack(kept.checkpoint);
-    const failedSteps = [...kept.failedSteps];
-    for (let i = start; i < before.length; i++) {
-      const step = before[i] as ListStep;
+    const path = this.#findPath(before);
+    const start = path.findLastIndex(({ kept }) => kept !== undefined);
+    let state = path[start]?.kept;
+    assert(state !== undefined, "the root of the checkpoints is kept");
+    if (this.#present !== state.checkpoint) yield* testbed.rollBack(state.checkpoint);
+
+    const failedSteps = [...state.failedSteps];
+    for (let sent = start + 1; sent <= before.length; sent++) {
+      const step = before[sent - 1] as ListStep;
       const { problem } = yield* testbed.advance(step, restMs, { isJudged: this.#options.isJudged });
       if (problem !== undefined) failedSteps.push(step);
-      if (i + 1 === before.length || (i + 1 - start) % CHECKPOINT_EVERY === 0)
-        (paths[i + 1] as CheckpointTree).kept = kept = {
-          checkpoint: yield* testbed.takeCheckpoint(),
-          failedSteps: [...failedSteps],
-        };
+      const isCheckpointDue = sent === before.length || (sent - start) % CHECKPOINT_EVERY === 0;
+      if (!isCheckpointDue) continue;
+      state = { checkpoint: yield* testbed.takeCheckpoint(), failedSteps: [...failedSteps] };
+      (path[sent] as CheckpointTree).kept = state;
     }
-    this.#present = kept.checkpoint;
-    return kept;
+    this.#present = state.checkpoint;
+    return state;
+  }
+
+  /** Returns the root, and the node of the tree after each step. It drops their checkpoints if those are too old. */
+  #findPath(steps: readonly ListStep[]): CheckpointTree[] {
+    let node = this.#root;
+    const path = [node];
+    for (const step of steps) {
+      const child: CheckpointTree = node.next.get(step) ?? { next: new Map() };
+      node.next.set(step, child);
+      const isStale = child.kept !== undefined && this.#testbed.now - child.kept.checkpoint.time > CHECKPOINT_AGE_MAX;
+      if (isStale) delete child.kept;
+      path.push(child);
+      node = child;
+    }
+    return path;
   }
 
   *#send(experiment: Experiment): Coroutine<Ends> {
@@ -165,14 +186,13 @@ export class ExperimentRunner {
     const first = yield* this.#begin(testCase, 0);
     yield* this.#awaitBreakpoint(armed, first, testCase.restMs);
     const ends = [yield* testbed.finish(first), undefined];
-    const isOpen = ({ type, isTemporary }: SentRequest, attempt: number): boolean =>
-      attempt < 2 ? type === "failed" || (attempt === 1 && isTemporary) : isTemporary;
     let last = ends[0] as End;
     for (const [attempt, pauseMs] of RETRY_PAUSES_MS.entries()) {
-      const isDue = schedule.isRetried && isOpen(last.answer, attempt);
+      const isDue = schedule.isRetried && needsRetry(last.answer, attempt);
       if (isDue || attempt === 0) yield* testbed.scheduler.sleep(pauseMs);
       if (!isDue) break;
-      ends[1] = last = yield* testbed.finish(yield* this.#begin(testCase, 1));
+      last = yield* testbed.finish(yield* this.#begin(testCase, 1));
+      ends[1] = last;
     }
     return { ends, breakpoint: armed.hit === undefined ? "missed" : "hit", hitCall: armed.hit?.call };
   }
@@ -184,4 +204,10 @@ export class ExperimentRunner {
     yield* scheduler.waitFor(() => armed.hit !== undefined, restMs);
     watch.disarm();
   }
+}
+
+/** A client repeats a failed request twice. From the first repetition on, it also follows an answer that asks it to try later. */
+function needsRetry({ type, isTemporary }: SentRequest, retries: number): boolean {
+  if (type === "failed" && retries < 2) return true;
+  return isTemporary && retries > 0;
 }

@@ -17,7 +17,10 @@ export type Role = 0 | 1;
 export type Schedule =
   /** `isHurried`: the second request follows the answer of the first without a rest. */
   | { readonly type: "in-turn"; readonly order: readonly Role[]; readonly isHurried?: boolean }
-  /** The request `first` is held at the breakpoint while the other runs, and for `waitMs` more. Without a breakpoint both start together. */
+  /**
+   * The request `first` is held at a breakpoint while the other runs, and for `waitMs` more. Without one, both start together.
+   * Stored findings call the breakpoint `gate`.
+   */
   | {
       readonly type: "overlap";
       readonly first: Role;
@@ -117,6 +120,10 @@ export interface Breakdown {
   readonly breakdown: "crash" | "rollback" | "other";
   readonly reason: string;
 }
+
+/** The end of an {@link Analysis} in runs of its own. */
+export type AnalysisEnd<Result> =
+  { readonly type: "finished"; readonly result: Result } | { readonly type: "broken"; readonly breakdown: Breakdown };
 
 /** A procedure that asks for experiments, whether they take runs of their own or share one. It ends at the first breakdown. */
 export type Analysis<Result> = Generator<Experiment, Result, Observation>;

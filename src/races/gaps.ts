@@ -2,9 +2,7 @@
 import type { NodeNames } from "../trace/calls/pattern.ts";
 import { createCallMatcher } from "./call-watch.ts";
 import type { Breakpoint, SeenCall } from "./experiment.ts";
-
-/** The locations that some calls read and write. */
-export type Footprint = Pick<SeenCall, "reads" | "writes">;
+import type { Footprint } from "../trace/calls/call.ts";
 
 /** Words of a call that a pattern spells out. */
 const PATTERN_WORDS = 5;
@@ -40,13 +38,8 @@ export function nameBreakpoint(calls: readonly SeenCall[], index: number, names:
   const ends = site.slice(0, -step.kind.length);
   const words = step.kind.split(" ");
   const subject = step.request?.subject?.name;
-  const at =
-    subject === undefined
-      ? 0
-      : Math.max(
-          0,
-          words.findIndex((word) => word.includes(subject)),
-        );
+  const subjectIndex = subject === undefined ? -1 : words.findIndex((word) => word.includes(subject));
+  const at = Math.max(0, subjectIndex);
   const own = at < PATTERN_WORDS ? words.slice(0, at + 1) : [words[0], "*", words[at]];
   const call = [own.join(" "), words[0] ?? ""]
     .map((text) => ends + text)

@@ -9,7 +9,7 @@ import { checkScenario } from "../lab/scenario/validate.ts";
 import { maskFindings } from "../lab/secrets/mask-result.ts";
 import { findScenarioSecrets } from "../lab/secrets/scenario-secrets.ts";
 import { isViolation, isWarning } from "./compare.ts";
-import type { Breakdown, Experiment, Observation, Analysis } from "./experiment.ts";
+import type { Breakdown, Experiment, Observation, Analysis, AnalysisEnd } from "./experiment.ts";
 import { findGaps, findHoldLimit, joinFootprints, nameBreakpoint } from "./gaps.ts";
 import { PATIENCE_MS } from "./experiment-runner.ts";
 import { References, type ExperimentVerdict } from "./references.ts";
@@ -48,22 +48,23 @@ export async function analyzeInFreshRuns<Result>(
   loaded: LoadedScenario,
   analysis: Analysis<Result>,
   { use, seed, ...options }: FreshOptions,
-): Promise<{ readonly result: Result } | Breakdown> {
+): Promise<AnalysisEnd<Result>> {
   let next = analysis.next();
   while (next.done !== true) {
     const script = new OneExperiment(next.value, use);
-    const [scenario, at] =
-      next.value.isRepeat === true ? [moveInTime(loaded), `${seed.slice(0, 40)}-again`] : [loaded, seed];
+    const isRepeat = next.value.isRepeat === true;
+    const scenario = isRepeat ? moveInTime(loaded) : loaded;
     const { result } = await runReliably(scenario, {
       ...options,
-      seed: at,
+      seed: isRepeat ? `${seed.slice(0, 40)}-again` : seed,
       strict: false,
       extensions: [followScript(script)],
     });
-    if (script.observation === undefined) return script.testbed?.breakdown ?? describeEarlyEnd(result);
+    if (script.observation === undefined)
+      return { type: "broken", breakdown: script.testbed?.breakdown ?? describeEarlyEnd(result) };
     next = analysis.next(script.observation);
   }
-  return { result: next.value };
+  return { type: "finished", result: next.value };
 }
 
 export function describeEarlyEnd({ error, unproven, verdicts }: RunResult): Breakdown {
@@ -92,10 +93,13 @@ export async function runCompared(loaded: LoadedScenario, options: ReliableRunOp
       extensions: [...(options.extensions ?? []), followScript(script)],
     });
     const { observation, testbed } = script;
-    const end =
-      observation && (await analyzeInFreshRuns(one, judgeObservation(references, experiment, observation), fresh));
-    const reason = ((end ?? testbed?.breakdown ?? describeEarlyEnd(finished.result)) as Partial<Breakdown>).reason;
-    return { finished, observation, ending: end !== undefined && "result" in end ? end.result : (reason ?? "") };
+    if (observation === undefined) {
+      const { reason } = testbed?.breakdown ?? describeEarlyEnd(finished.result);
+      return { finished, observation, decision: { type: "undecided", reason } };
+    }
+    const end = await analyzeInFreshRuns(one, judgeObservation(references, experiment, observation), fresh);
+    if (end.type === "finished") return { finished, observation, decision: end.result };
+    return { finished, observation, decision: { type: "undecided", reason: end.breakdown.reason } };
   };
   const first = await judge(loaded, written);
   const { schedule } = written;
@@ -104,13 +108,13 @@ export async function runCompared(loaded: LoadedScenario, options: ReliableRunOp
   const gaps = await analyzeInFreshRuns(loaded, listOtherBreakpoints(references, written, loaded), fresh);
   const note = `The first request no longer makes the call "${schedule.gate?.call ?? ""}", so each of its gaps was tried.`;
   let last = first;
-  for (const experiment of "result" in gaps ? gaps.result : []) {
+  for (const experiment of gaps.type === "finished" ? gaps.result : []) {
     const index = findListWorkload(scenario);
     const entry = { ...loaded.input.workload?.[index], steps: writeExperiment(experiment) };
     const other = checkScenario({ ...loaded.input, workload: [entry] }, scenario.catalog).loaded as LoadedScenario;
     last = await judge({ ...loaded, ...other }, experiment);
-    if (last.finished.result.exitCode !== 0 || (typeof last.ending !== "string" && isViolation(last.ending.level)))
-      break;
+    const isViolated = last.decision.type === "judged" && isViolation(last.decision.verdict.level);
+    if (isViolated || last.finished.result.exitCode !== 0) break;
   }
   return finish(loaded, rule, last, [note]);
 }
@@ -118,24 +122,30 @@ export async function runCompared(loaded: LoadedScenario, options: ReliableRunOp
 interface Judged {
   readonly finished: FinishedRun;
   readonly observation: Observation | undefined;
-  /** A text is the reason why it could not be judged. */
-  readonly ending: ExperimentVerdict | string;
+  readonly decision: Decision;
 }
+
+type Decision =
+  | { readonly type: "judged"; readonly verdict: ExperimentVerdict }
+  | { readonly type: "undecided"; readonly reason: string };
 
 function* judgeObservation(
   references: References,
   { schedule }: Experiment,
   observation: Observation,
-): Analysis<ExperimentVerdict | string> {
-  if (observation.breakpoint === "given-up") return "the first request gave up its held call; shorten patience or wait";
-  if (observation.breakpoint === "missed") return "the request made no such call";
+): Analysis<Decision> {
+  if (observation.breakpoint === "given-up")
+    return { type: "undecided", reason: "the first request gave up its held call; shorten patience or wait" };
+  if (observation.breakpoint === "missed") return { type: "undecided", reason: "the request made no such call" };
   const refusal =
     schedule.type === "interrupt" ? (yield* references.inTurn([0])).answers[0] : yield* references.findRefusal();
   if (refusal !== undefined && refusal.type !== "accepted")
-    return `${refusal.request} gets ${refusal.status} even in turn`;
-  return yield* schedule.type === "interrupt"
-    ? references.judgeInterruption(observation, schedule)
-    : references.judgeOverlap(observation);
+    return { type: "undecided", reason: `${refusal.request} gets ${refusal.status} even in turn` };
+  const verdict =
+    schedule.type === "interrupt"
+      ? yield* references.judgeInterruption(observation, schedule)
+      : yield* references.judgeOverlap(observation);
+  return { type: "judged", verdict };
 }
 
 /** The overlaps at each gap of the first request, and then the one at one moment. */
@@ -158,18 +168,18 @@ function* listOtherBreakpoints(
 function finish(
   loaded: LoadedScenario,
   rule: ListRuleName,
-  { finished, ending }: Judged,
+  { finished, decision }: Judged,
   remarks: string[] = [],
 ): FinishedRun {
   const { result } = finished;
   const base = { checker: rule, invariant: "", ...LIST_RULES[rule] };
   let verdict: Verdict = { ...base, verdict: "holds", judged: 1 };
-  if (typeof ending === "string") verdict = { ...base, verdict: "inconclusive", judged: 0, reason: ending };
-  else if (isViolation(ending.level)) {
+  if (decision.type === "undecided") verdict = { ...base, verdict: "inconclusive", judged: 0, reason: decision.reason };
+  else if (isViolation(decision.verdict.level)) {
     const headline =
       rule === "atomic" ? "A fault left a request half done" : "Two requests at once ended as no order does";
-    verdict = { ...verdict, verdict: "violated", headline, violation: describeViolation(rule, ending) };
-  } else if (isWarning(ending.level)) remarks.push(`${describeWarning(ending)}.`);
+    verdict = { ...verdict, verdict: "violated", headline, violation: describeViolation(rule, decision.verdict) };
+  } else if (isWarning(decision.verdict.level)) remarks.push(`${describeWarning(decision.verdict)}.`);
   const notes = [...(result.notes ?? []), ...remarks];
   const whole = { ...withVerdict(result, verdict), ...(notes.length > 0 && { notes }) };
   return { ...finished, result: maskFindings(whole, findScenarioSecrets(loaded.input)) };

@@ -18,6 +18,10 @@ export interface OpenStore {
 
 export type Dumps = ReadonlyMap<OpenStore, StoreDump>;
 
+/** `id` is the node whose store did not answer. */
+export type DumpResult =
+  { readonly type: "dumped"; readonly dumps: Dumps } | { readonly type: "silent"; readonly id: string };
+
 /** A server may be busy for a moment, as with a checkpoint. */
 const ATTEMPTS = 3;
 const PAUSE_MS = 200;
@@ -44,22 +48,23 @@ export class Stores {
     });
   }
 
-  /** @returns the name of a store that does not answer, in place of the dumps. */
-  *dump(): Coroutine<Dumps | string> {
+  *dump(): Coroutine<DumpResult> {
     const dumps = new Map<OpenStore, StoreDump>();
     for (const one of this.all) {
       const dump = yield* this.#attempt(one, () => one.store.dump());
-      if (dump === undefined) return one.id;
+      if (dump === undefined) return { type: "silent", id: one.id };
       dumps.set(one, dump);
     }
-    return dumps;
+    return { type: "dumped", dumps };
   }
 
   /** @returns the name of a store that could not be rolled back. */
   *restore(dumps: Dumps): Coroutine<string | undefined> {
-    for (const [one, dump] of dumps)
-      if ((yield* this.#attempt(one, () => one.store.restore?.(dump) === true || undefined)) === undefined)
-        return one.id;
+    for (const [one, dump] of dumps) {
+      const restore = (): true | undefined => (one.store.restore?.(dump) === true ? true : undefined);
+      const isRestored = yield* this.#attempt(one, restore);
+      if (isRestored !== true) return one.id;
+    }
     return undefined;
   }
 

@@ -11,6 +11,7 @@ import { CallWatch } from "./call-watch.ts";
 import type { Breakdown, SeenCall, SentRequest } from "./experiment.ts";
 import { Scheduler, type Coroutine } from "./coroutine.ts";
 import { Stores, type Dumps } from "./stores.ts";
+import { assert } from "../system/ports/errors.ts";
 
 /** Time in which a service that listens finishes its start, and later the work for `setup`. */
 const WARM_UP_MS = 500;
@@ -112,7 +113,8 @@ export class Testbed {
   *begin(step: ListStep, { replica = 0, isJudged = false }: SendSettings = {}): Coroutine<Sending> {
     const { watch, memory, scheduler } = this;
     const sending: Sending = {};
-    const calls: SeenCall[] = (watch.calls = []);
+    const calls: SeenCall[] = [];
+    watch.calls = calls;
     const request = watch.awaitRequest();
     yield* scheduler.runOn(this.client, () =>
       this.player.send(step, { memory, replica, isJudged }, (answer, after) => {
@@ -126,7 +128,8 @@ export class Testbed {
 
   *finish(sending: Sending): Coroutine<NonNullable<Sending["end"]>> {
     yield* this.scheduler.waitFor(() => sending.end !== undefined);
-    return sending.end as NonNullable<Sending["end"]>;
+    assert(sending.end !== undefined, "a request that was awaited has ended");
+    return sending.end;
   }
 
   /** Sends a request as a step of the list: later ones get its names and sessions. */
@@ -141,9 +144,9 @@ export class Testbed {
   /** @throws {BreakdownError} after a crash, and for a store that does not answer. */
   *takeCheckpoint(): Coroutine<Checkpoint> {
     if (this.#crash !== undefined) throw new BreakdownError("crash", this.#crash);
-    const dumps = yield* this.stores.dump();
-    if (typeof dumps === "string") throw new BreakdownError("other", `the data of ${dumps} could not be read`);
-    return { dumps, memory: this.memory, time: this.now };
+    const result = yield* this.stores.dump();
+    if (result.type === "silent") throw new BreakdownError("other", `the data of ${result.id} could not be read`);
+    return { dumps: result.dumps, memory: this.memory, time: this.now };
   }
 
   /** @throws {BreakdownError} */

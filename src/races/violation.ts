@@ -2,10 +2,11 @@
 import type { ComparedRow, OutcomeComparison } from "../trace/comparison.ts";
 import type { Violation } from "../trace/verdict.ts";
 import type { ListRuleName } from "../lab/scenario/list-rules.ts";
-import { compareData } from "./compare.ts";
+import { compareData, isViolation } from "./compare.ts";
 import type { Observation } from "./experiment.ts";
 import type { ExperimentVerdict } from "./references.ts";
 import { listRows } from "./table.ts";
+import { assert } from "../system/ports/errors.ts";
 
 const ROWS_MAX = 8;
 const NAME_MAX = 40;
@@ -17,6 +18,7 @@ export function namePair([a, b]: readonly { readonly name: string }[]): string {
 
 export function describeViolation(rule: ListRuleName, judgement: ExperimentVerdict): Violation {
   const { observation, shown, nearest, tolerance, level } = judgement;
+  assert(isViolation(level), "only a violation is described as one", { level });
   const observations = [observation, ...shown.map(([, one]) => one)];
   const subject = level === "read" ? level : "data";
   const all = listRows(observations, tolerance, subject);
@@ -84,22 +86,23 @@ function writeHeadline(
 ): string {
   const [a = "", b = ""] = tolerance.requests.map(({ name }) => shorten(name));
   if (rule === "atomic") {
-    const [, [, twice] = []] = shown;
+    const twice = shown[1]?.[1];
     const rest = twice && compareData(observation, twice, tolerance);
     return rest?.extra.length === 0 && rest.missing.length === 0 && level === "data"
       ? `A fault makes ${a} take effect twice`
       : `A fault leaves ${a} half done`;
   }
   const isOneText = observation.answers[0]?.request === observation.answers[1]?.request;
-  const [subject, s] =
-    a === b
-      ? [`${a}, sent ${isOneText ? "twice" : "by two clients"} at once,`, "s"]
-      : [`${a} and ${b}, sent at once,`, ""];
-  if (level === "read") return `${subject} leave${s} ${shorten(locations[0] ?? "a read")} with a wrong answer`;
+  const isOneRoute = a === b;
+  const subject = isOneRoute
+    ? `${a}, sent ${isOneText ? "twice" : "by two clients"} at once,`
+    : `${a} and ${b}, sent at once,`;
+  const leave = isOneRoute ? "leaves" : "leave";
+  if (level === "read") return `${subject} ${leave} ${shorten(locations[0] ?? "a read")} with a wrong answer`;
   const isOutside = [...extra, ...missing].every(({ change }) => change.holds === "effects");
   return isOutside
-    ? `${subject} ${s ? "has" : "have"} effects that no order has`
-    : `${subject} leave${s} data that no order leaves`;
+    ? `${subject} ${isOneRoute ? "has" : "have"} effects that no order has`
+    : `${subject} ${leave} data that no order leaves`;
 }
 
 /** A long path keeps its end: `POST …/production/on`. */

@@ -28,14 +28,14 @@ export async function runScenario(scenario: LoadedScenario | ScenarioInput, opti
 export async function runWritten(loaded: LoadedScenario, options: RunOptions): Promise<FinishedRun> {
   const resolved = await resolveRunOptions(options);
   if (!hasComparedStep(loaded.scenario)) return runReliably(loaded, resolved);
-  const { runCompared } = await import("../races/run-compared.ts");
+  const { runCompared } = await import("../races/races.ts");
   return runCompared(loaded, resolved);
 }
 
 /** Repeats a written scenario with its records and their origins. An `overlap` or `interrupt` is carried out, but not judged. */
 export async function runWithOrigins(loaded: LoadedScenario, options: ReliableRunOptions): Promise<FinishedRun> {
   const extensions = hasComparedStep(loaded.scenario)
-    ? [(await import("../races/scripted-client.ts")).followWrittenExperiment]
+    ? [(await import("../races/races.ts")).followWrittenExperiment]
     : [];
   return runReliably(loaded, await resolveRunOptions({ ...options, extensions, keepTrace: true, notesOrigins: true }));
 }

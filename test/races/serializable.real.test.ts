@@ -112,7 +112,7 @@ describe("serializable", () => {
   });
 
   it("names the first request that fails in sequence", async () => {
-    expect(await findListSurvey(shop(["POST /likes", "POST /redeem", "GET /none"]))).toBe(
+    await expect(findListSurvey(shop(["POST /likes", "POST /redeem", "GET /none"]))).rejects.toThrow(
       "The list fails in sequence at its step 2, POST /redeem: it got 410.",
     );
   });

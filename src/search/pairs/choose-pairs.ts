@@ -1,9 +1,10 @@
 // Chooses the pairs of a list that may race, by the tables and keys that their calls use, and shares them among runs.
 import type { SeenCall } from "../../races/experiment.ts";
-import { findGaps, conflict, shareLocation, type Footprint } from "../../races/gaps.ts";
+import { findGaps, conflict, shareLocation } from "../../races/gaps.ts";
 import { createLocationMatcher } from "../../races/noise.ts";
 import type { List } from "./list.ts";
 import type { PairTask, SurveyedStep, ListSurvey } from "./model.ts";
+import type { Footprint } from "../../trace/calls/call.ts";
 
 /** The default limit grows with the list, and not with its square. */
 const PAIRS = 120;

@@ -10,6 +10,7 @@ import type { Experiment } from "../../races/experiment.ts";
 import { writeExperiment } from "../../races/written.ts";
 import { withEvenLatency } from "../sites/variations.ts";
 import type { StepRef, TestCaseRef, ExperimentRef } from "./model.ts";
+import { findScenarioSecrets } from "../../lab/secrets/scenario-secrets.ts";
 
 /** Virtual time of a run that holds many experiments. */
 const DURATION = "10h";
@@ -28,9 +29,10 @@ export class List {
   readonly rules: Partial<Record<ListRuleName, ListRuleOptions>>;
   /** The scenario for runs whose client follows a script. */
   readonly testbedScenario: LoadedScenario;
+  readonly secrets: ReturnType<typeof findScenarioSecrets>;
   readonly #loaded: LoadedScenario;
   readonly #round: PinnedRound;
-  /** Equal references give the same object, by which a runner finds the moments that it has kept. */
+  /** Equal references give the same object, by which a runner finds its checkpoints. */
   readonly #resolved = new Map<string, ListStep>();
 
   static async load(loaded: LoadedScenario): Promise<List> {
@@ -41,6 +43,7 @@ export class List {
     const { scenario } = loaded;
     this.pack = pack;
     this.#loaded = loaded;
+    this.secrets = findScenarioSecrets(loaded.input);
     this.rules = findListRules(scenario);
     this.#round = pack.pin(scenario.workload[findListWorkload(scenario)]?.fields["steps"] as readonly ListStep[]);
     this.facts = this.#round.steps.map((step) => pack.describe(step));

@@ -1,13 +1,13 @@
 // The plain data of a search for pairs: its survey, its work, and its results. They are stored in sweep.json.
 import type { StepChange } from "../../lab/pack/request-list.ts";
 import type { Schedule } from "../../races/experiment.ts";
-import type { Footprint } from "../../races/gaps.ts";
+import type { Footprint } from "../../trace/calls/call.ts";
 
 /** A step of the list by its index, or a variation of it. */
 export type StepRef =
   number | ({ readonly index: number; readonly round?: number; readonly client?: number } & StepChange);
 
-/** An experiment as plain data, without any value of its steps. */
+/** A test case by the indexes of its steps, so that it holds none of their values. */
 export interface TestCaseRef {
   readonly before: readonly StepRef[];
   readonly requests: readonly [StepRef, StepRef];
@@ -40,7 +40,7 @@ export interface SurveyedStep extends Footprint {
 export interface CallFilter {
   /** Hashes of the calls of the idle stack. */
   readonly background: readonly string[];
-  /** Locations that make no two requests conflict. */
+  /** Tables and keys that are ignored when pairs are chosen. Two requests that share only these are not tried together. */
   readonly unused: readonly string[];
   /** Names that are no tables, such as views. They stand for any table. */
   readonly unknown: readonly string[];

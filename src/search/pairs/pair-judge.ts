@@ -11,6 +11,7 @@ import { indexOf, type List } from "./list.ts";
 import { filterCalls } from "./survey-list.ts";
 import { range, type TestCases } from "./test-cases.ts";
 import type { StepRef, TestCaseRef, ExperimentRef, PairTask, SurveyedStep, ListSurvey } from "./model.ts";
+import { assert } from "../../system/ports/errors.ts";
 
 /** An observation that no order has, before a run of its own has confirmed it. */
 export interface Alarm {
@@ -39,8 +40,10 @@ interface ScheduleAtSite {
 
 /** Gaps of one request that are tried. */
 const GAPS_MAX = 8;
-/** Numbers of repetitions within which a request may reach a limit: of rows, of a counter, and of a counter that falls. */
-const REPEATS = [4, 12, 60, 200];
+/** Repetitions within which a request may reach a limit: one on rows, on a counter, and on a counter that falls. */
+const REPEATS_FOR_ROWS = [4, 12];
+const REPEATS_FOR_COUNTER = [...REPEATS_FOR_ROWS, 60];
+const REPEATS_MAX = 200;
 
 export class PairJudge {
   readonly result: TaskResult = { tried: 0 };
@@ -57,6 +60,7 @@ export class PairJudge {
   }
 
   *run([a, b]: PairTask): Analysis<void> {
+    assert(b === undefined || a <= b, "a pair names its steps in the order of the list");
     const cases = this.#cases;
     if (b === undefined) return yield* this.#interrupt({ ...cases.create(range(a), [a, a]), isSameNode: true });
     if (a === b) return yield* this.#twice(a);
@@ -75,11 +79,14 @@ export class PairJudge {
       const inTurn = this.#isSettled ? undefined : yield* this.#overlap(testCase);
       if (i === (isRenewable ? 1 : 0)) repeated = inTurn;
     }
-    if (this.#isSettled || repeated?.answers[1]?.type !== "accepted" || this.#list.facts[index]?.isRead === true)
-      return;
-    // The last one: it is repeated until it is refused, and two race for the last success.
+    if (this.#isSettled || this.#list.facts[index]?.isRead === true) return;
+    if (repeated?.answers[1]?.type === "accepted") yield* this.#raceForLastSuccess(index, repeated);
+  }
+
+  /** Repeats a request until it is refused, and overlaps its last success with the refusal. */
+  *#raceForLastSuccess(index: number, repeated: Observation): Analysis<void> {
     const repeat = (round: number): StepRef => ({ index, round });
-    for (const count of REPEATS.slice(0, countRepeatRounds(repeated))) {
+    for (const count of listRepeatCounts(repeated)) {
       const repeats = range(count).map(repeat);
       const testCase = this.#list.resolveCase(this.#cases.create([...range(index), ...repeats], [index, index]));
       const { failedSteps } = yield { ...testCase, probes: [], schedule: { type: "in-turn", order: [] } };
@@ -120,10 +127,8 @@ export class PairJudge {
         this.#survey,
       ),
     );
-    const [step, other] = [first, second].map((role) => steps[indexOf(requests[role] as StepRef)] as SurveyedStep) as [
-      SurveyedStep,
-      SurveyedStep,
-    ];
+    const step = steps[indexOf(requests[first])] as SurveyedStep;
+    const other = steps[indexOf(requests[second])] as SurveyedStep;
     return listGaps(own, step, { ...other, ...theirs })
       .slice(0, GAPS_MAX)
       .flatMap((gap) => {
@@ -175,11 +180,9 @@ export class PairJudge {
       if (judgement === undefined) continue;
       result.tried++;
       const { level } = judgement;
-      if (
-        (!isViolation(level) && !isWarning(level)) ||
-        compareLevels(level, result.alarm?.judgement.level ?? "same") <= 0
-      )
-        continue;
+      const isAlarm = isViolation(level) || isWarning(level);
+      const isWorst = compareLevels(level, result.alarm?.judgement.level ?? "same") > 0;
+      if (!isAlarm || !isWorst) continue;
       const whole = this.#describe(testCase, schedule, judgement);
       result.alarm = { judgement, site, testCases: [whole] };
       if (!isViolation(level)) continue;
@@ -236,8 +239,8 @@ export class PairJudge {
   }
 }
 
-/** The number of entries of {@link REPEATS} that are worth trying, after a request was accepted twice. */
-function countRepeatRounds({ changes }: Observation): number {
+/** The numbers of repetitions that are worth trying, after a request was accepted twice. */
+function listRepeatCounts({ changes }: Observation): readonly number[] {
   const counters = changes.flatMap(({ type, value, was }) => {
     const from = Number(was ?? NaN);
     const to = Number(value ?? NaN);
@@ -245,6 +248,8 @@ function countRepeatRounds({ changes }: Observation): number {
       ? { from, step: (from - to) / 2 }
       : [];
   });
-  if (counters.some(({ from, step }) => step > 0 && from / step < (REPEATS.at(-1) ?? 0))) return REPEATS.length;
-  return counters.length > 0 ? 3 : changes.some(({ type }) => type === "new") ? 2 : 0;
+  const mayReachZero = counters.some(({ from, step }) => step > 0 && from / step < REPEATS_MAX);
+  if (mayReachZero) return [...REPEATS_FOR_COUNTER, REPEATS_MAX];
+  if (counters.length > 0) return REPEATS_FOR_COUNTER;
+  return changes.some(({ type }) => type === "new") ? REPEATS_FOR_ROWS : [];
 }

@@ -23,6 +23,7 @@ import { TestCases } from "./test-cases.ts";
 import type { ExperimentRef, PairTask, ListSurvey, PairReport } from "./model.ts";
 import { maskTexts } from "../../trace/secrets/secrets.ts";
 import { createMask } from "../../lab/secrets/find-secrets.ts";
+import { exitCodeOf } from "../../lab/run/outcome.ts";
 
 type Options = Pick<TrialOptions, "seed" | "signal">;
 
@@ -65,11 +66,9 @@ export class PairSearch implements Strategy {
       const end = isFresh ? await this.#judgeAlone(task, options) : screened;
       pairs[task.join("+")] = { ...(await this.#report(task, end, confirmed, options)), ...(isFresh && { isFresh }) };
     }
-    const failures = [
-      ...new Map(
-        [...confirmed.values()].flatMap((one) => (one ? [[one.failure.fingerprint, one] as const] : [])),
-      ).values(),
-    ];
+    const byFingerprint = new Map<string, JudgedFailure>();
+    for (const one of confirmed.values()) if (one !== undefined) byFingerprint.set(one.failure.fingerprint, one);
+    const failures = [...byFingerprint.values()];
     const judgement = { result: summarize(result, Object.values(pairs)), failures };
     return {
       result: judgement.result,
@@ -103,12 +102,12 @@ export class PairSearch implements Strategy {
   }
 
   async #judgeAlone(task: PairTask, options: Options): Promise<TaskEnd> {
-    const analysis = this.#createJudge();
-    const end = await analyzeInFreshRuns(this.#list.testbedScenario, analysis.run(task), {
+    const judge = this.#createJudge();
+    const end = await analyzeInFreshRuns(this.#list.testbedScenario, judge.run(task), {
       ...options,
       use: "screened",
     });
-    return { result: analysis.result, ...("breakdown" in end && { breakdown: end }) };
+    return { result: judge.result, ...(end.type === "broken" && { breakdown: end.breakdown }) };
   }
 
   /** @param confirmed  The failures of this batch so far, by the call at which their alarms arose. */
@@ -177,7 +176,7 @@ export class PairSearch implements Strategy {
         .map((answer) => answer?.status)
         .sort()
         .join();
-    return "result" in end && format(end.result) === format(judgement.observation);
+    return end.type === "finished" && format(end.result) === format(judgement.observation);
   }
 }
 
@@ -217,6 +216,6 @@ function summarize(run: RunResult, reports: readonly PairReport[]): RunResult {
     faults: [],
     verdicts: [verdict],
     outcome,
-    exitCode: { holds: 0, violated: 1, inconclusive: 3 }[outcome],
+    exitCode: exitCodeOf(outcome),
   };
 }

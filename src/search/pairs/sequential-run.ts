@@ -20,6 +20,14 @@ export interface StepReplay {
   readonly onSameNode?: StepResult;
 }
 
+interface StepOptions {
+  readonly index: number;
+  readonly restMs: number;
+  readonly replica?: number;
+  /** True if it is sent without its retries. */
+  readonly isOnce?: boolean;
+}
+
 /** Time for which the idle stack is watched. Work with a longer period is not awaited. */
 const IDLE_MS = 11_000;
 /** The first run waits so long after each step, but not longer than tokens live after all of them. */
@@ -84,7 +92,8 @@ export class SequentialRun implements Script {
     // A service may still be busy with its start.
     yield* testbed.scheduler.sleep(LONG_REST_MS);
     const before = yield* testbed.takeCheckpoint();
-    const calls: SeenCall[] = (testbed.watch.calls = []);
+    const calls: SeenCall[] = [];
+    testbed.watch.calls = calls;
     yield* testbed.scheduler.sleep(IDLE_MS);
     testbed.watch.calls = undefined;
     const after = yield* testbed.takeCheckpoint();
@@ -122,12 +131,7 @@ export class SequentialRun implements Script {
   *#sendStep(
     testbed: Testbed,
     before: Checkpoint,
-    {
-      index,
-      restMs,
-      replica = 0,
-      isOnce = false,
-    }: { index: number; restMs: number; replica?: number; isOnce?: boolean },
+    { index, restMs, replica = 0, isOnce = false }: StepOptions,
   ): Coroutine<{ readonly stepResult: StepResult; readonly checkpoint: Checkpoint }> {
     const answer = yield* testbed.advance(this.#list.resolve(isOnce ? { index } : index), restMs, { replica });
     const checkpoint = yield* testbed.takeCheckpoint();

@@ -32,7 +32,8 @@ export class SharedRun implements Script {
   readonly #hiddenRoutes: ReadonlySet<string>;
 
   constructor(options: SharedRunOptions) {
-    const { list, survey } = (this.#options = options);
+    const { list, survey } = options;
+    this.#options = options;
     this.#hiddenRoutes = new Set(
       list.facts.filter((_, i) => survey.steps[i]?.hasHiddenState).map(({ route }) => route),
     );
@@ -44,23 +45,24 @@ export class SharedRun implements Script {
     const runner = new ExperimentRunner(testbed, { lateMs: 0, isJudged: false });
     const endsAt = testbed.now + LENGTH_MAX;
     for (const task of this.#options.tasks) {
-      const analysis = this.#options.createJudge();
-      const { result } = analysis;
+      const judge = this.#options.createJudge();
+      const { result } = judge;
       try {
-        const reason = yield* this.#judgeTask(runner, analysis, task);
+        const reason = yield* this.#judgeTask(runner, judge, task);
         this.ends.push(reason === undefined ? { result } : { result, breakdown: { breakdown: "rollback", reason } });
       } catch (error) {
         if (!(error instanceof BreakdownError)) throw error;
-        return void this.ends.push({ result, breakdown: error });
+        this.ends.push({ result, breakdown: error });
+        return;
       }
       if (testbed.now > endsAt) return;
     }
   }
 
   /** @returns the reason why a rollback is not enough for this task. */
-  *#judgeTask(runner: ExperimentRunner, analysis: PairJudge, task: PairTask): Coroutine<string | undefined> {
+  *#judgeTask(runner: ExperimentRunner, judge: PairJudge, task: PairTask): Coroutine<string | undefined> {
     const { pack } = this.#options.list;
-    const experiments = analysis.run(task);
+    const experiments = judge.run(task);
     let next = experiments.next();
     while (next.done !== true) {
       const { requests, probes } = next.value;

@@ -5,7 +5,7 @@ import { describeEarlyEnd, moveInTime } from "../../races/run-compared.ts";
 import { runReliably } from "../../lab/run/run-reliably.ts";
 import { followScript } from "../../races/scripted-client.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
-import { findScenarioSecrets } from "../../lab/secrets/scenario-secrets.ts";
+import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { qualifyLocation } from "../../races/call-watch.ts";
 import { compareData, takeSample, type Tolerance, createWriter } from "../../races/compare.ts";
 import type { Change, Observation, SeenCall } from "../../races/experiment.ts";
@@ -17,36 +17,27 @@ import { findLag, nameBackground, SequentialRun, type StepResult } from "./seque
 import type { SurveyedStep, CallFilter, ListSurvey } from "./model.ts";
 import { COMMON_SHARE, findBookkeeping } from "./bookkeeping.ts";
 
-const surveys = new WeakMap<LoadedScenario, Promise<ListSurvey | string>>();
+const surveys = new WeakMap<LoadedScenario, Promise<ListSurvey>>();
 
-/** Surveys each loaded scenario once. @returns a sentence if its list does not work in sequence. */
-export function surveyList(loaded: LoadedScenario): Promise<ListSurvey | string> {
+/**
+ * Surveys each loaded scenario once.
+ *
+ * @throws {ScenarioError} `EXPLORE_UNDECIDED` if its list fails in sequence.
+ */
+export function surveyList(loaded: LoadedScenario): Promise<ListSurvey> {
   const survey = surveys.get(loaded) ?? runSurvey(loaded);
   surveys.set(loaded, survey);
   return survey;
 }
 
-async function runSurvey(loaded: LoadedScenario): Promise<ListSurvey | string> {
+async function runSurvey(loaded: LoadedScenario): Promise<ListSurvey> {
   const list = await List.load(loaded);
-  const secrets = findScenarioSecrets(loaded.input);
-  const run = async (script: SequentialRun, scenario: LoadedScenario, seed: string): Promise<string | undefined> => {
-    const { result } = await runReliably(scenario, { seed, extensions: [followScript(script)], strict: false });
-    if (script.isWhole) return undefined;
-    const { length } = script.results;
-    const problem = script.results.at(-1)?.answer.problem;
-    const at = problem === undefined ? length : length - 1;
-    const reason = problem ?? (script.testbed?.breakdown ?? describeEarlyEnd(result)).reason;
-    return secrets.maskValues(
-      `The list fails in sequence at its step ${at + 1}, ${list.facts[at]?.name ?? ""}: ${reason}.`,
-    );
-  };
   const first = new SequentialRun(list);
-  const problem = await run(first, list.testbedScenario, SURVEY_SEED);
+  await sendList(list, first, { scenario: list.testbedScenario, seed: SURVEY_SEED });
   const second = new SequentialRun(list, first.restMs);
-  const failure = problem ?? (await run(second, moveInTime(list.testbedScenario), "second-survey"));
-  if (failure !== undefined) return failure;
+  await sendList(list, second, { scenario: moveInTime(list.testbedScenario), seed: "second-survey" });
   const hide = (locations: Iterable<string>): string[] => [
-    ...new Set([...locations].map((location) => secrets.replace(location, () => "*"))),
+    ...new Set([...locations].map((location) => list.secrets.replace(location, () => "*"))),
   ];
   const noise = hide(
     list.facts.flatMap((facts, i) => {
@@ -81,6 +72,25 @@ async function runSurvey(loaded: LoadedScenario): Promise<ListSurvey | string> {
     ...choosePairs(list, steps, calls),
     notes: listNotes(list, first, isSameNode),
   };
+}
+
+async function sendList(
+  list: List,
+  script: SequentialRun,
+  { scenario, seed }: { readonly scenario: LoadedScenario; readonly seed: string },
+): Promise<void> {
+  const { result } = await runReliably(scenario, { seed, extensions: [followScript(script)], strict: false });
+  if (script.isWhole) return;
+  const { length } = script.results;
+  const problem = script.results.at(-1)?.answer.problem;
+  const index = problem === undefined ? length : length - 1;
+  const reason = problem ?? (script.testbed?.breakdown ?? describeEarlyEnd(result)).reason;
+  const message = `The list fails in sequence at its step ${index + 1}, ${list.facts[index]?.name ?? ""}: ${reason}.`;
+  throw new ScenarioError({
+    code: "EXPLORE_UNDECIDED",
+    message: list.secrets.maskValues(message),
+    expected: "steps that succeed one after another; give a step that must be refused its expect",
+  });
 }
 
 function toObservation({ answer, changes, wallMs }: StepResult): Observation {

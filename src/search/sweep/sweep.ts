@@ -17,8 +17,7 @@ import { createSweepResult, type SweepResult } from "./result.ts";
 import type { RunEvent, SweepSource } from "./run-batch.ts";
 import type { BatchResult } from "./statistics.ts";
 import { alone } from "../run-alone.ts";
-import { describeBrokenList, findListSurvey } from "../pairs/pair-seeds.ts";
-import { ScenarioError } from "../../lab/scenario/problems.ts";
+import { findListSurvey } from "../pairs/pair-seeds.ts";
 
 export interface SweepScenarioOptions {
   /** `"1..200"`, `"7,nightly-3"`. */
@@ -113,7 +112,6 @@ async function prepareSearches(
   for (const loaded of scenarios) {
     const { survey } = await alone(() => surveyScenario(loaded));
     const list = await alone(() => findListSurvey(loaded));
-    if (typeof list === "string") throw new ScenarioError(describeBrokenList(list));
     searches.push({ ...new ScenarioSearch(loaded, survey).space.describe(), ...(list && { list }) });
   }
   return searches;
