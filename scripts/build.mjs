@@ -1,5 +1,5 @@
-// Builds the JavaScript of dist: the package's modules, and the scripts of the report's page. The compiler adds the types.
-import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+// Builds the JavaScript of dist: the package's modules, and the scripts of the report's page. bundle/types.mjs adds the types.
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { bundleViewer } from "./build-viewer.mjs";
@@ -20,10 +20,7 @@ export async function build(dist, replaced) {
   }
   for (const entry of readdirSync(dist, { recursive: true })) {
     const name = entry.replaceAll("\\", "/");
-    const isStale = name.endsWith(".d.ts")
-      ? !existsSync(join(root, "src", name.replace(/\.d\.ts$/, ".ts")))
-      : /\.(js|map)$/.test(name) && !files.has(name);
-    if (isStale) rmSync(join(dist, name));
+    if (/\.(js|map)$/.test(name) && !files.has(name)) rmSync(join(dist, name));
   }
 }
 

@@ -1,5 +1,6 @@
 // Bundles src into chunks that the command line and all entry points share: Node.js needs about 1 ms for each file that it loads.
 // Each source also gets a small file at its own path that re-exports it, so every import of dist reaches the same module.
+// Most of those serve only tests, and the package leaves them out.
 import { readdirSync, readFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { join, posix, relative } from "node:path";
@@ -37,7 +38,7 @@ export async function bundlePackage(root, replaced = new Map()) {
       : `packages/${withSlashes(id).replace(/^.*\/node_modules\/|^\0/, "")}`;
   const { exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
   const exported = new Set(Object.values(exports).map((entry) => entry.default?.replace("./dist/", "")));
-  let chunks;
+  let plan;
   const bundle = await rolldown({
     cwd: root,
     input: Object.fromEntries(sources.map((path) => [path.replace(/\.ts$/, ""), join(src, path)])),
@@ -61,7 +62,7 @@ export async function bundlePackage(root, replaced = new Map()) {
           handler: (id) => ({ code: replaced.get(id) ?? readFileSync(id, "utf8"), moduleSideEffects: true }),
         },
         buildEnd(error) {
-          if (error === undefined) chunks = planChunks(this, pathInDist, exported);
+          if (error === undefined) plan = planChunks(this, pathInDist, exported);
         },
       },
       keepPlaces(pathInDist),
@@ -81,12 +82,13 @@ export async function bundlePackage(root, replaced = new Map()) {
     sourcemapExcludeSources: true,
     codeSplitting: {
       includeDependenciesRecursively: false,
-      groups: [{ debugName: "chunks", name: (id) => chunks.get(id) }],
+      groups: [{ debugName: "chunks", name: (id) => plan.chunks.get(id) }],
     },
   });
   await bundle.close();
   return new Map([
     ...output.map((file) => [file.fileName, file.code ?? file.source]),
+    [".npmignore", formatIgnoreFile(output, plan.roots)],
     ["packages/LICENSES.txt", formatLicences(output.flatMap((file) => file.moduleIds ?? []))],
     ["packages/yargs/locales/en.json", readFileSync(join(root, "node_modules/yargs/locales/en.json"), "utf8")],
   ]);
@@ -127,7 +129,22 @@ function planChunks(context, pathInDist, exported) {
   );
   // A script stays in its own file, below its "#!" line.
   for (const { id } of scripts) chunks.delete(id);
-  return chunks;
+  return { chunks, roots: roots.map(({ id }) => pathInDist(id)) };
+}
+
+/**
+ * Keeps every script out of the package that none of its roots loads. Source maps remain only for programs and components,
+ * whose frames users see.
+ */
+function formatIgnoreFile(output, roots) {
+  const files = new Map(output.map((file) => [file.fileName, file]));
+  const reached = new Set(roots);
+  for (const name of reached) {
+    const { imports, dynamicImports } = files.get(name);
+    for (const next of [...imports, ...dynamicImports]) if (files.has(next)) reached.add(next);
+  }
+  const kept = [...reached].toSorted().map((name) => `!/${name}`);
+  return ["*.js", "*.js.map", "!program-*.js.map", "!/report/viewer/*.js", ...kept, ""].join("\n");
 }
 
 /** Modules find other files by `import.meta.url`. It stays the URL of the module's own path, whichever chunk has the code. */

@@ -1,0 +1,83 @@
+// Joins the compiler's declarations, one for each source, into a few files. Each becomes an ambient module with its text unchanged,
+// so no type is renamed, and interfaces that several sources declare still merge.
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join, posix, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+
+/** The compiler's output, which the package leaves out. */
+const DECLARATIONS = ".types";
+const JOINED = "types";
+/** A relative module name after `from`, `import`, `import(` or `declare module`. */
+const RELATIVE_NAME = /(\bfrom |\bimport |\bimport\(|\bmodule )"(\.{1,2}\/[^"]+?)\.[jt]s"/g;
+
+/**
+ * @typedef {object} Declaration
+ * @property {string} text  Its ambient module.
+ * @property {string[]} imports  Paths in src, without extension.
+ */
+
+/** Writes the types of every entry point into `dist`. */
+export function writeTypes(root) {
+  const dist = join(root, "dist");
+  const { exports, version } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+  const entries = Object.values(exports).flatMap(({ types }) => /^\.\/dist\/(.*)\.d\.ts$/.exec(types)?.[1] ?? []);
+  // Ambient names are global, so two versions in one project need different ones.
+  const nameOf = (path) => `faultline/${version}/${path}`;
+  const declarations = new Map();
+  const read = (path) => {
+    if (!declarations.has(path)) {
+      const text = readFileSync(join(dist, DECLARATIONS, `${path}.d.ts`), "utf8");
+      declarations.set(path, toAmbientModule(text, path, nameOf));
+    }
+    return declarations.get(path);
+  };
+  const groups = groupByEntries(entries, read);
+
+  rmSync(join(dist, JOINED), { recursive: true, force: true });
+  for (const { file, paths } of groups) write(join(dist, file), paths.map((path) => read(path).text).join(""));
+  for (const entry of entries) {
+    const references = groups
+      .filter((group) => group.entries.includes(entry))
+      .map(({ file }) => `/// <reference path="${posix.relative(posix.dirname(entry), file)}" />\n`);
+    write(join(dist, `${entry}.d.ts`), `${references.join("")}export * from "${nameOf(entry)}";\n`);
+  }
+}
+
+/** Declarations share a file if the same entry points need them, so the types of a component need none of the simulator's. */
+function groupByEntries(entries, read) {
+  const entriesOf = new Map();
+  for (const entry of entries) {
+    const reached = new Set([entry]);
+    for (const path of reached) for (const imported of read(path).imports) reached.add(imported);
+    for (const path of reached) entriesOf.set(path, [...(entriesOf.get(path) ?? []), entry]);
+  }
+  const groups = new Map();
+  for (const path of [...entriesOf.keys()].toSorted()) {
+    const key = entriesOf.get(path).join();
+    const file = `${JOINED}/${path.replaceAll("/", "-")}.d.ts`;
+    if (!groups.has(key)) groups.set(key, { file, entries: entriesOf.get(path), paths: [] });
+    groups.get(key).paths.push(path);
+  }
+  return [...groups.values()];
+}
+
+/** @returns {Declaration} */
+function toAmbientModule(source, path, nameOf) {
+  const imports = [];
+  const text = source.replace(RELATIVE_NAME, (_, keyword, name) => {
+    const imported = posix.join(posix.dirname(path), name);
+    imports.push(imported);
+    return `${keyword}"${nameOf(imported)}"`;
+  });
+  // Everything inside an ambient module is ambient already, and the compiler rejects the word there.
+  const body = text.replace(/^(export )?declare /gm, "$1");
+  return { text: `declare module "${nameOf(path)}" {\n${body}}\n`, imports };
+}
+
+function write(path, text) {
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, text);
+}
+
+if (resolve(process.argv[1]) === fileURLToPath(import.meta.url))
+  writeTypes(fileURLToPath(new URL("../..", import.meta.url)));

@@ -1,0 +1,75 @@
+// The packed package, unpacked where no other package is installed.
+import { mkdirSync, readdirSync, readFileSync, renameSync, symlinkSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { beforeAll, expect, it } from "vitest";
+import { pack, run } from "./npm.ts";
+import { testFolder } from "./run-cli.ts";
+
+const folder = testFolder();
+const modules = join(folder.path, "node_modules");
+const installed = join(modules, "faultline");
+const { exports, dependencies } = JSON.parse(readFileSync("package.json", "utf8")) as {
+  exports: Record<string, unknown>;
+  dependencies: Record<string, string>;
+};
+const entries = Object.keys(exports)
+  .filter((name) => !name.endsWith(".json"))
+  .map((name) => `faultline${name.slice(1)}`);
+
+beforeAll(() => {
+  mkdirSync(modules);
+  expect(run(folder.path, ["tar", "-xzf", pack(folder.path)])).toEqual({ code: 0, text: "" });
+  renameSync(join(folder.path, "package"), installed);
+  folder.write("package.json", '{ "type": "module" }\n');
+});
+
+it("has at most 1,000 files", () => {
+  const files = readdirSync(installed, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+  expect(files.length).toBeLessThanOrEqual(1_000);
+});
+
+it("has components that need no other package", () => {
+  const own = entries.filter((name) => /^faultline\/(components|programs|live)/.test(name));
+  folder.write("components.js", own.map((name) => `import "${name}";\n`).join(""));
+  expect(run(folder.path, ["node", "components.js"])).toEqual({ code: 0, text: "" });
+});
+
+it("has types that a strict compiler accepts, for every export", () => {
+  for (const name of [...Object.keys(dependencies), "@types", "vitest"])
+    symlinkSync(resolve("node_modules", name), join(modules, name));
+  const reexports = entries.map((name, i) => `export * as entry${i} from "${name}";\n`);
+  folder.write(
+    "user.ts",
+    `${reexports.join("")}
+    import { defineScenario, runScenario } from "faultline";
+    const base = { name: "typed", duration: "1s", nodes: [{ program: "redis" }] } as const;
+    export const scenario = defineScenario({
+      ...base,
+      nodes: [...base.nodes],
+      workload: [{ kind: "http", target: "http://app", steps: [{ request: "GET /" }] }],
+      faults: [{ kind: "redis-slow", by: "1s", at: "1s" }],
+    });
+    export const { result } = await runScenario(scenario, { seed: "1" });
+    // @ts-expect-error -- The result has its own type, and not any.
+    export const digest: number = result.digest;
+    // @ts-expect-error -- The keys of a pack's workload have their types.
+    defineScenario({ ...base, nodes: [], workload: [{ kind: "http", steps: 7 }] });
+    `,
+  );
+  const compilerOptions = {
+    strict: true,
+    exactOptionalPropertyTypes: true,
+    skipLibCheck: false,
+    declaration: true,
+    emitDeclarationOnly: true,
+    module: "nodenext",
+    target: "esnext",
+    types: ["node"],
+  };
+  folder.write("tsconfig.json", JSON.stringify({ compilerOptions, files: ["user.ts"] }));
+  const { text } = run(folder.path, ["node", resolve("node_modules/typescript7/bin/tsc"), "-p", "."]);
+  // The declarations of other packages may have errors of their own.
+  const ours = text.split("\n").filter((line) => /^(user\.ts|node_modules\/faultline\/|error)/.test(line));
+  expect(ours).toEqual([]);
+  expect(readFileSync(join(folder.path, "user.d.ts"), "utf8")).toContain("export declare const scenario");
+});
