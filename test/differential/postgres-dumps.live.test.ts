@@ -1,7 +1,7 @@
 // Real output of pg_dump as `init`. FAULTLINE_NEWER_POSTGRES may name the folder of a newer pg_dump, which then takes part too.
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { findInstallation } from "../../src/packs/postgres/host/installation.ts";
+import { findPostgres } from "../../src/packs/postgres/host/programs.ts";
 import { testFolder } from "../e2e/run-cli.ts";
 import { runWithDatabase } from "../packs/postgres/database.ts";
 import { startServer } from "./postgres-server.ts";
@@ -36,38 +36,35 @@ beforeAll(async () => {
 });
 afterAll(() => server.stop());
 
-describe.each([findInstallation().bin, process.env["FAULTLINE_NEWER_POSTGRES"] ?? []].flat())(
-  "the output of %s",
-  (bin) => {
-    async function load(command: string, config: object, database?: string) {
-      const [tool = "", ...flags] = command.split(" ");
-      const init = join(folder.path, `${bin} ${command}`.replace(/\W/g, ""));
-      await server.run([join(bin, tool), ...flags, "-f", init], { PGDATABASE: NAME });
-      const entry = { sql: CONTENT, equals: content, ...(database && { database }) };
-      const { result } = await runWithDatabase({ config: { ...config, init }, scenario: { finally: [entry] } });
-      return result.verdicts.find(({ checker }) => checker === "finally");
-    }
+describe.each([findPostgres().bin, process.env["FAULTLINE_NEWER_POSTGRES"] ?? []].flat())("the output of %s", (bin) => {
+  async function load(command: string, config: object, database?: string) {
+    const [tool = "", ...flags] = command.split(" ");
+    const init = join(folder.path, `${bin} ${command}`.replace(/\W/g, ""));
+    await server.run([join(bin, tool), ...flags, "-f", init], { PGDATABASE: NAME });
+    const entry = { sql: CONTENT, equals: content, ...(database && { database }) };
+    const { result } = await runWithDatabase({ config: { ...config, init }, scenario: { finally: [entry] } });
+    return result.verdicts.find(({ checker }) => checker === "finally");
+  }
 
-    it.each<[string, object, string?]>([
-      ["pg_dump", { user: "shop" }],
-      ["pg_dump --inserts --no-owner", {}],
-      ["pg_dump --clean --column-inserts", { user: "shop" }],
-      ["pg_dump -C", { user: "shop" }, NAME],
-      ["pg_dump -C --quote-all-identifiers", { user: "shop", database: NAME }],
-      ["pg_dump -C --clean --if-exists", { user: "shop", database: NAME }],
-      ["pg_dumpall", {}, NAME],
-      ["pg_dumpall --clean", { user: "shop" }, NAME],
-    ])("%s loads the same rows into %j", async (command, config, database?) => {
-      expect(await load(command, config, database)).toMatchObject({ verdict: "holds", judged: 1 });
-    });
+  it.each<[string, object, string?]>([
+    ["pg_dump", { user: "shop" }],
+    ["pg_dump --inserts --no-owner", {}],
+    ["pg_dump --clean --column-inserts", { user: "shop" }],
+    ["pg_dump -C", { user: "shop" }, NAME],
+    ["pg_dump -C --quote-all-identifiers", { user: "shop", database: NAME }],
+    ["pg_dump -C --clean --if-exists", { user: "shop", database: NAME }],
+    ["pg_dumpall", {}, NAME],
+    ["pg_dumpall --clean", { user: "shop" }, NAME],
+  ])("%s loads the same rows into %j", async (command, config, database?) => {
+    expect(await load(command, config, database)).toMatchObject({ verdict: "holds", judged: 1 });
+  });
 
-    it.each([
-      ["pg_dump", /role "shop" does not exist[^]*--no-owner/],
-      ["pg_dump -Fc", /archive of pg_dump.*pg_restore/],
-      ["pg_dump -Ft", /archive of pg_dump.*pg_restore/],
-      ["pg_dump -Fd", /archive of pg_dump.*pg_restore/],
-    ])("%s is refused with its cause", async (command, message) => {
-      await expect(load(command, {})).rejects.toThrow(message);
-    });
-  },
-);
+  it.each([
+    ["pg_dump", /role "shop" does not exist[^]*--no-owner/],
+    ["pg_dump -Fc", /archive of pg_dump.*pg_restore/],
+    ["pg_dump -Ft", /archive of pg_dump.*pg_restore/],
+    ["pg_dump -Fd", /archive of pg_dump.*pg_restore/],
+  ])("%s is refused with its cause", async (command, message) => {
+    await expect(load(command, {})).rejects.toThrow(message);
+  });
+});

@@ -5,7 +5,7 @@ import { appendFileSync, chmodSync, mkdtempSync, rmSync } from "node:fs";
 import { createServer, type AddressInfo } from "node:net";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { findInstallation } from "../../src/packs/postgres/host/installation.ts";
+import { findPostgres } from "../../src/packs/postgres/host/programs.ts";
 
 /** Packets for 10.9.0.0/24 vanish in a dead link, unless their address is on the loopback device. */
 const NETWORK = `ip link set lo up && ip link add dead type veth peer name far && ip link set far up &&
@@ -15,7 +15,7 @@ export const hasNamespace = spawnSync("unshare", ["-rn", "sh", "-c", NETWORK]).s
 
 /** @param isIsolated  False for clients that start a simulated PostgreSQL, which needs the users of this machine. */
 export async function startServer(settings: Record<string, string | number> = {}, isIsolated = hasNamespace) {
-  const { bin, user } = findInstallation();
+  const { bin, user } = findPostgres();
   const folder = mkdtempSync("/tmp/faultline-real-postgres-");
   chmodSync(folder, 0o777);
   const holder = isIsolated ? spawn("unshare", ["-rn", "sh", "-c", `${NETWORK} && echo && exec cat`]) : undefined;

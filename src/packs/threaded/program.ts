@@ -4,7 +4,7 @@ import { assert } from "../../system/ports/errors.ts";
 import type { NodeEnv, NodeId, Program } from "../../system/ports/node.ts";
 import { createDiskMark } from "../host/node-disk.ts";
 import { BOOT_US } from "./bench.ts";
-import { findInstallation } from "./host/installation.ts";
+import { findInstallation } from "../host/installation.ts";
 import type { ServerKind, ServerFields } from "./server-kind.ts";
 import { DISK_MARK, ServerProcess } from "./server-process.ts";
 import { Template, type Captured, type Member, type TemplateInputs } from "./template.ts";

@@ -6,7 +6,7 @@ import { createInitError } from "../host/init-scripts.ts";
 import { nameBuild, THREADED } from "../host/native-build.ts";
 import { createSetupError } from "../host/setup-error.ts";
 import { BOOT_US, ServerBench } from "./bench.ts";
-import type { Installation } from "./host/installation.ts";
+import type { Installation } from "../host/installation.ts";
 import type { Keeper } from "./host/keeper.ts";
 import { addFiles, RootFolder } from "./host/root-folder.ts";
 import type { Installer, ServerSetup } from "./server-kind.ts";

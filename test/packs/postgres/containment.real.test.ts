@@ -19,7 +19,7 @@ import { sweepSource } from "../../../src/cli/sweep-source.ts";
 import { mergeSweeps } from "../../../src/search/sweep/merge.ts";
 import type { SweepResult } from "../../../src/search/sweep/result.ts";
 import { findCacheFolder } from "../../../src/packs/host/cache.ts";
-import { findInstallation, POSTGRES } from "../../../src/packs/postgres/host/installation.ts";
+import { findPostgres, POSTGRES } from "../../../src/packs/postgres/host/programs.ts";
 import { faultline, testFolder } from "../../e2e/run-cli.ts";
 import { createScenario, runWithDatabase } from "./database.ts";
 
@@ -173,7 +173,7 @@ describe("a machine that lacks something", () => {
 
   // Packing leaves the library in a checkout.
   it.skipIf(existsSync("dist/native"))("is told how to install a compiler", () => {
-    const env = { PATH: "", XDG_CACHE_HOME: join(folder.path, "empty"), FAULTLINE_POSTGRES: findInstallation().bin };
+    const env = { PATH: "", XDG_CACHE_HOME: join(folder.path, "empty"), FAULTLINE_POSTGRES: findPostgres().bin };
     const { code, stderr } = faultline(folder.path, ["run", write("compiler"), "--no-report"], env);
     expect([code, stderr]).toEqual([2, expect.stringContaining("apt install gcc")]);
   });
@@ -200,7 +200,7 @@ it("two workers give a sweep that names the server's version, and another versio
     ENV,
   );
   const result = JSON.parse(stdout) as SweepResult;
-  const software = `PostgreSQL ${findInstallation().version}`;
+  const software = `PostgreSQL ${findPostgres().version}`;
   expect([code, result.plan.scenarios[0]?.software]).toEqual([0, software]);
   const other = JSON.parse(
     stdout.replaceAll(software, "PostgreSQL 9.6").replaceAll(file, join(folder.path, file)),

@@ -4,7 +4,7 @@ import { describe, expect, it, vi } from "vitest";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
 import { regeneratePlan } from "../../../src/search/run-scenario.ts";
 import { loadedOf } from "../../../src/search/run-scenario.ts";
-import { findInstallation } from "../../../src/packs/postgres/host/installation.ts";
+import { findPostgres } from "../../../src/packs/postgres/host/programs.ts";
 import { testFolder } from "../../e2e/run-cli.ts";
 import { createScenario, type Setup } from "./database.ts";
 
@@ -54,7 +54,7 @@ describe("a scenario with PostgreSQL", () => {
   it("gives the commands for Docker on another system", () => {
     const platform = vi.spyOn(process, "platform", "get").mockReturnValue("darwin");
     try {
-      expect(() => findInstallation("./any")).toThrow(/docker build -t faultline .*\n.*docker run /);
+      expect(() => findPostgres("./any")).toThrow(/docker build -t faultline .*\n.*docker run /);
     } finally {
       platform.mockRestore();
     }

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { listSearchFolders } from "../../../src/packs/host/search.ts";
+import { listSearchFolders } from "../../../src/packs/host/installation.ts";
 
 const SERVERS = {
   mongodb: ["mongod", "FAULTLINE_MONGODB"],
@@ -14,7 +14,7 @@ export const IS_SUPPORTED = process.platform === "linux" && process.arch === "x6
 /** The executable of a server, if this machine has it. */
 export function findServer(program: keyof typeof SERVERS): string | undefined {
   const [command, variable] = SERVERS[program];
-  const folders = [...listSearchFolders(process.env[variable] ?? "", ["/usr/sbin"])];
+  const folders = [...listSearchFolders({}, process.env[variable] ?? "")];
   // MariaDB also installs itself as mysqld.
   const own = folders.filter((folder) => program !== "mysql" || !existsSync(join(folder, "mariadbd")));
   return own.map((folder) => join(folder, command)).find((path) => existsSync(path));

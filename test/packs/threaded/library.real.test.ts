@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { LAUNCH, listCompilerArguments, THREADED } from "../../../src/packs/host/native-build.ts";
 import { ServerBench } from "../../../src/packs/threaded/bench.ts";
-import { findInstallation } from "../../../src/packs/threaded/host/installation.ts";
+import { findInstallation } from "../../../src/packs/host/installation.ts";
 import { RootFolder } from "../../../src/packs/threaded/host/root-folder.ts";
 import type { Software } from "../../../src/packs/threaded/server-kind.ts";
 import { nameSystemCall } from "../../../src/packs/threaded/system-calls.ts";

@@ -9,7 +9,8 @@ import type { Account } from "../config.ts";
 import { MysqlCallReader } from "../protocol/call-reader.ts";
 import { parseError } from "../protocol/packets.ts";
 import { Statement } from "../protocol/statement.ts";
-import { MysqlStore } from "../store/store.ts";
+import { MysqlDialect } from "../store/dialect.ts";
+import { SqlStore } from "../../sql/store.ts";
 import { Front } from "./front.ts";
 import { LockSurvey } from "./lock-waits.ts";
 import { Operator } from "./operator.ts";
@@ -95,7 +96,7 @@ export class MysqlHooks implements ServerHooks {
   }
 
   openStore(): Store {
-    return new MysqlStore(() => this.#node.connect());
+    return new SqlStore(new MysqlDialect(() => this.#node.connect()));
   }
 
   #readAnswers({ socket, reader }: Link, bytes: string): void {

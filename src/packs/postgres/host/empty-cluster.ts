@@ -2,23 +2,23 @@ import { statSync } from "node:fs";
 import { join } from "node:path";
 import { loadEmptyDatabase, sha256 } from "../../host/cache.ts";
 import type { DataDirectory, Snapshot } from "../../host/data-directory.ts";
-import { POSTGRES, runTool, type Installation } from "./installation.ts";
+import { POSTGRES, runTool, type PostgresInstallation } from "./programs.ts";
 import { LOCKSTEP, nameBuild } from "../../host/native-build.ts";
 import { createSetupError } from "../../host/setup-error.ts";
-import { describeFailure } from "../../host/search.ts";
+import { describeFailure } from "../../host/installation.ts";
 
 const FLAGS = ["--username=postgres", "--auth=trust", "--encoding=UTF8", "--locale=C", "--wal-segsize=1", "--no-sync"];
 /** Lets `lower()` and `ILIKE` know more than ASCII. The order of texts stays that of their bytes, on every machine. */
 const UNICODE = "--lc-ctype=C.UTF-8";
 
-const loaded = new WeakMap<Installation, Snapshot>();
+const loaded = new WeakMap<PostgresInstallation, Snapshot>();
 
 /**
  * The files that `initdb` writes. It runs once for each installation, and a file in the cache keeps the result.
  *
  * @param scratch  A directory that `initdb` may overwrite.
  */
-export function loadEmptyCluster(installation: Installation, scratch: DataDirectory): Snapshot {
+export function loadEmptyCluster(installation: PostgresInstallation, scratch: DataDirectory): Snapshot {
   let snapshot = loaded.get(installation);
   if (snapshot !== undefined) return snapshot;
   const { bin, version } = installation;
@@ -31,7 +31,7 @@ export function loadEmptyCluster(installation: Installation, scratch: DataDirect
   return snapshot;
 }
 
-function runInitdb(installation: Installation, data: DataDirectory): void {
+function runInitdb(installation: PostgresInstallation, data: DataDirectory): void {
   let failure = "";
   for (const locale of [[UNICODE], []]) {
     data.restore(new Map());

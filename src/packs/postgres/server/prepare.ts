@@ -6,7 +6,7 @@ import { sha256 } from "../../host/cache.ts";
 import type { Snapshot } from "../../host/data-directory.ts";
 import { loadEmptyCluster } from "../host/empty-cluster.ts";
 import type { InitScript } from "../../host/init-scripts.ts";
-import type { Installation } from "../host/installation.ts";
+import type { PostgresInstallation } from "../host/programs.ts";
 import { Keeper } from "../host/keeper.ts";
 import { decodeUtf8 } from "../../sql/values.ts";
 import { SimpleSession, type QueryResult } from "../protocol/simple-session.ts";
@@ -24,7 +24,7 @@ const LEAD_MS = 1_000;
 const KEPT_MAX = 4;
 
 export interface Recipe {
-  readonly installation: Installation;
+  readonly installation: PostgresInstallation;
   readonly config: PostgresConfig;
   readonly scripts: readonly InitScript[];
   readonly epochMs: number;

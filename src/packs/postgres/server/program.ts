@@ -5,7 +5,7 @@ import type { NodeId, Program } from "../../../system/ports/node.ts";
 import { DEFAULT_PORT, type PostgresConfig } from "../config.ts";
 import type { Snapshot } from "../../host/data-directory.ts";
 import { readInitScripts } from "../../host/init-scripts.ts";
-import { findInstallation } from "../host/installation.ts";
+import { findPostgres } from "../host/programs.ts";
 import { Keeper } from "../host/keeper.ts";
 import { findIgnoredInSql, findIgnoredReason } from "../ignored-settings.ts";
 import { prepareDatabase } from "./prepare.ts";
@@ -18,7 +18,7 @@ export function createPostgres(context: LoadContext): Program {
   const { epochMs, cpuLimitMs, onFile } = context;
   const config = context.config as PostgresConfig;
   const scripts = readInitScripts(config.init, INIT_FORMAT, onFile);
-  const installation = findInstallation(config.bin);
+  const installation = findPostgres(config.bin);
   const fresh = prepareDatabase({ installation, config, scripts, epochMs, cpuLimitMs });
   const keepers = new Map<NodeId, Keeper>();
   const captured = new Map<NodeId, Snapshot>();
@@ -71,5 +71,5 @@ export function createPostgres(context: LoadContext): Program {
 }
 
 export function describeServer(config: unknown): string {
-  return `PostgreSQL ${findInstallation((config as PostgresConfig).bin).version}`;
+  return `PostgreSQL ${findPostgres((config as PostgresConfig).bin).version}`;
 }

@@ -18,7 +18,8 @@ import { ClientLink } from "./client-link.ts";
 import { isReadyLine, parseLoggedError } from "./log.ts";
 import { EndlessTurn, Scheduler, SIGINT, SIGTERM, type LockWait } from "./scheduler.ts";
 import { SimpleSession, type QueryResult } from "../protocol/simple-session.ts";
-import { PostgresStore } from "../store/store.ts";
+import { SqlStore } from "../../sql/store.ts";
+import { PostgresDialect } from "../store/dialect.ts";
 import type { Store } from "../../../lab/pack/store.ts";
 
 /** An empty file on the node's disk, which lends its latency and its faults to the real WAL. A wipe removes it. */
@@ -125,11 +126,12 @@ export class ServerProcess implements RunningProgram {
   }
 
   openStore(): Store {
-    return new PostgresStore((database) => {
+    const dialect = new PostgresDialect((database) => {
       const session = new SimpleSession({ user: "postgres", database });
       this.#scheduler.connect(session);
       return (sql) => this.#queryAtOnce(session, sql);
     });
+    return new SqlStore(dialect);
   }
 
   /** Runs a statement within this event. One that would wait, as for a lock, ends its session instead. */

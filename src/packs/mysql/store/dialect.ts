@@ -1,6 +1,7 @@
-// All databases of a server as one store. Only the tables that have changed are transferred.
-import type { Store, StoreDump, StoredItem } from "../../../lab/pack/store.ts";
+// The databases of a MySQL server, for the SQL store. Only the tables that have changed are transferred.
 import type { SqlResult } from "../../sql/client.ts";
+import { FIRST_MARK, MARK_DISTANCE, QueryFailure } from "../../sql/store.ts";
+import type { Contents, Counters, Dialect } from "../../sql/store.ts";
 import { decodeUtf8 } from "../../sql/values.ts";
 import type { Session } from "../../threaded/server-kind.ts";
 import { quoteName, quoteText } from "../protocol/dialect.ts";
@@ -13,14 +14,10 @@ interface Content {
   readonly rows: Rows;
 }
 
-interface MysqlDump extends StoreDump {
-  readonly tables: ReadonlyMap<Table, Content>;
-  readonly counters: ReadonlyMap<string, bigint>;
+interface MysqlContents extends Contents {
+  readonly byTable: ReadonlyMap<Table, Content>;
 }
 
-/** Marked ids have eight digits, and so fit an `int`. */
-const FIRST_MARK = 70_000_000;
-const MARK_DISTANCE = 10_000;
 const INT_MAX = 2_000_000_000n;
 const SQL_MODE = "SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES'";
 /** A rollback checks no foreign key, and no setting of the server may disturb it. MariaDB skips the comment. */
@@ -28,83 +25,56 @@ const SETTINGS = `SET NAMES utf8mb4; ${SQL_MODE}; SET SESSION TRANSACTION ISOLAT
   SET autocommit = 1, foreign_key_checks = 0, time_zone = '+00:00', lock_wait_timeout = 1, innodb_lock_wait_timeout = 1,
   sql_safe_updates = 0, sql_select_limit = 18446744073709551615 /*!80000 , information_schema_stats_expiry = 0 */`;
 
-class QueryFailure extends Error {}
-
-export class MysqlStore implements Store<MysqlDump> {
-  readonly holds = "rows";
+export class MysqlDialect implements Dialect<MysqlContents> {
   readonly #operator: Operator;
   readonly #read: ReadRows = (sql) => this.#query(sql).rows.map((row) => row.map((bytes) => decodeUtf8(bytes ?? "")));
   /** Each definition of a table has one object, by its JSON. */
   readonly #definitions = new Map<string, Table>();
   #schema: { mark: string; readonly tables: readonly Table[] } | undefined;
-  #known: MysqlDump["tables"] = new Map();
-  /** The first marked id, by table. */
-  #marks = new Map<string, bigint>();
+  #known: MysqlContents["byTable"] = new Map();
 
   constructor(connect: () => Session) {
     this.#operator = new Operator(connect, { setup: SETTINGS });
   }
 
-  dump(): MysqlDump | undefined {
-    return this.#attempt(() => {
-      const tables = this.#readTables();
-      const counters = readCounters(this.#read);
-      const issuedIds = [...this.#marks].flatMap(([name, mark]) => {
-        const count = Math.min(Number((counters.get(name) ?? mark) - mark), MARK_DISTANCE);
-        return Array.from({ length: count }, (_, i) => `${mark + BigInt(i)}`);
-      });
-      return { tables, counters, places: listPlaces(tables), issuedIds };
-    });
+  read(): MysqlContents {
+    const byTable = this.#readTables();
+    const tables = [...byTable].map(([{ name, sqlName }, { rows }]) => ({ name, fullName: sqlName, rows }));
+    return { byTable, tables, counters: readCounters(this.#read) };
   }
 
-  /** @returns false if tables were created, altered or dropped since. */
-  restore({ tables, counters }: MysqlDump): boolean {
-    this.#marks = new Map();
-    const restore = (): boolean => {
-      const present = this.#readTables();
-      if (present.size !== tables.size || [...tables.keys()].some((table) => !present.has(table))) return false;
-      const changed = [...tables].filter(([table, { fingerprint }]) => present.get(table)?.fingerprint !== fingerprint);
-      const changes = changed.flatMap(([table, { rows }]) =>
-        formatChanges(table, (present.get(table) as Content).rows, rows),
-      );
-      if (changes.length > 0)
-        this.#write(
-          changed.map(([table]) => table),
-          changes,
-        );
-      this.#known = tables;
-      const now = readCounters(this.#read);
-      this.#setCounters([...counters].filter(([name, next]) => now.get(name) !== next));
-      return true;
-    };
-    return this.#attempt(restore) === true;
+  restore({ byTable, counters }: MysqlContents): boolean {
+    const present = this.#readTables();
+    if (present.size !== byTable.size || [...byTable.keys()].some((table) => !present.has(table))) return false;
+    const changed = [...byTable].filter(([table, { fingerprint }]) => present.get(table)?.fingerprint !== fingerprint);
+    const changes = changed.flatMap(([table, { rows }]) =>
+      formatChanges(table, (present.get(table) as Content).rows, rows),
+    );
+    const tables = changed.map(([table]) => table);
+    if (changes.length > 0) this.#write(tables, changes);
+    this.#known = byTable;
+    const now = readCounters(this.#read);
+    this.#setCounters([...counters].filter(([name, next]) => now.get(name) !== next));
+    return true;
   }
 
-  markIds(): void {
-    this.#attempt(() => {
-      const counters = readCounters(this.#read);
-      const marks = this.#listTables()
-        .filter(({ columns }) => columns.some(({ isWideCounter }) => isWideCounter))
-        .map(
-          ({ sqlName }, i) =>
-            [sqlName, BigInt(FIRST_MARK + MARK_DISTANCE * (i + 1)) + (counters.get(sqlName) ?? 1n)] as const,
-        )
-        .filter(([, mark]) => mark < INT_MAX);
-      this.#setCounters(marks);
-      this.#marks = new Map(marks);
-    });
+  markCounters(): Counters {
+    const counters = readCounters(this.#read);
+    const marks = this.#listTables()
+      .filter(({ columns }) => columns.some(({ isWideCounter }) => isWideCounter))
+      .map(
+        ({ sqlName }, i) =>
+          [sqlName, BigInt(FIRST_MARK + MARK_DISTANCE * (i + 1)) + (counters.get(sqlName) ?? 1n)] as const,
+      )
+      .filter(([, mark]) => mark < INT_MAX);
+    this.#setCounters(marks);
+    return new Map(marks);
   }
 
-  #attempt<Result>(work: () => Result): Result | undefined {
-    try {
-      return work();
-    } catch (error) {
-      if (!(error instanceof QueryFailure)) throw error;
-      // The end of the session rolls its transaction back.
-      this.#operator.close();
-      this.#schema = undefined;
-      return undefined;
-    }
+  reset(): void {
+    // The end of the session rolls its transaction back.
+    this.#operator.close();
+    this.#schema = undefined;
   }
 
   #query(sql: string): SqlResult {
@@ -125,7 +95,7 @@ export class MysqlStore implements Store<MysqlDump> {
     return (this.#schema = { mark, tables }).tables;
   }
 
-  #readTables(): MysqlDump["tables"] {
+  #readTables(): MysqlContents["byTable"] {
     const tables = this.#listTables();
     const [fingerprints = []] = tables.length === 0 ? [] : this.#read(`SELECT ${tables.map(formatFingerprint).join()}`);
     const read = (table: Table, fingerprint = ""): Content => {
@@ -160,15 +130,4 @@ export class MysqlStore implements Store<MysqlDump> {
   #acceptSchema(): void {
     if (this.#schema !== undefined) this.#schema.mark = readSchemaMark(this.#read);
   }
-}
-
-/** Statements seldom name a database, so tables of one name are one place. */
-function listPlaces(tables: MysqlDump["tables"]): StoreDump["places"] {
-  const places = new Map<string, ReadonlyMap<string, StoredItem>>();
-  for (const [{ name, sqlName }, { rows }] of tables) {
-    const other = places.get(name);
-    const own = (): [string, StoredItem][] => [...rows].map(([id, row]) => [`${sqlName} ${id}`, row]);
-    places.set(name, other === undefined ? rows : new Map([...other, ...own()]));
-  }
-  return places;
 }
