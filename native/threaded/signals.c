@@ -128,7 +128,9 @@ long emulate_signals(struct call *call) {
       return await_signal(*(uint64_t *)args[0], (siginfo_t *)args[1], deadline_after((struct timespec *)args[2]));
     case SYS_rt_sigpending: *(uint64_t *)args[0] = current->pending | process_pending; return 0;
     case SYS_pause: return sleep_until(NEVER);
-    case SYS_kill: return (int)args[0] == SERVER_PID ? signal_from_server(NULL, args[1]) : -ESRCH;
+    case SYS_kill:
+      if ((int)args[0] == process_id) return signal_from_server(NULL, args[1]);
+      return is_unreaped_child(args[0]) ? 0 : -ESRCH;
     case SYS_tgkill: return find_thread(args[1]) ? signal_from_server(find_thread(args[1]), args[2]) : -ESRCH;
     case SYS_sigaltstack:
       if (args[1]) *(stack_t *)args[1] = (stack_t){.ss_flags = SS_DISABLE};

@@ -46,6 +46,32 @@ describe.runIf(hasServer("redis-server"))("redis-server", () => {
     expect(stored).toBeLessThan(acknowledged!);
   });
 
+  it("records no promotion for a replica that only changes its primary", async () => {
+    const settings = { "down-after-milliseconds": 1_000, "failover-timeout": 2_000 };
+    const nodes = [
+      { name: "redis", program: "redis-server", count: 3 },
+      { name: "sentinel", program: "redis-sentinel", count: 3, config: { monitor: "redis", settings } },
+    ];
+    const faults = [{ kind: "crash", node: "redis1", at: "1s" }];
+    const { roles } = await run({ name: "one-primary", nodes, faults, duration: "5s" });
+    expect(roles.filter((role) => /primary [^1]/.test(role))).toEqual([expect.stringMatching(/primary 2$/)]);
+  });
+
+  it("rewrites the append-only file of a replica, which then restarts with its keys", async () => {
+    const settings = { appendonly: true, appendfsync: "always" };
+    const { printed } = await run({
+      name: "restart",
+      nodes: [{ name: "redis", program: "redis-server", count: 2, config: { settings } }],
+      workload: [{ run: fixture("restart.mjs"), env: { WRITE_TO: "redis1", READ_FROM: "redis2" } }],
+      faults: [
+        { kind: "kill", node: "redis1", at: "500ms", for: "2s" },
+        { kind: "kill", node: "redis2", at: "600ms", for: "300ms" },
+      ],
+      duration: "3s",
+    });
+    expect(printed).toEqual(["a"]);
+  });
+
   it.each([
     [{}, "kill", "null"],
     [{}, "stop", "a"],

@@ -9,6 +9,11 @@ import { openServerStore } from "./server-store.ts";
 
 const POLL_MS = 100;
 const POLLS_MAX = 300;
+/**
+ * A replica also logs as a primary while it drops the link to one primary for that to another. Only a promotion begins a new
+ * history, in `replicationUnsetMaster`.
+ */
+const PROMOTION = /^\S+ [^*#]*[*#] (Setting secondary replication ID|MASTER MODE enabled)/;
 
 export const dataServer: ServerKind<RedisServerConfig> = {
   software: describeSoftware("redis-server"),
@@ -76,6 +81,7 @@ function watchRole(node: ServerNode, { isFirst, terms }: Membership): ServerHook
       const letter = /^\d+:([MS]) /.exec(line)?.[1];
       if (/^\S+ [^*]*\* MASTER <-> REPLICA sync: Flushing old data/.test(line)) observer.point("redis.resync", {});
       if (letter === undefined || isPrimary === (letter === "M")) return;
+      if (letter === "M" && isListening && !PROMOTION.test(line)) return;
       isPrimary = letter === "M";
       if (!isListening) return;
       if (isPrimary) terms.set(id, Math.max(...terms.values()) + 1);

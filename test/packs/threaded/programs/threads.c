@@ -59,4 +59,11 @@ static void run(const char *argument) {
   if (child == 0) _exit(7);
   CHECK(waitpid(child, &status, 0) == child && WEXITSTATUS(status) == 7);
   CHECK(waitpid(-1, &status, WNOHANG) == -1 && errno == ECHILD);
+
+  /* The child's own id is the one that its parent receives, and it exists until it is reaped. */
+  child = fork();
+  if (child == 0) _exit(getpid() % 256);
+  CHECK(kill(child, 0) == 0);
+  CHECK(waitpid(child, &status, 0) == child && WEXITSTATUS(status) == child % 256);
+  CHECK(kill(child, 0) == -1 && errno == ESRCH);
 }
