@@ -25,6 +25,16 @@ describe.runIf(hasServer("mongodb"))("MongoDB alone", () => {
     ).toEqual(urls.map(() => "ok"));
   });
 
+  it("is ended by SIGTERM before it has a handler, and starts again", async () => {
+    const faults = [
+      { kind: "kill", node: "db", at: "1s", for: "1s" },
+      { kind: "stop", node: "db", at: "2.0001s", for: "1s" },
+    ];
+    const finals = [{ mongosh: "db.t.countDocuments()", equals: 2, wait: "20s" }];
+    const { result } = await runWithDatabase({ scenario: { faults, finally: finals } });
+    expect(result.outcome).toBe("holds");
+  });
+
   it("has the users, the port and the data of its settings", async () => {
     const config = {
       user: "root",
