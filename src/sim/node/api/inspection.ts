@@ -7,15 +7,26 @@ import type { Shims } from "./shim.ts";
 /** Bindings that hold only constants and pure functions. */
 const PURE_BINDINGS: ReadonlySet<unknown> = new Set(["buffer", "config", "constants", "natives", "util", "uv"]);
 
+/** Those that the parser of every supported Node.js has. */
+const HTTP_METHODS = `ACL BIND CHECKOUT CONNECT COPY DELETE GET HEAD LINK LOCK M-SEARCH MERGE MKACTIVITY MKCALENDAR MKCOL
+  MOVE NOTIFY OPTIONS PATCH POST PROPFIND PROPPATCH PURGE PUT REBIND REPORT SEARCH SOURCE SUBSCRIBE
+  TRACE UNBIND UNLINK UNLOCK UNSUBSCRIBE`;
+
+/** Packages read the lists of a binding while they load, also for features that the program never uses. Only a call is refused. */
+function createBinding(name: string): object {
+  const binding = createOpaque(`process.binding("${name}")`, { advice: "Use a newer version of the package." });
+  if (name !== "http_parser") return binding;
+  const methods = HTTP_METHODS.split(/\s+/);
+  Object.assign(Reflect.get(binding, "HTTPParser") as object, { methods });
+  return Object.assign(binding, { methods, allMethods: methods });
+}
+
 /** Calls that only inspect or configure Node.js itself. Packages make them while they load, or for metrics. */
 export function inspection({ env, variables }: NodeProcess): Shims {
   const nothing = (): undefined => undefined;
   const noteHooks = (): void => env.observer.point("module.hooks");
   return {
-    "process.binding": ([name], original) =>
-      PURE_BINDINGS.has(name)
-        ? original(name)
-        : createOpaque(`process.binding("${String(name)}")`, { advice: "Use a newer version of the package." }),
+    "process.binding": ([name], original) => (PURE_BINDINGS.has(name) ? original(name) : createBinding(String(name))),
     "process._getActiveHandles": () => [],
     "process._getActiveRequests": () => [],
     "process.finalization.register": nothing,

@@ -1,11 +1,12 @@
 // Stack traces as a hosted program sees them. Programs log and send them, so they reach the digest. They must not
 // depend on the folder, the Node.js version or the simulator's own frames.
 
-import { dirname, relative } from "node:path";
+import { existsSync, realpathSync } from "node:fs";
+import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Shims } from "../patches/calls.ts";
 import { mainGlobal } from "../patches/main-realm.ts";
-import { sandbox } from "../patches/sandbox.ts";
+import { outsideNodes, sandbox } from "../patches/sandbox.ts";
 
 type Frames = NodeJS.CallSite[];
 type Formatter = (error: Error, frames: Frames) => unknown;
@@ -17,24 +18,38 @@ const CAPTURED_FRAMES = 100;
 
 /** The files of one process, by the names that its stack frames have and by those that it sees. */
 export class StackFiles {
-  readonly #root: string;
+  readonly #process: { readonly cwd: string };
   readonly #loaded = new Set<string>();
+  readonly #realPaths = new Map<string, string>();
 
-  constructor(entryFile: string) {
-    this.#root = dirname(entryFile);
+  constructor(process: { readonly cwd: string }) {
+    this.#process = process;
   }
 
   add(path: string): void {
     this.#loaded.add(path);
   }
 
-  /** Path from the entry file's folder, or from the nearest `node_modules`; `undefined` for a foreign file. */
+  /**
+   * Path from the working directory, so that a module can open the file that its stack names.
+   *
+   * @returns `undefined` for a foreign file.
+   */
   shorten(name: string | null | undefined): string | undefined {
     const path = name?.startsWith("file:") === true ? fileURLToPath(name) : (name ?? "");
     if (!this.#loaded.has(path)) return undefined;
-    return relative(this.#root, path)
-      .replaceAll("\\", "/")
-      .replace(/^.*\/(?=node_modules\/)/, "");
+    const { cwd } = this.#process;
+    const whole = relative(cwd, path).replaceAll("\\", "/");
+    // A linked package may lie anywhere on the machine, and its link is the same everywhere.
+    const linked = whole.replace(/^.*\/(?=node_modules\/)/, "");
+    return linked !== whole && this.#isLink(join(cwd, linked), path) ? linked : whole;
+  }
+
+  #isLink(link: string, target: string): boolean {
+    let real = this.#realPaths.get(link);
+    real ??= outsideNodes(() => (existsSync(link) ? realpathSync(link) : ""));
+    this.#realPaths.set(link, real);
+    return real === target;
   }
 }
 

@@ -43,7 +43,7 @@ export class Runtime {
     // Hides the real global dispatcher, which exists once any process has used `fetch`.
     for (const key of GLOBAL_DISPATCHERS)
       Object.defineProperty(scope.globals, key, { value: undefined, writable: true, configurable: true });
-    const files = new StackFiles(file);
+    const files = new StackFiles(node);
     useOwnStacks(files);
     this.#modules = new Modules({
       node,

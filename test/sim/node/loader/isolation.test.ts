@@ -43,6 +43,26 @@ describe("what a process changes", () => {
   });
 });
 
+describe("a path in a stack", () => {
+  it("leads to its file, wherever the entry file and the package are", async () => {
+    const source = `
+      const file = /\\(?([^\\s(]+):\\d+:\\d+\\)?$/.exec(new Error().stack.split("\\n")[1])[1];
+      console.log(file, require("node:fs").existsSync(file));`;
+    const folder = programFiles({
+      "package.json": "{}",
+      "lib/main.js": 'require("./models/user.js"); require("outer");',
+      "lib/models/user.js": source,
+      "node_modules/outer/index.js": 'require("inner");',
+      "node_modules/outer/node_modules/inner/index.js": source,
+    });
+    const world = await new HostedWorld(join(folder, "lib/main.js")).run(10);
+    expect(world.printed).toEqual([
+      "0 n1 lib/models/user.js true",
+      "0 n1 node_modules/outer/node_modules/inner/index.js true",
+    ]);
+  });
+});
+
 describe("data", () => {
   it("of any length is a process's own, with its names as they are", async () => {
     const data = JSON.stringify({ __proto__x: 1, list: Array.from({ length: 3_000 }, (_, index) => ({ index })) });

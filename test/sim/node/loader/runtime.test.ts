@@ -43,6 +43,13 @@ describe("a hosted program", () => {
     expect(await output({ "main.js": source })).toEqual(["true function [] 0", "undefined true"]);
   });
 
+  it("lists the methods of the HTTP parser, as a package below restify does while it loads", async () => {
+    const source = `
+      const { HTTPParser } = process.binding("http_parser");
+      console.log(HTTPParser.methods.includes("GET"), HTTPParser.kOnHeaders | 0);`;
+    expect(await output({ "main.js": source })).toEqual(["true 0"]);
+  });
+
   it("prints without its colours", async () => {
     expect(await output({ "main.js": 'console.log("\\u001b[32mok\\u001b[39m")' })).toEqual(["ok"]);
   });
