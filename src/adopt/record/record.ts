@@ -226,13 +226,19 @@ class ScenarioBuilder {
     const { results, run: result } = await terminal.withStatus((status) =>
       replaySteps(this.#stack.loaded, changed, status),
     );
-    if (result.outcome !== "interrupted" && results.some(({ status }) => status > 0)) return results;
-    const message = `The service does not answer in the simulator: ${createMask({ result })(describeFailure(result))}`;
+    const hasAnswered = result.outcome !== "interrupted" && results.some(({ status }) => status > 0);
+    // Without the step that reached a limit of the simulator, the list would look sound and test nothing of it.
+    if (hasAnswered && result.error === undefined) return results;
+    const step = hasAnswered ? all[results.length] : undefined;
+    const subject = step === undefined ? "does not answer" : `cannot run ${nameStep(step)}`;
+    const message = `The service ${subject} in the simulator: ${createMask({ result })(describeFailure(result))}`;
     throw new ScenarioError({
       code: "RECORD",
       file: this.#stack.path,
       message,
-      expected: `a stack that starts; see faultline run ${shellWord(this.#stack.path)} --logs`,
+      expected: hasAnswered
+        ? "a service that uses only what the simulator can run"
+        : `a stack that starts; see faultline run ${shellWord(this.#stack.path)} --logs`,
     });
   }
 }
@@ -242,8 +248,12 @@ function describeFailure({ error, errors, verdicts, unproven, outcome }: RunResu
   return error?.message ?? errors?.[0]?.message ?? violation?.message ?? unproven?.[0] ?? `the run is ${outcome}.`;
 }
 
+function nameStep(keys: Keys): string {
+  return ((keys["request"] ?? keys["sql"]) as string).replace(/\s+/g, " ").slice(0, 80);
+}
+
 function describeDifference({ keys, text, removed }: Difference): string {
-  const name = ((keys["request"] ?? keys["sql"]) as string).replace(/\s+/g, " ").slice(0, 80);
+  const name = nameStep(keys);
   const fate =
     removed === 0 ? "" : ` It is left out${removed === 1 ? "" : `, with ${count(removed - 1, "step")} after it`}.`;
   return `${name} ${text.length > TEXT_MAX ? `${text.slice(0, TEXT_MAX)}…` : text.replace(/\.?$/, ".")}${fate}`;

@@ -170,6 +170,23 @@ it("ends commands that never exit, and records those that replace NODE_OPTIONS",
   expect(existsSync(status) ? readFileSync(status, "utf8") : "zombie").toContain("zombie");
 });
 
+it("names a request for which the simulator refuses something, and writes no list without it", async () => {
+  const server = `import { app } from "./app.js";
+import { getHeapSnapshot } from "node:v8";
+app.post("/dump", async () => (process.env.IS_TEST ? {} : getHeapSnapshot()));
+if (!process.env.IS_TEST) await app.listen({ port: 3000 });`;
+  const test = `process.env.IS_TEST = "1";
+const { app } = await import("./app.js");
+await import("./server.js");
+for (const url of ["/login", "/dump"]) await app.inject({ method: "POST", url, payload: {} });`;
+  const folder = await createProject("limit", { "server.js": server, "test.js": test });
+  const { text } = readScenario(folder);
+  const { code, stderr } = await faultlineInProcess(folder, ["record", "--", "node", "test.js"]);
+  expect(stderr).toMatch(/cannot run POST \/dump in the simulator: .*getHeapSnapshot/);
+  expect(code).toBe(2);
+  expect(readScenario(folder).text).toBe(text);
+});
+
 it("follows an init that has learned the account of the database from the first start", async () => {
   const url = "postgres://ann@localhost/orders";
   const server = `import pg from "pg";\nawait new pg.Client("${url}").connect();\nawait import("./listen.js");`;
