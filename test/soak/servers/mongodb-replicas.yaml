@@ -1,0 +1,17 @@
+name: mongodb-replicas
+nodes:
+  - name: db
+    program: mongodb
+    count: 3
+    config: { database: shop, init: "db.stock.insertOne({ _id: 1, n: 1000, orders: [] })" }
+  - { name: api, run: ./shop.mjs, count: 2, after: db, env: { STORE: mongodb, URL: "mongodb://db1,db2,db3/shop" } }
+workload:
+  - kind: http
+    target: http://api:3000
+    clients: 2
+    rounds: 4
+    steps:
+      - { request: "PUT /orders/{uuid}", expect: 200 }
+      - { request: GET /stock, expect: 200 }
+finally:
+  - { mongosh: "db.stock.find().map(({ n, orders }) => n + new Set(orders).size)", equals: [1000] }

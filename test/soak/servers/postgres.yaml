@@ -1,0 +1,26 @@
+name: postgres
+nodes:
+  - name: db
+    program: postgres
+    config:
+      init: |
+        CREATE TABLE orders (id varchar(40) PRIMARY KEY);
+        CREATE TABLE stock (id int PRIMARY KEY, n int NOT NULL);
+        INSERT INTO stock VALUES (1, 1000);
+  - {
+      name: api,
+      run: ./shop.mjs,
+      count: 2,
+      after: db,
+      env: { STORE: postgres, URL: "postgres://postgres@db/postgres" },
+    }
+workload:
+  - kind: http
+    target: http://api:3000
+    clients: 2
+    rounds: 4
+    steps:
+      - { request: "PUT /orders/{uuid}", expect: 200 }
+      - { request: GET /stock, expect: 200 }
+finally:
+  - { sql: SELECT n + (SELECT count(*) FROM orders) FROM stock, equals: 1000 }

@@ -1,0 +1,16 @@
+name: redis
+nodes:
+  - name: db
+    program: redis-server
+    config:
+      # The small size makes the server rewrite its log during a run.
+      settings: { appendonly: yes, appendfsync: always, auto-aof-rewrite-min-size: 500 }
+  - { name: api, run: ./shop.mjs, count: 2, after: db, env: { STORE: redis } }
+workload:
+  - kind: http
+    target: http://api:3000
+    clients: 2
+    rounds: 4
+    steps:
+      - { request: "PUT /orders/{uuid}", expect: 200 }
+      - { request: GET /stock, expect: 200 }
