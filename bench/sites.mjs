@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ScenarioSearch } from "../dist/search/sites/search-run.js";
-import { loadedOf, surveyScenario } from "../dist/search/run-scenario.js";
+import { toLoadedScenario, surveyScenario } from "../dist/search/run-scenario.js";
 
 const REQUESTS = 200;
 const RUNS = 46;
@@ -15,7 +15,7 @@ async function prepare(sites) {
   const name = (i) => String.fromCharCode(97 + Math.floor(i / 26), 97 + (i % 26));
   const steps = Array.from({ length: REQUESTS }, (_, i) => ({ request: `POST /${name(i % sites)}`, retries: 5 }));
   const workload = [{ kind: "http", target: "http://api", rate: "100/s", until: "1s", steps }];
-  const loaded = loadedOf({ name: "sites", nodes: [{ name: "api", run }], workload });
+  const loaded = toLoadedScenario({ name: "sites", nodes: [{ name: "api", run }], workload });
   return new ScenarioSearch(loaded, (await surveyScenario(loaded)).survey);
 }
 

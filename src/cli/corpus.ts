@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { CORPUS_FOLDER, checkRegressionCase, runRegressionCase, type RegressionVerdict } from "../search/corpus.ts";
-import type { Found } from "../search/shrink/shrunk-file.ts";
+import type { FindingOrigin } from "../search/shrink/shrunk-file.ts";
 import { toolVersion } from "../lab/run/tool-version.ts";
 import { writeWhole } from "../report/write-whole.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
@@ -23,7 +23,7 @@ export async function run(flags: FlagsOf<typeof CORPUS>): Promise<number> {
     });
   let others = 0;
   for (const loaded of kept) {
-    const found = loaded.input.found as Found;
+    const found = loaded.input.found as FindingOrigin;
     const verdict = checkRegressionCase(found, await runRegressionCase(loaded, found.seed));
     if (!verdict.isAsKept) others++;
     stdout.write(lineOf(loaded, found, verdict));
@@ -36,7 +36,7 @@ export async function run(flags: FlagsOf<typeof CORPUS>): Promise<number> {
   return others === 0 ? 0 : 1;
 }
 
-function lineOf({ scenario, source }: LoadedScenario, { seed }: Found, verdict: RegressionVerdict): string {
+function lineOf({ scenario, source }: LoadedScenario, { seed }: FindingOrigin, verdict: RegressionVerdict): string {
   const { state, isAsKept, expected, observed, next } = verdict;
   const name = source?.path ?? scenario.name;
   if (isAsKept) return `${pc.green("✓")} ${state.padEnd(5)} ${name}  ${pc.dim(`seed ${seed}, ${observed}`)}\n`;
@@ -47,7 +47,7 @@ function lineOf({ scenario, source }: LoadedScenario, { seed }: Found, verdict: 
 }
 
 /** Changes one line of a data file and leaves the rest unchanged. */
-async function updateVersion({ source }: LoadedScenario, { version }: Found): Promise<void> {
+async function updateVersion({ source }: LoadedScenario, { version }: FindingOrigin): Promise<void> {
   const now = toolVersion();
   if (source === undefined || version === now || !/\.ya?ml$/i.test(source.path)) return;
   const text = await readFile(source.path, "utf8");

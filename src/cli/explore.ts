@@ -1,4 +1,4 @@
-import { findObstacle } from "../search/sites/search-run.ts";
+import { findSearchProblem } from "../search/sites/search-run.ts";
 import { withoutWrittenFaults } from "../search/plan/generate-plan.ts";
 import { SURVEY_SEED } from "../search/plan/survey.ts";
 import { surveyScenario } from "../search/run-scenario.ts";
@@ -84,7 +84,7 @@ async function surveyAll(scenarios: readonly LoadedScenario[]): Promise<number> 
       return 3;
     }
     const surveyed = await surveyScenario(loaded);
-    const obstacle = findObstacle(loaded, surveyed);
+    const obstacle = findSearchProblem(loaded, surveyed);
     if (obstacle !== undefined) {
       if (surveyed.result.exitCode !== 0) stderr.write(consoleReport({ result: surveyed.result }));
       stderr.write(`${pc.yellow("?")} ${obstacle.message}\n  Expected ${obstacle.expected}.\n`);

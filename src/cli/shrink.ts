@@ -2,7 +2,7 @@ import { basename, dirname, extname, join } from "node:path";
 import { CORPUS_FOLDER } from "../search/corpus.ts";
 import { fingerprintOf, findReason } from "../search/failure.ts";
 import type { ShrinkStep } from "../search/shrink/shrink.ts";
-import { shrunkName, findExtension } from "../search/shrink/shrunk-file.ts";
+import { nameShrunkScenario, findExtension } from "../search/shrink/shrunk-file.ts";
 import { runElsewhere } from "../lab/run/elsewhere.ts";
 import { runScenario } from "../search/run-scenario.ts";
 import { SCENARIO_NAME } from "../lab/scenario/model.ts";
@@ -29,7 +29,7 @@ export async function run(flags: FlagsOf<typeof SHRINK>): Promise<number> {
   const what = findReason(result).what[0] ?? "";
   const extension = findExtension(loaded);
   const folder = flags.keep ? CORPUS_FOLDER : reports;
-  const out = flags.out ?? join(folder, `${shrunkName(loaded.scenario.name, seed, what)}${extension}`);
+  const out = flags.out ?? join(folder, `${nameShrunkScenario(loaded.scenario.name, seed, what)}${extension}`);
   const name = nameOf(out, extension);
   await makeFolder(dirname(out));
   const interruption = onSignals();

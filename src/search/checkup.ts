@@ -145,14 +145,14 @@ class Findings {
   leaks(trace: Trace | undefined): Leak[] {
     return [...this.#byPlace.values()].map(({ first, frames, times }) => {
       const place = placeOf(frames);
-      const event = eventText(trace, first.record);
+      const event = formatEvent(trace, first.record);
       return { ...first, event, stack: frames, times, ...(place === undefined ? {} : { place }) };
     });
   }
 }
 
 /** Event that a node was handling, as one line; `""` for none. */
-export function eventText(trace: Trace | undefined, record: RecordId): string {
+export function formatEvent(trace: Trace | undefined, record: RecordId): string {
   return trace === undefined || record < 0 || record >= trace.count ? "" : recordText(trace.record(record));
 }
 

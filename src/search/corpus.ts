@@ -4,7 +4,7 @@ import { MISSING_CALL } from "../lab/run/missing-calls.ts";
 import { runScenario } from "./run-scenario.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { fingerprintOf, isSameSignature } from "./failure.ts";
-import type { Found } from "./shrink/shrunk-file.ts";
+import type { FindingOrigin } from "./shrink/shrunk-file.ts";
 
 /** Folder of the regression cases that `shrink --keep` writes. */
 export const CORPUS_FOLDER = "scenarios/corpus";
@@ -37,7 +37,7 @@ export async function runRegressionCase(loaded: LoadedScenario, seed: string): P
 }
 
 /** An open case must fail with its recorded fingerprint; a fixed one must pass. */
-export function checkRegressionCase(found: Found, { result, fingerprint }: RegressionRun): RegressionVerdict {
+export function checkRegressionCase(found: FindingOrigin, { result, fingerprint }: RegressionRun): RegressionVerdict {
   const [gone] = result.notes?.filter((note) => note.startsWith(MISSING_CALL)) ?? [];
   const outcome = fingerprint === undefined ? "it passes" : `it fails as ${fingerprint}`;
   const observed = gone === undefined ? outcome : `${outcome}. ${gone.replace(/\.$/, "")}`;

@@ -1,7 +1,7 @@
 import { createMask } from "../lab/secrets/find-secrets.ts";
 import { findScenarioSecrets } from "../lab/secrets/scenario-secrets.ts";
 import { maskTexts } from "../trace/secrets/secrets.ts";
-import { checkUp, eventText, WriterOf, type Leak } from "./checkup.ts";
+import { checkUp, formatEvent, WriterOf, type Leak } from "./checkup.ts";
 import type { FinishedRun } from "../lab/run/run-once.ts";
 import { runScenario } from "./run-scenario.ts";
 import { HTTP2_NOTE } from "../lab/run/notes.ts";
@@ -194,7 +194,7 @@ class Doctor {
     const trace = parting.record < a.count ? a : b;
     const { node, time: timeUs, cause } = trace.record(parting.record);
     const place = placeOf(stack);
-    const event = eventText(trace, cause);
+    const event = formatEvent(trace, cause);
     return { check, ...parting, node, timeUs, event, stack, suspects: [], ...(place === undefined ? {} : { place }) };
   }
 

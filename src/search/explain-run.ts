@@ -6,7 +6,7 @@ import { isStartOrder } from "./plan/generate-plan.ts";
 import type { FinishedRun } from "../lab/run/run-once.ts";
 import type { LoadedScenario, Catalog } from "../lab/scenario/model.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
-import { alone } from "./run-alone.ts";
+import { runExclusively } from "./run-alone.ts";
 import { generatePlan, runWithOrigins } from "./run-scenario.ts";
 import { findRunCatalog } from "../lab/catalog/catalog.ts";
 import { hasComparedStep } from "../lab/scenario/check-list-rules.ts";
@@ -56,7 +56,7 @@ function load(input: unknown, catalog: Catalog): LoadedScenario | undefined {
 }
 
 function runNoting(loaded: LoadedScenario, seed: string, signal: AbortSignal | undefined): Promise<FinishedRun> {
-  return alone(async () =>
+  return runExclusively(async () =>
     runWithOrigins(await generatePlan(loaded, seed), { seed, strict: false, ...(signal && { signal }) }),
   );
 }

@@ -5,14 +5,14 @@ import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { explainRun } from "./explain-run.ts";
 import type { Failure } from "./failure.ts";
 import { NON_DETERMINISTIC } from "./judges.ts";
-import { alone } from "./run-alone.ts";
+import { runExclusively } from "./run-alone.ts";
 import { shrinkFailure, type Finding, type ShrinkLimits } from "./shrink/finding.ts";
 import { compareFamilies, findFamily } from "./sites/families.ts";
 import type { SweepResult } from "./sweep/result.ts";
 import { createJudge, findStrategy, type SweepSource } from "./sweep/run-batch.ts";
 import type { SearchFamily } from "../sim/faults/actions.ts";
 import { RunIndex } from "./sweep/plan.ts";
-import { isRepetition } from "./shrink/shrink.ts";
+import { isRepetition } from "./shrink/candidates.ts";
 import { findMildFamily } from "./sites/variations.ts";
 
 const SHRINK_RUNS = 200;
@@ -94,7 +94,7 @@ export async function shrinkRun(
     return finding && { ...finding, failure, family, run: await explainRun(finding.run) };
   }
   const strategy = await findStrategy(source, index);
-  const { written } = await alone(() => strategy.run({ seed }));
+  const { written } = await runExclusively(() => strategy.run({ seed }));
   const searched = { template: withoutWrittenFaults(loaded), survey: source.plan.scenarios[index]?.survey as Survey };
   const judge = createJudge(source);
   const finding = await shrinkFailure(written(), { ...options, seed, judge, signature, searched, runs });

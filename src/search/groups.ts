@@ -1,4 +1,5 @@
 import type { Failure } from "./failure.ts";
+import { groupBy } from "../trace/maps.ts";
 
 /** Failures of one fingerprint. */
 export interface FailureGroup {
@@ -37,13 +38,7 @@ function nameSecondary(rule: string): string {
 }
 
 function collect(failures: readonly Failure[]): FailureGroup[] {
-  const groups = new Map<string, Failure[]>();
-  for (const failure of failures) {
-    const group = groups.get(failure.fingerprint);
-    if (group === undefined) groups.set(failure.fingerprint, [failure]);
-    else group.push(failure);
-  }
-  return [...groups]
+  return [...groupBy(failures, ({ fingerprint }) => fingerprint)]
     .map(([fingerprint, members]) => {
       const first = members.reduce((a, b) => (b.place < a.place ? b : a));
       const quickest = members.reduce((a, b) =>

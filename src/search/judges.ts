@@ -2,7 +2,7 @@ import type { RunResult } from "../trace/result.ts";
 import type { FinishedRun } from "../lab/run/run-once.ts";
 import { asNonDeterministic } from "./verify.ts";
 import { createFailure } from "./failure.ts";
-import { describeFailure, separateCrash } from "./signatures.ts";
+import { createJudgedFailure, separateCrash } from "./signatures.ts";
 import type { Judge, Judgement, Rerun, Trial } from "./trial.ts";
 
 export const NON_DETERMINISTIC = "non-deterministic";
@@ -58,7 +58,10 @@ async function confirm(trial: Trial, rerun: Rerun, split: (result: RunResult) =>
     const failure = createFailure(differing, NON_DETERMINISTIC);
     return { result: differing, failures: [{ failure, identity: NON_DETERMINISTIC }] };
   }
-  return { result, failures: result.exitCode === 0 ? [] : split(result).map((part) => describeFailure(part, trace)) };
+  return {
+    result,
+    failures: result.exitCode === 0 ? [] : split(result).map((part) => createJudgedFailure(part, trace)),
+  };
 }
 
 /**

@@ -10,11 +10,11 @@ let last: Promise<unknown> = Promise.resolve();
  * may be concurrent.
  */
 export function runAlone(scenario: LoadedScenario | ScenarioInput, options: RunOptions): Promise<FinishedRun> {
-  return alone(() => runScenario(scenario, options));
+  return runExclusively(() => runScenario(scenario, options));
 }
 
 /** Like {@link runAlone}, for any work that runs scenarios. */
-export function alone<Result>(work: () => Promise<Result>): Promise<Result> {
+export function runExclusively<Result>(work: () => Promise<Result>): Promise<Result> {
   const run = last.then(work);
   last = run.catch(() => undefined);
   return run;

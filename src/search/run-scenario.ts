@@ -4,7 +4,7 @@ import { ScenarioError } from "../lab/scenario/problems.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
 import { findCatalog } from "../lab/catalog/catalog.ts";
 import { hasProjectNodes } from "./plan/fault-permissions.ts";
-import { undrawn, withoutWrittenFaults } from "./plan/generate-plan.ts";
+import { withoutPlan, withoutWrittenFaults } from "./plan/generate-plan.ts";
 import { StartUpCost } from "./plan/start-up-cost.ts";
 import { SURVEY_SEED, type Survey } from "./plan/survey.ts";
 import type { Steering } from "../lab/run/extension.ts";
@@ -21,7 +21,7 @@ import type { Surveyor } from "./plan/surveyor.ts";
  * line. Other errors during the run are in the result.
  */
 export async function runScenario(scenario: LoadedScenario | ScenarioInput, options: RunOptions): Promise<FinishedRun> {
-  return runWritten(await generatePlan(loadedOf(scenario), options.seed), options);
+  return runWritten(await generatePlan(toLoadedScenario(scenario), options.seed), options);
 }
 
 /** Runs a scenario with the faults that are written in it. Further runs judge its `overlap` or `interrupt`. */
@@ -45,7 +45,7 @@ export async function runWithOrigins(loaded: LoadedScenario, options: ReliableRu
  *
  * @throws {ScenarioError} for an invalid scenario.
  */
-export function loadedOf(scenario: LoadedScenario | ScenarioInput): LoadedScenario {
+export function toLoadedScenario(scenario: LoadedScenario | ScenarioInput): LoadedScenario {
   if ("scenario" in scenario) return scenario;
   const { loaded, problems } = checkScenario(scenario, findCatalog(scenario));
   if (loaded === undefined) throw new ScenarioError(problems);
@@ -90,6 +90,6 @@ async function runSurvey(template: LoadedScenario): Promise<Surveyed> {
   const extensions = [() => ({ addsFaults: true, connect })];
   let startUp: StartUpCost | undefined;
   const listeners = (): StartUpCost[] => [(startUp = new StartUpCost(template.scenario))];
-  const { result } = await runWritten(undrawn(template), { seed: SURVEY_SEED, extensions, listeners });
+  const { result } = await runWritten(withoutPlan(template), { seed: SURVEY_SEED, extensions, listeners });
   return { survey: (surveyor as Surveyor).finish(), result, startUpShare: startUp?.findAvoidableShare(result) };
 }

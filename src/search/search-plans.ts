@@ -1,11 +1,11 @@
 import { hashText } from "../trace/hash.ts";
 import type { Budget } from "./plan/budget.ts";
-import { loadedOf, surveyScenario } from "./run-scenario.ts";
+import { toLoadedScenario, surveyScenario } from "./run-scenario.ts";
 import type { FinishedRun } from "../lab/run/run-once.ts";
 import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import type { Failure } from "./failure.ts";
-import { alone } from "./run-alone.ts";
+import { runExclusively } from "./run-alone.ts";
 import { sweep } from "./sweep/sweep.ts";
 import { runsIn } from "./sweep/result.ts";
 import { findListSurvey, listPairSeeds, parsePairSeed } from "./pairs/pair-seeds.ts";
@@ -62,17 +62,17 @@ const RUNS = 100;
  * most runs prove nothing.
  */
 export async function searchPlans(scenario: LoadedScenario | ScenarioInput, options: SearchOptions): Promise<Search> {
-  const [{ findObstacle }, { chooseFinding, shrinkRun }] = await Promise.all([
+  const [{ findSearchProblem }, { chooseFinding, shrinkRun }] = await Promise.all([
     import("./sites/search-run.ts"),
     import("./findings.ts"),
   ]);
-  const template = loadedOf(scenario);
+  const template = toLoadedScenario(scenario);
   const { runs: wanted = RUNS, shrinkRuns, signal, judge: assert, budget } = options;
   if (signal?.aborted === true || wanted < 1) return { runs: 0 };
-  const obstacle = findObstacle(template, await alone(() => surveyScenario(template)));
+  const obstacle = findSearchProblem(template, await runExclusively(() => surveyScenario(template)));
   if (obstacle !== undefined) throw new ScenarioError(obstacle);
   // The runs of pairs come first, with the paths `pairs-1` and so on.
-  const allPairs = listPairSeeds([await alone(() => findListSurvey(template))]);
+  const allPairs = listPairSeeds([await runExclusively(() => findListSurvey(template))]);
   const pairs = options.path === undefined ? allPairs : allPairs.slice(parsePairSeed(options.path) ?? Infinity);
   const first = Number.parseInt(options.path ?? "0", 10) || 0;
   const seeds = [...pairs, ...Array.from({ length: wanted }, (_, i) => nameSeed(options.seed, first + i))].join();

@@ -29,7 +29,7 @@ export function separateCrash(result: RunResult): RunResult[] {
   return [broken.filter(isCrash), broken.filter((one) => !isCrash(one))].map((verdicts) => ({ ...result, verdicts }));
 }
 
-export function describeFailure(result: RunResult, trace: Trace): JudgedFailure {
+export function createJudgedFailure(result: RunResult, trace: Trace): JudgedFailure {
   const broken = listBrokenRules(result, trace).slice(result.error === undefined ? 1 : 0);
   // Some secrets are known only from the records.
   const mask = createMask({ result, trace });

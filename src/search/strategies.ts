@@ -1,5 +1,5 @@
 import type { Budget } from "./plan/budget.ts";
-import { undrawn } from "./plan/generate-plan.ts";
+import { withoutPlan } from "./plan/generate-plan.ts";
 import { regeneratePlan, runWritten } from "./run-scenario.ts";
 import type { Survey } from "./plan/survey.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
@@ -22,7 +22,7 @@ export async function createStrategy(loaded: LoadedScenario, options: StrategyOp
   const { plan, faults } = loaded.scenario;
   // A generated fault would hit the overlap, and none of its references.
   if (plans === "written" || (plans === "scenario" && plan === undefined) || hasComparedStep(loaded.scenario))
-    return { run: (run) => runTrial(undrawn(loaded), run) };
+    return { run: (run) => runTrial(withoutPlan(loaded), run) };
   const writtenFaults = new Set(plan === undefined ? [] : faults.map(({ id, kind }) => id ?? kind));
   if (plans !== "search")
     return { writtenFaults, run: async (run) => runTrial(await regeneratePlan(loaded, run.seed), run) };

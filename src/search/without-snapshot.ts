@@ -8,14 +8,12 @@ import { SURVEY_SEED } from "./plan/survey.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { ScenarioSearch } from "./sites/search-run.ts";
 import type { Strategy } from "./trial.ts";
-
-/** A prime, so that these runs fall on all families in turn. */
-const PERIOD = 11;
+import { isInShare, SHARES } from "./sites/shares.ts";
 
 /** True for the seeds 7, 18, 29 and so on, and for as many of the seeds that are no numbers. */
 export function skipsSnapshot(seed: string): boolean {
   const index = /^\d{1,15}$/.test(seed) ? Number(seed) : hashText(seed)[0] >>> 0;
-  return seed !== SURVEY_SEED && index % PERIOD === 7;
+  return seed !== SURVEY_SEED && isInShare(index, SHARES.firstStart);
 }
 
 /** Gives some seeds of a search to the scenario without its snapshot, which has a survey of its own. */
@@ -27,7 +25,8 @@ export function mixInFirstStarts(loaded: LoadedScenario, search: Strategy, budge
     return new ScenarioSearch(scenario, (await surveyScenario(scenario)).survey, budget);
   };
   return async (options) => {
-    const isPlain = loaded.scenario.snapshot === true && skipsSnapshot(options.seed);
-    return (isPlain ? await (plain ??= createPlain()) : search).run(options);
+    if (loaded.scenario.snapshot !== true || !skipsSnapshot(options.seed)) return search.run(options);
+    plain ??= createPlain();
+    return (await plain).run(options);
   };
 }

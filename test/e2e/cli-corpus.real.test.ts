@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import type { Found } from "../../src/search/shrink/shrunk-file.ts";
+import type { FindingOrigin } from "../../src/search/shrink/shrunk-file.ts";
 import { faultline, testFolder } from "./run-cli.ts";
 
 const folder = testFolder();
@@ -42,7 +42,7 @@ describe("faultline corpus", () => {
     expect(shrunk.stdout).toContain("shrunk 1 → 0 faults");
     expect(shrunk.code).toBe(0);
     expect(readdirSync(corpus)).toHaveLength(1);
-    expect((parse(kept()) as { found: Found }).found).toMatchObject({ seed: "3" });
+    expect((parse(kept()) as { found: FindingOrigin }).found).toMatchObject({ seed: "3" });
     const { code, stdout } = faultline(folder.path, ["corpus"]);
     expect(stdout).toMatch(/^✓ open {2}scenarios\/corpus\/\S+\.yaml {2}seed 3, it fails as expect:/);
     expect(stdout).toContain("1 kept failure: 1 open, 0 fixed; all as expected\n");

@@ -1,13 +1,13 @@
 import { stripVTControlCharacters } from "node:util";
 import { expect } from "vitest";
 import { formatExplanation } from "../../src/cli/explanation-lines.ts";
-import { loadedOf, runScenario } from "../../src/search/run-scenario.ts";
+import { toLoadedScenario, runScenario } from "../../src/search/run-scenario.ts";
 import type { ScenarioInput } from "../../src/lab/scenario/model.ts";
 import { explainRun } from "../../src/search/explain-run.ts";
 
 /** Runs a scenario that fails. @returns its explanation, and the console's text of it. */
 export async function explainFailure(input: ScenarioInput, seed = "1") {
-  const { result } = await explainRun(await runScenario(loadedOf(input), { seed }));
+  const { result } = await explainRun(await runScenario(toLoadedScenario(input), { seed }));
   expect(result.outcome).toBe("violated");
   const explanation = result.explanation!;
   const screen = stripVTControlCharacters(formatExplanation(explanation).join("\n"));

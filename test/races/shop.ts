@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { defineScenario, sweep } from "../../src/index.ts";
-import { loadedOf } from "../../src/search/run-scenario.ts";
+import { toLoadedScenario } from "../../src/search/run-scenario.ts";
 import { shrinkRun } from "../../src/search/findings.ts";
 import { findListSurvey, listPairSeeds } from "../../src/search/pairs/pair-seeds.ts";
 
@@ -17,7 +17,7 @@ export function shop(
   { env = {}, checks = ["serializable"], count = 2, setup }: Settings = {},
 ) {
   const written = steps.map((step) => (typeof step === "string" ? { request: step } : step));
-  return loadedOf(
+  return toLoadedScenario(
     defineScenario({
       name: "shop",
       nodes: [

@@ -4,7 +4,7 @@ import { formatExplanation } from "../../src/cli/explanation-lines.ts";
 import { loadFile } from "../../src/cli/scenario-files.ts";
 import { explainRun } from "../../src/search/explain-run.ts";
 import { formatLine, formatPlace, Places } from "../../src/explain/places.ts";
-import { loadedOf, runScenario } from "../../src/search/run-scenario.ts";
+import { toLoadedScenario, runScenario } from "../../src/search/run-scenario.ts";
 import type { FaultInput } from "../../src/lab/scenario/model.ts";
 import type { Row } from "../../src/trace/explanation.ts";
 import { explainFailure } from "../explain/screen.ts";
@@ -12,7 +12,7 @@ import { explainFailure } from "../explain/screen.ts";
 /** A service of the search's measurements, with these faults. */
 async function explain(service: string, faults: FaultInput[]) {
   const { input } = (await loadFile(`test/search/services/${service}.yaml`))[0]!;
-  const plain = await runScenario(loadedOf({ ...input, faults }), { seed: "1" });
+  const plain = await runScenario(toLoadedScenario({ ...input, faults }), { seed: "1" });
   const { result } = await explainRun(plain);
   expect(result.digest).toBe(plain.result.digest);
   return result.explanation!;

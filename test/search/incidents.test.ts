@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { drawPlan } from "../../src/search/plan/random-plan.ts";
-import { loadedOf } from "../../src/search/run-scenario.ts";
+import { toLoadedScenario } from "../../src/search/run-scenario.ts";
 import { defineScenario, type ScenarioDefinition } from "../../src/lab/catalog/define-scenario.ts";
 import type { FaultInput } from "../../src/lab/scenario/model.ts";
 
@@ -8,7 +8,7 @@ const seeds = Array.from({ length: 60 }, (_, i) => String(i + 1));
 
 function drawnOf(nodes: ScenarioDefinition["nodes"], incidents?: string): readonly FaultInput[] {
   const plan = { kinds: ["skew" as const], count: 1, ...(incidents === undefined ? {} : { incidents }) };
-  const template = loadedOf(defineScenario({ name: "template", nodes, plan, duration: "40s" }));
+  const template = toLoadedScenario(defineScenario({ name: "template", nodes, plan, duration: "40s" }));
   return seeds.flatMap((seed) => drawPlan(template, seed).input.faults ?? []);
 }
 const wordOf = (fault: FaultInput): string => {

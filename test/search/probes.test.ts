@@ -1,10 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { ProbeSet } from "../../src/search/sweep/probes.ts";
 import { TraceWriter } from "../../src/trace/trace-writer.ts";
-import { loadedOf } from "../../src/search/run-scenario.ts";
+import { toLoadedScenario } from "../../src/search/run-scenario.ts";
 
 function probed(write: (trace: TraceWriter) => void): Readonly<Record<string, boolean>> {
-  const probes = new ProbeSet(loadedOf({ name: "probes", nodes: [{ program: "redis" }], duration: "1s" }).scenario);
+  const probes = new ProbeSet(
+    toLoadedScenario({ name: "probes", nodes: [{ program: "redis" }], duration: "1s" }).scenario,
+  );
   write(new TraceWriter({ keep: false, listeners: probes.listeners }));
   return probes.happened();
 }

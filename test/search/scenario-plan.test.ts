@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
-import { undrawn } from "../../src/search/plan/generate-plan.ts";
+import { withoutPlan } from "../../src/search/plan/generate-plan.ts";
 import { drawPlan } from "../../src/search/plan/random-plan.ts";
 import { runScenario } from "../../src/search/run-scenario.ts";
 import { at, defineScenario, type ScenarioDefinition } from "../../src/lab/catalog/define-scenario.ts";
@@ -115,8 +115,8 @@ describe("the plan of a scenario", () => {
       const ids = input.faults?.map(({ id }) => id) ?? [];
       expect(new Set(ids).size).toBe(ids.length);
     }
-    expect(undrawn(one).input.faults).toEqual([written]);
-    expect(undrawn(one).scenario.plan).toBeUndefined();
+    expect(withoutPlan(one).input.faults).toEqual([written]);
+    expect(withoutPlan(one).scenario.plan).toBeUndefined();
   });
 
   it("is drawn by whoever runs the scenario, and the result holds what was drawn and no plan", async () => {

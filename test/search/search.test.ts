@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { listCoverage } from "../../src/search/sites/coverage.ts";
-import { findObstacle, ScenarioSearch } from "../../src/search/sites/search-run.ts";
+import { findSearchProblem, ScenarioSearch } from "../../src/search/sites/search-run.ts";
 import { searchPlans } from "../../src/search/search-plans.ts";
 import { mergeSweeps } from "../../src/search/sweep/merge.ts";
 import { exitCodeOfSweep, sweepJson } from "../../src/search/sweep/result.ts";
@@ -90,7 +90,7 @@ describe("a search", () => {
 
   it("refuses a scenario without sites, with advice", async () => {
     const loaded = await load("nodes: [{ run: ./idle.mjs }]\nduration: 5s");
-    expect(findObstacle(loaded, await surveyScenario(loaded))).toMatchObject({
+    expect(findSearchProblem(loaded, await surveyScenario(loaded))).toMatchObject({
       code: "EXPLORE_NO_SITES",
       expected: expect.stringContaining("workload"),
     });

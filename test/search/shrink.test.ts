@@ -2,14 +2,14 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { shrink, type Attempt } from "../../src/search/shrink/shrink.ts";
-import { asFound, shrunkName } from "../../src/search/shrink/shrunk-file.ts";
+import { shrink, type CandidateFailure } from "../../src/search/shrink/shrink.ts";
+import { asFound, nameShrunkScenario } from "../../src/search/shrink/shrunk-file.ts";
 import { readYaml } from "../../src/lab/scenario/load-yaml.ts";
 import type { FaultInput, ScenarioInput } from "../../src/lab/scenario/model.ts";
 import { checkScenario } from "../../src/lab/scenario/validate.ts";
 import { parseDuration } from "../../src/trace/units.ts";
 import { createCatalog } from "../../src/lab/catalog/catalog.ts";
-import { scenarioYaml, writeScenario } from "../../src/search/shrink/write-finding.ts";
+import { formatScenarioYaml, writeScenario } from "../../src/search/shrink/write-finding.ts";
 
 const crash = (id: string, at: string): FaultInput => ({ id, kind: "crash", node: "n1", at, for: "900ms" });
 const input: ScenarioInput = {
@@ -24,7 +24,7 @@ const input: ScenarioInput = {
 };
 
 /** Fails at 9 s when both `b` and `e` are there, each for 400 ms at least, and three nodes run. */
-function failsWith(candidate: ScenarioInput): Attempt | "passes" | "invalid" {
+function failsWith(candidate: ScenarioInput): CandidateFailure | "passes" | "invalid" {
   if (checkScenario(candidate, createCatalog()).loaded === undefined) return "invalid";
   const faults = candidate.faults ?? [];
   const isLong = (id: string): boolean =>
@@ -72,7 +72,7 @@ describe("shrinking", () => {
   });
 
   it("keeps no candidate that fails in another way", async () => {
-    const attempt = (candidate: ScenarioInput): Promise<Attempt | "passes" | "invalid"> => {
+    const attempt = (candidate: ScenarioInput): Promise<CandidateFailure | "passes" | "invalid"> => {
       const isWhole = candidate.faults?.length === 6;
       return Promise.resolve({ fingerprint: isWhole ? "two leaders" : "lost write", time: 60_000_000 });
     };
@@ -82,7 +82,7 @@ describe("shrinking", () => {
 
   it("cuts the end off without changing what goes before it", async () => {
     const kept: ScenarioInput[] = [];
-    const attempt = (candidate: ScenarioInput): Promise<Attempt | "passes"> => {
+    const attempt = (candidate: ScenarioInput): Promise<CandidateFailure | "passes"> => {
       const isSame = candidate.workload?.[0]?.clients === 4 && candidate.faults?.length === 6;
       if (isSame) kept.push(candidate);
       return Promise.resolve(isSame ? { fingerprint: "two leaders", time: 9_000_000 } : "passes");
@@ -106,12 +106,12 @@ describe("shrinking", () => {
 
 describe("the file of a shrunk scenario", () => {
   const found = { seed: "17", fingerprint: "I08:sent:delivered", version: "0.1.0" };
-  const name = shrunkName("split-2-3", "A.7", "election-safety");
+  const name = nameShrunkScenario("split-2-3", "A.7", "election-safety");
 
   it("is a scenario of its own that says where it was found, and reads back as it was", () => {
     expect(name).toBe("split-2-3-seed-a-7-election-safety");
     const shrunk = asFound(input, name, found);
-    const text = scenarioYaml(shrunk);
+    const text = formatScenarioYaml(shrunk);
     expect(readYaml(text).value).toEqual(shrunk);
     const { loaded, problems } = checkScenario(readYaml(text).value, createCatalog());
     expect(problems).toEqual([]);
@@ -134,7 +134,7 @@ describe("the file of a shrunk scenario", () => {
   });
 
   it("has a name that scenarios may have, however long its parts are", () => {
-    const long = shrunkName("a".repeat(60), "s".repeat(64), "single-primary");
+    const long = nameShrunkScenario("a".repeat(60), "s".repeat(64), "single-primary");
     expect(long).toMatch(/^[a-z0-9][a-z0-9-]{0,62}[a-z0-9]$/);
   });
 });

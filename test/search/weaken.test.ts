@@ -1,15 +1,15 @@
 import { describe, expect, it } from "vitest";
-import { shorterDurations, weakerFaults } from "../../src/search/shrink/weaken.ts";
+import { listShorterDurations, listWeakerFaults } from "../../src/search/shrink/weaken.ts";
 
-const fields = (fault: Parameters<typeof weakerFaults>[0], key: string): unknown[] =>
-  [...weakerFaults(fault)].map((weaker) => weaker[key]).filter((value) => value !== fault[key]);
+const fields = (fault: Parameters<typeof listWeakerFaults>[0], key: string): unknown[] =>
+  [...listWeakerFaults(fault)].map((weaker) => weaker[key]).filter((value) => value !== fault[key]);
 
 describe("weaker forms of a fault", () => {
   it("last shorter, in numbers a person would write", () => {
     expect(fields({ kind: "pause", node: "n1", at: "10s", for: "37s" }, "for")).toEqual(["10s", "18s"]);
-    expect(shorterDurations(1_500)).toEqual([1_000, 750]);
-    expect(shorterDurations(-4_000_000)).toEqual([-1_000_000, -2_000_000]);
-    expect(shorterDurations(1)).toEqual([]);
+    expect(listShorterDurations(1_500)).toEqual([1_000, 750]);
+    expect(listShorterDurations(-4_000_000)).toEqual([-1_000_000, -2_000_000]);
+    expect(listShorterDurations(1)).toEqual([]);
   });
 
   it("start at a moment instead of between two, and at whole seconds", () => {
@@ -38,7 +38,7 @@ describe("weaker forms of a fault", () => {
     expect(fields({ kind: "loss", links: "all", rate: "30%", at: "1s" }, "rate")).toEqual(["15%"]);
     expect(fields({ kind: "drift", node: "n1", ppm: -200, at: "1s" }, "ppm")).toEqual([-1, -100]);
     expect([
-      ...weakerFaults({ id: "cut", kind: "partition", shape: "deaf", node: "n2", at: "1s", optional: true }),
+      ...listWeakerFaults({ id: "cut", kind: "partition", shape: "deaf", node: "n2", at: "1s", optional: true }),
     ]).toEqual([]);
   });
 

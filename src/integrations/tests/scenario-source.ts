@@ -1,7 +1,7 @@
 import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { loadFile } from "../../cli/scenario-files.ts";
-import { loadedOf } from "../../search/run-scenario.ts";
+import { toLoadedScenario } from "../../search/run-scenario.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 
@@ -10,7 +10,7 @@ export type ScenarioSource = ScenarioInput | string | URL;
 
 /** Loads and checks a scenario. @throws {ScenarioError} when it is not right, or when the file holds several. */
 export async function loadSource(source: ScenarioSource): Promise<LoadedScenario> {
-  if (typeof source !== "string" && !(source instanceof URL)) return loadedOf(source);
+  if (typeof source !== "string" && !(source instanceof URL)) return toLoadedScenario(source);
   const path = relative(".", source instanceof URL ? fileURLToPath(source) : source);
   const [loaded, another] = await loadFile(path);
   if (loaded !== undefined && another === undefined) return loaded;

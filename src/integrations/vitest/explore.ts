@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { inspect } from "node:util";
 import { test } from "vitest";
-import { scenarioYaml, writeScenario } from "../../search/shrink/write-finding.ts";
+import { formatScenarioYaml, writeScenario } from "../../search/shrink/write-finding.ts";
 import { searchPlans, type Search, type SearchOptions } from "../../search/search-plans.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { shellWord } from "../../trace/replay-line.ts";
@@ -100,7 +100,7 @@ async function fail({ found, runs, template, options, beginning, test: running }
   const { run, seed, path, input } = found;
   const { name } = input;
   const codeFile = findScenarioCode(template);
-  const yaml = scenarioYaml(maskScenario(input, findSecrets(run)));
+  const yaml = formatScenarioYaml(maskScenario(input, findSecrets(run)));
   const reports = reportsOf(options.reports, process.env);
   const foot: string[] = [];
   if (reports !== undefined) {

@@ -8,7 +8,7 @@ import { asFound, nameFinding } from "../shrink/shrunk-file.ts";
 import { recheck } from "../plan/generate-plan.ts";
 import { List } from "./list.ts";
 import type { ExperimentRef } from "./model.ts";
-import { alone } from "../run-alone.ts";
+import { runExclusively } from "../run-alone.ts";
 import { runWithOrigins } from "../run-scenario.ts";
 import { withVerdict } from "../../races/run-compared.ts";
 
@@ -25,7 +25,7 @@ export async function createPairFinding(
     ...asFound(written.input, name, { seed, fingerprint, version: toolVersion() }),
     about: `Found in ${loaded.scenario.name}: ${headline ?? ""}.`,
   });
-  const { result: own, trace } = await alone(() => runWithOrigins(recheck(written, create("-")), { seed }));
+  const { result: own, trace } = await runExclusively(() => runWithOrigins(recheck(written, create("-")), { seed }));
   if (trace === undefined || own.digest !== failure.digest) return undefined;
   const result = verdict === undefined ? own : withVerdict(own, verdict);
   const input = create(fingerprintOf(result, trace));

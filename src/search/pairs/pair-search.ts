@@ -13,7 +13,7 @@ import { findScenarioSecrets } from "../../lab/secrets/scenario-secrets.ts";
 import { isViolation } from "../../races/compare.ts";
 import type { Observation, Analysis } from "../../races/experiment.ts";
 import { describeWarning, formatSilencer, namePair } from "../../races/violation.ts";
-import { describeFailure } from "../signatures.ts";
+import { createJudgedFailure } from "../signatures.ts";
 import type { JudgedFailure, Strategy, Trial, TrialOptions } from "../trial.ts";
 import type { List } from "./list.ts";
 import { parsePairSeed } from "./pair-seeds.ts";
@@ -151,7 +151,7 @@ export class PairSearch implements Strategy {
       const written = this.#list.write(testCase);
       const { result, trace } = await runWritten(written, { ...options, keepTrace: true, notesOrigins: true });
       if (result.outcome !== "violated" || trace === undefined) continue;
-      const { failure, identity } = describeFailure(result, trace);
+      const { failure, identity } = createJudgedFailure(result, trace);
       const fingerprint = findSignature({ result, trace }, site) ?? failure.fingerprint;
       const hidden = JSON.parse(
         findScenarioSecrets(written.input).replace(JSON.stringify(testCase), () => "*"),

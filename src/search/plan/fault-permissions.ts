@@ -1,6 +1,6 @@
 import { findDefinition } from "../../lab/catalog/lookups.ts";
 import type { Scenario } from "../../lab/scenario/model.ts";
-import { type NodeGroup } from "../../lab/scenario/nodes.ts";
+import type { NodeGroup } from "../../lab/scenario/nodes.ts";
 import type { NodeSurvey, Survey } from "./survey.ts";
 
 /** The generated faults that are fair to a machine. */

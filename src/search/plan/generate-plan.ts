@@ -5,7 +5,7 @@ import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
 
 /** The scenario without its plan: the faults that are written, and no others. */
-export function undrawn(loaded: LoadedScenario): LoadedScenario {
+export function withoutPlan(loaded: LoadedScenario): LoadedScenario {
   const { plan, ...input } = loaded.input;
   if (plan === undefined) return loaded;
   const { plan: _, ...scenario } = loaded.scenario;

@@ -19,16 +19,16 @@ import { recheck } from "./generate-plan.ts";
 import { servicePlanArbitrary } from "./service-plan.ts";
 import { measureDisruption, withTimeToSettle } from "./settling.ts";
 import type { Survey } from "./survey.ts";
-import { varied } from "./variation.ts";
+import { drawVariations } from "./variation.ts";
 import { defaultWindow, endsWithWorkloads, HEALING_MAX } from "../../lab/scenario/timeline.ts";
 
 const KINDS_MAX = 5;
 const MS = 1_000;
 
 /**
- * Plans of faults as a swarm draws them: first which kinds are on, then how many, when and how strong; for what is always slightly
- * on finds less. The last part of the run heals everything: first a core that keeps its quorum, drawn like the rest, while the
- * others are still kept out in one of several ways; then all.
+ * Generates a plan by swarm testing. It first draws the kinds of faults that are on, and then their number, times and strengths.
+ * That finds more than a little of every kind in each run. In the last part of the run a quorum heals first, while a drawn
+ * minority stays away, and then all nodes heal.
  *
  * @see Groce et al. 2012, "Swarm Testing". TigerBeetle's simulator, "liveness mode" (a core that must recover without the others).
  */
@@ -51,15 +51,17 @@ function planArbitrary(scenario: Scenario, budget: Budget, taken: readonly strin
     ? several(incidentArbitrary(scenario, window), plan.incidents)
     : fc.constant([]);
   // Later draws never change earlier ones.
-  return fc.tuple(faults, outsideArbitrary(scenario, budget, window[1]), incidents).map(([drafts, outside, more]) => {
-    const kept = withinBudget([...drafts, ...more], budget).flatMap((one) => one.drafts);
-    const excluded = findExcludedNodes(scenario);
-    const all = outside === undefined ? kept : [...kept, outside];
-    return named(
-      all.flatMap((draft) => withoutExcluded(draft, excluded, faultKinds) ?? []),
-      taken,
-    );
-  });
+  return fc
+    .tuple(faults, stragglersArbitrary(scenario, budget, window[1]), incidents)
+    .map(([drafts, stragglers, more]) => {
+      const kept = keepWithinBudget([...drafts, ...more], budget).flatMap((one) => one.drafts);
+      const excluded = findExcludedNodes(scenario);
+      const all = stragglers === undefined ? kept : [...kept, stragglers];
+      return withIds(
+        all.flatMap((draft) => withoutExcluded(draft, excluded, faultKinds) ?? []),
+        taken,
+      );
+    });
 }
 
 function draftArbitrary(
@@ -110,8 +112,10 @@ function draftArbitrary(
  * recover without it. Some plans keep no node away, so all recover at once. Each node away is isolated, deaf, mute,
  * without power, or paused.
  */
-function outsideArbitrary(scenario: Scenario, budget: Budget, healFrom: Micros): fc.Arbitrary<Draft | undefined> {
-  const { duration, plan: { targets, window, stragglers = window === undefined } = {} } = scenario;
+function stragglersArbitrary(scenario: Scenario, budget: Budget, healFrom: Micros): fc.Arbitrary<Draft | undefined> {
+  const { duration, plan } = scenario;
+  const targets = plan?.targets;
+  const stragglers = plan?.stragglers ?? plan?.window === undefined;
   const half = Math.floor(Math.min(HEALING_MAX, duration - healFrom) / 2 / MS) * MS;
   const minority = minorityBudget(countVoters(scenario)).downMax;
   if (half < 2 * MS || minority === 0 || endsWithWorkloads(scenario)) return fc.constant(undefined);
@@ -121,43 +125,33 @@ function outsideArbitrary(scenario: Scenario, budget: Budget, healFrom: Micros):
     until: formatDuration(Math.ceil(healFrom / MS) * MS + half),
     optional: true,
   };
-  const anybody = minority === 1 ? fc.constant("minority") : fc.constantFrom("minority", "random(1)");
-  const who = targets === undefined || targets.includes("random(1)") ? anybody : fc.constantFrom(...targets);
-  const ways: ((target: string) => Draft | undefined)[] = [
-    (target) => ({ kind: "partition", shape: "split", groups: [[target], ["rest"]], ...times }),
-    ...["isolate", "deaf", "mute"].map((shape) => (target: string): Draft => ({
-      kind: "partition",
-      shape,
-      nodes: [target],
-      ...times,
-    })),
-    ...(budget.downMax < minority ? [] : ["crash", "pause"]).map((kind) => (target: string): Draft => ({
-      kind,
-      nodes: [target],
-      ...times,
-    })),
-    () => undefined,
-  ];
-  return fc.tuple(fc.constantFrom(...ways), who).map(([way, target]) => (stragglers ? way(target) : undefined));
+  const anyMinority = minority === 1 ? fc.constant("minority") : fc.constantFrom("minority", "random(1)");
+  const stragglerArbitrary =
+    targets === undefined || targets.includes("random(1)") ? anyMinority : fc.constantFrom(...targets);
+  const ways: ((target: string) => Draft | undefined)[] = [];
+  ways.push((target) => ({ kind: "partition", shape: "split", groups: [[target], ["rest"]], ...times }));
+  for (const shape of ["isolate", "deaf", "mute"])
+    ways.push((target) => ({ kind: "partition", shape, nodes: [target], ...times }));
+  if (budget.downMax >= minority)
+    for (const kind of ["crash", "pause"]) ways.push((target) => ({ kind, nodes: [target], ...times }));
+  ways.push(() => undefined);
+  return fc
+    .tuple(fc.constantFrom(...ways), stragglerArbitrary)
+    .map(([way, target]) => (stragglers ? way(target) : undefined));
 }
 
 /** The faults that the budget has room for, the first drawn first. */
-function withinBudget(drafts: readonly Drafted[], budget: Budget): readonly Drafted[] {
+function keepWithinBudget(drafts: readonly Drafted[], budget: Budget): readonly Drafted[] {
   const kept: Drafted[] = [];
   for (const draft of drafts) {
-    if (
-      fitsBudget(
-        [...kept, draft].map(({ cost }) => cost),
-        budget,
-      )
-    )
-      kept.push(draft);
+    const costs = [...kept, draft].map(({ cost }) => cost);
+    if (fitsBudget(costs, budget)) kept.push(draft);
   }
   return kept;
 }
 
 /** `crash-1`, `crash-2` …; names that others have are left out. */
-function named(drafts: readonly Draft[], taken: readonly string[]): FaultInput[] {
+function withIds(drafts: readonly Draft[], taken: readonly string[]): FaultInput[] {
   const used = new Set(taken);
   return drafts.map((draft) => {
     let number = 1;
@@ -184,7 +178,10 @@ function faultsArbitrary(template: LoadedScenario, budget?: Budget, survey?: Sur
   const first = kept.faults.length;
   const complete = (base: ScenarioInput, faults: readonly FaultInput[]): LoadedScenario => {
     const { plan: _, ...rest } = base;
-    return recheck(template, valid({ ...rest, ...kept, faults: [...kept.faults, ...faults] }, first, scenario.catalog));
+    return recheck(
+      template,
+      withoutInvalidFaults({ ...rest, ...kept, faults: [...kept.faults, ...faults] }, first, scenario.catalog),
+    );
   };
   if (survey === undefined || !isServiceStack(scenario, survey))
     return planArbitrary(scenario, limits, taken).map((faults) => complete(template.input, faults));
@@ -194,41 +191,42 @@ function faultsArbitrary(template: LoadedScenario, budget?: Budget, survey?: Sur
     const drafts = [...own, ...more.flatMap((one) => one.drafts)];
     return complete(
       withTimeToSettle(template, survey, measureDisruption(drafts, scenario.catalog)),
-      named(drafts, taken),
+      withIds(drafts, taken),
     );
   });
 }
 
 /** The scenario that a seed runs: see {@link faultsArbitrary}; what its plan varies is drawn first, from streams of its own. */
 export function drawPlan(template: LoadedScenario, seed: string, budget?: Budget, survey?: Survey): LoadedScenario {
-  const arbitrary = faultsArbitrary(varied(template, seed), budget, survey);
+  const arbitrary = faultsArbitrary(drawVariations(template, seed), budget, survey);
   const drawn = fc.sample(fc.noBias(arbitrary), { seed: hashText(`plan/${seed}`)[0], numRuns: 1 })[0];
   if (drawn === undefined) throw new Error("No faults were generated.");
   return drawn;
 }
 
 function listNamedKinds({ plan, catalog }: Scenario): GeneratedKind[] | undefined {
-  return plan?.kinds?.map((name, place) => namedKind(name, place, catalog));
+  return plan?.kinds?.map((name, index) => resolveKind(name, index, catalog));
 }
 
-function namedKind(name: string, place: number, { faultKinds }: Catalog): GeneratedKind {
+function resolveKind(name: string, index: number, { faultKinds }: Catalog): GeneratedKind {
   const kind = findGeneratedKind(name, faultKinds);
   if (kind !== undefined) return kind;
   const names = faultKinds.all.flatMap(({ kind: one, draws }) => (typeof draws === "string" ? [] : [one]));
   const message = `Plans cannot generate faults of kind "${name}". Add the fault under faults.`;
-  throw new ScenarioError([unknownName("SCENARIO_PLAN", ["plan", "kinds", place], message, name, names, [])]);
+  throw new ScenarioError([unknownName("SCENARIO_PLAN", ["plan", "kinds", index], message, name, names, [])]);
 }
 
-/** Without the drawn faults (from place `first` on) that contradict others, or that this scenario has no nodes for. */
-function valid(input: ScenarioInput, first: number, catalog: Catalog): ScenarioInput {
+/** Without the drawn faults (from the index `first` on) that contradict others, or that this scenario has no nodes for. */
+function withoutInvalidFaults(input: ScenarioInput, first: number, catalog: Catalog): ScenarioInput {
   let current = input;
   for (let tries = (input.faults?.length ?? 0) - first; tries > 0; tries--) {
     const { problems } = checkScenario(current, catalog);
+    if (problems.length === 0) return current;
     // The later of two that contradict each other may be one that is written.
-    const bad = problems.flatMap(({ path }) => (path[0] === "faults" && Number(path[1]) >= first ? [path[1]] : []))[0];
-    if (bad === undefined && problems.length === 0) return current;
-    const out = bad ?? (current.faults?.length ?? 0) - 1;
-    current = { ...current, faults: (current.faults ?? []).filter((_, i) => i !== out) };
+    const blamed = problems.find(({ path }) => path[0] === "faults" && Number(path[1]) >= first);
+    const faults = current.faults ?? [];
+    const index = blamed === undefined ? faults.length - 1 : Number(blamed.path[1]);
+    current = { ...current, faults: faults.toSpliced(index, 1) };
   }
   return current;
 }

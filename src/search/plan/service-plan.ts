@@ -23,7 +23,7 @@ interface Choice {
   readonly kind: GeneratedKind;
   /** Absent for a kind that names the nodes of a program itself. */
   readonly target: string | undefined;
-  /** The shortest fault that meets the node's traffic. */
+  /** The shortest fault that overlaps some of the node's traffic. */
   readonly lengthMin: Micros;
 }
 

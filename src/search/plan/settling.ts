@@ -4,7 +4,8 @@ import type { Micros } from "../../trace/record.ts";
 import { formatDuration, parseDuration } from "../../trace/units.ts";
 import { findWorkload } from "../../lab/catalog/lookups.ts";
 import type { Draft } from "../../lab/pack/incident.ts";
-import type { LoadedScenario, ScenarioInput, Catalog } from "../../lab/scenario/model.ts";
+import type { Catalog, LoadedScenario, Scenario, ScenarioInput } from "../../lab/scenario/model.ts";
+import type { WorkloadSpec } from "../../lab/scenario/nodes.ts";
 import { endsWithWorkloads, workloadUntil } from "../../lab/scenario/timeline.ts";
 import { runsFile } from "./fault-permissions.ts";
 import type { Survey } from "./survey.ts";
@@ -44,7 +45,7 @@ export function withTimeToSettle(
   const { outage, endsProcesses, overrun, moreLoad } = disruption;
   const expiry = endsProcesses ? Math.min(RECOVERY_MAX, survey.durations.at(-1) ?? 0) : 0;
   const extra = 2 * Math.max(outage, expiry);
-  const longer = (time: Micros, by: Micros): string => formatDuration(time + by);
+  const canWait = endsWithWorkloads(scenario);
   const nodes = input.nodes.map((written, i) => {
     const group = scenario.nodes[i];
     const isUnsupervised = group !== undefined && runsFile(scenario, group) && (group.restart ?? "no") === "no";
@@ -52,25 +53,31 @@ export function withTimeToSettle(
   });
   const workload = input.workload?.map((written, i) => {
     const spec = scenario.workload[i];
-    if (spec === undefined || spec.run !== undefined) return written;
-    const { settling } = findWorkload(scenario, spec.kind);
-    const own = settling && (parseDuration(String(spec.fields[settling.key])) ?? settling.usual);
-    return {
-      ...written,
-      ...(settling === undefined || outage === 0 ? {} : { [settling.key]: longer(own ?? 0, 2 * outage) }),
-      ...(moreLoad > 0 && endsWithWorkloads(scenario)
-        ? { until: longer(workloadUntil(scenario, spec), moreLoad) }
-        : {}),
-    };
+    return spec === undefined ? written : { ...written, ...listLongerTimes(scenario, spec, disruption) };
   });
-  const canWait = endsWithWorkloads(scenario);
-  const more = canWait ? extra + outage + moreLoad : overrun;
-  return {
-    ...input,
-    nodes,
-    ...(workload && { workload }),
-    ...(canWait &&
-      extra > 0 && { explore: { ...input.explore, settle: longer(scenario.explore?.settle ?? 0, extra) } }),
-    ...(input.duration !== undefined && more > 0 && { duration: longer(scenario.duration, more) }),
-  };
+  const settled: ScenarioInput = { ...input, nodes, ...(workload && { workload }) };
+  if (canWait && extra > 0)
+    settled.explore = { ...input.explore, settle: formatDuration((scenario.explore?.settle ?? 0) + extra) };
+  const moreDuration = canWait ? extra + outage + moreLoad : overrun;
+  if (input.duration !== undefined && moreDuration > 0)
+    settled.duration = formatDuration(scenario.duration + moreDuration);
+  return settled;
+}
+
+/** The keys that make the clients of a workload wait for longer, and go on for longer. A script keeps its own times. */
+function listLongerTimes(
+  scenario: Scenario,
+  spec: WorkloadSpec,
+  { outage, moreLoad }: Disruption,
+): Record<string, string> {
+  const keys: Record<string, string> = {};
+  if (spec.run !== undefined) return keys;
+  const { settling } = findWorkload(scenario, spec.kind);
+  if (settling !== undefined && outage > 0) {
+    const written = parseDuration(String(spec.fields[settling.key])) ?? settling.usual;
+    keys[settling.key] = formatDuration(written + 2 * outage);
+  }
+  if (moreLoad > 0 && endsWithWorkloads(scenario))
+    keys["until"] = formatDuration(workloadUntil(scenario, spec) + moreLoad);
+  return keys;
 }

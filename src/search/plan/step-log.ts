@@ -5,6 +5,7 @@ import type { Secrets } from "../../trace/secrets/secrets.ts";
 import { createNodeNames } from "../../lab/scenario/check-calls.ts";
 import type { Scenario } from "../../lab/scenario/model.ts";
 import { findScenarioSecrets } from "../../lab/secrets/scenario-secrets.ts";
+import { getOrAdd } from "../../trace/maps.ts";
 
 /** Steps count as a part of a process's start for so long. */
 const STARTING: Micros = 1_000_000;
@@ -19,7 +20,7 @@ interface Tally {
 }
 
 /** A step's site, and marks that distinguish a retry or a recovery from the usual path: `again`, `restarted`, both, or none. */
-export interface Visit {
+export interface SiteStep {
   readonly site: string;
   readonly marks: string;
 }
@@ -43,7 +44,7 @@ export class StepLog {
     this.#restartedAt.set(node, time);
   }
 
-  note(step: Step, time: Micros): Visit {
+  note(step: Step, time: Micros): SiteStep {
     const tally = this.#findTally(step);
     tally.count++;
     if (step.operation !== step.kind) tally.operations.push(step.operation);
@@ -67,16 +68,16 @@ export class StepLog {
 
   #isRepeated({ request }: Step, site: string): boolean {
     if (request === undefined) return false;
-    const known = this.#requests.size;
-    return this.#requests.add(`${site}\n${request.field?.("") ?? request.operation}`).size === known;
+    const key = `${site}\n${request.field?.("") ?? request.operation}`;
+    const isKnown = this.#requests.has(key);
+    this.#requests.add(key);
+    return isKnown;
   }
 
   #findTally(step: Step): Tally {
     const { type, from, to, kind } = step;
-    let byReceiver = this.#tallies.get(from);
-    if (byReceiver === undefined) this.#tallies.set(from, (byReceiver = new Map<string, Map<string, Tally>>()));
-    let byKind = byReceiver.get(to);
-    if (byKind === undefined) byReceiver.set(to, (byKind = new Map<string, Tally>()));
+    const byReceiver = getOrAdd(this.#tallies, from, () => new Map<string, Map<string, Tally>>());
+    const byKind = getOrAdd(byReceiver, to, () => new Map<string, Tally>());
     let tally = byKind.get(kind);
     if (tally !== undefined) return tally;
     const group = (node: string): string => this.#names(node)[1] ?? node;

@@ -15,7 +15,7 @@ export interface ClientAction {
   readonly isChange: boolean;
 }
 
-export interface Observed {
+export interface SurveyTimes {
   /** In the order of their times. */
   readonly clients: readonly ClientAction[];
   /** The last step of each site that changes something. */
@@ -27,7 +27,7 @@ export interface Observed {
 type Timing = Pick<Survey, "window" | "healedBy" | "isHealingFixed" | "outlastsClients">;
 
 /** Decides when faults may start, and by when they must have ended. */
-export function findWindow(scenario: Scenario, { clients, lastSteps, startedAt }: Observed): Timing {
+export function findWindow(scenario: Scenario, { clients, lastSteps, startedAt }: SurveyTimes): Timing {
   const { plan, explore } = scenario;
   if (plan?.window !== undefined)
     return { window: plan.window, healedBy: plan.window[1], isHealingFixed: true, outlastsClients: false };

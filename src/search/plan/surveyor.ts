@@ -6,8 +6,9 @@ import type { Activity, NodeSurvey, Site, Survey } from "./survey.ts";
 import type { Scenario } from "../../lab/scenario/model.ts";
 import type { Steering } from "../../lab/run/extension.ts";
 import { findWindow, type ClientAction } from "./survey-window.ts";
+import { getOrAdd } from "../../trace/maps.ts";
 
-/** More sites are paths with names in them. The most frequent stay; a search meets the others as new ones. */
+/** More sites are paths with names in them. The most frequent stay; a search treats the others as new ones. */
 const SITES_MAX = 1_000;
 const SUBJECTS_MAX = 64;
 const DURATIONS_MAX = 12;
@@ -18,7 +19,9 @@ const LATE_MIN_MS = 1_000;
 const LATE_MAX_MS = 3_700_000;
 const LATE_TICKS_MAX = 2_000;
 
-interface Seen {
+type ActivityTimes = Partial<Record<Activity, Micros[]>>;
+
+interface SiteLog {
   readonly step: Step;
   readonly times: Micros[];
   readonly marks: string[];
@@ -34,9 +37,9 @@ export class Surveyor {
   readonly #clients: ReadonlyMap<string, boolean>;
   readonly #members: ReadonlySet<string>;
   readonly #actions: ClientAction[] = [];
-  readonly #sites = new Map<string, Seen>();
+  readonly #sites = new Map<string, SiteLog>();
   /** Times of each node's activities. */
-  readonly #activities = new Map<string, Partial<Record<Activity, Micros[]>>>();
+  readonly #activities = new Map<string, ActivityTimes>();
   readonly #durationsMs = new Set<number>();
   /** Number of writes to each subject. */
   readonly #writes = new Map<string, number>();
@@ -106,29 +109,30 @@ export class Surveyor {
     const { site, marks } = this.#log.note(step, time);
     const isScript = this.#clients.get(from);
     if (step.operation === "state role=leader") this.#leaders.add(from);
-    for (const node of from === to ? [] : [from, to]) {
-      this.#note(node, "traffic", time);
-      if (this.#members.has(from) && this.#members.has(to)) this.#note(node, "members", time);
-    }
+    if (from !== to) this.#noteTraffic(step, time);
     if (request?.isHandshake === true || !this.#isKnown(from) || !this.#isKnown(to)) return;
     if (from === to && (isScript !== undefined || (type !== "disk" && type !== "state"))) return;
     if (isScript !== undefined && !this.#preparing.has(from))
       this.#actions.push({ time, isScript, isChange: request !== undefined && request.isRead !== true });
     if (type === "disk") this.#note(from, "disk", time);
     for (const lifetimeMs of request?.lifetimesMs ?? []) this.#noteDuration(lifetimeMs);
-    let seen = this.#sites.get(site);
-    if (seen === undefined) this.#sites.set(site, (seen = { step, times: [], marks: [], subjects: new Set() }));
+    const seen = getOrAdd(this.#sites, site, (): SiteLog => ({ step, times: [], marks: [], subjects: new Set() }));
     seen.times.push(time);
     seen.marks.push(marks);
-    // A client's request races through the calls that its server makes.
-    const { name = "", ids = [] } = request?.subject ?? {};
-    for (const subject of request === undefined || isScript !== undefined
-      ? []
-      : ids.length === 0
-        ? [name || site]
-        : ids) {
+    // A client's request races through the calls that its server makes, so only those count.
+    if (request === undefined || isScript !== undefined) return;
+    const { name = "", ids = [] } = request.subject ?? {};
+    for (const subject of ids.length > 0 ? ids : [name || site]) {
       if (seen.subjects.size < SUBJECTS_MAX) seen.subjects.add(subject);
-      if (request?.isRead !== true) this.#writes.set(subject, (this.#writes.get(subject) ?? 0) + 1);
+      if (request.isRead !== true) this.#writes.set(subject, (this.#writes.get(subject) ?? 0) + 1);
+    }
+  }
+
+  #noteTraffic({ from, to }: Step, time: Micros): void {
+    const isBetweenMembers = this.#members.has(from) && this.#members.has(to);
+    for (const node of [from, to]) {
+      this.#note(node, "traffic", time);
+      if (isBetweenMembers) this.#note(node, "members", time);
     }
   }
 
@@ -155,9 +159,9 @@ export class Surveyor {
   }
 
   #note(node: string, activity: Activity, time: Micros): void {
-    let own = this.#activities.get(node);
-    if (own === undefined) this.#activities.set(node, (own = {}));
-    const times = (own[activity] ??= []);
+    const own = getOrAdd(this.#activities, node, (): ActivityTimes => ({}));
+    own[activity] ??= [];
+    const times = own[activity];
     if (times.at(-1) !== time) times.push(time);
   }
 

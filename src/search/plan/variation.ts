@@ -4,12 +4,12 @@ import { variationsOf, withChoice, withoutVariations } from "../../lab/scenario/
 import { recheck } from "./generate-plan.ts";
 
 /**
- * The template as a seed has it: one value at each place that its plan varies, listed in `drawn`. Each place draws from a stream of its
- * own, so that another place, or another list, changes no other draw.
+ * Draws a value for each setting that the plan varies, and lists them in `drawn`. Each setting has a random stream of its own, so
+ * adding a setting or a value changes no other draw.
  *
  * @throws {ScenarioError} when values that fit one by one do not fit each other.
  */
-export function varied(template: LoadedScenario, seed: string): LoadedScenario {
+export function drawVariations(template: LoadedScenario, seed: string): LoadedScenario {
   const variations = variationsOf(template.input);
   if (variations.length === 0) return template;
   const rng = new Rng(seed);

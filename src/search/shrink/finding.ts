@@ -1,20 +1,21 @@
+import { assert } from "../../system/ports/errors.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { isServiceStack } from "../plan/fault-permissions.ts";
 import { measureDisruption, withTimeToSettle } from "../plan/settling.ts";
 import { toolVersion } from "../../lab/run/tool-version.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
-import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
+import type { LoadedScenario, Scenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
 import { fingerprintOf } from "../failure.ts";
-import { shrink, type Attempt, type ShrinkStep } from "./shrink.ts";
-import { asFound, shrunkName, type Found, describeDraft } from "./shrunk-file.ts";
+import { shrink, type CandidateFailure, type ShrinkStep } from "./shrink.ts";
+import { asFound, nameShrunkScenario, type FindingOrigin, describeDraft } from "./shrunk-file.ts";
 import { createRerun, type Judge, type JudgedFailure, type Rerun } from "../trial.ts";
 import {
   createReference,
   isSound,
   listCollisions,
   withEvenLatency,
-  type Searched,
+  type SearchedScenario,
   isCrowd,
 } from "../sites/variations.ts";
 import { runAlone } from "../run-alone.ts";
@@ -25,7 +26,7 @@ const COLLISIONS_TRIED = 3;
 /** A failure, reduced to an ordinary scenario. */
 export interface Finding {
   /** Its `found` has the seed and the fingerprint. */
-  readonly input: ScenarioInput & { readonly found: Found };
+  readonly input: ScenarioInput & { readonly found: FindingOrigin };
   readonly run: Required<FinishedRun>;
   /** The error that a test's own judge threw for this run. */
   readonly thrown?: JudgedFailure["thrown"];
@@ -56,7 +57,7 @@ interface FindingOptions extends ShrinkLimits {
   /** Default: the scenario, the seed and the rule. */
   readonly name?: string | undefined;
   /** For a run of a search: the scenario that was searched. */
-  readonly searched?: Searched | undefined;
+  readonly searched?: SearchedScenario | undefined;
 }
 
 /**
@@ -65,72 +66,46 @@ interface FindingOptions extends ShrinkLimits {
  * @returns `undefined` if the scenario does not fail so.
  */
 export async function shrinkFailure(written: LoadedScenario, options: FindingOptions): Promise<Finding | undefined> {
-  const { seed, judge, searched, runs: runsMax, signal, onStep } = options;
-  const run = async (input: ScenarioInput, stop?: AbortSignal): Promise<Judged | undefined> => {
-    const { loaded } = checkScenario(input, written.scenario.catalog);
-    return loaded && runJudged(loaded, judge, createRerun(seed, stop));
-  };
+  const { seed, judge, searched, runs: runsMax, signal, onStep, onSmaller } = options;
   const original = await runJudged(written, judge, createRerun(seed));
   const signature = options.signature ?? original.failures.at(-1)?.failure.fingerprint;
-  const select = (judged: Judged | undefined): JudgedFailure | undefined =>
-    judged?.failures.find(({ failure }) => failure.fingerprint === signature);
-  const first = select(original);
+  const runner = new CandidateRunner(written, { ...options, signature });
+  const first = runner.select(original);
   if (first === undefined) return undefined;
-  const references = new Map<string, RunResult>();
-  /** The failure of a candidate, unless its reference shows that the candidate itself is at fault. */
-  const confirm = async (judged: Judged | undefined): Promise<JudgedFailure | undefined> => {
-    const same = signal?.aborted === true ? undefined : select(judged);
-    const reference = same && judged && searched && createReference(judged.loaded, searched);
-    if (judged === undefined || searched === undefined || reference === undefined) return same;
-    const key = JSON.stringify(reference.input);
-    const result = references.get(key) ?? (await runAlone(reference, { seed, strict: false })).result;
-    references.set(key, result);
-    return isSound(result, judged.run.result, searched) ? same : undefined;
-  };
-  let start = written.input;
-  let target = first;
-  for (const milder of runsMax === 0 || searched === undefined ? [] : listMilder(written, searched)) {
-    const same = await confirm(await run(milder, signal));
-    if (same !== undefined) {
-      start = milder;
-      target = same;
-    }
-    if (same !== undefined || signal?.aborted === true) break;
-  }
-  const name = options.name ?? shrunkName(written.scenario.name, seed, target.failure.what[0] ?? "");
+
+  const milder = runsMax === 0 ? undefined : await runner.findMilder();
+  const { input: start, target } = milder ?? { input: written.input, target: first };
+  const name = options.name ?? nameShrunkScenario(written.scenario.name, seed, target.failure.what[0] ?? "");
   let latest = start;
   let shrinks = 0;
   const shrunk = await shrink({
     input: start,
-    target: toAttempt(target),
+    target: toCandidateFailure(target),
     async attempt(input) {
-      const judged = await run(input, signal);
-      const same = await confirm(judged);
-      if (same?.identity === target.identity) latest = input;
-      return judged === undefined ? "invalid" : same === undefined ? "passes" : toAttempt(same);
+      const judged = await runner.run(input, signal);
+      if (judged === undefined) return "invalid";
+      const failure = await runner.confirm(judged);
+      if (failure === undefined) return "passes";
+      if (failure.identity === target.identity) latest = input;
+      return toCandidateFailure(failure);
     },
     ...(runsMax !== undefined && { runsMax }),
     ...(searched && {
-      sites: searched.survey.sites.map(({ name }) => name),
+      sites: searched.survey.sites.map((site) => site.name),
       keepsNodes: isServiceStack(searched.template.scenario, searched.survey),
     }),
     ...(signal && { signal }),
     onStep: (step) => {
       shrinks++;
       onStep?.(step);
-      options.onSmaller?.(describeDraft(latest, { name, seed }, target));
+      onSmaller?.(describeDraft(latest, { name, seed }, target));
     },
   });
-  let { input } = shrunk;
-  if (searched !== undefined) {
-    const { result } = ((await run(input)) as Judged).run;
-    const strict = withRequiredFaults(input, result);
-    const tidy = withOwnSettings(strict, result, searched);
-    input = select(await run(tidy))?.identity === target.identity ? tidy : strict;
-  }
+
+  const input = await runner.tidy(shrunk.input, target);
   const found = { seed, fingerprint: "-", version: toolVersion() };
-  const last = (await run(asFound(input, name, found))) as Judged;
-  const { thrown, identity } = select(last) ?? target;
+  const last = await runner.runValid(asFound(input, name, found));
+  const { thrown, identity } = runner.select(last) ?? target;
   const { result, trace } = last.run;
   const kept = asFound(input, name, { ...found, fingerprint: thrown ? identity : fingerprintOf(result, trace) });
   return {
@@ -144,8 +119,75 @@ export async function shrinkFailure(written: LoadedScenario, options: FindingOpt
   };
 }
 
+/** Runs changed forms of a failed scenario, and recognises its failure in them. */
+class CandidateRunner {
+  readonly #written: LoadedScenario;
+  readonly #options: FindingOptions;
+  /** The results of references, by their scenario. Many candidates share one. */
+  readonly #references = new Map<string, RunResult>();
+
+  constructor(written: LoadedScenario, options: FindingOptions) {
+    this.#written = written;
+    this.#options = options;
+  }
+
+  /** @returns `undefined` for an invalid scenario. */
+  async run(input: ScenarioInput, signal?: AbortSignal): Promise<JudgedRun | undefined> {
+    const { seed, judge } = this.#options;
+    const { loaded } = checkScenario(input, this.#written.scenario.catalog);
+    return loaded && runJudged(loaded, judge, createRerun(seed, signal));
+  }
+
+  async runValid(input: ScenarioInput): Promise<JudgedRun> {
+    const judged = await this.run(input);
+    assert(judged !== undefined, "a scenario that the shrinker kept is valid");
+    return judged;
+  }
+
+  select({ failures }: JudgedRun): JudgedFailure | undefined {
+    return failures.find(({ failure }) => failure.fingerprint === this.#options.signature);
+  }
+
+  /** The failure of a candidate, unless its reference shows that the candidate itself is at fault. */
+  async confirm(judged: JudgedRun): Promise<JudgedFailure | undefined> {
+    const { seed, searched, signal } = this.#options;
+    const failure = signal?.aborted === true ? undefined : this.select(judged);
+    if (failure === undefined || searched === undefined) return failure;
+    const reference = createReference(judged.loaded, searched);
+    if (reference === undefined) return failure;
+    const key = JSON.stringify(reference.input);
+    const result = this.#references.get(key) ?? (await runAlone(reference, { seed, strict: false })).result;
+    this.#references.set(key, result);
+    return isSound(result, judged.run.result, searched) ? failure : undefined;
+  }
+
+  /** A scenario of the same search that fails in the same way without any generated fault. */
+  async findMilder(): Promise<{ readonly input: ScenarioInput; readonly target: JudgedFailure } | undefined> {
+    const { searched, signal } = this.#options;
+    if (searched === undefined) return undefined;
+    for (const input of listMilder(this.#written, searched)) {
+      const judged = await this.run(input, signal);
+      const target = judged && (await this.confirm(judged));
+      if (target !== undefined) return { input, target };
+      if (signal?.aborted === true) break;
+    }
+    return undefined;
+  }
+
+  /** Removes the traces of the search from a shrunk scenario, as far as its failure stays. */
+  async tidy(input: ScenarioInput, target: JudgedFailure): Promise<ScenarioInput> {
+    const { searched } = this.#options;
+    if (searched === undefined) return input;
+    const { result } = (await this.runValid(input)).run;
+    const strict = withRequiredFaults(input, result);
+    const tidied = withOwnSettings(strict, result, searched);
+    const judged = await this.run(tidied);
+    return judged !== undefined && this.select(judged)?.identity === target.identity ? tidied : strict;
+  }
+}
+
 /** Scenarios without generated faults that may fail in the same way. They name the mildest cause. */
-function listMilder({ scenario }: LoadedScenario, searched: Searched): ScenarioInput[] {
+function listMilder({ scenario }: LoadedScenario, searched: SearchedScenario): ScenarioInput[] {
   const { faults, explore } = searched.template.scenario;
   if (scenario.faults.length <= faults.length || explore?.without.includes("collisions") === true) return [];
   return listCollisions(searched)
@@ -154,18 +196,18 @@ function listMilder({ scenario }: LoadedScenario, searched: Searched): ScenarioI
     .map(({ plan: _, ...input }) => withEvenLatency(input));
 }
 
-interface Judged {
+interface JudgedRun {
   readonly loaded: LoadedScenario;
   readonly run: Required<FinishedRun>;
   readonly failures: readonly JudgedFailure[];
 }
 
-async function runJudged(loaded: LoadedScenario, judge: Judge, rerun: Rerun): Promise<Judged> {
+async function runJudged(loaded: LoadedScenario, judge: Judge, rerun: Rerun): Promise<JudgedRun> {
   const run = await rerun(loaded);
   return { loaded, run, failures: (await judge.judge({ ...run, written: () => loaded }, rerun)).failures };
 }
 
-function toAttempt({ identity, failure }: JudgedFailure): Attempt {
+function toCandidateFailure({ identity, failure }: JudgedFailure): CandidateFailure {
   return { fingerprint: identity, time: failure.time };
 }
 
@@ -179,23 +221,19 @@ function withRequiredFaults(input: ScenarioInput, { faults: outcomes }: RunResul
 }
 
 /** Takes back what the search changed for faults that are gone. */
-function withOwnSettings(input: ScenarioInput, result: RunResult, { template, survey }: Searched): ScenarioInput {
+function withOwnSettings(
+  input: ScenarioInput,
+  result: RunResult,
+  { template, survey }: SearchedScenario,
+): ScenarioInput {
   if (!isServiceStack(template.scenario, survey) || template.input.plan?.vary !== undefined) return input;
   const own = withTimeToSettle(template, survey, measureDisruption(input.faults ?? [], template.scenario.catalog));
   const hasCrashed =
     result.errors !== undefined || result.verdicts.some((one) => one.checker === "no-failed-exit" && one.violation);
-  const workload =
-    input.workload?.length === own.workload?.length
-      ? input.workload?.map((entry, i) => {
-          const { key = "" } =
-            entry.kind === undefined ? {} : (findWorkload(template.scenario, entry.kind).settling ?? {});
-          const kept = Object.entries(entry).filter(([name]) => name !== key);
-          return Object.fromEntries([
-            ...kept,
-            ...Object.entries(own.workload?.[i] ?? {}).filter(([name]) => name === key),
-          ]);
-        })
-      : input.workload;
+  const hasAllWorkloads = input.workload?.length === own.workload?.length;
+  const workload = input.workload?.map((entry, i) =>
+    hasAllWorkloads ? withSettlingOf(entry, own.workload?.[i] ?? {}, template.scenario) : entry,
+  );
   const { explore, ...rest } = input;
   const limits = { ...own.explore, ...(explore?.window && { window: explore.window }) };
   return {
@@ -204,4 +242,14 @@ function withOwnSettings(input: ScenarioInput, result: RunResult, { template, su
     ...(workload && { workload }),
     ...(Object.keys(limits).length > 0 && { explore: limits }),
   };
+}
+
+type WorkloadInput = NonNullable<ScenarioInput["workload"]>[number];
+
+/** A workload with the time to settle that another form of it has, or with none if that has none. */
+function withSettlingOf(entry: WorkloadInput, source: object, scenario: Scenario): WorkloadInput {
+  const key = entry.kind === undefined ? undefined : findWorkload(scenario, entry.kind).settling?.key;
+  const kept = Object.entries(entry).filter(([name]) => name !== key);
+  const settling = Object.entries(source).filter(([name]) => name === key);
+  return Object.fromEntries([...kept, ...settling]);
 }

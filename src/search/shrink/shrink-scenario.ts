@@ -1,10 +1,10 @@
-import { generatePlan, loadedOf } from "../run-scenario.ts";
+import { generatePlan, toLoadedScenario } from "../run-scenario.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import type { ShrinkStep } from "./shrink.ts";
 import { shrinkFailure } from "./finding.ts";
 import { judgeEveryExit } from "../judges.ts";
-import { alone } from "../run-alone.ts";
+import { runExclusively } from "../run-alone.ts";
 
 export interface ShrinkScenarioOptions {
   /** A seed at which it fails. */
@@ -38,7 +38,7 @@ export async function shrinkScenario(
   options: ShrinkScenarioOptions,
 ): Promise<ShrunkScenario> {
   const { seed } = options;
-  const loaded = await alone(() => generatePlan(loadedOf(scenario), seed));
+  const loaded = await runExclusively(() => generatePlan(toLoadedScenario(scenario), seed));
   const finding = await shrinkFailure(loaded, { ...options, judge: judgeEveryExit });
   if (finding === undefined)
     throw new ScenarioError({

@@ -6,10 +6,23 @@ import { isStateRule } from "../../lab/scenario/check-schema.ts";
 import type { FaultInput, ScenarioInput } from "../../lab/scenario/model.ts";
 import { UNTIL } from "../../lab/scenario/timeline.ts";
 import { ddmin } from "./ddmin.ts";
-import { shorterDurations, weakerFaults, withCallShifted } from "./weaken.ts";
+import { listShorterDurations, listWeakerFaults, withCallShifted } from "./weaken.ts";
+import { groupBy } from "../../trace/maps.ts";
+import {
+  atNthCall,
+  endingAt,
+  isRepetition,
+  listSmallerCounts,
+  nameRepeatable,
+  REPEATS_MIN,
+  withFaults,
+  withOnlyFaults,
+  withoutFaults,
+  withoutKey,
+} from "./candidates.ts";
 
 /** Result of a candidate's run. */
-export interface Attempt {
+export interface CandidateFailure {
   /** Equal for runs that fail in the same way. */
   readonly fingerprint: string;
   /** When the failure was seen, µs; the end of the run where it is only seen then. */
@@ -20,9 +33,9 @@ interface ShrinkOptions {
   /** The scenario that fails, its faults with their ids. */
   readonly input: ScenarioInput;
   /** Failure to preserve. */
-  readonly target: Attempt;
+  readonly target: CandidateFailure;
   /** Runs a candidate. */
-  attempt(input: ScenarioInput): Promise<Attempt | "passes" | "invalid">;
+  attempt(input: ScenarioInput): Promise<CandidateFailure | "passes" | "invalid">;
   /** Runs at most; default 500. */
   readonly runsMax?: number;
   /** True if no node may go. */
@@ -48,8 +61,6 @@ export interface Shrunk {
 }
 
 const RUNS_MAX = 500;
-/** So many faults at one site were meant to repeat an error. */
-const REPEATS_MIN = 8;
 const CALLS_TRIED = 8;
 const FAULTS_TRIED = 5;
 /** Numbers of the calls at which a pair of faults is tried. The second fault often hits the retry that the first one causes. */
@@ -66,7 +77,7 @@ export async function shrink(options: ShrinkOptions): Promise<Shrunk> {
   const shrinker = new Shrinker(options);
   let isMinimal = true;
   try {
-    await shrinker.all();
+    await shrinker.shrinkAll();
   } catch (error) {
     if (!(error instanceof NoMoreRuns)) throw error;
     isMinimal = false;
@@ -91,13 +102,14 @@ class Shrinker {
     this.#time = options.target.time;
   }
 
-  async all(): Promise<void> {
+  async shrinkAll(): Promise<void> {
     // Cheap reductions come first: fewer faults and a shorter run make every later step faster.
     await this.#cutTail();
     await this.#dropExpects();
     await this.#dropRules();
     const isCounted = await this.#keepOneSite();
-    for (let before = ""; before !== JSON.stringify(this.best);) {
+    let before = "";
+    while (before !== JSON.stringify(this.best)) {
       before = JSON.stringify(this.best);
       if (!isCounted) await this.#dropFaults();
       if (!isRepetition(this.best)) {
@@ -127,7 +139,7 @@ class Shrinker {
   }
 
   /** @returns `undefined` unless the candidate fails in the same way. */
-  async #run(candidate: ScenarioInput): Promise<Attempt | undefined> {
+  async #run(candidate: ScenarioInput): Promise<CandidateFailure | undefined> {
     const { target, runsMax = RUNS_MAX, signal } = this.#options;
     const text = JSON.stringify(candidate);
     if (this.#refused.has(text)) return undefined;
@@ -151,19 +163,18 @@ class Shrinker {
 
   /** A leak needs many equal faults at one site. Tries those of each site alone, and then only the first of them. @returns true if that many remain. */
   async #keepOneSite(): Promise<boolean> {
-    const calm = withoutFaults(this.best);
-    const bySite = new Map<string, FaultInput[]>();
-    for (const fault of this.best.faults ?? []) {
-      const site = nameRepeatable(fault);
-      bySite.set(site, [...(bySite.get(site) ?? []), fault]);
-    }
-    for (const [site, faults] of bySite) {
-      const first = (count: number): Promise<boolean> =>
-        this.#try({ ...calm, faults: [...(calm.faults ?? []), ...faults.slice(0, count)] }, "one site");
-      if (site === "" || faults.length < REPEATS_MIN || !(await first(faults.length))) continue;
-      for (let low = 0, high = faults.length; high - low > 1;) {
-        const middle = (low + high) >> 1;
-        [low, high] = (await first(middle)) ? [low, middle] : [middle, high];
+    const whole = this.best;
+    for (const [site, faults] of groupBy(whole.faults ?? [], nameRepeatable)) {
+      if (site === "" || faults.length < REPEATS_MIN) continue;
+      const failsWith = (count: number): Promise<boolean> =>
+        this.#try(withOnlyFaults(whole, faults.slice(0, count)), "one site");
+      if (!(await failsWith(faults.length))) continue;
+      let tooFew = 0;
+      let enough = faults.length;
+      while (enough - tooFew > 1) {
+        const middle = Math.floor((tooFew + enough) / 2);
+        if (await failsWith(middle)) enough = middle;
+        else tooFew = middle;
       }
       return isRepetition(this.best);
     }
@@ -192,9 +203,7 @@ class Shrinker {
     for (let nth = 1; nth <= CALLS_TRIED; nth++) {
       for (const fault of faults.slice(-FAULTS_TRIED).reverse()) {
         if (!isAtCall(fault.at)) continue;
-        const alone = withoutFaults(this.best);
-        const moved = atNthCall(fault, nth);
-        if (await this.#try({ ...alone, faults: [...(alone.faults ?? []), moved] }, "one fault")) return;
+        if (await this.#try(withOnlyFaults(this.best, [atNthCall(fault, nth)]), "one fault")) return;
       }
     }
   }
@@ -203,13 +212,12 @@ class Shrinker {
   async #aimPairs(): Promise<void> {
     const faults = this.best.faults ?? [];
     if (faults.length < 4) return;
-    const calm = withoutFaults(this.best);
     const last = faults.filter(({ at }) => isAtCall(at)).slice(-FAULTS_TRIED);
     const pairs = last.flatMap((second, i) => last.slice(0, i).map((first) => [first, second])).reverse();
     for (const numbers of FIRST_CALLS) {
       for (const pair of pairs) {
         const moved = pair.map((fault, i) => atNthCall(fault, numbers[i] ?? 1));
-        if (await this.#try({ ...calm, faults: [...(calm.faults ?? []), ...moved] }, "two faults")) return;
+        if (await this.#try(withOnlyFaults(this.best, moved), "two faults")) return;
       }
     }
   }
@@ -218,7 +226,6 @@ class Shrinker {
   async #aimAtRecovery(): Promise<void> {
     const faults = this.best.faults ?? [];
     if (faults.length < 4) return;
-    const calm = withoutFaults(this.best);
     const onCaller = faults.filter((fault) => ["kill", "restart", "crash"].includes(fault.kind) && !("node" in fault));
     for (const last of onCaller.slice(-3).reverse()) {
       if (!isAtCall(last.at)) continue;
@@ -226,7 +233,7 @@ class Shrinker {
       const sites = (this.#options.sites ?? []).filter((site) => site.startsWith(`${caller ?? ""} -> `));
       for (const site of sites.slice(0, CALLS_TRIED)) {
         const pair = [{ ...last, id: `${last.kind}-0`, at: { before: site } }, atNthCall(last, 2)] as FaultInput[];
-        if (await this.#try({ ...calm, faults: [...(calm.faults ?? []), ...pair] }, "two faults")) return;
+        if (await this.#try(withOnlyFaults(this.best, pair), "two faults")) return;
       }
     }
   }
@@ -239,9 +246,8 @@ class Shrinker {
       if (entry.run !== undefined) continue;
       const until = parseDuration(entry.until ?? "") ?? UNTIL;
       const needed = Math.ceil((this.#time + 1) / 100_000) * 100_000;
-      for (const end of [needed, ...shorterDurations(until)]
-        .filter((one) => one < until && one >= 10_000)
-        .sort((a, b) => a - b)) {
+      const ends = [needed, ...listShorterDurations(until)].filter((one) => one < until && one >= 10_000);
+      for (const end of ends.toSorted((a, b) => a - b)) {
         const changed = workload.with(i, { ...entry, until: formatDuration(end) });
         // A final check that counts requests fails with fewer of them, whatever the faults.
         if (await this.#try({ ...this.best, workload: changed }, "fewer requests", finals.length > 0))
@@ -260,7 +266,7 @@ class Shrinker {
       if (end < duration && (await this.#try(endingAt(this.best, end), `${formatDuration(end)} long`))) return;
     }
     // A rule about what must happen moves with the end.
-    for (const shorter of shorterDurations(duration).reverse())
+    for (const shorter of listShorterDurations(duration).reverse())
       if (await this.#try(endingAt(this.best, shorter), `${formatDuration(shorter)} long`)) return this.#cutTail();
   }
 
@@ -289,8 +295,8 @@ class Shrinker {
         isWeaker = false;
         const faults = this.best.faults ?? [];
         const fault = faults[i] as Readonly<Record<string, Plain>>;
-        for (const weaker of weakerFaults(fault)) {
-          const changed = faults.map((other, place) => (place === i ? (weaker as unknown as FaultInput) : other));
+        for (const weaker of listWeakerFaults(fault)) {
+          const changed = faults.with(i, weaker as unknown as FaultInput);
           isWeaker = await this.#try({ ...this.best, faults: changed }, `a weaker ${faults[i]?.id ?? "fault"}`);
           if (isWeaker) break;
         }
@@ -302,8 +308,8 @@ class Shrinker {
     await this.#dropClients();
     await this.#dropRequests();
     if (this.#options.keepsNodes !== true) await this.#dropNodes();
-    if (this.best.network !== undefined) await this.#try(without(this.best, "network"), "the default network");
-    if (this.best.disk !== undefined) await this.#try(without(this.best, "disk"), "the default disks");
+    if (this.best.network !== undefined) await this.#try(withoutKey(this.best, "network"), "the default network");
+    if (this.best.disk !== undefined) await this.#try(withoutKey(this.best, "disk"), "the default disks");
   }
 
   async #dropClients(): Promise<void> {
@@ -311,12 +317,10 @@ class Shrinker {
       const workload = this.best.workload ?? [];
       const one = workload[i];
       if (one === undefined) continue;
-      const others = workload.filter((_, other) => other !== i);
+      const others = workload.toSpliced(i, 1);
       if (others.length > 0 && (await this.#try({ ...this.best, workload: others }, "fewer clients", true))) continue;
-      for (const clients of smallerCounts(one.clients ?? one.count ?? 1)) {
-        const changed = workload.map((other, place) =>
-          place === i ? { ...other, [one.count === undefined ? "clients" : "count"]: clients } : other,
-        );
+      for (const clients of listSmallerCounts(one.clients ?? one.count ?? 1)) {
+        const changed = workload.with(i, { ...one, [one.count === undefined ? "clients" : "count"]: clients });
         if (await this.#try({ ...this.best, workload: changed }, "fewer clients", true)) break;
       }
     }
@@ -327,75 +331,12 @@ class Shrinker {
       const { nodes } = this.best;
       const group = nodes[i];
       if (group === undefined) continue;
-      if (
-        nodes.length > 1 &&
-        (await this.#try({ ...this.best, nodes: nodes.filter((_, o) => o !== i) }, "fewer nodes", true))
-      )
-        continue;
-      for (const count of smallerCounts(group.count ?? 1)) {
-        const changed = nodes.map((other, place) => (place === i ? { ...other, count } : other));
+      const others = nodes.toSpliced(i, 1);
+      if (others.length > 0 && (await this.#try({ ...this.best, nodes: others }, "fewer nodes", true))) continue;
+      for (const count of listSmallerCounts(group.count ?? 1)) {
+        const changed = nodes.with(i, { ...group, count });
         if (await this.#try({ ...this.best, nodes: changed }, "fewer nodes", true)) break;
       }
     }
   }
-}
-
-/** True if many faults repeat one error at one site, so that their number is the cause. */
-export function isRepetition({ faults = [] }: ScenarioInput): boolean {
-  const sites = faults.filter((fault) => !isStartOrder(fault)).map(nameRepeatable);
-  return sites.length >= REPEATS_MIN / 2 && new Set(sites).size === 1 && sites[0] !== "";
-}
-
-/** The kind and site of a fault that acts on one call and takes no time; empty for any other. */
-function nameRepeatable(fault: FaultInput): string {
-  const lasts = ["for", "down", "until"].some((key) => key in fault);
-  return isAtCall(fault.at) && !lasts ? `${fault.kind} ${readAtCall(fault.at).text}` : "";
-}
-
-function atNthCall(fault: FaultInput, nth: number): FaultInput {
-  return isAtCall(fault.at) ? withCallShifted(fault, nth - (fault.at.nth ?? 1)) : fault;
-}
-
-function withoutFaults(input: ScenarioInput): ScenarioInput {
-  return withFaults(input, (input.faults ?? []).filter(isStartOrder));
-}
-
-/** 1, 2, … below a count, at most six of them. */
-function smallerCounts(count: number): number[] {
-  return Array.from({ length: Math.min(6, count - 1) }, (_, i) => i + 1);
-}
-
-function without(input: ScenarioInput, key: "network" | "disk"): ScenarioInput {
-  return Object.fromEntries(Object.entries(input).filter(([name]) => name !== key)) as unknown as ScenarioInput;
-}
-
-/** The scenario with fewer faults, and without what it expects of those that are gone. */
-function withFaults(input: ScenarioInput, faults: readonly FaultInput[]): ScenarioInput {
-  const gone = (input.faults ?? []).filter((fault) => !faults.includes(fault)).map(({ id }) => id ?? "");
-  const expect = (input.expect ?? []).filter((one) => {
-    const text = JSON.stringify(one);
-    return !gone.some((id) => id !== "" && text.includes(`${id}.`));
-  });
-  return { ...input, faults: [...faults], ...(input.expect === undefined ? {} : { expect }) };
-}
-
-/** The scenario that ends earlier, without the faults that would start later. */
-function endingAt(input: ScenarioInput, end: number): ScenarioInput {
-  const later = (fault: FaultInput): boolean => {
-    if (fault.at === undefined || isAtCall(fault.at)) return false;
-    const [first, last] = typeof fault.at === "string" ? [fault.at, fault.at] : fault.at;
-    return (parseDuration(last) ?? 0) >= end || (parseDuration(first) ?? 0) >= end;
-  };
-  const kept = (input.faults ?? []).filter((fault) => !later(fault));
-  const until = formatDuration(end);
-  // Clients without `until` stop a few seconds before the end. An explicit `until` keeps their behaviour when the run
-  // gets shorter.
-  const workload = input.workload?.map((clients) =>
-    clients.until !== undefined && (parseDuration(clients.until) ?? 0) < end ? clients : { ...clients, until },
-  );
-  return {
-    ...withFaults(input, kept),
-    ...(workload === undefined ? {} : { workload }),
-    duration: until,
-  };
 }

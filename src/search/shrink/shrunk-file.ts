@@ -6,7 +6,7 @@ import type { JudgedFailure } from "../trial.ts";
 import type { Failure } from "../failure.ts";
 
 /** Origin and fingerprint of a shrunk scenario, stored in its file. */
-export type Found = {
+export type FindingOrigin = {
   readonly seed: string;
   readonly fingerprint: string;
   /** Version of this package that last reproduced it. */
@@ -16,14 +16,14 @@ export type Found = {
 };
 
 /** `split-2-3-seed-17-election-safety`, in at most 64 of `[a-z0-9-]`. */
-export function shrunkName(scenario: string, seed: string, what: string): string {
+export function nameShrunkScenario(scenario: string, seed: string, what: string): string {
   return toName(`${scenario}-seed-${seed}-${what}`);
 }
 
 /** The finding of a pair is named after the ends of its paths: `shop-orders-pay-and-orders-cancel`. */
 export function nameFinding(scenario: string, { seed, what, verdict }: Omit<Failure, "place">): string {
   const requests = verdict?.violation?.comparison?.requests;
-  if (requests === undefined) return shrunkName(scenario, seed, what[0] ?? "");
+  if (requests === undefined) return nameShrunkScenario(scenario, seed, what[0] ?? "");
   const words = requests.map(({ text }) =>
     text
       .split(/[ ?]/)[1]
@@ -32,8 +32,9 @@ export function nameFinding(scenario: string, { seed, what, verdict }: Omit<Fail
       .slice(-2)
       .join("-"),
   );
-  const [a = "", b] = words;
-  return toName(`${scenario}-${a}-${b === undefined ? "interrupted" : a === b ? "at-once" : `and-${b}`}`);
+  const [first = "", second] = words;
+  if (second === undefined) return toName(`${scenario}-${first}-interrupted`);
+  return toName(first === second ? `${scenario}-${first}-at-once` : `${scenario}-${first}-and-${second}`);
 }
 
 function toName(text: string): string {
@@ -45,7 +46,11 @@ function toName(text: string): string {
 }
 
 /** A shrunk scenario under its own name, with where it comes from. */
-export function asFound(input: ScenarioInput, name: string, found: Found): ScenarioInput & { readonly found: Found } {
+export function asFound(
+  input: ScenarioInput,
+  name: string,
+  found: FindingOrigin,
+): ScenarioInput & { readonly found: FindingOrigin } {
   // Drawn faults are written out, because shrinking may have changed them.
   const { $schema: _, drawn: __, name: original, about, expect = [], workload = [], ...rest } = input;
   const ids = (input.faults ?? []).map(({ id }) => id ?? "").toSorted(byCodeUnit);

@@ -20,18 +20,18 @@ function isFixed(key: string, value: Plain): boolean {
  * Generates weaker forms of a written fault, the weakest first: lists without one item, halved durations and shares,
  * single moments instead of ranges, and starts at whole seconds. Some are invalid; the caller checks them.
  */
-export function* weakerFaults(fault: PlainObject): Generator<PlainObject> {
+export function* listWeakerFaults(fault: PlainObject): Generator<PlainObject> {
   for (const [key, value] of Object.entries(fault)) {
-    if (key === "at") yield* weakerMoments(value).map((at) => ({ ...fault, at }));
-    else if (key === "until") yield* earlierEnds(fault).map((until) => ({ ...fault, until }));
+    if (key === "at") yield* listWeakerMoments(value).map((at) => ({ ...fault, at }));
+    else if (key === "until") yield* listEarlierEnds(fault).map((until) => ({ ...fault, until }));
     else if (key === "for" && fault["until"] === "overtaken") continue;
     else if (key === "when" && fault["at"] === undefined) continue;
-    else if (!isFixed(key, value)) for (const weaker of weakerValues(value)) yield { ...fault, [key]: weaker };
+    else if (!isFixed(key, value)) for (const weaker of listWeakerValues(value)) yield { ...fault, [key]: weaker };
   }
 }
 
-function weakerMoments(at: Plain): Plain[] {
-  // A moment that is drawn: its ends say as much.
+function listWeakerMoments(at: Plain): Plain[] {
+  // The two ends of a range replace a moment that is drawn from it.
   if (Array.isArray(at)) return at as Plain[];
   if (isAtCall(at)) {
     const nth = at.nth ?? 1;
@@ -58,38 +58,37 @@ function withNth({ nth: _, ...call }: AtCall, nth: number): AtCall {
 }
 
 /** Ends of a fault that lasts until a moment, such that it lasts less. */
-function earlierEnds({ at, until }: PlainObject): string[] {
+function listEarlierEnds({ at, until }: PlainObject): string[] {
   const start = typeof at === "string" ? parseDuration(at) : undefined;
   const end = typeof until === "string" ? parseDuration(until) : undefined;
   if (start === undefined || end === undefined) return [];
-  return shorterDurations(end - start)
+  return listShorterDurations(end - start)
     .filter((length) => length >= TIME_MIN)
     .map((length) => formatDuration(start + length));
 }
 
-function* weakerValues(value: Plain): Generator<Plain> {
+function* listWeakerValues(value: Plain): Generator<Plain> {
   if (Array.isArray(value)) {
     const list = value as readonly Plain[];
-    if (list.length > 1) for (let i = 0; i < list.length; i++) yield list.filter((_, other) => other !== i);
+    if (list.length > 1) for (let i = 0; i < list.length; i++) yield list.toSpliced(i, 1);
     for (const [i, item] of list.entries())
-      if (typeof item === "object")
-        for (const weaker of weakerValues(item)) yield list.map((other, place) => (place === i ? weaker : other));
-  } else if (typeof value === "string") yield* weakerTexts(value);
+      if (typeof item === "object") for (const weaker of listWeakerValues(item)) yield list.with(i, weaker);
+  } else if (typeof value === "string") yield* listWeakerTexts(value);
   else if (typeof value === "number" && Number.isInteger(value) && Math.abs(value) > 1) {
     yield value > 0 ? 1 : -1;
     yield Math.trunc(value / 2);
   } else if (typeof value === "object" && value !== null) {
     for (const [key, inner] of Object.entries(value as PlainObject)) {
       if (isFixed(key, inner)) continue;
-      for (const weaker of weakerValues(inner)) yield { ...(value as PlainObject), [key]: weaker };
+      for (const weaker of listWeakerValues(inner)) yield { ...(value as PlainObject), [key]: weaker };
     }
   }
 }
 
-function* weakerTexts(text: string): Generator<string> {
+function* listWeakerTexts(text: string): Generator<string> {
   const time = parseDuration(text);
   if (time !== undefined) {
-    yield* shorterDurations(time)
+    yield* listShorterDurations(time)
       .filter((shorter) => Math.abs(shorter) >= TIME_MIN)
       .map(formatDuration);
     return;
@@ -99,13 +98,13 @@ function* weakerTexts(text: string): Generator<string> {
 }
 
 /** Shorter times, each a number a person would write: `37s` → 10s, 18s. */
-export function shorterDurations(time: number): number[] {
+export function listShorterDurations(time: number): number[] {
   const size = Math.abs(time);
   const sign = time < 0 ? -1 : 1;
   let power = 1;
   while (power * 10 < size) power *= 10;
   const half = size / 2;
-  const unit = half >= 1_000_000 ? 1_000_000 : half >= 1_000 ? 1_000 : 1;
+  const unit = [1_000_000, 1_000].find((one) => half >= one) ?? 1;
   const shorter = [power, Math.floor(half / unit) * unit].filter((one) => one > 0 && one < size);
   return [...new Set(shorter)].map((one) => sign * one);
 }

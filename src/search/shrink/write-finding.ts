@@ -15,7 +15,7 @@ import { recheck } from "../plan/generate-plan.ts";
 import { KEYS } from "../../lab/run/machines.ts";
 
 /** A scenario as people write it: a line for each group of nodes, workload, fault and expectation. */
-export function scenarioYaml(input: ScenarioInput): string {
+export function formatScenarioYaml(input: ScenarioInput): string {
   const written = Object.entries(input).filter(([, value]) => !(Array.isArray(value) && value.length === 0));
   const document = new Document(Object.fromEntries(written), { aliasDuplicateObjects: false });
   visit(document, {
@@ -59,7 +59,7 @@ export async function writeScenario(
   const folder = dirname(path);
   const input = withRunFor(folder, found, origin.scenario.catalog.names.programs);
   const codeFile = findScenarioCode(origin);
-  const text = codeFile === undefined ? scenarioYaml(input) : formatModule(input, relative(folder, codeFile));
+  const text = codeFile === undefined ? formatScenarioYaml(input) : formatModule(input, relative(folder, codeFile));
   await writeWhole(path, text);
   return { path, sha256: createHash("sha256").update(text).digest("hex") };
 }

@@ -6,7 +6,7 @@ import type { SearchFamily, FaultAction, Strength } from "../../sim/faults/actio
 import type { AnyKind, FaultKinds } from "../../sim/faults/registry.ts";
 
 /** One way to hit a step. */
-export interface Action {
+export interface SearchAction {
   readonly name: string;
   readonly family: SearchFamily;
   readonly kind: string;
@@ -29,25 +29,25 @@ export interface Action {
   readonly isForReplica?: boolean;
 }
 
-type Shape = Omit<Action, "name" | "phase" | "target" | "types" | "takesOut" | "isBrief">;
+type ActionTemplate = Omit<SearchAction, "name" | "phase" | "target" | "types" | "takesOut" | "isBrief">;
 
-const lasting: Action["fields"] = ({ length }) => ({ for: length });
-const down: Action["fields"] = (strength) => ({ for: strength.down });
+const lasting: SearchAction["fields"] = ({ length }) => ({ for: length });
+const down: SearchAction["fields"] = (strength) => ({ for: strength.down });
 
-const HOLD: Shape = { family: "delays", kind: "hold", needs: "mayDelay", fields: lasting };
-const OVERTAKE: Shape = { ...HOLD, fields: ({ length }) => ({ until: "overtaken", for: length }) };
-const STICK: Shape = { family: "delays", kind: "disk-stuck", needs: "mayStall", fields: lasting };
-const RESET: Shape = { family: "losses", kind: "reset", needs: "mayReset", fields: () => ({}) };
-const DROP: Shape = { family: "losses", kind: "blackhole", needs: "mayReset", fields: down };
-const PAUSE: Shape = { family: "pauses", kind: "pause", needs: "mayStall", fields: lasting };
-const CUT: Shape = {
+const HOLD: ActionTemplate = { family: "delays", kind: "hold", needs: "mayDelay", fields: lasting };
+const OVERTAKE: ActionTemplate = { ...HOLD, fields: ({ length }) => ({ until: "overtaken", for: length }) };
+const STALL_DISK: ActionTemplate = { family: "delays", kind: "disk-stuck", needs: "mayStall", fields: lasting };
+const RESET: ActionTemplate = { family: "losses", kind: "reset", needs: "mayReset", fields: () => ({}) };
+const DROP: ActionTemplate = { family: "losses", kind: "blackhole", needs: "mayReset", fields: down };
+const PAUSE: ActionTemplate = { family: "pauses", kind: "pause", needs: "mayStall", fields: lasting };
+const CUT: ActionTemplate = {
   family: "partitions",
   kind: "partition",
   needs: "mayStall",
   fields: ({ length }) => ({ shape: "links", links: [["caller", "callee"]], both: true, for: length }),
 };
-const ISOLATE: Shape = { ...CUT, fields: ({ length }) => ({ shape: "isolate", for: length }) };
-const SECEDE: Shape = {
+const ISOLATE: ActionTemplate = { ...CUT, fields: ({ length }) => ({ shape: "isolate", for: length }) };
+const CUT_FROM_REPLICAS: ActionTemplate = {
   ...CUT,
   isForReplica: true,
   fields: ({ length }, node, group) => ({
@@ -56,32 +56,32 @@ const SECEDE: Shape = {
     for: length,
   }),
 };
-const SKEW: Shape = {
+const SKEW: ActionTemplate = {
   family: "clocks",
   kind: "skew",
   needs: "mayStepClock",
   fields: ({ offset, length }) => ({ offset, for: length }),
 };
-const DEPLOY: Shape = {
+const DEPLOY: ActionTemplate = {
   family: "deployments",
   kind: "restart",
   needs: "mayEnd",
   fields: (strength) => ({ how: "stop", down: strength.down }),
 };
-const KILL: Shape = { family: "kills", kind: "kill", needs: "mayEnd", fields: down };
-const CRASH: Shape = { family: "power-loss", kind: "crash", needs: "mayEnd", fields: down };
+const KILL: ActionTemplate = { family: "kills", kind: "kill", needs: "mayEnd", fields: down };
+const CRASH: ActionTemplate = { family: "power-loss", kind: "crash", needs: "mayEnd", fields: down };
 
 const ON_WIRE: readonly StepType[] = ["call", "write"];
 const SENT: readonly StepType[] = [...ON_WIRE, "message"];
 const CODE: readonly StepType[] = [...SENT, "disk"];
 const ANY: readonly StepType[] = [...CODE, "state"];
 
-const TABLE: readonly (readonly [string, Shape, Phase, Action["target"], readonly StepType[]])[] = [
+const TABLE: readonly (readonly [string, ActionTemplate, Phase, SearchAction["target"], readonly StepType[]])[] = [
   ["delay request", HOLD, "before", "link", SENT],
   ["delay answer", HOLD, "after", "link", ["call"]],
   ["let request be overtaken", OVERTAKE, "before", "link", ["call"]],
   ["let answer be overtaken", OVERTAKE, "after", "link", ["call"]],
-  ["delay disk", STICK, "before", "caller", ["disk"]],
+  ["delay disk", STALL_DISK, "before", "caller", ["disk"]],
   ["lose request", RESET, "before", "link", ON_WIRE],
   ["lose answer", RESET, "after", "link", ON_WIRE],
   ["lose message", DROP, "before", "link", ["message"]],
@@ -102,11 +102,11 @@ const TABLE: readonly (readonly [string, Shape, Phase, Action["target"], readonl
   ["cut caller's power before", CRASH, "before", "caller", ["disk"]],
   ["cut caller's power after", CRASH, "after", "caller", ["write", "message", "disk", "state"]],
   ["cut callee's power before its answer", CRASH, "after", "callee", ["call"]],
-  ["cut callee from its replicas", SECEDE, "before", "callee", ["call"]],
+  ["cut callee from its replicas", CUT_FROM_REPLICAS, "before", "callee", ["call"]],
 ];
 
 /** The actions of the faults that act on any program. Stored seeds depend on their order. */
-export const ENGINE_ACTIONS: readonly Action[] = TABLE.map(([name, shape, phase, target, types]) => ({
+export const ENGINE_ACTIONS: readonly SearchAction[] = TABLE.map(([name, shape, phase, target, types]) => ({
   name,
   ...shape,
   phase,
@@ -116,7 +116,7 @@ export const ENGINE_ACTIONS: readonly Action[] = TABLE.map(([name, shape, phase,
   isBrief: shape === RESET,
 }));
 
-const NEEDS: Readonly<Record<FaultAction["family"], Action["needs"]>> = {
+const NEEDS: Readonly<Record<FaultAction["family"], SearchAction["needs"]>> = {
   delays: "mayDelay",
   losses: "mayReset",
   errors: "mayStall",
@@ -129,18 +129,18 @@ const NEEDS: Readonly<Record<FaultAction["family"], Action["needs"]>> = {
 };
 
 /** The actions of the engine, and those that the definitions of kinds declare. */
-export function listActions({ all }: FaultKinds): Action[] {
+export function listSearchActions({ all }: FaultKinds): SearchAction[] {
   return [...ENGINE_ACTIONS, ...all.flatMap((kind) => kind.actions?.map((one) => toAction(kind, one)) ?? [])];
 }
 
-function toAction({ kind, program, endsItself }: AnyKind, declared: FaultAction): Action {
+function toAction({ kind, program, endsItself }: AnyKind, declared: FaultAction): SearchAction {
   const { family, phase = "before", target = "callee", fields = endsItself ? () => ({}) : lasting } = declared;
   const needs = NEEDS[family];
   const takesOut = target !== "link" && (needs === "mayEnd" || family === "pauses" || family === "partitions");
   return { ...declared, kind, program, phase, target, fields, needs, takesOut, isBrief: endsItself, types: ["call"] };
 }
 
-export interface Ends {
+export interface StepEnds {
   readonly type: StepType;
   readonly protocol?: string | undefined;
   readonly caller: FaultPermissions;
@@ -148,7 +148,7 @@ export interface Ends {
 }
 
 /** True if an action can hit such a step, and is fair to both its ends. */
-export function isFair(action: Action, { type, protocol, caller, callee }: Ends): boolean {
+export function isFair(action: SearchAction, { type, protocol, caller, callee }: StepEnds): boolean {
   const { types, target, needs, kind, program } = action;
   if ((action.protocol ?? protocol) !== protocol) return false;
   if (program !== undefined && (target === "caller" ? caller : callee).program !== program) return false;
@@ -161,6 +161,6 @@ export function isFair(action: Action, { type, protocol, caller, callee }: Ends)
   return part[needs] && actsOnLink && !part.refuses.includes(kind);
 }
 
-export function isOvertaking({ name }: Action): boolean {
+export function isOvertaking({ name }: SearchAction): boolean {
   return name.endsWith("overtaken");
 }

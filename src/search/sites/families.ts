@@ -3,21 +3,7 @@ import { SURVEY_SEED } from "../plan/survey.ts";
 import type { FaultInput } from "../../lab/scenario/model.ts";
 import { SEARCH_FAMILIES, type SearchFamily } from "../../sim/faults/actions.ts";
 import type { FaultKinds } from "../../sim/faults/registry.ts";
-
-/** Seeds 1, 2, … take these families in turn: each once from mild to harsh, then those that find most. */
-const ROUND: readonly SearchFamily[] = [
-  ...(["no-faults", "collisions", "delays", "losses", "errors", "pauses", "partitions", "clocks"] as const),
-  ...(["deployments", "kills", "power-loss", "mixed", "delays", "losses", "kills", "mixed", "delays"] as const),
-  ...(["pauses", "kills", "mixed", "no-faults", "timers", "delays", "losses", "kills", "mixed", "timers"] as const),
-];
-
-/** Where clients can collide, races come first: more than a third of the runs have collisions or delays alone. */
-const RACES_FIRST: readonly SearchFamily[] = [
-  ...(["collisions", "delays", "losses", "collisions", "pauses", "errors", "delays", "kills"] as const),
-  ...(["collisions", "partitions", "clocks", "deployments", "delays", "power-loss", "mixed", "collisions"] as const),
-  ...(["timers", "losses", "delays", "kills", "mixed", "collisions", "pauses", "losses"] as const),
-  ...(["delays", "kills", "errors", "mixed", "no-faults", "delays", "timers", "power-loss"] as const),
-];
+import { FAMILY_CYCLE, FAMILY_CYCLE_WITH_COLLISIONS } from "./shares.ts";
 
 export const FAMILY_WORDS: Readonly<Record<SearchFamily, string>> = {
   "no-faults": "no fault",
@@ -49,21 +35,26 @@ export function pickFamily(
   { families: available, canClientsCollide }: { families: readonly SearchFamily[]; canClientsCollide: boolean },
 ): FamilyRun {
   if (seed === SURVEY_SEED) return { family: "no-faults", ordinal: 0, turn: 0 };
-  const round = (canClientsCollide ? RACES_FIRST : ROUND).filter((family) => available.includes(family));
+  const wholeCycle = canClientsCollide ? FAMILY_CYCLE_WITH_COLLISIONS : FAMILY_CYCLE;
+  const cycle = wholeCycle.filter((family) => available.includes(family));
   const [, prefix = seed, digits] = /^(.*?)(\d{1,15})$/.exec(seed) ?? [];
-  const start = prefix === "" ? 0 : (hashText(`search/${prefix}`)[0] >>> 0) % 10_000;
-  const index = digits === undefined ? start : Number(digits) + round.length - 1;
-  const family = round[index % round.length] ?? "no-faults";
-  const count = (families: readonly SearchFamily[]): number => families.filter((one) => one === family).length;
-  const ordinal = Math.floor(index / round.length) * count(round) + count(round.slice(0, index % round.length));
-  return { family, ordinal: start + ordinal, turn: Math.max(0, ordinal - count(round)) };
+  // Each series of seeds begins elsewhere in the targets of a family.
+  const offset = prefix === "" ? 0 : (hashText(`search/${prefix}`)[0] >>> 0) % 10_000;
+  // The seed 1 is the start of the second cycle, so that the seed 0 has an index too.
+  const index = digits === undefined ? offset : Number(digits) + cycle.length - 1;
+  const position = index % cycle.length;
+  const family = cycle[position] ?? "no-faults";
+  const runsPerCycle = cycle.filter((one) => one === family).length;
+  const earlierInCycle = cycle.slice(0, position).filter((one) => one === family).length;
+  const earlierRuns = Math.floor(index / cycle.length) * runsPerCycle + earlierInCycle;
+  return { family, ordinal: offset + earlierRuns, turn: Math.max(0, earlierRuns - runsPerCycle) };
 }
 
 export function compareFamilies(first: SearchFamily, second: SearchFamily): number {
   return SEARCH_FAMILIES.indexOf(first) - SEARCH_FAMILIES.indexOf(second);
 }
 
-const KINDS: Readonly<Record<string, SearchFamily>> = {
+const FAMILY_OF_KIND: Readonly<Record<string, SearchFamily>> = {
   hold: "delays",
   delay: "delays",
   jitter: "delays",
@@ -85,13 +76,11 @@ const KINDS: Readonly<Record<string, SearchFamily>> = {
 
 /** The family that has all these faults. */
 export function findFamily(faults: readonly FaultInput[], kinds: FaultKinds): SearchFamily {
-  const families = new Set(
-    faults.map(
-      (fault) =>
-        KINDS["how" in fault ? String(fault.how) : fault.kind] ??
-        kinds.find(fault.kind)?.actions?.[0]?.family ??
-        "mixed",
-    ),
-  );
+  const familyOf = (fault: FaultInput): SearchFamily => {
+    // A restart belongs to the family of the way in which it ends the process.
+    const kind = "how" in fault ? String(fault.how) : fault.kind;
+    return FAMILY_OF_KIND[kind] ?? kinds.find(fault.kind)?.actions?.[0]?.family ?? "mixed";
+  };
+  const families = new Set(faults.map(familyOf));
   return families.size > 1 ? "mixed" : ([...families][0] ?? "no-faults");
 }

@@ -8,12 +8,12 @@ import type { Micros } from "../../trace/record.ts";
 import { StepLog } from "../plan/step-log.ts";
 import type { Steering } from "../../lab/run/extension.ts";
 import type { FaultInput, Scenario } from "../../lab/scenario/model.ts";
-import type { Action } from "./actions.ts";
-import { drawStrength, pick, type RunStrategy } from "./run-strategy.ts";
-import type { Limits, SearchSpace } from "./search-space.ts";
+import type { SearchAction } from "./actions.ts";
+import { pick, type RunStrategy } from "./run-strategy.ts";
+import { drawStrength } from "./fault-lengths.ts";
+import type { ActionLimits, SearchSpace } from "./search-space.ts";
+import { CHANCES_PPM } from "./shares.ts";
 
-/** Chance that a follow-up fault repeats the last action: a kill in the recovery from a kill, or a retry that is lost too. */
-const REPEAT_ACTION_PPM = 750_000;
 /** A site that repeats within this time belongs to one burst, such as an election. */
 const BURST: Micros = 300_000;
 /** Steps of a burst that may get a follow-up fault. */
@@ -21,16 +21,16 @@ const BURST_STEPS = 3;
 const SITE_FOLLOW_UPS = 3;
 
 /** A generated fault. */
-export interface Hit {
+export interface InjectedFault {
   readonly site: string;
-  readonly action: Action;
+  readonly action: SearchAction;
   readonly fault: FaultInput & { readonly id: string };
 }
 
 interface InjectorOptions {
   readonly scenario: Scenario;
   readonly space: SearchSpace;
-  readonly limits: Limits;
+  readonly limits: ActionLimits;
   readonly strategy: RunStrategy;
   readonly random: RngStream;
 }
@@ -48,7 +48,7 @@ interface SiteState {
 }
 
 export class Injector {
-  readonly hits: Hit[] = [];
+  readonly hits: InjectedFault[] = [];
   readonly #options: InjectorOptions;
   readonly #run: Steering;
   readonly #log: StepLog;
@@ -78,24 +78,34 @@ export class Injector {
   }
 
   #onStep(step: Step): void {
-    const { space, strategy, random } = this.#options;
+    const { space, strategy } = this.#options;
     const { now } = this.#run.cluster.kernel;
     const { site, marks } = this.#log.note(step, now);
     if (now < strategy.window[0] || now >= strategy.window[1] || step.request?.isHandshake === true) return;
+    const state = this.#countStep(site, now);
+    const planned = strategy.targets.get(site)?.get(state.count);
+    const mayBeRetry = state.wasHit && step.type === "call";
+    const isUnusual = this.#isDisturbed && (mayBeRetry || !space.isUsual(site, marks));
+    state.wasHit = planned !== undefined && this.#hit(step, site, planned);
+    if (state.wasHit || !isUnusual || state.followUpsLeft === 0) return;
+    state.burst++;
+    if (state.burst > BURST_STEPS) return;
+    state.wasHit = this.#followUp(step, site);
+    if (state.wasHit) state.followUpsLeft--;
+  }
+
+  #countStep(site: string, now: Micros): SiteState {
+    const { strategy, random } = this.#options;
     let state = this.#sites.get(site);
     if (state === undefined) {
       const followUpsLeft = random.chance(strategy.followedSitesPpm) ? SITE_FOLLOW_UPS : 0;
-      this.#sites.set(site, (state = { count: 0, lastAt: now, burst: 0, wasHit: false, followUpsLeft }));
+      state = { count: 0, lastAt: now, burst: 0, wasHit: false, followUpsLeft };
+      this.#sites.set(site, state);
     }
     if (now - state.lastAt > BURST) state.burst = 0;
     state.lastAt = now;
     state.count++;
-    const planned = strategy.targets.get(site)?.get(state.count);
-    const isUnusual = this.#isDisturbed && ((state.wasHit && step.type === "call") || !space.isUsual(site, marks));
-    state.wasHit = planned !== undefined && this.#hit(step, site, planned);
-    if (state.wasHit || !isUnusual || state.followUpsLeft === 0 || ++state.burst > BURST_STEPS) return;
-    state.wasHit = this.#followUp(step, site);
-    if (state.wasHit) state.followUpsLeft--;
+    return state;
   }
 
   #followUp(step: Step, site: string): boolean {
@@ -103,36 +113,30 @@ export class Injector {
     if (this.#followUps >= strategy.followUpsMax || !random.chance(strategy.followUpPpm)) return false;
     const actions = strategy.actions.filter((action) => limits.allows(action, step));
     const last = this.hits.at(-1)?.action;
-    const isRepeat = last !== undefined && actions.includes(last) && random.chance(REPEAT_ACTION_PPM);
+    const isRepeat = last !== undefined && actions.includes(last) && random.chance(CHANCES_PPM.repeatAction);
     if (actions.length === 0 || !this.#hit(step, site, isRepeat ? last : pick(random, actions))) return false;
     this.#followUps++;
     return true;
   }
 
-  #hit(step: Step, site: string, action: Action): boolean {
-    const { strategy, random, limits } = this.#options;
+  #hit(step: Step, site: string, action: SearchAction): boolean {
+    const { scenario, strategy, random, limits } = this.#options;
     const { now } = this.#run.cluster.kernel;
     const node = action.target === "callee" ? step.to : step.from;
     if (!limits.allows(action, step) || (action.takesOut && !this.#mayTakeOut(node, now))) return false;
     const nth = this.#log.findNth(site, step);
     const { strength, lasts } = drawStrength(strategy, action, { random, now, isFirst: this.hits.length === 0 });
     if (nth === undefined || lasts <= 0) return false;
-    const target =
-      (action.target === "callee" && action.isForReplica !== true) ||
-      (action.target === "caller" && (action.kind === "partition" || action.program !== undefined));
     const fault = {
       id: this.#nameFault(action.kind),
       kind: action.kind,
-      ...(target ? { node: action.target } : {}),
+      ...(needsNodeKey(action) ? { node: action.target } : {}),
       at: { [action.phase]: site, ...(nth === 1 ? {} : { nth }) },
       ...action.fields(strength, node, limits.findPermissions(node).group),
       optional: true,
-    } as unknown as Hit["fault"];
-    this.#run.addFault(
-      this.#options.scenario.catalog.faultKinds
-        .of(fault as unknown as FaultSpec)
-        .schema.parse(fault, { jitless: true }) as FaultSpec & Hit["fault"],
-    );
+    } as unknown as InjectedFault["fault"];
+    const { schema } = scenario.catalog.faultKinds.of(fault as unknown as FaultSpec);
+    this.#run.addFault(schema.parse(fault, { jitless: true }) as FaultSpec & InjectedFault["fault"]);
     if (action.takesOut) this.#outUntil.set(node, now + lasts);
     this.hits.push({ site, action, fault });
     return true;
@@ -152,4 +156,10 @@ export class Injector {
     this.#ids.add(`${kind}-${number}`);
     return `${kind}-${number}`;
   }
+}
+
+/** False if the fault's other fields name its nodes, or if it acts on the caller by default. */
+function needsNodeKey({ target, kind, program, isForReplica }: SearchAction): boolean {
+  if (target === "callee") return isForReplica !== true;
+  return target === "caller" && (kind === "partition" || program !== undefined);
 }

@@ -3,32 +3,34 @@ import { Rng } from "../../sim/kernel/rng.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { Budget } from "../plan/budget.ts";
 import { isServiceStack } from "../plan/fault-permissions.ts";
-import { recheck, undrawn, withoutWrittenFaults } from "../plan/generate-plan.ts";
+import { recheck, withoutPlan, withoutWrittenFaults } from "../plan/generate-plan.ts";
 import { withTimeToSettle } from "../plan/settling.ts";
 import type { Survey } from "../plan/survey.ts";
-import type { Surveyed } from "../run-scenario.ts";
 import type { Steering } from "../../lab/run/extension.ts";
-import { runWritten } from "../run-scenario.ts";
+import { runWritten, type Surveyed } from "../run-scenario.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import type { Problem } from "../../lab/scenario/problems.ts";
 import { endsWithWorkloads } from "../../lab/scenario/timeline.ts";
 import { findReason } from "../failure.ts";
 import { pickFamily } from "./families.ts";
-import { Injector, type Hit } from "./injector.ts";
-import { drawRunStrategy, findOutage, type RunStrategy } from "./run-strategy.ts";
-import { Limits, SearchSpace } from "./search-space.ts";
+import { Injector, type InjectedFault } from "./injector.ts";
+import { type RunStrategy } from "./run-strategy.ts";
+import { drawRunStrategy } from "./tactics.ts";
+import { findOutage } from "./fault-lengths.ts";
+import { ActionLimits, SearchSpace } from "./search-space.ts";
 import type { Strategy, Trial, TrialOptions } from "../trial.ts";
 import type { SearchFamily } from "../../sim/faults/actions.ts";
-import { createReference, isSound, withEvenLatency, withWindow, type Searched } from "./variations.ts";
+import { createReference, isSound, withEvenLatency, withWindow, type SearchedScenario } from "./variations.ts";
+import { isInShare, SHARES } from "./shares.ts";
 
-export interface SearchedRun extends Trial {
+export interface SearchTrial extends Trial {
   readonly family: SearchFamily;
   /** The generated faults that started. */
-  readonly hits: readonly Hit[];
+  readonly hits: readonly InjectedFault[];
 }
 
 /** The reason why a scenario cannot be searched, if there is one. */
-export function findObstacle(
+export function findSearchProblem(
   loaded: LoadedScenario,
   { survey, result }: Surveyed,
 ): (Omit<Problem, "path"> & { readonly expected: string }) | undefined {
@@ -52,7 +54,8 @@ export function findObstacle(
   return { code: "EXPLORE_NO_SITES", message, expected };
 }
 
-const AFTER_POWER_LOSS = 10_000_000;
+const AFTER_POWER_LOSS: Micros = 10_000_000;
+const AFTER_RESTART_MAX: Micros = 1_000_000;
 /** Time by which clients go on in the second try of a run that its faults left undecided: more than their usual timeouts. */
 const AFTER_DOUBT: Micros = 30_000_000;
 
@@ -60,7 +63,7 @@ const AFTER_DOUBT: Micros = 30_000_000;
 export class ScenarioSearch implements Strategy {
   readonly space: SearchSpace;
   readonly #template: LoadedScenario;
-  readonly #searched: Searched;
+  readonly #searched: SearchedScenario;
   readonly #budget: Budget | undefined;
 
   /** @param budget  Replaces the budget of the scenario's plan. */
@@ -71,22 +74,19 @@ export class ScenarioSearch implements Strategy {
     this.space = new SearchSpace(this.#searched);
   }
 
-  async run(options: TrialOptions): Promise<SearchedRun> {
+  async run(options: TrialOptions): Promise<SearchTrial> {
     const run = await this.#runToVerdict(options);
     const { seed, signal } = options;
-    const reference =
-      run.result.exitCode === 0 || signal?.aborted === true
-        ? undefined
-        : createReference(run.written(), this.#searched);
+    if (run.result.exitCode === 0 || signal?.aborted === true) return run;
+    const reference = createReference(run.written(), this.#searched);
     if (reference === undefined) return run;
     const { result } = await runWritten(reference, { seed, strict: false, ...(signal && { signal }) });
-    return isSound(result, run.result, this.#searched)
-      ? run
-      : { ...(await this.#run(options, false)), isVariationDropped: true };
+    if (isSound(result, run.result, this.#searched)) return run;
+    return { ...(await this.#run(options, false)), isVariationDropped: true };
   }
 
   /** A fault can take up all the time that the clients have, so that nothing is judged. Then they get more. */
-  async #runToVerdict(options: TrialOptions): Promise<SearchedRun> {
+  async #runToVerdict(options: TrialOptions): Promise<SearchTrial> {
     const run = await this.#run(options, true);
     const canGoOn = endsWithWorkloads(this.#template.scenario) && !this.space.survey.isHealingFixed;
     const isLeftOpen = run.result.exitCode === 3 && run.hits.length > 0 && options.signal?.aborted !== true;
@@ -94,7 +94,7 @@ export class ScenarioSearch implements Strategy {
   }
 
   /** @param isVaried  False for a run with the clients and the end of the scenario as it is written. */
-  async #run(options: TrialOptions, isVaried: boolean, extraLoad: Micros = 0): Promise<SearchedRun> {
+  async #run(options: TrialOptions, isVaried: boolean, extraLoad: Micros = 0): Promise<SearchTrial> {
     const { space } = this;
     const { seed } = options;
     const { family: due, ordinal, turn } = pickFamily(seed, space);
@@ -103,8 +103,8 @@ export class ScenarioSearch implements Strategy {
     // A plan's own faults are of all families.
     const family = hasPlan ? "mixed" : due;
     const strategy = drawRunStrategy(space, { family, ordinal, turn, random: rng.open("search/recipe"), hasPlan });
-    const varied = isVaried && !hasPlan ? this.#vary(base, family, turn) : base;
-    const loaded = this.#prepare(varied, strategy, { isVaried, extraLoad });
+    const changed = isVaried && !hasPlan ? this.#vary(base, family, turn) : base;
+    const loaded = this.#prepare(changed, strategy, { isVaried, extraLoad });
     let injector: Injector | undefined;
     const connect = (steering: Steering): void => {
       const random = rng.open("search/steps");
@@ -122,34 +122,37 @@ export class ScenarioSearch implements Strategy {
   async #drawBase(
     family: SearchFamily,
     seed: string,
-  ): Promise<{ base: LoadedScenario; limits: Limits; hasPlan: boolean }> {
+  ): Promise<{ base: LoadedScenario; limits: ActionLimits; hasPlan: boolean }> {
     const { survey } = this.space;
     const template = this.#template;
     const { plan, explore } = template.scenario;
     const isStack = isServiceStack(template.scenario, survey);
-    const isPlanned =
-      plan === undefined ? !isStack && explore === undefined && family === "mixed" : !isStack || family === "mixed";
+    const isMixed = family === "mixed";
+    const getsDefaultPlan = !isStack && explore === undefined && isMixed;
+    const isPlanned = plan === undefined ? getsDefaultPlan : !isStack || isMixed;
     if (plan === undefined && !isPlanned)
-      return { base: template, limits: new Limits(template.scenario, survey), hasPlan: false };
-    const [{ drawPlan }, { varied }] = await Promise.all([
+      return { base: template, limits: new ActionLimits(template.scenario, survey), hasPlan: false };
+    const [{ drawPlan }, { drawVariations }] = await Promise.all([
       import("../plan/random-plan.ts"),
       import("../plan/variation.ts"),
     ]);
-    const own = varied(template, seed);
-    const base = isPlanned ? drawPlan(own, seed, this.#budget, survey) : undrawn(own);
-    return { base, limits: new Limits(own.scenario, survey), hasPlan: isPlanned };
+    const own = drawVariations(template, seed);
+    const base = isPlanned ? drawPlan(own, seed, this.#budget, survey) : withoutPlan(own);
+    return { base, limits: new ActionLimits(own.scenario, survey), hasPlan: isPlanned };
   }
 
   /** Collisions have runs of their own, and a share of those with delays. */
   #vary(base: LoadedScenario, family: SearchFamily, turn: number): LoadedScenario {
     const { collisions } = this.space;
-    const [first] = collisions;
-    if (family === "timers" && turn % 2 === 0) return recheck(base, withEvenLatency(base.input));
-    if (first === undefined) return base;
-    const { plan: _, ...chosen } = family === "delays" ? first : (collisions[turn % collisions.length] ?? first);
-    if (family === "delays") return turn % 4 === 1 ? recheck(base, chosen) : base;
+    if (family === "timers" && !isInShare(turn, SHARES.faultsAtLateTimers))
+      return recheck(base, withEvenLatency(base.input));
+    const collision = family === "delays" ? collisions[0] : collisions[turn % collisions.length];
+    if (collision === undefined) return base;
+    const { plan: _, ...input } = collision;
+    if (family === "delays" && isInShare(turn, SHARES.delaysWithCollisions)) return recheck(base, input);
     if (family !== "collisions") return base;
-    return recheck(base, Math.floor(turn / collisions.length) % 2 === 0 ? withEvenLatency(chosen) : chosen);
+    const pass = Math.floor(turn / collisions.length);
+    return recheck(base, isInShare(pass, SHARES.evenLatency) ? withEvenLatency(input) : input);
   }
 
   #prepare(
@@ -158,22 +161,30 @@ export class ScenarioSearch implements Strategy {
     { isVaried, extraLoad }: { isVaried: boolean; extraLoad: Micros },
   ): LoadedScenario {
     const { survey } = this.space;
-    const { family, long, isLongKnown, actions, healedBy } = strategy;
-    const endsProcesses = actions.some(({ needs }) => needs === "mayEnd");
-    // Clients go on while a long pause lasts, and for a while after the last restart.
-    const afterRestart = endsProcesses
-      ? Math.min(1_000_000, Math.ceil((survey.window[1] - survey.window[0]) / 400_000) * 100_000)
-      : 0;
-    // A connection whose server lost its power fails in silence, which shows only in requests long after it.
-    const usual = family === "power-loss" ? 2 * findOutage(strategy) + AFTER_POWER_LOSS : afterRestart;
-    const moreLoad = strategy.moreLoad ?? (family === "pauses" && isLongKnown ? long : usual);
+    const { family, actions, healedBy } = strategy;
     const input = withTimeToSettle(base, survey, {
       outage: findOutage(strategy),
-      endsProcesses,
+      endsProcesses: endsProcesses(strategy),
       overrun: survey.healedBy === undefined ? 0 : healedBy - survey.healedBy,
-      moreLoad: survey.isHealingFixed || !isVaried ? 0 : moreLoad + extraLoad,
+      moreLoad: survey.isHealingFixed || !isVaried ? 0 : findMoreLoad(strategy, survey) + extraLoad,
     });
     if (family === "timers" && isVaried) return recheck(base, withWindow(input, strategy.window));
     return recheck(base, survey.outlastsClients && actions.length > 0 ? withWindow(input, survey.window) : input);
   }
+}
+
+function endsProcesses({ actions }: RunStrategy): boolean {
+  return actions.some(({ needs }) => needs === "mayEnd");
+}
+
+/** The time by which clients go on for longer than in the survey, so that they see what the faults did. */
+function findMoreLoad(strategy: RunStrategy, { window: [from, to] }: Survey): Micros {
+  const { family, moreLoad, long, isLongKnown } = strategy;
+  if (moreLoad !== undefined) return moreLoad;
+  if (family === "pauses" && isLongKnown) return long;
+  // A connection whose server lost its power fails in silence, which shows only in requests long after it.
+  if (family === "power-loss") return 2 * findOutage(strategy) + AFTER_POWER_LOSS;
+  if (!endsProcesses(strategy)) return 0;
+  const quarterOfWindow = Math.ceil((to - from) / 4 / 100_000) * 100_000;
+  return Math.min(AFTER_RESTART_MAX, quarterOfWindow);
 }

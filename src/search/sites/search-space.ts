@@ -3,23 +3,24 @@ import { hashText } from "../../trace/hash.ts";
 import { createPermissions, type FindPermissions } from "../plan/fault-permissions.ts";
 import type { Site, Survey } from "../plan/survey.ts";
 import type { Scenario, ScenarioInput } from "../../lab/scenario/model.ts";
-import { isFair, isOvertaking, type Action, ENGINE_ACTIONS, listActions } from "./actions.ts";
+import { isFair, isOvertaking, type SearchAction, ENGINE_ACTIONS, listSearchActions } from "./actions.ts";
 import { SEARCH_FAMILIES, type SearchFamily } from "../../sim/faults/actions.ts";
 import type { SweptScenario } from "../sweep/plan.ts";
-import { findLateWindow, listCollisions, type Searched } from "./variations.ts";
+import { findLateWindow, listCollisions, type SearchedScenario } from "./variations.ts";
 import type { Micros } from "../../trace/record.ts";
 
+/** The moment at which a contested call is held. */
 const RACE_PHASES = { read: "after", write: "before" };
 
 export interface FaultTarget {
   readonly site: Site;
-  readonly action: Action;
+  readonly action: SearchAction;
 }
 
 /** The faults that a search may generate for a scenario. Runs share it, so that none pays for the number of sites. */
 export class SearchSpace {
   readonly survey: Survey;
-  readonly actions: readonly Action[];
+  readonly actions: readonly SearchAction[];
   /** Those that are switched on and have an action on some site; the mildest three need none. */
   readonly families: readonly SearchFamily[];
   readonly targets: readonly FaultTarget[];
@@ -35,13 +36,13 @@ export class SearchSpace {
   readonly #byFamily: ReadonlyMap<SearchFamily, readonly FaultTarget[]>;
   readonly #marks: ReadonlyMap<string, readonly string[]>;
 
-  constructor(searched: Searched) {
+  constructor(searched: SearchedScenario) {
     const { survey } = searched;
     const { scenario } = searched.template;
-    const limits = new Limits(scenario, survey);
+    const limits = new ActionLimits(scenario, survey);
     const off = scenario.explore?.without ?? [];
     this.survey = survey;
-    this.actions = listActions(scenario.catalog.faultKinds);
+    this.actions = listSearchActions(scenario.catalog.faultKinds);
     this.targets = survey.sites.flatMap((site) =>
       this.actions.filter((action) => limits.allows(action, site)).map((action) => ({ site, action })),
     );
@@ -84,7 +85,9 @@ export class SearchSpace {
     const groups = new Map<string, { actions: string[]; sites: string[] }>();
     for (const [site, actions] of bySite) {
       const key = actions.join();
-      if (groups.get(key)?.sites.push(site) === undefined) groups.set(key, { actions, sites: [site] });
+      const group = groups.get(key) ?? { actions, sites: [] };
+      group.sites.push(site);
+      groups.set(key, group);
     }
     const own = this.actions.filter(
       (action) => !ENGINE_ACTIONS.includes(action) && this.targets.some((one) => one.action === action),
@@ -100,7 +103,7 @@ export class SearchSpace {
 }
 
 /** The actions that a scenario permits: by fairness, by its key `explore`, or else by the kinds and targets of its plan. */
-export class Limits {
+export class ActionLimits {
   readonly findPermissions: FindPermissions;
   readonly #off: readonly SearchFamily[];
   readonly #kinds: readonly string[] | undefined;
@@ -123,7 +126,7 @@ export class Limits {
     this.#targets = plan?.targets && new Set(plan.targets.flatMap(resolve));
   }
 
-  allows(action: Action, { type, protocol, from, to }: Pick<Site, "type" | "protocol" | "from" | "to">): boolean {
+  allows(action: SearchAction, { type, protocol, from, to }: Pick<Site, "type" | "protocol" | "from" | "to">): boolean {
     if (this.#off.includes(action.family) || this.#kinds?.includes(action.kind) === false) return false;
     const nodes = action.target === "link" ? [from, to] : [action.target === "caller" ? from : to];
     if (!nodes.some((node) => this.#targets?.has(node) !== false)) return false;

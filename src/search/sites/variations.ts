@@ -17,13 +17,13 @@ import type { SearchFamily } from "../../sim/faults/actions.ts";
 const SECOND: Micros = 1_000_000;
 
 /** A scenario that is searched, without the faults that generated ones replace. */
-export interface Searched {
+export interface SearchedScenario {
   readonly template: LoadedScenario;
   readonly survey: Survey;
 }
 
 /** The scenario with each collision of each workload; for replicas without such a workload, as it is. */
-export function listCollisions({ template, survey }: Searched): ScenarioInput[] {
+export function listCollisions({ template, survey }: SearchedScenario): ScenarioInput[] {
   const { scenario, input } = template;
   if (!isServiceStack(scenario, survey) || scenario.plan?.vary !== undefined) return [];
   const ranked = scenario.workload.flatMap((spec, i) => {
@@ -44,7 +44,10 @@ export function withEvenLatency(input: ScenarioInput): ScenarioInput {
 }
 
 /** The time in which timers fire after the clients have stopped; `undefined` if a run cannot wait for it. */
-export function findLateWindow({ template: { scenario }, survey }: Searched): readonly [Micros, Micros] | undefined {
+export function findLateWindow({
+  template: { scenario },
+  survey,
+}: SearchedScenario): readonly [Micros, Micros] | undefined {
   const { lastTimer, window, isHealingFixed } = survey;
   const canWait = endsWithWorkloads(scenario) && !isHealingFixed && scenario.isOpenEnded;
   if (lastTimer === undefined || !canWait || scenario.explore?.window !== undefined) return undefined;
@@ -61,43 +64,52 @@ export function withWindow(input: ScenarioInput, [from, to]: readonly [Micros, M
 }
 
 /** @returns `undefined` for a scenario that needs no reference, or that is its own. */
-export function createReference({ scenario, input }: LoadedScenario, searched: Searched): LoadedScenario | undefined {
+export function createReference(
+  { scenario, input }: LoadedScenario,
+  searched: SearchedScenario,
+): LoadedScenario | undefined {
   const { template, survey } = searched;
+  if (!isServiceStack(template.scenario, survey) || template.scenario.plan?.vary !== undefined) return undefined;
   const turns = listTurns(scenario, searched);
-  const workload = input.workload?.map((entry, i) => ({ ...entry, ...turns[i] }));
   const collides = turns.some((keys) => keys !== undefined);
   const isLate = waitsForTimers(scenario, searched);
-  const amounts = (one: Scenario): string => JSON.stringify(one.workload.map(({ clients, until }) => [clients, until]));
-  const faults = input.faults?.filter(({ id }) => template.input.faults?.some((one) => one.id === id)) ?? [];
-  const hasFaults = faults.length < (input.faults?.length ?? 0);
-  if (!isServiceStack(template.scenario, survey) || template.scenario.plan?.vary !== undefined) return undefined;
-  if (!collides && !isLate && !(hasFaults && amounts(scenario) !== amounts(template.scenario))) return undefined;
-  const calm = { ...input, faults, ...(workload && { workload }) };
-  // Timers of replicas fire together, so their reference has one replica.
-  const single = input.nodes.map((group) => (group.run === undefined || hasFaults ? group : { ...group, count: 1 }));
+  const writtenFaults = input.faults?.filter(({ id }) => template.input.faults?.some((one) => one.id === id)) ?? [];
+  const hasGeneratedFaults = writtenFaults.length < (input.faults?.length ?? 0);
+  const hasMoreLoad = hasGeneratedFaults && formatLoad(scenario) !== formatLoad(template.scenario);
+  if (!collides && !isLate && !hasMoreLoad) return undefined;
+
+  const workload = input.workload?.map((entry, i) => ({ ...entry, ...turns[i] }));
+  const inTurn = { ...input, faults: writtenFaults, ...(workload && { workload }) };
   const check = (one: ScenarioInput): LoadedScenario | undefined => checkScenario(one, scenario.catalog).loaded;
-  return (isLate ? check({ ...calm, nodes: single }) : undefined) ?? check(calm);
+  if (!isLate || hasGeneratedFaults) return check(inTurn);
+  // Timers of replicas fire together, so their reference has one replica.
+  const nodes = input.nodes.map((group) => (group.run === undefined ? group : { ...group, count: 1 }));
+  return check({ ...inTurn, nodes }) ?? check(inTurn);
+}
+
+function formatLoad({ workload }: Scenario): string {
+  return JSON.stringify(workload.map(({ clients, until }) => [clients, until]));
 }
 
 /** The family of a run without generated faults. */
-export function findMildFamily({ scenario }: LoadedScenario, searched: Searched): SearchFamily {
+export function findMildFamily({ scenario }: LoadedScenario, searched: SearchedScenario): SearchFamily {
   if (listTurns(scenario, searched).some((keys) => keys !== undefined)) return "collisions";
   return waitsForTimers(scenario, searched) ? "timers" : "no-faults";
 }
 
 /** For each workload whose clients the search lets collide, the keys that make them take turns. */
-function listTurns(scenario: Scenario, { template }: Searched): (object | undefined)[] {
+function listTurns(scenario: Scenario, { template }: SearchedScenario): (object | undefined)[] {
   const list = (one: Scenario): (object | undefined)[] =>
     one.workload.map((spec) => findCollisions(one, spec)?.inTurn(spec.fields));
   return list(template.scenario).some((keys) => keys !== undefined) ? [] : list(scenario);
 }
 
-function waitsForTimers({ explore }: Scenario, { template, survey }: Searched): boolean {
+function waitsForTimers({ explore }: Scenario, { template, survey }: SearchedScenario): boolean {
   return template.scenario.explore?.window === undefined && (explore?.window?.[1] ?? 0) > survey.window[1] + SECOND;
 }
 
 /** True if a failure is the service's own, and not the doing of the change. A crash is never a false alarm. */
-export function isSound(reference: RunResult, failed: RunResult, { template }: Searched): boolean {
+export function isSound(reference: RunResult, failed: RunResult, { template }: SearchedScenario): boolean {
   if (hasCrashed(reference) && hasCrashed(failed)) return true;
   return reference.exitCode === 0 && !isOverload(failed, template);
 }

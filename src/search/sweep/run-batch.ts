@@ -7,10 +7,10 @@ import { ProbeSet } from "./probes.ts";
 import { sumOutcomes, countRun, type Outcomes, type BatchResult, type RunStatistics } from "./statistics.ts";
 import type { Budget } from "../plan/budget.ts";
 import { judgeEveryExit, judgeViolations, withAssertion, type Assertion } from "../judges.ts";
-import { alone } from "../run-alone.ts";
+import { runExclusively } from "../run-alone.ts";
 import { createStrategy } from "../strategies.ts";
 import { createRerun, type Judge, type Strategy, type Trial, type JudgedFailure } from "../trial.ts";
-import { describeDraft, shrunkName } from "../shrink/shrunk-file.ts";
+import { describeDraft, nameShrunkScenario } from "../shrink/shrunk-file.ts";
 
 /** Plan and scenarios of a sweep, in the process that runs them. */
 export interface SweepSource {
@@ -86,7 +86,7 @@ async function runSeed(
     (probes = new ProbeSet((source.scenarios[scenario] as LoadedScenario).scenario)).listeners;
   const strict = place % STRICT_EVERY === 0;
   const keepTrace = judge.readsAllRecords === true;
-  const trial = await alone(() => strategy.run({ seed, signal, strict, keepTrace, listeners }));
+  const trial = await runExclusively(() => strategy.run({ seed, signal, strict, keepTrace, listeners }));
   if (isOver()) return undefined;
   checkMachine(trial.result);
   const { result, failures: judged } = trial.judgement ?? (await judge.judge(trial, createRerun(seed, signal)));
@@ -126,7 +126,7 @@ function listDrafts(
   return failures.map((failure, i) => {
     const { seed, what } = failure;
     const { input } = (judged[i]?.written ?? trial.written)();
-    const name = shrunkName(input.name, seed, what[0] ?? "");
+    const name = nameShrunkScenario(input.name, seed, what[0] ?? "");
     return { failure, input: describeDraft(input, { name, seed }, judged[i] as JudgedFailure) };
   });
 }

@@ -1,4 +1,4 @@
-import { loadedOf, surveyScenario } from "../run-scenario.ts";
+import { toLoadedScenario, surveyScenario } from "../run-scenario.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { inProcess, WorkerLostError, type Executor } from "./executor.ts";
 import { Journal } from "./journal.ts";
@@ -16,7 +16,7 @@ import {
 import { createSweepResult, type SweepResult } from "./result.ts";
 import type { RunEvent, SweepSource } from "./run-batch.ts";
 import type { BatchResult } from "./statistics.ts";
-import { alone } from "../run-alone.ts";
+import { runExclusively } from "../run-alone.ts";
 import { findListSurvey } from "../pairs/pair-seeds.ts";
 
 export interface SweepScenarioOptions {
@@ -75,7 +75,7 @@ export async function sweep(
   scenarios: readonly (LoadedScenario | ScenarioInput)[],
   options: SweepOptions,
 ): Promise<SweepResult> {
-  const loaded = scenarios.map(loadedOf);
+  const loaded = scenarios.map(toLoadedScenario);
   const { seeds, plans = "written", shard, journal: path, local } = options;
   const searches = plans === "search" ? await prepareSearches(loaded) : [];
   const plan = await withSoftware(createSweepPlan(loaded, { seeds, plans }, searches), loaded);
@@ -110,8 +110,8 @@ async function prepareSearches(
   const { ScenarioSearch } = await import("../sites/search-run.ts");
   const searches = [];
   for (const loaded of scenarios) {
-    const { survey } = await alone(() => surveyScenario(loaded));
-    const list = await alone(() => findListSurvey(loaded));
+    const { survey } = await runExclusively(() => surveyScenario(loaded));
+    const list = await runExclusively(() => findListSurvey(loaded));
     searches.push({ ...new ScenarioSearch(loaded, survey).space.describe(), ...(list && { list }) });
   }
   return searches;

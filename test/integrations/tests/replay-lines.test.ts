@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { replayLines } from "../../../src/integrations/tests/replay-lines.ts";
-import { loadedOf } from "../../../src/search/run-scenario.ts";
+import { toLoadedScenario } from "../../../src/search/run-scenario.ts";
 import { split } from "../vitest/bully.ts";
 
 describe("the lines that run a failure again", () => {
@@ -25,7 +25,7 @@ describe("the lines that run a failure again", () => {
   });
 
   it("name the command line too where the scenario is a file", () => {
-    const loaded = { ...loadedOf(split), source: { path: "scenarios/split.yaml", sha256: "" } };
+    const loaded = { ...toLoadedScenario(split), source: { path: "scenarios/split.yaml", sha256: "" } };
     expect(
       replayLines({ test: { file: "a.test.ts", name: "holds" }, variable: "FAULTLINE_SEED=7", loaded, seed: "7" }),
     ).toEqual([

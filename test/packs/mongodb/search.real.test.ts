@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
-import { loadedOf } from "../../../src/search/run-scenario.ts";
+import { toLoadedScenario } from "../../../src/search/run-scenario.ts";
 import { runReliably } from "../../../src/lab/run/run-reliably.ts";
 import { followScript } from "../../../src/races/scripted-client.ts";
 import { List } from "../../../src/search/pairs/list.ts";
@@ -59,7 +59,7 @@ describe.runIf(hasServer("mongodb"))("MongoDB under a search", () => {
       yield* send('db.collection("t").drop()');
       seen["failed"] = yield* testbed.stores.restore(before.dumps);
     }
-    const list = await List.load(loadedOf(createShop([{ request: "GET /" }], count)));
+    const list = await List.load(toLoadedScenario(createShop([{ request: "GET /" }], count)));
     const { result } = await runReliably(list.testbedScenario, {
       seed: "1",
       extensions: [followScript({ endsRun: true, run })],

@@ -3,13 +3,13 @@ import { join } from "node:path";
 import { describe, expect, it, vi } from "vitest";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
 import { regeneratePlan } from "../../../src/search/run-scenario.ts";
-import { loadedOf } from "../../../src/search/run-scenario.ts";
+import { toLoadedScenario } from "../../../src/search/run-scenario.ts";
 import { findPostgres } from "../../../src/packs/postgres/host/programs.ts";
 import { testFolder } from "../../e2e/run-cli.ts";
 import { createScenario, type Setup } from "./database.ts";
 
 const folder = testFolder();
-const load = (setup: Setup) => () => loadedOf(createScenario(setup));
+const load = (setup: Setup) => () => toLoadedScenario(createScenario(setup));
 
 describe("a scenario with PostgreSQL", () => {
   it.each(["db", "all", "random(1)", "program(postgres)"])("refuses a fault of the files at %s", (node) => {
