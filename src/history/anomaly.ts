@@ -1,4 +1,4 @@
-import { isList, type ClientOperation } from "./client-operation.ts";
+import { isList, type ClientOperation, type Datum } from "./client-operation.ts";
 
 /** Isolation levels, each after those that it implies. */
 export const ISOLATION_LEVELS = [
@@ -113,8 +113,13 @@ const ITEMS_MAX = 50;
 
 export function cite([operation, note]: Citation): CitedOperation {
   const { value, f } = operation;
-  if (f === "txn" || !isList(value) || value.length <= ITEMS_MAX) return { ...operation, note };
-  return { ...operation, value: ["…", ...value.slice(-ITEMS_MAX)], note };
+  // The edges of a cycle refer to the steps of a transaction, so all of those stay.
+  return { ...operation, value: f === "txn" && isList(value) ? value.map(cutLists) : cutLists(value), note };
+}
+
+function cutLists(value: Datum): Datum {
+  if (!isList(value)) return value;
+  return [...(value.length > ITEMS_MAX ? ["…"] : []), ...value.slice(-ITEMS_MAX).map(cutLists)];
 }
 
 export function createAnomaly(kind: AnomalyKind, evidence: Evidence): Anomaly {
@@ -170,8 +175,8 @@ export class Findings {
   }
 
   /** @param nothingJudged  Reason for `inconclusive` if no operation was judged. */
-  conclude(nothingJudged: string, anomalies = this.anomalies): HistoryVerdict {
-    const { judged } = this;
+  conclude(nothingJudged: string): HistoryVerdict {
+    const { judged, anomalies } = this;
     if (anomalies.length > 0) return { verdict: "violated", anomalies, judged };
     const reason = this.#doubt ?? (judged === 0 ? nothingJudged : undefined);
     if (reason !== undefined) return { verdict: "inconclusive", anomalies, judged, reason };
