@@ -2,7 +2,7 @@
  * The code that must be assembly on x86-64: the real system call, the switch of stacks, and the pointer to thread-local storage.
  * A switch happens only inside a function call, so it saves the registers that the ABI preserves. A signal frame holds the others.
  */
-#include "threaded.h"
+#include "core.h"
 #include <asm/prctl.h>
 #include <sys/auxv.h>
 

@@ -14,7 +14,7 @@
  * Omits: a loop that counts only in memory outside its stack frame looks like a spin, if it runs for several milliseconds.
  * A loop that waits and counts is not recognised, and ends at the limit of processor time.
  */
-#include "threaded.h"
+#include "core.h"
 #include <sys/time.h>
 
 #define TRAP_FLAG 0x100
@@ -43,24 +43,38 @@ static struct {
   struct state first;
   greg_t lowest_address;
   int laps, steps_in_lap;
+  /* Hashes of the registers at each step of this lap, and of the lap before. */
+  uint64_t trail, last_trail;
 } inspection;
 
 static volatile greg_t proven_address;
 static uint64_t progress_at_tick;
 static volatile int64_t cpu_limit, cpu_at_turn, cpu_at_report;
+/* The processor time of the other processes, where a program has several. */
+static volatile int64_t cpu_elsewhere;
 
-static int64_t read_cpu_time(void) {
+int64_t read_cpu_time(void) {
   struct timespec time;
   KERNEL(clock_gettime, CLOCK_PROCESS_CPUTIME_ID, &time);
-  return to_ns(&time);
+  return to_ns(&time) + cpu_elsewhere;
+}
+
+static void start_ticks(void) {
+  struct itimerval each_millisecond = {{0, 1000}, {0, 1000}};
+  KERNEL(setitimer, ITIMER_PROF, &each_millisecond);
+}
+
+/* Continues the count of another process of the same program in this one. */
+void move_watchdog(int64_t cpu_so_far, bool is_new_process) {
+  cpu_elsewhere += cpu_so_far - read_cpu_time();
+  if (is_new_process) start_ticks();
 }
 
 /* A forked process has no timer, and its processor time begins at 0. A limit of 0 keeps that of the parent. */
 void start_watchdog(int64_t limit) {
-  struct itimerval each_tick = {{0, 1000}, {0, 1000}};
   if (limit > 0) cpu_limit = limit;
   cpu_at_turn = cpu_at_report = 0;
-  KERNEL(setitimer, ITIMER_PROF, &each_tick);
+  start_ticks();
 }
 
 /* A snapshot must not count its forks as one endless turn. */
@@ -91,7 +105,11 @@ static bool inspect_step(const ucontext_t *context) {
   greg_t address = context->uc_mcontext.gregs[REG_RIP];
   if (enters_library(address) || ++inspection.steps_in_lap > LAP_STEPS_MAX) return false;
   inspection.lowest_address = MIN(inspection.lowest_address, address);
+  for (int i = 0; i <= REG_RIP; i++) inspection.trail = mix_hash(inspection.trail, context->uc_mcontext.gregs[i]);
   if (address != inspection.first.registers[REG_RIP]) return true;
+  if (compares_each_step && inspection.laps > 1 && inspection.trail != inspection.last_trail) return false;
+  inspection.last_trail = inspection.trail;
+  inspection.trail = 0;
   capture(&state, context);
   inspection.steps_in_lap = 0;
   /* The first lap may still replace values from before the loop. */
@@ -119,7 +137,7 @@ bool yield_from_spin(greg_t *registers) {
   if (registers[REG_RIP] != (greg_t)spin_exit) return false;
   registers[REG_RIP] = proven_address;
   progress++;
-  sleep_until(now + 1000);
+  pause_spin();
   return true;
 }
 
@@ -129,7 +147,7 @@ static void watch_cpu_time(void) {
   bool is_endless = cpu - cpu_at_turn > cpu_limit;
   if (!report_from_interrupt((struct message){.type = is_endless ? ENDLESS : BUSY, .x = cpu})) return;
   cpu_at_report = cpu;
-  if (is_endless) KERNEL(exit_group, 72);
+  if (is_endless) exit_now(72);
 }
 
 void on_tick(int signal, siginfo_t *info, void *context) {

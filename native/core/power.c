@@ -6,7 +6,7 @@
  * Omits: torn writes, and the survival of only some writes. Creating, renaming, resizing and removing a file are durable at once, as
  * is everything that a process wrote before it was killed.
  */
-#include "threaded.h"
+#include "core.h"
 #include <stdio.h>
 #include <sys/stat.h>
 
@@ -56,7 +56,7 @@ static struct dirty_file *add_dirty_file(int fd, const struct stat *status) {
   snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
   long again = KERNEL(open, link, O_RDWR);
   if (again < 0) return NULL;
-  long own = KERNEL(fcntl, again, F_DUPFD, FDS_MAX);
+  long own = KERNEL(fcntl, again, F_DUPFD, UNDO_FDS_FROM);
   KERNEL(close, again);
   if (own < 0) return NULL;
   dirty_files[dirty_file_count] = (struct dirty_file){.device = status->st_dev, .inode = status->st_ino, .fd = own};
@@ -106,8 +106,7 @@ long sync_file(int fd) {
   long error = KERNEL(fstat, fd, &status);
   if (error) return error;
   uint64_t covered = write_count;
-  report((struct message){.type = SYNCS, .id = current->id}, NULL);
-  error = is_server_child ? 0 : block(&DISK_KEY, 1, NEVER);
+  error = await_disk();
   if (!error) mark_durable(&status, covered);
   return error;
 }

@@ -1,8 +1,8 @@
 /*
  * The two pipes to the simulator. Reports are buffered until the turn ends. All processes of a server share the pipes, and only
- * the youngest one uses them. When the simulator is gone, each process ends, and the first one removes the server's folder.
+ * one uses them at a time. When the simulator is gone, each process ends, and the first one removes the server's folder.
  */
-#include "threaded.h"
+#include "core.h"
 #include <stdarg.h>
 #include <stdio.h>
 
@@ -13,11 +13,6 @@ static volatile bool is_flushing;
 
 static char orders[2 * CHUNK];
 static size_t orders_start, orders_end;
-
-static NORETURN void exit_now(int code) {
-  if (is_first_process) remove_root_folder();
-  for (;;) KERNEL(exit_group, code);
-}
 
 static void write_all(const void *bytes, size_t length) {
   for (size_t done = 0; done < length;) {
@@ -50,9 +45,8 @@ void flush_reports(void) {
   is_flushing = false;
 }
 
-/* A child of the server has no connections and no turns, so only its limits are reported. */
 void report(struct message head, const void *bytes) {
-  if (is_server_child && head.type != LACKS && head.type != CRASHED) return;
+  if (!may_report(head.type)) return;
   if (reports_length + sizeof head + head.length > sizeof reports) flush_reports();
   memcpy(reports + reports_length, &head, sizeof head);
   if (head.length > 0) memcpy(reports + reports_length + sizeof head, bytes, head.length);

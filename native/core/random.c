@@ -5,7 +5,7 @@
  * Omits: the instructions rdrand and rdseed, which cannot be trapped. Any other generator that the server seeded at its boot is part of the
  * snapshot, and so gives the same numbers in every run.
  */
-#include "threaded.h"
+#include "core.h"
 #include <stdlib.h>
 #include <sys/random.h>
 
