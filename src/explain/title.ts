@@ -138,7 +138,7 @@ function describeRows({ observed }: Violation, { probes, listsOffenders }: Damag
     return maskSecrets(
       `The final check finds ${result === undefined || result === "*" ? "" : `${result} `}${got} in ${tables}`,
     );
-  const isAll = probes.length === 1 && probe.columns?.includes("WHERE") !== true;
+  const isAll = probes.length === 1 && probe.isLoose !== true && Object.keys(probe.where ?? {}).length === 0;
   if (result === "count(*)" && isAll)
     return `${tables} has ${got} ${got === "1" ? "row" : "rows"} instead of ${wanted}`;
   const isNamed =

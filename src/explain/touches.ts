@@ -1,5 +1,5 @@
 // The reads and writes of a run by table or key, and what they have to do with each other.
-import type { Access, RowValues } from "../trace/calls/access.ts";
+import { EVERY_PLACE, type Access, type RowValues } from "../trace/calls/access.ts";
 import type { Call } from "../trace/calls/call.ts";
 import type { RecordId } from "../trace/record.ts";
 import type { CallStep, Request } from "./request-log.ts";
@@ -33,7 +33,8 @@ export function listTouches(step: CallStep): Touch[] {
   const { answered, decoder, request } = call;
   if (answered === undefined || request.isHandshake === true) return [];
   const visibleAt = findEffect(call)?.record;
-  return (request.accesses ?? deriveAccesses(call)).map((access) => ({
+  const accesses = (request.accesses ?? deriveAccesses(call)).filter(({ name }) => name !== EVERY_PLACE);
+  return accesses.map((access) => ({
     ...access,
     step,
     // A replica has the tables of its primary.

@@ -58,6 +58,8 @@ export { ProcessExit, assert } from "../system/ports/errors.ts";
 export type { HealthLevel } from "../system/ports/split-brain.ts";
 export { OptionalTls, encodeHello, readHello } from "../system/ports/tls-hello.ts";
 export type { RowValues } from "../trace/calls/access.ts";
+export { EVERY_PLACE } from "../trace/calls/access.ts";
+export { RequestWithAccesses } from "../trace/calls/use.ts";
 export { type CallDetails, type CallSecret, type Fate, type Footprint, maskIds } from "../trace/calls/call.ts";
 export { describeStatus } from "../trace/calls/http-status.ts";
 export { findIds, sharesSubject } from "../trace/calls/overlap.ts";

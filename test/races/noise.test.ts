@@ -1,7 +1,5 @@
 import { describe, expect, it } from "vitest";
 import { createMask, createLocationMatcher, findNoise, writeValue } from "../../src/races/noise.ts";
-import { findFootprint } from "../../src/packs/sql/footprint.ts";
-import { normalizeSql } from "../../src/packs/sql/text.ts";
 import { pinRound } from "../../src/packs/http/list/pin.ts";
 
 const NOW = Date.parse("2026-01-01T00:00:10Z");
@@ -50,18 +48,6 @@ it("an entry of ignore covers the parts of its place, in any letter case", () =>
   const matches = createLocationMatcher(["Users.settings", "rate:*", "POST /orders/:id/pay"]);
   const places = ["users.settings.theme", "users.settings_version", "rate:*:*", "POST /orders/{order}/pay", "users"];
   expect(places.map(matches)).toEqual([true, false, true, true, false]);
-});
-
-it.each([
-  ['SELECT * FROM "public"."Users" u JOIN shop.orders o USING (id) FOR UPDATE', ["Users", "orders"], []],
-  ["INSERT INTO logs(text) VALUES ('copied from users')", [], ["logs"]],
-  ["INSERT INTO likes VALUES (1) ON CONFLICT (id) DO UPDATE SET n = 2", ["likes"], ["likes"]],
-  ["WITH due AS (SELECT id FROM jobs) DELETE FROM runs USING due", ["jobs", "runs"], ["runs"]],
-  ["SELECT extract(epoch FROM at) FROM (SELECT at FROM events) e, unnest(1)", ["events"], []],
-  ["SELECT transfer(1, 2)", ["*"], ["*"]],
-  ["SELECT pg_advisory_xact_lock(1)", [], []],
-])("the footprint of %s", (sql, reads, writes) => {
-  expect(findFootprint(normalizeSql(sql, true))).toEqual({ reads, writes });
 });
 
 it("a pinned read of a history may still find nothing", () => {

@@ -50,7 +50,7 @@ export function mapLiterals(sql: string, change: (value: string, column: string)
   let depth = 0;
   let index = 0;
   let compared = "";
-  const tokens = /'((?:[^']|'')*)'|"?([A-Za-z_]\w*)"?\s*(?:=|IN\b)|"[^"]*"|[A-Za-z_]\w*|([\d.]+)|[(),]/gi;
+  const tokens = /'([^']*(?:''[^']*)*)'|"?([A-Za-z_]\w*)"?\s*(?:=|IN\b)|"[^"]*"|[A-Za-z_]\w*|([\d.]+)|[(),]/gi;
   const tail = sql.slice(head.length).replace(tokens, (text, quoted?: string, name?: string, digits?: string) => {
     if (name !== undefined) compared = name;
     else if (text === "(" && depth++ === 0) index = 0;

@@ -1,38 +1,50 @@
 import type { CallSecret } from "../../trace/calls/call.ts";
-
-const TEXT = "'(?:[^']|'')*'";
-const INSERT = /\b(?:INSERT(?:\s+IGNORE)?|REPLACE)\s+INTO\s[^(]*\(([^)]*)\)\s*VALUES\s*/gi;
-const TOKEN = new RegExp(String.raw`${TEXT}|\$\d+|\w+|\S`, "y");
-/** `password = $1`, also through a function: `password = crypt($1, …)`. */
-const COMPARISON = new RegExp(String.raw`(?<!\w)(\w+)"?\s*=\s*(?:\w+\(\s*)?(${TEXT}|\$\d+)`, "g");
+import { parseSyntax, split, type Part, type Parts } from "./reader/syntax.ts";
 
 /**
- * Finds the texts and parameters that a statement inserts into a column, assigns to it, or compares with it.
+ * Finds the texts and parameters that a statement inserts into a column, assigns to it, or compares with it. It also finds the
+ * password of an account of MySQL.
  *
  * @param getParameter  Returns the value of `$n`.
  */
 export function findColumnValues(sql: string, getParameter: (n: string) => string | undefined): CallSecret[] {
   const found: CallSecret[] = [];
-  const add = (name: string, word: string): void => {
-    const value = word.startsWith("$") ? getParameter(word.slice(1)) : word.slice(1, -1).replaceAll("''", "'");
-    if (value !== undefined) found.push({ name, value });
+  const add = (column: Part | undefined, part: Part | undefined): void => {
+    const value = part?.kind === "parameter" ? getParameter(part.text) : part?.kind === "text" ? part.text : undefined;
+    if (value !== undefined) found.push({ name: column?.text ?? "", value });
   };
-  for (const [, name = "", word = ""] of sql.matchAll(COMPARISON)) add(name, word);
-  for (const { 0: head, 1: list = "", index } of sql.matchAll(INSERT)) {
-    const names = list.split(",").map((name) => name.replace(/["\s]/g, ""));
-    let depth = 0;
-    let column = 0;
-    for (let at = index + head.length; at < sql.length;) {
-      TOKEN.lastIndex = at;
-      const [word = " "] = TOKEN.exec(sql) ?? [];
-      at += word.length;
-      if (word === "(") column = depth++ === 0 ? 0 : column;
-      else if (word === ")") depth--;
-      else if (word === ",") column += Number(depth === 1);
-      else if (depth <= 0 && word !== " ") break;
-      // A text inside another call, such as gen_salt('bf'), is no value of the column.
-      else if (depth <= 2 && /^['$]./s.test(word)) add(names[column] ?? "", word);
+  const addRows = (columns: Parts, rows: Parts): void => {
+    const names = split(columns, ",");
+    for (const row of rows)
+      for (const [index, expression] of split(row.parts, ",").entries())
+        // A text inside a further call, such as gen_salt('bf'), is no value of the column.
+        for (const part of expression.flatMap((one) => [one, ...one.parts])) add(names[index]?.[0], part);
+  };
+  const search = (parts: Parts): void => {
+    for (const [index, part] of parts.entries()) {
+      const before = parts[index - 1];
+      const next = parts[index + 1];
+      // `password = $1`, also through a function: `password = crypt($1, …)`.
+      if (part.key === "=" && before?.kind === "name")
+        add(before, next?.kind === "name" ? parts[index + 2]?.parts[0] : next);
+      else if (part.key === "VALUES" && before?.kind === "parentheses")
+        addRows(before.parts, listRows(parts, index + 1));
+      else if (part.key === "BY" && next?.kind === "text" && isIdentified(parts, index))
+        found.push({ value: next.text });
+      search(part.parts);
     }
-  }
+  };
+  for (const statement of parseSyntax(sql).statements) search(statement);
   return found;
+}
+
+function listRows(parts: Parts, start: number): Parts {
+  let end = start;
+  while (parts[end]?.kind === "parentheses" || parts[end]?.key === ",") end++;
+  return parts.slice(start, end);
+}
+
+/** True for the BY of `IDENTIFIED [WITH plugin] BY`. */
+function isIdentified(parts: Parts, index: number): boolean {
+  return parts[index - 1]?.key === "IDENTIFIED" || parts[index - 3]?.key === "IDENTIFIED";
 }

@@ -1,19 +1,21 @@
 import type { Access } from "../../trace/calls/access.ts";
-import type { CallAnswer, CallDetails, CallRequest, CallSecret, Fate, Footprint } from "../../trace/calls/call.ts";
-import { abbreviate, findAccesses } from "./access.ts";
-import { findFootprint } from "./footprint.ts";
+import type { CallAnswer, CallDetails, CallRequest, CallSecret, Fate } from "../../trace/calls/call.ts";
+import { RequestWithAccesses } from "../../trace/calls/use.ts";
+import { readAccesses } from "./reader/read-accesses.ts";
+import { parseSyntax } from "./reader/syntax.ts";
 import { findColumnValues } from "./secrets.ts";
-import { findAssignment, findSubject, inlineParameters, isReading } from "./subject.ts";
+import { abbreviate, inlineParameters } from "./summary.ts";
 import { normalizeSql } from "./text.ts";
 import { decodeValue, formatValues, type Values } from "./values.ts";
 
 const PARAMETERS_SHOWN = 20;
+const INERT_VERBS = ["", "SELECT", "WITH", "VALUES", "TABLE", "BEGIN", "START", "SHOW"];
 
 /**
- * A request in SQL with its parameters. The readers of this folder know the syntax of PostgreSQL, which is close to the standard. The
- * statement of another dialect translates its text by the protected members.
+ * A request in SQL with its parameters. The tokens of this folder are those of PostgreSQL, which are close to the standard. The
+ * statement of another dialect translates its text in {@link standard}.
  */
-export class SqlStatement implements CallRequest {
+export class SqlStatement extends RequestWithAccesses implements CallRequest {
   /** As the client sent it. */
   readonly sql: string;
   readonly offset: number;
@@ -24,8 +26,10 @@ export class SqlStatement implements CallRequest {
   resolves: CallRequest["resolves"];
   readonly #values: Values;
   #operation: string | undefined;
+  #accesses: readonly Access[] | undefined;
 
   constructor(sql: string, values: Values = [], offset = 0) {
+    super();
     this.sql = sql;
     this.#values = values;
     this.offset = offset;
@@ -54,11 +58,12 @@ export class SqlStatement implements CallRequest {
   }
 
   get brief(): string {
-    return abbreviate(this.summary);
+    return abbreviate(this.summary, this.accesses[0]);
   }
 
   get accesses(): readonly Access[] {
-    return findAccesses(this.translateClauses(this.summary));
+    const { standard, hasNumericBooleans } = this;
+    return (this.#accesses ??= readAccesses(standard, { parameters: formatValues(this.#values), hasNumericBooleans }));
   }
 
   get control(): CallRequest["control"] {
@@ -69,24 +74,13 @@ export class SqlStatement implements CallRequest {
     return /^(ROLLBACK|ABORT)( WORK| TRANSACTION)?$/i.test(operation) ? "rollback" : undefined;
   }
 
-  get assigns(): CallRequest["assigns"] {
-    return findAssignment(this.translateClauses(this.summary));
-  }
-
   get change(): CallRequest["change"] {
     return /^INSERT /i.test(this.operation) ? "creates" : undefined;
   }
 
-  get isRead(): boolean {
-    return isReading(this.translateClauses(normalizeSql(this.standard)));
-  }
-
-  get subject(): CallRequest["subject"] {
-    return findSubject(this.translateClauses(normalizeSql(this.standard)), formatValues(this.#values));
-  }
-
-  get footprint(): Footprint {
-    return findFootprint(this.translateClauses(normalizeSql(this.standard, true)));
+  /** A COMMIT or a SET has an effect, although it names no table. */
+  override get isRead(): boolean {
+    return super.isRead && listVerbs(this.standard).every((verb) => INERT_VERBS.includes(verb));
   }
 
   get details(): CallDetails {
@@ -113,8 +107,12 @@ export class SqlStatement implements CallRequest {
     return sql;
   }
 
-  /** Replaces the dialect's own clauses in a normalized text by standard ones that use the same rows. */
-  protected translateClauses(sql: string): string {
-    return sql;
+  protected get hasNumericBooleans(): boolean {
+    return false;
   }
+}
+
+/** The first word of each statement. That of one in parentheses is empty. */
+function listVerbs(sql: string): string[] {
+  return parseSyntax(sql).statements.map(([first]) => first?.key ?? "");
 }

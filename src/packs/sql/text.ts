@@ -16,7 +16,7 @@ const PAIRS =
   /^(ON CONFLICT|DO NOTHING|FOR SHARE|(UPDATE|SHARE) SKIP|SKIP LOCKED|CREATE (INDEX|SCHEMA)|START TRANSACTION|INSERT IGNORE|ON DUPLICATE|DUPLICATE KEY)$/;
 /** Groups: space, the start of a quoted text or comment, a number, a word. */
 const TOKEN =
-  /(\s+|--.*)|([Ee]?'|"|\/\*|\$(?:[A-Za-z_\u0080-\uffff][\w\u0080-\uffff]*)?\$)|(\d+(?:\.\d+)?(?:[Ee][+-]?\d+)?)|([A-Za-z_\u0080-\uffff][\w$\u0080-\uffff]*)|\$\d+|[^]/y;
+  /(\s+|--[^\r\n]*)|([Ee]?'|"|\/\*|\$(?:[A-Za-z_\u0080-\uffff][\w\u0080-\uffff]*)?\$)|(\d+(?:\.\d+)?(?:[Ee][+-]?\d+)?)|([A-Za-z_\u0080-\uffff][\w$\u0080-\uffff]*)|\$\d+|[^]/y;
 
 /** An ORM sends the same long texts again and again. */
 const normalized = { plain: new Map<string, string>(), masked: new Map<string, string>() };
@@ -33,12 +33,22 @@ export function readToken(sql: string, start: number): Token {
   return { kind, text: sql.slice(start, findClosing(sql, opening, start + opening.length)), start };
 }
 
-function* tokenize(sql: string): Generator<Token> {
+export function* tokenize(sql: string): Generator<Token> {
   for (let at = 0; at < sql.length;) {
     const token = readToken(sql, at);
     at += token.text.length;
     yield token;
   }
+}
+
+/** The content of a quoted name or text. Escapes with a backslash stay as they are. */
+export function unquote({ text }: Token): string {
+  if (text.startsWith("$")) {
+    const tagLength = text.indexOf("$", 1) + 1;
+    return text.slice(tagLength, -tagLength);
+  }
+  const quote = text.startsWith('"') ? '"' : "'";
+  return text.slice(text.indexOf(quote) + 1, -1).replaceAll(quote + quote, quote);
 }
 
 /** @returns the index after the end of a quoted text or comment. */

@@ -1,6 +1,6 @@
 import type { Fate } from "../../trace/calls/call.ts";
 import type { SqlStatement } from "./statement.ts";
-import { readToken, splitStatements } from "./text.ts";
+import { splitStatements, tokenize, unquote } from "./text.ts";
 
 const TO_SAVEPOINT = /^ROLLBACK( WORK| TRANSACTION)? TO\b/i;
 
@@ -38,13 +38,9 @@ function listStatements(entries: readonly (SqlStatement | string)[]): SqlStateme
 /** The name or quoted text at the end of a statement, as the server reads it. */
 export function readLastName(sql: string): string {
   let name = "";
-  for (let at = 0; at < sql.length;) {
-    const { kind, text } = readToken(sql, at);
-    at += text.length;
-    if (kind === "word") name = text.toLowerCase();
-    else if (kind === "name" || kind === "literal")
-      name = text.replace(/^(?:[Ee]?(['"])|(\$\w*\$))([^]*)(?:\1|\2)$/, "$3").replace(/['"]$/, "");
-  }
+  for (const token of tokenize(sql))
+    if (token.kind === "word") name = token.text.toLowerCase();
+    else if (token.kind === "name" || token.kind === "literal") name = unquote(token);
   return name;
 }
 

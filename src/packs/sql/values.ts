@@ -1,4 +1,6 @@
 // Parameters and the rows of results. Bytes are Latin-1 strings, one character a byte.
+import type { Access, RowValues } from "../../trace/calls/access.ts";
+import type { CallAnswer } from "../../trace/calls/call.ts";
 import { truncate } from "../../trace/decoder.ts";
 
 /** Rows of an answer that a call keeps. */
@@ -44,4 +46,29 @@ export function formatValues(values: Values): Values {
   const cut = (bytes: string): string =>
     bytes.length > 4 * VALUE_MAX ? bytes.slice(0, 4 * VALUE_MAX + 8).replace(/[\xc0-\xff][\x80-\xbf]*$/, "") : bytes;
   return values.map((bytes) => (bytes === null ? null : truncate(decodeValue(cut(bytes)), VALUE_MAX)));
+}
+
+/** PostgreSQL answers `t` and `f`, and accepts further spellings. */
+export function normalizeBoolean(text: string): string {
+  return /^(t|true)$/i.test(text) ? "true" : /^(f|false)$/i.test(text) ? "false" : text;
+}
+
+/** The first rows of an answer in the columns of one table. An ORM may prefix a column with the table's alias. */
+export function readRows({ details }: Omit<CallAnswer, "request">, { alias }: Access): RowValues[] {
+  const { rows = [], columns = [] } = (details ?? {}) as { rows?: (string | null)[][]; columns?: string[] };
+  const prefixed = columns.map((column) =>
+    /^(.+?)(?:__?|\.)/.test(column) && alias !== undefined && column.startsWith(alias)
+      ? /^(?:__?|\.)(.+)/.exec(column.slice(alias.length))?.[1]
+      : undefined,
+  );
+  // A table `order` may have a column `order_id` beside plain ones.
+  const isPrefixed = prefixed.some(Boolean) && columns.every((column) => /[_.]/.test(column));
+  const names = isPrefixed ? prefixed : columns;
+  return rows.map((row) =>
+    Object.fromEntries(
+      names.flatMap((name, i) =>
+        name === undefined ? [] : [[name, row[i] == null ? null : normalizeBoolean(row[i])]],
+      ),
+    ),
+  );
 }

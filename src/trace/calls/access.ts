@@ -1,14 +1,21 @@
 /** The values that a row has, by column. */
 export type RowValues = Readonly<Record<string, string | null>>;
 
-/** The use that a call makes of one table or key, as far as its text shows it. Explanations compare these. */
+/** The name of an access that may reach every table or key, as the call of a stored procedure does. */
+export const EVERY_PLACE = "*";
+
+/** The use that a call makes of one table or key, as far as its text shows it. Searches and explanations compare these. */
 export interface Access {
-  /** The table, or the whole key. */
+  /** The table, the whole key, or `*` for any. */
   readonly name: string;
   /** `unknown`: it may read and change anything there, as a script does. */
   readonly mode: "read" | "insert" | "update" | "delete" | "unknown";
   /** The values that its rows have, by its conditions or because it inserts them. Absent for a key that has no parts. */
   readonly where?: Readonly<Record<string, readonly string[]>>;
+  /** The values by which it selects or inserts rows, whatever their columns. Default: those of `where` that look like ids. */
+  readonly ids?: readonly string[];
+  /** True for an insert that does nothing if its row is there, and so depends on other calls. */
+  readonly isConditional?: boolean;
   /** True if `where` does not describe its rows, because its conditions have alternatives or another form. */
   readonly isLoose?: boolean;
   /** The columns that an update changes, with their new values; `null` for one that the server computes. */

@@ -42,7 +42,10 @@ export interface CallRequest {
   readonly footprint?: Footprint | undefined;
   /** Lifetimes that it sets, such as that of a lock, ms. */
   readonly lifetimesMs?: readonly number[];
-  /** The rows and columns that it uses. Default: its subject, as `isRead`, `change` and `assigns` describe the use. */
+  /**
+   * The tables, rows and columns that it uses. `footprint`, `subject`, `assigns` and `isRead` follow from these, unless it states them.
+   * Default: its subject, as `isRead`, `change` and `assigns` describe the use.
+   */
   readonly accesses?: readonly Access[];
   /** Set if it begins or ends a transaction. */
   readonly control?: "begin" | "commit" | "rollback" | undefined;

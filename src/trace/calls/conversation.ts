@@ -1,5 +1,6 @@
 import type { Decoder } from "../decoder.ts";
 import type { CallAnswer, CallReader, CallRequest } from "./call.ts";
+import { addDerivedFacts } from "./use.ts";
 
 /** Bytes after which a connection that no decoder recognised is left alone. */
 const OPENING_MAX = 256;
@@ -37,6 +38,12 @@ export class Conversation {
   }
 
   readRequests(bytes: string): readonly CallRequest[] {
+    const requests = this.#decode(bytes);
+    for (const request of requests) addDerivedFacts(request);
+    return requests;
+  }
+
+  #decode(bytes: string): readonly CallRequest[] {
     const data = skipHello(bytes);
     if (data === "") return NOTHING;
     if (this.#reader !== undefined) return this.#reader.readRequests(data);

@@ -9,7 +9,7 @@ export const MASK = "•••";
 const PASSWORD = "passw(?:or)?d|passphrase|requirepass";
 const WORDS = `${PASSWORD}|secret|token|api[_-]?key|authorization|cookie|credential`;
 const NAME = String.raw`[\w-]{0,40}(?:${WORDS})[\w-]{0,40}`;
-const QUOTED = String.raw`"(?:[^"\\]|\\.)*"?|'(?:[^'\\]|\\.|'')*'?`;
+const QUOTED = String.raw`"[^"\\]*(?:\\.[^"\\]*)*"?|'[^'\\]*(?:(?:\\.|'')[^'\\]*)*'?`;
 const HEADER = "authorization|cookie|api-key|-token|-secret";
 
 const SECRET_NAME = new RegExp(`${WORDS}|(?:^|_)pass$`, "i");

@@ -115,7 +115,7 @@ describe("a decoder", () => {
     const sql = `insert into t (a, at, "b") values ('x, y', now(), crypt($1)), ($2, 1, 'it''s') on conflict (a) do update set c = $2`;
     const found = new Statement(sql, ["one", "two"]).findSecrets({ details: { columns: ["d"], rows: [["three"]] } });
     expect(found.map(({ name, value }) => `${name}=${value}`)).toEqual(
-      "c=two|a=x, y|b=one|a=two|b=it's|d=three".split("|"),
+      "a=x, y|b=one|a=two|b=it's|c=two|d=three".split("|"),
     );
   });
 

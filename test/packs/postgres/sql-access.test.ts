@@ -37,7 +37,7 @@ it.each([
     "WITH c AS (DELETE FROM a WHERE id = 1 RETURNING id) INSERT INTO b (id) SELECT id FROM c",
     ["insert b", "delete a id=1"],
   ],
-  ["SELECT 1 FROM a WHERE constructor = 1 AND (((", ["read a constructor=1"]],
+  ["SELECT 1 FROM a WHERE constructor = 1 AND (((", ["read a constructor=1", "unknown *"]],
   ["BEGIN", []],
 ])("reads the rows of %s", (sql, wanted) => {
   expect(describeAccesses(sql, "7")).toEqual(wanted);

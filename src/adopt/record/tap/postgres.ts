@@ -163,7 +163,7 @@ class Connection {
 function inlineValues(sql: string, reader: BodyReader): string {
   const formats = reader.list(() => reader.int16());
   const values = reader.list(() => reader.value());
-  return sql.replace(/'(?:[^']|'')*'|"[^"]*"|\$(\d+)/g, (text, number: string | undefined) => {
+  return sql.replace(/'[^']*'|"[^"]*"|\$(\d+)/g, (text, number: string | undefined) => {
     const index = Number(number) - 1;
     const value = values[index];
     if (value === undefined || value === null) return value === null ? "NULL" : text;

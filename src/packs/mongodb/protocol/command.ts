@@ -1,6 +1,6 @@
 import type { Access, RowValues } from "../../../trace/calls/access.ts";
-import type { CallAnswer, CallRequest, CallSecret, Fate, Footprint } from "../../../trace/calls/call.ts";
-import { findIds } from "../../../trace/calls/overlap.ts";
+import type { CallAnswer, CallRequest, CallSecret, Fate } from "../../../trace/calls/call.ts";
+import { RequestWithAccesses } from "../../../trace/calls/use.ts";
 import { truncate } from "../../../trace/decoder.ts";
 import { formatExactJson } from "../../../trace/exact-json.ts";
 import { isAdding, listActions, toAccess, type Action } from "./actions.ts";
@@ -21,7 +21,7 @@ const ACTIONS_MAX = 100;
 const OPERATION_MAX = 1_000;
 
 /** A command, which is shown by its name, its collection and its main arguments: `update accounts { _id: 7 } { $inc: { n: 1 } }`. */
-export class Command implements CallRequest {
+export class Command extends RequestWithAccesses implements CallRequest {
   /** The id of its message. */
   readonly id: number;
   readonly name: string;
@@ -37,6 +37,7 @@ export class Command implements CallRequest {
   #operation: string | undefined;
 
   constructor({ id, body, hasMore }: WireMessage, offset = 0) {
+    super();
     this.id = id;
     this.name = Object.keys(body)[0] ?? "invalid";
     this.body = body;
@@ -78,35 +79,19 @@ export class Command implements CallRequest {
     return this.name === "getMore" || this.isUnacknowledged;
   }
 
-  get isRead(): boolean {
-    const { actions } = this;
-    return actions.length === 0 ? INSPECTION.test(this.name) : actions.every(({ mode }) => mode === "read");
+  override get isRead(): boolean {
+    return this.actions.length === 0 ? INSPECTION.test(this.name) : super.isRead;
   }
 
+  /** Of a long batch, the first actions and one for each further collection and mode. */
   get accesses(): readonly Access[] {
-    return this.actions.slice(0, ACTIONS_MAX).map(toAccess);
-  }
-
-  get assigns(): CallRequest["assigns"] {
-    const [name, value] = Object.entries(this.accesses[0]?.sets ?? {}).find(([, text]) => text !== null) ?? [];
-    return name === undefined || this.change === "adds" ? undefined : { name, value: value ?? "" };
+    const further = this.actions.slice(ACTIONS_MAX).map((one) => [`${one.mode} ${one.collection}`, one] as const);
+    return [...this.actions.slice(0, ACTIONS_MAX), ...new Map(further).values()].map(toAccess);
   }
 
   get change(): CallRequest["change"] {
     const [first] = this.actions;
     return first?.mode === "insert" ? "creates" : first !== undefined && isAdding(first) ? "adds" : undefined;
-  }
-
-  get subject(): CallRequest["subject"] {
-    const [first] = this.accesses;
-    return first && { name: first.name, ids: findIds(Object.values(first.where ?? {}).join(" ")) };
-  }
-
-  get footprint(): Footprint {
-    const list = (isMeant: (action: Action) => boolean): string[] => [
-      ...new Set(this.actions.filter(isMeant).map(({ collection }) => collection)),
-    ];
-    return { reads: list(({ mode }) => mode !== "insert"), writes: list(({ mode }) => mode !== "read") };
   }
 
   /** A transaction has no command that begins it. */

@@ -1,6 +1,5 @@
 import { truncate, type DecodedMessage, type Decoder } from "../../../trace/decoder.ts";
-import { readRows } from "../../sql/access.ts";
-import { decodeUtf8 } from "../../sql/values.ts";
+import { decodeUtf8, readRows } from "../../sql/values.ts";
 import { MysqlCallReader } from "./call-reader.ts";
 import { COMMAND, LOGIN_HEAD, PacketParser, parseError, parseGreeting, parseLogin } from "./packets.ts";
 import { PayloadReader, readInteger, type Packet } from "./packets.ts";

@@ -1,8 +1,8 @@
-import type { CallAnswer, CallRequest, CallSecret } from "../../../trace/calls/call.ts";
+import type { CallRequest } from "../../../trace/calls/call.ts";
 import { SqlStatement } from "../../sql/statement.ts";
 import { cutStatements } from "../../sql/text.ts";
 import type { Values } from "../../sql/values.ts";
-import { toStandard, translateClauses } from "./dialect.ts";
+import { toStandard } from "./dialect.ts";
 
 /** The effect of a statement on the connection's transaction. `implicit` commits it before its own work, as all DDL does. */
 export type Role =
@@ -37,7 +37,6 @@ const PLAIN = /^\s*(SELECT|INSERT|UPDATE|DELETE|REPLACE)\b/i;
 const COMPOUND =
   /^\s*((CREATE|ALTER)\s+(OR\s+REPLACE\s+)?(DEFINER\s*=\s*\S+\s+)?(PROCEDURE|FUNCTION|TRIGGER|EVENT)|BEGIN\s+NOT\s+ATOMIC|IF|CASE|WHILE|LOOP|REPEAT|FOR)\s/i;
 const WAITS = /\b(SLEEP|GET_LOCK)\s*\(/i;
-const PASSWORD = /\bIDENTIFIED\s+(?:WITH\s+\S+\s+)?BY\s+'((?:[^']|'')*)'/gi;
 
 export interface StatementOptions {
   readonly values?: Values;
@@ -93,17 +92,8 @@ export class Statement extends SqlStatement {
     return this.verb === "INSERT" ? "creates" : undefined;
   }
 
-  override get isRead(): boolean {
-    return super.isRead && !/^BEGIN NOT\b/i.test(this.operation);
-  }
-
   get mayWait(): boolean {
     return WAITS.test(this.sql);
-  }
-
-  override findSecrets(answer?: Pick<CallAnswer, "details">): CallSecret[] {
-    const passwords = [...this.standard.matchAll(PASSWORD)].map(([, text = ""]) => text.replaceAll("''", "'"));
-    return [...super.findSecrets(answer), ...passwords.map((value) => ({ value }))];
   }
 
   protected override showParameters(sql: string): string {
@@ -112,7 +102,7 @@ export class Statement extends SqlStatement {
       : sql;
   }
 
-  protected override translateClauses(sql: string): string {
-    return translateClauses(sql);
+  protected override get hasNumericBooleans(): boolean {
+    return true;
   }
 }

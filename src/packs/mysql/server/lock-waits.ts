@@ -89,7 +89,7 @@ export class LockSurvey {
     if (/^Waiting for .*lock$/.test(state))
       return { lock: state.includes("metadata") ? "metadata" : "table", holder: findOnly(options.inTransaction) };
     if (state !== "User lock") return undefined;
-    const name = /GET_LOCK ?\( ?('(?:[^'\\]|'')*'|\d+) ?,/i.exec(options.statement)?.[1];
+    const name = /GET_LOCK ?\( ?('[^'\\]*(?:''[^'\\]*)*'|\d+) ?,/i.exec(options.statement)?.[1];
     const holder = name && operator.readRows(`SELECT IS_USED_LOCK(${name})`)[0]?.[0];
     return { lock: "named", holder: holder ? Number(holder) : undefined };
   }

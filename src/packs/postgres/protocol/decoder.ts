@@ -10,8 +10,7 @@ import {
   readInt32,
   type WireMessage,
 } from "./messages.ts";
-import { readRows } from "../../sql/access.ts";
-import { describeResult, formatValues, ROWS_MAX } from "../../sql/values.ts";
+import { describeResult, formatValues, ROWS_MAX, readRows } from "../../sql/values.ts";
 import { Statement } from "./statement.ts";
 
 /** A type and a length below 16 MB. No text begins so. */
