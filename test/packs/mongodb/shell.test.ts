@@ -55,12 +55,36 @@ describe("a script of mongosh", () => {
   });
 
   it.each([
+    ["db.t.remove({ v: 1 }, true)", { deletes: [{ q: { v: 1 }, limit: 1 }] }],
+    ["db.t.remove({}, { justOne: true, hint: 'v' })", { deletes: [{ limit: 1, hint: "v" }] }],
+    ["db.t.aggregate([{ $out: 'made' }]); 0", { pipeline: [{ $out: "made" }] }],
+    ["db.t.aggregate({ $skip: 1 }, { $limit: 2 })", { pipeline: [{ $skip: 1 }, { $limit: 2 }] }],
+    ["db.t.findOne({}, null, { sort: { _id: -1 } })", { sort: { _id: -1 }, limit: 1 }],
+    ["db.t.countDocuments({}, { skip: 2 })", { skip: 2 }],
+    [
+      "db.t.updateMany({}, [], { upsert: true, writeConcern: { w: 1 } })",
+      { updates: [{ upsert: true }], writeConcern: { w: 1 } },
+    ],
+    ["db.createUser({ user: 'ann' }, { w: 1 })", { createUser: "ann", writeConcern: { w: 1 } }],
+  ])("honours each argument of %s", (text, command) => {
+    expect(run(text).sent).toMatchObject([command]);
+  });
+
+  it.each([
     ["\n\ndb.t.bulkWrite([])", 3, "db.t.bulkWrite() is not among"],
     ["db.shutdownServer()", 1, "db.shutdownServer() is not among"],
     ["load('other.js')", 1, "load() cannot run"],
     ["\nsh.enableSharding('app')", 2, "sh is not defined"],
     ["\ndb.t.insertOne({", 2, "Unexpected end of input"],
     ["quit(3)", 1, "quit(3)"],
+    ["\ndb.t.deleteMany({}, { explain: true })", 2, 'db.t.deleteMany() has the option "explain"'],
+    ["db.t.update({}, { $set: { n: 1 } }, true)", 1, "db.t.update() has true in place of its options"],
+    ["db.t.updateOne({}, { $set: { n: 1 } }, { multi: true })", 1, 'has the option "multi"'],
+    ["db.t.updateOne({}, { n: 1 })", 1, "An update needs operators"],
+    ["db.t.createIndex({ n: 1 }, {}, 'majority')", 1, "db.t.createIndex() has argument 3"],
+    ["db.t.find().sort('n', -1)", 1, "sort() has argument 2"],
+    ["db.runCommand({ ping: 1 }, { readPreference: 'secondary' })", 1, "db.runCommand() has argument 2"],
+    ["new Long(1, 2)", 1, "Long() has argument 2"],
   ])("names what it cannot run, with the line: %j", (text, line, error) => {
     expect(run(text).result).toEqual({ line, error: expect.stringContaining(error) });
   });

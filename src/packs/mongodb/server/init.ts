@@ -3,7 +3,7 @@ import { createInitError, type InitFormat, type InitScript } from "../../host/in
 import { DEFAULT_DATABASE, isInitPath, MONGODB, type MongodbConfig } from "../config.ts";
 import { isDocument, loadBson } from "../protocol/bson.ts";
 import { findError } from "../protocol/replies.ts";
-import type { Run } from "../shell/collection.ts";
+import type { Run } from "../shell/cursor.ts";
 import { runScript } from "../shell/run-script.ts";
 
 const COMMAND_NOT_FOUND = 59;

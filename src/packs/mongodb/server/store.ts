@@ -3,7 +3,7 @@ import type { Store, StoreDump, StoredItem } from "../../../lab/pack/store.ts";
 import { asDocument, asList, encodeDocument, nestDocuments, parseDocument, type Document } from "../protocol/bson.ts";
 import { findError } from "../protocol/replies.ts";
 import { toPlain, toText } from "../protocol/values.ts";
-import { readCursor } from "../shell/collection.ts";
+import { readCursor } from "../shell/cursor.ts";
 import type { RunCommand } from "./exchange.ts";
 
 const SYSTEM_DATABASES = ["admin", "config", "local"];

@@ -7,7 +7,8 @@ import { createContext, runInContext } from "node:vm";
 import { DEFAULT_DATABASE, type MongodbConfig } from "../config.ts";
 import { loadBson, type Document } from "../protocol/bson.ts";
 import { findError } from "../protocol/replies.ts";
-import { Cursor, type Run } from "./collection.ts";
+import { refuseExtras, type Methods } from "./arguments.ts";
+import { Cursor, type Run } from "./cursor.ts";
 import { createDatabase } from "./database.ts";
 
 /** Real time after which a script counts as endless. */
@@ -104,7 +105,7 @@ function createGlobals({ config, database, send, nowMs, number }: ScriptOptions)
     use: (name: string) => void (globals["db"] = open(name)),
     connect: (url: string) => open(/^(?:\w+:\/\/)?[^/]*\/([^?]+)/.exec(url)?.[1] ?? DEFAULT_DATABASE),
     Mongo: function () {
-      return { getDB: open };
+      return { getDB: refuseExtras("getDB", open) };
     },
     // Faultline has set up the replica set.
     rs: { initiate: () => ({ ok: 1 }), status: () => run({ replSetGetStatus: 1, $db: "admin" }) },
@@ -121,23 +122,19 @@ function createTypes(nowMs: number, number: number): Record<string, unknown> & {
   const toHex = (value: number, length: number): string => value.toString(16).padStart(length, "0");
   let count = 0;
   const createDigits = (): string => toHex(Math.floor(nowMs / 1_000), 8) + `f${toHex(number, 7)}${toHex(++count, 8)}`;
-  const constructors: Record<string, (...args: never[]) => unknown> = {
-    ObjectId: (digits: string = createDigits()) => new ObjectId(digits),
-    UUID: (digits: string = `000000000000400080${createDigits().slice(10)}`) => new UUID(digits),
-    "NumberInt Int32": (value: string | number = 0) => new Int32(value),
-    "NumberLong Long": (value: string | number = 0) => Long.fromString(`${value}`),
-    "NumberDecimal Decimal128": (value: string | number = 0) => Decimal128.fromString(`${value}`),
+  const constructors: Methods = {
+    ObjectId: (digits?: string) => new ObjectId(digits ?? createDigits()),
+    UUID: (digits?: string) => new UUID(digits ?? `000000000000400080${createDigits().slice(10)}`),
+    "NumberInt Int32": (value?: string | number) => new Int32(value ?? 0),
+    "NumberLong Long": (value?: string | number) => Long.fromString(`${value ?? 0}`),
+    "NumberDecimal Decimal128": (value?: string | number) => Decimal128.fromString(`${value ?? 0}`),
     Double: (value: number) => new Double(value),
     BinData: (type: number, base64: string) => Binary.createFromBase64(base64, type),
-    Timestamp: (t: number | { t: number; i: number } = 0, i = 0) => new Timestamp(typeof t === "number" ? { t, i } : t),
+    Timestamp: (t?: number | { t: number; i: number }, i?: number) =>
+      new Timestamp(typeof t === "object" ? t : { t: t ?? 0, i: i ?? 0 }),
   };
   const named = Object.entries(constructors).flatMap(([names, create]) =>
-    names.split(" ").map((name) => [
-      name,
-      function (...args: never[]) {
-        return create(...args);
-      },
-    ]),
+    names.split(" ").map((name) => [name, refuseExtras(name, create)]),
   );
   return { ...(Object.fromEntries(named) as object), EJSON, createId: () => new ObjectId(createDigits()) };
 }
