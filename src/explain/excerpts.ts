@@ -2,7 +2,7 @@ import type { Excerpt, Row } from "../trace/explanation.ts";
 import type { Origins } from "../trace/origins.ts";
 import { maskSource } from "../trace/secrets/masks.ts";
 
-import { findMainLine } from "./places.ts";
+import { findMainLine } from "./code-locations.ts";
 
 const LINES_MAX = 16;
 const FILES_MAX = 2;
