@@ -99,7 +99,9 @@ function listReportedIds({ message }: Violation, { nodes }: RunResult): Set<stri
 /** The calls that a client made before its violation; none if the violation is about a node. */
 function listClientCalls({ nodes: [client = ""], time }: Violation, { result, log }: LoggedRun): CallStep[] {
   if (isMember(result, client)) return [];
-  return log.calls.filter((step) => step.node === client && step.time <= time && step.call.request.isHandshake !== true);
+  return log.calls.filter(
+    (step) => step.node === client && step.time <= time && step.call.request.isHandshake !== true,
+  );
 }
 
 /** The calls and printed lines whose records a violation names, in their order. */
@@ -159,4 +161,3 @@ function listReads(step: CallStep): DataAccess[] {
   const inner = step.served === undefined ? [] : listCalls(step.served).flatMap(listReads);
   return [...listAccesses(step).filter(({ mode }) => mode === "read"), ...inner];
 }
-

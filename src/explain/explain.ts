@@ -112,7 +112,10 @@ interface RowSources {
 }
 
 /** The steps of the requests in one order, with the faults and the marks of the diagnosis. */
-function listRows(diagnosis: Diagnosis, { evidence, wording, hits, disclosure }: RowSources): ReturnType<ExplanationRows["finish"]> {
+function listRows(
+  diagnosis: Diagnosis,
+  { evidence, wording, hits, disclosure }: RowSources,
+): ReturnType<ExplanationRows["finish"]> {
   const { contested, marks, notes = [], requests } = diagnosis;
   const formatValue = (value: MarkedStep["value"]): string | undefined => {
     if (contested === undefined) return value ?? undefined;
@@ -158,7 +161,9 @@ function chooseDiagnosis(evidence: RunEvidence): Diagnosis | undefined {
     if (relevance !== RELEVANCE.named) return 0;
     return namesCause ? 2 : 1;
   };
-  return findBest(diagnoses, rate) ?? (kind === "failure" ? diagnoseFailure(evidence) : undefined) ?? diagnoseTrail(evidence);
+  return (
+    findBest(diagnoses, rate) ?? (kind === "failure" ? diagnoseFailure(evidence) : undefined) ?? diagnoseTrail(evidence)
+  );
 }
 
 /** In the order of their beginnings; a pair has the letters of its comparison. */
@@ -194,7 +199,11 @@ function isInForce({ fault: { stoppedAt, groups } }: FaultHit, { node, steps }: 
   return (stoppedAt < 0 || stoppedAt >= time) && (steps.length === 0 || groups.flat().includes(node));
 }
 
-function describeContested({ contested, pattern }: Diagnosis, wording: ExplanationWording, id = ""): Explanation["contested"] {
+function describeContested(
+  { contested, pattern }: Diagnosis,
+  wording: ExplanationWording,
+  id = "",
+): Explanation["contested"] {
   if (pattern === "effect-twice") return { name: "effects", of: shortenUuids(id) };
   if (contested?.column === undefined) return undefined;
   return { name: contested.column === "body" ? "value" : contested.column, of: wording.data(contested.access) };

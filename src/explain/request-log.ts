@@ -9,6 +9,7 @@ import type { Trace } from "../trace/trace.ts";
 import { findRunCatalog } from "../lab/catalog/catalog.ts";
 import { CodeLocator, type CodeLocation } from "./code-locations.ts";
 import type { RunResult } from "../trace/result.ts";
+import { groupBy } from "../trace/maps.ts";
 
 interface StepBase extends CodeLocation {
   readonly time: Micros;
@@ -87,7 +88,6 @@ export function buildRequestLog(
     task === undefined ? undefined : requests[task];
   const callOrigins = new Map(origins?.calls.map((one) => [nameCall(one), one]));
   const pointOrigins = new Map(origins?.points.map((one) => [one.record, one]));
-  const byConnection = new Map<string, Open<CallStep>[]>();
   const calls: CallStep[] = [];
   const points: PointStep[] = [];
   const reports = new Map<string, Report>();
@@ -100,8 +100,6 @@ export function buildRequestLog(
   const tracker = new CallTracker(findRunCatalog(result).decoders);
   tracker.listen((call, phase) => {
     if (phase !== "sent" || isFull(call.sent.time)) return;
-    const key = nameConnection(call);
-    const earlier = byConnection.get(key) ?? [];
     const { task, stack = [], issuedAt } = callOrigins.get(call.id) ?? {};
     const request = findRequest(task);
     const step: CallStep = {
@@ -114,7 +112,6 @@ export function buildRequestLog(
       issuedAt,
       report: reports.get(call.from),
     };
-    if (earlier.push(step) === 1) byConnection.set(key, earlier);
     calls.push(step);
     request?.steps.push(step);
   });
@@ -122,15 +119,8 @@ export function buildRequestLog(
     if (isFull(point.time)) return;
     const { task, stack = [] } = pointOrigins.get(point.id) ?? {};
     const request = findRequest(task);
-    const step: PointStep = {
-      type: "point",
-      time: point.time,
-      record: point.id,
-      node: point.node,
-      point,
-      request,
-      stack,
-    };
+    const { time, id: record, node } = point;
+    const step: PointStep = { type: "point", time, record, node, point, request, stack };
     points.push(step);
     request?.steps.push(step);
   };
@@ -145,7 +135,11 @@ export function buildRequestLog(
     { triggers: [...POINTS.map((name) => `point:${name}`), "state:request", "invoke", "fault"], on: onRecord },
   ]);
   const places = choosePlaces([...calls, ...points], requests, origins?.sources);
-  linkServers(origins?.tasks ?? [], requests, byConnection);
+  linkServers(
+    origins?.tasks ?? [],
+    requests,
+    groupBy(calls, ({ call }) => nameConnection(call)),
+  );
   const log = { requests, calls, points, places, faultStarts, cutAt };
   if (origins !== undefined && stepsMax === Infinity) built.set(origins, { trace, log });
   return log;

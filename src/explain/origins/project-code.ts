@@ -88,7 +88,9 @@ export class ProjectSources {
 
   findLoops(path: string): WorkerLoops | undefined {
     const file = this.#files.get(path);
-    return file && (file.loops ??= outsideNodes(() => new WorkerLoops(file.code)));
+    if (file === undefined) return undefined;
+    file.loops ??= outsideNodes(() => new WorkerLoops(file.code));
+    return file.loops;
   }
 
   /** Reads a file that only an error's stack names. @returns false unless it is one of the project. */

@@ -74,7 +74,11 @@ export class SocketNotes {
   }
 
   /** @param noteUnclaimed  Returns the origin of a write that no adapter has claimed. */
-  onProgramWrite(socket: Socket, [chunk, encoding]: readonly unknown[], noteUnclaimed: () => StepNote | undefined): void {
+  onProgramWrite(
+    socket: Socket,
+    [chunk, encoding]: readonly unknown[],
+    noteUnclaimed: () => StepNote | undefined,
+  ): void {
     if (this.#ignored.has(socket) || Reflect.get(socket, "server")) return;
     if (typeof chunk !== "string" && !ArrayBuffer.isView(chunk)) return;
     const below = SecureSocket.findBelow(socket);
@@ -115,7 +119,8 @@ export class SocketNotes {
     const at = this.#expected.findIndex((one) => one.node === node && isHere(one) && one.isCall(request));
     const found = this.#expected[at];
     if (found === undefined) return undefined;
-    this.#channels.set((written.channel = found.channel), connection);
+    written.channel = found.channel;
+    this.#channels.set(found.channel, connection);
     if (request.isHandshake !== true)
       this.#expected = this.#expected.filter(({ channel }, i) => i > at || channel !== found.channel);
     return found.note;

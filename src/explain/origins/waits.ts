@@ -37,7 +37,9 @@ export class WaitLog {
     const lease: Open<LeaseOrigin> = { pool: this.#pools.get(pool) as number, size, askedAt };
     this.#leases.set(lease, note);
     return {
-      take: () => void (lease.takenAt = this.#trace.time),
+      take: () => {
+        lease.takenAt = this.#trace.time;
+      },
       release: () => {
         lease.releasedAt = this.#trace.time;
         if (lease.releasedAt - askedAt < LEASE_MIN) this.#leases.delete(lease);

@@ -78,11 +78,8 @@ function findWait({ origins, log }: RunEvidence, request: LoggedRequest, time: M
 }
 
 export function diagnosePool(evidence: RunEvidence): Diagnosis | undefined {
-  const {
-    origins: { leases = [] },
-    log,
-    damage,
-  } = evidence;
+  const { origins, log, damage } = evidence;
+  const { leases = [] } = origins;
   const { chain = [], time = evidence.violation.time } = followFailure(evidence) ?? {};
   const findOwner = ({ task = -1 }: LeaseOrigin): LoggedRequest | undefined => log.requests[task];
   const isWaiting = ({ askedAt, takenAt = Infinity }: LeaseOrigin): boolean => askedAt < time && takenAt > time;
@@ -95,9 +92,7 @@ export function diagnosePool(evidence: RunEvidence): Diagnosis | undefined {
   );
   if (damage.kind !== "failure" || wanted === undefined || held.length < wanted.size) return undefined;
   const waiter = findOwner(wanted) as LoggedRequest;
-  const groups = [...groupBy(held, ({ stack }) => JSON.stringify(stack.slice(0, 2))).values()].sort(
-    (a, b) => b.length - a.length,
-  );
+  const groups = groupByLine(held);
   // One holder of each line of code comes before a second one.
   const holders = [...groups.map(([first]) => first as LeaseOrigin), ...held].flatMap((one) => findOwner(one) ?? []);
   const shown = [...new Set([waiter, ...holders])].slice(0, REQUESTS_MAX);
@@ -150,6 +145,12 @@ export function diagnosePool(evidence: RunEvidence): Diagnosis | undefined {
       return sentences;
     },
   };
+}
+
+/** Leases by the code that took them, the largest group first. */
+function groupByLine(leases: readonly LeaseOrigin[]): LeaseOrigin[][] {
+  const groups = groupBy(leases, ({ stack }) => JSON.stringify(stack.slice(0, 2)));
+  return [...groups.values()].sort((a, b) => b.length - a.length);
 }
 
 /** Without a pattern: the call or the `await` at which the request stood, or the call whose error it passed on. */

@@ -60,10 +60,16 @@ export function findRace(evidence: RunEvidence): RatedRace | undefined {
 }
 
 /** A check may lie in the client's previous request, as in the steps of a checkout. Both then update one row. */
-function joinWork(previous: LoggedRequest | undefined, request: LoggedRequest, { accesses, ratings }: RunEvidence): Work {
+function joinWork(
+  previous: LoggedRequest | undefined,
+  request: LoggedRequest,
+  { accesses, ratings }: RunEvidence,
+): Work {
   const earlier = accesses.of(previous);
   const own = accesses.of(request);
-  const updates = own.filter((one) => one.mode === "update" && tookEffect(one) && ratings.ofAccess(one) > RELEVANCE.none);
+  const updates = own.filter(
+    (one) => one.mode === "update" && tookEffect(one) && ratings.ofAccess(one) > RELEVANCE.none,
+  );
   const continues = earlier.some(
     (one) => one.mode === "update" && updates.some((update) => accesses.isSameRow(one, update)),
   );

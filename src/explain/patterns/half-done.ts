@@ -20,7 +20,10 @@ const CANDIDATES_MAX = 20;
 const PEERS_MAX = 50;
 
 /** @param isByFault  Chooses between the requests that a fault interrupted and the others. */
-export function diagnoseHalfDone(evidence: RunEvidence, { isByFault }: { readonly isByFault: boolean }): Diagnosis | undefined {
+export function diagnoseHalfDone(
+  evidence: RunEvidence,
+  { isByFault }: { readonly isByFault: boolean },
+): Diagnosis | undefined {
   const { requests, ratings, damage, hits } = evidence;
   if (damage.kind !== "data") return undefined;
   const routes = groupBy([...evidence.calmRequests, ...requests], nameRoute);
@@ -135,7 +138,10 @@ function examine(evidence: RunEvidence, request: LoggedRequest, peers: readonly 
   };
   const isMadeUpFor = log.calls.some(
     (step) =>
-      step.record > done.record && nameKind(step) === kind && findEffect(step.call) !== undefined && isForSameWork(step),
+      step.record > done.record &&
+      nameKind(step) === kind &&
+      findEffect(step.call) !== undefined &&
+      isForSameWork(step),
   );
   if (isMadeUpFor) return undefined;
   const missing = next === undefined ? [] : listAccesses(next);

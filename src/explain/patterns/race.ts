@@ -27,7 +27,11 @@ export function diagnoseRace(evidence: RunEvidence): Diagnosis | undefined {
     marks: [...[otherRead, read, missed, otherWrite, write].flatMap(mark), ...locks.map((step) => ({ step }))],
     contested: { access: contested, column },
     cause: write.step,
-    describe: (wording) => [describeReads(race, wording), ...describeLock(locks, wording), describeWrites(race, wording)],
+    describe: (wording) => [
+      describeReads(race, wording),
+      ...describeLock(locks, wording),
+      describeWrites(race, wording),
+    ],
   };
 }
 
@@ -48,7 +52,9 @@ function findReadValue(read: DataAccess, { column, write }: Race): string | null
 function describeFinding(read: DataAccess, race: Race, wording: Wording): string {
   const value = findReadValue(read, race);
   if (value === null)
-    return read.where === undefined ? `read that ${wording.data(read)} was absent` : `found no row in ${wording.data(read)}`;
+    return read.where === undefined
+      ? `read that ${wording.data(read)} was absent`
+      : `found no row in ${wording.data(read)}`;
   const { column = "" } = race;
   const isKey = read.where === undefined && ["", "value", "body"].includes(column);
   const shown = wording.value(isKey ? read.name : column, value);
@@ -66,7 +72,8 @@ function describeFinding(read: DataAccess, race: Race, wording: Wording): string
 
 function describeReads(race: Race, wording: Wording): string {
   const { read, otherRead, missed } = race;
-  if (read.mode !== "read") return `${wording.who(read.step)} ${DID[read.mode]} ${wording.data(read)}${wording.at(read.step)}.`;
+  if (read.mode !== "read")
+    return `${wording.who(read.step)} ${DID[read.mode]} ${wording.data(read)}${wording.at(read.step)}.`;
   const own = `${describeFinding(read, race, wording)}${wording.at(read.step)}`;
   if (otherRead === undefined || requestOf(otherRead) !== requestOf(missed)) return `${wording.who(read.step)} ${own}.`;
   const other = `${describeFinding(otherRead, race, wording)}${wording.at(otherRead.step)}`;
@@ -138,5 +145,7 @@ function findExpiredLock({ read, missed, write }: Race): CallStep[] {
 function describeLock([own, other]: readonly CallStep[], wording: Wording): string[] {
   return own === undefined
     ? []
-    : [`The lock that ${wording.who(own)} took${wording.at(own)} expired before its write, and ${wording.who(other)} took it.`];
+    : [
+        `The lock that ${wording.who(own)} took${wording.at(own)} expired before its write, and ${wording.who(other)} took it.`,
+      ];
 }

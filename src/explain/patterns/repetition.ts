@@ -92,7 +92,9 @@ function findRepetition({ requests, accesses, ratings, damage }: RunEvidence): R
       const first = same
         .slice(Math.max(0, i - 10), i + 1)
         .findLast(({ step }) => isSameWork(step, second.step, ratings.hasId(step)));
-      return first === undefined ? [] : { pair: [first.step, second.step] as const, relevance: ratings.ofAccess(second) };
+      return first === undefined
+        ? []
+        : { pair: [first.step, second.step] as const, relevance: ratings.ofAccess(second) };
     }),
   );
   return findBest(pairs, ({ relevance }) => relevance);

@@ -70,7 +70,10 @@ function chooseVerb(step: RequestStep): string {
 }
 
 /** The background work that has an id which only these requests had before. */
-function follow({ requests, accesses }: RunEvidence, starts: readonly LoggedRequest[]): Map<LoggedRequest, ReadonlySet<string>> {
+function follow(
+  { requests, accesses }: RunEvidence,
+  starts: readonly LoggedRequest[],
+): Map<LoggedRequest, ReadonlySet<string>> {
   const found = new Map<LoggedRequest, ReadonlySet<string>>();
   const ids = new Set(
     starts.flatMap((start) =>
@@ -89,7 +92,9 @@ function follow({ requests, accesses }: RunEvidence, starts: readonly LoggedRequ
   );
   const rare = new Set(
     [...holders].flatMap(([id, all]) =>
-      all.every(({ request }) => request.kind !== "request" || starts.includes(request)) && all.length <= ID_HOLDERS_MAX ? id : [],
+      all.every(({ request }) => request.kind !== "request" || starts.includes(request)) && all.length <= ID_HOLDERS_MAX
+        ? id
+        : [],
     ),
   );
   for (const id of rare)
@@ -106,7 +111,10 @@ function listSteps(
   const own = accesses.of(request);
   const hasId = (step: RequestStep): boolean =>
     ratings.hasId(step) || (ids !== undefined && listIds(step).some((id) => ids.has(id)));
-  const least = lowerOf(RELEVANCE.sameRow, highestOf([RELEVANCE.sameTable, ...own.map((one) => ratings.ofAccess(one))]));
+  const least = lowerOf(
+    RELEVANCE.sameRow,
+    highestOf([RELEVANCE.sameTable, ...own.map((one) => ratings.ofAccess(one))]),
+  );
   const targets = new Set(
     own.filter((one) => hasId(one.step) || ratings.ofAccess(one) >= least).map(({ target }) => target),
   );

@@ -125,7 +125,9 @@ export function diagnoseTransaction(evidence: RunEvidence): Diagnosis | undefine
       const name = nameSession(begin.call);
       const split = diagnoseSplit(evidence, begin, end);
       if (split !== undefined || end !== undefined) return split ?? [];
-      return diagnoseOpen(evidence, begin, { later: byConnection.get(name) ?? [], waiters: waiters.get(name) ?? [] }) ?? [];
+      return (
+        diagnoseOpen(evidence, begin, { later: byConnection.get(name) ?? [], waiters: waiters.get(name) ?? [] }) ?? []
+      );
     }),
   );
   return findBest(diagnoses, ({ relevance }) => relevance);
@@ -213,7 +215,10 @@ function diagnoseOpen(
     (one) => ratings.ofAccess(one),
   );
   const own = lost !== undefined && answered?.outcome === "ok" ? ratings.ofAccess(lost) : RELEVANCE.none;
-  const relevance = highestOf([own, victim?.request === undefined ? RELEVANCE.none : ratings.ofRequest(victim.request)]);
+  const relevance = highestOf([
+    own,
+    victim?.request === undefined ? RELEVANCE.none : ratings.ofRequest(victim.request),
+  ]);
   if (relevance === RELEVANCE.none) return undefined;
   const harmed = relevance > own ? victim : undefined;
   return {
