@@ -52,6 +52,7 @@ const PLAN = "search/plan";
 /** Each pack, and the packs on whose records or clients it depends. `host` and `threaded` have the code that real servers share. */
 const PACKS: Readonly<Record<string, readonly string[]>> = {
   breakers: [],
+  command: ["host", "threaded"],
   ha: ["breakers", "locks"],
   host: [],
   http: ["queries", "sql"],
@@ -146,7 +147,12 @@ export const ROOMS: readonly Room[] = [
   // The packs: everything about one subject.
   ...Object.entries(PACKS).map(([name, others]) => ({
     room: `packs/${name}`,
-    mayImport: [...PACK_NEEDS, ...others.map((other) => `packs/${other}`)],
+    // A command has the UDP, the placeholders and the patterns of `observe` that a file of Node.js has.
+    mayImport: [
+      ...PACK_NEEDS,
+      ...(name === "command" ? [NODE_API, LOADER] : []),
+      ...others.map((other) => `packs/${other}`),
+    ],
   })),
   { room: "packs/list.ts", mayImport: ["lab/pack", ...PACK_ROOMS] },
   { room: "packs/compat.ts", mayImport: ["lab/checkers", "lab/scenario", "sim/faults", ...PACK_ROOMS] },

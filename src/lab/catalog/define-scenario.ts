@@ -97,8 +97,9 @@ function createBinder(): typeof bindCode {
 /** Files that nodes run are named as one sees them from the file that calls {@link defineScenario}. */
 function placed(input: ScenarioInput): ScenarioInput {
   const { nodes, workload = [], finally: finals = [] } = input;
-  if ([...nodes, ...workload, ...finals].every(({ run }) => run === undefined) && input.faults?.some(hasRun) !== true)
-    return input;
+  const runsFile = [...nodes, ...workload, ...finals].some(({ run }) => run !== undefined);
+  const runsCommand = nodes.some(({ command }) => command !== undefined);
+  if (!runsFile && !runsCommand && input.faults?.some(hasRun) !== true) return input;
   const caller = callerFile(defineScenario);
   const { programs } = createCatalog(listLoadingFiles()).names;
   return withRunFrom(caller === undefined ? "." : relative(".", dirname(caller)), input, programs);

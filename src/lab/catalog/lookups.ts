@@ -37,7 +37,9 @@ export async function loadProgram(scenario: Scenario, name: string, context: Loa
 
 /** The installed software that a group runs, such as `PostgreSQL 15.18`. */
 export async function findSoftware(scenario: Scenario, group: Scenario["nodes"][number]): Promise<string | undefined> {
-  return group.run === undefined ? findDefinition(scenario, group.program)?.findSoftware?.(group.config) : undefined;
+  return group.run === undefined
+    ? findDefinition(scenario, group.program)?.findSoftware?.(group.config, group)
+    : undefined;
 }
 
 /** The installed software of all groups in one text, which is empty for none. The digests of a scenario depend on it. */

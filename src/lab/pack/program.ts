@@ -2,6 +2,7 @@ import { z } from "zod";
 import type { NodeId, Program, RunningProgram } from "../../system/ports/node.ts";
 import type { RefusedFaults } from "../scenario/check-refusals.ts";
 import type { KnownStates } from "../scenario/check-states.ts";
+import type { NodeGroup } from "../scenario/nodes.ts";
 import type { PathSetting } from "../scenario/run-files.ts";
 import type { Store } from "./store.ts";
 
@@ -40,7 +41,7 @@ export interface ProgramDefinition {
   /** Returns the data of a running server, for `serializable` and `atomic`. It receives what the program's `start` returned. */
   readonly openStore?: (running: RunningProgram) => Store;
   /** Returns name and version of the installed software that it runs with these settings, such as a database server. */
-  readonly findSoftware?: (config: unknown) => Promise<string>;
+  readonly findSoftware?: (config: unknown, command?: CommandSpec) => Promise<string>;
   /**
    * Loads the code of the program, for each group and run.
    *
@@ -52,6 +53,8 @@ export interface ProgramDefinition {
 export interface LoadContext {
   /** The group's settings, as `start` receives them. */
   readonly config: unknown;
+  /** The group's entry, if it has the key `command`. */
+  readonly command?: CommandSpec | undefined;
   /** The nodes of the group, in order. */
   readonly nodes: readonly NodeId[];
   /** Wall time at the start of the run, ms since the Unix epoch. */
@@ -63,6 +66,8 @@ export interface LoadContext {
   /** Reports a file that the run depends on. */
   readonly onFile: (path: string, sha256: string) => void;
 }
+
+export type CommandSpec = Pick<NodeGroup, "command" | "env" | "envFile" | "files" | "observe">;
 
 export interface OtherGroup {
   readonly program: string;

@@ -70,9 +70,10 @@ class MachineList implements Machines {
   async addGroup({ spec, ids }: Resolved<NodeGroup>): Promise<void> {
     const { isRaw = false, isReadyOnListen = false } = findDefinition(this.#scenario, spec.program) ?? {};
     const config = this.#scenario.catalog.devices.reduce(withDevice, isRaw ? spec.config : programConfig(spec.config));
+    const context = { ...this.#loadContext(config, ids), command: spec.command && spec };
     const program =
       spec.run === undefined
-        ? withLoadListener(await loadProgram(this.#scenario, spec.program, this.#loadContext(config, ids)), this.#files)
+        ? withLoadListener(await loadProgram(this.#scenario, spec.program, context), this.#files)
         : await programOfFile({ ...spec, group: ids }, this.#files);
     const software = await findSoftware(this.#scenario, spec);
     const stored = withDefaults(program, config);

@@ -42,6 +42,7 @@ function checkKindsOfPrograms(scenario: Scenario): Problem[] {
 /** Each role may mean any node, but a leader is only a node that can have that role. */
 function checkRefusedKinds(scenario: Scenario, programs: Programs): Problem[] {
   const list = scenario.nodeList;
+  const observers = list.members.flatMap(({ id, group }) => (group.observe === undefined ? [] : id));
   const isMeant = (target: string, id: string, program: string): boolean => {
     // A kind for a program that the scenario lacks was meant for the program that refuses it.
     if (target.startsWith("program("))
@@ -53,7 +54,9 @@ function checkRefusedKinds(scenario: Scenario, programs: Programs): Problem[] {
     const named = list.findMembers(target);
     if (!isRole(target) && (named.length > 0 || target !== PRIMARY)) return named.includes(id);
     return (
-      (role !== "leader" && role !== PRIMARY) || programs.get(program)?.states?.["role"]?.includes(PRIMARY) === true
+      (role !== "leader" && role !== PRIMARY) ||
+      observers.includes(id) ||
+      programs.get(program)?.states?.["role"]?.includes(PRIMARY) === true
     );
   };
   return list.members.flatMap(({ id, group: { program, run } }) => {

@@ -1,5 +1,7 @@
 import type { Scenario } from "./model.ts";
 
+const SCRIPT = /\.(?:py|[cm]?[jt]s|jar|rb|sh|pl|php)$/;
+
 /** An entry of `nodes` with its machines. */
 interface Entry {
   readonly spec: Scenario["nodes"][number];
@@ -14,10 +16,19 @@ export function nameClusters(entries: readonly Entry[]): string[] {
   return entries.map((entry) => {
     const { cluster, program } = entry.spec;
     if (cluster !== undefined) return cluster;
+    if (entry.spec.command !== undefined) return nameCommandCluster(entry, entries);
     const alike = entries.filter(({ spec }) => spec.program === program && spec.cluster === undefined);
     const joined = findJoined(entry, alike);
     return joined.length === alike.length ? program : (joined[0]?.ids[0] ?? program);
   });
+}
+
+/** Commands with the same program and the same scripts form one cluster, which has the name of the first of them. */
+function nameCommandCluster(entry: Entry, entries: readonly Entry[]): string {
+  const identify = ({ spec: { command = [] } }: Entry): string =>
+    JSON.stringify(command.filter((word, i) => i === 0 || (typeof word === "string" && SCRIPT.test(word))));
+  const { spec } = entries.find((other) => identify(other) === identify(entry)) ?? entry;
+  return spec.name ?? spec.prefix;
 }
 
 /** The entries that are connected with `entry` by the nodes that their settings name, in their order. */

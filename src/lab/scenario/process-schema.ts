@@ -21,11 +21,13 @@ export const processFields = {
   env: envSchema
     .optional()
     .describe(
-      "With `run`: environment variables, as a map or a list of KEY=VALUE. `{id}` becomes the node's name, `{index}` its number in its group, and `{peers}` the names of its peers, separated by commas. `{ eachPeer: TEXT }` repeats a text for each other node of the group.",
+      "With `run` or `command`: environment variables, as a map or a list of KEY=VALUE. `{id}` becomes the node's name, `{index}` its number in its group, and `{peers}` the names of its peers, separated by commas. `{ eachPeer: TEXT }` repeats a text for each other node of the group.",
     ),
   envFile: oneOrMore(z.string().min(1), "a file, such as .env.test, or a list of files")
     .optional()
-    .describe("With `run`: files in the format of `node --env-file`. Later files win, and `env` wins over all."),
+    .describe(
+      "With `run` or `command`: files in the format of `node --env-file`. Later files win, and `env` wins over all.",
+    ),
   localhost: z
     .record(
       z.string().refine(isPort, { error: "a port, such as 5432" }),
@@ -42,7 +44,7 @@ export const processFields = {
     })
     .optional()
     .describe(
-      "With `run`: files that the process finds under another path, such as `{ config.yml: ./test.yml }`. A key is absolute or starts at `cwd`, and a value starts at the scenario file.",
+      "With `run` or `command`: files that the process finds under another path, such as `{ config.yml: ./test.yml }`. A key is absolute or starts at `cwd`, and a value starts at the scenario file.",
     ),
   args: z.array(scalar).optional().describe("With `run`: arguments of the file, with the placeholders of `env`."),
   cwd: z
@@ -55,6 +57,31 @@ export const processFields = {
 };
 
 export const runSchema = z.string({ error: "a file, such as ./worker.js" }).min(1);
+
+/** The program of nodes with `command`. Its pack runs them. */
+export const COMMAND_PROGRAM = "command";
+
+export const commandSchema = z
+  .array(envValue, { error: "a list of a program and its arguments, such as [python3, ./server.py]" })
+  .refine(([first]) => typeof first === "string" && first !== "", {
+    error: "a list that begins with a program, such as [python3, ./server.py]",
+  })
+  .transform((words): EnvValue[] => words);
+
+/** The keys that do not go with `command`, and the way to do without each. */
+const NOT_WITH_COMMAND = {
+  program: "only one of program, run and command",
+  run: "only one of program, run and command",
+  args: "no args with command; add them to its list",
+  cwd: "no cwd with command; it starts in /simdata, and config.folder names the folder that it sees as /app",
+  localhost: "no localhost with command; pass the name of the other node in its arguments or in env",
+};
+
+/** For `superRefine`: refuses keys that mean nothing for a command. */
+export function checkFitsCommand(spec: object, context: z.RefinementCtx): void {
+  for (const [key, message] of Object.entries(NOT_WITH_COMMAND))
+    if (Reflect.get(spec, key) !== undefined) context.addIssue({ code: "custom", message, path: [key] });
+}
 
 export const afterSchema = oneOrMore(z.string().min(1), "the name of a node or group, or a list of them");
 

@@ -238,8 +238,9 @@ export function stateSources(scenario: Scenario): StateSource[] {
   const { programs, workloads, devices = [] } = scenario.catalog.names;
   const list = scenario.nodeList;
   return [
-    ...list.groups.map(({ spec: { program, run, observe = {} }, ids }) => {
-      if (run !== undefined) return { program, ids, states: observedStates(observe), isOpen: true };
+    ...list.groups.map(({ spec: { program, run, command, observe = {} }, ids }) => {
+      if (run !== undefined || command !== undefined)
+        return { program, ids, states: observedStates(observe), isOpen: true };
       const { states, isOpen = false } = programs.get(program) ?? {};
       return { program, ids, states, isOpen };
     }),

@@ -16,7 +16,8 @@ import { isInTryBlock } from "./try-blocks.ts";
 
 /** Functions of bcrypt that use the thread pool. Each has a variant that ends with `_sync`. */
 const BCRYPT_JOBS = ["gen_salt", "encrypt", "compare"];
-const ADVICE = "Use a package in JavaScript or WebAssembly, because native code cannot be simulated.";
+const ADVICE =
+  "Use a package in JavaScript or WebAssembly, because native code cannot be simulated. Or run the node with command: [node, FILE], which is slower, needs Linux, and shows no lines of code behind a call.";
 
 const CAUSES_MAX = 8;
 

@@ -1,0 +1,184 @@
+/*
+ * The keeper, and the boot of a machine.
+ *
+ * The simulator starts this executable in a temporary folder, with its two pipes. That first process is the keeper. For each order FORK it
+ * starts a copy of itself, which reads the file `settings` and becomes the guest's first process. All processes of the guest are children
+ * of the keeper. So it notices each one that dies, ends the others, and reports the end. When the simulator is gone, it removes the folder.
+ */
+#include "command.h"
+#include <asm/prctl.h>
+#include <linux/capability.h>
+#include <stdlib.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
+
+/* Linux allows a quarter of the stack for arguments and variables. */
+#define SETTINGS_BYTES (STACK_BYTES / 4)
+/* EX_SOFTWARE. The simulator reads the report before it, and not this code. */
+#define EXIT_REFUSED 70
+
+struct settings settings;
+
+static char own_folder[PATH_MAX];
+static long keeper_id;
+
+void exit_now(int code) {
+  if (KERNEL(getpid, 0) == keeper_id) remove_own_folder(own_folder);
+  for (;;) KERNEL(exit_group, code);
+}
+
+bool may_report(enum report type) { return true; }
+
+static void require(long result, const char *what) {
+  if (result >= 0) return;
+  report_text(REFUSED, "%s (errno %ld)", what, -result);
+  end_process(EXIT_REFUSED);
+}
+
+/* Makes this process end with the keeper, even if that was killed a moment ago. */
+void follow_keeper(void) {
+  KERNEL(prctl, PR_SET_PDEATHSIG, SIGKILL);
+  if (KERNEL(getppid, 0) != keeper_id) exit_now(1);
+}
+
+/* With a larger limit on the stack, mmap may count upwards. The layout is chosen at exec. */
+static void restart_with_usual_stack(char **arguments) {
+  struct rlimit limit;
+  if (KERNEL(getrlimit, RLIMIT_STACK, &limit) < 0 || limit.rlim_cur <= STACK_BYTES) return;
+  limit.rlim_cur = STACK_BYTES;
+  if (KERNEL(setrlimit, RLIMIT_STACK, &limit) == 0) KERNEL(execve, "/proc/self/exe", arguments, (char *[]){NULL});
+}
+
+/* Without its capabilities, root obeys the permissions of files as every user does. */
+static long drop_privileges(void) {
+  struct __user_cap_header_struct header = {.version = _LINUX_CAPABILITY_VERSION_3};
+  struct __user_cap_data_struct none[_LINUX_CAPABILITY_U32S_3] = {0};
+  long error = KERNEL(capset, &header, none);
+  return error ? error : KERNEL(prctl, PR_SET_NO_NEW_PRIVS, 1);
+}
+
+/* power.c needs up to 1024 descriptors above its bound, and the guest's files take the others. */
+static long raise_file_limit(void) {
+  struct rlimit limit;
+  KERNEL(getrlimit, RLIMIT_NOFILE, &limit);
+  if (limit.rlim_max < 2 * UNDO_FDS_FROM) return -EMFILE;
+  limit.rlim_cur = limit.rlim_max;
+  return KERNEL(setrlimit, RLIMIT_NOFILE, &limit);
+}
+
+/* Returns the status of the process that ended the machine, after all have gone. */
+static int await_machine(long first) {
+  int status = 0;
+  while (KERNEL(wait4, -1, &status, __WALL) > 0 && WIFSIGNALED(status) && WTERMSIG(status) == LEAVE_SIGNAL) continue;
+  KERNEL(kill, -first, SIGKILL);
+  while (KERNEL(wait4, -1, NULL, __WALL) > 0) continue;
+  return status;
+}
+
+/* Returns in each copy. The first report announces that the keeper is ready. */
+static void serve_forks(void) {
+  static char bytes[CHUNK];
+  for (int status = 0;;) {
+    report((struct message){.type = EXITED, .a = status}, NULL);
+    flush_reports();
+    struct message order = take_order(bytes);
+    if (order.type != FORK) end_process(1);
+    long first = KERNEL(fork, 0);
+    if (first < 0) end_process(1);
+    if (first == 0) {
+      KERNEL(setpgid, 0, 0);
+      follow_keeper();
+      seed_random(order.x, order.y);
+      start_watchdog(order.a * MS);
+      return;
+    }
+    drop_unread_orders();
+    status = await_machine(first);
+  }
+}
+
+static void add_word(const char **list, const char *word) {
+  size_t count = 0;
+  while (list[count]) count++;
+  ASSERT(count + 1 < WORDS_MAX);
+  list[count] = word;
+}
+
+static void apply_setting(const char *key, const char *value) {
+  static int mount_count;
+  ASSERT(mount_count + 1 < MOUNTS_MAX);
+  if (strcmp(key, "root") == 0) settings.root = value;
+  else if (strcmp(key, "host") == 0) settings.host_name = value;
+  else if (strcmp(key, "program") == 0) settings.program = value;
+  else if (strcmp(key, "folder") == 0) settings.working_folder = value;
+  else if (strcmp(key, "argument") == 0) add_word(settings.arguments, value);
+  else if (strcmp(key, "variable") == 0) add_word(settings.variables, value);
+  else if (strcmp(key, "listed") == 0) add_word(settings.listed, value);
+  else if (strcmp(key, "mount") == 0) settings.mounts[mount_count].name = value;
+  else if (strcmp(key, "of") == 0) settings.mounts[mount_count++].real = value;
+  else if (strcmp(key, "address") == 0) settings.address = atol(value);
+  else if (strcmp(key, "cpus") == 0) settings.cpus = atoi(value);
+  else if (strcmp(key, "preempt") == 0) settings.preempt_odds = atoi(value);
+  else if (strcmp(key, "trace") == 0) settings.is_tracing = atoi(value);
+  else if (strcmp(key, "cpuid") == 0) settings.traps_cpuid = atoi(value);
+  else ASSERT(!"the setting is known");
+}
+
+/* The file holds keys and values in turn, and a zero ends each. */
+static void read_settings(void) {
+  char *text = allocate_shared(SETTINGS_BYTES);
+  long fd = KERNEL(open, "settings", O_RDONLY);
+  long length = KERNEL(read, fd, text, SETTINGS_BYTES);
+  ASSERT(length > 0 && length < (long)SETTINGS_BYTES);
+  KERNEL(close, fd);
+  for (const char *key = text; key < text + length;) {
+    const char *value = key + strlen(key) + 1;
+    apply_setting(key, value);
+    key = value + strlen(value) + 1;
+  }
+}
+
+/* The filter traps this call like one of the guest, so the loader finds a signal frame to fill. Returns only an error. */
+static long start_guest(void) {
+  long result = SYS_execve;
+  write_clock_page();
+  __asm__ volatile("syscall"
+                   : "+a"(result)
+                   : "D"(settings.program), "S"(settings.arguments), "d"(settings.variables)
+                   : "rcx", "r11", "memory");
+  return result;
+}
+
+static NORETURN void boot(void) {
+  start_memory();
+  read_settings();
+  map_vdso();
+  start_processes();
+  start_descriptors();
+  /* Many processors and hypervisors cannot trap cpuid. The guest then sees the real one. */
+  if (settings.traps_cpuid) KERNEL(arch_prctl, ARCH_SET_CPUID, 0);
+  take_orders();
+  /* Programs seed their timeouts with the clock. Members of etcd that booted in the same nanosecond voted in step, and elected nobody. */
+  now += 1 + draw_order() % (MS / 2);
+  booted_at = turn_began_at = now;
+  long error = start_guest();
+  report((struct message){.type = REFUSED, .a = -error}, NULL);
+  end_process(EXIT_REFUSED);
+}
+
+int main(int count, char **arguments) {
+  restart_with_usual_stack(arguments);
+  keeper_id = KERNEL(getpid, 0);
+  KERNEL(getcwd, own_folder, sizeof own_folder);
+  /* Each process of the guest has a mask of its own, which files.c applies. */
+  KERNEL(umask, 0);
+  KERNEL(setrlimit, RLIMIT_CORE, (&(struct rlimit){0, 0}));
+  install_traps();
+  require(raise_file_limit(), "4096 open files");
+  require(drop_privileges(), "no_new_privs");
+  require(KERNEL(prctl, PR_SET_TSC, PR_TSC_SIGSEGV), "a trap for the cycle counter");
+  require(install_filter(), "a seccomp filter");
+  serve_forks();
+  boot();
+}

@@ -1,0 +1,134 @@
+/*
+ * Sockets that keep the bounds of their messages: UDP, Unix datagrams and pairs of packets, and netlink. The name server is reached in
+ * this way too.
+ *
+ * Models: connected sockets, which learn of a closed port, truncation, and the loss of datagrams for a full buffer.
+ * Omits: multicast, broadcast, control messages of IP, and datagrams of more than 32 KB to another machine.
+ */
+#include "command.h"
+
+/* The largest payload of UDP over IPv4, and Linux's default for net.core.rmem_default. */
+#define PAYLOAD_MAX 65507
+#define BUFFER_BYTES 212992
+
+/* Precedes each datagram in a socket's input. */
+struct header {
+  struct endpoint from;
+  size_t length;
+};
+
+void queue_datagram(struct file *socket, struct endpoint from, const void *bytes, size_t length) {
+  append_bytes(&socket->input, &(struct header){from, length}, sizeof(struct header));
+  append_bytes(&socket->input, bytes, length);
+  announce_change(socket);
+}
+
+static struct header read_header(const struct file *socket) {
+  struct header header = {0};
+  if (count_bytes(&socket->input) > 0) memcpy(&header, socket->input.bytes + socket->input.start, sizeof header);
+  return header;
+}
+
+size_t measure_next_datagram(const struct file *socket) { return read_header(socket).length; }
+
+static bool takes_from(const struct file *socket, struct endpoint from) {
+  return !socket->is_connected || (socket->remote.address == from.address && socket->remote.port == from.port);
+}
+
+/* Returns false if the port is closed. */
+static bool deliver(struct endpoint from, struct endpoint to, const void *bytes, size_t length) {
+  struct file *socket = find_bound_socket(DATAGRAM, to);
+  if (socket && takes_from(socket, from) && count_bytes(&socket->input) + length <= BUFFER_BYTES) queue_datagram(socket, from, bytes, length);
+  return socket != NULL;
+}
+
+static void refuse(struct file *socket) {
+  if (!socket || !socket->is_connected) return;
+  socket->error = ECONNREFUSED;
+  announce_change(socket);
+}
+
+static uint32_t find_source(const struct file *socket, uint32_t target) {
+  return socket->local.address != INADDR_ANY ? socket->local.address : is_loopback(target) ? INADDR_LOOPBACK : settings.address;
+}
+
+long connect_datagrams(struct file *socket, const void *address, socklen_t length) {
+  if (socket->family == AF_NETLINK) return 0;
+  socket->is_connected = false;
+  socket->peer = NULL;
+  if (((const struct sockaddr *)address)->sa_family == AF_UNSPEC) return 0;
+  bool is_unix = socket->family == AF_UNIX;
+  long error = is_unix ? find_named_socket(address, length, &socket->peer) : parse_endpoint(socket, address, length, &socket->remote);
+  if (error) return error;
+  socket->is_connected = true;
+  if (is_unix) return 0;
+  if (socket->remote.address == INADDR_ANY) socket->remote.address = INADDR_LOOPBACK;
+  /* Programs learn their own address from a connect that sends nothing. */
+  socket->local.address = find_source(socket, socket->remote.address);
+  choose_port(socket);
+  return 0;
+}
+
+long read_datagram(struct file *socket, struct msghdr *message, int flags) {
+  long error = await_events(socket, POLLIN, !(flags & MSG_DONTWAIT));
+  if (error || socket->error) return error ? error : take_error(socket);
+  if (count_bytes(&socket->input) == 0) return 0;
+  struct header header = read_header(socket);
+  size_t count = fill_parts(message, 0, socket->input.bytes + socket->input.start + sizeof header, header.length);
+  if (count < header.length) message->msg_flags |= MSG_TRUNC;
+  write_address(socket, header.from, message->msg_name, &message->msg_namelen);
+  if (!(flags & MSG_PEEK)) drop_bytes(&socket->input, sizeof header + header.length);
+  return flags & MSG_TRUNC ? header.length : count;
+}
+
+static long send_to_name(struct file *socket, const struct msghdr *message, const struct buffer *payload) {
+  struct file *receiver = socket->peer;
+  long error = message->msg_namelen > 0 ? find_named_socket(message->msg_name, message->msg_namelen, &receiver) : 0;
+  if (error) return error;
+  if (!receiver) return socket->is_connected ? -ECONNREFUSED : -ENOTCONN;
+  if (receiver->kind != DATAGRAM) return -EPROTOTYPE;
+  if ((error = send_parcels(receiver, message))) return error;
+  queue_datagram(receiver, (struct endpoint){0}, payload->bytes, count_bytes(payload));
+  return 0;
+}
+
+static long send_to_port(struct file *socket, const struct msghdr *message, const struct buffer *payload) {
+  struct endpoint to = socket->remote;
+  size_t length = count_bytes(payload);
+  long error = socket->is_connected ? 0 : -EDESTADDRREQ;
+  if (message->msg_name && message->msg_namelen > 0) error = parse_endpoint(socket, message->msg_name, message->msg_namelen, &to);
+  if (error) return error;
+  if (length > PAYLOAD_MAX) return -EMSGSIZE;
+  if (IN_MULTICAST(to.address) || to.address == INADDR_BROADCAST) lack("for multicast or broadcast");
+  choose_port(socket);
+  if (is_own_address(to.address)) {
+    if (!deliver((struct endpoint){find_source(socket, to.address), socket->local.port}, to, payload->bytes, length)) refuse(socket);
+    return 0;
+  }
+  if (length > CHUNK) lack("for a datagram of more than %d bytes", CHUNK);
+  if (is_loopback(socket->local.address)) return -EINVAL;
+  announce_port(socket);
+  struct message head = {.type = DATAGRAM_OUT, .length = length, .id = socket->local.port, .a = socket->is_connected, .x = to.address, .y = to.port};
+  report(head, payload->bytes);
+  return 0;
+}
+
+long write_datagram(struct file *socket, const struct msghdr *message) {
+  static struct buffer payload;
+  if (socket->is_output_over) return -EPIPE;
+  if (socket->error) return take_error(socket);
+  size_t length = measure_parts(message);
+  drop_bytes(&payload, count_bytes(&payload));
+  append_parts(&payload, message, 0, length);
+  long error;
+  if (socket->family == AF_NETLINK) error = answer_netlink(socket, payload.bytes, length);
+  else if (socket->family == AF_UNIX) error = send_to_name(socket, message, &payload);
+  else error = send_to_port(socket, message, &payload);
+  return error ? error : (long)length;
+}
+
+void obey_datagram_order(struct message order, const char *bytes) {
+  struct endpoint to = {settings.address, order.id};
+  if (order.a != 0) refuse(find_bound_socket(DATAGRAM, to));
+  else deliver((struct endpoint){order.x, order.y}, to, bytes, order.length);
+}

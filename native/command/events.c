@@ -1,0 +1,91 @@
+/*
+ * Files that only report events: eventfd, timerfd and inotify.
+ *
+ * Omits: the upper bound of an eventfd's counter, and events of inotify. Only a path that cannot change may be watched.
+ */
+#include "command.h"
+#include <sys/eventfd.h>
+#include <sys/timerfd.h>
+
+SYSTEM_CALL(eventfd2, unsigned count, int flags) {
+  struct file *event = create_file(EVENT, flags);
+  event->count = count;
+  event->is_semaphore = flags & EFD_SEMAPHORE;
+  return give_descriptor(event, flags);
+}
+
+SYSTEM_CALL(eventfd, unsigned count) { return sys_eventfd2(count, 0); }
+
+long write_event(struct file *event, const struct iovec *from) {
+  uint64_t count;
+  if (from->iov_len < sizeof count) return -EINVAL;
+  memcpy(&count, from->iov_base, sizeof count);
+  event->count += count;
+  announce_change(event);
+  return sizeof count;
+}
+
+static uint64_t take_events(struct file *event) {
+  uint64_t taken = event->is_semaphore ? 1 : event->count;
+  event->count -= taken;
+  return taken;
+}
+
+static uint64_t take_expirations(struct file *timer) {
+  int64_t count = timer->interval > 0 ? 1 + (now - timer->deadline) / timer->interval : 1;
+  timer->deadline = timer->interval > 0 ? timer->deadline + count * timer->interval : NEVER;
+  announce_change(timer);
+  return count;
+}
+
+long read_counter(struct file *file, const struct iovec *into) {
+  if (into->iov_len < sizeof(uint64_t)) return -EINVAL;
+  long error = await_events(file, POLLIN, true);
+  if (error) return error;
+  uint64_t count = file->kind == EVENT ? take_events(file) : take_expirations(file);
+  memcpy(into->iov_base, &count, sizeof count);
+  return sizeof count;
+}
+
+SYSTEM_CALL(timerfd_create, clockid_t clock, int flags) {
+  struct file *timer = create_file(TIMER, flags);
+  timer->is_wall = is_wall_clock(clock);
+  return give_descriptor(timer, flags);
+}
+
+SYSTEM_CALL(timerfd_gettime, int fd, struct itimerspec *into) {
+  const struct file *timer = find_file(fd);
+  if (!timer || timer->kind != TIMER) return timer ? -EINVAL : -EBADF;
+  int64_t left = timer->deadline == NEVER ? 0 : MAX(0, timer->deadline - now);
+  if (into) *into = (struct itimerspec){to_timespec(timer->interval), to_timespec(left)};
+  return 0;
+}
+
+SYSTEM_CALL(timerfd_settime, int fd, int flags, const struct itimerspec *next, struct itimerspec *old) {
+  struct itimerspec wanted = *next;
+  long error = sys_timerfd_gettime(fd, old);
+  if (error) return error;
+  if (flags & TFD_TIMER_CANCEL_ON_SET) lack("with TFD_TIMER_CANCEL_ON_SET");
+  struct file *timer = find_file(fd);
+  if (to_ns(&wanted.it_value) == 0) timer->deadline = NEVER;
+  else timer->deadline = flags & TFD_TIMER_ABSTIME ? deadline_at(&wanted.it_value, timer->is_wall) : deadline_after(&wanted.it_value);
+  timer->interval = to_ns(&wanted.it_interval);
+  announce_change(timer);
+  return 0;
+}
+
+SYSTEM_CALL(inotify_init1, int flags) { return give_descriptor(create_file(NOTIFIER, flags), flags); }
+SYSTEM_CALL(inotify_init, void) { return sys_inotify_init1(0); }
+
+SYSTEM_CALL(inotify_add_watch, int fd, const char *path) {
+  struct file *notifier = find_file(fd);
+  if (!notifier || notifier->kind != NOTIFIER) return notifier ? -EINVAL : -EBADF;
+  struct place place;
+  long error = resolve_path(AT_FDCWD, path, true, &place);
+  if (!error) error = KERNEL(access, place.real, F_OK);
+  if (error) return error;
+  if (place.area == OWN) lack("for %s, which can change", place.path);
+  return ++notifier->count;
+}
+
+CONSTANT_CALL(inotify_rm_watch, 0)

@@ -1,0 +1,172 @@
+/*
+ * The content of real files.
+ *
+ * Models: reads and writes that take no time, and syncs that wait for the simulated disk. A power loss undoes the writes that no sync
+ * has covered (core/power.c), whichever process made them.
+ * Omits: direct and asynchronous I/O, and holes that the guest can see. Writes through a shared mapping are durable at once.
+ */
+#include "command.h"
+#include <linux/falloc.h>
+#include <sys/mman.h>
+
+/* The flags of open that reach the real kernel, and those that F_GETFL does not return. */
+#define REAL_FLAGS (O_ACCMODE | O_CREAT | O_EXCL | O_TRUNC | O_APPEND | O_DIRECTORY | O_PATH)
+#define OPENING_FLAGS (O_CREAT | O_EXCL | O_NOCTTY | O_TRUNC | O_CLOEXEC)
+
+static struct file *adopt(long real_fd, int flags, enum area area) {
+  /* A limit of the real machine is no event of the simulation. */
+  if (real_fd == -EMFILE || real_fd == -ENFILE || real_fd == -ENOSPC) lack("while the real machine has no room for a file (errno %ld)", -real_fd);
+  if (real_fd < 0) return NULL;
+  struct file *file = create_file(REAL, 0);
+  file->flags = flags & ~OPENING_FLAGS;
+  file->real_fd = real_fd;
+  file->area = area;
+  return file;
+}
+
+long open_path(int folder, const char *path, int flags, mode_t mode) {
+  /* Only some file systems have it. */
+  if ((flags & O_TMPFILE) == O_TMPFILE) return -EOPNOTSUPP;
+  struct place place;
+  bool is_exclusive = flags & O_CREAT && flags & O_EXCL;
+  long error = resolve_path(folder, path, !(flags & O_NOFOLLOW) && !is_exclusive, &place);
+  if (error) return error;
+  if (find_file_by_path(place.path)) return give_descriptor(find_file_by_path(place.path), flags);
+  if (strcmp(place.path, "/dev/urandom") == 0 || strcmp(place.path, "/dev/random") == 0) return give_descriptor(create_file(RANDOM, flags), flags);
+  bool is_new = flags & O_CREAT && KERNEL(access, place.real, F_OK) < 0;
+  bool writes = (flags & O_ACCMODE) != O_RDONLY || flags & O_TRUNC || is_new;
+  if (writes && place.area != OWN && (place.area != DEVICE || is_new)) return -EROFS;
+  int real_flags = (flags & REAL_FLAGS) | O_NOFOLLOW | (place.area == OWN ? O_NOATIME : 0);
+  long real_fd = KERNEL(open, place.real, real_flags, mode & ACCESSPERMS & ~current->process->umask);
+  struct file *file = adopt(real_fd, flags, place.area);
+  if (!file) return real_fd;
+  strcpy(file->path, place.path);
+  if (is_new) note_new_file(place.real);
+  if (flags & O_TRUNC) note_truncation(real_fd);
+  if (is_new || flags & O_TRUNC) note_change(file);
+  return give_descriptor(file, flags);
+}
+
+SYSTEM_CALL(openat, int folder, const char *path, int flags, mode_t mode) { return open_path(folder, path, flags, mode); }
+SYSTEM_CALL(open, const char *path, int flags, mode_t mode) { return open_path(AT_FDCWD, path, flags, mode); }
+SYSTEM_CALL(creat, const char *path, mode_t mode) { return open_path(AT_FDCWD, path, O_CREAT | O_WRONLY | O_TRUNC, mode); }
+
+/* It lies on no disk, like a device. */
+SYSTEM_CALL(memfd_create, const char *name, unsigned flags) {
+  long real_fd = KERNEL(memfd_create, name, flags);
+  struct file *file = adopt(real_fd, O_RDWR, DEVICE);
+  return file ? give_descriptor(file, flags & MFD_CLOEXEC ? O_CLOEXEC : 0) : real_fd;
+}
+
+/* In both, an offset of -1 stands for that of the file. */
+long read_real(struct file *file, const struct msghdr *message, int64_t offset) {
+  return KERNEL(preadv2, file->real_fd, message->msg_iov, message->msg_iovlen, offset);
+}
+
+long write_real(struct file *file, const struct msghdr *message, int64_t offset) {
+  if ((file->flags & O_ACCMODE) == O_RDONLY) return -EBADF;
+  if (file->area == OWN) note_write(file->real_fd, file->flags & O_APPEND ? -1 : offset, measure_parts(message));
+  long written = KERNEL(pwritev2, file->real_fd, message->msg_iov, message->msg_iovlen, offset);
+  if (file->area != OWN) return written;
+  if (written == -ENOSPC || written == -EDQUOT) lack("on a full disk");
+  if (written < 0) return written;
+  note_change(file);
+  /* O_SYNC includes this bit. */
+  long error = file->flags & O_DSYNC ? sync_file(file->real_fd) : 0;
+  return error ? error : written;
+}
+
+/* `otherwise` is the error for another kind of file. */
+static long use_real(int fd, long otherwise, struct file **into) {
+  *into = use_file(fd);
+  return !*into ? -EBADF : (*into)->kind == REAL ? 0 : otherwise;
+}
+
+SYSTEM_CALL(preadv, int fd, struct iovec *parts, unsigned count, int64_t offset) {
+  struct file *file;
+  long error = offset < 0 ? -EINVAL : use_real(fd, -ESPIPE, &file);
+  return error ? error : read_real(file, &(struct msghdr){.msg_iov = parts, .msg_iovlen = count}, offset);
+}
+
+SYSTEM_CALL(pwritev, int fd, struct iovec *parts, unsigned count, int64_t offset) {
+  struct file *file;
+  long error = offset < 0 ? -EINVAL : use_real(fd, -ESPIPE, &file);
+  return error ? error : write_real(file, &(struct msghdr){.msg_iov = parts, .msg_iovlen = count}, offset);
+}
+
+SYSTEM_CALL(pread64, int fd, void *into, size_t length, int64_t offset) { return sys_preadv(fd, &(struct iovec){into, length}, 1, offset); }
+SYSTEM_CALL(pwrite64, int fd, void *bytes, size_t length, int64_t offset) { return sys_pwritev(fd, &(struct iovec){bytes, length}, 1, offset); }
+/* glibc then makes the plain calls, and reports that their flags are not supported. */
+CONSTANT_CALL(preadv2, -ENOSYS)
+CONSTANT_CALL(pwritev2, -ENOSYS)
+
+/* A folder can only be rewound. */
+static long seek_folder(struct file *folder, int64_t offset, int whence) {
+  if (offset != 0 || whence != SEEK_SET) lack("within a folder");
+  drop_bytes(&folder->input, count_bytes(&folder->input));
+  folder->is_listed = false;
+  return KERNEL(lseek, folder->real_fd, 0, SEEK_SET);
+}
+
+SYSTEM_CALL(lseek, int fd, int64_t offset, int whence) {
+  struct file *file;
+  long error = use_real(fd, -ESPIPE, &file);
+  if (error) return error;
+  if (file->is_listed) return seek_folder(file, offset, whence);
+  /* The real holes depend on the file system. Linux answers so where it knows none. */
+  if (whence == SEEK_DATA || whence == SEEK_HOLE) return -EINVAL;
+  return KERNEL(lseek, file->real_fd, offset, whence);
+}
+
+SYSTEM_CALL(fsync, int fd) {
+  struct file *file;
+  long error = use_real(fd, -EINVAL, &file);
+  return error ? error : file->area == OWN ? sync_file(file->real_fd) : 0;
+}
+
+SYSTEM_CALL(fdatasync, int fd) { return sys_fsync(fd); }
+
+/* Unlike with fsync, the writes of other threads during the wait are covered too. */
+SYSTEM_CALL(syncfs, void) {
+  long error = await_disk();
+  if (!error) write_back();
+  return error;
+}
+
+SYSTEM_CALL(sync, void) {
+  sys_syncfs();
+  return 0;
+}
+
+static long resize(int fd, int64_t size, bool may_shrink) {
+  struct file *file;
+  struct stat status;
+  long error = use_real(fd, -EINVAL, &file);
+  if (!error) error = KERNEL(fstat, file->real_fd, &status);
+  if (error || (size <= status.st_size && !may_shrink)) return error;
+  if ((error = KERNEL(ftruncate, file->real_fd, size))) return error;
+  if (size < status.st_size) note_truncation(file->real_fd);
+  note_change(file);
+  return 0;
+}
+
+SYSTEM_CALL(ftruncate, int fd, int64_t size) { return resize(fd, size, true); }
+
+SYSTEM_CALL(truncate, const char *path, int64_t size) {
+  long fd = open_path(AT_FDCWD, path, O_WRONLY, 0);
+  if (fd < 0) return fd;
+  long error = resize(fd, size, true);
+  call_handlers[SYS_close](fd, 0, 0, 0, 0, 0);
+  return error;
+}
+
+/* The new part is a hole, which costs nothing. Only some file systems have the other modes. */
+SYSTEM_CALL(fallocate, int fd, int mode, int64_t offset, int64_t length) {
+  if (offset < 0 || length <= 0) return -EINVAL;
+  return mode == 0 ? resize(fd, offset + length, false) : mode == FALLOC_FL_KEEP_SIZE ? 0 : -EOPNOTSUPP;
+}
+
+/* Hints that promise nothing, also not durability. */
+CONSTANT_CALL(fadvise64, 0)
+CONSTANT_CALL(readahead, 0)
+CONSTANT_CALL(sync_file_range, 0)

@@ -1,0 +1,138 @@
+/*
+ * The names in folders: creating, removing, renaming and listing them. Each change is durable at once.
+ *
+ * The real order of a listing depends on the file system and on earlier runs, so names are sorted. /app lists only what the scenario
+ * names: Python reads the folder of its script, and any new file there would change the run.
+ *
+ * Omits: named pipes and device files.
+ */
+#include "command.h"
+#include <dirent.h>
+#include <stdio.h>
+
+/* Resolves a path whose last name is to change. `if_mounted` is the error for a name that exists and may only be read. */
+static long resolve_own(int folder, const char *path, long if_mounted, struct place *into) {
+  long error = resolve_path(folder, path, false, into);
+  if (error) return error;
+  if (into->area == OWN && strcmp(into->path, "/") != 0) return 0;
+  return KERNEL(access, into->real, F_OK) == 0 ? if_mounted : -EROFS;
+}
+
+/* The owner keeps all rights to a folder, or the simulator could not empty it after the run. */
+SYSTEM_CALL(mkdirat, int folder, const char *path, mode_t mode) {
+  struct place place;
+  long error = resolve_own(folder, path, -EEXIST, &place);
+  if (!error) error = KERNEL(mkdir, place.real, (mode & ~current->process->umask) | S_IRWXU);
+  if (!error) note_new_file(place.real);
+  return error;
+}
+
+SYSTEM_CALL(unlinkat, int folder, const char *path, int flags) {
+  struct place place;
+  long error = resolve_own(folder, path, -EROFS, &place);
+  return error ? error : KERNEL(unlinkat, AT_FDCWD, place.real, flags);
+}
+
+SYSTEM_CALL(renameat2, int from_folder, const char *from_path, int to_folder, const char *to_path, int flags) {
+  if (flags & ~RENAME_NOREPLACE) lack("with the flags 0x%x", flags);
+  struct place from, to;
+  long error = resolve_own(from_folder, from_path, -EROFS, &from);
+  if (!error) error = resolve_own(to_folder, to_path, -EROFS, &to);
+  if (!error) error = KERNEL(renameat2, AT_FDCWD, from.real, AT_FDCWD, to.real, flags);
+  if (!error) rename_open_paths(from.path, to.path);
+  return error;
+}
+
+/* A second name for a mounted file would allow writing to it. */
+SYSTEM_CALL(linkat, int from_folder, const char *from_path, int to_folder, const char *to_path, int flags) {
+  struct place from, to;
+  long error = resolve_path(from_folder, from_path, flags & AT_SYMLINK_FOLLOW, &from);
+  if (!error) error = resolve_own(to_folder, to_path, -EEXIST, &to);
+  return error ? error : from.area == OWN ? KERNEL(link, from.real, to.real) : -EXDEV;
+}
+
+/* The target may be any text, since only paths.c follows it. */
+SYSTEM_CALL(symlinkat, const char *target, int folder, const char *path) {
+  struct place place;
+  long error = strlen(target) < PATH_BYTES ? resolve_own(folder, path, -EEXIST, &place) : -ENAMETOOLONG;
+  if (!error) error = KERNEL(symlink, target, place.real);
+  if (!error) note_new_file(place.real);
+  return error;
+}
+
+SYSTEM_CALL(mkdir, const char *path, mode_t mode) { return sys_mkdirat(AT_FDCWD, path, mode); }
+SYSTEM_CALL(unlink, const char *path) { return sys_unlinkat(AT_FDCWD, path, 0); }
+SYSTEM_CALL(rmdir, const char *path) { return sys_unlinkat(AT_FDCWD, path, AT_REMOVEDIR); }
+SYSTEM_CALL(rename, const char *from, const char *to) { return sys_renameat2(AT_FDCWD, from, AT_FDCWD, to, 0); }
+SYSTEM_CALL(renameat, int from_folder, const char *from, int to_folder, const char *to) { return sys_renameat2(from_folder, from, to_folder, to, 0); }
+SYSTEM_CALL(link, const char *from, const char *to) { return sys_linkat(AT_FDCWD, from, AT_FDCWD, to, 0); }
+SYSTEM_CALL(symlink, const char *target, const char *path) { return sys_symlinkat(target, AT_FDCWD, path); }
+
+static bool is_shown(const struct file *folder, const char *name) {
+  if (folder->area != APP || strcmp(name, ".") == 0 || strcmp(name, "..") == 0) return true;
+  if (strcmp(name, "__pycache__") == 0) return false;
+  if (strcmp(folder->path, "/app") != 0) return true;
+  for (const char **listed = settings.listed; *listed; listed++)
+    if (strcmp(*listed, name) == 0) return true;
+  return false;
+}
+
+/* Shell's sort, with Knuth's gaps. glibc's qsort may call malloc. */
+static void sort_entries(struct dirent64 **entries, size_t count) {
+  size_t gap = 1;
+  while (gap < count / 3) gap = 3 * gap + 1;
+  for (; gap > 0; gap /= 3) {
+    for (size_t i = gap; i < count; i++) {
+      struct dirent64 *entry = entries[i];
+      size_t at = i;
+      for (; at >= gap && strcmp(entries[at - gap]->d_name, entry->d_name) > 0; at -= gap) entries[at] = entries[at - gap];
+      entries[at] = entry;
+    }
+  }
+}
+
+/* Puts the whole listing into the folder's input. */
+static long read_listing(struct file *folder) {
+  static struct buffer real, pointers;
+  drop_bytes(&real, count_bytes(&real));
+  drop_bytes(&pointers, count_bytes(&pointers));
+  char part[CHUNK];
+  long length;
+  while ((length = KERNEL(getdents64, folder->real_fd, part, sizeof part)) > 0) append_bytes(&real, part, length);
+  if (length < 0) return length;
+  for (size_t at = 0; at < real.end;) {
+    struct dirent64 *entry = (struct dirent64 *)(real.bytes + at);
+    if (is_shown(folder, entry->d_name)) append_bytes(&pointers, &entry, sizeof entry);
+    at += entry->d_reclen;
+  }
+  struct dirent64 **entries = (struct dirent64 **)pointers.bytes;
+  size_t count = count_bytes(&pointers) / sizeof *entries;
+  sort_entries(entries, count);
+  for (size_t i = 0; i < count; i++) {
+    struct dirent64 copy;
+    memset(&copy, 0, sizeof copy);
+    copy.d_ino = copy.d_off = i + 1;
+    copy.d_reclen = entries[i]->d_reclen;
+    copy.d_type = entries[i]->d_type;
+    strcpy(copy.d_name, entries[i]->d_name);
+    append_bytes(&folder->input, &copy, copy.d_reclen);
+  }
+  folder->is_listed = true;
+  return 0;
+}
+
+SYSTEM_CALL(getdents64, int fd, char *into, unsigned size) {
+  struct file *folder = find_file(fd);
+  if (!folder || folder->kind != REAL) return folder ? -ENOTDIR : -EBADF;
+  long error = folder->is_listed ? 0 : read_listing(folder);
+  if (error) return error;
+  size_t done = 0;
+  for (struct buffer *rest = &folder->input; count_bytes(rest) > 0;) {
+    const struct dirent64 *entry = (struct dirent64 *)(rest->bytes + rest->start);
+    if (done + entry->d_reclen > size) return done > 0 ? (long)done : -EINVAL;
+    memcpy(into + done, entry, entry->d_reclen);
+    done += entry->d_reclen;
+    drop_bytes(rest, entry->d_reclen);
+  }
+  return done;
+}

@@ -1,0 +1,373 @@
+/*
+ * Sockets, their addresses and their ports. No real socket is ever opened. streams.c and datagrams.c move the bytes.
+ *
+ * Models: TCP and UDP over IPv4, Unix sockets with and without names, and pipes. As in a container without IPv6, a socket of that family
+ * reaches only IPv4, through the wildcard and through mapped addresses.
+ * Omits: raw sockets, SCTP, and urgent data. With SO_REUSEPORT the first socket gets every connection.
+ */
+#include "command.h"
+#include <linux/netlink.h>
+#include <sys/un.h>
+
+/* Linux's default for ip_local_port_range. */
+#define EPHEMERAL_FIRST 32768
+#define EPHEMERAL_COUNT 28232
+#define TYPE_FLAGS (SOCK_NONBLOCK | SOCK_CLOEXEC)
+#define NAME_OFFSET offsetof(struct sockaddr_un, sun_path)
+
+bool is_socket(const struct file *file) { return file->kind == STREAM || file->kind == LISTENER || file->kind == DATAGRAM; }
+bool is_loopback(uint32_t address) { return address >> IN_CLASSA_NSHIFT == IN_LOOPBACKNET; }
+bool is_own_address(uint32_t address) { return address == INADDR_ANY || address == settings.address || is_loopback(address); }
+static bool is_internet(const struct file *socket) { return socket->family == AF_INET || socket->family == AF_INET6; }
+/* Such a socket can have a port, and nothing can reach it. */
+static bool is_only_ipv6(const struct file *socket) { return socket->family == AF_INET6 && read_option(socket, IPPROTO_IPV6, IPV6_V6ONLY); }
+
+/* A pipe is no socket for the guest. */
+static long use_socket(int fd, struct file **into) {
+  if (!(*into = use_file(fd))) return -EBADF;
+  return is_socket(*into) && (*into)->family != AF_UNSPEC ? 0 : -ENOTSOCK;
+}
+
+long take_error(struct file *socket) {
+  int error = socket->error;
+  socket->error = 0;
+  return -error;
+}
+
+long parse_endpoint(const struct file *socket, const void *address, socklen_t length, struct endpoint *into) {
+  const struct sockaddr_in *four = address;
+  const struct sockaddr_in6 *six = address;
+  if (length < sizeof *four) return -EINVAL;
+  *into = (struct endpoint){ntohl(four->sin_addr.s_addr), ntohs(four->sin_port)};
+  if (four->sin_family == AF_INET) return 0;
+  if (six->sin6_family != AF_INET6 || socket->family != AF_INET6) return -EAFNOSUPPORT;
+  if (!IN6_IS_ADDR_UNSPECIFIED(&six->sin6_addr) && !IN6_IS_ADDR_V4MAPPED(&six->sin6_addr)) return -EADDRNOTAVAIL;
+  into->address = ntohl(six->sin6_addr.s6_addr32[3]);
+  return 0;
+}
+
+static void copy_address(const void *address, socklen_t size, void *into, socklen_t *length) {
+  if (!into) return;
+  memcpy(into, address, MIN(*length, size));
+  *length = size;
+}
+
+/* An abstract name is kept with an @ in place of its zero, as ss prints it. */
+static void write_name(const char *name, void *into, socklen_t *length) {
+  struct sockaddr_un address = {.sun_family = AF_UNIX};
+  size_t size = strnlen(name, sizeof address.sun_path - 1);
+  memcpy(address.sun_path, name, size);
+  if (name[0] == '@') address.sun_path[0] = 0;
+  else if (size > 0) size++;
+  copy_address(&address, NAME_OFFSET + size, into, length);
+}
+
+void write_address(const struct file *socket, struct endpoint endpoint, void *into, socklen_t *length) {
+  struct sockaddr_in four = {.sin_family = AF_INET, .sin_port = htons(endpoint.port), .sin_addr = {htonl(endpoint.address)}};
+  struct sockaddr_in6 six = {.sin6_family = AF_INET6, .sin6_port = four.sin_port};
+  if (endpoint.address != INADDR_ANY) six.sin6_addr.s6_addr32[2] = htonl(0xffff);
+  six.sin6_addr.s6_addr32[3] = four.sin_addr.s_addr;
+  struct sockaddr_nl netlink = {.nl_family = AF_NETLINK, .nl_pid = endpoint.address};
+  if (socket->family == AF_INET) copy_address(&four, sizeof four, into, length);
+  else if (socket->family == AF_INET6) copy_address(&six, sizeof six, into, length);
+  else if (socket->family == AF_NETLINK) copy_address(&netlink, sizeof netlink, into, length);
+  else write_name("", into, length);
+}
+
+/* Leaves `into->real` empty for an abstract name. */
+static long parse_name(const struct sockaddr_un *address, socklen_t length, struct place *into) {
+  char name[sizeof address->sun_path + 1] = {0};
+  if (length <= NAME_OFFSET || length > sizeof *address || address->sun_family != AF_UNIX) return -EINVAL;
+  memcpy(name, address->sun_path, length - NAME_OFFSET);
+  if (name[0] != 0) return resolve_path(AT_FDCWD, name, true, into);
+  name[0] = '@';
+  strcpy(into->path, name);
+  into->real[0] = 0;
+  return 0;
+}
+
+static struct file *find_by_name(const char *name) {
+  FOR_EACH_FILE(socket)
+    if (is_socket(socket) && socket->is_announced && socket->family == AF_UNIX && strcmp(socket->path, name) == 0) return socket;
+  return NULL;
+}
+
+long find_named_socket(const void *address, socklen_t length, struct file **into) {
+  struct place place;
+  long error = parse_name(address, length, &place);
+  if (!error && place.real[0]) error = KERNEL(access, place.real, F_OK);
+  if (error) return error;
+  return (*into = find_by_name(place.path)) ? 0 : -ECONNREFUSED;
+}
+
+/* The file of a socket is a real one that nothing listens on. It lets the guest find and remove the name. */
+static long bind_name(struct file *socket, const void *address, socklen_t length) {
+  struct place place;
+  long error = socket->path[0] ? -EINVAL : parse_name(address, length, &place);
+  if (error) return error;
+  struct file *earlier = find_by_name(place.path);
+  if (!place.real[0]) error = earlier ? -EEXIST : 0;
+  else error = place.area == OWN ? KERNEL(mknod, place.real, S_IFSOCK | (ACCESSPERMS & ~current->process->umask), 0) : -EROFS;
+  if (error) return error == -EEXIST ? -EADDRINUSE : error;
+  if (place.real[0]) note_new_file(place.real);
+  if (earlier) earlier->is_announced = false;
+  strcpy(socket->path, place.path);
+  socket->is_announced = true;
+  return 0;
+}
+
+static bool overlaps(uint32_t first, uint32_t second) { return first == second || first == INADDR_ANY || second == INADDR_ANY; }
+
+struct file *find_bound_socket(enum kind kind, struct endpoint endpoint) {
+  FOR_EACH_FILE(socket) {
+    if (socket->kind != kind || !is_internet(socket) || socket->local.port != endpoint.port) continue;
+    if (overlaps(socket->local.address, endpoint.address) && !is_only_ipv6(socket)) return socket;
+  }
+  return NULL;
+}
+
+static bool is_port_taken(const struct file *socket, struct endpoint endpoint) {
+  const struct file *other = find_bound_socket(socket->kind == DATAGRAM ? DATAGRAM : LISTENER, endpoint);
+  if (!other || other == socket || is_only_ipv6(socket)) return false;
+  int option = socket->kind == DATAGRAM && read_option(socket, SOL_SOCKET, SO_REUSEADDR) ? SO_REUSEADDR : SO_REUSEPORT;
+  return !read_option(socket, SOL_SOCKET, option) || !read_option(other, SOL_SOCKET, option);
+}
+
+void choose_port(struct file *socket) {
+  while (socket->local.port == 0) {
+    uint16_t port = EPHEMERAL_FIRST + draw_order() % EPHEMERAL_COUNT;
+    bool is_free = true;
+    FOR_EACH_FILE(other) is_free &= !is_socket(other) || other->local.port != port;
+    if (is_free) socket->local.port = port;
+  }
+}
+
+/* Opens the socket's port for other machines. The simulator counts the sockets of each port. */
+void announce_port(struct file *socket) {
+  if (socket->is_announced || is_loopback(socket->local.address) || is_only_ipv6(socket)) return;
+  socket->is_announced = true;
+  report((struct message){.type = socket->kind == LISTENER ? LISTENS : BINDS, .a = socket->local.port}, NULL);
+}
+
+static struct file *create_socket(int family, int type) {
+  bool is_stream = (type & ~TYPE_FLAGS) == SOCK_STREAM;
+  struct file *socket = create_file(is_stream ? STREAM : DATAGRAM, type);
+  socket->family = family;
+  socket->type = type & ~TYPE_FLAGS;
+  set_default_options(socket);
+  return socket;
+}
+
+SYSTEM_CALL(socket, int family, int type, int protocol) {
+  int bare_type = type & ~TYPE_FLAGS;
+  if (family == AF_NETLINK) {
+    if (protocol != NETLINK_ROUTE) return -EPROTONOSUPPORT;
+    struct file *socket = create_socket(family, type);
+    socket->local.address = current->process->id;
+    return give_descriptor(socket, type);
+  }
+  if (family != AF_INET && family != AF_INET6 && family != AF_UNIX) return -EAFNOSUPPORT;
+  if (bare_type == SOCK_RAW) return -EPERM;
+  /* Go tries MPTCP first. */
+  if (protocol != 0 && protocol != IPPROTO_TCP && protocol != IPPROTO_UDP) return -EPROTONOSUPPORT;
+  if (bare_type != SOCK_STREAM && bare_type != SOCK_DGRAM) lack("for the type %d", bare_type);
+  return give_descriptor(create_socket(family, type), type);
+}
+
+static struct file *create_pair(int family, int type, int *fds) {
+  struct file *first = create_socket(family, type), *second = create_socket(family, type);
+  first->peer = second;
+  second->peer = first;
+  first->is_connected = second->is_connected = true;
+  first->owner = second->owner = current->process->id;
+  fds[0] = give_descriptor(first, type);
+  fds[1] = give_descriptor(second, type);
+  return first;
+}
+
+SYSTEM_CALL(socketpair, int family, int type, int protocol, int *fds) {
+  if (family != AF_UNIX) return -EOPNOTSUPP;
+  create_pair(family, type, fds);
+  return 0;
+}
+
+SYSTEM_CALL(pipe2, int *fds, int flags) {
+  if (flags & ~TYPE_FLAGS) lack("with the flags 0x%x", flags);
+  struct file *reader = create_pair(AF_UNSPEC, SOCK_STREAM | flags, fds);
+  reader->flags = O_RDONLY | (flags & O_NONBLOCK);
+  reader->peer->flags = O_WRONLY | (flags & O_NONBLOCK);
+  return 0;
+}
+
+SYSTEM_CALL(pipe, int *fds) { return sys_pipe2(fds, 0); }
+
+SYSTEM_CALL(bind, int fd, const void *address, socklen_t length) {
+  struct file *socket;
+  struct endpoint endpoint;
+  long error = use_socket(fd, &socket);
+  if (error || socket->family == AF_NETLINK) return error;
+  if (socket->family == AF_UNIX) return bind_name(socket, address, length);
+  if ((error = parse_endpoint(socket, address, length, &endpoint))) return error;
+  if (socket->local.port != 0) return -EINVAL;
+  if (IN_MULTICAST(endpoint.address)) lack("for a multicast address");
+  if (!is_own_address(endpoint.address)) return -EADDRNOTAVAIL;
+  if (endpoint.port != 0 && is_port_taken(socket, endpoint)) return -EADDRINUSE;
+  socket->local = endpoint;
+  choose_port(socket);
+  if (socket->kind == DATAGRAM) announce_port(socket);
+  return 0;
+}
+
+SYSTEM_CALL(listen, int fd) {
+  struct file *socket;
+  long error = use_socket(fd, &socket);
+  if (error) return error;
+  if (socket->kind == DATAGRAM) return -EOPNOTSUPP;
+  if (socket->is_connected || socket->is_connecting) return -EINVAL;
+  if (is_internet(socket)) choose_port(socket);
+  if (is_internet(socket) && is_port_taken(socket, socket->local)) return -EADDRINUSE;
+  socket->kind = LISTENER;
+  socket->owner = current->process->id;
+  if (is_internet(socket)) announce_port(socket);
+  return 0;
+}
+
+SYSTEM_CALL(accept4, int fd, void *address, socklen_t *length, int flags) {
+  struct file *listener;
+  long error = use_socket(fd, &listener);
+  if (!error) error = listener->kind == LISTENER ? await_events(listener, POLLIN, true) : -EINVAL;
+  if (error) return error;
+  struct file *stream = find_queued(listener);
+  if (!stream) return -EINVAL;
+  stream->queued_at = NULL;
+  stream->flags |= flags & SOCK_NONBLOCK;
+  write_address(stream, stream->remote, address, length);
+  long accepted = give_descriptor(stream, flags);
+  /* The queue gives up its reference. */
+  release_file(stream);
+  return accepted;
+}
+
+SYSTEM_CALL(accept, int fd, void *address, socklen_t *length) { return sys_accept4(fd, address, length, 0); }
+
+SYSTEM_CALL(connect, int fd, const void *address, socklen_t length) {
+  struct file *socket;
+  long error = use_socket(fd, &socket);
+  if (error || socket->kind == LISTENER) return error ? error : -EISCONN;
+  return socket->kind == STREAM ? connect_stream(socket, address, length) : connect_datagrams(socket, address, length);
+}
+
+SYSTEM_CALL(shutdown, int fd, int how) {
+  struct file *socket;
+  long error = use_socket(fd, &socket);
+  if (error) return error;
+  if (how != SHUT_RD && how != SHUT_WR && how != SHUT_RDWR) return -EINVAL;
+  if (how != SHUT_RD && socket->is_connected) end_output(socket);
+  if (how != SHUT_WR && (socket->is_connected || socket->kind != STREAM)) socket->is_input_over = true;
+  announce_change(socket);
+  return socket->is_connected || socket->kind == LISTENER ? 0 : -ENOTCONN;
+}
+
+SYSTEM_CALL(getsockname, int fd, void *into, socklen_t *length) {
+  struct file *socket;
+  long error = use_socket(fd, &socket);
+  if (error) return error;
+  if (socket->family == AF_UNIX) write_name(socket->path, into, length);
+  else write_address(socket, socket->local, into, length);
+  return 0;
+}
+
+SYSTEM_CALL(getpeername, int fd, void *into, socklen_t *length) {
+  struct file *socket;
+  long error = use_socket(fd, &socket);
+  if (error || !socket->is_connected) return error ? error : -ENOTCONN;
+  if (socket->family == AF_UNIX) write_name(socket->peer ? socket->peer->path : "", into, length);
+  else write_address(socket, socket->remote, into, length);
+  return 0;
+}
+
+int list_socket_events(const struct file *socket) {
+  if (socket->kind == LISTENER) return (find_queued(socket) ? POLLIN : 0) | (socket->is_input_over ? POLLHUP : 0);
+  if (socket->is_connecting) return 0;
+  int input = count_bytes(&socket->input) > 0 ? POLLIN : 0;
+  int output = socket->kind == DATAGRAM || socket->is_output_over || has_room(socket) ? POLLOUT : 0;
+  if (socket->family == AF_UNSPEC) {
+    bool is_reader = (socket->flags & O_ACCMODE) == O_RDONLY;
+    return is_reader ? input | (socket->peer ? 0 : POLLHUP) : output | (socket->peer ? 0 : POLLERR);
+  }
+  bool is_dead = (socket->is_input_over && socket->is_output_over) || (socket->kind == STREAM && !socket->is_connected);
+  return input | output | (socket->is_input_over ? POLLIN | POLLRDHUP : 0) | (is_dead ? POLLHUP : 0) | (socket->error ? POLLERR : 0);
+}
+
+long read_socket(struct file *socket, struct msghdr *message, int flags) {
+  if (flags & MSG_OOB) return -EINVAL;
+  if (flags & MSG_ERRQUEUE) return -EAGAIN;
+  if (socket->kind == LISTENER) return -ENOTCONN;
+  message->msg_flags = 0;
+  long count = socket->kind == STREAM ? read_stream(socket, message, flags) : read_datagram(socket, message, flags);
+  if (count >= 0) receive_parcels(socket, message, flags);
+  return count;
+}
+
+long write_socket(struct file *socket, const struct msghdr *message, int flags) {
+  if (flags & (MSG_OOB | MSG_FASTOPEN)) lack("with MSG_OOB or MSG_FASTOPEN");
+  long count = socket->kind == DATAGRAM ? write_datagram(socket, message) : write_stream(socket, message, flags);
+  bool signals = count == -EPIPE && !(flags & MSG_NOSIGNAL) && socket->type != SOCK_DGRAM;
+  if (signals) signal_thread(current, SIGPIPE, (struct sender){.code = SI_USER, .id = current->process->id});
+  return count;
+}
+
+SYSTEM_CALL(recvmsg, int fd, struct msghdr *message, int flags) {
+  struct file *socket;
+  long error = use_socket(fd, &socket);
+  return error ? error : read_socket(socket, message, flags);
+}
+
+SYSTEM_CALL(sendmsg, int fd, const struct msghdr *message, int flags) {
+  struct file *socket;
+  long error = use_socket(fd, &socket);
+  return error ? error : write_socket(socket, message, flags);
+}
+
+SYSTEM_CALL(recvfrom, int fd, void *into, size_t length, int flags, void *address, socklen_t *address_length) {
+  struct msghdr message = {address, address ? *address_length : 0, .msg_iov = &(struct iovec){into, length}, .msg_iovlen = 1};
+  long count = sys_recvmsg(fd, &message, flags);
+  if (count >= 0 && address) *address_length = message.msg_namelen;
+  return count;
+}
+
+SYSTEM_CALL(sendto, int fd, void *bytes, size_t length, int flags, void *address, socklen_t address_length) {
+  return sys_sendmsg(fd, &(struct msghdr){address, address_length, .msg_iov = &(struct iovec){bytes, length}, .msg_iovlen = 1}, flags);
+}
+
+SYSTEM_CALL(sendmmsg, int fd, struct mmsghdr *list, unsigned count, int flags) {
+  for (unsigned i = 0; i < count; i++) {
+    long length = sys_sendmsg(fd, &list[i].msg_hdr, flags);
+    if (length < 0) return i > 0 ? i : length;
+    list[i].msg_len = length;
+  }
+  return count;
+}
+
+SYSTEM_CALL(recvmmsg, int fd, struct mmsghdr *list, unsigned count, int flags, const struct timespec *timeout) {
+  if (timeout) lack("with a timeout");
+  for (unsigned i = 0; i < count; i++) {
+    long length = sys_recvmsg(fd, &list[i].msg_hdr, i > 0 && flags & MSG_WAITFORONE ? flags | MSG_DONTWAIT : flags);
+    if (length < 0) return i > 0 ? i : length;
+    list[i].msg_len = length;
+  }
+  return count;
+}
+
+void close_socket(struct file *socket) {
+  if (socket->is_announced && is_internet(socket))
+    report((struct message){.type = socket->kind == LISTENER ? UNLISTENS : UNBINDS, .a = socket->local.port}, NULL);
+  for (struct file *queued; socket->kind == LISTENER && (queued = find_queued(socket));) {
+    queued->resets_on_close = true;
+    release_file(queued);
+  }
+  if (socket->type != SOCK_DGRAM) close_stream(socket);
+  FOR_EACH_FILE(other)
+    if (other->peer == socket) other->peer = NULL;
+  drop_parcels(socket);
+}

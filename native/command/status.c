@@ -1,0 +1,219 @@
+/*
+ * The status of files, without anything that differs between two runs.
+ *
+ * Models: inodes that are numbered in the order in which the guest meets them, one owner, modes, and the time of the last change.
+ * For the guest's own files that time is virtual, and the real time of access stores it across boots. Nothing else moves that one, because
+ * they are opened with O_NOATIME. Installed files keep their real times, or Python would compile its library at each start.
+ * Omits: times of folders and of access, and extended attributes.
+ */
+#include "command.h"
+#include <sys/statfs.h>
+#include <sys/time.h>
+#include <utime.h>
+
+/* Linux 5.8 added this call. Older headers lack it. */
+#undef SYS_faccessat2
+#define SYS_faccessat2 439
+#define INODE_BITS 18
+/* 2001-09-09, for everything without a time of its own. */
+#define CONSTANT_TIME 1000000000
+#define XFS_MAGIC 0x58465342
+#define DISK_BYTES (64ul << 30)
+#define STAT_BLOCK 512
+
+/* A hash table with open addressing. */
+static struct inode {
+  uint64_t device, real, number;
+} *inodes;
+static uint64_t last_number, inode_count;
+
+static struct inode *find_inode(const struct stat *status) {
+  if (!inodes) inodes = allocate_shared(sizeof *inodes << INODE_BITS);
+  /* Real numbers are mostly consecutive, so their low bits spread well and touch few pages. */
+  for (uint64_t at = status->st_ino;; at++) {
+    struct inode *inode = &inodes[at % (1 << INODE_BITS)];
+    if (inode->real == status->st_ino && inode->device == status->st_dev) return inode;
+    if (inode->real != 0) continue;
+    if (++inode_count == 1 << INODE_BITS) lack("for more than %d files", 1 << INODE_BITS);
+    *inode = (struct inode){status->st_dev, status->st_ino, 0};
+    return inode;
+  }
+}
+
+/* The real file system may have given it the number of a removed file. */
+void note_new_file(const char *real) {
+  struct stat status;
+  if (KERNEL(lstat, real, &status) == 0) find_inode(&status)->number = 0;
+}
+
+/* With a path, `fd` is AT_FDCWD. */
+static long store_time(int fd, const char *real, struct timespec time) {
+  struct timespec times[] = {time, {.tv_nsec = UTIME_OMIT}};
+  return KERNEL(utimensat, fd, real, times, real ? AT_SYMLINK_NOFOLLOW : 0);
+}
+
+void note_change(const struct file *file) {
+  if (file->area == OWN) store_time(file->real_fd, NULL, to_timespec(read_clock(CLOCK_REALTIME)));
+}
+
+static struct timespec find_time(const struct stat *real, enum area area) {
+  if (S_ISREG(real->st_mode) && area == OWN) return real->st_atim;
+  return (struct timespec){S_ISREG(real->st_mode) && area == INSTALLED ? real->st_mtime : CONSTANT_TIME, 0};
+}
+
+/* The modes in /app depend on the mask with which it was checked out, and those of folders on the real parent. */
+static mode_t find_mode(mode_t real, enum area area) {
+  if (area == APP) return (real & S_IFMT) | (real & S_IXUSR ? 0755 : 0644);
+  return S_ISDIR(real) ? real & ~S_ISGID : real;
+}
+
+static long disguise(long result, struct stat *status, enum area area) {
+  if (result < 0) return result;
+  struct stat real = *status;
+  struct inode *inode = find_inode(&real);
+  if (inode->number == 0) inode->number = ++last_number;
+  memset(status, 0, sizeof *status);
+  status->st_dev = 1;
+  status->st_ino = inode->number;
+  status->st_mode = find_mode(real.st_mode, area);
+  /* One link tells find that it cannot count the subfolders. */
+  status->st_nlink = area == OWN && !S_ISDIR(real.st_mode) ? real.st_nlink : 1;
+  status->st_uid = status->st_gid = GUEST_UID;
+  status->st_rdev = real.st_rdev;
+  status->st_size = S_ISDIR(real.st_mode) ? (off_t)PAGE : real.st_size;
+  status->st_blksize = PAGE;
+  status->st_blocks = PAGE_UP(status->st_size) / STAT_BLOCK;
+  status->st_atim = status->st_mtim = status->st_ctim = find_time(&real, area);
+  return 0;
+}
+
+static long describe_file(const struct file *file, struct stat *into) {
+  if (!file) return -EBADF;
+  if (file->kind == REAL) return disguise(KERNEL(fstat, file->real_fd, into), into, file->area);
+  bool is_pipe = file->kind == OUTPUT || (file->kind == STREAM && file->family == AF_UNSPEC);
+  memset(into, 0, sizeof *into);
+  into->st_dev = 2;
+  into->st_ino = 1 + (file - files);
+  into->st_mode = (is_pipe ? S_IFIFO : is_socket(file) ? S_IFSOCK : file->kind == RANDOM ? S_IFCHR : 0) | S_IRUSR | S_IWUSR;
+  into->st_nlink = 1;
+  into->st_uid = into->st_gid = GUEST_UID;
+  into->st_blksize = PAGE;
+  return 0;
+}
+
+SYSTEM_CALL(newfstatat, int folder, const char *path, struct stat *into, int flags) {
+  if (flags & AT_EMPTY_PATH && (!path || !path[0])) {
+    if (folder != AT_FDCWD) return describe_file(find_file(folder), into);
+    path = ".";
+  }
+  struct place place;
+  long error = resolve_path(folder, path, !(flags & AT_SYMLINK_NOFOLLOW), &place);
+  if (error) return error;
+  if (find_file_by_path(place.path)) return describe_file(find_file_by_path(place.path), into);
+  return disguise(KERNEL(lstat, place.real, into), into, place.area);
+}
+
+SYSTEM_CALL(fstat, int fd, struct stat *into) { return describe_file(find_file(fd), into); }
+SYSTEM_CALL(stat, const char *path, struct stat *into) { return sys_newfstatat(AT_FDCWD, path, into, 0); }
+SYSTEM_CALL(lstat, const char *path, struct stat *into) { return sys_newfstatat(AT_FDCWD, path, into, AT_SYMLINK_NOFOLLOW); }
+
+/* The guest owns every file, so the owner's three bits decide. They lie six places above those of `wanted`. */
+SYSTEM_CALL(faccessat2, int folder, const char *path, int wanted, int flags) {
+  struct stat status;
+  struct place place;
+  long error = sys_newfstatat(folder, path, &status, flags);
+  if (error) return error;
+  bool is_mounted = wanted & W_OK && resolve_path(folder, path, true, &place) == 0 && (place.area == APP || place.area == INSTALLED);
+  return is_mounted ? -EROFS : (status.st_mode >> 6 & wanted) == (mode_t)wanted ? 0 : -EACCES;
+}
+
+SYSTEM_CALL(faccessat, int folder, const char *path, int wanted) { return sys_faccessat2(folder, path, wanted, 0); }
+SYSTEM_CALL(access, const char *path, int wanted) { return sys_faccessat2(AT_FDCWD, path, wanted, 0); }
+
+/* Half of the disk is always free. */
+SYSTEM_CALL(fstatfs, int fd, struct statfs *into) {
+  uint64_t blocks = DISK_BYTES / PAGE;
+  *into = (struct statfs){.f_type = XFS_MAGIC, .f_bsize = PAGE, .f_frsize = PAGE, .f_namelen = NAME_MAX, .f_blocks = blocks,
+                          .f_bfree = blocks / 2, .f_bavail = blocks / 2, .f_files = blocks, .f_ffree = blocks / 2};
+  return 0;
+}
+
+SYSTEM_CALL(statfs, const char *path, struct statfs *into) {
+  long error = sys_access(path, F_OK);
+  return error ? error : sys_fstatfs(-1, into);
+}
+
+SYSTEM_CALL(umask, mode_t mask) {
+  mode_t before = current->process->umask;
+  current->process->umask = mask & ACCESSPERMS;
+  return before;
+}
+
+/* No program gains rights by its mode, and the owner keeps all rights to a folder (folders.c). */
+static mode_t limit_mode(mode_t mode, const struct stat *status) { return (mode & ~(S_ISUID | S_ISGID)) | (S_ISDIR(status->st_mode) ? S_IRWXU : 0); }
+
+SYSTEM_CALL(fchmodat, int folder, const char *path, mode_t mode) {
+  struct place place;
+  struct stat status;
+  long error = resolve_path(folder, path, true, &place);
+  if (!error) error = KERNEL(stat, place.real, &status);
+  return error ? error : place.area == OWN ? KERNEL(chmod, place.real, limit_mode(mode, &status)) : -EROFS;
+}
+
+SYSTEM_CALL(chmod, const char *path, mode_t mode) { return sys_fchmodat(AT_FDCWD, path, mode); }
+
+SYSTEM_CALL(fchmod, int fd, mode_t mode) {
+  const struct file *file = find_file(fd);
+  struct stat status;
+  long error = describe_file(file, &status);
+  if (error || file->kind != REAL) return error;
+  return file->area == OWN ? KERNEL(fchmod, file->real_fd, limit_mode(mode, &status)) : -EROFS;
+}
+
+SYSTEM_CALL(fchownat, int folder, const char *path, int user, int group, int flags) {
+  struct stat status;
+  long error = sys_newfstatat(folder, path, &status, flags);
+  return error ? error : (user == GUEST_UID || user == -1) && (group == GUEST_UID || group == -1) ? 0 : -EPERM;
+}
+
+SYSTEM_CALL(chown, const char *path, int user, int group) { return sys_fchownat(AT_FDCWD, path, user, group, 0); }
+SYSTEM_CALL(lchown, const char *path, int user, int group) { return sys_fchownat(AT_FDCWD, path, user, group, AT_SYMLINK_NOFOLLOW); }
+SYSTEM_CALL(fchown, int fd, int user, int group) { return sys_fchownat(fd, "", user, group, AT_EMPTY_PATH); }
+
+/* Without a path it means the descriptor. The second of the times is that of the last change. */
+SYSTEM_CALL(utimensat, int folder, const char *path, const struct timespec *times, int flags) {
+  bool means_now = !times || times[1].tv_nsec == UTIME_NOW;
+  struct timespec time = means_now ? to_timespec(read_clock(CLOCK_REALTIME)) : times[1];
+  if (!path) {
+    const struct file *file = find_file(folder);
+    if (!file || file->kind != REAL) return file ? 0 : -EBADF;
+    return file->area == OWN ? store_time(file->real_fd, NULL, time) : -EROFS;
+  }
+  struct place place;
+  long error = resolve_path(folder, path, !(flags & AT_SYMLINK_NOFOLLOW), &place);
+  return error ? error : place.area == OWN ? store_time(AT_FDCWD, place.real, time) : -EROFS;
+}
+
+SYSTEM_CALL(futimesat, int folder, const char *path, const struct timeval *times) {
+  struct timespec exact[2] = {{0}, to_timespec(times ? timeval_to_ns(times[1]) : 0)};
+  return sys_utimensat(folder, path, times ? exact : NULL, 0);
+}
+
+SYSTEM_CALL(utimes, const char *path, const struct timeval *times) { return sys_futimesat(AT_FDCWD, path, times); }
+SYSTEM_CALL(utime, const char *path, const struct utimbuf *times) {
+  return sys_utimes(path, times ? (struct timeval[]){{times->actime, 0}, {times->modtime, 0}} : NULL);
+}
+
+/* As on a file system without extended attributes. */
+CONSTANT_CALL(getxattr, -EOPNOTSUPP)
+CONSTANT_CALL(lgetxattr, -EOPNOTSUPP)
+CONSTANT_CALL(fgetxattr, -EOPNOTSUPP)
+CONSTANT_CALL(listxattr, -EOPNOTSUPP)
+CONSTANT_CALL(llistxattr, -EOPNOTSUPP)
+CONSTANT_CALL(flistxattr, -EOPNOTSUPP)
+CONSTANT_CALL(setxattr, -EOPNOTSUPP)
+CONSTANT_CALL(lsetxattr, -EOPNOTSUPP)
+CONSTANT_CALL(fsetxattr, -EOPNOTSUPP)
+CONSTANT_CALL(removexattr, -EOPNOTSUPP)
+CONSTANT_CALL(lremovexattr, -EOPNOTSUPP)
+CONSTANT_CALL(fremovexattr, -EOPNOTSUPP)

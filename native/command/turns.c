@@ -1,0 +1,59 @@
+/*
+ * Turns. The machine and the simulator never run at the same time: a turn begins with the order RUN, and ends when all threads wait.
+ * The process that has the baton at that moment speaks for the machine.
+ */
+#include "command.h"
+#include <sys/wait.h>
+
+/* A shell reports the end by a signal as this number plus the signal's. */
+#define SIGNAL_EXIT_BASE 128
+
+int64_t turn_began_at;
+
+static void finish_sync(struct message order) {
+  /* Its process may have ended meanwhile. */
+  struct thread *thread = find_thread(order.id);
+  if (thread && thread->key == &DISK_KEY) resume(thread, -(int)order.a);
+}
+
+/* Returns at the order RUN. */
+void take_orders(void) {
+  static char bytes[CHUNK];
+  for (;;) {
+    struct message order = take_order(bytes);
+    switch ((enum order)order.type) {
+      case RUN:
+        turn_began_at = order.x;
+        now = MAX(now, order.x);
+        wall_offset = order.y;
+        return;
+      case ACCEPT: case CONNECTED: case RECEIVE: case HANG_UP: case BREAK: case THROTTLE: obey_stream_order(order, bytes); break;
+      case DATAGRAM_IN: obey_datagram_order(order, bytes); break;
+      case SYNCED: finish_sync(order); break;
+      case SIGNAL: signal_process(processes, order.a, (struct sender){.code = SI_USER}); break;
+      case EXIT:
+        now = MAX(now, order.x);
+        if (order.a) lose_power();
+        end_process(0);
+      default: ASSERT(!"a machine takes this order");
+    }
+  }
+}
+
+static void report_with_facts(struct message head) {
+  uint64_t facts[] = {reset_watchdog(), call_hash};
+  head.length = sizeof facts;
+  report(head, facts);
+}
+
+void end_turn(void) {
+  report_with_facts((struct message){.type = WAITS, .x = find_next_deadline()});
+  flush_reports();
+  take_orders();
+}
+
+/* The status is that of the first process, as from `wait`. The keeper ends the other processes. */
+void end_machine(int status) {
+  report_with_facts((struct message){.type = ENDS, .a = WTERMSIG(status)});
+  end_process(WIFSIGNALED(status) ? SIGNAL_EXIT_BASE + WTERMSIG(status) : WEXITSTATUS(status));
+}

@@ -1,0 +1,238 @@
+// One boot of a command in a run: it gives the guest its turns, on the clocks and the disk of its node.
+import { getSystemErrorName, stripVTControlCharacters } from "node:util";
+import type { LineListener } from "../../sim/node/loader/start-process.ts";
+import { abortRun, chargeCpu, onRealMachine } from "../../sim/real-processes.ts";
+import { FailStopError, ProcessExit } from "../../system/ports/errors.ts";
+import type { Machine } from "../../system/ports/machine.ts";
+import type { NodeEnv, RunningProgram } from "../../system/ports/node.ts";
+import type { Timer } from "../../system/ports/timers.ts";
+import { truncate } from "../../trace/decoder.ts";
+import { BOOT_US } from "../threaded/bench.ts";
+import { decodeTurnFacts, type Order, type Report } from "../threaded/host/channel.ts";
+import { LOG_LEVEL, printLog } from "../threaded/host/keeper.ts";
+import { DISK_MARK } from "../threaded/server-process.ts";
+import { decodeLog, SIGTERM, toMicros } from "../threaded/server.ts";
+import { nameSystemCall } from "../threaded/system-calls.ts";
+import type { Box } from "./box.ts";
+import { GuestNetwork } from "./network.ts";
+
+const EIO = 5;
+/** The low bits of a status from `wait` hold the signal that ended the process. */
+const SIGNAL_BITS = 127;
+/** A record keeps this many characters of a longer line. */
+const LINE_MAX = 2_000;
+/** A year. Some programs wait for decades in place of forever, which is more than a timer takes. */
+const TIMER_MS_MAX = 366 * 86_400_000;
+/** The streams by their descriptors. The trace of calls has the number 0, and reaches no record. */
+const STREAMS = [undefined, "stdout", "stderr"] as const;
+
+export interface GuestOptions {
+  readonly env: NodeEnv;
+  readonly machine: Machine;
+  /** Its settings for this boot are written. */
+  readonly box: Box;
+  /** The program's name, for messages. */
+  readonly title: string;
+  readonly hashesCalls: boolean;
+  readonly cpuLimitMs: number;
+  readonly onLine: LineListener | undefined;
+}
+
+export class Guest implements RunningProgram {
+  readonly #options: GuestOptions;
+  readonly #env: NodeEnv;
+  readonly #network: GuestNetwork;
+  readonly #timer: Timer;
+  readonly #partialLines = { stdout: "", stderr: "" };
+  #orders: Order[];
+  /** `running` means that real processes exist. */
+  #phase: "new" | "running" | "ended" = "new";
+  #isSettling = false;
+  #isAborted = false;
+  #deadlineUs = 0;
+  #armedForUs = Infinity;
+  #cpuMs = 0;
+  #callHash = "";
+  #hasDiskFailed = false;
+  #isTerminating = false;
+  #endingSignal = 0;
+
+  constructor(options: GuestOptions) {
+    const { env, machine, cpuLimitMs } = (this.#options = options);
+    this.#env = env;
+    this.#timer = env.timers.create("command", () => this.settle());
+    const order = (one: Order): void => void this.#orders.push(one);
+    this.#network = new GuestNetwork({ machine, timers: env.timers, order, settle: () => this.settle() });
+    const limitMs = Math.min(Math.ceil(cpuLimitMs), 0xffff_ffff);
+    this.#orders = [{ type: "fork", a: limitMs, x: BigInt(env.random.uint32()), y: BigInt(env.random.uint32()) }];
+  }
+
+  /** Runs the guest until all its threads wait, and arms the timer. @throws {ProcessExit} when it has ended. */
+  settle(): void {
+    if (this.#isSettling || this.#isOver()) return;
+    this.#isSettling = true;
+    const cpuLimitMs = this.#cpuMs + this.#options.cpuLimitMs;
+    try {
+      while (!this.#isOver() && (this.#orders.length > 0 || this.#deadlineUs <= this.#readClock())) {
+        if (this.#cpuMs > cpuLimitMs) return this.#abortEndless();
+        for (const report of this.#runTurn()) if (!this.#isAborted) this.#handle(report);
+      }
+    } finally {
+      this.#isSettling = false;
+    }
+    if (!this.#isOver()) this.#armTimer();
+  }
+
+  terminate(): boolean {
+    this.#isTerminating = true;
+    this.#orders.push({ type: "signal", a: SIGTERM });
+    this.settle();
+    return true;
+  }
+
+  onProcessEnd(end?: { readonly losesUnsynced: boolean }): void {
+    const { box } = this.#options;
+    const wasRunning = this.#phase === "running";
+    this.#phase = "ended";
+    if (!wasRunning || !box.isSound) return;
+    const exit: Order = { type: "exit", a: Number(end?.losesUnsynced === true), x: BigInt(this.#readClock()) * 1_000n };
+    onRealMachine(() => box.exchange([exit], () => undefined));
+  }
+
+  #isOver(): boolean {
+    return this.#phase === "ended";
+  }
+
+  /** The guest's monotonic clock, µs. */
+  #readClock(): number {
+    const { clock } = this.#env;
+    return BOOT_US + Math.floor(clock.monotonicMicros?.() ?? clock.monotonic() * 1_000);
+  }
+
+  #runTurn(): Report[] {
+    const { box, title } = this.#options;
+    const { clock, id } = this.#env;
+    const nowUs = this.#readClock();
+    const wallUs = Math.floor(clock.wallMicros?.() ?? clock.wall() * 1_000);
+    const orders = this.#orders;
+    orders.push({ type: "run", x: BigInt(nowUs) * 1_000n, y: BigInt(wallUs - nowUs) * 1_000n });
+    this.#orders = [];
+    this.#phase = "running";
+    const reports: Report[] = [];
+    onRealMachine(() => {
+      box.exchange(orders, (report) => {
+        // The kernel must see that time at once, or it takes a long turn for a hang.
+        if (report.type === "busy") this.#charge(Number(report.x) / 1e6);
+        else reports.push(report);
+        if (report.type === "logs" && LOG_LEVEL !== "") printLog(id, report.bytes);
+      });
+      const last = reports.at(-1);
+      if (last?.type !== "waits") this.#phase = "ended";
+      if (box.isSound && (last?.type === "waits" || ((last?.a ?? 0) & SIGNAL_BITS) === 0)) return;
+      throw new Error(
+        `A real process of ${title} on "${id}" was killed, which no fault asked for. Check the machine's memory, and run again.`,
+      );
+    });
+    return reports;
+  }
+
+  #handle(report: Report): void {
+    const { type, id, a, bytes } = report;
+    switch (type) {
+      case "waits":
+        this.#deadlineUs = toMicros(report.x);
+        return this.#takeFacts(bytes);
+      case "ends":
+        this.#endingSignal = a;
+        return this.#takeFacts(bytes);
+      case "exited":
+        return this.#exit(a >> 8);
+      case "logs":
+        return this.#print(STREAMS[id], bytes);
+      case "syncs":
+        return this.#sync(id);
+      case "lacks":
+        return this.#abort(
+          `needs the system call ${`${nameSystemCall(a)} ${bytes}`.trim()}, which the simulator lacks.`,
+        );
+      case "crashed":
+        return this.#abort(`has crashed the simulator's kernel: ${bytes}.`);
+      case "refused":
+        return this.#abort(
+          `cannot be started (${getSystemErrorName(-a)}). Check that the interpreter that it names is installed, or is in config.mounts.`,
+        );
+      case "endless":
+        return this.#abortEndless();
+      default:
+        return this.#network.handle(report);
+    }
+  }
+
+  #takeFacts(bytes: string): void {
+    const { cpuMs, callHash: hash } = decodeTurnFacts(bytes);
+    this.#charge(cpuMs);
+    if (this.#options.hashesCalls && hash !== this.#callHash) this.#env.observer.point("server.calls", { hash });
+    this.#callHash = hash;
+  }
+
+  #charge(cpuMs: number): void {
+    chargeCpu(Math.max(0, cpuMs - this.#cpuMs));
+    this.#cpuMs = cpuMs;
+  }
+
+  #print(stream: (typeof STREAMS)[number], bytes: string): void {
+    if (stream === undefined) return;
+    const lines = (this.#partialLines[stream] + bytes).split("\n");
+    this.#partialLines[stream] = lines.pop() ?? "";
+    for (const raw of lines) {
+      const line = decodeLog(raw.endsWith("\r") ? raw.slice(0, -1) : raw);
+      const text = line.includes("\u001b") ? stripVTControlCharacters(line) : line;
+      this.#env.observer.point(stream, { text: truncate(text, LINE_MAX) });
+      this.#options.onLine?.(stream, line, this.#env);
+    }
+  }
+
+  #sync(thread: number): void {
+    const end = (errno: number) => (): void => {
+      this.#hasDiskFailed ||= errno !== 0;
+      this.#orders.push({ type: "synced", id: thread, a: errno });
+      this.settle();
+    };
+    void this.#env.disk.sync(DISK_MARK).then(end(0), end(EIO));
+  }
+
+  #exit(code: number): never {
+    for (const stream of ["stdout", "stderr"] as const)
+      if (this.#partialLines[stream] !== "") this.#print(stream, "\n");
+    // A program without a handler obeys a stop by dying of its signal.
+    if (code === 0 || (this.#isTerminating && this.#endingSignal === SIGTERM)) throw new ProcessExit(0);
+    if (this.#hasDiskFailed)
+      throw new FailStopError(`${this.#options.title} has ended with code ${code}, after its disk failed.`);
+    throw new ProcessExit(code);
+  }
+
+  #abortEndless(): void {
+    const { cpuLimitMs } = this.#options;
+    this.#abort(
+      `used ${cpuLimitMs} ms of CPU time without a wait. A busy wait that makes no system call never ends here. If it only computes, raise limits.cpuPerEvent in the scenario.`,
+      "CHILD_WITHOUT_END",
+    );
+  }
+
+  /** Ends the run as not decided, and the guest without a record. */
+  #abort(message: string, code: Parameters<typeof abortRun>[2] = "CHILD_UNSUPPORTED"): void {
+    const { id: node } = this.#env;
+    const text = `${this.#options.title} on "${node}" ${message}`;
+    this.onProcessEnd();
+    abortRun(text, { node }, code);
+    this.#isAborted = true;
+  }
+
+  #armTimer(): void {
+    const atUs = this.#deadlineUs;
+    if (atUs === this.#armedForUs && this.#timer.isArmed) return;
+    this.#armedForUs = atUs;
+    if (atUs === Infinity) this.#timer.cancel();
+    else this.#timer.arm(Math.min(TIMER_MS_MAX, Math.max(1, Math.ceil((atUs - this.#readClock()) / 1_000))));
+  }
+}

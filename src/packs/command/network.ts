@@ -1,0 +1,214 @@
+// Joins the sockets of a guest to the TCP and the UDP of its node.
+import { constants } from "node:os";
+import { udp, type UdpPort } from "../../sim/node/api/dgram/udp-stack.ts";
+import type { Connection } from "../../sim/tcp/connection.ts";
+import { Hosts } from "../../sim/tcp/hosts.ts";
+import { tcp } from "../../sim/tcp/tcp-stack.ts";
+import type { Machine } from "../../system/ports/machine.ts";
+import type { NodeId } from "../../system/ports/node.ts";
+import { SocketReader } from "../../system/ports/socket-reader.ts";
+import type { Timers } from "../../system/ports/timers.ts";
+import { CHUNK, type Order, type Report } from "../threaded/host/channel.ts";
+import { answerQuery, DNS_PORT, NAME_SERVER } from "./name-server.ts";
+
+/** Linux's default for `somaxconn`. */
+const BACKLOG = 4_096;
+const ERRNO: Readonly<Record<string, number>> = constants.errno;
+
+export interface NetworkHost {
+  readonly machine: Machine;
+  readonly timers: Timers;
+  /** Keeps an order for the guest's next turn. */
+  order(order: Order): void;
+  /** Runs the guest until it waits. */
+  settle(): void;
+}
+
+/** A port, and the number of the guest's sockets that have it. */
+interface OpenPort {
+  users: number;
+  close(): void;
+}
+
+export class GuestNetwork {
+  readonly #host: NetworkHost;
+  readonly #hosts: Hosts;
+  readonly #connections = new Map<number, { readonly socket: Connection; readonly reader: SocketReader }>();
+  readonly #tcpPorts = new Map<number, OpenPort>();
+  readonly #udpPorts = new Map<number, OpenPort>();
+  #lastAccepted = 0;
+
+  constructor(host: NetworkHost) {
+    this.#host = host;
+    this.#hosts = Hosts.of(host.machine.names);
+  }
+
+  /** Takes a report about a socket, and ignores any other. */
+  handle(report: Report): void {
+    const { type, id, a, bytes } = report;
+    switch (type) {
+      case "sends":
+        return this.#send(id, bytes);
+      case "connects":
+        return this.#connect(report);
+      case "shuts":
+        return this.#connections.get(id)?.socket.shutdown();
+      case "closes":
+        return this.#close(id, a === 1);
+      case "keeps-alive":
+        return this.#keepAlive(id, bytes);
+      case "listens":
+        return usePort(this.#tcpPorts, a, () => this.#listen(a));
+      case "unlistens":
+        return releasePort(this.#tcpPorts, a);
+      case "binds":
+        return usePort(this.#udpPorts, a, () => this.#bind(a));
+      case "unbinds":
+        return releasePort(this.#udpPorts, a);
+      case "datagram":
+        return this.#sendDatagram(report);
+      default:
+        return;
+    }
+  }
+
+  #findAddress(node: NodeId): bigint {
+    return BigInt(parseAddress(this.#hosts.addressOf(node) as string));
+  }
+
+  #deliver(order: Order): void {
+    this.#host.order(order);
+    this.#host.settle();
+  }
+
+  #listen(port: number): () => void {
+    const onReady = (): void => {
+      const socket = typeof listener === "string" ? undefined : listener.accept();
+      if (socket === undefined) return;
+      const id = ++this.#lastAccepted;
+      this.#adopt(id, socket);
+      this.#deliver({ type: "accept", id, a: port, x: this.#findAddress(socket.peer), y: BigInt(socket.peerPort) });
+    };
+    const listener = this.#host.machine.service(tcp).listen({ port, backlog: BACKLOG, onReady });
+    return () => typeof listener === "string" || listener.close();
+  }
+
+  #connect({ id, a: port, x: address }: Report): void {
+    const node = this.#hosts.machineAt(formatAddress(address));
+    const socket = node === undefined ? "EHOSTUNREACH" : this.#host.machine.service(tcp).connect(node, port);
+    if (typeof socket !== "string") return this.#adopt(id, socket);
+    // A failure within the same instant would let a loop of connects stop the clock.
+    this.#deliverLater({ type: "connected", id, a: ERRNO[socket] as number }, 1);
+  }
+
+  #deliverLater(order: Order, delayMs: number): void {
+    this.#host.timers.create("network", () => this.#deliver(order)).arm(delayMs);
+  }
+
+  #adopt(id: number, socket: Connection): void {
+    let isConnected = !socket.isClient;
+    const reader = new SocketReader(socket, {
+      onConnect: () => {
+        if (isConnected) return;
+        isConnected = true;
+        this.#deliver({ type: "connected", id, y: BigInt(socket.port) });
+      },
+      onData: (bytes) => {
+        for (let at = 0; at < bytes.length; at += CHUNK)
+          this.#host.order({ type: "receive", id, bytes: bytes.slice(at, at + CHUNK) });
+        this.#host.settle();
+      },
+      onEnd: () => this.#deliver({ type: "hang-up", id }),
+      onDrain: () => this.#deliver({ type: "throttle", id, a: 0 }),
+      onFailure: (errno) => {
+        this.#close(id, false);
+        this.#deliver({ type: isConnected ? "break" : "connected", id, a: ERRNO[errno] as number });
+      },
+    });
+    this.#connections.set(id, { socket, reader });
+  }
+
+  #send(id: number, bytes: string): void {
+    const { socket, reader } = this.#connections.get(id) ?? {};
+    if (socket === undefined) return;
+    socket.write(bytes);
+    if (socket.isWritable || socket.wantsWritable) return;
+    reader?.awaitDrain();
+    this.#host.order({ type: "throttle", id, a: 1 });
+  }
+
+  #close(id: number, resets: boolean): void {
+    const socket = this.#connections.get(id)?.socket;
+    this.#connections.delete(id);
+    if (resets) {
+      // Linux has sent the earlier writes by now.
+      socket?.flush();
+      socket?.reset();
+    }
+    socket?.close();
+  }
+
+  #keepAlive(id: number, bytes: string): void {
+    const socket = this.#connections.get(id)?.socket;
+    if (socket === undefined) return;
+    const numbers = Buffer.from(bytes, "latin1");
+    const read = (index: number): number => numbers.readInt32LE(4 * index);
+    const options = { idleMs: read(1) * 1_000, intervalMs: read(2) * 1_000, probes: read(3) };
+    socket.keepAlive.set(read(0) === 0 ? undefined : options);
+    socket.userTimeoutMs = read(4);
+  }
+
+  #bind(number: number): () => void {
+    const stack = this.#host.machine.service(udp);
+    const port = stack.bind(number);
+    if (typeof port === "string") return () => undefined;
+    port.onReady = () => this.#receiveDatagram(port);
+    return () => stack.close(port);
+  }
+
+  #receiveDatagram(port: UdpPort): void {
+    const datagram = port.take();
+    if (datagram === undefined) return;
+    const id = port.port;
+    if (typeof datagram === "string") return this.#deliver({ type: "datagram", id, a: ERRNO[datagram] as number });
+    const { from, data } = datagram;
+    // The channel has no room for a longer one, and UDP may lose any datagram.
+    if (data.length <= CHUNK)
+      this.#deliver({ type: "datagram", id, x: this.#findAddress(from), y: BigInt(datagram.port), bytes: data });
+  }
+
+  #sendDatagram({ id, a, x, y, bytes }: Report): void {
+    const { machine } = this.#host;
+    const address = formatAddress(x);
+    const node = this.#hosts.machineAt(address);
+    if (node !== undefined)
+      return machine.service(udp).send(node, { sport: id, dport: Number(y), data: bytes, isConnected: a === 1 });
+    const answer = address === NAME_SERVER && Number(y) === DNS_PORT ? answerQuery(bytes, machine) : undefined;
+    if (answer === undefined) return;
+    const order: Order = { type: "datagram", id, x, y, bytes: answer.bytes };
+    if (answer.delayUs === 0) this.#host.order(order);
+    else this.#deliverLater(order, Math.ceil(answer.delayUs / 1_000));
+  }
+}
+
+/** @param open  Opens the port, and returns a function that closes it. */
+function usePort(ports: Map<number, OpenPort>, number: number, open: () => () => void): void {
+  const port = ports.get(number) ?? { users: 0, close: open() };
+  port.users++;
+  ports.set(number, port);
+}
+
+function releasePort(ports: Map<number, OpenPort>, number: number): void {
+  const port = ports.get(number);
+  if (port === undefined || --port.users > 0) return;
+  ports.delete(number);
+  port.close();
+}
+
+export function parseAddress(dotted: string): number {
+  return dotted.split(".").reduce((sum, part) => sum * 256 + Number(part), 0);
+}
+
+function formatAddress(address: bigint): string {
+  return [24, 16, 8, 0].map((shift) => (Number(address) >>> shift) & 255).join(".");
+}
