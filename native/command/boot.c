@@ -8,6 +8,7 @@
 #include "command.h"
 #include <asm/prctl.h>
 #include <linux/capability.h>
+#include <sched.h>
 #include <stdlib.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
@@ -65,6 +66,21 @@ static long raise_file_limit(void) {
   if (limit.rlim_max < 2 * UNDO_FDS_FROM) return -EMFILE;
   limit.rlim_cur = limit.rlim_max;
   return KERNEL(setrlimit, RLIMIT_NOFILE, &limit);
+}
+
+/* A turn takes microseconds. Since Linux 6.12, a process with a short slice runs at once when it wakes, also on a busy machine. */
+static void shorten_slice(long id) {
+  /* Linux's sched_attr, which older versions of glibc lack. 100 microseconds is the shortest slice that it takes. */
+  struct {
+    uint32_t size, policy;
+    uint64_t flags;
+    int32_t nice;
+    uint32_t priority;
+    uint64_t slice, deadline, period;
+  } attributes;
+  if (KERNEL(sched_getattr, id, &attributes, sizeof attributes) < 0 || attributes.policy != SCHED_OTHER) return;
+  attributes.slice = MS / 10;
+  KERNEL(sched_setattr, id, &attributes);
 }
 
 /* Returns the status of the process that ended the machine, after all have gone. */
@@ -174,6 +190,8 @@ int main(int count, char **arguments) {
   /* Each process of the guest has a mask of its own, which files.c applies. */
   KERNEL(umask, 0);
   KERNEL(setrlimit, RLIMIT_CORE, (&(struct rlimit){0, 0}));
+  shorten_slice(keeper_id);
+  shorten_slice(KERNEL(getppid, 0));
   install_traps();
   require(raise_file_limit(), "4096 open files");
   require(drop_privileges(), "no_new_privs");
