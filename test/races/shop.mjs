@@ -66,6 +66,20 @@ const routes = {
       const until = Date.parse((await redis.get("until")) ?? new Date().toISOString());
       await redis.set("until", new Date(until + 30 * 86_400_000).toISOString());
     }),
+  // Values that look like a time, a token and a set.
+  "POST /uploads": () => update("bytes", "1767000000", (bytes) => Number(bytes) + 5_000),
+  "POST /seats": () => update("seats", "0".repeat(24), (seats) => seats.replace("0", "x")),
+  "POST /turns": () => update("turns", '["ann","bob","cy"]', (text) => JSON.stringify(rotate(JSON.parse(text)))),
+  "POST /rota": () => redis.rpush("rota", "ann", "bob", "cy"),
+  "POST /shifts": () =>
+    locked("rota", async () => {
+      const names = rotate(await redis.lrange("rota", 0, -1));
+      await redis.multi().del("rota").rpush("rota", names).exec();
+    }),
+  // One guard must stay, and the same one may leave twice.
+  "POST /posts": () => redis.sadd("guards", "a", "b", "c"),
+  "POST /breaks": ({ guard }) =>
+    locked("guards", async () => ((await redis.scard("guards")) < 2 ? refuse(409) : redis.srem("guards", guard))),
   // The loser of a correct claim has used up an id.
   async "POST /users"({ name }) {
     const id = await redis.incr("next-id");
@@ -103,6 +117,14 @@ const routes = {
     await redis.incr("taker");
   },
 };
+
+function update(key, first, change) {
+  return locked(key, async () => redis.set(key, change((await redis.get(key)) ?? first)));
+}
+
+function rotate([first, ...rest]) {
+  return [...rest, first];
+}
 
 function settle(id, state) {
   return locked(id, async () => {

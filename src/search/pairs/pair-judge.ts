@@ -64,7 +64,7 @@ export class PairJudge {
     const cases = this.#cases;
     if (b === undefined) return yield* this.#interrupt({ ...cases.create(range(a), [a, a]), isSameNode: true });
     if (a === b) return yield* this.#twice(a);
-    for (const testCases of cases.listAcross(a, b))
+    for (const testCases of [...cases.listAcross(a, b), ...cases.listWithEmptyCache(a, b)])
       for (const testCase of testCases) if (this.#isSettled || (yield* this.#overlap(testCase)) !== undefined) break;
   }
 
@@ -225,7 +225,10 @@ export class PairJudge {
 
   #describe(testCase: TestCaseRef, schedule: Schedule, { observation, shown }: ExperimentVerdict): ExperimentRef {
     const changes = [observation, ...shown.map(([, one]) => one)].flatMap((one) => one.changes);
-    const locations = changes.map(({ location, column }) => joinLocation(location, column));
+    const locations = changes.flatMap(({ server, location, column }) => [
+      joinLocation(location, column),
+      `${server} ${location}`,
+    ]);
     const bookkeeping = this.#survey.bookkeeping.filter((entry) => locations.some(createLocationMatcher([entry])));
     const before = testCase.before.filter((ref) => !observation.failedSteps.includes(this.#list.resolve(ref)));
     return { ...testCase, before, schedule, bookkeeping };
@@ -234,7 +237,8 @@ export class PairJudge {
   #createReferences(testCase: TestCaseRef, rule: "serializable" | "atomic"): References {
     const { pack, rules } = this.#list;
     const bookkeeping = [...this.#survey.bookkeeping, ...(rules[rule]?.bookkeeping ?? [])];
-    const options = { list: pack, ignore: rules[rule]?.ignore, bookkeeping, noise: this.#survey.noise };
+    const { noise: random, times = [], unordered = [] } = this.#survey;
+    const options = { list: pack, ignore: rules[rule]?.ignore, bookkeeping, noise: { random, times, unordered } };
     return new References(this.#list.resolveCase(testCase), options);
   }
 }
