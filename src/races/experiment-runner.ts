@@ -162,8 +162,8 @@ export class ExperimentRunner {
   *#overlap(testCase: TestCase, schedule: Extract<Schedule, { type: "overlap" }>): Coroutine<Ends> {
     const testbed = this.#testbed;
     const { scheduler, watch } = testbed;
-    const { first, gate, patienceMs = PATIENCE_MS, waitMs = WAIT_MS } = schedule;
-    const armed = gate && watch.arm(gate, "before", FAULTS.hold);
+    const { first, gate, phase = "before", patienceMs = PATIENCE_MS, waitMs = WAIT_MS } = schedule;
+    const armed = gate && watch.arm(gate, phase, FAULTS.hold);
     const outer = yield* this.#begin(testCase, first);
     if (armed !== undefined) yield* this.#awaitBreakpoint(armed, outer, testCase.restMs);
     const wasOpen = outer.end === undefined;

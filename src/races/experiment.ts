@@ -25,6 +25,8 @@ export type Schedule =
       readonly type: "overlap";
       readonly first: Role;
       readonly gate?: Breakpoint;
+      /** `after` holds the answer of the call in place of the call. */
+      readonly phase?: "after";
       readonly patienceMs?: number;
       readonly waitMs?: number;
     }

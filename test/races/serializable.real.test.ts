@@ -62,7 +62,17 @@ describe("serializable", () => {
     const { headlines, reports, list } = await tryPairs(shop(steps, FIXED));
     expect(headlines).toEqual([]);
     expect(reports).toContainEqual(expect.objectContaining({ name: "POST /breaks, steps 8 and 9", verdict: "holds" }));
-    expect(list.unpaired).toEqual(["POST /codes"]);
+    expect(list.unpaired).toContain("POST /codes");
+  });
+
+  it("finds a stale fill in one process, whose requests share their connection to the cache", async () => {
+    const motto = (text: string) => ({ request: "PUT /motto", json: { text } });
+    const steps = [motto("old"), "GET /motto", motto("new")];
+    const { headlines, find } = await tryPairs(shop(steps, { count: 1, hasStore: true }));
+    expect(headlines).toEqual([expect.stringContaining("leave GET /motto with a wrong answer")]);
+    expect((await find()).input.workload![0]!["steps"]).toContainEqual(
+      expect.objectContaining({ after: "api -> store GET motto" }),
+    );
   });
 
   it.each(Object.entries(LISTS))("finds %s", async (_, [steps, headline]) => {

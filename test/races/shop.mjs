@@ -6,6 +6,7 @@ import { Redis } from "ioredis";
 
 const isFixed = process.env.FIXED === "1";
 const redis = new Redis("redis://cache").on("error", () => {});
+const store = new Redis("redis://store", { lazyConnect: true });
 const refuse = (status) => Promise.reject(Object.assign(new Error("refused"), { status }));
 const count = async (key) => Number(await redis.get(key));
 const mail = (to) => fetch("http://mail/send", { method: "POST", body: JSON.stringify({ to, id: randomUUID() }) });
@@ -53,6 +54,16 @@ const routes = {
     if (!isFixed) await redis.set("cached-price", cents, "PX", process.env.KEEPS_CACHE ?? 60_000);
     return { cents };
   },
+  // The value is at another server, and both routes share the connection to the cache.
+  async "PUT /motto"({ text }) {
+    await store.set("motto", text);
+    await redis.del("cached-motto");
+  },
+  async "GET /motto"() {
+    const text = (await redis.get("cached-motto")) ?? (await store.get("motto"));
+    await redis.set("cached-motto", text, "EX", 600, "NX");
+    return { text };
+  },
   "POST /welcome": ({ to }) =>
     locked("welcome", async () => {
       if ((await redis.exists("welcomed")) === 0) await mail(to);
@@ -70,7 +81,8 @@ const routes = {
   "POST /uploads": () => update("bytes", "1767000000", (bytes) => Number(bytes) + 5_000),
   "POST /seats": () => update("seats", "0".repeat(24), (seats) => seats.replace("0", "x")),
   "POST /turns": () => update("turns", '["ann","bob","cy"]', (text) => JSON.stringify(rotate(JSON.parse(text)))),
-  "POST /rota": () => redis.rpush("rota", "ann", "bob", "cy"),
+  "POST /rota": () =>
+    redis.eval('return redis.call("exists", "rota") == 1 or redis.call("rpush", "rota", "ann", "bob", "cy")', 0),
   "POST /shifts": () =>
     locked("rota", async () => {
       const names = rotate(await redis.lrange("rota", 0, -1));

@@ -129,19 +129,24 @@ export class PairJudge {
     );
     const step = steps[indexOf(requests[first])] as SurveyedStep;
     const other = steps[indexOf(requests[second])] as SurveyedStep;
-    return listGaps(own, step, { ...other, ...theirs })
-      .slice(0, GAPS_MAX)
-      .flatMap((gap) => {
-        const { site, step: call } = own[gap] as SeenCall;
-        const index = calls.findIndex((one) => one.step === call);
-        const gate = nameBreakpoint(calls, index, this.#names);
-        const limitMs = findHoldLimit(own, gap);
-        const patienceMs = Math.min(PATIENCE_MS, limitMs);
-        const waitMs = Math.min(hasJobs ? restMs : WAIT_MS, limitMs - patienceMs);
-        return gate === undefined
-          ? []
-          : { site, schedule: { type: "overlap", first, gate, patienceMs, waitMs } as const };
-      });
+    const [a, b] = orders[first].answers;
+    const isOneProcess = a?.node === b?.node;
+    const hold = (position: number, phase?: "after"): ScheduleAtSite[] => {
+      const { site, step: call } = own[position] as SeenCall;
+      const index = calls.findIndex((one) => one.step === call);
+      const gate = nameBreakpoint(calls, index, this.#names);
+      const limitMs = findHoldLimit(own, position);
+      const patienceMs = Math.min(PATIENCE_MS, limitMs);
+      const waitMs = Math.min(hasJobs ? restMs : WAIT_MS, limitMs - patienceMs);
+      if (gate === undefined) return [];
+      return [{ site, schedule: { type: "overlap", first, gate, ...(phase && { phase }), patienceMs, waitMs } }];
+    };
+    const gaps = listGaps(own, step, { ...other, ...theirs }).slice(0, GAPS_MAX);
+    // In one process, the other request may queue behind a held call on their shared connection. Holding the answer of the
+    // previous call opens the same gap, if that call went to another server.
+    const isAfterOtherServer = (gap: number): boolean => gap > 0 && own[gap - 1]?.server !== own[gap]?.server;
+    const answers = isOneProcess ? gaps.filter(isAfterOtherServer).flatMap((gap) => hold(gap - 1, "after")) : [];
+    return [...gaps.flatMap((gap) => hold(gap)), ...answers];
   }
 
   /** A reset or a kill around each write that lasts. */

@@ -197,7 +197,7 @@ function findViolation({ result: { alarm } }: TaskEnd): Alarm | undefined {
   return alarm !== undefined && isViolation(alarm.judgement.level) ? alarm : undefined;
 }
 
-/** Findings at one line of code are one. @returns `undefined` if another rule broke, as at a crash. */
+/** Findings at one line of code, and about one table or key, are one. @returns `undefined` if another rule broke, as at a crash. */
 function findSignature(run: { readonly result: RunResult; readonly trace: Trace }, site: string): string | undefined {
   const [verdict, other] = run.result.verdicts.filter(({ violation }) => violation !== undefined);
   const { hitCall } = verdict?.violation?.comparison ?? {};
@@ -205,9 +205,11 @@ function findSignature(run: { readonly result: RunResult; readonly trace: Trace 
   const { calls } = buildRequestLog(run);
   const hit = calls.find(({ call }) => call.id === hitCall);
   // All transactions of a service may end at one line.
-  const { stack = [] } = calls.find(({ call }) => call === hit?.call.commits?.at(-1)) ?? hit ?? {};
+  const { stack = [], call } = calls.find(({ call }) => call === hit?.call.commits?.at(-1)) ?? hit ?? {};
   const lines = stack.slice(0, FRAMES_COMPARED).map(({ file, line }) => `${file}:${line}`);
-  return `${verdict.checker}:${lines.join(" ") || site}`;
+  // So may the queries of many routes, in a function that takes the name of the table.
+  const table = call?.request.subject?.name ?? "";
+  return `${verdict.checker}:${lines.length === 0 ? site : [...lines, table].join(" ").trim()}`;
 }
 
 /** The result of a batch: its last run, with a verdict for all of its tasks. */
