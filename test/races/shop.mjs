@@ -7,6 +7,8 @@ import { Redis } from "ioredis";
 const isFixed = process.env.FIXED === "1";
 const redis = new Redis("redis://cache").on("error", () => {});
 const store = new Redis("redis://store", { lazyConnect: true });
+// As from a pool, each route has its own connection to that server.
+const storeForWrites = store.duplicate();
 const refuse = (status) => Promise.reject(Object.assign(new Error("refused"), { status }));
 const count = async (key) => Number(await redis.get(key));
 const mail = (to) => fetch("http://mail/send", { method: "POST", body: JSON.stringify({ to, id: randomUUID() }) });
@@ -56,7 +58,7 @@ const routes = {
   },
   // The value is at another server, and both routes share the connection to the cache.
   async "PUT /motto"({ text }) {
-    await store.set("motto", text);
+    await storeForWrites.set("motto", text);
     await redis.del("cached-motto");
   },
   async "GET /motto"() {

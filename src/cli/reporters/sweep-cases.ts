@@ -45,7 +45,7 @@ function sweepCases(told: ReportedSweep, scenario: number): Case[] {
     return { ...base, ...ways.failed("expectation", base.name, `It failed in ${plural(failed, "run")}.`) };
   });
   // Missing events and faults that never touched anything count as failures.
-  const required = told.isCoverageRequired;
+  const required = told.isCoverageRequired === true;
   return [
     endCase(tally, ways),
     ...undecidedCases(told, scenario),

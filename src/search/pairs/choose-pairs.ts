@@ -190,7 +190,9 @@ function findCacheFill(indexes: readonly number[], { list, steps, calls }: Surve
       return subject === undefined || written.length === 0 ? [] : `${server} ${subject.name} ${subject.ids.join()}`;
     });
   const pairs = reads.flatMap((read) => writes.map((write): Pair => [Math.min(read, write), Math.max(read, write)]));
-  pairs.sort((x, y) => measureDistance(x) - measureDistance(y));
+  // A write that follows the read changes the very value that the read has stored.
+  const isWriteFirst = ([first]: Pair): number => Number(writes.includes(first));
+  pairs.sort((x, y) => measureDistance(x) - measureDistance(y) || isWriteFirst(x) - isWriteFirst(y));
   return pairs.find(([a, b]) => shareLocation(listKeys(a), listKeys(b))) ?? pairs[0];
 }
 

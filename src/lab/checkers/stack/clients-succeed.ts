@@ -9,6 +9,7 @@ import type { StartedFault } from "../causes/fault-log.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "../checker.ts";
 import { textOf } from "../views/fields.ts";
 import { isAllowed, mayHaveFaults, OUTPUT } from "./views.ts";
+import { retransmissionsView } from "../causes/retransmissions.ts";
 
 export const clientsSucceed = defineChecker("clients-succeed", {
   title: "Clients get what they expect",
@@ -29,6 +30,7 @@ class ClientsSucceed implements CheckerFold {
   readonly #context: CheckerContext;
   readonly #causes;
   readonly #exits;
+  readonly #retransmissions;
   readonly #output;
   readonly #scripts: ReadonlySet<string>;
   /** Reasons why the run proves less than it should, by their subject. A later violation still counts. */
@@ -44,6 +46,7 @@ class ClientsSucceed implements CheckerFold {
     const mayExcuse = mayHaveFaults(context.run) && (stack?.hasRequests === true || (stack?.scripts.length ?? 0) > 0);
     this.#causes = mayExcuse ? context.views.of(causesView) : undefined;
     this.#exits = mayExcuse ? context.views.of(exitsView) : undefined;
+    this.#retransmissions = mayExcuse ? context.views.of(retransmissionsView) : undefined;
     this.#output = context.views.of(OUTPUT);
     this.#scripts = new Set(context.run.stack?.scripts);
   }
@@ -78,7 +81,9 @@ class ClientsSucceed implements CheckerFold {
     const begunAt = time - (Number(fields["latencyMs"]) + 1) * 1_000;
     const settle = Number(fields["settleMs"]) * 1_000;
     const { causes = [], conflict } = this.#causes?.explainRequest(node, begunAt, time) ?? {};
-    const faults = causes.flatMap(({ fault, until }) => (until + settle >= begunAt ? fault : []));
+    const faults = causes.flatMap((cause) =>
+      (this.#retransmissions?.prolong(cause) ?? cause.until) + settle >= begunAt ? cause.fault : [],
+    );
     if (faults.some(({ hasTouched }) => hasTouched)) return;
     const why = describeLack({ causes: causes.filter(({ fault }) => fault.hasTouched), conflict }, settle);
     const report = (): void => {
@@ -113,9 +118,8 @@ class ClientsSucceed implements CheckerFold {
     this.#doubts.set(node, isOwnEnd(record) || fields["reason"] === "stop" ? "" : `the script of ${ending}`);
     if (!isOwnEnd(record)) return;
     const error = textOf(fields["error"]);
-    const hasCause = this.#exits?.hasCause(record) === true;
     const mayGiveUp = error !== "" && !/^AssertionError\b/.test(error);
-    if (mayGiveUp && (hasCause || isAllowed(this.#context.run, error))) {
+    if (mayGiveUp && (this.#exits?.hasCause(record) === true || isAllowed(this.#context.run, error))) {
       this.#doubts.set(node, `a script gave up: ${ending}`);
       return;
     }
