@@ -23,13 +23,13 @@ const { run } = project({
   "quitter.mjs": `
     import { setTimeout as sleep } from "node:timers/promises";
     const ask = (path) => fetch("http://" + path).then((response) => response.text());
-    const repeat = async (path) => { for (;;) await ask(path).then(() => sleep(7)); };
+    const repeat = async (path) => { for (;;) await ask(path).then(() => sleep(40)); };
     const ways = {
       body: () => ask("store1/slow"),
       concurrent: () => Promise.all([repeat("store1"), repeat("store2")]),
       race: () => Promise.all([
         repeat("store2"),
-        sleep(2_500).then(() => Promise.race([ask("store1"), sleep(1_000).then(() => Promise.reject(new Error("slow")))])),
+        sleep(500).then(() => Promise.race([ask("store1"), sleep(300).then(() => Promise.reject(new Error("slow")))])),
       ]),
       late: () => repeat("store1").catch(() => sleep(40_000)).then(() => Promise.reject(new Error("a bug of its own"))),
     };
@@ -37,7 +37,8 @@ const { run } = project({
   "proxy.mjs": `
     import { createServer, get } from "node:http";
     createServer((request, response) => {
-      get("http://store1/", { agent: false }, (answer) => answer.resume().on("end", () => setTimeout(() => response.end(), Number(process.env.SLOW ?? 0))))
+      const begun = Date.now();
+      get("http://store1/", { agent: false }, (answer) => answer.resume().on("end", () => setTimeout(() => response.end(), Date.now() - begun > 1_000 ? Number(process.env.SLOW ?? 0) : 0)))
         .on("error", () => response.writeHead(503).end());
     }).listen(80);`,
   // Fails at once while its one connection is being opened.
@@ -60,7 +61,8 @@ const { run } = project({
 
 const STORES = "{ name: store, run: ./notes.mjs, count: 2 }";
 const KILL = "{ kind: kill, node: store1, at: 2.2s, for: 10s }";
-const CUT = "{ kind: partition, shape: isolate, node: store1, at: 2.2s, for: 10s }";
+/** A machine without power does not even refuse a connection. */
+const CRASH = "{ kind: crash, node: store1, at: 2.2s, for: 10s }";
 const runScript = (file: string, env: string, fault: string) =>
   run(`nodes: [${STORES}]\nworkload: [{ run: ./${file}, after: store, env: { ${env} } }]\nfaults: [${fault}]`);
 
@@ -69,8 +71,8 @@ describe("a script that throws", () => {
     ["during the fault", "", KILL],
     ["a while after its last success", "TIDY: 100", KILL],
     ["a minute later", "WAIT: 60000", KILL],
-    ["after a connection that never opened", "", CUT],
-    ["long after a connection that never opened", "WAIT: 60000, TIDY: 100", CUT],
+    ["after a connection that never opened", "", CRASH],
+    ["long after a connection that never opened", "WAIT: 60000, TIDY: 100", CRASH],
   ])("reports lost data %s, because its last call succeeded", async (_, env, fault) => {
     const { result, findings } = await runScript("writer.mjs", env, fault);
     expect(findings).toMatch(/^The script of c1 .*only \d of 8 writes survived/);
@@ -80,13 +82,14 @@ describe("a script that throws", () => {
   it.each([
     ["a body that was cut", "HOW: body", KILL],
     ["a broken call, while other calls succeed", "HOW: concurrent", KILL],
-    ["its own time limit, while other calls succeed", "HOW: race", CUT],
-  ])("has given up after %s", async (_, env, fault) => {
+    ["its own time limit, while other calls succeed", "HOW: race", CRASH],
+  ])("has given up after %s", async (_, env, late) => {
+    const fault = late.replace("2.2s", "300ms");
     expect((await runScript("quitter.mjs", env, fault)).findings).toMatch(/^a script gave up/);
   });
 
   it("has no excuse in a call that broke more than 30 s earlier", async () => {
-    const fault = "{ kind: kill, node: store1, at: 2.2s, for: 1s }";
+    const fault = "{ kind: kill, node: store1, at: 300ms, for: 1s }";
     expect((await runScript("quitter.mjs", "HOW: late", fault)).result.exitCode).toBe(1);
   });
 });
@@ -95,7 +98,7 @@ describe("the time that TCP waits before it tries again", () => {
   const runCut = (file: string, { env = "", step = "expect: [200, 503]", until = "3s", checks = "[requests-end]" }) =>
     run(`
       nodes: [{ name: store, run: ./notes.mjs, count: 2 }, { name: api, run: ./${file}, after: store, env: { ${env} } }]
-      workload: [{ kind: http, target: "http://api", after: api, clients: 1, rate: 2/s, until: ${until}, steps: [{ request: GET /, ${step} }] }]
+      workload: [{ kind: http, target: "http://api", after: api, clients: 1, rate: 1/s, until: ${until}, steps: [{ request: GET /, ${step} }] }]
       faults: [{ kind: partition, shape: isolate, node: store1, at: 1500ms, for: 32s }]
       checks: ${checks}
       duration: 130s`);
@@ -105,7 +108,7 @@ describe("the time that TCP waits before it tries again", () => {
   });
 
   it("is followed by the usual bound, and a late answer is called late", async () => {
-    const { findings } = await runCut("proxy.mjs", { env: "SLOW: 31000", step: "timeout: 1s", until: "2s" });
+    const { findings } = await runCut("proxy.mjs", { env: "SLOW: 31000", step: "timeout: 1s" });
     expect(findings).toMatch(/was answered late: at 9\d\.\d+ s, more than 30s after TCP had tried again/);
   });
 

@@ -60,6 +60,7 @@ class ClientsSucceed implements CheckerFold {
         this.#reported.set(key, (this.#reported.get(key) ?? new Map<string, string>()).set(node, value));
     } else if (record.kind === "point") {
       if (record.name === "client.failed") return this.#onFailure(record);
+      if (record.name === "client.violation" && this.#isWhileTcpWaits(record)) return;
       this.#context.judged();
       if (record.name === "client.violation") this.#report(record);
     }
@@ -92,6 +93,17 @@ class ClientsSucceed implements CheckerFold {
     };
     if (faults.length === 0) report();
     else this.#pending.push({ faults, report });
+  }
+
+  /** A client knows only when the faults ended. It therefore reports a failure as a violation even if TCP still prolongs its cause. */
+  #isWhileTcpWaits({ node, time }: PointRecord): boolean {
+    const begunAt = this.#causes?.findFailedRequest(node, time);
+    if (begunAt === undefined) return false;
+    const { causes = [] } = this.#causes?.explainRequest(node, begunAt, time) ?? {};
+    return causes.some(({ fault }) => {
+      const recoveredAt = this.#retransmissions?.findRecovery(fault) ?? fault.to;
+      return recoveredAt > fault.to && recoveredAt >= begunAt;
+    });
   }
 
   #report(record: PointRecord, why = ""): void {
