@@ -1,5 +1,5 @@
 import type { Failure } from "../search/failure.ts";
-import { findQuickest, scenarioAt, type SweepResult, type UndecidedGroup } from "../search/sweep/result.ts";
+import { findQuickest, scenarioAt, type UndecidedGroup } from "../search/sweep/result.ts";
 import { sortRows, type RunStatistics } from "../search/sweep/statistics.ts";
 import { describeChecks } from "../report/words.ts";
 import { formatCount, plural } from "../trace/words.ts";
@@ -7,22 +7,15 @@ import { commandLine, runLine, shellWord } from "../trace/replay-line.ts";
 import type { WrittenFinding, Found } from "./explore-findings.ts";
 import { pc } from "./output.ts";
 import { formatRuleLines, type RuleRow } from "./rule-lines.ts";
-import type { Circumstances } from "../search/sweep/verdict.ts";
-import { formatVerdict } from "./verdict-lines.ts";
+import { formatVerdict, type SweepEnding } from "./verdict-lines.ts";
 
 /** Everything about a sweep that has ended, or shards that were merged. */
-export interface ReportedSweep extends Circumstances {
-  readonly result: SweepResult;
+export interface ReportedSweep extends SweepEnding {
   readonly exitCode: number;
   /** When it began, ISO 8601; when its shards were merged. */
   readonly startedAt: string;
-  /** Real time it took and the runs it made in it; absent where nothing ran, as in a merge. */
-  readonly timing?: { readonly wallMs: number; readonly done: number } | undefined;
   /** Folder in which a failed run was written; `undefined` for those that were not. */
   readonly folderOf?: ((failure: Failure) => string | undefined) | undefined;
-  readonly writtenTo?: string | undefined;
-  /** The page about it, where one was written. */
-  readonly page?: string | undefined;
   /** Of a search: its shrunk failures. */
   readonly findings?: readonly WrittenFinding[];
   readonly drafts?: Found["drafts"];

@@ -1,9 +1,17 @@
 // The end of the output of `sweep`, `explore` and `merge`. Its last line is always the verdict.
-import { uncovered } from "../search/sweep/result.ts";
-import { decideSweep, type SweepVerdict } from "../search/sweep/verdict.ts";
+import { uncovered, type SweepResult } from "../search/sweep/result.ts";
+import { decideSweep, type Circumstances, type SweepVerdict } from "../search/sweep/verdict.ts";
 import { plural } from "../trace/words.ts";
 import { pc } from "./output.ts";
-import type { ReportedSweep } from "./sweep-report.ts";
+
+export interface SweepEnding extends Circumstances {
+  readonly result: SweepResult;
+  /** Real time it took and the runs it made in it; absent where nothing ran, as in a merge. */
+  readonly timing?: { readonly wallMs: number; readonly done: number } | undefined;
+  readonly writtenTo?: string | undefined;
+  /** The page about it, where one was written. */
+  readonly page?: string | undefined;
+}
 
 const MARKS: Readonly<Record<SweepVerdict["state"], () => string>> = {
   passed: () => pc.green("✓"),
@@ -12,7 +20,7 @@ const MARKS: Readonly<Record<SweepVerdict["state"], () => string>> = {
   failed: () => pc.red("✗"),
 };
 
-export function formatVerdict(report: ReportedSweep): string[] {
+export function formatVerdict(report: SweepEnding): string[] {
   const { result, writtenTo, page } = report;
   const { state, headline, doubts } = decideSweep(result, report);
   const isSearch = result.plan.plans === "search";
@@ -26,7 +34,7 @@ export function formatVerdict(report: ReportedSweep): string[] {
   ];
 }
 
-function formatMissingCoverage({ result, isCoverageRequired }: ReportedSweep): string[] {
+function formatMissingCoverage({ result, isCoverageRequired }: SweepEnding): string[] {
   const missing = isCoverageRequired ? uncovered(result) : [];
   if (missing.length === 0) return [];
   return [
@@ -40,7 +48,7 @@ function formatMissingCoverage({ result, isCoverageRequired }: ReportedSweep): s
   ];
 }
 
-function formatTiming({ result, timing }: ReportedSweep): string {
+function formatTiming({ result, timing }: SweepEnding): string {
   if (timing === undefined || timing.wallMs === 0) return "";
   const seconds = timing.wallMs / 1_000;
   const rate = result.plan.plans === "search" ? "" : `, ${(timing.done / seconds).toFixed(1)} runs/s`;
