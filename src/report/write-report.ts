@@ -1,3 +1,13 @@
+// The things that a run shows to people: its page, its picture and its exports.
+//
+// An example. `faultline run` ends with a result and a trace, and this file turns them into `timeline.html`:
+//
+// 1. `model` folds the records into a *model*: a *lane* for each node, a *band* for each state, and columns of messages.
+// 2. `page` writes the headline, the story and the rules as HTML. `picture` adds the *overview*, a small SVG of the whole run.
+// 3. `packed` compresses the model into the page. There the script of `viewer` unpacks it, and draws the *timeline*.
+//
+// A page loads nothing, and its script knows only the model. `diff` compares two runs, `exports` writes the formats of other tools,
+// and `write-run.ts` writes the whole folder of a run.
 import { mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { RunResult } from "../trace/result.ts";

@@ -1,3 +1,15 @@
+// The choice of the next run. This file makes one run of a scenario: plan → comparison → snapshot → `runOnce`. `sweep` makes many.
+//
+// An example. `faultline explore` gets a shop that must never charge an order twice:
+//
+// 1. `plan` makes a *survey*, which is one run without faults. It lists the *sites* for a fault, such as `api -> pay POST /charges`.
+// 2. `sweep` gives each seed to a *strategy*, which makes a *trial*. In `sites`, the seed chooses a *family*, such as kills, and an
+//    *action* for a few sites: kill the caller after its second charge. `sites/shares.ts` has every share and probability.
+// 3. A *judge* names the trial's failures. Those with the same *signature* are one *finding*.
+// 4. `shrink` removes faults, clients and requests for as long as the signature stays. The finding is then an ordinary scenario.
+//
+// A *plan* is a list of random faults that is drawn before its run. A plain sweep is the same loop with the written faults or with
+// plans, and `pairs` is the strategy for races. A trial depends on its seed and the survey alone, so shards add up to the whole.
 import type { RunResult } from "../trace/result.ts";
 import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";

@@ -1,3 +1,14 @@
+// The simulated world: machines with clocks, disks and processes, on a network, in virtual time.
+//
+// An example. At 2 s, the program of n1 sends a message to n2:
+//
+// 1. `network` writes a `sent` record, and draws a latency of 3 ms from the random *stream* of that link.
+// 2. The *kernel* queues an *event* for 2.003 s. It runs the events in order, and sets the time to each, so waiting costs nothing.
+// 3. If a *fault* has cut the link by then, the message is dropped. Otherwise the handler of n2 runs, with every promise that it starts.
+//
+// A *node* is one machine with one process, and an *incarnation* is one life of that process. A program reaches its machine through
+// *ports*. `node` puts the API of Node.js on top of those ports, so that ordinary programs run too. One *seed* decides every stream,
+// and a draw from one stream never moves another.
 import { Clusters, type ClusterList } from "./clusters.ts";
 import { Caches } from "../system/ports/caches.ts";
 import { FaultlineError } from "../system/ports/errors.ts";

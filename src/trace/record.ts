@@ -1,3 +1,18 @@
+// The records of a run. Everything above the simulator reads these, and nothing else of a run.
+//
+// An example. A partition drops a heartbeat, the follower's timer fires, and it becomes a candidate:
+//
+//   id  time     node  kind     content                cause
+//   7   2.000 s        fault    "cut" starts
+//   8   2.010 s  n1    sent     heartbeat to n2
+//   9   2.011 s  n2    dropped  by the fault "cut"     8
+//   10  2.300 s  n2    timer    election
+//   11  2.300 s  n2    state    role=candidate         10
+//
+// A *record* is one such line, and its *cause* is the record whose handling produced it. A *state* is a named value of a node that
+// changes over time, and a *point* is an event that a program reports. `trace-writer.ts` passes each record to the *listeners*, such as
+// rules, and adds it to the *digest*, a hash of the whole run. A *trace* keeps all records, which only a run with a report needs.
+// `verdict.ts` and `result.ts` have what remains of a run without them.
 import type { Fields, Message, Outcome, Plain } from "./plain.ts";
 
 /** Virtual time: integer microseconds since the start of the run. */

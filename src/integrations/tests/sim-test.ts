@@ -1,3 +1,12 @@
+// Faultline inside other tools. This folder has what the test runners share, and `../bullmq` spreads a sweep over many machines.
+//
+// An example. In a file of vitest, Jest or `node:test`, this declares one test:
+//
+//   simTest("keeps one leader", { scenario: "scenarios/cut.yaml", seeds: "1..20" });
+//
+// The test runs the scenario with each seed. A failure is thrown as a `ScenarioFailure`, with the story, the report and a *replay line*
+// that repeats only that seed. Each runner's folder adapts this to its own `test` function. A *fleet* is a set of workers that take
+// *batches* of seeds from a queue.
 import { asNonDeterministic, firstDivergence } from "../../search/verify.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import { explainRun } from "../../search/explain-run.ts";

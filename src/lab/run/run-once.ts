@@ -1,3 +1,19 @@
+// One run: scenario → world → verdicts. Everything in `lab` serves this function.
+//
+// An example. A scenario asks whether three nodes keep their promises when the leader loses power:
+//
+//   nodes: [{ program: ha-node, count: 3 }]
+//   workload: [{ kind: kv }]
+//   faults: [{ kind: crash, node: leader, at: 2s, for: 2s }]
+//   duration: 8s
+//
+// 1. `scenario` checks the file, and fills in its defaults. Its *catalog* says what `ha-node`, `kv` and `crash` mean. Those come
+//    from *packs*, whose parts have their types in `pack`.
+// 2. `run/assemble.ts` builds the world, and `stack` starts the nodes and the clients of the *workload* in their order.
+// 3. The kernel runs. Each *rule* in `checkers` reads the records as they are written.
+// 4. `run/run-result.ts` collects a *verdict* from each rule: holds, violated or not decided. `secrets` masks the result.
+//
+// A feature that needs more of a run joins it as an *extension* (`run/extension.ts`).
 import type { ProgramError } from "../../sim/process/node-world.ts";
 import type { Fields } from "../../trace/plain.ts";
 import type { RunResult } from "../../trace/result.ts";

@@ -1,3 +1,16 @@
+// Replicated databases with one leader: their programs, their clients, and the rules for Raft, failover and fencing.
+//
+// An example. The leader of three nodes is cut off. It must stop writing before the other two let a new leader write:
+//
+//   nodes: [{ program: ha-node, count: 3 }]
+//   workload: [{ kind: kv, rate: 20/s }]
+//   faults: [{ kind: partition, shape: isolate, node: leader, at: 2s, for: 3s }]
+//   duration: 10s
+//
+// The *leader* has won the election of a *term*. It becomes the *primary*, which may write, once its predecessor can no longer do so.
+// An *epoch* numbers the times of primaries. A *lease* is the time for which a leader knows that no other has been elected. A *fence*
+// stops the writes of a node that has lost its quorum. `views` fold the records into these facts, `rules` judge them, and `story`
+// puts them into words.
 import { haNode } from "./programs/ha-node.ts";
 import { isolationDevice } from "./programs/isolation-device.ts";
 import { rywProxy } from "./programs/ryw-proxy.ts";

@@ -1,3 +1,16 @@
+// HTTP/1.1 between services: clients, a stub for outside APIs, and a load balancer.
+//
+// An example. Two clients reach a stub through the balancer, and the stub is slow for two seconds:
+//
+//   nodes:
+//     - { name: pay, program: http-stub, config: { routes: { POST /charges: { status: 201 } } } }
+//     - { name: lb, program: load-balancer, config: { to: "pay:80" } }
+//   workload: [{ kind: http, target: "http://lb", clients: 2, until: 5s, steps: [{ request: POST /charges, expect: 201 }] }]
+//   faults: [{ kind: stub-slow, by: 300ms, at: 1s, for: 2s }]
+//
+// A *step* is one request of a client, and a *round* is one pass through its steps. A *stub* answers from a table of routes, and
+// keeps a *ledger* of what took effect. A *call* is a request with its answer, which `decoder.ts` reads from any connection. The
+// folder `list` offers the steps to `races`.
 import type { Pack } from "../../lab/pack/pack.ts";
 import { formatDuration } from "../../trace/units.ts";
 import { IDLE_POINT } from "./balancer/config.ts";

@@ -2,6 +2,16 @@
 //
 // Models: everything that mongod does, by running it: transactions, elections, replication, rollbacks and crash recovery.
 // Omits: sharding, arbiters, compression, and a server without a replica set.
+//
+// An example. The primary of three members is killed, and another takes over with the same document:
+//
+//   nodes:
+//     - { name: db, program: mongodb, count: 3, config: { database: shop, init: "db.orders.insertOne({ n: 1 })" } }
+//   faults: [{ kind: kill, node: primary, at: 2s, for: 20s }]
+//   finally: [{ mongosh: "db.orders.countDocuments({})", equals: 1 }]
+//
+// The pack `threaded` runs each *member* of the *replica set*. The *primary* takes writes, and the *secondaries* copy its *oplog*. A
+// *rollback* removes the writes of a former primary that no majority had. A *call* is a command with its answer.
 import { z } from "zod";
 import type { FinalKind, Pack } from "../../lab/pack/pack.ts";
 import { plainSchema } from "../../lab/scenario/config-schema.ts";

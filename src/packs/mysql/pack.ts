@@ -2,6 +2,16 @@
 //
 // Models: everything that the server does, by running it: locks, isolation levels, deadlocks, timeouts, events and crash recovery.
 // Omits: replication, compression, and the X protocol.
+//
+// An example. The server starts with a table, loses power, and must still have its row:
+//
+//   nodes:
+//     - { name: db, program: mariadb, config: { database: shop, init: "CREATE TABLE t (n int); INSERT INTO t VALUES (1);" } }
+//   faults: [{ kind: crash, node: db, at: 2s, for: 1s }]
+//   finally: [{ sql: SELECT count(*) FROM t, equals: 1 }]
+//
+// The pack `threaded` runs the server. A *session* is one connection, and a *call* is a statement with its answer. A *stall* lets
+// the statements of several sessions overlap inside the server.
 import type { NoteWriter, Pack } from "../../lab/pack/pack.ts";
 import type { ProgramDefinition } from "../../lab/pack/program.ts";
 import { isInitPath } from "../sql/init-path.ts";

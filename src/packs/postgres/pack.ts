@@ -3,6 +3,17 @@
 //
 // Models: everything that PostgreSQL does, by running it: locks, isolation levels, deadlocks, timeouts and crash recovery.
 // Omits: the time that a statement computes, replicas, and faults of the real files.
+//
+// An example. The server starts with a table, loses power, and must still have its row:
+//
+//   nodes:
+//     - { name: db, program: postgres, config: { init: "CREATE TABLE t (n int); INSERT INTO t VALUES (1);" } }
+//   faults: [{ kind: crash, node: db, at: 2s, for: 1s }]
+//   finally: [{ sql: SELECT count(*) FROM t, equals: 1 }]
+//
+// A *backend* is the real process that serves one connection. Only one process has a *turn* at a time, and it runs until it would
+// wait. The seed therefore decides the order of everything. A *call* is a statement with its answer, and `store` lets `races` dump the
+// tables and roll them back.
 import type { Pack } from "../../lab/pack/pack.ts";
 import type { ProgramDefinition } from "../../lab/pack/program.ts";
 import { isInitPath } from "../sql/init-path.ts";

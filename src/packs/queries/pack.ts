@@ -1,4 +1,12 @@
 // Statements that a scenario itself sends to any of the SQL servers: the entry `sql` of `finally`, and the client of the `sql` step.
+//
+// An example. When the run is over, a client of its own sends the query, and its result must equal the expected one:
+//
+//   nodes: [{ name: db, program: postgres, config: { init: "CREATE TABLE t (n int);" } }]
+//   finally: [{ sql: SELECT count(*) FROM t, equals: 0 }]
+//
+// A *final check* is an entry of `finally`. `clients.ts` chooses the client for the server's protocol, and `send-statement.ts` sends
+// one statement and returns its rows.
 import { z } from "zod";
 import type { FinalKind, Pack } from "../../lab/pack/pack.ts";
 import { plainSchema } from "../../lab/scenario/config-schema.ts";

@@ -1,3 +1,18 @@
+// The receipts of shops, which must reach a tax service once and in order. It is the example application of the lock, the circuit
+// breaker and the hybrid logical clock.
+//
+// An example. The tax service is out of reach for a while, and the receipts of that time arrive later:
+//
+//   nodes:
+//     - { program: pos-adapter, name: pos, count: 2 }
+//     - { program: redis, prefix: redis }
+//     - { program: ofd, prefix: ofd }
+//   workload: [{ kind: receipts, rate: 5/s, until: 5s }]
+//   faults: [{ kind: partition, shape: isolate, node: ofd1, at: 2s, for: 1s }]
+//   duration: 30s
+//
+// A *till* is a client that creates receipts. A *point of sale* (`pos-adapter`) keeps them in its *buffer*, and sends them while it
+// holds the lock. The *OFD* is the tax service. A receipt that the OFD keeps refusing becomes a *dead letter*, which an operator handles.
 import type { Pack } from "../../lab/pack/pack.ts";
 import type { Headline } from "../../lab/pack/page.ts";
 import type { RunResult } from "../../trace/result.ts";

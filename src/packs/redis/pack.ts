@@ -1,3 +1,16 @@
+// Redis, as a simulated server (`redis`) and as the real one with replicas (`redis-server`, `redis-sentinel`).
+//
+// An example. A failover loses the writes of the last half second:
+//
+//   nodes:
+//     - { name: cache, program: redis }
+//     - { name: api, run: ./server.js, after: cache, env: { REDIS_URL: "redis://cache" } }
+//   faults: [{ kind: redis-failover, lose: 500ms, at: 10s, for: 1s }]
+//   duration: 15s
+//
+// Both servers speak *RESP*, so `decoder.ts` reads each command and its reply as a *call*. `accesses.ts` says which keys a command
+// reads and changes, and `store.ts` lets `races` dump them and roll them back. `server` has the real one. There, a *primary* takes
+// writes, *replicas* copy them later, and *Sentinels* promote a replica when they agree that the primary is gone.
 import type { Arbitrary } from "fast-check";
 import { lasting, type Drafted, type IncidentDrawing } from "../../lab/pack/incident.ts";
 import type { Pack } from "../../lab/pack/pack.ts";

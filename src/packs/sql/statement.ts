@@ -1,3 +1,9 @@
+// The code that PostgreSQL, MySQL and MariaDB share: their statements as calls, their transactions, and their tables as a store.
+//
+// An example. A client sends `UPDATE stock SET n = $1 WHERE id = $2` with the values 0 and 7. The decoder of its protocol makes a
+// `SqlStatement` of that, and `reader` finds its one *access*: an update of the column `n` of `stock`, in the row whose `id` is 7.
+// Rules, searches and explanations know the statement only by its accesses. A statement that is not wholly understood uses every
+// table. Inside a transaction a statement is *tentative*, and `transaction.ts` decides its *fate* when that transaction ends.
 import type { Access } from "../../trace/calls/access.ts";
 import type { CallAnswer, CallDetails, CallRequest, CallSecret, Fate } from "../../trace/calls/call.ts";
 import { RequestWithAccesses } from "../../trace/calls/use.ts";

@@ -3,6 +3,16 @@
 //
 // Models: everything that the server does, by running it, on the node's clocks, TCP and disk latency. A power loss takes its unsynced writes.
 // Omits: the time that a statement computes, full send buffers, and faults of the real files.
+//
+// An example. `redis-server` is such a server, so this scenario boots two real processes, and then runs copies of them:
+//
+//   nodes: [{ name: redis, program: redis-server, count: 2 }]
+//   faults: [{ kind: crash, node: redis2, at: 1s, for: 1s }]
+//   duration: 5s
+//
+// A *template* is a server that has booted and is frozen, and each run forks it. The members of a group boot together on a *bench*,
+// which is a small network without faults. A server gets a *turn* whenever bytes arrive or a deadline passes, and runs until all its
+// threads wait.
 import { z } from "zod";
 import type { ProgramDefinition } from "../../lab/pack/program.ts";
 import { refuseFileFaults } from "../host/node-disk.ts";
