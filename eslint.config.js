@@ -168,6 +168,10 @@ export default defineConfig(
     rules: { "faultline/field-words": "error", "faultline/plain-code": "error" },
   },
   {
+    files: ["examples/components/*.ts"],
+    rules: { "faultline/plain-code": "error" },
+  },
+  {
     files: SIMULATED_ROOMS,
     // These files implement the banned API for simulated processes, or only compute hashes.
     ignores: ["src/sim/node/api/**", "src/system/programs/redis/digests.ts"],

@@ -4,7 +4,9 @@ import { FsDisk, openWasmSqlite, SystemClock, SystemTimers } from "faultline/liv
 
 const folder = process.argv[2] ?? "data/pos";
 const observer = silentObserver;
-const [clock, timers, disk] = [new SystemClock(), new SystemTimers(), await FsDisk.open(folder)];
+const clock = new SystemClock();
+const timers = new SystemTimers();
+const disk = await FsDisk.open(folder);
 const engine = await openWasmSqlite(`${folder}/receipts.db`);
 const buffer = SqliteReceiptBuffer.open({ engine, observer, capacity: 50_000 });
 const hlc = await HlcClock.open({ nodeId: nodeId("pos-1"), clock, timers, disk, observer });

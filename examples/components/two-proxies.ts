@@ -8,7 +8,11 @@ import { startHttpProxy } from "faultline/live";
 async function startNode(id: string, isPrimary: boolean) {
   const database = { orders: 0 };
   const node: ProxyNode = {
-    ...{ id, isPrimary, epoch: 1, lagMs: 0, primary: () => "p1" },
+    id,
+    isPrimary,
+    epoch: 1,
+    lagMs: 0,
+    primary: () => "p1",
     position: () => ({ txid: BigInt(database.orders), epoch: 1 }),
     standing: ({ txid }) => (txid <= BigInt(database.orders) ? "reached" : "behind"),
   };
@@ -20,7 +24,8 @@ async function startNode(id: string, isPrimary: boolean) {
   return { database, node, server, target: `http://127.0.0.1:${(server.address() as AddressInfo).port}` };
 }
 
-const [primary, replica] = [await startNode("p1", true), await startNode("p2", false)];
+const primary = await startNode("p1", true);
+const replica = await startNode("p2", false);
 const p1 = await startHttpProxy({ node: primary.node, target: primary.target });
 const p2 = await startHttpProxy({ node: replica.node, target: replica.target, primaryUrl: () => p1.url });
 

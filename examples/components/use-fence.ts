@@ -27,7 +27,9 @@ const coordinator = new SplitBrainCoordinator({
     },
     coordinateTransition: () => undefined,
   },
-  ...{ resolver: fence, clock: new SystemClock(), observer },
+  resolver: fence,
+  clock: new SystemClock(),
+  observer,
 });
 console.log(await coordinator.checkAndResolveSplitBrain(), "writes in epoch", fence.openEpoch);
 

@@ -13,7 +13,11 @@ const members = await Promise.all(
     const disk = await FsDisk.open(`data/raft-lock/${net.id}`);
     const table = new LockTable(ports);
     const raft = new RaftNode({
-      ...{ ...ports, id: net.id, peers: ids.filter((id) => id !== net.id), incarnation: 1, disk },
+      ...ports,
+      id: net.id,
+      peers: ids.filter((id) => id !== net.id),
+      incarnation: 1,
+      disk,
       send: (to, message) => net.send(to, message),
       apply: (entry) => table.apply(entry),
     });

@@ -5,8 +5,15 @@ const timers = new SystemTimers();
 const disk = await FsDisk.open("data/raft");
 const raft = new RaftNode({
   // A group of one. Other members are in `peers`, and `send` passes them messages for their `receive`.
-  ...{ id: nodeId("n1"), peers: [], send: () => undefined, incarnation: 1 },
-  ...{ clock: new SystemClock(), timers, random: new SystemRandom(), disk, observer: silentObserver },
+  id: nodeId("n1"),
+  peers: [],
+  send: () => undefined,
+  incarnation: 1,
+  clock: new SystemClock(),
+  timers,
+  random: new SystemRandom(),
+  disk,
+  observer: silentObserver,
   config: { electionTimeoutMs: 300, heartbeatMs: 50 },
   // The state machine receives each committed command once, in the same order on every member.
   apply: ({ command }) => {
