@@ -141,6 +141,10 @@ export class Requester {
     });
   }
 
+  followOrStay(url: URL, client: number): void {
+    this.#agent.followOrStay(url, client);
+  }
+
   close(): void {
     this.#agent.close();
   }

@@ -41,6 +41,7 @@ export class StepRunner {
   /** True once any attempt got further than a refused connection. */
   hasConnected = false;
   readonly #env: NodeEnv;
+  readonly #client: number;
   readonly #target: URL | undefined;
   readonly #database: URL | undefined;
   readonly #requester: Requester;
@@ -50,6 +51,7 @@ export class StepRunner {
   constructor(env: NodeEnv, target: URL | undefined, turn: number, database?: string) {
     this.#database = parseDatabaseUrl(database);
     this.#env = env;
+    this.#client = turn;
     this.#target = target;
     this.#requester = new Requester(env, turn);
   }
@@ -82,7 +84,9 @@ export class StepRunner {
           const { outcome, value } = judge.judge(result);
           const { answer } = result;
           const end = answer === undefined ? { error: result.error } : { status: answer.status };
-          const facts = { request: step.request, latencyMs: result.latencyMs, ...end };
+          const asked = step.as !== undefined && result.node !== undefined && { node: result.node };
+          const facts = { request: step.request, latencyMs: result.latencyMs, ...end, ...asked };
+          if (asked !== false && outcome !== "ok") this.#requester.followOrStay(request.url, this.#client);
           observer.complete(operation, outcome, value === undefined ? facts : { ...facts, value });
           idleMs = Math.max(idleMs, result.idleMs);
           this.hasConnected ||= answer !== undefined || result.error !== "ECONNREFUSED";

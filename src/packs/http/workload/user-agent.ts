@@ -32,6 +32,8 @@ export type Result = ({ readonly answer: Content } | ({ readonly answer?: undefi
   /** Time for which its connection had been idle. A fault in that time may have broken it. */
   readonly idleMs: number;
   readonly isRedirected: boolean;
+  /** The node that received the request first, if its host has several. */
+  readonly node?: NodeId | undefined;
 };
 
 interface Fetch extends FetchOptions {
@@ -40,6 +42,7 @@ interface Fetch extends FetchOptions {
   idleMs: number;
   redirects: number;
   connection?: ClientConnection;
+  node?: NodeId | undefined;
 }
 
 export const SECURE_COOKIE_POINT = "client.secure-cookie";
@@ -60,6 +63,10 @@ export class UserAgent {
   #hasWithheldCookie = false;
   #fetch: Fetch | undefined;
   #turn: number;
+  /** The turn to which it returns for each new connection, once it stays at its node. */
+  #home: number | undefined;
+  /** Of connections to a host with several nodes. */
+  readonly #peers = new WeakMap<ClientConnection, NodeId>();
 
   /** @param turn  Index of the address that its first connection uses, so that clients spread over a group. */
   constructor(env: NodeEnv, turn: number) {
@@ -82,6 +89,21 @@ export class UserAgent {
     this.#send(this.#fetch, request, 0);
   }
 
+  /**
+   * Reacts to a failed operation of a history. Half of the clients of each node follow: they move to the next node. The others
+   * stay, and so keep asking a deposed leader.
+   *
+   * @param client  Its number among the clients, from 0, which was its first turn.
+   */
+  followOrStay(url: URL, client: number): void {
+    const count = this.#resolve(url).length;
+    if (count < 2) return;
+    // With an even number of nodes, the clients of one node would otherwise all be even or all be odd.
+    const shift = count % 2 === 0 ? Math.floor(client / count) : 0;
+    if ((client + shift) % 2 === 1) this.#home = client;
+    else this.#kept.get(url.origin)?.close();
+  }
+
   close(): void {
     for (const connection of [...this.#kept.values(), ...this.#draining]) connection.close();
   }
@@ -93,6 +115,7 @@ export class UserAgent {
     const isReused = kept?.isReusable === true;
     if (isReused) fetch.idleMs = Math.max(fetch.idleMs, this.#env.clock.monotonic() - kept.usedAtMs);
     else kept?.close();
+    if (!isReused && this.#home !== undefined) this.#turn = this.#home + tries;
     const connection = isReused ? kept : this.#connect(url);
     if (typeof connection === "string") {
       this.#error = connection;
@@ -100,6 +123,7 @@ export class UserAgent {
       return;
     }
     fetch.connection = connection;
+    if (fetch.redirects === 0) fetch.node = this.#peers.get(connection);
     let head: ResponseHead | undefined;
     let body = "";
     connection.send(method, this.#format(request, fetch.cookies), {
@@ -154,6 +178,7 @@ export class UserAgent {
     if (typeof socket === "string") return socket;
     const connection = new ClientConnection(this.#env, socket, isSecure ? url.hostname : undefined);
     this.#kept.set(url.origin, connection);
+    if (peers.length > 1) this.#peers.set(connection, peer);
     return connection;
   }
 
@@ -198,7 +223,8 @@ export class UserAgent {
     this.#fetch = undefined;
     this.#deadline.cancel();
     const isRedirected = fetch.redirects > 0;
-    const timing = { latencyMs: this.#env.clock.monotonic() - fetch.startedAtMs, idleMs: fetch.idleMs, isRedirected };
+    const { idleMs, node } = fetch;
+    const timing = { latencyMs: this.#env.clock.monotonic() - fetch.startedAtMs, idleMs, isRedirected, node };
     if ("answer" in end) fetch.onResult({ answer: end.answer, ...timing });
     else fetch.onResult({ error: end.error, mayHaveArrived: end.mayHaveArrived || isRedirected, ...timing });
   }
