@@ -224,7 +224,9 @@ function rulesParts(checkers, packs) {
 function stateRulesParts(schema) {
   const top = jsonSchema(schema);
   const entries = top.properties.checks.anyOf.flatMap(({ items }) => items?.anyOf ?? []);
-  const kinds = Object.entries(entries.find(({ properties }) => properties !== undefined).properties);
+  // `isolation` stands with the rules of its pack.
+  const all = Object.entries(entries.find(({ properties }) => properties !== undefined).properties);
+  const kinds = all.filter(([name]) => name !== "isolation");
   const words = new Map();
   for (const [kind, { properties, required = [] }] of kinds)
     for (const [word, field] of Object.entries(properties)) {
@@ -278,7 +280,7 @@ const INTRODUCTIONS = {
 /** A section each. What is built on another one names it, and has only the rest in its tables. */
 function settingsOf(what, all) {
   const sections = [];
-  for (const [name, { fields: keys, config, states = {} }] of all) {
+  for (const [name, { fields: keys, config, states = {}, client }] of all) {
     // Settings with a description of their own are documented elsewhere.
     const { description } = config;
     const fields = description === undefined ? settingRows(config) : [];
@@ -297,6 +299,9 @@ function settingsOf(what, all) {
     const text = [
       `## ${what} \`${name}\``,
       ...(INTRODUCTIONS[name] === undefined ? [] : [INTRODUCTIONS[name]]),
+      ...(client === undefined
+        ? []
+        : [`Clients that [call a module of yours](../guides/workloads.md), which exports ${client.exports}.`]),
       ...(keys === undefined
         ? []
         : [`Its entry in \`workload\` takes these further keys: \`${Object.keys(keys.shape).join("`, `")}\`.`]),

@@ -67,6 +67,7 @@ const PACKS: Readonly<Record<string, readonly string[]>> = {
   smtp: ["http"],
   sql: [],
   threaded: ["host"],
+  workloads: [],
 };
 const PACK_ROOMS = Object.keys(PACKS).map((name) => `packs/${name}`);
 const PACK_NEEDS = [...SYSTEM, TRACE, HISTORY, "sim", TCP, "sim/faults", "lab/scenario", "lab/pack", "lab/checkers"];
@@ -112,7 +113,7 @@ export const ROOMS: readonly Room[] = [
   { room: HISTORY, mayImport: [], packages: [] },
   { room: "lab/checkers", mayImport: [TRACE, HISTORY], packages: [] },
   { room: "lab/secrets", mayImport: [TRACE, "lab/catalog", "lab/scenario"] },
-  { room: "lab/scenario", mayImport: [KERNEL, PATCHES, "sim/faults", LOADER, TRACE] },
+  { room: "lab/scenario", mayImport: [KERNEL, PATCHES, "sim/faults", LOADER, TRACE, HISTORY] },
   // The parts of a pack, as types.
   { room: "lab/pack", mayImport: [PORTS, TRACE, "sim", "sim/faults", "lab/scenario", "lab/checkers"] },
   // The only room of the engine that reads the list of packs.
@@ -137,7 +138,7 @@ export const ROOMS: readonly Room[] = [
   { room: "races", mayImport: ENGINE },
   { room: ORIGINS, mayImport: ENGINE },
   // An explanation is made of records and origins, so it also works on a stored run.
-  { room: "explain", mayImport: [PORTS, TRACE, HISTORY, "lab/secrets", "lab/catalog"] },
+  { room: "explain", mayImport: [TRACE, HISTORY, "lab/secrets", "lab/catalog"] },
   { room: "report", mayImport: [TRACE, HISTORY, "lab/secrets", "lab/pack", "lab/catalog", "explain"] },
   { room: PLAN, mayImport: ENGINE },
   { room: "search", mayImport: [...ENGINE, "races", ORIGINS, "explain", "report", PLAN] },

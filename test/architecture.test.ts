@@ -40,7 +40,11 @@ describe("the engine", () => {
   ]);
   // These are also the names of a kind of history, and of parts of the API of Node.js.
   const common = ["kv", "sessions", "http", "locks"];
-  const names = [...PACKS.map(({ name }) => name), ...parts, "raft"].filter((name) => !common.includes(name));
+  // The checkers of `history` have the same subjects as the workloads that feed them.
+  const models = "workloads register set counter bank queue lock unique-ids list-append isolation".split(" ");
+  const names = [...PACKS.map(({ name }) => name), ...parts, "raft"].filter(
+    (name) => !common.includes(name) && !models.includes(name),
+  );
   const isNamed = new RegExp(`(?<![\\w-])(${names.join("|")})(?![\\w-])`);
   const naming = (files: ReadonlyMap<string, string>): string[] =>
     [...files]

@@ -7,16 +7,15 @@ import type { Micros, PointRecord, RecordId, TraceRecord } from "../trace/record
 
 import type { Trace } from "../trace/trace.ts";
 import { findRunCatalog } from "../lab/catalog/catalog.ts";
-import { CodeLocator, type CodeLocation } from "./code-locations.ts";
+import { Places, type Place } from "./places.ts";
 import type { RunResult } from "../trace/result.ts";
-import { groupBy } from "../trace/maps.ts";
 
-interface StepBase extends CodeLocation {
+interface StepBase extends Place {
   readonly time: Micros;
   readonly record: RecordId;
   readonly node: string;
   /** Absent if no explaining run found it. */
-  readonly request?: LoggedRequest | undefined;
+  readonly request?: Request | undefined;
   readonly stack: readonly SourceLine[];
 }
 
@@ -26,7 +25,7 @@ export interface CallStep extends StepBase {
   /** When the program made the call, if it then waited for a connection. */
   readonly issuedAt?: Micros | undefined;
   /** The work of the server for it, if that runs Node.js. */
-  readonly served?: LoggedRequest;
+  readonly served?: Request;
   /** Of a client that reports the results of its steps: its latest report. The attempts of one step have the same. */
   readonly report?: Report | undefined;
 }
@@ -44,7 +43,7 @@ export interface PointStep extends StepBase {
 export type RequestStep = CallStep | PointStep;
 
 /** A request as its server handled it; or a job, a tick, a message or a start. */
-export interface LoggedRequest extends Omit<Task, "caller"> {
+export interface Request extends Omit<Task, "caller"> {
   /** The call that it answers. */
   readonly inbound?: CallStep;
   /** In the order of their records. */
@@ -53,11 +52,11 @@ export interface LoggedRequest extends Omit<Task, "caller"> {
 
 export interface RequestLog {
   /** In the order of their beginnings. */
-  readonly requests: readonly LoggedRequest[];
+  readonly requests: readonly Request[];
   /** Every call, also those of clients and those without a known request. */
   readonly calls: readonly CallStep[];
   readonly points: readonly PointStep[];
-  readonly places: CodeLocator;
+  readonly places: Places;
   /** The record at which each fault started, by its id. */
   readonly faultStarts: ReadonlyMap<string, RecordId>;
   /** Set if the steps from this time on were too many to keep. */
@@ -65,7 +64,7 @@ export interface RequestLog {
 }
 
 type Open<Type> = { -readonly [Key in keyof Type]: Type[Key] };
-type OpenRequest = Open<LoggedRequest> & { readonly steps: RequestStep[] };
+type OpenRequest = Open<Request> & { readonly steps: RequestStep[] };
 
 const POINTS = ["stdout", "stderr", "disk.write", "disk.rename", "disk.remove", "disk.sync"];
 
@@ -88,6 +87,7 @@ export function buildRequestLog(
     task === undefined ? undefined : requests[task];
   const callOrigins = new Map(origins?.calls.map((one) => [nameCall(one), one]));
   const pointOrigins = new Map(origins?.points.map((one) => [one.record, one]));
+  const byConnection = new Map<string, Open<CallStep>[]>();
   const calls: CallStep[] = [];
   const points: PointStep[] = [];
   const reports = new Map<string, Report>();
@@ -100,6 +100,8 @@ export function buildRequestLog(
   const tracker = new CallTracker(findRunCatalog(result).decoders);
   tracker.listen((call, phase) => {
     if (phase !== "sent" || isFull(call.sent.time)) return;
+    const key = nameConnection(call);
+    const earlier = byConnection.get(key) ?? [];
     const { task, stack = [], issuedAt } = callOrigins.get(call.id) ?? {};
     const request = findRequest(task);
     const step: CallStep = {
@@ -112,6 +114,7 @@ export function buildRequestLog(
       issuedAt,
       report: reports.get(call.from),
     };
+    if (earlier.push(step) === 1) byConnection.set(key, earlier);
     calls.push(step);
     request?.steps.push(step);
   });
@@ -119,8 +122,15 @@ export function buildRequestLog(
     if (isFull(point.time)) return;
     const { task, stack = [] } = pointOrigins.get(point.id) ?? {};
     const request = findRequest(task);
-    const { time, id: record, node } = point;
-    const step: PointStep = { type: "point", time, record, node, point, request, stack };
+    const step: PointStep = {
+      type: "point",
+      time: point.time,
+      record: point.id,
+      node: point.node,
+      point,
+      request,
+      stack,
+    };
     points.push(step);
     request?.steps.push(step);
   };
@@ -135,11 +145,7 @@ export function buildRequestLog(
     { triggers: [...POINTS.map((name) => `point:${name}`), "state:request", "invoke", "fault"], on: onRecord },
   ]);
   const places = choosePlaces([...calls, ...points], requests, origins?.sources);
-  linkServers(
-    origins?.tasks ?? [],
-    requests,
-    groupBy(calls, ({ call }) => nameConnection(call)),
-  );
+  linkServers(origins?.tasks ?? [], requests, byConnection);
   const log = { requests, calls, points, places, faultStarts, cutAt };
   if (origins !== undefined && stepsMax === Infinity) built.set(origins, { trace, log });
   return log;
@@ -147,11 +153,11 @@ export function buildRequestLog(
 
 function choosePlaces(
   all: readonly RequestStep[],
-  requests: readonly LoggedRequest[],
+  requests: readonly Request[],
   sources: Origins["sources"] | undefined,
-): CodeLocator {
+): Places {
   const known = all.filter(({ stack }) => stack.length > 0);
-  const places = new CodeLocator(
+  const places = new Places(
     known.flatMap((step) => {
       if (step.type === "point") return [[step.point.name, step.stack] as const];
       return step.call.request.isHandshake === true ? [] : [[step.call.request.kind, step.stack] as const];

@@ -90,3 +90,25 @@ export * as programSettings from "../lab/pack/program.ts";
 export * as workloadSettings from "../lab/pack/workload.ts";
 export * as faultWords from "../sim/faults/words.ts";
 export * as recordFields from "../lab/checkers/views/fields.ts";
+
+// For workloads that call a user's module, and for the rules about their histories.
+export type { HistoryVerdict, IsolationLevel } from "../history/anomaly.ts";
+export { checkBank } from "../history/checkers/bank.ts";
+export { checkConvergence } from "../history/checkers/convergence.ts";
+export { checkCounter } from "../history/checkers/counter.ts";
+export { checkLock } from "../history/checkers/lock.ts";
+export { checkQueue } from "../history/checkers/queue.ts";
+export { checkSet } from "../history/checkers/set.ts";
+export { checkUniqueIds } from "../history/checkers/unique-ids.ts";
+export type { ClientOperation, Datum } from "../history/client-operation.ts";
+export { checkIsolation } from "../history/isolation/isolation.ts";
+export { violationOf } from "../lab/checkers/history/anomaly-violation.ts";
+export {
+  type OperationFacts,
+  readFacts,
+  type RecordedOperation,
+  RecordedOperations,
+} from "../lab/checkers/history/recorded-operations.ts";
+export type { ClientModule, OpenedConnections } from "../sim/client-module.ts";
+export type { InvokeRecord } from "../trace/record.ts";
+export { listWords, sentence, shorten, shortSeconds } from "../trace/words.ts";

@@ -90,8 +90,7 @@ export async function shrinkRun(
     onExplain?.();
     const finding = await (await import("./pairs/pair-finding.ts")).createPairFinding(loaded, failure, options.name);
     const { schedule } = failure.recipe;
-    let family: SearchFamily = "collisions";
-    if (schedule.type === "interrupt") family = schedule.by === "kill" ? "kills" : "losses";
+    const family = schedule.type !== "interrupt" ? "collisions" : schedule.by === "kill" ? "kills" : "losses";
     return finding && { ...finding, failure, family, run: await explainRun(finding.run) };
   }
   const strategy = await findStrategy(source, index);

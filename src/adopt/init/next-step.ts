@@ -34,7 +34,7 @@ export function describeStack({ origin, nodes, notes }: StackDraft, project: str
   return `The stack of ${origin}:\n${rows.join("")}${notes.map((note) => `${colors.dim("–")} ${note}\n`).join("")}`;
 }
 
-export interface InitSummary {
+export interface Ending {
   readonly folder: string;
   /** Path of the first scenario in the folder. */
   readonly scenario: string;
@@ -42,7 +42,7 @@ export interface InitSummary {
   readonly booted: Boot | undefined;
 }
 
-export function describeNextStep({ folder, scenario, stack, booted }: InitSummary, colors: Colors): string {
+export function describeNextStep({ folder, scenario, stack, booted }: Ending, colors: Colors): string {
   const step = (text: string, ...commands: string[]): string => `\nNext, ${text}:\n${listCommands(folder, commands)}`;
   const run = `npx faultline run ${scenario}`;
   if (booted === undefined) return step("see whether your service starts in the simulator", run);
@@ -71,7 +71,7 @@ export function describeNextStep({ folder, scenario, stack, booted }: InitSummar
   const test = TEST_SCRIPTS.find(
     (name) => scripts[name] !== undefined && !/^(vitest run|node --test test\/\*\.test\.mjs)$/.test(scripts[name]),
   );
-  const command = test === undefined ? "YOUR TEST COMMAND" : formatScriptCommand(test);
+  const command = test === undefined ? "YOUR TEST COMMAND" : test === "test" ? "npm test" : `npm run ${test}`;
   return (
     seen +
     step(
@@ -80,8 +80,4 @@ export function describeNextStep({ folder, scenario, stack, booted }: InitSummar
       "npx faultline explore",
     )
   );
-}
-
-function formatScriptCommand(script: string): string {
-  return script === "test" ? "npm test" : `npm run ${script}`;
 }

@@ -4,7 +4,7 @@ import { placeOf, programFrames } from "../../lab/run/stack-frames.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { StackDraft } from "./stack-draft.ts";
 
-export interface BootObservations {
+export interface Observed {
   readonly result: RunResult;
   /** The ports that each node listened on. */
   readonly ports: ReadonlyMap<string, readonly number[]>;
@@ -32,7 +32,7 @@ const CALLERS_SHOWN = 3;
 /** @returns `undefined` if the stack works. */
 export function findObstacle(
   stack: StackDraft,
-  observed: BootObservations,
+  observed: Observed,
   mask: (text: string) => string,
 ): Obstacle | undefined {
   const { result, exits, lines, ports } = observed;
@@ -58,7 +58,7 @@ export function findObstacle(
   return { text, ...diagnose(quoted.join("\n"), node?.name ?? id, node?.variables ?? {}) };
 }
 
-function summarize(id: string, { result, exits, ports, status = 0 }: BootObservations): string {
+function summarize(id: string, { result, exits, ports, status = 0 }: Observed): string {
   const [thrown] = result.errors ?? [];
   const code = exits.get(id);
   if (thrown !== undefined) return `${id} throws${thrown.place === undefined ? "" : ` at ${thrown.place}`}:`;

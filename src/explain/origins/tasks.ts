@@ -3,21 +3,21 @@ import { sandbox } from "../../sim/node/patches/sandbox.ts";
 import type { Task } from "../../trace/origins.ts";
 import type { TraceWriter } from "../../trace/trace-writer.ts";
 import { flow, type Continuation, type Guide } from "./flow.ts";
-import type { ProjectSources } from "./project-code.ts";
-import { enterLibrary, isOwn, type CodeFrame, type StepNote, type TaskScope } from "./scope.ts";
-import { WaitLog } from "./waits.ts";
+import type { ProjectCode } from "./project-code.ts";
+import { enterLibrary, isOwn, type Frame, type Note, type Scope } from "./scope.ts";
+import { Waits } from "./waits.ts";
 
 /** Decides which task the running code belongs to. */
-export class TaskRegistry implements Guide {
-  readonly waits: WaitLog;
+export class Tasks implements Guide {
+  readonly waits: Waits;
   readonly #trace: TraceWriter;
-  readonly #code: ProjectSources;
+  readonly #code: ProjectCode;
   readonly #all: Task[] = [];
 
-  constructor(trace: TraceWriter, code: ProjectSources) {
+  constructor(trace: TraceWriter, code: ProjectCode) {
     this.#trace = trace;
     this.#code = code;
-    this.waits = new WaitLog(trace);
+    this.waits = new Waits(trace);
   }
 
   create(kind: Task["kind"], name: string, caller?: Task["caller"]): Task {
@@ -33,14 +33,14 @@ export class TaskRegistry implements Guide {
   }
 
   /** The origin of a call that the running code makes. In a worker loop it may begin a round. @param earlier  Used if the stack has no frame of the project. */
-  noteCall(earlier = this.#findEntry()): StepNote {
+  noteCall(earlier = this.#findEntry()): Note {
     const frames = this.#readFrames();
     this.#followLoops(frames.filter(isOwn));
     return this.#createNote(complete(frames, earlier), frames.length > 0 ? undefined : flow.scope.since);
   }
 
   /** As {@link noteCall}, for a printed line or a file. A package that writes those is a logger. */
-  noteOwnCall(earlier = this.#findEntry()): StepNote {
+  noteOwnCall(earlier = this.#findEntry()): Note {
     const frames = this.#readFrames().filter(isOwn);
     this.#followLoops(frames);
     if (frames.length > 0) return this.#createNote(frames);
@@ -48,24 +48,24 @@ export class TaskRegistry implements Guide {
   }
 
   /** Within `fetch` the stack has no frame of the project, and reading it would take most of the run's time. */
-  #readFrames(): CodeFrame[] {
+  #readFrames(): Frame[] {
     return flow.scope.isInFetch === true ? [] : this.#code.readFrames();
   }
 
-  #findEntry(): readonly CodeFrame[] {
+  #findEntry(): readonly Frame[] {
     const { recent, entry = [] } = flow.scope;
     return recent?.time === this.#trace.time ? recent.frames : entry;
   }
 
   /** A call without frames, such as a library's poll, only counts as part of a request or a job, and only before a timeout. */
-  #createNote(frames: readonly CodeFrame[], time = this.#trace.time): StepNote {
+  #createNote(frames: readonly Frame[], time = this.#trace.time): Note {
     const { task, isDetached = false } = flow.scope;
     const isPart = frames.some(isOwn) || (!isDetached && (task?.kind === "request" || task?.kind === "job"));
     return { task: isPart ? task : undefined, frames: isPart ? frames : [], time };
   }
 
   /** Query builders start their work in `then`, without the caller's frames. */
-  enterThenable(): TaskScope {
+  enterThenable(): Scope {
     const frames = this.#readFrames();
     if (frames.length === 0) return flow.scope;
     this.#followLoops(frames.filter(isOwn));
@@ -90,7 +90,7 @@ export class TaskRegistry implements Guide {
   }
 
   /** A timeout continues the work that set it. It begins a tick if the start set it, or if it repeats the timer of its own tick. */
-  followTimer(isRepeated: boolean): TaskScope | (() => TaskScope) {
+  followTimer(isRepeated: boolean): Scope | (() => Scope) {
     // A library's timer may poll for as long as the process lives.
     const scope = { ...enterLibrary(flow.scope, undefined), isDetached: true };
     if (!isRepeated && hasReason(scope.task)) return scope;
@@ -103,7 +103,7 @@ export class TaskRegistry implements Guide {
   }
 
   /** A round begins when a loop makes its first call again, or one from an earlier statement than the last. */
-  #followLoops(frames: readonly CodeFrame[]): void {
+  #followLoops(frames: readonly Frame[]): void {
     const { scope, turn } = flow;
     const { round } = scope;
     if (frames[0]?.isAsync !== false || hasReason(scope.task) || scope.timer?.isRepeated === true) return;
@@ -145,7 +145,7 @@ export class TaskRegistry implements Guide {
 }
 
 /** Adds the frames at which the project entered a library, if the stack no longer has them. */
-function complete(frames: readonly CodeFrame[], earlier: readonly CodeFrame[]): readonly CodeFrame[] {
+function complete(frames: readonly Frame[], earlier: readonly Frame[]): readonly Frame[] {
   if (frames.length === 0) return earlier;
   return frames.some(isOwn) ? frames : [...frames, ...earlier.filter(isOwn)];
 }
@@ -155,6 +155,6 @@ function hasReason(task: Task | undefined): boolean {
   return task !== undefined && task.kind !== "start" && task.kind !== "tick";
 }
 
-function formatLine({ file, line }: CodeFrame["source"]): string {
+function formatLine({ file, line }: Frame["source"]): string {
   return `${basename(file)}:${line}`;
 }

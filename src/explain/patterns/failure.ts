@@ -1,12 +1,11 @@
 // A request that hung, failed or threw: the line at which it stood, and what it waited for.
 import type { LeaseOrigin, SourceLine } from "../../trace/origins.ts";
 import type { Micros } from "../../trace/record.ts";
-import { isSameLine } from "../code-locations.ts";
-import type { CallStep, LoggedRequest } from "../request-log.ts";
-import { findBest, hasFailed, listCalls } from "../requests.ts";
-import { groupBy } from "../../trace/maps.ts";
-import { RELEVANCE } from "../relevance.ts";
-import { formatLength, REQUESTS_MAX, type RunEvidence, type CodeEvent, type Diagnosis } from "../diagnosis.ts";
+
+import { isSameLine } from "../places.ts";
+import type { CallStep, Request } from "../request-log.ts";
+import { findBest, groupBy, hasFailed, listCalls } from "../requests.ts";
+import { formatLength, type Evidence, type Note, type Story } from "../story.ts";
 import { findLocker } from "./transactions.ts";
 
 /** The uncaught error as a note of the work that threw it. */
@@ -15,7 +14,7 @@ export function findErrorNote({
   origins,
   log,
   requests,
-}: Pick<RunEvidence, "damage" | "origins" | "log" | "requests">): CodeEvent | undefined {
+}: Pick<Evidence, "damage" | "origins" | "log" | "requests">): Note | undefined {
   if (error === undefined) return undefined;
   const { node, time, record, message } = error;
   const stack = origins.errors?.find((one) => one.record === record)?.stack ?? [];
@@ -44,20 +43,21 @@ export function findErrorNote({
 function followFailure({
   damage,
   violation,
-}: RunEvidence): { readonly chain: LoggedRequest[]; readonly time: Micros } | undefined {
+}: Evidence): { readonly chain: Request[]; readonly time: Micros } | undefined {
   const first = damage.requests.at(-1);
   if (damage.kind !== "failure" || first === undefined) return undefined;
   const time = Math.min(violation.time, first.inbound?.call.answered?.time ?? Infinity);
   const chain = [first];
-  let next = findOpenCall(first, time)?.served;
-  while (next !== undefined && chain.length < REQUESTS_MAX) {
+  for (
+    let next = findOpenCall(first, time)?.served;
+    next !== undefined && chain.length < 3;
+    next = findOpenCall(next, time)?.served
+  )
     chain.push(next);
-    next = findOpenCall(next, time)?.served;
-  }
   return { chain, time };
 }
 
-function findOpenCall(request: LoggedRequest, time: Micros): CallStep | undefined {
+function findOpenCall(request: Request, time: Micros): CallStep | undefined {
   return listCalls(request).findLast(
     ({ time: sent, call }) =>
       sent <= time &&
@@ -69,7 +69,7 @@ function findOpenCall(request: LoggedRequest, time: Micros): CallStep | undefine
 }
 
 /** The innermost `await` at which a request stood. */
-function findWait({ origins, log }: RunEvidence, request: LoggedRequest, time: Micros): CodeEvent | undefined {
+function findWait({ origins, log }: Evidence, request: Request, time: Micros): Note | undefined {
   const open = origins.waits?.filter(
     ({ task = -1, since, until = Infinity }) => log.requests[task] === request && since <= time && until >= time,
   );
@@ -77,26 +77,34 @@ function findWait({ origins, log }: RunEvidence, request: LoggedRequest, time: M
   return wait && { request, time: wait.since, stack: wait.stack, text: "waits here" };
 }
 
-export function diagnosePool(evidence: RunEvidence): Diagnosis | undefined {
-  const { origins, log, damage } = evidence;
-  const { leases = [] } = origins;
+export function tellPool(evidence: Evidence): Story | undefined {
+  const {
+    origins: { leases = [] },
+    log,
+    damage,
+  } = evidence;
   const { chain = [], time = evidence.violation.time } = followFailure(evidence) ?? {};
-  const findOwner = ({ task = -1 }: LeaseOrigin): LoggedRequest | undefined => log.requests[task];
+  const findOwner = ({ task = -1 }: LeaseOrigin): Request | undefined => log.requests[task];
   const isWaiting = ({ askedAt, takenAt = Infinity }: LeaseOrigin): boolean => askedAt < time && takenAt > time;
   const wanted = leases.findLast(
-    (lease) => isWaiting(lease) && [...chain, ...damage.requests].includes(findOwner(lease) as LoggedRequest),
+    (lease) => isWaiting(lease) && [...chain, ...damage.requests].includes(findOwner(lease) as Request),
   );
   const held = leases.filter(
     ({ pool, takenAt = Infinity, releasedAt = Infinity }) =>
       pool === wanted?.pool && takenAt <= time && releasedAt > time,
   );
   if (damage.kind !== "failure" || wanted === undefined || held.length < wanted.size) return undefined;
-  const waiter = findOwner(wanted) as LoggedRequest;
-  const groups = groupByLine(held);
-  // One holder of each line of code comes before a second one.
-  const holders = [...groups.map(([first]) => first as LeaseOrigin), ...held].flatMap((one) => findOwner(one) ?? []);
-  const shown = [...new Set([waiter, ...holders])].slice(0, REQUESTS_MAX);
-  const note = (lease: LeaseOrigin, text: string): CodeEvent => ({
+  const waiter = findOwner(wanted) as Request;
+  const groups = [...groupBy(held, ({ stack }) => JSON.stringify(stack.slice(0, 2))).values()].sort(
+    (a, b) => b.length - a.length,
+  );
+  const shown = [
+    ...new Set([
+      waiter,
+      ...[...groups.map(([first]) => first as LeaseOrigin), ...held].flatMap((one) => findOwner(one) ?? []),
+    ]),
+  ].slice(0, 3);
+  const note = (lease: LeaseOrigin, text: string): Note => ({
     request: findOwner(lease) ?? waiter,
     time: lease.takenAt === undefined || lease.takenAt > time ? lease.askedAt : lease.takenAt,
     stack: lease.stack,
@@ -110,10 +118,10 @@ export function diagnosePool(evidence: RunEvidence): Diagnosis | undefined {
       ? (listCalls(request).findLast((step) => step.time <= time) ?? [])
       : [],
   );
-  const isShown = (lease: LeaseOrigin): boolean => shown.includes(findOwner(lease) as LoggedRequest);
+  const isShown = (lease: LeaseOrigin): boolean => shown.includes(findOwner(lease) as Request);
   return {
     pattern: "exhausted-pool",
-    relevance: RELEVANCE.named,
+    link: 3,
     requests: shown,
     marks: lastCalls.map((step) => ({ step })),
     notes: [
@@ -122,39 +130,37 @@ export function diagnosePool(evidence: RunEvidence): Diagnosis | undefined {
         .filter(isShown)
         .map((lease) => ({ ...note(lease, "waits for a connection of the pool"), isBad: lease === wanted })),
     ],
-    describe(wording, faults) {
+    tell(say, faults) {
       const [last] = lastCalls;
       const isIdle = last?.call.answered?.details?.["transaction"] === "open" && last.call.returned !== undefined;
-      const count = (some: readonly unknown[]): string => {
-        if (some.length < held.length) return `${some.length} of those requests`;
-        return held.length === 1 ? "That request" : "Each of those requests";
-      };
+      const count = (some: readonly unknown[]): string =>
+        some.length === held.length
+          ? held.length === 1
+            ? "That request"
+            : "Each of those requests"
+          : `${some.length} of those requests`;
       const takers = groups
         .slice(0, 3)
         .map(
           (group) =>
-            `${groups.length === 1 ? "" : `${group.length} `}taken${wording.at(note(group[0] as LeaseOrigin, ""))}`,
+            `${groups.length === 1 ? "" : `${group.length} `}taken${say.at(note(group[0] as LeaseOrigin, ""))}`,
         );
-      const sentences = [
-        `${wording.who(waiter)} **waits for the pool**${wording.at(note(wanted, ""))}. All its connections (${held.length}) are in use: ${takers.join(", ")}.`,
+      return [
+        `${say.who(waiter)} **waits for the pool**${say.at(note(wanted, ""))}. All its connections (${held.length}) are in use: ${takers.join(", ")}.`,
         ...faults,
+        ...(nested.length === 0
+          ? []
+          : [
+              `${count(nested)} waits for a second connection itself${isIdle ? `, idle in a transaction after its call${say.at(last)}` : ""}.`,
+            ]),
+        ...(ended.length === 0 ? [] : [`${count(ended)} had ended without giving the connection back.`]),
       ];
-      const idle = isIdle ? `, idle in a transaction after its call${wording.at(last)}` : "";
-      if (nested.length > 0) sentences.push(`${count(nested)} waits for a second connection itself${idle}.`);
-      if (ended.length > 0) sentences.push(`${count(ended)} had ended without giving the connection back.`);
-      return sentences;
     },
   };
 }
 
-/** Leases by the code that took them, the largest group first. */
-function groupByLine(leases: readonly LeaseOrigin[]): LeaseOrigin[][] {
-  const groups = groupBy(leases, ({ stack }) => JSON.stringify(stack.slice(0, 2)));
-  return [...groups.values()].sort((a, b) => b.length - a.length);
-}
-
 /** Without a pattern: the call or the `await` at which the request stood, or the call whose error it passed on. */
-export function diagnoseFailure(evidence: RunEvidence): Diagnosis | undefined {
+export function tellFailure(evidence: Evidence): Story | undefined {
   const { chain = [], time = evidence.violation.time } = followFailure(evidence) ?? {};
   const error = findErrorNote(evidence);
   const request = chain.at(-1) ?? error?.request;
@@ -173,10 +179,10 @@ export function diagnoseFailure(evidence: RunEvidence): Diagnosis | undefined {
   const printed = request.steps.findLast((step) => step.type === "point" && step.point.name === "stderr");
   const stands = wait !== undefined && !isStruck ? { ...wait, isBad: true } : undefined;
   return {
-    relevance: RELEVANCE.named,
+    link: 3,
     requests: [
       ...new Set([...(chain.length > 0 ? chain : [request]), ...(locker?.request ? [locker.request] : [])]),
-    ].slice(-REQUESTS_MAX),
+    ].slice(-3),
     marks: [
       ...[...chain.slice(0, -1).map((one) => findOpenCall(one, time)), locker, printed].flatMap((step) =>
         step ? { step } : [],
@@ -184,24 +190,24 @@ export function diagnoseFailure(evidence: RunEvidence): Diagnosis | undefined {
       ...(last ? [{ step: last, ...(last === failed && !error && !stands && ({ isBad: true } as const)) }] : []),
     ],
     notes: stands ? [stands] : [],
-    describe(wording, faults) {
-      const who = wording.who(request);
+    tell(say, faults) {
+      const who = say.who(request);
       if (error)
         return [
           ...faults,
-          ...(failed ? [`${who}'s ${wording.call(failed)} failed${wording.at(failed)}.`] : []),
-          `${who} **threw the error**${wording.at(error)}, and nothing caught it.`,
+          ...(failed ? [`${who}'s ${say.call(failed)} failed${say.at(failed)}.`] : []),
+          `${who} **threw the error**${say.at(error)}, and nothing caught it.`,
         ];
       if (stands)
         return [
           ...faults,
-          `${who} had been **waiting${wording.at(stands)}** for ${formatLength(time - stands.time)}, with no call under way.`,
+          `${who} had been **waiting${say.at(stands)}** for ${formatLength(time - stands.time)}, with no call under way.`,
         ];
       if (failed === undefined) return [...faults];
-      const lock = locker ? ` It waited for the lock that ${wording.who(locker)} took${wording.at(locker)}.` : "";
+      const lock = locker ? ` It waited for the lock that ${say.who(locker)} took${say.at(locker)}.` : "";
       return [
         ...faults,
-        `${who}'s ${wording.call(failed)}${wording.at(failed)} **${open ? "had no answer" : "failed"}**.${lock}`,
+        `${who}'s ${say.call(failed)}${say.at(failed)} **${open ? "had no answer" : "failed"}**.${lock}`,
       ];
     },
   };

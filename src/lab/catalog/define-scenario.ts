@@ -4,7 +4,7 @@ import type { FaultInput, ScenarioInput } from "../scenario/model.ts";
 import { bindCode } from "../scenario/carried-code.ts";
 import { define, findRival, listLoadingFiles, type NamedCode } from "../scenario/definitions.ts";
 import { createCatalog } from "./catalog.ts";
-import { hasRun, withRunFrom } from "../scenario/run-files.ts";
+import { hasClientFile, hasRun, withRunFrom } from "../scenario/run-files.ts";
 import type { StateProbe } from "../scenario/sometimes.ts";
 import { ScenarioError } from "../scenario/problems.ts";
 
@@ -99,7 +99,7 @@ function placed(input: ScenarioInput): ScenarioInput {
   const { nodes, workload = [], finally: finals = [] } = input;
   const runsFile = [...nodes, ...workload, ...finals].some(({ run }) => run !== undefined);
   const runsCommand = nodes.some(({ command }) => command !== undefined);
-  if (!runsFile && !runsCommand && input.faults?.some(hasRun) !== true) return input;
+  if (!runsFile && !runsCommand && !workload.some(hasClientFile) && input.faults?.some(hasRun) !== true) return input;
   const caller = callerFile(defineScenario);
   const { programs } = createCatalog(listLoadingFiles()).names;
   return withRunFrom(caller === undefined ? "." : relative(".", dirname(caller)), input, programs);

@@ -65,5 +65,6 @@ export function namesProjectCode(scenario: Scenario): boolean {
 /** True if code from outside this package takes part in the runs of a scenario. */
 export function runsProjectCode(scenario: Scenario): boolean {
   const runsFile = [...scenario.nodes, ...scenario.workload, ...scenario.finally].some(({ run }) => run !== undefined);
-  return runsFile || namesProjectCode(scenario) || scenario.catalog.code.pack.size > 0;
+  const hasClient = scenario.workload.some(({ client }) => client !== undefined);
+  return runsFile || hasClient || namesProjectCode(scenario) || scenario.catalog.code.pack.size > 0;
 }

@@ -86,6 +86,7 @@ export class CheckerRun implements TraceListener {
       isKept,
       isListed,
       leftOpen: (reason) => (isListed ? inconclusive(reason) : void (this.#note = { note: reason })),
+      note: (note) => void (this.#note = { note }),
       bound: (own) => views.run.bounds[this.checker.name]?.bound ?? own,
       judged: (count = 1) => {
         if (!this.isDone) this.#judged += count;

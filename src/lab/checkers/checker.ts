@@ -34,6 +34,8 @@ export interface CheckerContext {
   ordered(order: EffectOrder): void;
   /** Reports an obligation that is open at the end: a note under `all`, and `inconclusive` if the scenario names the rule. */
   leftOpen(reason: string): void;
+  /** A remark for the reader, which does not change the verdict. */
+  note(text: string): void;
   /** Only the first violation is kept. */
   violated(violation: Violation): void;
   /** The run cannot be decided, whatever follows; a violation found earlier stands. */

@@ -61,6 +61,8 @@ export interface RunFacts {
   readonly endTime: Micros;
   /** Bounds that the scenario states, by name of the checker; they replace the checker's own. */
   readonly bounds: Readonly<Record<string, { readonly bound: Micros }>>;
+  /** Levels that the scenario states, by name of the checker. */
+  readonly levels?: Readonly<Record<string, string>>;
   /** Errors that may leave programs: all, or those whose text holds one of these. Default none. */
   readonly allowErrors?: boolean | readonly string[];
   /** The network without any fault, where known: liveness is not judged on one that is worse than the rules assume. */

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import type { ConfigSchema, NodeId, Program } from "../../system/ports/node.ts";
 import type { Random } from "../../system/ports/random.ts";
+import type { Checker } from "../checkers/checker.ts";
 import type { HistoryKind } from "../checkers/history/client-calls.ts";
 import type { KnownFields } from "../scenario/check-stack.ts";
 import type { KnownStates } from "../scenario/check-states.ts";
@@ -72,6 +73,18 @@ export interface Workload {
   readonly loadList?: () => Promise<RequestList>;
   /** True if its clients begin nothing before their last operation is answered. */
   readonly waits?: boolean;
+  /**
+   * Present if its entries name a user's module under `client`. Its program finds that as `module` in its settings. After the
+   * faults each client receives the order `workload.settled`, and the run waits while one has the state `workload=final`.
+   */
+  readonly client?: {
+    /** The module's functions, for messages: `open(node), read(key) and write(key, value)`. */
+    readonly exports: string;
+    /** Default of `keys`. */
+    readonly keys: number;
+  };
+  /** Rules that judge each of its runs, whatever `checks` lists. */
+  readonly rules?: readonly Checker[];
 }
 
 export const ms = (): z.ZodInt => z.int().min(1);

@@ -32,9 +32,12 @@ export function checkerRequest(
   faults: Pick<Request["run"], "faults" | "mayAddFaults">,
 ): Request {
   const bounds: Record<string, { bound: Micros }> = {};
+  const levels: Record<string, string> = {};
   for (const entry of [scenario.checks].flat())
-    for (const [name, given] of typeof entry === "string" ? [] : Object.entries(entry))
+    for (const [name, given] of typeof entry === "string" ? [] : Object.entries(entry)) {
       if ("bound" in given && given.bound !== undefined) bounds[name] = { bound: given.bound };
+      if ("level" in given && given.level !== undefined) levels[name] = given.level;
+    }
   const own = projectCheckers(scenario);
   const hasRegisters = nodes.some((node) => recordsAs(node, "register"));
   const known = scenario.catalog.checkers
@@ -47,7 +50,7 @@ export function checkerRequest(
     checks: listedRules(scenario).filter((name) => !Object.hasOwn(findListRules(scenario), name)),
     catalogue: [...known, ...own, ...stateCheckers(scenario), ...onceCheckers(scenario)],
     // Requirements on programs say nothing after a program died.
-    always: [noUncaughtException, noFailedExit, clientsSucceed, finallyHolds],
+    always: [noUncaughtException, noFailedExit, clientsSucceed, finallyHolds, ...listWorkloadRules(scenario)],
     run: {
       nodes,
       records: [...recordsByProgram.values()].flat(),
@@ -65,12 +68,18 @@ export function checkerRequest(
       ...faults,
       endTime: scenario.duration,
       bounds,
+      levels,
       decoders: scenario.catalog.decoders,
       names: createNodeNames(scenario),
       allowErrors: scenario.allowErrors,
       network: { latencyUsHigh: highLatency(scenario.network.latency), lossPpm: scenario.network.loss },
     },
   };
+}
+
+function listWorkloadRules(scenario: Scenario): Checker[] {
+  const workloads = scenario.workload.filter(({ client }) => client !== undefined);
+  return [...new Set(workloads.flatMap(({ kind }) => findWorkload(scenario, kind).rules ?? []))];
 }
 
 /** The verdicts of `serializable` and `atomic` in a run that is compared with no other. */

@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import type { HostedProgram } from "../../sim/node/loader/hosted.ts";
 import { lineReader } from "../../sim/node/loader/observe.ts";
+import type { HostedProgramOptions } from "../../sim/node/loader/start-process.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { runFile } from "../scenario/run-files.ts";
 import type { AnyProgram } from "../pack/program.ts";
@@ -61,12 +62,22 @@ export interface FileProgramSpec extends ProcessSpec {
 
 /** The program of nodes that run a file. */
 export async function programOfFile(spec: FileProgramSpec, files: RunFiles): Promise<AnyProgram> {
+  const { hostedProgram } = await import("../../sim/node/loader/start-process.ts");
+  return hostedProgram(describeProcess(spec, files));
+}
+
+/** The program of clients that call a file: the workload's own, in a Node.js process that can load that file. */
+export async function programOfClient(driver: AnyProgram, spec: FileProgramSpec, files: RunFiles): Promise<AnyProgram> {
+  const { createDrivenProgram } = await import("../../sim/node/loader/driven-program.ts");
+  return createDrivenProgram(driver, describeProcess(spec, files));
+}
+
+function describeProcess(spec: FileProgramSpec, files: RunFiles): HostedProgramOptions {
   const { program, group, run = "", env, envFile = [], args, cwd, localhost, observe } = spec;
   const given = Object.entries(spec.files ?? {});
   for (const path of [...envFile, ...given.map(([, source]) => source)]) files.addUsed(path);
-  const { hostedProgram } = await import("../../sim/node/loader/start-process.ts");
   const file = runFile(run) ?? resolve(run);
-  return hostedProgram({
+  return {
     file,
     name: program,
     group,
@@ -78,5 +89,5 @@ export async function programOfFile(spec: FileProgramSpec, files: RunFiles): Pro
     ...(cwd === undefined ? {} : { cwd }),
     onFile: files.add,
     ...(observe === undefined ? {} : { onLine: lineReader(observe) }),
-  });
+  };
 }

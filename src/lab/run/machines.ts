@@ -22,7 +22,7 @@ import type { StartRule } from "../stack/start-order.ts";
 import type { RestartPolicy } from "../stack/supervisor.ts";
 import type { ClientEnd } from "../stack/workload-ends.ts";
 import { findEpochMs } from "./create-cluster.ts";
-import { programOfFile, withLoadListener, type RunFiles } from "./files-of-run.ts";
+import { programOfClient, programOfFile, withLoadListener, type RunFiles } from "./files-of-run.ts";
 
 type Config = Readonly<Record<string, PlainConfig>>;
 
@@ -100,13 +100,16 @@ class MachineList implements Machines {
     }
   }
 
-  addWorkload({ spec, ids }: Resolved<WorkloadSpec>): Promise<void> {
+  async addWorkload({ spec, ids }: Resolved<WorkloadSpec>): Promise<void> {
     const workload = findWorkload(this.#scenario, spec.kind);
     const host = workload.hostOf?.(spec.target);
     const after = this.#members([...(spec.after ?? []), ...(host === undefined ? [] : [host])]);
     const until = workloadUntil(this.#scenario, spec, workload.endsItself?.(spec.fields));
     const firstClient = ids[0] as string;
     const preparing = workload.hasSetup?.(spec.fields) === true ? [firstClient] : [];
+    const file = { ...spec, run: spec.client, program: spec.kind, group: ids };
+    const hasModule = spec.client !== undefined;
+    const program = hasModule ? await programOfClient(workload.program, file, this.#files) : workload.program;
     (ids as readonly NodeId[]).forEach((id, client) => {
       const own: ClientConfig = {
         client,
@@ -119,11 +122,11 @@ class MachineList implements Machines {
         ...(workload.history === undefined ? {} : { history: workload.history }),
         ...(workload.fields === undefined ? {} : { firstClient, fields: workload.fields.parse(spec.fields) as Config }),
       };
-      this.#addClient(id, workload.program, { ...programConfig(spec.config), ...own });
+      this.#addClient(id, program, { ...programConfig(spec.config), ...own });
       this.starts.push({ id, after: client === 0 ? after : [...after, ...preparing], delay: 0, ready: "prepared" });
-      this.clients.push({ id, isScript: false, reportsEnd: workload.reportsEnd === true, until });
+      const reportsEnd = workload.reportsEnd === true;
+      this.clients.push({ id, isScript: false, reportsEnd, hasFinalPhase: hasModule, until });
     });
-    return Promise.resolve();
   }
 
   async addScript({ spec, ids }: Resolved<WorkloadSpec>): Promise<void> {

@@ -26,7 +26,9 @@ export function checkEntries(checks: ScenarioInput["checks"] = "all", known: Kno
   });
 }
 
-function checkEntry(name: string, options: object, path: Path, known: KnownChecks): Problem[] {
+function checkEntry(name: string, options: object | string, path: Path, known: KnownChecks): Problem[] {
+  // The schema has checked the level of `isolation`.
+  if (typeof options === "string" || (name === "isolation" && "level" in options)) return [];
   if (isStateRuleKind(name) || (name === AT_MOST_ONCE && ("call" in options || "line" in options))) return [];
   if (name === AT_MOST_ONCE && !known.has(name))
     return [

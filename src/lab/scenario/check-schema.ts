@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { ISOLATION_LEVELS, type IsolationLevel } from "../../history/anomaly.ts";
 import { durationSchema } from "../../sim/faults/units.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { OnceRule } from "../../trace/calls/once-rule.ts";
@@ -23,12 +24,20 @@ const optionsSchema = z.strictObject({
 
 type Options = z.input<typeof optionsSchema>;
 
+interface LevelOptions {
+  readonly level?: IsolationLevel | undefined;
+}
+
 /** Rules by their names, each with its options; those about states with their arguments. */
 type EntryInput = { readonly [Kind in StateRuleKind]?: StateRuleInput } & {
-  readonly [checker: string]: Options | OnceRuleInput | ListRuleOptions | StateRuleInput | undefined;
+  readonly [checker: string]:
+    Options | OnceRuleInput | ListRuleOptions | LevelOptions | IsolationLevel | StateRuleInput | undefined;
 };
 type Entry = Readonly<
-  Record<string, ({ readonly bound?: Micros | undefined } & ListRuleOptions) | WrittenStateRule | OnceRule>
+  Record<
+    string,
+    ({ readonly bound?: Micros | undefined } & ListRuleOptions & LevelOptions) | WrittenStateRule | OnceRule
+  >
 >;
 
 /** Without its own keys, the name means a project's rule that is called so. */
@@ -44,11 +53,17 @@ const onceSchema = optionsSchema
 const listRuleSchema = (name: ListRuleName): z.ZodType =>
   optionsSchema.extend(listRuleFields).optional().describe(LIST_RULES[name].rule);
 
+const levelSchema = z.enum(ISOLATION_LEVELS).describe("The isolation level that must hold; default serializable.");
+const isolationSchema = z
+  .union([levelSchema.transform((level) => ({ level })), optionsSchema.extend({ level: levelSchema.optional() })])
+  .describe("The transactions of `list-append` show no anomaly that this level forbids.");
+
 const kinds = Object.keys(STATE_RULES) as StateRuleKind[];
 const entrySchema = z
   .object(Object.fromEntries(kinds.map((kind) => [kind, stateRuleSchema(kind).optional()])))
   .extend({ [AT_MOST_ONCE]: onceSchema.optional() })
   .extend({ serializable: listRuleSchema("serializable"), atomic: listRuleSchema("atomic") })
+  .extend({ isolation: isolationSchema.optional() })
   .catchall(optionsSchema);
 
 /** `at-most-one lock=held` is `{ at-most-one: { lock: held } }`; any other text is a checker's name. */

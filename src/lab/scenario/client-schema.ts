@@ -25,8 +25,20 @@ const workloadFields = z.strictObject({
   run: runSchema
     .optional()
     .describe("Instead of `kind`: a script that each client runs. The run fails if the script fails."),
+  client: z
+    .string({ error: "a file, such as ./client.js" })
+    .min(1)
+    .optional()
+    .describe(
+      "The module whose functions the clients call, for [a workload that brings its rule](../guides/workloads.md). It takes `env` and the other keys of `run`.",
+    ),
   ...processFields,
-  clients: z.int().min(1).max(1_000).optional().describe("Number of clients; default 1."),
+  clients: z
+    .int()
+    .min(1)
+    .max(1_000)
+    .optional()
+    .describe("Number of clients; default 1, or with `client` two for each node and at least six."),
   count: z.int().min(1).max(1_000).optional().describe("Another name for `clients`."),
   prefix: z
     .string()
@@ -34,7 +46,9 @@ const workloadFields = z.strictObject({
     .optional()
     .describe("The clients are prefix1 …; default c."),
   after: afterSchema.optional().describe("Groups that must be ready before the clients start."),
-  rate: rateSchema.prefault("10/s").describe("Total rate of operations of all clients."),
+  rate: rateSchema
+    .prefault("10/s")
+    .describe("Total rate of operations of all clients. With `client`, the default is 10/s for each."),
   target: z
     .string()
     .default("any")
@@ -92,7 +106,7 @@ export function createWorkloadSchema(packKeys: z.ZodRawShape) {
       }
       if (entry.clients !== undefined && entry.count !== undefined)
         context.addIssue({ code: "custom", message: "either clients or count", path: ["count"] });
-      checkNeedsRun(entry, context);
+      if (entry.client === undefined) checkNeedsRun(entry, context);
     })
     .transform(({ kind, clients, count, ...entry }) => ({
       ...splitFields(entry, packKeys),

@@ -15,8 +15,8 @@ export const HEALING_MAX: Micros = 20 * SECOND;
 type Timed = Pick<Scenario, "workload" | "faults" | "finally" | "plan" | "explore">;
 
 /** True if faults without an end, and the window of a plan, end with the workloads. */
-export function endsWithWorkloads({ isOpenEnded, finally: finals }: Scenario): boolean {
-  return isOpenEnded || finals.length > 0;
+export function endsWithWorkloads({ isOpenEnded, finally: finals, workload }: Scenario): boolean {
+  return isOpenEnded || finals.length > 0 || workload.some(({ client }) => client !== undefined);
 }
 
 /**

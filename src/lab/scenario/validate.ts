@@ -28,6 +28,7 @@ import { resolveNodes, type NodeGroup, wantedDevices } from "./nodes.ts";
 import { checkFields, checkStack, type KnownFields } from "./check-stack.ts";
 import { timeLimit } from "./timeline.ts";
 import { DURATION_TEXT } from "../../sim/faults/units.ts";
+import { checkClientModules, type ClientFacts, withClientDefaults } from "./client-modules.ts";
 import { checkListRules } from "./check-list-rules.ts";
 
 /**
@@ -63,6 +64,8 @@ export interface KnownCode extends KnownFields {
   readonly waits?: boolean;
   /** Of a workload: its round is a list of requests. */
   readonly hasList?: boolean;
+  /** Of a workload: the module that its entries name under `client`. */
+  readonly client?: ClientFacts;
 }
 
 /**
@@ -76,13 +79,14 @@ export function knownCode(code: object): KnownCode {
     readonly config?: Partial<z.ZodType> | null;
     readonly observe?: Observe;
   };
-  const { fields, hostOf, hostsIn } = code as KnownCode;
+  const { fields, hostOf, hostsIn, client } = code as KnownCode;
   return {
     ...(typeof fields?.shape === "object" ? { fields } : {}),
     ...(typeof hostsIn === "function" ? { hostsIn } : {}),
     ...(typeof hostOf === "function" ? { hostOf } : {}),
     ...(typeof config?.safeParse === "function" ? { config: config as z.ZodType } : {}),
     ...(observe === undefined ? {} : { states: observedStates(observe), isOpen: true }),
+    ...(typeof client?.exports === "string" ? { client } : {}),
     ...(waits === true ? { waits } : {}),
     ...(typeof loadList === "function" ? { hasList: true } : {}),
   };
@@ -133,8 +137,12 @@ function withDefinitions(catalog: Catalog, definitions: readonly Definition[]): 
 export function packKeys({ workloads, finals = new Map() }: KnownNames): PackKeys {
   const merge = (all: ReadonlyMap<string, KnownFields>): z.ZodRawShape => {
     const shape: Record<string, z.ZodType> = {};
+    const merged = new Map<string, z.ZodType>();
     for (const { fields } of all.values())
       for (const [key, schema] of Object.entries<z.ZodType>(fields?.shape ?? {})) {
+        // Kinds of one pack may share a key.
+        if (merged.get(key) === schema) continue;
+        merged.set(key, schema);
         const other = shape[key];
         const both = [other?.description, schema.description].join(" ").trim();
         shape[key] = other === undefined ? schema.optional() : other.or(schema).optional().describe(both);
@@ -172,16 +180,19 @@ export function checkScenario(raw: unknown, given: Catalog, from: "file" | "code
     const found = explainIssues(parsed.error.issues, { input: raw, schema });
     return { loaded: undefined, problems: withUnknownChecks(found, known.checks) };
   }
-  const { duration, workload, finally: finals } = parsed.data;
+  const clientProblems = checkClientModules(parsed.data, known.workloads);
+  if (clientProblems.length > 0) return { loaded: undefined, problems: clientProblems };
+  const data = withClientDefaults(parsed.data, input as ScenarioInput, known.workloads);
+  const { duration, workload, finally: finals } = data;
   const endsItself = ({ run, until, kind }: (typeof workload)[number]): boolean =>
     (run ?? until) !== undefined || known.workloads.get(kind)?.hostOf !== undefined || !known.workloads.has(kind);
   const hasEnd = duration !== undefined || finals.length > 0 || (workload.length > 0 && workload.every(endsItself));
   if (!hasEnd) return { loaded: undefined, problems: [NO_END] };
   const isOpenEnded = duration === undefined;
-  const tooLarge = checkSize(parsed.data);
+  const tooLarge = checkSize(data);
   if (tooLarge !== undefined) return { loaded: undefined, problems: [tooLarge] };
-  const nodeList = resolveNodes(parsed.data);
-  const scenario = { ...parsed.data, duration: duration ?? timeLimit(parsed.data), isOpenEnded, catalog, nodeList };
+  const nodeList = resolveNodes(data);
+  const scenario = { ...data, duration: duration ?? timeLimit(data), isOpenEnded, catalog, nodeList };
   const states = checkStates(scenario, stateSources(scenario));
   const devices = wantedDevices(scenario, known.devices ?? []).map(({ id }) => id);
   const problems = [

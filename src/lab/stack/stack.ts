@@ -84,7 +84,8 @@ export class Stack {
   readonly #poll = (): void => {
     const { kernel } = this.#cluster;
     if (this.#settledAt === undefined && this.#isQuiet(kernel.now)) this.#settle(kernel.now);
-    const isOver = this.#finalChecks.isDone && kernel.now > (this.#settledAt ?? Infinity) + this.#recovery;
+    const isChecked = this.#finalChecks.isDone && !this.#workloads.isFinalPhase;
+    const isOver = isChecked && kernel.now > (this.#settledAt ?? Infinity) + this.#recovery;
     if (!isOver && !this.#isStuck()) this.#cluster.at(kernel.now + POLL, this.#poll);
     else if (this.#scenario.isOpenEnded) kernel.stop();
   };
@@ -107,6 +108,9 @@ export class Stack {
       if (role === "node" && process?.value === "down" && ENDS_BY_FAULTS.includes(process.fields["reason"]))
         cluster.restart(id);
     }
+    const { duration, explore } = this.#scenario;
+    const extraMs = Math.floor((explore?.settle ?? 0) / 1_000);
+    this.#workloads.settle({ leftMs: Math.floor((duration - now) / 1_000), extraMs });
     this.#finalChecks.begin();
   }
 

@@ -13,6 +13,8 @@ export interface ClientEnd {
   readonly isScript: boolean;
   /** True if it records the state `workload=done`. */
   readonly reportsEnd?: boolean;
+  /** True if it receives the order `workload.settled`, after which it may have the state `workload=final` for a while. */
+  readonly hasFinalPhase?: boolean;
   /** Counted from its start; `undefined` for a script that ends by itself. */
   readonly until: Micros | undefined;
 }
@@ -21,6 +23,7 @@ interface Progress extends ClientEnd {
   startedAt: Micros | undefined;
   isDown: boolean;
   hasReported: boolean;
+  isFinal?: boolean;
   open: number;
 }
 
@@ -49,6 +52,17 @@ export class WorkloadEnds implements TraceListener {
     return [...this.#clients.values()].filter((client) => !isDone(client)).map(({ id }) => id);
   }
 
+  /** Lets the clients begin their final phase. @param order  The time that is left of the run, and more time to recover. */
+  settle(order: { readonly leftMs: number; readonly extraMs: number }): void {
+    for (const { id, hasFinalPhase } of this.#clients.values())
+      if (hasFinalPhase === true) this.#cluster.node(id).control({ type: "workload.settled", ...order });
+  }
+
+  /** True while a client is in its final phase. */
+  get isFinalPhase(): boolean {
+    return [...this.#clients.values()].some(({ isFinal, isDown }) => isFinal === true && !isDown);
+  }
+
   on(record: TraceRecord): void {
     const client = this.#clients.get(record.node);
     if (client === undefined) return;
@@ -56,6 +70,7 @@ export class WorkloadEnds implements TraceListener {
     else if (record.kind === "complete") client.open--;
     else if (record.kind === "state" && record.key === "workload") {
       client.hasReported = client.reportsEnd === true && record.value === "done";
+      client.isFinal = client.hasFinalPhase === true && record.value === "final";
       if (record.value === "setup") client.startedAt = undefined;
       if (record.value === "running") client.startedAt = record.time;
     } else if (isProcessRecord(record)) {

@@ -171,8 +171,11 @@ function completeService(service: WrittenService, reading: Reading): Service {
   const missingEnvFiles: string[] = [];
   let inFiles: Record<string, string> = {};
   for (const { path, required, format } of service.env_file ?? []) {
-    let found = isFile(path) ? path : undefined;
-    if (found === undefined && basename(path) === ".env") found = findDotEnv(dirname(path), reading.database);
+    const found = isFile(path)
+      ? path
+      : basename(path) === ".env"
+        ? findDotEnv(dirname(path), reading.database)
+        : undefined;
     if (found !== undefined) {
       inFiles = readComposeEnv(found, { format, earlier: inFiles, lookUp: find, mask });
       envFiles.push(found);

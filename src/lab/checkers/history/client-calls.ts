@@ -14,6 +14,9 @@ export type HistoryKind = "kv" | "register" | "sessions";
 /** Records of operations of the key-value store's clients. */
 export const CLIENT_CALL_TRIGGERS = ["invoke:read", "invoke:write", "complete"] as const;
 
+/** The same, with the compare-and-set of a `register`, whose value is the pair of the expected and the new value. */
+export const REGISTER_CALL_TRIGGERS = [...CLIENT_CALL_TRIGGERS, "invoke:cas"] as const;
+
 /** Reason why a history of registers proves nothing. */
 export const NO_READ_AFTER_WRITE =
   "no client read a key after an acknowledged write to it; steps record both with `as`";
@@ -25,6 +28,8 @@ export interface ClientCall<Note> {
   readonly key: string;
   /** Value to write; `null` for a read. */
   readonly value: Value;
+  /** Present for a compare-and-set, which counts as a write. */
+  readonly expected?: Value;
   readonly record: RecordId;
   readonly time: Micros;
   /** Start of the first attempt, for a repeated write. A service that drops duplicates acknowledges the effect of an earlier attempt. */
@@ -60,11 +65,20 @@ export class ClientCalls<Note> {
   /** An operation begins, if it is one of these. */
   begin(record: InvokeRecord, note: (key: string) => Note): ClientCall<Note> | undefined {
     const { node: client, key, id, time } = record;
+    if (record.name === "cas" && this.#registerClients.has(client)) return this.#beginCompareAndSet(record, note(key));
     if (!this.#clients.has(client) || (record.name !== "read" && record.name !== "write")) return undefined;
     const isWrite = record.name === "write";
     const value = isWrite ? innerValue(record.value) : null;
     const since = isWrite && this.#registerClients.has(client) ? this.#findFirstAttempt(record) : { id, time };
     const call = { client, isWrite, key, value, record: id, time, since, note: note(key) };
+    this.#pending.add(id, call);
+    return call;
+  }
+
+  #beginCompareAndSet({ node: client, key, id, time, value: request }: InvokeRecord, note: Note): ClientCall<Note> {
+    const [from = null, to = null] = (request as { readonly value?: readonly Plain[] } | null)?.value ?? [];
+    const values = { expected: valueOf(from), value: valueOf(to) };
+    const call = { client, isWrite: true, key, ...values, record: id, time, since: { id, time }, note };
     this.#pending.add(id, call);
     return call;
   }

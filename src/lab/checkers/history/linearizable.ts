@@ -1,7 +1,14 @@
 import type { Micros, RecordId, TraceRecord } from "../../../trace/record.ts";
 import { formatSeconds } from "../../../trace/units.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "../checker.ts";
-import { CLIENT_CALL_TRIGGERS, ClientCalls, needsKeys, NO_READ_AFTER_WRITE } from "./client-calls.ts";
+import {
+  CLIENT_CALL_TRIGGERS,
+  ClientCalls,
+  needsKeys,
+  NO_READ_AFTER_WRITE,
+  REGISTER_CALL_TRIGGERS,
+  type ClientCall,
+} from "./client-calls.ts";
 import { checkLinearizable } from "../../../history/check.ts";
 import { describeValue } from "../../../history/model.ts";
 import type { Operation, Value } from "../../../history/operation.ts";
@@ -39,7 +46,7 @@ export const linearizable = defineChecker("linearizable", {
   needs: ["invoke:read", "invoke:write"],
   triggers: CLIENT_CALL_TRIGGERS,
   premises: needsKeys,
-  forRegisters: { unexercised: NO_READ_AFTER_WRITE },
+  forRegisters: { unexercised: NO_READ_AFTER_WRITE, triggers: REGISTER_CALL_TRIGGERS },
   create: (context) => new Linearizable(context),
 });
 
@@ -65,12 +72,10 @@ class Linearizable implements CheckerFold {
     const { client, isWrite, key, record: begun, time: from } = call;
     const until = record.time;
     if (record.outcome === "info") {
-      if (isWrite) this.#keep(key, { client, op: { f: "write", value: call.value }, call: begun, from, until });
+      if (isWrite) this.#keep(key, { client, op: toChange(call), call: begun, from, until });
       return;
     }
-    const op: RegisterOp = isWrite
-      ? { f: "write", value: call.value }
-      : { f: "read", value: this.#calls.readValue(record) };
+    const op: RegisterOp = isWrite ? toChange(call, true) : { f: "read", value: this.#calls.readValue(record) };
     this.#keep(key, {
       client,
       op,
@@ -94,8 +99,10 @@ class Linearizable implements CheckerFold {
   }
 
   end(endTime: Micros): void {
-    for (const { client, isWrite, key, value, record, time } of this.#calls.open())
-      if (isWrite) this.#keep(key, { client, op: { f: "write", value }, call: record, from: time, until: endTime });
+    for (const call of this.#calls.open()) {
+      const { client, isWrite, key, record, time } = call;
+      if (isWrite) this.#keep(key, { client, op: toChange(call), call: record, from: time, until: endTime });
+    }
     let first: Wrong | undefined;
     let undecided: string | undefined;
     for (const [key, recorded] of this.#histories) {
@@ -115,11 +122,12 @@ class Linearizable implements CheckerFold {
       return { history: recorded, result: checkLinearizable(recorded, register(), options) };
     const reads = recorded.flatMap(({ op, call }) => (op.f === "read" ? [{ value: op.value ?? null, call }] : []));
     const seen = new Set(reads.map(({ value }) => value));
+    for (const { op } of recorded) if (op.f === "cas") seen.add(op.from);
     // A write that may not have happened, and that no read saw, only widens the search.
     const history = recorded.filter(
-      ({ op, return: end }) => end !== undefined || (op.f === "write" && seen.has(op.value)),
+      ({ op, return: end }) => end !== undefined || (op.f !== "read" && seen.has(op.f === "cas" ? op.to : op.value)),
     );
-    const writtenAt = history.find(({ op, return: end }) => op.f === "write" && end !== undefined)?.return ?? Infinity;
+    const writtenAt = history.find(({ op, return: end }) => op.f !== "read" && end !== undefined)?.return ?? Infinity;
     this.#context.judged(reads.filter(({ call }) => call > writtenAt).length);
     // Only a read that began before the first acknowledgement can have returned the initial value.
     const [first = null, ...others] = new Set(reads.filter(({ call }) => call < writtenAt).map(({ value }) => value));
@@ -146,7 +154,9 @@ class Linearizable implements CheckerFold {
     const what =
       op.f === "read"
         ? `read ${valueText(op.value)} from`
-        : `wrote ${valueText(op.f === "write" ? op.value : null)} to`;
+        : op.f === "write"
+          ? `wrote ${valueText(op.value)} to`
+          : `replaced ${valueText(op.from)} by ${valueText(op.to)} in`;
     const left = shrunk.length - shown.length;
     this.#context.violated({
       record,
@@ -159,6 +169,12 @@ class Linearizable implements CheckerFold {
       facts: { key, operations: shrunk.length },
     });
   }
+}
+
+function toChange({ expected, value }: ClientCall<unknown>, isOk = false): RegisterOp {
+  return expected === undefined
+    ? { f: "write", value }
+    : { f: "cas", from: expected, to: value, ...(isOk && { isOk }) };
 }
 
 /** Ranks a result by the record up to which it explains the history. An unknown result beats every violation. */
@@ -192,6 +208,9 @@ function valueText(value: Value | undefined): string {
 }
 
 function describe({ client, op, from, until, return: end }: ClientOperation): string {
-  const what = op.f === "cas" ? "cas" : `${op.f === "read" ? "read" : "write of"} ${valueText(op.value)}`;
+  const what =
+    op.f === "cas"
+      ? `cas of ${valueText(op.from)} to ${valueText(op.to)}`
+      : `${op.f === "read" ? "read" : "write of"} ${valueText(op.value)}`;
   return `${what} by ${client}, ${formatSeconds(from)}–${end === undefined ? "unknown" : formatSeconds(until)}`;
 }

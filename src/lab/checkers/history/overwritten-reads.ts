@@ -4,11 +4,17 @@ import type { Value } from "../../../history/operation.ts";
 import type { CompleteRecord, Micros, RecordId, TraceRecord } from "../../../trace/record.ts";
 import { formatSeconds } from "../../../trace/units.ts";
 import type { CheckerContext, CheckerFold, CheckerOptions } from "../checker.ts";
-import { CLIENT_CALL_TRIGGERS, ClientCalls, needsKeys, NO_READ_AFTER_WRITE, type ClientCall } from "./client-calls.ts";
+import {
+  REGISTER_CALL_TRIGGERS,
+  ClientCalls,
+  needsKeys,
+  NO_READ_AFTER_WRITE,
+  type ClientCall,
+} from "./client-calls.ts";
 
 const common = {
   needs: ["invoke:read", "invoke:write"],
-  triggers: CLIENT_CALL_TRIGGERS,
+  triggers: REGISTER_CALL_TRIGGERS,
   premises: needsKeys,
   unexercised: NO_READ_AFTER_WRITE,
 };

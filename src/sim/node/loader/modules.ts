@@ -80,6 +80,11 @@ export class Modules {
     return this.#common.createRequire(from)(request);
   }
 
+  /** Removes a CommonJS file from the cache. */
+  forget(file: string): void {
+    Reflect.deleteProperty(this.#common._cache, file);
+  }
+
   /** Runs CommonJS code as if it were this file. */
   evaluate(source: string, file: string): void {
     const module = new this.#common(file);

@@ -86,6 +86,12 @@ export class Runtime {
     );
   }
 
+  /** Imports the file after the preloads, as a module and not as the main one. Each new `url` of it evaluates it again. */
+  async importAgain(url: string): Promise<object> {
+    this.#modules.forget(this.#file);
+    return (await this.#afterPreloads(() => this.#modules.import(url, undefined, this.#file))) as object;
+  }
+
   /** Passes an uncaught error to the program's handlers. @returns true if the process goes on. */
   caught(error: unknown, isRejection: boolean): boolean {
     return this.#modules.addons.refuseUncaught(error) || this.own.caught(error, isRejection);

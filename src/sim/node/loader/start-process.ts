@@ -16,6 +16,7 @@ import { placeFiles, type GivenFiles } from "./given-files.ts";
 import { Network } from "../api/net/network.ts";
 import { Lines } from "./own-process.ts";
 import { fillPlaceholders, type EnvValue } from "./environment.ts";
+import type { Runtime } from "./runtime.ts";
 import { createRuntime } from "./workers/create-runtime.ts";
 import { Subprocess } from "./workers/subprocess.ts";
 
@@ -48,9 +49,9 @@ export interface ProcessOptions {
 /** A record keeps this many characters of a longer line. */
 const LINE_MAX = 2_000;
 
-/** Starts a Node.js file as the process of the running node. */
-export function startProcess(env: NodeEnv, options: ProcessOptions): RunningProgram {
-  const { file, args = [], start, onFile = () => undefined } = options;
+/** Gives the running node a Node.js process, in which no code has run yet. */
+export function createProcess(env: NodeEnv, options: ProcessOptions): { runtime: Runtime; node: NodeProcess } {
+  const { file, args = [], onFile = () => undefined } = options;
   sandbox.applyOnce(saveGlobalSettings);
   const shims = findShims(file);
   const node = shims.process;
@@ -63,7 +64,13 @@ export function startProcess(env: NodeEnv, options: ProcessOptions): RunningProg
   node.cwd = outside(() => resolve(options.cwd ?? packageFolder(dirname(file))));
   if (options.files !== undefined) placeFiles(node, options.files);
   const flush = printLines(node, options);
-  const runtime = createRuntime(shims, { file, args: args.map(fill), onExit: flush, onFile });
+  return { runtime: createRuntime(shims, { file, args: args.map(fill), onExit: flush, onFile }), node };
+}
+
+/** Starts a Node.js file as the process of the running node. */
+export function startProcess(env: NodeEnv, options: ProcessOptions): RunningProgram {
+  const { start } = options;
+  const { runtime } = createProcess(env, options);
   const { own } = runtime;
   try {
     runtime.run({ start: start && ((exports) => start(exports, env)) });

@@ -22,6 +22,8 @@ export class Network {
   readonly loop: EventLoop;
   /** For each write that waits for the send buffer, a function that drops its rest. */
   readonly blockedWrites = new Set<() => void>();
+  /** Receives each `net.Socket` that begins to connect. */
+  onConnect: ((socket: { destroy(): unknown }) => void) | undefined;
 
   readonly #process: NodeProcess;
   #unixSockets: UnixSockets | undefined;

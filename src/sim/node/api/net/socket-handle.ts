@@ -96,6 +96,7 @@ export class SocketHandle extends Handle {
     if (peer === this.#network.id) connection.address = normalizeAddress(address);
     this.#connecting = request;
     this.#take(connection);
+    this.#network.onConnect?.(this.#socket as NativeSocket);
     if (this.#fallbacks?.addresses[0] !== undefined) {
       this.#attempt = this.#network.timers.create(
         "connect",

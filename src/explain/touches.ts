@@ -2,14 +2,13 @@
 import { EVERY_PLACE, type Access, type RowValues } from "../trace/calls/access.ts";
 import type { Call } from "../trace/calls/call.ts";
 import type { RecordId } from "../trace/record.ts";
-import type { CallStep, LoggedRequest } from "./request-log.ts";
-import { findEffect, listCalls, readWhole } from "./requests.ts";
-import { getOrAdd, groupBy } from "../trace/maps.ts";
+import type { CallStep, Request } from "./request-log.ts";
+import { findEffect, groupBy, listCalls, readWhole } from "./requests.ts";
 
 type Values = Readonly<Record<string, readonly string[]>>;
 
 /** One access of one call that its server has answered. */
-export interface DataAccess extends Access {
+export interface Touch extends Access {
   readonly step: CallStep;
   /** Identifies the table or key in the run. */
   readonly target: string;
@@ -27,9 +26,9 @@ export type Overlap = "none" | "possible" | "proved";
 /** Columns that programs set along with every change. */
 const STAMP = /(updated|modified|changed|seen)_?(at|on)?$/i;
 /** Earlier rows that are read to learn more about a row. */
-const KNOWN_ROWS_MAX = 20;
+const SIGHTINGS_MAX = 20;
 
-export function listAccesses(step: CallStep): DataAccess[] {
+export function listTouches(step: CallStep): Touch[] {
   const { call } = step;
   const { answered, decoder, request } = call;
   if (answered === undefined || request.isHandshake === true) return [];
@@ -53,13 +52,11 @@ function deriveAccesses({ request }: Call): Access[] {
     request.field?.("key") ?? request.field?.("path") ?? [subject.name, ...subject.ids.slice(0, 1)].join(" ");
   if (isRead === true) return [{ name, mode: "read" }];
   if (assigns !== undefined) return [{ name, mode: "update", sets: { [assigns.name]: assigns.value } }];
-  if (change === undefined) return [{ name, mode: "unknown" }];
-  return [{ name, mode: change === "removes" ? "delete" : "insert" }];
+  return [{ name, mode: change === undefined ? "unknown" : change === "removes" ? "delete" : "insert" }];
 }
 
-/** True for a change that others could see in the end. */
-export function tookEffect(access: DataAccess): boolean {
-  return access.visibleAt !== undefined;
+export function isLasting(touch: Touch): boolean {
+  return touch.visibleAt !== undefined;
 }
 
 /** The columns that an update changes, apart from time stamps. */
@@ -68,7 +65,7 @@ export function listChanged({ sets = {} }: Access): string[] {
 }
 
 /** The number of rows that a call found or changed, if its answer shows it. */
-export function countRows({ step: { call } }: DataAccess): number | undefined {
+export function countRows({ step: { call } }: Touch): number | undefined {
   const count = call.answered?.details?.["rowCount"];
   return typeof count === "number" ? count : undefined;
 }
@@ -77,47 +74,51 @@ export function findIn<Value>(values: Readonly<Record<string, Value>> | undefine
   return values !== undefined && Object.hasOwn(values, column) ? values[column] : undefined;
 }
 
-/** False for a flag or a null, which many rows share. */
-export function isIdentifying(value: string | null): value is string {
+/** Many rows share a flag. */
+export function isTelling(value: string | null): value is string {
   return value !== null && value !== "true" && value !== "false";
 }
 
-export class AccessIndex {
-  readonly byTarget: ReadonlyMap<string, readonly DataAccess[]>;
-  readonly #byRequest: ReadonlyMap<LoggedRequest | undefined, readonly DataAccess[]>;
+export class Touches {
+  readonly byTarget: ReadonlyMap<string, readonly Touch[]>;
+  readonly #byRequest: ReadonlyMap<Request | undefined, readonly Touch[]>;
   /** Rows that were inserted or returned, by target, column and value. */
-  readonly #knownRows = new Map<string, RowValues[]>();
+  readonly #sightings = new Map<string, RowValues[]>();
   readonly #changed = new Set<string>();
-  readonly #described = new Map<DataAccess, Values>();
+  readonly #described = new Map<Touch, Values>();
 
-  constructor(requests: readonly LoggedRequest[]) {
-    const all = requests.flatMap(listCalls).flatMap(listAccesses);
+  constructor(requests: readonly Request[]) {
+    const all = requests.flatMap(listCalls).flatMap(listTouches);
     this.#byRequest = groupBy(all, ({ step }) => step.request);
     this.byTarget = groupBy(
       all.toSorted((a, b) => a.at - b.at),
       ({ target }) => target,
     );
-    for (const access of all) {
-      for (const column of Object.keys(access.sets ?? {})) this.#changed.add(`${access.target} ${column}`);
-      const single = Object.entries(access.where ?? {}).flatMap(([column, values]) =>
+    for (const touch of all) {
+      for (const column of Object.keys(touch.sets ?? {})) this.#changed.add(`${touch.target} ${column}`);
+      const single = Object.entries(touch.where ?? {}).flatMap(([column, values]) =>
         values.length === 1 ? [[column, values[0] as string] as const] : [],
       );
-      const isInserted = access.mode === "insert" && access.rows.length === 0;
-      const given = access.isLoose === true ? {} : Object.fromEntries(single);
-      for (const row of isInserted ? [{}] : access.rows) this.#addKnownRow(access.target, { ...given, ...row });
+      const isInserted = touch.mode === "insert" && touch.rows.length === 0;
+      const given = touch.isLoose === true ? {} : Object.fromEntries(single);
+      for (const row of isInserted ? [{}] : touch.rows) this.#addSighting(touch.target, { ...given, ...row });
     }
   }
 
   /** In the order of their calls. */
-  of(request: LoggedRequest | undefined): readonly DataAccess[] {
+  of(request: Request | undefined): readonly Touch[] {
     return this.#byRequest.get(request) ?? [];
   }
 
   /** The overlap between the rows that one access selects and those that another changes. */
-  compare(read: DataAccess, write: DataAccess): Overlap {
+  compare(read: Touch, write: Touch): Overlap {
     if (read.target !== write.target) return "none";
-    const seesChangedColumn = listChanged(write).some((column) => read.columns?.includes(column) ?? true);
-    if (write.sets !== undefined && read.mode === "read" && !seesChangedColumn) return "none";
+    if (
+      write.sets !== undefined &&
+      read.mode === "read" &&
+      !listChanged(write).some((one) => read.columns?.includes(one) ?? true)
+    )
+      return "none";
     const row = this.describeRow(write);
     const conditions = Object.entries(read.mode === "read" ? (read.where ?? {}) : this.describeRow(read));
     let isShared =
@@ -126,7 +127,7 @@ export class AccessIndex {
       const had = findIn(row, column);
       const set = findIn(write.sets, column);
       if (had === undefined) continue;
-      if (had.some((value) => values.includes(value))) isShared ||= values.some(isIdentifying);
+      if (had.some((value) => values.includes(value))) isShared ||= values.some(isTelling);
       else if (set !== null && !values.includes(set ?? "") && read.isLoose !== true && write.isLoose !== true)
         return "none";
     }
@@ -134,10 +135,10 @@ export class AccessIndex {
   }
 
   /** True if two changes have a row in common. */
-  isSameRow(one: DataAccess, other: DataAccess): boolean {
+  isSameRow(one: Touch, other: Touch): boolean {
     if (one.target !== other.target) return false;
     if (readWhole(one.step.call) === readWhole(other.step.call)) return true;
-    const covers = (a: DataAccess, b: DataAccess): boolean =>
+    const covers = (a: Touch, b: Touch): boolean =>
       a.isLoose !== true &&
       Object.entries(a.where ?? {}).every(
         ([column, values]) =>
@@ -148,15 +149,15 @@ export class AccessIndex {
   }
 
   /** The values of a change's rows: those that it names, and those of the same rows elsewhere that never change. */
-  describeRow(write: DataAccess): Values {
+  describeRow(write: Touch): Values {
     let described = this.#described.get(write);
     if (described !== undefined) return described;
     const where = Object.entries(write.where ?? {});
-    const [column, values] = where.find(([, own]) => own.some(isIdentifying)) ?? ["", []];
+    const [column, values] = where.find(([, own]) => own.some(isTelling)) ?? ["", []];
     const seen =
       write.mode === "insert"
         ? []
-        : values.flatMap((value) => this.#knownRows.get(`${write.target} ${column} ${value}`) ?? []);
+        : values.flatMap((value) => this.#sightings.get(`${write.target} ${column} ${value}`) ?? []);
     const same = seen.filter((row) =>
       where.every(
         ([name, own]) => this.#changed.has(`${write.target} ${name}`) || own.includes(findIn(row, name) ?? ""),
@@ -174,7 +175,7 @@ export class AccessIndex {
   }
 
   /** The rows of a read's answer may show whether a change is about one of them. */
-  #compareReturned(read: DataAccess, write: DataAccess): Overlap {
+  #compareReturned(read: Touch, write: Touch): Overlap {
     const keys = Object.entries(write.where ?? {}).filter(([column]) => findIn(write.sets, column) === undefined);
     const [first] = read.rows;
     if (write.mode === "insert" || keys.length === 0 || !keys.every(([column]) => findIn(first, column) !== undefined))
@@ -185,11 +186,12 @@ export class AccessIndex {
     return countRows(read) === read.rows.length && !mayEnter ? "none" : "possible";
   }
 
-  #addKnownRow(target: string, row: RowValues): void {
+  #addSighting(target: string, row: RowValues): void {
     for (const [column, value] of Object.entries(row)) {
-      if (!isIdentifying(value)) continue;
-      const rows = getOrAdd(this.#knownRows, `${target} ${column} ${value}`, () => []);
-      if (rows.length < KNOWN_ROWS_MAX) rows.push(row);
+      if (!isTelling(value)) continue;
+      const key = `${target} ${column} ${value}`;
+      const rows = this.#sightings.get(key) ?? [];
+      if (rows.length < SIGHTINGS_MAX && rows.push(row) === 1) this.#sightings.set(key, rows);
     }
   }
 }

@@ -1,0 +1,5 @@
+name: mongodb-majority
+about: With w=majority, a primary that is cut off acknowledges nothing.
+nodes: [{ name: db, program: mongodb, count: 3, config: { settings: { electionTimeoutMillis: 2000 } } }]
+workload: [{ kind: set, client: ./mongodb.js, env: { W: majority }, until: 10s }]
+faults: [{ kind: partition, shape: split, groups: [[db1], [db2, db3]], at: 2s, for: 6s }]

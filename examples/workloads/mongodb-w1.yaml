@@ -1,0 +1,5 @@
+name: mongodb-w1
+about: With w=1, a primary that is cut off acknowledges writes, which it later rolls back.
+nodes: [{ name: db, program: mongodb, count: 3, config: { settings: { electionTimeoutMillis: 2000 } } }]
+workload: [{ kind: set, client: ./mongodb.js, env: { W: 1 }, until: 10s }]
+faults: [{ kind: partition, shape: split, groups: [[db1], [db2, db3]], at: 2s, for: 6s }]

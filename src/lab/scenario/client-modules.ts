@@ -1,0 +1,85 @@
+// Entries of `workload` with a `client`: their validation, and the defaults that follow from the rest of the scenario.
+import { fixedEnd, startRange } from "../../sim/faults/fault.ts";
+import { isTriggered } from "../../sim/faults/trigger.ts";
+import type { Micros } from "../../trace/record.ts";
+import type { ParsedScenario, ScenarioInput } from "./model.ts";
+import { resolveNodes, type WorkloadSpec } from "./nodes.ts";
+import type { Problem } from "./problems.ts";
+import { missingFile } from "./run-files.ts";
+import { HEALING_MAX, UNTIL } from "./timeline.ts";
+
+/** A workload's facts about the module that it calls. */
+export interface ClientFacts {
+  readonly exports: string;
+  readonly keys: number;
+}
+
+type Workloads = ReadonlyMap<string, { readonly client?: ClientFacts }>;
+type Parsed = ParsedScenario & { readonly duration?: Micros | undefined };
+
+const SECOND: Micros = 1_000_000;
+/** Fewer clients seldom overlap on a key. */
+const CLIENTS_MIN = 6;
+const OPERATIONS_PER_SECOND = 10;
+/** Time for which the load goes on after the last fault, so that it meets the recovery too. */
+const AFTER_FAULTS: Micros = 5 * SECOND;
+
+export function checkClientModules({ workload }: Parsed, known: Workloads): Problem[] {
+  const kinds = [...known].flatMap(([name, { client }]) => (client === undefined ? [] : name));
+  return workload.flatMap(({ kind, client, run, fields }, i): Problem[] => {
+    const path = ["workload", i];
+    const facts = known.get(kind)?.client;
+    if (facts === undefined) {
+      // An unknown kind has its own message.
+      if (client === undefined || (run === undefined && !known.has(kind))) return [];
+      const message = `${run === undefined ? `The workload "${kind}"` : "A script"} takes no client.`;
+      const expected = `client beside one of the kinds ${kinds.join(", ")}`;
+      return [{ code: "SCENARIO_UNKNOWN_KEY", path: [...path, "client"], message, expected }];
+    }
+    if (client === undefined) {
+      // A project's workload that defines the key `client` receives it for every entry.
+      const message =
+        "client" in fields
+          ? `The workload "${kind}" cannot be used while a workload of the project has its own key "client".`
+          : `The workload "${kind}" has no client.`;
+      const expected = `client: ./client.js, a module that exports ${facts.exports}`;
+      return [{ code: "SCENARIO_MISSING_KEY", path, message, expected }];
+    }
+    if (workload.findIndex((other) => other.kind === kind) === i) return missingFile(client, [...path, "client"]);
+    const message = `Two workloads have the kind "${kind}", so each would find the other's values in its history.`;
+    return [{ code: "SCENARIO_CONTRADICTION", path, message, expected: "one entry of this kind, with more clients" }];
+  });
+}
+
+/** @param input  The scenario as written, which shows the keys that were left out. */
+export function withClientDefaults<Data extends Parsed>(data: Data, input: ScenarioInput, known: Workloads): Data {
+  if (data.workload.every(({ client }) => client === undefined)) return data;
+  const { groups, memberIds, ...list } = resolveNodes({ ...data, workload: [] });
+  const workload = data.workload.map((spec, i): WorkloadSpec => {
+    const facts = known.get(spec.kind)?.client;
+    if (facts === undefined) return spec;
+    const written = input.workload?.[i] ?? {};
+    const targets = list.findMembers(spec.target);
+    const nodeCount = targets.length > 0 ? targets.length : memberIds.length;
+    const clients = written.clients ?? written.count ?? Math.max(CLIENTS_MIN, 2 * nodeCount);
+    return {
+      ...spec,
+      clients,
+      rate: written.rate === undefined ? { count: OPERATIONS_PER_SECOND * clients, per: SECOND } : spec.rate,
+      keys: spec.keys ?? facts.keys,
+      after: spec.after ?? [...(targets.length > 0 ? targets : (groups[0]?.ids ?? []))],
+      until: spec.until ?? findLoadEnd(data, spec.from),
+    };
+  });
+  return { ...data, workload };
+}
+
+/** The load outlasts the faults that have a time. A run with a `duration` keeps its end for the final reads. */
+function findLoadEnd({ faults, duration }: Parsed, from: Micros): Micros {
+  const timed = faults.filter((fault) => !isTriggered(fault));
+  const ends = timed.map((fault) => fixedEnd(fault) ?? startRange(fault)[1] + (fault.for ?? AFTER_FAULTS));
+  const lastEnd = Math.max(0, ...ends.filter(Number.isFinite));
+  if (duration === undefined) return Math.max(from + UNTIL, lastEnd + AFTER_FAULTS);
+  const usual = duration - Math.min(HEALING_MAX, Math.floor(duration / 3));
+  return Math.max(usual, Math.min(lastEnd, duration - SECOND));
+}

@@ -1,0 +1,206 @@
+// One client of a workload. The first prepares the system; all then make operations; and one makes the final reads.
+import type { ClientConfig } from "../../../lab/pack/workload.ts";
+import type { ClientModule } from "../../../sim/client-module.ts";
+import type { NodeEnv, RunningProgram } from "../../../system/ports/node.ts";
+import type { Message } from "../../../system/ports/transport.ts";
+import { SETTLE_MS, TIMEOUT_MS, toMilliseconds, type Fields } from "../fields.ts";
+import type { Generator, Kind, Turn } from "../kind.ts";
+import { POINTS } from "../points.ts";
+import { ClientError } from "../results.ts";
+import { readFinally } from "./final-reads.ts";
+import { Recorder } from "./recorder.ts";
+import { describeError, Session } from "./session.ts";
+import { findTeam, type Team } from "./team.ts";
+import { Waits } from "./waits.ts";
+
+export interface ModuleClientConfig extends Omit<ClientConfig, "fields"> {
+  readonly fields: Fields;
+  readonly module: ClientModule;
+}
+
+/** Time in which the cluster must let the first client in. */
+const START_MS = 60_000;
+const REOPEN_PAUSE_MS = 250;
+/** Time for the result of `setup` to reach the replicas. */
+const AFTER_SETUP_MS = 500;
+
+export function startClient(env: NodeEnv, config: ModuleClientConfig, kind: Kind): RunningProgram {
+  const client = new Client(env, config, kind);
+  client.start();
+  return {
+    control: (order) => client.onSettled(order),
+    // Drivers emit `error` when a fault breaks an idle connection. The next call then fails, and opens the client again.
+    caught: (error) => {
+      if (error instanceof DriverBug) return false;
+      env.observer.point(POINTS.uncaught, { error: describeError(error) });
+      return true;
+    },
+  };
+}
+
+/** An error in the code of this pack, which must end the process unlike those of the user's drivers. */
+class DriverBug extends Error {}
+
+class Client {
+  readonly #env: NodeEnv;
+  readonly #config: ModuleClientConfig;
+  readonly #kind: Kind;
+  readonly #team: Team;
+  readonly #waits: Waits;
+  readonly #session: Session;
+  readonly #recorder: Recorder;
+  readonly #nodes: readonly string[];
+  /** True if it moves to the next node after an error. The others stay, and so keep asking a deposed leader. */
+  readonly #follows: boolean;
+  #place: number;
+  /** Its phases run one after another. */
+  #work: Promise<void> = Promise.resolve();
+
+  constructor(env: NodeEnv, config: ModuleClientConfig, kind: Kind) {
+    const { client, target, module, fields } = config;
+    this.#env = env;
+    this.#config = config;
+    this.#kind = kind;
+    this.#team = findTeam(env, kind.name);
+    this.#waits = new Waits(env.timers);
+    this.#nodes = config.nodes.includes(target) ? [target] : config.nodes;
+    this.#follows = target === "leader" || (target !== "all" && client % 2 === 0);
+    this.#place = target === "all" ? client : Math.floor(client / 2);
+    const timeoutMs = toMilliseconds(fields.timeout, TIMEOUT_MS);
+    const context = { nodes: this.#nodes, client: client + 1 };
+    this.#session = new Session(env, { kind, module, waits: this.#waits, timeoutMs, context });
+    this.#recorder = new Recorder({
+      model: kind.name,
+      observer: env.observer,
+      session: this.#session,
+      team: this.#team,
+    });
+  }
+
+  start(): void {
+    const { observer } = this.#env;
+    if (this.#config.client === 0 && this.#team.generator === undefined) {
+      observer.point(POINTS.begins(this.#kind.name));
+      observer.state("workload", "setup");
+      this.#enqueue(
+        () => this.#prepare(),
+        () => observer.state("workload", "running"),
+      );
+    }
+    this.#enqueue(
+      () => this.#makeLoad(),
+      () => observer.state("workload", "done"),
+    );
+  }
+
+  onSettled(order: Message): void {
+    const { clock, observer } = this.#env;
+    const { generator } = this.#team;
+    if (order.type !== "workload.settled" || this.#team.hasFinalReader || generator?.readAll === undefined) return;
+    const { leftMs, extraMs } = order as Message & { readonly leftMs: number; readonly extraMs: number };
+    const limitMs = toMilliseconds(this.#config.fields.settle, SETTLE_MS) + extraMs;
+    const parts = { clock, waits: this.#waits, session: this.#session, recorder: this.#recorder, generator };
+    this.#team.hasFinalReader = true;
+    observer.state("workload", "final");
+    this.#enqueue(
+      async () => {
+        const end = await readFinally({ ...parts, nodes: this.#nodes, servers: this.#team.servers, limitMs, leftMs });
+        observer.point(POINTS.finalReads, { model: this.#kind.name, ...end });
+      },
+      () => observer.state("workload", "done"),
+    );
+  }
+
+  #enqueue(phase: () => Promise<void>, onEnd: () => void): void {
+    this.#work = this.#work.then(async () => {
+      try {
+        if (!this.#team.isStopped) await phase();
+      } catch (error) {
+        if (!(error instanceof ClientError)) throw new DriverBug(describeError(error), { cause: error });
+        this.#stopAll(error.message);
+      }
+      onEnd();
+    });
+  }
+
+  #stopAll(problem: string): void {
+    if (this.#team.isStopped) return;
+    this.#team.isStopped = true;
+    const message = `${this.#config.module.name} does not work as a client of "${this.#kind.name}": ${problem}`;
+    this.#env.observer.point(POINTS.invalid, { model: this.#kind.name, message });
+  }
+
+  get #node(): string {
+    return this.#nodes[this.#place % this.#nodes.length] as string;
+  }
+
+  /** Tries one node after another, until one lets the client in and sets the system up. */
+  async #prepare(): Promise<void> {
+    const { clock } = this.#env;
+    const session = this.#session;
+    const endMs = clock.monotonic() + START_MS;
+    const firstPlace = this.#place;
+    /** The first error of the furthest step: a repeated `setup` may fail only because of its first attempt. */
+    const problems: { open?: string; setup?: string; prepare?: string } = {};
+    let isSetUp = false;
+    for (let attempt = 0; clock.monotonic() < endMs; attempt++) {
+      if (attempt > 0) await this.#waits.sleep(REOPEN_PAUSE_MS);
+      this.#place = firstPlace + attempt;
+      const node = this.#node;
+      await session.close();
+      const notOpened = await session.open(node);
+      if (notOpened !== undefined) {
+        if (node === this.#nodes[0]) problems.open = `it could not be opened at ${node}: ${notOpened}`;
+        continue;
+      }
+      const generator = this.#createGenerator();
+      const needsSetup = session.hasSetup && !isSetUp;
+      const notSetUp = needsSetup ? await session.setUp(generator.setupArguments ?? []) : undefined;
+      if (notSetUp !== undefined) {
+        problems.setup ??= `setup failed at ${node}: ${notSetUp}`;
+        continue;
+      }
+      if (needsSetup && this.#nodes.length > 1) await this.#waits.sleep(AFTER_SETUP_MS);
+      isSetUp = true;
+      const unprepared = await generator.prepare?.(this.#recorder);
+      if (unprepared !== undefined) {
+        problems.prepare = unprepared;
+        continue;
+      }
+      this.#team.generator = generator;
+      if (!this.#follows) this.#place = firstPlace;
+      return;
+    }
+    const problem = problems.prepare ?? problems.setup ?? problems.open ?? "";
+    throw new ClientError(`${problem}. The first client tried for ${START_MS / 1_000} s`);
+  }
+
+  #createGenerator(): Generator {
+    const counts = new Map(this.#kind.functions.map(({ name }) => [name, this.#session.countParameters(name)]));
+    return this.#kind.createGenerator({ keys: this.#config.keys, countParameters: (name) => counts.get(name) });
+  }
+
+  /** Pauses are random, so that the operations of different clients overlap in every way. */
+  async #makeLoad(): Promise<void> {
+    const { clock, random } = this.#env;
+    const { client, intervalMs, fromMs, untilMs } = this.#config;
+    const generator = this.#team.generator as Generator;
+    const endMs = clock.monotonic() + untilMs;
+    let dueMs = clock.monotonic() + fromMs + random.integer(0, intervalMs);
+    let last: Turn["last"];
+    while (Math.max(dueMs, clock.monotonic()) < endMs && !this.#team.isStopped) {
+      await this.#waits.sleep(dueMs - clock.monotonic());
+      dueMs = clock.monotonic() + random.integer(1, Math.min(2 * intervalMs, 0xffff_ffff));
+      if ((await this.#session.open(this.#node)) !== undefined) {
+        if (this.#follows) this.#place++;
+        else dueMs = clock.monotonic() + REOPEN_PAUSE_MS;
+        continue;
+      }
+      const request = generator.next({ client, random, last });
+      last = { ...(await this.#recorder.perform(request)), request };
+      if (last.error !== undefined && this.#follows) this.#place++;
+      if (last.outcome === "info") await this.#session.close();
+    }
+    await this.#session.close();
+  }
+}

@@ -1,0 +1,55 @@
+import type { OperationFacts } from "../../../lab/checkers/history/recorded-operations.ts";
+import type { Observer } from "../../../system/ports/observer.ts";
+import type { Plain } from "../../../trace/plain.ts";
+import { OK, type Caller, type Completion, type Request } from "../kind.ts";
+import type { Session } from "./session.ts";
+import type { Team } from "./team.ts";
+
+interface RecorderOptions {
+  readonly model: string;
+  readonly observer: Observer;
+  readonly session: Session;
+  readonly team: Team;
+}
+
+/** Performs requests in an open session, and records them as the operations of a history. */
+export class Recorder implements Caller {
+  /** Number of the round of final reads, once they have begun. */
+  round: number | undefined;
+  readonly #options: RecorderOptions;
+
+  constructor(options: RecorderOptions) {
+    this.#options = options;
+  }
+
+  async perform(request: Request): Promise<Completion> {
+    const { model, observer, session, team } = this.#options;
+    const { call, f = call, key, value } = request;
+    const { node } = session;
+    const facts: OperationFacts = {
+      model,
+      value,
+      ...(node !== undefined && { node }),
+      ...(this.round !== undefined && { round: this.round }),
+      ...(f === "write" && value === null && { isDelete: true }),
+    };
+    const operation = observer.invoke({ name: f, ...(key !== undefined && { key }), value: facts as Plain });
+    const completion = await this.probe(request);
+    const { outcome, ...result } = completion;
+    observer.complete(operation, outcome, result);
+    if (outcome === "ok" && node !== undefined) team.servers.add(node);
+    return completion;
+  }
+
+  probe(request: Request): Promise<Completion> {
+    const { session, team } = this.#options;
+    return session.call(request, (returned) => {
+      // A function without `return` would otherwise look like a store that loses everything.
+      if (request.isRead === true && request.f !== "txn") {
+        team.hasReadResult ||= returned !== undefined;
+        if (!team.hasReadResult) return { outcome: "fail", error: "it returned undefined, and never a value" };
+      }
+      return request.parse?.(returned) ?? OK;
+    });
+  }
+}

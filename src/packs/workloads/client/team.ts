@@ -1,0 +1,28 @@
+// The state that the clients of one workload share in a run, outside their machines.
+import { assert } from "../../../system/ports/errors.ts";
+import type { NodeEnv } from "../../../system/ports/node.ts";
+import type { Generator } from "../kind.ts";
+
+export interface Team {
+  /** Present once the first client has prepared the system. */
+  generator?: Generator;
+  /** True after a mistake in the client, or a start that never succeeded. */
+  isStopped: boolean;
+  /** True once a client has begun the final reads. */
+  hasFinalReader: boolean;
+  /** True once a read has returned anything but `undefined`. */
+  hasReadResult: boolean;
+  /** Nodes at which an operation has succeeded. The others may be no servers of this client at all. */
+  readonly servers: Set<string>;
+}
+
+const TEAMS = new WeakMap<object, Map<string, Team>>();
+
+/** A scenario has at most one workload of each kind. */
+export function findTeam({ machine }: NodeEnv, kind: string): Team {
+  assert(machine !== undefined, "clients run on simulated machines");
+  const teams = TEAMS.get(machine.names) ?? new Map<string, Team>();
+  const team = teams.get(kind) ?? { isStopped: false, hasFinalReader: false, hasReadResult: false, servers: new Set() };
+  TEAMS.set(machine.names, teams.set(kind, team));
+  return team;
+}

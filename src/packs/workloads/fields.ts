@@ -1,0 +1,34 @@
+// The keys of a scenario that these workloads have beside the common ones.
+import type { z } from "zod";
+import { durationSchema } from "../../sim/faults/units.ts";
+import { parseDuration } from "../../trace/units.ts";
+
+/** Longer than the second after which PostgreSQL looks for a deadlock. */
+export const TIMEOUT_MS = 2_000;
+/** TCP's retransmissions back off, so replicas may need about as long to meet again as a partition lasted. */
+export const SETTLE_MS = 60_000;
+
+const duration = durationSchema({ min: 1_000 });
+
+/** A duration that stays text, so that fields are the same before and after validation. */
+export const durationText = duration.in.superRefine((text, context) => {
+  for (const { message } of duration.safeParse(text).error?.issues ?? [])
+    context.addIssue({ code: "custom", message, params: { code: "SCENARIO_DURATION" } });
+});
+
+export const commonFields = {
+  timeout: durationText.optional().describe("With `client`: time limit of each call of the client. Default 2s."),
+  settle: durationText.optional().describe("With `client`: time limit of the final reads. Default 60s."),
+} satisfies z.ZodRawShape;
+
+export interface Fields {
+  readonly timeout?: string;
+  readonly settle?: string;
+  readonly lease?: string;
+  readonly staleReads?: boolean;
+  readonly exactlyOnce?: boolean;
+}
+
+export function toMilliseconds(text: string | undefined, usualMs: number): number {
+  return text === undefined ? usualMs : Math.ceil((parseDuration(text) ?? 0) / 1_000);
+}

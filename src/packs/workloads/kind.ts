@@ -1,0 +1,101 @@
+// The parts of a kind of workload: the functions that it needs of a client, and the generator of its operations.
+import type { z } from "zod";
+import type { Outcome } from "../../system/ports/observer.ts";
+import type { Random } from "../../system/ports/random.ts";
+import type { Plain } from "../../trace/plain.ts";
+
+export interface Kind {
+  readonly name: string;
+  /** The first one tells apart the object that has the client's functions. */
+  readonly functions: readonly [Signature, ...Signature[]];
+  /** Default of `keys`. Without it the workload has one object, whose name the client may take as a first parameter. */
+  readonly keys?: number;
+  /** Its own keys in a scenario. */
+  readonly fields?: z.ZodRawShape;
+  createGenerator(options: GeneratorOptions): Generator;
+}
+
+/** A function of the client. */
+export interface Signature {
+  readonly name: string;
+  readonly aliases?: readonly string[];
+  readonly parameters: readonly string[];
+  readonly isOptional?: boolean;
+}
+
+export interface GeneratorOptions {
+  readonly keys: number;
+  /** Returns the number of parameters that a function of the client declares, or `undefined` if it has no such function. */
+  readonly countParameters: (name: string) => number | undefined;
+}
+
+/** Chooses the operations of all clients of one run, so that values are unique among them. */
+export interface Generator {
+  /** Arguments of the client's `setup`. */
+  readonly setupArguments?: readonly unknown[];
+  /** Runs after `setup` and before any load. @returns the reason why it must be repeated, if there is one. */
+  prepare?(caller: Caller): Promise<string | undefined>;
+  next(turn: Turn): Request;
+  /** Reads all data of one node. @returns a text that equal data share, or `undefined` if a read did not succeed. */
+  readAll?(caller: Caller): Promise<string | undefined>;
+  /** True if the last final reads lacked an acknowledged change, which may still arrive. */
+  isWaiting?(): boolean;
+}
+
+export interface Turn {
+  readonly client: number;
+  readonly random: Random;
+  /** The previous operation of this client. */
+  readonly last: (Completion & { readonly request: Request }) | undefined;
+}
+
+/** One call of a client's function, and its form in the history. */
+export interface Request {
+  /** Name of the function. */
+  readonly call: string;
+  readonly arguments: readonly unknown[];
+  /** Name of the operation in the history; default `call`. */
+  readonly f?: string;
+  readonly key?: string;
+  readonly value: Plain;
+  /** True if the function exists for the sake of its result. */
+  readonly isRead?: boolean;
+  /**
+   * Interprets the function's result. Without this, any result means `ok`.
+   *
+   * @throws {ClientError} for a result that the function may not have.
+   */
+  parse?(returned: unknown): Completion;
+}
+
+export interface Completion {
+  readonly outcome: Outcome;
+  readonly value?: Plain;
+  /** Present if the function threw or timed out. */
+  readonly error?: string;
+}
+
+/** Performs requests at one node. */
+export interface Caller {
+  perform(request: Request): Promise<Completion>;
+  /** The same, outside the history. */
+  probe(request: Request): Promise<Completion>;
+}
+
+export const OK: Completion = { outcome: "ok" };
+export const REFUSED: Completion = { outcome: "fail" };
+
+/** True in this share of the calls. */
+export function chance(random: Random, percent: number): boolean {
+  return random.integer(1, 100) <= percent;
+}
+
+/** True if the client's previous operation was a change that did not succeed. A read then shows what became of it. */
+export function hasFailedToWrite(last: Turn["last"]): last is NonNullable<Turn["last"]> {
+  return last?.error !== undefined && last.request.isRead !== true;
+}
+
+/** `write(key, value)`. */
+export function formatSignature({ name, parameters }: Signature): string {
+  return `${name}(${parameters.join(", ")})`;
+}

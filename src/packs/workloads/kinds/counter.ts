@@ -1,0 +1,71 @@
+import { z } from "zod";
+import { chance, hasFailedToWrite, OK } from "../kind.ts";
+import type { Caller, Generator, GeneratorOptions, Kind, Request, Turn } from "../kind.ts";
+import { isAbsent, refuseResult, toScalar } from "../results.ts";
+
+const READ_PERCENT = 30;
+const AMOUNT_MAX = 5;
+
+export const counter: Kind = {
+  name: "counter",
+  functions: [
+    { name: "add", aliases: ["increment"], parameters: ["amount"] },
+    { name: "read", parameters: [] },
+  ],
+  fields: {
+    staleReads: z
+      .boolean()
+      .optional()
+      .describe("For `counter`: only the final reads must include every acknowledged addition."),
+  },
+  createGenerator: (options) => new CounterGenerator(options),
+};
+
+class CounterGenerator implements Generator {
+  /** A function without a parameter adds 1. */
+  readonly #amountMax: number;
+  #acknowledged = 0;
+  #lastRead = 0;
+
+  constructor({ countParameters }: GeneratorOptions) {
+    this.#amountMax = countParameters("add") === 0 ? 1 : AMOUNT_MAX;
+  }
+
+  next({ random, last }: Turn): Request {
+    if (hasFailedToWrite(last) || chance(random, READ_PERCENT)) return this.#read();
+    const amount = random.integer(1, this.#amountMax);
+    return {
+      call: "add",
+      arguments: [amount],
+      value: amount,
+      parse: () => {
+        this.#acknowledged += amount;
+        return OK;
+      },
+    };
+  }
+
+  async readAll(caller: Caller): Promise<string | undefined> {
+    const { outcome } = await caller.perform(this.#read());
+    return outcome === "ok" ? `${this.#lastRead}` : undefined;
+  }
+
+  isWaiting(): boolean {
+    return this.#lastRead < this.#acknowledged;
+  }
+
+  #read(): Request {
+    return {
+      call: "read",
+      arguments: [],
+      value: null,
+      isRead: true,
+      parse: (returned) => {
+        const value = isAbsent(returned) ? 0 : toScalar(returned);
+        if (typeof value !== "number") refuseResult("read", returned, "the counter's value, such as 42");
+        this.#lastRead = value;
+        return { outcome: "ok", value };
+      },
+    };
+  }
+}

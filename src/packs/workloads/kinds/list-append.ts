@@ -1,0 +1,97 @@
+// Elle's workload: transactions that read lists and append unique values to them. A read of a list shows the order of its writes.
+import type { Random } from "../../../system/ports/random.ts";
+import type { Plain } from "../../../trace/plain.ts";
+import { chance, REFUSED } from "../kind.ts";
+import type { Caller, Generator, GeneratorOptions, Kind, Request, Turn } from "../kind.ts";
+import { refuseResult, toList } from "../results.ts";
+
+const STEPS_MAX = 4;
+const READ_PERCENT = 50;
+/** A key with so many appends makes way for a new one, which keeps reads short. */
+const APPENDS_MAX = 32;
+/** Keys that one transaction of the final reads covers. */
+const FINAL_KEYS = 8;
+
+type Step = readonly ["append", key: number, value: number] | readonly ["r", key: number, value: null];
+
+export const listAppend: Kind = {
+  name: "list-append",
+  functions: [{ name: "transaction", aliases: ["txn", "transact"], parameters: ["steps"] }],
+  keys: 4,
+  createGenerator: (options) => new ListAppendGenerator(options),
+};
+
+class ListAppendGenerator implements Generator {
+  /** The keys that transactions use now. */
+  readonly #active: { key: number; appends: number }[];
+  #lastKey: number;
+  #lastValue = 0;
+
+  constructor({ keys }: GeneratorOptions) {
+    this.#active = Array.from({ length: keys }, (_, i) => ({ key: i + 1, appends: 0 }));
+    this.#lastKey = keys;
+  }
+
+  next({ random }: Turn): Request {
+    return createTransaction(Array.from({ length: random.integer(1, STEPS_MAX) }, () => this.#drawStep(random)));
+  }
+
+  async readAll(caller: Caller): Promise<string | undefined> {
+    const results = [];
+    for (let first = 1; first <= this.#lastKey; first += FINAL_KEYS) {
+      const length = Math.min(FINAL_KEYS, this.#lastKey - first + 1);
+      const { outcome, value } = await caller.perform(
+        createTransaction(Array.from({ length }, (_, i) => ["r", first + i, null])),
+      );
+      if (outcome !== "ok") return undefined;
+      results.push(value);
+    }
+    return JSON.stringify(results);
+  }
+
+  #drawStep(random: Random): Step {
+    const slot = this.#active[random.integer(0, this.#active.length - 1)] as { key: number; appends: number };
+    if (chance(random, READ_PERCENT)) return ["r", slot.key, null];
+    if (slot.appends === APPENDS_MAX) Object.assign(slot, { key: ++this.#lastKey, appends: 0 });
+    slot.appends++;
+    return ["append", slot.key, ++this.#lastValue];
+  }
+}
+
+/** The client receives a copy of the steps, with keys as texts like those of registers. It may fill in that copy. */
+function createTransaction(steps: readonly Step[]): Request {
+  const given = steps.map(([f, key, value]) => [f, `${key}`, value]);
+  return {
+    call: "transaction",
+    arguments: [given],
+    f: "txn",
+    value: steps,
+    isRead: steps.every(([f]) => f === "r"),
+    parse: (returned) => {
+      if (returned === false) return REFUSED;
+      const isFilledIn = returned === undefined && given.some(([f, , value]) => f === "r" && value !== null);
+      return { outcome: "ok", value: completeSteps(steps, isFilledIn ? given : returned) };
+    },
+  };
+}
+
+/** @param returned  The steps with their lists, one result for each step, or one for each read. */
+function completeSteps(steps: readonly Step[], returned: unknown): Plain {
+  const reads = steps.filter(([f]) => f === "r");
+  if (reads.length === 0) return steps;
+  const refuse = (): never =>
+    refuseResult(
+      `transaction(${JSON.stringify(steps)})`,
+      returned,
+      'the steps, each read with its list, such as [["append", "1", 7], ["r", "2", [3, 5]]]',
+    );
+  const results: readonly unknown[] = Array.isArray(returned) ? returned : refuse();
+  const answered = results.length === steps.length ? steps : reads;
+  if (results.length !== answered.length) refuse();
+  return steps.map((step) => {
+    if (step[0] === "append") return step;
+    const result = results[answered.indexOf(step)];
+    const isStep = Array.isArray(result) && result[0] === "r";
+    return ["r", step[1], toList(isStep ? result[2] : result) ?? refuse()];
+  });
+}

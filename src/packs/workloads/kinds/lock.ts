@@ -1,0 +1,50 @@
+import { durationText } from "../fields.ts";
+import { REFUSED, type Generator, type Kind, type Request, type Turn } from "../kind.ts";
+import { isAbsent, isResponse, refuseResult, toScalar } from "../results.ts";
+
+export const lock: Kind = {
+  name: "lock",
+  functions: [
+    { name: "acquire", parameters: [] },
+    { name: "release", parameters: ["grant"] },
+  ],
+  fields: {
+    lease: durationText.optional().describe("For `lock`: time after which the lock may pass on without a release."),
+  },
+  createGenerator: () => new LockGenerator(),
+};
+
+/** A client releases only a lock that it knows it has: after an unknown outcome, a release could free another's lock. */
+class LockGenerator implements Generator {
+  /** The result of `acquire`, for each client that has the lock. */
+  readonly #grants = new Map<number, unknown>();
+
+  next({ client, last }: Turn): Request {
+    if (last?.request.call === "release" && last.outcome === "fail") return last.request;
+    if (!this.#grants.has(client)) return this.#acquire(client);
+    const grant = this.#grants.get(client);
+    this.#grants.delete(client);
+    return { call: "release", arguments: [grant], value: null };
+  }
+
+  #acquire(client: number): Request {
+    return {
+      call: "acquire",
+      arguments: [],
+      value: null,
+      parse: (returned) => {
+        if (returned === undefined || isResponse(returned))
+          refuseResult("acquire", returned, "true or a fencing token if it has the lock, and false if not");
+        if (isAbsent(returned)) return REFUSED;
+        this.#grants.set(client, returned);
+        return { outcome: "ok", value: findToken(returned) };
+      },
+    };
+  }
+}
+
+/** A whole number is a fencing token, also under `token` of an object. Other grants, such as "OK" or a UUID, have none. */
+function findToken(grant: unknown): number | string | null {
+  const token = toScalar(grant) ?? toScalar((grant as { readonly token?: unknown }).token);
+  return token !== undefined && /^\d+$/.test(`${token}`) ? token : null;
+}

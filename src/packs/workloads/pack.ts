@@ -1,0 +1,85 @@
+// Jepsen's workloads. The user writes a client of a few lines, and the workload brings the operations and the rule:
+//
+//   workload: [{ kind: set, client: ./client.js }]      client.js exports open(node), add(element) and read()
+//
+//   c1 at db1   add 7    ok          db1 acknowledges, and is then cut off
+//   c2 at db1   add 8    info        a timeout: 8 may be in the set or not, and c2 is opened again
+//   c1 at db1   read     [1, 2]      a final read, as at every node: 7 is lost, which breaks `set-complete`
+//
+// An *operation* is one call of the client. It ends `ok`, `fail` (it had no effect) or `info` (its effect is unknown), and the
+// operations of a run are its *history*. A *kind* has a *generator*, which chooses the operations. A client *follows* if it
+// moves to the next node after an error, and *stays* if not. *Final reads* come after the faults, until the nodes agree.
+//
+// `kinds` has the generators, and `client` calls the user's module and records. `rules` hands the records to the checkers of `history`.
+import { z } from "zod";
+import type { Caveat, Pack } from "../../lab/pack/pack.ts";
+import { noConfig } from "../../lab/pack/program.ts";
+import type { Workload } from "../../lab/pack/workload.ts";
+import type { Program } from "../../system/ports/node.ts";
+import { sentence } from "../../trace/words.ts";
+import { startClient, type ModuleClientConfig } from "./client/client.ts";
+import { describeExports } from "./client/functions.ts";
+import { commonFields } from "./fields.ts";
+import type { Kind } from "./kind.ts";
+import { bank } from "./kinds/bank.ts";
+import { counter } from "./kinds/counter.ts";
+import { listAppend } from "./kinds/list-append.ts";
+import { lock } from "./kinds/lock.ts";
+import { queue } from "./kinds/queue.ts";
+import { register } from "./kinds/register.ts";
+import { set } from "./kinds/set.ts";
+import { uniqueIds } from "./kinds/unique-ids.ts";
+import { POINTS, programOf } from "./points.ts";
+import { enoughOperations } from "./rules/enough-operations.ts";
+import { RULES } from "./rules/rules.ts";
+import { WorkloadSummary } from "./summary.ts";
+
+const KINDS = [register, set, counter, bank, queue, lock, uniqueIds, listAppend];
+
+function defineWorkload(kind: Kind): Workload {
+  const program: Program<ModuleClientConfig> = {
+    name: programOf(kind.name),
+    start: (env, config) => startClient(env, config, kind),
+  };
+  return {
+    name: kind.name,
+    program,
+    config: noConfig,
+    fields: z.strictObject({ ...commonFields, ...kind.fields }),
+    client: { exports: describeExports(kind), keys: kind.keys ?? 1 },
+    rules: [enoughOperations],
+    ...(kind === register && { history: "register" }),
+    hasSetup: () => true,
+    reportsEnd: true,
+    waits: true,
+  };
+}
+
+function isClient(program: string): boolean {
+  return KINDS.some(({ name }) => program === programOf(name));
+}
+
+/** A cluster may leave a request to a node that was cut off unanswered, and refuse a client that stays at a deposed leader for good. */
+const serviceRules: Caveat = {
+  rules: ["requests-end", "recovers"],
+  watch(context) {
+    const { nodes } = context.run;
+    const hasRequests = context.run.stack?.hasRequests === true;
+    if (!context.isListed && !hasRequests && nodes.some(({ program }) => isClient(program)))
+      context.notApplicable("the workload's clients expect errors and timeouts; list the rule to check it");
+    return undefined;
+  },
+};
+
+export const workloads: Pack = {
+  name: "workloads",
+  workloads: KINDS.map(defineWorkload),
+  checkers: RULES,
+  caveats: [serviceRules],
+  notes: {
+    [POINTS.uncaught]: ({ fields }) =>
+      `The client's code threw outside any call, which was ignored: ${sentence(String(fields["error"]))}`,
+  },
+  story: async ({ nodes }) =>
+    nodes.some(({ program }) => isClient(program)) ? new WorkloadSummary() : { triggers: [], on: () => undefined },
+};

@@ -1,0 +1,119 @@
+// A rule that hands the history of one kind of workload to a checker, at the end of the run.
+import type { HistoryVerdict } from "../../../history/anomaly.ts";
+import { defineChecker, type Checker, type CheckerContext } from "../../../lab/checkers/checker.ts";
+import type { RunFacts } from "../../../lab/checkers/facts.ts";
+import { violationOf } from "../../../lab/checkers/history/anomaly-violation.ts";
+import { RecordedOperations, type RecordedOperation } from "../../../lab/checkers/history/recorded-operations.ts";
+import { defineView } from "../../../lab/checkers/views/views.ts";
+import type { TraceListener } from "../../../trace/listeners.ts";
+import type { TraceRecord } from "../../../trace/record.ts";
+import { shortSeconds } from "../../../trace/words.ts";
+import type { FinalReadsEnd } from "../client/final-reads.ts";
+import type { Fields } from "../fields.ts";
+import { POINTS, programOf } from "../points.ts";
+
+/** The histories of a run, and the ends of their workloads. */
+class Histories implements TraceListener {
+  readonly triggers = ["invoke", "complete", `point:${POINTS.finalReads}`, `point:${POINTS.invalid}`];
+  readonly finalReads = new Map<string, FinalReadsEnd>();
+  /** Kinds whose client did not work. */
+  readonly #invalid = new Set<string>();
+  readonly #operations = new RecordedOperations();
+
+  on(record: TraceRecord): void {
+    if (record.kind !== "point") return this.#operations.on(record);
+    const model = String(record.fields["model"]);
+    if (record.name === POINTS.invalid) this.#invalid.add(model);
+    else this.finalReads.set(model, record.fields as unknown as FinalReadsEnd);
+  }
+
+  /** If not, `enough-operations` gives the reason. */
+  hasWorked(model: string): boolean {
+    return !this.#invalid.has(model) && this.#operations.list(model).some(({ outcome }) => outcome === "ok");
+  }
+
+  /** Reads that the end of the run cut short are not final, because the nodes may not have caught up yet. */
+  list(model: string): RecordedOperation[] {
+    const operations = this.#operations.list(model);
+    if (this.finalReads.get(model)?.isSettled === true) return operations;
+    return operations.map(({ isFinal: _, ...operation }) => operation);
+  }
+}
+
+const HISTORIES = defineView(() => new Histories());
+
+export interface Judged {
+  readonly model: string;
+  readonly history: readonly RecordedOperation[];
+  /** The workload's own keys in the scenario. */
+  readonly fields: Fields;
+  readonly finalReads: FinalReadsEnd | undefined;
+  readonly context: CheckerContext;
+}
+
+export interface HistoryRule {
+  readonly title: string;
+  readonly headline: string;
+  readonly rule: string;
+  /** The kinds of workload that it judges. */
+  readonly models: readonly string[];
+  /** True if it cannot hold without final reads. */
+  readonly needsFinalReads?: boolean;
+  /** True if any read can show that a write is lost, and not only a final one. */
+  forbidsStaleReads?(fields: Fields): boolean;
+  /** @returns `undefined` if the history has nothing for this rule. */
+  check(judged: Judged): HistoryVerdict | undefined;
+}
+
+export function defineHistoryRule(name: string, definition: HistoryRule): Checker {
+  const { title, headline, rule, models } = definition;
+  const listModels = (run: RunFacts): string[] => models.filter((model) => findFields(run, model) !== undefined);
+  return defineChecker(name, {
+    title,
+    headline,
+    rule,
+    needs: models.map((model) => `point:${POINTS.begins(model)}`),
+    triggers: [],
+    premises: (run) => (listModels(run).length > 0 ? undefined : `no workload has the kind ${models.join(" or ")}`),
+    create(context) {
+      const histories = context.views.of(HISTORIES);
+      const judge = (model: string): string | undefined => {
+        const finalReads = histories.finalReads.get(model);
+        const fields = findFields(context.run, model) as Fields;
+        const result = definition.check({ model, history: histories.list(model), fields, finalReads, context });
+        if (result === undefined) return undefined;
+        context.judged(result.judged);
+        const lack = definition.needsFinalReads === true ? describeLack(finalReads) : undefined;
+        // Without final reads, a checker takes the last read for the end, although that one may just be stale.
+        const isSure = lack === undefined || definition.forbidsStaleReads?.(fields) === true;
+        const anomaly = result.anomalies.find(
+          ({ kind }) => isSure || (kind !== "lost-write" && kind !== "resurrected"),
+        );
+        if (anomaly !== undefined) context.violated(violationOf(anomaly));
+        return lack ?? (result.verdict === "inconclusive" ? result.reason : undefined);
+      };
+      return {
+        on: () => undefined,
+        end() {
+          const working = listModels(context.run).filter((model) => histories.hasWorked(model));
+          if (working.length === 0) context.notApplicable("the client did not work");
+          const doubt = working.map(judge).find((reason) => reason !== undefined);
+          if (doubt !== undefined) context.inconclusive(doubt);
+        },
+      };
+    },
+  });
+}
+
+function findFields({ nodes }: RunFacts, model: string): Fields | undefined {
+  const client = nodes.find(({ role, program }) => role === "client" && program === programOf(model));
+  return (client?.config as { readonly fields?: Fields } | undefined)?.fields;
+}
+
+function describeLack(finalReads: FinalReadsEnd | undefined): string | undefined {
+  const advice = "remove duration, and the run waits for them";
+  if (finalReads === undefined) return `the run ended before the final reads; ${advice}`;
+  const took = shortSeconds(Math.round(finalReads.tookMs / 100) * 100_000);
+  if (finalReads.answered === 0) return `no node answered the final reads within ${took} after the faults`;
+  return finalReads.isSettled ? undefined : `the run ended ${took} into the final reads, before they agreed; ${advice}`;
+}

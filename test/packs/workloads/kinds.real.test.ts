@@ -1,0 +1,93 @@
+import { describe, expect, it } from "vitest";
+import { CRASH, findAnomaly, findVerdict, runStore } from "./run.ts";
+
+const PARTITION = "{ kind: partition, shape: split, groups: [[db1], [db2]], at: 1500ms, for: 3s }";
+const AFTER_CRASH = { bug: "forgets", rest: `faults: [${CRASH}]` };
+
+describe("a correct store, under a crash and a partition", () => {
+  it.each([
+    ["register", "linearizable", ""],
+    ["set", "set-complete", ""],
+    ["counter", "counter-adds-up", ""],
+    ["bank", "bank-balances", ""],
+    ["queue", "queue-delivers", "exactlyOnce: true"],
+    ["lock", "lock-excludes", "lease: 500ms"],
+    ["unique-ids", "ids-unique", ""],
+    ["list-append", "isolation", ""],
+  ])("passes the workload %s", async (kind, rule, keys) => {
+    const ran = await runStore(kind, { keys: `until: 5s, ${keys}`, rest: `faults: [${CRASH}, ${PARTITION}]` });
+    expect(ran.findings).toBe("");
+    expect(ran.outcome).toBe("holds");
+    expect(findVerdict(ran, rule)).toBe("holds");
+    expect(ran.result.counts.info).toBeGreaterThan(0);
+    expect(ran.result.summary.find(({ name }) => name === "during faults")?.value).toMatch(/^\d+ of \d+ succeeded/);
+  });
+});
+
+describe("a store with a bug", () => {
+  it.each([
+    ["set", "set-complete", "lost-write", AFTER_CRASH],
+    ["set", "set-complete", "resurrected", { bug: "keeps-deleted" }],
+    ["set", "replicas-agree", "divergence", { bug: "split" }],
+    ["register", "replicas-agree", "divergence", { bug: "split" }],
+    ["list-append", "replicas-agree", "divergence", { bug: "split" }],
+    ["counter", "counter-adds-up", "lost-write", AFTER_CRASH],
+    ["counter", "counter-adds-up", "unexpected-value", { bug: "repeats" }],
+    ["bank", "bank-balances", "wrong-total", { env: "IS_TORN: 1" }],
+    ["queue", "queue-delivers", "lost-write", AFTER_CRASH],
+    ["queue", "queue-delivers", "duplicate", { bug: "repeats", keys: "until: 3s, exactlyOnce: true" }],
+    ["lock", "lock-excludes", "token-order", AFTER_CRASH],
+    ["lock", "lock-excludes", "two-holders", { bug: "split", env: "HAS_NO_TOKENS: 1" }],
+    ["unique-ids", "ids-unique", "duplicate", AFTER_CRASH],
+  ])("fails the workload %s: %s finds %s", async (kind, rule, anomaly, options) => {
+    const ran = await runStore(kind, { keys: "until: 2s, settle: 2s", ...options });
+    expect(ran.outcome).toBe("violated");
+    expect(findAnomaly(ran, rule)?.kind).toBe(anomaly);
+  });
+
+  it.each(["blind-cas", "keeps-deleted"])("fails the workload register for %s", async (bug) => {
+    const ran = await runStore("register", { bug, keys: "until: 2s, keys: 1, rate: 200/s" });
+    expect(findVerdict(ran, "linearizable")).toBe("violated");
+  });
+
+  it("names the node that each operation of an anomaly asked", async () => {
+    const ran = await runStore("set", { bug: "split", keys: "until: 1s, settle: 1s" });
+    expect(findAnomaly(ran, "replicas-agree")?.operations.map(({ node }) => node)).toEqual(["db1", "db2"]);
+  });
+});
+
+describe("the rule isolation", () => {
+  const run = (checks: string): ReturnType<typeof runStore> =>
+    runStore("list-append", { env: "IS_TORN: 1", keys: "until: 1s, rate: 200/s", rest: `checks: [${checks}]` });
+
+  it("is serializable by default, and shows a cycle", async () => {
+    expect(findAnomaly(await run("all"), "isolation")?.rulesOut).toContain("serializable");
+  });
+
+  it.each(["{ isolation: read-committed }", "{ isolation: { level: read-committed } }"])("takes %s", async (checks) => {
+    expect(findAnomaly(await run(checks), "isolation")?.rulesOut).toContain("read-committed");
+  });
+
+  it("refuses an unknown level", async () => {
+    await expect(run("{ isolation: { level: serialisable } }")).rejects.toThrow(/Did you mean "serializable"/);
+  });
+});
+
+describe("the final reads", () => {
+  it("decide nothing if the run's duration ends them before the nodes agree", async () => {
+    const ran = await runStore("set", { bug: "split", keys: "", rest: "duration: 3s" });
+    expect(ran.outcome).toBe("inconclusive");
+    expect(ran.findings).toContain("into the final reads, before they agreed; remove duration");
+  });
+
+  it("fit into a duration if the nodes agree", async () => {
+    const ran = await runStore("set", { keys: "", rest: "duration: 3s" });
+    expect(ran.outcome).toBe("holds");
+  });
+
+  it("wait for the end of a fault that has none, and for the node that it took down", async () => {
+    const ran = await runStore("set", { rest: "faults: [{ kind: crash, node: db1, at: 1s }]" });
+    expect(ran.outcome).toBe("holds");
+    expect(findVerdict(ran, "replicas-agree")).toBe("holds");
+  });
+});

@@ -1,0 +1,71 @@
+// A store for every workload. The first node keeps the data and logs each request before it answers; the others forward to it.
+// BUG selects a mutant.
+import { appendFileSync, existsSync, fsyncSync, openSync, readFileSync } from "node:fs";
+import { createServer } from "node:http";
+import { json } from "node:stream/consumers";
+import { send } from "./connection.js";
+
+const { BUG, ID } = process.env;
+const isPrimary = ID === "db1" || ID === "db" || BUG === "split";
+const data = { values: {}, set: new Set(), count: 0, balances: [], queue: [], holder: 0, token: 0, lists: {} };
+let requests = 0;
+
+const operations = {
+  get: (key) => data.values[key] ?? null,
+  put: (key, value) => void (data.values[key] = value),
+  cas(key, expected, value) {
+    const matches = data.values[key] === expected || BUG === "blind-cas";
+    if (matches) data.values[key] = value;
+    return matches;
+  },
+  del: (key) => void (BUG === "keeps-deleted" || delete data.values[key]),
+  add: (element) => void data.set.add(element),
+  remove: (element) => void (BUG === "keeps-deleted" || data.set.delete(element)),
+  elements: () => [...data.set],
+  increment: (amount) => (data.count += BUG === "repeats" && requests % 20 === 0 ? 2 * amount : amount),
+  count: () => data.count,
+  accounts: (balances) => void (data.balances = balances),
+  balances: () => data.balances,
+  change: (account, amount) => (data.balances[account] += amount),
+  transfer(from, to, amount) {
+    if (data.balances[from] < amount) return false;
+    data.balances[from] -= amount;
+    data.balances[to] += amount;
+    return true;
+  },
+  enqueue: (value) => data.queue.push(value),
+  dequeue: () => (BUG === "repeats" && requests % 20 === 0 ? data.queue[0] : data.queue.shift()) ?? null,
+  acquire(now) {
+    if (data.holder !== 0 && now < data.expiry) return false;
+    data.expiry = now + 500;
+    return (data.holder = ++data.token);
+  },
+  release: (token) => void (data.holder === token && (data.holder = 0)),
+  transaction: (steps) =>
+    steps.map(([f, key, value]) => {
+      const list = (data.lists[key] ??= []);
+      if (f === "append") list.push(value);
+      return [f, key, f === "r" ? [...list] : value];
+    }),
+};
+
+const lines = existsSync("log") && BUG !== "forgets" ? readFileSync("log", "utf8").split("\n").slice(0, -1) : [];
+for (const [name, ...parameters] of lines.map((line) => JSON.parse(line))) operations[name](...parameters);
+const log = openSync("log", "a");
+
+async function answer(call) {
+  if (BUG === "no-forwarding" && !isPrimary) return [421, "not the leader"];
+  if (!isPrimary) return [200, JSON.stringify(await send("db1", ...call))];
+  const [name, ...parameters] = call[0] === "acquire" ? ["acquire", Date.now()] : call;
+  requests++;
+  appendFileSync(log, `${JSON.stringify([name, ...parameters])}\n`);
+  fsyncSync(log);
+  return [200, JSON.stringify(operations[name](...parameters) ?? null)];
+}
+
+createServer(async (request, response) => {
+  const [status, body] = await json(request)
+    .then(answer)
+    .catch(() => [503, "no answer from db1"]);
+  response.writeHead(status).end(body);
+}).listen(3000);
