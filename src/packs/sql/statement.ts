@@ -13,6 +13,7 @@ import { findColumnValues } from "./secrets.ts";
 import { abbreviate, inlineParameters } from "./summary.ts";
 import { normalizeSql } from "./text.ts";
 import { decodeValue, formatValues, type Values } from "./values.ts";
+import { findChange, listCounterparts, type RowCounts } from "./changes.ts";
 
 const PARAMETERS_SHOWN = 20;
 const INERT_VERBS = ["", "SELECT", "WITH", "VALUES", "TABLE", "BEGIN", "START", "SHOW"];
@@ -30,6 +31,8 @@ export class SqlStatement extends RequestWithAccesses implements CallRequest {
   commits: readonly CallRequest[] | undefined;
   fate: Fate | undefined;
   resolves: CallRequest["resolves"];
+  /** Set by its answer. */
+  counts: RowCounts | undefined;
   readonly #values: Values;
   #operation: string | undefined;
   #accesses: readonly Access[] | undefined;
@@ -89,6 +92,11 @@ export class SqlStatement extends RequestWithAccesses implements CallRequest {
     return super.isRead && listVerbs(this.standard).every((verb) => INERT_VERBS.includes(verb));
   }
 
+  get changes(): CallRequest["changes"] {
+    const change = this.counts && findChange(this.standard, this.counts);
+    return change && [change];
+  }
+
   get details(): CallDetails {
     return { text: this.sql, parameters: formatValues(this.#values) };
   }
@@ -103,9 +111,13 @@ export class SqlStatement extends RequestWithAccesses implements CallRequest {
   field(name: string): string | undefined {
     const decode = (value: string | null): string => (value === null ? "NULL" : decodeValue(value));
     if (name === "") return JSON.stringify([normalizeSql(this.standard), ...this.#values.map(decode)]);
-    const [, fromOne, fromZero] = /^(?:\$(\d+)|args\.(\d+))$/.exec(name) ?? [];
-    const value = this.#values[fromOne === undefined ? Number(fromZero) : Number(fromOne) - 1];
+    const value = this.#values[parseParameter(name) - 1];
     return value === undefined ? undefined : decode(value);
+  }
+
+  listFields(name: string): (string | undefined)[] | undefined {
+    const counterparts = listCounterparts(this.standard, parseParameter(name));
+    return counterparts?.map((number) => (number === undefined ? undefined : this.field(`$${number}`)));
   }
 
   /** Gives the parameters of a normalized text the form that they have in the dialect. */
@@ -121,4 +133,10 @@ export class SqlStatement extends RequestWithAccesses implements CallRequest {
 /** The first word of each statement. That of one in parentheses is empty. */
 function listVerbs(sql: string): string[] {
   return parseSyntax(sql).statements.map(([first]) => first?.key ?? "");
+}
+
+/** Returns the number of the parameter `$N` or `args.N`, counted from 1; `NaN` for another name. */
+function parseParameter(name: string): number {
+  const [, fromOne, fromZero] = /^(?:\$(\d+)|args\.(\d+))$/.exec(name) ?? [];
+  return fromOne === undefined ? Number(fromZero) + 1 : Number(fromOne);
 }

@@ -62,6 +62,11 @@ export interface CallRequest {
   readonly parts?: readonly CallRequest[] | undefined;
   /** The result of its transaction, as far as the answers have shown it. Without it, its own answer decides. */
   readonly fate?: Fate | undefined;
+  /**
+   * Set by its answer, if that shows more than success: the result for each document or row of a batch, or one result for all.
+   * Default: a successful call has changed something.
+   */
+  readonly changes?: readonly ChangeResult[] | undefined;
   /** The prepared transaction that it ends. */
   readonly resolves?: { readonly name: string; readonly isCommit: boolean } | undefined;
   /** Its parts in the terms of its protocol, for people. SQL has `text` and `parameters`. */
@@ -70,6 +75,8 @@ export interface CallRequest {
   readonly idempotencyKey?: string | undefined;
   /** Returns a part by the name that `by` has in a scenario, such as `json.order`. The name `""` means the whole request. */
   field?(name: string): string | undefined;
+  /** For a batch: returns {@link field} for each of its documents or rows. `undefined` if they share that part. */
+  listFields?(name: string): readonly (string | undefined)[] | undefined;
   /** Returns the values in it and in its answer that reports must not show, if only its protocol identifies them. */
   findSecrets?(answer?: Omit<CallAnswer, "request">): readonly CallSecret[];
 }
@@ -87,6 +94,9 @@ export type Fate =
   | { readonly type: "unknown" }
   | { readonly type: "committed"; readonly by: CallRequest | undefined }
   | { readonly type: "prepared"; readonly by: CallRequest; readonly name: string };
+
+/** `unknown`: the answer would be the same either way. */
+export type ChangeResult = "changed" | "unchanged" | "unknown";
 
 export interface CallSecret {
   readonly value: string;

@@ -1,4 +1,4 @@
-import type { Call } from "../../../trace/calls/call.ts";
+import type { Call, CallRequest } from "../../../trace/calls/call.ts";
 import type { OnceRule } from "../../../trace/calls/once-rule.ts";
 import { createCallMatcher, parseCallPattern, type CallPattern } from "../../../trace/calls/pattern.ts";
 import { truncate } from "../../../trace/decoder.ts";
@@ -130,12 +130,22 @@ class OnceCalls implements CheckerFold {
     this.#context.inconclusive(`no call to ${to} matched "${operation}"; ${seen}`);
   }
 
+  /** Each document or row of a batch has a key of its own. */
   #add(attempt: Attempt): void {
+    const { request } = attempt;
+    if (this.#by.length === 0) return this.#addItem(attempt, [request.field?.("") ?? request.operation]);
+    const shared = this.#by.map((name) => request.field?.(name));
+    const columns = this.#by.map((name) => request.listFields?.(name));
+    const batch = columns.find((column) => column !== undefined);
+    if (batch === undefined) return this.#addItem(attempt, shared);
+    for (const item of batch.keys()) {
+      const values = columns.map((column, i) => (column === undefined ? shared[i] : column[item]));
+      this.#addItem({ ...attempt, item }, values);
+    }
+  }
+
+  #addItem(attempt: Attempt, values: readonly (string | undefined)[]): void {
     const { call, request } = attempt;
-    const values =
-      this.#by.length === 0
-        ? [request.field?.("") ?? request.operation]
-        : this.#by.map((name) => request.field?.(name));
     const missing = this.#by[values.indexOf(undefined)];
     if (missing !== undefined) {
       this.#withoutKey ??= `${formatCall({ ...call, request })} at ${formatSeconds(call.sent.time)} has no ${missing}`;
@@ -150,10 +160,14 @@ class OnceCalls implements CheckerFold {
 
   #findViolation(key: string, attempts: readonly Judged[]): Violation | undefined {
     const done = attempts
-      .flatMap(({ call, request, effect }) => (typeof effect === "object" ? { call, request, effect } : []))
+      .flatMap(({ call, request, effect }) =>
+        effect.type === "happened" ? { call, request, effect: effect.event } : [],
+      )
       .sort((a, b) => a.effect.record - b.effect.record);
     for (const [i, { call, request, effect }] of done.entries()) {
-      const first = done.slice(0, i).find((one) => !mayBeMerged(one.call, call));
+      const first = done
+        .slice(0, i)
+        .find((one) => !mayBeMerged(one.call, call) && !mayRepeatValue(one, { call, request }));
       if (first === undefined) continue;
       const what = this.#formatKey(key);
       const { from, sent, returned } = first.call;
@@ -172,13 +186,18 @@ class OnceCalls implements CheckerFold {
   }
 
   #findDoubt(key: string, attempts: readonly Judged[]): string | undefined {
-    const [, second] = attempts.filter(({ effect }) => effect !== undefined);
-    if (second === undefined) return undefined;
+    const [first, second] = attempts.filter(({ effect }) => effect.type !== "none");
+    if (first === undefined || second === undefined) return undefined;
     const { call, request } = second;
-    const [why = `both have one idempotency key, and only ${call.to} knows if it honoured that`] = attempts.flatMap(
-      ({ effect }) => (typeof effect === "string" ? effect : []),
-    );
-    return `${formatCall({ ...call, request })} arrived twice for ${this.#formatKey(key)}, and may have taken effect twice: ${why}. Judge a line that the server prints, with { at-most-once: { line } }`;
+    const ofRepetition = mayRepeatValue(first, second)
+      ? "the second sets the same values again, which changes nothing unless they were changed in between"
+      : `both have one idempotency key, and only ${call.to} knows if it honoured that`;
+    const [why = ofRepetition] = attempts.flatMap(({ effect }) => (effect.type === "unknown" ? effect.reason : []));
+    const advice =
+      call.decoder.isForServices === true
+        ? "Judge a line that the server prints, with { at-most-once: { line } }"
+        : "Check the stored data under finally";
+    return `${formatCall({ ...call, request })} arrived twice for ${this.#formatKey(key)}, and may have taken effect twice: ${why}. ${advice}`;
   }
 
   #formatKey(key: string): string {
@@ -191,5 +210,18 @@ type Judged = Attempt & { readonly effect: Effect };
 /** True if a server that reports no effects may have recognised one call as a repetition of the other. */
 function mayBeMerged(a: Call, b: Call): boolean {
   const key = a.request.idempotencyKey;
-  return key !== undefined && key === b.request.idempotencyKey && (a.effect === undefined || b.effect === undefined);
+  return (
+    a !== b &&
+    key !== undefined &&
+    key === b.request.idempotencyKey &&
+    (a.effect === undefined || b.effect === undefined)
+  );
+}
+
+/** True if two equal calls only set fixed values in a store, and no answer shows that the second one changed them. */
+function mayRepeatValue(first: Attempt, { call, request }: Attempt): boolean {
+  if (call.decoder.isForServices === true || call.effect !== undefined || request.changes !== undefined) return false;
+  const isComputed = request.accesses?.some(({ sets = {} }) => Object.values(sets).includes(null)) === true;
+  const write = (one: CallRequest): string => one.field?.("") ?? one.operation;
+  return request.assigns !== undefined && !isComputed && write(first.request) === write(request);
 }

@@ -5,14 +5,20 @@ import { formatSeconds } from "../../../trace/units.ts";
 export interface Attempt {
   readonly call: Call;
   readonly request: CallRequest;
+  /** The index of a document or row, if the request is a batch. */
+  readonly item?: number | undefined;
 }
 
-/** The moment at which an attempt took effect; `undefined` if it had none; or the reason why that is unknown. */
-export type Effect = CallEvent | undefined | string;
+export type Effect =
+  | { readonly type: "happened"; readonly event: CallEvent }
+  | { readonly type: "none" }
+  | { readonly type: "unknown"; readonly reason: string };
+
+const NONE: Effect = { type: "none" };
 
 /**
  * Decides at the end of a run which requests took effect. One did if its server reports that, or its decoder saw it committed, or
- * else if it was answered with success.
+ * else if it was answered with success. Its answer may still show that it changed nothing.
  */
 export class Effects {
   /** Servers that report their effects. */
@@ -38,26 +44,39 @@ export class Effects {
     this.#reporting.add(to);
   }
 
-  find({ call, request }: Attempt): Effect {
+  find({ call, request, item }: Attempt): Effect {
+    const effect = this.#findOfRequest(call, request);
+    const { changes = ["changed"] } = request;
+    const own = item === undefined || changes.length === 1 ? changes : changes.slice(item, item + 1);
+    if (effect.type === "none" || own.every((change) => change === "unchanged")) return NONE;
+    if (effect.type === "unknown" || own.includes("changed")) return effect;
+    return doubt(
+      `${call.to} answered ${call.answered?.text ?? "nothing"}, which does not show whether anything changed`,
+    );
+  }
+
+  #findOfRequest(call: Call, { fate }: CallRequest): Effect {
     const { effect, answered } = call;
-    const { fate } = request;
-    if (effect !== undefined) return effect.hasHappened ? effect : undefined;
+    if (effect !== undefined) return effect.hasHappened ? happenAt(effect) : NONE;
     if (fate === undefined) return this.#findByAnswer(call);
-    if (fate.type === "none") return undefined;
+    if (fate.type === "none") return NONE;
     if (fate.type === "unknown")
-      return `${call.to} answered ${answered?.text ?? "nothing"} to a call that may commit by itself`;
+      return doubt(
+        `${call.to} answered ${answered?.text ?? "nothing"} to a call whose work may have lasted without a commit`,
+      );
     if (fate.type === "open") return this.#findOpen(call);
     const ending = (fate.by && this.#calls.get(fate.by)) ?? call;
     return fate.type === "committed"
-      ? (ending.answered ?? answered ?? call.received)
+      ? happenAt(ending.answered ?? answered ?? call.received)
       : this.#findPrepared(ending, fate.name);
   }
 
   #findByAnswer(call: Call): Effect {
     const { to, request, answered, commit } = call;
-    if (answered !== undefined && answered.outcome !== "ok") return undefined;
-    if (request.isTentative === true) return commit?.received && this.#findByAnswer(commit);
-    return answered ?? (this.#reporting.has(to) ? undefined : describeSilence(call));
+    if (answered !== undefined && answered.outcome !== "ok") return NONE;
+    if (request.isTentative === true) return commit?.received === undefined ? NONE : this.#findByAnswer(commit);
+    if (answered !== undefined) return happenAt(answered);
+    return this.#reporting.has(to) ? NONE : doubtSilence(call);
   }
 
   /** No answer shows the end of its transaction. */
@@ -69,7 +88,7 @@ export class Effects {
       sent.record >= call.sent.record &&
       (request.commits !== undefined || call.request.isTentative !== true);
     const silent = [...this.#unanswered].find(mayCommit);
-    return silent && describeSilence(silent);
+    return silent === undefined ? NONE : doubtSilence(silent);
   }
 
   #findPrepared(preparing: Call, name: string): Effect {
@@ -77,13 +96,21 @@ export class Effects {
     for (const call of this.#resolving) {
       const { resolves } = call.request;
       if (call.to !== preparing.to || resolves?.name !== name || call.sent.record < since) continue;
-      if (call.answered?.outcome === "ok") return resolves.isCommit ? call.answered : undefined;
-      if (call.answered === undefined && resolves.isCommit) return describeSilence(call);
+      if (call.answered?.outcome === "ok") return resolves.isCommit ? happenAt(call.answered) : NONE;
+      if (call.answered === undefined && resolves.isCommit) return doubtSilence(call);
     }
-    return undefined;
+    return NONE;
   }
 }
 
-function describeSilence({ to, sent }: Call): string {
-  return `${to} never answered the one of ${formatSeconds(sent.time)}`;
+function happenAt(event: CallEvent | undefined): Effect {
+  return event === undefined ? NONE : { type: "happened", event };
+}
+
+function doubt(reason: string): Effect {
+  return { type: "unknown", reason };
+}
+
+function doubtSilence({ to, sent }: Call): Effect {
+  return doubt(`${to} never answered the one of ${formatSeconds(sent.time)}`);
 }

@@ -33,6 +33,7 @@ export class Command extends RequestWithAccesses implements CallRequest {
   readonly transaction: string | undefined;
   readonly idempotencyKey: string | undefined;
   fate: Fate | undefined;
+  changes: CallRequest["changes"];
   #actions: readonly Action[] | undefined;
   #operation: string | undefined;
 
@@ -107,11 +108,12 @@ export class Command extends RequestWithAccesses implements CallRequest {
   field(name: string): string | undefined {
     const { actions } = this;
     if (name === "") return formatExactJson([this.#formatHead(), ...actions.map(({ shown }) => toPlain(shown))]);
-    const [first] = actions;
-    const { $set, $setOnInsert } = asDocument(first?.change);
-    const fields = [first?.filter, $set, $setOnInsert].flatMap((part) => listFields(asDocument(part)));
-    const found = fields.find(([path]) => path === name);
-    return found && (toText(found[1]) ?? "null");
+    return readField(actions[0], name);
+  }
+
+  listFields(name: string): (string | undefined)[] | undefined {
+    const isBatch = this.actions.length > 1 && this.name !== "aggregate";
+    return isBatch ? this.actions.map((action) => readField(action, name)) : undefined;
   }
 
   findSecrets(answer?: Pick<CallAnswer, "details">): CallSecret[] {
@@ -130,6 +132,13 @@ export class Command extends RequestWithAccesses implements CallRequest {
     const fields = Object.entries(this.body).filter(([key], i) => i > 0 && !ENVELOPE.test(key));
     return this.isHandshake || fields.length === 0 ? "" : formatValue(Object.fromEntries(fields));
   }
+}
+
+function readField(action: Action | undefined, name: string): string | undefined {
+  const { $set, $setOnInsert } = asDocument(action?.change);
+  const fields = [action?.filter, $set, $setOnInsert].flatMap((part) => listFields(asDocument(part)));
+  const found = fields.find(([path]) => path === name);
+  return found && (toText(found[1]) ?? "null");
 }
 
 /** The texts in a value, each with the name of its field. An operator passes on the name of the field above it. */

@@ -4,6 +4,7 @@ import { truncate } from "../../../trace/decoder.ts";
 import { asDocument, asList, isDocument, listBatch, parseDocument, toBytes, type Document } from "./bson.ts";
 import type { Command } from "./command.ts";
 import { formatValue, toRow, toText } from "./values.ts";
+import { listChanges } from "./changes.ts";
 
 const DOCUMENTS_MAX = 5;
 /** The meaning of a reply's `n`, by its command. */
@@ -68,10 +69,12 @@ export function createAnswer(request: Command, reply: Document): CallAnswer {
   const answer = { request, kind, text: truncate(text) };
   const count = countDocuments(request, reply);
   const error = findError(reply);
+  if (reply["ok"] === 1) request.changes = listChanges(request, reply);
   if (error !== undefined) {
     // The server keeps the writes of a batch that precede an error, unless a transaction contains them.
     const isPartlyDone = (count ?? 0) > 0 && !request.isTentative;
-    if (error.isUnconfirmed || isPartlyDone) request.fate = { type: "unknown" };
+    if (reply["writeConcernError"] !== undefined) request.fate = { type: "unknown" };
+    else if (isPartlyDone) request.fate = { type: "committed", by: undefined };
     return { ...answer, ...classifyError(error), details: { code: error.code, message: error.message } };
   }
   const isCount = request.name === "count";

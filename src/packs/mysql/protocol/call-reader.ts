@@ -107,6 +107,7 @@ export class MysqlCallReader implements CallReader {
     }
     const { capabilities, user, database } = parseLogin(payload);
     this.#hasLoggedIn = true;
+    this.#fates.countsFoundRows = (capabilities & CAPABILITY.foundRows) !== 0;
     this.#hasEof = (capabilities & CAPABILITY.deprecateEof) === 0;
     return this.#onLogin({ user, database }, offset);
   }

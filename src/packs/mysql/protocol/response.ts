@@ -16,6 +16,9 @@ export interface Result {
   readonly rows: (string | null)[][];
   /** The rows that it returned or, for an UPDATE, found; else those that it changed. */
   readonly count: number;
+  /** Of an UPDATE: the rows that now have other values. */
+  readonly changed: number | undefined;
+  readonly warnings: number;
   readonly insertId: number;
   readonly status: number;
 }
@@ -111,8 +114,17 @@ export class Response {
     const [changed, insertId] =
       hasRows && this.#options.hasEof ? [reader.integer(2), 0] : [reader.count(), reader.count()];
     const status = reader.integer(2);
-    const count = hasRows ? this.#count : Number(/Rows matched: (\d+)/.exec(reader.bytes())?.[1] ?? changed);
-    this.results.push({ fields: hasRows ? this.#listFields() : [], rows: this.#rows, count, insertId, status });
+    const warnings = hasRows ? 0 : reader.integer(2);
+    const [, matched, different] = (hasRows ? null : /Rows matched: (\d+) +Changed: (\d+)/.exec(reader.bytes())) ?? [];
+    this.results.push({
+      fields: hasRows ? this.#listFields() : [],
+      rows: this.#rows,
+      count: hasRows ? this.#count : Number(matched ?? changed),
+      changed: different === undefined ? undefined : Number(different),
+      warnings,
+      insertId,
+      status,
+    });
     this.#phase = "start";
     this.#fields = [];
     this.#rows = [];

@@ -58,6 +58,8 @@ export class TransactionLog {
 export class FateLog {
   /** The flags of the last answer. An error has none, so they then follow from its number. */
   status: number = STATUS.autocommit;
+  /** True with the capability FOUND_ROWS, by which a row counts even if it keeps its values. */
+  countsFoundRows = false;
   readonly #open = new Transaction();
   #hasFailed = false;
 
@@ -78,12 +80,18 @@ export class FateLog {
     const { statement, result } = completion;
     const { role } = statement;
     const committed: Fate = { type: "committed", by };
+    // A rollback warns if the transaction has changed a table that cannot undo that, such as one of MyISAM.
+    const undone: Fate = { type: result.warnings > 0 ? "unknown" : "none" };
+    statement.counts = {
+      affected: result.count,
+      changed: result.changed,
+      ofUnchangedRow: this.countsFoundRows ? 1 : 0,
+    };
     const isOpen = (result.status & STATUS.inTransaction) !== 0;
     if (isCommitting(role, (this.status & STATUS.autocommit) !== 0)) settle(this.#open.take(), committed);
     else if (role === "xa-prepare") settle(this.#open.take(), { type: "prepared", by, name: readXid(statement) });
-    else if (role === "savepoint")
-      settle(this.#open.applySavepoint(statement.standard.toLowerCase()) ?? [], { type: "none" });
-    else if (role === "rollback") settle(this.#open.take(), { type: "none" });
+    else if (role === "savepoint") settle(this.#open.applySavepoint(statement.standard.toLowerCase()) ?? [], undone);
+    else if (role === "rollback") settle(this.#open.take(), undone);
     // The last error has ended the transaction, or a procedure has.
     else if (!isOpen) settle(this.#open.take(), { type: this.#hasFailed ? "none" : "unknown" });
     const isTentative = isOpen && (role === "none" || role === "begin" || role === "savepoint");

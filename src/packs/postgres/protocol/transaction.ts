@@ -44,6 +44,7 @@ export class FateLog {
   complete(statement: Statement, tag: string, whole: Statement): void {
     // A further fetch from a cursor has no effect of its own.
     if (statement.fate !== undefined) return;
+    if (tag.startsWith("INSERT ")) statement.counts = { affected: Number(tag.slice(tag.lastIndexOf(" "))) };
     const undone = /^(SAVEPOINT|RELEASE|ROLLBACK)$/.test(tag) ? this.#open.applySavepoint(statement.sql) : undefined;
     if (undone !== undefined) settle(undone, { type: "none" });
     else if (tag === "ROLLBACK") settle(this.#open.take(), { type: "none" });
