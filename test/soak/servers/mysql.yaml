@@ -14,7 +14,8 @@ workload:
   - kind: http
     target: http://api:3000
     clients: 2
-    rounds: 4
+    until: 2s
+    rate: 8/s
     steps:
       - { request: "PUT /orders/{uuid}", expect: 200 }
       - { request: GET /stock, expect: 200 }
