@@ -4,14 +4,13 @@ import {
   type CallReader,
   type CallRequest,
   type CallSecret,
-  type Footprint,
 } from "../../trace/calls/call.ts";
 import type { Access } from "../../trace/calls/access.ts";
 import { findIds } from "../../trace/calls/overlap.ts";
 import { truncate } from "../../trace/decoder.ts";
+import { RequestWithAccesses } from "../../trace/calls/use.ts";
 import { findAccesses } from "./accesses.ts";
 import { RespParser, type RespValue } from "./resp-parser.ts";
-import { findFootprint } from "./keys.ts";
 
 const BLOCKING = /^(B[LR]POP|BRPOPLPUSH|BLMOVE|B[LZ]MPOP|BZPOP(MIN|MAX)|WAIT(AOF)?)$/;
 const SCRIPT = /^(EVAL|EVALSHA|FCALL)(_RO)?$/;
@@ -45,12 +44,13 @@ const UNPAIRED = /^(MONITOR|P?SYNC|CLIENT REPLY (OFF|SKIP))\b/i;
 const WORD_MAX = 200;
 const VALUES_MAX = 50;
 
-class Command implements CallRequest {
+class Command extends RequestWithAccesses implements CallRequest {
   readonly name: string;
   readonly args: readonly string[];
   readonly offset: number;
 
   constructor([name = "", ...args]: readonly string[], offset: number) {
+    super();
     this.name = name.toUpperCase();
     this.args = args;
     this.offset = offset;
@@ -77,14 +77,6 @@ class Command implements CallRequest {
       : this.operation;
   }
 
-  get assigns(): CallRequest["assigns"] {
-    const { name, args } = this;
-    if (name === "HSET" || name === "HMSET")
-      return { name: this.#format(args.slice(1, 2)), value: this.#format(args.slice(2, 3)) };
-    const index = name === "SET" && !this.hasOption("NX") ? 1 : name === "SETEX" || name === "PSETEX" ? 2 : undefined;
-    return index === undefined ? undefined : { name: "value", value: this.#format(args.slice(index, index + 1)) };
-  }
-
   #format(words: readonly string[]): string {
     return words.map((word) => truncate(decodeUtf8(word), WORD_MAX)).join(" ");
   }
@@ -94,24 +86,22 @@ class Command implements CallRequest {
   }
 
   get accesses(): readonly Access[] {
-    return findAccesses(this.name, this.args.map(decodeUtf8), this.isRead);
+    return findAccesses({ name: this.name, args: this.args.map(decodeUtf8), isRead: this.isRead });
   }
 
   get isHandshake(): boolean {
     return HANDSHAKE.test(this.name) || SENTINEL_CHANNEL.test(this.args[0] ?? "");
   }
 
-  get isRead(): boolean {
+  /** The name of a command decides this, also for one without a key. */
+  override get isRead(): boolean {
     return READ.test(this.name);
   }
 
-  get subject(): CallRequest["subject"] {
+  /** Its name is the one that {@link kind} has. */
+  override get subject(): CallRequest["subject"] {
     const key = this.field("key");
     return key === undefined ? undefined : { name: maskIds(key), ids: findIds(key) };
-  }
-
-  get footprint(): Footprint {
-    return findFootprint(this.name, this.args.map(decodeUtf8), this.isRead);
   }
 
   /** A script's arguments have no names, so each round number counts, as milliseconds. */

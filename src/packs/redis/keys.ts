@@ -1,12 +1,14 @@
 // The keys of commands, and their shapes.
-import type { Footprint } from "../../trace/calls/call.ts";
 
-const ALL_ARGUMENTS = /^(DEL|UNLINK|MGET|EXISTS|WATCH|S(UNION|INTER|DIFF)(STORE)?)$/;
-const FIRST_TWO = /^(RENAME(NX)?|B?LMOVE|B?RPOPLPUSH|SMOVE|COPY)$/;
-const NO_KEY = /^(EXEC|DISCARD|UNWATCH|[PS]?(UN)?SUBSCRIBE|S?PUBLISH|TIME|DBSIZE|WAIT)$/;
-const ANY_KEY = /^(KEYS|SCAN|FLUSH(DB|ALL))$/;
-/** Commands whose effect and answer do not depend on what the key held. */
-const BLIND = /^(P?SETEX|MSET|HMSET|[LR]PUSH|XADD)$/;
+const NO_KEY = /^(EXEC|DISCARD|UNWATCH|[PS]?(UN)?SUBSCRIBE|TIME|DBSIZE|WAIT(AOF)?)$/;
+/** Commands whose arguments do not show their keys. */
+const ANY_KEY = /^(KEYS|SCAN|RANDOMKEY|FLUSH(DB|ALL)|SWAPDB|SORT(_RO)?|GEORADIUS(BYMEMBER)?|MIGRATE)$/;
+const ALL_ARGUMENTS = /^(DEL|UNLINK|MGET|EXISTS|TOUCH|WATCH|S(UNION|INTER|DIFF)(STORE)?|PF(COUNT|MERGE))$/;
+const FIRST_TWO = /^(RENAME(NX)?|B?LMOVE|B?RPOPLPUSH|SMOVE|COPY|LCS|ZRANGESTORE|GEOSEARCHSTORE)$/;
+/** Commands in which a number of keys stands before the keys: as the first argument, or as the second. */
+const COUNT_FIRST = /^([LZ]MPOP|Z(UNION|INTER|DIFF)|[SZ]INTERCARD)$/;
+const COUNT_SECOND = /^((EVAL|EVALSHA|FCALL)(_RO)?|B[LZ]MPOP|Z(UNION|INTER|DIFF)STORE)$/;
+const AFTER_SUBCOMMAND = /^(XGROUP|XINFO|OBJECT|MEMORY)$/;
 
 /** Replaces the parts of a key that look like an id, an address or a token by `*`. */
 export function findKeyShape(key: string): string {
@@ -15,14 +17,18 @@ export function findKeyShape(key: string): string {
   );
 }
 
-export function findFootprint(name: string, args: readonly string[], isRead: boolean): Footprint {
-  const shapes = ANY_KEY.test(name) ? ["*"] : [...new Set(listKeys(name, args).map(findKeyShape))];
-  return { reads: BLIND.test(name) ? [] : shapes, writes: isRead ? [] : shapes };
-}
-
-function listKeys(name: string, args: readonly string[]): readonly string[] {
+/** @returns `undefined` if the command may use any key. */
+export function listKeys(name: string, args: readonly string[]): readonly string[] | undefined {
   if (NO_KEY.test(name)) return [];
-  if (/^(EVAL|FCALL)/.test(name)) return args.slice(2, 2 + Number(args[1]));
+  if (ANY_KEY.test(name)) return undefined;
+  if (COUNT_FIRST.test(name)) return args.slice(1, 1 + Number(args[0]));
+  if (COUNT_SECOND.test(name)) {
+    const keys = args.slice(2, 2 + Number(args[1]));
+    // A script that declares no key finds its keys elsewhere.
+    return name.endsWith("STORE") ? [...args.slice(0, 1), ...keys] : keys.length > 0 ? keys : undefined;
+  }
+  if (name === "BITOP") return args.slice(1);
+  if (AFTER_SUBCOMMAND.test(name)) return args.slice(1, 2);
   if (/^MSET/.test(name)) return args.filter((_, i) => i % 2 === 0);
   if (/^B([LR]POP|ZPOP)/.test(name)) return args.slice(0, -1);
   if (/^XREAD/.test(name)) {

@@ -8,14 +8,16 @@ export const EVERY_PLACE = "*";
 export interface Access {
   /** The table, the whole key, or `*` for any. */
   readonly name: string;
+  /** The name without its ids, as the store of the pack has it. Default: the name. */
+  readonly place?: string;
   /** `unknown`: it may read and change anything there, as a script does. */
   readonly mode: "read" | "insert" | "update" | "delete" | "unknown";
   /** The values that its rows have, by its conditions or because it inserts them. Absent for a key that has no parts. */
   readonly where?: Readonly<Record<string, readonly string[]>>;
   /** The values by which it selects or inserts rows, whatever their columns. Default: those of `where` that look like ids. */
   readonly ids?: readonly string[];
-  /** True for an insert that does nothing if its row is there, and so depends on other calls. */
-  readonly isConditional?: boolean;
+  /** True if its effect or its answer depends on the rows that are there. Default: true for all but an insert. */
+  readonly dependsOnRows?: boolean;
   /** True if `where` does not describe its rows, because its conditions have alternatives or another form. */
   readonly isLoose?: boolean;
   /** The columns that an update changes, with their new values; `null` for one that the server computes. */

@@ -14,9 +14,9 @@ const DERIVED = ["footprint", "subject", "assigns", "isRead"] as const;
 
 export function deriveUse({ accesses = [], change }: Pick<CallRequest, "accesses" | "change">): Use {
   const list = (isMeant: (access: Access) => boolean): string[] => [
-    ...new Set(accesses.filter(isMeant).map(({ name }) => name)),
+    ...new Set(accesses.filter(isMeant).map(({ name, place = name }) => place)),
   ];
-  const reads = list(({ mode, isConditional }) => mode !== "insert" || isConditional === true);
+  const reads = list(({ mode, dependsOnRows }) => dependsOnRows ?? mode !== "insert");
   const writes = list(({ mode }) => mode !== "read");
   const first = accesses.find(({ name }) => name !== EVERY_PLACE);
   const constants = Object.entries(first?.sets ?? {}).flatMap(([name, value]) =>
@@ -24,7 +24,10 @@ export function deriveUse({ accesses = [], change }: Pick<CallRequest, "accesses
   );
   return {
     footprint: { reads, writes },
-    subject: first && { name: first.name, ids: first.ids ?? findIds(Object.values(first.where ?? {}).join(" ")) },
+    subject: first && {
+      name: first.place ?? first.name,
+      ids: first.ids ?? findIds(Object.values(first.where ?? {}).join(" ")),
+    },
     assigns: change === "adds" ? undefined : constants[0],
     isRead: writes.length === 0,
   };

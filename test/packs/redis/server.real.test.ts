@@ -57,6 +57,19 @@ describe.runIf(hasServer("redis-server"))("redis-server", () => {
     expect(roles.filter((role) => /primary [^1]/.test(role))).toEqual([expect.stringMatching(/primary 2$/)]);
   });
 
+  it("refuses a sync without a file, which a client has switched on", async () => {
+    const script = `const orders = "CONFIG SET repl-diskless-sync yes repl-diskless-sync-delay 0\\r\\n";
+      require("node:net").connect(6379, "redis1").end(orders).resume();`;
+    const { result } = await run({
+      name: "diskless",
+      nodes: [{ name: "redis", program: "redis-server", count: 2 }],
+      workload: [{ run: join(folder.path, folder.write("diskless.cjs", script)) }],
+      faults: [{ kind: "wipe", node: "redis2", at: "500ms", for: "100ms" }],
+      duration: "3s",
+    });
+    expect(result.error?.message).toContain("Leave repl-diskless-sync switched off");
+  });
+
   it("rewrites the append-only file of a replica, which then restarts with its keys", async () => {
     const settings = { appendonly: true, appendfsync: "always" };
     const { printed } = await run({
@@ -91,7 +104,7 @@ describe.runIf(hasServer("redis-server"))("redis-server", () => {
 
   it.each([
     ["", 1, /Check-then-act race in POST \/buy/],
-    ["1", 0, /✓ serializable +checked/],
+    ["1", 0, /✓ .* held .*serializable/],
   ])("is rolled back for serializable, with ATOMIC=%s", async (isAtomic, code, text) => {
     const steps = [{ request: "POST /buy", expect: [201, 409] }];
     const scenario = {

@@ -1,4 +1,5 @@
 // A group of real Redis servers: the first is the primary, and the others are its replicas.
+import { abortRun } from "../../../sim/real-processes.ts";
 import type { NodeId } from "../../../system/ports/node.ts";
 import { createSetupError } from "../../host/setup-error.ts";
 import type { Bench, ServerHooks, ServerKind, ServerNode } from "../../threaded/server-kind.ts";
@@ -57,6 +58,15 @@ function awaitLink(bench: Bench, id: NodeId): void {
   throw createSetupError(dataServer.software, message);
 }
 
+/** A client can still switch it on, and the replica would then wait forever. */
+function refuseDisklessSync(node: NodeId): void {
+  abortRun(
+    `Redis on "${node}" sends a snapshot without a file, which the simulator lacks. Leave repl-diskless-sync switched off.`,
+    { node },
+    "CHILD_UNSUPPORTED",
+  );
+}
+
 interface Membership {
   readonly isFirst: boolean;
   /** Redis has no terms, so each promotion in the group takes the next number. A restart keeps a primary's. */
@@ -78,6 +88,7 @@ function watchRole(node: ServerNode, { isFirst, terms }: Membership): ServerHook
       publish();
     },
     onLog(line) {
+      if (line.includes("SYNC with target: replicas sockets")) refuseDisklessSync(id);
       const letter = /^\d+:([MS]) /.exec(line)?.[1];
       if (/^\S+ [^*]*\* MASTER <-> REPLICA sync: Flushing old data/.test(line)) observer.point("redis.resync", {});
       if (letter === undefined || isPrimary === (letter === "M")) return;

@@ -200,8 +200,8 @@ class Reader {
     const changes = duplicate ?? split(split(conflict, "SET")[1] ?? [], "WHERE")[0] ?? [];
     const assignments = statement[0]?.key === "REPLACE" ? listReplaced(columns) : readAssignments(changes);
     if (assignments.length === 0 && statement[0]?.key !== "REPLACE") {
-      const isConditional = clauses.conflict !== undefined || statement.slice(1, 3).some(({ key }) => key === "IGNORE");
-      return this.#add(table, { mode: "insert", where, ids, ...(isConditional && { isConditional }) });
+      const dependsOnRows = clauses.conflict !== undefined || statement.slice(1, 3).some(({ key }) => key === "IGNORE");
+      return this.#add(table, { mode: "insert", where, ids, dependsOnRows });
     }
     const key =
       conflict[0]?.kind === "parentheses" ? conflict[0].parts.map(({ text }) => text) : guessKey(columns, assignments);
