@@ -103,6 +103,13 @@ export type { FencedLockOp, FencedResourceOp, LeaderOp, MutexOp, OwnedLockOp } f
 export { importHistory } from "./history/import-history.ts";
 export type { HistoryFormat } from "./history/import-history.ts";
 export type { KnossosOp, KnossosType } from "./history/import-knossos.ts";
+export { checkHistory } from "./history/check-history.ts";
+export type { HistoryOptions, HistoryResult } from "./history/check-history.ts";
+export { readHistory } from "./history/files/read-history.ts";
+export { InvalidOperationError } from "./history/client-operation.ts";
+export type { ClientOperation } from "./history/client-operation.ts";
+export type { Anomaly } from "./history/anomaly.ts";
+export type { IsolationLevel, ModelName } from "./history/names.ts";
 export { HistoryFormatError } from "./history/history-format-error.ts";
 
 // The settings of a project: faultline.config.ts.

@@ -1,4 +1,5 @@
 import type { InferredOptionTypes, Options } from "yargs";
+import { ISOLATION_LEVELS, MODEL_NAMES } from "../history/names.ts";
 import { OPENINGS } from "./open-page.ts";
 import { oneSeed, parseRealTime, wholeNumber } from "./usage.ts";
 
@@ -260,6 +261,19 @@ export const REPORT_OF_RUN = table({
   to: { type: "string", requiresArg: true, describe: "end of exports in virtual time" },
   config: CONFIG,
   bare: BARE,
+  json: JSON_RESULT,
+});
+
+export const CHECK = table({
+  file: { type: "string", demandOption: true, describe: "a history as EDN, JSON or a log, or a Jepsen test's folder" },
+  model: { choices: MODEL_NAMES, describe: "kind of data [the one that the operations show]" },
+  level: { choices: ISOLATION_LEVELS, describe: "isolation that transactions must have [serializable]" },
+  initial: { type: "string", requiresArg: true, describe: "value of registers before their first write [nil]" },
+  total: { type: "string", requiresArg: true, describe: "sum of a bank's balances [the sum that most reads have]" },
+  "allow-negative": { type: "boolean", describe: "allow negative balances in a bank" },
+  config: CONFIG,
+  report: REPORT,
+  reports: REPORTS,
   json: JSON_RESULT,
 });
 

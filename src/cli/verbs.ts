@@ -79,6 +79,12 @@ export const VERB_GROUPS: readonly { readonly title: string; readonly verbs: rea
         () => import("./diff.ts"),
       ],
       [
+        "check <file>",
+        "judge a history of Jepsen, Maelstrom, Elle or Porcupine",
+        flags.CHECK,
+        () => import("./check.ts"),
+      ],
+      [
         "doctor <paths..>",
         "find out why two runs with the same seed differ",
         flags.DOCTOR,

@@ -1,19 +1,7 @@
 import { isList, type ClientOperation, type Datum } from "./client-operation.ts";
+import type { IsolationLevel } from "./names.ts";
 
-/** Isolation levels, each after those that it implies. */
-export const ISOLATION_LEVELS = [
-  "read-uncommitted",
-  "read-committed",
-  "repeatable-read",
-  "snapshot-isolation",
-  "serializable",
-  "strong-session-snapshot-isolation",
-  "strong-session-serializable",
-  "strong-snapshot-isolation",
-  "strict-serializable",
-] as const;
-
-export type IsolationLevel = (typeof ISOLATION_LEVELS)[number];
+export { ISOLATION_LEVELS, type IsolationLevel } from "./names.ts";
 
 /** Cycles of dependencies, as Adya names them. G-nonadjacent is a G2-item in which no two `rw` edges follow each other. */
 export type CycleKind = "G0" | "G1c" | "G-single" | "G-nonadjacent" | "G2-item";

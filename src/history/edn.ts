@@ -17,6 +17,25 @@ const DEPTH_MAX = 200;
 const CLOSING: Readonly<Record<string, string>> = { "(": ")", "[": "]", "{": "}" };
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: "\r", b: "\b", f: "\f" };
 
+// The reader works on character codes, because a history can have hundreds of megabytes.
+const codeOf = (character: string): number => character.charCodeAt(0);
+const ZERO = codeOf("0");
+const NINE = codeOf("9");
+const COLON = codeOf(":");
+const SEMICOLON = codeOf(";");
+const HASH = codeOf("#");
+/** Digits that a double holds exactly. */
+const DIGITS_MAX = 15;
+
+/** The part of each ASCII character: within a token, between tokens, or the start of something else. */
+const IN_TOKEN = 0;
+const BLANK = 1;
+const DELIMITER = 2;
+const ASCII_PARTS = Uint8Array.from({ length: 128 }, (_, code) => {
+  const character = String.fromCharCode(code);
+  return /[\s,]/.test(character) ? BLANK : /[;"()[\]{}]/.test(character) ? DELIMITER : IN_TOKEN;
+});
+
 /** A value and the line that it begins on, from 1. */
 export interface EdnAt {
   readonly line: number;
@@ -34,8 +53,12 @@ export function readEdn(text: string): Edn[] {
   }
 }
 
-/** The items of a text that is one vector or list, else the values of the text. @throws {HistoryFormatError} as {@link readEdn}. */
-export function readEdnItems(text: string): EdnAt[] {
+/**
+ * The items of a text that is one vector or list, else the values of the text. Each is read only when it is needed.
+ *
+ * @throws {HistoryFormatError} as {@link readEdn}.
+ */
+export function readEdnItems(text: string): Iterable<EdnAt> {
   return new EdnReader(text).items();
 }
 
@@ -55,35 +78,37 @@ class EdnReader {
   readonly #text: string;
   #at = 0;
   #depth = 0;
-  /** Line of the place up to which line ends were counted. */
+  /** The first line end that has not been counted, or −1, and the line that it ends. */
+  #lineEnd: number;
   #line: number;
-  #countedTo = 0;
+  /** Keywords by their text, and the other way round. A large history repeats a few of them millions of times. */
+  readonly #keywords = new Map<string, EdnKeyword>();
+  readonly #keywordTexts = new Map<Edn, string>();
 
   constructor(text: string, firstLine = 1) {
     this.#text = text;
     this.#line = firstLine;
+    this.#lineEnd = text.indexOf("\n");
   }
 
   get rest(): string {
     return this.#text.slice(this.#at).trim();
   }
 
-  items(): EdnAt[] {
+  *items(): Iterable<EdnAt> {
     this.#skip();
     const closing = CLOSING[this.#text[this.#at] ?? ""];
     const isWrapped = closing === "]" || closing === ")";
     if (isWrapped) this.#at++;
-    const items: EdnAt[] = [];
     for (;;) {
       this.#skip();
       if (isWrapped && this.#text[this.#at] === closing) break;
-      if (!isWrapped && this.#at >= this.#text.length) return items;
-      items.push({ line: this.#lineNow(), value: this.#value() });
+      if (!isWrapped && this.#at >= this.#text.length) return;
+      yield { line: this.#lineNow(), value: this.#value() };
     }
     this.#at++;
     this.#skip();
     if (this.#at < this.#text.length) throw this.#error("unexpected text after the first value");
-    return items;
   }
 
   /** The next value; `undefined` at the end. */
@@ -94,43 +119,43 @@ class EdnReader {
   }
 
   #value(): Edn {
-    this.#skip();
+    const code = this.#skip();
+    if (code >= ZERO && code <= NINE) return this.#integer() ?? this.#token();
+    if (code === COLON) return this.#keyword();
     const unit = this.#text[this.#at] ?? "";
-    if (unit === "") throw this.#error("unexpected end of text within a value");
-    if (unit === '"') return this.#string();
     if (unit === "(" || unit === "[") return this.#items(unit);
     if (unit === "{") return this.#map();
+    if (unit === "") throw this.#error("unexpected end of text within a value");
+    if (unit === '"') return this.#string();
     if (unit === "#") return this.#dispatch();
     if (unit === "\\") return this.#character();
     if (unit === ")" || unit === "]" || unit === "}") throw this.#error(`unexpected "${unit}"`);
     return this.#token();
   }
 
-  /** White space, commas, comments, and values that `#_` takes out. */
-  #skip(): void {
-    for (;;) {
-      const unit = this.#text[this.#at] ?? "";
-      if (unit === ";") {
-        const end = this.#text.indexOf("\n", this.#at);
-        this.#at = end < 0 ? this.#text.length : end;
-      } else if (unit === "," || (unit !== "" && /\s/.test(unit))) this.#at++;
-      else if (unit === "#" && this.#text[this.#at + 1] === "_") {
+  /** Passes white space, commas, comments, and values that `#_` takes out. @returns The next code, or −1 at the end. */
+  #skip(): number {
+    const text = this.#text;
+    while (this.#at < text.length) {
+      const code = text.charCodeAt(this.#at);
+      if (partOf(code) === BLANK) this.#at++;
+      else if (code === SEMICOLON) {
+        const end = text.indexOf("\n", this.#at);
+        this.#at = end < 0 ? text.length : end;
+      } else if (code === HASH && text[this.#at + 1] === "_") {
         this.#at += 2;
         this.#value();
-      } else return;
+      } else return code;
     }
+    return -1;
   }
 
   #items(opening: string): Edn[] {
-    const closing = CLOSING[opening];
+    const closing = codeOf(CLOSING[opening] as string);
     const items: Edn[] = [];
     if (++this.#depth > DEPTH_MAX) throw this.#error(`more than ${DEPTH_MAX} nested values`);
     this.#at++;
-    for (;;) {
-      this.#skip();
-      if (this.#text[this.#at] === closing) break;
-      items.push(this.#value());
-    }
+    while (this.#skip() !== closing) items.push(this.#value());
     this.#at++;
     this.#depth--;
     return items;
@@ -140,7 +165,10 @@ class EdnReader {
     const items = this.#items("{");
     if (items.length % 2 === 1) throw this.#error("a map has a key without a value");
     const map = new Map<string, Edn>();
-    for (let i = 0; i < items.length; i += 2) map.set(printEdn(items[i] as Edn), items[i + 1] as Edn);
+    for (let i = 0; i < items.length; i += 2) {
+      const key = items[i] as Edn;
+      map.set(this.#keywordTexts.get(key) ?? printEdn(key), items[i + 1] as Edn);
+    }
     return map;
   }
 
@@ -148,6 +176,8 @@ class EdnReader {
     const next = this.#text[this.#at + 1] ?? "";
     this.#at++;
     if (next === "{") return this.#items("{");
+    // Clojure's regular expression, which the errors of a history may hold.
+    if (next === '"') return this.#string();
     // A tag says what the value after it is; to us it is that value.
     const tag = this.#word();
     if (tag === "" && next !== "#") throw this.#error(`unknown tag "#${next}"`);
@@ -182,12 +212,37 @@ class EdnReader {
     return value;
   }
 
+  /** @returns `undefined`, without reading on, unless the token is a plain integer that a double holds. */
+  #integer(): number | undefined {
+    const text = this.#text;
+    let value = 0;
+    for (let at = this.#at; at <= this.#at + DIGITS_MAX && at < text.length; at++) {
+      const code = text.charCodeAt(at);
+      if (code >= ZERO && code <= NINE) value = 10 * value + (code - ZERO);
+      else if (partOf(code) === IN_TOKEN) break;
+      else {
+        this.#at = at;
+        return value;
+      }
+    }
+    return undefined;
+  }
+
   #token(): Edn {
     const word = this.#word();
-    if (word.startsWith(":")) return { keyword: word.slice(1) };
     if (word === "nil") return null;
     if (word === "true" || word === "false") return word === "true";
     return this.#number(word);
+  }
+
+  #keyword(): EdnKeyword {
+    const word = this.#word();
+    const known = this.#keywords.get(word);
+    if (known !== undefined) return known;
+    const keyword = { keyword: word.slice(1) };
+    this.#keywords.set(word, keyword);
+    this.#keywordTexts.set(keyword, word);
+    return keyword;
   }
 
   #number(word: string): Edn {
@@ -200,19 +255,30 @@ class EdnReader {
   }
 
   #word(): string {
+    const text = this.#text;
     const from = this.#at;
-    while (this.#at < this.#text.length && !/[\s,;"()[\]{}]/.test(this.#text[this.#at] as string)) this.#at++;
-    return this.#text.slice(from, this.#at);
+    let end = from;
+    while (end < text.length && partOf(text.charCodeAt(end)) === IN_TOKEN) end++;
+    this.#at = end;
+    return text.slice(from, end);
   }
 
   #lineNow(): number {
-    for (; this.#countedTo < this.#at; this.#countedTo++) if (this.#text[this.#countedTo] === "\n") this.#line++;
+    while (this.#lineEnd >= 0 && this.#lineEnd < this.#at) {
+      this.#line++;
+      this.#lineEnd = this.#text.indexOf("\n", this.#lineEnd + 1);
+    }
     return this.#line;
   }
 
   #error(problem: string): HistoryFormatError {
     return new HistoryFormatError(this.#lineNow(), problem);
   }
+}
+
+function partOf(code: number): number {
+  if (code < ASCII_PARTS.length) return ASCII_PARTS[code] as number;
+  return /\s/.test(String.fromCharCode(code)) ? BLANK : IN_TOKEN;
 }
 
 /** A value as EDN writes it; equal values are written alike. */

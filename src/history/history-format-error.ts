@@ -4,8 +4,11 @@ export class HistoryFormatError extends Error {
   readonly code = "HISTORY_FORMAT";
   /** From 1; 0 where the fault has no place of its own. */
   readonly line: number;
+  /** The message without the code and the line. */
+  readonly problem: string;
   constructor(line: number, problem: string) {
     super(`HISTORY_FORMAT: ${line > 0 ? `line ${line}: ` : ""}${problem}.`);
     this.line = line;
+    this.problem = problem;
   }
 }

@@ -16,7 +16,8 @@ export function historyText(given: unknown): string {
       1,
       "the text is not UTF-8; for a UTF-16 file, pass its bytes with the byte-order mark",
     );
-  return text.replace(/^\uFEFF/, "").replace(/\r\n?/g, "\n");
+  const unmarked = text.replace(/^\uFEFF/, "");
+  return unmarked.includes("\r") ? unmarked.replace(/\r\n?/g, "\n") : unmarked;
 }
 
 function decode(bytes: Uint8Array): string {

@@ -1,16 +1,14 @@
 import { parseRegisterOp, splitKeys, valueOf, withSuccess, type ClientEvent } from "./client-event.ts";
 import { isEdnList, readFirstEdn } from "./edn.ts";
+import { LOGGER_PREFIX } from "./files/events.ts";
 import { HistoryFormatError } from "./history-format-error.ts";
 import { nothingRecognised } from "./history-text.ts";
 import type { Operation } from "./operation.ts";
 import { ProcessCalls } from "./process-calls.ts";
 import type { RegisterOp } from "./register-model.ts";
 
-/**
- * An operation as Jepsen prints it, alone (history.txt) or behind what a logger puts before it. That changed over the years:
- * `INFO  jepsen.util - `, `INFO [date] jepsen worker 0 - jepsen.util `, `date INFO [jepsen worker 0] jepsen.print: `.
- */
-const LINE = /^(?:.*?\bjepsen\.(?:util|print)\b[\s:-]*|\s*)(\S+)\s+:(invoke|ok|fail|info)\s+(:\S+)\s*(.*)$/;
+/** An operation as Jepsen prints it, alone (history.txt) or behind what a logger puts before it. */
+const LINE = new RegExp(String.raw`^(?:${LOGGER_PREFIX}|\s*)(\S+)\s+:(invoke|ok|fail|info)\s+(:\S+)\s*(.*)$`);
 const EXPECTED = 'lines such as "0 :invoke :write 1", alone or from the logger jepsen.util or jepsen.print';
 
 /**

@@ -1,5 +1,7 @@
 import { parseRegisterOp, splitKeys, valueOf, withSuccess, type ClientEvent } from "./client-event.ts";
 import { isEdnList, isEdnMap, printEdn, readEdnItems, type Edn, type EdnAt } from "./edn.ts";
+import { eventToEdn } from "./files/edn-data.ts";
+import { isJson, readJsonItems, type JsonAt } from "./files/json.ts";
 import { HistoryFormatError } from "./history-format-error.ts";
 import { nothingRecognised } from "./history-text.ts";
 import type { MutexOp } from "./lock-models.ts";
@@ -18,7 +20,7 @@ const EXPECTED = "maps such as {:process 0, :type :invoke, :f :write, :value 1}"
 
 /**
  * Imports a history in the format of Jepsen and knossos (history.edn): maps with `:process`, `:type`, `:f` and
- * `:value`, in a vector, in a list, or one after the other.
+ * `:value`, in a vector, in a list, or one after the other. It also reads the same as JSON, as elle-cli writes it.
  *
  * `:fail` did not happen; `:info`, or no completion, may have. A read of `nil` may have found anything. Only the
  * order of the events counts, not their `:time`.
@@ -27,8 +29,8 @@ const EXPECTED = "maps such as {:process 0, :type :invoke, :f :write, :value 1}"
  * @throws {HistoryFormatError} for an operation of another type.
  */
 export function importKnossos(text: string, type?: KnossosType): Operation<KnossosOp>[] {
-  if (/^\s*[[(]?\s*\{\s*"[^"]*"\s*:/.test(text)) throw nothingRecognised(text, `EDN, not JSON: ${EXPECTED}`);
-  const events = readEdnItems(text).flatMap((item) => eventOf(item) ?? []);
+  const items = isJson(text) ? [...readJsonItems(text)].map(toEdnItem) : [...readEdnItems(text)];
+  const events = items.flatMap((item) => eventOf(item) ?? []);
   if (events.length === 0) throw nothingRecognised(text, EXPECTED);
   const calls = new ProcessCalls<ClientEvent, KnossosOp>();
   let expected = type;
@@ -46,7 +48,22 @@ export function importKnossos(text: string, type?: KnossosType): Operation<Knoss
     else if (event.type === "fail") calls.complete(client, line, () => undefined);
     else calls.crash(client);
   }
-  return calls.end(open);
+  const operations = calls.end(open);
+  const hasLists = operations.some(({ op }) => op.f === "txn" && op.accesses.some(({ f }) => f === "append"));
+  return hasLists ? operations.map(withEmptyLists) : operations;
+}
+
+function toEdnItem({ line, value }: JsonAt): EdnAt {
+  return { line, value: eventToEdn(value) };
+}
+
+/** A list that was read as `nil` or `[]` is empty, like a register without a value. */
+function withEmptyLists(operation: Operation<KnossosOp>): Operation<KnossosOp> {
+  const { op } = operation;
+  if (op.f !== "txn" || operation.return === undefined) return operation;
+  const isEmpty = ({ f, value }: MicroOp): boolean => f === "read" && (value === undefined || value === "[]");
+  const accesses = op.accesses.map((one): MicroOp => (isEmpty(one) ? { f: "read", key: one.key, value: null } : one));
+  return { ...operation, op: { ...op, accesses } };
 }
 
 /** `undefined` for the nemesis, which is no client of the data. */
@@ -115,12 +132,13 @@ function opOf(event: ClientEvent): KnossosOp {
 function accessOf(access: Edn, line: number): MicroOp {
   const [kind, key, value = null] = isEdnList(access) ? access : [];
   const f = printEdn(kind ?? null);
-  if (key === undefined || (f !== ":read" && f !== ":write" && f !== ":r" && f !== ":w"))
+  if (key === undefined || ![":read", ":write", ":r", ":w", ":append"].includes(f))
     throw new HistoryFormatError(
       line,
-      `invalid access ${printEdn(access)}; expected [:read key value] or [:write key value]`,
+      `invalid access ${printEdn(access)}; expected [:read key value], [:write key value] or [:append key value]`,
     );
   const name = nameOf(key);
+  if (f === ":append") return { f: "append", key: name, value: valueOf(value) };
   if (f === ":write" || f === ":w") return { f: "write", key: name, value: valueOf(value) };
   return value === null ? { f: "read", key: name } : { f: "read", key: name, value: valueOf(value) };
 }

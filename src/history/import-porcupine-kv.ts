@@ -14,7 +14,7 @@ const EXPECTED = 'maps such as {:process 0, :type :invoke, :f :put, :key "1", :v
  * `get`, `put` and `append` of texts. A key without a value is got as `""`: judge it with `kv("")`.
  */
 export function importPorcupineKv(text: string): Operation<KvOp>[] {
-  const events = readEdnItems(text);
+  const events = [...readEdnItems(text)];
   if (events.length === 0) throw nothingRecognised(text, EXPECTED);
   const calls = new ProcessCalls<Asked, KvOp>();
   for (const { line, value: event } of events) {

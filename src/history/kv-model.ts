@@ -1,4 +1,4 @@
-import { describeValue, type Access, type Model } from "./model.ts";
+import { describeValue, unknownOperation, type Access, type Model } from "./model.ts";
 import type { Value } from "./operation.ts";
 
 /** An operation of a key-value store. */
@@ -46,6 +46,8 @@ function stepKv(state: Value, op: KvOp, absent: Value): Value | undefined {
     case "cas":
       if (op.isOk !== undefined && op.isOk !== (op.from === state)) return undefined;
       return op.from === state ? op.to : state;
+    default:
+      throw unknownOperation(op, "kv", "get, put, append, delete or cas");
   }
 }
 

@@ -1,4 +1,4 @@
-import { eachAlone, type Independent, type Model } from "./model.ts";
+import { eachAlone, unknownOperation, type Independent, type Model } from "./model.ts";
 
 /** An operation of a lock without owners; `independent` where it belongs to one of several. */
 export interface MutexOp {
@@ -11,7 +11,10 @@ export function mutex(): Model<MutexOp, boolean> {
   return eachAlone<MutexOp, boolean>({
     name: "mutex",
     initial: false,
-    step: (isHeld, op) => (isHeld === (op.f === "release") ? !isHeld : undefined),
+    step: (isHeld, op) => {
+      if (!["acquire", "release"].includes(op.f)) throw unknownOperation(op, "mutex", "acquire or release");
+      return isHeld === (op.f === "release") ? !isHeld : undefined;
+    },
     stateKey: (isHeld) => isHeld,
     isObserver: () => false,
     opKey: (op) => op.f,

@@ -42,6 +42,11 @@ export function describeValue(value: Value): string {
   return value === null ? "nil" : JSON.stringify(value);
 }
 
+/** The error for an operation that a model lacks. Judging it as illegal would report a violation that is none. */
+export function unknownOperation(op: { readonly f: string }, model: string, expected: string): TypeError {
+  return new TypeError(`${JSON.stringify(op.f)} is not an operation of ${model}; expected ${expected}.`);
+}
+
 /** An operation on one of several objects in a history, each judged separately (`jepsen.independent`). */
 export interface Independent<Op> {
   readonly key: string;

@@ -1,10 +1,11 @@
-import { describeValue, eachAlone, type Independent, type Model } from "./model.ts";
+import { describeValue, eachAlone, unknownOperation, type Independent, type Model } from "./model.ts";
 import type { Value } from "./operation.ts";
 
 /** One access within a transaction. The value of a read is its result; absent if unknown. */
 export type MicroOp =
   | { readonly f: "read"; readonly key: string; readonly value?: Value }
-  | { readonly f: "write"; readonly key: string; readonly value: Value };
+  /** A register to which values are appended holds their list as text, such as `[1 2]`. */
+  | { readonly f: "write" | "append"; readonly key: string; readonly value: Value };
 
 /** A transaction over registers: all of its accesses at one moment, in their order; `independent` where there are several sets. */
 export interface TransactionOp {
@@ -27,8 +28,9 @@ export function multiRegister(initial: Readonly<Record<string, Value>> = {}): Mo
     initial: new Map(Object.entries(initial).filter(([, value]) => value !== null)),
     step: stepTransaction,
     stateKey: keyOf,
-    opKey: (op) => JSON.stringify(op.accesses.map(({ f, key, value }) => [f, key, value === undefined ? [] : [value]])),
-    isObserver: (op) => op.accesses.every((access) => access.f === "read"),
+    opKey: (op) =>
+      JSON.stringify(accessesOf(op).map(({ f, key, value }) => [f, key, value === undefined ? [] : [value]])),
+    isObserver: (op) => accessesOf(op).every((access) => access.f === "read"),
     describeOp: (op) => op.accesses.map(describeAccess).join(", "),
     describeState: (state) =>
       state.size === 0
@@ -41,16 +43,27 @@ export function multiRegister(initial: Readonly<Record<string, Value>> = {}): Mo
 
 function stepTransaction(state: Registers, op: TransactionOp): Registers | undefined {
   let after: Map<string, Value> | undefined;
-  for (const { f, key, value } of op.accesses) {
+  for (const { f, key, value } of accessesOf(op)) {
     const now: Value = (after ?? state).get(key) ?? null;
-    if (f === "write") {
-      if (value === now) continue;
+    if (f !== "read") {
+      const next = f === "write" ? value : appendTo(now, value);
+      if (next === now) continue;
       after ??= new Map(state);
-      if (value === null) after.delete(key);
-      else after.set(key, value);
+      if (next === null) after.delete(key);
+      else after.set(key, next);
     } else if (value !== undefined && value !== now) return undefined;
   }
   return after ?? state;
+}
+
+function appendTo(list: Value, element: Value): string {
+  return `${list === null ? "[" : `${String(list).slice(0, -1)} `}${describeValue(element)}]`;
+}
+
+/** @throws {TypeError} for an operation of another model, which a history from a file may have. */
+function accessesOf(op: TransactionOp): readonly MicroOp[] {
+  if ((op.f as string) !== "txn") throw unknownOperation(op, "multiRegister", "txn");
+  return op.accesses;
 }
 
 function entriesOf(state: Registers): [string, Value][] {
@@ -63,5 +76,5 @@ function keyOf(state: Registers): string {
 
 function describeAccess(access: MicroOp): string {
   const value = access.value === undefined ? "?" : describeValue(access.value);
-  return access.f === "read" ? `read ${access.key} → ${value}` : `write ${access.key} ${value}`;
+  return access.f === "read" ? `read ${access.key} → ${value}` : `${access.f} ${access.key} ${value}`;
 }

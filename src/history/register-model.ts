@@ -1,4 +1,4 @@
-import { describeValue, eachAlone, type Access, type Independent, type Model } from "./model.ts";
+import { describeValue, eachAlone, unknownOperation, type Access, type Independent, type Model } from "./model.ts";
 import type { Value } from "./operation.ts";
 
 /**
@@ -57,6 +57,8 @@ export function stepRegister(state: Value, op: RegisterOp): Value | undefined {
     case "cas":
       if (op.isOk !== undefined && op.isOk !== (op.from === state)) return undefined;
       return op.from === state ? op.to : state;
+    default:
+      throw unknownOperation(op, "a register", "read, write or cas");
   }
 }
 

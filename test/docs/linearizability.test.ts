@@ -9,8 +9,8 @@ import { exampleOf } from "./component-examples.ts";
 const folder = mkdtempSync(join(tmpdir(), "faultline-linearizability-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-it("prints what its last lines say", async () => {
-  const { file: name, text, printed } = exampleOf("examples/checkers/stale-read.ts");
+it.each(["stale-read.ts", "write-skew.ts"])("%s prints what its last lines say", async (example) => {
+  const { file: name, text, printed } = exampleOf(`examples/checkers/${example}`);
   const file = join(folder, name);
   writeFileSync(file, text);
   const lines: string[] = [];

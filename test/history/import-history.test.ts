@@ -170,7 +170,7 @@ describe("the text of a history", () => {
     for (const nothing of ["", "\n\n", "\uFEFF"])
       expect(() => importAny(format, nothing)).toThrow("HISTORY_FORMAT: line 1: the text is empty; expected ");
     expect(() => importAny(format, "\n\n[]")).toThrow(/^HISTORY_FORMAT: line 3: /);
-    expect(() => importAny(format, '\n{"process":0,"type":"invoke","f":"write","value":1}')).toThrow("line 2: ");
+    expect(() => importAny(format, '\n{"process":0,"type":"call","f":"write","value":1}')).toThrow("line 2: ");
   });
 
   it("of another format is refused with its first line, and the right format where it is known", () => {

@@ -2,6 +2,7 @@ import { createAnomaly, Findings, type Anomaly, type Citation, type HistoryVerdi
 import {
   acknowledgedAt,
   identityOf,
+  inCallOrder,
   invalidValue,
   isList,
   precedes,
@@ -11,10 +12,15 @@ import {
   type ClientOperation,
   type Datum,
 } from "../client-operation.ts";
-import type { Value } from "../operation.ts";
 import { clientOf, outcomeNote, returned, show } from "../phrases.ts";
 import { casRegister, type RegisterOp } from "../register-model.ts";
-import { explainContradiction, findContradiction, toModelOperation, type Contradiction } from "./linearizable.ts";
+import {
+  explainContradiction,
+  findContradiction,
+  toModelOperation,
+  toValue,
+  type Contradiction,
+} from "./linearizable.ts";
 import { reportIfUnwritten } from "./unwritten.ts";
 
 export interface RegisterOptions {
@@ -26,7 +32,7 @@ export interface RegisterOptions {
 export function checkRegister(history: ClientHistory, { initial = null }: RegisterOptions = {}): HistoryVerdict {
   requireFunctions(history, "register", ["read", "write", "cas", "delete"]);
   const findings = new Findings(["stale-read", "failed-write-visible", "unexpected-value", "not-linearizable"]);
-  for (const operations of splitByKey(history)) {
+  const modelled = splitByKey(history).flatMap((operations) => {
     const observers = operations.filter(({ f, outcome }) => outcome === "ok" && (f === "read" || f === "cas"));
     if (operations.some(isRegisterWrite) || observers.some(({ value }) => value !== null))
       findings.judged += observers.length;
@@ -35,9 +41,11 @@ export function checkRegister(history: ClientHistory, { initial = null }: Regist
     const matters = (operation: ClientOperation): boolean =>
       operation.outcome === "ok" ||
       (operation.outcome === "info" && isRegisterWrite(operation) && seen.has(identityOf(writtenValue(operation))));
-    const modelled = operations.filter(matters).map((source) => toModelOperation(source, toRegisterOp(source)));
-    const contradiction = findContradiction(modelled, casRegister(toValue(initial)), findings);
-    if (contradiction === undefined) continue;
+    return operations.filter(matters).map((source) => toModelOperation(source, toRegisterOp(source)));
+  });
+  const contradiction = findContradiction(modelled, casRegister(toValue(initial)), findings);
+  if (contradiction !== undefined) {
+    const operations = inCallOrder(history.filter(({ key }) => key === contradiction.misfit.key));
     const anomaly = explainRegister(contradiction, { operations, initial });
     findings.addAnomaly(anomaly.kind, () => anomaly);
   }
@@ -66,10 +74,6 @@ function casValues(cas: ClientOperation): { readonly from: Datum; readonly to: D
   if (from === undefined || to === undefined || extra !== undefined)
     throw invalidValue(cas, "the old and the new value, such as [1, 2]");
   return { from, to };
-}
-
-function toValue(value: Datum): Value {
-  return typeof value === "object" ? identityOf(value) : value;
 }
 
 function toRegisterOp(operation: ClientOperation): RegisterOp {

@@ -36,12 +36,13 @@ export class Precedence {
     this.#isSplit = cycles === "snapshot";
     this.events = graph.nodes + (this.#isSplit ? graph.transactions : 0);
     const kinds = [...DATA_EDGES[cycles], ...TIME_EDGES.slice(0, TIME_ORDERS.indexOf(order) + 1).flat()];
+    const isIncluded = Object.values(Edge).map((kind) => kinds.includes(kind));
     const forEachArc = (visit: (source: number, target: number, edge: number) => void): void => {
       if (this.#isSplit)
         for (let txn = 0; txn < graph.transactions; txn++) visit(this.startOf(txn), this.commitOf(txn), WITHIN);
       for (let edge = 0; edge < graph.edges; edge++) {
         const kind = graph.kind(edge);
-        if (kinds.includes(kind) && isWanted(edge))
+        if (isIncluded[kind] === true && isWanted(edge))
           visit(this.sourceOf(kind, graph.from(edge)), this.targetOf(kind, graph.to(edge)), edge);
       }
     };
