@@ -37,11 +37,13 @@ type Options = Pick<RunLiveOptions<unknown>, "services" | "limits"> & {
   readonly host?: VirtualHost;
   /** Changes the ports of each node. */
   readonly adapt?: (env: NodeEnv) => NodeEnv;
+  /** Parent of the cluster's folder. Default: the temporary one. */
+  readonly parent?: string;
   readonly open?: (path: string) => Promise<SqlEngine>;
 };
 
 export class DatabaseCluster {
-  readonly folder = mkdtempSync(join(tmpdir(), "faultline-copies-"));
+  readonly folder: string;
   readonly logs: string[] = [];
   readonly refusals = new Map<Id, string>();
   readonly peers: Readonly<Record<string, string>>;
@@ -50,6 +52,7 @@ export class DatabaseCluster {
   readonly #running = new Map<Id, { node: SqlNode; engine: SqlEngine; stop(): Promise<void> }>();
 
   private constructor(peers: Record<string, string>, config: SqlNodeConfig, options: Options) {
+    this.folder = mkdtempSync(join(options.parent ?? tmpdir(), "faultline-copies-"));
     this.peers = peers;
     this.config = config;
     this.#options = options;

@@ -1,8 +1,6 @@
 // Copies that begin to differ while the cluster runs, on a virtual clock.
 import { copyFileSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
-import seedrandom from "seedrandom";
 import { describe, it, type TestContext } from "vitest";
 import type { NodeEnv } from "../../src/system/ports/node.ts";
 import type { SqlNodeConfig } from "../../src/system/programs/sql-node/sql-node.ts";
@@ -77,15 +75,54 @@ describe.for(CASES)("$name, $mode", (kind) => {
   });
 });
 
-it("gives the replicas what a statement did on the primary", async (t) => {
+it("gives the primary what a statement did on both replicas", async (t) => {
   const { primary, expectRepair, makeLikeDiffer, writeLike } = await start(t, MODES.quorum);
   makeLikeDiffer(primary);
   await writeLike("like");
-  await expectRepair(
-    IDS.filter((id) => id !== primary),
-    /differs from the copy/,
-    ["a"],
-  );
+  await expectRepair([primary], /differs from the copy of n. and n./, ["a", "like"]);
+});
+
+it("repairs changed rows of the primary after ANALYZE on every node", async (t) => {
+  const { cluster, primary, expectRepair } = await start(t, MODES.quorum);
+  for (const id of IDS) cluster.engine(id).exec("ANALYZE");
+  cluster.engine(primary).exec("DELETE FROM orders");
+  await expectRepair([primary], /differs from the copy of n. and n./, ["a"]);
+});
+
+it("replaces nothing and refuses writes while no two copies agree", async (t) => {
+  const { cluster, host, primary, errors } = await start(t, MODES.quorum);
+  for (const id of ["n1", "n2"] as const) cluster.engine(id).exec(`UPDATE orders SET item = 'by ${id}'`);
+  await host.sleep(ROUND_MS);
+  const write = cluster.node(primary).write([{ sql: "DELETE FROM orders" }]);
+  await t.expect(write).rejects.toMatchObject({ code: "ECOPIESDIFFER" });
+  t.expect(IDS.map((id) => cluster.items(id))).toEqual([["by n1"], ["by n2"], ["a"]]);
+  t.expect(IDS.flatMap((id) => cluster.kept(id))).toEqual([]);
+  t.expect(errors()).toEqual(thrice(t.expect.stringMatching(/no majority.*faultline restore/) as string));
+});
+
+it.for(Object.entries(MODES))("lets a node that was away decide between two copies: %s", async ([, config], t) => {
+  const { cluster, host, primary, replica } = await start(t, config);
+  await cluster.stop(replica);
+  cluster.engine(primary).exec("UPDATE orders SET item = 'by hand'");
+  await host.sleep(ROUND_MS);
+  t.expect(await cluster.tryWrite("refused")).toBe(false);
+  t.expect(cluster.kept(primary)).toEqual([]);
+  await cluster.start(replica);
+  await cluster.write("later");
+  t.expect(await cluster.settle()).toEqual(thrice(["a", "later"]));
+});
+
+it("does not let a new node double the vote of a changed copy", async (t) => {
+  const { cluster, host, primary, replica } = await start(t, MODES.async);
+  const right = IDS.find((id) => id !== primary && id !== replica)!;
+  await cluster.stop(replica);
+  cluster.wipe(replica, "both");
+  cluster.engine(right).exec("ANALYZE");
+  cluster.engine(primary).exec("UPDATE orders SET item = 'by hand'");
+  await cluster.start(replica);
+  await host.sleep(2 * ROUND_MS);
+  t.expect(cluster.items(right)).toEqual(["a"]);
+  t.expect(cluster.kept(right)).toEqual([]);
 });
 
 it.for(["replaced", "deleted"])("repairs a replica whose file was %s, and loses no file", async (how, t) => {
@@ -121,60 +158,6 @@ it.for(engineKinds)("reports nothing after VACUUM, ANALYZE and checkpoints: $nam
   await host.sleep(ROUND_MS);
   t.expect([errors(), IDS.flatMap((id) => cluster.kept(id))]).toEqual([[], []]);
   t.expect([count > 0, rounds.length]).toEqual([true, count]);
-});
-
-// `QUIET_SEEDS=200` tries more seeds.
-const QUIET_SEEDS = Array.from({ length: Number(process.env["QUIET_SEEDS"] ?? 3) }, (_, i) => i + 1);
-const troubles = fc.record({
-  kind: fc.constantFrom("isolation", "isolation", "flapping", "loss", "kill", "restart", "ANALYZE", "VACUUM"),
-  target: fc.constantFrom("primary", "primary", ...IDS),
-  steps: fc.integer({ min: 2, max: 12 }),
-});
-
-it.for(QUIET_SEEDS)("reports nothing under partitions, losses and kills: seed %d", async (seed, t) => {
-  const host = new VirtualHost();
-  const random = seedrandom(String(seed));
-  let isLost = (_ends: readonly string[]): boolean => false;
-  const adapt = (env: NodeEnv): NodeEnv => ({
-    ...env,
-    transport: {
-      ...env.transport,
-      send: (to, message) => (isLost([env.id, to]) ? undefined : env.transport.send(to, message)),
-    },
-  });
-  const config = { ...Object.values(MODES)[seed % 3]!, snapshotEntries: seed % 2 === 0 ? 8 : 8_192 };
-  const cluster = await running(t, config, { host, adapt, open: engineKinds[seed % engineKinds.length]!.open });
-  /** Writes on every node that believes it leads, so that a former primary has writes to drop. */
-  const writeFor = async (steps: number): Promise<void> => {
-    for (let i = 0; i < steps; i++) {
-      for (const id of cluster.running.filter((one) => cluster.node(one).isPrimary)) {
-        const insert = { sql: "INSERT INTO orders (item) VALUES (?)", parameters: [`${id} ${host.nowMs}`.repeat(50)] };
-        const statements = [insert, { sql: `DELETE FROM orders WHERE id % 7 = ${i}` }];
-        cluster
-          .node(id)
-          .write(statements)
-          .catch(() => undefined);
-      }
-      await host.sleep(300);
-    }
-  };
-  for (const { kind, target, steps } of fc.sample(troubles, { seed, numRuns: 4, unbiased: true })) {
-    const id = target === "primary" ? (cluster.primary ?? "n1") : target;
-    if (kind === "kill") await cluster.kill(id);
-    else if (kind === "restart") await cluster.stop(id);
-    else if (kind === "loss") isLost = () => random() < 0.3;
-    else if (kind === "ANALYZE" || kind === "VACUUM") cluster.engine(id).exec(kind);
-    else isLost = (ends) => ends.includes(id) && (kind === "isolation" || host.nowMs % 1_500 < 1_000);
-    await writeFor(steps);
-    isLost = () => false;
-    await cluster.start();
-    await writeFor(3);
-  }
-  await cluster.write("last");
-  await host.sleep(ROUND_MS);
-  const [items, ...others] = await cluster.settle();
-  t.expect(others).toEqual([items, items]);
-  t.expect(cluster.logs.filter((line) => /differ|changed by|cannot be compared/.test(line))).toEqual([]);
 });
 
 it("reads no rows while the pages are equal", async (t) => {

@@ -110,7 +110,9 @@ export class SqliteFile implements SqlFile {
   checkpoint(): void {
     if (this.#reading !== undefined) return;
     this.#follow();
-    if (this.loggedPages > 0 && !this.isTouched) this.#runCheckpoint("PASSIVE");
+    if (this.loggedPages === 0) return;
+    this.#checkReplacedPages();
+    if (!this.isTouched) this.#runCheckpoint("PASSIVE");
   }
 
   release(): void {
@@ -135,8 +137,8 @@ export class SqliteFile implements SqlFile {
   }
 
   copy(path?: string): Promise<SqliteImage> | undefined {
-    if (this.#reading !== undefined || this.isTouched) return undefined;
     this.checkpoint();
+    if (this.#reading !== undefined || this.isTouched) return undefined;
     return this.#whileReading(this.#copy(path, this.#file as number, this.#sum.checksum));
   }
 
@@ -190,6 +192,16 @@ export class SqliteFile implements SqlFile {
     this.#closings++;
     for (const file of [this.#file, this.#wal]) if (file !== undefined) closeSync(file);
     this.#file = this.#wal = undefined;
+  }
+
+  /**
+   * A write to a page that the disk has damaged gives the damage a valid checksum. The old page in the file is the only evidence, and a
+   * checkpoint overwrites it. A mismatch may also come from the application's checkpoint, so {@link verify} decides.
+   */
+  #checkReplacedPages(): void {
+    if (this.isTouched || this.#sum.matchesReplaced(this.#file as number)) return;
+    this.#stamp = "";
+    this.#sum.forgetReplaced();
   }
 
   #copyRows(source: SqliteImage | undefined): void {
@@ -276,6 +288,7 @@ export class SqliteFile implements SqlFile {
     this.#file ??= openSync(this.path, "r");
     const stamp = this.#readStamp();
     this.#sum = sumPages(this.#file);
+    this.#sum.mark();
     this.#log = new WalReader();
     this.#states = [this.#sum.checksum];
     this.#follow();
@@ -309,6 +322,7 @@ export class SqliteFile implements SqlFile {
       );
       if (Number(busy) === 0 && log === checkpointed) {
         this.#states = [this.#sum.checksum];
+        this.#sum.mark();
         this.#isCheckpointing = false;
       }
     } catch {

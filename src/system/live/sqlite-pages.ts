@@ -23,8 +23,11 @@ export function readPageSize(header: Buffer): number | undefined {
 export class PageSum {
   /** By page number − 1, relative to a page of zeros: SQLite never writes some pages. */
   readonly #pages: number[] = [];
+  /** Sums of the pages that were set since {@link PageSum.mark}, as they were then. Absent without a mark. */
+  #replaced: Map<number, number> | undefined;
   #pageBytes = 0;
   #zeros = 0;
+  #markedPages = 0;
   #low = 0;
   #high = 0;
 
@@ -47,7 +50,28 @@ export class PageSum {
       this.#pageBytes = page.length;
       this.#zeros = crc32(Buffer.alloc(page.length));
     }
-    this.#put(number, crc32(number === 1 ? page.subarray(HEADER_BYTES) : page) ^ this.#zeros);
+    this.#put(number, this.#sumOf(number, page));
+  }
+
+  /** Remembers from now on what each page was before it is set. */
+  mark(): void {
+    this.#replaced = new Map();
+    this.#markedPages = this.#pages.length;
+  }
+
+  /** Undoes {@link mark}. */
+  forgetReplaced(): void {
+    this.#replaced = undefined;
+  }
+
+  /** True if the file still has every page that was set since {@link mark} as it was then. Reads only those. */
+  matchesReplaced(file: number): boolean {
+    const page = Buffer.alloc(this.#pageBytes);
+    for (const [number, sum] of this.#replaced ?? []) {
+      const isRead = readSync(file, page, 0, page.length, (number - 1) * page.length) === page.length;
+      if (!isRead || this.#sumOf(number, page) !== sum) return false;
+    }
+    return true;
   }
 
   resize(count: number): void {
@@ -56,9 +80,14 @@ export class PageSum {
     this.#pages.length = count;
   }
 
+  #sumOf(number: number, page: Buffer): number {
+    return crc32(number === 1 ? page.subarray(HEADER_BYTES) : page) ^ this.#zeros;
+  }
+
   #put(number: number, crc: number): void {
     while (this.#pages.length < number) this.#pages.push(0);
     const old = this.#pages[number - 1] as number;
+    if (number <= this.#markedPages && this.#replaced?.has(number) === false) this.#replaced.set(number, old);
     this.#pages[number - 1] = crc;
     this.#low = (this.#low + mix(crc ^ number) - mix(old ^ number)) | 0;
     this.#high = (this.#high + mix(crc + mix(number)) - mix(old + mix(number))) | 0;

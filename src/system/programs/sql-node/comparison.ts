@@ -3,7 +3,8 @@ import type { NodeEnv, NodeId } from "../../ports/node.ts";
 import type { LocalCopy } from "./local-copy.ts";
 import { PageHistory } from "./page-history.ts";
 import type { PeerReports, Report } from "./peer-reports.ts";
-import { RESTORE } from "./refusals.ts";
+import { CHOOSE_COPY, describeDispute } from "./refusals.ts";
+import { type Ballot, countVotes } from "./vote.ts";
 
 const COMPARE = "copy.compare";
 /** Delay before a round is repeated for a node that missed it. It doubles each time. */
@@ -17,8 +18,10 @@ export interface ComparisonOptions {
   readonly env: NodeEnv;
   readonly copy: LocalCopy;
   readonly reports: PeerReports;
-  /** This node's copy differs from one that counts for more. Repeated at each tick until {@link Comparison.reset}. */
-  onWrong(peer: NodeId): void;
+  /** Nodes of the cluster that keep a copy. */
+  readonly copiesCount: () => number;
+  /** The equal copies of a majority differ from this node's. Repeated at each tick until {@link Comparison.reset}. */
+  onOutvoted(majority: readonly NodeId[]): void;
 }
 
 type Member = readonly [NodeId, Report];
@@ -31,11 +34,18 @@ interface Round {
   readonly states: ReadonlyMap<NodeId, string>;
 }
 
+interface Result {
+  readonly round: Round;
+  readonly digest: string;
+  /** Answers that have not come by then are not waited for. */
+  readonly lateAtMs: number;
+}
+
 /**
  * Compares the content of the copies, if their pages differ or something other than a transaction wrote to one.
  *
- * The primary starts a round at its position. Each node copies its file when it is there, and reports the digest. Of
- * two different copies, one that only transactions have changed counts for more, and then the primary's.
+ * The primary starts a round at its position. Each node copies its file when it is there, and reports the digest. Each
+ * then {@link countVotes | counts the votes} on its own copy.
  */
 export class Comparison {
   readonly #options: ComparisonOptions;
@@ -47,7 +57,9 @@ export class Comparison {
   /** Peers about whose present difference an error was logged. */
   readonly #logged = new Set<NodeId>();
   #due: Round | undefined;
-  #result: { readonly round: Round; readonly digest: string; readonly lateAtMs: number } | undefined;
+  #result: Result | undefined;
+  /** Peers whose copies differ from this one, while no majority agrees. */
+  #opponents: readonly NodeId[] = [];
   #isReading = false;
   #otherWrites = 0;
   #unverified: readonly NodeId[] = [];
@@ -71,13 +83,24 @@ export class Comparison {
   }
 
   /** This node's part of its {@link Report}. */
-  get facts(): Pick<Report, "pages" | "compared"> {
+  get facts(): Pick<Report, "pages" | "compared" | "isDisputed"> {
     const { position, checksum, otherWrites } = this.#options.copy;
     const result = otherWrites === this.#otherWrites ? this.#result : undefined;
     return {
       pages: checksum === "" ? null : { position: formatPosition(position), checksum },
       compared: result === undefined ? null : { round: result.round.id, digest: result.digest },
+      isDisputed: this.#opponents.length > 0,
     };
+  }
+
+  /** True while this node or a peer knows of different copies, of which none has a majority. */
+  get isDisputed(): boolean {
+    return this.#opponents.length > 0 || this.#members.some(([, report]) => report.isDisputed === true);
+  }
+
+  get #members(): Member[] {
+    const { copy, reports } = this.#options;
+    return [...reports.fresh].filter(([, { origin, txid }]) => origin?.id === copy.record.origin?.id && txid !== null);
   }
 
   /** Forgets all results, because the file has changed by other means than transactions. */
@@ -99,13 +122,10 @@ export class Comparison {
   }
 
   tick(isPrimary: boolean): void {
-    const { copy, reports } = this.#options;
     this.onPosition();
-    const members = [...reports.fresh].filter(
-      ([, { origin, txid }]) => origin?.id === copy.record.origin?.id && txid !== null,
-    );
-    const wrongAgainst = this.#conclude(members);
-    if (wrongAgainst !== undefined) this.#options.onWrong(wrongAgainst);
+    const members = this.#members;
+    const majority = this.#conclude(members);
+    if (majority !== undefined) this.#options.onOutvoted(majority);
     else if (isPrimary && this.#isRoundDue(members)) this.#startRound(members);
   }
 
@@ -140,52 +160,74 @@ export class Comparison {
       });
   }
 
-  /** Judges the results of the last round. @returns a peer whose copy this node must take. */
-  #conclude(members: readonly Member[]): NodeId | undefined {
-    const { env, copy, reports } = this.#options;
+  /** Judges the results of the last round. @returns the peers that outvote this node's copy. */
+  #conclude(members: readonly Member[]): readonly NodeId[] | undefined {
+    const { env, copy, copiesCount } = this.#options;
     const result = this.#result;
-    const answers = members.filter(([, { compared }]) => result !== undefined && compared?.round === result.round.id);
-    for (const [peer, { compared, isUnverified }] of answers) {
-      const isEqual = compared?.digest === result?.digest;
-      this.#compared.set(peer, { run: reports.runOf(peer), state: result?.round.states.get(peer), isEqual });
-      if (!isEqual) continue;
-      this.#onceEqual.add(peer);
-      this.#logged.delete(peer);
-      if (copy.record.isUnverified === true && !isUnverified) copy.update({ isUnverified: false });
-    }
-    if (copy.record.isUnverified === true && env.peers.every((peer) => this.#compared.get(peer)?.isEqual === true))
-      copy.update({ isUnverified: false });
+    if (env.peers.length === 0) copy.verify();
     if (result === undefined) return undefined;
+    const answers = members.filter(([, { compared }]) => compared?.round === result.round.id);
+    for (const answer of answers) this.#note(answer, result);
+    if (env.peers.every((peer) => this.#compared.get(peer)?.isEqual === true)) copy.verify();
     if (answers.length === members.length) this.#retryMs = RETRY_MS_MIN;
-    // The missing answer may vouch for this copy.
+    // The missing answer may decide the vote.
     else if (env.clock.monotonic() < result.lateAtMs) return undefined;
     const different = answers.filter(([peer]) => this.#compared.get(peer)?.isEqual === false);
-    const better = different.find((member) => this.#yieldsTo(member, result.round));
-    if (better === undefined) for (const member of different) this.#logIfLasting(member, result.round);
-    return better?.[0];
+    const undecided = different.filter((member) => this.#isUndecided(member));
+    for (const [peer] of undecided) this.#logDifference(peer, CHOOSE_COPY);
+    if (undecided.length > 0) return undefined;
+    const own = { node: env.id, digest: result.digest, isBorrowed: copy.record.isBorrowed === true };
+    const vote = countVotes(own, answers.map(ballotOf), copiesCount());
+    if (vote.outcome === "disputed") this.#dispute(vote.opponents);
+    // An opponent that has merely left settles nothing.
+    else if (vote.outcome !== "unopposed" || this.#opponents.every((peer) => answers.some(([id]) => id === peer)))
+      this.#settle();
+    if (vote.outcome === "confirmed") for (const member of different) this.#logIfLasting(member, result.round);
+    return vote.outcome === "outvoted" ? vote.majority : undefined;
   }
 
-  #yieldsTo([peer, report]: Member, round: Round): boolean {
-    const isUnverified = this.#options.copy.record.isUnverified === true;
-    if (isUnverified !== report.isUnverified) return isUnverified;
-    return !this.#isUndecided([peer, report]) && peer === round.primary && report.isLeader;
+  #note([peer, report]: Member, { round, digest }: Result): void {
+    const { copy, reports } = this.#options;
+    const isEqual = report.compared?.digest === digest;
+    this.#compared.set(peer, { run: reports.runOf(peer), state: round.states.get(peer), isEqual });
+    if (!isEqual) return;
+    this.#onceEqual.add(peer);
+    this.#logged.delete(peer);
+    // Two equal copies verify each other, unless one may be a copy of the other, or both may lack what no log has.
+    const areApart = copy.record.isBorrowed !== true && report.isBorrowed !== true && copy.record.origin?.id !== "";
+    if (!report.isUnverified || areApart) copy.verify();
   }
 
-  /** Releases up to 0.2.0 could leave different copies, of which the primary's need not be the best. */
+  /** Releases up to 0.2.0 could leave different copies, of which the most frequent need not be the best. */
   #isUndecided([peer, report]: Member): boolean {
     const { isUnverified, origin } = this.#options.copy.record;
     return isUnverified === true && report.isUnverified && origin?.id === "" && !this.#onceEqual.has(peer);
   }
 
-  /** Logs a difference that neither node will repair. */
-  #logIfLasting([peer, report]: Member, round: Round): void {
+  #dispute(opponents: readonly NodeId[]): void {
     const { env } = this.#options;
-    const cannotRepair = report.pages === undefined && round.primary === env.id;
-    if (this.#logged.has(peer) || !(cannotRepair || this.#isUndecided([peer, report]))) return;
+    const nodes = [env.id, ...opponents];
+    if (this.#opponents.length === 0) env.log?.("error", describeDispute(nodes), { nodes });
+    this.#opponents = opponents;
+  }
+
+  #settle(): void {
+    if (this.#opponents.length > 0) this.#options.env.log?.("info", "A majority of the copies agrees again.");
+    this.#opponents = [];
+  }
+
+  /** Logs an outvoted copy that an earlier release keeps: 0.3.0 never repairs, and a primary of 0.4.0 yields to no vote. */
+  #logIfLasting([peer, report]: Member, round: Round): void {
+    const isOldReplica = report.pages === undefined && round.primary === this.#options.env.id;
+    const isOldPrimary = report.isDisputed === undefined && round.primary === peer && !report.isUnverified;
+    if (isOldReplica) this.#logDifference(peer, `Upgrade ${peer}, and it takes the primary's copy.`);
+    else if (isOldPrimary) this.#logDifference(peer, `Upgrade ${peer}, and it takes the copy of the majority.`);
+  }
+
+  #logDifference(peer: NodeId, next: string): void {
+    const { env } = this.#options;
+    if (this.#logged.has(peer)) return;
     this.#logged.add(peer);
-    const next = this.#isUndecided([peer, report])
-      ? `Make a backup on each node with \`faultline backup\`. To choose one, ${RESTORE}`
-      : `Upgrade ${peer}, and it takes the primary's copy.`;
     env.log?.(
       "error",
       `The copies of ${env.id} and ${peer} differ, although they have the same position. Nothing was deleted. ${next}`,
@@ -198,10 +240,14 @@ export class Comparison {
     const isOwnUnverified = copy.record.isUnverified === true;
     const unverified = members.flatMap(([peer, report]) => (isOwnUnverified || report.isUnverified ? [peer] : []));
     const areAllEqual = members.every(([, report]) => this.#pages.agreesWith(report) === true);
+    const hasVoted = ([, { compared }]: Member): boolean =>
+      compared !== null && compared.round === this.#result?.round.id;
+    const lacksVote = this.isDisputed && !members.every(hasVoted);
     // The pause limits the cost of a lasting doubt, and does not delay a new one.
-    if (areAllEqual || unverified.some((peer) => !this.#unverified.includes(peer))) this.#pauseEndMs = 0;
+    if (areAllEqual || lacksVote || unverified.some((peer) => !this.#unverified.includes(peer))) this.#pauseEndMs = 0;
     this.#unverified = unverified;
     if (this.#isReading || env.clock.monotonic() < Math.max(this.#retryAtMs, this.#pauseEndMs)) return false;
+    if (lacksVote) return true;
     return members.some(([peer, report]) => {
       const known = this.#compared.get(peer);
       // A peer whose file has changed since has dropped its result.
@@ -228,4 +274,8 @@ export class Comparison {
     this.#due = { id, position, primary: env.id, states };
     this.onPosition();
   }
+}
+
+function ballotOf([node, { compared, isBorrowed }]: Member): Ballot {
+  return { node, digest: compared?.digest ?? "", isBorrowed: isBorrowed === true };
 }

@@ -65,7 +65,10 @@ export class CopyChanges {
     copy.replace(fetched.image);
     const { isWritten, isUnverified } = fetched.facts;
     const isAhead = isCatchingUp || fetched.position.txid > baseOf(origin).txid;
-    await this.#begin({ origin, hasLostDisk, isCatchingUp: isAhead, isWritten, isUnverified }, fetched);
+    await this.#begin(
+      { origin, hasLostDisk, isCatchingUp: isAhead, isWritten, isUnverified, isBorrowed: isUnverified || undefined },
+      fetched,
+    );
   }
 
   /** Gives a member a valid file: that of `source`, or an empty one. Its logs stay, and continue that file. */
@@ -87,7 +90,12 @@ export class CopyChanges {
   /** Accepts a fetched image that has replaced the file. */
   adopt({ facts, position }: FetchedImage): void {
     const { copy } = this.#options;
-    copy.update({ isUnverified: facts.isUnverified, isWritten: facts.isWritten || copy.record.isWritten === true });
+    const { isUnverified } = facts;
+    copy.update({
+      isUnverified,
+      isBorrowed: isUnverified || undefined,
+      isWritten: facts.isWritten || copy.record.isWritten === true,
+    });
     copy.accept(position, facts.origin);
   }
 

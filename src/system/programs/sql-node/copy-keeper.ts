@@ -36,6 +36,18 @@ const RETRY_MS = 1_000;
 /** Each repair keeps a file, so a cause that lasts would fill the disk. */
 const REPAIRS_PER_HOUR = 5;
 const HOUR_MS = 3_600_000;
+/** Promises no repair: {@link CopyChanges} logs that once the new copy is here. */
+const STOPS_SERVING = "This node stops serving it until it has another node's copy.";
+
+type Doubt =
+  /** It may be right, and is used again if no peer has a verified copy. */
+  | { readonly kind: "suspect" }
+  /** It differs from its own checksum. */
+  | { readonly kind: "changed" }
+  /** Only the copy of one of these peers may replace it. */
+  | { readonly kind: "outvoted"; readonly majority: readonly NodeId[] };
+
+type Peer = readonly [NodeId, Report];
 
 export interface CopyKeeperOptions {
   readonly env: NodeEnv;
@@ -75,8 +87,8 @@ export class CopyKeeper {
   #offer: Offer | null | undefined = null;
   /** Number of the transaction that a member's file must reach by an image. */
   #neededTxid: bigint | undefined;
-  /** Reason for which the file waits for a verified copy. A `suspect` one is used again if there is none. */
-  #doubt: "suspect" | "changed" | undefined;
+  /** Reason for which the file waits for another copy. */
+  #doubt: Doubt | undefined;
   #repairsAtMs: number[] = [];
   #waitsFor: string | undefined;
   #isWorking = false;
@@ -102,7 +114,13 @@ export class CopyKeeper {
     const disk = scopeDisk(env.disk, () => this.#isOver);
     this.#changes = new CopyChanges({ ...options, env: { ...env, disk }, durability: this.#config.durability });
     this.#server = new ImageServer(env, () => this.takeImage());
-    this.#comparison = new Comparison({ env, copy, reports: this.#reports, onWrong: (peer) => this.#onDiverged(peer) });
+    this.#comparison = new Comparison({
+      env,
+      copy,
+      reports: this.#reports,
+      copiesCount: () => this.#countCopies(),
+      onOutvoted: (majority) => this.#onOutvoted(majority),
+    });
     this.#watch = new FileWatch(env, copy, () => this.#onFileChanged());
     this.#waitLog = new WaitLog(env, () => this.#waitsFor);
     this.#timer = env.timers.create("copy", () => this.#tick());
@@ -128,6 +146,10 @@ export class CopyKeeper {
     return [...this.#reports.fresh.values()].some(
       ({ stage, offer }) => stage === "reading" || offer?.content === CONTENT.rows,
     );
+  }
+  /** True while copies differ and no majority of them agrees. A write would build on rows that may be wrong. */
+  get isDisputed(): boolean {
+    return this.#comparison.isDisputed;
   }
   /** True if the file is a valid copy, or has no rows that the cluster could lack. */
   get isReadable(): boolean {
@@ -156,7 +178,8 @@ export class CopyKeeper {
       marks: marks.map((mark) => [mark.epoch, formatPosition(mark.position)] as const),
       clusterId: chain?.clusterId ?? "",
       isWritten: record.isWritten === true,
-      isUnverified: record.isUnverified === true,
+      // Taking the image may have noticed a change.
+      isUnverified: this.#copy.record.isUnverified === true,
     };
     return { image, facts };
   }
@@ -174,7 +197,7 @@ export class CopyKeeper {
     const { record, verdict, found, file } = copy;
     const { durability } = this.#config;
     this.#logNotes();
-    if (verdict === "suspect") this.#doubt = "suspect";
+    if (verdict === "suspect") this.#doubt = { kind: "suspect" };
     if (copy.refusal !== undefined) this.#refuse(copy.refusal);
     else if (record.origin === undefined || verdict === undefined) {
       if (found.content !== CONTENT.nothing && record.isJoining !== true) this.#readOffer();
@@ -276,7 +299,7 @@ export class CopyKeeper {
   }
 
   /** Leaves this history for a peer's that outranks it, and logs those that conflict with it. */
-  #leaveForRival(origin: Origin, peers: readonly (readonly [NodeId, Report])[]): boolean {
+  #leaveForRival(origin: Origin, peers: readonly Peer[]): boolean {
     const copy = this.#copy;
     for (const [peer, { origin: other, isWritten: isOtherWritten }] of peers) {
       if (other === null || other.id === origin.id) continue;
@@ -304,21 +327,21 @@ export class CopyKeeper {
   }
 
   /** Finds a valid file for a member: that of a peer, or an empty one if the logs reach back to it. */
-  #seekFile(origin: Origin, peers: readonly (readonly [NodeId, Report])[]): void {
+  #seekFile(origin: Origin, peers: readonly Peer[]): void {
     const copy = this.#copy;
     const { silent, earlier } = this.#reports;
     const needed = this.#neededTxid ?? baseOf(origin).txid;
     const doubt = this.#doubt;
-    const members = peers.filter(
-      ([, one]) => one.origin?.id === origin.id && !(doubt === "suspect" && one.isUnverified),
-    );
-    const source = chooseSource(members.filter(([, { txid }]) => BigInt(txid ?? -1) >= needed));
+    const members = peers.filter(([, one]) => one.origin?.id === origin.id && BigInt(one.txid ?? -1) >= needed);
+    const source = chooseReplacement(members, doubt);
     // An earlier release may have begun with rows, which no log has.
     const canReplay = needed === 0n && (origin.id !== "" || copy.content === CONTENT.nothing || earlier.length > 0);
     this.#waitsFor = `The log of this node cannot continue its database, and it waits for the copy of another node.`;
     if (source !== undefined) this.#work(source.id, () => this.#changes.rebuild(origin, source.id));
     else if (silent.length > 0 && !this.#isGraceOver) return;
-    else if (doubt === "suspect") this.#acceptFile(origin, true);
+    else if (doubt?.kind === "outvoted")
+      this.#waitsFor = `This node waits for the copy of ${doubt.majority.join(" or ")}.`;
+    else if (doubt?.kind === "suspect") this.#acceptFile(origin, true);
     else if (canReplay && doubt === undefined) this.#work(undefined, () => this.#changes.rebuild(origin, undefined));
     else if (silent.length === 0 && this.#isGraceOver) {
       const fault = doubt === undefined ? "does not fit the log of this node" : "was changed by another program";
@@ -329,25 +352,32 @@ export class CopyKeeper {
     }
   }
 
-  #onDiverged(peer: NodeId): void {
+  #onOutvoted(majority: readonly NodeId[]): void {
     const nowMs = this.#env.clock.monotonic();
-    const difference = `The database "${this.#copy.file.path}" differs from the copy of ${peer} at the same position`;
+    const difference = `The database "${this.#copy.file.path}" differs from the copy of ${majority.join(" and ")} at the same position`;
     this.#repairsAtMs = this.#repairsAtMs.filter((atMs) => nowMs - atMs < HOUR_MS);
     if (this.#repairsAtMs.length >= REPAIRS_PER_HOUR) {
       this.#logOnce(`${difference} again, and the next repair waits for up to an hour. ${DIVERGENCE_CAUSES}`);
       return;
     }
     this.#repairsAtMs.push(nowMs);
-    this.#distrust("suspect", `${difference}. This node keeps its file and takes a new copy. ${DIVERGENCE_CAUSES}`);
+    this.#distrust({ kind: "outvoted", majority }, `${difference}. ${STOPS_SERVING} ${DIVERGENCE_CAUSES}`);
   }
 
   #onFileChanged(): void {
     const change = `The database "${this.#copy.file.path}" was changed by another program, or by a fault of the disk.`;
-    this.#distrust("changed", `${change} This node keeps its file and takes a new copy.`);
+    this.#distrust({ kind: "changed" }, `${change} ${STOPS_SERVING}`);
+  }
+
+  /** Witnesses keep no data. */
+  #countCopies(): number {
+    const { id, peers } = this.#env;
+    const { witnesses = [] } = this.#config.group;
+    return [id, ...peers].filter((node) => !witnesses.includes(node)).length;
   }
 
   /** Stops serving the file, until {@link #seekFile} has replaced it. */
-  #distrust(doubt: "suspect" | "changed", message: string): void {
+  #distrust(doubt: Doubt, message: string): void {
     if (this.#isOver || this.#running === undefined) return;
     this.#env.log?.("error", message, { path: this.#copy.file.path });
     this.#endSession();
@@ -457,6 +487,7 @@ export class CopyKeeper {
       origin: record.origin ?? null,
       isWritten: record.isWritten === true,
       isUnverified: record.isUnverified === true,
+      isBorrowed: record.isBorrowed === true,
       isCatchingUp: record.isCatchingUp === true,
       isLeader,
       voters: (isLeader ? this.session.facts.voters : undefined) ?? null,
@@ -465,4 +496,11 @@ export class CopyKeeper {
       ...this.#comparison.facts,
     };
   }
+}
+
+/** Chooses the peer whose copy replaces this node's file. A verified copy is better than a newer one. */
+function chooseReplacement(members: readonly Peer[], doubt: Doubt | undefined): ReturnType<typeof chooseSource> {
+  const eligible = doubt?.kind === "outvoted" ? members.filter(([id]) => doubt.majority.includes(id)) : members;
+  const verified = chooseSource(eligible.filter(([, { isUnverified }]) => !isUnverified));
+  return doubt?.kind === "suspect" ? verified : (verified ?? chooseSource(eligible));
 }

@@ -156,6 +156,11 @@ export class LocalCopy {
     return this.file.copy(path);
   }
 
+  /** Notes that a comparison has found the content right. */
+  verify(): void {
+    if (this.#record.isUnverified === true) this.update({ isUnverified: false, isBorrowed: undefined });
+  }
+
   /** Stops using a file whose content is wrong. A later process compares it again. */
   distrust(): void {
     this.update({ isUnverified: true });

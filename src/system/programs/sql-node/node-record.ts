@@ -13,6 +13,8 @@ export interface NodeRecord {
   readonly isWritten?: boolean;
   /** True if the content may differ from the position, until a comparison with the other copies. */
   readonly isUnverified?: boolean;
+  /** True for a copy of an unverified copy, until it is verified itself. */
+  readonly isBorrowed?: boolean | undefined;
   /** True from a join until the node has caught up with a leader. */
   readonly isCatchingUp?: boolean;
   /** For the first start of Raft in this history. */

@@ -23,6 +23,9 @@ export interface Report {
   readonly origin: Origin | null;
   readonly isWritten: boolean;
   readonly isUnverified: boolean;
+  /** Releases up to 0.4.0 send neither. `isDisputed`: copies differ, and no majority agrees. */
+  readonly isBorrowed?: boolean;
+  readonly isDisputed?: boolean;
   readonly isCatchingUp: boolean;
   readonly isLeader: boolean;
   /** According to a leader; `null` on other nodes. */

@@ -11,6 +11,13 @@ export class CopyRefusedError extends FailStopError {
 /** The end of a sentence. */
 export const RESTORE = "stop all nodes, run `faultline restore FILE` on one of them, and start them.";
 
+export const CHOOSE_COPY = `Make a backup on each node with \`faultline backup\`. To choose one, ${RESTORE}`;
+
+/** Explains why writes stop, with the next step. */
+export function describeDispute(nodes: readonly string[]): string {
+  return `The copies of ${nodes.join(" and ")} differ at the same position, and no majority of the copies agrees. Nothing was replaced, and writes are refused. Start any node that is down, so that its copy can decide. Otherwise you must choose. ${CHOOSE_COPY}`;
+}
+
 export const DIVERGENCE_CAUSES =
   "Check that nothing but `write` changes the rows, and that all nodes have the same engine and functions.";
 

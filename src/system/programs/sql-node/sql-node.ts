@@ -26,6 +26,7 @@ const ENVELOPE_BYTES = 65_536;
 const BACKUP_RETRY_MS = 50;
 
 type CopyHost = Pick<CopyKeeper, "origin" | "isReadable" | "isWorking" | "isAwaitingTakeover" | "takeImage"> & {
+  readonly isDisputed?: boolean;
   readonly session: Pick<Session, "facts" | "commit"> | undefined;
 };
 
@@ -146,13 +147,19 @@ export class SqlNode implements ProxyNode {
    * @throws {SqlError} when a statement failed, so that none had an effect, on any copy.
    * @throws {ChangesRefusedError} for a statement that would do something else on every copy.
    * @throws {WriteTooLargeError} when no message could carry it to the other nodes.
-   * @throws {DatabaseError} when this node may not write: nothing was changed.
+   * @throws {DatabaseError} when this node may not write, or `ECOPIESDIFFER`: nothing was changed.
    * @throws {FaultlineError} `WRITE_UNCONFIRMED` when it may have taken effect.
    */
   async write(statements: readonly SqlStatement[]): Promise<SqlWritten> {
     const { session } = this.#copy;
     if (session === undefined || this.#copy.isAwaitingTakeover)
       throw new NotPrimaryError(undefined, { nodeId: this.id });
+    if (this.#copy.isDisputed === true)
+      throw new DatabaseError(
+        "ECOPIESDIFFER",
+        "The copies of the database differ, and no majority of them agrees. Writes are refused; the node's log says what to do.",
+        { nodeId: this.id },
+      );
     const changes = sqlChanges(statements);
     const bytes = Buffer.byteLength(JSON.stringify(changes));
     if (bytes > this.#writeBytesMax) throw new WriteTooLargeError(bytes, this.#writeBytesMax);
