@@ -23,6 +23,9 @@ plan:
     nodes[0].config.detector: [null, null, adaptive, phi]
     nodes[0].config.strategy: [null, rollback_to_checkpoint]
     nodes[0].config.retention: [null, 1s]
+    nodes[0].config.batchMax: [null, 2]
+    nodes[0].config.windowMax: [null, null, 2]
+    nodes[0].config.partSize: [null, 128]
     nodes[0].config.guard: [null, null, { interval: 5, poll: 100ms }]
     nodes[0].config:
       - {}

@@ -21,11 +21,21 @@ plan:
     nodes[0].config.reads: [null, read-index]
     nodes[0].config.snapshotEntries: [null, null, 3, 8, 40]
     nodes[0].config.batchMax: [null, 2]
+    nodes[0].config.windowMax: [null, null, 1]
+    nodes[0].config.partSize: [null, 256]
     nodes[0].config.isolation: [null, true]
     nodes[0].config.guard: [null, null, { interval: 5, poll: 100ms }]
     nodes[0].config.watchdog: [null, null, 1s]
     nodes[0].config: [{}, {}, {}, {}, { learners: [n3] }, { witnesses: [n2] }, { weights: { n1: 2 } }]
     nodes[0].clock: [null, null, null, { offset: 250ms, ppm: 150 }]
+    # A write that takes longer than an election timeout makes a node unhealthy.
+    faults:
+      - []
+      - []
+      - []
+      - []
+      - [{ kind: disk-slow, nodes: [all], syncBy: 340ms, at: 2s, for: 1500ms, optional: true }]
+      - [{ kind: disk-slow, node: leader, syncBy: 400ms, at: 2s, for: 2s, optional: true }]
     workload[0]:
       [
         {},

@@ -27,7 +27,9 @@ plan:
   vary:
     nodes[0].config.announce: [null, true]
     nodes[0].config.snapshotEntries: [null, 5]
-    nodes[0].config.maxOffset: [null, 1s]
+    nodes[0].config.batchMax: [null, 2]
+    nodes[0].config.capacity: [null, null, 5]
+    nodes[0].config.maxOffset: [null, 1s, 100ms]
     network: [{}, { latency: { logNormal: { median: 4ms, p99: 60ms } }, loss: 1%, duplicate: 1%, reorder: 5% }]
     plan.kinds:
       - null

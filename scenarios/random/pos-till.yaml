@@ -36,6 +36,8 @@ plan:
     nodes[0].config.failureThreshold: [1, 3, 3]
     nodes[0].config.successThreshold: [1, 2, 3]
     nodes[0].config.retriesMax: [null, 3]
+    nodes[0].config.batchMax: [null, 2]
+    nodes[0].config.capacity: [null, null, 5]
     plan.kinds:
       - [ofd-slow, ofd-fails, blackhole]
       - [ofd-slow, ofd-fails]

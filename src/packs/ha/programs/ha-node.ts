@@ -11,11 +11,11 @@ import { RAFT_STATES } from "./raft-states.ts";
 import { DATABASE } from "../rule.ts";
 
 export const haNodeSchema = z.strictObject({
-  electionTimeoutMs: ms().optional().describe("Minimum election timeout ET. Default 300ms."),
+  electionTimeoutMs: ms().optional().describe("Minimum election timeout. Default 300ms."),
   heartbeatMs: ms().optional().describe("Heartbeat interval. Default 50ms."),
   leaseMs: ms()
     .optional()
-    .describe("Time for which a leader may write after a majority last answered it. Default 0.75·ET."),
+    .describe("Time for which a leader may write after a majority last answered it. Default 75% of electionTimeout."),
   pollMs: ms().optional().describe("Interval at which the node checks for a split-brain. Default 100ms."),
   leases: z
     .enum(["strict", "off"])
@@ -31,7 +31,19 @@ export const haNodeSchema = z.strictObject({
     .enum(["fixed", "adaptive", "phi"])
     .optional()
     .describe("Method by which the failure detector decides that a peer is down. Default fixed."),
-  batchMax: count().max(1_024).optional().describe("Maximum number of log entries in one append message. Default 64."),
+  batchMax: count()
+    .max(1_024)
+    .optional()
+    .describe("Maximum number of log entries or transactions in one message. Default 64."),
+  windowMax: count()
+    .max(1_024)
+    .optional()
+    .describe("Maximum number of such messages that are under way to one node. Default 8."),
+  partSize: count()
+    .optional()
+    .describe(
+      "Maximum number of characters of a snapshot in one message. It is twice the default with `durability: async`. Default 65,536.",
+    ),
   snapshotEntries: count()
     .optional()
     .describe("Number of applied entries after which a snapshot replaces the log. Default 8,192."),

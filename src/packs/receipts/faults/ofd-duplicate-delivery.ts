@@ -1,5 +1,5 @@
 import { defineFault } from "../../../sim/faults/define-fault.ts";
-import { ofdFault, orderOfd } from "./ofd-order.ts";
+import { describeRegistrations, ofdFault, orderOfd } from "./ofd-order.ts";
 
 export const ofdDuplicateDelivery = defineFault({
   ...ofdFault,
@@ -7,5 +7,5 @@ export const ofdDuplicateDelivery = defineFault({
   about: "Makes an OFD receive every registration twice at once, as if a proxy repeated the request.",
   examples: ["{ kind: ofd-duplicate-delivery, at: 10s, for: 30s }"],
   start: (context) => orderOfd(context, { mode: "duplicate-delivery" }),
-  begins: ({ does }) => `${does("handles", "handle")} every registration twice.`,
+  begins: (fault) => `${fault.does("handles", "handle")} ${describeRegistrations(fault)} twice.`,
 });

@@ -39,7 +39,7 @@ export const posAdapterConfig = z
     callTimeoutMs: ms().optional().describe("Time limit for a call of the OFD. Default 10s."),
     electionTimeoutMs: ms().optional().describe("Minimum election timeout of a replicated buffer. Default 300ms."),
     heartbeatMs: ms().optional().describe("Heartbeat interval of a replicated buffer. Default 50ms."),
-    leaseMs: ms().optional().describe("Leader lease of a replicated buffer. Default 0.75·ET."),
+    leaseMs: ms().optional().describe("Leader lease of a replicated buffer. Default 75% of electionTimeout."),
     snapshotEntries: count()
       .optional()
       .describe("Number of entries after which a snapshot replaces the log of a replicated buffer. Default 8,192."),

@@ -1,22 +1,22 @@
 import type { Estimator } from "./failure-detector-port.ts";
 
 /**
- * Available for SRTT + 4·RTTVAR after the next heartbeat was due, clamped to [2·HB, ET] (Jacobson's estimator, RFC 6298).
- * Suspicion is age ÷ limit.
+ * Available for one election timeout and one slow round trip, which is estimated as in TCP (RFC 6298), but for 1.5 election timeouts
+ * at most. Suspicion is the age divided by that limit.
+ *
+ * Round trips say nothing about lost pings. The election timeout allows for those, as it does for a leader's heartbeats.
  */
 export class AdaptiveEstimator implements Estimator {
   readonly threshold = 1;
   lastMs = -1;
-  readonly #heartbeatMs: number;
   readonly #minMs: number;
   readonly #maxMs: number;
   #smoothedMs = -1;
   #variationMs = 0;
 
   constructor(options: { heartbeatMs: number; electionTimeoutMs: number }) {
-    this.#heartbeatMs = options.heartbeatMs;
-    this.#minMs = 2 * options.heartbeatMs;
-    this.#maxMs = options.electionTimeoutMs;
+    this.#minMs = options.electionTimeoutMs;
+    this.#maxMs = 1.5 * options.electionTimeoutMs;
   }
   heartbeat(nowMs: number, roundTripMs: number): void {
     this.lastMs = nowMs;
@@ -33,7 +33,7 @@ export class AdaptiveEstimator implements Estimator {
   }
   /** Age at which the peer becomes unavailable. */
   get limitMs(): number {
-    const limit = this.#heartbeatMs + this.#smoothedMs + 4 * this.#variationMs;
-    return limit < this.#minMs ? this.#minMs : limit > this.#maxMs ? this.#maxMs : limit;
+    const slowRoundTripMs = Math.max(0, this.#smoothedMs + 4 * this.#variationMs);
+    return Math.min(this.#minMs + slowRoundTripMs, this.#maxMs);
   }
 }

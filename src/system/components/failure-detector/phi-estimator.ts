@@ -17,17 +17,26 @@ export class PhiEstimator implements Estimator {
   readonly #pauseMs: number;
   readonly #sigmaFloorMs: number;
   readonly #outlierMs: number;
+  readonly #silenceMsMax: number;
   readonly #intervals: number[] = [];
   #next = 0;
   #sum = 0;
   #squares = 0;
 
-  constructor(options: { heartbeatMs: number; threshold?: number; acceptablePauseMs?: number; sigmaFloorMs?: number }) {
+  /** @param options.silenceMsMax  Age from which suspicion is certain, however irregular the answers were. Default none. */
+  constructor(options: {
+    heartbeatMs: number;
+    threshold?: number;
+    acceptablePauseMs?: number;
+    sigmaFloorMs?: number;
+    silenceMsMax?: number;
+  }) {
     const { heartbeatMs } = options;
     this.threshold = options.threshold ?? 8;
     this.#pauseMs = options.acceptablePauseMs ?? heartbeatMs;
     this.#sigmaFloorMs = options.sigmaFloorMs ?? heartbeatMs / 2;
     this.#outlierMs = 10 * heartbeatMs;
+    this.#silenceMsMax = options.silenceMsMax ?? Infinity;
     // The first estimate is seeded with two intervals that give the expected mean and a wide deviation.
     this.#add(heartbeatMs - heartbeatMs / 4);
     this.#add(heartbeatMs + heartbeatMs / 4);
@@ -38,6 +47,7 @@ export class PhiEstimator implements Estimator {
   }
   phi(nowMs: number): number {
     if (this.lastMs < 0) return Infinity;
+    if (nowMs - this.lastMs > this.#silenceMsMax) return PHI_MAX;
     const mean = this.#sum / this.#intervals.length;
     const variance = this.#squares / this.#intervals.length - mean * mean;
     const sigma = Math.max(Math.sqrt(variance > 0 ? variance : 0), this.#sigmaFloorMs);

@@ -54,7 +54,7 @@ const OUTSTANDING = 32;
  * Pings every peer once a heartbeat, unless it rests. Only an acknowledged round trip counts: a peer that can send may
  * be unable to receive, and a late acknowledgement of an old ping proves nothing about the present.
  *
- * After a pause of this node (its own tick was more than 2·HB late), no peer is reported down for one full window
+ * After a pause of this node (its own tick was more than two heartbeats late), no peer is reported down for one full window
  * (restate #5156).
  */
 export class PingFailureDetector implements FailureDetectorPort {
@@ -262,6 +262,11 @@ function makeEstimator(options: PingFailureDetectorOptions): Estimator {
     case "adaptive":
       return new AdaptiveEstimator({ heartbeatMs, electionTimeoutMs });
     case "phi":
-      return new PhiEstimator({ heartbeatMs });
+      // The least deviation puts the threshold 2.6 heartbeats after the pause, and so beyond one election timeout.
+      return new PhiEstimator({
+        heartbeatMs,
+        acceptablePauseMs: Math.max(heartbeatMs, electionTimeoutMs - 2.5 * heartbeatMs),
+        silenceMsMax: 1.5 * electionTimeoutMs,
+      });
   }
 }

@@ -36,6 +36,12 @@ export interface ElectionHost {
   becomeLeader(votes: readonly NodeId[]): void;
 }
 
+/**
+ * Election timeouts without a leader after which a hold-down lapses. The other members have had two campaigns each by then, and this
+ * one has time for three before the group has waited for ten.
+ */
+const VACANT_TIMEOUTS = 4;
+
 /** Elections of a member: its timer, its campaigns and its votes. */
 export class Election {
   readonly #host: ElectionHost;
@@ -46,6 +52,7 @@ export class Election {
   /** No vote and no campaign before: a restarted voter forgot what it promised to a lease. */
   #graceUntilMs = 0;
   #holdDownUntilMs = 0;
+  #heldDownAtMs = 0;
 
   constructor(host: ElectionHost) {
     this.#host = host;
@@ -82,9 +89,10 @@ export class Election {
     this.#campaign = undefined;
   }
 
-  /** Does not campaign for the next `durationMs`; never shortens a longer hold-down. */
+  /** Does not campaign for the next `durationMs`, unless the group stays without a leader; never shortens a longer hold-down. */
   holdDown(durationMs: number): void {
-    const until = this.#now() + durationMs;
+    this.#heldDownAtMs = this.#now();
+    const until = this.#heldDownAtMs + durationMs;
     if (until > this.#holdDownUntilMs) this.#holdDownUntilMs = until;
   }
 
@@ -124,7 +132,13 @@ export class Election {
 
   #mayCampaign(): boolean {
     const now = this.#now();
-    return now >= this.#graceUntilMs && now >= this.#holdDownUntilMs && this.#host.mayCampaign();
+    return now >= this.#graceUntilMs && !this.#isHeldDown(now) && this.#host.mayCampaign();
+  }
+
+  /** A hold-down gives other members the first chance. This one may be the only one that can win, so it does not wait for long. */
+  #isHeldDown(now: number): boolean {
+    const vacantMs = now - Math.max(this.#heldDownAtMs, this.#state.leaderHeardMs);
+    return now < this.#holdDownUntilMs && vacantMs < VACANT_TIMEOUTS * this.#host.config.electionTimeoutMs;
   }
 
   #ask(type: "raft.pre-vote" | "raft.vote", { term, transfer }: Campaign): void {

@@ -10,7 +10,7 @@ export class MemberState {
   role: RaftRole = "follower";
   /** The leader this member follows (itself, when it leads); `""` when it knows none. */
   leader = "";
-  /** Time of the last message from the present leader; −1 for never. */
+  /** Time of the last message from a leader, or of the end of this member's own leadership; −1 for never. */
   leaderHeardMs = -1;
   readonly #log: ReplicatedLog;
   readonly #clock: Clock;

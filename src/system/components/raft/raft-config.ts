@@ -3,13 +3,13 @@ import type { NodeId } from "../../ports/node.ts";
 
 /** Timing and rules of one Raft group. All times are integer ms of the node's monotonic clock. */
 export interface RaftConfig {
-  /** Minimum election timeout ET; each timer is drawn from [ET, 2·ET). Default 300. */
+  /** Minimum election timeout; each timer is drawn between it and twice as much. Default 300. */
   readonly electionTimeoutMs: number;
-  /** Interval HB of a leader's heartbeats. Default 50. */
+  /** Interval of a leader's heartbeats. Default 50. */
   readonly heartbeatMs: number;
-  /** Length of the leader's lease, counted from the *send* time of an acknowledged heartbeat. Default 0.75·ET, rounded down. */
+  /** Length of the leader's lease, counted from the *send* time of an acknowledged heartbeat. Default three quarters of the election timeout. */
   readonly leaseMs: number;
-  /** Bound on the clock-rate error, parts per million. Default 10,000 (rho = 0.01). */
+  /** Bound on the clock-rate error, parts per million. Default 10,000, which is 1 %. */
   readonly rhoPpm: number;
   /** Entries one append carries at most. Default 64. */
   readonly batchMax: number;
@@ -20,6 +20,8 @@ export interface RaftConfig {
    * hashicorp/raft has it: a snapshot costs as much as the state is large, whatever was written since.
    */
   readonly snapshotEntries: number;
+  /** Characters of a snapshot that one message carries at most. Default 65,536. */
+  readonly partSize?: number | undefined;
 }
 
 /** Fills in the defaults and refuses what cannot be safe. @throws {LiteFSConfigError} `RAFT_CONFIG` */
@@ -33,6 +35,7 @@ export function raftConfig(given: Partial<RaftConfig> = {}): RaftConfig {
     batchMax: given.batchMax ?? 64,
     windowMax: given.windowMax ?? 8,
     snapshotEntries: given.snapshotEntries ?? 8_192,
+    ...(given.partSize === undefined ? {} : { partSize: given.partSize }),
   };
   for (const [key, value] of Object.entries(config) as [keyof RaftConfig, number][]) {
     if (!Number.isSafeInteger(value) || value < (key === "rhoPpm" ? 0 : 1)) {
@@ -53,7 +56,7 @@ export function raftConfig(given: Partial<RaftConfig> = {}): RaftConfig {
   if (config.leaseMs * (1_000_000 + config.rhoPpm) > config.electionTimeoutMs * (1_000_000 - config.rhoPpm)) {
     throw new LiteFSConfigError(
       "RAFT_CONFIG",
-      `leaseMs (${String(config.leaseMs)}) · (1 + rho) must not exceed electionTimeoutMs (${String(config.electionTimeoutMs)}) · (1 − rho). Shorten the lease.`,
+      `leaseMs (${String(config.leaseMs)}) on a slow clock must not exceed electionTimeoutMs (${String(config.electionTimeoutMs)}) on a fast one, where clocks may be off by ${String(config.rhoPpm / 10_000)} %. Shorten the lease.`,
       { ...config },
     );
   }

@@ -172,7 +172,7 @@ export class RaftNode {
   get isLeader(): boolean {
     return this.#state.role === "leader";
   }
-  /** Leader with a live lease and its no-op committed: alone in this, cluster-wide, while clock rates are within rho. */
+  /** Leader with a live lease and its no-op committed: alone in this, cluster-wide, while clock rates are within `rhoPpm`. */
   get hasLease(): boolean {
     return this.#leadership?.hasLease === true;
   }
@@ -247,7 +247,7 @@ export class RaftNode {
 
   /**
    * Hands leadership to another voter: drops the lease, refuses proposals, waits until that voter has everything, and
-   * orders it to campaign. Given up after ET; the lease is then earned again.
+   * orders it to campaign. Given up after one election timeout; the lease is then earned again.
    *
    * @param target  Default: the voter whose log is furthest. Refused when it is no voter that may lead, or does not
    * answer.
@@ -263,7 +263,7 @@ export class RaftNode {
     else this.#leadership.reconfigure(change, done);
   }
 
-  /** Hands over the leadership. If no member takes it within ET, the node steps down as with {@link demote}. */
+  /** Hands over the leadership. If no member takes it within one election timeout, the node steps down as with {@link demote}. */
   handOver(reason: string): void {
     const { term } = this;
     if (!this.isLeader || this.isTransferring) return;
@@ -272,7 +272,7 @@ export class RaftNode {
     });
   }
 
-  /** Steps down, drops the lease and does not campaign for 2·ET. Nothing happens on a node that does not lead. */
+  /** Steps down, drops the lease and does not campaign for two election timeouts. Nothing happens on a node that does not lead. */
   demote(reason: string): void {
     if (!this.isLeader) return;
     this.holdDown(2 * this.config.electionTimeoutMs);
@@ -288,7 +288,10 @@ export class RaftNode {
     this.#leadership?.recheck(member);
   }
 
-  /** Does not campaign for the next `durationMs`; never shortens a longer hold-down. */
+  /**
+   * Does not campaign for the next `durationMs`; never shortens a longer hold-down. It lapses while the node has heard of no leader for
+   * four election timeouts, because no other member may be able to win.
+   */
   holdDown(durationMs: number): void {
     this.#election.holdDown(durationMs);
   }
@@ -355,6 +358,7 @@ export class RaftNode {
     // A step-down within a term keeps the vote of that term (CCF #8094).
     if (term > this.#state.term) this.#state.setTerm(term, "");
     const wasLeader = this.isLeader;
+    if (wasLeader) this.#state.leaderHeardMs = this.#options.clock.monotonic();
     this.#election.abandon();
     this.#state.leader = leader;
     this.#state.role = "follower";

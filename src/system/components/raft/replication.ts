@@ -173,7 +173,7 @@ export class Replication {
     if (progress.snapshot === undefined) {
       const snapshot = log.snapshotToSend();
       if (snapshot === undefined) return;
-      progress.snapshot = new SnapshotSender(snapshot, keepsNoPayload(log.config, peer));
+      progress.snapshot = new SnapshotSender(snapshot, keepsNoPayload(log.config, peer), config.partSize);
     }
     const piece = progress.snapshot.next(clock.monotonic(), 2 * config.heartbeatMs);
     if (piece === undefined) return;

@@ -14,11 +14,13 @@ export class SnapshotSender {
   readonly index: number;
   readonly #lastTerm: number;
   readonly #text: string;
+  readonly #partSize: number;
   #offset = 0;
   #sentAtMs = -1;
 
   /** @param isBare  Omit the state, for a member that keeps none. */
-  constructor(snapshot: Snapshot, isBare: boolean) {
+  constructor(snapshot: Snapshot, isBare: boolean, partSize = PIECE_UNITS) {
+    this.#partSize = partSize;
     this.index = snapshot.index;
     this.#lastTerm = snapshot.term;
     this.#text = JSON.stringify(isBare ? withoutState(snapshot) : snapshot);
@@ -30,7 +32,7 @@ export class SnapshotSender {
     this.#sentAtMs = now;
     const offset = this.#offset;
     const size = this.#text.length;
-    const piece = this.#text.slice(offset, offset + PIECE_UNITS);
+    const piece = this.#text.slice(offset, offset + this.#partSize);
     return { index: this.index, lastTerm: this.#lastTerm, offset, size, piece, sentAtMs: now };
   }
 

@@ -126,9 +126,8 @@ export class OfdRegister {
     return undefined;
   }
 
-  /** Handles one registration, as the present mode wants it. Rejects only when the journal does. */
-  async register(arrival: OfdArrival): Promise<OfdVerdict> {
-    const mode = this.#mode;
+  /** Handles one registration, by default as the present mode wants it. Rejects only when the journal does. */
+  async register(arrival: OfdArrival, mode: OfdMode = this.#mode): Promise<OfdVerdict> {
     this.#attempt(arrival, mode);
     const trouble = await this.receive(arrival.hlc);
     if (trouble === "malformed") return this.#refuse(arrival, "OFD_REFUSED", `"${arrival.hlc}" is not a stamp`);

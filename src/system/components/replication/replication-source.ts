@@ -8,8 +8,19 @@ import type { ReplicatedDatabase } from "./replicated-database.ts";
 import { SnapshotSender } from "./snapshot-parts.ts";
 import { encodeTransaction } from "./transaction.ts";
 
+/** Sizes of what a primary sends to one replica. */
+export interface StreamLimits {
+  /** Transactions in one message. Default 64. */
+  readonly batchMax?: number | undefined;
+  /** Full messages under way. Default 8. */
+  readonly windowMax?: number | undefined;
+  /** Characters of a snapshot in one message. Default 131,072. */
+  readonly partSize?: number | undefined;
+}
+
 export interface ReplicationSourceOptions extends Pick<NodeEnv, "clock" | "timers" | "observer"> {
   readonly database: ReplicatedDatabase;
+  readonly limits?: StreamLimits | undefined;
   send(to: NodeId, message: Message): void;
   /** A replica follows a newer epoch, so this primary has been replaced. */
   onNewerEpoch?(epoch: number): void;
@@ -19,9 +30,8 @@ export interface ReplicationSourceOptions extends Pick<NodeEnv, "clock" | "timer
 export const STREAM_TICK_MS = 100;
 /** Time after which unacknowledged data is sent again. */
 const RESEND_MS = 300;
-/** Transactions of one message, and under way to one replica, at most. */
 const BATCH_MAX = 64;
-const WINDOW_MAX = 512;
+const WINDOW_MAX = 8;
 
 interface Stream {
   readonly session: number;
@@ -42,9 +52,7 @@ export class ReplicationSource {
 
   constructor(options: ReplicationSourceOptions) {
     this.#options = options;
-    this.#snapshots = new SnapshotSender((to, message) => {
-      options.send(to, message);
-    });
+    this.#snapshots = new SnapshotSender((to, message) => options.send(to, message), options.limits?.partSize);
     this.#tick = options.timers.create("replication stream", () => {
       this.#tick.arm(STREAM_TICK_MS);
       this.#onTick();
@@ -160,6 +168,7 @@ export class ReplicationSource {
   #send(to: NodeId, stream: Stream, always = false): void {
     const { database } = this.#options;
     const position = formatPosition(database.appliedPosition);
+    const { batchMax = BATCH_MAX, windowMax = WINDOW_MAX } = this.#options.limits ?? {};
     let isSilent = true;
     // Transactions deleted by the retention can only be replaced by a snapshot.
     if (stream.sent < database.floor.txid) {
@@ -167,8 +176,8 @@ export class ReplicationSource {
       return;
     }
     for (;;) {
-      const room = WINDOW_MAX - Number(stream.sent - stream.acked);
-      const next = database.transactionsAfter(stream.sent, Math.min(BATCH_MAX, room));
+      const room = windowMax * batchMax - Number(stream.sent - stream.acked);
+      const next = database.transactionsAfter(stream.sent, Math.min(batchMax, room));
       const batch = fitting(next);
       if (batch.length === 0 && !(always && isSilent)) return;
       isSilent = false;
@@ -182,7 +191,7 @@ export class ReplicationSource {
         position,
         transactions: batch.map(encodeTransaction),
       });
-      if (next.length < BATCH_MAX && batch.length === next.length) return;
+      if (next.length < batchMax && batch.length === next.length) return;
     }
   }
 

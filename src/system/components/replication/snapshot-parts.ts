@@ -27,16 +27,18 @@ interface Sending {
  */
 export class SnapshotSender {
   readonly #send: (to: NodeId, message: Message) => void;
+  readonly #partSize: number;
   readonly #sending = new Map<NodeId, Sending>();
 
-  constructor(send: (to: NodeId, message: Message) => void) {
+  constructor(send: (to: NodeId, message: Message) => void, partSize = PART_MAX) {
+    this.#partSize = partSize;
     this.#send = send;
   }
 
   /** Sends a snapshot, or the first part of it. @param from  Position of the replica. */
   start(to: NodeId, snapshot: Snapshot, { from, nowMs }: { readonly from: string; readonly nowMs: number }): void {
     const text = JSON.stringify(snapshot);
-    if (text.length <= PART_MAX) {
+    if (text.length <= this.#partSize) {
       this.#send(to, snapshot);
       return;
     }
@@ -77,7 +79,7 @@ export class SnapshotSender {
 
   #sendPart(to: NodeId, { snapshot, text, session, at }: Sending): void {
     const { epoch, position } = snapshot;
-    const part = { epoch, session, position, at, length: text.length, text: text.slice(at, at + PART_MAX) };
+    const part = { epoch, session, position, at, length: text.length, text: text.slice(at, at + this.#partSize) };
     this.#send(to, { type: "repl.part", ...part } satisfies Part);
   }
 }

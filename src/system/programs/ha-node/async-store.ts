@@ -7,7 +7,7 @@ import type { Leaser } from "../../components/replication/leaser.ts";
 import { formatPosition, hex16, type Position } from "../../components/replication/position.ts";
 import { ReplicatedDatabase, type AppliedBy } from "../../components/replication/replicated-database.ts";
 import { ReplicationReplica, type ReplicaState } from "../../components/replication/replication-replica.ts";
-import { ReplicationSource } from "../../components/replication/replication-source.ts";
+import { ReplicationSource, type StreamLimits } from "../../components/replication/replication-source.ts";
 import type { StateMachine, Transaction } from "../../components/replication/transaction.ts";
 import type { HaltConfig } from "./config.ts";
 import { HaltSides } from "./halt-sides.ts";
@@ -26,6 +26,7 @@ export interface AsyncStoreOptions {
   readonly env: NodeEnv;
   readonly leaser: Leaser;
   readonly retentionMs: number;
+  readonly limits?: StreamLimits;
   /** Default: keys and values in memory. */
   readonly machine?: DatabaseMachine;
   /** Settings for writes at replicas; `undefined`: replicas refuse them. */
@@ -99,7 +100,7 @@ export class AsyncStore implements StoreBackend {
     const send = (to: NodeId, message: Message): void => {
       env.transport.send(to, message);
     };
-    this.#source = new ReplicationSource({ database, clock, timers, observer, send });
+    this.#source = new ReplicationSource({ database, clock, timers, observer, send, limits: options.limits });
     this.#replica = new ReplicationReplica({
       id,
       database,

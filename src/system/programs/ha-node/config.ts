@@ -27,11 +27,11 @@ export interface GuardedFrontConfig {
 
 /** Configuration of an `ha-node`. Times are integer ms. Everything has a default. */
 export interface HaNodeConfig {
-  /** Minimum election timeout ET. Default 300. */
+  /** Minimum election timeout. Default 300. */
   readonly electionTimeoutMs?: number;
-  /** Heartbeat interval HB. Default 50. */
+  /** Heartbeat interval. Default 50. */
   readonly heartbeatMs?: number;
-  /** Time for which a leader may write after a majority last answered it. Default 0.75·ET. */
+  /** Time for which a leader may write after a majority last answered it. Default three quarters of the election timeout. */
   readonly leaseMs?: number;
   /** Poll period of the coordinator. Default 100. */
   readonly pollMs?: number;
@@ -41,8 +41,12 @@ export interface HaNodeConfig {
   readonly detector?: DetectorKind;
   /** A device that cuts hosts off, when there is one: a node of the scenario, or one of the `services` of `runLive`. `true`: `isolation`. */
   readonly isolation?: string | boolean;
-  /** Log entries one append carries at most. Default 64. */
+  /** Log entries or transactions that one message carries at most. Default 64. */
   readonly batchMax?: number;
+  /** Such messages under way to one node at most. Default 8. */
+  readonly windowMax?: number;
+  /** Characters of a snapshot that one message carries at most. Default 65,536, and twice as many with `durability: async`. */
+  readonly partSize?: number;
   /** Applied entries after which a snapshot takes the place of the log. Default 8,192. */
   readonly snapshotEntries?: number;
   /** `quorum` (default): a write is answered when a majority has it. `async`: when the primary's own disk has it; replicas follow. */
@@ -107,6 +111,8 @@ export const HA_NODE_SETTINGS: SettingKinds<HaNodeConfig> = {
   detector: ["fixed", "adaptive", "phi"],
   isolation: "known",
   batchMax: "known",
+  windowMax: "known",
+  partSize: "known",
   snapshotEntries: "known",
   durability: ["quorum", "async"],
   election: ["raft", "static", "lease"],
@@ -140,6 +146,8 @@ export interface ResolvedHaNodeConfig {
   readonly detector: DetectorKind;
   readonly isolation: string;
   readonly batchMax: number;
+  readonly windowMax?: number;
+  readonly partSize?: number;
   readonly snapshotEntries: number;
   readonly durability: "quorum" | "async";
   readonly election: "raft" | "static" | "lease";
@@ -173,6 +181,8 @@ export function resolveHaNodeConfig(given: HaNodeConfig): ResolvedHaNodeConfig {
     detector: config.detector ?? "fixed",
     isolation: config.isolation === true ? "isolation" : config.isolation || "",
     batchMax: config.batchMax ?? 64,
+    ...(config.windowMax === undefined ? {} : { windowMax: config.windowMax }),
+    ...(config.partSize === undefined ? {} : { partSize: config.partSize }),
     snapshotEntries: config.snapshotEntries ?? 8_192,
     durability: config.durability ?? "quorum",
     election: config.election ?? "raft",

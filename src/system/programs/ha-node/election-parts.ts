@@ -32,6 +32,7 @@ export function electionParts(
       env,
       leaser,
       retentionMs: config.retentionMs,
+      limits: config,
       halt: config.halt,
       mayWrite: () => node.part.mayWrite(),
       ...(machine && { machine }),

@@ -90,7 +90,7 @@ class HaNode implements HaNodeFacts {
   readonly #release: ReleaseRequest | undefined;
   readonly #promotion: Promotion;
   readonly #machine: DatabaseMachine | undefined;
-  /** Only on a real machine. */
+  /** Only with a logger. It describes the node and changes nothing. */
   readonly #waitLog: WaitLog | undefined;
   #coordinator: SplitBrainCoordinator | undefined;
   #front: GuardedFront | undefined;
@@ -322,9 +322,8 @@ class HaNode implements HaNodeFacts {
     this.#store.tick?.();
     this.#access.observe();
     this.#peers.report();
-    if (this.#waitLog === undefined) return;
-    this.#waitLog.tick();
-    // A real disk has slow moments. Without a leader nothing is written, and one slow write would count for ever.
+    this.#waitLog?.tick();
+    // A disk has slow moments. Without a leader nothing is written, and one slow write would count for ever.
     const { isHealthy, reason } = this.#peers.health.status;
     if (!isHealthy && reason === "disk_slow") this.#election.measureDisk?.();
   }

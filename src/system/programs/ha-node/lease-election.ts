@@ -17,6 +17,8 @@ const RECONNECT_MS = 1_000;
 const RETRY_MS = 1_000;
 /** Time for which a node that gave up its leadership does not ask for it again; LiteFS's demote delay. */
 const DEMOTE_DELAY_MS = 10_000;
+/** Time without a holder after which a hold-down lapses. Every other node has asked for the lease twice by then. */
+const VACANT_MS = 2 * RECONNECT_MS;
 
 export interface LeaseElectionOptions {
   readonly id: NodeId;
@@ -62,7 +64,11 @@ export class LeaseElection implements Election, RaftLeaderElectionPort {
   #lease: LockLease | undefined;
   #term = 0;
   #leader: NodeId | "" = "";
+  /** End of the demote delay. */
   #notBeforeMs = 0;
+  #holdDownUntilMs = 0;
+  /** Start of the hold-down, or the latest end of the lease of a peer that said it leads. */
+  #vacantSinceMs = 0;
   /** A question for the lease is under way. */
   #isAsking = false;
   #isTransferring = false;
@@ -131,11 +137,13 @@ export class LeaseElection implements Election, RaftLeaderElectionPort {
   demote(reason: string): void {
     if (this.#lease === undefined) return;
     // By its own will only while it has something to give up.
-    if (this.#lease.isValid) this.holdDown(DEMOTE_DELAY_MS);
+    if (this.#lease.isValid) this.#notBeforeMs = this.#now() + DEMOTE_DELAY_MS;
     this.#end(reason);
   }
+  /** Leaves the lease to other nodes for so long, unless none of them takes it. */
   holdDown(ms: number): void {
-    this.#notBeforeMs = Math.max(this.#notBeforeMs, this.#now() + ms);
+    this.#vacantSinceMs = Math.max(this.#vacantSinceMs, this.#now());
+    this.#holdDownUntilMs = Math.max(this.#holdDownUntilMs, this.#now() + ms);
   }
 
   transferTo(target?: NodeId, done: (outcome: TransferOutcome) => void = () => undefined): void {
@@ -179,6 +187,7 @@ export class LeaseElection implements Election, RaftLeaderElectionPort {
    * says.
    */
   hear(node: NodeId, term: number): void {
+    if (term >= this.#term) this.#vacantSinceMs = this.#now() + this.#options.leaser.ttlMs;
     if (term <= this.#term) return;
     this.#options.leaser.hear({ node, epoch: term });
     if (this.isLeader) this.#end("somebody leads a newer term");
@@ -197,7 +206,7 @@ export class LeaseElection implements Election, RaftLeaderElectionPort {
   handedOver(to: NodeId, term: number): void {
     this.#term = Math.max(this.#term, term);
     this.#leader = to;
-    this.holdDown(DEMOTE_DELAY_MS);
+    this.#notBeforeMs = this.#now() + DEMOTE_DELAY_MS;
     this.#observeFollower();
   }
 
@@ -234,7 +243,7 @@ export class LeaseElection implements Election, RaftLeaderElectionPort {
     const { leaser, hooks } = this.#options;
     if (this.isLeader || this.#isAsking || this.#isTransferring) return;
     this.#isAsking = true;
-    const mayLead = (): boolean => hooks.mayCampaign() && this.#now() >= this.#notBeforeMs;
+    const mayLead = (): boolean => hooks.mayCampaign() && this.#now() >= this.#notBeforeMs && !this.#isHeldDown;
     const asked = mayLead() ? leaser.acquire() : leaser.refresh();
     asked.then(
       (lease) => {
@@ -317,6 +326,9 @@ export class LeaseElection implements Election, RaftLeaderElectionPort {
     this.#options.observer.state("role", "follower", { term: this.#term, leader: this.#leader });
   }
 
+  get #isHeldDown(): boolean {
+    return this.#now() < Math.min(this.#holdDownUntilMs, this.#vacantSinceMs + VACANT_MS);
+  }
   get #renewMs(): number {
     return Math.floor(this.#options.leaser.ttlMs / 2);
   }

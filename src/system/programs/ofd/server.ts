@@ -5,6 +5,7 @@ import { OfdRegister, type OfdVerdict } from "../../components/receipts/ofd-regi
 import { FaultlineError } from "../../ports/errors.ts";
 import type { NodeEnv, NodeId, Program, RunningProgram } from "../../ports/node.ts";
 import type { OfdReply, OfdRequest } from "./protocol.ts";
+import { ALL_PPM, isInShare, shareOf } from "../share.ts";
 
 export interface OfdConfig {
   /** Refuse fencing tokens below the largest one seen. Default true. */
@@ -18,7 +19,7 @@ const ANSWERS_MAX = 256;
 const MAX_OFFSET_MS = 10_000;
 
 /**
- * A mock OFD: an {@link OfdRegister} with its journal and its clock on the node's disk. The order `ofd.mode` sets its mode; a new life
+ * A mock OFD: an {@link OfdRegister} with its journal and its clock on the node's disk. The order `ofd.mode` sets its mode, for all registrations or for `sharePpm` of them; a new life
  * begins with `success`.
  */
 export const ofdServer: Program<OfdConfig> = {
@@ -26,10 +27,11 @@ export const ofdServer: Program<OfdConfig> = {
   ambient: "refuse",
   start(env: NodeEnv, config: OfdConfig): RunningProgram {
     let mode = OFD_SUCCESS;
+    let sharePpm = ALL_PPM;
     let server: Server | undefined;
     // Rejects when the disk fails, which ends the process.
     void Server.open(env, config).then((opened) => {
-      opened.setMode(mode);
+      opened.setMode(mode, sharePpm);
       server = opened;
     });
     return {
@@ -40,7 +42,8 @@ export const ofdServer: Program<OfdConfig> = {
             order: order.type,
           });
         mode = parseOfdMode(order);
-        server?.setMode(mode);
+        sharePpm = shareOf(order);
+        server?.setMode(mode, sharePpm);
       },
     };
   },
@@ -52,6 +55,7 @@ class Server {
   readonly #register: OfdRegister;
   /** By connection and number; `undefined` while it is being handled. */
   readonly #sessions = new Map<string, Map<number, OfdVerdict | undefined>>();
+  #sharePpm = ALL_PPM;
 
   private constructor(env: NodeEnv, hlc: HlcClock, register: OfdRegister) {
     this.#env = env;
@@ -71,7 +75,8 @@ class Server {
     return new Server(env, hlc, register);
   }
 
-  setMode(mode: OfdMode): void {
+  setMode(mode: OfdMode, sharePpm: number): void {
+    this.#sharePpm = sharePpm;
     if (mode !== this.#register.mode) this.#register.setMode(mode);
   }
   close(): void {
@@ -89,7 +94,8 @@ class Server {
     answers.set(request.id, undefined);
     trim(answers, ANSWERS_MAX);
     const { key, posId, payload, receiptHlc, fencing, hlc } = request;
-    const verdict = await this.#register.register({ key, posId, payload, receiptHlc, fencing, hlc, by: from });
+    const mode = isInShare(this.#sharePpm, this.#env.random) ? this.#register.mode : OFD_SUCCESS;
+    const verdict = await this.#register.register({ key, posId, payload, receiptHlc, fencing, hlc, by: from }, mode);
     if (answers.has(request.id)) answers.set(request.id, verdict);
     await this.#answer(from, request, verdict);
   }

@@ -21,7 +21,7 @@ export interface PosAdapterConfig extends AdapterConfig {
   readonly announce?: boolean;
   /** Stamps from further ahead are refused. Default 10,000: tills five seconds apart work together. */
   readonly maxOffsetMs?: number;
-  /** Raft of a replicated buffer. Defaults 300, 50 and 0.75·ET. */
+  /** Raft of a replicated buffer. Defaults 300, 50 and three quarters of the election timeout. */
   readonly electionTimeoutMs?: number;
   readonly heartbeatMs?: number;
   readonly leaseMs?: number;

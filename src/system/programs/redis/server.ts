@@ -1,6 +1,7 @@
 import { FaultlineError } from "../../ports/errors.ts";
 import type { NodeEnv, NodeId, Program, RunningProgram } from "../../ports/node.ts";
 import type { Message } from "../../ports/transport.ts";
+import { ALL_PPM, shareOf } from "../share.ts";
 import { MessageFrontEnd } from "./front-ends/message-front-end.ts";
 import type { ServerMode } from "./front-ends/server-mode.ts";
 import { TcpFrontEnd } from "./front-ends/tcp-front-end.ts";
@@ -59,7 +60,7 @@ class Server implements RunningProgram, RedisData {
   readonly #messages: MessageFrontEnd;
   /** Absent without a simulated machine, as in a real process. */
   readonly #connections: TcpFrontEnd | undefined;
-  readonly #mode: ServerMode = { isServing: true, slowMs: 0 };
+  readonly #mode: ServerMode = { isServing: true, slowMs: 0, slowSharePpm: ALL_PPM };
   readonly #sweep;
 
   constructor(env: NodeEnv, config: RedisConfig, keys: Image = []) {
@@ -98,6 +99,7 @@ class Server implements RunningProgram, RedisData {
     switch (order.type) {
       case "redis.slow":
         this.#mode.slowMs = order.byMs;
+        this.#mode.slowSharePpm = shareOf(message);
         break;
       case "redis.failover":
         this.#mode.isServing = false;

@@ -10,7 +10,7 @@ import { Session } from "../engine/session.ts";
 import { Wait } from "../engine/waiting.ts";
 import { type RedisAnswer, type RedisRequest, scriptDigest } from "../protocol.ts";
 import { as2, ErrorReply, isList, NO_ARRAY, type Reply, Several, Status } from "../resp/reply.ts";
-import type { ServerMode } from "./server-mode.ts";
+import { drawDelayMs, type ServerMode } from "./server-mode.ts";
 
 type NodeId = NodeEnv["id"];
 
@@ -52,7 +52,7 @@ export class MessageFrontEnd {
     const answer = this.#answer(from, request);
     if (answer === undefined) return;
     this.#engine.release(() => {
-      if (this.#mode.slowMs === 0) this.#env.transport.send(from, answer);
+      if (drawDelayMs(this.#mode, this.#env.random) === 0) this.#env.transport.send(from, answer);
       else this.#holdBack(from, answer);
     });
   }

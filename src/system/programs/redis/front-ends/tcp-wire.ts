@@ -2,7 +2,7 @@ import type { NodeEnv } from "../../../ports/node.ts";
 import { SocketReader, type SocketReaderOptions } from "../../../ports/socket-reader.ts";
 import type { TcpConnection } from "../../../ports/tcp.ts";
 import type { Wire } from "../engine/session.ts";
-import type { ServerMode } from "./server-mode.ts";
+import { drawDelayMs, type ServerMode } from "./server-mode.ts";
 
 /** Largest write to the socket, so that a large reply does not overfill its send buffer. */
 const WRITE_MAX = 65_536;
@@ -41,7 +41,7 @@ export class TcpWire implements Wire {
   }
 
   write(bytes: string): void {
-    const { slowMs } = this.#mode;
+    const slowMs = drawDelayMs(this.#mode, this.#env.random);
     if (slowMs === 0 && this.#held.length === 0) {
       this.#send(bytes);
       return;
