@@ -13,11 +13,13 @@ export {
 } from "../lab/checkers/history/client-calls.ts";
 export { SEES_ALL_WRITES } from "../lab/checkers/history/overwritten-reads.ts";
 export type { Scope } from "../lab/checkers/scope.ts";
+export { reportStep, type WrongStep } from "../lab/checkers/wrong-step.ts";
 export { ClockRates } from "../lab/checkers/views/clock-rates.ts";
 export type { Deadline, Ticks } from "../lab/checkers/views/deadlines.ts";
 export { MILD_ANSWER_DELAY, Onsets, disturbedBy } from "../lab/checkers/views/disturbances.ts";
 export { NODES, type NodeWorld } from "../lab/checkers/views/node-world.ts";
 export type { Views } from "../lab/checkers/views/views.ts";
+export type { Drawing } from "../sim/faults/drawing.ts";
 export { type Draft, type Drafted, type IncidentDrawing, lasting } from "../lab/pack/incident.ts";
 export type { Chapter, FinalConfig, FinalKind, Narrator, NoteWriter } from "../lab/pack/pack.ts";
 export type { ComponentRow, Headline, HeadlineFacts } from "../lab/pack/page.ts";

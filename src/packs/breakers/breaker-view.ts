@@ -8,6 +8,7 @@ export interface OpenCall {
   /** Number of state changes before it began. */
   readonly era: number;
   readonly record: RecordId;
+  readonly time: number;
 }
 
 /** One breaker of one life of a node, up to the record that is being judged. */
@@ -23,6 +24,9 @@ export interface BreakerState {
   era: number;
   readonly calls: Map<number, OpenCall>;
 }
+
+/** Messages that reach a dependency, and the name of the breaker in front of it. */
+export const PROTECTED: ReadonlyMap<string, string> = new Map([["ofd.register", "ofd"]]);
 
 /** The trigger of every breaker's states and points. */
 export const BREAKER_TRIGGERS: readonly string[] = ["state:breaker", "state:breaker>*", "point:breaker.*"];
@@ -72,7 +76,7 @@ export class BreakerView implements TraceListener {
       breaker.record = record.id;
       breaker.era++;
     } else if (record.name === "breaker.call") {
-      breaker.calls.set(Number(record.fields["id"]), { era: breaker.era, record: record.id });
+      breaker.calls.set(Number(record.fields["id"]), { era: breaker.era, record: record.id, time: record.time });
     } else if (record.name === "breaker.result") breaker.calls.delete(Number(record.fields["id"]));
   }
 

@@ -2,7 +2,7 @@
 import type { RunFacts } from "../../lab/checkers/facts.ts";
 import type { Caveat } from "../../lab/pack/pack.ts";
 import { clusterOf, needsQuorum } from "./rule.ts";
-import { watchClockRate, watchLeaseMemory } from "./rules/lease-exemptions.ts";
+import { ClockExemptions, watchLeaseMemory } from "./rules/lease-exemptions.ts";
 import { proxySetting } from "./cluster.ts";
 import { byDatabase, byLockKeeper } from "./scopes.ts";
 
@@ -19,7 +19,8 @@ export const CAVEATS: readonly Caveat[] = [
       if (reason !== undefined) context.notApplicable(reason);
       // An old leader with a slow clock takes its lease to be valid for too long, and reads old values.
       const withCluster = { ...context, cluster };
-      return (record) => watchClockRate(withCluster, record);
+      const clocks = new ClockExemptions(withCluster);
+      return (record) => clocks.on(record);
     },
   },
   {

@@ -4,7 +4,7 @@ import { Interner } from "../../trace/interner.ts";
 import type { Plain } from "../../trace/plain.ts";
 import type { FaultFacts, NodeFacts, RunFacts } from "../../lab/checkers/facts.ts";
 
-/** Largest difference of clock rates that leases are safe under, in ppm (`rho` = 0.01). */
+/** Largest difference of clock rates that leases are safe under, in ppm, which is 1 %. */
 export const RHO_PPM = 10_000;
 
 /** Configuration of one member, with the defaults of the components. */
@@ -17,6 +17,11 @@ export interface MemberSettings {
   /** Copies that an acknowledged write needs. */
   readonly durability: "quorum" | "async";
   readonly election: "raft" | "static" | "lease";
+  /** Start of a new primary; `none` if a quorum commits. */
+  readonly promotion: string;
+  readonly readsByQuorum: boolean;
+  /** True if it takes writes as a replica too. */
+  readonly hasHaltLock: boolean;
   /** A learner replicates and is never counted; a witness counts. As the group is founded. */
   readonly isVoter: boolean;
   /** It votes, and keeps no data to lead with. As the group is founded. */
@@ -50,6 +55,8 @@ export class Cluster {
   readonly quorum: number;
   readonly voters: number;
   readonly runsHaNode: boolean;
+  /** True if the members run this package's Raft, which promises more than the paper does. */
+  readonly runsOwnRaft: boolean;
   /** Nodes whose clocks time the members' leases. */
   readonly leaseStores: ReadonlySet<string>;
   /** All faults of the run. */
@@ -75,6 +82,7 @@ export class Cluster {
     const voting = clusters.find((nodes) => nodes.some(({ program }) => RAFT_PROGRAMS.includes(program)));
     const members = voting ?? clusters.flat();
     this.runsHaNode = members.some(({ program }) => HA_PROGRAMS.includes(program));
+    this.runsOwnRaft = members.every(({ program }) => RAFT_PROGRAMS.includes(program));
     this.faults = run.faults;
     this.leaseStores = new Set(members.flatMap(leaseStoreOf));
     this.ids = members.map((node) => node.id);
@@ -128,11 +136,20 @@ function settingsOf(node: NodeFacts): MemberSettings {
     leases: entry(node.config, "leases") === "off" ? "off" : "strict",
     durability: entry(node.config, "durability") === "async" ? "async" : "quorum",
     election,
+    promotion: promotionOf(node),
+    readsByQuorum: entry(node.config, "reads") === "read-index",
+    hasHaltLock: (entry(node.config, "halt") ?? null) !== null,
     isVoter: isVoter(node),
     isWitness: isNamed(node, "witnesses"),
     isInGroup: isVoter(node) || isLearner(node),
     weight: weightOf(node),
   };
+}
+
+function promotionOf({ config }: NodeFacts): string {
+  if (entry(config, "durability") !== "async") return "none";
+  const promotion = entry(config, "promotion");
+  return typeof promotion === "string" ? promotion : "wait-out";
 }
 
 function leaseStoreOf(node: NodeFacts): string[] {

@@ -40,6 +40,8 @@ export interface LockClaim {
   readonly since: Micros;
   /** Its own deadline in true time, at the rate of its clock. */
   end: Micros;
+  /** Another grant that the same node still claimed when this claim was made. */
+  readonly beside: LockClaim | undefined;
 }
 
 /** Locks as their servers record them, and as their holders claim them. */
@@ -224,6 +226,7 @@ export class LockView implements TraceListener {
         record: record.id,
         since: old?.token === token ? old.since : record.time,
         end: record.time + this.rates.trueTime(record.node, leftMs * 1_000),
+        beside: old?.token === token ? undefined : old,
       };
       put(this.#claims, key, new Map<string, LockClaim>()).set(record.node, claim);
       return;

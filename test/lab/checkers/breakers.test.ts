@@ -170,8 +170,11 @@ describe("breaker-exact (I29)", () => {
   it("does not count ignored errors, and counts timeouts", () => {
     const breaker = new BreakerScene("breaker-exact").fail(1, 2, 3);
     breaker.call(4, "ignored");
-    breaker.call(5, "timeout");
-    breaker.call(6, "timeout");
+    breaker.begin(5);
+    breaker.begin(6);
+    breaker.at(20_000);
+    breaker.end(5, "timeout");
+    breaker.end(6, "timeout");
     breaker.state("open");
     expect(breaker.scene.verdict()).toMatchObject({ verdict: "holds" });
   });
@@ -211,13 +214,13 @@ describe("breaker-exact (I29)", () => {
   });
 
   it("is violated by a late result of an earlier state that changes it", () => {
-    const closes = new BreakerScene("breaker-exact", { successThreshold: 1 });
+    const closes = new BreakerScene("breaker-exact", { successThreshold: 1, callTimeoutMs: 100_000 });
     closes.begin(9);
     closes.halfOpen();
     closes.end(9);
     closes.state("closed");
     expect(closes.scene.violation().message).toContain("0 probes in a row had succeeded");
-    const opens = new BreakerScene("breaker-exact");
+    const opens = new BreakerScene("breaker-exact", { callTimeoutMs: 100_000 });
     opens.begin(9);
     opens.halfOpen();
     opens.end(9, "failure");

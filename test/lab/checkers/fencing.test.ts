@@ -325,7 +325,7 @@ describe("coordinator-edges (I16)", () => {
   it("is violated by HEALTHY at the next poll, before any cut can be proven", () => {
     const scene = resolved();
     scene.at(1_330).claim("n1", "coordinator", "healthy", { reason: "not stale" });
-    expect(scene.violation().observed).toBe("0.105 s since it had none");
+    expect(scene.violation().message).toContain("its split brain was resolved only at");
   });
 
   it("is violated by HEALTHY with another log than the leader's", () => {

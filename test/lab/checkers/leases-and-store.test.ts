@@ -135,7 +135,8 @@ describe("single-primary (I08)", () => {
       expect(scene.violation()).toMatchObject({
         record: second,
         time: 1_450_000,
-        message: "n1 and n2 both may write since 0.500 s, still at 1.450 s, longer than D_max = 0.950 s",
+        message:
+          "n1 and n2 could both write from 0.500 s on. With leases off, that may last 0.950 s, but at 1.450 s n1 had still not stopped",
       });
     });
 

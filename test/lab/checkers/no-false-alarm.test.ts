@@ -98,7 +98,17 @@ describe("no-false-alarm (I47)", () => {
       flapping.at(at + 100).link("n1", "n2", "up");
     }
     flapping.at(10_600).role("n2", "leader", 2);
-    expect(flapping.verdict()).toMatchObject({ verdict: "inconclusive" });
+    expect(flapping.verdict(15_000)).toMatchObject({ verdict: "inconclusive" });
+  });
+
+  it("judges again when the group has had time to recover from a long cut", () => {
+    const run = settled();
+    run.link("n1", "n2", "cut");
+    run.at(11_000).claim("n2", "view", "n3");
+    run.at(12_000).link("n1", "n2", "up");
+    run.at(12_200).claim("n2", "view", "n1 n3");
+    run.at(30_000).claim("n2", "view", "n1");
+    expect(run.violation().message).toContain("n2 suspects n3 at 30.000 s, though since 12.000 s every process ran");
   });
 
   it("is not exercised where nobody led for long enough, and on a network worse than it allows for", () => {

@@ -239,7 +239,7 @@ describe("no-lost-receipt (I35)", () => {
     const smaller = scene().store("a");
     smaller.status("a", "pending", "syncing", "10");
     smaller.status("a", "syncing", "syncing", "9");
-    expect(smaller.violation().message).toContain("claim 9 is below 10");
+    expect(smaller.violation().message).toMatch(/to the claim 9 .* although it knew the claim 10/);
     const foreign = scene().store("a");
     foreign.status("a", "pending", "syncing", "9");
     foreign.accept("a");

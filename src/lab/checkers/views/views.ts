@@ -21,6 +21,7 @@ export function defineView<Fold extends TraceListener>(create: (views: Views) =>
 export class Views {
   readonly run: RunFacts;
   readonly #folds = new Map<View<TraceListener>, TraceListener>();
+  readonly #steps: TraceListener[] = [];
   #deadlines: Deadlines | undefined;
 
   constructor(run: RunFacts) {
@@ -30,6 +31,11 @@ export class Views {
   of<Fold extends TraceListener>(view: View<Fold>): Fold {
     if (!this.#folds.has(view)) this.#folds.set(view, view.create(this));
     return this.#folds.get(view) as Fold;
+  }
+
+  /** Adds a part of one rule that has triggers of its own. It sees a record after the shared folds, and before the rules. */
+  addStep(step: TraceListener): void {
+    this.#steps.push(step);
   }
 
   /** @param ticks  Records, beside states and faults, on which the caller's deadlines depend. */
@@ -42,7 +48,7 @@ export class Views {
   /** Those in use, in the order in which they must see a record: deadlines while everything still shows the time before it. */
   listeners(): TraceListener[] {
     const folds = [...this.#folds].sort(([a], [b]) => a.rank - b.rank).map(([, fold]) => fold);
-    return this.#deadlines === undefined ? folds : [this.#deadlines, ...folds];
+    return this.#deadlines === undefined ? [...folds, ...this.#steps] : [this.#deadlines, ...folds, ...this.#steps];
   }
 
   /** The run ends: every deadline before `endTime` passes. */

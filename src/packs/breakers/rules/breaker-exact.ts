@@ -3,6 +3,8 @@ import { formatSeconds } from "../../../trace/units.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "../../../lab/checkers/checker.ts";
 import { BREAKER_TRIGGERS, describeBreaker, type BreakerState, BREAKERS, BREAKER_RECORDS } from "../breaker-view.ts";
 import { intOf, textOf } from "../../../lab/checkers/views/fields.ts";
+import { CallLimits } from "../steps/call-limits.ts";
+import { ProtectedCalls } from "../steps/protected-calls.ts";
 
 /** Settings of a breaker; 0 if unknown. */
 interface Limits {
@@ -35,7 +37,7 @@ export const breakerExact = defineChecker("breaker-exact", {
   unexercised: "no breaker used",
   title: "Breakers change when they should",
   headline: "A breaker changed its state at the wrong moment",
-  rule: "A breaker opens, probes and closes exactly when its settings say so. It ignores the result of a call that began before its last change of state.",
+  rule: "A breaker sees every call and its true result, and it times out, opens, probes and closes exactly when its settings say so. It ignores the result of a call that began before its last change of state.",
   needs: BREAKER_RECORDS,
   triggers: [...BREAKER_TRIGGERS, "state:clock", "state:process"],
   create: (context) => new BreakerExact(context),
@@ -49,6 +51,8 @@ class BreakerExact implements CheckerFold {
 
   constructor(context: CheckerContext) {
     this.#context = context;
+    context.views.addStep(new CallLimits(context));
+    context.views.addStep(new ProtectedCalls(context));
     this.#breakers = context.views.of(BREAKERS);
   }
 

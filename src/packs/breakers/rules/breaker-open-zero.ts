@@ -1,10 +1,7 @@
 import type { PointRecord, SentRecord, TraceRecord } from "../../../trace/record.ts";
 import { formatSeconds } from "../../../trace/units.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "../../../lab/checkers/checker.ts";
-import { describeBreaker, type BreakerState, BREAKERS, BREAKER_RECORDS } from "../breaker-view.ts";
-
-/** Messages that reach a dependency, and the name of the breaker in front of it. */
-const PROTECTED: ReadonlyMap<string, string> = new Map([["ofd.register", "ofd"]]);
+import { describeBreaker, PROTECTED, type BreakerState, BREAKERS, BREAKER_RECORDS } from "../breaker-view.ts";
 
 /**
  * Compares a breaker's claims with the messages that its node sent to the dependency. Only calls that started before

@@ -7,6 +7,7 @@ import { textOf } from "../../../lab/checkers/views/fields.ts";
 import { LEADER_MESSAGE, type TermMessage } from "../views/layouts.ts";
 import { CLAIMS, GROUP, LOGS, MARKERS, WORLD, CLUSTER_TICKS } from "../views/views.ts";
 import { defineClusterRule, type ClusterContext } from "../rule.ts";
+import { Reintegrations } from "../steps/reintegrations.ts";
 
 const EDGES = new Set([
   "healthy>split_brain_detected",
@@ -73,6 +74,7 @@ class CoordinatorEdges implements CheckerFold {
   constructor(context: ClusterContext) {
     const { views, cluster } = context;
     this.#context = context;
+    if (cluster.runsHaNode) views.addStep(new Reintegrations(context));
     this.#claims = views.of(CLAIMS);
     this.#markers = views.of(MARKERS);
     this.#logs = views.of(LOGS);

@@ -198,7 +198,7 @@ class DetectorTruth implements CheckerFold {
       this.#claims.record(member, "role"),
       due,
       `${id} still leads term ${term} at ${formatSeconds(due)}, but its lease ended at ${formatSeconds(node.leaseEnd)} and nothing has detected it`,
-      "elected ∧ ¬has_quorum detected when the lease ends",
+      "a report that it leads without a quorum, when its lease ends",
       "no detection, coordinator=healthy",
     );
   }

@@ -5,6 +5,7 @@ import type { CheckerFold } from "../../../lab/checkers/checker.ts";
 import { ACK, PING_SENT } from "../views/layouts.ts";
 import { WORLD } from "../views/views.ts";
 import { defineClusterRule, type ClusterContext } from "../rule.ts";
+import { Suspicions } from "../steps/suspicions.ts";
 
 const PINGS = 64;
 /** Numbers of one pair, side by side, so that an acknowledgement in a large cluster reads one place of the memory. */
@@ -15,14 +16,14 @@ const SURE = 1;
 const SURE_SEQ = 2;
 
 /**
- * The truth is the arrival of `detector.ack` messages. Two bounds are kept for each peer: any acknowledgement at all, and one that
+ * The truth is the arrival of `detector.ack` messages. Two bounds are kept for each peer: any acknowledgement in time, and one that
  * every detector takes as evidence (the first for its ping, and in time); the report must lie between them, one heartbeat aside.
  */
 export const heartbeatTruth = defineClusterRule("heartbeat-truth", {
   invariant: "I18",
   title: "Heartbeat ages are true",
   headline: "A node misreported when it last heard from a peer",
-  rule: "The failure detector reports the time since a peer last answered, correct to within one heartbeat. That time is never negative, and is infinite only if the peer has never answered.",
+  rule: "The failure detector reports the time since a peer last answered, correct to within one heartbeat. That time is never negative, and is infinite only if the peer has never answered. It suspects a peer after 1 to 1.5 election timeouts without a timely answer, but not just after a pause of its own.",
   triggers: ["sent:detector.ping", "delivered:detector.ack", "point:detector.report", "state:process"],
   create: (context) => new HeartbeatTruth(context),
 });
@@ -46,6 +47,12 @@ class HeartbeatTruth implements CheckerFold {
     this.#pairs = new Float64Array(n * n * PAIR).fill(-1);
     this.#pingSeq = new Float64Array(n * PINGS).fill(-1);
     this.#pingTime = new Float64Array(n * PINGS);
+    if (!context.cluster.runsHaNode) return;
+    const timeAt =
+      (place: number) =>
+      (member: number, peer: number): Micros =>
+        this.#pairs[(member * n + peer) * PAIR + place] as Micros;
+    context.views.addStep(new Suspicions(context, { lastPossible: timeAt(ANY), lastCertain: timeAt(SURE) }));
   }
 
   on(record: TraceRecord): void {
@@ -71,9 +78,10 @@ class HeartbeatTruth implements CheckerFold {
   #onAck({ member, time, peerMember: peer }: RowHead, seq: number): void {
     if (peer < 0) return;
     const cell = (member * this.#context.cluster.size + peer) * PAIR;
-    this.#pairs[cell + ANY] = time;
     const ping = member * PINGS + (seq % PINGS);
-    // Any detector waits for an answer at least as long as ET on the fastest clock.
+    if (this.#context.cluster.runsHaNode && this.#isTooLate(member, seq, time)) return;
+    this.#pairs[cell + ANY] = time;
+    // Any detector waits for an answer at least as long as an election timeout on the fastest clock.
     const patience = this.#context.cluster.of(member).electionTimeoutMs * 900;
     if (
       seq <= (this.#pairs[cell + SURE_SEQ] as number) ||
@@ -83,6 +91,14 @@ class HeartbeatTruth implements CheckerFold {
       return;
     this.#pairs[cell + SURE_SEQ] = seq;
     this.#pairs[cell + SURE] = time;
+  }
+
+  /** An answer after the detector's window of 1.5 election timeouts proves nothing about the present. */
+  #isTooLate(member: number, seq: number, time: Micros): boolean {
+    const ping = member * PINGS + (seq % PINGS);
+    if (this.#pingSeq[ping] !== seq) return (this.#pingSeq[ping] as number) > seq;
+    const windowMs = 1.5 * this.#context.cluster.of(member).electionTimeoutMs + 2;
+    return time - (this.#pingTime[ping] as number) > this.#world.longest(member, windowMs);
   }
 
   #onReport(member: number, record: PointRecord): void {

@@ -5,6 +5,7 @@ import type { CheckerFold } from "../../../lab/checkers/checker.ts";
 import { APPEND, COMMIT, type Append, type Commit } from "../views/layouts.ts";
 import { CLAIMS, LOGS } from "../views/views.ts";
 import { defineClusterRule, type ClusterContext, RAFT } from "../rule.ts";
+import { InformedVotes } from "../steps/informed-votes.ts";
 
 /**
  * A leader's log is compared with what was committed when it is elected and at each entry it makes durable afterwards: entries
@@ -14,7 +15,7 @@ export const leaderCompleteness = defineClusterRule("leader-completeness", {
   invariant: "I03",
   title: "Leaders hold what is committed",
   headline: "A leader lacked a committed entry, or committed one unsafely",
-  rule: "A leader has every entry that was committed in an earlier term. It commits an entry by counting its copies only if the entry is from its own term.",
+  rule: "A leader has every entry that was committed in an earlier term. It commits an entry by counting its copies only if the entry is from its own term. No node votes for a log that is behind its own.",
   needs: RAFT,
   triggers: ["state:role", "point:raft.append", "point:raft.commit"],
   create: (context) => new LeaderCompleteness(context),
@@ -31,6 +32,7 @@ class LeaderCompleteness implements CheckerFold {
 
   constructor(context: ClusterContext) {
     this.#context = context;
+    if (context.cluster.runsOwnRaft) context.views.addStep(new InformedVotes(context));
     this.#logs = context.views.of(LOGS);
     this.#claims = context.views.of(CLAIMS);
   }

@@ -78,18 +78,10 @@ class LeaderExists implements CheckerFold {
   }
 
   #update(time: Micros): void {
-    const { cluster } = this.#context;
-    if (!this.#isWindow(this.#quorum)) {
-      this.#version = this.#group.version;
-      this.#quorum = findClique({
-        size: cluster.size,
-        wanted: this.#group.quorum ?? Infinity,
-        isMember: (one) => this.#isUsable(one),
-        isLinked: (a, b) => this.#world.isLinked(a, b),
-      });
-      this.#quorumSince = this.#quorum.length > 0 ? time : Infinity;
-      this.#leaderlessSince = this.#quorumSince;
-      this.#deadline.arm(this.#quorumSince + this.#limit);
+    if (!this.#isWindow(this.#quorum)) this.#begin(this.#findElecting() ?? this.#findQuorum(() => true), time);
+    else if (!canElect(this.#quorum, this.#group, this.#logs)) {
+      const electing = this.#findElecting();
+      if (electing !== undefined) this.#begin(electing, time);
     }
     if (this.#quorumSince === Infinity) return;
     const hasLeader = this.#hasLeader();
@@ -102,6 +94,34 @@ class LeaderExists implements CheckerFold {
       this.#leaderlessSince = time;
       this.#deadline.arm(time + this.#limit);
     }
+  }
+
+  #begin(quorum: readonly number[], time: Micros): void {
+    this.#version = this.#group.version;
+    this.#quorum = quorum;
+    this.#quorumSince = quorum.length > 0 ? time : Infinity;
+    this.#leaderlessSince = this.#quorumSince;
+    this.#deadline.arm(this.#quorumSince + this.#limit);
+  }
+
+  #findQuorum(isWanted: (member: number) => boolean): readonly number[] {
+    return findClique({
+      size: this.#context.cluster.size,
+      wanted: this.#group.quorum ?? Infinity,
+      isMember: (one) => this.#isUsable(one) && isWanted(one),
+      isLinked: (a, b) => this.#world.isLinked(a, b),
+    });
+  }
+
+  /** With witnesses, not every quorum has a member that can win. Looks for one around each possible leader. */
+  #findElecting(): readonly number[] | undefined {
+    if (!this.#group.hasWitnesses) return undefined;
+    for (let candidate = 0; candidate < this.#context.cluster.size; candidate++) {
+      if (!this.#group.mayLead(candidate) || !this.#isUsable(candidate)) continue;
+      const quorum = this.#findQuorum((one) => one === candidate || this.#world.isLinked(one, candidate));
+      if (canElect(quorum, this.#group, this.#logs)) return quorum;
+    }
+    return undefined;
   }
 
   #isUsable(member: number): boolean {

@@ -5,6 +5,8 @@ import { LEASE_EXEMPTION_TRIGGERS, LeaseExemptions } from "./lease-exemptions.ts
 import { intOf } from "../../../lab/checkers/views/fields.ts";
 import { LEASES } from "../views/views.ts";
 import { defineClusterRule, type ClusterContext, RAFT, DATABASE } from "../rule.ts";
+import { TransferLeases } from "../steps/transfer-leases.ts";
+import { VoterPromises } from "../steps/voter-promises.ts";
 
 /** Why leases promise nothing in this run; `undefined` when they do. */
 export function leasePrecondition(_run: unknown, cluster: { readonly usesLeases: boolean }): string | undefined {
@@ -16,7 +18,7 @@ export const leaseDisjointness = defineClusterRule("lease-disjointness", {
   unexercised: "no lease was held",
   title: "Leases never overlap",
   headline: "Two nodes held a lease at once",
-  rule: "Two nodes never hold a valid lease at the same time, as long as their clocks run at nearly the same rate (within 1 % by default).",
+  rule: "Two nodes never hold a valid lease at the same time, as long as their clocks run at nearly the same rate (within 1 % by default). A voter supports no rival for one election timeout after it heard its leader or restarted, and a leader has no lease while it hands over.",
   needs: [...RAFT, ...DATABASE],
   triggers: ["state:lease", ...LEASE_EXEMPTION_TRIGGERS],
   premises: leasePrecondition,
@@ -30,6 +32,10 @@ class LeaseDisjointness implements CheckerFold {
 
   constructor(context: ClusterContext) {
     this.#context = context;
+    if (context.cluster.runsOwnRaft) {
+      context.views.addStep(new VoterPromises(context));
+      context.views.addStep(new TransferLeases(context));
+    }
     this.#leases = context.views.of(LEASES);
     this.#exemptions = new LeaseExemptions(context);
   }

@@ -8,32 +8,58 @@ import { memoryLoss } from "../../locks/lock-view.ts";
 /** Records that {@link LeaseExemptions} reads in addition to those of its rule. */
 export const LEASE_EXEMPTION_TRIGGERS = ["state:clock", "state:process", "point:lock.forget"] as const;
 
-/** Excuses what is found from the moment on at which a member's clock runs outside of what leases are safe under. */
-export function watchClockRate(context: ClusterContext, record: TraceRecord): void {
-  if (record.kind !== "state" || record.origin !== "world" || record.key !== "clock") return;
-  const { node, time, fields } = record;
-  const ppm = Number(fields["ppm"] ?? 0);
-  const isCounted = context.cluster.number(node) >= 0 || context.cluster.leaseStores.has(node);
-  if (!isCounted || Math.abs(ppm) <= RHO_PPM) return;
-  const reason = `the clock of ${node} ran at ${ppm} ppm from ${formatSeconds(time)}; leases are safe up to ${RHO_PPM} ppm`;
-  context.excuse({ reason, from: time });
-}
-
-/**
- * Events that let two nodes hold a lease at once although both are correct: clocks at a wrong rate, and a store that
- * ends a lease early, because its wall clock was set or its memory was lost. The second excuse ends with the leases
- * granted before.
- */
-export class LeaseExemptions {
+/** Excuses what is found while a clock runs outside of what leases are safe under, and until the leases of that time have ended. */
+export class ClockExemptions {
   readonly #context: ClusterContext;
-  readonly #rates = new ClockRates();
+  /** Excuses without an end yet, by node. */
+  readonly #open = new Map<string, { readonly reason: string; readonly from: Micros; until: Micros }>();
 
   constructor(context: ClusterContext) {
     this.#context = context;
   }
 
   on(record: TraceRecord): void {
-    watchClockRate(this.#context, record);
+    if (record.kind !== "state" || record.origin !== "world" || record.key !== "clock") return;
+    const { node, time, fields } = record;
+    const { cluster } = this.#context;
+    if (cluster.number(node) < 0 && !cluster.leaseStores.has(node)) return;
+    const ppm = Number(fields["ppm"] ?? 0);
+    const open = this.#open.get(node);
+    if (Math.abs(ppm) <= RHO_PPM) {
+      // A slow clock has stretched one lease, and the harm may show only in the next.
+      if (open !== undefined) open.until = time + 2 * longestLease(this.#context);
+      this.#open.delete(node);
+    } else if (open === undefined) {
+      const reason = `the clock of ${node} ran at ${ppm} ppm from ${formatSeconds(time)}; leases are safe up to ${RHO_PPM} ppm`;
+      const excuse = { reason, from: time, until: Infinity };
+      this.#open.set(node, excuse);
+      this.#context.excuse(excuse);
+    }
+  }
+}
+
+function longestLease({ cluster }: ClusterContext): Micros {
+  const longest = 1_000 * Math.max(...cluster.settings.map(({ leaseMs }) => leaseMs));
+  return Math.ceil((longest * (1_000_000 + RHO_PPM)) / 1_000_000);
+}
+
+/**
+ * Events that let two nodes hold a lease at once although both are correct: clocks at a wrong rate, and a store that
+ * ends a lease early, because its wall clock was set or its memory was lost. Each excuse ends with the leases
+ * granted before.
+ */
+export class LeaseExemptions {
+  readonly #context: ClusterContext;
+  readonly #rates = new ClockRates();
+  readonly #clocks: ClockExemptions;
+
+  constructor(context: ClusterContext) {
+    this.#clocks = new ClockExemptions(context);
+    this.#context = context;
+  }
+
+  on(record: TraceRecord): void {
+    this.#clocks.on(record);
     if (!this.#context.cluster.leaseStores.has(record.node)) return;
     const lost = memoryLoss(record);
     if (lost !== undefined) this.#given(record, lost);
@@ -42,9 +68,7 @@ export class LeaseExemptions {
   }
 
   #given({ node, time }: TraceRecord, how: string): void {
-    const { cluster } = this.#context;
-    const longest = 1_000 * Math.max(...cluster.settings.map(({ leaseMs }) => leaseMs));
-    const until = time + Math.ceil((longest * (1_000_000 + RHO_PPM)) / 1_000_000);
+    const until = time + longestLease(this.#context);
     this.#context.excuse({ reason: keeper(node, how, time), from: time, until });
   }
 }

@@ -5,15 +5,18 @@ import { livenessPrecondition } from "./leader-exists.ts";
 import { disturbedBy } from "../../../lab/checkers/views/disturbances.ts";
 import { intOf, textOf } from "../../../lab/checkers/views/fields.ts";
 import { ShortCuts } from "../views/short-cuts.ts";
+import { GROUP, WORLD } from "../views/views.ts";
 import { defineClusterRule, type ClusterContext } from "../rule.ts";
 
 const HOUR: Micros = 3_600_000_000;
+/** Time for the last effects of a fault to end, such as the return of a fenced node. */
+const RECOVERY_TIMEOUTS = 12;
 
 /**
- * In this run every alarm is false. Judging ends at the first event that would justify an alarm: a stopped process, a
- * long cut, or any fault that is not mild.
+ * While nothing is wrong, every alarm is false. Judging rests from an event that would justify an alarm: a stopped process, a long cut,
+ * or any fault that is not mild. It goes on when all of them have ended and the group has had time to recover.
  *
- * Alarms count from 2·ET after the first leader, because nodes know nothing about each other before.
+ * Alarms count from two election timeouts after the first leader, because nodes know nothing about each other before.
  */
 export const noFalseAlarm = defineClusterRule("no-false-alarm", {
   invariant: "I47",
@@ -45,12 +48,22 @@ class NoFalseAlarm implements CheckerFold {
   readonly #views: (readonly string[])[];
   #leader = "";
   #leaderRecord: RecordId = -1;
+  #leaderSince: Micros = 0;
   #settledAt: Micros = Infinity;
   #alarms = 0;
+  readonly #group;
+  readonly #world;
+  /** Causes of true alarms that last: faults by id, nodes by name. */
+  readonly #causes = new Set<string>();
+  /** The first such cause, and when the last one was seen. */
+  #disturbance: { readonly reason: string; readonly lastAt: Micros } | undefined;
+  #hasJudgedSince = false;
 
   constructor(context: ClusterContext) {
     const { cluster, run } = context;
     this.#context = context;
+    this.#group = context.views.of(GROUP);
+    this.#world = context.views.of(WORLD);
     this.#budget = context.bound(0);
     this.#views = cluster.ids.map(() => []);
     const latency = run.network?.latencyUsHigh ?? 0;
@@ -62,17 +75,38 @@ class NoFalseAlarm implements CheckerFold {
   }
 
   on(record: TraceRecord): void {
-    const cut = this.#cuts.tooLong(record.time);
-    if (cut !== undefined) this.#context.notApplicable(`${cut} was cut for too long to be overlooked`);
-    else if (record.kind === "fault") this.#onFault(record);
+    this.#noteCuts(record.time);
+    if (this.#disturbance !== undefined && this.#isJudging(record.time)) this.#hasJudgedSince = true;
+    if (record.kind === "fault") this.#onFault(record);
     else if (record.kind === "state" && record.origin === "world") this.#onWorld(record);
     else if (record.kind === "state") this.#onClaim(record);
   }
 
   end(endTime: Micros): void {
-    const cut = this.#cuts.tooLong(endTime);
-    if (cut !== undefined) this.#context.notApplicable(`${cut} was cut for too long to be overlooked`);
-    else if (endTime >= this.#settledAt) this.#context.judged();
+    this.#noteCuts(endTime);
+    if (this.#hasJudgedSince || this.#isJudging(endTime)) this.#context.judged();
+    else if (this.#disturbance !== undefined) this.#context.notApplicable(this.#disturbance.reason);
+  }
+
+  #noteCuts(time: Micros): void {
+    const cut = this.#cuts.tooLong(time);
+    if (cut === undefined) return;
+    this.#disturb(`${cut} was cut for too long to be overlooked`, this.#cuts.takeLongOnesEnd(time));
+  }
+
+  #disturb(reason: string, time: Micros): void {
+    const { reason: first = reason, lastAt = time } = this.#disturbance ?? {};
+    this.#disturbance = { reason: first, lastAt: Math.max(lastAt, time) };
+  }
+
+  #isJudging(time: Micros): boolean {
+    if (this.#disturbance === undefined) return time >= this.#settledAt;
+    // A node that the group has removed may never learn of it, and campaigns for ever.
+    if (this.#causes.size > 0 || this.#group.version > 0) return false;
+    const { cluster } = this.#context;
+    const quietSince = Math.max(this.#disturbance.lastAt, this.#world.allCalmSince);
+    if (time < quietSince + RECOVERY_TIMEOUTS * cluster.electionTimeout) return false;
+    return this.#leader !== "" && time >= this.#leaderSince + 2 * cluster.electionTimeout;
   }
 
   #onFault(record: FaultRecord): void {
@@ -82,24 +116,42 @@ class NoFalseAlarm implements CheckerFold {
       // A mild fault of the network is allowed for; of cuts, the link states give the duration.
       if (family !== "network" || disturbedBy(record, cluster).whom !== "nobody")
         this.#others.set(record.fault, textOf(record.fields["kind"]));
-    } else if (record.phase === "touch" && this.#others.has(record.fault))
-      this.#context.notApplicable(
+    } else if (record.phase === "touch" && this.#others.has(record.fault)) {
+      this.#causes.add(record.fault);
+      this.#disturb(
         `a fault (${String(this.#others.get(record.fault))}) did more than the rule allows for`,
+        record.time,
       );
+    } else if (record.phase === "stop" && this.#causes.delete(record.fault)) {
+      const facts = this.#context.cluster.faults.find(({ id }) => id === record.fault);
+      this.#disturb("", record.time + (facts?.disturbs?.messagesLateBy ?? 0));
+    }
   }
 
   #onWorld(record: StateRecord): void {
     const { cluster } = this.#context;
     if (cluster.number(record.node) < 0) return;
     if (record.key === "process") {
-      if (record.value !== "up") this.#context.notApplicable(`the process of ${record.node} was ${record.value}`);
+      this.#onProcess(record);
       return;
     }
     const to = record.key.slice("link>".length);
     if (cluster.number(to) < 0) return;
     const isOver = this.#cuts.change(`${record.node}>${to}`, record.value === "cut", record.time);
     // A cut that caused no alarm.
-    if (isOver && record.time >= this.#settledAt) this.#context.judged();
+    if (isOver && this.#isJudging(record.time)) this.#context.judged();
+  }
+
+  #onProcess({ node, value, time }: StateRecord): void {
+    if (value === "up") {
+      if (this.#causes.delete(`process ${node}`)) this.#disturb("", time);
+      return;
+    }
+    this.#causes.add(`process ${node}`);
+    this.#disturb(`the process of ${node} was ${value}`, time);
+    if (value !== "down") return;
+    this.#views[this.#context.cluster.number(node)] = [];
+    if (node === this.#leader) this.#leader = "";
   }
 
   #onClaim(record: StateRecord): void {
@@ -124,10 +176,14 @@ class NoFalseAlarm implements CheckerFold {
         this.#alarm(record, `${node} became leader of term ${term} in the place of ${this.#leader}`);
       if (time < this.#settledAt) this.#settledAt = time + 2 * this.#context.cluster.electionTimeout;
       this.#leader = node;
+      this.#leaderSince = time;
       this.#leaderRecord = record.id;
     } else if (value !== "follower")
       this.#alarm(record, `${node} is ${value} in term ${term}, as if there were no leader`);
-    else if (node === this.#leader) this.#alarm(record, `${node} leads no more`);
+    else if (node === this.#leader) {
+      this.#alarm(record, `${node} leads no more`);
+      if (this.#disturbance !== undefined) this.#leader = "";
+    }
   }
 
   #onView(member: number, record: StateRecord): void {
@@ -141,7 +197,8 @@ class NoFalseAlarm implements CheckerFold {
 
   #alarm(record: StateRecord, what: string): void {
     const { node, id, time } = record;
-    if (time < this.#settledAt) return;
+    if (!this.#isJudging(time)) return;
+    const since = this.#disturbance === undefined ? "" : `since ${formatSeconds(this.#disturbance.lastAt)} `;
     this.#context.judged();
     this.#alarms++;
     const allowed = this.#budget * Math.ceil(time / HOUR);
@@ -150,7 +207,7 @@ class NoFalseAlarm implements CheckerFold {
       record: id,
       time,
       nodes: [node],
-      message: `${what} at ${formatSeconds(time)}, though every process ran, no link was cut for longer than ${formatSeconds(this.#cuts.limit)} and no more was late or lost than the rule allows for`,
+      message: `${what} at ${formatSeconds(time)}, though ${since}every process ran, no link was cut for longer than ${formatSeconds(this.#cuts.limit)} and no more was late or lost than the rule allows for`,
       expected: `at most ${this.#budget} alarms an hour`,
       observed: `alarm ${this.#alarms}`,
       related: [this.#leaderRecord].filter((related) => related >= 0 && related !== id),

@@ -2,7 +2,7 @@ import type { Micros, PointRecord, StateRecord, TraceRecord } from "../../../tra
 import { rowReader, type RowHead } from "../../../trace/rows.ts";
 import { formatSeconds } from "../../../trace/units.ts";
 import type { CheckerFold } from "../../../lab/checkers/checker.ts";
-import { weightOf } from "../views/config-view.ts";
+import { sideWithoutQuorum, weightOf } from "../views/config-view.ts";
 import { intOf, textOf } from "../../../lab/checkers/views/fields.ts";
 import { baseName, BLOCKED, PRIMARY } from "../views/marker-view.ts";
 import { APPLY, type Apply } from "../views/layouts.ts";
@@ -175,8 +175,9 @@ class NoPrematureUnfence implements CheckerFold {
     const has = (voter: number, disk: string): boolean =>
       voter === member ||
       (this.#contacts.hasAnswered(member, voter, epoch, since) && this.#contacts.diskOf(member, voter) === disk);
-    const { voters, old } = this.#configs.of(member);
-    const side = [old, voters].find((one) => one !== undefined && weightOf(one, has) * 2 <= one.total);
+    // A lease outlasts a change of the members: each later majority has stored a newer entry, and so promised for longer.
+    const sides = this.#configs.since(member, since).map((config) => sideWithoutQuorum(config, has));
+    const side = sides.includes(undefined) ? undefined : sides.at(-1);
     if (side !== undefined)
       wrong.push(`only ${weightOf(side, has)} of ${side.total} voters answered it since ${formatSeconds(since)}`);
     if (state.appliedTerm !== epoch) wrong.push(`it has applied no entry of term ${epoch}`);

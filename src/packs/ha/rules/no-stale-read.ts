@@ -9,11 +9,12 @@ import {
   type ClientCall,
 } from "../../../lab/checkers/history/client-calls.ts";
 import { SEES_ALL_WRITES } from "../../../lab/checkers/history/overwritten-reads.ts";
-import { watchClockRate } from "./lease-exemptions.ts";
+import { ClockExemptions } from "./lease-exemptions.ts";
 import { describeValue } from "../../../history/model.ts";
 import type { Value } from "../../../history/operation.ts";
 import { STORE_COMMIT, type StoreCommit } from "../views/layouts.ts";
 import { defineClusterRule, needsHaNode, type ClusterContext, needsQuorum } from "../rule.ts";
+import { ConfirmedReads } from "../steps/confirmed-reads.ts";
 
 /** Commits remembered for each key. An older value is older than any that a correct node may still read. */
 const REMEMBERED = 4_096;
@@ -43,7 +44,7 @@ export const noStaleRead = defineClusterRule("no-stale-read", {
   unexercised: "no read succeeded",
   title: "No read of an overwritten value",
   headline: "A read returned an overwritten value",
-  rule: "A read gives the value of the latest write to its key that was acknowledged before the read began, or of a later one.",
+  rule: "A read gives the value of the latest write to its key that was acknowledged before the read began, or of a later one. A leader answers it only under its lease, or after a majority has confirmed it.",
   triggers: [...CLIENT_CALL_TRIGGERS, "point:store.commit", "state:clock"],
   premises: (run, cluster) => needsHaNode(run, cluster) ?? needsQuorum(run, cluster),
   forRegisters: SEES_ALL_WRITES,
@@ -55,11 +56,14 @@ class NoStaleRead implements CheckerFold {
   /** Each call remembers what was acknowledged when it began. */
   readonly #calls: ClientCalls<Acked>;
   readonly #keys = new Map<string, Key>();
+  readonly #clocks: ClockExemptions;
   #committedMax = 0;
   readonly rowReaders = [rowReader(STORE_COMMIT, (_head, row) => this.#committed(row))];
 
   constructor(context: ClusterContext) {
     this.#context = context;
+    this.#clocks = new ClockExemptions(context);
+    context.views.addStep(new ConfirmedReads(context));
     this.#calls = new ClientCalls(context.run);
   }
 
@@ -73,7 +77,7 @@ class NoStaleRead implements CheckerFold {
       if (call === undefined || record.outcome !== "ok") return;
       if (call.isWrite) this.#acknowledged(call, record);
       else this.#judge(call, record);
-    } else watchClockRate(this.#context, record);
+    } else this.#clocks.on(record);
   }
 
   /** Every store commits in the order of the log, so an entry is new when the first of them has it. */

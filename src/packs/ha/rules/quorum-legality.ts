@@ -109,9 +109,14 @@ class QuorumLegality implements CheckerFold {
     const term = intOf(record.fields["term"]);
     const leftMs = intOf(record.fields["leftMs"]);
     const began = record.time - this.#world.longest(member, leaseMs - leftMs + 1);
+    const beganMs = intOf(record.fields["untilMs"]) - leaseMs;
+    // A voter's promise begins no later than its answer is sent, which may be long before it arrives.
+    const hasPromised = (voter: number): boolean => {
+      const sentAtMs = this.#contacts.answeredSentAtMs(member, voter);
+      return this.#contacts.hasAnswered(member, voter, term, began) && (sentAtMs < 0 || sentAtMs >= beganMs);
+    };
     const has = (voter: number, disk: string): boolean =>
-      voter === member ||
-      (this.#contacts.hasAnswered(member, voter, term, began) && this.#contacts.diskOf(member, voter) === disk);
+      voter === member || (hasPromised(voter) && this.#contacts.diskOf(member, voter) === disk);
     this.#judge(record, member, has, {
       what: "answers",
       term,

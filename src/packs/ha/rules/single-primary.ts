@@ -5,6 +5,7 @@ import { LEASE_EXEMPTION_TRIGGERS, LeaseExemptions } from "./lease-exemptions.ts
 import { intOf } from "../../../lab/checkers/views/fields.ts";
 import { CLAIMS, LEASES, WORLD, CLUSTER_TICKS } from "../views/views.ts";
 import { defineClusterRule, type ClusterContext, DATABASE } from "../rule.ts";
+import { GatePasses } from "../steps/gate-passes.ts";
 
 /** Time limit for fencing if the scenario sets no bound. */
 const FENCE_LATENCY: Micros = 250_000;
@@ -18,14 +19,14 @@ interface Accepted {
 
 /**
  * With leases, a node may write from `writable=yes` until it says no, its process ends, or its lease ends in true time. Without
- * them only its own word ends it, and two may overlap for `2·ET + poll + fence latency` of running time an incident. Writes that
+ * them only its own word ends it, and two may overlap for two election timeouts, one poll and the time of a fence, counted while both run. Writes that
  * the gates accepted are held against the epochs that other gates accepted before.
  */
 export const singlePrimary = defineClusterRule("single-primary", {
   invariant: "I08",
   title: "At most one node may write",
   headline: "Two nodes could write at once",
-  rule: "At most one node may write at any moment. With leases off, two may write after a split, for two election timeouts, one poll period and 250 ms.",
+  rule: "At most one node may write at any moment: an unfenced leader with a lease, which has waited for its predecessor. With leases off, two may write after a split, for two election timeouts, one poll period and 250 ms.",
   takesBound: true,
   needs: ["state:writable", ...DATABASE],
   triggers: ["state:writable", "point:store.accept", ...LEASE_EXEMPTION_TRIGGERS],
@@ -42,6 +43,7 @@ class Strict implements CheckerFold {
   constructor(context: ClusterContext) {
     this.#context = context;
     this.#exemptions = new LeaseExemptions(context);
+    if (context.cluster.runsHaNode) context.views.addStep(new GatePasses(context));
     this.#claims = context.views.of(CLAIMS);
     this.#leases = context.views.of(LEASES);
   }
@@ -168,11 +170,12 @@ class Compat implements CheckerFold {
       this.#claims.since(this.#pair[0], "writable") > this.#claims.since(this.#pair[1], "writable")
         ? this.#pair[0]
         : this.#pair[1];
+    const early = late === this.#pair[0] ? this.#pair[1] : this.#pair[0];
     this.#context.violated({
       record: this.#claims.record(late, "writable"),
       time: due,
       nodes: [a, b],
-      message: `${a} and ${b} both may write since ${formatSeconds(this.#incidentSince)}, still at ${formatSeconds(due)}, longer than D_max = ${formatSeconds(this.#limit)}`,
+      message: `${a} and ${b} could both write from ${formatSeconds(this.#incidentSince)} on. With leases off, that may last ${formatSeconds(this.#limit)}, but at ${formatSeconds(due)} ${this.#context.cluster.id(early)} had still not stopped`,
       expected: `an overlap of at most ${formatSeconds(this.#limit)}`,
       observed: `an overlap of more than ${formatSeconds(this.#limit)}`,
     });

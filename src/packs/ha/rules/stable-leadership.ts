@@ -5,6 +5,7 @@ import { livenessPrecondition } from "./leader-exists.ts";
 import { intOf } from "../../../lab/checkers/views/fields.ts";
 import { COMMITS, CONFIGS, GROUP, WORLD } from "../views/views.ts";
 import { defineClusterRule, type ClusterContext } from "../rule.ts";
+import { Campaigns } from "../steps/campaigns.ts";
 
 /** The leadership of the newest term. */
 interface Reign {
@@ -28,7 +29,7 @@ export const stableLeadership = defineClusterRule("stable-leadership", {
   unexercised: "no leader long enough",
   title: "A connected leader stays",
   headline: "A healthy leader lost its term",
-  rule: "No term changes while a quorum including the leader is connected and healthy, even with partially connected or rejoining nodes.",
+  rule: "No term changes while a quorum including the leader is connected and healthy, even with partially connected or rejoining nodes. Only a healthy voter campaigns, after its hold-down and with a pre-vote first. An unhealthy leader steps down.",
   triggers: ["state:role", "state:health", "state:process", "sent:raft.timeout-now"],
   premises: livenessPrecondition,
   create: (context) => new StableLeadership(context),
@@ -49,6 +50,7 @@ class StableLeadership implements CheckerFold {
 
   constructor(context: ClusterContext) {
     this.#context = context;
+    if (context.cluster.runsOwnRaft) context.views.addStep(new Campaigns(context));
     this.#world = context.views.of(WORLD);
     this.#commits = context.views.of(COMMITS);
     this.#configs = context.views.of(CONFIGS);

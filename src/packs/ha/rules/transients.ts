@@ -29,7 +29,7 @@ const T_REINTEGRATE_MS = 5_000;
 /** Steps of an orderly end, each of which is left to itself after a second. */
 const SHUTDOWN_STEPS_MS = 6 * 1_000;
 
-/** From a detection to the fence that holds: D_max of the coordinator. */
+/** From a detection to the fence that holds, as the coordinator allows it. */
 function detectionToFenceMs({ electionTimeoutMs }: MemberSettings): number {
   return 2 * electionTimeoutMs + 200;
 }

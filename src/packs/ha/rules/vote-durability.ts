@@ -6,6 +6,7 @@ import type { CheckerFold } from "../../../lab/checkers/checker.ts";
 import { intOf } from "../../../lab/checkers/views/fields.ts";
 import { LEADER_MESSAGE, REPLY_SENT, SYNC, type TermMessage } from "../views/layouts.ts";
 import { defineClusterRule, type ClusterContext, RAFT } from "../rule.ts";
+import { DurableAnswers } from "../steps/durable-answers.ts";
 
 /** A message that left. */
 interface Reported extends RecordPlace {
@@ -49,7 +50,7 @@ export const voteDurability = defineClusterRule("vote-durability", {
   invariant: "I05",
   title: "Votes and terms last",
   headline: "A node forgot its vote or its term, or voted twice",
-  rule: "A node's term never decreases, even across restarts. It votes for at most one candidate in a term, and writes its vote to disk before it answers.",
+  rule: "A node's term never decreases, even across restarts. It votes for at most one candidate in a term, and writes its vote and its entries to disk before it answers.",
   needs: RAFT,
   triggers: [
     "sent:raft.*",
@@ -73,6 +74,7 @@ class VoteDurability implements CheckerFold {
 
   constructor(context: ClusterContext) {
     this.#context = context;
+    if (context.cluster.runsOwnRaft) context.views.addStep(new DurableAnswers(context));
     this.#voters = context.cluster.ids.map(newVoter);
   }
 

@@ -20,6 +20,8 @@ export class ClaimView implements TraceListener {
     "state:quorum",
     "state:writable",
     "state:health",
+    "state:replica",
+    "state:shutdown",
   ];
   readonly #cluster: Cluster;
   readonly #claims: Map<string, Claim>[];

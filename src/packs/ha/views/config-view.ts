@@ -1,4 +1,4 @@
-import type { PointRecord, TraceRecord } from "../../../trace/record.ts";
+import type { Micros, PointRecord, TraceRecord } from "../../../trace/record.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
 import type { Cluster } from "../cluster.ts";
 import { intOf, textOf } from "../../../lab/checkers/views/fields.ts";
@@ -35,6 +35,8 @@ export class ConfigView implements TraceListener {
   readonly #cluster: Cluster;
   readonly #founding: ConfigInForce;
   readonly #inForce: ConfigInForce[];
+  /** Configurations that each member has left, and when. */
+  readonly #left: { readonly config: ConfigInForce; readonly time: Micros }[][];
   /** Configuration entries by index and term. */
   readonly #known = new Map<string, ConfigInForce>();
   /** True if any configuration besides the first was ever in force. */
@@ -58,10 +60,17 @@ export class ConfigView implements TraceListener {
       learners: "",
     };
     this.#inForce = cluster.ids.map(() => this.#founding);
+    this.#left = cluster.ids.map(() => []);
   }
 
   of(member: number): ConfigInForce {
     return this.#inForce[member] as ConfigInForce;
+  }
+
+  /** All that were in force at a member from `time` on, oldest first. */
+  since(member: number, time: Micros): ConfigInForce[] {
+    const left = (this.#left[member] ?? []).filter((one) => one.time >= time);
+    return [...left.map(({ config }) => config), this.of(member)];
   }
 
   on(record: TraceRecord): void {
@@ -76,6 +85,7 @@ export class ConfigView implements TraceListener {
     const config = this.#read(record);
     const before = this.of(member);
     this.hasChanged = true;
+    this.#left[member]?.push({ config: before, time: record.time });
     this.#inForce[member] = config;
     this.lastFault = undefined;
     const key = `${config.index}/${config.term}`;

@@ -68,20 +68,42 @@ export const SYNC = layout({
 /** A member sends a message as leader. */
 export const LEADER_MESSAGE = layout({
   triggers: ["sent:raft.append", "sent:raft.heartbeat"],
-  rowOf: (fields) => ({ type: textOf(fields["type"]), term: intOf(fields["term"]) }),
+  rowOf: (fields) => ({
+    type: textOf(fields["type"]),
+    term: intOf(fields["term"]),
+    sentAtMs: intOf(fields["sentAtMs"]),
+  }),
 });
-export type TermMessage = RowOf<typeof LEADER_MESSAGE>;
+export type TermMessage = Pick<RowOf<typeof LEADER_MESSAGE>, "type" | "term">;
+
+/** A leader's message reaches a member. Only a heartbeat has `leaderCommit`. */
+export const LEADER_HEARD = layout({
+  triggers: ["delivered:raft.append", "delivered:raft.heartbeat"],
+  rowOf: (fields) => ({
+    term: intOf(fields["term"]),
+    revoked: intOf(fields["revoked"]),
+    leaderCommit: intOf(fields["leaderCommit"]),
+  }),
+});
 
 /** A member answers its leader. */
 export const REPLY_SENT = layout({
   triggers: ["sent:raft.append-reply", "sent:raft.heartbeat-reply"],
-  rowOf: (fields) => ({ type: textOf(fields["type"]), term: intOf(fields["term"]) }),
+  rowOf: (fields) => ({
+    type: textOf(fields["type"]),
+    term: intOf(fields["term"]),
+    matchIndex: intOf(fields["matchIndex"]),
+  }),
 });
 
 /** An answer reaches a leader. */
 export const REPLY = layout({
   triggers: ["delivered:raft.append-reply", "delivered:raft.heartbeat-reply"],
-  rowOf: (fields) => ({ term: intOf(fields["term"]), disk: textOf(fields["disk"]) }),
+  rowOf: (fields) => ({
+    term: intOf(fields["term"]),
+    disk: textOf(fields["disk"]),
+    sentAtMs: intOf(fields["sentAtMs"]),
+  }),
 });
 export type Reply = RowOf<typeof REPLY>;
 

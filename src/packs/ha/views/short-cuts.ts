@@ -26,6 +26,20 @@ export class ShortCuts {
     return false;
   }
 
+  /** Forgets the long cuts that are over. @returns the end of the last long cut, which is `now` while one lasts. */
+  takeLongOnesEnd(now: Micros): Micros {
+    let last = 0;
+    for (const [link, since] of this.#since) {
+      const end = this.#upSince.get(link) ?? now;
+      if (end - since <= this.limit) continue;
+      last = Math.max(last, end);
+      if (now - end < this.#gap) continue;
+      this.#since.delete(link);
+      this.#upSince.delete(link);
+    }
+    return last;
+  }
+
   /** A link that has been cut for longer than the limit; `undefined` for none. */
   tooLong(now: Micros): string | undefined {
     for (const [link, since] of this.#since) if ((this.#upSince.get(link) ?? now) - since > this.limit) return link;

@@ -132,6 +132,10 @@ export class WorldView implements TraceListener {
   longest(member: number, ms: number): Micros {
     return Math.ceil((ms * 1_000 * 1_000_000) / (1_000_000 + this.slowestPpm(member)));
   }
+  /** The shortest true time that `ms` of its own clock may have taken at any rate it had so far, less the rounding of two readings. */
+  shortest(member: number, ms: number): Micros {
+    return Math.floor(((ms - 2) * 1_000 * 1_000_000) / (1_000_000 + this.fastestPpm(member)));
+  }
 
   /** No fault makes time bounds meaningless for it: since when, or `Infinity` while one does. */
   calmSince(member: number): Micros {

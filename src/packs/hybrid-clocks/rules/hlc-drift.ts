@@ -34,7 +34,7 @@ export const hlcDrift = defineChecker("hlc-drift", {
   unexercised: "no hlc used",
   title: "Stamps stay near physical time",
   headline: "A hybrid clock accepted or refused the wrong offset",
-  rule: "A timestamp is at most 3 s ahead of the latest wall clock time among the events that led to it. A node rejects a received timestamp only if it is too far ahead.",
+  rule: "A timestamp is never behind its wall clock, and at most 3 s ahead of the latest wall clock time among the events that led to it. A node rejects a received timestamp only if it is too far ahead.",
   needs: HLC_RECORDS,
   triggers: ["point:hlc", "point:hlc.*", "state:clock", "state:process"],
   premises: needsHlc,
@@ -93,6 +93,12 @@ class HlcDrift implements CheckerFold {
         what: `stamped by a wall reading of ${wallMs} while its wall clock showed ${trueMs}`,
         expected: String(trueMs),
         observed: String(wallMs),
+      });
+    } else if (given.ms < wallMs) {
+      this.#violated(record, {
+        what: `gave the stamp ${nameStamp(given)} while its wall clock showed ${wallMs}`,
+        expected: `at least ${wallMs}`,
+        observed: String(given.ms),
       });
     } else if (node.maxOffsetMs >= 0 && aheadMs > node.maxOffsetMs) {
       this.#violated(record, {

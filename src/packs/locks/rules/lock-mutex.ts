@@ -38,8 +38,10 @@ class LockMutex implements CheckerFold {
       this.#ungranted(record, claim);
       return;
     }
-    for (const other of this.#locks.claims(claim.key)) {
-      if (other.node === claim.node || !this.#binds(other)) continue;
+    for (const one of this.#locks.claims(claim.key)) {
+      // Two jobs of one node exclude each other too.
+      const other = one === claim ? claim.beside : one;
+      if (other === undefined || !this.#binds(other)) continue;
       if (record.time < this.#locks.until(other, record.time)) this.#overlap(record, claim, other);
     }
   }

@@ -5,6 +5,7 @@ import type { Deadline } from "../../../lab/checkers/views/deadlines.ts";
 import { textOf } from "../../../lab/checkers/views/fields.ts";
 import { LOCK_GRACE, type LockView, LOCKS, LOCK_RECORDS } from "../lock-view.ts";
 import { NODES } from "../../../lab/checkers/views/node-world.ts";
+import { HolderDeadlines } from "../steps/holder-deadlines.ts";
 
 /**
  * Judges the server's handling of a grant by the server's records. A holder must release in time, by its own claim
@@ -15,7 +16,7 @@ export const lockOwnership = defineChecker("lock-ownership", {
   unexercised: "no lock used",
   title: "Hands off other holders' locks",
   headline: "A node used a lock that was no longer its own",
-  rule: "Only the holder of a lock can extend or release it, and an expired lock is never revived. No holder continues after its own deadline.",
+  rule: "Only the holder of a lock can extend or release it, and an expired lock is never revived. No holder continues after its own deadline, which is earlier than the end of its grant.",
   needs: LOCK_RECORDS,
   triggers: ["point:lock.extend", "point:lock.release", "state:lock>*", "state:process", "state:clock", "fault"],
   create: (context) => new LockOwnership(context),
@@ -31,6 +32,7 @@ class LockOwnership implements CheckerFold {
 
   constructor(context: CheckerContext) {
     this.#context = context;
+    context.views.addStep(new HolderDeadlines(context));
     this.#locks = context.views.of(LOCKS);
     this.#nodes = context.views.of(NODES);
     this.#clock = context.views.timetable({ triggers: LOCK_RECORDS });

@@ -3,6 +3,7 @@ import { formatSeconds } from "../../../trace/units.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "../../../lab/checkers/checker.ts";
 import { intOf, textOf } from "../../../lab/checkers/views/fields.ts";
 import { type AcceptedReceipt, type CreatedReceipt, RECEIPTS, RECEIPT_RECORDS } from "../views/receipt-view.ts";
+import { LockedSending } from "../steps/locked-sending.ts";
 
 /**
  * Uses the OFD's own record of accepted receipts over all its lives. Accepted receipts are compared with the
@@ -14,7 +15,7 @@ export const noDuplicateReceipt = defineChecker("no-duplicate-receipt", {
   unexercised: "no receipt was accepted",
   title: "No receipt is accepted twice",
   headline: "A receipt was accepted twice or with the wrong content",
-  rule: "An OFD accepts each receipt once, with its own number, and with the content that was created.",
+  rule: "An OFD accepts each receipt once, with its own number, and with the content that was created. A till sends only while it holds the lock.",
   needs: RECEIPT_RECORDS,
   triggers: ["point:ofd.accept", "point:receipt.create", "delivered:pos.create", "delivered:ofd.register"],
   create: (context) => new NoDuplicateReceipt(context),
@@ -32,6 +33,7 @@ class NoDuplicateReceipt implements CheckerFold {
 
   constructor(context: CheckerContext) {
     this.#context = context;
+    context.views.addStep(new LockedSending(context));
     this.#receipts = context.views.of(RECEIPTS);
   }
 

@@ -3,6 +3,7 @@ import { formatSeconds } from "../../../trace/units.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "../../../lab/checkers/checker.ts";
 import { textOf, configEntry } from "../../../lab/checkers/views/fields.ts";
 import { RECEIPT_RECORDS } from "../views/receipt-view.ts";
+import { CountedRetries } from "../steps/counted-retries.ts";
 
 /**
  * Attempts are counted where the network saw them: a registration that was sent for the first time, not its repetitions. Some of them may
@@ -13,7 +14,7 @@ export const noEarlyDeadLetter = defineChecker("no-early-dead-letter", {
   unexercised: "no receipt was given up",
   title: "No receipt is given up early",
   headline: "A receipt was given up too early",
-  rule: "A receipt is abandoned only after the OFD refused it, or after `retriesMax` attempts to send it.",
+  rule: "A receipt is abandoned only after the OFD refused it, or after `retriesMax` attempts to send it. Only a call that failed counts as an attempt.",
   needs: RECEIPT_RECORDS,
   triggers: ["sent:ofd.register", "point:ofd.refuse", "point:receipt.status"],
   create: (context) => new NoEarlyDeadLetter(context),
@@ -29,6 +30,7 @@ class NoEarlyDeadLetter implements CheckerFold {
   constructor(context: CheckerContext) {
     const adapters = context.run.nodes.filter(({ program }) => program === "pos-adapter");
     this.#context = context;
+    context.views.addStep(new CountedRetries(context));
     this.#retriesMax = Math.min(...adapters.map(({ config }) => Number(configEntry(config, "retriesMax"))));
   }
 

@@ -4,6 +4,7 @@ import { defineChecker, type CheckerContext, type CheckerFold } from "../../../l
 import { textOf, configEntry } from "../../../lab/checkers/views/fields.ts";
 import { type ReceiptCopy, RECEIPTS, RECEIPT_RECORDS } from "../views/receipt-view.ts";
 import { NODES } from "../../../lab/checkers/views/node-world.ts";
+import { StoredChanges } from "../steps/stored-changes.ts";
 
 /** A node that has run for so long has read its disk, or its log, again. */
 const SETTLED: Micros = 5_000_000;
@@ -30,7 +31,7 @@ export const noLostReceipt = defineChecker("no-lost-receipt", {
   unexercised: "no receipt was created",
   title: "No receipt is lost",
   headline: "An acknowledged receipt was lost or mishandled",
-  rule: "An acknowledged receipt never disappears, and its status changes only in the permitted order. It counts as synced only if the OFD has stored it.",
+  rule: "An acknowledged receipt is on disk and never disappears, and its status changes only in the permitted order and under the newest claim. It counts as synced only if the OFD has stored it.",
   needs: RECEIPT_RECORDS,
   triggers: ["point:receipt.*", "state:link>*", "fault"],
   create: (context) => new NoLostReceipt(context),
@@ -47,6 +48,7 @@ class NoLostReceipt implements CheckerFold {
 
   constructor(context: CheckerContext) {
     this.#context = context;
+    context.views.addStep(new StoredChanges(context));
     this.#receipts = context.views.of(RECEIPTS);
     this.#nodes = context.views.of(NODES);
     const replicated = context.run.nodes.filter(({ config }) => configEntry(config, "buffer") === "replicated");
