@@ -27,7 +27,18 @@ with open(sys.argv[1], "r+b") as file:
 `;
 
 const troubles = fc.record({
-  kind: fc.constantFrom("isolation", "isolation", "flapping", "loss", "kill", "restart", "ANALYZE", "VACUUM", "flipped bit", "changed rows"),
+  kind: fc.constantFrom(
+    "isolation",
+    "isolation",
+    "flapping",
+    "loss",
+    "kill",
+    "restart",
+    "ANALYZE",
+    "VACUUM",
+    "flipped bit",
+    "changed rows",
+  ),
   target: fc.constantFrom("primary", "primary", ...IDS),
   steps: fc.integer({ min: 2, max: 12 }),
   /** Comes on these nodes just before a damage. */
@@ -100,7 +111,8 @@ class TroubledCluster {
     await this.host.sleep(1_000);
     const keptBefore = cluster.kept(id).length;
     for (const node of maintenance.nodes) cluster.engine(node).exec(maintenance.sql);
-    if (kind === "changed rows") cluster.engine(id).exec(`UPDATE accounts SET owner = 'by hand' WHERE rowid = ${1 + (byte % 3)}`);
+    if (kind === "changed rows")
+      cluster.engine(id).exec(`UPDATE accounts SET owner = 'by hand' WHERE rowid = ${1 + (byte % 3)}`);
     else {
       execFileSync("python3", ["-c", FLIP, cluster.file(id), String(byte), String(bit)]);
       cluster.engine(id).exec("PRAGMA shrink_memory");
@@ -122,7 +134,10 @@ class TroubledCluster {
           { sql: `DELETE FROM orders WHERE id % 7 = ${i}` },
           { sql: "UPDATE accounts SET cents = cents + 1 WHERE rowid = 3" },
         ];
-        cluster.node(id).write(statements).catch(() => undefined);
+        cluster
+          .node(id)
+          .write(statements)
+          .catch(() => undefined);
       }
       await host.sleep(300);
     }
@@ -139,9 +154,15 @@ async function expectRightRows(t: TestContext, seed: number, sequence: readonly 
   const [items, ...others] = await cluster.settle();
   const log = cluster.logs.join("\n");
   t.expect(others, log).toEqual([items, items]);
-  t.expect(IDS.map((id) => troubled.ownersAt(id)), log).toEqual(thrice(OWNERS));
+  t.expect(
+    IDS.map((id) => troubled.ownersAt(id)),
+    log,
+  ).toEqual(thrice(OWNERS));
   const alarms = cluster.logs.filter((line) => ALARM.test(line));
-  t.expect(alarms.filter((line) => !damaged.has(line.slice(0, 2) as Id)), log).toEqual([]);
+  t.expect(
+    alarms.filter((line) => !damaged.has(line.slice(0, 2) as Id)),
+    log,
+  ).toEqual([]);
   return troubled;
 }
 
