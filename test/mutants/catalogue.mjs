@@ -2,10 +2,25 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { probed } from "./promises/list.mjs";
 
 export const root = fileURLToPath(new URL("../../", import.meta.url));
 
 export const catalogue = JSON.parse(readFileSync(new URL("catalogue.json", import.meta.url), "utf8"));
+
+/** Id of the one build that has the bugs of all promises, behind switches. */
+export const PROBED = "probed";
+
+/** @returns {Map<string, string>} The sources of that build, by absolute path. */
+export function probeSources() {
+  const changes = probed.map(({ id, change: [file, find, replace] }) => ({
+    file: `system/${file}`,
+    find,
+    replace: replace.replaceAll("bug(", `probe("${id}", `),
+  }));
+  const header = `import { probe } from "${new URL("promises/switches.mjs", import.meta.url).href}";\n`;
+  return new Map([...mutateSources({ id: PROBED, changes })].map(([path, source]) => [path, header + source]));
+}
 
 /** @returns {Map<string, string>} The sources that a bug changes, by absolute path. */
 export function mutateSources({ id, changes }) {

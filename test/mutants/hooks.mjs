@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { transformSync } from "rolldown/utils";
-import { catalogue, mutateSources, root } from "./catalogue.mjs";
+import { catalogue, mutateSources, PROBED, probeSources, root } from "./catalogue.mjs";
 
 const DIST = new URL("../../dist/", import.meta.url).href;
 /** Relative imports of compiled code, which has no imports of types. */
@@ -39,7 +39,10 @@ function findSource(url) {
 }
 
 function getMutant(id) {
-  if (!mutants.has(id)) mutants.set(id, { sources: mutateSources(catalogue.find((one) => one.id === id)) });
+  if (!mutants.has(id)) {
+    const sources = id === PROBED ? probeSources() : mutateSources(catalogue.find((one) => one.id === id));
+    mutants.set(id, { sources });
+  }
   return mutants.get(id);
 }
 

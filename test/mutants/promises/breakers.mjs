@@ -1,0 +1,95 @@
+export const breakers = [
+  { id: "B63", promise: "A half-open breaker lets only its probes through.", catalogued: true },
+  {
+    id: "B65",
+    promise: "A breaker closes within its recovery timeout and two calls after its service has recovered.",
+    catalogued: true,
+  },
+  { id: "B67", promise: "A result counts only if the state has not changed since its call began.", catalogued: true },
+  { id: "B69", promise: "A breaker closes only after enough successful probes.", catalogued: true },
+  { id: "B71", promise: "A refused call never postpones the recovery.", catalogued: true },
+  {
+    id: "failures-in-a-row",
+    promise: "Only failures in a row open a breaker.",
+    rule: "breaker-exact",
+    scenario: "pos-till",
+    change: [
+      "components/circuit-breaker/breaker-config.ts",
+      "this.#failures + 1 : 0;",
+      "this.#failures + 1 : bug(this.#failures > 0) ? this.#failures : 0;",
+    ],
+  },
+  {
+    id: "stays-open",
+    promise: "An open breaker rejects every call for its recovery timeout.",
+    rule: "breaker-exact",
+    scenario: "pos-till",
+    change: [
+      "components/circuit-breaker/circuit-breaker.ts",
+      "if (leftMs > 0) this.#refuse(leftMs);",
+      "if (leftMs > 0 && !bug(leftMs < 1_000)) this.#refuse(leftMs);",
+    ],
+  },
+  {
+    id: "failed-probe",
+    promise: "One failed probe opens the breaker again.",
+    rule: "breaker-exact",
+    scenario: "pos-till",
+    change: [
+      "components/circuit-breaker/circuit-breaker.ts",
+      '    if (isFailure) this.#move("open", "probe-failed", false);',
+      '    if (bug(isFailure)) return;\n    if (isFailure) this.#move("open", "probe-failed", false);',
+    ],
+  },
+  {
+    id: "probe-returned",
+    promise: "A probe that has ended frees its place.",
+    rule: "breaker-exact",
+    scenario: "pos-till",
+    change: [
+      "components/circuit-breaker/circuit-breaker.ts",
+      'if (this.#state === "half-open") this.#probes--;',
+      'if (this.#state === "half-open" && !bug(result === "ignored" || (result === "success" && this.#successes + 1 < this.#config.successThreshold))) this.#probes--;',
+    ],
+  },
+  {
+    id: "call-timeout",
+    promise: "A call fails at its time limit.",
+    rule: "breaker-exact",
+    scenario: "pos-till",
+    change: [
+      "components/circuit-breaker/circuit-breaker.ts",
+      "call.timer?.arm(this.#config.callTimeoutMs);",
+      "call.timer?.arm(bug(true) ? this.#config.callTimeoutMs >> 3 : this.#config.callTimeoutMs);",
+    ],
+  },
+  {
+    id: "failure-counts",
+    promise: "A failure of the service is never ignored.",
+    rule: "breaker-exact",
+    scenario: "pos-till",
+    change: ["components/receipts/sync-worker.ts", "|| error.isBusiness;", "|| error.isBusiness || bug(true);"],
+  },
+  {
+    id: "refusal-ignored",
+    promise: "An answer about the receipt or the lock never counts as a failure.",
+    rule: "breaker-exact",
+    scenario: "pos-redis",
+    change: [
+      "components/circuit-breaker/circuit-breaker.ts",
+      'return this.#isIgnored(error) ? "ignored"',
+      'return this.#isIgnored(error) && !bug(error?.isBusiness === true) ? "ignored"',
+    ],
+  },
+  {
+    id: "through-breaker",
+    promise: "A till calls its OFD only through the breaker.",
+    rule: "breaker-exact",
+    scenario: "pos-till",
+    change: [
+      "components/receipts/sync-worker.ts",
+      "    return breaker.call(",
+      "    return (bug(receipt.retryCount > 0) ? { call: (work) => work(lock.signal) } : breaker).call(",
+    ],
+  },
+];

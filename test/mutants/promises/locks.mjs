@@ -1,0 +1,87 @@
+export const locks = [
+  { id: "B53", promise: "Only the holder of a lock can release it.", catalogued: true },
+  { id: "B57", promise: "A failed extension is tried again.", catalogued: true },
+  { id: "B59", promise: "A grant whose answer arrives after its deadline is never held.", catalogued: true },
+  { id: "B61", promise: "Fencing tokens always grow, also after a failover of Redis.", catalogued: true },
+  { id: "A53", promise: "A lock has only one holder at a time.", catalogued: true },
+  {
+    id: "lock-margin",
+    promise: "A holder subtracts 1 % of the TTL and 2 ms.",
+    rule: "lock-ownership",
+    scenario: "pos-redis",
+    change: [
+      "components/lock/granted-lock.ts",
+      "return ttlMs - Math.ceil(ttlMs / 100) - 2;",
+      "return bug(true) ? ttlMs : ttlMs - Math.ceil(ttlMs / 100) - 2;",
+    ],
+  },
+  {
+    id: "grant-start",
+    promise: "A grant counts from the moment when its request was sent.",
+    rule: "lock-ownership",
+    scenario: "pos-redis",
+    change: [
+      "components/lock/lock-client.ts",
+      "const untilMs = askedAtMs + validityMs(ttlMs);",
+      "const untilMs = (bug(true) ? clock.monotonic() : askedAtMs) + validityMs(ttlMs);",
+    ],
+  },
+  {
+    id: "extension-start",
+    promise: "An extension counts from the moment when it was sent.",
+    rule: "lock-ownership",
+    scenario: "pos-redis",
+    change: [
+      "components/lock/granted-lock.ts",
+      "const untilMs = sentAtMs + validityMs(ttlMs);",
+      "const untilMs = (bug(true) ? clock.monotonic() : sentAtMs) + validityMs(ttlMs);",
+    ],
+  },
+  {
+    id: "extension-refused",
+    promise: "The answer that a lock is another's ends it for good.",
+    rule: "lock-ownership",
+    scenario: "pos-redis",
+    change: ["components/lock/granted-lock.ts", "    if (!isOurs) {", "    if (!isOurs && !bug(true)) {"],
+  },
+  {
+    id: "extension-failed",
+    promise: "An extension without an answer never moves the deadline.",
+    rule: "lock-ownership",
+    scenario: "pos-redis",
+    change: [
+      "components/lock/granted-lock.ts",
+      "      if (this.#options.autoExtend) this.#renewal.arm(Math.ceil(ttlMs / 10));",
+      "      if (bug(true)) states.hold(this, (this.#untilMs = sentAtMs + validityMs(ttlMs)));\n      if (this.#options.autoExtend) this.#renewal.arm(Math.ceil(ttlMs / 10));",
+    ],
+  },
+  {
+    id: "lock-deadline",
+    promise: "At its deadline a lock ends, even without a connection to the server.",
+    rule: "lock-ownership",
+    scenario: "pos-raft",
+    change: [
+      "components/lock/granted-lock.ts",
+      '>= this.#untilMs) this.#lose("expired");',
+      '>= this.#untilMs && !bug(this.#options.clock.monotonic() < this.#untilMs + 500)) this.#lose("expired");',
+    ],
+  },
+  {
+    id: "release-order",
+    promise: "A holder stops holding before it releases.",
+    rule: "lock-ownership",
+    scenario: "pos-redis",
+    change: ["components/lock/granted-lock.ts", "    if (wasHeld) {", "    if (wasHeld && !bug(true)) {"],
+  },
+  {
+    id: "raft-lock-busy",
+    promise: "A Raft group replaces a grant only after it has expired.",
+    rule: "lock-mutex",
+    scenario: "pos-raft",
+    change: [
+      "components/raft/lock-table.ts",
+      "if (grant !== undefined && grant.since !== request.over) return",
+      "if (grant !== undefined && grant.since !== request.over && !bug(true)) return",
+    ],
+  },
+];
