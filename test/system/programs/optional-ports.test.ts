@@ -56,7 +56,13 @@ async function messagesOf(cluster: object, adapt: (env: NodeEnv) => NodeEnv): Pr
       return start(adapt(env), config);
     });
   }
-  const scenario = { name: "ports", ...cluster, faults: FAULTS, checks: "all", duration: "6s" } as ScenarioInput;
+  const scenario = {
+    name: "ports",
+    ...cluster,
+    faults: FAULTS,
+    checks: "all",
+    duration: "6s",
+  } as unknown as ScenarioInput;
   const { trace } = await runScenario(scenario, { seed: "1", keepTrace: true, strict: false });
   expect(starts).toBeGreaterThan(3);
   const records = Array.from({ length: trace!.count }, (_, id) => trace!.record(id));
