@@ -12,6 +12,7 @@
 //
 // `kinds` has the generators, and `client` calls the user's module and records. `rules` hands the records to the checkers of `history`.
 import { z } from "zod";
+import { recordsAs } from "../../lab/checkers/history/client-calls.ts";
 import type { Caveat, Pack } from "../../lab/pack/pack.ts";
 import { noConfig } from "../../lab/pack/program.ts";
 import type { Workload } from "../../lab/pack/workload.ts";
@@ -81,5 +82,7 @@ export const workloads: Pack = {
       `The client's code threw outside any call, which was ignored: ${sentence(String(fields["error"]))}`,
   },
   story: async ({ nodes }) =>
-    nodes.some(({ program }) => isClient(program)) ? new WorkloadSummary() : { triggers: [], on: () => undefined },
+    nodes.some((node) => isClient(node.program) || recordsAs(node, "register"))
+      ? new WorkloadSummary()
+      : { triggers: [], on: () => undefined },
 };

@@ -31,7 +31,7 @@ export class Tally implements TraceListener {
   readonly byNode = new Map<string, Count>();
   readonly failedOpens = createCount();
   readonly #activeFaults = new Set<string>();
-  readonly #open = new Map<RecordId, readonly Count[]>();
+  readonly #open = new Map<RecordId, Count[]>();
 
   on(record: TraceRecord): void {
     if (record.kind === "invoke") this.#begin(record);
@@ -48,7 +48,8 @@ export class Tally implements TraceListener {
   }
 
   #begin(record: InvokeRecord): void {
-    const { model, node, round, isDelete } = readFacts(record);
+    const isOfRegister = record.name === "read" || record.name === "write";
+    const { model = isOfRegister ? "register" : undefined, node, round, isDelete } = readFacts(record);
     if (model === undefined || round !== undefined) return;
     const workload = this.byModel.get(model) ?? {
       all: createCount(),
@@ -64,8 +65,15 @@ export class Tally implements TraceListener {
   }
 
   #end(record: CompleteRecord): void {
-    const { error } = readFacts(record);
-    for (const count of this.#open.get(record.invoke) ?? []) {
+    const { error, node } = readFacts(record);
+    const counts = this.#open.get(record.invoke) ?? [];
+    // An HTTP client knows its node only once it has a connection.
+    if (node !== undefined && counts.length > 0) {
+      const atNode = findCount(this.byNode, node);
+      atNode.begun++;
+      counts.push(atNode);
+    }
+    for (const count of counts) {
       if (record.outcome === "ok") count.ok++;
       if (error === undefined) count.answered++;
       else addError(count, error);

@@ -1,5 +1,8 @@
-import { describe, expect, it } from "vitest";
-import { runStack, server } from "../http/stack.ts";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { runFile, runStack, server } from "../http/stack.ts";
 import { findVerdict, runStore, STORE } from "./run.ts";
 
 const IMPORT = `import { send } from "./connection.js";`;
@@ -43,6 +46,18 @@ describe("a client", () => {
     const ran = await runStore("register", { file, client, keys: SHORT });
     expect(ran.findings).toBe("");
     expect(findVerdict(ran, "linearizable")).toBe("holds");
+  });
+
+  it("may be named in a scenario in code, and gives the same digest in each run", async () => {
+    const code = `import { defineScenario } from "faultline";
+      export default defineScenario({ name: "code", nodes: [{ name: "db", run: "./server.js", env: { ID: "db" } }],
+        workload: [{ kind: "set", client: "./client.js", env: { KIND: "set" }, until: "500ms", timeout: "1s" }] });`;
+    const folder = mkdtempSync(join(tmpdir(), "faultline-workloads-"));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    for (const [name, text] of Object.entries({ ...STORE, "code.ts": code })) writeFileSync(join(folder, name), text);
+    const first = await runFile(join(folder, "code.ts"));
+    expect(first.outcome).toBe("holds");
+    expect((await runFile(join(folder, "code.ts"))).result.digest).toBe(first.result.digest);
   });
 
   it("may take the name of its set", async () => {
@@ -151,9 +166,12 @@ describe("clients of a cluster whose followers refuse", () => {
     const yaml = `nodes: [{ name: api, count: 3, run: ./api.cjs, env: { ID: "{id}" } }]
 workload:
   - { kind: http, target: "http://api:3000", clients: 6, rate: 60/s, until: 1s, steps: [{ request: "PUT /{client}", as: { write: x, value: "{n}" } }] }`;
-    const { lines, operations } = await runStack(yaml, { "api.cjs": server(handler) });
+    const { lines, operations, result } = await runStack(yaml, { "api.cjs": server(handler) });
     expect([...new Set(lines)].sort()).toEqual(["/1 api1", "/2 api2", "/3 api1", "/4 api1", "/5 api1", "/6 api3"]);
     expect(new Set(operations.map(({ node }) => node))).toEqual(new Set(["api1", "api2", "api3"]));
+    expect(result.summary.find(({ name }) => name === "at each node")?.value).toMatch(
+      /^api1 .*, api2 0 of \d+, api3 0/,
+    );
   });
 });
 

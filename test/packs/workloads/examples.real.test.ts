@@ -1,10 +1,12 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { delimiter, join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { runFile } from "../http/stack.ts";
-import { hasServer } from "../threaded/installed.ts";
-import { findAnomaly } from "./run.ts";
+import { hasServer, IS_SUPPORTED } from "../threaded/installed.ts";
+import { findAnomaly, findVerdict } from "./run.ts";
 
 const FOLDER = "examples/workloads";
+const hasEtcd = (process.env["PATH"] ?? "").split(delimiter).some((folder) => existsSync(join(folder, "etcd")));
 
 async function expectAnomaly(name: string, rule: string, kind: string): Promise<void> {
   const ran = await runFile(`${FOLDER}/${name}.yaml`);
@@ -45,4 +47,11 @@ describe.runIf(hasServer("mongodb"))("a replica set of MongoDB in a partition", 
 // The guide's test runs the scenario that loses elements.
 describe.runIf(hasServer("redis-server"))("Redis with Sentinel in a partition", () => {
   it("keeps the elements for which it waited", () => expectToHold("sentinel-wait"));
+});
+
+describe.runIf(IS_SUPPORTED && hasEtcd)("etcd in a partition", () => {
+  it("is not linearizable with serializable reads", async () => {
+    expect(findVerdict(await runFile(`${FOLDER}/etcd-serializable.yaml`), "linearizable")).toBe("violated");
+  });
+  it("is linearizable with its default reads", () => expectToHold("etcd-linearizable"));
 });

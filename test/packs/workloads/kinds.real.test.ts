@@ -34,6 +34,12 @@ describe("a store with a bug", () => {
     ["counter", "counter-adds-up", "lost-write", AFTER_CRASH],
     ["counter", "counter-adds-up", "unexpected-value", { bug: "repeats" }],
     ["bank", "bank-balances", "wrong-total", { env: "IS_TORN: 1" }],
+    [
+      "bank",
+      "bank-balances",
+      "lost-write",
+      { keys: "until: 2s, keys: 2, rate: 300/s, settle: 2s", bug: "drops-transfers" },
+    ],
     ["queue", "queue-delivers", "lost-write", AFTER_CRASH],
     ["queue", "queue-delivers", "duplicate", { bug: "repeats", keys: "until: 3s, exactlyOnce: true" }],
     ["lock", "lock-excludes", "token-order", AFTER_CRASH],
@@ -71,6 +77,19 @@ describe("the rule isolation", () => {
   it("refuses an unknown level", async () => {
     await expect(run("{ isolation: { level: serialisable } }")).rejects.toThrow(/Did you mean "serializable"/);
   });
+});
+
+it("does not call a transfer lost that the client may have skipped in silence", async () => {
+  const ran = await runStore("bank", { env: "IS_SILENT: 1", keys: "until: 2s, keys: 2, rate: 300/s" });
+  expect(ran.outcome).toBe("inconclusive");
+  expect(ran.findings).toContain("let transfer return false whenever it moves no money");
+});
+
+it("leaves out the rules about services unless they are listed", async () => {
+  const run = (checks: string): ReturnType<typeof runStore> =>
+    runStore("unique-ids", { count: 1, keys: "until: 500ms", rest: `checks: ${checks}` });
+  expect(findVerdict(await run("all"), "requests-end")).toBe("not-exercised");
+  expect(findVerdict(await run("[all, requests-end]"), "requests-end")).toBe("holds");
 });
 
 describe("the final reads", () => {

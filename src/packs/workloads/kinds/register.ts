@@ -6,6 +6,8 @@ import { parseBoolean, parseValue } from "../results.ts";
 
 /** Shares of reads among all operations, and of the other two among the changes. */
 const PERCENT = { read: 50, cas: 40, delete: 10 };
+/** A client at a node that is cut off spends most of its time in writes that time out. So each is followed by a row of reads. */
+const READS_AFTER_FAILURE = 5;
 
 export const register: Kind = {
   name: "register",
@@ -25,17 +27,21 @@ class RegisterGenerator implements Generator {
   readonly #seen = new Map<string, Plain>();
   /** Keys that an operation has used. */
   readonly #used = new Set<string>();
+  /** Reads that each client still makes after a write that did not succeed. */
+  readonly #readsLeft = new Map<number, number>();
   #lastValue = 0;
 
   constructor(options: GeneratorOptions) {
     this.#options = options;
   }
 
-  next({ random, last }: Turn): Request {
+  next({ client, random, last }: Turn): Request {
+    const readsLeft = hasFailedToWrite(last) ? READS_AFTER_FAILURE : (this.#readsLeft.get(client) ?? 0);
+    this.#readsLeft.set(client, Math.max(0, readsLeft - 1));
     if (hasFailedToWrite(last)) return this.#read(last.request.key as string);
     const key = `${random.integer(1, this.#options.keys)}`;
     this.#used.add(key);
-    if (chance(random, PERCENT.read)) return this.#read(key);
+    if (readsLeft > 0 || chance(random, PERCENT.read)) return this.#read(key);
     const expected = this.#seen.get(key) ?? null;
     if (expected !== null && this.#draws("cas", PERCENT.cas, random)) return this.#compareAndSet(key, expected);
     if (this.#draws("remove", PERCENT.delete, random))

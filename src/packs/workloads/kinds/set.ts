@@ -4,6 +4,8 @@ import { refuseResult, toList } from "../results.ts";
 
 /** Each read has the whole set, so reads are few. */
 const PERCENT = { read: 5, readAfterFailure: 25, remove: 20 };
+/** Above this size, reads become rarer as the set grows, so that the history does not grow with the square of its length. */
+const LARGE = 2_000;
 
 export const set: Kind = {
   name: "set",
@@ -28,7 +30,8 @@ class SetGenerator implements Generator {
   }
 
   next({ random, last }: Turn): Request {
-    if (chance(random, hasFailedToWrite(last) ? PERCENT.readAfterFailure : PERCENT.read)) return this.#read();
+    const wantsRead = chance(random, hasFailedToWrite(last) ? PERCENT.readAfterFailure : PERCENT.read);
+    if (wantsRead && (this.#lastElement <= LARGE || random.integer(1, this.#lastElement) <= LARGE)) return this.#read();
     if (!this.#canRemove || this.#present.length === 0 || !chance(random, PERCENT.remove))
       return createChange("add", ++this.#lastElement, this.#present);
     const [element] = this.#present.splice(random.integer(0, this.#present.length - 1), 1);

@@ -1,7 +1,7 @@
 import { defineChecker } from "../../../lab/checkers/checker.ts";
 import { defineView } from "../../../lab/checkers/views/views.ts";
 import { formatCount, plural } from "../../../trace/words.ts";
-import { POINTS } from "../points.ts";
+import { POINTS, programOf } from "../points.ts";
 import { findCommonestError, Tally, type Count, type WorkloadCounts } from "../tally.ts";
 
 /** A history with fewer successes, or with a smaller share of answers, would pass on almost any system. */
@@ -25,12 +25,16 @@ export const enoughOperations = defineChecker("enough-operations", {
         if (record.kind === "point") context.inconclusive(String(record.fields["message"]));
       },
       end() {
-        for (const [model, counts] of tally.byModel) {
+        // The steps of an HTTP workload beside these have rules of their own.
+        const own = [...tally.byModel].filter(([model]) =>
+          context.run.nodes.some(({ program }) => program === programOf(model)),
+        );
+        for (const [model, counts] of own) {
           context.judged(counts.all.ok);
           const lack = describeLack(counts, tally.failedOpens);
           if (lack !== undefined) context.inconclusive(`in the workload "${model}", ${lack}`);
         }
-        if (tally.byModel.size === 0) context.inconclusive(`no operation began${describeErrors(tally.failedOpens)}`);
+        if (own.length === 0) context.inconclusive(`no operation began${describeErrors(tally.failedOpens)}`);
       },
     };
   },

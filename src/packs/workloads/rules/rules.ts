@@ -1,5 +1,5 @@
 // The rules that the workloads bring. That of `register` is the engine's `linearizable`.
-import type { IsolationLevel } from "../../../history/anomaly.ts";
+import type { HistoryVerdict, IsolationLevel } from "../../../history/anomaly.ts";
 import { checkBank } from "../../../history/checkers/bank.ts";
 import { checkConvergence } from "../../../history/checkers/convergence.ts";
 import { checkCounter } from "../../../history/checkers/counter.ts";
@@ -9,6 +9,7 @@ import { checkSet } from "../../../history/checkers/set.ts";
 import { checkUniqueIds } from "../../../history/checkers/unique-ids.ts";
 import type { ClientOperation, Datum } from "../../../history/client-operation.ts";
 import { checkIsolation } from "../../../history/isolation/isolation.ts";
+import type { RecordedOperation } from "../../../lab/checkers/history/recorded-operations.ts";
 import { listWords } from "../../../trace/words.ts";
 import { toMilliseconds } from "../fields.ts";
 import { defineHistoryRule } from "./history-rule.ts";
@@ -38,16 +39,28 @@ const bankBalances = defineHistoryRule("bank-balances", {
   rule: "Each read of all accounts shows the same total, and the final balances include each acknowledged transfer.",
   models: ["bank"],
   needsFinalReads: true,
-  check({ history }) {
-    const first = history.find(({ f, outcome }) => f === "read" && outcome === "ok");
-    if (first === undefined) return undefined;
-    // A client that never refuses a transfer does not check the balance, so its accounts may be overdrawn.
-    const allowsNegative = !history.some(
-      ({ f, outcome, error }) => f === "transfer" && outcome === "fail" && error === undefined,
-    );
-    return checkBank(history, { initial: first.value as Record<string, number>, allowsNegative });
-  },
+  check: ({ history }) => judgeBank(history),
 });
+
+function judgeBank(history: readonly RecordedOperation[]): HistoryVerdict | undefined {
+  const reads = history.filter(({ f, outcome }) => f === "read" && outcome === "ok");
+  const [initial, ...later] = reads.map(({ value }) => value as Record<string, number>);
+  if (initial === undefined) return undefined;
+  // A client that never refuses a transfer may not check the balance, so its accounts may be overdrawn.
+  const refuses = history.some(
+    ({ f, outcome, error }) => f === "transfer" && outcome === "fail" && error === undefined,
+  );
+  const result = checkBank(history, { initial, allowsNegative: !refuses });
+  const overdraws = later.some((balances) => Object.values(balances).some((balance) => balance < 0));
+  if (refuses || overdraws || result.verdict !== "violated") return result;
+  // Or it skips a transfer for lack of money and returns as usual, which looks like a lost transfer.
+  const total = Object.values(initial).reduce((sum, balance) => sum + balance, 0);
+  const ofTotals = checkBank(history, { total, allowsNegative: true });
+  if (ofTotals.verdict === "violated") return ofTotals;
+  const reason =
+    "the total is right, but the final balances lack acknowledged transfers; to show that these are lost, let transfer return false whenever it moves no money";
+  return { ...ofTotals, verdict: "inconclusive", reason };
+}
 
 const queueDelivers = defineHistoryRule("queue-delivers", {
   title: "The queue delivers each element",

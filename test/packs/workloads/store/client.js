@@ -1,7 +1,7 @@
 // The client of server.js for the workload that KIND names. With IS_TORN, a transaction is one request for each step.
 import { send } from "./connection.js";
 
-const { KIND, IS_TORN, HAS_NO_TOKENS } = process.env;
+const { KIND, IS_TORN, IS_SILENT, HAS_NO_TOKENS } = process.env;
 
 export function open(node) {
   const call =
@@ -12,6 +12,7 @@ export function open(node) {
     await call("change")(from, -amount);
     await call("change")(to, amount);
   };
+  const silentTransfer = async (...parameters) => void (await call("transfer")(...parameters));
   const tornTransaction = async (steps) => {
     for (const step of steps) [[, , step[2]]] = await call("transaction")([step]);
     return steps;
@@ -26,7 +27,7 @@ export function open(node) {
     counter: { add: (amount) => call("increment")(amount), read: call("count") },
     bank: {
       setup: (accounts, balance) => call("accounts")(accounts.map(() => balance)),
-      transfer: IS_TORN ? tornTransfer : call("transfer"),
+      transfer: IS_TORN ? tornTransfer : IS_SILENT ? silentTransfer : call("transfer"),
       read: call("balances"),
     },
     queue: { enqueue: call("enqueue"), dequeue: call("dequeue") },

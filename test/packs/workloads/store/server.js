@@ -29,6 +29,7 @@ const operations = {
   change: (account, amount) => (data.balances[account] += amount),
   transfer(from, to, amount) {
     if (data.balances[from] < amount) return false;
+    if (BUG === "drops-transfers" && from === 0 && amount === 7) return true;
     data.balances[from] -= amount;
     data.balances[to] += amount;
     return true;
