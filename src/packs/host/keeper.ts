@@ -1,4 +1,4 @@
-// The real process behind a server. It stands still, forks a server for each order, and serves many runs.
+// The real process behind a server. It is paused, forks a server for each order, and serves many runs.
 import { spawn } from "node:child_process";
 import { closeSync } from "node:fs";
 import { createFifos, openEnd } from "./fifos.ts";

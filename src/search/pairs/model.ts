@@ -44,6 +44,8 @@ export interface CallFilter {
   readonly unused: readonly string[];
   /** Names that are no tables, such as views. They stand for any table. */
   readonly unknown: readonly string[];
+  /** The further tables that a write to a table changes, through a trigger or a foreign key. */
+  readonly indirect?: Readonly<Record<string, readonly string[]>>;
 }
 
 /** Plain data, equal in all processes of a search. */

@@ -185,17 +185,39 @@ function createFilter(
     background: [...new Set(idle.calls.map(hashCall))],
     unused: names.filter(isUnused),
     unknown: names.filter((name) => servers.has(name.split(" ")[0] ?? "") && !known.has(name)),
+    indirect: findIndirectWrites(results, isUnused),
   };
 }
 
-export function filterCalls(calls: readonly SeenCall[], { background, unused, unknown }: CallFilter): SeenCall[] {
+/** A table that changed without a statement that names it was changed by one of the step's other writes. */
+function findIndirectWrites(
+  results: readonly StepResult[],
+  isUnused: (name: string) => boolean,
+): Record<string, string[]> {
+  const indirect: Record<string, string[]> = {};
+  for (const { answer, changes } of results) {
+    const { writes } = joinFootprints(answer.calls);
+    for (const { server, location, holds } of changes) {
+      const changed = qualifyLocation(server, location);
+      if (holds !== "rows" || writes.includes(changed) || isUnused(changed)) continue;
+      for (const written of writes.filter((name) => name.startsWith(qualifyLocation(server, ""))))
+        indirect[written] = [...new Set([...(indirect[written] ?? []), changed])];
+    }
+  }
+  return indirect;
+}
+
+export function filterCalls(calls: readonly SeenCall[], filter: CallFilter): SeenCall[] {
+  const { background, unused, unknown, indirect = {} } = filter;
   return calls.flatMap((call) => {
     if (background.length > 0 && background.includes(hashCall(call))) return [];
     const keep = (names: readonly string[]): string[] =>
       names
         .filter((name) => !unused.includes(name))
         .map((name) => (unknown.includes(name) ? qualifyLocation(call.server, "*") : name));
-    return { ...call, reads: keep(call.reads), writes: keep(call.writes) };
+    // A trigger may also read the rows that it changes.
+    const further = call.writes.flatMap((name) => indirect[name] ?? []);
+    return { ...call, reads: keep([...call.reads, ...further]), writes: keep([...call.writes, ...further]) };
   });
 }
 

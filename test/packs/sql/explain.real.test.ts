@@ -28,7 +28,7 @@ async function explain(program: string, statements: readonly Sent[]): Promise<st
     nodes: [{ name: "db", program, config: { database: "shop", init: fixture("schema.sql") } }],
     workload: [{ run: fixture("explain.mjs"), after: "db", env }],
   };
-  const { result, trace } = await runScenario(scenario as never, { seed: "1", keepTrace: true });
+  const { result, trace } = await runScenario(scenario, { seed: "1", keepTrace: true });
   expect(result.errors ?? result.error).toBeUndefined();
   return [...trace!].flatMap((record) =>
     record.kind === "point" && record.name === "stdout" ? [JSON.parse(String(record.fields["text"])) as string[]] : [],

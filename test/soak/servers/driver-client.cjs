@@ -1,6 +1,8 @@
 // Sends one value through the driver `DRIVER`, which is installed as `PACKAGE`, and fails unless it comes back.
 const assert = require("node:assert");
 const { once } = require("node:events");
+const process = require("node:process");
+const { setTimeout } = require("node:timers");
 const { promisify } = require("node:util");
 
 const driver = require(process.env.PACKAGE);

@@ -1,4 +1,4 @@
-// The refusal of arguments. A script whose argument is dropped does something else than in mongosh, and nobody would notice.
+// The refusal of arguments. A dropped argument would silently give a script another effect than it has in mongosh.
 import { isDocument, type Document } from "../protocol/bson.ts";
 
 export type Method = (...args: never[]) => unknown;

@@ -64,7 +64,7 @@ function createReads(run: Run, name: string): Methods {
       cursor: {},
       ...checkOptions(options, AGGREGATE_OPTIONS),
     });
-    // A pipeline that writes runs at once, even if nobody reads its cursor.
+    // A pipeline that writes runs at once, even if the script never reads its cursor.
     if (pipeline.some((stage) => "$out" in stage || "$merge" in stage)) cursor.hasNext();
     return cursor;
   };

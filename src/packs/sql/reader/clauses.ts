@@ -7,10 +7,16 @@ export type ClauseName =
 
 export type Clauses = Partial<Record<ClauseName, Part[]>> & { readonly head: Part[] };
 
-/** The keywords that begin a clause. A word that some dialect allows as a name counts only before what must follow it. */
-function findOpening(parts: Parts, at: number): { readonly name: ClauseName; readonly length: number } | undefined {
+/** The keywords that begin a clause. */
+interface Opening {
+  readonly name: ClauseName;
+  readonly length: number;
+}
+
+/** A word that some dialect allows as a name counts only before what must follow it. */
+function findOpening(parts: Parts, at: number): Opening | undefined {
   const next = parts[at + 1];
-  const open = (name: ClauseName, isSo = true, length = 1): ReturnType<typeof findOpening> =>
+  const open = (name: ClauseName, isSo = true, length = 1): Opening | undefined =>
     isSo ? { name, length } : undefined;
   switch (parts[at]?.key) {
     case "SET":
