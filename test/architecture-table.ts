@@ -139,7 +139,7 @@ export const ROOMS: readonly Room[] = [
   { room: ORIGINS, mayImport: ENGINE },
   // An explanation is made of records and origins, so it also works on a stored run.
   { room: "explain", mayImport: [TRACE, HISTORY, "lab/secrets", "lab/catalog"] },
-  { room: "report", mayImport: [TRACE, HISTORY, "lab/secrets", "lab/pack", "lab/catalog", "explain"] },
+  { room: "report", mayImport: [TRACE, HISTORY, "lab/checkers", "lab/secrets", "lab/pack", "lab/catalog", "explain"] },
   { room: PLAN, mayImport: ENGINE },
   { room: "search", mayImport: [...ENGINE, "races", ORIGINS, "explain", "report", PLAN] },
   // `record` reads the HTTP and the SQL of real processes, with the parsers of the packs.

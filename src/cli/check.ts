@@ -31,8 +31,8 @@ type Flags = FlagsOf<typeof CHECK>;
 /** The text of a file must fit into one string, and its operations into the default heap of Node.js. */
 const MEGABYTES_MAX = 500;
 const BYTES_MAX = MEGABYTES_MAX * 1_000_000;
-/** Files that hold the history in the folder of a Jepsen or Maelstrom test, the most complete first. */
-const NAMES_IN_FOLDER = ["history.edn", "history.txt", "jepsen.log"];
+/** Files that hold the history in the folder of a Jepsen test or of a run, the most complete first. */
+const NAMES_IN_FOLDER = ["history.edn", "run.edn", "history.txt", "jepsen.log"];
 const EXIT_CODES = { holds: 0, violated: 1, inconclusive: 3 } as const;
 
 const TRANSACTIONS: readonly ModelName[] = ["list-append", "rw-register"];

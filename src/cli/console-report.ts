@@ -17,6 +17,7 @@ import { formatExplanation } from "./explanation-lines.ts";
 import { formatPrinted } from "./failure-lines.ts";
 import { pc } from "./output.ts";
 import { whyLines } from "./why-lines.ts";
+import { anomalyLines } from "./anomaly-lines.ts";
 import { formatComparison } from "./comparison-lines.ts";
 import { formatRuleLines, type RuleRow } from "./rule-lines.ts";
 
@@ -142,7 +143,9 @@ export function formatProblems(given: ConsoleReport, { hasTitle = false } = {}):
     lines.push(
       `${pc.red("✗")} ${pc.bold(verdict.checker)} violated  scenario=${result.scenarioName} seed=${result.seed} t=${formatSeconds(violation.time).replace(" ", "")}`,
     );
-    lines.push(`  ${violation.message}`);
+    const { anomaly } = violation;
+    lines.push(`  ${anomaly?.headline ?? violation.message}`);
+    if (anomaly !== undefined) lines.push(...anomalyLines(anomaly).map((line) => `    ${line}`));
     const error = findError(result, violation);
     // An error says itself what was expected and observed.
     if (error === undefined) lines.push(`  expected ${violation.expected}`, `  observed ${violation.observed}`);

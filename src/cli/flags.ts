@@ -254,7 +254,7 @@ export const REPORT_OF_RUN = table({
     type: "string",
     default: "html",
     requiresArg: true,
-    describe: "html (timeline and overview), text, chrome-trace, shiviz, ndjson, otlp; separated by commas",
+    describe: "html (timeline and overview), text, chrome-trace, shiviz, ndjson, otlp, edn; separated by commas",
   },
   out: { type: "string", requiresArg: true, describe: "output folder [folder of the result]" },
   from: { type: "string", requiresArg: true, describe: "start of exports in virtual time, such as 10s" },

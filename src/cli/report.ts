@@ -1,6 +1,7 @@
 import { dirname, join } from "node:path";
 import { statSync } from "node:fs";
 import { writeReport } from "../report/write-report.ts";
+import { ednHistories } from "../report/exports/edn-history.ts";
 import type { ExportSlice } from "../report/exports/export-format.ts";
 import { EXPORT_FORMATS } from "../report/exports/formats.ts";
 import { writeWhole } from "../report/write-whole.ts";
@@ -18,8 +19,10 @@ import { readStored } from "./stored-run.ts";
 
 /** The timeline as a page with its picture; every other format is an export. */
 const PAGE = "html";
-const FORMATS: readonly string[] = [PAGE, ...EXPORT_FORMATS.map(({ name }) => name)];
-const WHOLE_RECORDS = ["chrome-trace", "shiviz", "ndjson"];
+/** The histories of the clients, which may be several files. */
+const EDN = "edn";
+const FORMATS: readonly string[] = [PAGE, ...EXPORT_FORMATS.map(({ name }) => name), EDN];
+const WHOLE_RECORDS = ["chrome-trace", "shiviz", "ndjson", EDN];
 
 /** Writes the pages and exports of a stored run again. Exits with 0, whatever the run's own code was. */
 export async function run(flags: FlagsOf<typeof REPORT_OF_RUN>): Promise<number> {
@@ -32,6 +35,13 @@ export async function run(flags: FlagsOf<typeof REPORT_OF_RUN>): Promise<number>
       file: "--format",
       message: `The format ${whole} holds the contents of records, so it cannot be bare.`,
       expected: "html, text or otlp; or --no-bare",
+    });
+  if (formats.includes(EDN) && (flags.from ?? flags.to) !== undefined)
+    throw new ScenarioError({
+      code: "FORMAT",
+      file: "--format",
+      message: "A history cannot be cut, because a part of it has reads without their writes.",
+      expected: "edn without --from and --to",
     });
   const slice = { from: moment(flags.from, "--from", 0), to: moment(flags.to, "--to", Infinity) };
   const { result, trace } = readStored(flags.path);
@@ -67,11 +77,24 @@ async function write(
   { folder, slice, isBare }: { readonly folder: string; readonly slice: ExportSlice; readonly isBare: boolean },
 ): Promise<string[]> {
   if (format === PAGE) return [(await writeReport(folder, result, trace, { isBare })).html];
+  if (format === EDN) return writeHistories(folder, ednHistories(result, trace));
   const known = EXPORT_FORMATS.find(({ name }) => name === format);
   if (known === undefined) return [];
   const path = join(folder, `run.${known.extension}`);
   await writeWhole(path, [...known.pieces(result, trace, slice, { isBare })].join(""));
   return [path];
+}
+
+async function writeHistories(folder: string, files: ReadonlyMap<string, string>): Promise<string[]> {
+  if (files.size === 0)
+    throw new ScenarioError({
+      code: "FORMAT",
+      file: "--format",
+      message: "The run has no history to write as edn.",
+      expected: "a run with a workload such as register or list-append, or with HTTP steps that have `as`",
+    });
+  for (const [name, text] of files) await writeWhole(join(folder, name), text);
+  return [...files.keys()].map((name) => join(folder, name));
 }
 
 function folderOf(path: string): string {

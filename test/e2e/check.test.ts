@@ -74,6 +74,12 @@ describe("faultline check", () => {
     expect((await faultlineInProcess(folder, ["check", "latest"])).stdout).toContain("latest-history.edn.html");
   });
 
+  it("is not given a part of a run's history by report", async () => {
+    const { code, stderr } = await faultlineInProcess(folder, ["report", ".", "--format", "edn", "--from", "1s"]);
+    expect(code).toBe(2);
+    expect(stderr).toContain("A history cannot be cut");
+  });
+
   it("keeps the values of a history as text in its page", async () => {
     await check(read('"<img src=x>"'));
     const page = readFileSync(join(folder, "reports/check/h.txt.html"), "utf8");

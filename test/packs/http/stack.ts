@@ -4,9 +4,11 @@ import { join } from "node:path";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
 import { runScenario } from "../../../src/search/run-scenario.ts";
 import type { RunResult } from "../../../src/trace/result.ts";
+import type { Trace } from "../../../src/trace/trace.ts";
 
 export interface Ran {
   readonly result: RunResult;
+  readonly trace: Trace;
   readonly outcome: RunResult["outcome"];
   /** Lines that programs printed. */
   readonly lines: readonly string[];
@@ -47,6 +49,7 @@ export async function runFile(path: string, seed = "1"): Promise<Ran> {
   const verdicts = result.verdicts.filter(({ verdict }) => verdict === "violated" || verdict === "inconclusive");
   return {
     result,
+    trace: trace!,
     outcome: result.outcome,
     lines: records.flatMap((one) => (one.kind === "point" && one.name === "stdout" ? String(one.fields["text"]) : [])),
     operations: records.flatMap((one) =>

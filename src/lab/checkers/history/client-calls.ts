@@ -1,9 +1,11 @@
 import type { CompleteRecord, InvokeRecord, Micros, RecordId } from "../../../trace/record.ts";
 import { OpenCalls } from "../../../trace/open-calls.ts";
 import type { Plain } from "../../../trace/plain.ts";
+import type { ClientOperation } from "../../../history/client-operation.ts";
 import type { Value } from "../../../history/operation.ts";
 import type { NodeFacts, RunFacts } from "../facts.ts";
 import { configEntry } from "../views/fields.ts";
+import { readFacts } from "./recorded-operations.ts";
 
 /**
  * `kv`: `read` and `write` of keys that begin empty. `register`: the same for keys that may begin with any value, and a read
@@ -30,6 +32,8 @@ export interface ClientCall<Note> {
   readonly value: Value;
   /** Present for a compare-and-set, which counts as a write. */
   readonly expected?: Value;
+  /** The value of its `invoke` record. */
+  readonly request: Plain;
   readonly record: RecordId;
   readonly time: Micros;
   /** Start of the first attempt, for a repeated write. A service that drops duplicates acknowledges the effect of an earlier attempt. */
@@ -70,7 +74,7 @@ export class ClientCalls<Note> {
     const isWrite = record.name === "write";
     const value = isWrite ? innerValue(record.value) : null;
     const since = isWrite && this.#registerClients.has(client) ? this.#findFirstAttempt(record) : { id, time };
-    const call = { client, isWrite, key, value, record: id, time, since, note: note(key) };
+    const call = { client, isWrite, key, value, request: record.value, record: id, time, since, note: note(key) };
     this.#pending.add(id, call);
     return call;
   }
@@ -78,7 +82,7 @@ export class ClientCalls<Note> {
   #beginCompareAndSet({ node: client, key, id, time, value: request }: InvokeRecord, note: Note): ClientCall<Note> {
     const [from = null, to = null] = (request as { readonly value?: readonly Plain[] } | null)?.value ?? [];
     const values = { expected: valueOf(from), value: valueOf(to) };
-    const call = { client, isWrite: true, key, ...values, record: id, time, since: { id, time }, note };
+    const call = { client, isWrite: true, key, ...values, request, record: id, time, since: { id, time }, note };
     this.#pending.add(id, call);
     return call;
   }
@@ -93,6 +97,26 @@ export class ClientCalls<Note> {
   /** The operation that ends; `undefined` when it is none of these. */
   end(record: CompleteRecord): ClientCall<Note> | undefined {
     return this.#pending.take(record.invoke);
+  }
+
+  /** A call as an anomaly cites it. A repeated write begins with its first attempt. */
+  toOperation(call: ClientCall<unknown>, end?: CompleteRecord): ClientOperation {
+    const { client, key, isWrite, expected, since } = call;
+    const request = readFacts({ value: call.request });
+    const node = request.node ?? (end === undefined ? undefined : readFacts(end).node);
+    const written = expected === undefined ? call.value : [expected, call.value];
+    const change = expected !== undefined ? "cas" : request.isDelete === true ? "delete" : "write";
+    return {
+      process: client,
+      ...(typeof node === "string" && { node }),
+      f: isWrite ? change : "read",
+      key,
+      value: !isWrite && end?.outcome === "ok" ? this.readValue(end) : written,
+      outcome: end?.outcome ?? "info",
+      call: end?.outcome === "ok" ? since.id : call.record,
+      start: end?.outcome === "ok" ? since.time : call.time,
+      ...(end !== undefined && { return: end.id, end: end.time }),
+    };
   }
 
   /** Operations that have not ended. */

@@ -1,4 +1,4 @@
-import type { Micros, RecordId, TraceRecord } from "../../../trace/record.ts";
+import type { CompleteRecord, Micros, RecordId, TraceRecord } from "../../../trace/record.ts";
 import { formatSeconds } from "../../../trace/units.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "../checker.ts";
 import {
@@ -10,6 +10,9 @@ import {
   type ClientCall,
 } from "./client-calls.ts";
 import { checkLinearizable } from "../../../history/check.ts";
+import type { Anomaly } from "../../../history/anomaly.ts";
+import { explainRegister } from "../../../history/checkers/register.ts";
+import { inCallOrder, type ClientOperation, type Datum } from "../../../history/client-operation.ts";
 import { describeValue } from "../../../history/model.ts";
 import type { Operation, Value } from "../../../history/operation.ts";
 import { register, type RegisterOp } from "../../../history/register-model.ts";
@@ -21,13 +24,20 @@ const OPERATIONS_MAX = 1 << 20;
 const SHOWN_MAX = 10;
 
 /** Times are ids of records, which are a stricter order than virtual time: what happened at one moment has an order here too. */
-interface ClientOperation extends Operation<RegisterOp> {
+interface KeptOperation extends Operation<RegisterOp> {
   readonly call: RecordId;
   /** Its own record, if `call` is that of an earlier attempt. */
   readonly attempt?: RecordId;
   readonly return?: RecordId;
   readonly from: Micros;
   readonly until: Micros;
+  readonly source: EndedCall;
+}
+
+/** A call with its completion, if it has one. Only an anomaly needs them as one operation. */
+interface EndedCall {
+  readonly call: ClientCall<undefined>;
+  readonly end?: CompleteRecord;
 }
 
 /**
@@ -53,7 +63,9 @@ export const linearizable = defineChecker("linearizable", {
 class Linearizable implements CheckerFold {
   readonly #context: CheckerContext;
   readonly #calls: ClientCalls<undefined>;
-  readonly #histories = new Map<string, ClientOperation[]>();
+  readonly #histories = new Map<string, KeptOperation[]>();
+  /** They are no part of a history, but they explain a read of a value that is in none. */
+  readonly #failedWrites: EndedCall[] = [];
   #count = 0;
 
   constructor(context: CheckerContext) {
@@ -68,11 +80,16 @@ class Linearizable implements CheckerFold {
     }
     if (record.kind !== "complete") return;
     const call = this.#calls.end(record);
-    if (call === undefined || record.outcome === "fail") return;
+    if (call === undefined) return;
+    const source = { call, end: record };
+    if (record.outcome === "fail") {
+      if (call.isWrite && this.#failedWrites.length < OPERATIONS_MAX) this.#failedWrites.push(source);
+      return;
+    }
     const { client, isWrite, key, record: begun, time: from } = call;
     const until = record.time;
     if (record.outcome === "info") {
-      if (isWrite) this.#keep(key, { client, op: toChange(call), call: begun, from, until });
+      if (isWrite) this.#keep(key, { client, op: toChange(call), call: begun, from, until, source });
       return;
     }
     const op: RegisterOp = isWrite ? toChange(call, true) : { f: "read", value: this.#calls.readValue(record) };
@@ -84,11 +101,12 @@ class Linearizable implements CheckerFold {
       from: call.since.time,
       until,
       return: record.id,
+      source,
     });
     if (!this.#calls.hasInitialValues) this.#context.judged();
   }
 
-  #keep(key: string, operation: ClientOperation): void {
+  #keep(key: string, operation: KeptOperation): void {
     if (++this.#count > OPERATIONS_MAX) {
       this.#context.inconclusive(`there were more than ${String(OPERATIONS_MAX)} operations, which are not all kept`);
       return;
@@ -101,7 +119,8 @@ class Linearizable implements CheckerFold {
   end(endTime: Micros): void {
     for (const call of this.#calls.open()) {
       const { client, isWrite, key, record, time } = call;
-      if (isWrite) this.#keep(key, { client, op: toChange(call), call: record, from: time, until: endTime });
+      if (isWrite)
+        this.#keep(key, { client, op: toChange(call), call: record, from: time, until: endTime, source: { call } });
     }
     let first: Wrong | undefined;
     let undecided: string | undefined;
@@ -116,7 +135,7 @@ class Linearizable implements CheckerFold {
     else if (undecided !== undefined) this.#context.inconclusive(undecided);
   }
 
-  #check(recorded: readonly ClientOperation[]): { history: readonly ClientOperation[]; result: LinearizabilityResult } {
+  #check(recorded: readonly KeptOperation[]): { history: readonly KeptOperation[]; result: LinearizabilityResult } {
     const options = { withOrders: this.#context.isKept };
     if (!this.#calls.hasInitialValues)
       return { history: recorded, result: checkLinearizable(recorded, register(), options) };
@@ -141,14 +160,30 @@ class Linearizable implements CheckerFold {
   }
 
   /** Hands over in what order the operations on a key can have taken effect. */
-  #report(key: string, history: readonly ClientOperation[], { orders, counterexample }: LinearizabilityResult): void {
-    const callOf = (place: number): RecordId => history[place]?.attempt ?? (history[place] as ClientOperation).call;
+  #report(key: string, history: readonly KeptOperation[], { orders, counterexample }: LinearizabilityResult): void {
+    const callOf = (place: number): RecordId => history[place]?.attempt ?? (history[place] as KeptOperation).call;
     const order = counterexample?.order ?? orders?.[0] ?? [];
     const misfit = counterexample === undefined ? -1 : callOf(counterexample.operation);
     this.#context.ordered({ key, calls: order.map(callOf), misfit });
   }
 
-  #violated({ key, operation, record, shrunk, states }: Wrong): void {
+  #explain({ key, operation, shrunk, states }: Wrong): Anomaly {
+    const kept = (this.#histories.get(key) ?? []).map(({ source }) => source);
+    const sources = [...kept, ...this.#failedWrites.filter(({ call }) => call.key === key)];
+    const cited = new Map(sources.map((source) => [source, this.#calls.toOperation(source.call, source.end)]));
+    const citedFor = ({ source }: KeptOperation): ClientOperation => cited.get(source) as ClientOperation;
+    const misfit = citedFor(operation);
+    const operations = inCallOrder([...cited.values()]);
+    // If keys may have values from before the run, the first value that no client wrote is taken for that.
+    const written = new Set<Datum>(sources.flatMap(({ call }) => (call.isWrite ? [call.value] : [])));
+    const firstUnwritten = operations.find(({ f, value }) => f === "read" && !written.has(value));
+    const initial = this.#calls.hasInitialValues ? (firstUnwritten?.value ?? null) : null;
+    const description = register().describeOp(operation.op);
+    return explainRegister({ misfit, description, core: shrunk.map(citedFor), states }, { operations, initial });
+  }
+
+  #violated(wrong: Wrong): void {
+    const { key, operation, record, shrunk, states } = wrong;
     const { client, op, from, until } = operation;
     const shown = shrunk.slice(-SHOWN_MAX);
     const what =
@@ -167,6 +202,7 @@ class Linearizable implements CheckerFold {
       observed: `none; before it the value could be ${states.length === 0 ? "none" : states.join(" or ")}`,
       related: shrunk.map((one) => one.return ?? one.call).filter((id) => id !== record),
       facts: { key, operations: shrunk.length },
+      anomaly: this.#explain(wrong),
     });
   }
 }
@@ -178,27 +214,27 @@ function toChange({ expected, value }: ClientCall<unknown>, isOk = false): Regis
 }
 
 /** Ranks a result by the record up to which it explains the history. An unknown result beats every violation. */
-function rankResult(history: readonly ClientOperation[], result: LinearizabilityResult): number {
+function rankResult(history: readonly KeptOperation[], result: LinearizabilityResult): number {
   return result.verdict === "ok" ? Infinity : (wrongOf("", history, result)?.record ?? Number.MAX_SAFE_INTEGER);
 }
 
 interface Wrong {
   readonly key: string;
-  readonly operation: ClientOperation;
+  readonly operation: KeptOperation;
   readonly record: RecordId;
-  readonly shrunk: readonly ClientOperation[];
+  readonly shrunk: readonly KeptOperation[];
   readonly states: readonly string[];
 }
 
-function wrongOf(key: string, history: readonly ClientOperation[], result: LinearizabilityResult): Wrong | undefined {
+function wrongOf(key: string, history: readonly KeptOperation[], result: LinearizabilityResult): Wrong | undefined {
   const { counterexample } = result;
   if (counterexample === undefined) return undefined;
-  const operation = history[counterexample.operation] as ClientOperation;
+  const operation = history[counterexample.operation] as KeptOperation;
   return {
     key,
     operation,
     record: operation.return ?? operation.call,
-    shrunk: counterexample.shrunk.map((place) => history[place] as ClientOperation),
+    shrunk: counterexample.shrunk.map((place) => history[place] as KeptOperation),
     states: counterexample.states,
   };
 }
@@ -207,7 +243,7 @@ function valueText(value: Value | undefined): string {
   return value === undefined ? "?" : describeValue(value);
 }
 
-function describe({ client, op, from, until, return: end }: ClientOperation): string {
+function describe({ client, op, from, until, return: end }: KeptOperation): string {
   const what =
     op.f === "cas"
       ? `cas of ${valueText(op.from)} to ${valueText(op.to)}`

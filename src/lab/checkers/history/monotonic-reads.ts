@@ -1,5 +1,6 @@
 import { formatSeconds } from "../../../trace/units.ts";
 import { defineChecker } from "../checker.ts";
+import { NEVER_READS_BACKWARDS } from "./backward-reads.ts";
 import { needsSessions, SESSION_TRIGGERS, SessionRegistry, SESSION_CALLS } from "./session-registry.ts";
 
 export const monotonicReads = defineChecker("monotonic-reads", {
@@ -11,6 +12,7 @@ export const monotonicReads = defineChecker("monotonic-reads", {
   needs: SESSION_CALLS,
   triggers: SESSION_TRIGGERS,
   premises: needsSessions,
+  forRegisters: NEVER_READS_BACKWARDS,
   create(context) {
     const book = new SessionRegistry();
     return {

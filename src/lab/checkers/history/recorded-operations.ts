@@ -67,7 +67,7 @@ export class RecordedOperations implements TraceListener {
 }
 
 /** Clients of the workload `kv` complete with a bare value. */
-export function readFacts({ value }: InvokeRecord | CompleteRecord): OperationFacts {
+export function readFacts({ value }: Pick<InvokeRecord | CompleteRecord, "value">): OperationFacts {
   return typeof value === "object" && value !== null && !Array.isArray(value) ? (value as OperationFacts) : { value };
 }
 
