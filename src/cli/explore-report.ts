@@ -1,13 +1,13 @@
 import { type Failure, createFailure } from "../search/failure.ts";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import { isMostlyUndecided, isReached, listCoverage, type SiteCoverage } from "../search/sites/coverage.ts";
+import { isReached, listCoverage, type SiteCoverage } from "../search/sites/coverage.ts";
 import { FAMILY_WORDS } from "../search/sites/families.ts";
 import { listMildestFirst } from "../search/findings.ts";
 import type { SweptScenario } from "../search/sweep/plan.ts";
-import { countFailedRuns, runsIn, countUndecidedRuns, findQuickest, groupUndecided } from "../search/sweep/result.ts";
+import { findQuickest, groupUndecided } from "../search/sweep/result.ts";
 import { sortRows, type RunStatistics } from "../search/sweep/statistics.ts";
-import { formatCount, plural } from "../trace/words.ts";
+import { plural } from "../trace/words.ts";
 import { truncate } from "../trace/decoder.ts";
 import { formatSeconds } from "../trace/units.ts";
 import { findSecrets } from "../lab/secrets/find-secrets.ts";
@@ -21,6 +21,7 @@ import type { FailureGroup } from "../search/groups.ts";
 import { SEARCH_FAMILIES, type SearchFamily } from "../sim/faults/actions.ts";
 import { maskRun } from "../lab/secrets/find-secrets.ts";
 import { formatPairs } from "./pairs-report.ts";
+import { formatVerdict } from "./verdict-lines.ts";
 
 const SITES_SHOWN = 25;
 const SITE_WIDTH = 52;
@@ -42,11 +43,16 @@ export function exploreReport(report: ReportedSweep): string {
       const pairs = formatPairs(scenario, tally, groups.length === 0);
       const hasFaults = tally.runs > (scenario.list?.batches.length ?? 0);
       if (groups.length > 0 || !hasFaults) return [head, pairs];
-      return [head, pairs, formatCoverage(listCoverage(scenario, tally)), formatAdvice(tally)];
+      return [
+        head,
+        pairs,
+        [...formatCoverage(listCoverage(scenario, tally)), ...formatUnreachable(scenario)],
+        formatAdvice(tally),
+      ];
     }),
     ...groups.slice(0, GROUPS_SHOWN).map((group, i) => formatFinding(report, group, i + 1)),
     formatSecondary(report),
-    formatFoot(report),
+    formatVerdict(report),
   ];
   return `${sections.flatMap((lines) => (lines.length === 0 ? [] : lines.join("\n"))).join("\n\n")}\n`;
 }
@@ -117,13 +123,22 @@ function formatCoverage(rows: readonly SiteCoverage[]): string[] {
   ];
 }
 
+function formatUnreachable({ unreachable = [] }: SweptScenario): string[] {
+  const more = unreachable.length - REASONS_SHOWN;
+  if (unreachable.length === 0) return [];
+  return [
+    `  ${pc.yellow("!")} No fault can start at this traffic:`,
+    ...unreachable.slice(0, REASONS_SHOWN).map((text) => `      ${text}`),
+    ...(more > 0 ? [pc.dim(`      and ${more} more in the report`)] : []),
+  ];
+}
+
 function formatAdvice(tally: RunStatistics): string[] {
   const dropped = Object.values(tally.families ?? {}).reduce((sum, row) => sum + (row["dropped"] ?? 0), 0);
   const knowsData = sortRows(tally.checkers).some(
     ([name, { judged = 0 }]) => judged > 0 && !GENERIC_RULES.includes(name),
   );
   const lines = [
-    ...(isMostlyUndecided(tally) ? ["Most runs were not decided. Let clients retry, and go on after an error."] : []),
     ...(dropped === 0
       ? []
       : [
@@ -182,25 +197,5 @@ function formatShrunk({ input, run, files, faultsBefore, runs, isMinimal }: Writ
     "",
     ...(files === undefined ? [] : [`  scenario ${files.scenario}`, `  report   ${html ?? ""}`]),
     ...(files?.proof === undefined ? [] : [`  for real node ${files.proof} URL`]),
-  ];
-}
-
-function formatFoot({ result, timing, exitCode, page, writtenTo, isTimed }: ReportedSweep): string[] {
-  const runs = runsIn(result);
-  const { length } = result.groups.filter(({ isSecondary }) => isSecondary !== true);
-  const open = countUndecidedRuns(result);
-  const passed = runs - open - countFailedRuns(result);
-  const split = open === 0 ? "" : `: ${formatCount(passed)} passed, ${formatCount(open)} not decided`;
-  const mark = length > 0 ? pc.red("✗") : exitCode === 0 && open === 0 ? pc.green("✓") : pc.yellow("?");
-  const what =
-    length === 0 ? "no finding" : `${plural(length, "finding")} in ${formatCount(countFailedRuns(result))} of them`;
-  const time = timing === undefined ? "" : `  ${pc.dim(`${(timing.wallMs / 1_000).toFixed(1)} s`)}`;
-  const isShort = runs < result.total && result.shard === undefined && isTimed !== true;
-  return [
-    `${mark} ${pc.bold(`${plural(runs, "run")}, ${what}${split}`)}${time}`,
-    ...(isShort ? [`  ${formatCount(result.total - runs)} of ${formatCount(result.total)} did not run`] : []),
-    ...(result.shard === undefined ? [] : [`  shard ${result.shard} of ${plural(result.total, "run")}`]),
-    ...(writtenTo === undefined ? [] : [`  result ${writtenTo}`]),
-    ...(page === undefined ? [] : [`  coverage ${page}`]),
   ];
 }

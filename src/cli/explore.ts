@@ -12,6 +12,7 @@ import { findListSurvey, listPairSeeds } from "../search/pairs/pair-seeds.ts";
 import { findListRules, findListWorkload, hasComparedStep } from "../lab/scenario/check-list-rules.ts";
 import { listedRules } from "../lab/catalog/lookups.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
+import { UNLIMITED_RUNS } from "../search/sweep/verdict.ts";
 
 const RUNS = 100;
 const SHRINK_MS = 120_000;
@@ -19,8 +20,6 @@ const SHRINK_MS = 120_000;
 const RUNS_OF_BROKEN = 10;
 /** Runs after the pairs, if no rule is about the data: faults can then show only crashes and wrong statuses. */
 const RUNS_WITHOUT_RULES = 20;
-/** Seeds of a search that only its time limits. */
-const RUNS_MAX = 1_000_000;
 
 /** Searches scenarios for faults that break them, and shrinks what it finds. */
 export function run(flags: FlagsOf<typeof EXPLORE>): Promise<number> {
@@ -35,7 +34,9 @@ export function run(flags: FlagsOf<typeof EXPLORE>): Promise<number> {
       const pairs = listPairSeeds(await Promise.all(scenarios.map(findListSurvey)));
       const others = flags.runs === 0 ? [] : [await chooseSeeds(scenarios, flags.runs, flags.for !== undefined)];
       if (pairs.length + others.length > 0) return { scenarios, seeds: [...pairs, ...others].join(), plans: "search" };
-      stderr.write(`${pc.yellow("?")} With --runs 0 only pairs of requests are tried, and there are none.\n`);
+      stderr.write(
+        `${pc.yellow("?")} Not decided: with --runs 0 only pairs of requests are tried, and there are none. Leave out --runs 0, or add steps that read and then change the same data.\n`,
+      );
       return 3;
     },
   });
@@ -51,7 +52,7 @@ async function chooseSeeds(
   const broken = surveys.filter(({ result }) => result.outcome === "violated").length;
   const upTo = (last: number): string => (broken === 0 ? `1..${last}` : `${SURVEY_SEED},1..${Math.max(1, last - 1)}`);
   if (runs !== undefined) return upTo(Math.ceil(runs / scenarios.length));
-  if (isTimed) return upTo(RUNS_MAX);
+  if (isTimed) return upTo(UNLIMITED_RUNS);
   if (broken < scenarios.length) return upTo(scenarios.every(hasOnlyListRules) ? RUNS_WITHOUT_RULES : RUNS);
   stderr.write(
     pc.dim(

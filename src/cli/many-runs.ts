@@ -2,10 +2,10 @@ import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import type { Executor } from "../search/sweep/executor.ts";
 import { countRuns } from "../search/sweep/plan.ts";
-import { exitCodeOfSweep, type SweepResult } from "../search/sweep/result.ts";
+import type { SweepResult } from "../search/sweep/result.ts";
 import { sweep, SweepCutError, type SweepWork } from "../search/sweep/sweep.ts";
 import { WorkerPool } from "../search/sweep/worker-pool.ts";
-import { worstExitCode } from "../lab/run/outcome.ts";
+import { decideSweep } from "../search/sweep/verdict.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { pathsOf, settingsFor, type VerbSettings } from "./config/settings.ts";
@@ -69,9 +69,9 @@ export async function runMany(verb: "sweep" | "explore", flags: Flags, steps: St
     found,
     cutBy = 0,
   } = await runSweep(chosen, { ...settings, shard, resume, directory, limitMs, createFindings });
-  const exitCode = worstExitCode([exitCodeOfSweep(result, isCoverageRequired), cutBy]);
-  const isTimed = limitMs !== undefined;
-  const ended = { result, timing, exitCode, isCoverageRequired, startedAt, isTimed, ...found };
+  const circumstances = { isCoverageRequired, isTimed: limitMs !== undefined, isRepeat, cutBy };
+  const { exitCode } = decideSweep(result, circumstances);
+  const ended = { result, timing, exitCode, startedAt, ...circumstances, ...found };
   const files = { directory, reports, scenarios, isBare, isCut: cutBy !== 0 };
   await reportSweep(report ? await writeSweep(ended, files) : ended, { choice, streams: OUTPUT, env: process.env });
   return exitCode;

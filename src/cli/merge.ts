@@ -2,7 +2,7 @@ import { statSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { mergeSweeps, type MergePart } from "../search/sweep/merge.ts";
-import { exitCodeOfSweep, parseSweep, sweepJson } from "../search/sweep/result.ts";
+import { parseSweep, sweepJson } from "../search/sweep/result.ts";
 import { writeWhole } from "../report/write-whole.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import type { FlagsOf, MERGE } from "./flags.ts";
@@ -10,6 +10,7 @@ import { OUTPUT } from "./output.ts";
 import { prepareFiles, reporterChoice, SWEEP_REPORTERS, withJson } from "./reporters/names.ts";
 import { reportSweep } from "./reporters/sweep-reporters.ts";
 import { writing } from "./reports-folder.ts";
+import { decideSweep } from "../search/sweep/verdict.ts";
 
 /** Makes one result of the shards of a sweep. */
 export async function run({
@@ -29,7 +30,7 @@ export async function run({
   }
   const result = mergeSweeps(parts);
   if (out !== undefined) await writing(out, () => writeWhole(out, sweepJson(result)));
-  const exitCode = exitCodeOfSweep(result, isCoverageRequired);
+  const { exitCode } = decideSweep(result, { isCoverageRequired });
   const startedAt = new Date().toISOString();
   const told = { result, writtenTo: out, exitCode, isCoverageRequired, startedAt };
   await reportSweep(told, { choice, streams: OUTPUT, env: process.env });

@@ -6,7 +6,7 @@ import { pc } from "./output.ts";
 import type { PairReport } from "../search/pairs/model.ts";
 
 const NAMES_SHOWN = 12;
-const PLACES_SHOWN = 10;
+const LOCATIONS_SHOWN = 10;
 
 /** In the order of the list. */
 export function listPairReports({ pairs = {} }: RunStatistics): PairReport[] {
@@ -20,6 +20,7 @@ export function listPairReports({ pairs = {} }: RunStatistics): PairReport[] {
 /** @param isGreen  Also names the pairs that hold. */
 export function formatPairs({ list }: SweptScenario, tally: RunStatistics, isGreen: boolean): string[] {
   if (list === undefined) return [];
+  const { unpaired = [] } = list;
   const reports = listPairReports(tally);
   const tried = reports.filter((report) => report.tried > 0);
   const lacking = reports.filter(({ verdict }) => verdict === "not-tried" || verdict === "not-decided");
@@ -28,10 +29,10 @@ export function formatPairs({ list }: SweptScenario, tally: RunStatistics, isGre
   const more = (all: readonly unknown[], shown = NAMES_SHOWN): string[] =>
     all.length > shown ? [`and ${formatCount(all.length - shown)} more`] : [];
   const item = (text: string): string => `      ${text}`;
-  const places = (title: string, all: readonly string[]): string[] =>
+  const locations = (title: string, all: readonly string[]): string[] =>
     all.length === 0
       ? []
-      : [pc.dim(`    ${title}: ${[...all.slice(0, PLACES_SHOWN), ...more(all, PLACES_SHOWN)].join(", ")}`)];
+      : [pc.dim(`    ${title}: ${[...all.slice(0, LOCATIONS_SHOWN), ...more(all, LOCATIONS_SHOWN)].join(", ")}`)];
   return [
     `  ${pc.bold(describeTried(tried))}${isGreen && tried.length > 0 ? ":" : "."}`,
     ...(isGreen
@@ -43,11 +44,12 @@ export function formatPairs({ list }: SweptScenario, tally: RunStatistics, isGre
     ...(isGreen
       ? [...lacking.slice(0, NAMES_SHOWN).map(({ name, text }) => `${name}: ${text ?? ""}`), ...more(lacking)].map(item)
       : []),
-    ...places(
-      "noise, compared only by its shape",
-      list.noise.filter((place) => !/^[A-Z]+ \//.test(place)),
+    ...locations(
+      "differed between equal runs, so new values are not compared",
+      list.noise.filter((location) => !/^[A-Z]+ \//.test(location)),
     ),
-    ...places("bookkeeping, not compared", list.bookkeeping),
+    ...locations("lists whose order varied, and is not compared", list.unordered ?? []),
+    ...locations("bookkeeping, not compared", list.bookkeeping),
     ...[
       ...(unrun > 0
         ? [`${plural(unrun, "pair")} did not run here: the seeds pairs-1 to pairs-${list.batches.length} have them.`]
@@ -55,6 +57,11 @@ export function formatPairs({ list }: SweptScenario, tally: RunStatistics, isGre
       ...(list.skipped > 0
         ? [
             `${plural(list.skipped, "less likely pair")} are over the limit. Raise it as in { serializable: { pairs: ${list.skipped + list.batches.flat().length} } }.`,
+          ]
+        : []),
+      ...(unpaired.length > 0
+        ? [
+            `These routes write, but are in no pair: ${[...unpaired.slice(0, NAMES_SHOWN), ...more(unpaired)].join(", ")}.`,
           ]
         : []),
       ...list.notes,

@@ -22,6 +22,7 @@ import { Reporters } from "./reporters/reporters.ts";
 import { folderNames, makeFolder, writing } from "./reports-folder.ts";
 import { loadScenarios, matching } from "./scenario-files.ts";
 import { runScenario } from "../search/run-scenario.ts";
+import { requireListedRules } from "../lab/run/listed-rules.ts";
 
 /** Records of which the machine of a user, with a heap of 4 GB, can make a report. */
 const REPORT_MAX = 8_000_000;
@@ -132,6 +133,7 @@ async function runOne({ loaded, seed }: PlannedRun, { reporters, folder, ...args
       verification = await verifyRun(result, trace, TASK_PROCESS);
       if (!verification.holds) result = asNonDeterministic(result, verification);
     }
+    result = requireListedRules(result);
     if (result.files !== undefined) {
       const { explainRun } = await import("../search/explain-run.ts");
       ({ result } = await explainRun({ result, ...(trace && { trace }) }, { isForPage: args.report, signal }));

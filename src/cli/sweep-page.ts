@@ -86,7 +86,12 @@ export function sweepPageModel(result: SweepResult, options: SweepPageOptions): 
         {
           of: swept.name,
           runs: tally.runs,
-          rows: [...coverageOf(tally), ...describePairs(tally), ...describeSites(swept, tally)],
+          rows: [
+            ...coverageOf(tally),
+            ...describePairs(tally),
+            ...describeSites(swept, tally),
+            ...describeUntested(swept),
+          ],
         },
       ];
     }),
@@ -202,4 +207,11 @@ function describeSites(swept: SweptScenario, tally: RunStatistics): CoverageRow[
     const words = tried.length === 0 ? "never reached" : parts.filter((part) => part !== "").join("; ");
     return { kind: "site", name: site, words, state: tried.length === 0 ? "never" : "good" };
   });
+}
+
+function describeUntested({ list, unreachable = [] }: SweptScenario): CoverageRow[] {
+  return [
+    ...(list?.unpaired ?? []).map((name) => ({ kind: "request", name, words: "in no pair", state: "never" }) as const),
+    ...unreachable.map((name) => ({ kind: "site", name, words: "out of reach", state: "never" }) as const),
+  ];
 }

@@ -1,34 +1,24 @@
 import type { Failure } from "../search/failure.ts";
-import { findQuickest, runsIn, scenarioAt, type SweepResult, type UndecidedGroup } from "../search/sweep/result.ts";
+import { findQuickest, scenarioAt, type UndecidedGroup } from "../search/sweep/result.ts";
 import { sortRows, type RunStatistics } from "../search/sweep/statistics.ts";
 import { describeChecks } from "../report/words.ts";
 import { formatCount, plural } from "../trace/words.ts";
-import { ALWAYS_JUDGED } from "../trace/findings.ts";
 import { commandLine, runLine, shellWord } from "../trace/replay-line.ts";
 import type { WrittenFinding, Found } from "./explore-findings.ts";
 import { pc } from "./output.ts";
 import { formatRuleLines, type RuleRow } from "./rule-lines.ts";
+import { formatVerdict, type SweepEnding } from "./verdict-lines.ts";
 
 /** Everything about a sweep that has ended, or shards that were merged. */
-export interface ReportedSweep {
-  readonly result: SweepResult;
+export interface ReportedSweep extends SweepEnding {
   readonly exitCode: number;
-  /** `--require-coverage`. */
-  readonly isCoverageRequired: boolean;
   /** When it began, ISO 8601; when its shards were merged. */
   readonly startedAt: string;
-  /** Real time it took and the runs it made in it; absent where nothing ran, as in a merge. */
-  readonly timing?: { readonly wallMs: number; readonly done: number } | undefined;
   /** Folder in which a failed run was written; `undefined` for those that were not. */
   readonly folderOf?: ((failure: Failure) => string | undefined) | undefined;
-  readonly writtenTo?: string | undefined;
-  /** The page about it, where one was written. */
-  readonly page?: string | undefined;
   /** Of a search: its shrunk failures. */
   readonly findings?: readonly WrittenFinding[];
   readonly drafts?: Found["drafts"];
-  /** True if a time limit decided the number of runs. */
-  readonly isTimed?: boolean;
   /** Gives every rule a line. */
   readonly isVerbose?: boolean;
 }
@@ -80,7 +70,7 @@ export function sweepReport(report: ReportedSweep): string {
       return tally === undefined || tally.runs === 0 ? [] : [coverage(name, tally, report)];
     }),
     failures(report),
-    foot(report),
+    formatVerdict(report),
   ];
   return `${sections
     .filter((lines) => lines.length > 0)
@@ -153,36 +143,4 @@ function failures(told: ReportedSweep): string[] {
   }
   const more = result.groups.length - GROUPS_SHOWN;
   return more > 0 ? [...lines, pc.dim(`  … ${plural(more, "more way")} to fail`)] : lines;
-}
-
-function foot({ result, timing, writtenTo, page }: ReportedSweep): string[] {
-  const runs = runsIn(result);
-  const failed = result.failures.length;
-  const mark = failed > 0 ? pc.red("✗") : pc.green("✓");
-  const rate =
-    timing === undefined || timing.wallMs === 0
-      ? ""
-      : `  ${pc.dim(`${(timing.wallMs / 1_000).toFixed(1)} s, ${((timing.done * 1_000) / timing.wallMs).toFixed(1)} runs/s`)}`;
-  const passed = hasJudged(result) ? "every run passed" : "nothing was judged";
-  const what =
-    failed === 0
-      ? passed
-      : `${formatCount(failed)} failed in ${plural(result.groups.filter((group) => !group.isSecondary).length, "way")}`;
-  const lines = [`${mark} ${pc.bold(`${plural(runs, "run")}, ${what}`)}${rate}`];
-  const intended = result.total;
-  if (runs < intended && result.shard === undefined)
-    lines.push(`  ${formatCount(intended - runs)} of ${formatCount(intended)} did not run`);
-  if (result.shard !== undefined) lines.push(`  shard ${result.shard} of ${plural(intended, "run")}`);
-  if (writtenTo !== undefined) lines.push(`  result ${writtenTo}`);
-  if (page !== undefined) lines.push(`  report ${page}`);
-  return lines;
-}
-
-/** True if any rule or expectation judged something in any run. */
-function hasJudged({ tallies }: SweepResult): boolean {
-  return tallies.some(
-    ({ checkers, expects }) =>
-      Object.keys(expects).length > 0 ||
-      Object.entries(checkers).some(([name, { judged = 0 }]) => judged > 0 && name !== ALWAYS_JUDGED),
-  );
 }

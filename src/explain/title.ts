@@ -107,6 +107,8 @@ function describeDamage({ verdict, result, damage, disclosure }: Titled): string
     verdict.checker !== "recovers"
   ) {
     const { answered, request } = inbound;
+    if (verdict.checker === "requests-end" && violation.observed !== "no answer")
+      return `${request.kind} was answered late`;
     const hasAnswered = answered !== undefined && answered.time <= violation.time;
     return `${request.kind} ${hasAnswered && inbound.returned ? `answered ${answered.kind ?? answered.text}` : "got no answer"}`;
   }

@@ -1,7 +1,15 @@
 // Compares the observation of an experiment with the observations that are allowed.
 import type { ListAnswer } from "../lab/pack/request-list.ts";
 import type { Change, Observation, Role } from "./experiment.ts";
-import { createMask, joinLocation, writeValue, type Sample, type ValueWriter, isId } from "./noise.ts";
+import {
+  isId,
+  joinLocation,
+  writeValue,
+  type LocatedValue,
+  type Noise,
+  type Sample,
+  type ValueWriter,
+} from "./noise.ts";
 import { qualifyLocation } from "./call-watch.ts";
 import { assert } from "../system/ports/errors.ts";
 
@@ -28,7 +36,7 @@ export function compareLevels(a: Level, b: Level): number {
 /** The values that do not count, and the names of the requests. */
 export interface Tolerance {
   /** Grows while observations are judged. */
-  readonly noise: Set<string>;
+  readonly noise: Noise;
   readonly isIgnored: (location: string) => boolean;
   readonly isBookkeeping: (location: string) => boolean;
   readonly requests: readonly { readonly name: string; readonly isDeletion: boolean }[];
@@ -66,18 +74,18 @@ export interface Match extends Difference {
 export function createWriter(observation: Observation, tolerance: Tolerance): ValueWriter {
   const { noise, isIgnored, isBookkeeping } = tolerance;
   return {
-    leaf: createMask(observation, noise),
+    ...noise.createWriter(observation),
     isLeftOut: (location) => isIgnored(location) || isBookkeeping(location),
   };
 }
 
-export function listLines(changes: readonly Change[], { leaf, isLeftOut }: ValueWriter): Line[] {
+export function listLines(changes: readonly Change[], writer: ValueWriter): Line[] {
+  const { leaf, isLeftOut } = writer;
   return changes.flatMap((change) => {
     const { server, location, type, key, column, value, was = null } = change;
     const names = [location, `${server} ${location}`, ...(typeof key === "string" ? [key] : [])];
     if (isLeftOut !== undefined && names.some(isLeftOut)) return [];
-    const write = (part: Change["value"]): string =>
-      writeValue(part, joinLocation(location, column), { leaf, isLeftOut });
+    const write = (part: Change["value"]): string => writeValue(part, joinLocation(location, column), writer);
     const id = key === null ? "" : writeValue(key, typeof key === "string" ? `${location}#` : location, { leaf });
     const subject = column === undefined ? id : `${id} ${isId(column) ? leaf(column, `${location}#`) : column}`;
     // A row that is gone is named by its key.
@@ -172,7 +180,7 @@ function listImmortalKeys(observation: Observation, reference: Observation, { no
     const usual = isImmortal(change) ? reference.changes.filter(({ location }) => location === change.location) : [];
     return usual.length > 0 && usual.every(({ expires }) => expires === true);
   });
-  const lines = listLines(changes, { leaf: createMask(observation, noise), isLeftOut: isIgnored });
+  const lines = listLines(changes, { ...noise.createWriter(observation), isLeftOut: isIgnored });
   return lines.map((line) => ({ ...line, value: FOR_EVER }));
 }
 
@@ -185,7 +193,7 @@ function compareAnswers(
   const listColumns = (one: Observation): Line[] =>
     listLines(
       one.changes.filter(({ holds, type }) => holds === "rows" && type === "set"),
-      { leaf: createMask(one, tolerance.noise) },
+      tolerance.noise.createWriter(one),
     );
   const { extra, missing } = subtract(listColumns(observation), listColumns(reference));
   // A read may show a column that does not count.
@@ -217,18 +225,39 @@ function writeAnswer(answer: ListAnswer | undefined, name: string, writer: Value
   return answer?.type === "accepted" ? writeValue(answer.body, name, writer) : (answer?.status ?? "");
 }
 
-/** All values of an observation, for learning its noise. */
+/**
+ * The values of an observation, for learning its noise.
+ *
+ * @param locations  Tables and keys whose stored values are added, changed or not.
+ */
 export function takeSample(
-  { wallMs, changes, answers, probes }: Pick<Observation, "wallMs" | "changes" | "answers" | "probes">,
+  observation: Observation,
   names: Pick<Tolerance, "requests" | "probes">,
+  locations: ReadonlySet<string> = new Set(),
 ): Sample {
-  const ofAnswers = (all: readonly (ListAnswer | undefined)[], own: Tolerance["probes"]): Sample["values"] =>
-    all.flatMap((answer, i) => (answer?.type === "accepted" ? [[own[i]?.name ?? "", answer.body] as const] : []));
-  const ofChanges = changes.flatMap(({ location, type, key, column, value }): Sample["values"] => [
-    [typeof key === "string" ? `${location}#` : location, key],
-    ...(type === "gone" && key !== null && typeof key !== "string"
-      ? []
-      : [[joinLocation(location, column), value] as const]),
-  ]);
-  return { wallMs, values: [...ofChanges, ...ofAnswers(answers, names.requests), ...ofAnswers(probes, names.probes)] };
+  const { changes, answers, probes } = observation;
+  return {
+    context: observation,
+    values: [
+      ...changes.flatMap(listChangedValues),
+      ...listBodies(answers, names.requests),
+      ...listBodies(probes, names.probes),
+    ],
+    stored: [...locations].flatMap((location) =>
+      observation.listStored(location).map((value) => [location, value] as const),
+    ),
+  };
+}
+
+function listChangedValues({ location, type, key, column, value }: Change): LocatedValue[] {
+  const ofKey: LocatedValue = [typeof key === "string" ? `${location}#` : location, key];
+  const ofColumn: LocatedValue[] = column !== undefined && isId(column) ? [[`${location}#`, column]] : [];
+  const isNamedByKey = type === "gone" && key !== null && typeof key !== "string";
+  return isNamedByKey ? [ofKey] : [ofKey, ...ofColumn, [joinLocation(location, column), value]];
+}
+
+export function listBodies(answers: readonly (ListAnswer | undefined)[], names: Tolerance["probes"]): LocatedValue[] {
+  return answers.flatMap((answer, i) =>
+    answer?.type === "accepted" ? [[names[i]?.name ?? "", answer.body] as const] : [],
+  );
 }

@@ -4,7 +4,7 @@ import type { ArmedBreakpoint } from "./call-watch.ts";
 import type { Experiment, Observation, Role, Schedule, SentRequest, TestCase } from "./experiment.ts";
 import type { Coroutine } from "./coroutine.ts";
 import type { Checkpoint, Sending, Testbed } from "./testbed.ts";
-import { hasText, listChanges } from "./stores.ts";
+import { hasText, listChanges, listValues } from "./stores.ts";
 import { assert } from "../system/ports/errors.ts";
 
 /** Time for which the second request may wait, as for a lock of the first, before the held call goes on. */
@@ -94,6 +94,7 @@ export class ExperimentRunner {
       changes: listChanges(checkpoint.dumps, dumps),
       issuedIds: new Set([...dumps.values()].flatMap(({ issuedIds = [] }) => issuedIds)),
       isKnown: (text) => given.includes(text) || hasText(checkpoint.dumps, text),
+      listStored: (location) => listValues(dumps, location),
       failedSteps,
       end,
       ...hold,
@@ -161,8 +162,8 @@ export class ExperimentRunner {
   *#overlap(testCase: TestCase, schedule: Extract<Schedule, { type: "overlap" }>): Coroutine<Ends> {
     const testbed = this.#testbed;
     const { scheduler, watch } = testbed;
-    const { first, gate, patienceMs = PATIENCE_MS, waitMs = WAIT_MS } = schedule;
-    const armed = gate && watch.arm(gate, "before", FAULTS.hold);
+    const { first, gate, phase = "before", patienceMs = PATIENCE_MS, waitMs = WAIT_MS } = schedule;
+    const armed = gate && watch.arm(gate, phase, FAULTS.hold);
     const outer = yield* this.#begin(testCase, first);
     if (armed !== undefined) yield* this.#awaitBreakpoint(armed, outer, testCase.restMs);
     const wasOpen = outer.end === undefined;

@@ -25,6 +25,8 @@ export type Schedule =
       readonly type: "overlap";
       readonly first: Role;
       readonly gate?: Breakpoint;
+      /** `after` holds the answer of the call in place of the call. */
+      readonly phase?: "after";
       readonly patienceMs?: number;
       readonly waitMs?: number;
     }
@@ -105,6 +107,8 @@ export interface Observation extends ValueContext {
   readonly answers: readonly (SentRequest | undefined)[];
   readonly probes: readonly ListAnswer[];
   readonly changes: readonly Change[];
+  /** Returns the values in a table or under a key afterwards. */
+  readonly listStored: (location: string) => readonly Plain[];
   /** The steps of `before` that failed. */
   readonly failedSteps: readonly ListStep[];
   /** `missed`: no such call came. `given-up`: the request failed while its call was held, so the hold acted as a fault. */

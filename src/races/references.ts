@@ -5,13 +5,15 @@ import {
   findNearestMatch,
   isViolation,
   isWarning,
+  listBodies,
+  listWrongProbes,
   takeSample,
   type Candidate,
   type Match,
   type Tolerance,
 } from "./compare.ts";
-import type { Experiment, Observation, Role, Schedule, SentRequest, TestCase, Analysis } from "./experiment.ts";
-import { createLocationMatcher, findNoise } from "./noise.ts";
+import type { Observation, Role, Schedule, SentRequest, TestCase, Analysis } from "./experiment.ts";
+import { createLocationMatcher, joinLocation, Noise, type NoisyLocations, type Sample } from "./noise.ts";
 
 export interface ExperimentVerdict extends Match {
   readonly observation: Observation;
@@ -22,21 +24,26 @@ export interface ExperimentVerdict extends Match {
 
 export interface ComparisonOptions extends Pick<ListRuleOptions, "ignore" | "bookkeeping"> {
   readonly list: RequestList;
-  readonly noise?: readonly string[];
+  /** The noise that a survey of the whole list has found. */
+  readonly noise?: NoisyLocations;
 }
+
+const ROLES = [0, 1] as const;
 
 export class References {
   readonly testCase: TestCase;
   readonly #tolerance: Tolerance;
   readonly #known = new Map<string, Observation>();
   readonly #isTwice: boolean;
-  #hasLearned = false;
+  /** The locations and the orders that a repetition has covered. */
+  readonly #sampled = new Set<string>();
+  readonly #repeated = new Set<string>();
 
   constructor(testCase: TestCase, { list, ignore, bookkeeping, noise }: ComparisonOptions) {
     this.testCase = { ...testCase, bookkeeping };
     this.#isTwice = JSON.stringify(testCase.requests[0]) === JSON.stringify(testCase.requests[1]);
     this.#tolerance = {
-      noise: new Set(noise),
+      noise: new Noise(noise),
       isIgnored: createLocationMatcher(ignore),
       isBookkeeping: createLocationMatcher(bookkeeping),
       requests: testCase.requests.map((step) => list.describe(step)),
@@ -60,7 +67,7 @@ export class References {
   /** @returns the answer of a request that no order accepts. */
   *findRefusal(): Analysis<SentRequest | undefined> {
     const orders = [yield* this.inTurn([0, 1]), yield* this.inTurn([1, 0])];
-    const role = ([0, 1] as const).find((one) => orders.every(({ answers }) => answers[one]?.type !== "accepted"));
+    const role = ROLES.find((one) => orders.every(({ answers }) => answers[one]?.type !== "accepted"));
     return role === undefined ? undefined : orders[role]?.answers[role];
   }
 
@@ -70,15 +77,22 @@ export class References {
     const candidates: Candidate[] = [{ observation: ab }, { observation: ba }];
     const judge = (): Match => findNearestMatch(observation, candidates, this.#tolerance);
     const isAlarm = (): boolean => isViolation(judge().level) || isWarning(judge().level);
+    const orders: (readonly Role[])[] = [
+      [0, 1],
+      [1, 0],
+    ];
     // A request may be refused for the other one, if it then leaves no trace.
-    const refused = ([0, 1] as const).filter((role) => observation.answers[role]?.type !== "accepted");
-    for (const without of [...refused.map((role) => [role]), ...(refused.length === 2 ? [refused] : [])])
-      if (isAlarm())
-        candidates.push({
-          without,
-          observation: yield* this.inTurn(([0, 1] as const).filter((role) => !without.includes(role))),
-        });
-    yield* this.#learnNoise(judge());
+    const refused = ROLES.filter((role) => observation.answers[role]?.type !== "accepted");
+    const omissions = [...refused.map((role) => [role]), ...(refused.length === 2 ? [refused] : [])];
+    for (const without of omissions) {
+      if (!isAlarm()) break;
+      const order = ROLES.filter((role) => !without.includes(role));
+      orders.push(order);
+      candidates.push({ without, observation: yield* this.inTurn(order) });
+    }
+    yield* this.#learnNoise(observation, orders, judge);
+    // A read that lists things in the order of their arrival may show any order after an overlap.
+    this.#tolerance.noise.learnOrder(this.#sampleProbes(ab), this.#sampleProbes(ba));
     // A cache without invalidation may have expired only because the references rest.
     if (judge().level === "read")
       candidates.push(
@@ -113,7 +127,7 @@ export class References {
       shown.push([heading, reference]);
       if (isAllowed) allowed.push(reference);
     }
-    yield* this.#learnNoise(judge());
+    yield* this.#learnNoise(observation, [[0, 1]], judge);
     const isUndone = isViolation(judge().level) && (yield* this.#isCompensated(schedule));
     const match: Match =
       isViolation(judge().level) && !isUndone ? judge() : { level: "same", extra: [], missing: [], nearest: once };
@@ -130,14 +144,26 @@ export class References {
     return listCalls(alone).some(({ site, writes }) => writes.length > 0 && !usual.has(site));
   }
 
-  /** Noise cannot change the number of rows, so such a difference needs no further run. */
-  *#learnNoise({ level, extra, missing }: Match): Analysis<void> {
-    const countAdded = (lines: Match["extra"]): number => lines.filter(({ change }) => change.type !== "set").length;
-    if (this.#hasLearned || !isViolation(level) || countAdded(extra) !== countAdded(missing)) return;
-    this.#hasLearned = true;
-    const experiment: Experiment = { ...this.testCase, schedule: { type: "in-turn", order: [0, 1] }, isRepeat: true };
-    const first = takeSample(yield* this.inTurn([0, 1]), this.#tolerance);
-    const second = takeSample(yield experiment, this.#tolerance);
-    for (const location of findNoise(first, second)) this.#tolerance.noise.add(location);
+  /** Repeats references in another run, for as long as the observation differs in values that may be noise. */
+  *#learnNoise(observation: Observation, orders: readonly (readonly Role[])[], judge: () => Match): Analysis<void> {
+    const tolerance = this.#tolerance;
+    for (const order of orders) {
+      const { level, nearest } = judge();
+      // Noise in a column that is not compared would excuse a wrong read.
+      if (!isViolation(level) && listWrongProbes(observation, nearest, tolerance).length === 0) return;
+      const reference = yield* this.inTurn(order);
+      const locations = new Set([...observation.changes, ...reference.changes].map(({ location }) => location));
+      const written = reference.changes.map(({ location, column }) => joinLocation(location, column));
+      const isNews = this.#repeated.size === 0 || written.some((one) => !this.#sampled.has(one));
+      if (!isNews || this.#repeated.has(order.join())) continue;
+      this.#repeated.add(order.join());
+      for (const one of written) this.#sampled.add(one);
+      const repetition = yield { ...this.testCase, schedule: { type: "in-turn", order }, isRepeat: true };
+      tolerance.noise.learn(takeSample(reference, tolerance, locations), takeSample(repetition, tolerance, locations));
+    }
+  }
+
+  #sampleProbes(observation: Observation): Sample {
+    return { context: observation, values: listBodies(observation.probes, this.#tolerance.probes) };
   }
 }

@@ -92,7 +92,12 @@ export function listChanges(before: Dumps, after: Dumps): Change[] {
       const old = earlier?.get(location) ?? none;
       const now = locations.get(location) ?? none;
       if (old === now || store.isNoise?.(location) === true) return [];
-      return compareItems(old, now).map((change) => ({ server, holds: store.holds, location, ...change }));
+      return [...compareItems(old, now), ...compareOrder(old, now)].map((change) => ({
+        server,
+        holds: store.holds,
+        location,
+        ...change,
+      }));
     });
   });
 }
@@ -117,6 +122,36 @@ function compareItems(before: ReadonlyMap<string, StoredItem>, after: ReadonlyMa
   for (const [id, { key, value, expires }] of before)
     if (!after.has(id)) changes.push({ type: "gone", key, value: parseValue(value), expires });
   return changes;
+}
+
+/** One change for each list in which members that stayed have changed their order. */
+function compareOrder(before: ReadonlyMap<string, StoredItem>, after: ReadonlyMap<string, StoredItem>): ItemChange[] {
+  const earlier = groupMembers(before, after);
+  return [...groupMembers(after, before)].flatMap(([key, value]) => {
+    const was = earlier.get(key) ?? [];
+    return isEqual(was, value) ? [] : { type: "set", key, column: "order", value, was };
+  });
+}
+
+/** The members of each list that the other dump has too, by key. */
+function groupMembers(
+  items: ReadonlyMap<string, StoredItem>,
+  other: ReadonlyMap<string, StoredItem>,
+): Map<Plain, Plain[]> {
+  const lists = new Map<Plain, Plain[]>();
+  for (const [id, { key, value, isOrdered }] of items) {
+    if (isOrdered !== true || !other.has(id)) continue;
+    const members = lists.get(key) ?? [];
+    members.push(value);
+    lists.set(key, members);
+  }
+  return lists;
+}
+
+export function listValues(dumps: Dumps, location: string): Plain[] {
+  return [...dumps.values()].flatMap(({ places }) =>
+    [...(places.get(location)?.values() ?? [])].map(({ value }) => value),
+  );
 }
 
 function isEqual(a: Plain | undefined, b: Plain | undefined): boolean {

@@ -32,7 +32,8 @@ export function readExperiment(fields: Readonly<Record<string, unknown>>): Exper
   const { overlap, interrupt = {}, hold, before, after = "", nth = 1, by = "reset" } = step;
   const toMs = (text: string | undefined, usual: number): number =>
     text === undefined ? usual : Math.ceil((parseDuration(text) ?? 0) / 1_000);
-  const held = hold !== undefined && { gate: { call: hold, nth } };
+  const heldAnswer = step.after !== undefined && ({ gate: { call: after, nth }, phase: "after" } as const);
+  const held = hold === undefined ? heldAnswer : { gate: { call: hold, nth } };
   return {
     before: steps.slice(0, index),
     requests: overlap ?? [interrupt, interrupt],
@@ -69,7 +70,7 @@ export function writeExperiment({ before, requests, probes, restMs, isSameNode, 
       ? { interrupt: requests[0], ...at(schedule.phase, schedule.gate), by: schedule.by }
       : {
           overlap: schedule.first === 0 ? requests : requests.toReversed(),
-          ...at("hold", schedule.gate),
+          ...at(schedule.phase ?? "hold", schedule.gate),
           ...duration("patience", schedule.patienceMs, PATIENCE_MS),
           ...duration("wait", schedule.waitMs, WAIT_MS),
           ...(isSameNode && { sameNode: true }),

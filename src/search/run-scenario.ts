@@ -79,6 +79,8 @@ export async function regeneratePlan(loaded: LoadedScenario, seed: string): Prom
 
 export interface Surveyed {
   readonly survey: Survey;
+  /** Traffic that is at no site, each with the reason. */
+  readonly unsited: readonly string[];
   readonly result: RunResult;
   /** Share of the real time before the clients started, if `snapshot: true` would save much of it. */
   readonly startUpShare?: number | undefined;
@@ -103,5 +105,7 @@ async function runSurvey(template: LoadedScenario): Promise<Surveyed> {
   let startUp: StartUpCost | undefined;
   const listeners = (): StartUpCost[] => [(startUp = new StartUpCost(template.scenario))];
   const { result } = await runWritten(withoutPlan(template), { seed: SURVEY_SEED, extensions, listeners });
-  return { survey: (surveyor as Surveyor).finish(), result, startUpShare: startUp?.findAvoidableShare(result) };
+  const survey = (surveyor as Surveyor).finish();
+  const unsited = (surveyor as Surveyor).listUnsited(survey);
+  return { survey, unsited, result, startUpShare: startUp?.findAvoidableShare(result) };
 }

@@ -9,6 +9,7 @@ import { runExclusively } from "./run-alone.ts";
 import { sweep } from "./sweep/sweep.ts";
 import { runsIn } from "./sweep/result.ts";
 import { findListSurvey, listPairSeeds, parsePairSeed } from "./pairs/pair-seeds.ts";
+import { decideSweep } from "./sweep/verdict.ts";
 
 export interface SearchOptions {
   /** The same seed gives the same runs. Any integer of 32 bits. */
@@ -59,7 +60,7 @@ const RUNS = 100;
  * Searches for faults that break a scenario, as `faultline explore` does, and shrinks the first failure.
  *
  * @throws {ScenarioError} for an invalid scenario; `EXPLORE_NO_SITES` if no fault can act on it; `EXPLORE_UNDECIDED` if
- * most runs prove nothing.
+ * most runs prove nothing, or a listed rule judged nothing.
  */
 export async function searchPlans(scenario: LoadedScenario | ScenarioInput, options: SearchOptions): Promise<Search> {
   const [{ findSearchProblem }, { chooseFinding, shrinkRun }] = await Promise.all([
@@ -85,12 +86,13 @@ export async function searchPlans(scenario: LoadedScenario | ScenarioInput, opti
   // Of a crash and a broken rule, the rule says more.
   const failure = result.failures.find(({ recipe }) => recipe !== undefined) ?? result.failures.at(-1);
   if (failure === undefined) {
-    if (open === undefined || 2 * open.length <= runs) return counts;
-    const message = `${open.length} of ${runs} runs were not decided. The first: ${open[0]?.reason ?? ""}`;
+    const [doubt] = decideSweep(result, { isRepeat: options.path !== undefined }).doubts;
+    // The caller has its own reason for an abort.
+    if (doubt === undefined || runs < result.total) return counts;
+    const first = open?.[0] === undefined ? "" : ` The first undecided run: ${open[0].reason}`;
     throw new ScenarioError({
       code: "EXPLORE_UNDECIDED",
-      message,
-      expected: "clients that retry and outlast the faults",
+      message: `The search is not decided: ${doubt.reason}. ${doubt.nextStep}${first}`,
     });
   }
   const source = { plan: result.plan, scenarios: [template], local };

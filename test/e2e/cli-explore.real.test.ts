@@ -99,7 +99,7 @@ describe("faultline explore", () => {
     ]);
     expect(code, stdout).toBe(0);
     expect(stdout).toMatch(/actions tried +losses\n +c -> api POST \/orders\/\* +\d\/2\n/);
-    expect(stdout).toMatch(/runs, no finding/);
+    expect(stdout).toMatch(/runs, no finding.*; the time ran out, and \d+ of \d+ possible faults .*\n$/);
     expect(stdout).not.toContain("did not run");
   });
 

@@ -36,7 +36,45 @@ const LISTS = {
   "a date that is extended": [["POST /renew"], "POST /renew, sent twice"],
 } as const;
 
+const leave = (guard: string) => ({ request: "POST /breaks", json: { guard }, expect: [200, 409] });
+const HARDER_LISTS = {
+  "a number that looks like a time": [["POST /uploads"], "POST /uploads, sent twice"],
+  "a text that looks like a token": [["POST /seats"], "POST /seats, sent twice"],
+  "the order of a list in JSON": [["POST /turns"], "POST /turns, sent twice"],
+  "the order of a list in Redis": [["POST /rota", "POST /shifts"], "POST /shifts, sent twice"],
+  "the last success with the refusal after it": [
+    ["POST /posts", leave("a"), leave("b"), leave("c")],
+    "POST /breaks, sent by two clients",
+  ],
+  "a stale fill, where the list has the cache full before the write": [
+    [price(1), "GET /price", "POST /codes", "POST /codes", price(2), "GET /price"],
+    "leave GET /price with a wrong answer",
+  ],
+} as const;
+
 describe("serializable", () => {
+  it.each(Object.entries(HARDER_LISTS))("finds %s", async (_, [steps, headline]) => {
+    expect((await tryPairs(shop(steps))).headlines).toEqual([expect.stringContaining(headline)]);
+  });
+
+  it("holds for those lists once the service locks", async () => {
+    const steps = Object.values(HARDER_LISTS).flatMap(([own]) => [...own]);
+    const { headlines, reports, list } = await tryPairs(shop(steps, FIXED));
+    expect(headlines).toEqual([]);
+    expect(reports).toContainEqual(expect.objectContaining({ name: "POST /breaks, steps 8 and 9", verdict: "holds" }));
+    expect(list.unpaired).toContain("POST /codes");
+  });
+
+  it("finds a stale fill in one process, whose requests share their connection to the cache", async () => {
+    const motto = (text: string) => ({ request: "PUT /motto", json: { text } });
+    const steps = [motto("old"), "GET /motto", motto("new")];
+    const { headlines, find } = await tryPairs(shop(steps, { count: 1, hasStore: true }));
+    expect(headlines).toEqual([expect.stringContaining("leave GET /motto with a wrong answer")]);
+    expect((await find()).input.workload![0]!["steps"]).toContainEqual(
+      expect.objectContaining({ after: "api -> store GET motto" }),
+    );
+  });
+
   it.each(Object.entries(LISTS))("finds %s", async (_, [steps, headline]) => {
     expect((await tryPairs(shop(steps))).headlines).toEqual([expect.stringContaining(headline)]);
   });

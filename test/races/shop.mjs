@@ -6,6 +6,9 @@ import { Redis } from "ioredis";
 
 const isFixed = process.env.FIXED === "1";
 const redis = new Redis("redis://cache").on("error", () => {});
+const store = new Redis("redis://store", { lazyConnect: true });
+// As from a pool, each route has its own connection to that server.
+const storeForWrites = store.duplicate();
 const refuse = (status) => Promise.reject(Object.assign(new Error("refused"), { status }));
 const count = async (key) => Number(await redis.get(key));
 const mail = (to) => fetch("http://mail/send", { method: "POST", body: JSON.stringify({ to, id: randomUUID() }) });
@@ -53,6 +56,16 @@ const routes = {
     if (!isFixed) await redis.set("cached-price", cents, "PX", process.env.KEEPS_CACHE ?? 60_000);
     return { cents };
   },
+  // The value is at another server, and both routes share the connection to the cache.
+  async "PUT /motto"({ text }) {
+    await storeForWrites.set("motto", text);
+    await redis.del("cached-motto");
+  },
+  async "GET /motto"() {
+    const text = (await redis.get("cached-motto")) ?? (await store.get("motto"));
+    await redis.set("cached-motto", text, "EX", 600, "NX");
+    return { text };
+  },
   "POST /welcome": ({ to }) =>
     locked("welcome", async () => {
       if ((await redis.exists("welcomed")) === 0) await mail(to);
@@ -66,6 +79,21 @@ const routes = {
       const until = Date.parse((await redis.get("until")) ?? new Date().toISOString());
       await redis.set("until", new Date(until + 30 * 86_400_000).toISOString());
     }),
+  // Values that look like a time, a token and a set.
+  "POST /uploads": () => update("bytes", "1767000000", (bytes) => Number(bytes) + 5_000),
+  "POST /seats": () => update("seats", "0".repeat(24), (seats) => seats.replace("0", "x")),
+  "POST /turns": () => update("turns", '["ann","bob","cy"]', (text) => JSON.stringify(rotate(JSON.parse(text)))),
+  "POST /rota": () =>
+    redis.eval('return redis.call("exists", "rota") == 1 or redis.call("rpush", "rota", "ann", "bob", "cy")', 0),
+  "POST /shifts": () =>
+    locked("rota", async () => {
+      const names = rotate(await redis.lrange("rota", 0, -1));
+      await redis.multi().del("rota").rpush("rota", names).exec();
+    }),
+  // One guard must stay, and the same one may leave twice.
+  "POST /posts": () => redis.sadd("guards", "a", "b", "c"),
+  "POST /breaks": ({ guard }) =>
+    locked("guards", async () => ((await redis.scard("guards")) < 2 ? refuse(409) : redis.srem("guards", guard))),
   // The loser of a correct claim has used up an id.
   async "POST /users"({ name }) {
     const id = await redis.incr("next-id");
@@ -103,6 +131,14 @@ const routes = {
     await redis.incr("taker");
   },
 };
+
+function update(key, first, change) {
+  return locked(key, async () => redis.set(key, change((await redis.get(key)) ?? first)));
+}
+
+function rotate([first, ...rest]) {
+  return [...rest, first];
+}
 
 function settle(id, state) {
   return locked(id, async () => {

@@ -8,13 +8,15 @@ export interface Settings {
   readonly env?: Record<string, string>;
   readonly checks?: readonly unknown[];
   readonly count?: number;
+  /** Adds a second Redis. */
+  readonly hasStore?: boolean;
   readonly setup?: readonly unknown[];
 }
 
 /** A scenario of shop.mjs. A step that is a text is its request. */
 export function shop(
   steps: readonly unknown[],
-  { env = {}, checks = ["serializable"], count = 2, setup }: Settings = {},
+  { env = {}, checks = ["serializable"], count = 2, setup, hasStore = false }: Settings = {},
 ) {
   const written = steps.map((step) => (typeof step === "string" ? { request: step } : step));
   return toLoadedScenario(
@@ -22,6 +24,7 @@ export function shop(
       name: "shop",
       nodes: [
         { name: "cache", program: "redis" },
+        ...(hasStore ? [{ name: "store", program: "redis" }] : []),
         { name: "mail", program: "http-stub", config: { routes: { "POST /send": { status: 202 } } } },
         { name: "api", run: join(import.meta.dirname, "shop.mjs"), count, env },
       ],

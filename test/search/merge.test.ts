@@ -1,9 +1,10 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { mergeSweeps, type MergePart } from "../../src/search/sweep/merge.ts";
-import { exitCodeOfSweep, parseSweep, sweepJson } from "../../src/search/sweep/result.ts";
+import { parseSweep, sweepJson } from "../../src/search/sweep/result.ts";
 import { selectShard } from "../../src/search/sweep/plan.ts";
 import { resultOf, somePlan } from "./some-parts.ts";
+import { decideSweep } from "../../src/search/sweep/verdict.ts";
 
 const plan = somePlan();
 const shards = (of: number): MergePart[] =>
@@ -37,7 +38,7 @@ describe("merging shards", () => {
       ["way 1", 15, "4", "200"],
       ["way 0", 14, "11", "193"],
     ]);
-    expect(exitCodeOfSweep(mergeSweeps(shards(3)))).toBe(1);
+    expect(decideSweep(mergeSweeps(shards(3))).exitCode).toBe(1);
   });
 
   it("refuses a missing shard by its name and its seeds", () => {

@@ -3,11 +3,12 @@ import { listCoverage } from "../../src/search/sites/coverage.ts";
 import { findSearchProblem, ScenarioSearch } from "../../src/search/sites/search-run.ts";
 import { searchPlans } from "../../src/search/search-plans.ts";
 import { mergeSweeps } from "../../src/search/sweep/merge.ts";
-import { exitCodeOfSweep, sweepJson } from "../../src/search/sweep/result.ts";
+import { sweepJson } from "../../src/search/sweep/result.ts";
 import { sweep } from "../../src/search/sweep/sweep.ts";
 import { runScenario, surveyScenario } from "../../src/search/run-scenario.ts";
 import { createProject, ONCE, ORDERS, PAY, shop } from "./services.ts";
 import { SEARCH_FAMILIES } from "../../src/sim/faults/actions.ts";
+import { decideSweep } from "../../src/search/sweep/verdict.ts";
 
 const { load } = createProject();
 
@@ -81,7 +82,7 @@ describe("a search", () => {
     for (const shard of ["1/2", "2/2"])
       parts.push({ file: shard, result: await sweep(scenarios, { ...options, shard }) });
     expect(sweepJson(mergeSweeps(parts))).toBe(sweepJson(whole));
-    expect(exitCodeOfSweep(whole)).toBe(1);
+    expect(decideSweep(whole).exitCode).toBe(1);
     const [clients, charges] = listCoverage(whole.plan.scenarios[1]!, whole.tallies[1]!);
     expect([clients?.site, charges?.site]).toEqual(["c -> api POST /orders/*", "api -> pay POST /charges"]);
     expect(charges?.actions.some(({ faults }) => faults > 0)).toBe(true);

@@ -3,7 +3,7 @@ import { findQuickest, scenarioAt, groupUndecided } from "../../search/sweep/res
 import { EMPTY_STATISTICS, sortRows, type RunStatistics } from "../../search/sweep/statistics.ts";
 import { replayOf, type ReportedSweep, describeUndecided } from "../sweep-report.ts";
 import { CASE_NAMES, PASSED, type Case, type Suite } from "./cases.ts";
-import { isMostlyUndecided } from "../../search/sites/coverage.ts";
+import { decideSweep } from "../../search/sweep/verdict.ts";
 import { isInGroup, type FailureGroup } from "../../search/groups.ts";
 import { formatProblems } from "../console-report.ts";
 
@@ -45,10 +45,11 @@ function sweepCases(told: ReportedSweep, scenario: number): Case[] {
     return { ...base, ...ways.failed("expectation", base.name, `It failed in ${plural(failed, "run")}.`) };
   });
   // Missing events and faults that never touched anything count as failures.
-  const required = told.isCoverageRequired;
+  const required = told.isCoverageRequired === true;
   return [
     endCase(tally, ways),
     ...undecidedCases(told, scenario),
+    ...doubtCases(told, scenario),
     ...checkers,
     ...expects,
     ...sortRows(tally.faults).map(([name, row]) => faultCase(name, row, { ways, required })),
@@ -62,8 +63,15 @@ function undecidedCases(told: ReportedSweep, scenario: number): Case[] {
   const details = groups.flatMap((group) => describeUndecided(told, group));
   const message = details.join("\n");
   const name = "every run is decided";
-  const state = isMostlyUndecided(told.result.tallies[scenario] ?? EMPTY_STATISTICS) ? "error" : "skipped";
-  return count === 0 ? [] : [{ name, path: [], state, kind: "inconclusive", message, details: [] }];
+  return count === 0 ? [] : [{ name, path: [], state: "skipped", kind: "inconclusive", message, details: [] }];
+}
+
+/** A command that exits with 3 must not look green to a reader of its test cases. */
+function doubtCases(told: ReportedSweep, scenario: number): Case[] {
+  const doubts = decideSweep(told.result, told).doubts.filter((doubt) => doubt.scenario === scenario);
+  const message = doubts.map(({ reason, nextStep }) => `Not decided: ${reason}. ${nextStep}`).join("\n");
+  const name = "the runs decide the scenario";
+  return doubts.length === 0 ? [] : [{ name, path: [], state: "error", kind: "inconclusive", message, details: [] }];
 }
 
 function endCase({ outcomes }: RunStatistics, ways: Ways): Case {

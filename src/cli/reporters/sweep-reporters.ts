@@ -21,6 +21,7 @@ import { formatJunit } from "./junit.ts";
 import { isForPrograms, isStory, type ReporterChoice, type ReporterName } from "./names.ts";
 import type { ReporterEnv, Streams } from "./reporters.ts";
 import { createSweepSuites } from "./sweep-cases.ts";
+import { decideSweep } from "../../search/sweep/verdict.ts";
 
 /** Reports a sweep in every requested format. A summary for people goes to stderr if another format uses stdout. */
 export async function reportSweep(
@@ -65,14 +66,7 @@ function textOf(
 
 /** Console text of a sweep. */
 export function sweepText(told: ReportedSweep): string {
-  const missing = told.isCoverageRequired ? uncovered(told.result) : [];
-  const lines = missing.map(({ scenario, kind, name }) =>
-    kind === "fault"
-      ? `  ${scenario}: fault ${name} touched nothing in any run\n`
-      : `  ${scenario}: in no run: ${name}\n`,
-  );
-  const more = "Run more seeds. If that does not help, change the scenario.";
-  return `${(told.result.plan.plans === "search" ? exploreReport : sweepReport)(told)}${lines.length === 0 ? "" : `Not covered, but required by --require-coverage:\n${lines.join("")}  ${more}\n`}`;
+  return told.result.plan.plans === "search" ? exploreReport(told) : sweepReport(told);
 }
 
 /** A page with every run as a cell, failure signatures, and coverage. @param from  The folder it will be in. */
@@ -81,7 +75,10 @@ export function sweepHtml(told: ReportedSweep, from: string, isBare = false): st
     const folder = told.folderOf?.(failure);
     return folder === undefined ? undefined : relative(from, join(folder, "timeline.html")).replaceAll("\\", "/");
   };
-  const model = sweepPageModel(told.result, { replayOf: (failure) => replayOf(told, failure), hrefOf });
+  const runs = sweepPageModel(told.result, { replayOf: (failure) => replayOf(told, failure), hrefOf });
+  const { state, headline, doubts } = decideSweep(told.result, told);
+  const doubt = { title: headline, nextStep: doubts[0]?.nextStep ?? "" };
+  const model = state === "undecided" ? { ...runs, doubt } : runs;
   return runsPage(
     isBare
       ? {
@@ -118,6 +115,8 @@ export function sweepJsonl(told: ReportedSweep): string {
   }
   for (const group of groups) lines.push({ type: "way", ...group });
   for (const missing of uncovered(result)) lines.push({ type: "uncovered", ...missing });
+  for (const { scenario, ...doubt } of decideSweep(result, told).doubts)
+    lines.push({ type: "doubt", scenario: plan.scenarios[scenario]?.name, ...doubt });
   lines.push({ type: "end", runs: runsIn(result), planned: total, failed: countFailedRuns(result), exitCode });
   return lines.map((line) => `${JSON.stringify(line)}\n`).join("");
 }
@@ -153,5 +152,8 @@ function sweepSummary(told: ReportedSweep): string {
       ? ""
       : `| what | runs | first seed | why | replay |\n| --- | --- | --- | --- | --- |\n${rows.join("")}\n`;
   const never = uncovered(result).map(({ scenario, kind, name }) => `- ${cell(`${scenario}: ${kind} ${name}`)}\n`);
-  return `${head}${notRun}${table}${never.length === 0 ? "" : `Never happened:\n\n${never.join("")}\n`}`;
+  const doubts = decideSweep(result, told).doubts.map(
+    ({ reason, nextStep }) => `${cell(`Not decided: ${reason}. ${nextStep}`)}\n\n`,
+  );
+  return `${head}${doubts.join("")}${notRun}${table}${never.length === 0 ? "" : `Never happened:\n\n${never.join("")}\n`}`;
 }

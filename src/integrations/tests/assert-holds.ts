@@ -1,5 +1,6 @@
 import { finishedRun, verdictOf, verdictText, type JudgedRun } from "./judged-run.ts";
 import { ScenarioFailure } from "./scenario-failure.ts";
+import { requireListedRules } from "../../lab/run/listed-rules.ts";
 
 /**
  * Asserts that a run passed; with `rules`, that each of these was judged and held, whatever else came of the run.
@@ -17,7 +18,8 @@ export function assertHolds(run: JudgedRun, rules?: readonly string[]): void {
   const { result } = finished;
   let failure: ScenarioFailure | undefined;
   if (rules === undefined) {
-    if (result.exitCode !== 0) failure = new ScenarioFailure(finished);
+    const ended = requireListedRules(result);
+    if (ended.exitCode !== 0) failure = new ScenarioFailure({ ...finished, result: ended });
   } else {
     const broken = rules.map((rule) => verdictOf(result, rule)).find(({ verdict }) => verdict !== "holds");
     if (broken !== undefined)

@@ -18,6 +18,8 @@ import { replayLines, reportLine, writtenRun } from "./replay-lines.ts";
 import { ScenarioFailure, type FailureNotes } from "./scenario-failure.ts";
 import { loadSource, type ScenarioSource } from "./scenario-source.ts";
 import { reportsOf, seedsOf } from "./settings.ts";
+import { requireListedRules } from "../../lab/run/listed-rules.ts";
+import type { RunResult } from "../../trace/result.ts";
 
 export interface SimTestOptions {
   readonly scenario: ScenarioSource;
@@ -77,8 +79,11 @@ function declaring(runner: Runner, declare: Declare): DeclareSim {
       calledAs: simTestOf,
       async run(running) {
         const loaded = await loadSource(options.scenario);
-        for (let place = 0; place < seeds.count; place++)
-          await runSeed({ loaded, options, body, test: running, seeds, place });
+        const earlier: Pick<RunResult, "verdicts">[] = [];
+        for (let place = 0; place < seeds.count; place++) {
+          const { verdicts } = await runSeed({ loaded, options, body, test: running, seeds, place, earlier });
+          earlier.push({ verdicts });
+        }
       },
     });
   };
@@ -91,18 +96,22 @@ interface SeedRun {
   readonly test: RunningTest;
   readonly seeds: SeedList;
   readonly place: number;
+  /** The runs of the seeds before it. */
+  readonly earlier: readonly Pick<RunResult, "verdicts">[];
 }
 
 /** @throws {ScenarioFailure} when the run does not pass; what the body throws, with the seed. */
-async function runSeed(one: SeedRun): Promise<void> {
-  const { loaded, options, body, seeds, place } = one;
+async function runSeed(one: SeedRun): Promise<RunResult> {
+  const { loaded, options, body, seeds, place, earlier } = one;
   const seed = seeds.at(place);
-  const run = await recorded(one, seed, body !== undefined);
+  let run = await recorded(one, seed, body !== undefined);
+  const isLast = place === seeds.count - 1;
+  if (isLast && options.mustHold !== false) run = { ...run, result: requireListedRules(run.result, earlier) };
   if (run.result.exitCode !== 0 && options.mustHold !== false) {
     const explained = await explainRun(run);
     throw new ScenarioFailure(explained, await notesOf(one, explained));
   }
-  if (body === undefined || run.trace === undefined) return;
+  if (body === undefined || run.trace === undefined) return run.result;
   try {
     await body({ ...run, trace: run.trace, seed });
   } catch (thrown) {
@@ -111,6 +120,7 @@ async function runSeed(one: SeedRun): Promise<void> {
     addNotes(thrown, [head, ...foot]);
     throw thrown;
   }
+  return run.result;
 }
 
 /** A run with its records. A passing run has none unless the test needs them, because recording is slower. */

@@ -15,6 +15,7 @@ import { namesProjectCode } from "../../lab/catalog/lookups.ts";
 import { findExtension, findScenarioCode } from "../../search/shrink/shrunk-file.ts";
 import { findSecrets } from "../../lab/secrets/find-secrets.ts";
 import { maskScenario } from "../../lab/secrets/scenario-secrets.ts";
+import { ScenarioError } from "../../lab/scenario/problems.ts";
 
 export interface ExploreOptions extends Pick<SearchOptions, "runs" | "shrinkRuns"> {
   /** Scenario whose faults are drawn: by its `plan`, if it has one; otherwise drawn faults replace its own. */
@@ -77,6 +78,12 @@ function declaring(
         });
         if (search.found !== undefined)
           await fail({ found: search.found, runs: search.runs, template, options, beginning, test: running });
+        if (search.runs === 0)
+          throw new ScenarioError({
+            code: "EXPLORE_UNDECIDED",
+            message: "The search made no run.",
+            expected: "runs of at least 1",
+          });
         for (const { seed, path, reason } of search.undecided ?? [])
           console.warn(
             `Seed ${seed} was not decided: ${reason}\n  again with FAULTLINE_EXPLORE=${beginning.seed}:${path}`,

@@ -7,6 +7,7 @@ import { failureText, failureTitle } from "../tests/scenario-failure.ts";
 import { finishedRun, verdictOf, verdictText } from "../tests/judged-run.ts";
 import { createMask } from "../../lab/secrets/find-secrets.ts";
 import { maskTexts } from "../../trace/secrets/secrets.ts";
+import { requireListedRules } from "../../lab/run/listed-rules.ts";
 
 export interface Matched {
   readonly pass: boolean;
@@ -19,13 +20,14 @@ export const matchers = {
     const run = finishedRun(received);
     const { result } = run;
     if (rule === undefined) {
-      const pass = result.exitCode === 0;
+      const ended = requireListedRules(result);
+      const pass = ended.exitCode === 0;
       return {
         pass,
         message: () =>
           pass
             ? `Expected ${nameOf(result)} not to hold, and it does: no rule of ${judgedIn(result)} was broken.`
-            : `Expected ${nameOf(result)} to hold: ${failureTitle(result)}\n\n${failureText(run)}`,
+            : `Expected ${nameOf(result)} to hold: ${failureTitle(ended)}\n\n${failureText({ ...run, result: ended })}`,
       };
     }
     return onRule(run, { rule, verb: "hold", test: ({ verdict }) => verdict === "holds" });

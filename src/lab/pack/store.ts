@@ -9,6 +9,8 @@ export interface StoredItem {
   readonly value: Plain;
   /** Of a key: true if it has a lifetime. */
   readonly expires?: boolean;
+  /** True for a member of a list. The dump has the members of its key in their order. */
+  readonly isOrdered?: boolean;
 }
 
 export interface StoreDump {

@@ -49,6 +49,14 @@ export function checkListRules(scenario: Scenario): Problem[] {
   );
   const { rounds = 1, collide } = spec.fields;
   if (compared[1] !== undefined) return contradiction(compared[1], `${subject}.`, "only one such step");
+  const [, , , position = 0] = compared[0] ?? [];
+  const step = (spec.fields["steps"] as readonly object[])[Number(position)] ?? {};
+  if ("hold" in step && "after" in step)
+    return contradiction(
+      compared[0] ?? [],
+      "An overlap holds either a call or its answer.",
+      "only one of hold and after",
+    );
   if (spec.clients > 1) return contradiction(["workload", index, "clients"], `${subject}.`, "one client");
   if (rounds !== 1 || collide !== undefined)
     return contradiction(["workload", index], `${subject}.`, "one round, without collide");

@@ -53,6 +53,9 @@ export const overlapFields = {
     .describe(
       "The call of the first request before which the second one runs. Without it, both are sent at one moment.",
     ),
+  after: callPatternSchema
+    .optional()
+    .describe("In place of `hold`: the call of the first request whose answer is held."),
   ...commonFields,
   patience: durationText
     .optional()

@@ -94,10 +94,12 @@ function listPlaces(keys: RedisDump["keys"]): StoreDump["places"] {
     const items = places.get(place) ?? new Map<string, StoredItem>();
     places.set(place, items);
     const seen = new Map<string, number>();
-    for (const [member, value] of listMembers(JSON.parse(text) as StoredValue)) {
+    const stored = JSON.parse(text) as StoredValue;
+    const isOrdered = typeof stored !== "string" && "list" in stored;
+    for (const [member, value] of listMembers(stored)) {
       const count = (seen.get(member) ?? 0) + 1;
       seen.set(member, count);
-      items.set(`${id} ${member} ${count}`, { key, value, expires: leftMs !== null });
+      items.set(`${id} ${member} ${count}`, { key, value, expires: leftMs !== null, ...(isOrdered && { isOrdered }) });
     }
   }
   return places;

@@ -82,6 +82,8 @@ export interface RunsPageModel {
   readonly ways: readonly FailureWay[];
   readonly undecided?: readonly UndecidedRuns[];
   readonly coverage: readonly Coverage[];
+  /** Set if the runs had no failure, and are still no pass. */
+  readonly doubt?: { readonly title: string; readonly nextStep: string };
 }
 
 /** Side of a cell and the space to the next, px. */
@@ -122,7 +124,7 @@ const MARK: Readonly<Record<CoverageRow["state"], string>> = { good: "✓", bad:
 /** The page of a sweep or a suite: what failed and in how many ways, a cell a run, and what was never put to the test. */
 export function runsPage(whole: RunsPageModel): string {
   const model = maskTexts(whole, (text) => maskSecrets(text));
-  const title = titleOf(model);
+  const title = model.doubt?.title ?? titleOf(model);
   const body = `${subjectHtml([model.subject, `seeds ${model.seeds}`], model.version)}
 <h1 class="title">${escapeHtml(title)}</h1>
 <p class="lede">${escapeHtml(ledeOf(model))}</p>
@@ -142,9 +144,10 @@ function titleOf({ runs, failed, ways: all, undecided = [] }: RunsPageModel): st
   return `${formatCount(failed)} of ${plural(runs, "run")} failed, in ${ways.length === 1 ? "one way" : `${formatCount(ways.length)} ways`}${open > 0 ? `; ${formatCount(open)} not decided` : ""}`;
 }
 
-function ledeOf({ coverage, runs, planned, ways, undecided = [] }: RunsPageModel): string {
+function ledeOf({ coverage, runs, planned, ways, undecided = [], doubt }: RunsPageModel): string {
   const never = coverage.flatMap(({ rows }) => rows.filter(({ state }) => state === "never"));
   const parts = [
+    doubt?.nextStep ?? "",
     ways[0] === undefined ? "" : sentence(ways[0].message),
     undecided.length === 0 ? "" : "A run that is not decided proves nothing: a rule could not be checked in it.",
     runs < planned ? `${formatCount(planned - runs)} of ${formatCount(planned)} planned runs did not run.` : "",

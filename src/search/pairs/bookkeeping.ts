@@ -13,7 +13,7 @@ const COUNTER_NAME = /(^|[^a-z])(ids?|seq(uence)?|next|serial|metrics|hits)([^a-
  * Locations that say nothing about the service's data: those that the idle stack, a repeated read or a refused request writes, the
  * keys that a read fills, logs, and counters of ids or statistics.
  */
-export function findBookkeeping({ facts }: List, { results, replays, idle }: SequentialRun): string[] {
+export function findBookkeeping({ facts }: List, { results, replays, idle, tables }: SequentialRun): string[] {
   const read = new Set(results.flatMap(({ answer }) => answer.calls.flatMap(({ reads }) => reads)));
   const isUnread = ({ server, location, holds }: Change): boolean =>
     holds === "rows" && !read.has(qualifyLocation(server, location));
@@ -47,11 +47,13 @@ export function findBookkeeping({ facts }: List, { results, replays, idle }: Seq
       (LOG_NAME.test(location) || countRoutes((change) => change.location === location) > common) &&
       countRoutes((change) => change.location === location && change.type !== "new") === 0,
   );
-  return [
-    ...incidental.map(({ location, column }) => joinLocation(location, column)),
-    ...logs,
-    ...listCounters(results),
-  ];
+  const tableNames = new Set([...tables.values()].flat().map((name) => name.toLowerCase()));
+  // A cache often names its key after the table, which must still be compared.
+  const nameEntry = ({ server, holds, location, column }: Change): string =>
+    holds === "keys" && tableNames.has(location.toLowerCase())
+      ? `${server} ${location}`
+      : joinLocation(location, column);
+  return [...incidental.map(nameEntry), ...logs, ...listCounters(results)];
 }
 
 /** Keys with such a name that requests only ever increment. A number that a refused request has used up is no damage. */

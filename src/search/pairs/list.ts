@@ -61,6 +61,12 @@ export class List {
     return step;
   }
 
+  /** True if two steps send the same request. */
+  areEqual(a: number, b: number): boolean {
+    const write = (index: number): string => JSON.stringify(omit(this.resolve({ index }), ["keep", "expect"]));
+    return write(a) === write(b);
+  }
+
   /** True if a later round sends other values. */
   isRenewable(index: number): boolean {
     return JSON.stringify(this.#round.renew(index, 1)) !== JSON.stringify(this.#round.steps[index]);

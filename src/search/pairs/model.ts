@@ -34,6 +34,10 @@ export interface SurveyedStep extends Footprint {
   /** True for a read that may show what no dump does: a cache, or the memory of a process. */
   readonly isProbe: boolean;
   readonly deletesRows: boolean;
+  /** True for a read that found a cache empty, and filled it. */
+  readonly fillsCache?: boolean;
+  /** True if it changed data that are compared. */
+  readonly changesData?: boolean;
 }
 
 /** The calls that say nothing about a request. */
@@ -56,10 +60,15 @@ export interface ListSurvey extends CallFilter {
   readonly hasJobs: boolean;
   /** True if a request works only on the node that got the earlier ones. */
   readonly isSameNode: boolean;
+  /** Locations with random values, with times, and with lists in any order. Results of version 0.4 have only the first. */
   readonly noise: readonly string[];
+  readonly times?: readonly string[];
+  readonly unordered?: readonly string[];
   readonly bookkeeping: readonly string[];
   /** The work of each run, the likeliest pairs first. */
   readonly batches: readonly (readonly PairTask[])[];
+  /** Routes that write, and are in no pair. */
+  readonly unpaired?: readonly string[];
   /** Pairs beyond the limit. */
   readonly skipped: number;
   readonly notes: readonly string[];

@@ -64,7 +64,7 @@ export class PairJudge {
     const cases = this.#cases;
     if (b === undefined) return yield* this.#interrupt({ ...cases.create(range(a), [a, a]), isSameNode: true });
     if (a === b) return yield* this.#twice(a);
-    for (const testCases of cases.listAcross(a, b))
+    for (const testCases of [...cases.listAcross(a, b), ...cases.listWithEmptyCache(a, b)])
       for (const testCase of testCases) if (this.#isSettled || (yield* this.#overlap(testCase)) !== undefined) break;
   }
 
@@ -129,19 +129,24 @@ export class PairJudge {
     );
     const step = steps[indexOf(requests[first])] as SurveyedStep;
     const other = steps[indexOf(requests[second])] as SurveyedStep;
-    return listGaps(own, step, { ...other, ...theirs })
-      .slice(0, GAPS_MAX)
-      .flatMap((gap) => {
-        const { site, step: call } = own[gap] as SeenCall;
-        const index = calls.findIndex((one) => one.step === call);
-        const gate = nameBreakpoint(calls, index, this.#names);
-        const limitMs = findHoldLimit(own, gap);
-        const patienceMs = Math.min(PATIENCE_MS, limitMs);
-        const waitMs = Math.min(hasJobs ? restMs : WAIT_MS, limitMs - patienceMs);
-        return gate === undefined
-          ? []
-          : { site, schedule: { type: "overlap", first, gate, patienceMs, waitMs } as const };
-      });
+    const [a, b] = orders[first].answers;
+    const isOneProcess = a?.node === b?.node;
+    const hold = (position: number, phase?: "after"): ScheduleAtSite[] => {
+      const { site, step: call } = own[position] as SeenCall;
+      const index = calls.findIndex((one) => one.step === call);
+      const gate = nameBreakpoint(calls, index, this.#names);
+      const limitMs = findHoldLimit(own, position);
+      const patienceMs = Math.min(PATIENCE_MS, limitMs);
+      const waitMs = Math.min(hasJobs ? restMs : WAIT_MS, limitMs - patienceMs);
+      if (gate === undefined) return [];
+      return [{ site, schedule: { type: "overlap", first, gate, ...(phase && { phase }), patienceMs, waitMs } }];
+    };
+    const gaps = listGaps(own, step, { ...other, ...theirs }).slice(0, GAPS_MAX);
+    // In one process, the other request may queue behind a held call on their shared connection. Holding the answer of the
+    // previous call opens the same gap, if that call went to another server.
+    const isAfterOtherServer = (gap: number): boolean => gap > 0 && own[gap - 1]?.server !== own[gap]?.server;
+    const answers = isOneProcess ? gaps.filter(isAfterOtherServer).flatMap((gap) => hold(gap - 1, "after")) : [];
+    return [...gaps.flatMap((gap) => hold(gap)), ...answers];
   }
 
   /** A reset or a kill around each write that lasts. */
@@ -225,7 +230,10 @@ export class PairJudge {
 
   #describe(testCase: TestCaseRef, schedule: Schedule, { observation, shown }: ExperimentVerdict): ExperimentRef {
     const changes = [observation, ...shown.map(([, one]) => one)].flatMap((one) => one.changes);
-    const locations = changes.map(({ location, column }) => joinLocation(location, column));
+    const locations = changes.flatMap(({ server, location, column }) => [
+      joinLocation(location, column),
+      `${server} ${location}`,
+    ]);
     const bookkeeping = this.#survey.bookkeeping.filter((entry) => locations.some(createLocationMatcher([entry])));
     const before = testCase.before.filter((ref) => !observation.failedSteps.includes(this.#list.resolve(ref)));
     return { ...testCase, before, schedule, bookkeeping };
@@ -234,7 +242,8 @@ export class PairJudge {
   #createReferences(testCase: TestCaseRef, rule: "serializable" | "atomic"): References {
     const { pack, rules } = this.#list;
     const bookkeeping = [...this.#survey.bookkeeping, ...(rules[rule]?.bookkeeping ?? [])];
-    const options = { list: pack, ignore: rules[rule]?.ignore, bookkeeping, noise: this.#survey.noise };
+    const { noise: random, times = [], unordered = [] } = this.#survey;
+    const options = { list: pack, ignore: rules[rule]?.ignore, bookkeeping, noise: { random, times, unordered } };
     return new References(this.#list.resolveCase(testCase), options);
   }
 }

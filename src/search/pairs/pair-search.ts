@@ -3,7 +3,7 @@ import type { RunResult } from "../../trace/result.ts";
 import type { Trace } from "../../trace/trace.ts";
 import type { Verdict } from "../../trace/verdict.ts";
 import { buildRequestLog } from "../../explain/request-log.ts";
-import { describeEarlyEnd, analyzeInFreshRuns } from "../../races/run-compared.ts";
+import { describeEarlyEnd, analyzeInFreshRuns, type FreshOptions } from "../../races/run-compared.ts";
 import { runReliably } from "../../lab/run/run-reliably.ts";
 import { followScript } from "../../races/scripted-client.ts";
 import { runWritten } from "../run-scenario.ts";
@@ -26,6 +26,11 @@ import { createMask } from "../../lab/secrets/find-secrets.ts";
 import { exitCodeOf } from "../../lab/run/outcome.ts";
 
 type Options = Pick<TrialOptions, "seed" | "signal">;
+
+interface Batch extends Options {
+  /** Its failures so far, by the call at which their alarms arose. */
+  readonly confirmed: Map<string, JudgedFailure>;
+}
 
 /** Frames that identify the line of a call, through a wrapper or two. */
 const FRAMES_COMPARED = 3;
@@ -57,17 +62,14 @@ export class PairSearch implements Strategy {
     if (tasks === undefined) return this.#others.run(given);
     const options = { seed: given.seed, ...(given.signal && { signal: given.signal }) };
     const { ends, result } = await this.#screen(tasks, options);
-    const confirmed = new Map<string, JudgedFailure | undefined>();
+    const confirmed = new Map<string, JudgedFailure>();
     const pairs: Record<string, PairReport> = {};
     for (const [i, task] of tasks.entries()) {
       if (options.signal?.aborted === true) break;
-      const screened = ends[i] as TaskEnd;
-      const isFresh = screened.breakdown?.breakdown === "rollback";
-      const end = isFresh ? await this.#judgeAlone(task, options) : screened;
-      pairs[task.join("+")] = { ...(await this.#report(task, end, confirmed, options)), ...(isFresh && { isFresh }) };
+      pairs[task.join("+")] = await this.#decide(task, ends[i] as TaskEnd, { ...options, confirmed });
     }
     const byFingerprint = new Map<string, JudgedFailure>();
-    for (const one of confirmed.values()) if (one !== undefined) byFingerprint.set(one.failure.fingerprint, one);
+    for (const one of confirmed.values()) byFingerprint.set(one.failure.fingerprint, one);
     const failures = [...byFingerprint.values()];
     const judgement = { result: summarize(result, Object.values(pairs)), failures };
     return {
@@ -101,45 +103,56 @@ export class PairSearch implements Strategy {
     }
   }
 
-  async #judgeAlone(task: PairTask, options: Options): Promise<TaskEnd> {
+  /** Turns the screening of a task into its report. A screening that cannot be trusted is repeated in runs of their own. */
+  async #decide(task: PairTask, screened: TaskEnd, batch: Batch): Promise<PairReport> {
+    const isFresh = screened.breakdown?.breakdown === "rollback";
+    const end = isFresh ? await this.#judgeAlone(task, "screened", batch) : screened;
+    const report = await this.#report(task, end, batch);
+    const isFalseAlarm = report.verdict !== "violated" && findViolation(end) !== undefined;
+    if (!isFalseAlarm) return isFresh ? { ...report, isFresh } : report;
+    // The screening ended at that alarm, so the later overlaps are still to be tried.
+    const again = await this.#judgeAlone(task, "reference", batch);
+    return { ...(await this.#report(task, again, batch)), isFresh: true };
+  }
+
+  async #judgeAlone(task: PairTask, use: FreshOptions["use"], { confirmed: _, ...options }: Batch): Promise<TaskEnd> {
     const judge = this.#createJudge();
-    const end = await analyzeInFreshRuns(this.#list.testbedScenario, judge.run(task), {
-      ...options,
-      use: "screened",
-    });
+    const end = await analyzeInFreshRuns(this.#list.testbedScenario, judge.run(task), { ...options, use });
     return { result: judge.result, ...(end.type === "broken" && { breakdown: end.breakdown }) };
   }
 
-  /** @param confirmed  The failures of this batch so far, by the call at which their alarms arose. */
-  async #report(
-    task: PairTask,
-    end: TaskEnd,
-    confirmed: Map<string, JudgedFailure | undefined>,
-    options: Options,
-  ): Promise<PairReport> {
+  async #report(task: PairTask, end: TaskEnd, { confirmed, ...options }: Batch): Promise<PairReport> {
     const { tried, alarm, obstacle = "its calls have no gap in which the other request fits", latest } = end.result;
-    const facts = task.map((index) => this.#list.facts[index] ?? { name: "" });
     const rule = task.length === 1 ? "atomic" : "serializable";
-    const base = { name: rule === "atomic" ? (facts[0]?.name ?? "") : namePair(facts), rule, tried } as const;
-    const { maskValues } = findScenarioSecrets(this.#list.testbedScenario.input);
+    const base = { name: this.#nameTask(task), rule, tried } as const;
+    const violation = findViolation(end);
     const crash = end.breakdown?.breakdown === "crash" ? latest : undefined;
-    const isGrave = alarm !== undefined && isViolation(alarm.judgement.level);
-    if (isGrave || crash !== undefined) {
-      const key = isGrave && alarm.site !== "" ? alarm.site : base.name;
-      const failure =
-        confirmed.get(key) ?? (await this.#confirm(isGrave ? alarm.testCases : [crash as ExperimentRef], key, options));
-      confirmed.set(key, failure);
-      if (failure !== undefined) return { ...base, verdict: "violated" };
+    const suspects = violation?.testCases ?? (crash === undefined ? [] : [crash]);
+    if (suspects.length > 0) {
+      const site = violation === undefined || violation.site === "" ? base.name : violation.site;
+      const failure = confirmed.get(site) ?? (await this.#confirm(suspects, site, options));
+      if (failure !== undefined) {
+        confirmed.set(site, failure);
+        return { ...base, verdict: "violated" };
+      }
     }
-    if (end.breakdown !== undefined) return { ...base, verdict: "not-decided", text: maskValues(end.breakdown.reason) };
-    if (alarm !== undefined && !isGrave && (await this.#confirmWarning(alarm, options)))
-      return {
-        ...base,
-        verdict: "warning",
-        text: describeWarning(alarm.judgement),
-        silencer: formatSilencer(rule, [facts.at(-1)?.name ?? ""]),
-      };
+    if (end.breakdown !== undefined)
+      return { ...base, verdict: "not-decided", text: this.#list.secrets.maskValues(end.breakdown.reason) };
+    if (violation !== undefined)
+      return { ...base, verdict: "not-decided", text: "an overlap ended as no order does, but not in a second run" };
+    if (alarm !== undefined && (await this.#confirmWarning(alarm, options))) {
+      const route = this.#list.facts[task.at(-1) ?? 0]?.name ?? "";
+      const text = describeWarning(alarm.judgement);
+      return { ...base, verdict: "warning", text, silencer: formatSilencer(rule, [route]) };
+    }
     return tried === 0 ? { ...base, verdict: "not-tried", text: obstacle } : { ...base, verdict: "holds" };
+  }
+
+  #nameTask([a, b]: PairTask): string {
+    const { name = "" } = this.#list.facts[a] ?? {};
+    if (b === undefined) return name;
+    const { name: other = "" } = this.#list.facts[b] ?? {};
+    return a !== b && name === other ? `${name}, steps ${a + 1} and ${b + 1}` : namePair([{ name }, { name: other }]);
   }
 
   async #confirm(
@@ -180,7 +193,11 @@ export class PairSearch implements Strategy {
   }
 }
 
-/** Findings at one line of code are one. @returns `undefined` if another rule broke, as at a crash. */
+function findViolation({ result: { alarm } }: TaskEnd): Alarm | undefined {
+  return alarm !== undefined && isViolation(alarm.judgement.level) ? alarm : undefined;
+}
+
+/** Findings at one line of code, and about one table or key, are one. @returns `undefined` if another rule broke, as at a crash. */
 function findSignature(run: { readonly result: RunResult; readonly trace: Trace }, site: string): string | undefined {
   const [verdict, other] = run.result.verdicts.filter(({ violation }) => violation !== undefined);
   const { hitCall } = verdict?.violation?.comparison ?? {};
@@ -188,9 +205,11 @@ function findSignature(run: { readonly result: RunResult; readonly trace: Trace 
   const { calls } = buildRequestLog(run);
   const hit = calls.find(({ call }) => call.id === hitCall);
   // All transactions of a service may end at one line.
-  const { stack = [] } = calls.find(({ call }) => call === hit?.call.commits?.at(-1)) ?? hit ?? {};
+  const { stack = [], call } = calls.find(({ call }) => call === hit?.call.commits?.at(-1)) ?? hit ?? {};
   const lines = stack.slice(0, FRAMES_COMPARED).map(({ file, line }) => `${file}:${line}`);
-  return `${verdict.checker}:${lines.join(" ") || site}`;
+  // So may the queries of many routes, in a function that takes the name of the table.
+  const table = call?.request.subject?.name ?? "";
+  return `${verdict.checker}:${lines.length === 0 ? site : [...lines, table].join(" ").trim()}`;
 }
 
 /** The result of a batch: its last run, with a verdict for all of its tasks. */

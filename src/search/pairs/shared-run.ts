@@ -1,5 +1,5 @@
 // One run for the experiments of many pairs, with a rollback between two of them.
-import type { Breakdown, Experiment, Observation } from "../../races/experiment.ts";
+import type { Analysis, Breakdown, Experiment, Observation } from "../../races/experiment.ts";
 import { ExperimentRunner } from "../../races/experiment-runner.ts";
 import type { Coroutine } from "../../races/coroutine.ts";
 import { BreakdownError, type Script, type Testbed } from "../../races/testbed.ts";
@@ -15,6 +15,9 @@ export interface TaskEnd {
 
 /** The tokens of `setup` expire, so no task begins after this time. µs. */
 const LENGTH_MAX = 300_000_000;
+
+/** A repetition waits so long, so that even a time in whole seconds differs. */
+const CLOCK_TICK_MS = 1_000;
 
 export interface SharedRunOptions {
   readonly list: List;
@@ -48,7 +51,7 @@ export class SharedRun implements Script {
       const judge = this.#options.createJudge();
       const { result } = judge;
       try {
-        const reason = yield* this.#judgeTask(runner, judge, task);
+        const reason = yield* this.#judgeTask(runner, judge.run(task));
         this.ends.push(reason === undefined ? { result } : { result, breakdown: { breakdown: "rollback", reason } });
       } catch (error) {
         if (!(error instanceof BreakdownError)) throw error;
@@ -60,14 +63,15 @@ export class SharedRun implements Script {
   }
 
   /** @returns the reason why a rollback is not enough for this task. */
-  *#judgeTask(runner: ExperimentRunner, judge: PairJudge, task: PairTask): Coroutine<string | undefined> {
+  *#judgeTask(runner: ExperimentRunner, experiments: Analysis<void>): Coroutine<string | undefined> {
     const { pack } = this.#options.list;
-    const experiments = judge.run(task);
+    const testbed = this.testbed as Testbed;
     let next = experiments.next();
     while (next.done !== true) {
       const { requests, probes } = next.value;
       if ([...requests, ...probes].some((step) => this.#hiddenRoutes.has(pack.describe(step).route)))
         return "a request has state outside the stores";
+      if (next.value.isRepeat === true) yield* testbed.scheduler.sleep(CLOCK_TICK_MS);
       const observation = yield* runner.run(next.value);
       if (this.#hasDrifted(next.value, observation)) return "a step of the list fails after a rollback";
       next = experiments.next(observation);

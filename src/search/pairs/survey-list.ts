@@ -10,7 +10,7 @@ import { qualifyLocation } from "../../races/call-watch.ts";
 import { compareData, takeSample, type Tolerance, createWriter } from "../../races/compare.ts";
 import type { Change, Observation, SeenCall } from "../../races/experiment.ts";
 import { joinFootprints } from "../../races/gaps.ts";
-import { createLocationMatcher, findNoise, joinLocation, writeValue } from "../../races/noise.ts";
+import { createLocationMatcher, joinLocation, Noise, writeValue, type Sample } from "../../races/noise.ts";
 import { choosePairs } from "./choose-pairs.ts";
 import { List } from "./list.ts";
 import { findLag, nameBackground, SequentialRun, type StepResult } from "./sequential-run.ts";
@@ -39,18 +39,12 @@ async function runSurvey(loaded: LoadedScenario): Promise<ListSurvey> {
   const hide = (locations: Iterable<string>): string[] => [
     ...new Set([...locations].map((location) => list.secrets.replace(location, () => "*"))),
   ];
-  const noise = hide(
-    list.facts.flatMap((facts, i) => {
-      const [a, b] = [first, second].map(({ results }) =>
-        takeSample(toObservation(results[i] as StepResult), { requests: [facts], probes: [] }),
-      );
-      return a === undefined || b === undefined ? [] : findNoise(a, b);
-    }),
-  );
+  const noise = findNoise(list, first, second);
+  const { random, times, unordered } = noise.locations;
   const bookkeeping = hide(findBookkeeping(list, first));
   const filter = createFilter(list, first, bookkeeping);
   const tolerance = {
-    noise: new Set(noise),
+    noise,
     isIgnored: createLocationMatcher(list.rules.serializable?.ignore),
     isBookkeeping: createLocationMatcher(bookkeeping),
   };
@@ -67,7 +61,9 @@ async function runSurvey(loaded: LoadedScenario): Promise<ListSurvey> {
     restMs: first.restMs,
     hasJobs: findLag(first.results, new Set(first.idle.calls.map(nameBackground))) > 0,
     isSameNode,
-    noise,
+    noise: hide(random),
+    times: hide(times),
+    unordered: hide(unordered),
     bookkeeping,
     ...choosePairs(list, steps, calls),
     notes: listNotes(list, first, isSameNode),
@@ -93,6 +89,16 @@ async function sendList(
   });
 }
 
+function findNoise({ facts }: List, first: SequentialRun, second: SequentialRun): Noise {
+  const noise = new Noise();
+  for (const [index, step] of facts.entries()) {
+    const sample = ({ results }: SequentialRun): Sample =>
+      takeSample(toObservation(results[index] as StepResult), { requests: [step], probes: [] });
+    noise.learn(sample(first), sample(second));
+  }
+  return noise;
+}
+
 function toObservation({ answer, changes, wallMs }: StepResult): Observation {
   const end = { time: answer.answeredAt, record: -1 };
   return {
@@ -102,6 +108,7 @@ function toObservation({ answer, changes, wallMs }: StepResult): Observation {
     wallMs,
     issuedIds: new Set(),
     isKnown: () => false,
+    listStored: () => [],
     failedSteps: [],
     end,
   };
@@ -142,6 +149,8 @@ function surveyStep(
     hasHiddenState: hasHiddenState || (isSecondCheaper && readsOnlyRows),
     isProbe: onlyReads && (hasHiddenState || isSecondCheaper || !readsOnlyRows),
     deletesRows: stepResult.changes.some(({ holds, type }) => holds === "rows" && type === "gone"),
+    fillsCache: isRead && (isSecondCheaper || calls.some(({ writes }) => writes.length > 0)),
+    changesData: stepResult.changes.some((change) => !isMinor(change, tolerance)),
   };
 }
 
@@ -149,8 +158,10 @@ function listDataServers({ testbed }: SequentialRun): string[] {
   return testbed?.stores.all.flatMap(({ store, server }) => (store.holds === "effects" ? [] : server)) ?? [];
 }
 
-function isMinor({ location, column }: Change, { isIgnored, isBookkeeping }: Tolerance): boolean {
-  return isIgnored(joinLocation(location, column)) || isBookkeeping(joinLocation(location, column));
+function isMinor({ server, location, column }: Change, { isIgnored, isBookkeeping }: Tolerance): boolean {
+  return [joinLocation(location, column), `${server} ${location}`].some(
+    (name) => isIgnored(name) || isBookkeeping(name),
+  );
 }
 
 function hashCall(call: SeenCall): string {
@@ -178,7 +189,8 @@ function createFilter(
   const isUnused = (name: string): boolean => {
     const location = name.slice(name.indexOf(" ") + 1);
     // A cache is bookkeeping too, and the requests that use one do conflict.
-    return isIgnored(location) || (isBookkeeping(location) && (known.has(name) || countRoutes(name) > common));
+    const isIncidental = isBookkeeping(location) || isBookkeeping(name);
+    return isIgnored(location) || (isIncidental && (known.has(name) || countRoutes(name) > common));
   };
   const servers = new Set([...tables.keys()].map((server) => server.toLowerCase()));
   return {

@@ -86,6 +86,19 @@ export class TestCases {
     });
   }
 
+  /** A read that fills a cache and a write, without the earlier reads that would have filled the cache already. */
+  listWithEmptyCache(a: number, b: number): TestCaseRef[][] {
+    const fillsCache = (ref: StepRef): boolean => this.#survey.steps[indexOf(ref)]?.fillsCache === true;
+    if (fillsCache(a) === fillsCache(b)) return [];
+    return this.listAcross(a, b).map((testCases) =>
+      testCases.flatMap(({ before, requests }) => {
+        const needed = this.listNeeded([...before.filter((ref) => !fillsCache(ref)), ...requests]);
+        const rest = before.filter((ref) => !fillsCache(ref) || needed.includes(indexOf(ref)));
+        return rest.length === before.length ? [] : this.create(rest, requests);
+      }),
+    );
+  }
+
   create(before: readonly StepRef[], requests: readonly [StepRef, StepRef]): TestCaseRef {
     const { restMs, isSameNode, steps } = this.#survey;
     const pair = requests.map((ref) => steps[indexOf(ref)] as SurveyedStep);

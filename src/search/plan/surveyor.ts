@@ -49,6 +49,8 @@ export class Surveyor {
   readonly #preparing = new Set<string>();
   /** The last time at which a timer of each length was due, by its seconds. */
   readonly #timers = new Map<number, Micros>();
+  /** Callers and servers on one machine, as `api -> api`. */
+  readonly #loopbacks = new Set<string>();
   #startedAt: Micros = 0;
 
   constructor(scenario: Scenario, { cluster, faults }: Steering) {
@@ -104,6 +106,17 @@ export class Surveyor {
     };
   }
 
+  /** Names the links that carried traffic, and have no site. */
+  listUnsited({ sites }: Survey): string[] {
+    const sited = new Set(sites.map(({ name }) => nameLink(name)));
+    const onWire = [...this.#sites].filter(([, { step }]) => step.from !== step.to && !this.#oneOffs.has(step.from));
+    const untimely = new Set(onWire.map(([name]) => nameLink(name)).filter((link) => !sited.has(link)));
+    return [
+      ...[...untimely].map((link) => `${link} (only before or after the clients' work)`),
+      ...[...this.#loopbacks].map((link) => `${link} (within one machine)`),
+    ];
+  }
+
   #onStep(step: Step, time: Micros): void {
     const { type, from, to, request } = step;
     const { site, marks } = this.#log.note(step, time);
@@ -111,6 +124,7 @@ export class Surveyor {
     if (step.operation === "state role=leader") this.#leaders.add(from);
     if (from !== to) this.#noteTraffic(step, time);
     if (request?.isHandshake === true || !this.#isKnown(from) || !this.#isKnown(to)) return;
+    if (from === to && (type === "call" || type === "write")) this.#loopbacks.add(nameLink(site));
     if (from === to && (isScript !== undefined || (type !== "disk" && type !== "state"))) return;
     if (isScript !== undefined && !this.#preparing.has(from))
       this.#actions.push({ time, isScript, isChange: request !== undefined && request.isRead !== true });
@@ -177,6 +191,11 @@ export class Surveyor {
     });
     return { id, isOneOff: this.#oneOffs.has(id), hasLed: this.#leaders.has(id), gaps: Object.fromEntries(gaps) };
   }
+}
+
+/** `api -> db` for the site `api -> db SELECT …`. */
+function nameLink(site: string): string {
+  return site.split(" ", 3).join(" ");
 }
 
 /** Of sorted durations, keeps the longest of those that lie close together. */

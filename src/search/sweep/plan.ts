@@ -8,6 +8,7 @@ import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { parseSeeds, type SeedList } from "../seeds.ts";
 import type { SearchFamily } from "../../sim/faults/actions.ts";
 import type { ListSurvey } from "../pairs/model.ts";
+import { listRequiredRules } from "../../lab/run/listed-rules.ts";
 
 /**
  * Source of a sweep's faults. `scenario`: as each scenario says, drawn if it has a `plan`. `written`: only written
@@ -25,6 +26,8 @@ export interface SweptScenario {
   readonly hash: string;
   /** Rules asked for in place of the file's own, as `--checks` writes them. */
   readonly checks?: string;
+  /** The listed rules that some run must judge, although a single run need not. */
+  readonly requiredRules?: readonly string[];
   /** Installed software that its nodes run, such as `PostgreSQL 15.18`. All parts of a sweep need the same. */
   readonly software?: string;
   /** In a search: the facts of its run without faults. */
@@ -33,6 +36,8 @@ export interface SweptScenario {
   readonly list?: ListSurvey;
   /** In a search: sites, grouped by the actions that can hit them. */
   readonly aims?: readonly { readonly actions: readonly string[]; readonly sites: readonly string[] }[];
+  /** In a search: traffic at which it can start no fault. */
+  readonly unreachable?: readonly string[];
   /** In a search: those of the actions that packs and the project declare. */
   readonly ownActions?: readonly { readonly name: string; readonly family: SearchFamily }[];
 }
@@ -48,13 +53,14 @@ export interface SweepPlan {
 export function createSweepPlan(
   scenarios: readonly LoadedScenario[],
   { seeds, plans }: Pick<SweepPlan, "seeds" | "plans">,
-  searches: readonly Pick<SweptScenario, "survey" | "list" | "aims" | "ownActions">[] = [],
+  searches: readonly Pick<SweptScenario, "survey" | "list" | "aims" | "ownActions" | "unreachable">[] = [],
 ): SweepPlan {
   const swept = scenarios.map((loaded, i) => ({
     ...searches[i],
     name: loaded.scenario.name,
     path: loaded.source?.path ?? "",
     hash: hashScenario(loaded),
+    ...(listRequiredRules(loaded.input).length > 0 && { requiredRules: listRequiredRules(loaded.input) }),
     ...(loaded.source?.checks === undefined ? {} : { checks: loaded.source.checks }),
   }));
   return { scenarios: swept, seeds: parseSeeds(seeds).text, plans };

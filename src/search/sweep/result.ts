@@ -1,9 +1,8 @@
 import { canonicalJson, type Plain } from "../../trace/plain.ts";
-import { worstExitCode } from "../../lab/run/outcome.ts";
 import { toolVersion } from "../../lab/run/tool-version.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import type { Failure } from "../failure.ts";
-import { isMostlyUndecided, isReached, listCoverage } from "../sites/coverage.ts";
+import { isReached, listCoverage } from "../sites/coverage.ts";
 import { countRuns, findGaps, joinRanges, RunIndex, selectShard, type RunRange, type SweepPlan } from "./plan.ts";
 import { EMPTY_STATISTICS, sortRows, sumOutcomes, type Outcomes, type RunStatistics } from "./statistics.ts";
 import { groupFailures, isInGroup, type FailureGroup } from "../groups.ts";
@@ -68,13 +67,6 @@ export function countFailedRuns({ failures }: Pick<SweepResult, "failures">): nu
 /** True if no requested run is missing. */
 export function isWhole({ total, shard, spans }: SweepResult): boolean {
   return findGaps(selectShard(total, shard), spans).length === 0;
-}
-
-/** The exit code of all runs together; 3 if something that is required never happened. */
-export function exitCodeOfSweep(result: SweepResult, isCoverageRequired = false): number {
-  const codes = result.failures.map(({ exitCode }) => exitCode);
-  if (result.tallies.some(isMostlyUndecided)) codes.push(3);
-  return worstExitCode(isCoverageRequired && uncovered(result).length > 0 ? [...codes, 3] : codes);
 }
 
 /** Index of the scenario that a run belongs to. */

@@ -94,15 +94,17 @@ interface CountedRun {
 
 export function countRun({ place, result, probes, sometimes = {}, written }: CountedRun): RunStatistics {
   const [a, b] = hashText(`${place} ${result.digest}`);
-  let faults: Rows = {};
-  for (const fault of result.faults) {
-    const row = {
+  // Several generated faults of one kind share a row, in which the run counts once.
+  const faults: Record<string, Counts> = {};
+  for (const { id, kind, startedAt, touched } of result.faults) {
+    const name = written?.has(id) === false ? kind : id;
+    const { started = 0, touches = 0 } = faults[name] ?? {};
+    faults[name] = {
       planned: 1,
-      started: fault.startedAt < 0 ? 0 : 1,
-      touched: fault.touched > 0 ? 1 : 0,
-      touches: fault.touched,
+      started: startedAt >= 0 ? 1 : started,
+      touched: touches + touched > 0 ? 1 : 0,
+      touches: touches + touched,
     };
-    faults = addRows(faults, { [written?.has(fault.id) === false ? fault.kind : fault.id]: row });
   }
   return {
     runs: 1,

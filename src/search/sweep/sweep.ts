@@ -106,13 +106,17 @@ export async function sweep(
 
 async function prepareSearches(
   scenarios: readonly LoadedScenario[],
-): Promise<Pick<SweptScenario, "survey" | "list" | "aims" | "ownActions">[]> {
+): Promise<Pick<SweptScenario, "survey" | "list" | "aims" | "ownActions" | "unreachable">[]> {
   const { ScenarioSearch } = await import("../sites/search-run.ts");
   const searches = [];
   for (const loaded of scenarios) {
-    const { survey } = await runExclusively(() => surveyScenario(loaded));
+    const { survey, unsited } = await runExclusively(() => surveyScenario(loaded));
     const list = await runExclusively(() => findListSurvey(loaded));
-    searches.push({ ...new ScenarioSearch(loaded, survey).space.describe(), ...(list && { list }) });
+    const { space } = new ScenarioSearch(loaded, survey);
+    const targeted = new Set(space.targets.map(({ site }) => site));
+    const forbidden = survey.sites.filter((site) => !targeted.has(site) && site.from !== site.to);
+    const unreachable = [...forbidden.map(({ name }) => `${name} (no fault is permitted there)`), ...unsited];
+    searches.push({ ...space.describe(), ...(list && { list }), ...(unreachable.length > 0 && { unreachable }) });
   }
   return searches;
 }

@@ -2,13 +2,14 @@ import { describe, expect, it } from "vitest";
 import { reporterChoice, SWEEP_REPORTERS } from "../../../src/cli/reporters/names.ts";
 import { sweepJunit, sweepJsonl, sweepText, reportSweep } from "../../../src/cli/reporters/sweep-reporters.ts";
 import { replayOf, type ReportedSweep } from "../../../src/cli/sweep-report.ts";
-import { exitCodeOfSweep, uncovered } from "../../../src/search/sweep/result.ts";
+import { uncovered } from "../../../src/search/sweep/result.ts";
 import type { Failure } from "../../../src/search/failure.ts";
 import { mergeSweeps } from "../../../src/search/sweep/merge.ts";
 import { createSweepResult, type SweepResult } from "../../../src/search/sweep/result.ts";
 import { EMPTY_STATISTICS, type RunStatistics } from "../../../src/search/sweep/statistics.ts";
 import { resultOf, somePlan } from "../../search/some-parts.ts";
 import { junitProblems } from "./junit-schema.ts";
+import { decideSweep } from "../../../src/search/sweep/verdict.ts";
 
 const plan = { ...somePlan("1..10", ["alpha", "beta"]), plans: "scenario" as const };
 const ODD = `a]]>b <c> & "d"\r\n::%|`;
@@ -216,9 +217,9 @@ describe("coverage", () => {
       { scenario: "alpha", kind: "fault", name: "wipe" },
     ]);
     const passed = { ...result(), failures: [] };
-    expect([exitCodeOfSweep(passed), exitCodeOfSweep(passed, true), exitCodeOfSweep(result(), true)]).toEqual([
-      0, 3, 1,
-    ]);
+    expect(decideSweep(passed).exitCode).toBe(0);
+    expect(decideSweep(passed, { isCoverageRequired: true }).exitCode).toBe(3);
+    expect(decideSweep(result(), { isCoverageRequired: true }).exitCode).toBe(1);
   });
 
   it("is told by name where it is asked for", () => {

@@ -5,6 +5,7 @@ import { defineChecker, type CheckerContext, type CheckerFold } from "../checker
 import { callsView, findGroup } from "./calls-view.ts";
 import { faultLog, type FaultLog } from "../causes/fault-log.ts";
 import { handlersView, PROMPT, type Handlers } from "./handlers-view.ts";
+import { retransmissionsView } from "../causes/retransmissions.ts";
 
 /** Failures in a row that `all` takes as evidence. A correct program may need a failed call to notice a dead connection. */
 const FAILURES_MIN = 3;
@@ -42,6 +43,7 @@ class Recovers implements CheckerFold {
   readonly #bound: Micros;
   readonly #faults: FaultLog;
   readonly #handlers: Handlers;
+  readonly #retransmissions;
   /** Workloads and final checks count as one caller. */
   readonly #clients: ReadonlySet<string>;
   readonly #kinds = new Map<string, Kind>();
@@ -51,6 +53,7 @@ class Recovers implements CheckerFold {
     this.#bound = context.bound(30_000_000);
     this.#clients = new Set(context.run.nodes.flatMap(({ id, role }) => (role === "client" ? id : [])));
     this.#faults = context.views.of(faultLog);
+    this.#retransmissions = context.views.of(retransmissionsView);
     this.#handlers = context.views.of(handlersView);
     context.views.of(callsView).listen((call, phase) => this.#onCall(call, phase));
   }
@@ -64,7 +67,7 @@ class Recovers implements CheckerFold {
       if (healedAt !== this.#faults.healedAt || hasRecovered || last === undefined) continue;
       this.#context.leftOpen(
         `${name} failed ${formatTimes(failures)} after the faults, last at ${formatSeconds(last.sent.time)} with ${formatFailure(last)}, and never succeeded again. ` +
-          `A verdict needs such calls until ${formatSeconds(healedAt + this.#bound)} and beyond`,
+          `A verdict needs such calls until ${formatSeconds(this.#findDeadline())} and beyond`,
       );
       return;
     }
@@ -100,6 +103,12 @@ class Recovers implements CheckerFold {
       this.#onFailure(name, kind, call, event);
   }
 
+  /** The bound begins once the faults have ended and TCP has tried again. */
+  #findDeadline(): Micros {
+    const recoveries = this.#faults.effective.map((fault) => this.#retransmissions.findRecovery(fault));
+    return recoveries.reduce((a, b) => Math.max(a, b), 0) + this.#bound;
+  }
+
   #mayWait({ request }: Call, { wasSlow }: Kind): boolean {
     if (wasSlow || request.mayWait === true) return true;
     // The server may pass the request on, as a load balancer does.
@@ -110,7 +119,7 @@ class Recovers implements CheckerFold {
     const first = (kind.first ??= call);
     kind.last = call;
     kind.failures++;
-    if (call.sent.time < kind.healedAt + this.#bound) return;
+    if (call.sent.time < this.#findDeadline()) return;
     if (kind.failures < FAILURES_MIN && !this.#context.isListed) return;
     this.#context.judged();
     this.#context.violated({

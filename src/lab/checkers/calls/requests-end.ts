@@ -7,10 +7,11 @@ import { callsView } from "./calls-view.ts";
 import { faultLog, findCalmEnd, type FaultLog, type StartedFault } from "../causes/fault-log.ts";
 import { peersView } from "../causes/peers.ts";
 import { handlersView, PROMPT, type Handled, type Handlers } from "./handlers-view.ts";
+import { retransmissionsView } from "../causes/retransmissions.ts";
 
 export const requestsEnd = defineChecker("requests-end", {
   title: "Every HTTP request is answered",
-  headline: "An HTTP request was never answered",
+  headline: "An HTTP request was not answered in time",
   rule: "An HTTP handler answers within the bound (30s) after the faults have ended, unless its process dies or it streams the response.",
   needs: ["point:request.begin"],
   triggers: [],
@@ -32,6 +33,7 @@ class RequestsEnd implements CheckerFold {
   readonly #bound: Micros;
   readonly #faults: FaultLog;
   readonly #peers;
+  readonly #retransmissions;
   readonly #handlers: Handlers;
   readonly #overdue: Overdue[] = [];
   /** Calls that are open, or were so for long. */
@@ -46,6 +48,7 @@ class RequestsEnd implements CheckerFold {
     this.#bound = context.bound(30_000_000);
     this.#faults = context.views.of(faultLog);
     this.#peers = context.views.of(peersView);
+    this.#retransmissions = context.views.of(retransmissionsView);
     this.#handlers = context.views.of(handlersView);
     this.#handlers.onEnd.push((request, time, hasDied) => {
       const isOverdue = this.#addIfOverdue(request, time, hasDied ? undefined : time);
@@ -109,7 +112,8 @@ class RequestsEnd implements CheckerFold {
     const { node, begin } = request;
     if (now - begin.time <= this.#bound) return false;
     const faults = this.#faults.effective.filter((fault) => !fault.isMild && this.#mayStall(node, fault));
-    const deadline = findCalmEnd(faults, begin.time, this.#bound);
+    const outages = faults.map((fault) => ({ from: fault.from, to: this.#retransmissions.findRecovery(fault) }));
+    const deadline = findCalmEnd(outages, begin.time, this.#bound);
     if (deadline < now) this.#overdue.push({ request, deadline, endedAt });
     return deadline < now;
   }
@@ -153,18 +157,28 @@ class RequestsEnd implements CheckerFold {
     });
   }
 
+  /** Names the moment from which the bound counted. */
+  #nameStart(start: Micros, begunAt: Micros): string {
+    if (start <= begunAt) return "it began";
+    return this.#faults.effective.some(({ to }) => to === start) ? "the faults ended" : "TCP had tried again";
+  }
+
   #report({ request, deadline, endedAt }: Overdue): void {
     const { node, begin, hangUp } = request;
-    const since = deadline - this.#bound > begin.time ? "the faults ended" : "it began";
+    const since = this.#nameStart(deadline - this.#bound, begin.time);
     const bound = formatDuration(this.#bound);
     const observed = endedAt === undefined ? "no answer" : `an answer at ${formatSeconds(endedAt)}`;
     const client = hangUp === undefined ? "" : `; its client gave up at ${formatSeconds(hangUp.time)}`;
+    const what =
+      endedAt === undefined
+        ? `still had no answer at ${formatSeconds(deadline)}, ${bound} after ${since}`
+        : `was answered late: at ${formatSeconds(endedAt)}, more than ${bound} after ${since}`;
     this.#context.judged();
     this.#context.violated({
       record: begin.record,
       time: deadline,
       nodes: [node],
-      message: `${formatRequest(request)} still had no answer at ${formatSeconds(deadline)}, ${bound} after ${since}${client}`,
+      message: `${formatRequest(request)} ${what}${client}`,
       expected: `an answer within ${bound}`,
       observed,
       related: hangUp === undefined ? [] : [hangUp.record],

@@ -71,6 +71,13 @@ export class Causes implements TraceListener {
     return { causes: listCauses(effective, now, (fault) => this.#peers.isOnWay(client, to, fault)) };
   }
 
+  /** Returns the start of a client's last request, if that has just got a 5xx or no answer. */
+  findFailedRequest(client: string, now: Micros): Micros | undefined {
+    const last = this.#tasks.listRecent(client, now).at(-1);
+    const hasFailed = last?.call?.returned === undefined || last.call.answered?.outcome === "failed";
+    return hasFailed ? last?.begunAt : undefined;
+  }
+
   #onAnswer(task: Task): void {
     const { node, call, begunAt } = task;
     const { outcome, time = begunAt } = call.answered ?? {};

@@ -3,11 +3,12 @@ import { isOwnEnd, isProcessRecord } from "../../../trace/process-ends.ts";
 import type { Micros, RecordId, TraceRecord } from "../../../trace/record.ts";
 import { defineView, type Views } from "../views/views.ts";
 import { causesView, WAIT_MIN } from "./causes.ts";
-import { damageView, toCause, type Cause } from "./damage.ts";
+import { damageView, listCauses, toCause, type Cause } from "./damage.ts";
 import { faultLog, type StartedFault } from "./fault-log.ts";
 import { peersView } from "./peers.ts";
 import { SUCCESSES_KEPT } from "./routes.ts";
-import { tasksView, type Exchange } from "./tasks.ts";
+import { findEnd, tasksView, type Exchange } from "./tasks.ts";
+import { retransmissionsView } from "./retransmissions.ts";
 
 /** Time after a fault in which the end of a process may still be its effect: time limits run out late. */
 const AFTERMATH: Micros = 30_000_000;
@@ -20,6 +21,8 @@ export class Exits implements TraceListener {
   readonly #peers;
   readonly #tasks;
   readonly #damage;
+  readonly #retransmissions;
+  readonly #scripts: ReadonlySet<string>;
   readonly #explained = new Set<RecordId>();
 
   constructor(views: Views) {
@@ -28,13 +31,16 @@ export class Exits implements TraceListener {
     this.#peers = views.of(peersView);
     this.#tasks = views.of(tasksView);
     this.#damage = views.of(damageView);
+    this.#retransmissions = views.of(retransmissionsView);
+    this.#scripts = new Set(views.run.stack?.scripts);
   }
 
   on(record: TraceRecord): void {
     if (!isProcessRecord(record) || !isOwnEnd(record) || this.#faults.length === 0) return;
     const { node, time, id } = record;
-    const causes = this.#explain(node, time).filter(
-      ({ fault, until }) => fault.hasTouched && until + AFTERMATH >= time,
+    const all = this.#scripts.has(node) ? this.#explainScript(node, time) : this.#explain(node, time);
+    const causes = all.filter(
+      (cause) => cause.fault.hasTouched && this.#retransmissions.prolong(cause) + AFTERMATH >= time,
     );
     if (causes.length > 0) this.#explained.add(id);
     this.#damage.addOutage(node, [...new Set(causes.map(({ fault }) => fault))]);
@@ -42,6 +48,55 @@ export class Exits implements TraceListener {
 
   hasCause({ id }: TraceRecord): boolean {
     return this.#explained.has(id);
+  }
+
+  /**
+   * A script checks the system, so its error is a finding unless it gave up. It gave up only if a fault broke one of its calls, and
+   * no call succeeded after that.
+   */
+  #explainScript(node: string, now: Micros): Cause[] {
+    const recent = this.#tasks.listRecent(node, now - AFTERMATH);
+    const successes = recent.filter((exchange) => this.#isSuccess(exchange));
+    const succeededAt = Math.max(-Infinity, ...successes.map(({ repliedAt = 0 }) => repliedAt));
+    const lastBegunAt = Math.max(-Infinity, ...successes.map(({ begunAt }) => begunAt));
+    // The end of a connection is an error even after its answer has begun, or while it is idle.
+    const isCutNow = recent.some(({ cutAt }) => cutAt === now);
+    if (succeededAt === now && !isCutNow) return [];
+    const exchanges = recent.filter((exchange) => {
+      const end = findEnd(exchange);
+      // Without an end, a call may belong to a concurrent task that has just timed out. An old one was abandoned long ago.
+      if (end === undefined) return exchange.begunAt >= Math.min(lastBegunAt, now - AFTERMATH);
+      return end >= succeededAt && !successes.includes(exchange);
+    });
+    const work = { node, begunAt: exchanges[0]?.begunAt ?? now, exchanges, isImpatient: true, hasTimer: true };
+    const { causes, conflict } = this.#calls.explainWork(work, now);
+    if (conflict !== undefined && (conflict.returned?.time ?? now) >= now - WAIT_MIN) return [];
+    return [...causes, ...this.#explainWithoutCall(node, now, lastBegunAt)];
+  }
+
+  /** True for an answer that shows a working server. Tidying up after an error is no success. */
+  #isSuccess({ call }: Exchange): boolean {
+    if (call?.returned === undefined || call.answered?.outcome === "failed") return false;
+    const { isHandshake, control } = call.request;
+    if (isHandshake === true || control === "rollback") return false;
+    return (this.#calls.answers.get(call)?.causes.length ?? 0) === 0;
+  }
+
+  /**
+   * The records show no call for a body that was cut, a look-up that failed, or a connection that broke while it was idle.
+   *
+   * @param since  The start of the last call that succeeded.
+   */
+  #explainWithoutCall(node: string, now: Micros, since: Micros): Cause[] {
+    const servers = [...this.#peers.listServers(node), ...this.#damage.listCutPeers(node)];
+    const breaks = servers.flatMap((server) => this.#damage.findOnLink(node, server, now));
+    const later = breaks.flatMap(({ causes }) => causes).filter(({ fault }) => fault.touchedAt >= since);
+    const near = listCauses(
+      this.#faults,
+      now,
+      (fault) => fault.to >= since && (fault.isOnNode(node) || (servers.length === 0 && fault.isOnLink(node, node))),
+    );
+    return [...later, ...near];
   }
 
   #explain(node: string, now: Micros): Cause[] {

@@ -108,7 +108,11 @@ export class FaultLog implements TraceListener {
 export const faultLog = defineView(({ run }) => new FaultLog(run));
 
 /** Returns the first moment after `from` that ends a time of this length without these faults. */
-export function findCalmEnd(faults: readonly StartedFault[], from: Micros, length: Micros): Micros {
+export function findCalmEnd(
+  faults: readonly Pick<StartedFault, "from" | "to">[],
+  from: Micros,
+  length: Micros,
+): Micros {
   let start = from;
   for (const fault of faults.toSorted((a, b) => a.from - b.from))
     if (fault.from < start + length) start = Math.max(start, fault.to);

@@ -35,6 +35,10 @@ export interface Exchange {
   served?: Task;
   /** True if it carried bytes that are no call. */
   isOpaque?: boolean;
+  /** The server's machine accepted the connection. That is no reply yet, because its process may still have to speak first. */
+  acceptedAt?: Micros;
+  /** The end of its connection reached the caller, as a reset or a FIN. */
+  cutAt?: Micros;
   /** Arrival of the answer, or without a call of any reply. */
   repliedAt?: Micros | undefined;
   /** A timer of its owner fired at this time, while it had no answer. */
@@ -95,7 +99,7 @@ export class Tasks implements TraceListener {
   /** The exchanges that a node began from this time on, or that are still open. */
   listRecent(node: string, since: Micros): Exchange[] {
     return (this.#recent.get(node) ?? []).filter(
-      ({ begunAt, repliedAt, call }) => begunAt >= since || (repliedAt ?? call?.lost?.time ?? Infinity) >= since,
+      (exchange) => exchange.begunAt >= since || (findEnd(exchange) ?? Infinity) >= since,
     );
   }
 
@@ -153,6 +157,7 @@ export class Tasks implements TraceListener {
       if (served?.call?.answered !== undefined && served.call.answered.time < time) served.closedAt ??= time;
     } else if (type === "tcp.data" && latest.call === undefined && this.#phases.length === 0) {
       const owner = this.#findOwner(node, record);
+      latest.repliedAt ??= latest.isOpaque === true ? undefined : latest.acceptedAt;
       const exchange = latest.owner === owner && owner !== undefined ? latest : this.#begin(node, to, owner);
       exchange.idleSince = Math.min(exchange.idleSince, latest.repliedAt ?? latest.begunAt);
       exchange.isOpaque = true;
@@ -165,8 +170,10 @@ export class Tasks implements TraceListener {
     const exchange = this.#findLatest(record.node, (record.message as unknown as Ports).dport, record.from);
     if (exchange === undefined) return;
     this.#assign(record, exchange.owner);
-    if (exchange.call === undefined && (record.type === "tcp.data" || record.type === "tcp.accept"))
-      exchange.repliedAt = record.time;
+    if (record.type === "tcp.reset" || record.type === "tcp.end") exchange.cutAt ??= record.time;
+    if (exchange.call !== undefined) return;
+    if (record.type === "tcp.accept") exchange.acceptedAt = record.time;
+    if (record.type === "tcp.data") exchange.repliedAt = record.time;
   }
 
   #withhold(record: TraceRecord): void {
@@ -213,7 +220,11 @@ export class Tasks implements TraceListener {
       (one) => one.from === from && one.to === to && (owner === undefined || one.owner === owner) && isReleased(one),
     );
     if (withheld !== undefined) this.#withheld = this.#withheld.filter((one) => one !== withheld);
-    if (opening !== undefined) opening.isOpaque = false;
+    if (opening !== undefined) {
+      // A client that speaks first waited only for the connection.
+      if (opening.isOpaque !== true) opening.repliedAt ??= opening.acceptedAt;
+      opening.isOpaque = false;
+    }
     const isContinued = opening?.owner === owner && opening?.repliedAt === record.time;
     const exchange = withheld ?? (isContinued ? opening : this.#begin(from, to, owner));
     exchange.call = call;
@@ -251,6 +262,12 @@ export class Tasks implements TraceListener {
     const ports = this.#latest.get(exchange.from) ?? new Map<number, Exchange>();
     this.#latest.set(exchange.from, ports.set(port, exchange));
   }
+}
+
+/** Returns the time at which the caller knew the result; `undefined` while it may still wait. */
+export function findEnd({ repliedAt, cutAt, call }: Exchange): Micros | undefined {
+  if (repliedAt !== undefined) return repliedAt;
+  return call?.lost?.by === "caller" ? call.lost.time : (cutAt ?? call?.lost?.time);
 }
 
 interface Ports {

@@ -9,6 +9,7 @@ import type { StartedFault } from "../causes/fault-log.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "../checker.ts";
 import { textOf } from "../views/fields.ts";
 import { isAllowed, mayHaveFaults, OUTPUT } from "./views.ts";
+import { retransmissionsView } from "../causes/retransmissions.ts";
 
 export const clientsSucceed = defineChecker("clients-succeed", {
   title: "Clients get what they expect",
@@ -29,6 +30,7 @@ class ClientsSucceed implements CheckerFold {
   readonly #context: CheckerContext;
   readonly #causes;
   readonly #exits;
+  readonly #retransmissions;
   readonly #output;
   readonly #scripts: ReadonlySet<string>;
   /** Reasons why the run proves less than it should, by their subject. A later violation still counts. */
@@ -44,6 +46,7 @@ class ClientsSucceed implements CheckerFold {
     const mayExcuse = mayHaveFaults(context.run) && (stack?.hasRequests === true || (stack?.scripts.length ?? 0) > 0);
     this.#causes = mayExcuse ? context.views.of(causesView) : undefined;
     this.#exits = mayExcuse ? context.views.of(exitsView) : undefined;
+    this.#retransmissions = mayExcuse ? context.views.of(retransmissionsView) : undefined;
     this.#output = context.views.of(OUTPUT);
     this.#scripts = new Set(context.run.stack?.scripts);
   }
@@ -57,6 +60,7 @@ class ClientsSucceed implements CheckerFold {
         this.#reported.set(key, (this.#reported.get(key) ?? new Map<string, string>()).set(node, value));
     } else if (record.kind === "point") {
       if (record.name === "client.failed") return this.#onFailure(record);
+      if (record.name === "client.violation" && this.#isWhileTcpWaits(record)) return;
       this.#context.judged();
       if (record.name === "client.violation") this.#report(record);
     }
@@ -78,7 +82,9 @@ class ClientsSucceed implements CheckerFold {
     const begunAt = time - (Number(fields["latencyMs"]) + 1) * 1_000;
     const settle = Number(fields["settleMs"]) * 1_000;
     const { causes = [], conflict } = this.#causes?.explainRequest(node, begunAt, time) ?? {};
-    const faults = causes.flatMap(({ fault, until }) => (until + settle >= begunAt ? fault : []));
+    const faults = causes.flatMap((cause) =>
+      (this.#retransmissions?.prolong(cause) ?? cause.until) + settle >= begunAt ? cause.fault : [],
+    );
     if (faults.some(({ hasTouched }) => hasTouched)) return;
     const why = describeLack({ causes: causes.filter(({ fault }) => fault.hasTouched), conflict }, settle);
     const report = (): void => {
@@ -87,6 +93,17 @@ class ClientsSucceed implements CheckerFold {
     };
     if (faults.length === 0) report();
     else this.#pending.push({ faults, report });
+  }
+
+  /** A client knows only when the faults ended. It therefore reports a failure as a violation even if TCP still prolongs its cause. */
+  #isWhileTcpWaits({ node, time }: PointRecord): boolean {
+    const begunAt = this.#causes?.findFailedRequest(node, time);
+    if (begunAt === undefined) return false;
+    const { causes = [] } = this.#causes?.explainRequest(node, begunAt, time) ?? {};
+    return causes.some(({ fault }) => {
+      const recoveredAt = this.#retransmissions?.findRecovery(fault) ?? fault.to;
+      return recoveredAt > fault.to && recoveredAt >= begunAt;
+    });
   }
 
   #report(record: PointRecord, why = ""): void {
@@ -113,9 +130,8 @@ class ClientsSucceed implements CheckerFold {
     this.#doubts.set(node, isOwnEnd(record) || fields["reason"] === "stop" ? "" : `the script of ${ending}`);
     if (!isOwnEnd(record)) return;
     const error = textOf(fields["error"]);
-    const hasCause = this.#exits?.hasCause(record) === true;
     const mayGiveUp = error !== "" && !/^AssertionError\b/.test(error);
-    if (mayGiveUp && (hasCause || isAllowed(this.#context.run, error))) {
+    if (mayGiveUp && (this.#exits?.hasCause(record) === true || isAllowed(this.#context.run, error))) {
       this.#doubts.set(node, `a script gave up: ${ending}`);
       return;
     }

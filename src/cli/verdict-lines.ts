@@ -1,0 +1,60 @@
+// The end of the output of `sweep`, `explore` and `merge`. Its last line is always the verdict.
+import { uncovered, type SweepResult } from "../search/sweep/result.ts";
+import { decideSweep, type Circumstances, type SweepVerdict } from "../search/sweep/verdict.ts";
+import { plural } from "../trace/words.ts";
+import { pc } from "./output.ts";
+
+export interface SweepEnding extends Circumstances {
+  readonly result: SweepResult;
+  /** Real time it took and the runs it made in it; absent where nothing ran, as in a merge. */
+  readonly timing?: { readonly wallMs: number; readonly done: number } | undefined;
+  readonly writtenTo?: string | undefined;
+  /** The page about it, where one was written. */
+  readonly page?: string | undefined;
+}
+
+const MARKS: Readonly<Record<SweepVerdict["state"], () => string>> = {
+  passed: () => pc.green("✓"),
+  partial: () => pc.yellow("?"),
+  undecided: () => pc.yellow("?"),
+  failed: () => pc.red("✗"),
+};
+
+export function formatVerdict(report: SweepEnding): string[] {
+  const { result, writtenTo, page } = report;
+  const { state, headline, doubts } = decideSweep(result, report);
+  const isSearch = result.plan.plans === "search";
+  return [
+    ...formatMissingCoverage(report),
+    ...doubts.map(({ reason, nextStep }) => `${pc.yellow("?")} ${capitalize(reason)}. ${nextStep}`),
+    ...(result.shard === undefined ? [] : [`  shard ${result.shard} of ${plural(result.total, "run")}`]),
+    ...(writtenTo === undefined ? [] : [`  result ${writtenTo}`]),
+    ...(page === undefined ? [] : [`  ${isSearch ? "coverage" : "report"} ${page}`]),
+    `${MARKS[state]()} ${pc.bold(headline)}${formatTiming(report)}`,
+  ];
+}
+
+function formatMissingCoverage({ result, isCoverageRequired }: SweepEnding): string[] {
+  const missing = isCoverageRequired ? uncovered(result) : [];
+  if (missing.length === 0) return [];
+  return [
+    "Not covered, but required by --require-coverage:",
+    ...missing.map(({ scenario, kind, name }) =>
+      kind === "fault"
+        ? `  ${scenario}: fault ${name} touched nothing in any run`
+        : `  ${scenario}: in no run: ${name}`,
+    ),
+    "  Run more seeds. If that does not help, change the scenario.",
+  ];
+}
+
+function formatTiming({ result, timing }: SweepEnding): string {
+  if (timing === undefined || timing.wallMs === 0) return "";
+  const seconds = timing.wallMs / 1_000;
+  const rate = result.plan.plans === "search" ? "" : `, ${(timing.done / seconds).toFixed(1)} runs/s`;
+  return `  ${pc.dim(`${seconds.toFixed(1)} s${rate}`)}`;
+}
+
+function capitalize(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}

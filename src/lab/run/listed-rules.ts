@@ -1,0 +1,41 @@
+// A listed rule must judge something. Most do so in every run, which is otherwise not decided. The others need it only once in a
+// whole command: a rule that is listed beside `all`, and `serializable` and `atomic`, which only a search judges.
+import type { RunResult } from "../../trace/result.ts";
+import { LIST_RULES } from "../scenario/list-rules.ts";
+import type { ScenarioInput } from "../scenario/model.ts";
+import { exitCodeOf } from "./outcome.ts";
+
+/** The rules that some run of a command must judge. A finding has none, because it keeps the rules of its search only as a record. */
+export function listRequiredRules({ checks = [], found }: Pick<ScenarioInput, "checks" | "found">): string[] {
+  if (found !== undefined) return [];
+  const names = [checks].flat().flatMap((entry) => (typeof entry === "string" ? entry : Object.keys(entry)));
+  const others = names.filter((name) => name !== "all");
+  return names.includes("all") ? others : others.filter(isJudgedBySearch);
+}
+
+export function isJudgedBySearch(rule: string): boolean {
+  return Object.hasOwn(LIST_RULES, rule);
+}
+
+/** The next step for a listed rule that judged nothing outside a search. */
+export function adviseOnIdleRule(rule: string): string {
+  return isJudgedBySearch(rule)
+    ? "Run faultline explore, which judges it."
+    : "Add the workload or the fault that it needs, or take it off the list under checks.";
+}
+
+/**
+ * Ends a command of single runs: a passing result is not decided if a required rule judged nothing.
+ *
+ * @param earlier  The command's other runs of this scenario.
+ */
+export function requireListedRules(result: RunResult, earlier: readonly Pick<RunResult, "verdicts">[] = []): RunResult {
+  if (result.exitCode !== 0) return result;
+  const required = listRequiredRules(result.scenario as ScenarioInput);
+  const wasJudged = (rule: string): boolean =>
+    [result, ...earlier].some(({ verdicts }) => verdicts.some(({ checker, judged }) => checker === rule && judged > 0));
+  const idle = result.verdicts.filter(({ checker }) => required.includes(checker) && !wasJudged(checker));
+  if (idle.length === 0) return result;
+  const unproven = idle.map(({ checker }) => `The listed rule ${checker} judged nothing. ${adviseOnIdleRule(checker)}`);
+  return { ...result, unproven, outcome: "inconclusive", exitCode: exitCodeOf("inconclusive") };
+}

@@ -1,0 +1,189 @@
+// The verdict of many runs: the last line and the exit code of `sweep`, `explore` and `merge`, and the result of a search in a test.
+// It follows from what was judged, so a search that has tested nothing cannot pass.
+import { adviseOnIdleRule, isJudgedBySearch } from "../../lab/run/listed-rules.ts";
+import { exitCodeOf, worstExitCode } from "../../lab/run/outcome.ts";
+import { assert } from "../../system/ports/errors.ts";
+import { ALWAYS_JUDGED } from "../../trace/findings.ts";
+import { formatCount, plural } from "../../trace/words.ts";
+import type { PairReport } from "../pairs/model.ts";
+import { isMostlyUndecided, listCoverage } from "../sites/coverage.ts";
+import { countRuns, selectShard, type SweptScenario } from "./plan.ts";
+import { countFailedRuns, countUndecidedRuns, runsIn, uncovered, type SweepResult } from "./result.ts";
+import { EMPTY_STATISTICS, type RunStatistics } from "./statistics.ts";
+
+/** Seeds of a search that only its time limits. */
+export const UNLIMITED_RUNS = 1_000_000;
+
+/** Facts of the command that the result of its runs does not hold. */
+export interface Circumstances {
+  /** `--require-coverage`. */
+  readonly isCoverageRequired?: boolean | undefined;
+  /** True if a time limit could end it. */
+  readonly isTimed?: boolean | undefined;
+  /** True if it only repeats runs that failed earlier. Those need not judge every rule. */
+  readonly isRepeat?: boolean | undefined;
+  /** The exit code of what ended it early: 130 or 143 for a signal, 70 for a worker that was lost. */
+  readonly cutBy?: number | undefined;
+}
+
+/** A reason why runs without a failure are no pass. */
+export interface Doubt {
+  /** Its index in the plan. */
+  readonly scenario: number;
+  /** A clause without a full stop. */
+  readonly reason: string;
+  /** Whole sentences. */
+  readonly nextStep: string;
+}
+
+export interface SweepVerdict {
+  /** `partial`: nothing failed, but some runs were not decided, or the command was cut short, or it had no rule. */
+  readonly state: "passed" | "partial" | "undecided" | "failed";
+  readonly exitCode: number;
+  /** One line without a full stop. */
+  readonly headline: string;
+  readonly doubts: readonly Doubt[];
+}
+
+export function decideSweep(result: SweepResult, circumstances: Circumstances = {}): SweepVerdict {
+  const { isCoverageRequired = false, cutBy = 0 } = circumstances;
+  const hasFailed = result.failures.length > 0;
+  const doubts = hasFailed ? [] : listDoubts(result, circumstances);
+  const lacksCoverage = isCoverageRequired && uncovered(result).length > 0;
+  const isUndecided = doubts.length > 0 || lacksCoverage;
+  const exitCode = worstExitCode([
+    ...result.failures.map((failure) => failure.exitCode),
+    isUndecided ? exitCodeOf("inconclusive") : 0,
+    cutBy,
+  ]);
+  const summary = summarize(result) + describeEarlyEnd(result, circumstances);
+  if (hasFailed) return { state: "failed", exitCode, headline: summary, doubts };
+  if (isUndecided) {
+    const reason = doubts[0]?.reason ?? "the required coverage is missing";
+    return { state: "undecided", exitCode, headline: `Not decided: ${reason} (${summary})`, doubts };
+  }
+  assert(exitCode === cutBy, "runs without a failure or a doubt pass, unless they were cut short", { exitCode });
+  const isWhole = cutBy === 0 && countUndecidedRuns(result) === 0 && hasJudged(result);
+  return { state: isWhole ? "passed" : "partial", exitCode, headline: summary, doubts };
+}
+
+function listDoubts(result: SweepResult, { isTimed = false, isRepeat = false }: Circumstances): Doubt[] {
+  const { plan, tallies, shard, total } = result;
+  const moreRuns = isTimed ? "Give --for more time." : "Run the command again, and let it finish.";
+  // With more shards than runs, some shards are meant to be empty.
+  if (runsIn(result) === 0 && countRuns([selectShard(total, shard)]) > 0)
+    return [{ scenario: 0, reason: "no run was finished", nextStep: moreRuns }];
+  return plan.scenarios.flatMap((swept, scenario) => {
+    const tally = tallies[scenario] ?? EMPTY_STATISTICS;
+    const of = plan.scenarios.length === 1 ? "" : ` of ${swept.name}`;
+    const doubts: Doubt[] = [];
+    const add = (reason: string, nextStep: string): void => void doubts.push({ scenario, reason, nextStep });
+    // The other shards may have the runs and the checks that this one lacks, so `merge` decides those.
+    const isPart = shard !== undefined || isRepeat;
+    if (tally.runs === 0) {
+      if (!isPart) add(`no run${of} was finished`, moreRuns);
+      return doubts;
+    }
+    const isSearch = plan.plans === "search";
+    for (const rule of isPart ? [] : listIdleRules(swept, tally)) {
+      const advice = isSearch && isJudgedBySearch(rule) ? adviseOnPairs(swept, tally, { rule, isTimed }) : undefined;
+      add(`the listed rule ${rule}${of} judged nothing`, advice ?? adviseOnIdleRule(rule));
+    }
+    const hasNoVerdict = shard === undefined && (tally.outcomes["holds"] ?? 0) === 0;
+    if (hasNoVerdict || isMostlyUndecided(tally))
+      add(`most runs${of} were not decided`, "Let clients retry, and go on after an error.");
+    return doubts;
+  });
+}
+
+function listIdleRules({ requiredRules, list }: SweptScenario, { checkers, pairs = {} }: RunStatistics): string[] {
+  // Results of version 0.4 name no required rules.
+  const required = requiredRules ?? (list === undefined ? [] : Object.keys(checkers).filter(isJudgedBySearch));
+  return required.filter((rule) => {
+    if (list !== undefined && isJudgedBySearch(rule))
+      return !Object.values(pairs).some((report) => report.rule === rule && isJudged(report));
+    if (isJudgedBySearch(rule)) return (checkers[rule]?.["judged"] ?? 0) === 0;
+    // An entry such as `never` has no row under its key, and decides each run itself.
+    return checkers[rule]?.["judged"] === 0;
+  });
+}
+
+function isJudged({ verdict }: PairReport): boolean {
+  return verdict !== "not-tried" && verdict !== "not-decided";
+}
+
+function adviseOnPairs(
+  { list }: SweptScenario,
+  { pairs = {} }: RunStatistics,
+  { rule, isTimed }: { readonly rule: string; readonly isTimed: boolean },
+): string {
+  if (list === undefined) return "No request was sent. Run faultline run to see why.";
+  const tasks = list.batches.flat().filter(({ length }) => length === (rule === "atomic" ? 1 : 2));
+  if (tasks.length === 0)
+    return rule === "atomic"
+      ? "No request of the list writes anything. Add steps that change data, or take the rule off the list under checks."
+      : "No two requests of the list can race. Add steps that read and then change the same data, or take the rule off the list under checks.";
+  if (tasks.every((task) => Object.hasOwn(pairs, task.join("+"))))
+    return "None of its requests could be tried. The report gives the reason for each.";
+  return isTimed
+    ? "Give --for more time."
+    : "Its runs have the seeds pairs-1 and so on. Search without --seeds, and to the end.";
+}
+
+/** Such as `21 runs, no finding in 4 of 55 pairs`. */
+function summarize(result: SweepResult): string {
+  const runs = runsIn(result);
+  const failed = countFailedRuns(result);
+  const signatures = result.groups.filter(({ isSecondary }) => isSecondary !== true).length;
+  const head = plural(runs, "run");
+  if (result.plan.plans !== "search") {
+    if (failed > 0) return `${head}, ${formatCount(failed)} failed in ${plural(signatures, "way")}`;
+    return `${head}, ${hasJudged(result) ? "every run passed" : "nothing was judged"}`;
+  }
+  const undecided = countUndecidedRuns(result);
+  const passed = runs - undecided - failed;
+  const split = undecided === 0 ? "" : `: ${formatCount(passed)} passed, ${formatCount(undecided)} not decided`;
+  if (failed > 0) return `${head}, ${plural(signatures, "finding")} in ${formatCount(failed)} of them${split}`;
+  return `${head}, no finding${describePairs(result)}${split}`;
+}
+
+/** Empty if every pair was judged. */
+function describePairs({ plan, tallies }: SweepResult): string {
+  const planned = plan.scenarios.flatMap(({ list }) => list?.batches.flat() ?? []).filter(({ length }) => length === 2);
+  const all = plan.scenarios.reduce((sum, { list }) => sum + (list?.skipped ?? 0), planned.length);
+  const reports = tallies.flatMap(({ pairs = {} }) => Object.values(pairs));
+  const judged = reports.filter((report) => report.rule === "serializable" && isJudged(report)).length;
+  assert(judged <= all, "only planned pairs are judged", { judged, all });
+  return judged === all ? "" : ` in ${formatCount(judged)} of ${plural(all, "pair")}`;
+}
+
+/** Empty if every planned run was made. */
+function describeEarlyEnd(result: SweepResult, { isTimed = false, cutBy = 0 }: Circumstances): string {
+  const planned = countRuns([selectShard(result.total, result.shard)]);
+  const missing = planned - runsIn(result);
+  if (missing === 0) return "";
+  const isUnlimited = isTimed && result.total >= UNLIMITED_RUNS;
+  const extent = isUnlimited
+    ? describeTriedFaults(result)
+    : `${formatCount(missing)} of ${formatCount(planned)} did not run`;
+  if (cutBy !== 0)
+    return `; ${cutBy === exitCodeOf("internal-error") ? "a worker was lost" : "interrupted"}, and ${extent}`;
+  // `--bail` may have ended it first.
+  return isTimed && result.failures.length === 0 ? `; the time ran out, and ${extent}` : `; ${extent}`;
+}
+
+function describeTriedFaults({ plan, tallies }: SweepResult): string {
+  const sites = plan.scenarios.flatMap((swept, i) => listCoverage(swept, tallies[i] ?? EMPTY_STATISTICS));
+  const actions = sites.flatMap((site) => site.actions);
+  const tried = actions.filter(({ faults }) => faults > 0).length;
+  return `${formatCount(tried)} of ${plural(actions.length, "possible fault")} ${tried === 1 ? "was" : "were"} tried`;
+}
+
+/** True if any rule or expectation judged something in any run. */
+function hasJudged({ tallies }: SweepResult): boolean {
+  return tallies.some(
+    ({ checkers, expects }) =>
+      Object.keys(expects).length > 0 ||
+      Object.entries(checkers).some(([name, { judged = 0 }]) => judged > 0 && name !== ALWAYS_JUDGED),
+  );
+}
