@@ -9,6 +9,10 @@ const { load } = project({
     createServer((_, response) =>
       fetch("http://rates/today", { signal: AbortSignal.timeout(500) }).then(() => response.end(), () => response.writeHead(502).end()),
     ).listen(80);`,
+  "sidecar.mjs": `import { createServer } from "node:http";
+    await fetch("http://rates/today");
+    createServer((_, response) => response.end()).listen(81);
+    createServer((_, response) => fetch("http://localhost:81/").then(() => response.end())).listen(80);`,
   // One error, which a timer or an answer leads to; sometimes the data is wrong too.
   "fragile.mjs": `import { createServer } from "node:http";
     const fail = () => { throw new Error("already exists"); };
@@ -58,6 +62,17 @@ describe("the undecided runs of a search", async () => {
     const [first] = (await searchPlans(loaded, { seed: 1, runs: 12 })).undecided!;
     await expect(searchPlans(loaded, { seed: 1, path: first!.path, runs: 1 })).rejects.toThrow(first!.reason);
   });
+});
+
+it("a search names the traffic at which no fault can start", async () => {
+  const loaded = await load(`
+    nodes: [${RATES}, { name: api, run: ./sidecar.mjs, after: rates }]
+    workload: [{ kind: http, target: "http://api", after: api, rounds: 2, steps: [{ request: GET / }] }]`);
+  const { plan } = await sweep([loaded], { seeds: "1", plans: "search" });
+  expect(plan.scenarios[0]?.unreachable).toEqual([
+    "api -> rates (only before or after the clients' work)",
+    "api -> api (within one machine)",
+  ]);
 });
 
 describe("the groups of a sweep", () => {

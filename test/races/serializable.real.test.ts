@@ -98,6 +98,18 @@ describe("serializable", () => {
     expect(reports.map(({ verdict }) => verdict)).toEqual(["holds", "holds"]);
   });
 
+  it("tries a request that is a single command, if the list has no other pair", async () => {
+    expect((await tryPairs(shop(["POST /visits"]))).reports).toMatchObject([
+      { name: "POST /visits twice", verdict: "holds" },
+    ]);
+  });
+
+  it("leaves a search in a test undecided, if the list has no pair", async () => {
+    await expect(searchPlans(shop(["GET /tickets"], { count: 1 }), { seed: 1, runs: 1 })).rejects.toThrow(
+      "the listed rule serializable judged nothing",
+    );
+  });
+
   it("takes other users from the setup", async () => {
     const { headlines } = await tryPairs(
       shop([{ request: "POST /leave", user: "ann" }], { setup: [join("ann"), join("bob")] }),

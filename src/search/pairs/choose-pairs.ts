@@ -119,6 +119,12 @@ function rankPairs(surveyed: SurveyedList): Pair[] {
     }
   }
   for (const pair of listRefusedPartners(surveyed, routes.flat())) add(pair, SCORES.refusedPartner);
+  // A service whose races were all fixed by single statements has no gaps left. Its requests are still sent at one moment.
+  if (scored.size === 0)
+    for (const [index = 0] of routes) {
+      const step = steps[index] as SurveyedStep;
+      if (conflict(step, step)) add([index, index], SCORES.sameStep);
+    }
   return [...scored.values()]
     .sort((x, y) => y.score - x.score || measureDistance(x.pair) - measureDistance(y.pair))
     .map(({ pair }) => pair);
