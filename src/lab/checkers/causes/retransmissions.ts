@@ -26,14 +26,14 @@ interface Segment {
 }
 
 export class Retransmissions implements TraceListener {
-  readonly triggers = ["dropped"];
+  readonly triggers = ["dropped:tcp.connect", "dropped:tcp.accept", "dropped:tcp.data", "dropped:tcp.end"];
   /** By the direction of a connection and the segment. */
   readonly #lost = new Map<string, Attempts>();
   /** Those that were lost more than once. */
   readonly #repeated: Attempts[] = [];
 
   on(record: TraceRecord): void {
-    if (record.kind !== "dropped" || !/^tcp\.(connect|accept|data|end)$/.test(record.type)) return;
+    if (record.kind !== "dropped") return;
     const { from, node, type, time } = record;
     const { sport, dport, seq = type } = record.message as unknown as Segment;
     const segment = `${from} ${sport} ${node} ${dport} ${seq}`;
