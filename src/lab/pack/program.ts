@@ -36,6 +36,8 @@ export interface ProgramDefinition {
    * A search then cuts a member from its group for that long, while clients still reach it.
    */
   readonly findFailoverMs?: (config: Readonly<Record<string, unknown>>) => number;
+  /** Returns a note for every run in which a group has these nodes, if users may expect something else of such a group. */
+  readonly describeGroup?: (nodes: readonly string[]) => string | undefined;
   /** Settings that name files, relative to the scenario file. */
   readonly paths?: PathSetting;
   /** Returns the data of a running server, for `serializable` and `atomic`. It receives what the program's `start` returned. */

@@ -1,6 +1,7 @@
 import type { TraceListener } from "../../trace/listeners.ts";
 import { nearest } from "../../trace/nearest.ts";
 import type { PointRecord, TraceRecord } from "../../trace/record.ts";
+import { findDefinition } from "../catalog/lookups.ts";
 import type { NoteWriter } from "../pack/pack.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { addNotes, type RunFindings, type RunHooks } from "./extension.ts";
@@ -27,7 +28,13 @@ export class Notes implements TraceListener, RunHooks {
   readonly #writers: ReadonlyMap<string, NoteWriter>;
   readonly #notes = new Set<string>();
 
-  constructor({ nodeList, catalog: { packs } }: Scenario) {
+  constructor(scenario: Scenario) {
+    const { nodeList } = scenario;
+    const { packs } = scenario.catalog;
+    for (const { spec, ids } of nodeList.groups) {
+      const note = findDefinition(scenario, spec.program)?.describeGroup?.(ids);
+      if (note !== undefined) this.#notes.add(note);
+    }
     const hosts = [...nodeList.hostNames.keys(), ...nodeList.memberIds];
     this.#writers = new Map([
       ["dns.unknown", (record: PointRecord) => describeUnknownHost(record, hosts)],

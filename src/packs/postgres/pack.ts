@@ -42,6 +42,10 @@ const server: ProgramDefinition = {
   atEnd: ({ settings }) => (isCommitDurable(settings as PostgresConfig["settings"]) ? "recovers" : "forgets"),
   paths: { keys: ["init", "bin"], isPath: isInitPath },
   refuses: refuseFileFaults("PostgreSQL"),
+  describeGroup: (nodes) =>
+    nodes.length > 1
+      ? `The nodes ${nodes.join(", ")} are separate servers, because count gives program: postgres no standby. For one, run PostgreSQL with the key command, as docs/guides/commands.md shows.`
+      : undefined,
   openStore: (running) => (running as Pick<ServerProcess, "openStore">).openStore(),
   findSoftware: async (config) => (await import("./server/program.ts")).describeServer(config),
   load: async (context) => (await import("./server/program.ts")).createPostgres(context),

@@ -1,4 +1,5 @@
 // The command lines and installers of the two servers.
+import { sha256 } from "../../host/cache.ts";
 import {
   BASE_FOLDER,
   DATA_FOLDER,
@@ -98,6 +99,12 @@ export const mariadbKind = defineKind({
   }),
 });
 
+/** All nodes start from one empty database, whose UUID they would share. A replica refuses a source with its own. */
+function formatUuidFile(node: string): string {
+  const uuid = sha256(node).replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, "$1-$2-$3-$4-$5");
+  return `[auto]\nserver-uuid=${uuid}\n`;
+}
+
 function defineKind({ software, defaults, cachesPasswords, createInstaller }: Flavour): ServerKind<MysqlConfig> {
   const { program } = software;
   const formatArguments = (settings: Settings = {}): string[] => [
@@ -119,7 +126,8 @@ function defineKind({ software, defaults, cachesPasswords, createInstaller }: Fl
         port,
         leadMs: LEAD_MS,
         installer: createInstaller(formatArguments(selectForInstaller(settings)), base),
-        describeMember: () => ({ args }),
+        describeMember: (id) =>
+          program === "mysql" ? { args, files: { "db/auto.cnf": formatUuidFile(id) } } : { args },
         initialize(bench) {
           for (const id of nodes)
             initializeServer(() => bench.connect(id), { program, config, scripts, readLog: () => bench.readLog(id) });

@@ -1,0 +1,29 @@
+#!/bin/sh
+# Starts PostgreSQL. With PRIMARY it copies that server, follows it, and promotes itself when three checks in a row have failed.
+set -e
+PATH=$(ls -d /usr/lib/postgresql/*/bin 2> /dev/null | tail -n 1):$PATH
+export PGDATA=/simdata/pg PGUSER=postgres
+
+if [ -z "$PRIMARY" ]; then
+  if [ ! -d pg ]; then
+    initdb --username=postgres --auth=trust --no-locale --wal-segsize=1 --no-sync > /dev/null
+    printf 'host all all all trust\nhost replication all all trust\n' >> pg/pg_hba.conf
+    printf "listen_addresses = '*'\nunix_socket_directories = '/tmp'\nshared_buffers = 16MB\n" >> pg/postgresql.conf
+    sync
+  fi
+  exec postgres -c synchronous_standby_names="$SYNCHRONOUS"
+fi
+
+if [ ! -d pg ]; then
+  pg_basebackup --host="$PRIMARY" --pgdata=pg --write-recovery-conf --checkpoint=fast --no-sync
+  sync
+fi
+(
+  misses=0
+  while [ $misses -lt 3 ]; do
+    sleep 1
+    if pg_isready --quiet --host="$PRIMARY" --timeout=2; then misses=0; else misses=$((misses + 1)); fi
+  done
+  pg_ctl promote
+) &
+exec postgres

@@ -1,0 +1,30 @@
+// Small C programs and shell lines as guests.
+import { execFileSync } from "node:child_process";
+import { join } from "node:path";
+import { runScenario } from "../../../src/search/run-scenario.ts";
+import type { RunResult } from "../../../src/trace/result.ts";
+
+/** Compiles a program of `programs` into a folder. */
+export function buildGuest(name: string, folder: string, flags: readonly string[] = []): string {
+  const source = join(import.meta.dirname, "programs", `${name}.c`);
+  execFileSync("cc", ["-Wall", "-Werror", "-pthread", ...flags, "-o", join(folder, name), source]);
+  return join(folder, name);
+}
+
+export interface GuestRun {
+  readonly result: RunResult;
+  /** The lines of both streams. */
+  readonly lines: string[];
+}
+
+/** Runs nodes whose /app is a folder, with every call in the digest. */
+export async function runGuests(folder: string, nodes: readonly object[], more: object = {}): Promise<GuestRun> {
+  const { seed = "1", ...keys } = more as { seed?: string };
+  const config = { folder, hashCalls: true };
+  const input = { name: "guests", duration: "10s", nodes: nodes.map((node) => ({ config, ...node })), ...keys };
+  const { result, trace } = await runScenario(input as never, { seed, keepTrace: true });
+  const lines = [...trace!].flatMap((record) =>
+    record.kind === "point" && /^std(out|err)$/.test(record.name) ? String(record.fields["text"]) : [],
+  );
+  return { result, lines };
+}

@@ -1,0 +1,165 @@
+// A command as a node: its keys, its faults, its limits, and what it leaves behind.
+import { spawn } from "node:child_process";
+import { chmodSync, existsSync, mkdtempSync, readdirSync, readFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { beforeAll, describe, expect, it, vi } from "vitest";
+import { testFolder } from "../../e2e/run-cli.ts";
+import { IS_SUPPORTED } from "../threaded/installed.ts";
+import { buildGuest, runGuests, type GuestRun } from "./guests.ts";
+
+const folder = testFolder();
+const PATIENCE = { timeout: 60_000 };
+
+const run = (nodes: readonly object[], more?: object): Promise<GuestRun> => runGuests(folder.path, nodes, more);
+const shell = (line: string, keys: object = {}): object => ({ name: "box", command: ["sh", "-c", line], ...keys });
+const guest = (name: string, ...words: string[]): object => ({ name, command: ["./guest", ...words] });
+
+function listChildren(pid: number | string): string[] {
+  try {
+    return readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").split(" ").filter(Boolean);
+  } catch {
+    // It was a short-lived helper, such as mkfifo.
+    return [];
+  }
+}
+
+describe.runIf(IS_SUPPORTED)("a command", () => {
+  beforeAll(() => void buildGuest("guest", folder.path));
+
+  it("receives placeholders, variables and files, and the result names its program", async () => {
+    const envFile = join(folder.path, folder.write("given.env", "COLOUR=red\n"));
+    const env = { OTHERS: { eachPeer: "{name}:1" } };
+    const line = "echo {name} {index} {peers} $OTHERS $COLOUR $(cat conf/x) >&2";
+    const { result, lines } = await run([shell(line, { count: 2, env, envFile, files: { "conf/x": envFile } })]);
+    expect(lines).toEqual(["box1 1 box2 box2:1 red COLOUR=red", "box2 2 box1 box1:1 red COLOUR=red"]);
+    expect(result.nodes[0]?.software).toMatch(/^sh sha256:[\da-f]{12}$/);
+    expect(Object.keys(result.files ?? {}).join()).toMatch(/bin\/sh/);
+  });
+
+  it("has states for targets and expectations, and is restarted", async () => {
+    const keys = { observe: { role: "^I am (\\w+)" }, restart: "always" };
+    const faults = [{ kind: "kill", node: "leader", at: "1s", for: "1s" }];
+    const expectations = [{ by: "5s", node: "box", state: { role: "leader" } }];
+    const { result, lines } = await run([shell("echo I am leader; sleep 99", keys)], { faults, expect: expectations });
+    expect(lines).toHaveLength(2);
+    expect(result.outcome).toBe("holds");
+  });
+
+  it("boots its members at different moments, with other random bytes for each seed", async () => {
+    const nodes = [shell("date +%N; od -An -N8 -tx8 /dev/urandom", { count: 2 })];
+    const lines = [...(await run(nodes)).lines, ...(await run(nodes, { seed: "2" })).lines];
+    expect(new Set(lines).size).toBe(8);
+  });
+
+  it("sees only the files beside the scenario that it names", async () => {
+    folder.write("main.sh", "# It imports helper.\nls /app\n");
+    folder.write("helper.py", "");
+    const nodes = [{ name: "box", command: ["sh", "./main.sh"] }];
+    const before = await run(nodes);
+    folder.write("other.py", "");
+    expect(before.lines).toEqual(["helper.py", "main.sh"]);
+    expect((await run(nodes)).result.digest).toBe(before.result.digest);
+  });
+
+  it("writes nothing outside its own folder", async () => {
+    const real = folder.path;
+    const ways = ["/app/new", `../../../..${real}/new`, "link/new", "app/new"];
+    const line = `ln -s ${real} link; ln -s /app app; for path in ${ways.join(" ")}; do touch $path; done; rm -f /app/guest`;
+    const { lines } = await run([shell(`${line}; true`)]);
+    expect(lines.filter((text) => /Read-only|No such/.test(text))).toHaveLength(5);
+    expect(readdirSync(real)).not.toContain("new");
+    expect(readdirSync(real)).toContain("guest");
+  });
+
+  it.each([
+    [{ kind: "crash", at: "1s", for: "1s" }, "found 1 s"],
+    [{ kind: "kill", at: "1s", for: "1s" }, "found 2 su"],
+    [{ kind: "stop", at: "1s", for: "1s" }, "found 2 su"],
+    [{ kind: "wipe", at: "1s", for: "1s" }, "found 0 "],
+    [{ kind: "disk-slow", syncBy: "3s", at: "50ms", for: "5s" }, "sync 0 after 3 s"],
+    [{ kind: "disk-stuck", at: "50ms", for: "4s" }, "sync 0 after 4 s"],
+    [{ kind: "disk-fsync-fails", at: "50ms", for: "1s" }, "sync -1 after 0 s"],
+  ])("shows the fault %j in its files", async (fault, expected) => {
+    const { result, lines } = await run([guest("db", "files")], { faults: [{ ...fault, node: "db" }] });
+    expect(lines.slice(1)).toContain(expected);
+    expect(result.outcome).toBe("holds");
+  });
+
+  it.each([
+    [{ kind: "skew", offset: "+60s", at: "1500ms" }, "wall 61 steady 1"],
+    [{ kind: "pause", at: "1500ms", for: "3s" }, "wall 3 steady 3"],
+  ])("shows the fault %j in its clocks", async (fault, expected) => {
+    const { lines } = await run([guest("db", "tick")], { faults: [{ ...fault, node: "db" }] });
+    expect(lines).toContain(expected);
+  });
+
+  it.each([
+    ["close", [], "connection: ended"],
+    ["reset", [], "connection: Connection reset by peer"],
+    ["stay", [{ kind: "partition", shape: "isolate", node: "db", at: "1s" }], "connection: Connection timed out"],
+  ])("reaches an alias by UDP and TCP, and sees a peer %s", async (end, faults, expected) => {
+    const server = { ...guest("db", "serve"), aliases: "store" };
+    const { lines } = await run([server, { ...guest("app", "call", "store", end), after: "db" }], { faults });
+    expect(lines).toEqual(["datagram 5", expected]);
+  });
+
+  it("cannot look up a name while DNS fails", async () => {
+    const faults = [{ kind: "dns-fails", node: "app", at: "0s" }];
+    const server = { ...guest("db", "serve"), ready: "1s" };
+    const { lines } = await run([server, { ...guest("app", "call", "db", "close"), after: "db" }], { faults });
+    expect(lines).toEqual(["unknown db"]);
+  });
+
+  it.each([
+    ["lack", "needs the system call msgget, which"],
+    ["option", "needs the system call setsockopt for the option 18 of level 1"],
+    ["busy", "A busy wait"],
+  ])("ends the run as not decided for the task %s", async (task, message) => {
+    const { result } = await run([guest("db", task)], { limits: { cpuPerEvent: "300ms" } });
+    expect(result.outcome).toBe("inconclusive");
+    expect(result.error?.message).toContain(message);
+  });
+
+  it.each([
+    [{ command: ["no-such-program"] }, "was not found on the PATH"],
+    [{ command: ["guest"] }, "Write ./guest"],
+    [{ command: ["./windows.sh"] }, "CRLF"],
+    [{ command: "sh -c true" }, "a list of a program and its arguments"],
+    [{ command: ["sh"], args: ["x"] }, "add them to its list"],
+  ])("refuses %j before the run", async (keys, message) => {
+    chmodSync(join(folder.path, folder.write("windows.sh", "#!/bin/sh\r\n")), 0o755);
+    await expect(run([{ name: "box", ...keys }])).rejects.toThrow(message);
+  });
+
+  it("refuses a fault that cannot reach its files", async () => {
+    const faults = [{ kind: "disk-full", node: "db", at: "1s" }];
+    await expect(run([guest("db", "files")], { faults })).rejects.toThrow("cannot act on db");
+  });
+
+  it.each(["the simulator", "a process of the guest"])("leaves nothing behind when %s is killed", async (victim) => {
+    const temporary = mkdtempSync(join(folder.path, "temporary-"));
+    folder.write(
+      "busy.yaml",
+      "name: busy\nnodes: [{ name: box, command: [sh, -c, '/app/guest busy; true'] }]\nduration: 5s\nlimits: { cpuPerEvent: 60s }\n",
+    );
+    const options = { cwd: folder.path, env: { ...process.env, TMPDIR: temporary }, stdio: "ignore" } as const;
+    const simulator = spawn(
+      process.execPath,
+      [resolve("dist/cli/main.js"), "run", "busy.yaml", "--no-report"],
+      options,
+    );
+    const listGuests = (): string[] => listChildren(simulator.pid!).flatMap(listChildren);
+    await vi.waitUntil(() => {
+      const guests = listGuests();
+      return (
+        guests.length === 2 && readFileSync(`/proc/${guests[1]}/maps`, "utf8").includes(join(folder.path, "guest"))
+      );
+    }, PATIENCE);
+    const guests = listGuests();
+    process.kill(victim === "the simulator" ? simulator.pid! : Number(guests[1]), "SIGKILL");
+    await vi.waitUntil(() => simulator.exitCode !== null || simulator.signalCode !== null, PATIENCE);
+    await vi.waitUntil(() => !readdirSync(temporary).some((name) => name.startsWith("faultline-command")), PATIENCE);
+    expect(simulator.exitCode).not.toBe(0);
+    expect(guests.filter((pid) => existsSync(`/proc/${pid}`))).toEqual([]);
+  });
+});

@@ -1,0 +1,238 @@
+/* Runs the family that its argument names. */
+#include "probe.h"
+
+static char bytes[100000];
+static volatile int handled, sender;
+
+static void probe_files(void) {
+  struct stat status;
+  SHOW(mkdir("a", 0755));
+  SHOW(mkdir("a", 0755));
+  int fd = open("a/f", O_CREAT | O_RDWR, 0640);
+  SHOW(write(fd, "hello", 5));
+  SHOW(pwrite(fd, "!", 1, 9));
+  SHOW(lseek(dup(fd), 0, SEEK_CUR));
+  SHOW(fsync(fd));
+  SHOW(open("a/f", O_CREAT | O_EXCL, 0600));
+  SHOW(open("a/f/", O_RDONLY));
+  SHOW(symlink("a/../a/f", "link"));
+  SHOW(stat("link", &status) + status.st_size);
+  SHOW(status.st_mode);
+  SHOW(open("link", O_RDONLY | O_NOFOLLOW));
+  SHOW(symlink("loop", "loop") + open("loop", O_RDONLY));
+  int folder = open("a", O_DIRECTORY);
+  SHOW(rename("a", "b"));
+  SHOW(faccessat(folder, "f", W_OK, 0));
+  SHOW(rmdir("b"));
+  SHOW(link("b/f", "b/g") + fstat(fd, &status) + status.st_nlink);
+  SHOW(truncate("b/f", 2) + pread(fd, bytes, 10, 0));
+  SHOW(write(open("b/f", O_WRONLY | O_APPEND), "xy", 2) + lseek(fd, 0, SEEK_END));
+  SHOW(((char *)mmap(0, 4, PROT_READ, MAP_SHARED, fd, 0))[3]);
+  SHOW(utimes("b/f", (struct timeval[]){{5, 0}, {7, 0}}) + stat("b/f", &status) + status.st_mtime);
+  struct dirent **names;
+  SHOW(scandir("b", &names, NULL, alphasort));
+  SHOW(flock(fd, LOCK_EX));
+  SHOW(flock(open("b/f", O_RDONLY), LOCK_SH | LOCK_NB));
+  struct flock range = {.l_type = F_WRLCK, .l_len = 10}, middle = {.l_type = F_UNLCK, .l_start = 4, .l_len = 2};
+  SHOW(fcntl(fd, F_SETLK, &range) + fcntl(fd, F_SETLK, &middle));
+  middle.l_type = F_WRLCK;
+  SHOW(IN_CHILD(SHOW(fcntl(fd, F_SETLK, &range)); SHOW(fcntl(fd, F_SETLK, &middle))));
+  SHOW(close(fd) + close(fd));
+}
+
+static void probe_pipes(void) {
+  int ends[2];
+  SHOW(pipe2(ends, O_NONBLOCK | O_CLOEXEC));
+  SHOW(fcntl(ends[0], F_GETFD));
+  SHOW(read(ends[0], bytes, 1));
+  SHOW(write(ends[0], bytes, 1));
+  SHOW(write(ends[1], bytes, sizeof bytes));
+  SHOW(events(ends[1]));
+  SHOW(read(ends[0], bytes, sizeof bytes));
+  SHOW(dup2(ends[1], 77) + close(ends[1]) + events(ends[0]));
+  SHOW(close(77) + events(ends[0]));
+  SHOW(read(ends[0], bytes, 1));
+  SHOW(pipe(ends) + close(ends[0]) + events(ends[1]));
+  SHOW(IN_CHILD(SHOW(write(ends[1], "x", 1))));
+}
+
+static void probe_polling(void) {
+  int epoll = epoll_create1(0), outer = epoll_create1(0), event = eventfd(0, 0), timer = timerfd_create(CLOCK_MONOTONIC, 0);
+  struct epoll_event found[2], edge = {EPOLLIN | EPOLLET, {0}}, once = {EPOLLIN | EPOLLONESHOT, {0}}, level = {EPOLLIN, {0}};
+  uint64_t count = 3;
+  SHOW(epoll_ctl(epoll, EPOLL_CTL_ADD, event, &edge));
+  SHOW(epoll_ctl(epoll, EPOLL_CTL_ADD, event, &edge));
+  SHOW(epoll_ctl(outer, EPOLL_CTL_ADD, epoll, &level));
+  SHOW(epoll_ctl(epoll, EPOLL_CTL_ADD, outer, &level));
+  SHOW(write(event, &count, 8) + epoll_wait(epoll, found, 2, 0));
+  SHOW(epoll_wait(epoll, found, 2, 0));
+  SHOW(read(event, &count, 8) + count);
+  SHOW(epoll_ctl(epoll, EPOLL_CTL_ADD, timer, &once));
+  SHOW(timerfd_settime(timer, 0, &(struct itimerspec){{0, 0}, {0, 5000000}}, NULL));
+  SHOW(epoll_wait(outer, found, 2, -1));
+  SHOW(epoll_wait(epoll, found, 2, -1));
+  SHOW(epoll_wait(epoll, found, 2, 2));
+  fd_set set;
+  FD_ZERO(&set);
+  FD_SET(timer, &set);
+  FD_SET(event, &set);
+  SHOW(select(timer + 1, &set, NULL, NULL, NULL) + FD_ISSET(timer, &set));
+  SHOW(events(99));
+}
+
+static int bind_anywhere(int type, struct sockaddr_in *address) {
+  int fd = socket(AF_INET, type, 0);
+  *address = (struct sockaddr_in){.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
+  SHOW(bind(fd, (void *)address, sizeof *address) + getsockname(fd, (void *)address, &(socklen_t){sizeof *address}));
+  return fd;
+}
+
+static void await_input(int fd) { poll(&(struct pollfd){fd, POLLIN, 0}, 1, -1); }
+
+static void probe_tcp(void) {
+  struct sockaddr_in address;
+  int listener = bind_anywhere(SOCK_STREAM, &address), client = socket(AF_INET, SOCK_STREAM, 0);
+  SHOW(connect(socket(AF_INET, SOCK_STREAM, 0), (void *)&address, sizeof address));
+  SHOW(listen(listener, 5));
+  SHOW(bind(socket(AF_INET, SOCK_STREAM, 0), (void *)&address, sizeof address));
+  SHOW(read(client, bytes, 1));
+  SHOW(connect(client, (void *)&address, sizeof address));
+  int server = accept(listener, NULL, NULL);
+  SHOW(recv(server, bytes, 1, MSG_DONTWAIT));
+  SHOW(write(client, "abc", 3) + shutdown(client, SHUT_WR));
+  SHOW(recv(server, bytes, 2, MSG_PEEK));
+  SHOW(recv(server, bytes, 9, MSG_WAITALL));
+  SHOW(events(server));
+  SHOW(send(client, "x", 1, MSG_NOSIGNAL));
+  SHOW(write(server, "d", 1) + read(client, bytes, 9));
+  client = socket(AF_INET, SOCK_STREAM, 0);
+  SHOW(connect(client, (void *)&address, sizeof address) + write(client, "unread", 6));
+  server = accept(listener, NULL, NULL);
+  await_input(server);
+  SHOW(close(server) + read(client, bytes, 1));
+  SHOW(read(client, bytes, 1));
+  SHOW(setsockopt(client, IPPROTO_TCP, TCP_KEEPIDLE, &(int){0}, sizeof(int)));
+}
+
+static void probe_udp(void) {
+  struct sockaddr_in first_address, second_address, from;
+  int first = bind_anywhere(SOCK_DGRAM, &first_address), second = bind_anywhere(SOCK_DGRAM, &second_address);
+  SHOW(write(first, "x", 1));
+  SHOW(connect(first, (void *)&second_address, sizeof second_address));
+  SHOW(write(first, "abcde", 5) + write(first, "", 0) + write(first, "fg", 2));
+  SHOW(recv(second, bytes, 2, MSG_TRUNC));
+  SHOW(recv(second, bytes, 9, 0));
+  SHOW(recvfrom(second, bytes, 9, 0, (void *)&from, &(socklen_t){sizeof from}));
+  SHOW(from.sin_port == first_address.sin_port);
+  SHOW(write(first, bytes, 70000));
+  SHOW(close(second) + write(first, "x", 1));
+  SHOW(read(first, bytes, 1));
+}
+
+static void probe_unix(void) {
+  struct sockaddr_un name = {AF_UNIX, "socket"};
+  int listener = socket(AF_UNIX, SOCK_STREAM, 0), client = socket(AF_UNIX, SOCK_STREAM, 0), ends[2];
+  SHOW(connect(client, (void *)&name, sizeof name));
+  SHOW(bind(listener, (void *)&name, sizeof name));
+  SHOW(connect(client, (void *)&name, sizeof name));
+  SHOW(bind(client, (void *)&name, sizeof name));
+  SHOW(listen(listener, 1) + connect(client, (void *)&name, sizeof name) + pipe(ends));
+  int server = accept(listener, NULL, NULL);
+  struct { struct cmsghdr head; int fd; } control = {{CMSG_LEN(sizeof(int)), SOL_SOCKET, SCM_RIGHTS}, ends[1]};
+  struct msghdr message = {.msg_iov = &(struct iovec){bytes, 1}, .msg_iovlen = 1, .msg_control = &control, .msg_controllen = sizeof control};
+  SHOW(sendmsg(client, &message, 0) + close(ends[1]) + events(ends[0]));
+  SHOW(recvmsg(server, &message, 0));
+  SHOW(write(control.fd, "xy", 2) + read(ends[0], bytes, 9));
+  SHOW(close(client) + events(server));
+}
+
+static void on_signal(int signal, siginfo_t *info, void *context) {
+  handled += signal;
+  sender = info->si_pid;
+  if (signal == SIGILL) ((ucontext_t *)context)->uc_mcontext.gregs[REG_RIP] += 2;
+}
+
+static void probe_signals(void) {
+  struct sigaction action = {.sa_sigaction = on_signal, .sa_flags = SA_SIGINFO};
+  sigset_t set;
+  int ends[2];
+  sigemptyset(&set);
+  sigaddset(&set, SIGUSR1);
+  SHOW(sigaction(SIGUSR1, &action, NULL) + sigaction(SIGALRM, &action, NULL) + sigaction(SIGILL, &action, NULL));
+  SHOW(sigaction(SIGKILL, &action, NULL));
+  SHOW((kill(getpid(), SIGUSR1), handled + (sender == getpid())));
+  __asm__ volatile("ud2");
+  SHOW(handled);
+  SHOW((sigprocmask(SIG_BLOCK, &set, NULL), raise(SIGUSR1), handled));
+  SHOW(sigwaitinfo(&set, NULL));
+  SHOW(sigtimedwait(&set, NULL, &(struct timespec){0, 1000000}));
+  SHOW((raise(SIGUSR1), read(signalfd(-1, &set, 0), bytes, 999)));
+  raise(SIGUSR1);
+  sigemptyset(&set);
+  SHOW(sigsuspend(&set));
+  SHOW(pipe(ends) + setitimer(ITIMER_REAL, &(struct itimerval){{0, 50000}, {0, 50000}}, NULL));
+  SHOW(read(ends[0], bytes, 1));
+  action.sa_flags |= SA_RESTART;
+  sigaction(SIGALRM, &action, NULL);
+  if (fork() == 0) _exit(usleep(120000) + write(ends[1], "x", 1));
+  SHOW(read(ends[0], bytes, 1));
+  SHOW(IN_CHILD(*(volatile int *)8 = 1));
+  SHOW(IN_CHILD(abort()));
+}
+
+static void probe_processes(void) {
+  pid_t spawned;
+  int segment = shmget(IPC_PRIVATE, 4096, 0600), *shared = shmat(segment, NULL, 0);
+  SHOW(shmctl(segment, IPC_RMID, NULL));
+  SHOW(IN_CHILD(*shared = 7; _exit(3)) + *shared);
+  SHOW(wait(NULL));
+  SHOW(posix_spawn(&spawned, "missing", NULL, NULL, (char *[]){"missing", NULL}, environ));
+  SHOW(system("echo one two | (read a b; echo $b) | cat; exit 5"));
+  int script = open("script", O_CREAT | O_WRONLY, 0755);
+  SHOW(dprintf(script, "#!/bin/sh -e\necho $0 $1\n") + close(script));
+  SHOW(IN_CHILD(execl("./script", "name", "argument", NULL)));
+  SHOW(chmod("script", 0644) + execl("./script", "name", NULL));
+  if ((spawned = fork()) == 0) _exit(pause());
+  SHOW(setpgid(spawned, spawned) + waitpid(spawned, NULL, WNOHANG));
+  SHOW(kill(-spawned, SIGTERM));
+  SHOW(status_of(spawned));
+}
+
+static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
+
+static void *count_up(void *argument) {
+  for (int i = 0; i < 100; i++) {
+    pthread_mutex_lock(&mutex);
+    int seen = handled;
+    sched_yield();
+    handled = seen + 1;
+    pthread_mutex_unlock(&mutex);
+  }
+  return argument;
+}
+
+static void probe_threads(void) {
+  pthread_t threads[4];
+  for (int i = 0; i < 4; i++) pthread_create(&threads[i], NULL, count_up, NULL);
+  for (int i = 0; i < 4; i++) pthread_join(threads[i], NULL);
+  SHOW(handled);
+  struct timespec before, after;
+  pthread_cond_t never = PTHREAD_COND_INITIALIZER;
+  clock_gettime(CLOCK_REALTIME, &before);
+  pthread_mutex_lock(&mutex);
+  SHOW(pthread_cond_timedwait(&never, &mutex, &before));
+  SHOW(usleep(20000) + clock_gettime(CLOCK_REALTIME, &after));
+  SHOW((after.tv_sec - before.tv_sec) * 1000000000 + after.tv_nsec - before.tv_nsec >= 20000000);
+  SHOW(nanosleep(&(struct timespec){0, -1}, NULL));
+}
+
+int main(int count, char **arguments) {
+  static const struct { const char *name; void (*probe)(void); } families[] = {
+      {"files", probe_files}, {"pipes", probe_pipes}, {"polling", probe_polling}, {"tcp", probe_tcp}, {"udp", probe_udp},
+      {"unix", probe_unix}, {"signals", probe_signals}, {"processes", probe_processes}, {"threads", probe_threads},
+  };
+  umask(022);
+  for (size_t i = 0; count > 1 && i < sizeof families / sizeof *families; i++)
+    if (strcmp(families[i].name, arguments[1]) == 0) families[i].probe();
+  return 0;
+}
