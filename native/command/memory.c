@@ -19,6 +19,9 @@
 /* The heap of brk lies above the program (loader.c) and far below the mappings. Go takes 0xc000000000. */
 #define BREAK_BASE 0x210000000000ul
 #define BREAK_BYTES_MAX (64ul << 30)
+/* The range of MAP_32BIT. */
+#define LOW_BASE (1ul << 30)
+#define LOW_BYTES (1ul << 30)
 #define SEGMENTS_MAX 64
 #define READ_WRITE (PROT_READ | PROT_WRITE)
 #define ANONYMOUS (MAP_PRIVATE | MAP_ANONYMOUS)
@@ -99,17 +102,30 @@ SYSTEM_CALL(brk, uintptr_t wanted) {
   return process->program_break = wanted;
 }
 
+/* Linux would draw an address between 1 and 2 GB. LuaJIT asks for these. The search goes on where the last one ended. */
+static long reserve_low(size_t length) {
+  static size_t offset;
+  size_t step = PAGE_UP(length);
+  for (size_t tried = 0; step > 0 && tried < 2 * LOW_BYTES; tried += step) {
+    if (offset + step > LOW_BYTES) offset = 0;
+    long at = KERNEL(mmap, LOW_BASE + offset, length, PROT_NONE, ANONYMOUS | MAP_NORESERVE | MAP_FIXED_NOREPLACE, -1);
+    offset += step;
+    if (at != -EEXIST) return at;
+  }
+  return -ENOMEM;
+}
+
 /* Some file systems align large mappings. So a file goes where anonymous memory would lie. */
 SYSTEM_CALL(mmap, long address, size_t length, int access, int flags, int fd, long offset) {
   const struct file *file = find_file(fd);
-  if (!file) return -EBADF;
-  if (file->kind != REAL) return -ENODEV;
+  if (!(flags & MAP_ANONYMOUS) && (!file || file->kind != REAL)) return file ? -ENODEV : -EBADF;
+  int real_fd = flags & MAP_ANONYMOUS ? -1 : file->real_fd;
   /* Only some file systems have it. */
   if (flags & MAP_SYNC) return -EOPNOTSUPP;
-  if (flags & (MAP_FIXED | MAP_FIXED_NOREPLACE)) return KERNEL(mmap, address, length, access, flags, file->real_fd, offset);
-  long at = reserve(address, length);
+  if (flags & (MAP_FIXED | MAP_FIXED_NOREPLACE)) return KERNEL(mmap, address, length, access, flags, real_fd, offset);
+  long at = flags & MAP_32BIT ? reserve_low(length) : reserve(address, length);
   if (at < 0) return at;
-  long mapped = KERNEL(mmap, at, length, access, flags | MAP_FIXED, file->real_fd, offset);
+  long mapped = KERNEL(mmap, at, length, access, flags | MAP_FIXED, real_fd, offset);
   if (mapped < 0) KERNEL(munmap, at, length);
   return mapped;
 }

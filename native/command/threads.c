@@ -23,6 +23,8 @@ const bool compares_each_step = true;
 static const char SLEEP_KEY;
 static int last_id = FIRST_PID - 1;
 static uint64_t wait_count;
+/* The calls of all threads since time last passed. Threads that keep waking each other never use up a slice of their own. */
+static int steps_without_time;
 
 struct thread *add_thread(struct process *process) {
   struct thread *thread = thread_slots;
@@ -103,6 +105,7 @@ static struct thread *await_ready_thread(void) {
     int64_t next = find_next_deadline();
     if (next <= turn_began_at + AHEAD_MAX) now = MAX(now, next);
     else end_turn();
+    steps_without_time = 0;
     fire_timers();
   }
   return ready;
@@ -159,7 +162,7 @@ int sleep_until(int64_t deadline) {
 /* Runs before each call. */
 void count_step(void) {
   progress++;
-  if (++current->steps > SLICE_STEPS) sleep_until(now + MS);
+  if (++current->steps > SLICE_STEPS || ++steps_without_time > SLICE_STEPS) sleep_until(now + MS);
   else if (thread_count > 1 && (uint16_t)draw_order() < settings.preempt_odds) switch_thread();
 }
 

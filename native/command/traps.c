@@ -91,10 +91,14 @@ static void hash_call(long number, const greg_t *registers) {
   hash(now);
 }
 
+/* The first line that differs between two traces shows where a real value has entered. */
 static void trace_call(long number, const long *args, long result) {
+  const greg_t *r = current->context->uc_mcontext.gregs;
   bool has_path = number == SYS_openat || number == SYS_newfstatat || number == SYS_readlinkat;
-  report_text(LOGS, "%ld [%d %s] call %ld(%lx, %lx, %lx) %s = %ld #%lx\n", now, current->id, current->name, number, args[0], args[1],
-              args[2], has_path ? (char *)args[1] : "", result, call_hash);
+  if (number == SYS_execve) return report_text(LOGS, "%ld [%d %s] execve = %ld\n", now, current->id, current->name, result);
+  report_text(LOGS, "%ld [%d %s] call %ld(%lx, %lx, %lx, %lx, %lx, %lx) %s = %ld at %llx, saved %llx %llx %llx %llx %llx %llx #%lx\n", now,
+              current->id, current->name, number, args[0], args[1], args[2], args[3], args[4], args[5], has_path ? (char *)args[1] : "", result,
+              r[REG_RIP], r[REG_RBX], r[REG_RBP], r[REG_R12], r[REG_R13], r[REG_R14], r[REG_R15], call_hash);
 }
 
 static void on_system_call(int signal, siginfo_t *info, void *context) {
@@ -262,9 +266,9 @@ long install_filter(void) {
   struct sock_filter filter[] = {
       LOAD(arch, 0), TRAP_UNLESS(AUDIT_ARCH_X86_64),
       LOAD(nr, 0), ALLOW_IF(SYS_munmap), ALLOW_IF(SYS_mremap), ALLOW_IF(SYS_mprotect),
-      /* A mapping of a file is trapped, because its descriptor is not the real one. Other calls skip these three. */
-      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_mmap, 0, 3),
-      LOAD(args[3], 0), BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, MAP_ANONYMOUS, 0, 1), ALLOW,
+      /* memory.c takes a mapping of a file, and one below 2 GB. Other calls skip the four instructions that test the flags. */
+      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_mmap, 0, 4),
+      LOAD(args[3], 0), BPF_STMT(BPF_ALU | BPF_AND | BPF_K, MAP_ANONYMOUS | MAP_32BIT), ALLOW_IF(MAP_ANONYMOUS),
       /* The filter reads 32 bits at a time, so the address takes two tests. */
       LOAD(instruction_pointer, 4), TRAP_UNLESS(allowed >> 32),
       LOAD(instruction_pointer, 0), TRAP_UNLESS((uint32_t)allowed),

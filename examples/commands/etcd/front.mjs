@@ -7,7 +7,7 @@ const encode = (text) => Buffer.from(String(text)).toString("base64");
 
 async function callEtcd(method, body) {
   const member = members[Math.floor(Math.random() * members.length)];
-  const request = { method: "POST", body: JSON.stringify(body), signal: AbortSignal.timeout(1000) };
+  const request = { method: "POST", body: JSON.stringify(body), signal: globalThis.AbortSignal.timeout(1000) };
   const response = await fetch(`http://${member}:2379/v3/kv/${method}`, request);
   if (!response.ok) throw new Error(await response.text());
   return response.json();

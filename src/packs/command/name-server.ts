@@ -23,7 +23,9 @@ const ADDRESSES_MAX = 15;
 export interface Answer {
   /** Latin-1, like the query. */
   readonly bytes: string;
-  readonly delayUs: number;
+  readonly delayMs: number;
+  /** The name, if the query asked for the address of one that does not exist. */
+  readonly unknownName: string | undefined;
 }
 
 /** @returns `undefined` for bytes that are no query. */
@@ -37,8 +39,11 @@ export function answerQuery(query: string, machine: Machine): Answer | undefined
   const answers = (records ?? []).map(
     (data) => encodeWords(QUESTION_NAME, type, CLASS_INTERNET, 0, 0, data.length) + data,
   );
+  const unknownName = code === CODE.NO_SUCH_NAME && type === TYPE.A ? name : undefined;
+  // A failure within the same instant would let a loop of look-ups stop the clock.
+  const delayMs = Math.max(Math.ceil(delayUs / 1_000), code === CODE.NO_ERROR ? 0 : 1);
   const header = query.slice(0, 2) + encodeWords(RESPONSE_FLAGS + code, 1, answers.length, 0, 0);
-  return { bytes: header + query.slice(HEADER_BYTES, end) + answers.join(""), delayUs };
+  return { bytes: header + query.slice(HEADER_BYTES, end) + answers.join(""), delayMs, unknownName };
 }
 
 function parseQuestion(query: string): { name: string; type: number; end: number } | undefined {

@@ -1,23 +1,22 @@
 // Joins the sockets of a guest to the TCP and the UDP of its node.
-import { constants } from "node:os";
 import { udp, type UdpPort } from "../../sim/node/api/dgram/udp-stack.ts";
 import type { Connection } from "../../sim/tcp/connection.ts";
 import { Hosts } from "../../sim/tcp/hosts.ts";
 import { tcp } from "../../sim/tcp/tcp-stack.ts";
 import type { Machine } from "../../system/ports/machine.ts";
-import type { NodeId } from "../../system/ports/node.ts";
+import type { NodeEnv, NodeId } from "../../system/ports/node.ts";
 import { SocketReader } from "../../system/ports/socket-reader.ts";
-import type { Timers } from "../../system/ports/timers.ts";
+import { ERRNO as CONNECT_ERRNO } from "../threaded/bench.ts";
 import { CHUNK, type Order, type Report } from "../threaded/host/channel.ts";
 import { answerQuery, DNS_PORT, NAME_SERVER } from "./name-server.ts";
 
 /** Linux's default for `somaxconn`. */
 const BACKLOG = 4_096;
-const ERRNO: Readonly<Record<string, number>> = constants.errno;
+const ERRNO: Readonly<Record<string, number>> = { ...CONNECT_ERRNO, EPIPE: 32, EADDRINUSE: 98, EADDRNOTAVAIL: 99 };
 
 export interface NetworkHost {
   readonly machine: Machine;
-  readonly timers: Timers;
+  readonly env: NodeEnv;
   /** Keeps an order for the guest's next turn. */
   order(order: Order): void;
   /** Runs the guest until it waits. */
@@ -102,7 +101,7 @@ export class GuestNetwork {
   }
 
   #deliverLater(order: Order, delayMs: number): void {
-    this.#host.timers.create("network", () => this.#deliver(order)).arm(delayMs);
+    this.#host.env.timers.create("network", () => this.#deliver(order)).arm(delayMs);
   }
 
   #adopt(id: number, socket: Connection): void {
@@ -185,9 +184,10 @@ export class GuestNetwork {
       return machine.service(udp).send(node, { sport: id, dport: Number(y), data: bytes, isConnected: a === 1 });
     const answer = address === NAME_SERVER && Number(y) === DNS_PORT ? answerQuery(bytes, machine) : undefined;
     if (answer === undefined) return;
+    if (answer.unknownName !== undefined) this.#host.env.observer.point("dns.unknown", { name: answer.unknownName });
     const order: Order = { type: "datagram", id, x, y, bytes: answer.bytes };
-    if (answer.delayUs === 0) this.#host.order(order);
-    else this.#deliverLater(order, Math.ceil(answer.delayUs / 1_000));
+    if (answer.delayMs === 0) this.#host.order(order);
+    else this.#deliverLater(order, answer.delayMs);
   }
 }
 

@@ -22,7 +22,7 @@ export async function runGuests(folder: string, nodes: readonly object[], more: 
   const { seed = "1", ...keys } = more as { seed?: string };
   const config = { folder, hashCalls: true };
   const input = { name: "guests", duration: "10s", nodes: nodes.map((node) => ({ config, ...node })), ...keys };
-  const { result, trace } = await runScenario(input as never, { seed, keepTrace: true });
+  const { result, trace } = await runScenario(input, { seed, keepTrace: true });
   const lines = [...trace!].flatMap((record) =>
     record.kind === "point" && /^std(out|err)$/.test(record.name) ? String(record.fields["text"]) : [],
   );

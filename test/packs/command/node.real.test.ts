@@ -103,6 +103,23 @@ describe.runIf(IS_SUPPORTED)("a command", () => {
     expect(lines).toEqual(["datagram 5", expected]);
   });
 
+  it("names a host that no node has", async () => {
+    const { result } = await run([guest("db", "serve"), guest("app", "call", "bd", "close")]);
+    expect(JSON.stringify(result.notes)).toContain("bd");
+  });
+
+  it("calls a stub, and a fault starts at that call", async () => {
+    const request = String.raw`printf 'GET /a HTTP/1.1\r\nHost: api\r\nConnection: close\r\n\r\n'`;
+    const line = `exec 3<> /dev/tcp/api/80; ${request} >&3; head -c 8 <&3; echo; sleep 1; echo survived`;
+    const nodes = [
+      { name: "api", program: "http-stub", config: {} },
+      { name: "app", command: ["bash", "-c", line], after: "api" },
+    ];
+    const faults = [{ kind: "kill", node: "app", at: { answered: "app -> api GET /a" } }];
+    expect((await run(nodes)).lines).toEqual(["HTTP/1.1", "survived"]);
+    expect((await run(nodes, { faults })).lines).not.toContain("survived");
+  });
+
   it("cannot look up a name while DNS fails", async () => {
     const faults = [{ kind: "dns-fails", node: "app", at: "0s" }];
     const server = { ...guest("db", "serve"), ready: "1s" };

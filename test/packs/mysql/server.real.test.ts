@@ -1,5 +1,6 @@
 // Log-ins, calls and faults. MySQL takes seconds to boot, so its tests all have one config.
 import { describe, expect, it } from "vitest";
+import { sha256 } from "../../../src/packs/host/cache.ts";
 import { decodeRecord } from "../../../src/trace/decoder.ts";
 import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
 import { allRight, BURST, explain, grade } from "../../explain/origins/explain.ts";
@@ -17,6 +18,7 @@ import {
 
 const APP = "mysql://app:p%C3%A4'ss@db/test";
 const TLS = { ssl: { rejectUnauthorized: false } };
+const UUID_PARTS = /^(.{8})(.{4})(.{4})(.{4})(.{12}).*/;
 const WHO = "a: SELECT CURRENT_USER()";
 
 describe.each(PROGRAMS)("%s", (program) => {
@@ -275,4 +277,15 @@ describe.runIf(HAS_MARIADB)("a node", () => {
     const run = await explain({ nodes: [{ name: "db", program: "mariadb", config: CONFIG }, api, BURST] });
     expect(grade(run)).toEqual(allRight("pool prepared client shared outer inner"));
   });
+});
+
+it.runIf(HAS_MYSQL)("gives each node of MySQL a UUID of its own", async () => {
+  const nodes = [{ name: "db", count: 2, program: "mysql" }];
+  const checks = ["db1", "db2"].map((node) => ({
+    sql: "SELECT @@server_uuid",
+    node,
+    equals: sha256(node).replace(UUID_PARTS, "$1-$2-$3-$4-$5"),
+  }));
+  const { result } = await runInput({ name: "uuids", nodes, finally: checks });
+  expect(result.outcome).toBe("holds");
 });

@@ -185,6 +185,7 @@ static void probe_processes(void) {
   int segment = shmget(IPC_PRIVATE, 4096, 0600), *shared = shmat(segment, NULL, 0);
   SHOW(shmctl(segment, IPC_RMID, NULL));
   SHOW(IN_CHILD(*shared = 7; _exit(3)) + *shared);
+  SHOW((uintptr_t)mmap(0, 4096, PROT_READ, MAP_PRIVATE | MAP_ANONYMOUS | MAP_32BIT, -1, 0) >> 31);
   SHOW(wait(NULL));
   SHOW(posix_spawn(&spawned, "missing", NULL, NULL, (char *[]){"missing", NULL}, environ));
   SHOW(system("echo one two | (read a b; echo $b) | cat; exit 5"));

@@ -1,12 +1,12 @@
 // Turns the entry of a group into what each of its members boots with: a program, arguments, variables and files.
 import { closeSync, openSync, readFileSync, readSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
-import type { CommandSpec } from "../../lab/pack/program.ts";
-import { readEnvFile } from "../../lab/scenario/env-file.ts";
-import { fillPlaceholders, type EnvValue } from "../../sim/node/loader/environment.ts";
-import type { NodeEnv, NodeId } from "../../system/ports/node.ts";
-import { sha256 } from "../host/cache.ts";
-import { LOG_LEVEL } from "../threaded/host/keeper.ts";
+import type { CommandSpec } from "../../../lab/pack/program.ts";
+import { readEnvFile } from "../../../lab/scenario/env-file.ts";
+import { fillPlaceholders, type EnvValue } from "../../../sim/node/loader/environment.ts";
+import type { NodeEnv, NodeId } from "../../../system/ports/node.ts";
+import { sha256 } from "../../host/cache.ts";
+import { LOG_LEVEL } from "../../threaded/host/keeper.ts";
 import { parseAddress } from "./network.ts";
 import type { CommandConfig } from "./pack.ts";
 import { DATA_FOLDER, listRootEntries, type RootEntry } from "./root-files.ts";

@@ -1,7 +1,7 @@
 // The real files that a guest may read, and its own names for them. No real path reaches it, so a run is the same from every folder.
 import { existsSync, lstatSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, delimiter, dirname, isAbsolute, join, relative, resolve } from "node:path";
-import { createSetupError } from "../host/setup-error.ts";
+import { createSetupError } from "../../host/setup-error.ts";
 import type { CommandConfig } from "./pack.ts";
 
 export const APP = "/app";

@@ -2,10 +2,10 @@
 import { spawn } from "node:child_process";
 import * as fs from "node:fs";
 import { dirname, join } from "node:path";
-import { createFifos, openEnd } from "../host/fifos.ts";
-import { COMMAND, listBuilds } from "../host/native-build.ts";
-import { createServerFolder } from "../host/server-user.ts";
-import { Channel, type Order, type Report } from "../threaded/host/channel.ts";
+import { createFifos, openEnd } from "../../host/fifos.ts";
+import { COMMAND, listBuilds } from "../../host/native-build.ts";
+import { createServerFolder } from "../../host/server-user.ts";
+import { Channel, type Order, type Report } from "../../threaded/host/channel.ts";
 import type { RootEntry } from "./root-files.ts";
 import { createCommandError } from "./view.ts";
 
