@@ -13,7 +13,7 @@ import { LOG_LEVEL, printLog } from "../threaded/host/keeper.ts";
 import { DISK_MARK } from "../threaded/server-process.ts";
 import { decodeLog, SIGTERM, toMicros } from "../threaded/server.ts";
 import { nameSystemCall } from "../threaded/system-calls.ts";
-import type { Box } from "./box.ts";
+import type { Box } from "./host/box.ts";
 import { GuestNetwork } from "./network.ts";
 
 const EIO = 5;

@@ -1,6 +1,6 @@
 // The root of a new machine. It has what runtimes read at their start, and agrees with native/command/system.c.
 import { statSync } from "node:fs";
-import { NAME_SERVER } from "./name-server.ts";
+import { NAME_SERVER } from "../name-server.ts";
 import { isBelow, type View } from "./view.ts";
 
 export type RootEntry =
