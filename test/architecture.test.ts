@@ -38,8 +38,8 @@ describe("the engine", () => {
     ...[...programs, ...workloads, ...checkers].map(({ name }) => name),
     ...faults.map(({ kind }) => kind),
   ]);
-  // These are also the names of a kind of history, and of parts of the API of Node.js.
-  const common = ["kv", "sessions", "http", "locks"];
+  // These are also the names of a kind of history, of parts of the API of Node.js, and of a key of nodes.
+  const common = ["kv", "sessions", "http", "locks", "command"];
   // The checkers of `history` have the same subjects as the workloads that feed them.
   const models = "workloads register set counter bank queue lock unique-ids list-append isolation".split(" ");
   const names = [...PACKS.map(({ name }) => name), ...parts, "raft"].filter(
