@@ -49,7 +49,7 @@ export class Surveyor {
   readonly #preparing = new Set<string>();
   /** The last time at which a timer of each length was due, by its seconds. */
   readonly #timers = new Map<number, Micros>();
-  /** Callers and servers on one machine, as `api -> api`. */
+  /** The groups whose nodes call themselves. */
   readonly #loopbacks = new Set<string>();
   #startedAt: Micros = 0;
 
@@ -113,7 +113,7 @@ export class Surveyor {
     const untimely = new Set(onWire.map(([name]) => nameLink(name)).filter((link) => !sited.has(link)));
     return [
       ...[...untimely].map((link) => `${link} (only before or after the clients' work)`),
-      ...[...this.#loopbacks].map((link) => `${link} (within one machine)`),
+      ...[...this.#loopbacks].map((group) => `${group} -> ${group} (within one machine)`),
     ];
   }
 
@@ -124,7 +124,7 @@ export class Surveyor {
     if (step.operation === "state role=leader") this.#leaders.add(from);
     if (from !== to) this.#noteTraffic(step, time);
     if (request?.isHandshake === true || !this.#isKnown(from) || !this.#isKnown(to)) return;
-    if (from === to && (type === "call" || type === "write")) this.#loopbacks.add(nameLink(site));
+    if (from === to && (type === "call" || type === "write")) this.#loopbacks.add(site.split(" ", 1).join());
     if (from === to && (isScript !== undefined || (type !== "disk" && type !== "state"))) return;
     if (isScript !== undefined && !this.#preparing.has(from))
       this.#actions.push({ time, isScript, isChange: request !== undefined && request.isRead !== true });
