@@ -43,7 +43,7 @@ export function moveInTime(loaded: LoadedScenario): LoadedScenario {
   };
 }
 
-/** Gives each experiment of a analysis a run of its own. */
+/** Gives each experiment of an analysis a run of its own. */
 export async function analyzeInFreshRuns<Result>(
   loaded: LoadedScenario,
   analysis: Analysis<Result>,
