@@ -15,9 +15,9 @@ const CASES = [
   { store: "snapshot-isolation", level: "serializable", exitCode: 1 },
 ];
 
-/** The processor time of all threads, which is the time on one core, and the peak of the resident memory. */
+/** The processor time of all threads, and the peak of the resident memory. As on one core, the collector has no helpers. */
 function measure(path, { level, exitCode }) {
-  const args = ["--import", PRINT_USAGE, CLI, "check", path, "--level", level, "--no-report"];
+  const args = ["--single-threaded-gc", "--import", PRINT_USAGE, CLI, "check", path, "--level", level, "--no-report"];
   const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: "utf8" });
   if (status !== exitCode) throw new Error(`check exited with ${status}, and not ${exitCode}:\n${stdout}${stderr}`);
   const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(stderr);

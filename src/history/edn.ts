@@ -24,6 +24,8 @@ const NINE = codeOf("9");
 const COLON = codeOf(":");
 const SEMICOLON = codeOf(";");
 const HASH = codeOf("#");
+const CLOSING_BRACE = codeOf("}");
+const KEYWORD_SLOTS = 65_536;
 /** Digits that a double holds exactly. */
 const DIGITS_MAX = 15;
 
@@ -74,6 +76,12 @@ export function readFirstEdn(text: string, line: number): { readonly value: Edn;
   return { value, rest: reader.rest };
 }
 
+interface KnownKeyword {
+  /** With its colon. */
+  readonly text: string;
+  readonly value: EdnKeyword;
+}
+
 class EdnReader {
   readonly #text: string;
   #at = 0;
@@ -81,9 +89,8 @@ class EdnReader {
   /** The first line end that has not been counted, or −1, and the line that it ends. */
   #lineEnd: number;
   #line: number;
-  /** Keywords by their text, and the other way round. A large history repeats a few of them millions of times. */
-  readonly #keywords = new Map<string, EdnKeyword>();
-  readonly #keywordTexts = new Map<Edn, string>();
+  /** Keywords by a hash of their text. A large history repeats a few of them millions of times. */
+  readonly #keywords = new Map<number, KnownKeyword>();
 
   constructor(text: string, firstLine = 1) {
     this.#text = text;
@@ -121,7 +128,7 @@ class EdnReader {
   #value(): Edn {
     const code = this.#skip();
     if (code >= ZERO && code <= NINE) return this.#integer() ?? this.#token();
-    if (code === COLON) return this.#keyword();
+    if (code === COLON) return this.#keyword().value;
     const unit = this.#text[this.#at] ?? "";
     if (unit === "(" || unit === "[") return this.#items(unit);
     if (unit === "{") return this.#map();
@@ -153,22 +160,31 @@ class EdnReader {
   #items(opening: string): Edn[] {
     const closing = codeOf(CLOSING[opening] as string);
     const items: Edn[] = [];
-    if (++this.#depth > DEPTH_MAX) throw this.#error(`more than ${DEPTH_MAX} nested values`);
-    this.#at++;
+    this.#open();
     while (this.#skip() !== closing) items.push(this.#value());
-    this.#at++;
-    this.#depth--;
+    this.#close();
     return items;
   }
 
+  #open(): void {
+    if (++this.#depth > DEPTH_MAX) throw this.#error(`more than ${DEPTH_MAX} nested values`);
+    this.#at++;
+  }
+
+  #close(): void {
+    this.#depth--;
+    this.#at++;
+  }
+
   #map(): EdnMap {
-    const items = this.#items("{");
-    if (items.length % 2 === 1) throw this.#error("a map has a key without a value");
     const map = new Map<string, Edn>();
-    for (let i = 0; i < items.length; i += 2) {
-      const key = items[i] as Edn;
-      map.set(this.#keywordTexts.get(key) ?? printEdn(key), items[i + 1] as Edn);
+    this.#open();
+    while (this.#skip() !== CLOSING_BRACE) {
+      const key = this.#skip() === COLON ? this.#keyword().text : printEdn(this.#value());
+      if (this.#skip() === CLOSING_BRACE) throw this.#error("a map has a key without a value");
+      map.set(key, this.#value());
     }
+    this.#close();
     return map;
   }
 
@@ -235,13 +251,18 @@ class EdnReader {
     return this.#number(word);
   }
 
-  #keyword(): EdnKeyword {
-    const word = this.#word();
-    const known = this.#keywords.get(word);
-    if (known !== undefined) return known;
-    const keyword = { keyword: word.slice(1) };
-    this.#keywords.set(word, keyword);
-    this.#keywordTexts.set(keyword, word);
+  #keyword(): KnownKeyword {
+    const text = this.#text;
+    const from = this.#at;
+    let slot = 0;
+    let end = from;
+    for (; end < text.length && partOf(text.charCodeAt(end)) === IN_TOKEN; end++)
+      slot = (31 * slot + text.charCodeAt(end)) % KEYWORD_SLOTS;
+    this.#at = end;
+    const known = this.#keywords.get(slot);
+    if (known?.text.length === end - from && text.startsWith(known.text, from)) return known;
+    const keyword = { text: text.slice(from, end), value: { keyword: text.slice(from + 1, end) } };
+    this.#keywords.set(slot, keyword);
     return keyword;
   }
 

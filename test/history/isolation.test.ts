@@ -84,6 +84,17 @@ describe("checkIsolation", () => {
     expect(cycleOf(...ring, txn("x?[] y+1"), txn("y?[] x+1"))).toBe(2);
   });
 
+  it("finds the one stale read at the end of a long history, and not a detour to it", () => {
+    const rounds = Array.from({ length: 2_000 }, (_, key) => [
+      txn(`k${key}?[]`, { return: 20 * key + 27 }),
+      txn(`k${key}+1`),
+    ]);
+    const [anomaly] = checkIsolation(inTurn(txn("x+1"), ...rounds.flat(), txn("x?[]")), {
+      level: "strict-serializable",
+    }).anomalies;
+    expect(anomaly?.cycle?.map(({ kind }) => kind)).toEqual(["realtime", "rw"]);
+  });
+
   it("finds a cycle through 20,000 transactions", () => {
     const ring = Array.from({ length: 20_000 }, (_, key) => txn(`k${key}?[] k${(key + 1) % 20_000}+1`));
     expect(checkIsolation(inTurn(...ring)).anomalies[0]?.headline).toContain("in a cycle of 20000 transactions");

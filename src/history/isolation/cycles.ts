@@ -1,6 +1,6 @@
 import type { CycleKind } from "../anomaly.ts";
 import { Edge, type Dependencies, type Dependency, type EdgeKind } from "./dependencies.ts";
-import { CLASS_OF_CYCLE, type TimeOrder } from "./levels.ts";
+import { CLASS_OF_CYCLE, type CycleClass, type TimeOrder } from "./levels.ts";
 import { Precedence, WITHIN } from "./precedence.ts";
 
 /** Edges between transactions, each of which ends where the next begins. No transaction occurs twice. */
@@ -34,9 +34,15 @@ export function findCycles(graph: Dependencies, order: TimeOrder): Cycle[] {
   const isSuspect = (edge: number): boolean => component[graph.from(edge)] === component[graph.to(edge)];
   if (!whole.edges.some(isSuspect)) return [];
   const shortest = new Map<CycleKind, Cycle>();
-  for (const { kind, through } of SEARCHES) {
-    const paths = new PathFinder(graph, new Precedence(graph, { cycles: CLASS_OF_CYCLE[kind], order }, isSuspect));
+  const finderOf = (cycles: CycleClass): PathFinder =>
+    new PathFinder(graph, new Precedence(graph, { cycles, order }, isSuspect));
+  const snapshot = finderOf("snapshot");
+  // Snapshot isolation forbids every kind but the last, so one look can rule them all out.
+  for (const { kind, through } of snapshot.hasCycle ? SEARCHES : SEARCHES.slice(-1)) {
+    const paths = CLASS_OF_CYCLE[kind] === "snapshot" ? snapshot : finderOf(CLASS_OF_CYCLE[kind]);
     const seeds = paths.edgesOnCycles(through);
+    // Real time leads from a transaction to nearly all later ones, so an edge far into the past closes the shortest cycle.
+    if (order === "realtime") seeds.sort((a, b) => paths.distanceBack(b) - paths.distanceBack(a) || a - b);
     for (const lengthMax of [SHORT, Infinity]) {
       let budget = ARCS_MIN + 4 * seeds.length;
       for (const seed of seeds) {
@@ -118,12 +124,25 @@ class PathFinder {
     this.#cameBy = new Int32Array(precedence.events);
   }
 
+  /** A component is numbered by one of its events, so only in a larger one does an event have another's number. */
+  get hasCycle(): boolean {
+    return this.#component.some((component, event) => component !== event);
+  }
+
   edgesOnCycles(kind: EdgeKind): Int32Array {
     return this.#precedence.edges.filter((edge) => {
       if (edge === WITHIN || this.#graph.kind(edge) !== kind) return false;
       const { source, target } = this.#endsOf(edge);
       return this.#component[source] === this.#component[target];
     });
+  }
+
+  /** The number of calls by which an edge leads back in time. A hub counts as its first transaction. */
+  distanceBack(edge: number): number {
+    const { firstArc, edges } = this.#precedence;
+    const isIntoHub = this.#graph.to(edge) >= this.#graph.transactions;
+    const last = isIntoHub ? (edges[firstArc[this.#endsOf(edge).target] as number] as number) : edge;
+    return this.#graph.from(edge) - this.#graph.to(last);
   }
 
   /** The shortest closed walk that begins with `seed` and has at most `limit` edges, and the work that the search took. */

@@ -111,7 +111,7 @@ export class EventOrder {
 
 /** Takes the events from the latest to the earliest, and puts each in front once all that must follow it are placed. */
 function sortTopologically({ events, firstArc, targets }: Precedence, times: Float64Array): Int32Array {
-  const byTime = Int32Array.from(times.keys()).sort((a, b) => (times[b] as number) - (times[a] as number) || b - a);
+  const byTime = [...times.keys()].sort((a, b) => (times[a] as number) - (times[b] as number)).reverse();
   const sorted = new Int32Array(events);
   const isVisited = new Uint8Array(events);
   const nextArc = firstArc.slice();

@@ -13,7 +13,7 @@ import { ISOLATION_LEVELS, type HistoryVerdict, type IsolationLevel } from "../a
 import { requireFunctions, type ClientHistory, type Datum } from "../client-operation.ts";
 import { findCycles } from "./cycles.ts";
 import { addProcessOrder, addRealtimeOrder, Dependencies } from "./dependencies.ts";
-import { includes, PROHIBITIONS, TIME_ORDERS, type Prohibition } from "./levels.ts";
+import { includes, PROHIBITIONS, TIME_ORDERS, type Prohibition, type TimeOrder } from "./levels.ts";
 import { IsolationReport } from "./report.ts";
 import { Transactions } from "./transactions.ts";
 import { analyzeList, analyzeRegister, type Analysis } from "./versions.ts";
@@ -52,14 +52,21 @@ export function checkIsolation(history: ClientHistory, options: IsolationOptions
   }
 
   const prohibition = PROHIBITIONS[level];
-  for (const order of TIME_ORDERS.slice(0, TIME_ORDERS.indexOf(prohibition.order) + 1)) {
-    if (order !== "none" && report.isViolated) break;
-    if (order === "process") addProcessOrder(graph, transactions);
-    if (order === "realtime") addRealtimeOrder(graph, transactions);
-    for (const cycle of findCycles(graph, order)) report.cycle(cycle);
-  }
+  judgeCycles(analysis, prohibition.order);
   if (!report.isViolated) judgeWriteOrders(analysis, prohibition);
   return report.conclude(isJudged.reduce((sum, one) => sum + one, 0));
+}
+
+/** A cycle that needs less of the order of time is graver, so the weaker orders are reported first. */
+function judgeCycles({ transactions, graph, report }: Analysis, strongest: TimeOrder): void {
+  if (strongest !== "none") addProcessOrder(graph, transactions);
+  if (strongest === "realtime") addRealtimeOrder(graph, transactions);
+  const cycles = findCycles(graph, strongest);
+  if (cycles.length === 0) return;
+  for (const order of TIME_ORDERS.slice(0, TIME_ORDERS.indexOf(strongest) + 1)) {
+    if (order !== "none" && report.isViolated) return;
+    for (const cycle of order === strongest ? cycles : findCycles(graph, order)) report.cycle(cycle);
+  }
 }
 
 function judgeWriteOrders(analysis: Analysis, prohibition: Prohibition): void {

@@ -42,7 +42,7 @@ const FROM_READ_COMMITTED = levelsThatForbid("writes-and-reads");
 const ABOVE_READ_COMMITTED = levelsThatForbid("snapshot");
 
 /** Edges that a headline spells out. */
-const HEADLINE_EDGES_MAX = 3;
+const HEADLINE_EDGES_MAX = 4;
 
 export class IsolationReport {
   readonly #transactions: Transactions;

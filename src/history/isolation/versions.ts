@@ -67,14 +67,23 @@ function resolveList(read: Read, key: KeySteps, { transactions, report }: Analys
   const appends: Write[] = [];
   for (const element of elements) {
     const append = key.writes.get(identityOf(element));
-    if (append === undefined) return void report.unwrittenValue(read, element);
-    if (append.txn === read.txn && append.step > read.step) return void report.futureRead(read, append);
+    if (append === undefined) {
+      report.unwrittenValue(read, element);
+      return undefined;
+    }
+    if (append.txn === read.txn && append.step > read.step) {
+      report.futureRead(read, append);
+      return undefined;
+    }
     if (transactions.isCommitted(append.txn)) appends.push(append);
     else if (transactions.operation(append.txn).outcome === "fail") report.abortedRead(read, append);
   }
   let foreign = appends.length;
   for (let own = read.ownWrite; own !== undefined; own = own.previous)
-    if (appends[--foreign] !== own) return void report.missedOwnWrite(read, own, appends[foreign]);
+    if (appends[--foreign] !== own) {
+      report.missedOwnWrite(read, own, appends[foreign]);
+      return undefined;
+    }
   return { read, appends, foreign };
 }
 

@@ -26,7 +26,7 @@ const STYLE = `
 .calls td,.calls th{padding:8px 16px 8px 0;border-bottom:1px solid var(--rule);vertical-align:middle;overflow-wrap:anywhere;white-space:normal}
 .calls td{font-size:14px}
 .calls small{display:block;color:var(--ink3);font-size:12px}
-.calls code{font:13px/1.9 ${MONO};padding:2px 6px;border-radius:3px;background:var(--panel);color:var(--ink)}
+.calls code{display:inline-block;margin:2px 0;font:13px/1.4 ${MONO};padding:2px 6px;border-radius:3px;background:var(--panel);color:var(--ink)}
 .calls code.key{background:var(--badtint);color:var(--badtext);font-weight:600}
 .calls .edge td{color:var(--ink2);border-bottom-style:dashed}
 .calls .edge b{color:var(--badtext)}
