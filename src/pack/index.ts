@@ -87,6 +87,13 @@ export type {
 export type { SummaryRow } from "../trace/result.ts";
 export { type RecordPlace, type RowHead, type RowLayout, rowReader } from "../trace/rows.ts";
 
+// For a program that takes variables, placeholders, `observe` and UDP as a file of Node.js does.
+export { readEnvFile } from "../lab/scenario/env-file.ts";
+export { udp, type UdpPort } from "../sim/node/api/dgram/udp-stack.ts";
+export { type EnvValue, fillPlaceholders } from "../sim/node/loader/environment.ts";
+export { lineReader } from "../sim/node/loader/observe.ts";
+export type { LineListener } from "../sim/node/loader/start-process.ts";
+
 // These have short names, which are clear only with their subject.
 export * as programSettings from "../lab/pack/program.ts";
 export * as workloadSettings from "../lab/pack/workload.ts";

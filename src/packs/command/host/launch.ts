@@ -8,7 +8,7 @@ import type { NodeEnv, NodeId } from "../../../system/ports/node.ts";
 import { sha256 } from "../../host/cache.ts";
 import { LOG_LEVEL } from "../../threaded/host/keeper.ts";
 import { parseAddress } from "../network.ts";
-import type { CommandConfig } from "../pack.ts";
+import type { CommandConfig } from "../config.ts";
 import { DATA_FOLDER, listRootEntries, type RootEntry } from "./root-files.ts";
 import { APP, createCommandError, isBelow, isFile, View } from "./view.ts";
 

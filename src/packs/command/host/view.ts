@@ -2,7 +2,7 @@
 import { existsSync, lstatSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, delimiter, dirname, isAbsolute, join, relative, resolve } from "node:path";
 import { createSetupError } from "../../host/setup-error.ts";
-import type { CommandConfig } from "../pack.ts";
+import type { CommandConfig } from "../config.ts";
 
 export const APP = "/app";
 const SYSTEM_FOLDERS = ["/usr", "/bin", "/sbin", "/lib", "/lib64"];

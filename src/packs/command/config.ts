@@ -1,0 +1,27 @@
+import { z } from "zod";
+
+const absolutePath = z
+  .string()
+  .regex(/^(?:\/(?!\.\.?(?:\/|$))[^/]+)+$/, { error: "an absolute path, such as /opt/kafka" });
+
+export const commandConfig = z.strictObject({
+  folder: z
+    .string()
+    .min(1)
+    .optional()
+    .describe("The folder that the program may read as /app. Default: that of the scenario."),
+  mounts: z
+    .record(absolutePath, z.string().min(1))
+    .optional()
+    .describe("Further real files and folders that it may read, by its own path for each. They start at `folder`."),
+  cpus: z.int().min(1).max(32).optional().describe("The number of processors that it sees. Default 1."),
+  preempt: z
+    .number()
+    .min(0)
+    .max(1)
+    .optional()
+    .describe("The chance that another thread runs before a system call. Default 0.05."),
+  hashCalls: z.boolean().optional().describe("Adds every system call to the digest, as a test of determinism."),
+});
+
+export type CommandConfig = z.infer<typeof commandConfig>;
