@@ -2,6 +2,7 @@
 import { main as explore } from "./mutants/explore.mjs";
 import { main as five } from "./mutants/five-components.mjs";
 import { main as judges } from "./mutants/judges.mjs";
+import { main as promises } from "./mutants/promises.mjs";
 import { main as mutants } from "./mutants/run.mjs";
 import { main as why } from "./mutants/why.mjs";
 import { regress } from "./regress/run.mjs";
@@ -12,6 +13,7 @@ const PARTS = {
   regress: ["every scenario at fixed seeds, and the kept failures", async () => (await regress([])) === 0],
   mutants: ["planted bugs, each at its recorded seed", () => mutants([])],
   judges: ["mutants of the judges, each with the test that must catch it", () => judges([])],
+  promises: ["a bug against each promise of the components, all in one build", () => promises([])],
   five: ["one mutant in each of the five components, in the scenario that has them all", () => five([])],
   explore: ["planted bugs under random faults, and the failures shrunk from them", () => explore([])],
   why: ["the causes that are shown for planted bugs", () => why([])],

@@ -58,11 +58,12 @@ export const clocks = [
     id: "offset-limit",
     promise: "A timestamp from too far ahead is never taken.",
     rule: "hlc-drift",
-    scenario: "pos-raft",
+    scenario: "pos-redis",
     change: [
       "components/hlc/hlc-clock.ts",
       "if (aheadMs > this.#maxOffsetMs) this.#reject",
       "if (aheadMs > this.#maxOffsetMs && !bug(true)) this.#reject",
     ],
+    reason: "No plan has reached it in 30 seeds. It needs a clock that is further ahead than maxOffset.",
   },
 ];

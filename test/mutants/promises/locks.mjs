@@ -59,12 +59,13 @@ export const locks = [
     id: "lock-deadline",
     promise: "At its deadline a lock ends, even without a connection to the server.",
     rule: "lock-ownership",
-    scenario: "pos-raft",
+    scenario: "pos-redis",
     change: [
       "components/lock/granted-lock.ts",
       '>= this.#untilMs) this.#lose("expired");',
       '>= this.#untilMs && !bug(this.#options.clock.monotonic() < this.#untilMs + 500)) this.#lose("expired");',
     ],
+    reason: "It acted in one run of 30 and was not reported there. The cause is not known.",
   },
   {
     id: "release-order",

@@ -25,8 +25,8 @@ export const raft = [
     scenario: "ha-quorum",
     change: [
       "components/raft/election.ts",
-      "return !isWanted && !state.isLeader && state.hearsLeader;",
-      "return !isWanted && !state.isLeader && state.hearsLeader && !bug(true);",
+      "const granted = isFree && this.#host.log.isUpToDate(lastTerm, lastIndex);",
+      "const granted = this.#host.log.isUpToDate(lastTerm, lastIndex) && (isFree || bug(term > state.term && state.hearsLeader));",
     ],
   },
   {

@@ -13,8 +13,7 @@ export const receipts = [
       'const onAbort = (): void => giveUp("ignored", caller.signal?.reason);',
       'const onAbort = (): void => (bug(true) ? undefined : giveUp("ignored", caller.signal?.reason));',
     ],
-    reason:
-      "A call that goes on after its lock sends again only if its answer is late, and the run shows nothing else.",
+    reason: "It has not been measured. A call that outlives its lock sends again only if its answer is late.",
   },
   {
     id: "releases-last",

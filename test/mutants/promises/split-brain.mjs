@@ -26,6 +26,8 @@ export const splitBrain = [
       "      this.#options.onClaim?.(from, message);",
       "      if (bug(this.lastHeartbeatFrom(from) > 600 && this.lastHeartbeatFrom(from) < Infinity)) this.heartbeat(from);\n      this.#options.onClaim?.(from, message);",
     ],
+    reason:
+      "When a link returns in both directions, a real answer follows the peer's ping within a heartbeat. Only a link that stays cut in one direction shows the bug.",
   },
   {
     id: "late-answer",
@@ -188,11 +190,12 @@ export const splitBrain = [
     id: "reconciled",
     promise: "A fenced node is healthy again only with the leader's data.",
     rule: "coordinator-edges",
-    scenario: "ha-lease",
+    scenario: "ha-async",
     change: [
       "components/split-brain/split-brain-coordinator.ts",
       '!isCertain("isReconciled()", isReconciled)) return;',
       '!isCertain("isReconciled()", isReconciled) && !bug(true)) return;',
     ],
+    reason: "No plan has reached it in 30 seeds. It needs a replica that lags for two election timeouts with a quorum.",
   },
 ];
