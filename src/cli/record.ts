@@ -1,4 +1,4 @@
-import { recordRequests } from "../adopt/record/record.ts";
+import { recordArchive, recordTests } from "../adopt/record/record.ts";
 import { findStackScenario } from "../adopt/record/stack-scenario.ts";
 import { settingsFor } from "./config/settings.ts";
 import type { FlagsOf, RECORD } from "./flags.ts";
@@ -6,12 +6,18 @@ import { loadFile, scenarioFiles } from "./scenario-files.ts";
 import { TERMINAL } from "./terminal.ts";
 import { UsageError } from "./usage.ts";
 
-export async function run({ command, har, host, idle, scenario, config }: FlagsOf<typeof RECORD>): Promise<number> {
-  if ((command.length === 0) === (har === undefined))
-    throw new UsageError("Expected either a command after --, as in faultline record -- npm test, or --har FILE.");
+export async function run(flags: FlagsOf<typeof RECORD>): Promise<number> {
+  const { command, har, replay, entry, host, idle, scenario, config, "store-host": storeHosts = [] } = flags;
+  if ([command.length > 0, har !== undefined, replay].filter(Boolean).length !== 1)
+    throw new UsageError("Expected either a command after --, as in faultline record -- npm test, or --har FILE, or --replay.");
   const { scenarios = ["scenarios"] } = await settingsFor({ config });
-  const paths = scenario === undefined ? scenarios : [scenario];
-  const stack = await findStackScenario(paths, { list: scenarioFiles, load: loadFile });
-  const isWritten = await recordRequests({ stack, command, har, host, idleMs: idle }, TERMINAL);
-  return isWritten ? 0 : 1;
+  const isIntoStack = scenario !== undefined;
+  const loadStack = async (): ReturnType<typeof findStackScenario> => {
+    const stack = await findStackScenario(isIntoStack ? [scenario] : scenarios, { list: scenarioFiles, load: loadFile });
+    if (stack !== undefined || !isIntoStack) return stack;
+    throw new UsageError(`Invalid --scenario "${scenario}"; expected a YAML file with an http workload, as faultline init writes one.`);
+  };
+  const options = { command, entry, host, storeHosts, idleMs: idle, loadStack, isIntoStack };
+  const isEnough = await (har === undefined ? recordTests(options, TERMINAL) : recordArchive(har, options, TERMINAL));
+  return isEnough ? 0 : 1;
 }

@@ -29,7 +29,7 @@ export const VERB_GROUPS: readonly { readonly title: string; readonly verbs: rea
       ],
       [
         "record [command..]",
-        "turn the requests of your tests into the steps of a scenario",
+        "turn the requests and the data of your tests into scenarios",
         flags.RECORD,
         () => import("./record.ts"),
       ],

@@ -22,6 +22,11 @@ export class CommandWatch {
     return this.#readTime("request") > 0;
   }
 
+  /** True once a store has turned out to be too large. */
+  get hasRefusal(): boolean {
+    return this.#readTime("refusal") > 0;
+  }
+
   /** The time in ms since a process last worked or sent a request. One that misses its pulse is blocked by work. */
   measureIdle(): number {
     const now = Date.now();

@@ -1,28 +1,31 @@
 // The events of a recording. Each process of the user's command writes them to a file of its own, one JSON text a line.
+import type { StoreLogin } from "../../packs/host/store-copy.ts";
+import type { Plain } from "../../trace/plain.ts";
 
-/** Names the folder of those files, in the processes of the command. */
+/** Names the folder of the recording, in the processes of the command. */
 export const FOLDER_VARIABLE = "FAULTLINE_RECORD";
+/** Names the hosts beside this machine whose stores may be copied, with commas. */
+export const HOSTS_VARIABLE = "FAULTLINE_RECORD_HOSTS";
+/** The subfolders with the events, and with the files of the copies. */
+export const EVENTS = "events";
+export const COPIES = "copies";
 /** The subfolder with the pulses: files whose time of change is all that they say. */
 export const PULSES = "pulses";
 export const PULSE_MS = 500;
-/** The id of a process that is responsive, the last work of any process, or the last request. */
-export type Pulse = `${number}` | "busy" | "request";
+/** The id of a process that is responsive, the last work of any process, the last request, or a store that is too large. */
+export type Pulse = `${number}` | "busy" | "request" | "refusal";
 /** A longer body is no step, and a longer answer offers no values. */
 export const BODY_MAX = 256 * 1_024;
+/** The largest store that is copied. Each run of a search loads it. */
+export const STORE_MEGABYTES_MAX = 64;
 
 export type Headers = Readonly<Record<string, string>>;
-/** Numbers of changed rows, by verb and table: `UPDATE orders`. */
-export type Changes = Readonly<Record<string, number>>;
 
-interface Timed {
+/** A request with its answer. */
+export interface Exchange {
   /** ms of a clock that all processes share. */
   readonly start: number;
   readonly end: number;
-}
-
-/** A request of a test, with its answer. */
-export interface Exchange extends Timed {
-  readonly type: "exchange";
   readonly method: string;
   readonly url: string;
   /** Names in lower case. */
@@ -36,42 +39,72 @@ export interface Exchange extends Timed {
   readonly answer: string;
 }
 
-/** A statement that was sent outside of any request handler. */
-export interface Statement extends Timed {
-  readonly type: "statement";
-  /** With its parameters as literals. */
-  readonly sql: string;
-  readonly rows: readonly Readonly<Record<string, string | null>>[];
+/** A request as its client saw it: one of a test, or a call of the service to another host. */
+export interface Sent extends Exchange {
+  readonly type: "sent";
 }
 
-/** The end of a transaction that a test shared with its service, to undo all that both did. */
-export interface Undone extends Timed {
-  readonly type: "undone";
-}
+/** The files that hold a store, in the order in which they load. Each is named by the hash of its content. */
+export type StoreCopy = readonly (readonly [table: string, file: string])[];
+/** The stores at one moment, by {@link nameStore}. */
+export type Copy = Readonly<Record<string, StoreCopy>>;
 
 /** A request as its server saw it. */
-export interface Served extends Timed {
+export interface Served extends Exchange {
   readonly type: "served";
-  readonly method: string;
-  readonly path: string;
-  readonly changes: Changes;
+  /** The time of its start, in ms since 1970. */
+  readonly date: number;
+  /** The pattern of its path, if the framework shows it. */
+  readonly pattern?: string | undefined;
+  readonly before: Copy;
+  readonly after: Copy;
+  /** Identifies a transaction that was open before the request began. */
+  readonly transaction?: string | undefined;
 }
 
-/** A write to a store other than PostgreSQL, outside of any request handler. A process logs each text once. */
-export interface Missed {
-  readonly type: "missed";
-  readonly store: "MySQL" | "MongoDB" | "Redis";
-  /** Its command and its table, without values. */
-  readonly text: string;
-}
-
-/** The first line of a file. */
-export interface Started {
-  readonly type: "started";
-  /** The script of the process. */
-  readonly file: string;
-  /** Its variables, by which the secrets in its requests are recognised. */
+/** The state of a serving process, whenever it has changed. */
+export interface ProcessState {
+  readonly type: "process";
+  /** Its script, and the arguments. */
+  readonly argv: readonly string[];
+  readonly cwd: string;
   readonly variables: Readonly<Record<string, string | undefined>>;
 }
 
-export type RecordedEvent = Exchange | Statement | Undone | Served | Missed | Started;
+/** A store, after its first copy. */
+export interface StoreFound {
+  readonly type: "store";
+  readonly login: StoreLogin;
+  readonly program: string;
+  readonly config: Readonly<Record<string, Plain>>;
+}
+
+/** The primary keys in a file of a copy. */
+export interface FileIds {
+  readonly type: "ids";
+  readonly file: string;
+  readonly ids: readonly string[];
+}
+
+/** A store that was not copied. */
+export interface CopyProblem {
+  readonly type: "problem";
+  readonly store: string;
+  readonly reason: "remote" | "large" | "failed";
+  readonly detail: string;
+}
+
+export type RecordedEvent = Sent | Served | ProcessState | StoreFound | FileIds | CopyProblem;
+
+/** Such as `postgres://localhost:5432/shop`. All names of this machine count as one. */
+export function nameStore(login: StoreLogin): string {
+  return `${nameServer(login)}/${login.database}`;
+}
+
+export function nameServer({ kind, host, port }: StoreLogin): string {
+  return `${kind}://${isLoopback(host) ? "localhost" : host}:${port}`;
+}
+
+export function isLoopback(hostname: string): boolean {
+  return /^(localhost|.*\.localhost|127\.[\d.]+|0\.0\.0\.0|\[?::1?\]?|\[?::ffff:(7f|127\.).*)$/.test(hostname);
+}

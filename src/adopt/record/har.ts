@@ -3,10 +3,18 @@ import { readFileSync } from "node:fs";
 import { z } from "zod";
 import { decodeText } from "../../lab/scenario/decode-text.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
+import { shellWord } from "../../trace/replay-line.ts";
 import { isFile } from "../init/files.ts";
-import { BODY_MAX, type Exchange } from "./events.ts";
+import { BODY_MAX, isLoopback, type Exchange } from "./events.ts";
+import { isLatin1 } from "./parse-request.ts";
 
 const pairs = z.array(z.object({ name: z.string(), value: z.string().default("") })).default([]);
+const fieldSchema = z.object({
+  name: z.string(),
+  value: z.string().default(""),
+  fileName: z.string().optional(),
+  contentType: z.string().optional(),
+});
 const entrySchema = z.object({
   startedDateTime: z.string().refine((text) => !Number.isNaN(Date.parse(text))),
   time: z.number().nullish(),
@@ -16,7 +24,7 @@ const entrySchema = z.object({
     url: z.string(),
     headers: pairs,
     cookies: pairs,
-    postData: z.object({ mimeType: z.string().default(""), text: z.string().optional(), params: pairs }).nullish(),
+    postData: z.object({ mimeType: z.string().default(""), text: z.string().optional(), params: z.array(fieldSchema).default([]) }).nullish(),
   }),
   response: z.object({
     status: z.number(),
@@ -34,6 +42,8 @@ type Entry = z.output<typeof entrySchema>;
 const ASSET_TYPE =
   /^(image|font|audio|video)\b|css|javascript|wasm|^(script|stylesheet|media|manifest|websocket|eventsource|ping)$/;
 const ASSET_PATH = /\.(m?js|css|map|png|jpe?g|gif|svg|ico|webp|avif|woff2?|ttf|mp4|wasm)$/i;
+
+const BOUNDARY = "faultline-har-boundary";
 
 export interface Archive {
   /** The requests to the service. */
@@ -61,7 +71,7 @@ export function readHar(path: string, host: string | undefined): Archive {
   for (const { request, response } of entries) {
     const url = new URL(request.url);
     const isForData = request.method !== "GET" || response.content.mimeType?.includes("json") === true;
-    scores.set(url.host, (scores.get(url.host) ?? 0) + (isForData ? 10 : 1) * (isLoopback(url) ? 1_000 : 1));
+    scores.set(url.host, (scores.get(url.host) ?? 0) + (isForData ? 10 : 1) * (isLoopback(url.hostname) ? 1_000 : 1));
   }
   const hosts = [...scores].sort((a, b) => b[1] - a[1]).map(([name]) => name);
   const chosen = host === undefined ? hosts[0] : hosts.find((name) => name === host || name.startsWith(`${host}:`));
@@ -75,10 +85,6 @@ export function readHar(path: string, host: string | undefined): Archive {
     });
   const exchanges = entries.filter(({ request }) => new URL(request.url).host === chosen).map(toExchange);
   return { exchanges, others: hosts.filter((name) => name !== chosen) };
-}
-
-export function isLoopback({ hostname }: URL): boolean {
-  return /^(localhost|.*\.localhost|127\.[\d.]+|0\.0\.0\.0|\[::1?\]|\[::ffff:7f.*\])$/.test(hostname);
 }
 
 function parseHar(path: string): Entry[] {
@@ -97,6 +103,11 @@ function parseHar(path: string): Entry[] {
   } catch {
     throw refuse("The file is not JSON.");
   }
+  const { openapi, swagger, item } = (value ?? {}) as Readonly<Record<string, unknown>>;
+  if (item !== undefined)
+    throw refuse(`This is a Postman collection. Record it with: faultline record -- npx newman run ${shellWord(path)}`);
+  if ((openapi ?? swagger) !== undefined)
+    throw refuse("This is an OpenAPI document, which has no requests. Record your tests, a browser or a Postman collection.");
   const { data, error } = harSchema.safeParse(value);
   if (data === undefined) throw refuse(`Invalid "${error.issues[0]?.path.join(".") ?? ""}".`);
   return data.log.entries;
@@ -106,8 +117,7 @@ function toExchange({ startedDateTime, time, request, response }: Entry): Exchan
   const toHeaders = (list: Entry["request"]["headers"]): Record<string, string> =>
     Object.fromEntries(list.map(({ name, value }) => [name.toLowerCase(), value]));
   const formatCookie = ({ name, value }: { name: string; value: string }): string => `${name}=${value}`;
-  const { mimeType, params = [], text: given } = request.postData ?? {};
-  const text = given ?? String(new URLSearchParams(params.map(({ name, value }): [string, string] => [name, value])));
+  const { type, bytes } = readPostData(request.postData);
   const { text: content, encoding } = response.content;
   // HTTP/2 has a header for each cookie, and some browsers join the lines of Set-Cookie.
   const sent = request.headers.filter(({ name }) => /^cookie$/i.test(name)).map(({ value }) => value);
@@ -118,21 +128,36 @@ function toExchange({ startedDateTime, time, request, response }: Entry): Exchan
   const { "set-cookie": _, ...answerHeaders } = toHeaders(response.headers);
   const start = Date.parse(startedDateTime);
   return {
-    type: "exchange",
     start,
     end: start + (time ?? 0),
     method: request.method.toUpperCase(),
     url: request.url,
     headers: {
-      ...(mimeType && { "content-type": mimeType }),
       ...toHeaders(request.headers),
+      ...(type !== "" && { "content-type": type }),
       ...(cookie !== "" && { cookie }),
     },
-    body: text.length > BODY_MAX ? undefined : Buffer.from(text).toString("latin1"),
+    body: bytes.length > BODY_MAX ? undefined : bytes.toString("latin1"),
     // The simulated client has no cache.
     status: response.status === 304 ? 200 : response.status,
     answerHeaders,
     cookies: set.length > 0 ? set : response.cookies.map(formatCookie),
     answer: encoding === "base64" ? Buffer.from(content ?? "", "base64").toString() : (content ?? ""),
   };
+}
+
+/** An archive has a body as decoded text, or as the fields of a form. */
+function readPostData(postData: Entry["request"]["postData"]): { readonly type: string; readonly bytes: Buffer } {
+  const { mimeType: type = "", params = [], text } = postData ?? {};
+  if (text !== undefined) return { type, bytes: Buffer.from(text, isLatin1(type) ? "latin1" : "utf8") };
+  if (!/^multipart\//i.test(type)) {
+    const form = new URLSearchParams(params.map(({ name, value }): [string, string] => [name, value]));
+    return { type, bytes: Buffer.from(String(form)) };
+  }
+  const parts = params.map(({ name, value, fileName, contentType }) => {
+    const file = fileName === undefined ? "" : `; filename="${fileName}"`;
+    const ownType = contentType === undefined ? "" : `\r\nContent-Type: ${contentType}`;
+    return `--${BOUNDARY}\r\nContent-Disposition: form-data; name="${name}"${file}${ownType}\r\n\r\n${value}\r\n`;
+  });
+  return { type: `multipart/form-data; boundary=${BOUNDARY}`, bytes: Buffer.from(`${parts.join("")}--${BOUNDARY}--`) };
 }

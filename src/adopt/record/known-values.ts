@@ -1,9 +1,31 @@
 // Decides which earlier answer a value of a request comes from.
-import type { RecordedStep, Source } from "./recorded-step.ts";
-import type { Offer } from "./timeline.ts";
+
+/** A value of an answer, with its path as `keep` writes it. */
+export interface Offer {
+  readonly text: string;
+  readonly path: string;
+}
+
+/** The place from which a later step takes a value. */
+export interface Source {
+  /** The index of the step whose answer has it. */
+  readonly step: number;
+  readonly path: string;
+  /** A name for it, such as `order`. */
+  readonly noun: string;
+  readonly isFromPost: boolean;
+}
+
+export interface Answer {
+  readonly step: number;
+  readonly isFromPost: boolean;
+  /** The last word of the request's path. */
+  readonly resource: string;
+  readonly offers: readonly Offer[];
+}
 
 /** A shorter text, or a smaller number, occurs by chance. It is an id only where the names say so. */
-const SMALL = /^\d{1,6}$/;
+export const SMALL = /^\d{1,6}$/;
 const LENGTH_MIN = 4;
 /** Keys whose numbers refer to things, whatever those are called. */
 const REFERENCE = /(^|_)ids?$|[a-z]I[dD]s?$|^(from|to|source|target|parent)$/;
@@ -26,16 +48,13 @@ export function toNoun(word: string): string {
     .replace(/(?<![su])s$/, "");
 }
 
-/** The values that one process has seen. */
+/** The values that one flow has seen. */
 export class KnownValues {
   /** The latest first. */
   readonly #numbers = new Map<string, Source[]>();
   readonly #texts = new Map<string, Source>();
   /** Texts that the tests sent before any answer had them. An echo of one is no flow. */
   readonly #typed = new Set<string>();
-
-  /** The kinds of things that fixtures have created. */
-  readonly #resources = new Set<string>();
 
   isTyped(text: string): boolean {
     return this.#typed.has(text);
@@ -51,29 +70,14 @@ export class KnownValues {
     const noun = toNoun(key).toLowerCase();
     const named = sources.find((source) => noun !== "" && noun.endsWith(source.noun.toLowerCase()));
     if (ROLE.test(key)) return named ?? sources.find((source) => PERSON.test(source.noun));
-    // The things of this name have ids of their own, which no answer has shown.
-    if (this.#resources.has(noun)) return named;
-    return named ?? (isInPath || REFERENCE.test(key) ? sources.find(({ step }) => step.isWrite) : undefined);
-  }
-
-  /** Forgets the numbers of the things that a statement has cleared, since they are given out again. */
-  forgetCleared(sql: string): void {
-    const nouns = new Set((sql.match(/\w+/g) ?? []).map(toNoun));
-    const clearsAll = /\bCASCADE\b|^DO\b/i.test(sql);
-    for (const [text, sources] of this.#numbers) {
-      const left = clearsAll ? [] : sources.filter(({ noun }) => !nouns.has(noun));
-      if (left.length === 0) this.#numbers.delete(text);
-      else this.#numbers.set(text, left);
-    }
+    return named ?? (isInPath || REFERENCE.test(key) ? sources.find(({ isFromPost }) => isFromPost) : undefined);
   }
 
   noteTyped(text: string): void {
     if (!SMALL.test(text)) this.#typed.add(text);
   }
 
-  /** @param resource  The last word of the step's path, or its table. */
-  offer(step: RecordedStep, offers: readonly Offer[], resource: string): void {
-    if (step.kind === "fixture") this.#resources.add(toNoun(resource).toLowerCase());
+  offer({ step, isFromPost, resource, offers }: Answer): void {
     for (const { text, path } of offers) {
       const [key = "", owner = ""] = path
         .replace(/\[\d+\]/g, "")
@@ -83,19 +87,14 @@ export class KnownValues {
       const noun =
         toNoun(isOwnId ? (/^(json|headers|data|result|items?|rows|)$/.test(owner) ? resource : owner) : key) || "id";
       const isGenerated = isOwnId || GENERATED_KEY.test(key);
-      const source = { step, path, noun };
+      const source = { step, path, noun, isFromPost };
       if (SMALL.test(text)) {
         const known = this.#numbers.get(text) ?? [];
         // An answer often repeats the id that its request named.
-        const isEcho =
-          known.some((other) => other.noun === noun) ||
-          (this.#resources.has(noun) && step.kind === "request" && !/^POST /.test(step.shape));
+        const isEcho = known.some((other) => other.noun === noun);
         if (isGenerated && !isEcho) this.#numbers.set(text, [source, ...known]);
       } else if (text.length >= LENGTH_MIN && !this.#typed.has(text) && (isGenerated || !CONSTANT.test(text))) {
-        // After the database was cleared, the same slug or token means a new thing.
-        const earlier = this.#texts.get(text);
-        if (earlier === undefined || (earlier.step.segment !== step.segment && step.isWrite))
-          this.#texts.set(text, source);
+        if (!this.#texts.has(text)) this.#texts.set(text, source);
       }
     }
   }

@@ -1,196 +1,189 @@
-// Turns the calls of one process into steps, whose ids, tokens and cookies come from earlier answers.
+// Turns the requests of a flow into steps, whose ids, tokens and cookies come from earlier answers.
 import { unescape } from "node:querystring";
-import { normalizeSql } from "../../packs/sql/text.ts";
 import { readDigits } from "../../trace/exact-json.ts";
 import type { Plain } from "../../trace/plain.ts";
-import { KnownValues } from "./known-values.ts";
-import { findToken, splitPair } from "./parse-request.ts";
-import { mapTexts, markSource, type Keys, type RecordedStep, type Segment, type Source } from "./recorded-step.ts";
-import { mapLiterals } from "./statements.ts";
-import { WORD, type Call, type RequestCall } from "./timeline.ts";
+import type { Exchange } from "./events.ts";
+import { KnownValues, SMALL, type Offer, type Source } from "./known-values.ts";
+import { findToken, parseJson, parseRequest, splitPair, type ParsedRequest } from "./parse-request.ts";
+import { mapTexts, type Keys } from "./step-keys.ts";
 
-/** Keys whose values choose what a request does. */
-const CHOICE = /^(status|state|action|type|kind|role|op|method|operationName)$/;
-/** A word inside of a text needs this length to be taken for a generated value. */
-const WORD_MIN = 8;
-/** A place in paths with more different words holds names that tests made up. */
-const ROUTES_MAX = 100;
-
-/** The links of one step, while its keys are written. */
-class Links {
-  readonly sources: Source[] = [];
-  readonly typed: string[] = [];
-  readonly #known: KnownValues;
-
-  constructor(known: KnownValues) {
-    this.#known = known;
-  }
-
-  /** @returns the mark of a value's source, if it has one. */
-  find(text: string, key: string, isInPath = false): string | undefined {
-    const source = this.#known.find(text, key, isInPath);
-    if (source === undefined) return undefined;
-    if (!this.sources.includes(source)) this.sources.push(source);
-    return markSource(this.sources.indexOf(source));
-  }
-
-  /** Links a whole text, or else the long words in it, as in `Bearer TOKEN`. */
-  inText(text: string, key: string): string {
-    const linked =
-      this.find(text, key) ??
-      text.replace(WORD, (word) => (word.length < WORD_MIN ? word : (this.find(word, key) ?? word)));
-    if (linked === text) this.typed.push(text);
-    return linked;
-  }
-
-  inValue(value: Plain, key: string): Plain {
-    if (typeof value === "string") return this.inText(value, key);
-    if (typeof value === "number" || readDigits(value) !== undefined)
-      return this.find(readDigits(value) ?? `${value as number}`, key) ?? value;
-    if (Array.isArray(value)) return (value as readonly Plain[]).map((item) => this.inValue(item, key));
-    if (typeof value !== "object" || value === null) return value;
-    // In `{ product: { id: 7 } }` the outer key says what the id is.
-    return Object.fromEntries(
-      Object.entries(value).map(([name, part]) => [name, this.inValue(part, name === "id" ? `${key}_id` : name)]),
-    );
-  }
+export interface LinkOptions {
+  /** True for a value that the stores have when the flow begins. It stays as it is. Absent without copies. */
+  readonly isStored?: ((text: string) => boolean) | undefined;
+  /** Returns the key with which a token is signed again, if it names ids of the flow. */
+  readonly findKey: (token: string) => string | undefined;
 }
 
-export function linkSteps(calls: readonly Call[]): RecordedStep[] {
-  const linker = new Linker();
-  return calls.flatMap((call) => linker.add(call) ?? []);
+/** A word that may be an id or a token, inside of a longer text. */
+const WORD = /[\w.@+=~%-]+/g;
+/** Such a word needs this length to be taken for a generated value. */
+const WORD_MIN = 8;
+const ITEMS_MAX = 20;
+const OFFERED_HEADER = /^(location|etag|authorization|x-.*|.*token.*)$/;
+const RESERVED_NAMES = ["client", "n", "uuid", "key"];
+/** Text that a scenario would read as a placeholder. */
+const BRACES = /\{([A-Za-z_][\w.[\]-]*)\}/g;
+/** Letters for private use enclose a kept name until the recorded braces are escaped. */
+const MARK = /\uE000(\w+)\uE001/g;
+
+/** @param exchanges  Requests that {@link parseRequest} accepts. */
+export function linkSteps(exchanges: readonly Exchange[], options: LinkOptions): Keys[] {
+  const linker = new Linker(options);
+  const steps = exchanges.map((exchange, index) => linker.link(exchange, index));
+  return steps.map((step, index) => {
+    const keep = linker.listKept(index);
+    return Object.keys(keep).length === 0 ? step : { ...step, keep };
+  });
 }
 
 class Linker {
+  readonly #options: LinkOptions;
   readonly #known = new KnownValues();
-  /** The step that set each cookie, by `name=value`. */
-  readonly #cookies = new Map<string, RecordedStep>();
-  /** The words that follow each start of a route. */
-  readonly #routes = new Map<string, Set<string>>();
-  #segment: Segment = { clears: [], isConcurrent: false };
-  #isClearing = false;
-  #busyUntil = -Infinity;
+  /** The name of each value that a later step needs. */
+  readonly #names = new Map<Source, string>();
+  /** The user who received each cookie, by `name=value`. */
+  readonly #users = new Map<string, string>();
+  /** The segments that have stood in a path as its fixed words. */
+  readonly #routeWords = new Set<string>();
 
-  /** @returns `undefined` for a statement that clears the database, which begins a segment. */
-  add(call: Call): RecordedStep | undefined {
-    if (call.kind === "clear" && !this.#isClearing) this.#segment = { clears: [], isConcurrent: false };
-    if (call.kind !== "query") this.#isClearing = call.kind === "clear";
-    const links = new Links(this.#known);
-    const { resource, ...own } = call.kind === "request" ? this.#linkRequest(call, links) : linkStatement(call, links);
-    const typed = links.typed.filter((text) => text.length > 2 && !/^[\d.]+$/.test(text));
-    const subjects = [...new Set([...links.sources, ...typed, ...(own.jar === undefined ? [] : [own.jar])])];
-    const step: RecordedStep = { ...own, kind: call.kind, segment: this.#segment, sources: links.sources, subjects };
-    for (const text of typed) this.#known.noteTyped(text);
-    this.#known.offer(step, call.offers, resource);
-    if (call.kind === "request")
-      for (const [name, value] of call.setCookies) this.#cookies.set(`${name}=${value}`, step);
-    if (call.kind !== "clear") return step;
-    this.#segment.clears.push(step);
-    this.#known.forgetCleared(call.sql);
-    return undefined;
+  constructor(options: LinkOptions) {
+    this.#options = options;
   }
 
-  #linkRequest(call: RequestCall, links: Links): Linked {
-    const { method, status, changes } = call;
-    this.#segment.isConcurrent ||= call.start < this.#busyUntil;
-    this.#busyUntil = Math.max(this.#busyUntil, call.end);
-    const { path, route, resource } = this.#linkPath(call, links);
-    const body = links.inValue(call.body, "") as Keys;
-    // Headers are equal in most requests, so they make no subjects.
-    const typedCount = links.typed.length;
-    const session = call.cookies
-      .map(([name, value]) => this.#cookies.get(`${name}=${value}`))
-      .find((step) => step !== undefined);
-    const ownCookies = call.cookies
-      .filter(([name, value]) => !this.#cookies.has(`${name}=${value}`))
-      .map(([name, value]) => `${name}=${links.find(unescape(value), name) ?? value}`);
-    const linked = {
-      ...(links.inValue(call.headers, "") as Keys),
-      ...(ownCookies.length > 0 && { cookie: ownCookies.join("; ") }),
-    };
-    links.typed.length = typedCount;
-    const headers = mapTexts(linked, (text) => {
-      const { token = "", claims } = findToken(text) ?? {};
-      if (claims === undefined || !text.endsWith(token)) return text;
-      // No answer had this token, so the test has signed it. It stands in for its key until that is found.
-      return { signedJwt: { prefix: text.slice(0, -token.length), key: token, claims: links.inValue(claims, "user") } };
+  listKept(step: number): Keys {
+    const own = [...this.#names].filter(([source]) => source.step === step);
+    return Object.fromEntries(own.map(([{ path }, name]) => [name, path]));
+  }
+
+  link(exchange: Exchange, step: number): Keys {
+    const request = parseRequest(exchange) as ParsedRequest;
+    const { path, resource } = this.#linkPath(request);
+    const body = this.#linkValue(request.body, "") as Keys;
+    const headers = this.#linkHeaders(request);
+    const sent = { request: `${exchange.method} ${path}`, ...(Object.keys(headers).length > 0 && { headers }), ...body };
+    const user = this.#findUser(request, exchange);
+    const isFromPost = exchange.method === "POST";
+    const { isStored } = this.#options;
+    const isMadeUp = ({ text }: Offer): boolean => (SMALL.test(text) ? isFromPost : isStored?.(text) === false);
+    const offers = listOffers(exchange).filter((offer) => isStored === undefined || isMadeUp(offer));
+    this.#known.offer({ step, isFromPost, resource, offers });
+    const written = mapTexts(sent, (text) => text.replace(BRACES, "{{$1}}").replace(MARK, "{$1}")) as Keys;
+    return { ...written, ...(user !== undefined && { user }), expect: exchange.status };
+  }
+
+  /** Each session has a jar of its own, so that no step sends a cookie that the test did not send. */
+  #findUser({ cookies }: ParsedRequest, exchange: Exchange): string | undefined {
+    const known = cookies.map((pair) => this.#users.get(pair.join("="))).find((user) => user !== undefined);
+    if (exchange.cookies.length === 0) return known;
+    const user = known ?? `user${new Set(this.#users.values()).size + 1}`;
+    for (const pair of listSetCookies(exchange)) this.#users.set(pair.join("="), user);
+    return user;
+  }
+
+  #linkHeaders({ headers, cookies }: ParsedRequest): Keys {
+    const ownCookies = cookies
+      .filter((pair) => !this.#users.has(pair.join("=")))
+      .map(([name, value]) => `${name}=${this.#findMark(unescape(value), name) ?? value}`);
+    const linked = mapTexts(headers, (text, name) => {
+      const marked = this.#linkText(text, name);
+      return marked === text ? (this.#signAgain(text) ?? text) : marked;
     }) as Keys;
-    const changed = Object.keys(changes ?? {}).sort();
-    return {
-      keys: {
-        request: `${method} ${path}`,
-        ...(Object.keys(headers).length > 0 && { headers }),
-        ...body,
-      },
-      shape: [method, route, status, describeShape(call.body, ""), ...changed].join(" "),
-      jar: session?.jar ?? (call.setCookies.length > 0 ? {} : undefined),
-      isWrite: changed.length > 0 || (status < 400 && !/^(GET|HEAD|OPTIONS)$/.test(method)),
-      session,
-      status,
-      changes,
-      resource,
-    };
+    return ownCookies.length === 0 ? linked : { ...linked, cookie: ownCookies.join("; ") };
   }
 
-  #linkPath({ segments, query }: RequestCall, links: Links): { path: string; route: string; resource: string } {
-    let route = "";
+  /** No answer had this token, so the test has signed it. */
+  #signAgain(header: string): Keys | undefined {
+    const { token = "", claims } = findToken(header) ?? {};
+    const key = claims === undefined || !header.endsWith(token) ? undefined : this.#options.findKey(token);
+    if (claims === undefined || key === undefined) return undefined;
+    const linked = this.#linkValue(claims, "user");
+    const isStillValid = this.#options.isStored !== undefined && JSON.stringify(linked) === JSON.stringify(claims);
+    return isStillValid ? undefined : { signedJwt: { prefix: header.slice(0, -token.length), key, claims: linked } };
+  }
+
+  #linkPath({ segments, query }: ParsedRequest): { readonly path: string; readonly resource: string } {
     let resource = "";
     const linked = segments.map((segment, i) => {
       const text = unescape(segment);
-      const words = this.#routes.get(route) ?? new Set();
       // A word of a route stays one, even if some answer has it too.
-      const mark = words.has(text) ? undefined : links.find(text, segments[i - 1] ?? "", true);
-      const isName =
-        mark !== undefined ||
-        /\d/.test(text.replace(/^v\d+$/, "")) ||
-        (!words.has(text) && (this.#known.isTyped(text) || words.size >= ROUTES_MAX));
-      if (!isName) this.#routes.set(route, words.add((resource = text)));
-      else if (mark === undefined) links.typed.push(text);
-      route += `/${isName ? "*" : text}`;
-      return mark ?? segment;
+      const mark = this.#routeWords.has(text) ? undefined : this.#findMark(text, segments[i - 1] ?? "", true);
+      if (mark !== undefined) return mark;
+      if (!/\d/.test(text) && !this.#known.isTyped(text) && text !== "") {
+        resource = text;
+        this.#routeWords.add(text);
+      }
+      this.#known.noteTyped(text);
+      return segment;
     });
-    const parameters =
-      query === ""
-        ? []
-        : query.split("&").map((part) => {
-            const [name, value] = splitPair(part);
-            const mark = links.find(unescape(value), name);
-            return mark === undefined ? part : `${name}=${mark}`;
-          });
-    const written = `/${linked.join("/")}${query === "" ? "" : `?${parameters.join("&")}`}`.replaceAll("/:", "/%3A");
+    const parameters = query.split("&").map((part) => {
+      const [name, value] = splitPair(part);
+      const mark = this.#findMark(unescape(value), name);
+      return mark === undefined ? part : `${name}=${mark}`;
+    });
+    const path = `/${linked.join("/")}${query === "" ? "" : `?${parameters.join("&")}`}`.replaceAll("/:", "/%3A");
     // A path may come whole from an answer, as that of a Location does.
-    const whole = links.sources.length === 0 && route.includes("*") ? links.find(written, "location") : undefined;
-    return { path: whole ?? written, route: `${route}?${query.replace(/=[^&]*/g, "")}`, resource };
+    return { path: (/\d/.test(path) ? this.#findMark(path, "location") : undefined) ?? path, resource };
+  }
+
+  #linkValue(value: Plain, key: string): Plain {
+    if (typeof value === "string") return this.#linkText(value, key);
+    const digits = typeof value === "number" ? `${value}` : readDigits(value);
+    if (digits !== undefined) return this.#findMark(digits, key) ?? value;
+    if (Array.isArray(value)) return (value as readonly Plain[]).map((item) => this.#linkValue(item, key));
+    if (typeof value !== "object" || value === null) return value;
+    // In `{ product: { id: 7 } }` the outer key says what the id is.
+    return Object.fromEntries(
+      Object.entries(value).map(([name, part]) => [name, this.#linkValue(part, name === "id" ? `${key}_id` : name)]),
+    );
+  }
+
+  /** Links a whole text, or else the long words in it, as in `Bearer TOKEN`. */
+  #linkText(text: string, key: string): string {
+    const linkWord = (word: string): string => (word.length < WORD_MIN ? word : (this.#findMark(word, key) ?? word));
+    const linked = this.#findMark(text, key) ?? text.replace(WORD, linkWord);
+    if (linked === text) this.#known.noteTyped(text);
+    return linked;
+  }
+
+  #findMark(text: string, key: string, isInPath = false): string | undefined {
+    const source = this.#known.find(text, key, isInPath);
+    if (source === undefined) return undefined;
+    const name = this.#names.get(source) ?? this.#findFreeName(/^[A-Za-z]/.test(source.noun) ? source.noun : "id");
+    this.#names.set(source, name);
+    return `\uE000${name}\uE001`;
+  }
+
+  #findFreeName(noun: string): string {
+    const taken = new Set([...RESERVED_NAMES, ...this.#names.values()]);
+    let name = noun;
+    for (let number = 2; taken.has(name); number++) name = `${noun}${number}`;
+    return name;
   }
 }
 
-type Linked = Omit<RecordedStep, "kind" | "segment" | "sources" | "subjects"> & { readonly resource: string };
-
-function linkStatement({ kind, sql }: Exclude<Call, RequestCall>, links: Links): Linked {
-  const linked = mapLiterals(sql, (value, column) => {
-    const text = links.inText(value, column);
-    return text === value ? undefined : text;
-  });
-  const resource = /\b(?:INTO|UPDATE|FROM)\s+(?:"?\w+"?\.)?"?(\w+)/i.exec(sql)?.[1] ?? "";
-  const common = { session: undefined, jar: undefined, status: 200, changes: undefined };
-  return { ...common, keys: { sql: linked }, shape: normalizeSql(sql, true), isWrite: kind !== "query", resource };
+function listSetCookies({ cookies }: Exchange): [name: string, value: string][] {
+  return cookies.map((line) => splitPair(line.split(";")[0] ?? ""));
 }
 
-/** The keys of a body, with the values that choose what happens. */
-function describeShape(value: Plain, key: string): string {
-  // A query of GraphQL is the route of its request.
-  if (typeof value === "string")
-    return CHOICE.test(key)
-      ? value
-      : key === "query" && value.includes("{")
-        ? value.replace(/"[^"]*"|\d+|\s+/g, "")
-        : "";
-  if (typeof value === "boolean") return `${value}`;
+function listOffers(exchange: Exchange): Offer[] {
+  const { answer, answerHeaders, status } = exchange;
+  const json = parseJson(answer);
+  const headers = Object.entries(answerHeaders).filter(([name]) => OFFERED_HEADER.test(name));
+  const cookies = listSetCookies(exchange).filter(([name]) => /^[\w.-]+$/.test(name));
+  const inBody = json === undefined ? [{ text: answer, path: "text" }] : listValues(json, "json");
+  return [
+    ...(status < 400 ? inBody : []),
+    ...headers.map(([name, text]) => ({ text, path: `headers.${name}` })),
+    ...cookies.map(([name, value]) => ({ text: unescape(value), path: `cookies.${name}` })),
+  ].filter(({ text }) => text !== "");
+}
+
+/** The texts and numbers in a value, with the paths that `keep` can write. */
+function listValues(value: Plain, path: string): Offer[] {
+  const text = typeof value === "string" || typeof value === "number" ? `${value}` : readDigits(value);
+  if (text !== undefined) return [{ text, path }];
   if (Array.isArray(value))
-    return `[${[...new Set((value as readonly Plain[]).map((item) => describeShape(item, key)))].join()}]`;
-  if (typeof value !== "object" || value === null) return "";
-  return `{${Object.entries(value)
-    .map(([name, part]) => `${name}:${describeShape(part, name)}`)
-    .sort()
-    .join()}}`;
+    return (value as readonly Plain[]).slice(0, ITEMS_MAX).flatMap((item, i) => listValues(item, `${path}[${i}]`));
+  if (typeof value !== "object" || value === null) return [];
+  return Object.entries(value).flatMap(([key, part]) => (/^$|[.[\]\s{}]/.test(key) ? [] : listValues(part, `${path}.${key}`)));
 }

@@ -1,13 +1,16 @@
 // Turns a recorded request into the keys of a step, without links.
 import { isUtf8 } from "node:buffer";
+import { hasGenerator } from "../../packs/http/values.ts";
 import { parseExactJson } from "../../trace/exact-json.ts";
 import type { Plain } from "../../trace/plain.ts";
 import type { Exchange } from "./events.ts";
-import type { Keys } from "./recorded-step.ts";
+import type { Keys } from "./step-keys.ts";
 
 /** Headers that follow from the connection, or that only describe the client. */
 const IMPLIED =
   /^(:.*|host|connection|keep-alive|content-length|transfer-encoding|accept-encoding|accept-language|user-agent|referer|cookie|cache-control|pragma|priority|dnt|te|expect|upgrade-insecure-requests|if-modified-since|sec-.*|postman-token|traceparent|tracestate|sentry-trace|baggage)$/;
+
+const METHOD = /^(GET|POST|PUT|PATCH|DELETE|HEAD|OPTIONS)$/;
 
 export interface ParsedRequest {
   readonly segments: readonly string[];
@@ -42,9 +45,11 @@ export function splitPair(text: string): [name: string, value: string] {
 
 /** @returns `undefined` if a step cannot hold its body. */
 export function parseRequest(exchange: Exchange): ParsedRequest | undefined {
+  if (!METHOD.test(exchange.method) || !URL.canParse(exchange.url)) return undefined;
   const { pathname, search } = new URL(exchange.url);
   const { "content-type": type = "", cookie = "", ...given } = exchange.headers;
-  const body = exchange.body === undefined || "content-encoding" in given ? undefined : parseBody(exchange.body, type);
+  const isSigned = Object.keys(given).some((name) => /signature|hmac|digest/.test(name));
+  const body = exchange.body === undefined || "content-encoding" in given ? undefined : parseBody(exchange.body, type, isSigned);
   if (body === undefined) return undefined;
   const headers = Object.entries(given).filter(
     ([name, value]) =>
@@ -67,16 +72,23 @@ export function parseRequest(exchange: Exchange): ParsedRequest | undefined {
   };
 }
 
-function parseBody(bytes: string, type: string): Keys | undefined {
+export function isLatin1(type: string): boolean {
+  return /charset="?(iso-8859-1|latin1)\b/i.test(type);
+}
+
+/** A body stays text wherever a step would write its values as other bytes. */
+function parseBody(bytes: string, type: string, isSigned: boolean): Keys | undefined {
   if (bytes === "") return {};
   const boundary = /^multipart\/form-data.*boundary="?([^";]+)/i.exec(type)?.[1];
   if (boundary !== undefined) return { multipart: parseMultipart(bytes, boundary) };
-  const text = toText(bytes);
+  const text = isLatin1(type) ? bytes : toText(bytes);
   if (text === undefined) return undefined;
+  if (isSigned || isLatin1(type)) return { body: text };
   const json = /json/i.test(type) ? parseJson(text) : undefined;
-  if (json !== undefined) return { json };
+  if (json !== undefined) return hasGenerator(json) || text.includes('"signedJwt"') ? { body: text } : { json };
   if (!/x-www-form-urlencoded/i.test(type)) return { body: text };
   const fields = new URLSearchParams(text);
+  if (String(fields).includes(encodeURIComponent("\ufffd"))) return { body: text };
   return {
     form: Object.fromEntries(
       [...fields.keys()].map((name) => [name, fields.getAll(name).length > 1 ? fields.getAll(name) : fields.get(name)]),

@@ -4,8 +4,7 @@ import { unescape } from "node:querystring";
 import { isSecretName } from "../../trace/secrets/masks.ts";
 import { findVariableSecrets } from "../../trace/secrets/variables.ts";
 import { findToken, splitPair } from "./parse-request.ts";
-import { mapTexts, type Keys } from "./recorded-step.ts";
-import { mapLiterals } from "./statements.ts";
+import { mapTexts, type Keys } from "./step-keys.ts";
 
 const JWT = /\beyJ[\w-]+\.[\w-]+\.[\w-]+/g;
 /** Keys of well-known providers, which are secrets wherever they stand. */
@@ -37,8 +36,6 @@ export class SecretFilter {
   readonly #replacements = new Map<string, string>();
   #code: string | undefined;
   #keysInCode: string[] | undefined;
-  /** True if the tests insert accounts with the hashes of their passwords, which then open nothing else. */
-  #hasOwnAccounts = false;
 
   constructor(sources: SecretSources) {
     this.#sources = sources;
@@ -52,9 +49,6 @@ export class SecretFilter {
       const { keep: _keep, user: _user, ...sent } = keys;
       return { ...keys, ...(mapTexts(sent, (text, key) => this.#inParts(text, key, work)) as Keys) };
     };
-    this.#hasOwnAccounts ||= steps.some(
-      ({ sql }) => typeof sql === "string" && sql.split("'").some((text) => PASSWORD_HASH.test(text)),
-    );
     // A secret that one step shows by its name is replaced in all others too.
     for (const keys of steps) change(keys, (text, key) => (this.#learn(text, key), text));
     return steps.map((keys) => change(keys, (text) => this.#replace(text)));
@@ -68,8 +62,6 @@ export class SecretFilter {
       return changed === unescape(value) ? pair : `${name}=${encodeURIComponent(changed)}`;
     };
     if (key === "key" && findToken(text)?.token === text) return this.#findKey(text);
-    if (key === "sql")
-      return mapLiterals(text, (value, column) => [work(value, column)].find((changed) => changed !== value));
     if (key === "request")
       return text.replace(/(?<=[?&])[^&]*|(?<=\/)[^/?]+/g, (part) =>
         part.includes("=") ? inPair(part) : work(part, ""),
@@ -100,7 +92,7 @@ export class SecretFilter {
     for (const [secret, names] of this.#inVariables)
       if (isDistinct(secret) ? text.includes(secret) : text === secret && isSecret)
         if (names.some((name) => this.#sources.stackNames.has(name)) || !this.#isInCode(secret)) this.#add(secret, key);
-    const isOwn = PASSWORD_HASH.test(text) || (this.#hasOwnAccounts && /passw/i.test(key));
+    const isOwn = PASSWORD_HASH.test(text);
     const isNamed = isSecret && text !== "" && !/^\{\w+\}$/.test(text) && !isOwn;
     if (isNamed && !this.#replacements.has(text) && !this.#isInCode(text)) this.#add(text, key);
   }

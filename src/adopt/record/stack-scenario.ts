@@ -2,18 +2,17 @@
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { isAlias, isCollection, isMap, isSeq, parseDocument, visit, type Document } from "yaml";
+import { Document, isAlias, isCollection, isMap, isSeq, parseDocument, visit } from "yaml";
 import { readEnvFile } from "../../lab/scenario/env-file.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
-import { findAccount, DEFAULT_PORT, type PostgresConfig } from "../../packs/postgres/config.ts";
 import { toCanonicalText } from "../../trace/exact-json.ts";
 import type { Plain } from "../../trace/plain.ts";
 import { readCompose } from "../init/compose/compose-file.ts";
 import { findCompose } from "../init/compose/find-compose.ts";
 import { readLayer } from "../init/environment.ts";
 import { isFile, readText } from "../init/files.ts";
-import type { Keys } from "./recorded-step.ts";
+import type { Keys } from "./step-keys.ts";
 import type { SecretSources } from "./secrets.ts";
 
 export interface StackScenario {
@@ -33,7 +32,7 @@ export interface ScenarioFiles {
 export async function findStackScenario(
   paths: readonly string[],
   { list, load }: ScenarioFiles,
-): Promise<StackScenario> {
+): Promise<StackScenario | undefined> {
   const files = list(paths.filter((path) => existsSync(path) || path.includes("*"))).filter((path) =>
     /\.ya?ml$/.test(path),
   );
@@ -43,23 +42,7 @@ export async function findStackScenario(
     const target = loaded?.scenario.workload.find(({ kind }) => kind === "http")?.target;
     if (loaded !== undefined && target !== undefined) return { path, loaded, target };
   }
-  const message = "No scenario describes the service. Run faultline init first.";
-  throw new ScenarioError({
-    code: "RECORD",
-    file: paths.join(", "),
-    message,
-    expected: "a scenario in YAML with an http workload",
-  });
-}
-
-/** The address of its first PostgreSQL, for steps with `sql`. */
-export function findDatabaseUrl({ loaded }: StackScenario): string | undefined {
-  const node = loaded.input.nodes.find(({ program }) => program === "postgres");
-  const id = node && (node.name ?? loaded.scenario.nodes.find(({ program }) => program === "postgres")?.name);
-  if (node === undefined || id === undefined) return undefined;
-  const config = (node.config ?? {}) as PostgresConfig;
-  const [user, database] = Object.values(findAccount(config)).map(encodeURIComponent);
-  return `postgres://${user ?? ""}@${id}${(config.port ?? DEFAULT_PORT) === DEFAULT_PORT ? "" : `:${config.port ?? 0}`}/${database ?? ""}`;
+  return undefined;
 }
 
 /** The variables from which tests and their service may have taken secrets. */
@@ -115,24 +98,40 @@ const hash = (workload: unknown): string =>
     .digest("hex")
     .slice(0, 8);
 
-/** The stack's own file receives the steps, unless someone has written a workload or faults into it. */
-export function chooseFile({ path }: StackScenario): string {
+/** The part of a scenario file that says whether someone has worked on it. */
+interface Outline {
+  readonly workload?: readonly Keys[];
+  readonly faults?: readonly unknown[];
+}
+
+/** The keys of the workload that `init` writes, and those of its only step. */
+const PROBE_KEYS = ["kind", "target", "clients", "rounds", "mayEndEarly", "steps", "request", "expect", "retries", "until", "within"];
+
+/** True for a scenario that still has nothing but the one GET of `init`. */
+export function isProbe(file: string): boolean {
+  const text = readText(file) ?? "";
+  if (!/^# Written by faultline init/m.test(text)) return false;
+  const document = parseDocument(text, { merge: true });
+  const { workload = [], faults = [] } = ((document.errors.length === 0 && document.toJS()) || {}) as Outline;
+  const [step, ...others] = workload.flatMap(({ steps = [] }) => steps as readonly Keys[]);
+  const hasOwnKeys = Object.keys({ ...workload[0], ...step }).some((key) => !PROBE_KEYS.includes(key));
+  const isOneGet = others.length === 0 && typeof step?.["request"] === "string" && step["request"].startsWith("GET ");
+  return faults.length === 0 && workload.length === 1 && isOneGet && !hasOwnKeys;
+}
+
+/**
+ * The stack's own file receives the steps, unless someone has written a workload or faults into it.
+ *
+ * @param stepsMax  An earlier recording with more steps stays too.
+ */
+export function chooseFile({ path }: StackScenario, stepsMax: number): string {
   const isFree = (file: string): boolean => {
-    if (!existsSync(file)) return true;
+    if (!existsSync(file) || isProbe(file)) return true;
     const document = parseDocument(readText(file) ?? "", { merge: true });
-    const { workload = [], faults = [] } = (document.toJS() ?? {}) as {
-      workload?: { steps?: { request?: string }[] }[];
-      faults?: unknown[];
-    };
-    const [step, ...others] = workload.flatMap(({ steps = [] }) => steps);
-    const isProbe =
-      /^# Written by faultline init/m.test(readText(file) ?? "") &&
-      others.length === 0 &&
-      step?.request?.startsWith("GET ") === true;
-    const mark = MARK.exec(
-      (document.get("workload", true) as { commentBefore?: string } | undefined)?.commentBefore ?? "",
-    )?.[1];
-    return faults.length === 0 && workload.length === 1 && (isProbe || mark === hash(workload));
+    const { workload = [], faults = [] } = (document.toJS() ?? {}) as Outline;
+    const { commentBefore = "" } = (document.get("workload", true) ?? {}) as { commentBefore?: string };
+    const isUnedited = faults.length === 0 && MARK.exec(commentBefore)?.[1] === hash(workload);
+    return isUnedited && workload.flatMap(({ steps = [] }) => steps).length <= stepsMax;
   };
   const beside = (number: number): string =>
     join(dirname(path), basename(path).replace(/(\.\w+)$/, `-recorded${number > 1 ? `-${number}` : ""}$1`));
@@ -172,6 +171,15 @@ export function formatRecording(
   );
   for (const [key, value] of Object.entries(keys)) document.set(key, value);
   setVariables(document, env);
+  return document.toString({ lineWidth: 0, doubleQuotedMinMultiLineLength: Infinity });
+}
+
+/** The text of a flow's scenario, with each step on a line. */
+export function formatFlow(scenario: Keys): string {
+  const document = new Document(scenario, { aliasDuplicateObjects: false });
+  const steps = document.getIn(["workload", 0, "steps"]);
+  for (const part of [...(isSeq(steps) ? steps.items : []), document.get("checks")]) if (isCollection(part)) part.flow = true;
+  document.commentBefore = " Written by faultline record. A new recording replaces this folder, unless you edit a file in it.";
   return document.toString({ lineWidth: 0, doubleQuotedMinMultiLineLength: Infinity });
 }
 

@@ -2,16 +2,22 @@
 import { existsSync, mkdirSync, realpathSync, writeFileSync } from "node:fs";
 import { delimiter, extname, join } from "node:path";
 import { joinWords } from "../init/commands/shell-words.ts";
-import { FOLDER_VARIABLE } from "./events.ts";
+import { FOLDER_VARIABLE, HOSTS_VARIABLE } from "./events.ts";
 
 /** The module that the processes of a command import. */
 const RECORDER = new URL(`tap/preload${extname(import.meta.url)}`, import.meta.url).href;
 const OPTION = `--import=${RECORDER}`;
 
-/** @param folder  The folder of the recording. */
-export function createTapEnvironment(folder: string): NodeJS.ProcessEnv {
+/** The subfolder with the script that stands in for `node`. */
+export const BIN = "bin";
+
+/**
+ * @param folder  The folder of the recording.
+ * @param storeHosts  The hosts beside this machine whose stores may be copied.
+ */
+export function createTapEnvironment(folder: string, storeHosts: readonly string[]): NodeJS.ProcessEnv {
   const { NODE_OPTIONS: options = "", PATH: path = "" } = process.env;
-  const env = { ...process.env, NODE_OPTIONS: `${options} ${OPTION}`.trim(), [FOLDER_VARIABLE]: folder };
+  const env = { ...process.env, NODE_OPTIONS: `${options} ${OPTION}`.trim(), [FOLDER_VARIABLE]: folder, [HOSTS_VARIABLE]: storeHosts.join() };
   const usual = path
     .split(delimiter)
     .map((one) => join(one, "node"))
@@ -20,7 +26,7 @@ export function createTapEnvironment(folder: string): NodeJS.ProcessEnv {
   if (process.platform === "win32" || usual === undefined || realpathSync(usual) !== realpathSync(process.execPath))
     return env;
   // A script such as `NODE_OPTIONS=--experimental-vm-modules jest` drops the option, so `node` itself adds it again.
-  const bin = join(folder, "bin");
+  const bin = join(folder, BIN);
   const script = [
     "#!/bin/sh",
     `option=${joinWords([OPTION])}`,

@@ -36,4 +36,10 @@ function settingSchema(name: SettingName | "user"): z.ZodType {
 /** The `config` of a Redis node: directives of redis.conf. */
 export const redisConfig = z
   .strictObject(Object.fromEntries([...SETTING_NAMES, "user" as const].map((name) => [name, settingSchema(name)])))
+  .extend({
+    init: z
+      .union([z.string().min(1), z.array(z.string().min(1))], { error: "a file, or a list of files" })
+      .optional()
+      .describe("JSON files with the keys of a new server, as `record` writes them."),
+  })
   .describe("Its settings are [directives of redis.conf](../guides/redis.md#settings).");

@@ -2,6 +2,7 @@ import type { ProgramDefinition } from "../../lab/pack/program.ts";
 import { redisConfig } from "./config.ts";
 import { openRedisStore } from "./store.ts";
 import type { RedisData } from "../../system/programs/redis/server.ts";
+import type { RedisConfig } from "../../system/programs/redis/settings/settings.ts";
 
 export const redis: ProgramDefinition = {
   name: "redis",
@@ -12,5 +13,13 @@ export const redis: ProgramDefinition = {
   atEnd: ({ appendfsync, appendonly }) =>
     appendfsync === "always" && [true, "yes"].includes(appendonly as string) ? "recovers" : "forgets",
   openStore: (running) => openRedisStore(running as RedisData),
-  load: async () => (await import("../../system/programs/redis/server.ts")).createRedisServer(),
+  paths: { keys: ["init"], isPath: () => true },
+  async load({ config, nodes, onFile }) {
+    const server = (await import("../../system/programs/redis/server.ts")).createRedisServer();
+    const { init, ...settings } = (config ?? {}) as RedisConfig & { readonly init?: string | readonly string[] };
+    if (init === undefined) return server;
+    const image = JSON.stringify((await import("./host/copy.ts")).readInitImage(init, onFile));
+    for (const id of nodes) server.resumeFrom?.(id, image);
+    return { ...server, start: (env) => server.start(env, settings) };
+  },
 };

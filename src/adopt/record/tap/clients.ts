@@ -1,8 +1,9 @@
-// Records the requests that tests send with `fetch` or `node:http`, on which supertest, axios and got are built.
+// Records the requests that a process sends with `fetch` or `node:http`. They show the outside APIs that the service calls, and
+// they are all there is of a service that runs outside of the command.
 import http, { type ClientRequest, type IncomingMessage } from "node:http";
 import { brotliDecompressSync, unzipSync } from "node:zlib";
 import { BODY_MAX } from "../events.ts";
-import { beforeCall, Body, handling, log, now, toHeaders } from "./log.ts";
+import { beforeCall, Body, log, now, toHeaders } from "./log.ts";
 
 /** The text of an answer's bytes; empty if they cannot be read. */
 export function decodeAnswer(bytes: Buffer | undefined, encoding: unknown): string {
@@ -15,8 +16,6 @@ export function decodeAnswer(bytes: Buffer | undefined, encoding: unknown): stri
   }
 }
 
-export const isInHandler = (): boolean => handling.getStore()?.isAnswered === false;
-
 export function tapHttpClient(): void {
   const bodies = new WeakMap<ClientRequest, Body>();
   const note = (request: ClientRequest, chunk: unknown, encoding: unknown): void => {
@@ -24,7 +23,7 @@ export function tapHttpClient(): void {
       const body = new Body();
       bodies.set(request, body);
       // The socket of Docker is no service.
-      if (!isInHandler() && Reflect.get(request, "socketPath") === undefined) watchRequest(request, body);
+      if (Reflect.get(request, "socketPath") === undefined) watchRequest(request, body);
     }
     if (!request.writableEnded) bodies.get(request)?.add(chunk, encoding);
   };
@@ -45,7 +44,7 @@ function watchRequest(request: ClientRequest, body: Body): void {
       const { method, protocol, host, path } = request;
       const port = response.socket.remotePort ?? "";
       log({
-        type: "exchange",
+        type: "sent",
         start,
         end: now(),
         method,
@@ -69,7 +68,6 @@ export function tapFetch(): void {
   // The flag --no-experimental-fetch removes it.
   if (typeof original !== "function") return;
   globalThis.fetch = async function fetch(input, init) {
-    if (isInHandler()) return original(input, init);
     const start = now();
     const request = new RealRequest(input, init);
     const body = readBody(request.clone());
@@ -83,7 +81,7 @@ export function tapFetch(): void {
     if (response.headers.get("content-type")?.includes("event-stream") === true) return response;
     const [sent, answer] = await Promise.all([body, readBody(response.clone())]);
     log({
-      type: "exchange",
+      type: "sent",
       start,
       end: now(),
       method: request.method,
@@ -103,7 +101,7 @@ export function tapFetch(): void {
 const STREAM_MS = 1_000;
 const { setTimeout: realSetTimeout, clearTimeout: realClearTimeout } = globalThis;
 
-async function readBody({ body: stream }: Request | Response): Promise<Buffer | undefined> {
+export async function readBody({ body: stream }: Request | Response): Promise<Buffer | undefined> {
   const body = new Body();
   const reader = stream?.getReader();
   if (reader === undefined) return body.bytes;

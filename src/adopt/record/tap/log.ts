@@ -1,22 +1,12 @@
 // The state that the taps of one process share. Tests replace clocks and files, so the real ones are taken at the start.
-import { AsyncLocalStorage } from "node:async_hooks";
 import fs from "node:fs";
 import { join } from "node:path";
 import { threadId } from "node:worker_threads";
-import { BODY_MAX, FOLDER_VARIABLE, PULSES, type Headers, type Pulse, type RecordedEvent } from "../events.ts";
-
-/** A request while the service handles it. */
-export interface Handling {
-  readonly changes: Record<string, number>;
-  isAnswered: boolean;
-}
-
-/** Separates the calls of the service from those of its tests, where both share a process. */
-export const handling = new AsyncLocalStorage<Handling>();
+import { BODY_MAX, EVENTS, FOLDER_VARIABLE, PULSES, type Headers, type Pulse, type RecordedEvent } from "../events.ts";
 
 const { openSync, writeFileSync, writeSync } = fs;
-const { hrtime, pid, argv } = process;
-const folder = process.env[FOLDER_VARIABLE] ?? "";
+const { hrtime, pid } = process;
+export const FOLDER = process.env[FOLDER_VARIABLE] ?? "";
 let descriptor: number | undefined;
 
 export function now(): number {
@@ -26,12 +16,9 @@ export function now(): number {
 
 /** Writes at once, because a runner may kill its workers. A failure must not reach the tests. */
 export function log(event: RecordedEvent): void {
-  if (event.type === "exchange" || event.type === "served") touch("request");
+  if (event.type === "sent" || event.type === "served") touch("request");
   try {
-    if (descriptor === undefined) {
-      descriptor = openSync(join(folder, `${pid}-${threadId}.ndjson`), "a");
-      log({ type: "started", file: argv[1] ?? "", variables: process.env });
-    }
+    descriptor ??= openSync(join(FOLDER, EVENTS, `${pid}-${threadId}.ndjson`), "a", 0o600);
     writeSync(descriptor, `${JSON.stringify(event)}\n`);
   } catch {
     // The recording has ended, and its folder is gone.
@@ -40,7 +27,7 @@ export function log(event: RecordedEvent): void {
 
 export function touch(name: Pulse): void {
   try {
-    writeFileSync(join(folder, PULSES, name), ".");
+    writeFileSync(join(FOLDER, PULSES, name), ".");
   } catch {
     // The recording has ended, and its folder is gone.
   }

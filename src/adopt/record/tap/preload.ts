@@ -1,13 +1,16 @@
 // `record` has Node.js import this file into every process of the user's command.
 import { FOLDER_VARIABLE } from "../events.ts";
 import { tapFetch, tapHttpClient } from "./clients.ts";
-import { tapOtherStores } from "./other-stores.ts";
-import { tapPostgres } from "./postgres.ts";
+import { addStore } from "./copies.ts";
+import { tapLogins } from "./logins.ts";
 import { endFinishedJest, startPulse } from "./pulse.ts";
-import { tapServers } from "./servers.ts";
+import { tapHandlers, tapInjections, tapSandboxes, tapServers } from "./servers.ts";
+
+const tapStores = (): void => tapLogins(addStore);
+const TAPS = [tapHttpClient, tapFetch, tapSandboxes, tapServers, tapInjections, tapHandlers, tapStores, startPulse, endFinishedJest];
 
 if (process.env[FOLDER_VARIABLE] !== undefined)
-  for (const start of [tapHttpClient, tapFetch, tapServers, tapPostgres, tapOtherStores, startPulse, endFinishedJest])
+  for (const start of TAPS)
     try {
       start();
     } catch (error) {

@@ -1,0 +1,105 @@
+// The folder `.faultline`, which holds recordings. They have rows and variables as they are, so git ignores it and only its owner
+// reads it. A new recording is an attempt until it proves as good as the current one.
+import { createHash } from "node:crypto";
+import { chmodSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { z } from "zod";
+import { ScenarioError } from "../../lab/scenario/problems.ts";
+import { isFile } from "../init/files.ts";
+import { COPIES, EVENTS } from "./events.ts";
+
+const HOME = ".faultline";
+export const CURRENT = join(HOME, "recording");
+/** The subfolder with the scenarios. */
+export const FLOWS = "flows";
+const MANIFEST = "manifest.json";
+
+const manifestSchema = z.object({
+  version: z.literal(1),
+  /** True if the command passed. */
+  isComplete: z.boolean(),
+  /** The writing routes that the tests sent, and those of them that replay. */
+  routes: z.array(z.string()),
+  replayed: z.array(z.string()),
+  /** The hash of each file as `record` wrote it. */
+  files: z.record(z.string(), z.string()),
+});
+
+export type Manifest = z.output<typeof manifestSchema>;
+
+/** @returns an empty folder, by its absolute path. It takes the place of an earlier attempt that nobody has edited. */
+export function createAttempt(): string {
+  mkdirSync(HOME, { recursive: true, mode: 0o700 });
+  chmodSync(HOME, 0o700);
+  if (!existsSync(join(HOME, ".gitignore"))) writeFileSync(join(HOME, ".gitignore"), "*\n");
+  for (let number = 1; ; number++) {
+    const folder = resolve(HOME, number === 1 ? "attempt" : `attempt-${number}`);
+    if (existsSync(folder) && findEditedFile(folder) !== undefined) continue;
+    rmSync(folder, { recursive: true, force: true });
+    mkdirSync(folder, { mode: 0o700 });
+    return folder;
+  }
+}
+
+/** Makes an attempt from the events and copies of the latest recording. @throws {ScenarioError} if there is none. */
+export function reopenLatest(): { readonly folder: string; readonly isComplete: boolean } {
+  const folders = (existsSync(HOME) ? readdirSync(HOME) : []).map((name) => resolve(HOME, name));
+  const [latest] = folders
+    .filter((folder) => readManifest(folder) !== undefined)
+    .sort((a, b) => statSync(join(b, MANIFEST)).mtimeMs - statSync(join(a, MANIFEST)).mtimeMs);
+  if (latest === undefined)
+    throw new ScenarioError({ code: "RECORD", file: HOME, message: "There is no recording to replay.", expected: "faultline record -- npm test" });
+  const isComplete = readManifest(latest)?.isComplete === true;
+  if (latest !== resolve(CURRENT) && findEditedFile(latest) === undefined) {
+    rmSync(join(latest, FLOWS), { recursive: true, force: true });
+    return { folder: latest, isComplete };
+  }
+  const folder = createAttempt();
+  for (const name of [EVENTS, COPIES]) cpSync(join(latest, name), join(folder, name), { recursive: true });
+  return { folder, isComplete };
+}
+
+export function writeManifest(folder: string, facts: Pick<Manifest, "isComplete" | "routes" | "replayed">): void {
+  const manifest: Manifest = { version: 1, ...facts, files: hashFiles(folder) };
+  writeFileSync(join(folder, MANIFEST), JSON.stringify(manifest, null, 1), { mode: 0o600 });
+}
+
+export function readManifest(folder: string): Manifest | undefined {
+  try {
+    return manifestSchema.parse(JSON.parse(readFileSync(join(folder, MANIFEST), "utf8")));
+  } catch {
+    return undefined;
+  }
+}
+
+/** Makes an attempt the current recording. @returns the reason why the current one stays instead. */
+export function promote(attempt: string): string | undefined {
+  const own = readManifest(attempt) as Manifest;
+  if (existsSync(CURRENT)) {
+    const edited = findEditedFile(CURRENT);
+    const { isComplete = false, replayed = [] } = readManifest(CURRENT) ?? {};
+    if (edited !== undefined) return `${join(CURRENT, edited)} was edited`;
+    if (isComplete && !own.isComplete) return "the command did not pass this time";
+    if (own.replayed.length < replayed.length) return `it has more writing routes: ${replayed.length} against ${own.replayed.length}`;
+    rmSync(CURRENT, { recursive: true });
+  }
+  renameSync(attempt, CURRENT);
+  return undefined;
+}
+
+/** A file that `record` did not write as it is. A folder without a manifest is one whose recording was cut short. */
+function findEditedFile(folder: string): string | undefined {
+  const written = readManifest(folder)?.files;
+  const present = Object.entries(hashFiles(folder));
+  const isForeign = ([name, hash]: [string, string]): boolean =>
+    written === undefined ? !/^(events|copies|pulses|bin)[\\/]/.test(name) : written[name] !== hash;
+  return present.find(isForeign)?.[0];
+}
+
+function hashFiles(folder: string): Record<string, string> {
+  // A process that outlives the command may still add events.
+  const names = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter(
+    (name) => name !== MANIFEST && !name.startsWith(EVENTS) && isFile(join(folder, name)),
+  );
+  return Object.fromEntries(names.map((name) => [name, createHash("sha256").update(readFileSync(join(folder, name))).digest("hex")]));
+}

@@ -1,0 +1,114 @@
+// The service of a recording: the file that starts it, and the variables that the tests gave it.
+import { join, resolve } from "node:path";
+import { ScenarioError } from "../../lab/scenario/problems.ts";
+import type { StoreLogin } from "../../packs/host/store-copy.ts";
+import { findEntryFile } from "../../sim/node/loader/entry-file.ts";
+import { readLayer } from "../init/environment.ts";
+import { formatPath, isFile } from "../init/files.ts";
+import { findPreparation } from "../init/next-step.ts";
+import { findMain } from "../init/processes.ts";
+import { findProjectStart, listens } from "../init/project.ts";
+import { FOLDER_VARIABLE, isLoopback, type ProcessState } from "./events.ts";
+
+export type Variables = Readonly<Record<string, string>>;
+
+export interface Entry {
+  /** Absolute. */
+  readonly file: string;
+  readonly args: readonly string[];
+  /** The variables of its start script, which lie beneath those of the tests. */
+  readonly variables: Variables;
+}
+
+/** Variables that belong to the shell, to the package manager, or to the recording. */
+const FOREIGN = new RegExp(`^(npm_(?!package_(name|version)$)|pnpm_|yarn_|${FOLDER_VARIABLE}|(NODE_OPTIONS|NODE_TEST_CONTEXT|NODE_CHANNEL_\\w+|NODE_V8_COVERAGE|PATH|PWD|OLDPWD|SHLVL|INIT_CWD|NODE|COLOR|EDITOR|_)$)`, "i");
+/** Variables that libraries read, although the project's code does not name them. */
+const READ_BY_LIBRARIES = /^(NODE_ENV|NODE_CONFIG\w*|TZ|PG(HOST|PORT|USER|PASSWORD|DATABASE|OPTIONS)|(DATABASE|DB|MYSQL|MONGO|MONGODB|REDIS|POSTGRES|TYPEORM)_\w+)$/;
+const SCHEMES: Readonly<Record<StoreLogin["kind"], RegExp>> = {
+  postgres: /^postgres(ql)?:\/\//,
+  mysql: /^(mysql|mariadb):\/\//,
+  mongodb: /^mongodb(\+srv)?:\/\//,
+  redis: /^rediss?:\/\//,
+};
+
+/**
+ * Takes the file of `--entry`, or of the start script, or of the serving process if that is a file of the project.
+ *
+ * @throws {ScenarioError} if there is none.
+ */
+export function findEntry(named: string | undefined, { argv: [script = "", ...args], cwd }: ProcessState): Entry {
+  const start = findMain(findProjectStart({ folder: cwd }).actions);
+  const files = start?.envFiles.filter(isFile).map((path) => readLayer(path).exact) ?? [];
+  const variables = Object.assign({}, ...files, start?.env) as Variables;
+  if (named !== undefined) return { file: checkEntry(named), args: [], variables };
+  if (start !== undefined) return { file: checkEntry(start.file), args: start.args, variables };
+  if (!/node_modules|\b(test|spec|e2e)s?\b/.test(formatPath(cwd, script)) && listens(script)) return { file: script, args, variables };
+  throw new ScenarioError({
+    code: "RECORD",
+    file: "package.json",
+    message: "No start script names the file of the service. The recording is kept, so the tests need not run again.",
+    expected: "faultline record --replay --entry FILE, with the file that starts your service or exports its app",
+  });
+}
+
+/** @returns its absolute path. @throws {ScenarioError} if it does not exist. */
+export function checkEntry(path: string): string {
+  const file = findEntryFile(path);
+  if (file !== undefined) return file;
+  const { build } = findPreparation(".");
+  throw new ScenarioError({
+    code: "RECORD",
+    file: formatPath(".", resolve(path)),
+    message: "The file of the service does not exist.",
+    expected: `${build === undefined ? "a built project" : `the files of ${build}`}, or --entry with another file; --replay spares you the tests`,
+  });
+}
+
+export interface VariableSources {
+  readonly process: ProcessState;
+  readonly entry: Entry;
+  readonly logins: readonly StoreLogin[];
+  /** The code of the project. */
+  readonly code: string;
+}
+
+/** The variables of the tests, without those of the shell that the service does not read. Each address leads to a recorded store. */
+export function chooseVariables({ process: recorded, entry, logins, code }: VariableSources): Variables {
+  const isRead = (name: string): boolean => READ_BY_LIBRARIES.test(name) || new RegExp(`[.'"\`{,]\\s*${name}\\b`).test(code);
+  const own = Object.entries(recorded.variables).filter((pair): pair is [string, string] => {
+    const [name, value] = pair;
+    const isInherited = process.env[name] === value;
+    return value !== undefined && /^\w+$/.test(name) && !FOREIGN.test(name) && (!isInherited || isRead(name));
+  });
+  // Tests often connect by themselves, and leave the addresses in `.env` to the entry.
+  const dotEnv = join(recorded.cwd, ".env");
+  const addresses = Object.entries(isFile(dotEnv) ? readLayer(dotEnv).exact : {}).filter(([, value]) =>
+    logins.some(({ kind }) => SCHEMES[kind].test(value)),
+  );
+  const all = [...addresses, ...Object.entries(entry.variables), ...own];
+  return Object.fromEntries(all.map(([name, value]) => [name, name === "PORT" && value === "0" ? "3000" : redirect(value, logins)]));
+}
+
+/** A simulated node reaches each store at `localhost`. */
+function redirect(value: string, logins: readonly StoreLogin[]): string {
+  const isElsewhere = ({ host, path }: StoreLogin): boolean => (host === value && !isLoopback(host)) || path?.startsWith(`${value}/.s.`) === true;
+  if (logins.some(isElsewhere)) return "localhost";
+  const sameKind = logins.filter(({ kind }) => SCHEMES[kind].test(value));
+  const url = URL.canParse(value) ? new URL(value) : undefined;
+  const fits = ({ kind, port, database }: StoreLogin): boolean =>
+    isLoopback(url?.hostname ?? "") && ["", `${port}`].includes(url?.port ?? "") && (kind === "redis" || ["", "/", `/${database}`].includes(url?.pathname ?? ""));
+  const login = sameKind.at(-1);
+  if (login === undefined || sameKind.some(fits)) return value;
+  const { kind, user = "", password, port, database, authSource } = login;
+  const account = user === "" && password === undefined ? "" : `${[user, password ?? ""].map(encodeURIComponent).join(":")}@`;
+  return `${kind}://${account}localhost:${port}/${encodeURIComponent(database)}${authSource === undefined ? "" : `?authSource=${authSource}`}`;
+}
+
+/** In the format of `node --env-file`, which has no escapes. A value with all three kinds of quotes cannot be written. */
+export function formatVariables(variables: Variables): string {
+  const lines = Object.entries(variables).flatMap(([name, value]) => {
+    const quote = ["'", "`", '"'].find((mark) => !value.includes(mark));
+    return quote === undefined ? [] : `${name}=${quote}${value}${quote}\n`;
+  });
+  return lines.sort().join("");
+}

@@ -1,0 +1,136 @@
+// A copy of a real store, which `record` takes around the requests of a test run and a node loads as its `init`.
+// Bytes are Latin-1 strings, one character a byte.
+import { createHash, createHmac, pbkdf2Sync, randomBytes } from "node:crypto";
+import { once } from "node:events";
+import { connect, type Socket } from "node:net";
+import type { Plain } from "../../trace/plain.ts";
+
+export type StoreKind = "postgres" | "mysql" | "mongodb" | "redis";
+
+/** One database of a server, with the account that a driver used for it. */
+export interface StoreLogin {
+  readonly kind: StoreKind;
+  readonly host: string;
+  readonly port: number;
+  /** The Unix socket, in place of host and port. */
+  readonly path?: string | undefined;
+  readonly database: string;
+  readonly user?: string | undefined;
+  readonly password?: string | undefined;
+  /** MongoDB: the database of the account, and its kind of SCRAM. */
+  readonly authSource?: string | undefined;
+  readonly mechanism?: string | undefined;
+}
+
+/** One file of a copy: a table with its rows, or a part of the schema. */
+export interface StorePart {
+  /** The table or collection; empty for the schema. */
+  readonly table: string;
+  /** The server's estimate of its size. */
+  readonly bytes: number;
+  /** Statistics that are cheap to read, and that change some time after the rows do. */
+  readonly stamp: string;
+  read(): Promise<PartContent>;
+}
+
+export interface PartContent {
+  readonly text: string;
+  /** The primary key of each row, if that is one column. */
+  readonly ids: readonly string[];
+}
+
+export interface StoreListing {
+  /** In the order in which they load. */
+  readonly parts: readonly StorePart[];
+  /** The program that simulates the server, and the settings that it shares with it. */
+  readonly program: string;
+  readonly config?: Readonly<Record<string, Plain>>;
+  /** Identifies a transaction that another session has left open. A copy cannot see its rows. */
+  readonly transaction?: string | undefined;
+}
+
+export interface StoreCopier {
+  /** The ending of its files. */
+  readonly extension: string;
+  /** The port of the simulated server. */
+  readonly port: number;
+  /** Logs in, and only reads. @returns `undefined` if the database no longer exists. */
+  list(wire: Wire, login: StoreLogin): Promise<StoreListing | undefined>;
+  /** The `config` of a node with these databases. Its `init` comes before the files of the copies. */
+  configure(logins: readonly [StoreLogin, ...StoreLogin[]]): NodeConfig;
+}
+
+export type NodeConfig = Readonly<Record<string, Plain>> & { readonly init: readonly string[] };
+
+/** A part whose text is already known. */
+export function createTextPart(text: string): StorePart {
+  return { table: "", bytes: 0, stamp: "", read: () => Promise.resolve({ text, ids: [] }) };
+}
+
+const SILENCE_MS_MAX = 10_000;
+
+/** A connection on which one request is under way at a time. */
+export class Wire {
+  readonly #socket: Socket;
+  readonly #chunks: AsyncIterator<string, undefined>;
+
+  static async open({ host, port, path }: StoreLogin): Promise<Wire> {
+    const socket = path === undefined ? connect({ host, port, noDelay: true }) : connect(path);
+    socket.setTimeout(SILENCE_MS_MAX, () => socket.destroy(new Error("the server does not answer")));
+    await once(socket, "connect");
+    return new Wire(socket);
+  }
+
+  constructor(socket: Socket) {
+    this.#socket = socket.setEncoding("latin1");
+    this.#chunks = socket[Symbol.asyncIterator]() as AsyncIterator<string, undefined>;
+  }
+
+  send(bytes: string): void {
+    if (bytes !== "") this.#socket.write(bytes, "latin1");
+  }
+
+  async receive(): Promise<string> {
+    const { value } = await this.#chunks.next();
+    if (value === undefined) throw new Error("the server closed the connection");
+    return value;
+  }
+
+  close(): void {
+    this.#socket.destroySoon();
+  }
+}
+
+/** Deriving a key is slow on purpose, and each copy logs in anew. */
+const saltedPasswords = new Map<string, Buffer>();
+
+/** The client's side of SCRAM (RFC 5802), without channel binding. */
+export class Scram {
+  readonly #hash: "sha1" | "sha256";
+  readonly #first: string;
+
+  constructor(hash: "sha1" | "sha256", user: string) {
+    this.#hash = hash;
+    this.#first = `n=${user.replaceAll("=", "=3D").replaceAll(",", "=2C")},r=${randomBytes(18).toString("base64")}`;
+  }
+
+  get firstMessage(): string {
+    return `n,,${this.#first}`;
+  }
+
+  answer(challenge: string, password: string): string {
+    const hash = this.#hash;
+    const [, nonce = "", salt = "", rounds = "1"] = /^r=([^,]+),s=([^,]+),i=(\d+)/.exec(challenge) ?? [];
+    const name = [hash, salt, rounds, password].join();
+    const salted =
+      saltedPasswords.get(name) ??
+      pbkdf2Sync(password, Buffer.from(salt, "base64"), Number(rounds), hash === "sha1" ? 20 : 32, hash);
+    saltedPasswords.set(name, salted);
+    const clientKey = createHmac(hash, salted).update("Client Key").digest();
+    const unproven = `c=biws,r=${nonce}`;
+    const storedKey = createHash(hash).update(clientKey).digest();
+    const signature = createHmac(hash, storedKey).update([this.#first, challenge, unproven].join()).digest();
+    const proof = Buffer.from(clientKey.map((byte, i) => byte ^ (signature[i] ?? 0)));
+    return `${unproven},p=${proof.toString("base64")}`;
+  }
+}
