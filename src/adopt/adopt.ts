@@ -21,18 +21,10 @@
 // supply the steps.
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { CURRENT, FLOWS, readManifest } from "./record/recording-folder.ts";
+import { CURRENT, FLOWS } from "./record/recording-folder.ts";
 
-export interface CurrentRecording {
-  /** The folder of its scenarios. */
-  readonly flows: string;
-  /** The writing routes of the tests that no scenario has, because they do not replay. */
-  readonly lostRoutes: readonly string[];
-}
-
-/** The recording of the project in the working directory, which `explore` searches by default. */
-export function findRecording(): CurrentRecording | undefined {
+/** The folder with the scenarios of the project's recording, which `explore` searches by default. */
+export function findRecordedFlows(): string | undefined {
   const flows = join(CURRENT, FLOWS);
-  const { routes = [], replayed = [] } = readManifest(CURRENT) ?? {};
-  return existsSync(flows) ? { flows, lostRoutes: routes.filter((route) => !replayed.includes(route)) } : undefined;
+  return existsSync(flows) ? flows : undefined;
 }

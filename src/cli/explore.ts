@@ -1,3 +1,6 @@
+import { findRecordedFlows } from "../adopt/adopt.ts";
+import type { VerbSettings } from "./config/settings.ts";
+import { scenarioFiles } from "./scenario-files.ts";
 import { findSearchProblem } from "../search/sites/search-run.ts";
 import { withoutWrittenFaults } from "../search/plan/generate-plan.ts";
 import { SURVEY_SEED } from "../search/plan/survey.ts";
@@ -25,6 +28,7 @@ const RUNS_WITHOUT_RULES = 20;
 export function run(flags: FlagsOf<typeof EXPLORE>): Promise<number> {
   return runMany("explore", flags, {
     limitMs: flags.for,
+    findDefaultPaths,
     createFindings: (options) => new Findings({ ...options, limitMs: flags["shrink-for"] ?? SHRINK_MS }),
     async choose(scenarios, _settings, last) {
       const refusal = await surveyAll(scenarios);
@@ -42,6 +46,14 @@ export function run(flags: FlagsOf<typeof EXPLORE>): Promise<number> {
   });
 }
 
+/** The recording, and the scenarios of the settings except a stack that `init` has only guessed. */
+async function findDefaultPaths({ scenarios }: VerbSettings): Promise<readonly string[] | undefined> {
+  const flows = findRecordedFlows();
+  if (flows === undefined) return scenarios;
+  const { isProbe } = await import("../adopt/record/stack-scenario.ts");
+  return [flows, ...scenarioFiles(scenarios ?? []).filter((file) => !isProbe(file))];
+}
+
 /** A survey that failed is a finding, so its seed comes first. */
 async function chooseSeeds(
   scenarios: readonly LoadedScenario[],
@@ -53,6 +65,8 @@ async function chooseSeeds(
   const upTo = (last: number): string => (broken === 0 ? `1..${last}` : `${SURVEY_SEED},1..${Math.max(1, last - 1)}`);
   if (runs !== undefined) return upTo(Math.ceil(runs / scenarios.length));
   if (isTimed) return upTo(UNLIMITED_RUNS);
+  if (broken < scenarios.length && scenarios.every(isRecorded))
+    return upTo(Math.ceil(RUNS_WITHOUT_RULES / scenarios.length));
   if (broken < scenarios.length) return upTo(scenarios.every(hasOnlyListRules) ? RUNS_WITHOUT_RULES : RUNS);
   stderr.write(
     pc.dim(
@@ -60,6 +74,10 @@ async function chooseSeeds(
     ),
   );
   return upTo(RUNS_OF_BROKEN);
+}
+
+function isRecorded({ scenario }: LoadedScenario): boolean {
+  return findListRules(scenario).serializable?.recording !== undefined;
 }
 
 function canTryPairs({ scenario }: LoadedScenario): boolean {
@@ -91,7 +109,7 @@ async function surveyAll(scenarios: readonly LoadedScenario[]): Promise<number> 
       stderr.write(`${pc.yellow("?")} ${obstacle.message}\n  Expected ${obstacle.expected}.\n`);
       return surveyed.result.exitCode || 3;
     }
-    if (surveyed.startUpShare !== undefined && loaded.scenario.snapshot === undefined) {
+    if (surveyed.startUpShare !== undefined && loaded.scenario.snapshot === undefined && !isRecorded(loaded)) {
       const share = `Start-up took most of the first run of ${name}.`;
       stderr.write(pc.dim(`${share} Add "snapshot: true" to run its set-up and migrations only once.\n`));
     }

@@ -36,6 +36,8 @@ interface Steps {
     settings: VerbSettings,
     last: ChosenRuns | undefined,
   ): Promise<ChosenRuns | number>;
+  /** The files of a command that names none. Default: the scenarios of the settings. */
+  readonly findDefaultPaths?: (settings: VerbSettings) => Promise<readonly string[] | undefined>;
   /** Real time after which no more runs start, ms. */
   readonly limitMs?: number | undefined;
   /** Creates the shrinker of a search's failures. */
@@ -47,7 +49,8 @@ export async function runMany(verb: "sweep" | "explore", flags: Flags, steps: St
   // Its reporter is its own: a config file names those of `run`.
   const settings = await settingsFor({ ...flags, reporter: undefined, "output-file": undefined });
   const { shard, resume, "last-failed": isRepeat, "require-coverage": isCoverageRequired } = flags;
-  const paths = pathsOf(flags.paths, settings, isRepeat);
+  const defaults = flags.paths.length > 0 ? undefined : await steps.findDefaultPaths?.(settings);
+  const paths = pathsOf(flags.paths, defaults === undefined ? settings : { scenarios: defaults }, isRepeat);
   const choice = reporterChoice(withJson(flags.reporter, flags.json), flags["output-file"], SWEEP_REPORTERS);
   checkCoverageFlags(flags);
   const { checks, report, reports, bare: isBare } = settings;

@@ -20,7 +20,8 @@ export function listPairReports({ pairs = {} }: RunStatistics): PairReport[] {
 /** @param isGreen  Also names the pairs that hold. */
 export function formatPairs({ list }: SweptScenario, tally: RunStatistics, isGreen: boolean): string[] {
   if (list === undefined) return [];
-  const { unpaired = [] } = list;
+  // The verdict names those of a recording, since another of its scenarios may pair them.
+  const unpaired = list.recording === undefined ? (list.unpaired ?? []) : [];
   const reports = listPairReports(tally);
   const tried = reports.filter((report) => report.tried > 0);
   const lacking = reports.filter(({ verdict }) => verdict === "not-tried" || verdict === "not-decided");

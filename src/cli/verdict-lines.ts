@@ -1,6 +1,6 @@
 // The end of the output of `sweep`, `explore` and `merge`. Its last line is always the verdict.
 import { uncovered, type SweepResult } from "../search/sweep/result.ts";
-import { decideSweep, type Circumstances, type SweepVerdict } from "../search/sweep/verdict.ts";
+import { decideSweep, findRouteCoverage, type Circumstances, type SweepVerdict } from "../search/sweep/verdict.ts";
 import { plural } from "../trace/words.ts";
 import { pc } from "./output.ts";
 
@@ -26,6 +26,7 @@ export function formatVerdict(report: SweepEnding): string[] {
   const isSearch = result.plan.plans === "search";
   return [
     ...formatMissingCoverage(report),
+    ...formatMissingRoutes(result),
     ...doubts.map(({ reason, nextStep }) => `${pc.yellow("?")} ${capitalize(reason)}. ${nextStep}`),
     ...(result.shard === undefined ? [] : [`  shard ${result.shard} of ${plural(result.total, "run")}`]),
     ...(writtenTo === undefined ? [] : [`  result ${writtenTo}`]),
@@ -46,6 +47,13 @@ function formatMissingCoverage({ result, isCoverageRequired }: SweepEnding): str
     ),
     "  Run more seeds. If that does not help, change the scenario.",
   ];
+}
+
+function formatMissingRoutes(result: SweepResult): string[] {
+  const { unpaired = [], leftOut = [] } = findRouteCoverage(result) ?? {};
+  const format = (title: string, routes: readonly string[]): string[] =>
+    routes.length === 0 ? [] : [`${pc.yellow("!")} ${title}: ${routes.join(", ")}.`];
+  return [...format("These writing routes were in no pair", unpaired), ...format("These do not replay", leftOut)];
 }
 
 function formatTiming({ result, timing }: SweepEnding): string {

@@ -27,11 +27,14 @@ export interface FreshOptions extends Pick<ReliableRunOptions, "seed" | "signal"
 
 /** A repetition takes place 65 days, 11 hours and some minutes later. */
 const REPEAT_LATER_MS = 5_656_953_000;
+/** A scenario with a date has times and tokens in its steps, which must stay valid. */
+const DATED_REPEAT_LATER_MS = 1_953;
 const BREAKPOINTS_MAX = 12;
 
 /** The same scenario at another time and on a slower network, so that every generated value and every duration differs. */
 export function moveInTime(loaded: LoadedScenario): LoadedScenario {
   const { scenario } = loaded;
+  const laterMs = scenario.date === undefined ? REPEAT_LATER_MS : DATED_REPEAT_LATER_MS;
   const { latency } = scenario.network;
   const network = {
     ...scenario.network,
@@ -39,7 +42,7 @@ export function moveInTime(loaded: LoadedScenario): LoadedScenario {
   };
   return {
     ...loaded,
-    scenario: { ...scenario, network, date: new Date(findEpochMs(scenario) + REPEAT_LATER_MS).toISOString() },
+    scenario: { ...scenario, network, date: new Date(findEpochMs(scenario) + laterMs).toISOString() },
   };
 }
 

@@ -24,7 +24,7 @@ describe("commands", () => {
     let output = "";
     for (const { args, exit, line } of commandsOf(snippet)) {
       // Commands in a new project run in tutorials.test.ts.
-      if (args[0] === "init") break;
+      if (args[0] === "init" || args[0] === "record") break;
       // With CI set, `--open` starts no browser.
       const { code, stdout, stderr } = faultline(folder, args, {
         CI: "true",

@@ -10,7 +10,15 @@ import type { Terminal } from "../terminal.ts";
 import { borrowRequests } from "./borrow.ts";
 import { describeLosses, describeObstacles, describeProblem, listSome } from "./causes.ts";
 import { isLoopback } from "./events.ts";
-import { chooseFlows, isReadable, listDistinctFlows, listWritingRoutes, splitFlows, thinSteps, type Flow } from "./flows.ts";
+import {
+  chooseFlows,
+  isReadable,
+  listDistinctFlows,
+  listWritingRoutes,
+  splitFlows,
+  thinSteps,
+  type Flow,
+} from "./flows.ts";
 import { readHar } from "./har.ts";
 import { recordIntoStack } from "./record-into-stack.ts";
 import { RecordedStack } from "./recorded-stack.ts";
@@ -49,7 +57,8 @@ export async function recordTests(options: RecordOptions, terminal: Terminal): P
   }
   const named = options.isIntoStack ? await options.loadStack() : undefined;
   const folder = createAttempt();
-  const onWaiting = (): void => printNotes(["The command is idle, and has sent no request yet. Ctrl-C ends it."], terminal);
+  const onWaiting = (): void =>
+    printNotes(["The command is idle, and has sent no request yet. Ctrl-C ends it."], terminal);
   const ending = await recordCommand({ words: command, storeHosts, idleMs, onWaiting }, folder);
   const recording = readRecording(folder);
   const origin = maskSecrets(command.map(shellWord).join(" "));
@@ -60,39 +69,77 @@ export async function recordTests(options: RecordOptions, terminal: Terminal): P
     return writeFlows(recording, { entry, isComplete, notes }, terminal);
   rmSync(folder, { recursive: true });
   if (large !== undefined)
-    throw new ScenarioError({ code: "RECORD", file: origin, message: describeProblem(large), expected: "a smaller database for the tests" });
+    throw new ScenarioError({
+      code: "RECORD",
+      file: origin,
+      message: describeProblem(large),
+      expected: "a smaller database for the tests",
+    });
   const { exchanges, others } = chooseExchanges(recording, options.host);
   if (exchanges.length === 0) throw createSilenceError({ origin, ending, others, host: options.host });
   const stack = named ?? (await requireStack(options.loadStack, origin));
   const variables = recording.lanes.flatMap((lane) => Object.entries(lane[0]?.process.variables ?? {}));
-  return recordIntoStack({ stack, origin, exchanges, others, notes, isComplete, variables, date: Date.now() }, terminal);
+  return recordIntoStack(
+    { stack, origin, exchanges, others, notes, isComplete, variables, date: Date.now() },
+    terminal,
+  );
 }
 
 /** Writes the requests of a HAR file into the scenario of a stack. @returns false if too few of them replay. */
-export async function recordArchive(path: string, { host, loadStack }: Pick<RecordOptions, "host" | "loadStack">, terminal: Terminal): Promise<boolean> {
+export async function recordArchive(
+  path: string,
+  { host, loadStack }: Pick<RecordOptions, "host" | "loadStack">,
+  terminal: Terminal,
+): Promise<boolean> {
   const { exchanges, others } = readHar(path, host);
   if (exchanges.length === 0)
-    throw new ScenarioError({ code: "RECORD", file: path, message: "The file has no request but those for assets.", expected: "requests to your service" });
-  const isSanitized = exchanges.every(({ headers, cookies }) => cookies.length === 0 && !("cookie" in headers || "authorization" in headers));
-  const notes = isSanitized ? ["The file has no cookies or tokens. If your service needs them, save it with sensitive data."] : [];
+    throw new ScenarioError({
+      code: "RECORD",
+      file: path,
+      message: "The file has no request but those for assets.",
+      expected: "requests to your service",
+    });
+  const isSanitized = exchanges.every(
+    ({ headers, cookies }) => cookies.length === 0 && !("cookie" in headers || "authorization" in headers),
+  );
+  const notes = isSanitized
+    ? ["The file has no cookies or tokens. If your service needs them, save it with sensitive data."]
+    : [];
   const date = exchanges.reduce((last, { end }) => Math.max(last, end), 0);
   const stack = await requireStack(loadStack, path);
-  return recordIntoStack({ stack, origin: path, exchanges, others, notes, isComplete: true, variables: [], date }, terminal);
+  return recordIntoStack(
+    { stack, origin: path, exchanges, others, notes, isComplete: true, variables: [], date },
+    terminal,
+  );
 }
 
 async function writeFlows(
   recording: Recording,
-  { entry, isComplete, notes }: { readonly entry: string | undefined; readonly isComplete: boolean; readonly notes: readonly string[] },
+  {
+    entry,
+    isComplete,
+    notes,
+  }: { readonly entry: string | undefined; readonly isComplete: boolean; readonly notes: readonly string[] },
   terminal: Terminal,
 ): Promise<boolean> {
   const { folder, lanes, stores } = recording;
   const { green, red } = terminal.colors;
   const requests = lanes.flat();
   const routes = listWritingRoutes(requests);
-  const copied = stores.size === 0 ? "" : `, with copies of ${[...new Set([...stores.values()].map(({ program }) => program))].join(" and ")}`;
+  const copied =
+    stores.size === 0
+      ? ""
+      : `, with copies of ${[...new Set([...stores.values()].map(({ program }) => program))].join(" and ")}`;
   terminal.print(`\n${green("✓")} ${plural(requests.length, "request")} recorded${copied}\n`);
   const unreadable = requests.filter((request) => !isReadable(request)).map(({ route }) => route);
-  printNotes([...notes, ...describeObstacles(recording), ...listSome("These requests are left out, because their bodies are too long or no text", unreadable)], terminal);
+  printNotes(
+    [
+      ...notes,
+      ...describeObstacles(recording),
+      ...listSome("These requests are left out, because their bodies are too long or no text", unreadable),
+    ],
+    terminal,
+  );
   const flows = listDistinctFlows(lanes.flatMap((lane) => splitFlows(lane.filter(isReadable))));
   let replayed: string[] = [];
   try {
@@ -105,26 +152,41 @@ async function writeFlows(
       const flow = await replayer.tryBorrowing(borrowing);
       if (flow !== undefined) candidates.push(flow);
     }
-    saveFlows(chooseFlows(candidates), stack, join(folder, FLOWS));
     replayed = listWritingRoutes(replayer.flows.flat());
+    const leftOut = routes.filter((route) => !replayed.includes(route));
+    saveFlows(chooseFlows(candidates), { stack, folder: join(folder, FLOWS), leftOut });
     const mark = replayed.length > 0 && 2 * replayed.length >= routes.length ? green("✓") : red("✗");
     const counts = `${replayer.flows.flat().length} of ${plural(flows.flat().length, "distinct request")}`;
-    terminal.print(`${mark} ${counts} replay in the simulator, with ${replayed.length} of ${plural(routes.length, "writing route")}\n`);
+    terminal.print(
+      `${mark} ${counts} replay in the simulator, with ${replayed.length} of ${plural(routes.length, "writing route")}\n`,
+    );
   } finally {
-    writeManifest(folder, { isComplete, routes, replayed });
+    writeManifest(folder, { isComplete, replayed });
   }
   if (routes.length === 0) terminal.print("No request changed any data, so there is no race to search for.\n");
   if (replayed.length > 0) announce(folder, terminal);
   return replayed.length > 0 && 2 * replayed.length >= routes.length;
 }
 
-function saveFlows(flows: readonly Flow[], stack: RecordedStack, folder: string): void {
+function saveFlows(
+  flows: readonly Flow[],
+  {
+    stack,
+    folder,
+    leftOut,
+  }: { readonly stack: RecordedStack; readonly folder: string; readonly leftOut: readonly string[] },
+): void {
   mkdirSync(folder, { mode: 0o700 });
   for (const [i, flow] of flows.entries()) {
     const name = `flow-${String(i + 1).padStart(String(flows.length).length, "0")}`;
     const steps = thinSteps(stack.createSteps(flow), flow, flow.every(hasWholeCopy));
-    const checks = ["all", { serializable: { recording: "tests" } }];
-    const scenario = { name, about: listWritingRoutes(flow).join(", "), ...stack.createScenario(flow, steps, folder), checks };
+    const checks = ["all", { serializable: { recording: { name: "tests", ...(leftOut.length > 0 && { leftOut }) } } }];
+    const scenario = {
+      name,
+      about: listWritingRoutes(flow).join(", "),
+      ...stack.createScenario(flow, steps, folder),
+      checks,
+    };
     writeFileSync(join(folder, `${name}.yaml`), formatFlow(scenario), { mode: 0o600 });
   }
 }
@@ -134,8 +196,15 @@ function announce(attempt: string, terminal: Terminal): void {
   const reason = promote(attempt);
   const flows = join(reason === undefined ? CURRENT : formatPath(".", attempt), FLOWS);
   if (reason !== undefined)
-    printNotes([`The earlier recording stays, because ${reason}. To replace it, delete ${CURRENT} and run faultline record --replay.`], terminal);
-  terminal.print(`${green("✓")} ${bold(flows)}  ${dim("has the scenarios; git ignores them, since they hold your tests' data")}\n`);
+    printNotes(
+      [
+        `The earlier recording stays, because ${reason}. To replace it, delete ${CURRENT} and run faultline record --replay.`,
+      ],
+      terminal,
+    );
+  terminal.print(
+    `${green("✓")} ${bold(flows)}  ${dim("has the scenarios; git ignores them, since they hold your tests' data")}\n`,
+  );
   terminal.print(`\nNext, search them for races:\n  npx faultline explore${reason === undefined ? "" : ` ${flows}`}\n`);
 }
 
@@ -144,22 +213,37 @@ function printNotes(notes: readonly string[], terminal: Terminal): void {
 }
 
 function describeEnding(ending: Ending, idleMs: number): string[] {
-  if (ending === "idle") return [`The command was ended after ${idleMs / 1_000} s without work or requests. If its tests wait for longer, raise --idle.`];
-  return ending === 0 || ending === "signal" ? [] : [`The command ended with exit code ${ending}, so some requests may be missing.`];
+  if (ending === "idle")
+    return [
+      `The command was ended after ${idleMs / 1_000} s without work or requests. If its tests wait for longer, raise --idle.`,
+    ];
+  return ending === 0 || ending === "signal"
+    ? []
+    : [`The command ended with exit code ${ending}, so some requests may be missing.`];
 }
 
 /** The requests to the service as its server saw them, or else as its clients did. */
 function chooseExchanges({ lanes, sent }: Recording, host: string | undefined): ReturnType<typeof readHar> {
   if (host === undefined && lanes.length > 0) return { exchanges: lanes.flat(), others: [] };
-  const isService = ({ host: own, hostname }: URL): boolean => (host === undefined ? isLoopback(hostname) : own === host || hostname === host);
+  const isService = ({ host: own, hostname }: URL): boolean =>
+    host === undefined ? isLoopback(hostname) : own === host || hostname === host;
   const valid = sent.filter(({ url }) => URL.canParse(url));
   const others = valid.map(({ url }) => new URL(url)).filter((url) => !isService(url));
-  return { exchanges: valid.filter(({ url }) => isService(new URL(url))), others: [...new Set(others.map(({ hostname }) => hostname))] };
+  return {
+    exchanges: valid.filter(({ url }) => isService(new URL(url))),
+    others: [...new Set(others.map(({ hostname }) => hostname))],
+  };
 }
 
-function createSilenceError(facts: { origin: string; ending: Ending; others: readonly string[]; host: string | undefined }): ScenarioError {
+function createSilenceError(facts: {
+  origin: string;
+  ending: Ending;
+  others: readonly string[];
+  host: string | undefined;
+}): ScenarioError {
   const { origin, ending, others, host = "this machine" } = facts;
-  const subject = ending === 0 || typeof ending === "string" ? "The command" : `The command ended with exit code ${ending}, and`;
+  const subject =
+    ending === 0 || typeof ending === "string" ? "The command" : `The command ended with exit code ${ending}, and`;
   const elsewhere = others.length === 0 ? "" : ` It sent some to ${others.join(", ")}; --host names the service.`;
   return new ScenarioError({
     code: "RECORD",

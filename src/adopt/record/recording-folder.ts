@@ -1,7 +1,18 @@
 // The folder `.faultline`, which holds recordings. They have rows and variables as they are, so git ignores it and only its owner
 // reads it. A new recording is an attempt until it proves as good as the current one.
 import { createHash } from "node:crypto";
-import { chmodSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { join, resolve } from "node:path";
 import { z } from "zod";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
@@ -18,8 +29,7 @@ const manifestSchema = z.object({
   version: z.literal(1),
   /** True if the command passed. */
   isComplete: z.boolean(),
-  /** The writing routes that the tests sent, and those of them that replay. */
-  routes: z.array(z.string()),
+  /** The writing routes that replay. */
   replayed: z.array(z.string()),
   /** The hash of each file as `record` wrote it. */
   files: z.record(z.string(), z.string()),
@@ -48,7 +58,12 @@ export function reopenLatest(): { readonly folder: string; readonly isComplete: 
     .filter((folder) => readManifest(folder) !== undefined)
     .sort((a, b) => statSync(join(b, MANIFEST)).mtimeMs - statSync(join(a, MANIFEST)).mtimeMs);
   if (latest === undefined)
-    throw new ScenarioError({ code: "RECORD", file: HOME, message: "There is no recording to replay.", expected: "faultline record -- npm test" });
+    throw new ScenarioError({
+      code: "RECORD",
+      file: HOME,
+      message: "There is no recording to replay.",
+      expected: "faultline record -- npm test",
+    });
   const isComplete = readManifest(latest)?.isComplete === true;
   if (latest !== resolve(CURRENT) && findEditedFile(latest) === undefined) {
     rmSync(join(latest, FLOWS), { recursive: true, force: true });
@@ -59,7 +74,7 @@ export function reopenLatest(): { readonly folder: string; readonly isComplete: 
   return { folder, isComplete };
 }
 
-export function writeManifest(folder: string, facts: Pick<Manifest, "isComplete" | "routes" | "replayed">): void {
+export function writeManifest(folder: string, facts: Pick<Manifest, "isComplete" | "replayed">): void {
   const manifest: Manifest = { version: 1, ...facts, files: hashFiles(folder) };
   writeFileSync(join(folder, MANIFEST), JSON.stringify(manifest, null, 1), { mode: 0o600 });
 }
@@ -80,7 +95,8 @@ export function promote(attempt: string): string | undefined {
     const { isComplete = false, replayed = [] } = readManifest(CURRENT) ?? {};
     if (edited !== undefined) return `${join(CURRENT, edited)} was edited`;
     if (isComplete && !own.isComplete) return "the command did not pass this time";
-    if (own.replayed.length < replayed.length) return `it has more writing routes: ${replayed.length} against ${own.replayed.length}`;
+    if (own.replayed.length < replayed.length)
+      return `it has more writing routes: ${replayed.length} against ${own.replayed.length}`;
     rmSync(CURRENT, { recursive: true });
   }
   renameSync(attempt, CURRENT);
@@ -101,5 +117,12 @@ function hashFiles(folder: string): Record<string, string> {
   const names = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter(
     (name) => name !== MANIFEST && !name.startsWith(EVENTS) && isFile(join(folder, name)),
   );
-  return Object.fromEntries(names.map((name) => [name, createHash("sha256").update(readFileSync(join(folder, name))).digest("hex")]));
+  return Object.fromEntries(
+    names.map((name) => [
+      name,
+      createHash("sha256")
+        .update(readFileSync(join(folder, name)))
+        .digest("hex"),
+    ]),
+  );
 }

@@ -26,7 +26,12 @@ export const listRuleFields = {
   bookkeeping: names
     .optional()
     .describe("The same, except that a key without its lifetime still counts. Findings have it."),
-  recording: z.string().min(1).optional().describe("Scenarios with the same name here are searched as one: a pair of routes is tried once."),
+  recording: z
+    .strictObject({ name: z.string().min(1), leftOut: z.array(z.string()).optional() })
+    .optional()
+    .describe(
+      "Written by `record`. Scenarios with the same `name` are searched as one; `leftOut` has the routes that they lack.",
+    ),
   pairs: z.int().min(1).optional().describe("Most pairs to try; default 120, and 2 more for each step."),
 };
 

@@ -6,6 +6,7 @@ import type { StepResult, SequentialRun } from "./sequential-run.ts";
 
 /** Share of the writing routes above which a location is written by all. */
 export const COMMON_SHARE = 0.6;
+const VERSION_KEY = "__v";
 const LOG_NAME = /audit|(^|[_:.])logs?([_:]|$)|history|activit|telemetry|metrics/i;
 const COUNTER_NAME = /(^|[^a-z])(ids?|seq(uence)?|next|serial|metrics|hits)([^a-z]|$)|[a-z]Id$|^next[A-Z]/;
 
@@ -53,7 +54,17 @@ export function findBookkeeping({ facts }: List, { results, replays, idle, table
     holds === "keys" && tableNames.has(location.toLowerCase())
       ? `${server} ${location}`
       : joinLocation(location, column);
-  return [...incidental.map(nameEntry), ...logs, ...listCounters(results)];
+  return [...incidental.map(nameEntry), ...logs, ...listCounters(results), ...listVersionKeys(results)];
+}
+
+/** mongoose counts the changes of a document's arrays in this field. */
+function listVersionKeys(results: readonly StepResult[]): string[] {
+  const hasVersion = ({ column }: Change): boolean => column === VERSION_KEY;
+  return results.some(({ changes }) =>
+    changes.some((change) => hasVersion(change) || JSON.stringify(change.value ?? null).includes(`"${VERSION_KEY}":`)),
+  )
+    ? [`*.${VERSION_KEY}`]
+    : [];
 }
 
 /** Keys with such a name that requests only ever increment. A number that a refused request has used up is no damage. */

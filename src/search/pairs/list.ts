@@ -30,7 +30,7 @@ export class List {
   /** The scenario for runs whose client follows a script. */
   readonly testbedScenario: LoadedScenario;
   readonly secrets: ReturnType<typeof findScenarioSecrets>;
-  readonly #loaded: LoadedScenario;
+  readonly loaded: LoadedScenario;
   readonly #round: PinnedRound;
   /** Equal references give the same object, by which a runner finds its checkpoints. */
   readonly #resolved = new Map<string, ListStep>();
@@ -42,7 +42,7 @@ export class List {
   constructor(loaded: LoadedScenario, pack: RequestList) {
     const { scenario } = loaded;
     this.pack = pack;
-    this.#loaded = loaded;
+    this.loaded = loaded;
     this.secrets = findScenarioSecrets(loaded.input);
     this.rules = findListRules(scenario);
     this.#round = pack.pin(scenario.workload[findListWorkload(scenario)]?.fields["steps"] as readonly ListStep[]);
@@ -92,7 +92,7 @@ export class List {
     const lengthMs = before.length * restMs;
     const until = lengthMs > USUAL_LENGTH_MS ? { until: `${lengthMs + USUAL_LENGTH_MS}ms` } : {};
     const input = this.#createInput(writeExperiment({ ...this.resolveCase(testCase), schedule }), until);
-    return recheck(this.#loaded, {
+    return recheck(this.loaded, {
       ...input,
       checks: [Object.keys(options).length === 0 ? rule : { [rule]: options }],
     });
@@ -100,7 +100,7 @@ export class List {
 
   /** The stack without faults and rules, and one client that sends these steps once. */
   #createInput(steps: readonly ListStep[], more: Readonly<Record<string, Plain>> = {}): ScenarioInput {
-    const { input, scenario } = this.#loaded;
+    const { input, scenario } = this.loaded;
     const entry = input.workload?.[findListWorkload(scenario)] ?? {};
     const own = this.pack.withSteps(omit(entry, ["clients", "rate", "from", "until"]), steps);
     const rest = omit(input, [

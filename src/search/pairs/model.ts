@@ -69,6 +69,15 @@ export interface ListSurvey extends CallFilter {
   readonly batches: readonly (readonly PairTask[])[];
   /** Routes that write, and are in no pair. */
   readonly unpaired?: readonly string[];
+  /** Set for a scenario that is searched together with the others of its recording. */
+  readonly recording?: {
+    readonly name: string;
+    /** The route of each step. */
+    readonly routes: readonly string[];
+    readonly writingRoutes: readonly string[];
+    /** The writing routes of the tests that no scenario has. */
+    readonly leftOut: readonly string[];
+  };
   /** Pairs beyond the limit. */
   readonly skipped: number;
   readonly notes: readonly string[];

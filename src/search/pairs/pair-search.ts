@@ -6,7 +6,7 @@ import { buildRequestLog } from "../../explain/request-log.ts";
 import { describeEarlyEnd, analyzeInFreshRuns, type FreshOptions } from "../../races/run-compared.ts";
 import { runReliably } from "../../lab/run/run-reliably.ts";
 import { followScript } from "../../races/scripted-client.ts";
-import { runWritten } from "../run-scenario.ts";
+import { runWritten, surveyScenario } from "../run-scenario.ts";
 import { createNodeNames } from "../../lab/scenario/check-calls.ts";
 import { LIST_RULES } from "../../lab/scenario/list-rules.ts";
 import { findScenarioSecrets } from "../../lab/secrets/scenario-secrets.ts";
@@ -58,7 +58,9 @@ export class PairSearch implements Strategy {
   }
 
   async run(given: TrialOptions): Promise<Trial> {
-    const tasks = this.#survey.batches[parsePairSeed(given.seed) ?? -1];
+    const batch = parsePairSeed(given.seed);
+    const tasks = this.#survey.batches[batch ?? -1];
+    if (batch !== undefined && this.#survey.recording !== undefined && (tasks?.length ?? 0) === 0) return this.#skip();
     if (tasks === undefined) return this.#others.run(given);
     const options = { seed: given.seed, ...(given.signal && { signal: given.signal }) };
     const { ends, result } = await this.#screen(tasks, options);
@@ -79,6 +81,14 @@ export class PairSearch implements Strategy {
       judgement,
       pairs,
     };
+  }
+
+  /** All scenarios of a recording get the same seeds. One without pairs for a seed counts its run without faults. */
+  async #skip(): Promise<Trial> {
+    const { loaded } = this.#list;
+    const { result } = await surveyScenario(loaded);
+    const judgement = { result: summarize(result, []), failures: [] };
+    return { result: judgement.result, family: "collisions", written: () => loaded, judgement, pairs: {} };
   }
 
   /** A run that breaks down leaves the remaining tasks to another one. */

@@ -66,8 +66,17 @@ async function runSurvey(loaded: LoadedScenario): Promise<ListSurvey> {
     unordered: hide(unordered),
     bookkeeping,
     ...choosePairs(list, steps, calls),
+    ...describeRecording(list, steps),
     notes: listNotes(list, first, isSameNode),
   };
+}
+
+function describeRecording({ rules, facts }: List, steps: readonly SurveyedStep[]): Pick<ListSurvey, "recording"> {
+  const { name, leftOut = [] } = rules.serializable?.recording ?? {};
+  if (name === undefined) return {};
+  const routes = facts.map(({ route }) => route);
+  const writing = routes.filter((_, i) => steps[i]?.isAccepted === true && steps[i].changesData === true);
+  return { recording: { name, routes, writingRoutes: [...new Set(writing)], leftOut } };
 }
 
 async function sendList(

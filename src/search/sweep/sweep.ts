@@ -18,6 +18,7 @@ import type { RunEvent, SweepSource } from "./run-batch.ts";
 import type { BatchResult } from "./statistics.ts";
 import { runExclusively } from "../run-alone.ts";
 import { findListSurvey } from "../pairs/pair-seeds.ts";
+import { sharePairs } from "../pairs/recorded-flows.ts";
 
 export interface SweepScenarioOptions {
   /** `"1..200"`, `"7,nightly-3"`. */
@@ -109,16 +110,14 @@ async function prepareSearches(
 ): Promise<Pick<SweptScenario, "survey" | "list" | "aims" | "ownActions" | "unreachable">[]> {
   const { ScenarioSearch } = await import("../sites/search-run.ts");
   const searches = [];
+  const lists = [];
   for (const loaded of scenarios) {
-    const { survey, unsited } = await runExclusively(() => surveyScenario(loaded));
-    const list = await runExclusively(() => findListSurvey(loaded));
-    const { space } = new ScenarioSearch(loaded, survey);
-    const targeted = new Set(space.targets.map(({ site }) => site));
-    const forbidden = survey.sites.filter((site) => !targeted.has(site) && site.from !== site.to);
-    const unreachable = [...forbidden.map(({ name }) => `${name} (no fault is permitted there)`), ...unsited];
-    searches.push({ ...space.describe(), ...(list && { list }), ...(unreachable.length > 0 && { unreachable }) });
+    const { survey } = await runExclusively(() => surveyScenario(loaded));
+    lists.push(await runExclusively(() => findListSurvey(loaded)));
+    searches.push(new ScenarioSearch(loaded, survey).space.describe());
   }
-  return searches;
+  const shared = sharePairs(lists);
+  return searches.map((search, i) => ({ ...search, ...(shared[i] && { list: shared[i] }) }));
 }
 
 /**

@@ -6,6 +6,7 @@ import { assert } from "../../system/ports/errors.ts";
 import { ALWAYS_JUDGED } from "../../trace/findings.ts";
 import { formatCount, plural } from "../../trace/words.ts";
 import type { PairReport } from "../pairs/model.ts";
+import { measureRouteCoverage, type RouteCoverage } from "../pairs/recorded-flows.ts";
 import { isMostlyUndecided, listCoverage } from "../sites/coverage.ts";
 import { countRuns, selectShard, type SweptScenario } from "./plan.ts";
 import { countFailedRuns, countUndecidedRuns, runsIn, uncovered, type SweepResult } from "./result.ts";
@@ -56,7 +57,7 @@ export function decideSweep(result: SweepResult, circumstances: Circumstances = 
     isUndecided ? exitCodeOf("inconclusive") : 0,
     cutBy,
   ]);
-  const summary = summarize(result) + describeEarlyEnd(result, circumstances);
+  const summary = summarize(result) + describeRoutes(result) + describeEarlyEnd(result, circumstances);
   if (hasFailed) return { state: "failed", exitCode, headline: summary, doubts };
   if (isUndecided) {
     const reason = doubts[0]?.reason ?? "the required coverage is missing";
@@ -73,13 +74,13 @@ function listDoubts(result: SweepResult, { isTimed = false, isRepeat = false }: 
   // With more shards than runs, some shards are meant to be empty.
   if (runsIn(result) === 0 && countRuns([selectShard(total, shard)]) > 0)
     return [{ scenario: 0, reason: "no run was finished", nextStep: moreRuns }];
-  return plan.scenarios.flatMap((swept, scenario) => {
+  // The other shards may have the runs and the checks that this one lacks, so `merge` decides those.
+  const isPart = shard !== undefined || isRepeat;
+  const ofScenarios = plan.scenarios.flatMap((swept, scenario) => {
     const tally = tallies[scenario] ?? EMPTY_STATISTICS;
     const of = plan.scenarios.length === 1 ? "" : ` of ${swept.name}`;
     const doubts: Doubt[] = [];
     const add = (reason: string, nextStep: string): void => void doubts.push({ scenario, reason, nextStep });
-    // The other shards may have the runs and the checks that this one lacks, so `merge` decides those.
-    const isPart = shard !== undefined || isRepeat;
     if (tally.runs === 0) {
       if (!isPart) add(`no run${of} was finished`, moreRuns);
       return doubts;
@@ -94,12 +95,33 @@ function listDoubts(result: SweepResult, { isTimed = false, isRepeat = false }: 
       add(`most runs${of} were not decided`, "Let clients retry, and go on after an error.");
     return doubts;
   });
+  return [...ofScenarios, ...(isPart ? [] : listRecordingDoubts(result))];
+}
+
+/** The routes of all scenarios that belong to a recording; `undefined` if none does. */
+export function findRouteCoverage({ plan, tallies }: SweepResult): RouteCoverage | undefined {
+  return measureRouteCoverage(plan.scenarios.map(({ list }, i) => ({ list, pairs: tallies[i]?.pairs ?? {} })));
+}
+
+/** A single flow without a pair is normal, so a recording is judged as a whole. */
+function listRecordingDoubts(result: SweepResult): Doubt[] {
+  const coverage = findRouteCoverage(result);
+  if (coverage === undefined) return [];
+  const { paired, unpaired, leftOut } = coverage;
+  const scenario = result.plan.scenarios.findIndex(({ list }) => list?.recording !== undefined);
+  if (leftOut.length > paired.length + unpaired.length) {
+    const nextStep = "Run faultline record --replay to see the causes.";
+    return [{ scenario, reason: "most writing routes of the tests do not replay", nextStep }];
+  }
+  const nextStep = "A pair needs a request that reads data and then changes it. Record tests that send such requests.";
+  return paired.length > 0 ? [] : [{ scenario, reason: "no pair of the recorded requests was judged", nextStep }];
 }
 
 function listIdleRules({ requiredRules, list }: SweptScenario, { checkers, pairs = {} }: RunStatistics): string[] {
   // Results of version 0.4 name no required rules.
   const required = requiredRules ?? (list === undefined ? [] : Object.keys(checkers).filter(isJudgedBySearch));
   return required.filter((rule) => {
+    if (list?.recording !== undefined && rule === "serializable") return false;
     if (list !== undefined && isJudgedBySearch(rule))
       return !Object.values(pairs).some((report) => report.rule === rule && isJudged(report));
     if (isJudgedBySearch(rule)) return (checkers[rule]?.["judged"] ?? 0) === 0;
@@ -155,6 +177,15 @@ function describePairs({ plan, tallies }: SweepResult): string {
   const judged = reports.filter((report) => report.rule === "serializable" && isJudged(report)).length;
   assert(judged <= all, "only planned pairs are judged", { judged, all });
   return judged === all ? "" : ` in ${formatCount(judged)} of ${plural(all, "pair")}`;
+}
+
+/** Empty without a recording. */
+function describeRoutes(result: SweepResult): string {
+  const coverage = findRouteCoverage(result);
+  if (coverage === undefined) return "";
+  const { paired, unpaired, leftOut } = coverage;
+  const all = paired.length + unpaired.length + leftOut.length;
+  return `; ${formatCount(paired.length)} of ${plural(all, "writing route")} paired`;
 }
 
 /** Empty if every planned run was made. */

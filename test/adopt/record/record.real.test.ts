@@ -1,21 +1,13 @@
-// `faultline record` on real processes: each kind of client, both drivers of PostgreSQL, and a file from a browser.
+// `faultline record` in a project of `init`: a file from a browser, commands that never end, and refusals.
 import { existsSync, readFileSync, symlinkSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { expect, it } from "vitest";
 import { parse } from "yaml";
-import { startServer } from "../../differential/postgres-server.ts";
 import { faultlineInProcess } from "../../e2e/in-process.ts";
 import { testFolder } from "../../e2e/run-cli.ts";
 import { writeFiles, type Files } from "../init/run-init.ts";
 
 const root = testFolder().path;
-let postgres: Awaited<ReturnType<typeof startServer>>;
-beforeAll(async () => {
-  postgres = await startServer({}, false);
-  await postgres.run([join(postgres.bin, "psql"), "-c", SCHEMA]);
-});
-afterAll(() => postgres.stop());
-
 const SCHEMA = "CREATE TABLE items (id serial PRIMARY KEY, name text, data bytea, stock int)";
 const APP = `import fastify from "fastify";
 import pg from "pg";
@@ -54,60 +46,6 @@ function readScenario(folder: string, name = "shop") {
   return { text, ...(parse(text) as { workload: object[]; checks: unknown }) };
 }
 
-it("records inject, fetch, node:http and the statements of tests, and names the steps that differ", async () => {
-  const folder = await createProject("command", {
-    "test.js": `import { request } from "node:http";
-import postgres from "postgres";
-import { app, db } from "./app.js";
-const sql = postgres();
-await sql\`TRUNCATE items\`;
-await sql\`SELECT setval('items_id_seq', 40) FROM pg_class LIMIT 1\`;
-const [tea] = await sql\`INSERT INTO items (name, data) VALUES (\${"it's tea"}, \${Buffer.from([0, 255])}) RETURNING id\`;
-await sql.begin(async (own) => { await own\`INSERT INTO items (name) VALUES ('undone')\`; throw new Error(); }).catch(() => {});
-const cookie = (await app.inject({ method: "POST", url: "/login" })).headers["set-cookie"];
-const { id } = (await app.inject().post("/items").headers({ cookie }).payload({ name: "rice" })).json();
-const base = await app.listen({ port: 0 });
-await new Promise((done) => request(base + "/items/" + id + "/buy", { method: "POST" }, done).end());
-await fetch(base + "/refill", { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify({ which: tea.id }) });
-const form = new FormData();
-form.set("file", new Blob([new Uint8Array([0, 200])]), "a.bin");
-await fetch(base + "/upload", { method: "POST", body: form });
-await fetch(base + "/admin", { headers: { "x-api-key": process.env.API_KEY } });
-await fetch(base + "/real");
-await db.query("DELETE FROM items WHERE id = $1", [id]);
-process.exit(0);`,
-  });
-  const command = ["node", resolve("dist/cli/main.js"), "record", "--", "node", "--env-file=.env", "test.js"];
-  const output = await postgres.run(["env", "-C", folder, "NO_COLOR=1", ...command]);
-  expect(output.split("\n").filter((line) => /^[!✓]/.test(line))).toEqual([
-    "✓ 7 requests recorded",
-    "! These secrets are replaced: API_KEY.",
-    expect.stringMatching(/^! GET \/real was answered 200, but in the simulator 404\. It is left out\.$/),
-    "! POST /refill changed 1 row by UPDATE items, but in the simulator 0.",
-    "✓ 5 of 7 distinct requests do the same in the simulator",
-    expect.stringContaining("✓ scenarios/shop.yaml  has 6 requests"),
-  ]);
-  const { text, workload, checks } = readScenario(folder);
-  expect(text).not.toMatch(/r3al|undone/);
-  expect(checks).toEqual(["all", "serializable"]);
-  expect(workload).toMatchObject([
-    {
-      setup: [
-        { sql: "TRUNCATE items" },
-        { sql: "INSERT INTO items (name, data) VALUES ('it''s tea', '\\x00ff') RETURNING id" },
-      ],
-      steps: [
-        { request: "POST /login", user: "user1" },
-        { request: "POST /items", user: "user1", json: { name: "rice" }, expect: 201, keep: { item: "json.id" } },
-        { request: "POST /items/{item}/buy" },
-        { request: "POST /refill", json: { which: 41 } },
-        { multipart: [{ file: { filename: "a.bin", base64: "AMg=" } }] },
-        { headers: { "x-api-key": "Not-a-secret-1" }, expect: 200 },
-      ],
-    },
-  ]);
-});
-
 const entry = (line: string, more: { request?: object; response?: object } = {}) => {
   const [method, url, status] = line.split(" ");
   return {
@@ -140,7 +78,7 @@ const HAR = JSON.stringify({
 it("reads a HAR file, replaces its own steps, and keeps those that someone changed", async () => {
   const folder = await createProject("har", { "a.har": Buffer.from(`\uFEFF${HAR}`, "utf16le") });
   const record = () => faultlineInProcess(folder, ["record", "--har", "a.har"]);
-  expect((await record()).stdout).toMatch(/left out.*: metrics\.example\.\n[^]*✓ 3 of 3 distinct requests/);
+  expect((await record()).stdout).toMatch(/left out.*: metrics\.example\.\n[^]*✓ 3 of 3 requests/);
   const { text, workload } = readScenario(folder);
   expect(text).not.toMatch(/hunter2|s3ss1on/);
   expect(workload).toMatchObject([
@@ -170,7 +108,7 @@ it("ends commands that never exit, and records those that replace NODE_OPTIONS",
   expect(existsSync(status) ? readFileSync(status, "utf8") : "zombie").toContain("zombie");
 });
 
-it("names a request for which the simulator refuses something, and writes no list without it", async () => {
+it("names a request for which the simulator refuses something, and fails if too few routes are left", async () => {
   const server = `import { app } from "./app.js";
 import { getHeapSnapshot } from "node:v8";
 app.post("/dump", async () => (process.env.IS_TEST ? {} : getHeapSnapshot()));
@@ -178,12 +116,12 @@ if (!process.env.IS_TEST) await app.listen({ port: 3000 });`;
   const test = `process.env.IS_TEST = "1";
 const { app } = await import("./app.js");
 await import("./server.js");
-for (const url of ["/login", "/dump"]) await app.inject({ method: "POST", url, payload: {} });`;
+for (const url of ["/dump", "/other"]) await app.inject({ method: "POST", url, payload: {} });`;
   const folder = await createProject("limit", { "server.js": server, "test.js": test });
   const { text } = readScenario(folder);
-  const { code, stderr } = await faultlineInProcess(folder, ["record", "--", "node", "test.js"]);
-  expect(stderr).toMatch(/cannot run POST \/dump in the simulator: .*getHeapSnapshot/);
-  expect(code).toBe(2);
+  const { code, stdout } = await faultlineInProcess(folder, ["record", "--", "node", "test.js"]);
+  expect(stdout).toMatch(/POST \/dump is left out.*getHeapSnapshot[^]*✗ 1 of 2 distinct requests/);
+  expect(code).toBe(1);
   expect(readScenario(folder).text).toBe(text);
 });
 
@@ -200,12 +138,14 @@ it.each([
   [["--har", "none.har"], /none\.har RECORD: File not found/],
   [["--har", "package.json"], /RECORD: Invalid "log"/],
   [["--har", "a.har", "--host", "other"], /one of shop\.example, metrics\.example/],
+  [["--replay"], /no recording to replay/],
+  [["--entry", "none.js", "--", "true"], /none\.js RECORD: The file of the service does not exist/],
   [["--", "no-such-program"], /cannot be started/],
   [
     ["--", "node", "-e", "process.exit(process.argv.slice(1).join().length)", "1.10", "--open"],
     /exit code 11, and sent no request/,
   ],
-  [["--scenario", "none.yaml", "--", "true"], /Run faultline init first/],
+  [["--scenario", "none.yaml", "--", "true"], /Invalid --scenario "none\.yaml"/],
 ])("refuses %j, and changes nothing", async (args, message) => {
   const folder = await createProject(`refused${args.join().replace(/\W/g, "")}`, { "a.har": HAR });
   const { text } = readScenario(folder);

@@ -1,23 +1,22 @@
 import { createHmac } from "node:crypto";
 import { describe, expect, it } from "vitest";
-import type { Exchange, RecordedEvent } from "../../../src/adopt/record/events.ts";
-import { formatSteps } from "../../../src/adopt/record/format-steps.ts";
+import { borrowRequests } from "../../../src/adopt/record/borrow.ts";
+import { describeObstacles } from "../../../src/adopt/record/causes.ts";
+import type { Copy, Exchange } from "../../../src/adopt/record/events.ts";
+import { chooseFlows, splitFlows } from "../../../src/adopt/record/flows.ts";
 import { linkSteps } from "../../../src/adopt/record/link-steps.ts";
-import type { Keys } from "../../../src/adopt/record/recorded-step.ts";
-import { reduceSteps, STEPS_MAX } from "../../../src/adopt/record/reduce-steps.ts";
-import type { StepResult } from "../../../src/adopt/record/replay-steps.ts";
+import { addRoute, type RecordedRequest, type Recording } from "../../../src/adopt/record/recording.ts";
 import { SecretFilter } from "../../../src/adopt/record/secrets.ts";
-import { settleList } from "../../../src/adopt/record/settle-list.ts";
-import { readTimeline } from "../../../src/adopt/record/timeline.ts";
+import { chooseVariables } from "../../../src/adopt/record/service.ts";
+import type { Keys } from "../../../src/adopt/record/step-keys.ts";
 
 let clock = 0;
-const tick = () => ({ start: (clock += 10), end: clock + 5 });
 
 function http(line: string, json?: unknown, answer: unknown = {}, more: Partial<Exchange> = {}): Exchange {
   const [method = "", path = "", status = "200"] = line.split(" ");
   return {
-    type: "exchange",
-    ...tick(),
+    start: (clock += 10),
+    end: clock + 5,
     method,
     url: `http://localhost${path}`,
     status: Number(status),
@@ -30,25 +29,100 @@ function http(line: string, json?: unknown, answer: unknown = {}, more: Partial<
   };
 }
 
-const sql = (text: string, ...rows: Record<string, string>[]): RecordedEvent => ({
-  type: "statement",
-  ...tick(),
-  sql: text,
-  rows,
-});
 const bearer = (token: string) => ({ headers: { authorization: `Bearer ${token}` } });
+const toSteps = (exchanges: readonly Exchange[]): Keys[] => linkSteps(exchanges, { findKey: (token) => token });
 
-function reduce(...lanes: (readonly RecordedEvent[])[]) {
-  const timeline = readTimeline(
-    lanes.map((events) => () => events),
-    { isService: () => true, ownFiles: [] },
-  );
-  return reduceSteps(timeline.lanes.map(linkSteps));
-}
+const PROCESS = { type: "process", argv: [], cwd: "/nowhere", variables: {} } as const;
+/** A copy whose files are named `table-state`. */
+const toCopy = (files: string): Copy => ({
+  "postgres://localhost:5432/a": files.split(" ").map((file) => [file.split("-")[0]!, file]),
+});
+const served = (exchange: Exchange, before: string, after: string): RecordedRequest => ({
+  ...addRoute(exchange),
+  type: "served",
+  date: 0,
+  process: PROCESS,
+  before: toCopy(before),
+  after: toCopy(after),
+});
+const toRecording = (more: Partial<Recording>): Recording => ({
+  folder: "",
+  lanes: [],
+  sent: [],
+  stores: new Map(),
+  ids: new Map(),
+  problems: [],
+  ...more,
+});
+const toLines = (flow: readonly Exchange[]) => flow.map(({ method, url }) => `${method} ${new URL(url).pathname}`);
 
-const toSteps = (...lanes: (readonly RecordedEvent[])[]): Keys[] =>
-  formatSteps(reduce(...lanes).groups.flat(), new Map());
-const toLines = (steps: readonly Keys[]) => steps.map((step) => step["request"] ?? step["sql"]);
+describe("flows", () => {
+  it("end where something else has changed the stores, and the fewest with all pairs are searched", () => {
+    const flows = splitFlows([
+      served(http("POST /carts"), "carts-0", "carts-1"),
+      served(http("POST /carts"), "carts-0", "carts-1"),
+      served(http("POST /orders"), "carts-1", "carts-2"),
+      served(http("POST /users"), "carts-0", "carts-3"),
+    ]);
+    expect(flows.map(toLines)).toEqual([["POST /carts"], ["POST /carts", "POST /orders"], ["POST /users"]]);
+    expect(chooseFlows(flows)).toEqual([flows[1], flows[2]]);
+  });
+
+  it("borrow the routes of other tests, with their own ids and credentials", () => {
+    const own = [served(http("PUT /posts/7", {}, {}, bearer("ann")), "posts-a users-a", "posts-b users-a")];
+    const other = [
+      served(http("POST /posts/2/likes", { userId: 2, count: 2 }, {}, bearer("bob")), "posts-c users-c", "posts-d"),
+    ];
+    const ids = new Map(Object.entries({ "posts-b": ["7"], "users-a": ["5"], "posts-c": ["2"], "users-c": ["2"] }));
+    const [borrowing] = borrowRequests([own, other], toRecording({ ids }));
+    expect(borrowing?.flow[1]).toMatchObject({
+      url: "http://localhost/posts/7/likes",
+      body: '{"userId":5,"count":2}',
+      ...bearer("ann"),
+    });
+  });
+
+  it("are doubted if workers share a store, or a test holds a transaction", () => {
+    const [first, between, last] = [1, 2, 3].map(() => served(http("POST /a"), "a-0", "a-1")) as [
+      RecordedRequest,
+      RecordedRequest,
+      RecordedRequest,
+    ];
+    expect(describeObstacles(toRecording({ lanes: [[first, between], [last]] }))).toEqual([]);
+    expect(describeObstacles(toRecording({ lanes: [[first, last], [{ ...between, transaction: "7" }]] }))).toEqual([
+      expect.stringContaining("inside a transaction"),
+      expect.stringMatching(/Parallel workers .*--runInBand/),
+    ]);
+  });
+});
+
+it("gives the service the variables of the tests and those of the shell that it names, with the recorded stores", () => {
+  const variables = { ...process.env, OF_TEST: "1", MONGO_URI: "mongodb+srv://me:pw@cloud.example/live" };
+  const chosen = chooseVariables({
+    process: { ...PROCESS, variables },
+    entry: { file: "", args: [], variables: { OF_TEST: "0", OF_SCRIPT: "1" } },
+    logins: [{ kind: "mongodb", host: "127.0.0.1", port: 40_001, database: "test" }],
+    code: "process.env.VITEST",
+  });
+  expect(chosen).toMatchObject({
+    OF_TEST: "1",
+    OF_SCRIPT: "1",
+    VITEST: "true",
+    MONGO_URI: "mongodb://localhost:40001/test",
+  });
+  expect(Object.keys(chosen).filter((name) => /^(PATH|HOME|VITEST_POOL_ID)$/.test(name))).toEqual([]);
+});
+
+it("sends a body as its bytes where a step would draw values from it, or change its signature or its letters", () => {
+  const form = { "content-type": "application/x-www-form-urlencoded; charset=ISO-8859-1" };
+  expect(
+    toSteps([
+      http("POST /schemas", { oneOf: [1, 2] }),
+      http("POST /hooks", { b: 1, a: 2 }, {}, { headers: { "x-signature": "abc" } }),
+      http("POST /names", undefined, {}, { headers: form, body: "name=M%FCller" }),
+    ]).map((step) => step["body"]),
+  ).toEqual(['{"oneOf":[1,2]}', '{"b":1,"a":2}', "name=M%FCller"]);
+});
 
 describe("values that flow", () => {
   it("become keep, and what the test typed stays", () => {
@@ -80,7 +154,7 @@ describe("values that flow", () => {
     ]);
   });
 
-  it("come from cookies, headers and rows too", () => {
+  it("come from cookies and headers too", () => {
     const steps = toSteps([
       http("POST /login", { as: "a" }, {}, { cookies: ["sid=1a; Path=/", "csrf=a%2Bb1234"] }),
       http("POST /login", { as: "b" }, {}, { cookies: ["sid=2b"] }),
@@ -91,114 +165,13 @@ describe("values that flow", () => {
         { headers: { cookie: "sid=1a", "x-csrf": "a+b1234" }, answerHeaders: { location: "/files/f9" } },
       ),
       http("GET /files/f9 403", undefined, {}, { headers: { cookie: "sid=2b" } }),
-      sql("SELECT now()", { now: "2026" }),
-      sql("SELECT code FROM invitations", { code: "x7Yz" }),
-      http("POST /join/x7Yz"),
     ]);
     expect(steps).toMatchObject([
       { user: "user1", keep: { csrf: "cookies.csrf" } },
       { user: "user2" },
       { user: "user1", headers: { "x-csrf": "{csrf}" }, keep: { file: "headers.location" } },
       { user: "user2", request: "GET {file}", expect: 403 },
-      { sql: "SELECT code FROM invitations", keep: { code: "json[0].code" } },
-      { request: "POST /join/{code}" },
     ]);
-  });
-
-  it("stay within their process, and tests that overlap come one after the other", () => {
-    const flow = (name: string, id: number) => [http(`POST /${name} 201`, {}, { id }), http(`DELETE /${name}/${id}`)];
-    const a = flow("carts", 1);
-    const b = flow("notes", 1);
-    const overlapping = [a[0]!, b[0]!, a[1]!, b[1]!].map((event, i) => ({ ...event, start: i, end: i + 1.5 }));
-    const apart = ["POST /carts", "DELETE /carts/{cart}", "POST /notes", "DELETE /notes/{note}"];
-    expect(toLines(toSteps(overlapping))).toEqual(apart);
-    expect(toLines(toSteps([a[0]!], [a[1]!]))).toEqual(["POST /carts", "DELETE /carts/1"]);
-  });
-});
-
-describe("a long recording", () => {
-  it("is reduced to its distinct flows", () => {
-    const events = [http("POST /login", {}, { token: "admin-t0ken" })];
-    for (let id = 1; events.length < 10_000; id++) {
-      const send = (line: string) => events.push(http(line, { note: `n${id}` }, { id }, bearer("admin-t0ken")));
-      send("POST /orders 201");
-      send(`POST /orders/${id}/${id % 2 === 0 ? "pay" : "cancel"}`);
-      send(`POST /orders/${id}/pay 409`);
-    }
-    expect(toLines(toSteps(events))).toEqual([
-      "POST /login",
-      "POST /orders",
-      "POST /orders/{order}/cancel",
-      "POST /orders/{order}/pay",
-      "POST /orders",
-      "POST /orders/{order2}/pay",
-      "POST /orders/{order2}/pay",
-    ]);
-  });
-
-  it("keeps its writes where the list has to end", () => {
-    const reads = Array.from({ length: STEPS_MAX }, (_, i) => http(`GET /a?p${i}=1`));
-    const { groups, omitted } = reduce([...reads, http("POST /a")]);
-    expect([omitted, groups.flat().at(-1)?.keys]).toEqual([1, { request: "POST /a" }]);
-  });
-});
-
-describe("tests that clear the database", () => {
-  /** A service with unique names, and with one item in stock for each INSERT. */
-  const replay = (steps: readonly Keys[]): Promise<StepResult[]> => {
-    let names = new Set<unknown>();
-    let stock = 0;
-    const answer = ({ request, sql: text, json }: Keys): number => {
-      if (typeof text === "string") [names, stock] = text.startsWith("TRUNCATE") ? [new Set(), 0] : [names, stock + 1];
-      if (request === "POST /users") return names.size < names.add(JSON.stringify(json)).size ? 201 : 409;
-      if (request === "POST /broken") return 500;
-      return request === "POST /buy" || request === "POST /rent" ? (stock-- > 0 ? 200 : 409) : 200;
-    };
-    return Promise.resolve(
-      steps.map(answer).map((status) => ({ status, answer: `${status}`, problem: undefined, changes: {} })),
-    );
-  };
-  const test = (line: string, token = `t0ken${line.replace(/\W/g, "")}`) => [
-    sql("TRUNCATE users, items"),
-    sql("INSERT INTO items\n  DEFAULT VALUES -- one"),
-    http("POST /users 201", { name: "ann" }, { token }),
-    http(line, undefined, { id: 7 }, bearer(token)),
-  ];
-  const PREPARED = ["INSERT INTO items DEFAULT VALUES", "POST /users"];
-
-  it("share one database and their first steps, as long as they do the same", async () => {
-    const { written, differences } = await settleList(
-      reduce(["POST /buy", "POST /like", "POST /rent"].flatMap((line) => test(line))).groups,
-      replay,
-    );
-    expect(toLines(written)).toEqual([
-      ...PREPARED,
-      "POST /buy",
-      "POST /like",
-      "TRUNCATE users, items",
-      ...PREPARED,
-      "POST /rent",
-    ]);
-    expect([written[3]?.["headers"], differences]).toEqual([{ authorization: "Bearer {token}" }, []]);
-  });
-
-  it("may roll back in place of that", async () => {
-    const events = [sql("TRUNCATE items"), sql("INSERT INTO items DEFAULT VALUES")];
-    for (const line of ["POST /buy", "POST /rent"]) {
-      const { start } = tick();
-      events.push(http(line), { type: "undone", start, end: tick().end });
-    }
-    const { written } = await settleList(reduce(events).groups, replay);
-    expect(toLines(written)).toEqual([PREPARED[0], "POST /buy", "TRUNCATE items", PREPARED[0], "POST /rent"]);
-  });
-
-  it("lose a step that differs even alone, with those that need it", async () => {
-    const { written, differences, lost } = await settleList(
-      reduce([...test("POST /broken"), http("GET /broken/7")]).groups,
-      replay,
-    );
-    expect([toLines(written).at(-1), lost]).toEqual(["POST /users", 2]);
-    expect(differences).toMatchObject([{ text: "was answered 200, but in the simulator 500", removed: 2 }]);
   });
 });
 
@@ -217,7 +190,7 @@ describe("secrets", () => {
     const secrets = filter('const password = "from-the-test";');
     const basic = (text: string) => `Basic ${Buffer.from(text).toString("base64")}`;
     const steps = secrets.protect([
-      { sql: "INSERT INTO keys (value) VALUES ('t0ken-of-ann')" },
+      { request: "POST /keys", json: { value: "t0ken-of-ann" } },
       {
         request: "POST /a?api_key=hunter2&page=2",
         json: { password: "hunter2", newPassword: "from-the-test", card: "sk_live_4eC39HqLyjWDarjtT1" },
@@ -230,7 +203,7 @@ describe("secrets", () => {
     ]);
     expect(JSON.stringify(steps)).not.toMatch(/hunter2|t0ken-of|sk_live|k3y|abc/);
     expect(steps).toMatchObject([
-      { sql: "INSERT INTO keys (value) VALUES ('Not-a-secret-4')" },
+      { json: { value: "Not-a-secret-4" } },
       {
         request: "POST /a?api_key=Not-a-secret-1&page=2",
         json: { password: "Not-a-secret-1", newPassword: "from-the-test" },
@@ -251,10 +224,7 @@ describe("secrets", () => {
     const token = `${content}.${createHmac("sha256", "s1gning-key").update(content).digest("base64url")}`;
     const secrets = filter();
     const [, step] = secrets.protect(
-      toSteps([
-        sql("INSERT INTO users DEFAULT VALUES RETURNING id", { id: "57" }),
-        http("GET /me", undefined, {}, bearer(token)),
-      ]),
+      toSteps([http("POST /users", {}, { id: 57 }), http("GET /me", undefined, {}, bearer(token))]),
     );
     const signedJwt = { prefix: "Bearer ", key: "Not-a-secret-1", claims: { id: "{user}" } };
     expect(step).toMatchObject({ headers: { authorization: { signedJwt } } });

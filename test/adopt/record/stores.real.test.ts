@@ -1,4 +1,4 @@
-// `init` starts projects on real servers, and `record` names the writes of tests that it cannot repeat.
+// `init` starts projects on real servers.
 import { readFileSync, symlinkSync } from "node:fs";
 import { delimiter, dirname, join, resolve } from "node:path";
 import { expect, it, vi } from "vitest";
@@ -56,36 +56,4 @@ await new MongoClient(process.env.MONGODB_URI).db().collection("a").insertOne({}
     { scripts: { start: "node server.js" }, dependencies: { mongodb: "7" } },
   );
   expect(stdout).toContain("✓ app answers GET / with 200");
-});
-
-it("names the writes of tests to MySQL, MongoDB and Redis, but not those of a handler", async () => {
-  const test = String.raw`import { once } from "node:events";
-import { createServer } from "node:http";
-import net from "node:net";
-import { BSON } from "mongodb";
-const store = net.createServer((socket) => socket.resume()).listen(0, "127.0.0.1");
-await once(store, "listening");
-const socket = net.connect(store.address().port, "127.0.0.1");
-const head = Buffer.alloc(21);
-head.writeInt32LE(2013, 12);
-for (const command of [{ find: "users" }, { insert: "users" }, { dropDatabase: 1 }]) socket.write(Buffer.concat([head, BSON.serialize(command)]));
-for (const sql of ["SELECT 1", "insert into users values (1)"]) socket.write(Buffer.from("\x1d\0\0\0\x03" + sql));
-socket.write("*1\r\n$7\r\nflushdb\r\n");
-const app = createServer((_, response) => (socket.write("*2\r\n$3\r\nDEL\r\n$1\r\na\r\n"), response.end())).listen(0, "127.0.0.1");
-await once(app, "listening");
-await fetch("http://127.0.0.1:" + app.address().port);
-process.exit(0);`;
-  const { folder } = await init(
-    "writes",
-    { "server.js": LISTEN, "test.js": test },
-    { scripts: { start: "node server.js" } },
-  );
-  const { stdout } = await faultlineInProcess(folder, ["record", "--", "node", "test.js"]);
-  expect(
-    [...stdout.matchAll(/^! Your tests change (\w+) directly.*?: (.*?)\./gm)].map((match) => match.slice(1)),
-  ).toEqual([
-    ["MongoDB", "insert users, dropDatabase"],
-    ["MySQL", "INSERT users"],
-    ["Redis", "FLUSHDB"],
-  ]);
 });

@@ -1,0 +1,207 @@
+// `record` and `explore` without `init`, on test runs against real stores that ask for a password.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync } from "node:fs";
+import { connect, createServer, type AddressInfo } from "node:net";
+import { join, resolve } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
+import { startServer } from "../../differential/postgres-server.ts";
+import { testFolder } from "../../e2e/run-cli.ts";
+import { findServer, hasServer } from "../../packs/threaded/installed.ts";
+import { writeFiles, type Files } from "../init/run-init.ts";
+
+const root = testFolder().path;
+let postgres: Awaited<ReturnType<typeof startServer>>;
+beforeAll(async () => {
+  postgres = await startServer({}, false);
+});
+afterAll(() => postgres.stop());
+
+function createProject(name: string, files: Files): string {
+  const manifest = JSON.stringify({ type: "module", scripts: { start: "node server.js" } });
+  const folder = writeFiles(join(root, name), { "package.json": manifest, ...files });
+  symlinkSync(resolve("node_modules"), join(folder, "node_modules"));
+  return folder;
+}
+
+async function faultline(folder: string, line: string, env: Record<string, string> = {}) {
+  const options = { cwd: folder, env: { ...process.env, NO_COLOR: "1", ...env } };
+  const child = spawn(process.execPath, [resolve("dist/cli/main.js"), ...line.split(" ")], options);
+  let output = "";
+  for (const stream of [child.stdout, child.stderr]) stream.on("data", (chunk) => (output += String(chunk)));
+  const [code] = (await once(child, "close")) as [number];
+  return { code, output };
+}
+
+async function findFreePort(): Promise<number> {
+  const server = createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const { port } = server.address() as AddressInfo;
+  await new Promise((done) => server.close(done));
+  return port;
+}
+
+/** Starts a server for one test, and waits until it listens. */
+async function startStore(program: string, args: readonly string[], port: number): Promise<void> {
+  const child = spawn(program, args, { stdio: "ignore" });
+  onTestFinished(() => void child.kill("SIGKILL"));
+  for (;;) {
+    const socket = connect(port, "127.0.0.1");
+    const isListening = await once(socket, "connect").then(Boolean, () => false);
+    socket.destroy();
+    if (isListening) return;
+    expect(child.exitCode).toBeNull();
+    await delay(100);
+  }
+}
+
+const SCHEMA = String.raw`
+  DROP SCHEMA IF EXISTS shop CASCADE; CREATE SCHEMA shop; CREATE TYPE shop.state AS ENUM ('new', 'sold');
+  CREATE TABLE shop.items (note text, id int GENERATED ALWAYS AS IDENTITY PRIMARY KEY, stock int CHECK (stock >= 0),
+    state shop.state DEFAULT 'new', data bytea, twice int GENERATED ALWAYS AS (stock * 2) STORED);
+  CREATE TABLE shop.notes (id serial PRIMARY KEY, item int REFERENCES shop.items, at date DEFAULT now()) ;
+  CREATE TABLE shop.events (id int PRIMARY KEY) PARTITION BY RANGE (id);
+  CREATE TABLE shop.early PARTITION OF shop.events FOR VALUES FROM (0) TO (100); CREATE INDEX ON shop.events (id DESC);
+  CREATE VIEW shop.shelf AS SELECT * FROM shop.items;
+  CREATE FUNCTION shop.sell() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.state = ''sold''; RETURN NEW; END';
+  CREATE TRIGGER sell BEFORE UPDATE ON shop.items FOR EACH ROW EXECUTE FUNCTION shop.sell()`;
+
+it(
+  "takes schema, rows and time from the tests, finds their race once, and loses no recording",
+  { timeout: 300_000 },
+  async () => {
+    const folder = createProject("postgres", {
+      "app.js": String.raw`import { Hono } from "hono";
+import pg from "pg";
+export const db = new pg.Pool({ user: "postgres", host: "127.0.0.1" });
+export const app = new Hono();
+export const NOTE = "tab\t \\N é\n";
+app.post("/items/:id/buy", async (c) => {
+  if (Date.now() > Number(c.req.query("until"))) return c.text("late", 410);
+  const [item] = (await db.query("SELECT * FROM shop.shelf WHERE id = $1", [c.req.param("id")])).rows;
+  if (item?.note !== NOTE || item.data[1] !== 255) return c.text("none", 404);
+  const { rows } = await db.query("UPDATE shop.items SET stock = $1 WHERE id = $2 RETURNING state", [item.stock - 1, item.id]);
+  return c.text("ok", rows[0].state === "sold" ? 200 : 500);
+});
+app.post("/items/:id/clear", async (c) => c.text("", (await db.query("UPDATE shop.items SET stock = 1 WHERE id = $1", [c.req.param("id")])).rowCount ? 200 : 404));
+app.get("/rate", (c) => fetch("http://rates.example.test/today").then(() => c.text("ok"), () => c.text("sorry", 502)));`,
+      "server.js":
+        'import { serve } from "@hono/node-server";\nimport { app } from "./app.js";\nserve({ fetch: app.fetch, port: 4100, hostname: "127.0.0.1" });',
+      "test.js": String.raw`import { app, db, NOTE } from "./app.js";
+await db.query(${JSON.stringify(SCHEMA)});
+const insert = async () => (await db.query("INSERT INTO shop.items (note, stock, data) VALUES ($1, 5, $2) RETURNING id", [NOTE, Buffer.from([0, 255])])).rows[0].id;
+await app.request("/items/" + (await insert()) + "/buy?until=" + (Date.now() + 3_600_000), { method: "POST" });
+if (process.env.BREAK) process.exit(1);
+await db.query("DELETE FROM shop.items");
+await app.request("/items/" + (await insert()) + "/clear", { method: "POST" });
+globalThis.fetch = async () => new Response("1");
+await app.request("/rate");
+await db.end();`,
+    });
+    const env = { PGPORT: `${postgres.port}`, UNREAD_TOKEN: "0f-the-shell" };
+    const recorded = await faultline(folder, "record -- node test.js", env);
+    expect(recorded.output).toMatch(/GET \/rate is left out.*502.*\n.*unknown host rates\.example\.test.*http-stub/);
+    expect(recorded.output).toContain("✓ 2 of 3 distinct requests replay in the simulator, with 2 of 2 writing routes");
+    expect(recorded.code).toBe(0);
+    expect(statSync(join(folder, ".faultline")).mode & 0o777).toBe(0o700);
+    expect(readFileSync(join(folder, ".faultline/.gitignore"), "utf8")).toBe("*\n");
+    const copies = join(folder, ".faultline/recording/copies");
+    expect(
+      readdirSync(copies).filter((name) => readFileSync(join(copies, name), "utf8").includes("0f-the-shell")),
+    ).toEqual([]);
+
+    const { code, output } = await faultline(folder, "explore --runs 0 --workers 1 --no-report");
+    expect(output).toMatch(/Finding 1: .*POST \/items\/\d\/buy[^]*app\.js:10/);
+    expect(output).toContain("2 of 2 writing routes paired");
+    expect(code).toBe(1);
+
+    const flow = join(folder, ".faultline/recording/flows/flow-1.yaml");
+    const text = readFileSync(flow, "utf8");
+    expect((await faultline(folder, "record -- node test.js", { ...env, BREAK: "1" })).output).toContain(
+      "stays, because the command did not pass",
+    );
+    appendFileSync(flow, "# Mine.\n");
+    expect((await faultline(folder, "record --replay", env)).output).toContain("flow-1.yaml was edited");
+    expect(readFileSync(flow, "utf8")).toBe(`${text}# Mine.\n`);
+    expect(existsSync(join(folder, ".faultline/attempt/flows/flow-1.yaml"))).toBe(true);
+  },
+);
+
+/** A service that exports its app, and whose route succeeds only with the test's fixture. */
+function createService(name: string, { open, fixture, take }: Record<"open" | "fixture" | "take", string>): string {
+  return createProject(name, {
+    "package.json": '{ "type": "module" }',
+    "app.js": `import fastify from "fastify";\n${open}\nexport const app = fastify();
+app.post("/take", async (_, reply) => reply.code((${take}) ? 200 : 404).send());`,
+    "test.js": `import { app, db } from "./app.js";\n${fixture}\nawait app.inject({ method: "POST", url: "/take" });\nprocess.exit();`,
+  });
+}
+const RECORD = "record --entry app.js -- node test.js";
+const REPLAYS = "✓ 1 of 1 distinct request replay in the simulator, with 1 of 1 writing route";
+
+it("copies Redis, and keeps a recording whose service has no start script", async () => {
+  const port = await findFreePort();
+  await startStore(
+    "redis-server",
+    ["--port", `${port}`, "--bind", "127.0.0.1", "--save", "", "--requirepass", "s3cret"],
+    port,
+  );
+  const folder = createService("redis", {
+    open: `import Redis from "ioredis";\nexport const db = new Redis({ port: ${port}, password: "s3cret", db: 2 });`,
+    fixture: 'await db.multi().hset("h", "é", "1").zadd("z", "inf", "m").rpush("l", "a").pexpire("l", 600000).exec();',
+    take: '(await db.hget("h", "é")) && (await db.zcard("z")) && (await db.pttl("l")) > 0 && (await db.lpop("l"))',
+  });
+  expect(await faultline(folder, "record -- node test.js")).toMatchObject({
+    code: 2,
+    output: expect.stringContaining("--replay --entry FILE"),
+  });
+  expect((await faultline(folder, "record --replay --entry app.js")).output).toContain(REPLAYS);
+});
+
+it.runIf(hasServer("mariadb"))("copies MariaDB", { timeout: 300_000 }, async () => {
+  const port = await findFreePort();
+  const data = writeFiles(join(root, "mariadb-server"), {
+    "init.sql":
+      "CREATE DATABASE shop;\nCREATE USER ann@'127.0.0.1' IDENTIFIED BY 's3cret';\nGRANT ALL ON shop.* TO ann@'127.0.0.1';\n",
+  });
+  const common = [
+    "--no-defaults",
+    `--datadir=${data}/data`,
+    "--innodb-log-file-size=4M",
+    ...(process.getuid?.() === 0 ? ["--user=root"] : []),
+  ];
+  await once(spawn("mariadb-install-db", [...common, "--skip-test-db"], { stdio: "ignore" }), "exit");
+  const own = [`--port=${port}`, "--bind-address=127.0.0.1", `--socket=${data}/socket`, `--init-file=${data}/init.sql`];
+  await startStore(findServer("mariadb")!, [...common, ...own], port);
+  const folder = createService("mariadb", {
+    open: `import mysql from "mysql2/promise";
+export const db = mysql.createPool({ host: "127.0.0.1", port: ${port}, user: "ann", password: "s3cret", database: "shop", multipleStatements: true });`,
+    fixture: `await db.query("CREATE TABLE a (id serial, data blob, note text, n int); CREATE VIEW b AS SELECT * FROM a; " +
+  "CREATE TRIGGER c BEFORE UPDATE ON a FOR EACH ROW BEGIN SET NEW.n = 7; END; INSERT INTO a (data, note) VALUES (X'00ff', ?)", ["it's é\\\\"]);`,
+    take: `(await db.query("UPDATE a SET n = 1; SELECT * FROM b WHERE data = X'00ff' AND n = 7 AND note = ?", ["it's é\\\\"]))[0][1].length`,
+  });
+  expect((await faultline(folder, RECORD)).output).toContain(REPLAYS);
+});
+
+it.runIf(hasServer("mongodb"))("copies MongoDB", { timeout: 300_000 }, async () => {
+  const port = await findFreePort();
+  mkdirSync(join(root, "mongodb-server"));
+  await startStore(
+    findServer("mongodb")!,
+    ["--port", `${port}`, "--dbpath", join(root, "mongodb-server"), "--auth", "--nounixsocket"],
+    port,
+  );
+  const { MongoClient } = await import("mongodb");
+  const client = new MongoClient(`mongodb://127.0.0.1:${port}`);
+  await client.db("admin").command({ createUser: "ann", pwd: "s3cret", roles: ["root"] });
+  await client.close();
+  const folder = createService("mongodb", {
+    open: `import { MongoClient } from "mongodb";
+export const db = new MongoClient("mongodb://ann:s3cret@127.0.0.1:${port}").db("shop").collection("a");`,
+    fixture:
+      "await db.createIndex({ n: 1 }, { unique: true });\nawait db.insertMany(Array.from({ length: 150 }, (_, n) => ({ n, at: new Date(5) })));",
+    take: '(await db.indexExists("n_1")) && (await db.deleteOne({ n: 149, at: new Date(5) })).deletedCount',
+  });
+  expect((await faultline(folder, RECORD)).output).toContain(REPLAYS);
+});
