@@ -52,8 +52,22 @@ export async function bootStack(stack: StackDraft, folder: string, terminal: Ter
     };
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error;
-    return { stack, successes: [], gaps: [], obstacle: { kind: "scenario", text: error.message } };
+    return {
+      stack,
+      successes: [],
+      gaps: listOldImages(stack, error),
+      obstacle: { kind: "scenario", text: error.message },
+    };
   }
+}
+
+/** MySQL 8 rejects statements that were usual before it, such as a GRANT that creates its user. */
+function listOldImages({ nodes }: StackDraft, { code }: ScenarioError): string[] {
+  const old = nodes.filter(({ program, version }) => code === "MYSQL_INIT" && program === "mysql" && version === "5");
+  return old.map(
+    ({ name }) =>
+      `${name}: its image is MySQL 5, but the simulator runs MySQL 8 or later. program: mariadb accepts most scripts for MySQL 5.`,
+  );
 }
 
 function findMissingFiles(nodes: readonly NodeDraft[], project: string): Obstacle | undefined {

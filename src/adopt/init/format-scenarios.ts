@@ -68,14 +68,19 @@ function createStep({ health, route = "/" }: Front): object {
 function formatNodes(nodes: readonly NodeDraft[], folder: string): object[] {
   const toPath = (path: string): string =>
     isAbsolute(path) ? formatPath(folder, path).replace(/^(?!\.\.(\/|$))/, "./") : path;
-  const shared = new Map(nodes.map(({ env }) => [JSON.stringify(env), env]));
+  const shared = new Map(
+    nodes.map(({ env }) => [
+      JSON.stringify(env),
+      env && Object.fromEntries(Object.entries(env).map(([name, value]) => [name, escapeBraces(value)])),
+    ]),
+  );
   return nodes.map(({ name, program, run, args, cwd, count, aliases, after, ready, restart, localhost, ...node }) => {
     const init = (node.init ?? []).map(toPath);
     const all = {
       name,
       program,
       run: run && toPath(run),
-      args,
+      args: args?.map(escapeBraces),
       cwd:
         cwd === undefined || (cwd === findPackageFolder(run ?? "") && run?.includes("node_modules") !== true)
           ? undefined
@@ -93,6 +98,11 @@ function formatNodes(nodes: readonly NodeDraft[], folder: string): object[] {
     };
     return withoutEmpty(all);
   });
+}
+
+/** A scenario would replace these names by those of the node. */
+function escapeBraces(text: string): string {
+  return text.replace(/\{(id|index|peers)\}/g, "{$&}");
 }
 
 function withoutEmpty(values: object): object {

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { mkdir, writeFile } from "node:fs/promises";
+import { chmod, mkdir, realpath, writeFile } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { toolVersion } from "../../lab/run/tool-version.ts";
 import { writeWhole } from "../../report/write-whole.ts";
@@ -10,6 +10,7 @@ import { findStack } from "./find-stack.ts";
 import { formatScenarios } from "./format-scenarios.ts";
 import { describeNextStep, describeStack, findPreparation, listCommands } from "./next-step.ts";
 import { completePackage, newPackage, type TestRunner } from "./package-file.ts";
+import { hasServerPackage } from "./project.ts";
 import { createExamples, createTemplates, type ProjectStyle, type Template } from "./templates.ts";
 
 /** One thing to do with one file, decided before anything is written. */
@@ -48,6 +49,7 @@ export async function initProject(options: InitOptions, terminal: Terminal): Pro
     throw new ScenarioError({ code: "INIT", file: folder, message, expected: "an existing or new folder" });
   }
   const found = findStack(folder, composeFiles);
+  if (found.nodes === undefined && hasServerPackage(folder)) return terminal.print(describeMissingStart(found.gaps));
   const packageFile = packageStep(folder, found.nodes !== undefined);
   const booted = found.nodes !== undefined && boots && !isDryRun ? await bootStack(found, folder, terminal) : undefined;
   const stack = booted?.stack ?? (found.nodes === undefined ? undefined : found);
@@ -116,7 +118,11 @@ function templateStep(folder: string, { path, text, or = [] }: Template): Step {
 async function write(file: string, { text = "", isThere }: Step): Promise<boolean> {
   await mkdir(dirname(file), { recursive: true });
   if (isThere) {
-    await writeWhole(file, text);
+    // A link stays a link, and the file keeps its mode.
+    const target = await realpath(file);
+    const { mode } = statSync(target);
+    await writeWhole(target, text);
+    await chmod(target, mode);
     return true;
   }
   try {
@@ -132,6 +138,15 @@ function formatStep({ path, text, isThere, note }: Step, isDryRun: boolean, colo
   if (text === undefined) return `${colors.dim("–")} ${path}  ${colors.dim(note)}`;
   const verb = isThere ? note : isDryRun ? "would be written" : "written";
   return `${colors.green(isDryRun ? "+" : "✓")} ${colors.bold(path)}  ${colors.dim(isThere && isDryRun ? verb.replace(/^gets/, "would get") : verb)}`;
+}
+
+function describeMissingStart(gaps: readonly string[]): string {
+  return (
+    gaps.map((gap) => `${gap}\n`).join("") +
+    "This project has a service, but no script starts it, so nothing was written.\n" +
+    "\nNext, add a start script to package.json, or record the tests and name the file that starts it:\n" +
+    "  npx faultline record --entry FILE -- npm test\n"
+  );
 }
 
 function describeExamples(folder: string, { runner, hasOwnTest }: PackageStep): string {

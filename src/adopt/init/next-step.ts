@@ -1,4 +1,5 @@
 // The end of `init`'s output: the stack, what works, and the one next step.
+import { readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { shellWord } from "../../trace/replay-line.ts";
 import type { Colors } from "../terminal.ts";
@@ -53,6 +54,8 @@ export function describeNextStep({ folder, scenario, stack, booted }: Ending, co
   ];
   const seen = `\nIn the simulator:\n${lines.map((line) => `${line}\n`).join("")}`;
   const { install, build } = findPreparation(folder);
+  const command = findTestCommand(folder);
+  const orRecord = `\nOr take the schema and the variables from your tests:\n${listCommands(folder, [`npx faultline record -- ${command ?? "YOUR TEST COMMAND"}`])}`;
   if (obstacle?.kind === "install") {
     const below = formatPath(resolve(folder), obstacle.folder ?? resolve(folder));
     const isOwn =
@@ -62,22 +65,34 @@ export function describeNextStep({ folder, scenario, stack, booted }: Ending, co
     return seen + step("install the packages", isOwn ? install : `${install} --prefix ${shellWord(below)}`, run);
   }
   if (obstacle?.kind === "build") return seen + step("build the project", ...(build === undefined ? [] : [build]), run);
-  if (obstacle?.kind === "scenario") return seen + step("solve that, and start the stack again", run);
-  if (obstacle?.advice !== undefined) return seen + step(`${obstacle.advice} in ${scenario}`, `${run} --logs`);
-  if (obstacle !== undefined) return seen + step("read what the programs print", `${run} --logs`);
+  if (obstacle?.kind === "scenario") return seen + step("solve that, and start the stack again", run) + orRecord;
+  if (obstacle?.advice !== undefined)
+    return seen + step(`${obstacle.advice} in ${scenario}`, `${run} --logs`) + orRecord;
+  if (obstacle !== undefined) return seen + step("read what the programs print", `${run} --logs`) + orRecord;
   if (stack.front === undefined)
     return seen + step("search for faults that break it", `npx faultline explore ${scenario}`);
+  const collection = command === undefined ? findCollection(folder) : undefined;
+  const sender = collection === undefined ? command : `npx newman run ${shellWord(collection)}`;
+  const text =
+    collection === undefined ? "record the requests of your tests" : "start the service, record its Postman collection";
+  return (
+    seen +
+    step(
+      `${text}, and search them for races`,
+      `npx faultline record -- ${sender ?? "YOUR TEST COMMAND"}`,
+      "npx faultline explore",
+    )
+  );
+}
+
+function findTestCommand(folder: string): string | undefined {
   const { scripts = {} } = readPackage(folder);
   const test = TEST_SCRIPTS.find(
     (name) => scripts[name] !== undefined && !/^(vitest run|node --test test\/\*\.test\.mjs)$/.test(scripts[name]),
   );
-  const command = test === undefined ? "YOUR TEST COMMAND" : test === "test" ? "npm test" : `npm run ${test}`;
-  return (
-    seen +
-    step(
-      "record the requests of your tests, and search them for races",
-      `npx faultline record -- ${command}`,
-      "npx faultline explore",
-    )
-  );
+  return test === undefined ? undefined : test === "test" ? "npm test" : `npm run ${test}`;
+}
+
+function findCollection(folder: string): string | undefined {
+  return readdirSync(folder).find((name) => name.endsWith(".postman_collection.json"));
 }

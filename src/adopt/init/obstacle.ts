@@ -1,4 +1,6 @@
 // Names the first thing that stopped a stack, from the result of its run and from what its programs printed.
+import { existsSync } from "node:fs";
+import { dirname } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { placeOf, programFrames } from "../../lab/run/stack-frames.ts";
 import type { RunResult } from "../../trace/result.ts";
@@ -87,6 +89,12 @@ function diagnose(text: string, node: string, variables: Readonly<Record<string,
   if (missing !== undefined)
     return { kind: /^[./]/.test(missing) && !missing.includes("node_modules") ? "build" : "install" };
   if (/ENOENT.*[\\/](dist|build|out|\.next)[\\/]/.test(text)) return { kind: "build" };
+  const outside = /ENOENT.*'(\/[^']+)'/.exec(text)?.[1];
+  if (outside !== undefined && !existsSync(dirname(outside)))
+    return {
+      kind: "other",
+      advice: `supply ${outside}, which only the container has, with files: { ${outside}: FILE } on ${node}`,
+    };
   if (/relation .* does not exist|Table .* doesn't exist/.test(text))
     return {
       kind: "other",

@@ -15,6 +15,8 @@ const NO_TEST = 'echo "Error: no test specified" && exit 1';
 /** The version of vitest that goes with this version of the package. */
 const VITEST = "^4.1.0";
 
+const BOM = /^\uFEFF/;
+
 /** A `package.json` with what it lacked, and what of it stays as it was though a project would have it otherwise. */
 interface PackageChange {
   /** `undefined` when nothing is missing. */
@@ -78,17 +80,23 @@ export function completePackage(text: string, file: string, version: string): Pa
   };
   const indent = /^[ \t]+(?=")/m.exec(text)?.[0] ?? "  ";
   return {
-    text: json(changed, indent),
+    text: keepForm(json(changed, indent), text),
     added: [...newScripts.map(([name]) => `script "${name}"`), ...newPackages.map(([name]) => name)],
     kept,
     runner,
   };
 }
 
+/** Gives a new text the byte order mark, the line ends and the last line of the old one. */
+function keepForm(text: string, old: string): string {
+  const lines = text.trimEnd().replaceAll("\n", old.includes("\r\n") ? "\r\n" : "\n");
+  return (BOM.exec(old)?.[0] ?? "") + lines + old.slice(old.trimEnd().length);
+}
+
 function parse(text: string, file: string): Readonly<Record<string, unknown>> {
   let value: unknown;
   try {
-    value = JSON.parse(text);
+    value = JSON.parse(text.replace(BOM, ""));
   } catch {
     value = undefined;
   }

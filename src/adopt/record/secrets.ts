@@ -1,17 +1,11 @@
 // Keeps real secrets out of recorded steps. A value that stands in the project's code is test data, and stays.
 import { createHmac } from "node:crypto";
 import { unescape } from "node:querystring";
-import { isSecretName } from "../../trace/secrets/masks.ts";
-import { findVariableSecrets } from "../../trace/secrets/variables.ts";
+import type { Plain } from "../../trace/plain.ts";
+import { findTextSecrets, findVariableSecrets, isSecretField } from "../../trace/secrets/variables.ts";
 import { findToken, splitPair } from "./parse-request.ts";
 import { mapTexts, type Keys } from "./step-keys.ts";
 
-const JWT = /\beyJ[\w-]+\.[\w-]+\.[\w-]+/g;
-/** Keys of well-known providers, which are secrets wherever they stand. */
-const PROVIDER_KEY =
-  /\b(?:[sr]k_live_|sk-|whsec_|gh[opsur]_|github_pat_|glpat-|xox[a-z]-|AKIA|AIza|SG\.)(?=[\w.-]*\d)[\w.-]{16,}/g;
-const OTHER_NAME =
-  /^(x-)?(auth|key|pwd|pin|otp|sig|signature|session(-?id)?|jwt)$|(access|private|client)[_-]?key$|-(auth|key|session)$/i;
 const PASSWORD_HASH = /^\$(2[abxy]|argon2\w*|scrypt|pbkdf2[\w-]*)\$/;
 
 /** A short secret or a plain word occurs by chance, so it is replaced only where it is a whole value. */
@@ -50,8 +44,35 @@ export class SecretFilter {
       return { ...keys, ...(mapTexts(sent, (text, key) => this.#inParts(text, key, work)) as Keys) };
     };
     // A secret that one step shows by its name is replaced in all others too.
-    for (const keys of steps) change(keys, (text, key) => (this.#learn(text, key), text));
-    return steps.map((keys) => change(keys, (text) => this.#replace(text)));
+    for (const keys of steps)
+      change(keys, (text, key) => {
+        this.#learn(text, key);
+        return text;
+      });
+    const withJson = steps.map((keys) =>
+      keys["json"] === undefined ? keys : { ...keys, json: this.#inJson(keys["json"], "") },
+    );
+    return withJson.map((keys) => change(keys, (text) => this.#replace(text)));
+  }
+
+  /**
+   * Replaces the numbers that are secrets, and learns the texts below a secret's key.
+   *
+   * @param place  The nearest key around the value that names a secret; empty if none does.
+   */
+  #inJson(value: Plain, place: string): Plain {
+    if (typeof value === "string" && place !== "") this.#learn(value, place);
+    if (typeof value === "number" && /pass|pwd|pin|otp/i.test(place)) {
+      this.places.add(place);
+      return Number("1".repeat(`${value}`.length));
+    }
+    if (Array.isArray(value)) return (value as readonly Plain[]).map((item) => this.#inJson(item, place));
+    if (typeof value !== "object" || value === null) return value;
+    const parts = Object.entries(value).map(([key, part]) => [
+      key,
+      this.#inJson(part, isSecretField(key) ? key : place),
+    ]);
+    return Object.fromEntries(parts) as Keys;
   }
 
   /** Applies some work to each value in a text that has a syntax of its own. */
@@ -73,7 +94,7 @@ export class SecretFilter {
         .join("; ");
     if (key === "body" || key === "query")
       return work(
-        text.replace(
+        work(text, "").replace(
           /(\w+)("?\s*[:=>]\s*"?)([^"<&\s,)]+)/g,
           (_, name: string, sign: string, value: string) => name + sign + work(value, name),
         ),
@@ -87,8 +108,9 @@ export class SecretFilter {
   }
 
   #learn(text: string, key: string): void {
-    const isSecret = isSecretName(key) || OTHER_NAME.test(key);
-    for (const [secret] of [...text.matchAll(JWT), ...text.matchAll(PROVIDER_KEY)]) this.#add(secret, key);
+    const isSecret = isSecretField(key);
+    for (const secret of findTextSecrets(text))
+      if (!/[{}]|^Not-a-secret/.test(secret) && !this.#isInCode(secret)) this.#add(secret, key);
     for (const [secret, names] of this.#inVariables)
       if (isDistinct(secret) ? text.includes(secret) : text === secret && isSecret)
         if (names.some((name) => this.#sources.stackNames.has(name)) || !this.#isInCode(secret)) this.#add(secret, key);

@@ -21,7 +21,7 @@ export const processFields = {
   env: envSchema
     .optional()
     .describe(
-      "With `run` or `command`: environment variables, as a map or a list of KEY=VALUE. `{id}` becomes the node's name, `{index}` its number in its group, and `{peers}` the names of its peers, separated by commas. `{ eachPeer: TEXT }` repeats a text for each other node of the group.",
+      "With `run` or `command`: environment variables, as a map or a list of KEY=VALUE. `{id}` becomes the node's name, `{index}` its number in its group, and `{peers}` the names of its peers, separated by commas. `{{id}}` is the text `{id}`. `{ eachPeer: TEXT }` repeats a text for each other node of the group.",
     ),
   envFile: oneOrMore(z.string().min(1), "a file, such as .env.test, or a list of files")
     .optional()

@@ -2,7 +2,7 @@
 import { maskSecrets, isSecretName, MASK } from "../../trace/secrets/masks.ts";
 import { maskKey, Secrets } from "../../trace/secrets/secrets.ts";
 import { looksLikeKey } from "../../trace/secrets/spelling-index.ts";
-import { findVariableSecrets } from "../../trace/secrets/variables.ts";
+import { findVariableSecrets, isSecretVariable } from "../../trace/secrets/variables.ts";
 import { readEnvFile } from "../scenario/env-file.ts";
 import { ScenarioError } from "../scenario/problems.ts";
 
@@ -49,7 +49,7 @@ export function listEnvFiles(scenario: unknown): string[] {
 /** Returns a scenario without its secrets. The values that {@link findScenarioSecrets} finds by name go at any length. */
 export function maskScenario<Data>(scenario: Data, secrets = findScenarioSecrets(scenario)): Data {
   const mask = (data: unknown, name: string, parent: string): unknown => {
-    if (Array.isArray(data)) return data.map((item) => mask(item, name, parent));
+    if (Array.isArray(data)) return data.map((item, i) => mask(item, nameItem(name, data[i - 1]), parent));
     if (typeof data === "object" && data !== null) {
       const masked = new Map<string, unknown>();
       for (const [key, value] of Object.entries(data)) {
@@ -71,9 +71,12 @@ function findOwnSecrets(entry: Entry): string[] {
   const { name, value, parent } = entry;
   if (parent === "env") return findVariableSecrets(name, value).flatMap((one) => [one, ...one.split(NODE_PLACEHOLDER)]);
   const written = withoutTemplates(entry);
-  if (/pass(word)?$/i.test(name) && isSecretName(name)) return written === value ? [value] : [];
+  const isKey =
+    (parent === "signedJwt" && name === "key") ||
+    (name.startsWith("--") && isSecretVariable(name.replaceAll("-", "_")));
+  if (isKey || (/pass(word)?$/i.test(name) && isSecretName(name))) return written === value ? [value] : [];
   const inUrls: string[] = [];
-  if (written.includes("://")) maskSecrets(written, (secret) => inUrls.push(secret) > 0);
+  if (/:\/\/|IDENTIFIED /i.test(written)) maskSecrets(written, (secret) => inUrls.push(secret) > 0);
   return inUrls;
 }
 
@@ -87,12 +90,18 @@ function listEntries(data: unknown, name = "", parent = "", entries: Entry[] = [
     const [, key, value = ""] = (name === "env" && /^([^=]+)=(.*)/s.exec(data)) || [];
     entries.push(key === undefined ? { name, value: data, parent } : { name: key, value, parent: name });
   } else if (typeof data === "number" && parent === "env") entries.push({ name, value: String(data), parent });
-  else if (Array.isArray(data)) for (const item of data) listEntries(item, name, parent, entries);
+  else if (Array.isArray(data))
+    for (const [i, item] of data.entries()) listEntries(item, nameItem(name, data[i - 1]), parent, entries);
   else if (typeof data === "object" && data !== null)
     for (const [key, value] of Object.entries(data))
       if (key === "eachPeer") listEntries(value, name, parent, entries);
       else listEntries(value, key, name, entries);
   return entries;
+}
+
+/** An argument of a program is named by the option before it, as in `--password VALUE`. */
+function nameItem(list: string, previous: unknown): string {
+  return list === "args" && typeof previous === "string" && /^--[\w-]+$/.test(previous) ? previous : list;
 }
 
 function readEntries(path: string): Entry[] {

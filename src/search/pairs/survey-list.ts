@@ -75,7 +75,10 @@ function describeRecording({ rules, facts }: List, steps: readonly SurveyedStep[
   const { name, leftOut = [] } = rules.serializable?.recording ?? {};
   if (name === undefined) return {};
   const routes = facts.map(({ route }) => route);
-  const writing = routes.filter((_, i) => steps[i]?.isAccepted === true && steps[i].changesData === true);
+  const writing = routes.filter((_, i) => {
+    const { isAccepted, changesData = false, hasHiddenState } = steps[i] as SurveyedStep;
+    return isAccepted && (changesData || (hasHiddenState && facts[i]?.isRead === false));
+  });
   return { recording: { name, routes, writingRoutes: [...new Set(writing)], leftOut } };
 }
 

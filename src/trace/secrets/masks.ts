@@ -12,14 +12,14 @@ const NAME = String.raw`[\w-]{0,40}(?:${WORDS})[\w-]{0,40}`;
 const QUOTED = String.raw`"[^"\\]*(?:\\.[^"\\]*)*"?|'[^'\\]*(?:(?:\\.|'')[^'\\]*)*'?`;
 const HEADER = "authorization|cookie|api-key|-token|-secret";
 
-const SECRET_NAME = new RegExp(`${WORDS}|(?:^|_)pass$`, "i");
+const SECRET_NAME = new RegExp(`${WORDS}|(?:^|_|new|old|user)(?:pass|pwd)$`, "i");
 const SETTING_NAME =
   /[_-](ttl|prefix|file|path|dir|name|header|rounds|length|enabled|required|expir\w*|algorithm|ms|seconds|type|status|at|count|limit|timeout|mode|ur[li]|endpoint|host|domain|issuer|audience|(?<!key_|secret_)id)$/i;
-const HINT = new RegExp(`${WORDS}|://|Bearer |Basic `, "i");
+const HINT = new RegExp(`${WORDS}|://|Bearer |Basic |IDENTIFIED `, "i");
 
 /** Each pattern has two groups: the text before a secret, and the secret. These are safe in source code, too. */
 const LITERALS = [
-  new RegExp(String.raw`(\b${NAME}["']?(?:\s*[:=]\s*)|\bPASSWORD )(${QUOTED})`, "gi"),
+  new RegExp(String.raw`(\b${NAME}["']?(?:\s*[:=]\s*)|\bPASSWORD |\bIDENTIFIED (?:WITH \w+ )?BY )(${QUOTED})`, "gi"),
   /(:\/\/[^\s:/@]*:)([^\s/]+(?=@)|[^\s/@\d][^\s/@]*…)/g,
   /\b((?:Bearer|Basic) )((?![a-z]+\b)[\w.~+/=-]{8,})/g,
 ];

@@ -1,5 +1,5 @@
 // Recognises the secrets in environment variables, by their names and by their forms.
-import { isSettingName } from "./masks.ts";
+import { isSecretName, isSettingName, maskSource } from "./masks.ts";
 import { looksLikeKey } from "./spelling-index.ts";
 
 const SECRET_NAME =
@@ -12,11 +12,27 @@ const ENDS_AS_SECRET = /(PASS(WORD)?|PWD?|PIN|SECRET|TOKEN|KEY)$/i;
 /** Keys with the prefixes of well-known providers, JSON Web Tokens, and long words of letters and digits. */
 const KEY_FORM =
   /^([sr]k[_-]\w|whsec_|gh[opsur]_|github_pat_|glpat-|xox[a-z]-|AKIA|AIza|SG\.|eyJ).{8}|(?<![A-Za-z\d])(?=[A-Za-z]*\d)(?=\d*[A-Za-z])[A-Za-z\d]{20}/;
+const FIELD_NAME =
+  /^(x-)?(auth|key|pin|otp|sig|signature|session(-?id)?|jwt)$|(access|private|client)[_-]?key$|-(auth|key|session)$/i;
+const SECRET_FORM =
+  /\beyJ[\w-]+\.[\w-]+\.[\w-]+|\b(?:[sr]k_live_|sk-|whsec_|gh[opsur]_|github_pat_|glpat-|xox[a-z]-|AKIA|AIza|SG\.)(?=[\w.-]*\d)[\w.-]{16,}|(?<=PRIVATE KEY-----\s)[^-]{8,}(?=\s-----END)/g;
 const URL_PARTS = /\b[a-z][a-z\d+.-]*:\/\/(?:([^\s:/@]*)(?::(\S*))?@)?[^\s/?#]*([^\s?#]*)(\S*)/gi;
 
 /** True if the name of a variable says that its value is a secret, or a URL with one. */
 export function isSecretVariable(name: string): boolean {
   return SECRET_NAME.test(name) && !isSettingName(name.replace(/_?UR[LI]$/i, "")) && !ENTRY_KEY.test(name);
+}
+
+/** True for a header, a parameter or a field of a request whose value opens something. */
+export function isSecretField(name: string): boolean {
+  return isSecretName(name) || FIELD_NAME.test(name);
+}
+
+/** Lists the secrets that any text may hold: tokens, the keys of providers, private keys, and values that follow their names. */
+export function findTextSecrets(text: string): string[] {
+  const secrets = [...text.matchAll(SECRET_FORM)].map(([secret]) => secret);
+  maskSource(text, (secret) => secrets.push(secret) > 0);
+  return secrets;
 }
 
 /** Lists the secrets in a variable: its whole value, or the parts of it that are keys and passwords. */

@@ -1,12 +1,9 @@
+import { MASK, maskSecrets } from "../../../trace/secrets/masks.ts";
+import { findVariableSecrets, isSecretVariable } from "../../../trace/secrets/variables.ts";
+
 /** Replaces each secret. Nothing in a simulation reaches a real service, so any value will do. */
 export const PLACEHOLDER = "not-a-secret";
 
-const SECRET_NAME = /PASS|PWD|SECRET|TOKEN|(^|_|API)KEY(S?$|_)|CREDENTIAL|PRIVATE|SALT|DSN|WEBHOOK/i;
-/** Settings of a secret, such as `TOKEN_TTL=15m` or `KEY_PREFIX=app`. */
-const SETTING_NAME =
-  /_(TTL|PREFIX|FILE|PATH|NAME|HEADER|ROUNDS|LENGTH|ENABLED|REQUIRED|EXPIR\w*|ALGORITHM|MS|SECONDS|MINUTES|HOURS|DAYS|PERIOD|TIMEOUT|LIFETIME|AGE|SIZE|LIMIT)$/i;
-/** A long word of letters and digits, as keys are. */
-const RANDOM = /(?=[\w+=-]*\d)(?=[\w+=-]*[A-Za-z])[A-Za-z\d+=_]{24,}/;
 const URL_PASSWORD = /\b([a-z][a-z\d+.-]*):\/\/([^\s:/@]*):(\S*)@/gi;
 
 /** A value that calls itself no secret. Its form may matter to the program. */
@@ -24,13 +21,18 @@ export function hasRedisPassword(name: string, value: string): boolean {
 /** Returns a value without its secret. */
 export function redact(name: string, value: string): string {
   if (/^(|0|1|true|false|yes|no)$/i.test(value)) return value;
-  if (REDIS_PASSWORD.test(name) && !SETTING_NAME.test(name)) return PLACEHOLDER;
-  if (SECRET_NAME.test(name) && !SETTING_NAME.test(name) && !/_UR[LI]$/i.test(name))
+  const secrets = findVariableSecrets(name, value);
+  if (isSecretVariable(name) && secrets.includes(value)) {
+    if (REDIS_PASSWORD.test(name)) return PLACEHOLDER;
     return SAMPLE.test(value) ? value : createPlaceholder(value);
-  const safe = value
-    .replace(URL_PASSWORD, `$1://$2:${PLACEHOLDER}@`)
-    .replace(/((?:password|passwd|pwd|secret|token|api[-_]?key)=)[^\s&;]+/gi, `$1${PLACEHOLDER}`);
-  return RANDOM.test(safe) ? safe.replace(new RegExp(RANDOM, "g"), PLACEHOLDER) : safe;
+  }
+  // The password of a URL is often a word that also names its user or its database.
+  const safe = value.replace(URL_PASSWORD, `$1://$2:${PLACEHOLDER}@`);
+  const others = findVariableSecrets(name, safe).filter((secret) => secret !== "");
+  return maskSecrets(others.reduce((text, secret) => text.replaceAll(secret, PLACEHOLDER), safe)).replaceAll(
+    MASK,
+    PLACEHOLDER,
+  );
 }
 
 /** A long key keeps its length, and a hexadecimal one its alphabet. */
