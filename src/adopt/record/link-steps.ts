@@ -45,6 +45,7 @@ class Linker {
   readonly #users = new Map<string, string>();
   /** The segments that have stood in a path as its fixed words. */
   readonly #routeWords = new Set<string>();
+  #userCount = 0;
 
   constructor(options: LinkOptions) {
     this.#options = options;
@@ -60,7 +61,11 @@ class Linker {
     const { path, resource } = this.#linkPath(request);
     const body = this.#linkValue(request.body, "") as Keys;
     const headers = this.#linkHeaders(request);
-    const sent = { request: `${exchange.method} ${path}`, ...(Object.keys(headers).length > 0 && { headers }), ...body };
+    const sent = {
+      request: `${exchange.method} ${path}`,
+      ...(Object.keys(headers).length > 0 && { headers }),
+      ...body,
+    };
     const user = this.#findUser(request, exchange);
     const isFromPost = exchange.method === "POST";
     const { isStored } = this.#options;
@@ -75,8 +80,10 @@ class Linker {
   #findUser({ cookies }: ParsedRequest, exchange: Exchange): string | undefined {
     const known = cookies.map((pair) => this.#users.get(pair.join("="))).find((user) => user !== undefined);
     if (exchange.cookies.length === 0) return known;
-    const user = known ?? `user${new Set(this.#users.values()).size + 1}`;
-    for (const pair of listSetCookies(exchange)) this.#users.set(pair.join("="), user);
+    const user = known ?? `user${++this.#userCount}`;
+    // A jar sends no Secure cookie over HTTP, as a test may. Such a cookie becomes a kept value in the header.
+    const plain = exchange.cookies.filter((line) => !/;\s*secure\s*(;|$)/i.test(line));
+    for (const pair of listSetCookies({ ...exchange, cookies: plain })) this.#users.set(pair.join("="), user);
     return user;
   }
 
@@ -86,9 +93,16 @@ class Linker {
       .map(([name, value]) => `${name}=${this.#findMark(unescape(value), name) ?? value}`);
     const linked = mapTexts(headers, (text, name) => {
       const marked = this.#linkText(text, name);
-      return marked === text ? (this.#signAgain(text) ?? text) : marked;
+      return marked === text ? (this.#linkBasic(text) ?? this.#signAgain(text) ?? text) : marked;
     }) as Keys;
     return ownCookies.length === 0 ? linked : { ...linked, cookie: ownCookies.join("; ") };
+  }
+
+  /** The user or the password of Basic authentication may come from an answer. */
+  #linkBasic(header: string): Keys | undefined {
+    const credentials = Buffer.from(/^Basic (\S+)$/i.exec(header)?.[1] ?? "", "base64").toString();
+    const linked = credentials.replace(/[^:]+/g, (part) => this.#findMark(part, "") ?? part);
+    return linked === credentials ? undefined : { basicAuth: linked };
   }
 
   /** No answer had this token, so the test has signed it. */
@@ -185,5 +199,7 @@ function listValues(value: Plain, path: string): Offer[] {
   if (Array.isArray(value))
     return (value as readonly Plain[]).slice(0, ITEMS_MAX).flatMap((item, i) => listValues(item, `${path}[${i}]`));
   if (typeof value !== "object" || value === null) return [];
-  return Object.entries(value).flatMap(([key, part]) => (/^$|[.[\]\s{}]/.test(key) ? [] : listValues(part, `${path}.${key}`)));
+  return Object.entries(value).flatMap(([key, part]) =>
+    /^$|[.[\]\s{}]/.test(key) ? [] : listValues(part, `${path}.${key}`),
+  );
 }

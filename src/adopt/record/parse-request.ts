@@ -49,7 +49,8 @@ export function parseRequest(exchange: Exchange): ParsedRequest | undefined {
   const { pathname, search } = new URL(exchange.url);
   const { "content-type": type = "", cookie = "", ...given } = exchange.headers;
   const isSigned = Object.keys(given).some((name) => /signature|hmac|digest/.test(name));
-  const body = exchange.body === undefined || "content-encoding" in given ? undefined : parseBody(exchange.body, type, isSigned);
+  const body =
+    exchange.body === undefined || "content-encoding" in given ? undefined : parseBody(exchange.body, type, isSigned);
   if (body === undefined) return undefined;
   const headers = Object.entries(given).filter(
     ([name, value]) =>
@@ -85,7 +86,7 @@ function parseBody(bytes: string, type: string, isSigned: boolean): Keys | undef
   if (text === undefined) return undefined;
   if (isSigned || isLatin1(type)) return { body: text };
   const json = /json/i.test(type) ? parseJson(text) : undefined;
-  if (json !== undefined) return hasGenerator(json) || text.includes('"signedJwt"') ? { body: text } : { json };
+  if (json !== undefined) return hasGenerator(json) || /"(signedJwt|basicAuth)"/.test(text) ? { body: text } : { json };
   if (!/x-www-form-urlencoded/i.test(type)) return { body: text };
   const fields = new URLSearchParams(text);
   if (String(fields).includes(encodeURIComponent("\ufffd"))) return { body: text };

@@ -1,4 +1,4 @@
-// Values that scenarios write for requests and responses: `{name}` in text, `oneOf`, `between` and `signedJwt`.
+// Values that scenarios write for requests and responses: `{name}` in text, `oneOf`, `between`, `signedJwt` and `basicAuth`.
 // eslint-disable-next-line no-restricted-imports -- A signature depends only on its input.
 import { createHmac } from "node:crypto";
 import { z } from "zod";
@@ -29,6 +29,7 @@ export interface Names {
 export const PLACEHOLDER = /\{\{([A-Za-z_][\w.[\]-]*)\}\}|\{([A-Za-z_][\w.[\]-]*)\}/g;
 export const ONLY_PLACEHOLDER = /^\{([A-Za-z_][\w.[\]-]*)\}$/;
 const TOKEN = "signedJwt";
+const BASIC = "basicAuth";
 const GENERATORS = ["oneOf", "between"];
 
 export const valueSchema: z.ZodType<Plain, Plain> = plainSchema as z.ZodType<Plain, Plain>;
@@ -71,6 +72,8 @@ export function fillValue(value: Plain, scope: Scope): Plain {
   const [key, list] = entries.length === 1 ? (entries[0] ?? []) : [];
   if (key === "oneOf" && isList(list)) return fillValue(list[scope.random.integer(0, list.length - 1)] ?? null, scope);
   if (key === "between" && isList(list)) return scope.random.integer(Number(list[0]), Number(list[1]));
+  if (key === BASIC && typeof list === "string")
+    return `Basic ${Buffer.from(fillText(list, scope)).toString("base64")}`;
   if (key === TOKEN && isObject(list))
     return toText(list["prefix"]) + signToken(fillValue(list["claims"] ?? {}, scope), toText(list["key"]));
   return Object.fromEntries(entries.map(([name, part]) => [name, fillValue(part, scope)]));
@@ -181,7 +184,7 @@ export function validateHeaders(headers: PlainObject | undefined, path: Path, na
     else if (
       typeof value === "object" &&
       !hasGenerator(value) &&
-      !(isObject(value) && TOKEN in value) &&
+      !(isObject(value) && (TOKEN in value || BASIC in value)) &&
       readDigits(value) === undefined
     )
       report(place, 'text, with quotes around a "{name}"');

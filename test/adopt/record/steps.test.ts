@@ -175,6 +175,15 @@ describe("values that flow", () => {
   });
 });
 
+it("keeps a token that returns inside of Basic authentication, and a Secure cookie", () => {
+  const headers = { authorization: `Basic ${btoa("ann:t0k3n-of-ann")}`, cookie: "sid=s3ss1on" };
+  const [, step] = toSteps([
+    http("POST /keys", {}, { token: "t0k3n-of-ann" }, { cookies: ["sid=s3ss1on; Secure"] }),
+    http("POST /jobs", {}, {}, { headers }),
+  ]);
+  expect(step?.["headers"]).toEqual({ authorization: { basicAuth: "ann:{token}" }, cookie: "sid={sid}" });
+});
+
 describe("secrets", () => {
   const filter = (code = "") =>
     new SecretFilter({
@@ -215,6 +224,19 @@ describe("secrets", () => {
       { headers: { authorization: basic("ann:Not-a-secret-1") } },
     ]);
     expect([...secrets.env]).toEqual([["ADMIN_KEY", "Not-a-secret-3"]]);
+  });
+
+  it("are found as numbers, below their key, in inner texts and by their form", () => {
+    const json = {
+      pin: 907107,
+      password: { first: "MadeUp-1" },
+      newPass: "MadeUp-2",
+      query: 'mutation { login(password: "one MadeUp-3") { id } }',
+      variables: '{"password":"MadeUp-4"}',
+      urls: ["postgres://ann:MadeUp-5@db.example/app", "https://app.example/cb?token=MadeUp-6"],
+      file: "-----BEGIN PRIVATE KEY-----\nMadeUp7AAAA\n-----END PRIVATE KEY-----",
+    };
+    expect(JSON.stringify(filter().protect([{ request: "POST /a", json }]))).not.toMatch(/MadeUp|907107/);
   });
 
   it("sign no token: one that a test made is signed again, with the ids of the replay", () => {
