@@ -83,5 +83,10 @@ export interface RequestList {
   /** @param config  The settings of the workload's first client. */
   createPlayer(env: NodeEnv, config: object): ListPlayer;
   /** Returns a program that sends the steps of an entry with an overlap to a real server. */
-  writeScript?(entry: { readonly fields: WorkloadKeys; readonly keys: number }): string | undefined;
+  writeScript?(entry: {
+    readonly fields: WorkloadKeys;
+    readonly keys: number;
+    /** The entry in which the search found the overlap. */
+    readonly searched?: WorkloadKeys | undefined;
+  }): string | undefined;
 }

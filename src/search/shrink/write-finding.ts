@@ -86,15 +86,20 @@ export async function writeFinding(
   const source = await writeScenario(join(folder, input.name + findExtension(origin)), input, origin);
   const result = { ...run.result, source };
   const { directory } = await writeRun(folder, result, run.trace, { isBare, shrunkFrom: origin.source?.path });
-  const proof = await writeProof(join(folder, `${input.name}.cjs`), recheck(origin, input));
+  const proof = await writeProof(join(folder, `${input.name}.cjs`), recheck(origin, input), origin);
   return { files: { scenario: source.path, folder: directory, ...(proof && { proof }) }, run: { ...run, result } };
 }
 
 /** @returns the path; `undefined` for a scenario without an overlap. */
-async function writeProof(path: string, { scenario }: LoadedScenario): Promise<string | undefined> {
+async function writeProof(
+  path: string,
+  { scenario }: LoadedScenario,
+  origin: LoadedScenario,
+): Promise<string | undefined> {
   const spec = hasComparedStep(scenario) ? scenario.workload[findListWorkload(scenario)] : undefined;
   const list = spec && (await findWorkload(scenario, spec.kind).loadList?.());
-  const text = spec && list?.writeScript?.({ fields: spec.fields, keys: spec.keys ?? KEYS });
+  const searched = origin.scenario.workload[findListWorkload(origin.scenario)]?.fields;
+  const text = spec && list?.writeScript?.({ fields: spec.fields, keys: spec.keys ?? KEYS, searched });
   if (text === undefined) return undefined;
   await writeWhole(path, text);
   return path;

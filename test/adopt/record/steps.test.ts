@@ -9,6 +9,7 @@ import { addRoute, type RecordedRequest, type Recording } from "../../../src/ado
 import { SecretFilter } from "../../../src/adopt/record/secrets.ts";
 import { chooseVariables } from "../../../src/adopt/record/service.ts";
 import type { Keys } from "../../../src/adopt/record/step-keys.ts";
+import { writeProofScript } from "../../../src/packs/http/list/proof-script.ts";
 
 let clock = 0;
 
@@ -252,4 +253,12 @@ describe("secrets", () => {
     expect(step).toMatchObject({ headers: { authorization: { signedJwt } } });
     expect([...secrets.env]).toEqual([["JWT_SECRET", "Not-a-secret-1"]]);
   });
+});
+
+it("ends a proof script with the recorded reads that its steps have the names for", () => {
+  const login = { request: "POST /login", keep: { token: "json.token" } };
+  const searched = { steps: [login, { request: "GET /me?t={token}" }, { request: "GET /orders/{order}" }] };
+  const steps = [login, { overlap: [{ request: "POST /pay" }, { request: "POST /pay" }] }];
+  const script = writeProofScript({ fields: { steps }, keys: 1, searched });
+  expect(script).toContain('const after = [\n  {"request":"GET /me?t={token}"},\n];');
 });

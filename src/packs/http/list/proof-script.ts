@@ -2,31 +2,53 @@
 import type { ListStep } from "../../../lab/pack/request-list.ts";
 import { formatExactJson } from "../../../trace/exact-json.ts";
 import type { Plain } from "../../../trace/plain.ts";
+import { hasGenerator, listPlaceholders } from "../values.ts";
 import { formatKey } from "../workload/session.ts";
 import { findStepsForKeys } from "../workload/step-names.ts";
 import type { RoundStep, Step } from "../workload/steps.ts";
 import { pinRound } from "./pin.ts";
 
+const READS_MAX = 5;
+
 /** @returns `undefined` without an overlap. */
 export function writeProofScript({
   fields,
   keys,
+  searched = {},
 }: {
   fields: Readonly<Record<string, unknown>>;
   keys: number;
+  searched?: Readonly<Record<string, unknown>> | undefined;
 }): string | undefined {
   const { setup = [], steps } = fields as { readonly setup?: readonly Step[]; readonly steps: readonly RoundStep[] };
   const index = steps.findIndex((step) => "overlap" in step);
   const overlap = steps[index];
   if (overlap === undefined || !("overlap" in overlap)) return undefined;
   const before = [...listSetup(setup, keys), ...steps.slice(0, index)];
+  const after = steps.slice(index + 1);
+  const reads = listReads(
+    (searched["steps"] ?? []) as readonly ListStep[],
+    [...before, ...overlap.overlap, ...after] as ListStep[],
+  );
   const format = (list: readonly object[]): string =>
     `[${list.map((step) => `\n  ${formatExactJson(step as Plain)},`).join("")}${list.length === 0 ? "" : "\n"}]`;
   return `${HEAD}
 const before = ${format(before)};
 const atOnce = ${format(overlap.overlap)};
-const after = ${format(steps.slice(index + 1))};
+const after = ${format([...after, ...reads])};
 ${BODY}`;
+}
+
+/** A finding compares the stores, which a script cannot see. The reads of the searched list show their data instead. */
+function listReads(searched: readonly ListStep[], sent: readonly ListStep[]): ListStep[] {
+  const names = new Set(sent.flatMap(({ keep = {} }) => Object.keys(keep as ListStep)));
+  const isSent = (step: ListStep): boolean => sent.at(-1)?.["request"] === step["request"];
+  const reads = searched.filter((step) => {
+    const { request, expect } = step;
+    const isRead = typeof request === "string" && request.startsWith("GET ") && !(Number(expect) >= 400);
+    return isRead && !isSent(step) && !hasGenerator(step) && listPlaceholders(step).every((name) => names.has(name));
+  });
+  return [...new Map(reads.map((step) => [step["request"], step])).values()].slice(-READS_MAX);
 }
 
 /** A step that depends on `{key}` is sent for each key. The first key comes last, so that its names remain. */
@@ -61,6 +83,7 @@ const cookies = {};
 
 function fill(value, escape = (text) => text) {
   if (Array.isArray(value)) return value.map((item) => fill(item));
+  if (value?.basicAuth !== undefined) return "Basic " + Buffer.from(fill(value.basicAuth)).toString("base64");
   if (value?.signedJwt !== undefined) {
     const { prefix = "", key, claims } = fill(value.signedJwt);
     const text = [{ alg: "HS256", typ: "JWT" }, claims].map((part) => Buffer.from(JSON.stringify(part)).toString("base64url")).join(".");
