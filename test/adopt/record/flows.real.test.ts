@@ -159,22 +159,30 @@ it("copies Redis, and keeps a recording whose service has no start script", asyn
   expect((await faultline(folder, "record --replay --entry app.js")).output).toContain(REPLAYS);
 });
 
-it.runIf(hasServer("mariadb"))("copies MariaDB", { timeout: 300_000 }, async () => {
+it.runIf(hasServer("mysql"))("copies MySQL", { timeout: 300_000 }, async () => {
   const port = await findFreePort();
-  const data = writeFiles(join(root, "mariadb-server"), {
+  const data = writeFiles(join(root, "mysql-server"), {
     "init.sql":
       "CREATE DATABASE shop;\nCREATE USER ann@'127.0.0.1' IDENTIFIED BY 's3cret';\nGRANT ALL ON shop.* TO ann@'127.0.0.1';\n",
   });
   const common = [
     "--no-defaults",
     `--datadir=${data}/data`,
-    "--innodb-log-file-size=4M",
-    ...(process.getuid?.() === 0 ? ["--user=root"] : []),
+    "--innodb-redo-log-capacity=8M",
+    "--skip-log-bin",
+    "--performance-schema=off",
   ];
-  await once(spawn("mariadb-install-db", [...common, "--skip-test-db"], { stdio: "ignore" }), "exit");
-  const own = [`--port=${port}`, "--bind-address=127.0.0.1", `--socket=${data}/socket`, `--init-file=${data}/init.sql`];
-  await startStore(findServer("mariadb")!, [...common, ...own], port);
-  const folder = createService("mariadb", {
+  if (process.getuid?.() === 0) common.push("--user=root");
+  await once(spawn(findServer("mysql")!, [...common, "--initialize-insecure"], { stdio: "ignore" }), "exit");
+  const own = [
+    `--port=${port}`,
+    "--bind-address=127.0.0.1",
+    "--mysqlx=off",
+    `--socket=${data}/socket`,
+    `--init-file=${data}/init.sql`,
+  ];
+  await startStore(findServer("mysql")!, [...common, ...own], port);
+  const folder = createService("mysql", {
     open: `import mysql from "mysql2/promise";
 export const db = mysql.createPool({ host: "127.0.0.1", port: ${port}, user: "ann", password: "s3cret", database: "shop", multipleStatements: true });`,
     fixture: `await db.query("CREATE TABLE a (id serial, data blob, note text, n int); CREATE VIEW b AS SELECT * FROM a; " +
