@@ -320,17 +320,34 @@ export const INIT = table({
 export const RECORD = table({
   command: { type: "string", array: true, default: [] as string[], describe: "command that runs your tests, after --" },
   entry: { type: "string", requiresArg: true, describe: "file that starts your service [that of the start script]" },
-  replay: { type: "boolean", default: false, describe: "write the scenarios of the latest recording again, without the tests" },
-  "store-host": { type: "string", array: true, nargs: 1, describe: "host beside this machine whose stores may be copied" },
+  replay: {
+    type: "boolean",
+    default: false,
+    describe: "write the scenarios of the latest recording again, without the tests",
+  },
+  "store-host": {
+    type: "string",
+    array: true,
+    nargs: 1,
+    describe: "host beside this machine whose stores may be copied",
+  },
   har: { type: "string", requiresArg: true, describe: "HAR file to read in place of a command" },
-  host: { type: "string", requiresArg: true, describe: "host of a service that runs outside of the command, or in the HAR file" },
+  host: {
+    type: "string",
+    requiresArg: true,
+    describe: "host of a service that runs outside of the command, or in the HAR file",
+  },
   idle: {
     type: "string",
     requiresArg: true,
     coerce: (given: unknown): number => parseRealTime("--idle", String(given), { min: 1_000, max: 86_400_000 }),
     describe: "time without work or requests after which the command is ended [30s]",
   },
-  scenario: { type: "string", requiresArg: true, describe: "scenario that receives the requests as steps, without copies" },
+  scenario: {
+    type: "string",
+    requiresArg: true,
+    describe: "scenario that receives the requests as steps, without copies",
+  },
   config: CONFIG,
 });
 

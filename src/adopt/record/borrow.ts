@@ -21,7 +21,11 @@ export interface Borrowing {
 /** @returns the flows that end with rows in the most tables, each with the requests that may fit it. A replay decides which do. */
 export function borrowRequests(flows: readonly Flow[], { ids }: Recording): Borrowing[] {
   const listTables = (copy: Copy): Tables =>
-    new Map(Object.values(copy).flatMap((files) => files.flatMap(([table, file]) => (ids.has(file) ? [[table, ids.get(file) ?? []] as const] : []))));
+    new Map(
+      Object.values(copy).flatMap((files) =>
+        files.flatMap(([table, file]) => (ids.has(file) ? [[table, ids.get(file) ?? []] as const] : [])),
+      ),
+    );
   const writes = flows.flat().filter((request) => request.isWrite && hasWholeCopy(request));
   const lenders = [...new Map(writes.map((request) => [request.route, request])).values()];
   const hosts = flows.flatMap((flow) => {
@@ -30,7 +34,9 @@ export function borrowRequests(flows: readonly Flow[], { ids }: Recording): Borr
     return last === undefined ? [] : { flow, last, tables: listTables(last.after), routes: listWritingRoutes(flow) };
   });
   hosts.sort((a, b) => b.tables.size - a.tables.size || b.routes.length - a.routes.length);
-  const distinct = hosts.filter((host, i) => hosts.findIndex(({ tables }) => String([...tables.keys()]) === String([...host.tables.keys()])) === i);
+  const distinct = hosts.filter(
+    (host, i) => hosts.findIndex(({ tables }) => String([...tables.keys()]) === String([...host.tables.keys()])) === i,
+  );
   return distinct.slice(0, BORROWERS_MAX).flatMap(({ flow, last, tables, routes }) => {
     const own = flow.slice(0, flow.indexOf(last) + 1);
     const borrowed = lenders
@@ -42,12 +48,17 @@ export function borrowRequests(flows: readonly Flow[], { ids }: Recording): Borr
     // The deepest path first, since a deletion may take the rows below it along.
     deletions.sort((a, b) => b.url.split("/").length - a.url.split("/").length);
     const rest = flow.slice(own.length);
-    return borrowed.length === 0 ? [] : { flow: [...own, ...others, ...rest, ...deletions], borrowed: new Set(borrowed) };
+    return borrowed.length === 0
+      ? []
+      : { flow: [...own, ...others, ...rest, ...deletions], borrowed: new Set(borrowed) };
   });
 }
 
 /** The request with the borrower's ids and credentials. */
-function adapt(request: RecordedRequest, { own, from, to }: { readonly own: Flow; readonly from: Tables; readonly to: Tables }): RecordedRequest {
+function adapt(
+  request: RecordedRequest,
+  { own, from, to }: { readonly own: Flow; readonly from: Tables; readonly to: Tables },
+): RecordedRequest {
   const mapIds = (text: string): string =>
     text.replace(NAMED_VALUE, (whole, name: string, between: string, id: string) => {
       const table = findTable(from, name, id);
@@ -55,7 +66,9 @@ function adapt(request: RecordedRequest, { own, from, to }: { readonly own: Flow
       return present.length === 0 || present.includes(id) ? whole : `${name}${between}${present.at(-1) ?? id}`;
     });
   const headers = Object.entries(request.headers).map(([name, value]): [string, string] => {
-    const signedIn = CREDENTIALS.test(name) ? own.findLast((one) => one.status < 400 && name in one.headers) : undefined;
+    const signedIn = CREDENTIALS.test(name)
+      ? own.findLast((one) => one.status < 400 && name in one.headers)
+      : undefined;
     return [name, signedIn?.headers[name] ?? value];
   });
   const { origin, pathname, search } = new URL(request.url);
@@ -71,7 +84,12 @@ function mapLast(path: string, segment: string, mapIds: (text: string) => string
 
 /** The table that has this key. Serial numbers are in many tables, so their name must fit too. */
 function findTable(tables: Tables, name: string, id: string): string | undefined {
-  const toStem = (word: string): string => word.toLowerCase().replace(/[_-]/g, "").replace(/ids?$/, "").replace(/(ies|s|y)$/, "");
+  const toStem = (word: string): string =>
+    word
+      .toLowerCase()
+      .replace(/[_-]/g, "")
+      .replace(/ids?$/, "")
+      .replace(/(ies|s|y)$/, "");
   const holders = [...tables].filter(([, ids]) => ids.includes(id)).map(([table]) => table);
   const named = holders.find((table) => toStem(name) !== "" && toStem(table).endsWith(toStem(name)));
   return named ?? (/^\d+$/.test(id) ? undefined : holders[0]);

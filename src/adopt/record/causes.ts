@@ -20,10 +20,14 @@ export function describeLosses(losses: readonly Loss[], sent: readonly Exchange[
     .sort((a, b) => Number(b[0]?.request.isWrite) - Number(a[0]?.request.isWrite))
     .flatMap(([first, ...others]) => {
       const more = others.length === 0 ? "" : ` (${formatCount(others.length + 1)} requests)`;
-      return first === undefined ? [] : first.replay.mask(`${first.request.route}${more} is left out. ${describeLoss(first, sent)}`);
+      return first === undefined
+        ? []
+        : first.replay.mask(`${first.request.route}${more} is left out. ${describeLoss(first, sent)}`);
     });
   const rest = lines.length - SHOWN_MAX;
-  return rest > 0 ? [...lines.slice(0, SHOWN_MAX), `The requests of ${formatCount(rest)} more routes are left out.`] : lines;
+  return rest > 0
+    ? [...lines.slice(0, SHOWN_MAX), `The requests of ${formatCount(rest)} more routes are left out.`]
+    : lines;
 }
 
 function describeLoss({ request, replay, index }: Loss, sent: readonly Exchange[]): string {
@@ -36,7 +40,8 @@ function describeLoss({ request, replay, index }: Loss, sent: readonly Exchange[
       ? `It was answered ${request.status}, but in the simulator ${shorten(answer, ANSWER_MAX).replace(/\.$/, "")}.`
       : `In the simulator, ${problem.replace(/\.$/, "")}.`;
   const call = findOutsideCall(request, sent);
-  if (call !== undefined || unknownHost !== undefined) return `${difference}\n    ${describeOutsideCall(call, unknownHost)}`;
+  if (call !== undefined || unknownHost !== undefined)
+    return `${difference}\n    ${describeOutsideCall(call, unknownHost)}`;
   if (failure !== undefined) return `${difference}\n    Before that, ${failure}.`;
   if ("transaction" in request && request.transaction !== undefined) return difference;
   return `${difference}\n    No call failed, so the test probably has a mock, or needs a file or a value in memory that no copy has.`;
@@ -44,15 +49,20 @@ function describeLoss({ request, replay, index }: Loss, sent: readonly Exchange[
 
 /** A call that the service made while it handled the request. */
 function findOutsideCall(request: Routed, sent: readonly Exchange[]): Exchange | undefined {
-  const isOwn = ({ method, url }: Exchange): boolean => method === request.method && new URL(url).pathname === new URL(request.url).pathname;
-  return sent.find((call) => call.start > request.start && call.end < request.end && URL.canParse(call.url) && !isOwn(call));
+  const isOwn = ({ method, url }: Exchange): boolean =>
+    method === request.method && new URL(url).pathname === new URL(request.url).pathname;
+  return sent.find(
+    (call) => call.start > request.start && call.end < request.end && URL.canParse(call.url) && !isOwn(call),
+  );
 }
 
 function describeOutsideCall(call: Exchange | undefined, unknownHost: string | undefined): string {
   if (call === undefined)
     return `The service calls the unknown host ${unknownHost ?? ""}, which the tests mock. It needs a node { program: http-stub, aliases: [${unknownHost ?? ""}] }.`;
   const { host, hostname, port, pathname } = new URL(call.url);
-  const route = JSON.stringify({ [`${call.method} ${pathname}`]: { status: call.status, body: shorten(call.answer, ANSWER_MAX) } });
+  const route = JSON.stringify({
+    [`${call.method} ${pathname}`]: { status: call.status, body: shorten(call.answer, ANSWER_MAX) },
+  });
   const address = isLoopback(hostname) ? `localhost: { ${port}: NODE } on the service` : `aliases: [${hostname}]`;
   return `The service calls ${host}, which is not in the simulator. It needs an http-stub with the routes ${route}, and ${address}.`;
 }
@@ -61,27 +71,38 @@ function describeOutsideCall(call: Exchange | undefined, unknownHost: string | u
 export function describeObstacles({ lanes, problems }: Recording): string[] {
   const notes = [...new Map(problems.map((problem) => [problem.store, describeProblem(problem)])).values()];
   if (lanes.flat().some(({ transaction }) => transaction !== undefined))
-    notes.push("Some tests run inside a transaction, whose rows no copy can see. Requests that need such fixtures cannot replay; let those tests commit.");
+    notes.push(
+      "Some tests run inside a transaction, whose rows no copy can see. Requests that need such fixtures cannot replay; let those tests commit.",
+    );
   const spans = lanes.map((lane) => ({
     start: lane[0]?.start ?? 0,
     end: lane.at(-1)?.end ?? 0,
     stores: new Set(lane.flatMap(({ before }) => Object.keys(before))),
   }));
   const shared = spans.flatMap((span, i) =>
-    spans.slice(0, i).flatMap((earlier) => (earlier.end > span.start ? [...span.stores].filter((store) => earlier.stores.has(store)) : [])),
+    spans
+      .slice(0, i)
+      .flatMap((earlier) =>
+        earlier.end > span.start ? [...span.stores].filter((store) => earlier.stores.has(store)) : [],
+      ),
   );
   if (shared.length > 0)
-    notes.push(`Parallel workers share ${shared[0] ?? ""}, so their copies have each other's rows. Record with one worker: ${ONE_WORKER}.`);
+    notes.push(
+      `Parallel workers share ${shared[0] ?? ""}, so their copies have each other's rows. Record with one worker: ${ONE_WORKER}.`,
+    );
   return notes;
 }
 
 export function describeProblem({ store, reason, detail }: CopyProblem): string {
-  if (reason === "remote") return `${store} is not on this machine, so it was not copied. To allow that, pass --store-host ${detail}.`;
+  if (reason === "remote")
+    return `${store} is not on this machine, so it was not copied. To allow that, pass --store-host ${detail}.`;
   if (reason === "large") return `${store} has ${detail}, and at most ${STORE_MEGABYTES_MAX} MB are copied.`;
   return `${store} could not be copied: ${detail.replace(/\.$/, "")}.`;
 }
 
 export function listSome(text: string, names: readonly string[]): string[] {
   const distinct = [...new Set(names)];
-  return distinct.length === 0 ? [] : [`${text}: ${distinct.slice(0, SHOWN_MAX).join(", ")}${distinct.length > SHOWN_MAX ? ", …" : ""}.`];
+  return distinct.length === 0
+    ? []
+    : [`${text}: ${distinct.slice(0, SHOWN_MAX).join(", ")}${distinct.length > SHOWN_MAX ? ", …" : ""}.`];
 }

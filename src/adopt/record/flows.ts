@@ -57,7 +57,10 @@ export function listWritingRoutes(requests: readonly Routed[]): string[] {
  */
 function listRoutePairs(flow: Flow): string[] {
   const routes = flow.flatMap(({ isWrite, route }) => (isWrite ? route : []));
-  const pairs = routes.flatMap((route, i) => [route, ...routes.slice(0, i).map((other) => [route, other].sort().join(" + "))]);
+  const pairs = routes.flatMap((route, i) => [
+    route,
+    ...routes.slice(0, i).map((other) => [route, other].sort().join(" + ")),
+  ]);
   return [...new Set(pairs)];
 }
 

@@ -24,7 +24,13 @@ const entrySchema = z.object({
     url: z.string(),
     headers: pairs,
     cookies: pairs,
-    postData: z.object({ mimeType: z.string().default(""), text: z.string().optional(), params: z.array(fieldSchema).default([]) }).nullish(),
+    postData: z
+      .object({
+        mimeType: z.string().default(""),
+        text: z.string().optional(),
+        params: z.array(fieldSchema).default([]),
+      })
+      .nullish(),
   }),
   response: z.object({
     status: z.number(),
@@ -107,7 +113,9 @@ function parseHar(path: string): Entry[] {
   if (item !== undefined)
     throw refuse(`This is a Postman collection. Record it with: faultline record -- npx newman run ${shellWord(path)}`);
   if ((openapi ?? swagger) !== undefined)
-    throw refuse("This is an OpenAPI document, which has no requests. Record your tests, a browser or a Postman collection.");
+    throw refuse(
+      "This is an OpenAPI document, which has no requests. Record your tests, a browser or a Postman collection.",
+    );
   const { data, error } = harSchema.safeParse(value);
   if (data === undefined) throw refuse(`Invalid "${error.issues[0]?.path.join(".") ?? ""}".`);
   return data.log.entries;

@@ -51,7 +51,10 @@ export async function recordIntoStack(recording: StackRecording, terminal: Termi
   const notes = [
     ...recording.notes,
     ...listSome("Requests to these hosts are left out; --host names the service", recording.others),
-    ...listSome("These requests are left out, because their bodies are too long or no text", all.flatMap((one) => (isReadable(one) ? [] : one.route))),
+    ...listSome(
+      "These requests are left out, because their bodies are too long or no text",
+      all.flatMap((one) => (isReadable(one) ? [] : one.route)),
+    ),
     ...(readable.length > STEPS_MAX ? [`Only the first ${STEPS_MAX} requests become steps.`] : []),
     ...listSome("These secrets are replaced", [...writer.secrets.places]),
     ...lost,
@@ -66,7 +69,9 @@ export async function recordIntoStack(recording: StackRecording, terminal: Termi
   const text = formatRecording(stack, file, { origin, ...writer.build(steps), env: writer.secrets.env, notes: lost });
   await terminal.writing(file, () => writeWhole(file, text));
   const isEnough = 2 * listWritingRoutes(kept).length >= listWritingRoutes(requests).length;
-  terminal.print(`${isEnough ? green("✓") : red("✗")} ${kept.length} of ${plural(requests.length, "request")} replay in the simulator\n`);
+  terminal.print(
+    `${isEnough ? green("✓") : red("✗")} ${kept.length} of ${plural(requests.length, "request")} replay in the simulator\n`,
+  );
   terminal.print(`${green("✓")} ${bold(file)}  ${dim(`has ${plural(steps.length, "step")}`)}\n`);
   terminal.print(`\nNext, search them for races:\n  npx faultline explore ${shellWord(file)}\n`);
   return isEnough;
@@ -111,7 +116,9 @@ class StepWriter {
     const { path, loaded: stack } = this.#stack;
     const { plan: _plan, duration: _duration, ...kept } = stack.input;
     const env = Object.fromEntries(this.secrets.env);
-    const nodes = kept.nodes.map((node, i) => (node.run === undefined ? node : { ...node, env: { ...stack.scenario.nodes[i]?.env, ...env } }));
+    const nodes = kept.nodes.map((node, i) =>
+      node.run === undefined ? node : { ...node, env: { ...stack.scenario.nodes[i]?.env, ...env } },
+    );
     const input = { ...kept, faults: [], expect: [], finally: [], ...keys, nodes, ...createReplayKeys(workload) };
     const { loaded, problems } = checkScenario(input, stack.scenario.catalog);
     if (loaded === undefined) throw new ScenarioError(problems);

@@ -55,13 +55,19 @@ export class RecordedStack {
     const { folder } = this.#recording;
     this.#launcher = join(folder, "listen.mjs");
     const specifier = formatPath(folder, this.entry.file);
-    writeFileSync(this.#launcher, formatLauncher(specifier.startsWith(".") ? specifier : pathToFileURL(this.entry.file).href), { mode: 0o600 });
+    writeFileSync(
+      this.#launcher,
+      formatLauncher(specifier.startsWith(".") ? specifier : pathToFileURL(this.entry.file).href),
+      { mode: 0o600 },
+    );
   }
 
   createSteps(flow: Flow): Keys[] {
     const first = flow[0] as RecordedRequest;
     const files = Object.values(this.#findStart(flow)).flatMap((copy) => copy.map(([, file]) => file));
-    const texts = files.map((file) => readFileSync(this.#locate(file), "utf8")).filter(({ length }) => length < SEARCHED_BYTES_MAX);
+    const texts = files
+      .map((file) => readFileSync(this.#locate(file), "utf8"))
+      .filter(({ length }) => length < SEARCHED_BYTES_MAX);
     const signs = (token: string, key = ""): boolean => {
       const end = token.lastIndexOf(".");
       return createHmac("sha256", key).update(token.slice(0, end)).digest("base64url") === token.slice(end + 1);
@@ -77,7 +83,10 @@ export class RecordedStack {
     const first = flow[0] as RecordedRequest;
     const toPath = (path: string): string => formatPath(base, path).replace(/^(?!\.\.?(\/|$))/, "./");
     const start = this.#findStart(flow);
-    const stores = Object.keys(start).map((name) => ({ ...(this.#recording.stores.get(name) as StoreFound), copy: start[name] ?? [] }));
+    const stores = Object.keys(start).map((name) => ({
+      ...(this.#recording.stores.get(name) as StoreFound),
+      copy: start[name] ?? [],
+    }));
     const servers = [...new Set(stores.map(({ login }) => nameServer(login)))];
     const localhost: Record<string, string> = {};
     const nodes = servers.map((server, i) => {
@@ -91,12 +100,23 @@ export class RecordedStack {
       const hasName = !isLoopback(login.host) && /[a-z]/i.test(login.host) && !login.host.includes(":");
       const port = hasName ? login.port : copier.port;
       // The entry may use the usual port, where the tests started a server of their own.
-      for (const from of [login.port, ...(isFirstOfKind ? [copier.port] : [])].filter(Boolean)) localhost[from] = `${name}:${port}`;
+      for (const from of [login.port, ...(isFirstOfKind ? [copier.port] : [])].filter(Boolean))
+        localhost[from] = `${name}:${port}`;
       const { init: _, ...account } = settings;
       const aliases = hasName && login.host !== name ? { aliases: [login.host] } : {};
-      return { name, program, ...aliases, config: { ...config, ...account, ...(hasName && { port }), ...(init.length > 0 && { init }) } };
+      return {
+        name,
+        program,
+        ...aliases,
+        config: { ...config, ...account, ...(hasName && { port }), ...(init.length > 0 && { init }) },
+      };
     });
-    const variables = chooseVariables({ process: first.process, entry: this.entry, logins: stores.map(({ login }) => login), code: this.#code });
+    const variables = chooseVariables({
+      process: first.process,
+      entry: this.entry,
+      logins: stores.map(({ login }) => login),
+      code: this.#code,
+    });
     const app = {
       name: APP,
       run: toPath(this.#launcher ?? this.entry.file),
@@ -110,7 +130,9 @@ export class RecordedStack {
     return {
       date: new Date(first.date).toISOString(),
       nodes: [...nodes, app],
-      workload: [{ kind: "http", target: `http://${APP}:${this.port}`, clients: 1, rounds: 1, mayEndEarly: true, steps }],
+      workload: [
+        { kind: "http", target: `http://${APP}:${this.port}`, clients: 1, rounds: 1, mayEndEarly: true, steps },
+      ],
     };
   }
 
@@ -118,7 +140,15 @@ export class RecordedStack {
   #findStart(flow: Flow): Copy {
     const own = Object.assign({}, ...flow.map(({ before }) => before).reverse()) as Copy;
     const kinds = Object.keys(own).map((name) => this.#recording.stores.get(name)?.login.kind);
-    const others = Object.entries(Object.assign({}, ...this.#recording.lanes.flat().map(({ before }) => before).reverse()) as Copy);
+    const others = Object.entries(
+      Object.assign(
+        {},
+        ...this.#recording.lanes
+          .flat()
+          .map(({ before }) => before)
+          .reverse(),
+      ) as Copy,
+    );
     const lacking = others.filter(([name]) => !kinds.includes(this.#recording.stores.get(name)?.login.kind));
     return { ...own, ...Object.fromEntries(lacking) };
   }

@@ -3,7 +3,17 @@ import { closeSync, openSync, readdirSync, readSync } from "node:fs";
 import { join } from "node:path";
 import { StringDecoder } from "node:string_decoder";
 import { httpList } from "../../packs/http/list/request-list.ts";
-import { EVENTS, nameStore, type Copy, type CopyProblem, type Exchange, type ProcessState, type RecordedEvent, type Served, type StoreFound } from "./events.ts";
+import {
+  EVENTS,
+  nameStore,
+  type Copy,
+  type CopyProblem,
+  type Exchange,
+  type ProcessState,
+  type RecordedEvent,
+  type Served,
+  type StoreFound,
+} from "./events.ts";
 import { parseRequest } from "./parse-request.ts";
 
 export interface Routed extends Exchange {
@@ -53,7 +63,10 @@ export function readRecording(folder: string): Recording {
 /** Without copies, the method says whether a request writes. */
 export function addRoute(exchange: Exchange, pattern?: string): Routed {
   const path = pattern ?? (URL.canParse(exchange.url) ? new URL(exchange.url).pathname : exchange.url);
-  const { route, isRead } = httpList.describe({ request: `${exchange.method} ${path}`, ...parseRequest(exchange)?.body });
+  const { route, isRead } = httpList.describe({
+    request: `${exchange.method} ${path}`,
+    ...parseRequest(exchange)?.body,
+  });
   return { ...exchange, route, isWrite: !isRead && exchange.status < 400 };
 }
 

@@ -116,22 +116,31 @@ export class FlowReplayer {
   async #run(flow: Flow): Promise<Replay> {
     const scenario = this.#stack.createScenario(flow, this.#stack.createSteps(flow), resolve());
     const [workload] = scenario["workload"] as [Keys];
-    const { loaded, problems } = checkScenario({ name: "replay", ...scenario, ...createReplayKeys(workload) }, this.#catalog);
+    const { loaded, problems } = checkScenario(
+      { name: "replay", ...scenario, ...createReplayKeys(workload) },
+      this.#catalog,
+    );
     if (loaded === undefined) throw new ScenarioError(problems);
     const replay = await replaySteps(loaded, this.#terminal, this.#title);
     if (replay.run.outcome !== "interrupted") return replay;
-    throw new ScenarioError({ code: "RECORD", message: "The replay was interrupted.", expected: "faultline record --replay, to begin it again" });
+    throw new ScenarioError({
+      code: "RECORD",
+      message: "The replay was interrupted.",
+      expected: "faultline record --replay, to begin it again",
+    });
   }
 
   #createStartError(replay: Replay): ScenarioError {
     const { error, errors, notes = [] } = replay.run;
-    const reason = (error ?? errors) === undefined ? "It neither listens on a port nor exports an app." : describeFailure(replay);
+    const reason =
+      (error ?? errors) === undefined ? "It neither listens on a port nor exports an app." : describeFailure(replay);
     const lines = [...notes, ...replay.printed.slice(-PRINTED_SHOWN)].map((line) => `\n    ${replay.mask(line)}`);
     return new ScenarioError({
       code: "RECORD",
       file: formatPath(".", this.#stack.entry.file),
       message: `The service does not start in the simulator. ${reason}${lines.join("")}`,
-      expected: "a file that starts it, as --entry FILE names one. The recording is kept, and faultline record --replay tries it again",
+      expected:
+        "a file that starts it, as --entry FILE names one. The recording is kept, and faultline record --replay tries it again",
     });
   }
 }
@@ -140,7 +149,11 @@ export class FlowReplayer {
 function countLost(flow: Flow, { results }: Replay): number {
   const { before } = flow[0] as RecordedRequest;
   const index = flow.findIndex(
-    (request, i) => i > 0 && (i >= results.length || isSame(request.status, results[i]) || listChangedStores(before, request.before).length > 0),
+    (request, i) =>
+      i > 0 &&
+      (i >= results.length ||
+        isSame(request.status, results[i]) ||
+        listChangedStores(before, request.before).length > 0),
   );
   return index < 0 ? flow.length : index;
 }

@@ -114,7 +114,11 @@ class ReplayWatcher {
 }
 
 /** The index of the first step that does not do what it did in the recording; −1 if all do. */
-export function findDifference(requests: readonly { readonly status: number }[], { results }: Replay, from = 0): number {
+export function findDifference(
+  requests: readonly { readonly status: number }[],
+  { results }: Replay,
+  from = 0,
+): number {
   return requests.findIndex(({ status }, i) => i >= from && !isSame(status, results[i]));
 }
 
@@ -125,5 +129,7 @@ export function isSame(status: number, result: StepResult | undefined): boolean 
 /** The reason why a run ended early, or never answered. */
 export function describeFailure({ run: { error, errors, verdicts, unproven, outcome }, mask }: Replay): string {
   const violation = verdicts.find((verdict) => verdict.violation !== undefined)?.violation;
-  return mask(error?.message ?? errors?.[0]?.message ?? violation?.message ?? unproven?.[0] ?? `the run is ${outcome}.`);
+  return mask(
+    error?.message ?? errors?.[0]?.message ?? violation?.message ?? unproven?.[0] ?? `the run is ${outcome}.`,
+  );
 }

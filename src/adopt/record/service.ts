@@ -21,9 +21,13 @@ export interface Entry {
 }
 
 /** Variables that belong to the shell, to the package manager, or to the recording. */
-const FOREIGN = new RegExp(`^(npm_(?!package_(name|version)$)|pnpm_|yarn_|${FOLDER_VARIABLE}|(NODE_OPTIONS|NODE_TEST_CONTEXT|NODE_CHANNEL_\\w+|NODE_V8_COVERAGE|PATH|PWD|OLDPWD|SHLVL|INIT_CWD|NODE|COLOR|EDITOR|_)$)`, "i");
+const FOREIGN = new RegExp(
+  `^(npm_(?!package_(name|version)$)|pnpm_|yarn_|${FOLDER_VARIABLE}|(NODE_OPTIONS|NODE_TEST_CONTEXT|NODE_CHANNEL_\\w+|NODE_V8_COVERAGE|PATH|PWD|OLDPWD|SHLVL|INIT_CWD|NODE|COLOR|EDITOR|_)$)`,
+  "i",
+);
 /** Variables that libraries read, although the project's code does not name them. */
-const READ_BY_LIBRARIES = /^(NODE_ENV|NODE_CONFIG\w*|TZ|PG(HOST|PORT|USER|PASSWORD|DATABASE|OPTIONS)|(DATABASE|DB|MYSQL|MONGO|MONGODB|REDIS|POSTGRES|TYPEORM)_\w+)$/;
+const READ_BY_LIBRARIES =
+  /^(NODE_ENV|NODE_CONFIG\w*|TZ|PG(HOST|PORT|USER|PASSWORD|DATABASE|OPTIONS)|(DATABASE|DB|MYSQL|MONGO|MONGODB|REDIS|POSTGRES|TYPEORM)_\w+)$/;
 const SCHEMES: Readonly<Record<StoreLogin["kind"], RegExp>> = {
   postgres: /^postgres(ql)?:\/\//,
   mysql: /^(mysql|mariadb):\/\//,
@@ -42,7 +46,8 @@ export function findEntry(named: string | undefined, { argv: [script = "", ...ar
   const variables = Object.assign({}, ...files, start?.env) as Variables;
   if (named !== undefined) return { file: checkEntry(named), args: [], variables };
   if (start !== undefined) return { file: checkEntry(start.file), args: start.args, variables };
-  if (!/node_modules|\b(test|spec|e2e)s?\b/.test(formatPath(cwd, script)) && listens(script)) return { file: script, args, variables };
+  if (!/node_modules|\b(test|spec|e2e)s?\b/.test(formatPath(cwd, script)) && listens(script))
+    return { file: script, args, variables };
   throw new ScenarioError({
     code: "RECORD",
     file: "package.json",
@@ -74,7 +79,8 @@ export interface VariableSources {
 
 /** The variables of the tests, without those of the shell that the service does not read. Each address leads to a recorded store. */
 export function chooseVariables({ process: recorded, entry, logins, code }: VariableSources): Variables {
-  const isRead = (name: string): boolean => READ_BY_LIBRARIES.test(name) || new RegExp(`[.'"\`{,]\\s*${name}\\b`).test(code);
+  const isRead = (name: string): boolean =>
+    READ_BY_LIBRARIES.test(name) || new RegExp(`[.'"\`{,]\\s*${name}\\b`).test(code);
   const own = Object.entries(recorded.variables).filter((pair): pair is [string, string] => {
     const [name, value] = pair;
     const isInherited = process.env[name] === value;
@@ -86,21 +92,27 @@ export function chooseVariables({ process: recorded, entry, logins, code }: Vari
     logins.some(({ kind }) => SCHEMES[kind].test(value)),
   );
   const all = [...addresses, ...Object.entries(entry.variables), ...own];
-  return Object.fromEntries(all.map(([name, value]) => [name, name === "PORT" && value === "0" ? "3000" : redirect(value, logins)]));
+  return Object.fromEntries(
+    all.map(([name, value]) => [name, name === "PORT" && value === "0" ? "3000" : redirect(value, logins)]),
+  );
 }
 
 /** A simulated node reaches each store at `localhost`. */
 function redirect(value: string, logins: readonly StoreLogin[]): string {
-  const isElsewhere = ({ host, path }: StoreLogin): boolean => (host === value && !isLoopback(host)) || path?.startsWith(`${value}/.s.`) === true;
+  const isElsewhere = ({ host, path }: StoreLogin): boolean =>
+    (host === value && !isLoopback(host)) || path?.startsWith(`${value}/.s.`) === true;
   if (logins.some(isElsewhere)) return "localhost";
   const sameKind = logins.filter(({ kind }) => SCHEMES[kind].test(value));
   const url = URL.canParse(value) ? new URL(value) : undefined;
   const fits = ({ kind, port, database }: StoreLogin): boolean =>
-    isLoopback(url?.hostname ?? "") && ["", `${port}`].includes(url?.port ?? "") && (kind === "redis" || ["", "/", `/${database}`].includes(url?.pathname ?? ""));
+    isLoopback(url?.hostname ?? "") &&
+    ["", `${port}`].includes(url?.port ?? "") &&
+    (kind === "redis" || ["", "/", `/${database}`].includes(url?.pathname ?? ""));
   const login = sameKind.at(-1);
   if (login === undefined || sameKind.some(fits)) return value;
   const { kind, user = "", password, port, database, authSource } = login;
-  const account = user === "" && password === undefined ? "" : `${[user, password ?? ""].map(encodeURIComponent).join(":")}@`;
+  const account =
+    user === "" && password === undefined ? "" : `${[user, password ?? ""].map(encodeURIComponent).join(":")}@`;
   return `${kind}://${account}localhost:${port}/${encodeURIComponent(database)}${authSource === undefined ? "" : `?authSource=${authSource}`}`;
 }
 

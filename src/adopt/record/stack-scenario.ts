@@ -105,7 +105,19 @@ interface Outline {
 }
 
 /** The keys of the workload that `init` writes, and those of its only step. */
-const PROBE_KEYS = ["kind", "target", "clients", "rounds", "mayEndEarly", "steps", "request", "expect", "retries", "until", "within"];
+const PROBE_KEYS = [
+  "kind",
+  "target",
+  "clients",
+  "rounds",
+  "mayEndEarly",
+  "steps",
+  "request",
+  "expect",
+  "retries",
+  "until",
+  "within",
+];
 
 /** True for a scenario that still has nothing but the one GET of `init`. */
 export function isProbe(file: string): boolean {
@@ -178,8 +190,10 @@ export function formatRecording(
 export function formatFlow(scenario: Keys): string {
   const document = new Document(scenario, { aliasDuplicateObjects: false });
   const steps = document.getIn(["workload", 0, "steps"]);
-  for (const part of [...(isSeq(steps) ? steps.items : []), document.get("checks")]) if (isCollection(part)) part.flow = true;
-  document.commentBefore = " Written by faultline record. A new recording replaces this folder, unless you edit a file in it.";
+  for (const part of [...(isSeq(steps) ? steps.items : []), document.get("checks")])
+    if (isCollection(part)) part.flow = true;
+  document.commentBefore =
+    " Written by faultline record. A new recording replaces this folder, unless you edit a file in it.";
   return document.toString({ lineWidth: 0, doubleQuotedMinMultiLineLength: Infinity });
 }
 

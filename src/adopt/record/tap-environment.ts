@@ -17,7 +17,12 @@ export const BIN = "bin";
  */
 export function createTapEnvironment(folder: string, storeHosts: readonly string[]): NodeJS.ProcessEnv {
   const { NODE_OPTIONS: options = "", PATH: path = "" } = process.env;
-  const env = { ...process.env, NODE_OPTIONS: `${options} ${OPTION}`.trim(), [FOLDER_VARIABLE]: folder, [HOSTS_VARIABLE]: storeHosts.join() };
+  const env = {
+    ...process.env,
+    NODE_OPTIONS: `${options} ${OPTION}`.trim(),
+    [FOLDER_VARIABLE]: folder,
+    [HOSTS_VARIABLE]: storeHosts.join(),
+  };
   const usual = path
     .split(delimiter)
     .map((one) => join(one, "node"))

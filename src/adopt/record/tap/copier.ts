@@ -21,7 +21,12 @@ export interface CopyOrder {
 }
 
 export type CopyResult =
-  | { readonly type: "copied"; readonly copy: StoreCopy; readonly transaction: string | undefined; readonly events: RecordedEvent[] }
+  | {
+      readonly type: "copied";
+      readonly copy: StoreCopy;
+      readonly transaction: string | undefined;
+      readonly events: RecordedEvent[];
+    }
   | { readonly type: "gone" }
   | { readonly type: "large" | "failed"; readonly detail: string };
 
@@ -74,7 +79,8 @@ async function copyStore({ login, words }: CopyOrder): Promise<CopyResult> {
     for (const part of parts) {
       const key = `${store} ${part.table}`;
       const known = tables.get(key);
-      const read = known !== undefined && isUnchanged(part, known, words) ? known : await savePart(part, copier.extension, events);
+      const read =
+        known !== undefined && isUnchanged(part, known, words) ? known : await savePart(part, copier.extension, events);
       tables.set(key, read);
       if (read.file !== undefined) copy.push([part.table, read.file]);
     }

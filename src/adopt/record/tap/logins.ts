@@ -58,7 +58,8 @@ function tapHashes(): void {
   const subtle = Object.getPrototypeOf(crypto.webcrypto.subtle) as object;
   beforeCall(Object.getPrototypeOf(crypto.createHash("sha1")) as object, "update", (_, data) => note(data));
   beforeCall(subtle, "digest", (_, _algorithm, data) => note(data));
-  for (const name of ["pbkdf2", "pbkdf2Sync"]) beforeCall(crypto, name, (_, password) => (stretched = toText(password)));
+  for (const name of ["pbkdf2", "pbkdf2Sync"])
+    beforeCall(crypto, name, (_, password) => (stretched = toText(password)));
   beforeCall(subtle, "importKey", (_, ...[, key, algorithm]) => {
     if (JSON.stringify(algorithm).includes("PBKDF2")) stretched = toText(key);
   });
@@ -78,7 +79,9 @@ function chooseReader(first: string): LoginReader | undefined {
   if (MONGODB_OPCODES.includes(first.slice(12, 16))) return createMongodbReader();
   if (/^\*\d+\r\n/.test(first)) return createRedisReader();
   const hasOnePacket = first.charCodeAt(0) + first.charCodeAt(1) * 256 === first.length - 4;
-  return hasOnePacket && first.startsWith("\0\u0001", 2) && first.length > MYSQL_USER_OFFSET ? createMysqlReader(first) : undefined;
+  return hasOnePacket && first.startsWith("\0\u0001", 2) && first.length > MYSQL_USER_OFFSET
+    ? createMysqlReader(first)
+    : undefined;
 }
 
 function decode(bytes: string): string {
@@ -95,7 +98,8 @@ function createPostgresReader(startup: string): LoginReader {
     if (!bytes.startsWith("p")) return { kind: "postgres", database: find("database") ?? user, user, password };
     const body = bytes.slice(5);
     if (body.startsWith("c=")) password = stretched;
-    else if (/^md5[\da-f]{32}\0$/.test(body)) password = hashed.findLast((text) => text.endsWith(user))?.slice(0, -user.length);
+    else if (/^md5[\da-f]{32}\0$/.test(body))
+      password = hashed.findLast((text) => text.endsWith(user))?.slice(0, -user.length);
     else password = decode(body.slice(0, -1));
     return undefined;
   };
@@ -113,7 +117,8 @@ function createMysqlReader(login: string): LoginReader {
       const digest = crypto.createHash(name).end(text).read() as Buffer;
       return [digest.toString(), digest.toString("latin1")].includes(hashed[i + 1] ?? "");
     });
-  const password = proofLength === 0 ? "" : hashed.findLast((text, i) => !/[\0-\x1f\ufffd]/.test(text) && isHashedAgain(text, i));
+  const password =
+    proofLength === 0 ? "" : hashed.findLast((text, i) => !/[\0-\x1f\ufffd]/.test(text) && isHashedAgain(text, i));
   return (bytes) => {
     const isCommand = bytes[3] === "\0";
     const chosen = bytes[4] === MYSQL_INIT_DB ? bytes.slice(5) : /^.{5,7}?USE\s+`?([^`;\s]+)/is.exec(bytes)?.[1];
@@ -141,7 +146,9 @@ function createMongodbReader(): LoginReader {
       const { user = "", mechanism } = account;
       const prefix = `${user}:mongo:`;
       const password =
-        mechanism === "SCRAM-SHA-1" ? hashed.findLast((text) => text.startsWith(prefix))?.slice(prefix.length) : stretched;
+        mechanism === "SCRAM-SHA-1"
+          ? hashed.findLast((text) => text.startsWith(prefix))?.slice(prefix.length)
+          : stretched;
       if (!mongodbPasswords.has(user)) mongodbPasswords.set(user, password);
       account = { ...account, password: mongodbPasswords.get(user) };
     } else if (database !== undefined && !["admin", "config", "local"].includes(database))
@@ -155,8 +162,15 @@ function createRedisReader(): LoginReader {
   return (bytes) => {
     let isUsed = false;
     for (const command of bytes.split(/(?:^|\r\n)\*\d+\r\n/).slice(1)) {
-      const [name = "", ...args] = command.split("\r\n", 12).filter((_, i) => i % 2 === 1).map(decode);
-      const credentials = /^auth$/i.test(name) ? args : /^hello$/i.test(name) && /^auth$/i.test(args[1] ?? "") ? args.slice(2, 4) : [];
+      const [name = "", ...args] = command
+        .split("\r\n", 12)
+        .filter((_, i) => i % 2 === 1)
+        .map(decode);
+      const credentials = /^auth$/i.test(name)
+        ? args
+        : /^hello$/i.test(name) && /^auth$/i.test(args[1] ?? "")
+          ? args.slice(2, 4)
+          : [];
       if (credentials.length > 0) account = { ...account, user: credentials.at(-2), password: credentials.at(-1) };
       else if (/^select$/i.test(name)) account = { ...account, database: args[0] ?? "0" };
       else isUsed ||= !/^(hello|client|quit)$/i.test(name);

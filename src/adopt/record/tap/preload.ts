@@ -7,7 +7,17 @@ import { endFinishedJest, startPulse } from "./pulse.ts";
 import { tapHandlers, tapInjections, tapSandboxes, tapServers } from "./servers.ts";
 
 const tapStores = (): void => tapLogins(addStore);
-const TAPS = [tapHttpClient, tapFetch, tapSandboxes, tapServers, tapInjections, tapHandlers, tapStores, startPulse, endFinishedJest];
+const TAPS = [
+  tapHttpClient,
+  tapFetch,
+  tapSandboxes,
+  tapServers,
+  tapInjections,
+  tapHandlers,
+  tapStores,
+  startPulse,
+  endFinishedJest,
+];
 
 if (process.env[FOLDER_VARIABLE] !== undefined)
   for (const start of TAPS)

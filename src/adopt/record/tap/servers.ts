@@ -115,13 +115,15 @@ function watchRequest(request: IncomingMessage, response: ServerResponse, payloa
     const { route, baseUrl = "" } = request as { route?: { path?: unknown }; baseUrl?: string };
     const logRequest = open.end();
     logRequest({
-        pattern: typeof route?.path === "string" ? baseUrl + route.path : undefined,
-        body: body.bytes?.toString("latin1"),
-        status: response.statusCode,
-        answerHeaders,
-        cookies: Object.entries(all).flatMap(([name, value]) => (/^set-cookie$/i.test(name) ? [value].flat().map(String) : [])),
-        answer: decodeAnswer(answer.bytes, answerHeaders["content-encoding"]),
-      });
+      pattern: typeof route?.path === "string" ? baseUrl + route.path : undefined,
+      body: body.bytes?.toString("latin1"),
+      status: response.statusCode,
+      answerHeaders,
+      cookies: Object.entries(all).flatMap(([name, value]) =>
+        /^set-cookie$/i.test(name) ? [value].flat().map(String) : [],
+      ),
+      answer: decodeAnswer(answer.bytes, answerHeaders["content-encoding"]),
+    });
   });
   // A client may give up, as it does on a stream of events.
   response.once("close", () => {

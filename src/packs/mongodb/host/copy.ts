@@ -52,7 +52,10 @@ async function createPart(wire: Wire, $db: string, { name, type, options }: Docu
   };
 }
 
-async function logIn(wire: Wire, { user = "", password = "", authSource = "admin", mechanism }: StoreLogin): Promise<void> {
+async function logIn(
+  wire: Wire,
+  { user = "", password = "", authSource = "admin", mechanism }: StoreLogin,
+): Promise<void> {
   const isSha1 = mechanism === "SCRAM-SHA-1";
   const scram = new Scram(isSha1 ? "sha1" : "sha256", user);
   const { payload, conversationId } = await send(wire, {
@@ -74,7 +77,8 @@ async function readCursor(wire: Wire, command: Document): Promise<Document[]> {
   const documents: Document[] = [];
   let reply = await send(wire, command);
   for (;;) {
-    for (const bytes of listBatch(reply)) documents.push(deserialize(bytes, { promoteValues: false, bsonRegExp: true }));
+    for (const bytes of listBatch(reply))
+      documents.push(deserialize(bytes, { promoteValues: false, bsonRegExp: true }));
     const { id, ns } = asDocument(reply["cursor"]);
     if (String(id) === "0") return documents;
     const collection = String(ns).replace(/^[^.]*\./, "");

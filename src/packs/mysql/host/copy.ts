@@ -44,7 +44,10 @@ export const mysqlCopier: StoreCopier = {
     const objects = await readObjects(query);
     return {
       program: version.includes("MariaDB") ? "mariadb" : "mysql",
-      parts: [...tables, createTextPart(objects === "" ? "" : `${head}SET sql_mode = DEFAULT;\nDELIMITER ;;\n${objects}`)],
+      parts: [
+        ...tables,
+        createTextPart(objects === "" ? "" : `${head}SET sql_mode = DEFAULT;\nDELIMITER ;;\n${objects}`),
+      ],
     };
   },
   configure(logins) {
@@ -53,7 +56,10 @@ export const mysqlCopier: StoreCopier = {
     const statements = logins.flatMap((login) => {
       const account = `${quoteText(login.user ?? user)}@'%'`;
       const options = `IDENTIFIED BY ${quoteText(login.password ?? "")}`;
-      const creation = [`CREATE DATABASE IF NOT EXISTS ${quoteName(login.database)};`, `CREATE USER IF NOT EXISTS ${account} ${options};`];
+      const creation = [
+        `CREATE DATABASE IF NOT EXISTS ${quoteName(login.database)};`,
+        `CREATE USER IF NOT EXISTS ${account} ${options};`,
+      ];
       return [...(login === logins[0] ? [] : creation), `GRANT ALL ON *.* TO ${account};`];
     });
     return { user, password, database, init: [...new Set(statements)] };

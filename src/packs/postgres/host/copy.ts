@@ -1,7 +1,14 @@
 // Copies a real PostgreSQL database into scripts for `init`. The schema comes from the catalogue, because pg_dump refuses a server
 // that is newer than itself. Omits: owners, privileges, policies, rules, and types other than enums, domains and composites.
 import { createHash } from "node:crypto";
-import { createTextPart, Scram, type StoreCopier, type StoreLogin, type StorePart, type Wire } from "../../host/store-copy.ts";
+import {
+  createTextPart,
+  Scram,
+  type StoreCopier,
+  type StoreLogin,
+  type StorePart,
+  type Wire,
+} from "../../host/store-copy.ts";
 import { decodeUtf8, encodeUtf8 } from "../../sql/values.ts";
 import { DEFAULT_PORT } from "../config.ts";
 import { encodeMessage, MessageParser, parseDataRow, parseError } from "../protocol/messages.ts";
@@ -80,7 +87,16 @@ UNION ALL SELECT 5, 0, format('ALTER DATABASE %I SET %s = %s', datname, split_pa
 ) statements ORDER BY stage, oid`;
 
 /** Changes with each definition. It spares most copies the two queries above. */
-const SCHEMA_VERSION = `SELECT md5(string_agg(version, ',' ORDER BY version)) FROM (${["class", "proc", "type", "constraint", "trigger", "enum", "attrdef", "namespace"]
+const SCHEMA_VERSION = `SELECT md5(string_agg(version, ',' ORDER BY version)) FROM (${[
+  "class",
+  "proc",
+  "type",
+  "constraint",
+  "trigger",
+  "enum",
+  "attrdef",
+  "namespace",
+]
   .map((name) => `SELECT oid || ':' || xmin AS version FROM pg_${name} WHERE oid >= 16384`)
   .join(" UNION ALL ")} UNION ALL SELECT attrelid || ':' || xmin FROM pg_attribute WHERE attrelid >= 16384) versions`;
 
@@ -129,7 +145,9 @@ export const postgresCopier: StoreCopier = {
     };
   },
   configure([{ user = "postgres", database }, ...others]) {
-    const roles = new Set(others.map((other) => other.user ?? user).filter((name) => name !== user && name !== "postgres"));
+    const roles = new Set(
+      others.map((other) => other.user ?? user).filter((name) => name !== user && name !== "postgres"),
+    );
     const databases = others.map((other) => other.database).filter((name) => name !== "postgres");
     const init = [
       ...[...roles].map((name) => `CREATE ROLE ${quoteName(name)} SUPERUSER LOGIN;`),
@@ -140,7 +158,11 @@ export const postgresCopier: StoreCopier = {
 };
 
 /** The primary key is the first column. */
-function createTablePart([name, table, bytes, stamp, columns, keyLength]: Row, session: Session, head: string): StorePart {
+function createTablePart(
+  [name, table, bytes, stamp, columns, keyLength]: Row,
+  session: Session,
+  head: string,
+): StorePart {
   const formatValue = (value: string | null): string =>
     value?.replace(/[\\\n\r\t]/g, (letter) => COPY_ESCAPES[letter] ?? "") ?? "\\N";
   return {

@@ -42,7 +42,9 @@ export const redisCopier: StoreCopier = {
   },
   configure([{ user = "default", password }]) {
     if (password === undefined) return { init: [] };
-    return user === "default" ? { requirepass: password, init: [] } : { user: `${user} on >${password} ~* &* +@all`, init: [] };
+    return user === "default"
+      ? { requirepass: password, init: [] }
+      : { user: `${user} on >${password} ~* &* +@all`, init: [] };
   },
 };
 
@@ -56,7 +58,9 @@ async function readImage(send: Send, database: number): Promise<Image> {
   const readable = keys.flatMap((key, i) => {
     const type = types[i]?.text ?? "";
     const [command, ...rest] = READS[type] ?? [];
-    return command === undefined ? [] : { key, type, leftMs: Number(lifetimes[i]?.text), read: [command, key, ...rest] };
+    return command === undefined
+      ? []
+      : { key, type, leftMs: Number(lifetimes[i]?.text), read: [command, key, ...rest] };
   });
   const values = await send(readable.map(({ read }) => read));
   return readable.map(({ key, type, leftMs }, i) => {
