@@ -104,6 +104,7 @@ describe("readHistory", () => {
     [JSON.stringify(EVENTS).slice(0, -1), "line 1: unexpected end of text"],
     ["0 :invoke :write 1\nrubbish\n0 :ok :write 1", 'line 2: invalid event "rubbish"'],
     ["INFO jepsen.util - 0 :invoke :read nil\nINFO jepsen.util - 0 :ok", 'line 2: invalid event "0 :ok"'],
+    ["O :invoke :write 1", 'line 1: invalid event "O :invoke :write 1"'],
     ["0 :ok :read 1", "line 1: process 0 has a result without a call"],
     ["0 :invoke :read nil\n0 :ok :write 1", 'line 2: process 0 called read, but the result is of "write"'],
     [log(["read", "[1 nil]"], ["write", "3"]), "line 3: this write has no key"],

@@ -80,6 +80,8 @@ function* readJsonEvents(text: string): Iterable<FileEvent> {
  */
 export const LOGGER_PREFIX = String.raw`.*?\bjepsen\.(?:util|print)\b[\s:-]*`;
 const EVENT_START = new RegExp(String.raw`^(?:(${LOGGER_PREFIX})|\s*)(\d+|:nemesis)\s+(:.*)$`);
+/** An event whose process is neither a number nor a keyword. To pass over it would lose an operation. */
+const DAMAGED_EVENT = /^(?:[^\s:]\S*\s+)?:(?:invoke|ok|fail|info)\s+:\w/;
 const EVENT_REST = /^:(\S+)\s+:(\S+)\s+(\S.*)$/;
 
 /** A log has other lines between its events. In history.txt, only the error of an event may take further lines. */
@@ -91,7 +93,8 @@ function* readLogEvents(text: string): Iterable<FileEvent> {
     const trimmed = content.trim();
     const [, prefix, process, rest = ""] = EVENT_START.exec(trimmed) ?? [];
     if (process === ":nemesis") mayBeOtherText = true;
-    if (process === ":nemesis" || (process === undefined && (mayBeOtherText || trimmed === ""))) continue;
+    const isOtherText = process === undefined && mayBeOtherText && !DAMAGED_EVENT.test(trimmed);
+    if (process === ":nemesis" || isOtherText || trimmed === "") continue;
     const [, type, f, behind] = EVENT_REST.exec(rest) ?? [];
     if (process === undefined || type === undefined || f === undefined || behind === undefined)
       throw new HistoryFormatError(

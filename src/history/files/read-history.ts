@@ -11,7 +11,7 @@ export interface HistoryFile {
   readonly operations: readonly ClientOperation[];
 }
 
-/** Operations that a history may have. Twice the size of the benchmark still fits into the default heap of Node.js. */
+/** Operations that a history may have. A million transactions take about 1.4 GB of memory. */
 export const OPERATIONS_MAX = 2_000_000;
 
 /** Functions whose completion adds nothing to their request, whatever value it has. */
@@ -95,7 +95,7 @@ class Pairing {
     if (this.#operations.length === OPERATIONS_MAX)
       throw new HistoryFormatError(line, `too many operations; expected at most ${OPERATIONS_MAX}`);
     // Elle needs no function, and Jepsen's long-fork calls its transactions `read` and `write`.
-    const f = isSteps(value) ? "txn" : event.f;
+    const f = isSteps(value) || (event.f === null && isList(value)) ? "txn" : event.f;
     if (typeof f !== "string") throw new HistoryFormatError(line, `invalid function ${show(f)}; expected a name`);
     const operation: Draft = { process, f, value, outcome: "info", call, line };
     const start = toMicros(event.time);
