@@ -1,7 +1,7 @@
 import { truncate } from "../trace/decoder.ts";
 import type { Explanation, Row } from "../trace/explanation.ts";
 import { formatSeconds } from "../trace/units.ts";
-import { formatPlace } from "../explain/places.ts";
+import { formatLocation } from "../explain/code-locations.ts";
 import { plural } from "../trace/words.ts";
 import { pc } from "./output.ts";
 
@@ -35,7 +35,7 @@ export function formatExplanation(explanation: Explanation): string[] {
         `  ${margin}  ${prefix(i)}${truncate(`${name} ${body}`.trim(), 80)}  ${pc.dim(`on ${node}${note && `, ${note}`}`)}`,
     ),
     ...shown.map((row, i) => {
-      const place = formatPlace(row);
+      const place = formatLocation(row);
       const text = `${(times[i] ?? "").padStart(margin.length)}  ${(steps[i] ?? "").padEnd(stepWidth)}  ${(answers[i] ?? "").padEnd(answerWidth)}  `;
       return (row.isBad ? pc.red(`✗ ${text}${place}`.trimEnd()) : `  ${text}${place}`).trimEnd();
     }),

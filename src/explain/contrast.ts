@@ -1,7 +1,7 @@
 import { truncate } from "../trace/decoder.ts";
 import type { Contrast, Explanation } from "../trace/explanation.ts";
-import { findMainLine, formatLine } from "./places.ts";
-import type { CallStep, Request, RequestLog } from "./request-log.ts";
+import { findMainLine, formatLine } from "./code-locations.ts";
+import type { CallStep, LoggedRequest, RequestLog } from "./request-log.ts";
 import { describeAnswer } from "./step-text.ts";
 import { hasFailed, listCalls, readWhole } from "./requests.ts";
 
@@ -34,10 +34,10 @@ export function compareAnswers({ columns, rows }: Explanation, here: RequestLog,
 }
 
 /** A request is matched by its client, its text and its number among equal ones. Timers and loops have no such identity. */
-function findTwin(request: Request, here: RequestLog, there: RequestLog): Request | undefined {
-  const identify = ({ kind, name, inbound, node }: Request): string =>
+function findTwin(request: LoggedRequest, here: RequestLog, there: RequestLog): LoggedRequest | undefined {
+  const identify = ({ kind, name, inbound, node }: LoggedRequest): string =>
     inbound === undefined ? `${kind} ${node} ${name}` : `${inbound.node} ${readWhole(inbound.call)}`;
-  const isSame = (one: Request): boolean => identify(one) === identify(request);
+  const isSame = (one: LoggedRequest): boolean => identify(one) === identify(request);
   return request.kind === "tick"
     ? undefined
     : there.requests.filter(isSame)[here.requests.filter(isSame).indexOf(request)];

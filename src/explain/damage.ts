@@ -2,24 +2,21 @@
 import { findError } from "../trace/findings.ts";
 import type { ErrorOutcome, RunResult } from "../trace/result.ts";
 import type { Verdict, Violation } from "../trace/verdict.ts";
-import type { CallStep, Request, RequestLog, RequestStep } from "./request-log.ts";
-import { findBest, findIdsIn, hasFailed, listCalls, listIds } from "./requests.ts";
-import { findIn, isTelling, listChanged, listTouches, type Touch, type Touches } from "./touches.ts";
+import type { CallStep, LoggedRequest, RequestLog, RequestStep } from "./request-log.ts";
+import { addPoints, findBest, findIdsIn, hasFailed, listCalls, listIds } from "./requests.ts";
+import { listAccesses, type DataAccess } from "./accesses.ts";
 
-/** Strength of the link to the damage: none, its table, its row or id, or the violation names it. */
-export type Link = 0 | 1 | 2 | 3;
-
-export interface Damage {
+export interface ObservedDamage {
   /**
    * `failure`: a request hung, failed or threw. `twice`: an effect happened twice. `data`: a value or an answer is wrong.
    * `pair`: two requests at once left other data than their two orders.
    */
   readonly kind: "data" | "twice" | "failure" | "pair";
   /** The requests and steps that the violation is about. The offending step is the last. */
-  readonly requests: readonly Request[];
+  readonly requests: readonly LoggedRequest[];
   readonly steps: readonly RequestStep[];
   /** The reads that saw the wrong data. */
-  readonly probes: readonly Touch[];
+  readonly badReads: readonly DataAccess[];
   /** Ids in the violation's own words, and in the rows of a failed check. */
   readonly ids: ReadonlySet<string>;
   /** True if the check expected no rows, so that those it returned are the wrong ones. */
@@ -30,7 +27,7 @@ export interface Damage {
 }
 
 const FAILURE_RULES = /^(requests-end|recovers|no-uncaught-exception|no-failed-exit)$/;
-const PROBES_MAX = 200;
+const BAD_READS_MAX = 200;
 /** Time in which a client reads the body of an answer and reacts, µs. */
 const REACTION = 20_000;
 
@@ -51,71 +48,88 @@ export function isMember({ nodes }: RunResult, id: string): boolean {
   return nodes.some((node) => node.id === id && node.role === "node");
 }
 
-export function findDamage(
-  { checker }: Verdict,
-  violation: Violation,
-  { result, log }: { result: RunResult; log: RequestLog },
-): Damage {
-  const records = new Set([violation.record, ...(violation.related ?? [])]);
-  const causes = violation.lines?.filter(({ isCause }) => isCause) ?? [];
-  const named = [
-    ...log.calls.filter(({ call }) =>
-      [call.sent, call.effect, call.answered, call.returned, call.lost].some((one) => one && records.has(one.record)),
-    ),
-    ...log.points.filter(
-      ({ record, node, time, point }) =>
-        records.has(record) ||
-        causes.some((line) => line.node === node && line.time === time && line.text === point.fields["text"]),
-    ),
-  ].sort((a, b) => a.record - b.record);
-  const [node = ""] = violation.nodes;
-  const own = isMember(result, node)
-    ? []
-    : log.calls.filter(
-        (step) => step.node === node && step.time <= violation.time && step.call.request.isHandshake !== true,
-      );
-  const ids = new Set(
-    findIdsIn(violation.message.replace(/\b\d+\.\d{3} s\b|\bcode \d+|:\d+:\d+|\b\d+(ms|s|m)\b/g, "")),
-  );
-  for (const { id } of result.nodes) ids.delete(id);
-  const base = { requests: [], steps: [], probes: [], ids, listsOffenders: false };
+interface LoggedRun {
+  readonly result: RunResult;
+  readonly log: RequestLog;
+}
+
+export function findDamage({ checker }: Verdict, violation: Violation, run: LoggedRun): ObservedDamage {
+  const { result, log } = run;
+  const ids = listReportedIds(violation, result);
+  const base = { requests: [], steps: [], badReads: [], ids, listsOffenders: false };
   if (violation.comparison !== undefined) {
     const { requests: compared, places } = violation.comparison;
     const requests = compared.flatMap(({ call }) => findHandler(log.calls.find((step) => step.call.id === call)) ?? []);
     return { ...base, kind: compared.length > 1 ? "pair" : "data", requests, places, ids: new Set() };
   }
+
+  const clientCalls = listClientCalls(violation, run);
   if (checker === "finally") {
-    const probes = own.slice(-PROBES_MAX).flatMap(listProbes);
+    const badReads = clientCalls.slice(-BAD_READS_MAX).flatMap(listReads);
     const listsOffenders = violation.observed.endsWith("expected []");
-    if (listsOffenders) for (const id of own.slice(-1).flatMap(listIds)) ids.add(id);
-    return { ...base, kind: "data", probes, listsOffenders };
+    if (listsOffenders) for (const id of clientCalls.slice(-1).flatMap(listIds)) ids.add(id);
+    return { ...base, kind: "data", badReads, listsOffenders };
   }
-  const findOwner = (step: RequestStep): Request[] => {
-    const request = isMember(result, step.node) || step.type === "point" ? step.request : step.served;
-    return request !== undefined && isMember(result, request.node) ? [request] : [];
-  };
+
+  const named = listNamedSteps(violation, log);
   if (checker.startsWith("at-most-once") && named.length > 1) {
     const steps = [named[0], named.at(-1)] as RequestStep[];
-    return { ...base, kind: "twice", steps, requests: [...new Set(steps.flatMap(findOwner))] };
+    return { ...base, kind: "twice", steps, requests: listOwners(steps, result) };
   }
-  const call = findReported(own, violation, ids);
-  const steps = named.length > 0 ? named : call === undefined ? [] : [call];
-  const hung =
-    checker === "requests-end"
-      ? log.requests.findLast((one) => one.node === node && one.kind === "request" && one.record <= violation.record)
-      : undefined;
-  const requests = [...new Set(hung === undefined ? steps.flatMap(findOwner) : [hung])];
+
+  const reported = findReported(clientCalls, violation, ids);
+  const steps = named.length === 0 && reported !== undefined ? [reported] : named;
+  const hung = checker === "requests-end" ? findHungRequest(violation, log) : undefined;
+  const requests = hung === undefined ? listOwners(steps, result) : [hung];
   const offending = steps.at(-1);
   const isFailure = FAILURE_RULES.test(checker) || (offending?.type === "call" && hasFailed(offending.call));
   if (isFailure)
     return { ...base, kind: "failure", steps, requests, ids: new Set(), error: findCrash(result, violation) };
-  return {
-    ...base,
-    kind: "data",
-    steps,
-    requests,
-    probes: steps.flatMap((step) => (step.type === "call" ? listProbes(step) : [])),
-  };
+  const badReads = steps.flatMap((step) => (step.type === "call" ? listReads(step) : []));
+  return { ...base, kind: "data", steps, requests, badReads };
+}
+
+/** The ids in a violation's message, apart from times, exit codes, lines of code and the names of nodes. */
+function listReportedIds({ message }: Violation, { nodes }: RunResult): Set<string> {
+  const ids = new Set(findIdsIn(message.replace(/\b\d+\.\d{3} s\b|\bcode \d+|:\d+:\d+|\b\d+(ms|s|m)\b/g, "")));
+  for (const { id } of nodes) ids.delete(id);
+  return ids;
+}
+
+/** The calls that a client made before its violation; none if the violation is about a node. */
+function listClientCalls({ nodes: [client = ""], time }: Violation, { result, log }: LoggedRun): CallStep[] {
+  if (isMember(result, client)) return [];
+  return log.calls.filter(
+    (step) => step.node === client && step.time <= time && step.call.request.isHandshake !== true,
+  );
+}
+
+/** The calls and printed lines whose records a violation names, in their order. */
+function listNamedSteps(violation: Violation, log: RequestLog): RequestStep[] {
+  const records = new Set([violation.record, ...(violation.related ?? [])]);
+  const causes = violation.lines?.filter(({ isCause }) => isCause) ?? [];
+  const calls = log.calls.filter(({ call }) =>
+    [call.sent, call.effect, call.answered, call.returned, call.lost].some((one) => one && records.has(one.record)),
+  );
+  const points = log.points.filter(
+    ({ record, node, time, point }) =>
+      records.has(record) ||
+      causes.some((line) => line.node === node && line.time === time && line.text === point.fields["text"]),
+  );
+  return [...calls, ...points].sort((a, b) => a.record - b.record);
+}
+
+/** The requests of nodes that made these steps. A client's call belongs to the request that served it. */
+function listOwners(steps: readonly RequestStep[], result: RunResult): LoggedRequest[] {
+  const owners = steps.flatMap((step) => {
+    const request = isMember(result, step.node) || step.type === "point" ? step.request : step.served;
+    return request !== undefined && isMember(result, request.node) ? request : [];
+  });
+  return [...new Set(owners)];
+}
+
+function findHungRequest({ nodes: [node = ""], record }: Violation, log: RequestLog): LoggedRequest | undefined {
+  return log.requests.findLast((one) => one.node === node && one.kind === "request" && one.record <= record);
 }
 
 /** The call that a client complains about: it has just ended, or it has an id of the complaint. */
@@ -124,93 +138,26 @@ function findReported(calls: readonly CallStep[], { time }: Violation, ids: Read
     const { returned, lost } = step.call;
     const age = time - Math.min(returned?.time ?? Infinity, lost?.time ?? Infinity);
     const hasId = listIds(step).some((id) => ids.has(id));
-    const isRecent = age >= 0 && age <= REACTION;
-    return age >= 0 && (isRecent || hasId)
-      ? 4 * Number(isRecent) + 3 * Number(hasId) + Number(age === 0) + Number(returned !== undefined) / 2
-      : 0;
+    const isRecent = age <= REACTION;
+    if (age < 0 || (!isRecent && !hasId)) return 0;
+    return addPoints([
+      [isRecent, 4],
+      [hasId, 3],
+      [age === 0, 1],
+      [returned !== undefined, 0.5],
+    ]);
   });
 }
 
 /** The request that handled a call, behind any proxy that only passed it on. */
-function findHandler(step: CallStep | undefined): Request | undefined {
+function findHandler(step: CallStep | undefined): LoggedRequest | undefined {
   const [only, ...others] = step?.served === undefined ? [] : listCalls(step.served);
   const isPassedOn = others.length === 0 && only?.call.request.operation === step?.call.request.operation;
   return (isPassedOn && only !== undefined ? findHandler(only) : undefined) ?? step?.served;
 }
 
 /** The reads of a call, also those that a service made for it. */
-function listProbes(step: CallStep): Touch[] {
-  const inner = step.served === undefined ? [] : listCalls(step.served).flatMap(listProbes);
-  return [...listTouches(step).filter(({ mode }) => mode === "read"), ...inner];
-}
-
-function isAt(touch: Touch, place: string): boolean {
-  const parts = place.split("*").map((part) => part.replace(/[^\w]/g, "\\$&"));
-  const pattern = new RegExp(`^${parts.join(".*")}(\\.|$)`);
-  const columns = touch.mode === "update" ? listChanged(touch).map((column) => `${touch.name}.${column}`) : [];
-  const isNamed = [touch.name, touch.step.call.request.kind].some(
-    (name) => place === name || (touch.mode !== "update" && place.startsWith(`${name}.`)),
-  );
-  return isNamed || columns.includes(place) || (parts.length > 1 && pattern.test(touch.name));
-}
-
-/** Rates how much a step or a request has to do with the damage. */
-export class Links {
-  readonly #damage: Damage;
-  readonly #touches: Touches;
-  readonly #ofRequests = new Map<Request, Link>();
-
-  constructor(damage: Damage, touches: Touches) {
-    this.#damage = damage;
-    this.#touches = touches;
-  }
-
-  hasId(step: RequestStep | undefined): boolean {
-    const { ids } = this.#damage;
-    return step !== undefined && ids.size > 0 && listIds(step).some((id) => ids.has(id));
-  }
-
-  ofTouch(touch: Touch): Link {
-    if (this.#damage.steps.includes(touch.step)) return 3;
-    if (
-      this.hasId(touch.step) ||
-      (touch.mode !== "read" && this.#damage.places?.some((place) => isAt(touch, place)) === true)
-    )
-      return 2;
-    return Math.max(0, ...this.#damage.probes.map((probe) => this.#compare(probe, touch))) as Link;
-  }
-
-  ofRequest(request: Request): Link {
-    let link = this.#ofRequests.get(request);
-    if (link !== undefined) return link;
-    const { requests, ids } = this.#damage;
-    const hasId =
-      [request.inbound, ...request.steps].some((step) => this.hasId(step)) ||
-      findIdsIn(request.name).some((id) => ids.has(id));
-    const writes = this.#touches.of(request).filter(({ mode }) => mode !== "read");
-    link = requests.includes(request)
-      ? 3
-      : hasId
-        ? 2
-        : writes.reduce<Link>((most, one) => Math.max(most, this.ofTouch(one)) as Link, 0);
-    this.#ofRequests.set(request, link);
-    return link;
-  }
-
-  #compare(probe: Touch, touch: Touch): Link {
-    const overlap = this.#touches.compare(probe, touch);
-    if (overlap === "none") return 0;
-    const row = this.#touches.describeRow(touch);
-    const cells = probe.rows
-      .flatMap((one) => Object.entries(one))
-      .filter(([column, value]) => isTelling(value) && findIn(row, column) !== undefined);
-    if (cells.some(([column, value]) => findIn(row, column)?.includes(value as string))) return 2;
-    if (this.#damage.listsOffenders && cells.length > 0) return 0;
-    const conditions = Object.entries(probe.where ?? {}).filter(([, values]) => values.some(isTelling));
-    const setsWanted = conditions.some(
-      ([column, values]) => listChanged(touch).includes(column) && values.includes(findIn(touch.sets, column) ?? ""),
-    );
-    const isOwnKey = probe.where === undefined && this.#damage.ids.size === 0;
-    return setsWanted || (overlap === "proved" && (conditions.length > 0 || isOwnKey)) ? 2 : 1;
-  }
+function listReads(step: CallStep): DataAccess[] {
+  const inner = step.served === undefined ? [] : listCalls(step.served).flatMap(listReads);
+  return [...listAccesses(step).filter(({ mode }) => mode === "read"), ...inner];
 }

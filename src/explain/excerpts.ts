@@ -2,7 +2,7 @@ import type { Excerpt, Row } from "../trace/explanation.ts";
 import type { Origins } from "../trace/origins.ts";
 import { maskSource } from "../trace/secrets/masks.ts";
 
-import { findMainLine } from "./places.ts";
+import { findMainLine } from "./code-locations.ts";
 
 const LINES_MAX = 16;
 const FILES_MAX = 2;
@@ -11,8 +11,11 @@ const LINE_LENGTH_MAX = 200;
 /** The code around the numbered rows: 16 lines at most, nearest to the marked ones first. */
 export function cutExcerpts(rows: readonly Row[], sources: Origins["sources"]): Excerpt[] {
   // The offending step comes first, then the checks. A commit shows little, and a caller more than its helper.
-  const rank = ({ isBad, access, lockedBy, type }: Row): number =>
-    isBad ? 0 : access === "read" ? 1 : lockedBy === "" || type === "fault" ? 3 : 2;
+  const rank = ({ isBad, access, lockedBy, type }: Row): number => {
+    if (isBad) return 0;
+    if (access === "read") return 1;
+    return lockedBy === "" || type === "fault" ? 3 : 2;
+  };
   const numbered = rows.filter(({ number }) => number !== undefined).sort((a, b) => rank(a) - rank(b));
   const places = [...numbered.map(findMainLine), ...numbered.map(({ place }) => place)].filter(
     (one) => one !== undefined,

@@ -1,27 +1,44 @@
-// Explains a violation backwards: from the damage to the requests that wrote or read it, and from those to the faults.
+/**
+ * Why did a run fail? This folder explains a violation backwards: from the damage to the requests that wrote or read it, and
+ * from those to the faults.
+ *
+ * Suppose that a final check finds a balance of 70 where it expects 40. Two withdrawals of 30 each read 100, and each wrote 70.
+ *
+ * 1. `origins` follows a second run with the same digest, and notes the request and the line of code behind each call.
+ * 2. `request-log.ts` joins those notes with the records: each **request** of a node gets its **steps**, such as its queries.
+ * 3. `damage.ts` finds the **damage** that the violation is about. Here that is the row which the final check read.
+ * 4. `accesses.ts` lists each **access** to a table or key, and `relevance.ts` rates how close it is to the damage. Both updates
+ *    are on the damaged row.
+ * 5. Each file in `patterns` may propose a **diagnosis**, and the most relevant one wins. Here `race.ts` sees that one read missed
+ *    the other request's update, and that its own update then replaced it: a lost update.
+ * 6. This file words the diagnosis as an `Explanation`, which the console and the page both show.
+ *
+ * A diagnosis claims only what the records prove. If none fits, the explanation shows the relevant steps and names no cause.
+ */
 import type { Column, Explanation } from "../trace/explanation.ts";
 import type { Origins } from "../trace/origins.ts";
 import type { RunResult } from "../trace/result.ts";
 import { maskSecrets, type Disclosure } from "../trace/secrets/masks.ts";
 import type { Violation } from "../trace/verdict.ts";
-import type { Request, RequestLog } from "./request-log.ts";
+import type { LoggedRequest, RequestLog } from "./request-log.ts";
 import { describeBody, describeCall } from "./step-text.ts";
-import { findDamage, findFirstViolated, isMember, Links, type Damage } from "./damage.ts";
+import { findDamage, findFirstViolated, isMember, type ObservedDamage } from "./damage.ts";
+import { RelevanceRatings, lowerOf, RELEVANCE } from "./relevance.ts";
 import { cutExcerpts } from "./excerpts.ts";
-import { isAimedAt, listHits, meets, type FaultHit } from "./faults.ts";
-import { LETTERS, Narrator, shortenUuids } from "./narrator.ts";
-import { tellEarlyRead } from "./patterns/early-read.ts";
-import { findErrorNote, tellFailure, tellPool } from "./patterns/failure.ts";
-import { tellHalfDone } from "./patterns/half-done.ts";
-import { tellRace } from "./patterns/race.ts";
-import { tellRepetition } from "./patterns/repetition.ts";
-import { tellTrail } from "./patterns/trail.ts";
-import { tellDeadlock, tellTransaction } from "./patterns/transactions.ts";
+import { isAimedAt, listHits, isDuring, type FaultHit } from "./faults.ts";
+import { LETTERS, ExplanationWording, shortenUuids } from "./wording.ts";
+import { diagnoseEarlyRead } from "./patterns/early-read.ts";
+import { findErrorNote, diagnoseFailure, diagnosePool } from "./patterns/failure.ts";
+import { diagnoseHalfDone } from "./patterns/half-done.ts";
+import { diagnoseRace } from "./patterns/race.ts";
+import { diagnoseRepetition } from "./patterns/repetition.ts";
+import { diagnoseTrail } from "./patterns/trail.ts";
+import { diagnoseDeadlock, diagnoseTransaction } from "./patterns/transactions.ts";
 import { findBest, isRetry } from "./requests.ts";
-import { RowList } from "./rows.ts";
-import type { Evidence, Mark, Story } from "./story.ts";
+import { ExplanationRows } from "./rows.ts";
+import type { RunEvidence, MarkedStep, Diagnosis } from "./diagnosis.ts";
 import { createTitle, findRemedy, findRepeatedId } from "./title.ts";
-import { isLasting, Touches } from "./touches.ts";
+import { tookEffect, AccessIndex } from "./accesses.ts";
 
 export interface ExplainedLog {
   readonly result: RunResult;
@@ -31,20 +48,21 @@ export interface ExplainedLog {
   readonly calm?: RequestLog | undefined;
 }
 
-/** Of stories with equal links to the damage, the first counts. */
-const PATTERNS: readonly ((evidence: Evidence) => Story | undefined)[] = [
-  tellDeadlock,
-  tellTransaction,
-  tellPool,
-  tellEarlyRead,
-  (evidence) => (evidence.damage.kind === "twice" ? tellRace(evidence) : undefined),
-  tellRepetition,
-  (evidence) => tellHalfDone(evidence, true),
-  (evidence) => (evidence.damage.kind === "twice" ? undefined : tellRace(evidence)),
-  (evidence) => tellHalfDone(evidence, false),
+/** Of equally relevant diagnoses, the first counts. */
+const PATTERNS: readonly ((evidence: RunEvidence) => Diagnosis | undefined)[] = [
+  diagnoseDeadlock,
+  diagnoseTransaction,
+  diagnosePool,
+  diagnoseEarlyRead,
+  (evidence) => (evidence.damage.kind === "twice" ? diagnoseRace(evidence) : undefined),
+  diagnoseRepetition,
+  (evidence) => diagnoseHalfDone(evidence, { isByFault: true }),
+  (evidence) => (evidence.damage.kind === "twice" ? undefined : diagnoseRace(evidence)),
+  (evidence) => diagnoseHalfDone(evidence, { isByFault: false }),
 ];
-/** Faults that a story shows although they did not start at one of its requests. */
+/** Faults that an explanation shows although they did not start at one of its requests. */
 const NEAR_HITS_MAX = 2;
+const FAULT_SENTENCES_MAX = 3;
 
 /** Describes the first violation of a run in its requests and lines. @returns `undefined` if no request bears on it. */
 export function explainViolation(run: ExplainedLog, disclosure: Disclosure): Explanation | undefined {
@@ -53,45 +71,26 @@ export function explainViolation(run: ExplainedLog, disclosure: Disclosure): Exp
   const violation = verdict?.violation;
   if (verdict === undefined || violation === undefined) return undefined;
   const evidence = gatherEvidence(run, violation, findDamage(verdict, violation, run));
-  const story = chooseStory(evidence);
-  if (story === undefined) return undefined;
-  const error = findErrorNote(evidence);
-  const narrator = new Narrator(orderRequests(story, evidence.damage), log.places, disclosure);
-  const hits = chooseHits(evidence, story);
-  const list = new RowList(narrator, disclosure);
-  const column = story.contested?.column ?? "";
-  for (const mark of [...markDamage(evidence, story), ...story.marks])
-    list.mark(
-      mark,
-      story.contested
-        ? narrator.value(column === "value" ? story.contested.touch.name : column, mark.value)
-        : (mark.value ?? undefined),
-    );
-  for (const hit of hits) list.addHit(hit);
-  for (const note of [...(story.notes ?? []), ...(error && story.requests.includes(error.request) ? [error] : [])])
-    list.addNote(note);
-
-  const { rows, omitted } = list.finish();
-  const title = shortenUuids(createTitle(story, { verdict, result, damage: evidence.damage, disclosure }));
+  const diagnosis = chooseDiagnosis(evidence);
+  if (diagnosis === undefined) return undefined;
+  const wording = new ExplanationWording(orderRequests(diagnosis, evidence.damage), log.places, disclosure);
+  const hits = chooseHits(evidence, diagnosis);
+  const { rows, omitted } = listRows(diagnosis, { evidence, wording, hits, disclosure });
+  const title = shortenUuids(createTitle(diagnosis, { verdict, result, damage: evidence.damage, disclosure }));
   const figures =
     evidence.damage.kind === "twice"
       ? `expected ${violation.expected}, observed ${violation.observed}`
       : violation.message;
-  const remedy = findRemedy(story);
-  const contested = describeContested(story, narrator, disclosure.isBare ? undefined : findRepeatedId(violation));
+  const faultSentences = hits.slice(-FAULT_SENTENCES_MAX).map((hit) => wording.describeHit(hit));
+  const lede = [...new Set(diagnosis.describe(wording, faultSentences))].map(shortenUuids);
+  const remedy = findRemedy(diagnosis);
+  const contested = describeContested(diagnosis, wording, disclosure.isBare ? undefined : findRepeatedId(violation));
   return {
-    ...(story.pattern && { pattern: story.pattern }),
+    ...(diagnosis.pattern && { pattern: diagnosis.pattern }),
     title,
-    lede: [
-      ...new Set(
-        story.tell(
-          narrator,
-          hits.slice(-3).map((hit) => narrator.describeHit(hit)),
-        ),
-      ),
-    ].map(shortenUuids),
+    lede,
     ...(contested && { contested }),
-    columns: narrator.requests.map((request) => describeColumn(request, narrator, { log, disclosure })),
+    columns: wording.requests.map((request) => describeColumn(request, wording, { log, disclosure })),
     rows: rows.map((row) => ({ ...row, text: shortenUuids(row.text) })),
     omitted,
     rule: {
@@ -105,85 +104,120 @@ export function explainViolation(run: ExplainedLog, disclosure: Disclosure): Exp
   };
 }
 
-function gatherEvidence(run: ExplainedLog, violation: Pick<Violation, "time">, given: Damage): Evidence {
+interface RowSources {
+  readonly evidence: RunEvidence;
+  readonly wording: ExplanationWording;
+  readonly hits: readonly FaultHit[];
+  readonly disclosure: Disclosure;
+}
+
+/** The steps of the requests in one order, with the faults and the marks of the diagnosis. */
+function listRows(
+  diagnosis: Diagnosis,
+  { evidence, wording, hits, disclosure }: RowSources,
+): ReturnType<ExplanationRows["finish"]> {
+  const { contested, marks, notes = [], requests } = diagnosis;
+  const formatValue = (value: MarkedStep["value"]): string | undefined => {
+    if (contested === undefined) return value ?? undefined;
+    const { column = "", access } = contested;
+    return wording.value(column === "value" ? access.name : column, value);
+  };
+  const list = new ExplanationRows(wording, disclosure);
+  for (const mark of [...markDamage(evidence, diagnosis), ...marks]) list.mark(mark, formatValue(mark.value));
+  for (const hit of hits) list.addHit(hit);
+  for (const note of notes) list.addNote(note);
+  const error = findErrorNote(evidence);
+  if (error !== undefined && requests.includes(error.request)) list.addNote(error);
+  return list.finish();
+}
+
+function gatherEvidence(run: ExplainedLog, violation: Pick<Violation, "time">, given: ObservedDamage): RunEvidence {
   const { result, log, origins } = run;
   const members = new Set(result.nodes.flatMap(({ id }) => (isMember(result, id) ? id : [])));
   const requests = log.requests.filter(({ node, time }) => members.has(node) && time <= violation.time);
   const error = findErrorNote({ damage: given, origins, log, requests });
   const damage = error === undefined ? given : { ...given, requests: [error.request] };
-  const touches = new Touches(requests);
+  const accesses = new AccessIndex(requests);
   return {
     violation,
     log,
     origins,
     requests,
-    touches,
+    accesses,
     damage,
-    links: new Links(damage, touches),
+    ratings: new RelevanceRatings(damage, accesses),
     hits: listHits(run, violation.time),
     calmRequests: run.calm?.requests ?? [],
   };
 }
 
-function chooseStory(evidence: Evidence): Story | undefined {
+function chooseDiagnosis(evidence: RunEvidence): Diagnosis | undefined {
   const { kind } = evidence.damage;
-  const stories = PATTERNS.flatMap((tell) => tell(evidence) ?? []);
+  const diagnoses = PATTERNS.flatMap((describe) => describe(evidence) ?? []);
   // A failure and a repetition have their own requests. Wrong data is as much that of its row as that of the request that read it.
-  const rate = ({ link, pattern }: Story): number =>
-    kind !== "data"
-      ? Number(link === 3) * (pattern === undefined ? 1 : 2)
-      : 2 * Math.min(2, link) - Number(pattern === undefined);
-  return findBest(stories, rate) ?? (kind === "failure" ? tellFailure(evidence) : undefined) ?? tellTrail(evidence);
+  const rate = ({ relevance, pattern }: Diagnosis): number => {
+    const namesCause = pattern !== undefined;
+    if (kind === "data") return 2 * lowerOf(relevance, RELEVANCE.sameRow) - (namesCause ? 0 : 1);
+    if (relevance !== RELEVANCE.named) return 0;
+    return namesCause ? 2 : 1;
+  };
+  return (
+    findBest(diagnoses, rate) ?? (kind === "failure" ? diagnoseFailure(evidence) : undefined) ?? diagnoseTrail(evidence)
+  );
 }
 
 /** In the order of their beginnings; a pair has the letters of its comparison. */
-function orderRequests({ requests }: Story, damage: Damage): Request[] {
+function orderRequests({ requests }: Diagnosis, damage: ObservedDamage): LoggedRequest[] {
   const sorted = requests.toSorted((a, b) => a.time - b.time || a.record - b.record);
   return damage.kind === "pair" ? [...new Set([...damage.requests, ...sorted])].slice(0, LETTERS.length) : sorted;
 }
 
-/** The steps by which the story's requests did the damage, or saw it. */
-function markDamage({ damage, touches, links }: Evidence, { requests, pattern }: Story): Mark[] {
-  const named = damage.steps.filter(({ request }) => requests.includes(request as Request));
+/** The steps by which the diagnosed requests did the damage, or saw it. */
+function markDamage({ damage, accesses, ratings }: RunEvidence, { requests, pattern }: Diagnosis): MarkedStep[] {
+  const named = damage.steps.filter(({ request }) => requests.includes(request as LoggedRequest));
   if (pattern === undefined || damage.kind === "failure" || damage.kind === "twice")
     return named.map((step) => ({ step }));
   const writes = requests.flatMap(
-    (request) => findBest(touches.of(request).filter(isLasting), (one) => links.ofTouch(one))?.step ?? [],
+    (request) => findBest(accesses.of(request).filter(tookEffect), (one) => ratings.ofAccess(one))?.step ?? [],
   );
-  const withId = requests.flatMap(({ steps }) => steps.filter((step) => links.hasId(step)).slice(0, 2));
+  const withId = requests.flatMap(({ steps }) => steps.filter((step) => ratings.hasId(step)).slice(0, 2));
   return [...named, ...writes, ...withId].map((step) => ({ step }));
 }
 
-function chooseHits({ hits, violation }: Evidence, { requests }: Story): FaultHit[] {
+function chooseHits({ hits, violation }: RunEvidence, { requests }: Diagnosis): FaultHit[] {
   const aimed = hits.filter((hit) => requests.some((request) => isAimedAt(hit, request)));
   const near = hits.filter(
     (hit) =>
       !aimed.includes(hit) &&
-      requests.some((request) => meets(hit, request) || isInForce(hit, request, violation.time)),
+      requests.some((request) => isDuring(hit, request) || isInForce(hit, request, violation.time)),
   );
   return [...aimed, ...near.slice(-NEAR_HITS_MAX)].sort((a, b) => a.record - b.record);
 }
 
 /** True if the fault still acted on the request's node at the violation. A request that could not connect shows no server, so any node counts. */
-function isInForce({ fault: { stoppedAt, groups } }: FaultHit, { node, steps }: Request, time: number): boolean {
+function isInForce({ fault: { stoppedAt, groups } }: FaultHit, { node, steps }: LoggedRequest, time: number): boolean {
   return (stoppedAt < 0 || stoppedAt >= time) && (steps.length === 0 || groups.flat().includes(node));
 }
 
-function describeContested({ contested, pattern }: Story, narrator: Narrator, id = ""): Explanation["contested"] {
+function describeContested(
+  { contested, pattern }: Diagnosis,
+  wording: ExplanationWording,
+  id = "",
+): Explanation["contested"] {
   if (pattern === "effect-twice") return { name: "effects", of: shortenUuids(id) };
   if (contested?.column === undefined) return undefined;
-  return { name: contested.column === "body" ? "value" : contested.column, of: narrator.data(contested.touch) };
+  return { name: contested.column === "body" ? "value" : contested.column, of: wording.data(contested.access) };
 }
 
 function describeColumn(
-  request: Request,
-  narrator: Narrator,
+  request: LoggedRequest,
+  wording: ExplanationWording,
   { log, disclosure }: { log: RequestLog; disclosure: Disclosure },
 ): Column {
   const { inbound, node, name } = request;
-  const earlier = narrator.requests.findLastIndex((one) => isRetry(one, request));
+  const earlier = wording.requests.findLastIndex((one) => isRetry(one, request));
   return {
-    letter: narrator.letterOf(request),
+    letter: wording.letterOf(request),
     name: shortenUuids(inbound === undefined ? maskSecrets(name) : describeCall(inbound.call, disclosure)),
     node,
     body: inbound === undefined ? "" : describeBody(inbound.call, disclosure),

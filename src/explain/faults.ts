@@ -1,8 +1,8 @@
-// The faults of a run, and the calls and requests that they met.
+// The faults of a run, and the calls and requests that they hit.
 import type { FaultOrigin, Origins } from "../trace/origins.ts";
 import type { Micros, RecordId } from "../trace/record.ts";
 import type { FaultOutcome, RunResult } from "../trace/result.ts";
-import type { CallStep, Request, RequestLog } from "./request-log.ts";
+import type { CallStep, LoggedRequest, RequestLog } from "./request-log.ts";
 import { findEnd } from "./requests.ts";
 
 export interface FaultHit {
@@ -16,10 +16,10 @@ export interface FaultHit {
   /** The call at which it started, if that left its process. */
   readonly call: CallStep | undefined;
   /** The request at whose step it started. */
-  readonly request: Request | undefined;
+  readonly request: LoggedRequest | undefined;
 }
 
-/** Faults beyond these are weather: a run that was not shrunk. */
+/** A run with more faults was not shrunk, and its early faults say little. */
 const HITS_MAX = 12;
 
 /** The last faults that acted before a moment. */
@@ -47,12 +47,12 @@ export function listHits(run: { result: RunResult; log: RequestLog; origins: Ori
 }
 
 /** True if the fault started at a step of the request, or at the call that the request answers. */
-export function isAimedAt({ request: own, call }: FaultHit, request: Request): boolean {
+export function isAimedAt({ request: own, call }: FaultHit, request: LoggedRequest): boolean {
   return own === request || call?.served === request;
 }
 
 /** True if a request was under way on a node of the fault, or called one, while the fault acted. */
-export function meets(hit: FaultHit, request: Request): boolean {
+export function isDuring(hit: FaultHit, request: LoggedRequest): boolean {
   if (isAimedAt(hit, request)) return true;
   const { groups, startedAt, stoppedAt } = hit.fault;
   if (request.time > (stoppedAt < 0 ? Infinity : stoppedAt)) return false;
@@ -60,11 +60,9 @@ export function meets(hit: FaultHit, request: Request): boolean {
   const nodes = groups.flat();
   const peers = [inbound?.node, ...steps.map((step) => (step.type === "call" ? step.call.to : node))];
   const isThere = nodes.includes(node) || peers.some((peer) => nodes.length === 1 && nodes[0] === peer);
-  return (
-    isThere &&
-    (findEnd(request) >= startedAt ||
-      (inbound !== undefined &&
-        inbound.call.returned === undefined &&
-        (inbound.call.lost?.time ?? Infinity) >= startedAt))
-  );
+  if (!isThere) return false;
+  if (findEnd(request) >= startedAt) return true;
+  // The request has ended, but its caller still waits for the answer.
+  if (inbound === undefined || inbound.call.returned !== undefined) return false;
+  return (inbound.call.lost?.time ?? Infinity) >= startedAt;
 }

@@ -7,15 +7,16 @@ import type { Micros, PointRecord, RecordId, TraceRecord } from "../trace/record
 
 import type { Trace } from "../trace/trace.ts";
 import { findRunCatalog } from "../lab/catalog/catalog.ts";
-import { Places, type Place } from "./places.ts";
+import { CodeLocator, type CodeLocation } from "./code-locations.ts";
 import type { RunResult } from "../trace/result.ts";
+import { groupBy } from "../trace/maps.ts";
 
-interface StepBase extends Place {
+interface StepBase extends CodeLocation {
   readonly time: Micros;
   readonly record: RecordId;
   readonly node: string;
   /** Absent if no explaining run found it. */
-  readonly request?: Request | undefined;
+  readonly request?: LoggedRequest | undefined;
   readonly stack: readonly SourceLine[];
 }
 
@@ -25,7 +26,7 @@ export interface CallStep extends StepBase {
   /** When the program made the call, if it then waited for a connection. */
   readonly issuedAt?: Micros | undefined;
   /** The work of the server for it, if that runs Node.js. */
-  readonly served?: Request;
+  readonly served?: LoggedRequest;
   /** Of a client that reports the results of its steps: its latest report. The attempts of one step have the same. */
   readonly report?: Report | undefined;
 }
@@ -43,7 +44,7 @@ export interface PointStep extends StepBase {
 export type RequestStep = CallStep | PointStep;
 
 /** A request as its server handled it; or a job, a tick, a message or a start. */
-export interface Request extends Omit<Task, "caller"> {
+export interface LoggedRequest extends Omit<Task, "caller"> {
   /** The call that it answers. */
   readonly inbound?: CallStep;
   /** In the order of their records. */
@@ -52,11 +53,11 @@ export interface Request extends Omit<Task, "caller"> {
 
 export interface RequestLog {
   /** In the order of their beginnings. */
-  readonly requests: readonly Request[];
+  readonly requests: readonly LoggedRequest[];
   /** Every call, also those of clients and those without a known request. */
   readonly calls: readonly CallStep[];
   readonly points: readonly PointStep[];
-  readonly places: Places;
+  readonly places: CodeLocator;
   /** The record at which each fault started, by its id. */
   readonly faultStarts: ReadonlyMap<string, RecordId>;
   /** Set if the steps from this time on were too many to keep. */
@@ -64,7 +65,7 @@ export interface RequestLog {
 }
 
 type Open<Type> = { -readonly [Key in keyof Type]: Type[Key] };
-type OpenRequest = Open<Request> & { readonly steps: RequestStep[] };
+type OpenRequest = Open<LoggedRequest> & { readonly steps: RequestStep[] };
 
 const POINTS = ["stdout", "stderr", "disk.write", "disk.rename", "disk.remove", "disk.sync"];
 
@@ -87,7 +88,6 @@ export function buildRequestLog(
     task === undefined ? undefined : requests[task];
   const callOrigins = new Map(origins?.calls.map((one) => [nameCall(one), one]));
   const pointOrigins = new Map(origins?.points.map((one) => [one.record, one]));
-  const byConnection = new Map<string, Open<CallStep>[]>();
   const calls: CallStep[] = [];
   const points: PointStep[] = [];
   const reports = new Map<string, Report>();
@@ -100,8 +100,6 @@ export function buildRequestLog(
   const tracker = new CallTracker(findRunCatalog(result).decoders);
   tracker.listen((call, phase) => {
     if (phase !== "sent" || isFull(call.sent.time)) return;
-    const key = nameConnection(call);
-    const earlier = byConnection.get(key) ?? [];
     const { task, stack = [], issuedAt } = callOrigins.get(call.id) ?? {};
     const request = findRequest(task);
     const step: CallStep = {
@@ -114,7 +112,6 @@ export function buildRequestLog(
       issuedAt,
       report: reports.get(call.from),
     };
-    if (earlier.push(step) === 1) byConnection.set(key, earlier);
     calls.push(step);
     request?.steps.push(step);
   });
@@ -122,15 +119,8 @@ export function buildRequestLog(
     if (isFull(point.time)) return;
     const { task, stack = [] } = pointOrigins.get(point.id) ?? {};
     const request = findRequest(task);
-    const step: PointStep = {
-      type: "point",
-      time: point.time,
-      record: point.id,
-      node: point.node,
-      point,
-      request,
-      stack,
-    };
+    const { time, id: record, node } = point;
+    const step: PointStep = { type: "point", time, record, node, point, request, stack };
     points.push(step);
     request?.steps.push(step);
   };
@@ -145,7 +135,11 @@ export function buildRequestLog(
     { triggers: [...POINTS.map((name) => `point:${name}`), "state:request", "invoke", "fault"], on: onRecord },
   ]);
   const places = choosePlaces([...calls, ...points], requests, origins?.sources);
-  linkServers(origins?.tasks ?? [], requests, byConnection);
+  linkServers(
+    origins?.tasks ?? [],
+    requests,
+    groupBy(calls, ({ call }) => nameConnection(call)),
+  );
   const log = { requests, calls, points, places, faultStarts, cutAt };
   if (origins !== undefined && stepsMax === Infinity) built.set(origins, { trace, log });
   return log;
@@ -153,11 +147,11 @@ export function buildRequestLog(
 
 function choosePlaces(
   all: readonly RequestStep[],
-  requests: readonly Request[],
+  requests: readonly LoggedRequest[],
   sources: Origins["sources"] | undefined,
-): Places {
+): CodeLocator {
   const known = all.filter(({ stack }) => stack.length > 0);
-  const places = new Places(
+  const places = new CodeLocator(
     known.flatMap((step) => {
       if (step.type === "point") return [[step.point.name, step.stack] as const];
       return step.call.request.isHandshake === true ? [] : [[step.call.request.kind, step.stack] as const];

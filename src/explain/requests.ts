@@ -1,18 +1,18 @@
 // Facts about single requests and calls.
 import { maskIds, type Call, type CallEvent } from "../trace/calls/call.ts";
 import type { Micros } from "../trace/record.ts";
-import type { CallStep, Request, RequestStep } from "./request-log.ts";
+import type { CallStep, LoggedRequest, RequestStep } from "./request-log.ts";
 
 const TEXT_MAX = 4_000;
 /** Dates, times and times in milliseconds, which many unrelated calls share. */
 const TIME = /\d{4}-\d\d-\d\d[T ][\d:.+Z-]+|\b1\d{12}\b/g;
 
-export function listCalls({ steps }: Request): CallStep[] {
+export function listCalls({ steps }: LoggedRequest): CallStep[] {
   return steps.filter((step): step is CallStep => step.type === "call" && step.call.request.isHandshake !== true);
 }
 
 /** The time of a request's answer, or of its last step. */
-export function findEnd({ inbound, steps, time }: Request): Micros {
+export function findEnd({ inbound, steps, time }: LoggedRequest): Micros {
   const last = steps.at(-1);
   const end = last?.type === "call" ? (last.call.returned ?? last.call.lost ?? last) : last;
   return Math.max(time, (inbound?.call.answered ?? inbound?.call.lost)?.time ?? 0, end?.time ?? 0);
@@ -22,7 +22,8 @@ export function findEnd({ inbound, steps, time }: Request): Micros {
 export function findEffect({ request, effect, answered, commit }: Call): CallEvent | undefined {
   if (request.isTentative === true) return answered?.outcome === "ok" ? commit && findEffect(commit) : undefined;
   if (answered !== undefined && answered.outcome !== "ok") return undefined;
-  return effect === undefined ? answered : effect.hasHappened ? effect : undefined;
+  if (effect === undefined) return answered;
+  return effect.hasHappened ? effect : undefined;
 }
 
 /** True if the caller got no answer, or an error. */
@@ -32,7 +33,7 @@ export function hasFailed({ answered, returned, lost }: Call): boolean {
 }
 
 /** The name that all requests of one route, queue or timer share. */
-export function nameRoute({ inbound, name, kind }: Request): string {
+export function nameRoute({ inbound, name, kind }: LoggedRequest): string {
   return inbound?.call.request.kind ?? (kind === "job" || kind === "message" ? maskIds(name) : name);
 }
 
@@ -41,7 +42,7 @@ export function readWhole({ request }: Call): string {
 }
 
 /** True if `later` sends the request of `earlier` again, because that got no answer or an error. */
-export function isRetry(earlier: Request, later: Request): boolean {
+export function isRetry(earlier: LoggedRequest, later: LoggedRequest): boolean {
   const first = earlier.inbound;
   const second = later.inbound;
   if (first === undefined || second === undefined || first.record >= second.record) return false;
@@ -70,20 +71,10 @@ export function listIds(step: RequestStep): string[] {
   return findIdsIn([text, ...answer].join(" "));
 }
 
-export function groupBy<Item, Key>(items: Iterable<Item>, findKey: (item: Item) => Key): Map<Key, Item[]> {
-  const groups = new Map<Key, Item[]>();
-  for (const item of items) {
-    const key = findKey(item);
-    const group = groups.get(key) ?? [];
-    if (group.push(item) === 1) groups.set(key, group);
-  }
-  return groups;
-}
-
 /** The first of the items with the highest score above 0. */
 export function findBest<Item>(items: Iterable<Item>, score: (item: Item) => number): Item | undefined {
-  let best: Item | undefined = undefined;
-  let highest: number = 0;
+  let best: Item | undefined;
+  let highest = 0;
   for (const item of items) {
     const own = score(item);
     if (own > highest) {
@@ -92,4 +83,9 @@ export function findBest<Item>(items: Iterable<Item>, score: (item: Item) => num
     }
   }
   return best;
+}
+
+/** A score for {@link findBest}: the points of the facts that are true. */
+export function addPoints(facts: readonly (readonly [isTrue: boolean, points: number])[]): number {
+  return facts.reduce((sum, [isTrue, points]) => sum + (isTrue ? points : 0), 0);
 }

@@ -1,13 +1,13 @@
-// The steps of a story's requests in one order: the order in which their servers acted.
+// The steps of the diagnosed requests in one order: the order in which their servers acted.
 import { nameConnection, type CallEvent } from "../trace/calls/call.ts";
 import type { Row } from "../trace/explanation.ts";
 import { maskSecrets, type Disclosure } from "../trace/secrets/masks.ts";
-import type { Place } from "./places.ts";
-import type { CallStep, Request, RequestStep } from "./request-log.ts";
+import type { CodeLocation } from "./code-locations.ts";
+import type { CallStep, LoggedRequest, RequestStep } from "./request-log.ts";
 import { describeAnswer, describeCall, describePoint } from "./step-text.ts";
 import { isAimedAt, type FaultHit } from "./faults.ts";
-import { formatLength, type Mark, type Note } from "./story.ts";
-import type { Narrator } from "./narrator.ts";
+import { formatLength, type MarkedStep, type CodeEvent } from "./diagnosis.ts";
+import type { ExplanationWording } from "./wording.ts";
 
 /** More rows than these fold their routine steps. */
 const ROWS_MAX = 18;
@@ -18,15 +18,15 @@ type Draft = { -readonly [Key in keyof Row]: Row[Key] } & {
   readonly step?: RequestStep;
 };
 
-export class RowList {
+export class ExplanationRows {
   readonly #rows: Draft[] = [];
-  readonly #narrator: Narrator;
+  readonly #wording: ExplanationWording;
   readonly #disclosure: Disclosure;
 
-  constructor(narrator: Narrator, disclosure: Disclosure) {
-    this.#narrator = narrator;
+  constructor(wording: ExplanationWording, disclosure: Disclosure) {
+    this.#wording = wording;
     this.#disclosure = disclosure;
-    for (const [column, request] of narrator.requests.entries()) {
+    for (const [column, request] of wording.requests.entries()) {
       // A server acts on the calls of one connection in their order, whatever the order of its records.
       const latest = new Map<string, CallEvent>();
       for (const step of request.steps) {
@@ -38,22 +38,28 @@ export class RowList {
   }
 
   /** In a transaction, a write takes the lock, and its commit sets the value. @param value  The mark's value, as it may be shown. */
-  mark({ step, isBad, access }: Mark, value: string | undefined): void {
+  mark({ step, isBad, access }: MarkedStep, value: string | undefined): void {
     const row = this.#find(step);
     if (row === undefined) return;
-    Object.assign(row, { isKey: true }, isBad && { isBad }, access && { access });
+    row.isKey = true;
+    if (isBad) row.isBad = isBad;
+    if (access !== undefined) row.access = access;
     const commit = step.type === "call" && step.call.request.isRead !== true ? step.call.commit : undefined;
     const commitRow = commit && this.#rows.findLast((one) => one.step?.type === "call" && one.step.call === commit);
     if (commitRow !== undefined) commitRow.isKey = true;
     if (access === "read" && value !== undefined) row.value = value;
     if (access !== "write") return;
-    Object.assign(commitRow ?? row, { access, value: value ?? "changed" }, commitRow && { lockedBy: "" });
-    if (commitRow !== undefined) row.lockedBy = this.#narrator.letterOf(step.request);
+    const visibleRow = commitRow ?? row;
+    visibleRow.access = access;
+    visibleRow.value = value ?? "changed";
+    if (commitRow === undefined) return;
+    commitRow.lockedBy = "";
+    row.lockedBy = this.#wording.letterOf(step.request);
   }
 
-  addNote(note: Note): void {
+  addNote(note: CodeEvent): void {
     const { request, time, text, isBad, isFirst = false } = note;
-    const column = this.#narrator.requests.indexOf(request);
+    const column = this.#wording.requests.indexOf(request);
     const shown = this.#disclosure.isBare ? text.replace(/:.*/s, "") : maskSecrets(text);
     const record = this.#rows.reduce((most, row) => (row.time <= time ? Math.max(most, row.record) : most), 0);
 
@@ -65,7 +71,7 @@ export class RowList {
       text: shown,
       answer: "",
       isKey: true,
-      ...pickPlace(this.#narrator.placeOf(note)),
+      ...pickPlace(this.#wording.placeOf(note)),
       ...(isBad === true && { isBad }),
     });
   }
@@ -73,15 +79,15 @@ export class RowList {
   addHit(hit: FaultHit): void {
     const { fault, sentence, record, origin, call, request, isBefore } = hit;
     const { startedAt: time, stoppedAt } = fault;
-    const column = this.#narrator.requests.findIndex((one) => isAimedAt(hit, one));
-    const isOwn = request !== undefined && this.#narrator.requests.includes(request);
+    const column = this.#wording.requests.findIndex((one) => isAimedAt(hit, one));
+    const isOwn = request !== undefined && this.#wording.requests.includes(request);
     // The calls that precede the prevented one in its write may be recorded after the fault.
     const earlier =
       isOwn && isBefore && call === undefined
         ? this.#rows.filter((row) => row.column === column && row.type === "call" && row.time === time)
         : [];
     const order = Math.max(record, ...earlier.map((row) => row.record)) + 0.5;
-    const common = { column, time, order, isKey: true, ...(isOwn && pickPlace(this.#narrator.placeOf(hit))) };
+    const common = { column, time, order, isKey: true, ...(isOwn && pickPlace(this.#wording.placeOf(hit))) };
     const answer = stoppedAt > time ? `for ${formatLength(stoppedAt - time)}` : "";
     this.#rows.push({
       ...common,
@@ -93,17 +99,9 @@ export class RowList {
     });
     const row = this.#find(call);
     if (row !== undefined) row.isKey = true;
-    const hasGoneOn =
-      request?.steps.some((step) => step.record > record) === true && origin?.kind.startsWith("disk ") === true;
-    if (
-      !isOwn ||
-      origin === undefined ||
-      call !== undefined ||
-      !isBefore ||
-      hasGoneOn ||
-      origin.kind.startsWith("state ")
-    )
-      return;
+    if (!isOwn || !isBefore || origin === undefined || call !== undefined) return;
+    const hasGoneOn = origin.kind.startsWith("disk ") && request.steps.some((step) => step.record > record);
+    if (hasGoneOn || origin.kind.startsWith("state ")) return;
     const text = this.#disclosure.isBare ? origin.kind : maskSecrets(origin.text);
     this.#rows.push({
       ...common,
@@ -120,9 +118,10 @@ export class RowList {
     const unsent = all.findLast(({ type }) => type === "unsent");
     if (unsent !== undefined && !all.some(({ isBad }) => isBad)) unsent.isBad = true;
     const keys = all.flatMap(({ isKey }, i) => (isKey === true ? i : []));
-    const distances = all.map(({ type, isKey }, i) =>
-      isKey === true ? -1 : type === "end" ? 0 : Math.min(...keys.map((key) => Math.abs(key - i))),
-    );
+    const distances = all.map(({ type, isKey }, i) => {
+      if (isKey === true) return -1;
+      return type === "end" ? 0 : Math.min(...keys.map((key) => Math.abs(key - i)));
+    });
     const order = [...all.keys()].sort((a, b) => (distances[a] as number) - (distances[b] as number) || a - b);
     const kept = new Set(order.slice(0, Math.max(ROWS_MAX, keys.length)));
     let number = 0;
@@ -148,13 +147,13 @@ export class RowList {
       record,
       text: describePoint(point, this.#disclosure),
       answer: "",
-      ...pickPlace(this.#narrator.placeOf(step)),
+      ...pickPlace(this.#wording.placeOf(step)),
     });
   }
 
   #addCall(step: CallStep, column: number, latest: Map<string, CallEvent>): void {
     const { call } = step;
-    const common = { column, step, ...pickPlace(this.#narrator.placeOf(step)) };
+    const common = { column, step, ...pickPlace(this.#wording.placeOf(step)) };
     const isService = call.decoder.isForServices === true;
     const text = `${isService ? `${call.to}: ` : ""}${describeCall(call, this.#disclosure, "brief")}`;
     const answer = describeAnswer(call, this.#disclosure);
@@ -167,21 +166,12 @@ export class RowList {
       this.#rows.push({ ...common, type: "call", time, record, text, answer });
       return;
     }
-    const holder = this.#narrator.requests.find(({ steps }) =>
-      steps.some((one) => one.type === "call" && one.call === waited.holder),
-    );
-    const whose =
-      holder === undefined
-        ? "another transaction's"
-        : holder === step.request
-          ? "its own"
-          : `${this.#narrator.letterOf(holder)}'s`;
+    const whose = this.#nameHolder(step);
     const wait = `waits ${answered === undefined ? "" : `${formatLength(answered.time - waited.time)} `}for ${whose} lock`;
     // The holder's answer may be recorded after the wait that it causes.
     const taken = waited.holder?.answered;
-    const after = taken !== undefined &&
-      taken.time <= waited.time &&
-      taken.record > record && { time: waited.time, order: taken.record + 0.5 };
+    const isRecordedLater = taken !== undefined && taken.time <= waited.time && taken.record > record;
+    const after = isRecordedLater ? { time: waited.time, order: taken.record + 0.5 } : {};
     this.#rows.push({ ...common, type: "call", time, record, text, answer: "", wait, ...after });
     if (answered !== undefined)
       this.#rows.push({
@@ -194,7 +184,16 @@ export class RowList {
       });
   }
 
-  #addEnd({ inbound }: Request, column: number): void {
+  /** The owner of the lock for which a call waits, in the possessive. */
+  #nameHolder({ call, request }: CallStep): string {
+    const holder = this.#wording.requests.find(({ steps }) =>
+      steps.some((one) => one.type === "call" && one.call === call.waited?.holder),
+    );
+    if (holder === undefined) return "another transaction's";
+    return holder === request ? "its own" : `${this.#wording.letterOf(holder)}'s`;
+  }
+
+  #addEnd({ inbound }: LoggedRequest, column: number): void {
     const { answered, returned, lost, from } = inbound?.call ?? {};
     const { time, record } = answered ?? lost ?? {};
     if (time === undefined || record === undefined) return;
@@ -205,6 +204,6 @@ export class RowList {
   }
 }
 
-function pickPlace({ place, caller }: Place): Pick<Row, "place" | "caller"> {
+function pickPlace({ place, caller }: CodeLocation): Pick<Row, "place" | "caller"> {
   return { ...(place && { place }), ...(caller && { caller }) };
 }

@@ -6,11 +6,11 @@ import { describeViolation } from "../trace/headline.ts";
 import type { RunResult } from "../trace/result.ts";
 import { maskSecrets, type Disclosure } from "../trace/secrets/masks.ts";
 import type { Verdict, Violation } from "../trace/verdict.ts";
-import type { Request } from "./request-log.ts";
+import type { LoggedRequest } from "./request-log.ts";
 import { describeCall, describePoint } from "./step-text.ts";
-import type { Damage } from "./damage.ts";
+import type { ObservedDamage } from "./damage.ts";
 import { nameRoute } from "./requests.ts";
-import type { Story } from "./story.ts";
+import type { Diagnosis } from "./diagnosis.ts";
 
 const PATTERNS: Readonly<Record<PatternName, { readonly name: string; readonly remedy?: string }>> = {
   "lost-update": { name: "Lost update" },
@@ -43,39 +43,39 @@ const PATTERNS: Readonly<Record<PatternName, { readonly name: string; readonly r
 };
 const DAMAGE_MAX = 90;
 
-export interface Titled {
+export interface TitleFacts {
   readonly verdict: Verdict;
   readonly result: RunResult;
-  readonly damage: Damage;
+  readonly damage: ObservedDamage;
   readonly disclosure: Disclosure;
 }
 
 /** The advice of the protocol, or else that which holds for all. */
-export function findRemedy({ pattern, cause }: Story): string | undefined {
+export function findRemedy({ pattern, cause }: Diagnosis): string | undefined {
   return pattern && (cause?.call.decoder.remedies?.[pattern] ?? PATTERNS[pattern].remedy);
 }
 
-export function namePattern({ pattern, requests: [first] }: Story): string | undefined {
+export function namePattern({ pattern, requests: [first] }: Diagnosis): string | undefined {
   if (pattern === undefined || first === undefined) return undefined;
-  const route =
-    first.kind === "start"
-      ? `the start of ${first.node}`
-      : first.kind === "tick"
-        ? `the ${first.name}`
-        : nameRoute(first);
-  return `${PATTERNS[pattern].name} in ${truncateWords(maskSecrets(route), 48)}`;
+  return `${PATTERNS[pattern].name} in ${truncateWords(maskSecrets(nameWork(first)), 48)}`;
 }
 
-export function createTitle(story: Story, titled: Titled): string {
-  const { comparison } = titled.verdict.violation ?? {};
-  if (comparison !== undefined && story.pattern === undefined)
-    return describeViolation(titled.verdict, titled.result, titled.disclosure);
-  const pattern = namePattern(story);
-  const damage = truncateWords(describeDamage(titled), DAMAGE_MAX);
-  if (pattern === undefined || (story.pattern === "effect-twice" && titled.damage.kind === "twice")) return damage;
-  const route = `${nameRoute(story.requests[0] as Request)} `;
-  const isAboutRoute = titled.damage.kind === "failure" && damage.startsWith(route);
-  return `${pattern}: ${isAboutRoute ? `it ${damage.slice(route.length)}` : damage.replace(/^(The|An?|Two) /, (article) => article.toLowerCase())}`;
+function nameWork(request: LoggedRequest): string {
+  if (request.kind === "start") return `the start of ${request.node}`;
+  return request.kind === "tick" ? `the ${request.name}` : nameRoute(request);
+}
+
+export function createTitle(diagnosis: Diagnosis, facts: TitleFacts): string {
+  const { comparison } = facts.verdict.violation ?? {};
+  if (comparison !== undefined && diagnosis.pattern === undefined)
+    return describeViolation(facts.verdict, facts.result, facts.disclosure);
+  const pattern = namePattern(diagnosis);
+  const damage = truncateWords(describeDamage(facts), DAMAGE_MAX);
+  if (pattern === undefined || (diagnosis.pattern === "effect-twice" && facts.damage.kind === "twice")) return damage;
+  const route = `${nameRoute(diagnosis.requests[0] as LoggedRequest)} `;
+  const isAboutRoute = facts.damage.kind === "failure" && damage.startsWith(route);
+  if (isAboutRoute) return `${pattern}: it ${damage.slice(route.length)}`;
+  return `${pattern}: ${damage.replace(/^(The|An?|Two) /, (article) => article.toLowerCase())}`;
 }
 
 /** The id by which a rule found two effects. */
@@ -84,7 +84,7 @@ export function findRepeatedId({ expected }: Violation): string | undefined {
   return id === undefined || id.startsWith("the request") ? undefined : truncateWords(maskSecrets(id), 40);
 }
 
-function describeDamage({ verdict, result, damage, disclosure }: Titled): string {
+function describeDamage({ verdict, result, damage, disclosure }: TitleFacts): string {
   const violation = verdict.violation as Violation;
   if (violation.comparison !== undefined)
     return (
@@ -119,9 +119,10 @@ function describeDamage({ verdict, result, damage, disclosure }: Titled): string
 
 /** The first value that no order leaves. The first row has the answers. */
 function describeDifference({ rows }: OutcomeComparison): string | undefined {
-  const { label, values: [own = "", ...others] = [] } =
-    rows.slice(1).find(({ values }) => !values.slice(1).includes(values[0] ?? "")) ?? {};
-  if (label === undefined) return undefined;
+  const row = rows.slice(1).find(({ values }) => !values.slice(1).includes(values[0] ?? ""));
+  if (row === undefined) return undefined;
+  const { label } = row;
+  const [own = "", ...others] = row.values;
   const stated =
     /^(new|deleted|calls) /.test(label) && /^\d+$/.test(own)
       ? `${own} ${label}`
@@ -130,22 +131,22 @@ function describeDifference({ rows }: OutcomeComparison): string | undefined {
 }
 
 /** The result of a final query, with the name of its table in place of its text. */
-function describeRows({ observed }: Violation, { probes, listsOffenders }: Damage): string | undefined {
+function describeRows({ observed }: Violation, { badReads, listsOffenders }: ObservedDamage): string | undefined {
   const [, got, wanted] = /^it returned (.*); expected (.*)$/s.exec(observed) ?? [];
-  const [probe] = probes;
-  if (got === undefined || wanted === undefined || probe === undefined) return undefined;
-  const tables = [...new Set(probes.map(({ name }) => name))].slice(0, 2).join(" and ");
-  const result = probe.result?.replace(/ AS \w+$/, "");
+  const [badRead] = badReads;
+  if (got === undefined || wanted === undefined || badRead === undefined) return undefined;
+  const tables = [...new Set(badReads.map(({ name }) => name))].slice(0, 2).join(" and ");
+  const result = badRead.result?.replace(/ AS \w+$/, "");
   if (listsOffenders)
     return maskSecrets(
       `The final check finds ${result === undefined || result === "*" ? "" : `${result} `}${got} in ${tables}`,
     );
-  const isAll = probes.length === 1 && probe.isLoose !== true && Object.keys(probe.where ?? {}).length === 0;
+  const isAll = badReads.length === 1 && badRead.isLoose !== true && Object.keys(badRead.where ?? {}).length === 0;
   if (result === "count(*)" && isAll)
     return `${tables} has ${got} ${got === "1" ? "row" : "rows"} instead of ${wanted}`;
   const isNamed =
     result !== undefined &&
-    probes.length === 1 &&
+    badReads.length === 1 &&
     /^[\w.]+(\([\w.*]+\))?$/.test(result) &&
     (isAll || !result.startsWith("count("));
   return maskSecrets(

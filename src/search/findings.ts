@@ -90,7 +90,8 @@ export async function shrinkRun(
     onExplain?.();
     const finding = await (await import("./pairs/pair-finding.ts")).createPairFinding(loaded, failure, options.name);
     const { schedule } = failure.recipe;
-    const family = schedule.type !== "interrupt" ? "collisions" : schedule.by === "kill" ? "kills" : "losses";
+    let family: SearchFamily = "collisions";
+    if (schedule.type === "interrupt") family = schedule.by === "kill" ? "kills" : "losses";
     return finding && { ...finding, failure, family, run: await explainRun(finding.run) };
   }
   const strategy = await findStrategy(source, index);

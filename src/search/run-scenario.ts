@@ -103,7 +103,10 @@ async function runSurvey(template: LoadedScenario): Promise<Surveyed> {
   };
   const extensions = [() => ({ addsFaults: true, connect })];
   let startUp: StartUpCost | undefined;
-  const listeners = (): StartUpCost[] => [(startUp = new StartUpCost(template.scenario))];
+  const listeners = (): StartUpCost[] => {
+    startUp = new StartUpCost(template.scenario);
+    return [startUp];
+  };
   const { result } = await runWritten(withoutPlan(template), { seed: SURVEY_SEED, extensions, listeners });
   const survey = (surveyor as Surveyor).finish();
   const unsited = (surveyor as Surveyor).listUnsited(survey);

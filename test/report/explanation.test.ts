@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { formatExplanation } from "../../src/cli/explanation-lines.ts";
 import { loadFile } from "../../src/cli/scenario-files.ts";
 import { explainRun } from "../../src/search/explain-run.ts";
-import { formatLine, formatPlace, Places } from "../../src/explain/places.ts";
+import { formatLine, formatLocation, CodeLocator } from "../../src/explain/code-locations.ts";
 import { toLoadedScenario, runScenario } from "../../src/search/run-scenario.ts";
 import type { FaultInput } from "../../src/lab/scenario/model.ts";
 import type { Row } from "../../src/trace/explanation.ts";
@@ -88,6 +88,6 @@ describe("the line of a step", () => {
     const toFrame = (text: string) => ({ file: text.split(":")[0]!, line: Number(text.split(":")[1]) });
     const steps = Object.entries(stacks).map(([kind, text]) => [kind, text.split(" ").map(toFrame)] as const);
     const [, stack] = steps[0]!;
-    expect(formatPlace(new Places(steps).choose([stack])[0]!)).toBe(wanted);
+    expect(formatLocation(new CodeLocator(steps).choose([stack])[0]!)).toBe(wanted);
   });
 });

@@ -11,7 +11,7 @@ import type { RunResult } from "../../trace/result.ts";
 import type { Status, Terminal } from "../terminal.ts";
 import { findPackageFolder, formatPath, isFolder, listAncestors, readPackage } from "./files.ts";
 import { createScenario } from "./format-scenarios.ts";
-import { findObstacle, type Obstacle, type Observed } from "./obstacle.ts";
+import { findObstacle, type Obstacle, type BootObservations } from "./obstacle.ts";
 import type { NodeDraft, StackDraft } from "./stack-draft.ts";
 
 export interface Boot {
@@ -30,7 +30,8 @@ const CORRECTIONS_MAX = 4;
 export async function bootStack(stack: StackDraft, folder: string, terminal: Terminal): Promise<Boot> {
   const early = findMissingFiles(stack.nodes, resolve(folder));
   if (early !== undefined) return { stack, successes: [], gaps: [], obstacle: early };
-  const start = (draft: StackDraft): Promise<Observed> => terminal.withStatus((status) => observe(draft, status));
+  const start = (draft: StackDraft): Promise<BootObservations> =>
+    terminal.withStatus((status) => observe(draft, status));
   try {
     let current = stack;
     let observed = await start(stack);
@@ -93,7 +94,7 @@ function findMissingFiles(nodes: readonly NodeDraft[], project: string): Obstacl
   };
 }
 
-async function observe(stack: StackDraft, { signal, show }: Status): Promise<Observed> {
+async function observe(stack: StackDraft, { signal, show }: Status): Promise<BootObservations> {
   const ports = new Map<string, number[]>();
   const lines = new Map<string, string[]>();
   const exits = new Map<string, number>();
@@ -128,7 +129,7 @@ async function observe(stack: StackDraft, { signal, show }: Status): Promise<Obs
 }
 
 /** The draft with another port, if the guess was wrong. */
-function withObservedPort(stack: StackDraft, { ports }: Observed): StackDraft {
+function withObservedPort(stack: StackDraft, { ports }: BootObservations): StackDraft {
   const { front } = stack;
   const own = front && (ports.get(front.name) ?? ports.get(`${front.name}1`));
   if (front !== undefined && (own === undefined || own.includes(front.port))) return stack;
@@ -147,7 +148,7 @@ function withObservedPort(stack: StackDraft, { ports }: Observed): StackDraft {
 }
 
 /** The draft with the user or the database that PostgreSQL was asked for, whose name may stand in the code. */
-function withObservedAccount(stack: StackDraft, { result }: Observed): StackDraft {
+function withObservedAccount(stack: StackDraft, { result }: BootObservations): StackDraft {
   const refusals = (result.notes ?? []).map((note) =>
     /^(\S+) refused a connection .*?: (role|database) "(.*)" does not exist/.exec(note),
   );
@@ -161,7 +162,7 @@ function withObservedAccount(stack: StackDraft, { result }: Observed): StackDraf
 }
 
 /** The draft without a seed that fails, as many do unless a variable allows them. */
-function withoutFailedSeed(stack: StackDraft, { result, exits }: Observed): StackDraft {
+function withoutFailedSeed(stack: StackDraft, { result, exits }: BootObservations): StackDraft {
   const findError = (name: string): string | undefined => result.errors?.find(({ node }) => node === name)?.message;
   const seed = stack.nodes.find(
     ({ name, isOptional }) => isOptional === true && (findError(name) !== undefined || (exits.get(name) ?? 0) !== 0),
@@ -178,7 +179,7 @@ function withoutFailedSeed(stack: StackDraft, { result, exits }: Observed): Stac
   return { ...stack, nodes, gaps: [...stack.gaps, gap] };
 }
 
-function listSuccesses({ nodes, front }: StackDraft, { ports, exits, status, result }: Observed): string[] {
+function listSuccesses({ nodes, front }: StackDraft, { ports, exits, status, result }: BootObservations): string[] {
   return nodes.flatMap(({ name, run }) => {
     const id = result.nodes.some((node) => node.id === name) ? name : `${name}1`;
     const [port] = ports.get(id) ?? [];

@@ -9,7 +9,7 @@ import type { NodeDraft } from "./stack-draft.ts";
 type Variables = Readonly<Record<string, string>>;
 
 /** Variables from one source. */
-export interface Layer {
+export interface VariableLayer {
   readonly exact: Variables;
   /** The same, where references to secrets have received the placeholder. */
   readonly masked?: Variables;
@@ -17,7 +17,7 @@ export interface Layer {
   readonly files?: readonly string[];
 }
 
-export interface Environment extends Required<Pick<NodeDraft, "env" | "envFile" | "variables" | "secrets">> {
+export interface ProcessEnvironment extends Required<Pick<NodeDraft, "env" | "envFile" | "variables" | "secrets">> {
   /** Variables whose secret no file supplies. */
   readonly replaced: readonly string[];
 }
@@ -31,7 +31,7 @@ const OWN_KEY = /^(\w+_)?(JWT|SESSION|COOKIE|APP|AUTH|ENCRYPTION)(_[A-Z]+)?_(SEC
 const POSTGRES_PASSWORD = /^(PG|(DB|DATABASE|POSTGRES)_)PASS(WORD)?=|^\w+=postgres(ql)?:\/\//;
 
 /** The variables of a file that the program reads itself. As with dotenv-expand, references are replaced. */
-export function readLayer(path: string): Layer {
+export function readLayer(path: string): VariableLayer {
   const plain = tryToRead(path);
   const read = (mask: typeof redact = (_, value) => value): Variables => {
     if (plain === undefined) return readComposeEnv(path, { mask });
@@ -49,7 +49,7 @@ export function readLayer(path: string): Layer {
 }
 
 /** @param layers  Later ones win. */
-export function createEnvironment(layers: readonly Layer[]): Environment {
+export function createEnvironment(layers: readonly VariableLayer[]): ProcessEnvironment {
   const paths = layers.flatMap(({ files = [] }) => files);
   const readable = paths.filter((path, i) => paths.lastIndexOf(path) === i && tryToRead(path) !== undefined);
   const inFiles = new Map(readable.flatMap((path) => Object.entries(tryToRead(path) ?? {})));

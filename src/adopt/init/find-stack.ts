@@ -2,7 +2,7 @@
 import { basename, join, resolve } from "node:path";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { readProjectCode } from "../project-code.ts";
-import { locateDotEnv, type Place } from "./commands/place.ts";
+import { locateDotEnv, type ShellContext } from "./commands/shell-context.ts";
 import { findCompose, withOverride, type FoundCompose } from "./compose/find-compose.ts";
 import { draftFromCompose, type ComposeDraft, type PlacedService } from "./compose/from-compose.ts";
 import { createEnvironment, readLayer } from "./environment.ts";
@@ -17,7 +17,7 @@ import {
   hasServerPackage,
   listens,
 } from "./project.ts";
-import { findFreeName, toScenarioName, type Front, type NodeDraft, type StackDraft } from "./stack-draft.ts";
+import { findFreeName, toScenarioName, type FrontService, type NodeDraft, type StackDraft } from "./stack-draft.ts";
 import { prepareDatabase, settleAccounts } from "./stores/accounts.ts";
 import { findDatabase } from "./stores/addresses.ts";
 import { connectProcess, createDefaultVariables, createMissingStores } from "./stores/connect.ts";
@@ -82,10 +82,10 @@ export function findStack(folder: string, from: readonly string[]): FoundStack {
 
 /** The service that `npm start` runs, with the stores that it needs beside the given ones. */
 function draftLocalService(
-  start: Place,
+  start: ShellContext,
   nodes: readonly NodeDraft[],
-): { parts: Part[]; front?: Front | undefined; gaps: string[] } {
-  const { actions, place, gap } = findProjectStart(start);
+): { parts: Part[]; front?: FrontService | undefined; gaps: string[] } {
+  const { actions, context, gap } = findProjectStart(start);
   const gaps = gap === undefined ? [] : [gap];
   const main = findMain(actions);
   if (main === undefined) return { parts: [], gaps };
@@ -110,7 +110,7 @@ function draftLocalService(
       {
         node: { name, after, localhost: isServer ? { [port]: name } : {} },
         actions,
-        place: { ...place, variables },
+        context: { ...context, variables },
         defaults,
         layers,
       },
@@ -121,15 +121,15 @@ function draftLocalService(
 }
 
 /** Lets the main service run the project's migrations first, unless some command does that already. */
-function withMigrations(parts: readonly Part[], front: Front | undefined): readonly Part[] {
+function withMigrations(parts: readonly Part[], front: FrontService | undefined): readonly Part[] {
   const services = parts.filter(isService);
   const service = services.find(({ node }) => node.name === front?.name) ?? services.at(-1);
   const main = service && findMain(service.actions);
-  const db = findDatabase(parts.map(toNode), service?.place.variables ?? {});
+  const db = findDatabase(parts.map(toNode), service?.context.variables ?? {});
   if (!service || !main || !db || services.some(({ actions }) => actions.some(isMigration))) return parts;
-  const places = [{ ...service.place, folder: main.cwd, workdir: undefined }, service.place];
+  const places = [{ ...service.context, folder: main.cwd, workdir: undefined }, service.context];
   const search = { main: main.file, hasSchema: (db.init ?? []).length > 0, hasTables: db.program !== "mongodb" };
-  const found = places.map((place) => findMigrations({ ...place, env: main.env, envFiles: main.envFiles }, search));
+  const found = places.map((context) => findMigrations({ ...context, env: main.env, envFiles: main.envFiles }, search));
   const actions = [...(found.find((one) => one.length > 0) ?? []), ...service.actions];
   return parts.map((part) => (part === service ? { ...service, actions } : part));
 }
@@ -148,7 +148,7 @@ function joinParts(parts: readonly Part[], project: string, isLocal: boolean): {
     nodes.push(...own.nodes);
     replaced.set(part.node.name, own.replaced);
     gaps.push(...own.gaps.map((gap) => `${part.node.name}: ${gap}`));
-    const variables = own.nodes.at(-1)?.variables ?? part.place.variables ?? {};
+    const variables = own.nodes.at(-1)?.variables ?? part.context.variables ?? {};
     const db = findDatabase(parts.map(toNode), variables);
     if (db !== undefined && db.program !== "mongodb")
       prepared.set(db.name, prepareDatabase(prepared.get(db.name) ?? db, variables, own.sql));

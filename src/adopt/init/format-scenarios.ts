@@ -2,7 +2,7 @@
 import { isAbsolute } from "node:path";
 import { Document, isCollection, visit } from "yaml";
 import { findPackageFolder, formatPath } from "./files.ts";
-import { createBalancer, findFreeName, type Front, type NodeDraft, type StackDraft } from "./stack-draft.ts";
+import { createBalancer, findFreeName, type FrontService, type NodeDraft, type StackDraft } from "./stack-draft.ts";
 
 /** Without a health check the path is a guess, so every answer of the service itself counts. */
 const ANY_ANSWER = [200, 204, 301, 302, 400, 401, 403, 404];
@@ -32,7 +32,7 @@ export function createScenario({ name, nodes, front }: StackDraft, folder: strin
   };
 }
 
-function createDeployment({ name, nodes }: StackDraft, front: Front, folder: string): Scenario {
+function createDeployment({ name, nodes }: StackDraft, front: FrontService, folder: string): Scenario {
   const existing = nodes.find(({ program }) => program === "load-balancer");
   const balancer = existing ?? createBalancer(findFreeName(["lb", "balancer"], nodes), front);
   const doubled = nodes.map((node) =>
@@ -58,7 +58,7 @@ function createDeployment({ name, nodes }: StackDraft, front: Front, folder: str
   };
 }
 
-function createStep({ health, route = "/" }: Front): object {
+function createStep({ health, route = "/" }: FrontService): object {
   return health === undefined
     ? { request: `GET ${route}`, expect: ANY_ANSWER }
     : { request: `GET ${health}`, expect: "2xx" };

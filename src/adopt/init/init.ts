@@ -11,7 +11,7 @@ import { formatScenarios } from "./format-scenarios.ts";
 import { describeNextStep, describeStack, findPreparation, listCommands } from "./next-step.ts";
 import { completePackage, newPackage, type TestRunner } from "./package-file.ts";
 import { hasServerPackage } from "./project.ts";
-import { createExamples, createTemplates, type ProjectStyle, type Template } from "./templates.ts";
+import { createExamples, createTemplates, type ProjectStyle, type FileTemplate } from "./templates.ts";
 
 /** One thing to do with one file, decided before anything is written. */
 interface Step {
@@ -107,7 +107,7 @@ function packageStep(folder: string, hasService: boolean): PackageStep {
   return { path, text, isThere: true, note: `gets ${added.join(", ")}${stays}`, hasOwnTest, runner };
 }
 
-function templateStep(folder: string, { path, text, or = [] }: Template): Step {
+function templateStep(folder: string, { path, text, or = [] }: FileTemplate): Step {
   const there = [path, ...or].find((one) => existsSync(join(folder, one)));
   if (there === undefined) return { path, text, isThere: false, note: "" };
   const isMissingLine = path === ".gitignore" && !/^\/?reports\/?$/m.test(readFileSync(join(folder, path), "utf8"));
@@ -136,8 +136,9 @@ async function write(file: string, { text = "", isThere }: Step): Promise<boolea
 
 function formatStep({ path, text, isThere, note }: Step, isDryRun: boolean, colors: Colors): string {
   if (text === undefined) return `${colors.dim("–")} ${path}  ${colors.dim(note)}`;
-  const verb = isThere ? note : isDryRun ? "would be written" : "written";
-  return `${colors.green(isDryRun ? "+" : "✓")} ${colors.bold(path)}  ${colors.dim(isThere && isDryRun ? verb.replace(/^gets/, "would get") : verb)}`;
+  const done = isThere ? note : "written";
+  const planned = isThere ? note.replace(/^gets/, "would get") : "would be written";
+  return `${colors.green(isDryRun ? "+" : "✓")} ${colors.bold(path)}  ${colors.dim(isDryRun ? planned : done)}`;
 }
 
 function describeMissingStart(gaps: readonly string[]): string {

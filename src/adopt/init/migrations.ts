@@ -2,8 +2,8 @@
 import { readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { globSync } from "tinyglobby";
-import { followCommand, type Action } from "./commands/follow.ts";
-import type { Place } from "./commands/place.ts";
+import { followCommand, type CommandEffect } from "./commands/follow.ts";
+import type { ShellContext } from "./commands/shell-context.ts";
 import { findDrizzleMigrations, findPrismaMigrations, findPrismaSeed } from "./commands/tools.ts";
 import { isFolder, listDependencies, readCode, readPackage } from "./files.ts";
 import { findRole } from "./processes.ts";
@@ -13,7 +13,7 @@ const MIGRATE =
 const SEED = /^((db|database|knex|typeorm|sequelize|prisma|drizzle)[:_-])?seeds?([:_-](run|all))?$/;
 const SQL_FOLDERS = "{,db/,sql/,database/,src/,src/db/}";
 
-export function isMigration(action: Action): boolean {
+export function isMigration(action: CommandEffect): boolean {
   return action.type === "sql" || (action.type === "node" && findRole(action) !== undefined);
 }
 
@@ -27,20 +27,23 @@ export interface MigrationSearch {
 }
 
 /** The actions that a developer would run once before the first start. */
-export function findMigrations(place: Place, { main, hasSchema, hasTables }: MigrationSearch): Action[] {
-  const { folder } = place;
+export function findMigrations(
+  context: ShellContext,
+  { main, hasSchema, hasTables }: MigrationSearch,
+): CommandEffect[] {
+  const { folder } = context;
   // A script with the name of its tool is a way to call that tool, and no migration.
   const scripts = Object.entries(readPackage(folder).scripts ?? {}).flatMap(([name, line]) =>
     line?.startsWith(`${name} -`) === true || line === name ? [] : name,
   );
   const packages = listDependencies(folder);
-  const run = (...words: string[]): Action[] => followCommand(words, place);
-  const runScript = (pattern: RegExp): Action[][] =>
+  const run = (...words: string[]): CommandEffect[] => followCommand(words, context);
+  const runScript = (pattern: RegExp): CommandEffect[][] =>
     scripts.filter((name) => pattern.test(name)).map((name) => run("npm", "run", name));
   const has = (pattern: RegExp): boolean => isFolder(folder) && readdirSync(folder).some((name) => pattern.test(name));
   const hasKnex = packages.includes("knex") && has(/^knexfile\./);
   const hasSequelize = packages.includes("sequelize-cli") && has(/^(\.sequelizerc|migrations)$/);
-  const toSql = (path: string | undefined): Action[] =>
+  const toSql = (path: string | undefined): CommandEffect[] =>
     path === undefined || !hasTables ? [] : [{ type: "sql", path }];
   // SQL must not be applied twice, while a tool notes what it has applied.
   const code = readCode(main);
@@ -81,7 +84,7 @@ function hasSql(path: string): boolean {
 }
 
 /** Small projects keep their schema in the script that seeds it, or in a file beside that. */
-function createsTables(action: Action): boolean {
+function createsTables(action: CommandEffect): boolean {
   const folder = action.type === "node" ? dirname(action.file) : "";
   return (
     isFolder(folder) &&
@@ -90,7 +93,7 @@ function createsTables(action: Action): boolean {
 }
 
 /** The first way that can be simulated whole, or else the first one at all. */
-function chooseFirst(ways: readonly Action[][]): Action[] {
+function chooseFirst(ways: readonly CommandEffect[][]): CommandEffect[] {
   const found = ways.filter((actions) => actions.length > 0);
   return found.find((actions) => actions.every(({ type }) => type !== "skipped")) ?? found[0] ?? [];
 }

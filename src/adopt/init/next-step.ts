@@ -35,7 +35,7 @@ export function describeStack({ origin, nodes, notes }: StackDraft, project: str
   return `The stack of ${origin}:\n${rows.join("")}${notes.map((note) => `${colors.dim("–")} ${note}\n`).join("")}`;
 }
 
-export interface Ending {
+export interface InitSummary {
   readonly folder: string;
   /** Path of the first scenario in the folder. */
   readonly scenario: string;
@@ -43,7 +43,7 @@ export interface Ending {
   readonly booted: Boot | undefined;
 }
 
-export function describeNextStep({ folder, scenario, stack, booted }: Ending, colors: Colors): string {
+export function describeNextStep({ folder, scenario, stack, booted }: InitSummary, colors: Colors): string {
   const step = (text: string, ...commands: string[]): string => `\nNext, ${text}:\n${listCommands(folder, commands)}`;
   const run = `npx faultline run ${scenario}`;
   if (booted === undefined) return step("see whether your service starts in the simulator", run);
@@ -90,9 +90,13 @@ function findTestCommand(folder: string): string | undefined {
   const test = TEST_SCRIPTS.find(
     (name) => scripts[name] !== undefined && !/^(vitest run|node --test test\/\*\.test\.mjs)$/.test(scripts[name]),
   );
-  return test === undefined ? undefined : test === "test" ? "npm test" : `npm run ${test}`;
+  return test === undefined ? undefined : formatScriptCommand(test);
 }
 
 function findCollection(folder: string): string | undefined {
   return readdirSync(folder).find((name) => name.endsWith(".postman_collection.json"));
+}
+
+function formatScriptCommand(script: string): string {
+  return script === "test" ? "npm test" : `npm run ${script}`;
 }

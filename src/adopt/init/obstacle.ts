@@ -6,7 +6,7 @@ import { placeOf, programFrames } from "../../lab/run/stack-frames.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { StackDraft } from "./stack-draft.ts";
 
-export interface Observed {
+export interface BootObservations {
   readonly result: RunResult;
   /** The ports that each node listened on. */
   readonly ports: ReadonlyMap<string, readonly number[]>;
@@ -34,7 +34,7 @@ const CALLERS_SHOWN = 3;
 /** @returns `undefined` if the stack works. */
 export function findObstacle(
   stack: StackDraft,
-  observed: Observed,
+  observed: BootObservations,
   mask: (text: string) => string,
 ): Obstacle | undefined {
   const { result, exits, lines, ports } = observed;
@@ -60,7 +60,7 @@ export function findObstacle(
   return { text, ...diagnose(quoted.join("\n"), node?.name ?? id, node?.variables ?? {}) };
 }
 
-function summarize(id: string, { result, exits, ports, status = 0 }: Observed): string {
+function summarize(id: string, { result, exits, ports, status = 0 }: BootObservations): string {
   const [thrown] = result.errors ?? [];
   const code = exits.get(id);
   if (thrown !== undefined) return `${id} throws${thrown.place === undefined ? "" : ` at ${thrown.place}`}:`;

@@ -60,7 +60,9 @@ export function completePackage(text: string, file: string, version: string): Pa
   );
   // The peers of vitest may conflict with any package that a project has.
   const isBare = Object.keys(present).every((name) => name === "faultline") && !("workspaces" in value);
-  const runner = "vitest" in present ? "vitest" : "test" in ownScripts ? "none" : isBare ? "vitest" : "node:test";
+  let runner: TestRunner = isBare ? "vitest" : "node:test";
+  if ("vitest" in present) runner = "vitest";
+  else if ("test" in ownScripts) runner = "none";
   const wantedScripts = Object.entries({ test: TEST_SCRIPTS[runner], ...SCRIPTS });
   const newScripts = wantedScripts.filter(([name]) => !(name in ownScripts));
   const newPackages = Object.entries({

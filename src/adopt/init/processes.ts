@@ -1,9 +1,9 @@
 // The nodes for what a service's command does: the service itself, and the migrations and workers before it.
 import { basename, dirname } from "node:path";
 import { findEntryFile } from "../../sim/node/loader/entry-file.ts";
-import type { Action, Start } from "./commands/follow.ts";
+import type { CommandEffect, Start } from "./commands/follow.ts";
 import { redact } from "./compose/variables.ts";
-import { createEnvironment, readLayer, type Layer } from "./environment.ts";
+import { createEnvironment, readLayer, type VariableLayer } from "./environment.ts";
 import { formatPath } from "./files.ts";
 import { findFreeName, toScenarioName, type NodeDraft } from "./stack-draft.ts";
 
@@ -12,10 +12,10 @@ export interface ServiceDraft {
   /** Its name, and its place in the stack. */
   readonly node: NodeDraft;
   /** Its commands, in order. Unless they only apply SQL, the last one is the service itself. */
-  readonly actions: readonly Action[];
+  readonly actions: readonly CommandEffect[];
   /** Variables that the program reads from files, which all others override. */
-  readonly defaults: readonly Layer[];
-  readonly layers: readonly Layer[];
+  readonly defaults: readonly VariableLayer[];
+  readonly layers: readonly VariableLayer[];
   /** Files that its container has under another name, by absolute paths. */
   readonly moved?: Readonly<Record<string, string>>;
 }
@@ -38,14 +38,15 @@ export interface ProcessContext {
 const SKIPPED_SHOWN = 3;
 
 /** The file that the commands end with. */
-export function findMain(actions: readonly Action[]): Start | undefined {
+export function findMain(actions: readonly CommandEffect[]): Start | undefined {
   const last = actions.at(-1);
   return last?.type === "node" ? last : undefined;
 }
 
 export function findRole({ file, args }: Pick<Start, "file" | "args">): "seed" | "migrate" | undefined {
   const text = [basename(dirname(file)), basename(file), ...args].join(" ");
-  return /seed/i.test(text) ? "seed" : /migrat/i.test(text) ? "migrate" : undefined;
+  if (/seed/i.test(text)) return "seed";
+  return /migrat/i.test(text) ? "migrate" : undefined;
 }
 
 export function createProcesses(

@@ -1,7 +1,7 @@
 // The service that a developer starts in the project's folder, outside of any container.
 import { findEntryFile } from "../../sim/node/loader/entry-file.ts";
-import { followCommand, type Action } from "./commands/follow.ts";
-import type { Place } from "./commands/place.ts";
+import { followCommand, type CommandEffect } from "./commands/follow.ts";
+import type { ShellContext } from "./commands/shell-context.ts";
 import { listWorkspaces } from "./commands/workspaces.ts";
 import { listDependencies, readCode, readPackage } from "./files.ts";
 import { findMain } from "./processes.ts";
@@ -13,32 +13,32 @@ const SERVER = /^(express|fastify|koa|hono|restify|@hapi\/hapi|@nestjs\/core|@ad
 
 export interface ProjectStart {
   /** Empty if the project has no service. */
-  readonly actions: readonly Action[];
-  readonly place: Place;
+  readonly actions: readonly CommandEffect[];
+  readonly context: ShellContext;
   /** Set if `npm start` exists, and something else had to be taken. */
   readonly gap?: string | undefined;
 }
 
 /** Follows `npm start`, then the other usual scripts, then `main` if that file listens, and then the workspaces. */
-export function findProjectStart(place: Place): ProjectStart {
-  const own = followPackage(place);
-  const servers = listWorkspaces(place.folder).filter(hasServerPackage);
+export function findProjectStart(context: ShellContext): ProjectStart {
+  const own = followPackage(context);
+  const servers = listWorkspaces(context.folder).filter(hasServerPackage);
   const found =
     own ??
-    servers.map((folder) => followPackage({ ...place, folder, workdir: undefined })).find((one) => one !== undefined);
-  const [first] = followCommand(["npm", "start"], place).slice(-1);
-  const isLost = readPackage(place.folder).scripts?.["start"] !== undefined && first?.type !== "node";
+    servers.map((folder) => followPackage({ ...context, folder, workdir: undefined })).find((one) => one !== undefined);
+  const [first] = followCommand(["npm", "start"], context).slice(-1);
+  const isLost = readPackage(context.folder).scripts?.["start"] !== undefined && first?.type !== "node";
   const gap = `npm start leads to no Node.js file${first?.type === "skipped" ? `, but to "${first.text}"` : ""}.`;
-  return { actions: [], place, ...found, gap: isLost ? gap : undefined };
+  return { actions: [], context, ...found, gap: isLost ? gap : undefined };
 }
 
-function followPackage(place: Place): ProjectStart | undefined {
+function followPackage(context: ShellContext): ProjectStart | undefined {
   for (const script of START_SCRIPTS) {
-    const actions = followCommand(["npm", "run", script], place);
-    if (findMain(actions) !== undefined) return { actions, place };
+    const actions = followCommand(["npm", "run", script], context);
+    if (findMain(actions) !== undefined) return { actions, context };
   }
-  const actions = followCommand(["node", readPackage(place.folder).main ?? "index.js"], place);
-  return listens(findMain(actions)?.file ?? "") ? { actions, place } : undefined;
+  const actions = followCommand(["node", readPackage(context.folder).main ?? "index.js"], context);
+  return listens(findMain(actions)?.file ?? "") ? { actions, context } : undefined;
 }
 
 export function listens(file: string): boolean {

@@ -35,7 +35,7 @@ export interface NodeDraft {
 }
 
 /** The HTTP service that receives the first workload. */
-export interface Front {
+export interface FrontService {
   readonly name: string;
   readonly port: number;
   /** Path of its health check, if the project names one. */
@@ -52,7 +52,7 @@ export interface StackDraft {
   /** The file that it was read from. */
   readonly origin: string;
   readonly nodes: readonly NodeDraft[];
-  readonly front: Front | undefined;
+  readonly front: FrontService | undefined;
   /** Choices that were made for the user, a line each. */
   readonly notes: readonly string[];
   /** Parts of the project that the scenario lacks, a line each. */
@@ -77,6 +77,6 @@ export function findFreeName(names: readonly string[], nodes: readonly Pick<Node
   return [...names, ...numbered].find(isFree) as string;
 }
 
-export function createBalancer(name: string, { name: group, port, health }: Front): NodeDraft {
+export function createBalancer(name: string, { name: group, port, health }: FrontService): NodeDraft {
   return { name, program: "load-balancer", config: { to: `${group}:${port}`, health } };
 }

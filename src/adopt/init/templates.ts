@@ -2,7 +2,7 @@ import type { TestRunner } from "./package-file.ts";
 import { TICKETS } from "./tickets-template.ts";
 
 /** Files of a new project, by their path in it. */
-export interface Template {
+export interface FileTemplate {
   readonly path: string;
   readonly text: string;
   /** One of these is the same thing under another name: then the file is not needed. */
@@ -105,7 +105,7 @@ const NEW_PROJECT: ProjectStyle = {
 };
 
 /** @param tests  Paths of scenarios, by the names of their tests. */
-function createTest(path: string, tests: Readonly<Record<string, string>>, runner: TestRunner): Template[] {
+function createTest(path: string, tests: Readonly<Record<string, string>>, runner: TestRunner): FileTemplate[] {
   if (runner === "none") return [];
   const calls = Object.entries(tests).map(
     ([name, scenario]) => `\nsimTest("${name}", {\n  scenario: "${scenario}",\n  seeds: "1..5",\n});\n`,
@@ -115,7 +115,7 @@ function createTest(path: string, tests: Readonly<Record<string, string>>, runne
   return [{ path: runner === "vitest" ? path : plain, text, or: [path, plain] }];
 }
 
-function createSetup({ hasTsconfig, preparation, hasOnlyOurTests }: ProjectStyle): Template[] {
+function createSetup({ hasTsconfig, preparation, hasOnlyOurTests }: ProjectStyle): FileTemplate[] {
   const or = ["ts", "mts", "js", "mjs", "yaml", "yml", "json"].map((extension) => `faultline.config.${extension}`);
   return [
     hasTsconfig
@@ -131,7 +131,7 @@ function createSetup({ hasTsconfig, preparation, hasOnlyOurTests }: ProjectStyle
 }
 
 /** The files for a project without a service of its own. */
-export function createExamples(style: ProjectStyle): Template[] {
+export function createExamples(style: ProjectStyle): FileTemplate[] {
   const leader = "another node leads when the leader crashes, and nothing acknowledged is lost";
   const tickets = "no ticket is sold twice when the shop loses power";
   return [
@@ -144,10 +144,10 @@ export function createExamples(style: ProjectStyle): Template[] {
 }
 
 /** Files that `faultline init` writes beside `package.json` in an empty folder. */
-export const TEMPLATES: readonly Template[] = createExamples(NEW_PROJECT);
+export const TEMPLATES: readonly FileTemplate[] = createExamples(NEW_PROJECT);
 
 /** The files for a project's own scenarios, which are given by name. */
-export function createTemplates(scenarios: ReadonlyMap<string, string>, style: ProjectStyle): Template[] {
+export function createTemplates(scenarios: ReadonlyMap<string, string>, style: ProjectStyle): FileTemplate[] {
   const [first = ""] = scenarios.keys();
   const tests = Object.fromEntries([...scenarios.keys()].map((name) => [name, `scenarios/${name}.yaml`]));
   return [

@@ -10,24 +10,24 @@ import { truncate, type Decoder } from "../../trace/decoder.ts";
 import type { TraceWriter } from "../../trace/trace-writer.ts";
 import { flow } from "./flow.ts";
 import { followHttp } from "./http-origins.ts";
-import { ProjectCode } from "./project-code.ts";
-import { enterLibrary, UNKNOWN, type Note, type Scope } from "./scope.ts";
+import { ProjectSources } from "./project-code.ts";
+import { enterLibrary, UNKNOWN, type StepNote, type TaskScope } from "./scope.ts";
 import { SocketNotes } from "./socket-notes.ts";
-import { Tasks } from "./tasks.ts";
+import { TaskRegistry } from "./tasks.ts";
 
 /** Follows the hosted programs of one run, and knows the origin of what they do now. */
 export class CodeWatcher implements ProcessWatcher {
-  readonly code: ProjectCode;
-  readonly tasks: Tasks;
+  readonly code: ProjectSources;
+  readonly tasks: TaskRegistry;
   readonly sockets: SocketNotes;
   /** Called when a job of the thread pool goes on, with its origin. */
-  onJob: (note: Note) => void = () => undefined;
+  onJob: (note: StepNote) => void = () => undefined;
   readonly #drivers: readonly Driver[];
   readonly #tracer: Tracer;
 
   constructor(trace: TraceWriter, decoders: readonly Decoder[], drivers: readonly Driver[]) {
-    this.code = new ProjectCode(drivers.flatMap(({ libraries }) => libraries ?? []));
-    this.tasks = new Tasks(trace, this.code);
+    this.code = new ProjectSources(drivers.flatMap(({ libraries }) => libraries ?? []));
+    this.tasks = new TaskRegistry(trace, this.code);
     this.sockets = new SocketNotes(decoders);
     this.#drivers = drivers;
     this.#tracer = createTracer(this.tasks, this.sockets);
@@ -78,35 +78,35 @@ export class CodeWatcher implements ProcessWatcher {
     const { task, frames } = this.noteFileCall();
     // A logger that writes through the thread pool collects the lines of other tasks while it waits.
     const isMixed = frames === job?.frames && (!job.isFirst || text.trimEnd().includes("\n"));
-    const scope: Scope = isMixed ? UNKNOWN : { task, entry: frames };
+    const scope: TaskScope = isMixed ? UNKNOWN : { task, entry: frames };
     return () => flow.enterScope(scope, record);
   }
 
   /** The origin of the running file operation, whose system calls may be jobs of the thread pool. */
-  noteFileCall(): Note {
+  noteFileCall(): StepNote {
     const { job } = flow.scope;
     return this.tasks.noteOwnCall(job?.frames);
   }
 }
 
-function createTracer(tasks: Tasks, sockets: SocketNotes): Tracer {
-  const bindTo = <T>(callback: T, scope: () => Scope): T =>
+function createTracer(tasks: TaskRegistry, sockets: SocketNotes): Tracer {
+  const bindTo = <T>(callback: T, scope: () => TaskScope): T =>
     typeof callback === "function" ? (flow.bind(callback as AnyFunction, scope()) as T) : callback;
   return {
     mark: () => tasks.noteCall(),
     sendAs: (mark, work) => {
       const before = sockets.sender;
-      sockets.sender = mark as Note;
+      sockets.sender = mark as StepNote;
       try {
         return work();
       } finally {
         sockets.sender = before;
       }
     },
-    announce: (mark, bytes) => sockets.announce(mark as Note | undefined, bytes),
+    announce: (mark, bytes) => sockets.announce(mark as StepNote | undefined, bytes),
     expect: (mark, channel, isCall) =>
-      sockets.expect({ node: sandbox.node ?? "", note: mark as Note, channel, isCall }),
-    assign: (socket, mark) => sockets.assign(socket, mark as Note),
+      sockets.expect({ node: sandbox.node ?? "", note: mark as StepNote, channel, isCall }),
+    assign: (socket, mark) => sockets.assign(socket, mark as StepNote),
     lease: (pool, size) => tasks.waits.lease(tasks.noteCall(), pool, size),
     bind: (callback) => bindTo(callback, () => ({ ...flow.scope, since: undefined })),
     defer: (callback) =>
@@ -125,7 +125,7 @@ function findRunningWatcher(): CodeWatcher | undefined {
   return watcher instanceof CodeWatcher ? watcher : undefined;
 }
 
-function findRunningTasks(): Tasks | undefined {
+function findRunningTasks(): TaskRegistry | undefined {
   return findRunningWatcher()?.tasks;
 }
 

@@ -2,10 +2,10 @@
 // could not pass a loop's new round back to the function that awaits it.
 import { promiseHooks } from "node:v8";
 import { outsideNodes, sandbox } from "../../sim/node/patches/sandbox.ts";
-import { isLaterRound, UNKNOWN, type Scope } from "./scope.ts";
+import { isLaterRound, UNKNOWN, type TaskScope } from "./scope.ts";
 
 interface Tracked {
-  scope: Scope;
+  scope: TaskScope;
   /** The promise that it waits for. */
   parent: Tracked | undefined;
   readonly onContinue: (() => void) | undefined;
@@ -13,7 +13,7 @@ interface Tracked {
 
 /** The code after an `await`, or a callback of `then`. */
 export interface Continuation {
-  readonly scope: Scope;
+  readonly scope: TaskScope;
   /** Called when it runs. */
   readonly onContinue?: () => void;
 }
@@ -21,14 +21,14 @@ export interface Continuation {
 /** Chooses the scopes of code that promises run later. */
 export interface Guide {
   /** For the `then` method of a value that is being awaited. */
-  enterThenable(): Scope;
+  enterThenable(): TaskScope;
   /** @param hook  The frames from this function on are the simulator's. */
   enterContinuation(hook: (...args: never[]) => unknown): Continuation;
 }
 
 /** The scope of the running code. Like the sandbox, it exists once for a thread. */
 class Flow {
-  scope: Scope = UNKNOWN;
+  scope: TaskScope = UNKNOWN;
   /** Counts callbacks, so it is equal within one synchronous run of code. */
   turn = 0;
   /** Returns the guide of the running process, if its run explains. */
@@ -38,7 +38,7 @@ class Flow {
   #latest: object | undefined;
 
   /** Runs work in a scope. Frames below this call belong to other work. */
-  enterScope<T>(scope: Scope, work: () => T): T {
+  enterScope<T>(scope: TaskScope, work: () => T): T {
     const before = this.scope;
     this.scope = scope;
     try {
@@ -51,7 +51,7 @@ class Flow {
   /** Binds a callback to a scope, or to the one that a function chooses at each call. */
   bind<Args extends readonly unknown[], Result>(
     callback: (this: unknown, ...args: Args) => Result,
-    scope: Scope | (() => Scope) = this.scope,
+    scope: TaskScope | (() => TaskScope) = this.scope,
   ): (this: unknown, ...args: Args) => Result {
     return function (...args) {
       flow.turn++;
@@ -110,7 +110,7 @@ class Flow {
   }
 }
 
-function moveToRound(scope: Scope, { task, round }: Scope): Scope {
+function moveToRound(scope: TaskScope, { task, round }: TaskScope): TaskScope {
   return { ...scope, task, round };
 }
 

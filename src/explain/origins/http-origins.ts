@@ -8,15 +8,15 @@ import type { Shim } from "../../sim/node/api/shim.ts";
 import type { ProcessShims } from "../../sim/node/api/shims.ts";
 import { truncate } from "../../trace/decoder.ts";
 import { flow } from "./flow.ts";
-import { enterLibrary, type Scope } from "./scope.ts";
+import { enterLibrary, type TaskScope } from "./scope.ts";
 import type { SocketNotes } from "./socket-notes.ts";
-import type { Tasks } from "./tasks.ts";
+import type { TaskRegistry } from "./tasks.ts";
 
 const NAME_MAX = 200;
 const REQUEST_EVENTS: readonly unknown[] = ["request", "upgrade", "checkContinue"];
 const CLIENTS = ["node:http.request", "node:http.get", "node:https.request", "node:https.get"];
 
-export function followHttp(shims: ProcessShims, tasks: Tasks, sockets: SocketNotes): void {
+export function followHttp(shims: ProcessShims, tasks: TaskRegistry, sockets: SocketNotes): void {
   const wrap = (api: string, wrapper: (call: () => unknown) => unknown): void => {
     const shim = shims.find(api) as Shim;
     shims.add({ [api]: (args, original, self) => wrapper(() => shim(args, original, self)) });
@@ -44,7 +44,7 @@ export function followHttp(shims: ProcessShims, tasks: Tasks, sockets: SocketNot
   });
 }
 
-function followRequests(server: Server, process: NodeProcess, tasks: Tasks): void {
+function followRequests(server: Server, process: NodeProcess, tasks: TaskRegistry): void {
   const seen = new WeakSet<object>();
   interceptEvents(server, ([event, subject, response], emit) => {
     if (!REQUEST_EVENTS.includes(event)) return emit();
@@ -63,7 +63,7 @@ function followRequests(server: Server, process: NodeProcess, tasks: Tasks): voi
 }
 
 /** The events of a message come from its socket, which many tasks share. */
-function bindEvents(emitter: object, scope: Scope): void {
+function bindEvents(emitter: object, scope: TaskScope): void {
   interceptEvents(emitter, (_args, emit) => flow.enterScope(scope, emit));
 }
 

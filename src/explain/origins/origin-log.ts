@@ -11,13 +11,13 @@ import type { RunResult } from "../../trace/result.ts";
 import type { TraceWriter } from "../../trace/trace-writer.ts";
 import { parseFrames } from "../../lab/run/stack-frames.ts";
 import { CodeWatcher } from "./code-watcher.ts";
-import { isOwn, type Frame, type Note } from "./scope.ts";
+import { isOwn, type CodeFrame, type StepNote } from "./scope.ts";
 import { callsView } from "../../lab/checkers/calls/calls-view.ts";
 import type { CodeObserver, RunHooks } from "../../lab/run/extension.ts";
 import type { Scenario } from "../../lab/scenario/model.ts";
 
 type Noted<Key extends "calls" | "points" | "faults"> = readonly [
-  Note | undefined,
+  StepNote | undefined,
   Omit<Origins[Key][number], keyof Origin>,
 ];
 
@@ -81,7 +81,7 @@ class OriginLog implements CodeObserver {
     this.#faults.push([this.#findNote(step, place), { fault, text: request?.summary ?? operation, kind }]);
   };
 
-  #findNote({ type, operation }: Step, place: CallPlace | undefined): Note | undefined {
+  #findNote({ type, operation }: Step, place: CallPlace | undefined): StepNote | undefined {
     const { sockets } = this.watcher;
     if (place !== undefined) return sockets.find(place.connection, place.index, operation);
     return type === "write" ? sockets.sender : this.watcher.noteFileCall();
@@ -98,7 +98,7 @@ class OriginLog implements CodeObserver {
     const tasks = this.watcher.tasks.list(new Set(notes.map(({ task }) => task)));
     const indexes = new Map<Task | undefined, number>(tasks.map((task, i) => [task, i]));
     const findStack = createStackFinder(notes);
-    const complete = <Rest>([note, rest]: readonly [Note | undefined, Rest]): Rest & Origin => {
+    const complete = <Rest>([note, rest]: readonly [StepNote | undefined, Rest]): Rest & Origin => {
       const task = indexes.get(note?.task);
       return { ...rest, ...(task !== undefined && { task }), stack: note === undefined ? [] : findStack(note) };
     };
@@ -130,8 +130,8 @@ class OriginLog implements CodeObserver {
 }
 
 /** The frames of an imported package count where the project has none, or where its line only hands the request to the package. */
-function createStackFinder(notes: readonly Note[]): (note: Note) => SourceLine[] {
-  const name = (frame: Frame | undefined): string => (frame === undefined ? "" : `${frame.row} ${frame.path}`);
+function createStackFinder(notes: readonly StepNote[]): (note: StepNote) => SourceLine[] {
+  const name = (frame: CodeFrame | undefined): string => (frame === undefined ? "" : `${frame.row} ${frame.path}`);
   const ways = new Map<string, Set<string>>();
   for (const { frames } of notes) {
     const depth = frames.findIndex(isOwn);
@@ -146,6 +146,6 @@ function createStackFinder(notes: readonly Note[]): (note: Note) => SourceLine[]
   };
 }
 
-function isKnown(note: Note | undefined): note is Note {
+function isKnown(note: StepNote | undefined): note is StepNote {
   return note !== undefined && (note.task !== undefined || note.frames.length > 0);
 }

@@ -8,7 +8,7 @@ import { outsideNodes } from "../../sim/node/patches/sandbox.ts";
 import type { SourceLine } from "../../trace/origins.ts";
 import { isScopeBoundary } from "./flow.ts";
 import { Packages } from "./packages.ts";
-import type { Frame } from "./scope.ts";
+import type { CodeFrame } from "./scope.ts";
 import { WorkerLoops } from "./worker-loops.ts";
 
 /** Frames that are searched, of libraries and the simulator too. */
@@ -31,13 +31,13 @@ interface LoadedFile {
 }
 
 interface Stack {
-  readonly frames: Frame[];
+  readonly frames: CodeFrame[];
   /** The frame that made the call, with nothing but Node.js in between. */
-  readonly direct: Frame | undefined;
+  readonly direct: CodeFrame | undefined;
 }
 
 /** The project's own files among those that programs load, and their frames on the stack. */
-export class ProjectCode {
+export class ProjectSources {
   readonly packages: Packages;
   /** By path and by URL, as frames name them. */
   readonly #files = new Map<string, LoadedFile>();
@@ -64,15 +64,15 @@ export class ProjectCode {
   }
 
   /** The project's frames of the running work, innermost first. */
-  readFrames(): Frame[] {
+  readFrames(): CodeFrame[] {
     return this.readStack(captureSites).frames;
   }
 
   /** The frames below `callee`. */
   readStack(callee: (...args: never[]) => unknown): Stack {
     return outsideNodes(() => {
-      const frames: Frame[] = [];
-      let first: Frame | null | undefined;
+      const frames: CodeFrame[] = [];
+      let first: CodeFrame | null | undefined;
       for (const site of captureSites(callee)) {
         const name = site.getFileName() ?? "node:";
         if (name.startsWith("node:")) continue;
@@ -88,7 +88,9 @@ export class ProjectCode {
 
   findLoops(path: string): WorkerLoops | undefined {
     const file = this.#files.get(path);
-    return file && (file.loops ??= outsideNodes(() => new WorkerLoops(file.code)));
+    if (file === undefined) return undefined;
+    file.loops ??= outsideNodes(() => new WorkerLoops(file.code));
+    return file.loops;
   }
 
   /** Reads a file that only an error's stack names. @returns false unless it is one of the project. */
@@ -101,7 +103,7 @@ export class ProjectCode {
     return this.#texts.get(file) ?? "";
   }
 
-  #createFrame(file: LoadedFile, site: NodeJS.CallSite): Frame | undefined {
+  #createFrame(file: LoadedFile, site: NodeJS.CallSite): CodeFrame | undefined {
     const row = site.getLineNumber() ?? 1;
     const column = (site.getColumnNumber() ?? 1) - 1;
     const source = this.#findSource(file, row, column);

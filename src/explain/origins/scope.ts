@@ -3,7 +3,7 @@ import type { SourceLine, Task } from "../../trace/origins.ts";
 import type { Micros } from "../../trace/record.ts";
 
 /** A frame of the project's code. `path`, `row` and `column` locate it in the code that runs, before source maps. */
-export interface Frame {
+export interface CodeFrame {
   readonly path: string;
   /** From 1. */
   readonly row: number;
@@ -17,16 +17,16 @@ export interface Frame {
 }
 
 /** The origin of the running code. It passes to all work that this code starts. */
-export interface Scope {
+export interface TaskScope {
   readonly task: Task | undefined;
   /** The frames at which the project entered the library that now runs, for when the stack no longer has them. */
-  readonly entry?: readonly Frame[] | undefined;
+  readonly entry?: readonly CodeFrame[] | undefined;
   /** The frames at a library's latest `await`. They count only at that moment, since it may go on as a loop of its own. */
-  readonly recent?: { readonly frames: readonly Frame[]; readonly time: Micros } | undefined;
+  readonly recent?: { readonly frames: readonly CodeFrame[]; readonly time: Micros } | undefined;
   /** Start of a call that had to wait. */
   readonly since?: Micros | undefined;
   /** In a job of the thread pool: the frames that started it, or the first job of its series. */
-  readonly job?: { readonly frames: readonly Frame[]; readonly isFirst: boolean } | undefined;
+  readonly job?: { readonly frames: readonly CodeFrame[]; readonly isFirst: boolean } | undefined;
   /** True after a timeout. */
   readonly isDetached?: boolean;
   /** True within `fetch`, whose many promises need no stack. */
@@ -45,7 +45,7 @@ export interface Round {
   /** The callback in which it began; see `Flow.turn`. */
   readonly turn: number;
   /** The scope of the code before the loop. */
-  readonly outer: Scope;
+  readonly outer: TaskScope;
   readonly previous: Round | undefined;
   /** Number of the rounds before it. */
   readonly depth: number;
@@ -54,24 +54,24 @@ export interface Round {
 }
 
 /** The content of a {@link Mark}. */
-export interface Note extends Mark {
+export interface StepNote extends Mark {
   readonly task: Task | undefined;
-  readonly frames: readonly Frame[];
+  readonly frames: readonly CodeFrame[];
 }
 
-export function isOwn({ isImported }: Frame): boolean {
+export function isOwn({ isImported }: CodeFrame): boolean {
   return !isImported;
 }
 
-export const UNKNOWN: Scope = { task: undefined };
+export const UNKNOWN: TaskScope = { task: undefined };
 
 /** Replaces all that a scope knows about the entry of a library. */
-export function enterLibrary(scope: Scope, entry: Scope["entry"], since?: Micros): Scope {
+export function enterLibrary(scope: TaskScope, entry: TaskScope["entry"], since?: Micros): TaskScope {
   return { ...scope, entry, since, recent: undefined };
 }
 
 /** True if `later` is in a round of a loop that code in `earlier` has led to. */
-export function isLaterRound(later: Scope, earlier: Scope): boolean {
+export function isLaterRound(later: TaskScope, earlier: TaskScope): boolean {
   let { round } = later;
   if (round === undefined || round === earlier.round) return false;
   if (earlier.round === undefined) return round.outer.task === earlier.task && earlier.task !== undefined;

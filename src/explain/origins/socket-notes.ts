@@ -4,18 +4,18 @@ import type { Connection } from "../../sim/tcp/connection.ts";
 import { type Call, type CallRequest, nameConnection } from "../../trace/calls/call.ts";
 import { Conversation } from "../../trace/calls/conversation.ts";
 import type { Decoder } from "../../trace/decoder.ts";
-import type { Note } from "./scope.ts";
+import type { StepNote } from "./scope.ts";
 
 /** Bytes of one origin, one character a byte. */
 interface Piece {
   readonly data: string;
-  readonly note: Note | undefined;
+  readonly note: StepNote | undefined;
 }
 
 /** The calls that a process has written to one connection. */
 interface Written {
   readonly conversation: Conversation;
-  readonly calls: { readonly operation: string; readonly note: Note | undefined }[];
+  readonly calls: { readonly operation: string; readonly note: StepNote | undefined }[];
   /** Number of those that records have shown. */
   shown: number;
   /** The library's object for this connection, once an expected call has shown it. */
@@ -25,7 +25,7 @@ interface Written {
 /** A call that a library has given to one of its connections. */
 interface Expected {
   readonly node: string;
-  readonly note: Note;
+  readonly note: StepNote;
   readonly channel: object;
   readonly isCall: (request: CallRequest) => boolean;
 }
@@ -33,12 +33,12 @@ interface Expected {
 /** Passes notes from the writes of a program to the calls in the records, which may appear much later or never. */
 export class SocketNotes {
   /** The call that all writes belong to at this moment. */
-  sender: Note | undefined;
+  sender: StepNote | undefined;
   readonly #decoders: readonly Decoder[];
   #announced: Piece[] = [];
   #expected: Expected[] = [];
   readonly #channels = new WeakMap<object, Connection>();
-  readonly #owners = new WeakMap<object, Note>();
+  readonly #owners = new WeakMap<object, StepNote>();
   /** Writes that a socket still buffers, by the socket that has the connection. */
   readonly #buffered = new WeakMap<object, Piece[]>();
   /** Sockets whose writes are not read: those of servers, and those below TLS. */
@@ -51,7 +51,7 @@ export class SocketNotes {
     this.#decoders = decoders;
   }
 
-  announce(note: Note | undefined, bytes: string | Uint8Array): void {
+  announce(note: StepNote | undefined, bytes: string | Uint8Array): void {
     this.#announced.push({ data: toBytes(bytes), note });
   }
 
@@ -65,7 +65,7 @@ export class SocketNotes {
   }
 
   /** Gives a socket to one call, until another one takes it. */
-  assign(socket: object, note: Note): void {
+  assign(socket: object, note: StepNote): void {
     this.#owners.set(socket, note);
   }
 
@@ -74,7 +74,11 @@ export class SocketNotes {
   }
 
   /** @param noteUnclaimed  Returns the origin of a write that no adapter has claimed. */
-  onProgramWrite(socket: Socket, [chunk, encoding]: readonly unknown[], noteUnclaimed: () => Note | undefined): void {
+  onProgramWrite(
+    socket: Socket,
+    [chunk, encoding]: readonly unknown[],
+    noteUnclaimed: () => StepNote | undefined,
+  ): void {
     if (this.#ignored.has(socket) || Reflect.get(socket, "server")) return;
     if (typeof chunk !== "string" && !ArrayBuffer.isView(chunk)) return;
     const below = SecureSocket.findBelow(socket);
@@ -107,7 +111,7 @@ export class SocketNotes {
   #takeExpected(
     request: CallRequest,
     { node, connection, written }: { node: string; connection: Connection; written: Written },
-  ): Note | undefined {
+  ): StepNote | undefined {
     const isHere = ({ channel }: Expected): boolean =>
       written.channel === undefined
         ? (this.#channels.get(channel)?.state ?? "CLOSED") === "CLOSED"
@@ -115,19 +119,20 @@ export class SocketNotes {
     const at = this.#expected.findIndex((one) => one.node === node && isHere(one) && one.isCall(request));
     const found = this.#expected[at];
     if (found === undefined) return undefined;
-    this.#channels.set((written.channel = found.channel), connection);
+    written.channel = found.channel;
+    this.#channels.set(found.channel, connection);
     if (request.isHandshake !== true)
       this.#expected = this.#expected.filter(({ channel }, i) => i > at || channel !== found.channel);
     return found.note;
   }
 
   /** The note of a connection's call, by its number from 0. */
-  find(connection: Connection, index: number, operation: string): Note | undefined {
+  find(connection: Connection, index: number, operation: string): StepNote | undefined {
     return findNote(this.#byConnection.get(connection), index, operation);
   }
 
   /** The note of the next call in the records. */
-  take(call: Call): Note | undefined {
+  take(call: Call): StepNote | undefined {
     const written = this.#byName.get(nameConnection(call));
     return written && findNote(written, written.shown++, call.request.operation);
   }
@@ -148,7 +153,7 @@ export class SocketNotes {
 }
 
 /** A write that bypassed the socket's methods shifts the numbers, so the operation must agree. */
-function findNote(written: Written | undefined, index: number, operation: string): Note | undefined {
+function findNote(written: Written | undefined, index: number, operation: string): StepNote | undefined {
   const call = written?.calls[index];
   return call?.operation === operation ? call.note : undefined;
 }

@@ -3,21 +3,21 @@ import { sandbox } from "../../sim/node/patches/sandbox.ts";
 import type { Task } from "../../trace/origins.ts";
 import type { TraceWriter } from "../../trace/trace-writer.ts";
 import { flow, type Continuation, type Guide } from "./flow.ts";
-import type { ProjectCode } from "./project-code.ts";
-import { enterLibrary, isOwn, type Frame, type Note, type Scope } from "./scope.ts";
-import { Waits } from "./waits.ts";
+import type { ProjectSources } from "./project-code.ts";
+import { enterLibrary, isOwn, type CodeFrame, type StepNote, type TaskScope } from "./scope.ts";
+import { WaitLog } from "./waits.ts";
 
 /** Decides which task the running code belongs to. */
-export class Tasks implements Guide {
-  readonly waits: Waits;
+export class TaskRegistry implements Guide {
+  readonly waits: WaitLog;
   readonly #trace: TraceWriter;
-  readonly #code: ProjectCode;
+  readonly #code: ProjectSources;
   readonly #all: Task[] = [];
 
-  constructor(trace: TraceWriter, code: ProjectCode) {
+  constructor(trace: TraceWriter, code: ProjectSources) {
     this.#trace = trace;
     this.#code = code;
-    this.waits = new Waits(trace);
+    this.waits = new WaitLog(trace);
   }
 
   create(kind: Task["kind"], name: string, caller?: Task["caller"]): Task {
@@ -33,14 +33,14 @@ export class Tasks implements Guide {
   }
 
   /** The origin of a call that the running code makes. In a worker loop it may begin a round. @param earlier  Used if the stack has no frame of the project. */
-  noteCall(earlier = this.#findEntry()): Note {
+  noteCall(earlier = this.#findEntry()): StepNote {
     const frames = this.#readFrames();
     this.#followLoops(frames.filter(isOwn));
     return this.#createNote(complete(frames, earlier), frames.length > 0 ? undefined : flow.scope.since);
   }
 
   /** As {@link noteCall}, for a printed line or a file. A package that writes those is a logger. */
-  noteOwnCall(earlier = this.#findEntry()): Note {
+  noteOwnCall(earlier = this.#findEntry()): StepNote {
     const frames = this.#readFrames().filter(isOwn);
     this.#followLoops(frames);
     if (frames.length > 0) return this.#createNote(frames);
@@ -48,24 +48,24 @@ export class Tasks implements Guide {
   }
 
   /** Within `fetch` the stack has no frame of the project, and reading it would take most of the run's time. */
-  #readFrames(): Frame[] {
+  #readFrames(): CodeFrame[] {
     return flow.scope.isInFetch === true ? [] : this.#code.readFrames();
   }
 
-  #findEntry(): readonly Frame[] {
+  #findEntry(): readonly CodeFrame[] {
     const { recent, entry = [] } = flow.scope;
     return recent?.time === this.#trace.time ? recent.frames : entry;
   }
 
   /** A call without frames, such as a library's poll, only counts as part of a request or a job, and only before a timeout. */
-  #createNote(frames: readonly Frame[], time = this.#trace.time): Note {
+  #createNote(frames: readonly CodeFrame[], time = this.#trace.time): StepNote {
     const { task, isDetached = false } = flow.scope;
     const isPart = frames.some(isOwn) || (!isDetached && (task?.kind === "request" || task?.kind === "job"));
     return { task: isPart ? task : undefined, frames: isPart ? frames : [], time };
   }
 
   /** Query builders start their work in `then`, without the caller's frames. */
-  enterThenable(): Scope {
+  enterThenable(): TaskScope {
     const frames = this.#readFrames();
     if (frames.length === 0) return flow.scope;
     this.#followLoops(frames.filter(isOwn));
@@ -90,7 +90,7 @@ export class Tasks implements Guide {
   }
 
   /** A timeout continues the work that set it. It begins a tick if the start set it, or if it repeats the timer of its own tick. */
-  followTimer(isRepeated: boolean): Scope | (() => Scope) {
+  followTimer(isRepeated: boolean): TaskScope | (() => TaskScope) {
     // A library's timer may poll for as long as the process lives.
     const scope = { ...enterLibrary(flow.scope, undefined), isDetached: true };
     if (!isRepeated && hasReason(scope.task)) return scope;
@@ -103,7 +103,7 @@ export class Tasks implements Guide {
   }
 
   /** A round begins when a loop makes its first call again, or one from an earlier statement than the last. */
-  #followLoops(frames: readonly Frame[]): void {
+  #followLoops(frames: readonly CodeFrame[]): void {
     const { scope, turn } = flow;
     const { round } = scope;
     if (frames[0]?.isAsync !== false || hasReason(scope.task) || scope.timer?.isRepeated === true) return;
@@ -145,7 +145,7 @@ export class Tasks implements Guide {
 }
 
 /** Adds the frames at which the project entered a library, if the stack no longer has them. */
-function complete(frames: readonly Frame[], earlier: readonly Frame[]): readonly Frame[] {
+function complete(frames: readonly CodeFrame[], earlier: readonly CodeFrame[]): readonly CodeFrame[] {
   if (frames.length === 0) return earlier;
   return frames.some(isOwn) ? frames : [...frames, ...earlier.filter(isOwn)];
 }
@@ -155,6 +155,6 @@ function hasReason(task: Task | undefined): boolean {
   return task !== undefined && task.kind !== "start" && task.kind !== "tick";
 }
 
-function formatLine({ file, line }: Frame["source"]): string {
+function formatLine({ file, line }: CodeFrame["source"]): string {
   return `${basename(file)}:${line}`;
 }

@@ -1,7 +1,7 @@
 import type { Lease } from "../../sim/drivers.ts";
 import type { LeaseOrigin, Origin, WaitOrigin } from "../../trace/origins.ts";
 import type { TraceWriter } from "../../trace/trace-writer.ts";
-import type { Note } from "./scope.ts";
+import type { StepNote } from "./scope.ts";
 
 type Open<Type> = { -readonly [Key in Exclude<keyof Type, keyof Origin>]?: Type[Key] };
 
@@ -10,10 +10,10 @@ const WAIT_MIN = 1_000_000;
 const LEASE_MIN = 100_000;
 
 /** The long waits of a run: at an `await`, and for the connections of pools. A short one is forgotten when it ends. */
-export class Waits {
+export class WaitLog {
   readonly #trace: TraceWriter;
-  readonly #waits = new Map<Open<WaitOrigin>, Note>();
-  readonly #leases = new Map<Open<LeaseOrigin>, Note>();
+  readonly #waits = new Map<Open<WaitOrigin>, StepNote>();
+  readonly #leases = new Map<Open<LeaseOrigin>, StepNote>();
   readonly #pools = new WeakMap<object, number>();
   #poolCount = 0;
 
@@ -22,7 +22,7 @@ export class Waits {
   }
 
   /** @returns the function that ends the wait. */
-  begin(note: Note): () => void {
+  begin(note: StepNote): () => void {
     const wait: Open<WaitOrigin> = { since: note.time };
     this.#waits.set(wait, note);
     return () => {
@@ -31,13 +31,15 @@ export class Waits {
     };
   }
 
-  lease(note: Note, pool: object, size: number): Lease {
+  lease(note: StepNote, pool: object, size: number): Lease {
     if (!this.#pools.has(pool)) this.#pools.set(pool, this.#poolCount++);
     const askedAt = this.#trace.time;
     const lease: Open<LeaseOrigin> = { pool: this.#pools.get(pool) as number, size, askedAt };
     this.#leases.set(lease, note);
     return {
-      take: () => void (lease.takenAt = this.#trace.time),
+      take: () => {
+        lease.takenAt = this.#trace.time;
+      },
       release: () => {
         lease.releasedAt = this.#trace.time;
         if (lease.releasedAt - askedAt < LEASE_MIN) this.#leases.delete(lease);
@@ -45,11 +47,11 @@ export class Waits {
     };
   }
 
-  listWaits(): (readonly [Note, Omit<WaitOrigin, keyof Origin>])[] {
+  listWaits(): (readonly [StepNote, Omit<WaitOrigin, keyof Origin>])[] {
     return [...this.#waits].map(([wait, note]) => [note, wait as WaitOrigin]);
   }
 
-  listLeases(): (readonly [Note, Omit<LeaseOrigin, keyof Origin>])[] {
+  listLeases(): (readonly [StepNote, Omit<LeaseOrigin, keyof Origin>])[] {
     return [...this.#leases].map(([lease, note]) => [note, lease as LeaseOrigin]);
   }
 }

@@ -1,19 +1,19 @@
 import type { CallStep } from "../request-log.ts";
-import type { Link } from "../damage.ts";
+import { highestOf, lowerOf, RELEVANCE, type Relevance } from "../relevance.ts";
 import { findBest, listCalls, listIds, readWhole } from "../requests.ts";
-import { requestOf, type Evidence, type Story } from "../story.ts";
-import { countRows, isLasting, isTelling, type Touch } from "../touches.ts";
+import { requestOf, type RunEvidence, type Diagnosis } from "../diagnosis.ts";
+import { countRows, tookEffect, isIdentifying, type DataAccess } from "../accesses.ts";
 import { findStep, isInSessionOf } from "./transactions.ts";
 
 /** Uses of a table before and after a write that are compared with it. */
 const READS_MAX = 50;
 
 /** A request let other work begin, which then looked for a row that the request had not yet committed. */
-export function tellEarlyRead(evidence: Evidence): Story | undefined {
-  const { touches, links } = evidence;
-  const stories = [...touches.byTarget.values()].flatMap((all) =>
+export function diagnoseEarlyRead(evidence: RunEvidence): Diagnosis | undefined {
+  const { accesses, ratings } = evidence;
+  const diagnoses = [...accesses.byTarget.values()].flatMap((all) =>
     all.flatMap((write, i) => {
-      if (!isLasting(write) || write.mode === "unknown" || write.step.call.request.isTentative !== true) return [];
+      if (!tookEffect(write) || write.mode === "unknown" || write.step.call.request.isTentative !== true) return [];
       const early = all
         .slice(Math.max(0, i - READS_MAX), i + READS_MAX)
         .filter(
@@ -23,32 +23,33 @@ export function tellEarlyRead(evidence: Evidence): Story | undefined {
             !isInSessionOf(one.step, write.step),
         );
       return early.flatMap((read) => {
-        const hasMissed =
-          read.mode === "read"
-            ? write.mode !== "insert" || countRows(read) === 0
-            : write.mode === "insert" && countRows(read) === 0;
-        const link = hasMissed
-          ? (Math.max(links.ofRequest(requestOf(read)), Math.min(2, links.ofRequest(requestOf(write)))) as Link)
-          : 0;
-        if (link === 0 || Object.keys(read.where ?? {}).length === 0 || touches.compare(read, write) !== "proved")
-          return [];
+        if (!hasMissed(read, write)) return [];
+        const ofWriter = lowerOf(ratings.ofRequest(requestOf(write)), RELEVANCE.sameRow);
+        const relevance = highestOf([ratings.ofRequest(requestOf(read)), ofWriter]);
+        const hasConditions = Object.keys(read.where ?? {}).length > 0;
+        if (relevance === RELEVANCE.none || !hasConditions || accesses.compare(read, write) !== "proved") return [];
         const signal = findSignal(evidence, read, write);
-        return signal === undefined ? [] : createEarlyStory(evidence, { read, write, signal, link });
+        return signal === undefined ? [] : createDiagnosis(evidence, { read, write, signal, relevance });
       });
     }),
   );
-  return findBest(stories, ({ link }) => link);
+  return findBest(diagnoses, ({ relevance }) => relevance);
+}
+
+/** An early access misses an insert if it finds no row. An early read misses any other change. */
+function hasMissed(early: DataAccess, write: DataAccess): boolean {
+  return write.mode === "insert" ? countRows(early) === 0 : early.mode === "read";
 }
 
 /** The call outside the writer's transaction that led to a read; the write itself if one request made both. */
-function findSignal({ touches }: Evidence, read: Touch, write: Touch): CallStep | undefined {
+function findSignal({ accesses }: RunEvidence, read: DataAccess, write: DataAccess): CallStep | undefined {
   const reader = requestOf(read);
   const writer = requestOf(write);
   if (reader === writer) return read.at > write.at && countRows(read) === 0 ? write.step : undefined;
   if (reader.inbound?.request === writer) return reader.inbound;
   const values = Object.values(read.where ?? {})
     .flat()
-    .filter(isTelling);
+    .filter(isIdentifying);
   const outside = listCalls(writer).filter(
     (step) =>
       step.call.request.isTentative !== true && step.call.request.isRead !== true && step.record < read.step.record,
@@ -68,25 +69,25 @@ function findSignal({ touches }: Evidence, read: Touch, write: Touch): CallStep 
     );
   }
   // The writer emptied a cache too early, and the reader filled it again.
-  const fills = touches
+  const fills = accesses
     .of(reader)
-    .filter((one) => one.mode === "update" && isLasting(one) && one.at > read.at && one.target !== write.target);
-  return touches
+    .filter((one) => one.mode === "update" && tookEffect(one) && one.at > read.at && one.target !== write.target);
+  return accesses
     .of(writer)
     .find(
       (one) => one.mode === "delete" && outside.includes(one.step) && fills.some(({ target }) => target === one.target),
     )?.step;
 }
 
-function createEarlyStory(
-  evidence: Evidence,
-  { read, write, signal, link }: { read: Touch; write: Touch; signal: CallStep; link: Link },
-): Story {
+function createDiagnosis(
+  evidence: RunEvidence,
+  { read, write, signal, relevance }: { read: DataAccess; write: DataAccess; signal: CallStep; relevance: Relevance },
+): Diagnosis {
   const commit = findStep(evidence, write.step.call.commit);
   const isOwn = signal === write.step;
   return {
     pattern: isOwn ? "split-transaction" : "read-before-commit",
-    link,
+    relevance,
     requests: [...new Set([write, read].map(requestOf))],
     marks: [
       { step: write.step },
@@ -95,9 +96,9 @@ function createEarlyStory(
       { step: read.step, isBad: true },
     ],
     cause: write.step,
-    tell: (say) => [
-      `${say.who(write.step)} made ${say.call(write.step)} in a transaction${say.at(write.step)}${isOwn ? "" : `, and ${say.call(signal)} outside it${say.at(signal)}`}.`,
-      `${isOwn ? "Its" : `${say.who(read.step)}'s`} ${say.call(read.step)}${say.at(read.step)} ran ${isOwn ? "on another connection " : ""}**before the commit**, and ${countRows(read) === 0 ? "found no row" : "saw the old row"}.`,
+    describe: (wording) => [
+      `${wording.who(write.step)} made ${wording.call(write.step)} in a transaction${wording.at(write.step)}${isOwn ? "" : `, and ${wording.call(signal)} outside it${wording.at(signal)}`}.`,
+      `${isOwn ? "Its" : `${wording.who(read.step)}'s`} ${wording.call(read.step)}${wording.at(read.step)} ran ${isOwn ? "on another connection " : ""}**before the commit**, and ${countRows(read) === 0 ? "found no row" : "saw the old row"}.`,
     ],
   };
 }

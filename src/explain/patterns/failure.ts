@@ -1,11 +1,12 @@
 // A request that hung, failed or threw: the line at which it stood, and what it waited for.
 import type { LeaseOrigin, SourceLine } from "../../trace/origins.ts";
 import type { Micros } from "../../trace/record.ts";
-
-import { isSameLine } from "../places.ts";
-import type { CallStep, Request } from "../request-log.ts";
-import { findBest, groupBy, hasFailed, listCalls } from "../requests.ts";
-import { formatLength, type Evidence, type Note, type Story } from "../story.ts";
+import { isSameLine } from "../code-locations.ts";
+import type { CallStep, LoggedRequest } from "../request-log.ts";
+import { findBest, hasFailed, listCalls } from "../requests.ts";
+import { groupBy } from "../../trace/maps.ts";
+import { RELEVANCE } from "../relevance.ts";
+import { formatLength, REQUESTS_MAX, type RunEvidence, type CodeEvent, type Diagnosis } from "../diagnosis.ts";
 import { findLocker } from "./transactions.ts";
 
 /** The uncaught error as a note of the work that threw it. */
@@ -14,7 +15,7 @@ export function findErrorNote({
   origins,
   log,
   requests,
-}: Pick<Evidence, "damage" | "origins" | "log" | "requests">): Note | undefined {
+}: Pick<RunEvidence, "damage" | "origins" | "log" | "requests">): CodeEvent | undefined {
   if (error === undefined) return undefined;
   const { node, time, record, message } = error;
   const stack = origins.errors?.find((one) => one.record === record)?.stack ?? [];
@@ -43,21 +44,20 @@ export function findErrorNote({
 function followFailure({
   damage,
   violation,
-}: Evidence): { readonly chain: Request[]; readonly time: Micros } | undefined {
+}: RunEvidence): { readonly chain: LoggedRequest[]; readonly time: Micros } | undefined {
   const first = damage.requests.at(-1);
   if (damage.kind !== "failure" || first === undefined) return undefined;
   const time = Math.min(violation.time, first.inbound?.call.answered?.time ?? Infinity);
   const chain = [first];
-  for (
-    let next = findOpenCall(first, time)?.served;
-    next !== undefined && chain.length < 3;
-    next = findOpenCall(next, time)?.served
-  )
+  let next = findOpenCall(first, time)?.served;
+  while (next !== undefined && chain.length < REQUESTS_MAX) {
     chain.push(next);
+    next = findOpenCall(next, time)?.served;
+  }
   return { chain, time };
 }
 
-function findOpenCall(request: Request, time: Micros): CallStep | undefined {
+function findOpenCall(request: LoggedRequest, time: Micros): CallStep | undefined {
   return listCalls(request).findLast(
     ({ time: sent, call }) =>
       sent <= time &&
@@ -69,7 +69,7 @@ function findOpenCall(request: Request, time: Micros): CallStep | undefined {
 }
 
 /** The innermost `await` at which a request stood. */
-function findWait({ origins, log }: Evidence, request: Request, time: Micros): Note | undefined {
+function findWait({ origins, log }: RunEvidence, request: LoggedRequest, time: Micros): CodeEvent | undefined {
   const open = origins.waits?.filter(
     ({ task = -1, since, until = Infinity }) => log.requests[task] === request && since <= time && until >= time,
   );
@@ -77,34 +77,26 @@ function findWait({ origins, log }: Evidence, request: Request, time: Micros): N
   return wait && { request, time: wait.since, stack: wait.stack, text: "waits here" };
 }
 
-export function tellPool(evidence: Evidence): Story | undefined {
-  const {
-    origins: { leases = [] },
-    log,
-    damage,
-  } = evidence;
+export function diagnosePool(evidence: RunEvidence): Diagnosis | undefined {
+  const { origins, log, damage } = evidence;
+  const { leases = [] } = origins;
   const { chain = [], time = evidence.violation.time } = followFailure(evidence) ?? {};
-  const findOwner = ({ task = -1 }: LeaseOrigin): Request | undefined => log.requests[task];
+  const findOwner = ({ task = -1 }: LeaseOrigin): LoggedRequest | undefined => log.requests[task];
   const isWaiting = ({ askedAt, takenAt = Infinity }: LeaseOrigin): boolean => askedAt < time && takenAt > time;
   const wanted = leases.findLast(
-    (lease) => isWaiting(lease) && [...chain, ...damage.requests].includes(findOwner(lease) as Request),
+    (lease) => isWaiting(lease) && [...chain, ...damage.requests].includes(findOwner(lease) as LoggedRequest),
   );
   const held = leases.filter(
     ({ pool, takenAt = Infinity, releasedAt = Infinity }) =>
       pool === wanted?.pool && takenAt <= time && releasedAt > time,
   );
   if (damage.kind !== "failure" || wanted === undefined || held.length < wanted.size) return undefined;
-  const waiter = findOwner(wanted) as Request;
-  const groups = [...groupBy(held, ({ stack }) => JSON.stringify(stack.slice(0, 2))).values()].sort(
-    (a, b) => b.length - a.length,
-  );
-  const shown = [
-    ...new Set([
-      waiter,
-      ...[...groups.map(([first]) => first as LeaseOrigin), ...held].flatMap((one) => findOwner(one) ?? []),
-    ]),
-  ].slice(0, 3);
-  const note = (lease: LeaseOrigin, text: string): Note => ({
+  const waiter = findOwner(wanted) as LoggedRequest;
+  const groups = groupByLine(held);
+  // One holder of each line of code comes before a second one.
+  const holders = [...groups.map(([first]) => first as LeaseOrigin), ...held].flatMap((one) => findOwner(one) ?? []);
+  const shown = [...new Set([waiter, ...holders])].slice(0, REQUESTS_MAX);
+  const note = (lease: LeaseOrigin, text: string): CodeEvent => ({
     request: findOwner(lease) ?? waiter,
     time: lease.takenAt === undefined || lease.takenAt > time ? lease.askedAt : lease.takenAt,
     stack: lease.stack,
@@ -118,10 +110,10 @@ export function tellPool(evidence: Evidence): Story | undefined {
       ? (listCalls(request).findLast((step) => step.time <= time) ?? [])
       : [],
   );
-  const isShown = (lease: LeaseOrigin): boolean => shown.includes(findOwner(lease) as Request);
+  const isShown = (lease: LeaseOrigin): boolean => shown.includes(findOwner(lease) as LoggedRequest);
   return {
     pattern: "exhausted-pool",
-    link: 3,
+    relevance: RELEVANCE.named,
     requests: shown,
     marks: lastCalls.map((step) => ({ step })),
     notes: [
@@ -130,37 +122,39 @@ export function tellPool(evidence: Evidence): Story | undefined {
         .filter(isShown)
         .map((lease) => ({ ...note(lease, "waits for a connection of the pool"), isBad: lease === wanted })),
     ],
-    tell(say, faults) {
+    describe(wording, faults) {
       const [last] = lastCalls;
       const isIdle = last?.call.answered?.details?.["transaction"] === "open" && last.call.returned !== undefined;
-      const count = (some: readonly unknown[]): string =>
-        some.length === held.length
-          ? held.length === 1
-            ? "That request"
-            : "Each of those requests"
-          : `${some.length} of those requests`;
+      const count = (some: readonly unknown[]): string => {
+        if (some.length < held.length) return `${some.length} of those requests`;
+        return held.length === 1 ? "That request" : "Each of those requests";
+      };
       const takers = groups
         .slice(0, 3)
         .map(
           (group) =>
-            `${groups.length === 1 ? "" : `${group.length} `}taken${say.at(note(group[0] as LeaseOrigin, ""))}`,
+            `${groups.length === 1 ? "" : `${group.length} `}taken${wording.at(note(group[0] as LeaseOrigin, ""))}`,
         );
-      return [
-        `${say.who(waiter)} **waits for the pool**${say.at(note(wanted, ""))}. All its connections (${held.length}) are in use: ${takers.join(", ")}.`,
+      const sentences = [
+        `${wording.who(waiter)} **waits for the pool**${wording.at(note(wanted, ""))}. All its connections (${held.length}) are in use: ${takers.join(", ")}.`,
         ...faults,
-        ...(nested.length === 0
-          ? []
-          : [
-              `${count(nested)} waits for a second connection itself${isIdle ? `, idle in a transaction after its call${say.at(last)}` : ""}.`,
-            ]),
-        ...(ended.length === 0 ? [] : [`${count(ended)} had ended without giving the connection back.`]),
       ];
+      const idle = isIdle ? `, idle in a transaction after its call${wording.at(last)}` : "";
+      if (nested.length > 0) sentences.push(`${count(nested)} waits for a second connection itself${idle}.`);
+      if (ended.length > 0) sentences.push(`${count(ended)} had ended without giving the connection back.`);
+      return sentences;
     },
   };
 }
 
+/** Leases by the code that took them, the largest group first. */
+function groupByLine(leases: readonly LeaseOrigin[]): LeaseOrigin[][] {
+  const groups = groupBy(leases, ({ stack }) => JSON.stringify(stack.slice(0, 2)));
+  return [...groups.values()].sort((a, b) => b.length - a.length);
+}
+
 /** Without a pattern: the call or the `await` at which the request stood, or the call whose error it passed on. */
-export function tellFailure(evidence: Evidence): Story | undefined {
+export function diagnoseFailure(evidence: RunEvidence): Diagnosis | undefined {
   const { chain = [], time = evidence.violation.time } = followFailure(evidence) ?? {};
   const error = findErrorNote(evidence);
   const request = chain.at(-1) ?? error?.request;
@@ -179,10 +173,10 @@ export function tellFailure(evidence: Evidence): Story | undefined {
   const printed = request.steps.findLast((step) => step.type === "point" && step.point.name === "stderr");
   const stands = wait !== undefined && !isStruck ? { ...wait, isBad: true } : undefined;
   return {
-    link: 3,
+    relevance: RELEVANCE.named,
     requests: [
       ...new Set([...(chain.length > 0 ? chain : [request]), ...(locker?.request ? [locker.request] : [])]),
-    ].slice(-3),
+    ].slice(-REQUESTS_MAX),
     marks: [
       ...[...chain.slice(0, -1).map((one) => findOpenCall(one, time)), locker, printed].flatMap((step) =>
         step ? { step } : [],
@@ -190,24 +184,24 @@ export function tellFailure(evidence: Evidence): Story | undefined {
       ...(last ? [{ step: last, ...(last === failed && !error && !stands && ({ isBad: true } as const)) }] : []),
     ],
     notes: stands ? [stands] : [],
-    tell(say, faults) {
-      const who = say.who(request);
+    describe(wording, faults) {
+      const who = wording.who(request);
       if (error)
         return [
           ...faults,
-          ...(failed ? [`${who}'s ${say.call(failed)} failed${say.at(failed)}.`] : []),
-          `${who} **threw the error**${say.at(error)}, and nothing caught it.`,
+          ...(failed ? [`${who}'s ${wording.call(failed)} failed${wording.at(failed)}.`] : []),
+          `${who} **threw the error**${wording.at(error)}, and nothing caught it.`,
         ];
       if (stands)
         return [
           ...faults,
-          `${who} had been **waiting${say.at(stands)}** for ${formatLength(time - stands.time)}, with no call under way.`,
+          `${who} had been **waiting${wording.at(stands)}** for ${formatLength(time - stands.time)}, with no call under way.`,
         ];
       if (failed === undefined) return [...faults];
-      const lock = locker ? ` It waited for the lock that ${say.who(locker)} took${say.at(locker)}.` : "";
+      const lock = locker ? ` It waited for the lock that ${wording.who(locker)} took${wording.at(locker)}.` : "";
       return [
         ...faults,
-        `${who}'s ${say.call(failed)}${say.at(failed)} **${open ? "had no answer" : "failed"}**.${lock}`,
+        `${who}'s ${wording.call(failed)}${wording.at(failed)} **${open ? "had no answer" : "failed"}**.${lock}`,
       ];
     },
   };

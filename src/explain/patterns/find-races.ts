@@ -1,28 +1,30 @@
 // A race begins with a read that missed another request's change. The later writes of the two decide its kind.
 import type { PatternName } from "../../trace/calls/call.ts";
-import type { Request } from "../request-log.ts";
-import type { Link } from "../damage.ts";
+import type { LoggedRequest } from "../request-log.ts";
+import { highestOf, lowerOf, RELEVANCE, type Relevance } from "../relevance.ts";
 import { isAimedAt } from "../faults.ts";
-import { findBest, groupBy, readWhole } from "../requests.ts";
-import { requestOf, type Evidence } from "../story.ts";
-import { findIn, isLasting, listChanged, type Touch } from "../touches.ts";
+import { addPoints, findBest, readWhole } from "../requests.ts";
+import { groupBy } from "../../trace/maps.ts";
+import { requestOf, type RunEvidence } from "../diagnosis.ts";
+import { findIn, tookEffect, listChanged, type DataAccess } from "../accesses.ts";
 
 export interface Race {
   readonly pattern: PatternName | undefined;
   /** The check, and the other request's change that it did not see. */
-  readonly read: Touch;
-  readonly missed: Touch;
+  readonly read: DataAccess;
+  readonly missed: DataAccess;
   /** The write that rests on the check. */
-  readonly write: Touch;
+  readonly write: DataAccess;
   /** The other request's own check; and its write that `write` replaces or repeats, if that is not `missed`. */
-  readonly otherRead: Touch | undefined;
-  readonly otherWrite?: Touch | undefined;
+  readonly otherRead: DataAccess | undefined;
+  readonly otherWrite?: DataAccess | undefined;
   readonly column?: string | undefined;
 }
 
-/** The touches of a request, perhaps after those of the request that prepared it. */
-type Work = readonly Touch[];
-type Rated = Race & { readonly link: Link; readonly score: number };
+/** The accesses of a request, perhaps after those of the request that prepared it. */
+type Work = readonly DataAccess[];
+type MissedChange = Pick<Race, "read" | "missed" | "write">;
+type RatedRace = Race & { readonly relevance: Relevance; readonly score: number };
 
 /** Changes that are compared with one read, and requests that are examined, so that a hot key or a long run stays quick. */
 const CHANGES_MAX = 20;
@@ -35,45 +37,55 @@ const CERTAINTY: Partial<Record<PatternName, number>> = {
   "stale-write": 9,
 };
 
-/** The race that bears most on the damage. Programs also race on purpose, so one without a link does not count. */
-export function findRace(evidence: Evidence): Rated | undefined {
-  const { requests, links, touches } = evidence;
-  const linked = requests
-    .filter((one) => links.ofRequest(one) > 0)
-    .sort((a, b) => links.ofRequest(b) - links.ofRequest(a));
+/** The race that bears most on the damage. Programs also race on purpose, so an irrelevant one does not count. */
+export function findRace(evidence: RunEvidence): RatedRace | undefined {
+  const { requests, ratings, accesses } = evidence;
+  const relevant = requests
+    .filter((one) => ratings.ofRequest(one) > RELEVANCE.none)
+    .sort((a, b) => ratings.ofRequest(b) - ratings.ofRequest(a));
   const finder = new RaceFinder(evidence);
-  const search = (findWork: (request: Request) => Work): Rated | undefined =>
+  const search = (findWork: (request: LoggedRequest) => Work): RatedRace | undefined =>
     findBest(
-      linked.slice(0, REQUESTS_MAX).flatMap((request) => finder.list(request, findWork)),
+      relevant.slice(0, REQUESTS_MAX).flatMap((request) => finder.list(request, findWork)),
       ({ score }) => score,
     );
-  const own = search((request) => touches.of(request));
+  const own = search((request) => accesses.of(request));
   if (evidence.damage.kind !== "data" || (own?.pattern !== undefined && own.otherRead !== undefined)) return own;
-  // A check may lie in the request before, as in the steps of a checkout.
   const byClient = groupBy(requests, ({ inbound }) => inbound?.node);
   const spanning = search((request) => {
-    const earlier = request.inbound && byClient.get(request.inbound.node);
-    const before = touches.of(earlier?.[earlier.indexOf(request) - 1]);
-    const mine = touches.of(request);
-    const isUpdate = (one: Touch): boolean => one.mode === "update" && isLasting(one) && links.ofTouch(one) > 0;
-    const continues = before.some(
-      (one) => one.mode === "update" && mine.some((other) => isUpdate(other) && touches.isSameRow(one, other)),
-    );
-    const [one, other] = [before[0]?.step.request, request].map((own) => own?.inbound && readWhole(own.inbound.call));
-    return continues && one !== other ? [...before, ...mine] : mine;
+    const ofClient = request.inbound && byClient.get(request.inbound.node);
+    return joinWork(ofClient?.[ofClient.indexOf(request) - 1], request, evidence);
   });
   return spanning?.otherRead !== undefined && spanning.score > (own?.score ?? 0) ? spanning : own;
 }
 
-class RaceFinder {
-  readonly #evidence: Evidence;
-  /** Lasting changes by target, in the order in which they became visible. */
-  readonly #changes = new Map<string, Touch[]>();
+/** A check may lie in the client's previous request, as in the steps of a checkout. Both then update one row. */
+function joinWork(
+  previous: LoggedRequest | undefined,
+  request: LoggedRequest,
+  { accesses, ratings }: RunEvidence,
+): Work {
+  const earlier = accesses.of(previous);
+  const own = accesses.of(request);
+  const updates = own.filter(
+    (one) => one.mode === "update" && tookEffect(one) && ratings.ofAccess(one) > RELEVANCE.none,
+  );
+  const continues = earlier.some(
+    (one) => one.mode === "update" && updates.some((update) => accesses.isSameRow(one, update)),
+  );
+  const readText = (one: LoggedRequest | undefined): string | undefined => one?.inbound && readWhole(one.inbound.call);
+  return continues && readText(previous) !== readText(request) ? [...earlier, ...own] : own;
+}
 
-  constructor(evidence: Evidence) {
+class RaceFinder {
+  readonly #evidence: RunEvidence;
+  /** Lasting changes by target, in the order in which they became visible. */
+  readonly #changes = new Map<string, DataAccess[]>();
+
+  constructor(evidence: RunEvidence) {
     this.#evidence = evidence;
-    for (const [target, all] of evidence.touches.byTarget) {
-      const changes = all.filter((one) => isLasting(one) && one.mode !== "unknown");
+    for (const [target, all] of evidence.accesses.byTarget) {
+      const changes = all.filter((one) => tookEffect(one) && one.mode !== "unknown");
       this.#changes.set(
         target,
         changes.sort((a, b) => (a.visibleAt ?? 0) - (b.visibleAt ?? 0)),
@@ -82,14 +94,14 @@ class RaceFinder {
   }
 
   /** The races in which this request made the later write. */
-  list(request: Request, findWork: (request: Request) => Work): Rated[] {
-    const { touches } = this.#evidence;
+  list(request: LoggedRequest, findWork: (request: LoggedRequest) => Work): RatedRace[] {
+    const { accesses } = this.#evidence;
     const work = findWork(request);
-    const writes = touches.of(request).filter((one, i, all) => isAttempt(one, all.slice(i + 1)));
+    const writes = accesses.of(request).filter((one, i, all) => isAttempt(one, all.slice(i + 1)));
     const end = Math.max(...writes.map(({ visibleAt, at }) => visibleAt ?? at));
     return work.flatMap((read) =>
       this.#listMissed(read, end)
-        .filter((missed) => !work.includes(missed) && touches.compare(read, missed) !== "none")
+        .filter((missed) => !work.includes(missed) && accesses.compare(read, missed) !== "none")
         .flatMap((missed) => {
           const other = findWork(requestOf(missed));
           return writes
@@ -103,8 +115,8 @@ class RaceFinder {
     );
   }
 
-  #listMissed(read: Touch, end: number): Touch[] {
-    if (read.mode === "unknown" || (read.mode !== "read" && !isLasting(read))) return [];
+  #listMissed(read: DataAccess, end: number): DataAccess[] {
+    if (read.mode === "unknown" || (read.mode !== "read" && !tookEffect(read))) return [];
     const changes = this.#changes.get(read.target) ?? [];
     let low = 0;
     let high = changes.length;
@@ -116,162 +128,187 @@ class RaceFinder {
     return changes.slice(low, low + CHANGES_MAX).filter(({ visibleAt = 0 }) => visibleAt < end);
   }
 
-  #classify(race: Pick<Race, "read" | "missed" | "write">, other: Work): Race | undefined {
-    const { touches, links } = this.#evidence;
+  /** @param other  The accesses of the request whose change was missed. */
+  #classify(race: MissedChange, other: Work): Race | undefined {
+    const { accesses } = this.#evidence;
     const { read, missed, write } = race;
-    if (write.target !== read.target) {
-      const otherWrite = other.find(
-        (one) => one.mode !== "read" && one.at >= missed.at && one.at < write.at && touches.isSameRow(one, write),
-      );
-      const isBlind = listChanged(write).some((column) => findIn(write.sets, column) !== null);
-      const isSameData =
-        touches.compare(read, missed) === "proved" &&
-        (read.mode === "read" || (read.mode === "update" && missed.mode === "update"));
-      const isStale = otherWrite !== undefined && isBlind && isSameData && otherWrite.mode !== "insert";
-      if (isStale && !other.some((one) => one.at < missed.at && isSameRead(one, read)))
-        return { ...race, pattern: "stale-write", otherRead: undefined, otherWrite };
-    }
+    const isAcrossTargets = write.target !== read.target;
+    const stale = isAcrossTargets ? this.#findStaleWrite(race, other) : undefined;
+    if (stale !== undefined) return stale;
     if (read.mode !== "read") return undefined;
-    const checks = other.filter((one) => one.mode === "read" && (one.at < missed.at || one.step === missed.step));
-    const twin = checks.findLast((one) => isSameRead(one, read));
-    if (write.target !== read.target) {
-      // Both passed one check, and both went on to the same write elsewhere.
-      const otherWrite = other.find(
-        (one) =>
-          one.step.call.request.kind === write.step.call.request.kind &&
-          one.target === write.target &&
-          isLasting(one) &&
-          links.ofTouch(one) >= links.ofTouch(write),
-      );
-      if (twin !== undefined && otherWrite !== undefined)
-        return {
-          ...race,
-          pattern: "check-then-act",
-          otherRead: twin,
-          otherWrite,
-          column: listChanged(missed).find((one) => read.columns?.includes(one)),
-        };
-      const crossed = checks.findLast((one) => touches.compare(one, write) === "proved");
-      const isSkew = crossed !== undefined && touches.compare(read, missed) === "proved";
-      return isSkew ? { ...race, pattern: "write-skew", otherRead: crossed } : undefined;
-    }
-    const otherRead = twin ?? checks.findLast((one) => touches.compare(one, write) !== "none");
-    const isProved =
-      twin !== undefined ||
-      (touches.compare(read, missed) === "proved" &&
-        (otherRead === undefined || touches.compare(otherRead, write) === "proved"));
-    const found = this.#name({ ...race, otherRead, pattern: undefined });
+    if (isAcrossTargets) return this.#classifyAcrossTargets(race, other);
+
+    const checks = listChecks(other, missed);
+    const sameCheck = checks.findLast((one) => isSameRead(one, read));
+    const otherRead = sameCheck ?? checks.findLast((one) => accesses.compare(one, write) !== "none");
+    const isOtherProved = otherRead === undefined || accesses.compare(otherRead, write) === "proved";
+    const isProved = sameCheck !== undefined || (accesses.compare(read, missed) === "proved" && isOtherProved);
+    const found = this.#classifyInOneTarget({ ...race, otherRead, pattern: undefined });
     return found && (isProved ? found : { ...found, pattern: undefined });
   }
 
+  /** The write copies old data elsewhere, over the newer copy that the other request made. */
+  #findStaleWrite(race: MissedChange, other: Work): Race | undefined {
+    const { accesses } = this.#evidence;
+    const { read, missed, write } = race;
+    const otherWrite = other.find(
+      (one) => one.mode !== "read" && one.at >= missed.at && one.at < write.at && accesses.isSameRow(one, write),
+    );
+    if (otherWrite === undefined || otherWrite.mode === "insert") return undefined;
+    const setsFixedValue = listChanged(write).some((column) => findIn(write.sets, column) !== null);
+    const areBothUpdates = read.mode === "update" && missed.mode === "update";
+    const isSameData = accesses.compare(read, missed) === "proved" && (read.mode === "read" || areBothUpdates);
+    const madeSameRead = other.some((one) => one.at < missed.at && isSameRead(one, read));
+    if (!setsFixedValue || !isSameData || madeSameRead) return undefined;
+    return { ...race, pattern: "stale-write", otherRead: undefined, otherWrite };
+  }
+
+  /** Names a race whose check and write are in different tables or keys. */
+  #classifyAcrossTargets(race: MissedChange, other: Work): Race | undefined {
+    const { accesses, ratings } = this.#evidence;
+    const { read, missed, write } = race;
+    const checks = listChecks(other, missed);
+    const sameCheck = checks.findLast((one) => isSameRead(one, read));
+    const otherWrite = other.find(
+      (one) =>
+        one.step.call.request.kind === write.step.call.request.kind &&
+        one.target === write.target &&
+        tookEffect(one) &&
+        ratings.ofAccess(one) >= ratings.ofAccess(write),
+    );
+    // Both passed one check, and both went on to the same write elsewhere.
+    if (sameCheck !== undefined && otherWrite !== undefined) {
+      const column = listChanged(missed).find((one) => read.columns?.includes(one));
+      return { ...race, pattern: "check-then-act", otherRead: sameCheck, otherWrite, column };
+    }
+    // Each changed the data that the other one had checked.
+    const crossed = checks.findLast((one) => accesses.compare(one, write) === "proved");
+    const isSkew = crossed !== undefined && accesses.compare(read, missed) === "proved";
+    return isSkew ? { ...race, pattern: "write-skew", otherRead: crossed } : undefined;
+  }
+
   /** Names a race within one table or key. */
-  #name(race: Race): Race | undefined {
-    const { read, missed, write, otherRead } = race;
-    const isMutual = otherRead !== undefined && this.#evidence.touches.compare(otherRead, write) !== "none";
+  #classifyInOneTarget(race: Race): Race | undefined {
+    const { accesses } = this.#evidence;
+    const { missed, write, otherRead } = race;
+    const isMutual = otherRead !== undefined && accesses.compare(otherRead, write) !== "none";
     if (write.mode === "insert" && missed.mode === "insert")
       return isMutual ? { ...race, pattern: "check-then-insert" } : undefined;
-    const isSameRow = write.mode !== "insert" && this.#evidence.touches.isSameRow(missed, write);
-    if (!isSameRow) {
-      const areApart =
-        write.mode === "insert" ||
-        missed.mode === "insert" ||
-        this.#evidence.touches.compare(missed, write) === "none" ||
-        differInKey(missed, write);
-      return isMutual
-        ? { ...race, pattern: areApart ? "write-skew" : undefined }
-        : race.missed.mode === "delete"
-          ? race
-          : undefined;
-    }
+    if (write.mode !== "insert" && accesses.isSameRow(missed, write)) return this.#classifyInOneRow(race, isMutual);
+    if (!isMutual) return missed.mode === "delete" ? race : undefined;
+    const hasInsert = write.mode === "insert" || missed.mode === "insert";
+    const areApart = hasInsert || accesses.compare(missed, write) === "none" || differInKey(missed, write);
+    return { ...race, pattern: areApart ? "write-skew" : undefined };
+  }
+
+  /** @param isMutual  True if the other request's check missed this request's write too. */
+  #classifyInOneRow(race: Race, isMutual: boolean): Race | undefined {
+    const { read, missed, write } = race;
     const common = listChanged(write).filter(
       (column) => findIn(missed.sets, column) !== undefined && (read.columns?.includes(column) ?? true),
     );
     // A write that tests the changed column has seen its new value.
     if (common.some((column) => findIn(write.where, column) !== undefined)) return undefined;
-    const column = findBest(common, (one) => 1 + Number(findIn(read.rows[0], one) !== findIn(missed.sets, one)));
+    const column = common.find((one) => findIn(read.rows[0], one) !== findIn(missed.sets, one)) ?? common[0];
+    // The value is null if the server computes it, as in `n = n + 1`.
     const value = column === undefined ? null : (findIn(write.sets, column) ?? null);
-    const isSameFlag = value !== null && value === findIn(missed.sets, column ?? "") && !/\d/.test(value);
-    // Two requests that fill a cache from another store lose nothing.
-    const isCopy =
-      write.where === undefined &&
-      value === findIn(missed.sets, column ?? "") &&
-      this.#evidence.touches
-        .of(requestOf(write))
-        .some(
-          (one) =>
-            one.mode === "read" && one.at > read.at && one.at < write.at && one.step.call.to !== write.step.call.to,
-        );
-    if (isCopy) return undefined;
+    const isSameValue = value === findIn(missed.sets, column ?? "");
+    if (isSameValue && this.#fillsCache(race)) return undefined;
+    const isSameFlag = value !== null && isSameValue && !/\d/.test(value);
     if (value !== null && !(isSameFlag && isMutual)) return { ...race, column, pattern: "lost-update" };
     if (missed.mode === "delete" && write.mode === "update") return { ...race, pattern: "stale-write" };
     return isMutual || column !== undefined ? { ...race, column, pattern: "check-then-act" } : undefined;
   }
 
-  #rate(race: Race | undefined, work: Work): Rated | undefined {
+  /** True if the write sets a key to data that its request has just read from another store. Two such writes lose nothing. */
+  #fillsCache({ read, write }: Race): boolean {
+    const isReadOfSource = (one: DataAccess): boolean =>
+      one.mode === "read" && one.at > read.at && one.at < write.at && one.step.call.to !== write.step.call.to;
+    return write.where === undefined && this.#evidence.accesses.of(requestOf(write)).some(isReadOfSource);
+  }
+
+  #rate(race: Race | undefined, work: Work): RatedRace | undefined {
     if (race === undefined) return undefined;
-    const { links, touches, damage, hits } = this.#evidence;
-    const { read, missed, write, otherRead, pattern } = race;
-    const both = [requestOf(write), requestOf(missed)];
-    const [own, other] = both.map((one) => links.ofRequest(one)) as [Link, Link];
-    if (damage.kind === "failure" && (own < 3 || write.step.call.answered?.conflict !== "duplicate")) return undefined;
-    if ((damage.kind === "twice" || damage.kind === "pair") && Math.min(own, other) < 3) return undefined;
-    const ofWrite = links.ofTouch(write);
-    const link =
-      damage.kind === "failure" || damage.kind === "pair"
-        ? own
-        : (Math.max(ofWrite, otherRead === undefined && pattern !== "lost-update" ? 0 : Math.min(own, other)) as Link);
+    const { read, missed, write } = race;
+    const relevance = this.#findRelevance(race);
+    if (relevance === RELEVANCE.none) return undefined;
     const rereads = work.filter(
       (one) =>
         one.mode === "read" &&
         one.at > (missed.visibleAt ?? 0) &&
         one.at < write.at &&
-        touches.compare(one, missed) === "proved",
+        this.#evidence.accesses.compare(one, missed) === "proved",
     );
-    if (link === 0 || rereads.some((one) => one.isLocking === true || isSameRead(one, read))) return undefined;
-    // The damage shows the last write.
-    const isLast = damage.probes.some(
-      (probe) => this.#changes.get(write.target)?.findLast(({ visibleAt = 0 }) => visibleAt < probe.at) === write,
+    // The request checked again before it wrote, and so saw the change after all.
+    if (rereads.some((one) => one.isLocking === true || isSameRead(one, read))) return undefined;
+    const score = 20 * relevance + this.#score(race) - (rereads.length > 0 ? 5 : 0);
+    return { ...race, relevance, score };
+  }
+
+  #findRelevance({ missed, write, otherRead, pattern }: Race): Relevance {
+    const { ratings, damage } = this.#evidence;
+    const ofWriter = ratings.ofRequest(requestOf(write));
+    const ofBoth = lowerOf(ofWriter, ratings.ofRequest(requestOf(missed)));
+    if (damage.kind === "failure") {
+      const failedAsDuplicate = write.step.call.answered?.conflict === "duplicate";
+      return ofWriter === RELEVANCE.named && failedAsDuplicate ? RELEVANCE.named : RELEVANCE.none;
+    }
+    if (damage.kind !== "data" && ofBoth !== RELEVANCE.named) return RELEVANCE.none;
+    if (damage.kind === "pair") return RELEVANCE.named;
+    const involvesBoth = otherRead !== undefined || pattern === "lost-update";
+    return highestOf([ratings.ofAccess(write), involvesBoth ? ofBoth : RELEVANCE.none]);
+  }
+
+  /** Orders races that are equally relevant. */
+  #score(race: Race): number {
+    const { ratings, damage, hits } = this.#evidence;
+    const { read, missed, write, otherRead, otherWrite, pattern, column } = race;
+    const requests = [requestOf(write), requestOf(missed)];
+    const isLastBeforeDamage = damage.badReads.some(
+      (badRead) => this.#changes.get(write.target)?.findLast(({ visibleAt = 0 }) => visibleAt < badRead.at) === write,
     );
-    const score =
-      20 * link +
-      4 * ofWrite +
-      3 * links.ofTouch(race.otherWrite ?? missed) +
-      3 * (pattern === undefined ? 0 : (CERTAINTY[pattern] ?? 0)) +
-      4 * Number(otherRead !== undefined || race.otherWrite !== undefined) +
-      6 * Number(write.target === read.target && pattern !== "stale-write" && otherRead !== undefined) +
-      2 * Number(hits.some((hit) => both.some((one) => isAimedAt(hit, one)))) +
-      2 * Number(isLast) -
-      5 * Number(rereads.length > 0) -
-      // A column that the write tests itself needs no check.
-      3 *
-        Number(
-          write.mode === "update" &&
-            race.column !== undefined &&
-            findIn(write.sets, race.column) === null &&
-            write.columns?.includes(race.column) === true,
-        ) +
-      (listChanged(missed).length > 0 ? 1 : 0);
-    return { ...race, link, score };
+    // A column that the write computes from its own value needs no check.
+    const isSelfContained =
+      write.mode === "update" &&
+      column !== undefined &&
+      findIn(write.sets, column) === null &&
+      write.columns?.includes(column) === true;
+    const certainty = pattern === undefined ? 0 : (CERTAINTY[pattern] ?? 0);
+    const ofWrites = 4 * ratings.ofAccess(write) + 3 * ratings.ofAccess(otherWrite ?? missed);
+    const ofFacts = addPoints([
+      [write.target === read.target && pattern !== "stale-write" && otherRead !== undefined, 6],
+      [otherRead !== undefined || otherWrite !== undefined, 4],
+      [hits.some((hit) => requests.some((request) => isAimedAt(hit, request))), 2],
+      [isLastBeforeDamage, 2],
+      [listChanged(missed).length > 0, 1],
+      [isSelfContained, -3],
+    ]);
+    return ofWrites + 3 * certainty + ofFacts;
   }
 }
 
-/** True for a write that lasted, that met a duplicate, or that found nothing to delete and was followed by others all the same. */
-function isAttempt(touch: Touch, later: Work): boolean {
-  if (touch.mode === "read" || touch.mode === "unknown") return false;
-  if (touch.mode === "update" && listChanged(touch).length === 0) return false;
-  const { answered } = touch.step.call;
+/** True for a write that lasted, that failed as a duplicate, or that found nothing to delete and was followed by others all the same. */
+function isAttempt(access: DataAccess, later: Work): boolean {
+  if (access.mode === "read" || access.mode === "unknown") return false;
+  if (access.mode === "update" && listChanged(access).length === 0) return false;
+  const { answered } = access.step.call;
   return (
-    isLasting(touch) ||
+    tookEffect(access) ||
     answered?.conflict === "duplicate" ||
-    (touch.mode === "delete" && answered?.outcome === "rejected" && later.some(isLasting))
+    (access.mode === "delete" && answered?.outcome === "rejected" && later.some(tookEffect))
   );
 }
 
-function isSameRead(one: Touch, other: Touch): boolean {
+/** The reads that a request made before one of its changes, or in the same call. */
+function listChecks(work: Work, change: DataAccess): DataAccess[] {
+  return work.filter((one) => one.mode === "read" && (one.at < change.at || one.step === change.step));
+}
+
+function isSameRead(one: DataAccess, other: DataAccess): boolean {
   return one.mode === "read" && one.target === other.target && readWhole(one.step.call) === readWhole(other.step.call);
 }
 
-function differInKey(one: Touch, other: Touch): boolean {
+function differInKey(one: DataAccess, other: DataAccess): boolean {
   return Object.entries(one.where ?? {}).some(([column, values]) =>
     findIn(other.where, column)?.every((value) => !values.includes(value)),
   );

@@ -1,80 +1,59 @@
 // A request made a change that lasted, was interrupted, and never made the change that belongs to it.
-import type { CallStep, Request } from "../request-log.ts";
-import type { Link } from "../damage.ts";
-import { isAimedAt, meets, type FaultHit } from "../faults.ts";
-import {
-  findBest,
-  findEffect,
-  groupBy,
-  findEnd,
-  hasFailed,
-  isRetry,
-  listCalls,
-  listIds,
-  nameRoute,
-} from "../requests.ts";
-import type { Evidence, Note, Story } from "../story.ts";
-import { listTouches } from "../touches.ts";
+import type { CallStep, LoggedRequest } from "../request-log.ts";
+import { highestOf, RELEVANCE, type Relevance } from "../relevance.ts";
+import { isAimedAt, isDuring, type FaultHit } from "../faults.ts";
+import { findBest, findEffect, findEnd, hasFailed, isRetry, listCalls, listIds, nameRoute } from "../requests.ts";
+import { groupBy } from "../../trace/maps.ts";
+import type { RunEvidence, CodeEvent, Diagnosis } from "../diagnosis.ts";
+import { listAccesses } from "../accesses.ts";
 
 interface HalfDone {
-  readonly request: Request;
+  readonly request: LoggedRequest;
   readonly done: CallStep;
   /** The next change: as a fault prevented it, as it failed, or as other requests of the route make it. */
   readonly prevented: FaultHit | undefined;
   readonly next: CallStep | undefined;
-  readonly link: Link;
+  readonly relevance: Relevance;
 }
 
 const CANDIDATES_MAX = 20;
 const PEERS_MAX = 50;
 
 /** @param isByFault  Chooses between the requests that a fault interrupted and the others. */
-export function tellHalfDone(evidence: Evidence, isByFault: boolean): Story | undefined {
-  const { requests, links, damage, hits } = evidence;
+export function diagnoseHalfDone(
+  evidence: RunEvidence,
+  { isByFault }: { readonly isByFault: boolean },
+): Diagnosis | undefined {
+  const { requests, ratings, damage, hits } = evidence;
   if (damage.kind !== "data") return undefined;
   const routes = groupBy([...evidence.calmRequests, ...requests], nameRoute);
-  const isStruck = (request: Request): boolean => hits.some((hit) => isAimedAt(hit, request));
-  const rate = (request: Request): number => 2 * links.ofRequest(request) + Number(isStruck(request));
+  const isStruck = (request: LoggedRequest): boolean => hits.some((hit) => isAimedAt(hit, request));
+  const rate = (request: LoggedRequest): number => 2 * ratings.ofRequest(request) + Number(isStruck(request));
   const candidates = requests
     .filter(
       (request) =>
         (hasBrokenOff(request) || isStruck(request)) &&
-        hits.some((hit) => meets(hit, request)) === isByFault &&
-        listLasting(request).length > 0,
+        hits.some((hit) => isDuring(hit, request)) === isByFault &&
+        listEffectiveChanges(request).length > 0,
     )
     .sort((a, b) => rate(a) - rate(b));
   const all = candidates
     .slice(-CANDIDATES_MAX)
     .flatMap((request) => examine(evidence, request, routes.get(nameRoute(request)) ?? []) ?? []);
   // The latest one counts: it may have been the recovery from an earlier one.
-  const found = findBest(all.reverse(), ({ link }) => link);
+  const found = findBest(all.reverse(), ({ relevance }) => relevance);
   if (found === undefined) return undefined;
-  const { request, done, prevented, next, link } = found;
+  const { request, done, next, relevance } = found;
   const retry = requests.findLast((later) => isRetry(request, later) && later.steps.length > 0);
   const skipped =
     retry &&
-    listCalls(retry).findLast((step) => links.hasId(step) || step.call.request.kind === done.call.request.kind);
+    listCalls(retry).findLast((step) => ratings.hasId(step) || step.call.request.kind === done.call.request.kind);
   const isOwn = next?.request === request;
-  const notes: Note[] =
-    next === undefined || isOwn
-      ? []
-      : [
-          {
-            request,
-            time: Math.max(
-              done.time,
-              request.inbound ? findEnd(request) : 0,
-              ...evidence.hits.flatMap((hit) => (isAimedAt(hit, request) ? hit.fault.startedAt : [])),
-            ),
-            stack: next.stack,
-            text: `never sends ${next.call.request.kind}`,
-            isBad: true,
-          },
-        ];
+  const notes = next === undefined || isOwn ? [] : [noteMissingCall(found, next, hits)];
   return {
     pattern: "half-done",
-    link,
-    requests: [request, ...(skipped === undefined ? [] : [retry as Request])],
+    relevance,
+    requests: [request, ...(skipped === undefined ? [] : [retry as LoggedRequest])],
     marks: [
       { step: done },
       ...(isOwn ? [{ step: next, isBad: true } as const] : []),
@@ -82,23 +61,30 @@ export function tellHalfDone(evidence: Evidence, isByFault: boolean): Story | un
     ],
     notes,
     cause: done,
-    tell(say, faults) {
-      const unheard = hasFailed(done.call.commit ?? done.call) ? ", but the answer was lost" : "";
-      const missing = prevented
-        ? "So **that step never happened**."
-        : isOwn
-          ? `Its ${say.call(next)}${say.at(next)} **had no effect**.`
-          : `The ${say.call(next as CallStep, true)}${say.at(notes[0])}, which follows in undisturbed runs, was **never sent** for it.`;
+    describe(wording, faults) {
+      const lostAnswer = hasFailed(done.call.commit ?? done.call) ? ", but the answer was lost" : "";
+      const describeMissing = (): string => {
+        if (next === undefined) return "So **that step never happened**.";
+        if (isOwn) return `Its ${wording.call(next)}${wording.at(next)} **had no effect**.`;
+        return `The ${wording.call(next, true)}${wording.at(notes[0])}, which follows in undisturbed runs, was **never sent** for it.`;
+      };
       return [
-        `${say.who(request)}'s ${say.call(done)} took effect${say.at(done)}${unheard}.`,
+        `${wording.who(request)}'s ${wording.call(done)} took effect${wording.at(done)}${lostAnswer}.`,
         ...faults,
-        `${missing}${skipped === undefined ? "" : ` Its retry ${say.who(skipped)} did not make up for it.`}`,
+        `${describeMissing()}${skipped === undefined ? "" : ` Its retry ${wording.who(skipped)} did not make up for it.`}`,
       ];
     },
   };
 }
 
-function hasBrokenOff(request: Request): boolean {
+/** A note at the moment from which the request could no longer make its next call. */
+function noteMissingCall({ request, done }: HalfDone, next: CallStep, hits: readonly FaultHit[]): CodeEvent {
+  const faultTimes = hits.flatMap((hit) => (isAimedAt(hit, request) ? hit.fault.startedAt : []));
+  const time = Math.max(done.time, request.inbound ? findEnd(request) : 0, ...faultTimes);
+  return { request, time, stack: next.stack, text: `never sends ${nameKind(next)}`, isBad: true };
+}
+
+function hasBrokenOff(request: LoggedRequest): boolean {
   return [request.inbound, ...listCalls(request)].some((step) => step !== undefined && hasFailed(step.call));
 }
 
@@ -111,16 +97,14 @@ function nameKind(step: CallStep): string {
   return step.call.request.kind;
 }
 
-function listLasting(request: Request): CallStep[] {
+function listEffectiveChanges(request: LoggedRequest): CallStep[] {
   return listCalls(request).filter((step) => isChange(step) && findEffect(step.call) !== undefined);
 }
 
-function examine(evidence: Evidence, request: Request, peers: readonly Request[]): HalfDone | undefined {
-  const { hits, links, log, damage } = evidence;
+function examine(evidence: RunEvidence, request: LoggedRequest, peers: readonly LoggedRequest[]): HalfDone | undefined {
+  const { hits, ratings, log, damage } = evidence;
   const calls = listCalls(request);
-
   const aimed = hits.filter((hit) => isAimedAt(hit, request));
-
   const prevented = aimed.find(({ request: own, call, origin, isBefore, record }) => {
     const isRead = log.calls.some((step) => step.call.request.kind === origin?.kind && !isChange(step));
     return (
@@ -133,8 +117,8 @@ function examine(evidence: Evidence, request: Request, peers: readonly Request[]
   });
   if (!hasBrokenOff(request) && prevented === undefined) return undefined;
   // A driver may send a call again, so the work can go on with another row after an answer was lost.
-  const lasting = listLasting(request).filter((step) => nameKind(step) !== prevented?.origin?.kind);
-  const done = lasting.find((step) => hasFailed(step.call) && links.hasId(step)) ?? lasting.at(-1);
+  const lasting = listEffectiveChanges(request).filter((step) => nameKind(step) !== prevented?.origin?.kind);
+  const done = lasting.find((step) => hasFailed(step.call) && ratings.hasId(step)) ?? lasting.at(-1);
   if (done === undefined) return undefined;
   const failed = calls.find(
     (step) =>
@@ -147,41 +131,39 @@ function examine(evidence: Evidence, request: Request, peers: readonly Request[]
   const kind = prevented?.origin?.kind ?? next?.call.request.kind;
   if (kind === undefined) return undefined;
   const ids = new Set([request.inbound, done].flatMap((step) => (step ? listIds(step) : [])));
-  const isForIt = (step: CallStep): boolean =>
-    listIds(step).some((id) => ids.has(id)) ||
-    (step.request === request
-      ? ids.size === 0 && !prevented
-      : step.request !== undefined && isRetry(request, step.request));
-  if (
-    log.calls.some(
-      (step) =>
-        step.record > done.record &&
-        step.call.request.kind === kind &&
-        findEffect(step.call) !== undefined &&
-        isForIt(step),
-    )
-  )
-    return undefined;
-  const missing = next === undefined ? [] : listTouches(next);
-  const words = prevented?.origin?.text.split(/[\s(),]+/) ?? [];
-  const least = Number(
-    damage.probes.some(({ target, name }) => words.includes(name) || missing.some((one) => one.target === target)),
+  const isForSameWork = (step: CallStep): boolean => {
+    if (listIds(step).some((id) => ids.has(id))) return true;
+    if (step.request === request) return ids.size === 0 && !prevented;
+    return step.request !== undefined && isRetry(request, step.request);
+  };
+  const isMadeUpFor = log.calls.some(
+    (step) =>
+      step.record > done.record &&
+      nameKind(step) === kind &&
+      findEffect(step.call) !== undefined &&
+      isForSameWork(step),
   );
-  const link = Math.max(links.ofRequest(request), least) as Link;
-  return { request, done, prevented, next, link };
+  if (isMadeUpFor) return undefined;
+  const missing = next === undefined ? [] : listAccesses(next);
+  const words = prevented?.origin?.text.split(/[\s(),]+/) ?? [];
+  const missesDamagedTable = damage.badReads.some(
+    ({ target, name }) => words.includes(name) || missing.some((one) => one.target === target),
+  );
+  const relevance = highestOf([ratings.ofRequest(request), missesDamagedTable ? RELEVANCE.sameTable : RELEVANCE.none]);
+  return { request, done, prevented, next, relevance };
 }
 
 /** The change that follows this one in all other requests of the route that ran undisturbed. */
-function findUsualNext(request: Request, done: CallStep, peers: readonly Request[]): CallStep | undefined {
+function findUsualNext(request: LoggedRequest, done: CallStep, peers: readonly LoggedRequest[]): CallStep | undefined {
   const made = new Set(
-    listLasting(request)
+    listEffectiveChanges(request)
       .filter(({ record }) => record <= done.record)
       .map(nameKind),
   );
   const followers = peers
     .filter((peer) => peer !== request && !hasBrokenOff(peer))
     .slice(0, PEERS_MAX)
-    .map(listLasting)
+    .map(listEffectiveChanges)
     .flatMap((steps) => {
       const at = steps.findLastIndex((step) => nameKind(step) === nameKind(done));
       return at < 0 ? [] : [steps.slice(at + 1).find((step) => !made.has(nameKind(step)))];

@@ -1,24 +1,20 @@
-import type { CallStep, Request, RequestStep } from "../request-log.ts";
-import type { Link } from "../damage.ts";
-import { findBest, findEffect, groupBy, hasFailed, isRetry, listCalls, listIds, readWhole } from "../requests.ts";
-import type { Evidence, Story } from "../story.ts";
-import { findIn, listChanged } from "../touches.ts";
+import { assert } from "../../system/ports/errors.ts";
+import type { CallStep, LoggedRequest, RequestStep } from "../request-log.ts";
+import { RELEVANCE, type Relevance } from "../relevance.ts";
+import { findBest, findEffect, hasFailed, isRetry, listCalls, listIds, readWhole } from "../requests.ts";
+import { groupBy } from "../../trace/maps.ts";
+import { requestOf, type RunEvidence, type Diagnosis } from "../diagnosis.ts";
+import { findIn, listChanged } from "../accesses.ts";
 
 type Pair = readonly [first: RequestStep, second: RequestStep];
 
 /** Two steps with one effect: those of `at-most-once`, or equal calls that one piece of work made in two attempts. */
-export function tellRepetition(evidence: Evidence): Story | undefined {
-  const { damage } = evidence;
-  const found =
-    damage.kind === "twice"
-      ? { pair: damage.steps as unknown as Pair, link: 3 as Link }
-      : damage.kind === "data"
-        ? findRepeated(evidence)
-        : undefined;
+export function diagnoseRepetition(evidence: RunEvidence): Diagnosis | undefined {
+  const found = findRepetition(evidence);
   if (found === undefined) return undefined;
   const [first, second] = found.pair;
   const [one, other] = found.pair.map((step) =>
-    evidence.requests.includes(step.request as Request) || step.type === "point" ? step.request : step.served,
+    evidence.requests.includes(step.request as LoggedRequest) || step.type === "point" ? step.request : step.served,
   );
   const requests = [...new Set([other, one])].filter((request) => request !== undefined);
   // The earlier steps with the same id are the guards that did not prevent the repetition.
@@ -40,7 +36,7 @@ export function tellRepetition(evidence: Evidence): Story | undefined {
   );
   return {
     pattern: "effect-twice",
-    link: found.link,
+    relevance: found.relevance,
     requests,
     marks: [
       ...guards.map((step) => ({ step })),
@@ -48,38 +44,45 @@ export function tellRepetition(evidence: Evidence): Story | undefined {
       { step: second, access: "write", value: "2", isBad: true },
     ],
     cause: second.type === "call" ? second : undefined,
-    tell(say, faults) {
+    describe(wording, faults) {
       const did = second.type === "call" ? "made the call" : "printed it";
-      const unheard =
+      const lostAnswer =
         first.type === "call" && hasFailed(first.call) && first.call.answered?.outcome !== "failed"
           ? ", and never received the answer"
           : "";
       const again = one !== undefined && other !== undefined && isRetry(one, other) ? "Its retry " : "";
       return [
-        `${say.who(one ?? first)} ${did}${say.at(first)}${unheard}.`,
+        `${wording.who(one ?? first)} ${did}${wording.at(first)}${lostAnswer}.`,
         ...faults,
         ...(late === undefined
           ? []
-          : [`${say.who(late)} went on without the answer to its ${say.call(late)}${say.at(late)}.`]),
-        `${again}${say.who(other ?? second)} **${did} again**${say.at(second)}.`,
+          : [`${wording.who(late)} went on without the answer to its ${wording.call(late)}${wording.at(late)}.`]),
+        `${again}${wording.who(other ?? second)} **${did} again**${wording.at(second)}.`,
       ];
     },
   };
 }
 
-function findRepeated({
-  requests,
-  touches,
-  links,
-}: Evidence): { readonly pair: Pair; readonly link: Link } | undefined {
+interface Repetition {
+  readonly pair: Pair;
+  readonly relevance: Relevance;
+}
+
+function findRepetition({ requests, accesses, ratings, damage }: RunEvidence): Repetition | undefined {
+  if (damage.kind === "twice") {
+    const [first, second] = damage.steps;
+    assert(first !== undefined && second !== undefined, "an effect that happened twice has two steps");
+    return { pair: [first, second], relevance: RELEVANCE.named };
+  }
+  if (damage.kind !== "data") return undefined;
   const adding = requests
-    .filter((request) => links.ofRequest(request) > 0)
-    .flatMap((request) => touches.of(request))
-    .filter((touch) => {
-      const { call } = touch.step;
+    .filter((request) => ratings.ofRequest(request) > RELEVANCE.none)
+    .flatMap((request) => accesses.of(request))
+    .filter((access) => {
+      const { call } = access.step;
       const isRelative =
-        touch.where !== undefined &&
-        listChanged(touch).some((column) => findIn(touch.sets, column) === null && !/(_at|At)$/.test(column));
+        access.where !== undefined &&
+        listChanged(access).some((column) => findIn(access.sets, column) === null && !/(_at|At)$/.test(column));
       const isAdding = call.request.change === "adds" || call.request.change === "creates" || isRelative;
       return isAdding && call.request.idempotencyKey === undefined && findEffect(call) !== undefined;
     })
@@ -88,15 +91,18 @@ function findRepeated({
     same.slice(1).flatMap((second, i) => {
       const first = same
         .slice(Math.max(0, i - 10), i + 1)
-        .findLast(({ step }) => isSameWork(step, second.step, links.hasId(step)));
-      return first === undefined ? [] : { pair: [first.step, second.step] as const, link: links.ofTouch(second) };
+        .findLast(({ step }) => isSameWork(step, second.step, ratings.hasId(step)));
+      return first === undefined
+        ? []
+        : { pair: [first.step, second.step] as const, relevance: ratings.ofAccess(second) };
     }),
   );
-  return findBest(pairs, ({ link }) => link);
+  return findBest(pairs, ({ relevance }) => relevance);
 }
 
 function isSameWork(first: CallStep, second: CallStep, hasId: boolean): boolean {
-  const [one, other] = [first.request, second.request] as [Request, Request];
+  const one = requestOf({ step: first });
+  const other = requestOf({ step: second });
   if (first === second) return false;
   if (one === other) return hasFailed(first.call.commit ?? first.call);
   return (

@@ -1,28 +1,31 @@
 // Without a pattern: the requests that handled the damaged data, followed by its ids into jobs, messages and printed lines.
-import type { Request, RequestStep } from "../request-log.ts";
-import { isAimedAt, meets } from "../faults.ts";
-import { groupBy, hasFailed, listIds, nameRoute } from "../requests.ts";
-import type { Evidence, Story } from "../story.ts";
-import { isLasting } from "../touches.ts";
+import type { LoggedRequest, RequestStep } from "../request-log.ts";
+import { isAimedAt, isDuring } from "../faults.ts";
+import { hasFailed, listIds, nameRoute } from "../requests.ts";
+import { groupBy } from "../../trace/maps.ts";
+import { highestOf, lowerOf, RELEVANCE } from "../relevance.ts";
+import { REQUESTS_MAX, type RunEvidence, type Diagnosis, type Wording } from "../diagnosis.ts";
+import { tookEffect } from "../accesses.ts";
 
-const REQUESTS_MAX = 3;
 const STEPS_MAX = 4;
+/** An id that more requests have identifies no single piece of work. */
+const ID_HOLDERS_MAX = 6;
 
-export function tellTrail(evidence: Evidence): Story | undefined {
-  const { requests, links, hits, damage, violation } = evidence;
+export function diagnoseTrail(evidence: RunEvidence): Diagnosis | undefined {
+  const { requests, ratings, hits, damage, violation } = evidence;
   const earlier = requests.filter(({ time }) => time <= violation.time);
-  const isHit = (request: Request): boolean => hits.some((hit) => isAimedAt(hit, request));
-  const byId = earlier.filter((request) => links.ofRequest(request) >= 2);
-  const byTable = earlier.filter((request) => links.ofRequest(request) === 1);
-  const struck = byTable.filter((request) => hits.some((hit) => meets(hit, request)));
-  const linked = byId.length > 0 ? byId : struck.length > 0 ? struck : byTable.slice(-1);
-  const followed = follow(evidence, linked.slice(0, REQUESTS_MAX));
+  const isHit = (request: LoggedRequest): boolean => hits.some((hit) => isAimedAt(hit, request));
+  const byId = earlier.filter((request) => ratings.ofRequest(request) >= RELEVANCE.sameRow);
+  const byTable = earlier.filter((request) => ratings.ofRequest(request) === RELEVANCE.sameTable);
+  const struck = byTable.filter((request) => hits.some((hit) => isDuring(hit, request)));
+  const relevant = [byId, struck].find(({ length }) => length > 0) ?? byTable.slice(-1);
+  const followed = follow(evidence, relevant.slice(0, REQUESTS_MAX));
   const steps = new Map(
-    [...linked, ...followed.keys()].map((request) => [request, listSteps(evidence, request, followed.get(request))]),
+    [...relevant, ...followed.keys()].map((request) => [request, listSteps(evidence, request, followed.get(request))]),
   );
   // One request of each route comes before a second one.
   const firsts = [...groupBy(steps.keys(), nameRoute).values()].map(
-    (same) => same.findLast((one) => evidence.touches.of(one).some(isLasting)) ?? (same.at(-1) as Request),
+    (same) => same.findLast((one) => evidence.accesses.of(one).some(tookEffect)) ?? (same.at(-1) as LoggedRequest),
   );
   const ranked = [
     ...damage.requests,
@@ -37,37 +40,46 @@ export function tellTrail(evidence: Evidence): Story | undefined {
   const marked = chosen.flatMap((request) => steps.get(request) ?? []).sort((a, b) => a.record - b.record);
   const offending = damage.steps.at(-1);
   return {
-    link: 0,
+    relevance: RELEVANCE.none,
     requests: chosen,
     marks: [
       ...marked.map((step) => ({ step })),
       ...(offending?.request && chosen.includes(offending.request) ? [{ step: offending, isBad: true } as const] : []),
     ],
-    tell(say, faults) {
-      const sentences = [...new Set(marked.flatMap(({ request }) => request ?? []))].flatMap((request) => {
-        const all = steps.get(request) ?? [];
-        const own = (all.some(({ type }) => type === "call") ? all.filter(({ type }) => type === "call") : all).slice(
-          -2,
-        );
-        const verb =
-          own[0]?.type === "call" ? "sent" : own[0]?.point.name.startsWith("disk.") === true ? "did" : "printed";
-        return own.length === 0
-          ? []
-          : `${say.who(request)} ${verb} ${own.map((step) => `${say.call(step)}${say.at(step)}`).join(", and ")}.`;
-      });
+    describe(wording, faults) {
+      const inOrder = [...new Set(marked.flatMap(({ request }) => request ?? []))];
+      const sentences = inOrder.flatMap((request) => describeSteps(request, steps.get(request) ?? [], wording));
       return [...sentences, ...faults];
     },
   };
 }
 
+/** The last two calls of a request, or else its last two lines or file operations. */
+function describeSteps(request: LoggedRequest, steps: readonly RequestStep[], wording: Wording): string[] {
+  const calls = steps.filter(({ type }) => type === "call");
+  const shown = (calls.length > 0 ? calls : steps).slice(-2);
+  const [first] = shown;
+  if (first === undefined) return [];
+  const texts = shown.map((step) => `${wording.call(step)}${wording.at(step)}`);
+  return [`${wording.who(request)} ${chooseVerb(first)} ${texts.join(", and ")}.`];
+}
+
+function chooseVerb(step: RequestStep): string {
+  if (step.type === "call") return "sent";
+  return step.point.name.startsWith("disk.") ? "did" : "printed";
+}
+
 /** The background work that has an id which only these requests had before. */
-function follow({ requests, touches }: Evidence, starts: readonly Request[]): Map<Request, ReadonlySet<string>> {
-  const found = new Map<Request, ReadonlySet<string>>();
+function follow(
+  { requests, accesses }: RunEvidence,
+  starts: readonly LoggedRequest[],
+): Map<LoggedRequest, ReadonlySet<string>> {
+  const found = new Map<LoggedRequest, ReadonlySet<string>>();
   const ids = new Set(
     starts.flatMap((start) =>
-      touches
+      accesses
         .of(start)
-        .filter(isLasting)
+        .filter(tookEffect)
         .flatMap(({ step }) => listIds(step)),
     ),
   );
@@ -80,7 +92,9 @@ function follow({ requests, touches }: Evidence, starts: readonly Request[]): Ma
   );
   const rare = new Set(
     [...holders].flatMap(([id, all]) =>
-      all.every(({ request }) => request.kind !== "request" || starts.includes(request)) && all.length <= 6 ? id : [],
+      all.every(({ request }) => request.kind !== "request" || starts.includes(request)) && all.length <= ID_HOLDERS_MAX
+        ? id
+        : [],
     ),
   );
   for (const id of rare)
@@ -88,29 +102,32 @@ function follow({ requests, touches }: Evidence, starts: readonly Request[]): Ma
   return found;
 }
 
-/** The steps of a request with a link to the damage, and its changes of the same keys. */
+/** The steps of a request that are relevant to the damage, and its changes of the same keys. */
 function listSteps(
-  { links, touches, damage }: Evidence,
-  request: Request,
+  { ratings, accesses, damage }: RunEvidence,
+  request: LoggedRequest,
   ids: ReadonlySet<string> | undefined,
 ): RequestStep[] {
-  const own = touches.of(request);
+  const own = accesses.of(request);
   const hasId = (step: RequestStep): boolean =>
-    links.hasId(step) || (ids !== undefined && listIds(step).some((id) => ids.has(id)));
-  const least = Math.min(2, Math.max(1, ...own.map((one) => links.ofTouch(one))));
-  const targets = new Set(
-    own.filter((one) => hasId(one.step) || links.ofTouch(one) >= least).map(({ target }) => target),
+    ratings.hasId(step) || (ids !== undefined && listIds(step).some((id) => ids.has(id)));
+  const least = lowerOf(
+    RELEVANCE.sameRow,
+    highestOf([RELEVANCE.sameTable, ...own.map((one) => ratings.ofAccess(one))]),
   );
-  const isLinked = (step: RequestStep): boolean =>
+  const targets = new Set(
+    own.filter((one) => hasId(one.step) || ratings.ofAccess(one) >= least).map(({ target }) => target),
+  );
+  const isRelevant = (step: RequestStep): boolean =>
     hasId(step) ||
     own.some(
-      (one) => one.step === step && (links.ofTouch(one) >= least || (isLasting(one) && targets.has(one.target))),
+      (one) => one.step === step && (ratings.ofAccess(one) >= least || (tookEffect(one) && targets.has(one.target))),
     );
   const named = request.steps.filter((step) => damage.steps.includes(step));
   const steps = request.steps.filter(
     (step) =>
       named.includes(step) ||
-      isLinked(step) ||
+      isRelevant(step) ||
       (named.length === 0 && step.type === "call" && hasFailed(step.call) && step.call.request.isHandshake !== true),
   );
   return steps.slice(-STEPS_MAX);

@@ -1,15 +1,17 @@
 // Patterns that the bounds of transactions and the server's reports of locks prove.
 import { nameSession, type Call } from "../../trace/calls/call.ts";
-import type { CallStep, Request } from "../request-log.ts";
-import type { Link } from "../damage.ts";
-import { findBest, findEffect, groupBy, listCalls, readWhole } from "../requests.ts";
-import { type Evidence, type Story } from "../story.ts";
-import { isLasting } from "../touches.ts";
+import type { CallStep, LoggedRequest } from "../request-log.ts";
+import { highestOf, RELEVANCE } from "../relevance.ts";
+import { findBest, findEffect, listCalls, readWhole } from "../requests.ts";
+import { groupBy } from "../../trace/maps.ts";
+import type { RunEvidence, Diagnosis } from "../diagnosis.ts";
+import { tookEffect } from "../accesses.ts";
 
 /** Calls that are examined after a transaction was left open. */
 const CALLS_MAX = 50;
+const OVERLAP_POINTS = { none: 0, possible: 1, proved: 2 };
 
-export function findStep({ log }: Evidence, call: Call | undefined): CallStep | undefined {
+export function findStep({ log }: RunEvidence, call: Call | undefined): CallStep | undefined {
   return call && log.calls.find((step) => step.call === call);
 }
 
@@ -18,7 +20,7 @@ export function isInSessionOf(one: CallStep, other: CallStep): boolean {
 }
 
 /** The earlier call of the holder's transaction that locked the rows for which a call waits. */
-export function findLocker(evidence: Evidence, waiter: CallStep): CallStep | undefined {
+export function findLocker(evidence: RunEvidence, waiter: CallStep): CallStep | undefined {
   const holder = findStep(evidence, waiter.call.waited?.holder);
   if (holder?.request === undefined) return undefined;
   const own = listCalls(holder.request).filter((step) => isInSessionOf(step, holder) && step.record <= holder.record);
@@ -28,7 +30,7 @@ export function findLocker(evidence: Evidence, waiter: CallStep): CallStep | und
   );
   const wanted = waiter.call.request.accesses ?? [];
   const overlaps = (step: CallStep): number => {
-    const touch = evidence.touches
+    const access = evidence.accesses
       .of(step.request)
       .find(
         (one) =>
@@ -36,32 +38,28 @@ export function findLocker(evidence: Evidence, waiter: CallStep): CallStep | und
           (one.mode !== "read" || one.isLocking === true) &&
           wanted.some(({ name }) => name === one.name),
       );
-    const access = wanted.find(({ name }) => name === touch?.name);
-    if (touch === undefined || access === undefined) return Number(readWhole(step.call) === readWhole(waiter.call));
-    return { none: 0, possible: 1, proved: 2 }[
-      evidence.touches.compare(
-        { ...touch, ...access, columns: undefined, rows: [] },
-        { ...touch, sets: undefined as never },
-      )
-    ];
+    const needed = wanted.find(({ name }) => name === access?.name);
+    if (access === undefined || needed === undefined) return Number(readWhole(step.call) === readWhole(waiter.call));
+    const awaited = { ...access, ...needed, columns: undefined, rows: [] };
+    return OVERLAP_POINTS[evidence.accesses.compare(awaited, { ...access, sets: undefined as never })];
   };
   return findBest(candidates, overlaps);
 }
 
 /** True if the request made the call again, and then succeeded. */
 function isRepeated({ request, record, call }: CallStep): boolean {
-  return listCalls(request as Request).some(
+  return listCalls(request as LoggedRequest).some(
     (later) =>
       later.record > record && later.call.request.kind === call.request.kind && findEffect(later.call) !== undefined,
   );
 }
 
-export function tellDeadlock(evidence: Evidence): Story | undefined {
+export function diagnoseDeadlock(evidence: RunEvidence): Diagnosis | undefined {
   const victims = evidence.requests
     .flatMap(listCalls)
     .filter(({ call }) => call.answered?.conflict === "deadlock")
     .filter((step) => !isRepeated(step));
-  const victim = findBest(victims, ({ request }) => evidence.links.ofRequest(request as Request));
+  const victim = findBest(victims, ({ request }) => evidence.ratings.ofRequest(request as LoggedRequest));
   const holder = victim && findStep(evidence, victim.call.waited?.holder);
   if (victim === undefined || holder?.request === undefined) return undefined;
   const other = listCalls(holder.request).find(
@@ -74,34 +72,36 @@ export function tellDeadlock(evidence: Evidence): Story | undefined {
   const otherLock = findLocker(evidence, victim);
   return {
     pattern: "deadlock",
-    link: evidence.links.ofRequest(victim.request as Request),
-    requests: [...new Set([victim.request as Request, holder.request])],
+    relevance: evidence.ratings.ofRequest(victim.request as LoggedRequest),
+    requests: [...new Set([victim.request as LoggedRequest, holder.request])],
     marks: [...[victimLock, otherLock, other].flatMap((step) => (step ? { step } : [])), { step: victim, isBad: true }],
     cause: victim,
-    tell(say) {
+    describe(wording) {
       const order = (lock: CallStep | undefined, wait: CallStep): string =>
-        `${say.who(wait)} ${lock === undefined ? "" : `took a lock with ${say.call(lock)}${say.at(lock)}, and then `}waited at ${say.call(wait)}${say.at(wait).replace(" at ", " in ")}.`;
+        `${wording.who(wait)} ${lock === undefined ? "" : `took a lock with ${wording.call(lock)}${wording.at(lock)}, and then `}waited at ${wording.call(wait)}${wording.at(wait).replace(" at ", " in ")}.`;
       return [
         order(victimLock, victim),
         ...(other ? [order(otherLock, other)] : []),
-        `${victim.call.to} ended the deadlock by **aborting ${say.who(victim)}**.`,
+        `${victim.call.to} ended the deadlock by **aborting ${wording.who(victim)}**.`,
       ];
     },
   };
 }
 
 /** A named transaction begins with its first call. */
-function listBeginnings(request: Request): CallStep[] {
-  const named = new Set<string | undefined>([undefined]);
-  return listCalls(request).filter(
-    ({ call: { request: own } }) =>
-      own.control === "begin" ||
-      (own.isTentative === true && !named.has(own.transaction) && named.add(own.transaction)),
-  );
+function listBeginnings(request: LoggedRequest): CallStep[] {
+  const named = new Set<string>();
+  return listCalls(request).filter(({ call }) => {
+    const { control, isTentative, transaction } = call.request;
+    if (control === "begin") return true;
+    if (isTentative !== true || transaction === undefined || named.has(transaction)) return false;
+    named.add(transaction);
+    return true;
+  });
 }
 
 /** A transaction of a request: its first call, and the one that ended it in that session. */
-function listTransactions(request: Request): { readonly begin: CallStep; readonly end: CallStep | undefined }[] {
+function listTransactions(request: LoggedRequest): { readonly begin: CallStep; readonly end: CallStep | undefined }[] {
   const controls = listCalls(request).filter(({ call }) => call.request.control !== undefined);
   return listBeginnings(request)
     .filter(({ call }) => call.answered?.outcome === "ok")
@@ -114,34 +114,31 @@ function listTransactions(request: Request): { readonly begin: CallStep; readonl
 }
 
 /** A transaction that its request did not end, or whose statements went to another connection. */
-export function tellTransaction(evidence: Evidence): Story | undefined {
+export function diagnoseTransaction(evidence: RunEvidence): Diagnosis | undefined {
   const byConnection = groupBy(evidence.log.calls, ({ call }) => nameSession(call));
   const waiters = groupBy(
     evidence.log.calls.filter(({ call }) => call.waited?.holder),
     ({ call }) => nameSession(call.waited?.holder as Call),
   );
-  const stories = evidence.requests.flatMap((request) =>
+  const diagnoses = evidence.requests.flatMap((request) =>
     listTransactions(request).flatMap(({ begin, end }) => {
       const name = nameSession(begin.call);
-      const split = tellSplit(evidence, begin, end);
+      const split = diagnoseSplit(evidence, begin, end);
+      if (split !== undefined || end !== undefined) return split ?? [];
       return (
-        split ??
-        (end === undefined
-          ? tellOpen(evidence, begin, { later: byConnection.get(name) ?? [], waiters: waiters.get(name) ?? [] })
-          : undefined) ??
-        []
+        diagnoseOpen(evidence, begin, { later: byConnection.get(name) ?? [], waiters: waiters.get(name) ?? [] }) ?? []
       );
     }),
   );
-  return findBest(stories, ({ link }) => link);
+  return findBest(diagnoses, ({ relevance }) => relevance);
 }
 
-function tellSplit(
-  { links, touches, damage }: Evidence,
+function diagnoseSplit(
+  { ratings, accesses, damage }: RunEvidence,
   begin: CallStep,
   end: CallStep | undefined,
-): Story | undefined {
-  const request = begin.request as Request;
+): Diagnosis | undefined {
+  const request = begin.request as LoggedRequest;
   const begun = listBeginnings(request);
   const strays = listCalls(request).filter(
     (step) =>
@@ -161,38 +158,37 @@ function tellSplit(
   const stayed =
     damage.kind !== "failure" && isUndone
       ? findBest(
-          touches.of(request).filter((one) => isLasting(one) && strays.includes(one.step)),
-          (one) => links.ofTouch(one),
+          accesses.of(request).filter((one) => tookEffect(one) && strays.includes(one.step)),
+          (one) => ratings.ofAccess(one),
         )
       : undefined;
   const bad = blocked ?? stayed?.step ?? strayEnd;
   if (bad === undefined) return undefined;
   const last = end ?? strayEnd;
   const where = begin.call.request.transaction === undefined ? "on another connection" : "outside of it";
+  let consequence = "That change stayed, although the transaction did not commit.";
+  if (bad === blocked) consequence = "There it waited for a lock of its own transaction.";
+  else if (bad === strayEnd) consequence = "So that call did not end the transaction.";
   return {
     pattern: "split-transaction",
-    link: links.ofRequest(request),
+    relevance: ratings.ofRequest(request),
     requests: [request],
     marks: [{ step: begin }, ...(last ? [{ step: last }] : []), { step: bad, isBad: true }],
     cause: bad,
-    tell: (say) => [
-      `${say.who(request)} began a transaction${say.at(begin)}, and sent ${say.call(bad)} **${where}**${say.at(bad)}.`,
-      bad === blocked
-        ? "There it waited for a lock of its own transaction."
-        : bad === strayEnd
-          ? "So that call did not end the transaction."
-          : "That change stayed, although the transaction did not commit.",
+    describe: (wording) => [
+      `${wording.who(request)} began a transaction${wording.at(begin)}, and sent ${wording.call(bad)} **${where}**${wording.at(bad)}.`,
+      consequence,
     ],
   };
 }
 
-function tellOpen(
-  evidence: Evidence,
+function diagnoseOpen(
+  evidence: RunEvidence,
   begin: CallStep,
   { later, waiters }: Record<"later" | "waiters", readonly CallStep[]>,
-): Story | undefined {
-  const { links, touches } = evidence;
-  const request = begin.request as Request;
+): Diagnosis | undefined {
+  const { ratings, accesses } = evidence;
+  const request = begin.request as LoggedRequest;
   const last = listCalls(request).findLast((step) => isInSessionOf(step, begin)) as CallStep;
   const answered = request.inbound?.call.answered;
   if (last.call.returned === undefined || last.call.lost !== undefined) return undefined;
@@ -212,27 +208,30 @@ function tellOpen(
     ),
   ];
   const victim = findBest(victims, (step) =>
-    step.request === undefined || step.request === request ? 0 : links.ofRequest(step.request),
+    step.request === undefined || step.request === request ? 0 : ratings.ofRequest(step.request),
   );
   const lost = findBest(
-    touches.of(request).filter((one) => one.mode !== "read" && !isLasting(one) && isInSessionOf(one.step, begin)),
-    (one) => links.ofTouch(one),
+    accesses.of(request).filter((one) => one.mode !== "read" && !tookEffect(one) && isInSessionOf(one.step, begin)),
+    (one) => ratings.ofAccess(one),
   );
-  const own = lost !== undefined && answered?.outcome === "ok" ? links.ofTouch(lost) : 0;
-  const link = Math.max(own, victim?.request === undefined ? 0 : links.ofRequest(victim.request)) as Link;
-  if (link === 0) return undefined;
-  const harmed = link > own ? victim : undefined;
+  const own = lost !== undefined && answered?.outcome === "ok" ? ratings.ofAccess(lost) : RELEVANCE.none;
+  const relevance = highestOf([
+    own,
+    victim?.request === undefined ? RELEVANCE.none : ratings.ofRequest(victim.request),
+  ]);
+  if (relevance === RELEVANCE.none) return undefined;
+  const harmed = relevance > own ? victim : undefined;
   return {
     pattern: "open-transaction",
-    link,
+    relevance,
     requests: [request, ...(harmed?.request ? [harmed.request] : [])],
     marks: [{ step: begin, isBad: true }, { step: last }, ...(harmed ? [{ step: harmed }] : [])],
     cause: begin,
-    tell: (say) => [
-      `${say.who(request)} began a transaction${say.at(begin)}, and **never ended it**.${last === begin ? "" : ` Its last call in it was ${say.call(last)}${say.at(last)}.`}`,
+    describe: (wording) => [
+      `${wording.who(request)} began a transaction${wording.at(begin)}, and **never ended it**.${last === begin ? "" : ` Its last call in it was ${wording.call(last)}${wording.at(last)}.`}`,
       harmed === undefined
         ? "So its change was never committed."
-        : `${say.who(harmed)}'s ${say.call(harmed)}${say.at(harmed)} ${inside.includes(harmed) ? "ran inside that transaction" : "waited for a lock of that transaction"}.`,
+        : `${wording.who(harmed)}'s ${wording.call(harmed)}${wording.at(harmed)} ${inside.includes(harmed) ? "ran inside that transaction" : "waited for a lock of that transaction"}.`,
     ],
   };
 }

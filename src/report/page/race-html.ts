@@ -2,7 +2,7 @@
 
 import type { Column, Contrast, Excerpt, Explanation, Row } from "../../trace/explanation.ts";
 import { formatSeconds } from "../../trace/units.ts";
-import { findMainLine, formatLine, formatPlace, isSameLine } from "../../explain/places.ts";
+import { findMainLine, formatLine, formatLocation, isSameLine } from "../../explain/code-locations.ts";
 import { plural } from "../../trace/words.ts";
 import { escapeHtml } from "./escape.ts";
 
@@ -61,7 +61,7 @@ function stepHtml({ type, text, answer, place, caller, wait, isBad, number }: Ro
   const at =
     place === undefined
       ? ""
-      : `<span class="at" title="${escapeHtml(formatPlace({ place, caller }))}">${escapeHtml((number === undefined ? [findMainLine({ place, caller }) ?? place] : [place, ...(caller ? [caller] : [])]).map(formatLine).join(" ← "))}</span>`;
+      : `<span class="at" title="${escapeHtml(formatLocation({ place, caller }))}">${escapeHtml((number === undefined ? [findMainLine({ place, caller }) ?? place] : [place, ...(caller ? [caller] : [])]).map(formatLine).join(" ← "))}</span>`;
   if (type === "fault") return `<div class="fault"><b>Fault:</b> ${escapeHtml(`${text} ${answer}`)}</div>`;
   const isCode = type !== "end" && type !== "resumed" && type !== "note";
   const what = isCode

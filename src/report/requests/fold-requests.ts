@@ -3,12 +3,12 @@ import { visibleText } from "../../trace/visible-text.ts";
 import type { FaultWindow } from "../model/model.ts";
 import { TextList } from "../packed/columns.ts";
 import type { Disclosure } from "../../trace/secrets/masks.ts";
-import type { Request, RequestLog } from "../../explain/request-log.ts";
+import type { LoggedRequest, RequestLog } from "../../explain/request-log.ts";
 import { SPAN_TYPES, type LineColumns, type RequestColumns, type RequestTable } from "./request-table.ts";
 import type { SpanColumns, SpanDetails } from "./request-table.ts";
 import type { Secrets } from "../../trace/secrets/secrets.ts";
 import { isPrinted, type Span } from "./spans.ts";
-import { shortenUuids } from "../../explain/narrator.ts";
+import { shortenUuids } from "../../explain/wording.ts";
 import { describeCall, describeDetails, describePoint } from "../../explain/step-text.ts";
 
 /** Characters of headers and bodies in a page. Beyond them, only requests that failed or are in the finding keep theirs. */
@@ -57,8 +57,8 @@ class RequestFold {
   };
   readonly #details = new TextList();
   readonly #detailIndex: number[] = [];
-  readonly #letters: ReadonlyMap<Request | undefined, string>;
-  readonly #rootOf = new Map<Request | undefined, number>();
+  readonly #letters: ReadonlyMap<LoggedRequest | undefined, string>;
+  readonly #rootOf = new Map<LoggedRequest | undefined, number>();
   #detailRoom = DETAILS_MAX;
 
   constructor(source: RequestSource) {

@@ -4,8 +4,8 @@ import type { SourceLine } from "../../trace/origins.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { Disclosure } from "../../trace/secrets/masks.ts";
-import { findMainLine } from "../../explain/places.ts";
-import type { CallStep, PointStep, Request, RequestLog } from "../../explain/request-log.ts";
+import { findMainLine } from "../../explain/code-locations.ts";
+import type { CallStep, PointStep, LoggedRequest, RequestLog } from "../../explain/request-log.ts";
 import { describeAnswer, describeCall, describePoint } from "../../explain/step-text.ts";
 
 /** Services that call each other without end would nest without end. A deeper call starts a tree of its own. */
@@ -28,7 +28,7 @@ export interface Span {
   readonly place?: SourceLine | undefined;
   readonly call?: Call;
   /** The task whose steps are the children. */
-  readonly request?: Request | undefined;
+  readonly request?: LoggedRequest | undefined;
   readonly children: readonly Span[];
 }
 
@@ -77,7 +77,7 @@ class SpanBuilder {
     this.#disclosure = disclosure;
   }
 
-  task(request: Request): Span {
+  task(request: LoggedRequest): Span {
     const { node, time, record, name, kind } = request;
     const children = this.#children(request, 1);
     const end = children.reduce((latest, child) => Math.max(latest, child.end), time);
@@ -110,7 +110,7 @@ class SpanBuilder {
     };
   }
 
-  #children({ steps }: Request, depth: number): Span[] {
+  #children({ steps }: LoggedRequest, depth: number): Span[] {
     return steps.flatMap((step): Span | [] => {
       const place = findMainLine(step);
       if (step.type === "call") return this.#rootCalls.has(step) ? [] : this.call(step, depth, place);

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { followScript } from "../../../src/adopt/init/commands/follow.ts";
+import { followShellScript } from "../../../src/adopt/init/commands/follow.ts";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
 import { createInit, outcomeOf } from "./run-init.ts";
 
@@ -162,7 +162,7 @@ describe("commands", () => {
     ["./wait-for-it.sh db:5432 -- node a.js & node b.js; wait", ["a.js", "b.js"]],
     ["tsc && npm run build && nest start", ["dist/main.js"]],
   ])("of %j are found", (script, expected) => {
-    const actions = followScript(script, { folder: "/p", variables: { MODE: "prod" } }, ["node", "given.js"]);
+    const actions = followShellScript(script, { folder: "/p", variables: { MODE: "prod" } }, ["node", "given.js"]);
     const texts = actions.map((one) =>
       (one.type === "node" ? [one.file.slice(3), ...one.args] : Object.values(one)).join(" "),
     );
@@ -364,7 +364,7 @@ FROM node:22\nWORKDIR /app\nCOPY --from=build /src .\nCOPY dev/build/config.yml 
   ])("follows the functions and the case of its script for %s", (role, files) => {
     const script = `start() {\n  local file="$1"\n  exec node "$file"\n}\nfunction unused { node unused.js; }\nloop() { loop; }
 main()\n{\n  case "$1" in w*b) ;;\n    work|cron) start worker.js ;;\n    *) node migrate.js ;;\n  esac\n  start server.js\n}\nmain "$@"\nnode late.js`;
-    const actions = followScript(script, { folder: "/shop" }, [role]);
+    const actions = followShellScript(script, { folder: "/shop" }, [role]);
     expect(actions).toMatchObject(files.map((file) => ({ file: `/shop/${file}` })));
   });
 });

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { followScript } from "../../../src/adopt/init/commands/follow.ts";
+import { followShellScript } from "../../../src/adopt/init/commands/follow.ts";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
 import { adviceFor } from "../../../src/search/doctor-advice.ts";
 import { checkUp } from "../../../src/search/checkup.ts";
@@ -70,7 +70,7 @@ describe("doctor agrees with run", () => {
 
 it("init turns the preloads of a command into NODE_OPTIONS", () => {
   const line = `NODE_OPTIONS=--no-warnings node -r ./tracing.js --import tsx --import "./a b.mjs" app.js`;
-  expect(followScript(line, { folder: "/project" })).toMatchObject([
+  expect(followShellScript(line, { folder: "/project" })).toMatchObject([
     { env: { NODE_OPTIONS: '--no-warnings -r ./tracing.js --import "./a b.mjs"' } },
   ]);
 });

@@ -2,7 +2,7 @@
 import { basename, join, relative } from "node:path";
 import { findEntryFile } from "../../../sim/node/loader/entry-file.ts";
 import { isFile, isFolder, readPackage, readText } from "../files.ts";
-import { changeFolder, locate, locateDotEnv, locateProgram, type Place } from "./place.ts";
+import { changeFolder, locate, locateDotEnv, locateProgram, type ShellContext } from "./shell-context.ts";
 import { listScriptCommands } from "./shell-script.ts";
 import { joinWords } from "./shell-words.ts";
 import { findDrizzleMigrations, findNestEntry, findPrismaMigrations, findPrismaSeed, findTool } from "./tools.ts";
@@ -23,7 +23,7 @@ export interface Start {
   readonly isOptional?: boolean;
 }
 
-export type Action =
+export type CommandEffect =
   | Start
   /** A tool applies the SQL files of a folder. */
   | { readonly type: "sql"; readonly path: string }
@@ -51,24 +51,29 @@ const ASSIGNMENT = /^([A-Za-z_]\w*)=(.*)$/s;
 const DEPTH_MAX = 24;
 
 /** Lists what a command does, in order. */
-export function followCommand(words: readonly string[], place: Place, depth = 0): Action[] {
+export function followCommand(words: readonly string[], context: ShellContext, depth = 0): CommandEffect[] {
   const assigned = words.findIndex((word) => !ASSIGNMENT.test(word));
   if (assigned < 0 || PREPARATION.test(words.join(" "))) return [];
   if (assigned > 0) {
     const values = words.slice(0, assigned).map((word) => word.split(/=(.*)/s, 2) as [string, string]);
     return followCommand(
       words.slice(assigned),
-      { ...place, env: { ...place.env, ...Object.fromEntries(values) } },
+      { ...context, env: { ...context.env, ...Object.fromEntries(values) } },
       depth,
     );
   }
-  return (depth < DEPTH_MAX ? followProgram(words, place, depth + 1) : undefined) ?? [skip(words)];
+  return (depth < DEPTH_MAX ? followProgram(words, context, depth + 1) : undefined) ?? [skip(words)];
 }
 
 /** The same for the text of a shell. */
-export function followScript(text: string, place: Place, args: readonly string[] = [], depth = 0): Action[] {
-  return listScriptCommands(text, args, place).flatMap((command): Action[] => {
-    const actions = followCommand(command.words, command.place, depth);
+export function followShellScript(
+  text: string,
+  context: ShellContext,
+  args: readonly string[] = [],
+  depth = 0,
+): CommandEffect[] {
+  return listScriptCommands(text, args, context).flatMap((command): CommandEffect[] => {
+    const actions = followCommand(command.words, command.context, depth);
     if (!command.isCertain) return actions.length === 0 ? [] : [skip(command.words)];
     const last = actions.at(-1);
     return command.isBackground && last?.type === "node" ? actions.with(-1, { ...last, isBackground: true }) : actions;
@@ -76,35 +81,39 @@ export function followScript(text: string, place: Place, args: readonly string[]
 }
 
 /** Words with a value stay out of the text, because they may hold a secret. */
-function skip(words: readonly string[]): Action {
+function skip(words: readonly string[]): CommandEffect {
   const shown = words.slice(0, 4).filter((word) => !/[=@]/.test(word));
   return { type: "skipped", text: shown.join(" ").replace(/\s+/g, " ").slice(0, 60) };
 }
 
-function followProgram([first = "", ...rest]: readonly string[], place: Place, depth: number): Action[] | undefined {
+function followProgram(
+  [first = "", ...rest]: readonly string[],
+  context: ShellContext,
+  depth: number,
+): CommandEffect[] | undefined {
   const program = basename(first).replace(/(?<=.)@.*/, "");
-  const next = (words: readonly string[], from = place): Action[] => followCommand(words, from, depth);
+  const next = (words: readonly string[], from = context): CommandEffect[] => followCommand(words, from, depth);
   const afterDashes = rest.includes("--") ? rest.slice(rest.indexOf("--") + 1) : undefined;
   if (/wait-?for|^wait-on$|^dockerize$/.test(program)) return next(afterDashes ?? []);
-  const own = locateProgram(first, place);
+  const own = locateProgram(first, context);
   const text = own === undefined || own.includes("node_modules") ? undefined : readScript(own);
   if (own !== undefined && text !== undefined)
     return /^#!.*\bnode\b/.test(text)
-      ? followRunner("node", [first, ...rest], place, depth)
-      : followScript(text, place, rest, depth);
+      ? followRunner("node", [first, ...rest], context, depth)
+      : followShellScript(text, context, rest, depth);
   if (WRAPPERS.test(program)) return next(dropFlags(rest));
   if (AS_USER.test(program)) return next(rest.slice(1));
-  if (ENV_LOADERS.test(program)) return followEnvLoader(rest, place, next);
+  if (ENV_LOADERS.test(program)) return followEnvLoader(rest, context, next);
   if (/^(ba|a|da|z)?sh$/.test(program)) {
     const flag = rest.findIndex((word) => /^-\w*c$/.test(word));
-    if (flag >= 0) return followScript(rest[flag + 1] ?? "", place, rest.slice(flag + 3), depth);
+    if (flag >= 0) return followShellScript(rest[flag + 1] ?? "", context, rest.slice(flag + 3), depth);
     const [path = "", ...args] = dropFlags(rest);
     return next([/[/.]/.test(path) ? path : `./${path}`, ...args]);
   }
-  if (/^(npm|yarn|pnpm|turbo|lerna)$/.test(program)) return followPackageManager(program, rest, place, depth);
-  if (RUNNERS.test(program)) return followRunner(program, rest, place, depth);
-  if (/\.[cm]?[jt]s$/.test(first)) return followRunner("node", [first, ...rest], place, depth);
-  return followTool(program, rest, place, depth);
+  if (/^(npm|yarn|pnpm|turbo|lerna)$/.test(program)) return followPackageManager(program, rest, context, depth);
+  if (RUNNERS.test(program)) return followRunner(program, rest, context, depth);
+  if (/\.[cm]?[jt]s$/.test(first)) return followRunner("node", [first, ...rest], context, depth);
+  return followTool(program, rest, context, depth);
 }
 
 /** @returns `undefined` for a file that is not a script. */
@@ -119,9 +128,9 @@ function readScript(path: string): string | undefined {
 
 function followEnvLoader(
   words: readonly string[],
-  place: Place,
-  next: (words: readonly string[], from: Place) => Action[],
-): Action[] {
+  context: ShellContext,
+  next: (words: readonly string[], from: ShellContext) => CommandEffect[],
+): CommandEffect[] {
   const rest = words.slice(words[0] === "run" ? 1 : 0);
   const named: string[] = [];
   while (rest[0]?.startsWith("-") === true) {
@@ -129,25 +138,30 @@ function followEnvLoader(
     if (flag === "--") break;
     if (/^(-e|-f|--file|--env-file)$/.test(flag)) named.push(attached ?? rest.shift() ?? "");
   }
-  return next(rest, withEnvFiles(place, named.length === 0 ? [".env"] : named.reverse()));
+  return next(rest, withEnvFiles(context, named.length === 0 ? [".env"] : named.reverse()));
 }
 
-function withEnvFiles(place: Place, paths: readonly string[]): Place {
-  const files = paths.flatMap((path) => (path === ".env" ? locateDotEnv(place) : locate(path, place)) ?? []);
-  return { ...place, envFiles: [...(place.envFiles ?? []), ...files.filter(isFile)] };
+function withEnvFiles(context: ShellContext, paths: readonly string[]): ShellContext {
+  const files = paths.flatMap((path) => (path === ".env" ? locateDotEnv(context) : locate(path, context)) ?? []);
+  return { ...context, envFiles: [...(context.envFiles ?? []), ...files.filter(isFile)] };
 }
 
-function followTool(program: string, args: readonly string[], place: Place, depth: number): Action[] | undefined {
-  const { folder } = place;
+function followTool(
+  program: string,
+  args: readonly string[],
+  context: ShellContext,
+  depth: number,
+): CommandEffect[] | undefined {
+  const { folder } = context;
   const line = [program, ...args].join(" ");
-  const toSql = (path: string | undefined): Action[] | undefined =>
+  const toSql = (path: string | undefined): CommandEffect[] | undefined =>
     path === undefined ? undefined : [{ type: "sql", path }];
   if (/^prisma (migrate (deploy|dev|reset)|db push)/.test(line))
     return toSql(findPrismaMigrations(folder, /--schema[= ](\S+)/.exec(line)?.[1]));
   if (/^drizzle-kit (migrate|push)/.test(line)) return toSql(findDrizzleMigrations(folder));
   const seed = line.startsWith("prisma db seed") ? findPrismaSeed(folder) : undefined;
-  if (seed !== undefined) return followScript(seed, place, [], depth);
-  if (line.startsWith("nest start")) return [createStart(findNestEntry(folder), [], place)];
+  if (seed !== undefined) return followShellScript(seed, context, [], depth);
+  if (line.startsWith("nest start")) return [createStart(findNestEntry(folder), [], context)];
   if (/^(concurrently|npm-run-all|run-[sp])$/.test(program)) {
     const isParallel = /^(concurrently|run-p)|\s(-p|--parallel)\b/.test(line);
     const parts = args.filter(
@@ -156,22 +170,22 @@ function followTool(program: string, args: readonly string[], place: Place, dept
     const commands = parts.map((part) =>
       program === "concurrently" ? part.replace(/^(npm|yarn|pnpm):/, "$1 run ") : `npm run ${part}`,
     );
-    return followScript(commands.join(isParallel ? " & " : " && "), place, [], depth);
+    return followShellScript(commands.join(isParallel ? " & " : " && "), context, [], depth);
   }
   // These start other processes or native programs.
   const file = /^(prisma|drizzle-kit|nest|next|nuxt|vite|webpack|nx)$/.test(program)
     ? undefined
     : findTool(program, folder);
-  return file === undefined ? undefined : [createStart(file, args, place)];
+  return file === undefined ? undefined : [createStart(file, args, context)];
 }
 
 function followPackageManager(
   program: string,
   words: readonly string[],
-  from: Place,
+  from: ShellContext,
   depth: number,
-): Action[] | undefined {
-  let place = from;
+): CommandEffect[] | undefined {
+  let context = from;
   const plain: string[] = [];
   const rest = [...words];
   // Yarn and pnpm give everything after the script's name to the script, and the others everything after `--`.
@@ -179,37 +193,43 @@ function followPackageManager(
   while (rest.length > 0 && !(/^(yarn|pnpm)$/.test(program) && hasScript()) && rest[0] !== "--") {
     const word = rest.shift() as string;
     const [flag = "", attached] = word.split(/=(.*)/s);
-    if (/^(--prefix|--cwd|--dir|-C)$/.test(flag)) place = changeFolder(attached ?? rest.shift() ?? ".", place);
+    if (/^(--prefix|--cwd|--dir|-C)$/.test(flag)) context = changeFolder(attached ?? rest.shift() ?? ".", context);
     else if (
       /^(--workspace|--filter|-F|--scope)$/.test(flag) ||
       `${program} ${flag}` === "npm -w" ||
       `${program} ${flag}` === "yarn workspace"
     ) {
-      const folder = findWorkspace(attached ?? rest.shift() ?? "", place.folder);
+      const folder = findWorkspace(attached ?? rest.shift() ?? "", context.folder);
       if (folder === undefined) return undefined;
-      place = changeFolder(relative(place.folder, folder), place);
+      context = changeFolder(relative(context.folder, folder), context);
     } else if (!word.startsWith("-")) plain.push(word);
   }
-  if (/^(turbo|lerna)$/.test(program) && place === from) return undefined;
+  if (/^(turbo|lerna)$/.test(program) && context === from) return undefined;
   const [name = "", ...args] = [
     ...plain.slice(/^run(-script)?$/.test(plain[0] ?? "") ? 1 : 0),
     ...rest.slice(rest[0] === "--" ? 1 : 0),
   ];
-  if (/^(exec|dlx|x)$/.test(name)) return followCommand(dropFlags(args), place, depth);
-  const { scripts = {} } = readPackage(place.folder);
+  if (/^(exec|dlx|x)$/.test(name)) return followCommand(dropFlags(args), context, depth);
+  const { scripts = {} } = readPackage(context.folder);
   const find = (script: string): string | undefined => (Object.hasOwn(scripts, script) ? scripts[script] : undefined);
   const line =
-    find(name) ?? (name === "start" && isFile(join(place.folder, "server.js")) ? "node server.js" : undefined);
-  if (typeof line !== "string") return program === "npm" ? undefined : followProgram([name, ...args], place, depth + 1);
+    find(name) ?? (name === "start" && isFile(join(context.folder, "server.js")) ? "node server.js" : undefined);
+  if (typeof line !== "string")
+    return program === "npm" ? undefined : followProgram([name, ...args], context, depth + 1);
   if (/^build/.test(name)) return [];
   return [find(`pre${name}`) ?? "", `${line} ${joinWords(args)}`].flatMap((text) =>
-    followScript(text, place, [], depth),
+    followShellScript(text, context, [], depth),
   );
 }
 
-function followRunner(program: string, words: readonly string[], from: Place, depth: number): Action[] | undefined {
-  let place = from;
-  const skipped: Action[] = [];
+function followRunner(
+  program: string,
+  words: readonly string[],
+  from: ShellContext,
+  depth: number,
+): CommandEffect[] | undefined {
+  let context = from;
+  const skipped: CommandEffect[] = [];
   const preloads: string[] = [];
   const rest = [...words];
   if (program !== "node" && /^(start|watch)$/.test(rest[0] ?? "")) rest.shift();
@@ -218,10 +238,10 @@ function followRunner(program: string, words: readonly string[], from: Place, de
     const takesValue =
       PRELOADS.test(flag) || WITH_VALUE.test(flag) || (program === "nodemon" && /^(--watch|-w|--exec|-x)$/.test(flag));
     const value = attached ?? (takesValue ? (rest.shift() ?? "") : "");
-    if (/^(--exec|-x)$/.test(flag)) return followScript([value, ...rest].join(" "), place, [], depth);
+    if (/^(--exec|-x)$/.test(flag)) return followShellScript([value, ...rest].join(" "), context, [], depth);
     if (program === "node" && /^(-e|--eval|-p|--print)$/.test(flag)) return undefined;
-    if (flag.startsWith("--env-file")) place = withEnvFiles(place, [value]);
-    else if (PRELOADS.test(flag) && value === "dotenv/config") place = withEnvFiles(place, [".env"]);
+    if (flag.startsWith("--env-file")) context = withEnvFiles(context, [value]);
+    else if (PRELOADS.test(flag) && value === "dotenv/config") context = withEnvFiles(context, [".env"]);
     else if (PRELOADS.test(flag) && !COMPILERS.test(value)) {
       if (flag.endsWith("loader")) skipped.push(skip([flag, value]));
       else preloads.push(`${flag} ${/\s/.test(value) ? JSON.stringify(value) : value}`);
@@ -230,21 +250,21 @@ function followRunner(program: string, words: readonly string[], from: Place, de
   const [given = program === "nodemon" ? "." : undefined, ...others] = rest;
   if (given === undefined) return undefined;
   const bin = /node_modules\/\.bin\/(.*)/.exec(given)?.[1];
-  if (bin !== undefined) return followCommand([bin, ...others], place, depth);
+  if (bin !== undefined) return followCommand([bin, ...others], context, depth);
   // A configuration of pm2 names its program.
   const isConfig = program.startsWith("pm2") && /\.(json|ya?ml)$|\.config\.c?js$/.test(given);
   const name = isConfig
-    ? /\bscript["']?\s*:\s*["'`]?([^\s"'`,]+)/.exec(readText(locate(given, place)) ?? "")?.[1]
+    ? /\bscript["']?\s*:\s*["'`]?([^\s"'`,]+)/.exec(readText(locate(given, context)) ?? "")?.[1]
     : given;
   if (name === undefined) return undefined;
   const args = program.startsWith("pm2")
     ? others.slice(others.includes("--") ? others.indexOf("--") + 1 : others.length)
     : others.filter((word) => program !== "nodemon" || !/^(-L|--legacy-watch)$/.test(word));
   if (preloads.length > 0) {
-    const outer = place.env?.["NODE_OPTIONS"] ?? place.variables?.["NODE_OPTIONS"] ?? [];
-    place = { ...place, env: { ...place.env, NODE_OPTIONS: [outer, preloads].flat().join(" ") } };
+    const outer = context.env?.["NODE_OPTIONS"] ?? context.variables?.["NODE_OPTIONS"] ?? [];
+    context = { ...context, env: { ...context.env, NODE_OPTIONS: [outer, preloads].flat().join(" ") } };
   }
-  return [...skipped, createStart(findFile(locate(name, place)), args, place)];
+  return [...skipped, createStart(findFile(locate(name, context)), args, context)];
 }
 
 /** A file keeps its path, which may lead through a link. A folder that is not built yet means the `main` of its package. */
@@ -256,7 +276,7 @@ function findFile(path: string): string {
   );
 }
 
-function createStart(file: string, args: readonly string[], { folder, env = {}, envFiles = [] }: Place): Start {
+function createStart(file: string, args: readonly string[], { folder, env = {}, envFiles = [] }: ShellContext): Start {
   return { type: "node", file, cwd: folder, args, env, envFiles };
 }
 

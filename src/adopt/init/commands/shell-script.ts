@@ -2,12 +2,12 @@
 // every other condition is unknown.
 import { existsSync } from "node:fs";
 import { interpolate } from "../compose/variables.ts";
-import { changeFolder, locate, type Place } from "./place.ts";
+import { changeFolder, locate, type ShellContext } from "./shell-context.ts";
 import { parseShell, type ShellCommand } from "./shell-words.ts";
 
 export interface ScriptCommand {
   readonly words: readonly string[];
-  readonly place: Place;
+  readonly context: ShellContext;
   /** False under a condition that is unknown. */
   readonly isCertain: boolean;
   readonly isBackground: boolean;
@@ -24,6 +24,7 @@ interface Block {
   readonly choice?: { readonly subject: string; patterns: string[] };
 }
 
+const KEYWORD = /^(if|then|elif|else|fi|while|until|for|do|done|case|esac|\{|\})$/;
 const ASSIGNMENT = /^([A-Za-z_]\w*)=(.*)$/s;
 const FUNCTION = /^(?:function ([\w-]+)|([\w-]+) ?\(\))/;
 /** Bounds a function that calls itself. */
@@ -40,7 +41,7 @@ interface Script {
   readonly functions: Map<string, readonly ShellCommand[]>;
   readonly locals: Record<string, string>;
   readonly commands: ScriptCommand[];
-  place: Place;
+  context: ShellContext;
   hasEnded: boolean;
 }
 
@@ -52,9 +53,9 @@ interface Call {
 }
 
 /** Lists the commands of a script in order, with their variables expanded. Every command is taken to succeed. */
-export function listScriptCommands(text: string, args: readonly string[], place: Place): ScriptCommand[] {
+export function listScriptCommands(text: string, args: readonly string[], context: ShellContext): ScriptCommand[] {
   const { functions, rest } = extractFunctions(parseShell(text));
-  const script: Script = { functions, locals: {}, commands: [], place, hasEnded: false };
+  const script: Script = { functions, locals: {}, commands: [], context, hasEnded: false };
   runCommands(rest, script, { args, runs: true, depth: 0 });
   return script.commands;
 }
@@ -70,7 +71,8 @@ function extractFunctions(all: readonly ShellCommand[]): Pick<Script, "functions
     const name = named ?? plain;
     let { words } = command;
     if (name !== undefined) {
-      functions.set(name, (body = []));
+      body = [];
+      functions.set(name, body);
       const brace = words.findIndex((word) => word.endsWith("{"));
       words = brace < 0 ? [] : ["{", ...words.slice(brace + 1)];
     }
@@ -82,60 +84,91 @@ function extractFunctions(all: readonly ShellCommand[]): Pick<Script, "functions
 }
 
 function runCommands(list: readonly ShellCommand[], script: Script, call: Call): void {
-  const { locals, functions } = script;
   const blocks: Block[] = [];
+  /** The success of the commands so far, as `$?` has it. */
   let status: Truth = true;
   let isCondition = false;
   for (const { words: written, before, after } of list) {
-    const { place } = script;
-    const known = { ...place.variables, ...place.env, ...locals };
+    const { context, locals } = script;
+    const known = { ...context.variables, ...context.env, ...locals };
     const expand = (word: string): readonly string[] => expandWord(word, known, call.args);
     const words = [...written];
-    const block = blocks.at(-1);
-    const keyword = /^(if|then|elif|else|fi|while|until|for|do|done|case|esac|\{|\})$/.test(words[0] ?? "")
-      ? words.shift()
-      : "";
-    if (keyword === "{") blocks.push({ runs: before === "||" ? not(status) : status, wasTaken: false });
-    else if (keyword === "case") {
+    const keyword = KEYWORD.test(words[0] ?? "") ? words.shift() : undefined;
+    if (keyword === "case") {
       const [subject = ""] = expand(words.splice(0, 2)[0] ?? "");
       blocks.push({ runs: false, wasTaken: false, choice: { subject, patterns: [] } });
-    } else if (/^(if|while|until|for)$/.test(keyword ?? "")) blocks.push({ runs: undefined, wasTaken: false });
-    else if (/^(fi|done|esac|\})$/.test(keyword ?? "")) blocks.pop();
-    else if (block !== undefined && (keyword === "then" || keyword === "else")) {
-      const holds = keyword === "else" || status;
-      [block.runs, block.wasTaken] = [and(not(block.wasTaken), holds), or(block.wasTaken, holds)];
-    }
-    if (keyword !== "") isCondition = /^(if|elif|while|until|for)$/.test(keyword ?? "");
+    } else if (keyword === "{") blocks.push({ runs: before === "||" ? not(status) : status, wasTaken: false });
+    else if (keyword !== undefined) applyKeyword(keyword, blocks, status);
+    if (keyword !== undefined) isCondition = /^(if|elif|while|until|for)$/.test(keyword);
     const isBranch = enterBranch(blocks.at(-1), words, after);
     if (words.length === 0) {
       status = true;
       continue;
     }
+
     const expanded = words.flatMap(expand);
     const isTest = isCondition || /^(!|\[\[?|test)$/.test(expanded[0] ?? "");
-    const own: Truth = isTest ? evaluate(expanded, place) : true;
-    const chained: Truth =
-      keyword !== "" || isBranch ? true : before === "&&" ? status : before === "||" ? not(status) : before !== "|";
-    status =
-      keyword === "" && before === "&&" ? and(status, own) : keyword === "" && before === "||" ? or(status, own) : own;
-    const runs = blocks.reduce((all, one) => and(all, one.runs), chained);
+    const succeeds: Truth = isTest ? evaluate(expanded, context) : true;
+    const isReached: Truth = keyword !== undefined || isBranch || isReachedAfter(before, status);
+    status = keyword === undefined ? combineStatus(status, before, succeeds) : succeeds;
+    const runs = blocks.reduce((all, block) => and(all, block.runs), isReached);
     if (isTest || runs === false) continue;
-    const [first = "", ...rest] = expanded;
-    const assigned = (/^(export|local|readonly)$/.test(first) ? rest : expanded).map((word) => ASSIGNMENT.exec(word));
-    const body = call.depth < CALLS_MAX ? functions.get(first) : undefined;
-    const isCertain = and(call.runs, runs);
-    if (assigned.every((match) => match !== null)) {
-      if (runs === undefined || (first === "export" && !isCertain)) continue;
-      const values = Object.fromEntries(assigned.map(([, key = "", value = ""]) => [key, value]));
-      if (first === "export") script.place = { ...place, env: { ...place.env, ...values } };
-      else Object.assign(locals, values);
-    } else if (first === "cd") script.place = changeFolder(rest[0] ?? ".", place);
-    else if (body !== undefined) runCommands(body, script, { args: rest, runs: isCertain, depth: call.depth + 1 });
-    else if (!/^(return|local)$/.test(first))
-      script.commands.push({ words: expanded, place, isCertain: isCertain === true, isBackground: after === "&" });
-    script.hasEnded ||= isCertain === true && (first === "exit" || (first === "exec" && rest.length > 0));
-    if (script.hasEnded || (runs === true && /^(return|exit)$/.test(first))) return;
+    runCommand({ words: expanded, runs, isBackground: after === "&" }, script, call);
+    if (script.hasEnded || (runs === true && /^(return|exit)$/.test(expanded[0] ?? ""))) return;
   }
+}
+
+/** Opens, continues or closes a conditional or a loop. */
+function applyKeyword(keyword: string, blocks: Block[], status: Truth): void {
+  const block = blocks.at(-1);
+  if (/^(if|while|until|for)$/.test(keyword)) blocks.push({ runs: undefined, wasTaken: false });
+  else if (/^(fi|done|esac|\})$/.test(keyword)) blocks.pop();
+  else if (block !== undefined && keyword === "then") beginBranch(block, status);
+  else if (block !== undefined && keyword === "else") beginBranch(block, true);
+}
+
+/** A branch runs if its condition holds, and no earlier branch has run. */
+function beginBranch(block: Block, holds: Truth): void {
+  block.runs = and(not(block.wasTaken), holds);
+  block.wasTaken = or(block.wasTaken, holds);
+}
+
+/** The receiver of a pipe only filters the output of a command, so it does not count. */
+function isReachedAfter(operator: string, status: Truth): Truth {
+  if (operator === "&&") return status;
+  if (operator === "||") return not(status);
+  return operator !== "|";
+}
+
+function combineStatus(status: Truth, operator: string, succeeds: Truth): Truth {
+  if (operator === "&&") return and(status, succeeds);
+  if (operator === "||") return or(status, succeeds);
+  return succeeds;
+}
+
+interface ExpandedCommand {
+  readonly words: readonly string[];
+  /** Unknown under a condition of its own function that is unknown. */
+  readonly runs: Truth;
+  readonly isBackground: boolean;
+}
+
+function runCommand({ words, runs, isBackground }: ExpandedCommand, script: Script, call: Call): void {
+  const { context, functions, locals } = script;
+  const [first = "", ...args] = words;
+  const assignments = (/^(export|local|readonly)$/.test(first) ? args : words).map((word) => ASSIGNMENT.exec(word));
+  const body = call.depth < CALLS_MAX ? functions.get(first) : undefined;
+  const certainty = and(call.runs, runs);
+  const isCertain = certainty === true;
+  if (assignments.every((match) => match !== null)) {
+    const values = Object.fromEntries(assignments.map(([, key = "", value = ""]) => [key, value]));
+    if (first === "export" && isCertain) script.context = { ...context, env: { ...context.env, ...values } };
+    else if (first !== "export" && runs === true) Object.assign(locals, values);
+  } else if (first === "cd") script.context = changeFolder(args[0] ?? ".", context);
+  else if (body !== undefined) runCommands(body, script, { args, runs: certainty, depth: call.depth + 1 });
+  else if (!/^(return|local)$/.test(first)) script.commands.push({ words, context, isCertain, isBackground });
+  const endsScript = first === "exit" || (first === "exec" && args.length > 0);
+  if (isCertain && endsScript) script.hasEnded = true;
 }
 
 /** Takes a pattern of a `case` from the start of the words. @returns true if a branch begins there. */
@@ -151,8 +184,7 @@ function enterBranch(block: Block | undefined, words: string[], after: string): 
     const source = pattern.replace(/[^\w*?]/g, "\\$&").replace(/[*?]/g, (sign) => (sign === "*" ? ".*" : "."));
     return new RegExp(`^${source}$`, "s").test(subject);
   };
-  const holds = patterns.splice(0).map(matches).reduce(or);
-  [block.runs, block.wasTaken] = [and(not(block.wasTaken), holds), or(block.wasTaken, holds)];
+  beginBranch(block, patterns.splice(0).map(matches).reduce(or));
   return true;
 }
 
@@ -163,12 +195,10 @@ function expandWord(word: string, known: Readonly<Record<string, string>>, args:
     .replace(OWN_FOLDER, ".")
     .replace(/\$(\{?)([1-9])/g, "$$$1_ARGUMENT$2")
     .replaceAll("$#", `${args.length}`);
-  const lookUp = (name: string): string | undefined =>
-    name.startsWith("_ARGUMENT")
-      ? args[Number(name.slice(-1)) - 1]
-      : Object.hasOwn(known, name)
-        ? known[name]
-        : undefined;
+  const lookUp = (name: string): string | undefined => {
+    if (name.startsWith("_ARGUMENT")) return args[Number(name.slice(-1)) - 1];
+    return Object.hasOwn(known, name) ? known[name] : undefined;
+  };
   try {
     return [interpolate(named, lookUp, () => undefined)];
   } catch {
@@ -176,15 +206,15 @@ function expandWord(word: string, known: Readonly<Record<string, string>>, args:
   }
 }
 
-function evaluate(words: readonly string[], place: Place): Truth {
-  if (words[0] === "!") return not(evaluate(words.slice(1), place));
+function evaluate(words: readonly string[], context: ShellContext): Truth {
+  if (words[0] === "!") return not(evaluate(words.slice(1), context));
   if (!/^(\[\[?|test)$/.test(words[0] ?? "") || words.some((word) => /\$[({]|`|\*/.test(word))) return undefined;
   const parts = words.slice(1).filter((word) => !/^\]\]?$/.test(word));
   const [a = "", b = "", c = ""] = parts;
-  if (a === "!") return not(evaluate(["test", ...parts.slice(1)], place));
+  if (a === "!") return not(evaluate(["test", ...parts.slice(1)], context));
   if (parts.length === 1) return a !== "";
   if (parts.length === 2 && /^-[nz]$/.test(a)) return (b === "") === (a === "-z");
-  if (parts.length === 2 && /^-[defx]$/.test(a)) return existsSync(locate(b, place));
+  if (parts.length === 2 && /^-[defx]$/.test(a)) return existsSync(locate(b, context));
   if (parts.length === 3 && /^(==?|-eq|!=|-ne)$/.test(b)) return (a === c) === /^(==?|-eq)$/.test(b);
   return undefined;
 }

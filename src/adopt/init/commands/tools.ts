@@ -24,7 +24,9 @@ export function findTool(name: string, folder: string): string | undefined {
   for (const dependency of folders.flatMap(listDependencies)) {
     const own = folders.map((one) => join(one, "node_modules", dependency)).find(isFolder);
     const { bin } = own === undefined ? {} : readPackage(own);
-    const path = typeof bin === "string" ? (dependency.split("/").at(-1) === name ? bin : undefined) : bin?.[name];
+    // A single file has the name of its package, without the scope.
+    const commands = typeof bin === "string" ? { [dependency.split("/").at(-1) ?? ""]: bin } : bin;
+    const path = commands?.[name];
     if (own !== undefined && typeof path === "string") return join(own, path);
   }
   return undefined;

@@ -171,11 +171,8 @@ function completeService(service: WrittenService, reading: Reading): Service {
   const missingEnvFiles: string[] = [];
   let inFiles: Record<string, string> = {};
   for (const { path, required, format } of service.env_file ?? []) {
-    const found = isFile(path)
-      ? path
-      : basename(path) === ".env"
-        ? findDotEnv(dirname(path), reading.database)
-        : undefined;
+    let found = isFile(path) ? path : undefined;
+    if (found === undefined && basename(path) === ".env") found = findDotEnv(dirname(path), reading.database);
     if (found !== undefined) {
       inFiles = readComposeEnv(found, { format, earlier: inFiles, lookUp: find, mask });
       envFiles.push(found);

@@ -1,13 +1,13 @@
 import { join, posix, resolve } from "node:path";
 import { DockerfileParser, Env, From, Arg, type Instruction } from "dockerfile-ast";
-import { listCopiedPaths, type Copy } from "../commands/place.ts";
+import { listCopiedPaths, type Copy } from "../commands/shell-context.ts";
 import { splitCommands } from "../commands/shell-words.ts";
 import { isFile, readText } from "../files.ts";
 import type { Service } from "./compose-file.ts";
 import { interpolate } from "./variables.ts";
 
 /** The facts of an image that decide how its container starts. */
-export interface Image {
+export interface ContainerImage {
   /** The public image at the bottom of its stages, with its tag. */
   readonly base: string;
   readonly env: Readonly<Record<string, string>>;
@@ -29,24 +29,24 @@ interface Build {
 const INTO_FOLDER = /(^|\/)\.?$/;
 
 /** The image of a service: its Dockerfile's stage, or only a name. */
-export function readImage({ build, image = "", folder }: Pick<Service, "build" | "image" | "folder">): Image {
+export function readImage({ build, image = "", folder }: Pick<Service, "build" | "image" | "folder">): ContainerImage {
   if (build === undefined) return { base: image, env: {}, ports: [], copies: [] };
   const { context = folder, dockerfile = "Dockerfile", dockerfile_inline: inline } = build;
   return readDockerfile(inline ?? readText(resolve(context, dockerfile)) ?? "", { ...build, context });
 }
 
 /** The files of this machine that a container has: those of its image, and then its mounts. */
-export function listCopies({ volumes = [] }: Service, { copies }: Image): Copy[] {
+export function listCopies({ volumes = [] }: Service, { copies }: ContainerImage): Copy[] {
   return [...copies, ...volumes.flatMap(({ source, target }) => (source === undefined ? [] : { source, target }))];
 }
 
 /** Reads the stage `target`, or the last one, with the stages that it is built on. */
-function readDockerfile(text: string, { context, target, args: given = {} }: Build): Image {
-  const stages = new Map<string, Image>();
+function readDockerfile(text: string, { context, target, args: given = {} }: Build): ContainerImage {
+  const stages = new Map<string, ContainerImage>();
   const args: Record<string, string> = {};
   let names: string[] = [];
   let count = 0;
-  let image: Image = { base: "", env: {}, ports: [], copies: [], context };
+  let image: ContainerImage = { base: "", env: {}, ports: [], copies: [], context };
   const empty = image;
   let hasOwnCommand = false;
   for (const instruction of DockerfileParser.parse(text).getInstructions()) {
@@ -82,7 +82,7 @@ function readDockerfile(text: string, { context, target, args: given = {} }: Bui
   return target === undefined ? image : (stages.get(target.toLowerCase()) ?? empty);
 }
 
-function apply(image: Image, instruction: Instruction, expand: (value: string) => string): Image {
+function apply(image: ContainerImage, instruction: Instruction, expand: (value: string) => string): ContainerImage {
   if (instruction instanceof Env) {
     const added = instruction.getProperties().map((one) => [one.getName(), expand(one.getValue() ?? "")] as const);
     return { ...image, env: { ...image.env, ...Object.fromEntries(added) } };
@@ -106,7 +106,7 @@ function apply(image: Image, instruction: Instruction, expand: (value: string) =
 }
 
 /** Follows `cp` and `mv` of one file, by which an image gets a config file from its example. */
-function applyCopyCommand(image: Image, words: readonly string[]): Image {
+function applyCopyCommand(image: ContainerImage, words: readonly string[]): ContainerImage {
   const [program = "", from = "", to, ...more] = words.filter((word) => !word.startsWith("-") && word !== "then");
   if (!/^(cp|mv)$/.test(program) || to === undefined || more.length > 0) return image;
   const { workdir = "/", copies } = image;
@@ -119,7 +119,11 @@ function applyCopyCommand(image: Image, words: readonly string[]): Image {
 }
 
 /** A copy from another stage leads back to the files that this stage got from the project. */
-function readCopies(line: string, { context = "", workdir = "/" }: Image, stages: ReadonlyMap<string, Image>): Copy[] {
+function readCopies(
+  line: string,
+  { context = "", workdir = "/" }: ContainerImage,
+  stages: ReadonlyMap<string, ContainerImage>,
+): Copy[] {
   const words = parseList(/\[.*/s.exec(line)?.[0] ?? "") ?? splitCommands(line).flat().slice(1);
   const paths = words.filter((word) => !word.startsWith("--"));
   const written = paths.pop() ?? ".";

@@ -57,7 +57,8 @@ export function readComposeEnv(path: string, options: EnvFileOptions = {}): Reco
     for (take(BLANKS); at < text.length; take(BLANKS)) {
       const [, key = "", separator] = take(format === "raw" ? /([^\s=]+)(=|\n|$)/y : KEY);
       const isInherited = separator === "\n" || separator === "";
-      const value = isInherited ? find(key) : format === "raw" ? take(/.*/y)[0] : parseValue(take(VALUE), expand);
+      const takeValue = (): string | undefined => (format === "raw" ? take(/.*/y)[0] : parseValue(take(VALUE), expand));
+      const value = isInherited ? find(key) : takeValue();
       if (value !== undefined) variables.set(key, value);
     }
   } catch {

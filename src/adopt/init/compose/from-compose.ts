@@ -1,12 +1,12 @@
 // Converts the services of a Compose file into the parts of a stack.
 import { basename, dirname, resolve } from "node:path";
-import type { Place } from "../commands/place.ts";
+import type { ShellContext } from "../commands/shell-context.ts";
 import { findMain, type ServiceDraft } from "../processes.ts";
 import { findRouteInCode } from "../project.ts";
-import { createBalancer, findFreeName, type Front, type NodeDraft } from "../stack-draft.ts";
+import { createBalancer, findFreeName, type FrontService, type NodeDraft } from "../stack-draft.ts";
 import { readCompose, type Service } from "./compose-file.ts";
-import { readImage, type Image } from "./dockerfile.ts";
-import { findGroups, type Group } from "./groups.ts";
+import { readImage, type ContainerImage } from "./dockerfile.ts";
+import { findGroups, type ServiceGroup } from "./groups.ts";
 import { isMailCatcher, readMailService } from "./mail-service.ts";
 import { readMongodbService } from "./mongodb-service.ts";
 import { readMysqlService } from "./mysql-service.ts";
@@ -36,13 +36,13 @@ const UNMODELLED = [
   "volumes_from",
 ];
 
-export type PlacedService = ServiceDraft & { readonly place: Place };
+export type PlacedService = ServiceDraft & { readonly context: ShellContext };
 
 /** A Compose file as parts of a stack, in the order of the file. */
 export interface ComposeDraft {
   readonly name: string;
   readonly parts: readonly (NodeDraft | PlacedService)[];
-  readonly front: Front | undefined;
+  readonly front: FrontService | undefined;
   readonly dotEnv: string | undefined;
   readonly notes: readonly string[];
   readonly gaps: readonly string[];
@@ -59,7 +59,7 @@ type Converted = NodeService &
 export function draftFromCompose(paths: readonly string[], project: string): ComposeDraft {
   const { name, services, dotEnv, gaps: fileGaps } = readCompose(paths, { mask: redact });
   const exact = readCompose(paths).services;
-  const readNode = (key: string, image: Image): Converted => {
+  const readNode = (key: string, image: ContainerImage): Converted => {
     const service = services.get(key) as Service;
     const found = readNodeService({ service, exactVariables: exact.get(key)?.variables ?? {}, image, dotEnv });
     return { ...found, kind: found.process === undefined ? "none" : "node" };
@@ -90,7 +90,7 @@ export function draftFromCompose(paths: readonly string[], project: string): Com
   };
 }
 
-function convert(service: Service, readNode: (image: Image) => Converted): Converted {
+function convert(service: Service, readNode: (image: ContainerImage) => Converted): Converted {
   const omit = (reason: string): Converted => ({ kind: "none", gaps: [`left out, because ${reason}.`] });
   if (!service.isActive) return omit(`it belongs to the profile ${service.profiles?.join(", ") ?? ""}`);
   if ((service.deploy?.replicas ?? service.scale) === 0) return omit("it has no replicas");
@@ -115,10 +115,10 @@ function convert(service: Service, readNode: (image: Image) => Converted): Conve
 
 /** The converted services, with the relations between them. */
 class ComposeStack {
-  readonly front: Front | undefined;
+  readonly front: FrontService | undefined;
   readonly #services: ReadonlyMap<string, Service>;
   readonly #converted: ReadonlyMap<string, Converted>;
-  readonly #groups: readonly Group[];
+  readonly #groups: readonly ServiceGroup[];
   readonly #balancer: string | undefined;
   /** Services behind the balancer that run the same file, and the name that they share. */
   readonly #twins: { readonly keys: readonly string[]; readonly alias: string };
@@ -127,7 +127,8 @@ class ComposeStack {
     this.#services = services;
     this.#converted = converted;
     this.#groups = findGroups(services, converted, (key) => [key, ...findAliases(key, services)]);
-    const front = (this.front = findFront(services, converted));
+    const front = findFront(services, converted);
+    this.front = front;
     this.#balancer = front && [...converted].find(([, { kind }]) => kind === "proxy")?.[0];
     const describe = (key: string): string => {
       const { process, port } = converted.get(key) as Converted;
@@ -209,11 +210,11 @@ class ComposeStack {
       );
   }
 
-  #findGroup(key: string): Group | undefined {
+  #findGroup(key: string): ServiceGroup | undefined {
     return this.#groups.find(({ keys }) => keys.includes(key));
   }
 
-  #createGroup({ name, keys, count, server }: Group): NodeDraft {
+  #createGroup({ name, keys, count, server }: ServiceGroup): NodeDraft {
     const own = [name, ...(count > 1 ? Array.from({ length: count }, (_, i) => `${name}${i + 1}`) : [])];
     const names = keys.flatMap((key) => [key, ...findAliases(key, this.#services)]);
     const ports = keys.flatMap((key) => this.#services.get(key)?.ports ?? []);
@@ -279,7 +280,7 @@ function findRestart({ restart, deploy }: Service): string | undefined {
 function findFront(
   services: ReadonlyMap<string, Service>,
   converted: ReadonlyMap<string, Converted>,
-): Front | undefined {
+): FrontService | undefined {
   const servers = [...services].filter(([key]) => converted.get(key)?.port !== undefined);
   const proxied = [...services].flatMap(([key, one]) =>
     converted.get(key)?.kind === "proxy" ? Object.keys(listDependencies(one)) : [],

@@ -5,7 +5,7 @@ import { findReplicated, toRealRedis } from "./sentinel-service.ts";
 import type { StoreService } from "./store-service.ts";
 
 /** Services that became one entry of `nodes`. */
-export interface Group {
+export interface ServiceGroup {
   readonly name: string;
   /** The first one has the settings. */
   readonly keys: readonly string[];
@@ -18,9 +18,9 @@ export function findGroups(
   services: ReadonlyMap<string, Service>,
   stores: ReadonlyMap<string, Partial<StoreService>>,
   listNames: (key: string) => readonly string[],
-): Group[] {
+): ServiceGroup[] {
   const getService = (key: string): Service => services.get(key) as Service;
-  const create = (keys: readonly string[], server: Group["server"]): Group => ({
+  const create = (keys: readonly string[], server: ServiceGroup["server"]): ServiceGroup => ({
     name: chooseName(keys, services),
     keys,
     count: keys.map(getService).reduce((sum, { deploy, scale }) => sum + (deploy?.replicas ?? scale ?? 1), 0),
@@ -33,10 +33,10 @@ export function findGroups(
   const primaries = redis.filter((key) => findPrimary(key) === undefined);
   const locate = (host: unknown): string | undefined =>
     redis.find((key) => listNames(key).includes(host as string)) ?? (primaries.length === 1 ? primaries[0] : undefined);
-  const groups: Group[] = [];
+  const groups: ServiceGroup[] = [];
   for (const id of new Set(ordered.flatMap(([, { group }]) => group?.id ?? []))) {
     const keys = ordered.filter(([, { group }]) => group?.id === id).map(([key]) => key);
-    const server = stores.get(keys[0] as string)?.server as Group["server"];
+    const server = stores.get(keys[0] as string)?.server as ServiceGroup["server"];
     if (server.program !== "redis-sentinel") groups.push(create(keys, server));
     const primary = server.program === "redis-sentinel" ? locate(server.config?.["monitor"]) : undefined;
     if (primary === undefined) continue;

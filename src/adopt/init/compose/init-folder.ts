@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { basename, join, posix, relative } from "node:path";
 import type { Service } from "./compose-file.ts";
-import type { Image } from "./dockerfile.ts";
+import type { ContainerImage } from "./dockerfile.ts";
 
 const INIT_FOLDER = "/docker-entrypoint-initdb.d";
 const LANGUAGES = { SQL: /\.sql(\.gz)?$/, JavaScript: /\.js$/ };
@@ -10,7 +10,7 @@ const LANGUAGES = { SQL: /\.sql(\.gz)?$/, JavaScript: /\.js$/ };
 /** Docker runs the files at the top of its folder, in the order of their names there. */
 export function findInitScripts(
   { volumes = [], folder }: Service,
-  { copies }: Image,
+  { copies }: ContainerImage,
   language: keyof typeof LANGUAGES,
 ): { init: string[]; gaps: string[] } {
   const gaps: string[] = [];

@@ -1,6 +1,6 @@
 import type { NodeDraft } from "../stack-draft.ts";
 import type { Service } from "./compose-file.ts";
-import type { Image } from "./dockerfile.ts";
+import type { ContainerImage } from "./dockerfile.ts";
 
 const MAIL_CATCHER = /^(mailhog|mailpit|maildev|mailcatcher|smtp4dev)$/;
 /** The SMTP ports of these images, on which the stub listens too. */
@@ -10,7 +10,7 @@ const PORT_VARIABLE = /^(M[HP]_SMTP_BIND_ADDR|MAILDEV_SMTP_PORT|ServerOptions__P
 const PORT_FLAG = /(?:^|\s)(?:-s|--smtp|--smtp-?port|--?smtp-bind-addr)[ =](?:\S*:)?(\d+)(?:\s|$)/;
 
 /** True for the image of a mail catcher, and for one that installs it and starts it by its name. */
-export function isMailCatcher(product: string, { entrypoint = [], command = [] }: Image): boolean {
+export function isMailCatcher(product: string, { entrypoint = [], command = [] }: ContainerImage): boolean {
   const [program = ""] = [...entrypoint, ...command]
     .join(" ")
     .replace(/^\S*sh -c /, "")

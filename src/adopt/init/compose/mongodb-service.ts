@@ -1,7 +1,7 @@
 // An image of MongoDB: Docker's official one, the community server, Percona's or Bitnami's.
 import { STORES } from "../stores/addresses.ts";
 import type { Service } from "./compose-file.ts";
-import type { Image } from "./dockerfile.ts";
+import type { ContainerImage } from "./dockerfile.ts";
 import { findInitScripts } from "./init-folder.ts";
 import { acceptsSetting, findServerArguments, findVersion, readOptions, type StoreService } from "./store-service.ts";
 
@@ -12,7 +12,7 @@ const KNOWN =
 const KNOWN_OPTION =
   /^(port|replSet|setParameter|bind_ip(_all)?|ipv6|(no)?auth|keyFile|dbpath|log(path|append)|quiet|fork|oplogSize|wiredTigerCacheSizeGB|smallfiles|noprealloc|(no)?journal|storageEngine)$/;
 
-export function readMongodbService(service: Service, image: Image): StoreService {
+export function readMongodbService(service: Service, image: ContainerImage): StoreService {
   const env = { ...image.env, ...service.variables };
   const read = (name: string): string | undefined => env[`MONGODB_${name}`] || env[`MONGO_${name}`] || undefined;
   const own = findServerArguments(service, image, /^mongod$/);

@@ -1,6 +1,6 @@
 // The files that a container has under another name than the project does, such as a config file for production.
 import { basename, join, posix } from "node:path";
-import { listCopiedPaths, type Place } from "../commands/place.ts";
+import { listCopiedPaths, type ShellContext } from "../commands/shell-context.ts";
 import { isFile } from "../files.ts";
 
 /** Scripts, and the files of builds and package managers, which a service does not read. `envFile` stands for `.env`. */
@@ -11,7 +11,7 @@ const UNREAD =
  * @returns the files of this machine by their paths in the simulation. Those are absolute, and the project's folder
  * stands for the working directory of the container.
  */
-export function findMovedFiles({ folder, workdir = "/", copies = [] }: Place): Record<string, string> {
+export function findMovedFiles({ folder, workdir = "/", copies = [] }: ShellContext): Record<string, string> {
   const entries = copies.flatMap(({ source, target: written, isIntoFolder }) => {
     const target = isIntoFolder === true ? posix.join(written, basename(source)) : written;
     if (!isFile(source) || UNREAD.test(basename(target)) || /\/s?bin\//.test(target)) return [];

@@ -1,7 +1,7 @@
 // An image of MySQL, MariaDB or Percona Server: Docker's official one, or Bitnami's.
 import { STORES } from "../stores/addresses.ts";
 import type { Service } from "./compose-file.ts";
-import type { Image } from "./dockerfile.ts";
+import type { ContainerImage } from "./dockerfile.ts";
 import { findInitScripts } from "./init-folder.ts";
 import {
   acceptsSetting,
@@ -19,7 +19,7 @@ const KNOWN =
 const IRRELEVANT =
   /^(port|bind.address|socket|(base|data|tmp)dir|pid.file|user|console|log.error\w*|skip.(name.resolve|host.cache)|default.authentication.plugin|mysql.native.password)$/;
 
-export function readMysqlService(service: Service, image: Image): StoreService {
+export function readMysqlService(service: Service, image: ContainerImage): StoreService {
   const env = { ...image.env, ...service.variables };
   const program = /maria/.test(image.base) ? "mariadb" : "mysql";
   const read = (name: string): string | undefined =>

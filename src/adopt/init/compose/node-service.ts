@@ -1,20 +1,20 @@
 // A service of a Compose file that runs code of the project.
 import { basename, dirname, join, posix, resolve } from "node:path";
-import { followCommand, followScript, type Action } from "../commands/follow.ts";
-import { listCopiedPaths, locateDotEnv, locateProgram, type Place } from "../commands/place.ts";
+import { followCommand, followShellScript, type CommandEffect } from "../commands/follow.ts";
+import { listCopiedPaths, locateDotEnv, locateProgram, type ShellContext } from "../commands/shell-context.ts";
 import { splitCommands } from "../commands/shell-words.ts";
-import { createEnvironment, readLayer, type Layer } from "../environment.ts";
+import { createEnvironment, readLayer, type VariableLayer } from "../environment.ts";
 import { findPackageFolder, formatPath, isFile, listDependencies } from "../files.ts";
 import { findMain, type ServiceDraft } from "../processes.ts";
 import { DEFAULT_PORT, findPortInCode, findProjectStart, listens } from "../project.ts";
 import type { Service } from "./compose-file.ts";
-import { listCopies, type Image } from "./dockerfile.ts";
+import { listCopies, type ContainerImage } from "./dockerfile.ts";
 import { findMovedFiles } from "./moved-files.ts";
 import { redact } from "./variables.ts";
 
 export interface NodeService {
   /** Absent if the service is left out. */
-  readonly process?: Omit<ServiceDraft, "node"> & { readonly place: Place };
+  readonly process?: Omit<ServiceDraft, "node"> & { readonly context: ShellContext };
   readonly port?: number | undefined;
   readonly gaps: readonly string[];
 }
@@ -23,7 +23,7 @@ export interface ServiceSource {
   /** With placeholders where it refers to a secret. */
   readonly service: Service;
   readonly exactVariables: Service["variables"];
-  readonly image: Image;
+  readonly image: ContainerImage;
   readonly dotEnv: string | undefined;
 }
 
@@ -37,14 +37,16 @@ export function readNodeService(source: ServiceSource): NodeService {
   const found = findPlace(service, image);
   if (found === undefined) return { gaps: ["left out, because it has no build and no mounted folder with its code."] };
   const layers = listLayers(source);
-  const place = { ...found, dotEnv: source.dotEnv, variables: createEnvironment(layers).variables };
+  const context = { ...found, dotEnv: source.dotEnv, variables: createEnvironment(layers).variables };
   const gaps = service.missingEnvFiles.map((path) => `the env_file ${path} does not exist.`);
-  const manifest = listCopiedPaths(posix.join(place.workdir ?? "/", "package.json"), place.copies ?? []).find(isFile);
-  if (manifest !== undefined && dirname(manifest) !== place.folder)
+  const manifest = listCopiedPaths(posix.join(context.workdir ?? "/", "package.json"), context.copies ?? []).find(
+    isFile,
+  );
+  if (manifest !== undefined && dirname(manifest) !== context.folder)
     gaps.push(
-      `its image has ${formatPath(place.folder, manifest)} as its package.json; copy that file before you install.`,
+      `its image has ${formatPath(context.folder, manifest)} as its package.json; copy that file before you install.`,
     );
-  const { words, actions: own } = followService(service, image, place);
+  const { words, actions: own } = followService(service, image, context);
   let actions = own;
   if (findMain(actions) === undefined && actions.at(-1)?.type !== "sql") {
     const shown = `"${words
@@ -52,26 +54,26 @@ export function readNodeService(source: ServiceSource): NodeService {
       .map((word) => redact("", word))
       .join(" ")}" leads to no Node.js file`;
     // A script that is too intricate to follow most likely ends in the project's start.
-    const isScript = words.some((word) => word.endsWith(".sh") && locateProgram(word, place) !== undefined);
-    actions = isScript || image.context !== service.build?.context ? findProjectStart(place).actions : [];
+    const isScript = words.some((word) => word.endsWith(".sh") && locateProgram(word, context) !== undefined);
+    actions = isScript || image.context !== service.build?.context ? findProjectStart(context).actions : [];
     if (actions.length === 0) return { gaps: [`left out, because ${shown}; add a node with run: FILE.`] };
     gaps.push(`${shown}, so the start script of package.json stands in for it.`);
   }
   const main = findMain(actions);
-  const folder = findPackageFolder(main?.cwd ?? place.folder) ?? place.folder;
+  const folder = findPackageFolder(main?.cwd ?? context.folder) ?? context.folder;
   const dotEnv = listDependencies(folder).some((name) => ENV_READERS.test(name))
-    ? locateDotEnv(place, folder)
+    ? locateDotEnv(context, folder)
     : undefined;
   const defaults = dotEnv === undefined ? [] : [readLayer(dotEnv)];
-  const port = main && findPort(source, main.file, main.env["PORT"] ?? place.variables["PORT"]);
-  return { process: { actions, defaults, layers, place, moved: findMovedFiles(place) }, port, gaps };
+  const port = main && findPort(source, main.file, main.env["PORT"] ?? context.variables["PORT"]);
+  return { process: { actions, defaults, layers, context, moved: findMovedFiles(context) }, port, gaps };
 }
 
 function followService(
   service: Service,
-  image: Image,
-  place: Place,
-): { words: readonly string[]; actions: readonly Action[] } {
+  image: ContainerImage,
+  context: ShellContext,
+): { words: readonly string[]; actions: readonly CommandEffect[] } {
   const toWords = (given: Service["command"]): readonly string[] | undefined =>
     typeof given === "string"
       ? splitCommands(given).flatMap((words, i) => (i === 0 ? words : ["&&", ...words]))
@@ -80,11 +82,14 @@ function followService(
   const command = toWords(service.command) ?? (entrypoint === undefined ? image.command : undefined) ?? [];
   const given = [...(entrypoint ?? image.entrypoint ?? []), ...command];
   const words = given.length === 0 ? ["npm", "start"] : given;
-  return { words, actions: words.includes("&&") ? followScript(words.join(" "), place) : followCommand(words, place) };
+  return {
+    words,
+    actions: words.includes("&&") ? followShellScript(words.join(" "), context) : followCommand(words, context),
+  };
 }
 
 /** The variables of the image, and then those of Compose. The `.env` supplies the secrets that it passes on. */
-function listLayers({ service, exactVariables: exact, image, dotEnv }: ServiceSource): Layer[] {
+function listLayers({ service, exactVariables: exact, image, dotEnv }: ServiceSource): VariableLayer[] {
   const inDotEnv = dotEnv === undefined ? {} : readLayer(dotEnv).exact;
   const isPassedOn = Object.entries(exact).some(
     ([key, value]) => inDotEnv[key] === value && redact(key, value) !== value,
@@ -94,7 +99,7 @@ function listLayers({ service, exactVariables: exact, image, dotEnv }: ServiceSo
 }
 
 /** The folder on this machine that is the container's working directory. */
-function findPlace(service: Service, image: Image): Place | undefined {
+function findPlace(service: Service, image: ContainerImage): ShellContext | undefined {
   const { context } = image;
   const workdir = service.working_dir ?? image.workdir ?? "/";
   const copies = listCopies(service, image);

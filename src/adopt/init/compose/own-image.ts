@@ -3,7 +3,7 @@ import { basename, join } from "node:path";
 import { globSync } from "tinyglobby";
 import { isFile, readPackage } from "../files.ts";
 import type { Service } from "./compose-file.ts";
-import { readImage, type Image } from "./dockerfile.ts";
+import { readImage, type ContainerImage } from "./dockerfile.ts";
 
 /** Products that are often found beside an application. */
 const OTHER_PRODUCT =
@@ -45,8 +45,9 @@ export function findOwnServices(unknown: ReadonlyMap<string, Service>, project: 
 }
 
 /** The image that a project publishes. Its Dockerfile is the one at the top, or else the nearest one for production. */
-export function readOwnImage(project: string): Image {
-  const read = (dockerfile: string): Image => readImage({ build: { context: project, dockerfile }, folder: project });
+export function readOwnImage(project: string): ContainerImage {
+  const read = (dockerfile: string): ContainerImage =>
+    readImage({ build: { context: project, dockerfile }, folder: project });
   const paths = globSync("{,*/,*/*/}Dockerfile", { cwd: project, ignore: ["**/node_modules/**"], deep: 3 })
     .filter((path) => !/test|e2e|example|container|docs?\//i.test(path))
     .sort((a, b) => a.length - b.length || (a < b ? -1 : 1));

@@ -1,7 +1,7 @@
 import { splitCommands } from "../commands/shell-words.ts";
 import { STORES } from "../stores/addresses.ts";
 import type { Service } from "./compose-file.ts";
-import type { Image } from "./dockerfile.ts";
+import type { ContainerImage } from "./dockerfile.ts";
 import { findInitScripts } from "./init-folder.ts";
 import { acceptsSetting, findVersion, type StoreService } from "./store-service.ts";
 
@@ -11,7 +11,7 @@ const KNOWN =
 const SHORT_FLAGS: Readonly<Record<string, string>> = { "-p": "port", "-N": "max_connections" };
 
 /** Takes over the account, the settings and the init scripts of an image of PostgreSQL. */
-export function readPostgresService(service: Service, image: Image): StoreService {
+export function readPostgresService(service: Service, image: ContainerImage): StoreService {
   const env = { ...image.env, ...service.variables };
   const flags = readFlags([service.command ?? image.command ?? []].flat(), typeof service.command === "string");
   const port = Number(flags.get("port") ?? env["PGPORT"] ?? STORES.postgres.port);

@@ -1,13 +1,13 @@
 import { posix } from "node:path";
 import { splitLine } from "../../../system/programs/redis/resp/command-parser.ts";
 import { findSettingProblem } from "../../../system/programs/redis/settings/validation.ts";
-import { listCopiedPaths, type Copy } from "../commands/place.ts";
+import { listCopiedPaths, type Copy } from "../commands/shell-context.ts";
 import { splitCommands } from "../commands/shell-words.ts";
 import { isFile, readText } from "../files.ts";
 import type { NodeDraft } from "../stack-draft.ts";
 import type { Service } from "./compose-file.ts";
-import { listCopies, type Image } from "./dockerfile.ts";
-import { listWords } from "./store-service.ts";
+import { listCopies, type ContainerImage } from "./dockerfile.ts";
+import { listCommandWords } from "./store-service.ts";
 import { PLACEHOLDER } from "./variables.ts";
 
 /** A line of redis.conf. */
@@ -29,7 +29,7 @@ const BITNAMI: Readonly<Record<string, string>> = {
 /** Finds the settings of a Redis service: in its config file, its variables and its flags. */
 export function readRedisService(
   service: Service,
-  image: Image,
+  image: ContainerImage,
 ): { server: Pick<NodeDraft, "program" | "config">; omitted: string[] } {
   const missing = (service.deploy?.replicas ?? 1) > 1 ? ["replicas"] : [];
   if (/redismod|redis-stack/.test(image.base)) missing.push("modules");
@@ -58,8 +58,8 @@ export function describeOmitted(omitted: readonly string[], isReal: boolean): st
 }
 
 /** The arguments of the server, also inside of `sh -c`. */
-function findServerWords(service: Service, image: Image): string[] {
-  const words = listWords(service, image);
+function findServerWords(service: Service, image: ContainerImage): string[] {
+  const words = listCommandWords(service, image);
   const script = /sh$/.test(words[0] ?? "") && /^-\w*c$/.test(words[1] ?? "") ? words[2] : undefined;
   const isServer = (word: string): boolean => /-server$|run\.sh$/.test(word);
   const line = script === undefined ? words : (splitCommands(script).findLast((one) => one.some(isServer)) ?? []);

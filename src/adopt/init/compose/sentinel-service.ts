@@ -1,24 +1,24 @@
 // Redis Sentinel in a Compose file. Its servers then run as the real redis-server, because only that one replicates.
 import type { Service } from "./compose-file.ts";
-import type { Image } from "./dockerfile.ts";
-import { listMountedTexts, listWords, type StoreService } from "./store-service.ts";
+import type { ContainerImage } from "./dockerfile.ts";
+import { listMountedTexts, listCommandWords, type StoreService } from "./store-service.ts";
 import { PLACEHOLDER } from "./variables.ts";
 
 const SENTINEL_PORT = 26_379;
 const OPTIONS = ["down-after-milliseconds", "failover-timeout", "parallel-syncs"];
 
 /** The command, the scripts and the config files of a container. Many write their sentinel.conf with `echo`. */
-function readSetUp(service: Service, image: Image): string {
-  const texts = [listWords(service, image).join(" "), ...listMountedTexts(service, image, /\.(conf|sh)$/)];
+function readSetUp(service: Service, image: ContainerImage): string {
+  const texts = [listCommandWords(service, image).join(" "), ...listMountedTexts(service, image, /\.(conf|sh)$/)];
   return texts.join("\n").replace(/^\s*#.*/gm, "");
 }
 
-export function isSentinel(service: Service, image: Image): boolean {
-  return /sentinel/.test(image.base) || /-sentinel\b/.test(listWords(service, image).join(" "));
+export function isSentinel(service: Service, image: ContainerImage): boolean {
+  return /sentinel/.test(image.base) || /-sentinel\b/.test(listCommandWords(service, image).join(" "));
 }
 
 /** `config.monitor` is the host of the primary, as the file names it. */
-export function readSentinelService(service: Service, image: Image): StoreService {
+export function readSentinelService(service: Service, image: ContainerImage): StoreService {
   const text = readSetUp(service, image);
   const read = (name: string): string | undefined =>
     service.variables[`REDIS_${name}`] || service.variables[`VALKEY_${name.replace("MASTER", "PRIMARY")}`] || undefined;
@@ -42,7 +42,7 @@ export function readSentinelService(service: Service, image: Image): StoreServic
 }
 
 /** The host that a Redis service replicates. */
-export function findReplicated(service: Service, image: Image): string | undefined {
+export function findReplicated(service: Service, image: ContainerImage): string | undefined {
   const { REDIS_REPLICATION_MODE: mode = "", REDIS_MASTER_HOST: host } = service.variables;
   return /^(slave|replica)$/.test(mode)
     ? host

@@ -147,8 +147,10 @@ export function mergeServices(base: WrittenService, over: WrittenService): Writt
 
 function merge(base: unknown, over: unknown, key: string): unknown {
   if (Array.isArray(base) && Array.isArray(over) && !REPLACED.includes(key)) {
-    const identify = (item: Record<string, unknown>): unknown =>
-      key === "volumes" ? item["target"] : key === "env_file" ? item["path"] : JSON.stringify(item);
+    const identify = (item: Record<string, unknown>): unknown => {
+      if (key === "volumes") return item["target"];
+      return key === "env_file" ? item["path"] : JSON.stringify(item);
+    };
     const all = [...(base as Record<string, unknown>[]), ...(over as Record<string, unknown>[])];
     return [...new Map(all.map((item) => [identify(item), item])).values()];
   }

@@ -6,7 +6,7 @@ import { splitCommands } from "../commands/shell-words.ts";
 import { isFolder, readText } from "../files.ts";
 import type { NodeDraft } from "../stack-draft.ts";
 import type { Service } from "./compose-file.ts";
-import { listCopies, type Image } from "./dockerfile.ts";
+import { listCopies, type ContainerImage } from "./dockerfile.ts";
 
 export interface StoreService {
   /** Absent if the service is left out. */
@@ -17,15 +17,15 @@ export interface StoreService {
 }
 
 /** The entry point and the command of a container, as one list of words. */
-export function listWords({ entrypoint, command }: Service, image: Image): string[] {
+export function listCommandWords({ entrypoint, command }: Service, image: ContainerImage): string[] {
   const toWords = (given: string | readonly string[] | null | undefined): readonly string[] =>
     typeof given === "string" ? splitCommands(given.replaceAll("\n", " ")).flat() : (given ?? []);
   return [...toWords(entrypoint), ...toWords(command ?? image.command)];
 }
 
 /** The arguments of the server, also inside of `sh -c`. @returns `undefined` if the container runs another program. */
-export function findServerArguments(service: Service, image: Image, program: RegExp): string[] | undefined {
-  const words = listWords(service, image);
+export function findServerArguments(service: Service, image: ContainerImage, program: RegExp): string[] | undefined {
+  const words = listCommandWords(service, image);
   if (words.length === 0 || words[0]?.startsWith("-") === true) return words;
   const isServer = (word: string): boolean => program.test(basename(word)) || /(^|\/)run\.sh$/.test(word);
   const lines = [words, ...words.filter((word) => /\s/.test(word)).flatMap(splitCommands)];
@@ -46,7 +46,7 @@ export function readOptions(words: readonly string[]): [string, string | boolean
 }
 
 /** The texts of the project's files that a container has under a name with this pattern. */
-export function listMountedTexts(service: Service, image: Image, pattern: RegExp): string[] {
+export function listMountedTexts(service: Service, image: ContainerImage, pattern: RegExp): string[] {
   return listCopies(service, image).flatMap(({ source, target }) => {
     if (!isFolder(source)) return pattern.test(target) || pattern.test(source) ? (readText(source) ?? []) : [];
     // A folder of data may belong to the container's user.
@@ -56,7 +56,7 @@ export function listMountedTexts(service: Service, image: Image, pattern: RegExp
 }
 
 /** The major version in the tag of an image. */
-export function findVersion({ base }: Image): string | undefined {
+export function findVersion({ base }: ContainerImage): string | undefined {
   return /:(?:.*pg)?(\d+)[^/]*$/.exec(base.replace(/@.*/, ""))?.[1];
 }
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { PLACEHOLDER } from "../compose/variables.ts";
 import { isFolder, readCode } from "../files.ts";
 import type { NodeDraft } from "../stack-draft.ts";
-import { findAddresses, listConnections, type Address, type Variables } from "./addresses.ts";
+import { findAddresses, listConnections, type StoreAddress, type Variables } from "./addresses.ts";
 
 type Config = Record<string, string | undefined>;
 /** Returns the password for the scenario: the same one if the project's code has it anyway, and otherwise a placeholder. */
@@ -43,10 +43,11 @@ export interface Settled {
 /** @param readAll  Returns the code of the project, with its init scripts. */
 export function settleAccounts(nodes: readonly NodeDraft[], readAll: () => string): Settled {
   let code: string | undefined;
-  const protect: Protect = (password) =>
-    password === "" || ['"', "'", "`"].some((quote) => (code ??= readAll()).includes(quote + password + quote))
-      ? password
-      : PLACEHOLDER;
+  const isInCode = (password: string): boolean => {
+    code ??= readAll();
+    return ['"', "'", "`"].some((quote) => code?.includes(quote + password + quote));
+  };
+  const protect: Protect = (password) => (password === "" || isInCode(password) ? password : PLACEHOLDER);
   const servers = new Map(
     nodes
       .filter(({ program = "" }) => /^(mysql|mariadb|mongodb)$/.test(program))
@@ -92,14 +93,14 @@ class Accounts {
   }
 
   /** Lets a client in. @returns the password that it must send; `undefined` if its own stays. */
-  admit(address: Address): string | undefined {
+  admit(address: StoreAddress): string | undefined {
     const password = address.password === undefined ? undefined : this.#protect(address.password);
     return this.#node.program === "mongodb"
       ? this.#admitToMongodb(address, password)
       : this.#admitToMysql(address, password);
   }
 
-  #admitToMysql({ user, database, passwordKey }: Address, given: string | undefined): string | undefined {
+  #admitToMysql({ user, database, passwordKey }: StoreAddress, given: string | undefined): string | undefined {
     const config = this.#config;
     const name = (text: string): string => `\`${text.replaceAll("`", "``")}\``;
     const literal = (text: string): string => `'${text.replace(/['\\]/g, "$&$&")}'`;
@@ -124,7 +125,7 @@ class Accounts {
     return given;
   }
 
-  #admitToMongodb({ user, database, options }: Address, given: string | undefined): string | undefined {
+  #admitToMongodb({ user, database, options }: StoreAddress, given: string | undefined): string | undefined {
     const config = this.#config;
     config["database"] ??= database;
     config["replicaSet"] ??= options?.get("replicaSet") ?? undefined;

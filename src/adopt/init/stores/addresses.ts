@@ -3,7 +3,7 @@ import { unescape } from "node:querystring";
 import type { NodeDraft } from "../stack-draft.ts";
 
 export type Variables = Readonly<Record<string, string>>;
-export type Store = "postgres" | "mysql" | "mongodb" | "redis";
+export type StoreName = "postgres" | "mysql" | "mongodb" | "redis";
 
 interface StoreKind {
   readonly programs: readonly string[];
@@ -16,7 +16,7 @@ interface StoreKind {
   readonly prefix: string;
 }
 
-export const STORES: Readonly<Record<Store, StoreKind>> = {
+export const STORES: Readonly<Record<StoreName, StoreKind>> = {
   postgres: {
     programs: ["postgres"],
     clients: /^(pg|postgres|pg-promise|pg-boss|graphile-worker|slonik|@prisma\/adapter-pg)$/,
@@ -48,14 +48,14 @@ export const STORES: Readonly<Record<Store, StoreKind>> = {
   },
 };
 
-export const STORE_NAMES = Object.keys(STORES) as Store[];
+export const STORE_NAMES = Object.keys(STORES) as StoreName[];
 /** Variables that may mean any database. */
 const ANY_DATABASE = "(?!.*(?:REDIS|MONGO|MYSQL|MARIA))(?:\\w+_)?(?:DB|DATABASE|TYPEORM)_";
 /** `URL` cannot read the list of hosts that MongoDB allows. */
 const URL_PARTS = /^([\w+]+):\/\/(?:([^:@/]*)(?::(.*))?@)?([^/?@]*)(?:\/([^?]*))?(?:\?(.*))?$/;
 
 /** The address of a store in the variables of a process. */
-export interface Address {
+export interface StoreAddress {
   /** The variable that has the port, or would have it. */
   readonly key: string;
   readonly host: string | undefined;
@@ -74,10 +74,10 @@ export interface Address {
 }
 
 /** A URL with several hosts gives an address for each. */
-export function findAddresses(store: Store, variables: Variables): Address[] {
+export function findAddresses(store: StoreName, variables: Variables): StoreAddress[] {
   const { schemes, prefix } = STORES[store];
   const all = Object.entries(variables).filter(([key]) => !/TEST|SHADOW/.test(key));
-  const inUrls = all.flatMap(([key, value]): Address[] => {
+  const inUrls = all.flatMap(([key, value]): StoreAddress[] => {
     const [, scheme = "", name, secret, hosts = "", path, query] = URL_PARTS.exec(value) ?? [];
     if (!new RegExp(`^(${schemes})$`).test(scheme)) return [];
     const [user, password, database] = [name, secret, path].map((part) => (part ? unescape(part) : undefined));
@@ -114,12 +114,12 @@ export function findAddresses(store: Store, variables: Variables): Address[] {
   ];
 }
 
-export function findStore({ program = "" }: NodeDraft): Store | undefined {
+export function findStore({ program = "" }: NodeDraft): StoreName | undefined {
   return STORE_NAMES.find((store) => STORES[store].programs.includes(program));
 }
 
 export function findPort(node: NodeDraft): number {
-  return Number(node.config?.["port"] ?? STORES[findStore(node) as Store].port);
+  return Number(node.config?.["port"] ?? STORES[findStore(node) as StoreName].port);
 }
 
 /** The host for a client that writes. The name of a group would lead it to a replica of Redis too. */
@@ -132,7 +132,11 @@ export function isNamed({ name, aliases = [], count = 1 }: NodeDraft, host = "")
 }
 
 /** The server that an address means, of any kind. */
-export function findServer(store: Store, address: Address, nodes: readonly NodeDraft[]): NodeDraft | undefined {
+export function findServer(
+  store: StoreName,
+  address: StoreAddress,
+  nodes: readonly NodeDraft[],
+): NodeDraft | undefined {
   const { host, port = 0, isAmbiguous = false } = address;
   const own = nodes.filter((node) => findStore(node) === store);
   const candidates = isAmbiguous ? listDatabases(nodes) : own;
@@ -146,10 +150,10 @@ export function findServer(store: Store, address: Address, nodes: readonly NodeD
 
 /** The addresses of a kind that mean a server of that kind, each with its server. */
 export function listConnections(
-  store: Store,
+  store: StoreName,
   variables: Variables,
   nodes: readonly NodeDraft[],
-): (Address & { readonly server: NodeDraft })[] {
+): (StoreAddress & { readonly server: NodeDraft })[] {
   return findAddresses(store, variables).flatMap((address) => {
     const server = findServer(store, address, nodes);
     return server !== undefined && findStore(server) === store ? { ...address, server } : [];

@@ -10,7 +10,7 @@ import {
   listDatabases,
   STORE_NAMES,
   STORES,
-  type Store,
+  type StoreName,
   type Variables,
 } from "./addresses.ts";
 
@@ -25,9 +25,9 @@ export function createMissingStores(
   variables: Variables,
 ): NodeDraft[] {
   const values = Object.values(variables);
-  const isPresent = (store: Store): boolean => nodes.some((node) => findStore(node) === store);
+  const isPresent = (store: StoreName): boolean => nodes.some((node) => findStore(node) === store);
   // The variables choose among several drivers: by their names, by a URL, or as in DB_CLIENT=mysql.
-  const isChosen = (store: Store): boolean =>
+  const isChosen = (store: StoreName): boolean =>
     isPresent(store) ||
     findAddresses(store, variables).some(
       ({ isAmbiguous, port }) => isAmbiguous !== true || port === STORES[store].port,
@@ -60,7 +60,7 @@ export function createMissingStores(
 
 /** The usual variables for the stores that a service's own variables do not name. */
 export function createDefaultVariables(nodes: readonly NodeDraft[], variables: Variables): Variables {
-  const find = (store: Store): NodeDraft | undefined =>
+  const find = (store: StoreName): NodeDraft | undefined =>
     listConnections(store, variables, nodes).length > 0 ? undefined : nodes.find((node) => findStore(node) === store);
   const [db, mysql, mongodb, redis] = STORE_NAMES.map(find);
   const read = (node: NodeDraft | undefined, key: string): string | undefined =>

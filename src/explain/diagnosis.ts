@@ -1,39 +1,43 @@
-// A story is one account of how the damage came about. Each file in `patterns` proposes one, and only from what the records prove.
+// A diagnosis is one account of how the damage came about. Each file in `patterns` proposes one, and only from what the records prove.
 import type { PatternName } from "../trace/calls/call.ts";
 import type { Row } from "../trace/explanation.ts";
 import type { Origins, SourceLine } from "../trace/origins.ts";
 import type { Micros } from "../trace/record.ts";
 import type { Violation } from "../trace/verdict.ts";
-import type { CallStep, Request, RequestLog, RequestStep } from "./request-log.ts";
-import type { Damage, Link, Links } from "./damage.ts";
+import type { CallStep, LoggedRequest, RequestLog, RequestStep } from "./request-log.ts";
+import type { ObservedDamage } from "./damage.ts";
+import type { Relevance, RelevanceRatings } from "./relevance.ts";
 import type { FaultHit } from "./faults.ts";
-import type { Touch, Touches } from "./touches.ts";
+import type { DataAccess, AccessIndex } from "./accesses.ts";
+
+/** Requests that a diagnosis may have. A page has no room for more columns. */
+export const REQUESTS_MAX = 3;
 
 /** Everything that a pattern may read. */
-export interface Evidence {
+export interface RunEvidence {
   readonly violation: Pick<Violation, "time">;
   readonly log: RequestLog;
   readonly origins: Origins;
   /** Requests of the nodes. A client's own work is no request. */
-  readonly requests: readonly Request[];
-  readonly touches: Touches;
-  readonly damage: Damage;
-  readonly links: Links;
+  readonly requests: readonly LoggedRequest[];
+  readonly accesses: AccessIndex;
+  readonly damage: ObservedDamage;
+  readonly ratings: RelevanceRatings;
   readonly hits: readonly FaultHit[];
   /** The requests of the same seed without its faults, if that was run and passes. */
-  readonly calmRequests: readonly Request[];
+  readonly calmRequests: readonly LoggedRequest[];
 }
 
-/** A step that the story needs. */
-export interface Mark extends Pick<Row, "isBad" | "access"> {
+/** A step that the diagnosis needs. */
+export interface MarkedStep extends Pick<Row, "isBad" | "access"> {
   readonly step: RequestStep;
   /** The contested value from here on; `null` if there is none. */
   readonly value?: string | null | undefined;
 }
 
 /** An event of the code that has no record: a wait, or an error. */
-export interface Note {
-  readonly request: Request;
+export interface CodeEvent {
+  readonly request: LoggedRequest;
   readonly time: Micros;
   readonly stack: readonly SourceLine[];
   readonly text: string;
@@ -42,38 +46,38 @@ export interface Note {
   readonly isFirst?: boolean;
 }
 
-/** Puts the parts of a story into words, without what a report must not show. */
-export interface Voice {
+/** Puts the parts of a diagnosis into words, without what a report must not show. */
+export interface Wording {
   /** `{A}`, or the node of a request without a column. */
-  who(subject: Request | RequestStep | undefined): string;
+  who(subject: LoggedRequest | RequestStep | undefined): string;
   /** ` at file:line`, or nothing. */
-  at(subject: RequestStep | Note | FaultHit | undefined): string;
+  at(subject: RequestStep | CodeEvent | FaultHit | undefined): string;
   /** The call in a few words, as code. @param isKind  Omits its values. */
   call(step: RequestStep, isKind?: boolean): string;
   /** The table with the row, or the key. */
-  data(touch: Touch): string;
+  data(access: DataAccess): string;
   /** @returns `undefined` if the value is unknown or must not be shown. */
   value(name: string, value: string | null | undefined): string | undefined;
 }
 
-export interface Story {
-  /** Absent if the story shows steps and claims no cause. */
+export interface Diagnosis {
+  /** Absent if it shows steps and claims no cause. */
   readonly pattern?: PatternName | undefined;
-  readonly link: Link;
-  /** At most three. The title names the route of the first. */
-  readonly requests: readonly Request[];
-  readonly marks: readonly Mark[];
-  readonly notes?: readonly Note[];
+  readonly relevance: Relevance;
+  /** At most {@link REQUESTS_MAX}. The title names the route of the first. */
+  readonly requests: readonly LoggedRequest[];
+  readonly marks: readonly MarkedStep[];
+  readonly notes?: readonly CodeEvent[];
   /** The row or key in the middle of the page, and its column. */
-  readonly contested?: { readonly touch: Touch; readonly column: string | undefined } | undefined;
+  readonly contested?: { readonly access: DataAccess; readonly column: string | undefined } | undefined;
   /** The call whose protocol knows the remedy. */
   readonly cause?: CallStep | undefined;
-  /** `faults` are the sentences about the faults, for their place in the lede. */
-  tell(say: Voice, faults: readonly string[]): string[];
+  /** `faults` are the sentences about the faults, which it puts among its own. */
+  describe(wording: Wording, faults: readonly string[]): string[];
 }
 
-export function requestOf({ step }: Pick<Touch, "step">): Request {
-  return step.request as Request;
+export function requestOf({ step }: Pick<DataAccess, "step">): LoggedRequest {
+  return step.request as LoggedRequest;
 }
 
 /** `73 ms`, `2.5 s`. */

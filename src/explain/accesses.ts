@@ -2,13 +2,14 @@
 import { EVERY_PLACE, type Access, type RowValues } from "../trace/calls/access.ts";
 import type { Call } from "../trace/calls/call.ts";
 import type { RecordId } from "../trace/record.ts";
-import type { CallStep, Request } from "./request-log.ts";
-import { findEffect, groupBy, listCalls, readWhole } from "./requests.ts";
+import type { CallStep, LoggedRequest } from "./request-log.ts";
+import { findEffect, listCalls, readWhole } from "./requests.ts";
+import { getOrAdd, groupBy } from "../trace/maps.ts";
 
 type Values = Readonly<Record<string, readonly string[]>>;
 
 /** One access of one call that its server has answered. */
-export interface Touch extends Access {
+export interface DataAccess extends Access {
   readonly step: CallStep;
   /** Identifies the table or key in the run. */
   readonly target: string;
@@ -26,9 +27,9 @@ export type Overlap = "none" | "possible" | "proved";
 /** Columns that programs set along with every change. */
 const STAMP = /(updated|modified|changed|seen)_?(at|on)?$/i;
 /** Earlier rows that are read to learn more about a row. */
-const SIGHTINGS_MAX = 20;
+const KNOWN_ROWS_MAX = 20;
 
-export function listTouches(step: CallStep): Touch[] {
+export function listAccesses(step: CallStep): DataAccess[] {
   const { call } = step;
   const { answered, decoder, request } = call;
   if (answered === undefined || request.isHandshake === true) return [];
@@ -52,11 +53,13 @@ function deriveAccesses({ request }: Call): Access[] {
     request.field?.("key") ?? request.field?.("path") ?? [subject.name, ...subject.ids.slice(0, 1)].join(" ");
   if (isRead === true) return [{ name, mode: "read" }];
   if (assigns !== undefined) return [{ name, mode: "update", sets: { [assigns.name]: assigns.value } }];
-  return [{ name, mode: change === undefined ? "unknown" : change === "removes" ? "delete" : "insert" }];
+  if (change === undefined) return [{ name, mode: "unknown" }];
+  return [{ name, mode: change === "removes" ? "delete" : "insert" }];
 }
 
-export function isLasting(touch: Touch): boolean {
-  return touch.visibleAt !== undefined;
+/** True for a change that others could see in the end. */
+export function tookEffect(access: DataAccess): boolean {
+  return access.visibleAt !== undefined;
 }
 
 /** The columns that an update changes, apart from time stamps. */
@@ -65,7 +68,7 @@ export function listChanged({ sets = {} }: Access): string[] {
 }
 
 /** The number of rows that a call found or changed, if its answer shows it. */
-export function countRows({ step: { call } }: Touch): number | undefined {
+export function countRows({ step: { call } }: DataAccess): number | undefined {
   const count = call.answered?.details?.["rowCount"];
   return typeof count === "number" ? count : undefined;
 }
@@ -74,51 +77,47 @@ export function findIn<Value>(values: Readonly<Record<string, Value>> | undefine
   return values !== undefined && Object.hasOwn(values, column) ? values[column] : undefined;
 }
 
-/** Many rows share a flag. */
-export function isTelling(value: string | null): value is string {
+/** False for a flag or a null, which many rows share. */
+export function isIdentifying(value: string | null): value is string {
   return value !== null && value !== "true" && value !== "false";
 }
 
-export class Touches {
-  readonly byTarget: ReadonlyMap<string, readonly Touch[]>;
-  readonly #byRequest: ReadonlyMap<Request | undefined, readonly Touch[]>;
+export class AccessIndex {
+  readonly byTarget: ReadonlyMap<string, readonly DataAccess[]>;
+  readonly #byRequest: ReadonlyMap<LoggedRequest | undefined, readonly DataAccess[]>;
   /** Rows that were inserted or returned, by target, column and value. */
-  readonly #sightings = new Map<string, RowValues[]>();
+  readonly #knownRows = new Map<string, RowValues[]>();
   readonly #changed = new Set<string>();
-  readonly #described = new Map<Touch, Values>();
+  readonly #described = new Map<DataAccess, Values>();
 
-  constructor(requests: readonly Request[]) {
-    const all = requests.flatMap(listCalls).flatMap(listTouches);
+  constructor(requests: readonly LoggedRequest[]) {
+    const all = requests.flatMap(listCalls).flatMap(listAccesses);
     this.#byRequest = groupBy(all, ({ step }) => step.request);
     this.byTarget = groupBy(
       all.toSorted((a, b) => a.at - b.at),
       ({ target }) => target,
     );
-    for (const touch of all) {
-      for (const column of Object.keys(touch.sets ?? {})) this.#changed.add(`${touch.target} ${column}`);
-      const single = Object.entries(touch.where ?? {}).flatMap(([column, values]) =>
+    for (const access of all) {
+      for (const column of Object.keys(access.sets ?? {})) this.#changed.add(`${access.target} ${column}`);
+      const single = Object.entries(access.where ?? {}).flatMap(([column, values]) =>
         values.length === 1 ? [[column, values[0] as string] as const] : [],
       );
-      const isInserted = touch.mode === "insert" && touch.rows.length === 0;
-      const given = touch.isLoose === true ? {} : Object.fromEntries(single);
-      for (const row of isInserted ? [{}] : touch.rows) this.#addSighting(touch.target, { ...given, ...row });
+      const isInserted = access.mode === "insert" && access.rows.length === 0;
+      const given = access.isLoose === true ? {} : Object.fromEntries(single);
+      for (const row of isInserted ? [{}] : access.rows) this.#addKnownRow(access.target, { ...given, ...row });
     }
   }
 
   /** In the order of their calls. */
-  of(request: Request | undefined): readonly Touch[] {
+  of(request: LoggedRequest | undefined): readonly DataAccess[] {
     return this.#byRequest.get(request) ?? [];
   }
 
   /** The overlap between the rows that one access selects and those that another changes. */
-  compare(read: Touch, write: Touch): Overlap {
+  compare(read: DataAccess, write: DataAccess): Overlap {
     if (read.target !== write.target) return "none";
-    if (
-      write.sets !== undefined &&
-      read.mode === "read" &&
-      !listChanged(write).some((one) => read.columns?.includes(one) ?? true)
-    )
-      return "none";
+    const seesChangedColumn = listChanged(write).some((column) => read.columns?.includes(column) ?? true);
+    if (write.sets !== undefined && read.mode === "read" && !seesChangedColumn) return "none";
     const row = this.describeRow(write);
     const conditions = Object.entries(read.mode === "read" ? (read.where ?? {}) : this.describeRow(read));
     let isShared =
@@ -127,7 +126,7 @@ export class Touches {
       const had = findIn(row, column);
       const set = findIn(write.sets, column);
       if (had === undefined) continue;
-      if (had.some((value) => values.includes(value))) isShared ||= values.some(isTelling);
+      if (had.some((value) => values.includes(value))) isShared ||= values.some(isIdentifying);
       else if (set !== null && !values.includes(set ?? "") && read.isLoose !== true && write.isLoose !== true)
         return "none";
     }
@@ -135,10 +134,10 @@ export class Touches {
   }
 
   /** True if two changes have a row in common. */
-  isSameRow(one: Touch, other: Touch): boolean {
+  isSameRow(one: DataAccess, other: DataAccess): boolean {
     if (one.target !== other.target) return false;
     if (readWhole(one.step.call) === readWhole(other.step.call)) return true;
-    const covers = (a: Touch, b: Touch): boolean =>
+    const covers = (a: DataAccess, b: DataAccess): boolean =>
       a.isLoose !== true &&
       Object.entries(a.where ?? {}).every(
         ([column, values]) =>
@@ -149,15 +148,15 @@ export class Touches {
   }
 
   /** The values of a change's rows: those that it names, and those of the same rows elsewhere that never change. */
-  describeRow(write: Touch): Values {
+  describeRow(write: DataAccess): Values {
     let described = this.#described.get(write);
     if (described !== undefined) return described;
     const where = Object.entries(write.where ?? {});
-    const [column, values] = where.find(([, own]) => own.some(isTelling)) ?? ["", []];
+    const [column, values] = where.find(([, own]) => own.some(isIdentifying)) ?? ["", []];
     const seen =
       write.mode === "insert"
         ? []
-        : values.flatMap((value) => this.#sightings.get(`${write.target} ${column} ${value}`) ?? []);
+        : values.flatMap((value) => this.#knownRows.get(`${write.target} ${column} ${value}`) ?? []);
     const same = seen.filter((row) =>
       where.every(
         ([name, own]) => this.#changed.has(`${write.target} ${name}`) || own.includes(findIn(row, name) ?? ""),
@@ -175,7 +174,7 @@ export class Touches {
   }
 
   /** The rows of a read's answer may show whether a change is about one of them. */
-  #compareReturned(read: Touch, write: Touch): Overlap {
+  #compareReturned(read: DataAccess, write: DataAccess): Overlap {
     const keys = Object.entries(write.where ?? {}).filter(([column]) => findIn(write.sets, column) === undefined);
     const [first] = read.rows;
     if (write.mode === "insert" || keys.length === 0 || !keys.every(([column]) => findIn(first, column) !== undefined))
@@ -186,12 +185,11 @@ export class Touches {
     return countRows(read) === read.rows.length && !mayEnter ? "none" : "possible";
   }
 
-  #addSighting(target: string, row: RowValues): void {
+  #addKnownRow(target: string, row: RowValues): void {
     for (const [column, value] of Object.entries(row)) {
-      if (!isTelling(value)) continue;
-      const key = `${target} ${column} ${value}`;
-      const rows = this.#sightings.get(key) ?? [];
-      if (rows.length < SIGHTINGS_MAX && rows.push(row) === 1) this.#sightings.set(key, rows);
+      if (!isIdentifying(value)) continue;
+      const rows = getOrAdd(this.#knownRows, `${target} ${column} ${value}`, () => []);
+      if (rows.length < KNOWN_ROWS_MAX) rows.push(row);
     }
   }
 }

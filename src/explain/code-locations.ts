@@ -1,10 +1,11 @@
 // A step has a stack, and a reader wants two lines of it: the one that makes the call, and the one in the handler that led there.
 import { basename, dirname } from "node:path";
+import { getOrAdd } from "../trace/maps.ts";
 import type { Origins, SourceLine } from "../trace/origins.ts";
 
 type Stack = readonly SourceLine[];
 
-export interface Place {
+export interface CodeLocation {
   /** The innermost line, apart from helpers such as `query()` that pass on all sorts of calls. */
   readonly place?: SourceLine | undefined;
   /** The line of the handler that led to `place`, if it is another one. */
@@ -21,7 +22,7 @@ const DEFINITION =
   /\bfunction (\w+)|(\w+) ?[=:] (?:async|function|\(.*\) =>|\w+ =>)|^\s*(?:(?:async|static|private|public) )*#?(?!if\b|for\b|while\b)(\w+)\([^()]*\).*\{$/;
 
 /** Chooses the lines of steps, by comparison with all other steps of their run. */
-export class Places {
+export class CodeLocator {
   readonly #kinds = new Map<string, Set<string>>();
 
   readonly #named = new Map<string, boolean>();
@@ -36,7 +37,7 @@ export class Places {
   }
 
   /** The places of the steps of one request. */
-  choose(given: readonly Stack[]): Place[] {
+  choose(given: readonly Stack[]): CodeLocation[] {
     const stacks = given.map((stack) => this.removeCallbacks(stack));
     const own = measureFiles(stacks.map((stack) => this.#removeWrappers(stack)));
     const all = measureFiles(stacks);
@@ -63,19 +64,12 @@ export class Places {
 
   /** True if a line calls the function of another line in its file. A router, or a helper with a callback, names no such function. */
   #callsByName(caller: SourceLine, place: SourceLine): boolean {
-    const key = `${caller.line} ${nameLine(place)}`;
-    if (!this.#named.has(key)) {
+    return getOrAdd(this.#named, `${caller.line} ${nameLine(place)}`, () => {
       const lines = this.#readText(place.file).split("\n");
-      const names = [...(lines[caller.line - 1] ?? "").matchAll(/([A-Za-z_]\w*)\(/g)].map(([, name]) => name);
+      const called = [...(lines[caller.line - 1] ?? "").matchAll(/([A-Za-z_]\w*)\(/g)].map(([, name]) => name);
       const above = lines.slice(caller.line < place.line ? caller.line : 0, place.line);
-      this.#named.set(
-        key,
-        above.some((line) =>
-          names.includes(DEFINITION.exec(line.slice(0, 300).trimEnd())?.slice(1).find(Boolean) ?? ""),
-        ),
-      );
-    }
-    return this.#named.get(key) === true;
+      return above.some((line) => called.includes(findDefinedName(line)));
+    });
   }
 
   #readText(file: string): string {
@@ -83,11 +77,10 @@ export class Places {
   }
 
   #isImporting(file: string, other: string): boolean {
-    let names = this.#imports.get(file);
-    if (names === undefined) {
-      const text = this.#readText(file);
-      this.#imports.set(file, (names = new Set([...text.matchAll(IMPORT)].map(([, path = ""]) => nameModule(path)))));
-    }
+    const names = getOrAdd(this.#imports, file, () => {
+      const imports = [...this.#readText(file).matchAll(IMPORT)];
+      return new Set(imports.map(([, path = ""]) => nameModule(path)));
+    });
     return names.has(nameModule(other));
   }
 
@@ -125,6 +118,10 @@ function measureFiles(stacks: readonly Stack[]): Map<string, number> {
   return new Map([...lines].map(([file, { size }]) => [file, size * 1_000 + Math.min(999, calls.get(file) ?? 0)]));
 }
 
+function findDefinedName(line: string): string {
+  return DEFINITION.exec(line.slice(0, 300).trimEnd())?.slice(1).find(Boolean) ?? "";
+}
+
 function nameModule(path: string): string {
   const name = basename(path).replace(/\.[cm]?[jt]sx?$/, "");
   return name === "index" ? basename(dirname(path)) : name;
@@ -139,7 +136,7 @@ export function isSameLine(one: SourceLine | undefined, other: SourceLine | unde
 }
 
 /** The line in the handler's file, where only one has room. */
-export function findMainLine({ place, caller }: Place): SourceLine | undefined {
+export function findMainLine({ place, caller }: CodeLocation): SourceLine | undefined {
   return caller === undefined || caller.file === place?.file ? place : caller;
 }
 
@@ -149,7 +146,7 @@ export function formatLine({ file, line }: SourceLine): string {
 }
 
 /** `src/pay.js:2 ← orders.js:14`, with a path that a terminal opens; empty without a place. */
-export function formatPlace({ place, caller }: Place): string {
+export function formatLocation({ place, caller }: CodeLocation): string {
   if (place === undefined) return "";
   return `${place.file}:${place.line}${caller === undefined ? "" : ` ← ${formatLine(caller)}`}`;
 }

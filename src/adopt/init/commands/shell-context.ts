@@ -14,7 +14,7 @@ export interface Copy {
   readonly isInside?: boolean;
 }
 
-export interface Place {
+export interface ShellContext {
   readonly folder: string;
   /** The same folder in a container. */
   readonly workdir?: string | undefined;
@@ -42,7 +42,7 @@ export function listCopiedPaths(path: string, copies: readonly Copy[]): string[]
 }
 
 /** The path on this machine for one that a command names. It may not exist yet, if a build writes it. */
-export function locate(path: string, { folder, workdir, copies = [] }: Place): string {
+export function locate(path: string, { folder, workdir, copies = [] }: ShellContext): string {
   if (workdir === undefined) return resolve(folder, path);
   const absolute = posix.resolve(workdir, path);
   const usual = join(folder, posix.relative(workdir, absolute));
@@ -53,19 +53,25 @@ export function locate(path: string, { folder, workdir, copies = [] }: Place): s
 }
 
 /** The file of the project that a command's first word means. */
-export function locateProgram(word: string, place: Place): string | undefined {
+export function locateProgram(word: string, context: ShellContext): string | undefined {
   const onPath = word.includes("/")
     ? []
-    : PATH.flatMap((folder) => listCopiedPaths(`${folder}/${word}`, place.copies ?? []));
-  return [...onPath, ...(/[/.]/.test(word) ? [locate(word, place)] : [])].find(isFile);
+    : PATH.flatMap((folder) => listCopiedPaths(`${folder}/${word}`, context.copies ?? []));
+  return [...onPath, ...(/[/.]/.test(word) ? [locate(word, context)] : [])].find(isFile);
 }
 
 /** The file that a program reads as `.env`. An image may have copied it from an example. */
-export function locateDotEnv(place: Place, folder = place.folder): string | undefined {
-  const own = folder === place.folder ? [locate(".env", place)].find(isFile) : undefined;
-  return own ?? (place.dotEnv !== undefined && dirname(place.dotEnv) === folder ? place.dotEnv : findDotEnv(folder));
+export function locateDotEnv(context: ShellContext, folder = context.folder): string | undefined {
+  const own = folder === context.folder ? [locate(".env", context)].find(isFile) : undefined;
+  return (
+    own ?? (context.dotEnv !== undefined && dirname(context.dotEnv) === folder ? context.dotEnv : findDotEnv(folder))
+  );
 }
 
-export function changeFolder(path: string, place: Place): Place {
-  return { ...place, folder: locate(path, place), workdir: place.workdir && posix.resolve(place.workdir, path) };
+export function changeFolder(path: string, context: ShellContext): ShellContext {
+  return {
+    ...context,
+    folder: locate(path, context),
+    workdir: context.workdir && posix.resolve(context.workdir, path),
+  };
 }

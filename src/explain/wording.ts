@@ -1,46 +1,46 @@
 import { truncate, truncateWords } from "../trace/decoder.ts";
 import { maskIds } from "../trace/calls/call.ts";
 import { maskSecrets, type Disclosure } from "../trace/secrets/masks.ts";
-import { formatLine, type Place, type Places } from "./places.ts";
-import type { Request, RequestStep } from "./request-log.ts";
+import { formatLine, type CodeLocation, type CodeLocator } from "./code-locations.ts";
+import type { LoggedRequest, RequestStep } from "./request-log.ts";
 import { describeCall, describePoint } from "./step-text.ts";
 import { isAimedAt, type FaultHit } from "./faults.ts";
-import type { Note, Voice } from "./story.ts";
-import { isTelling, type Touch } from "./touches.ts";
+import type { CodeEvent, Wording } from "./diagnosis.ts";
+import { isIdentifying, type DataAccess } from "./accesses.ts";
 
 export const LETTERS = ["A", "B", "C"] as const;
 const VALUE_MAX = 24;
 const CALL_MAX = 56;
 
-/** The voice of one explanation, which knows the letters of its requests. */
-export class Narrator implements Voice {
+/** Words one explanation, and knows the letters of its requests. */
+export class ExplanationWording implements Wording {
   /** In the order of their letters. */
-  readonly requests: readonly Request[];
-  readonly #places: Places;
+  readonly requests: readonly LoggedRequest[];
+  readonly #places: CodeLocator;
   readonly #disclosure: Disclosure;
 
-  constructor(requests: readonly Request[], places: Places, disclosure: Disclosure) {
+  constructor(requests: readonly LoggedRequest[], places: CodeLocator, disclosure: Disclosure) {
     this.requests = requests;
     this.#places = places;
     this.#disclosure = disclosure;
   }
 
-  letterOf(request: Request | undefined): string {
-    return LETTERS[this.requests.indexOf(request as Request)] ?? "";
+  letterOf(request: LoggedRequest | undefined): string {
+    return LETTERS[this.requests.indexOf(request as LoggedRequest)] ?? "";
   }
 
-  placeOf(subject: RequestStep | Note | FaultHit): Place {
+  placeOf(subject: RequestStep | CodeEvent | FaultHit): CodeLocation {
     if ("type" in subject) return subject;
     const stack = "stack" in subject ? subject.stack : (subject.origin?.stack ?? []);
     return this.#places.choose([stack, ...(subject.request?.steps ?? []).map((step) => step.stack)])[0] ?? {};
   }
 
-  who(subject: Request | RequestStep | undefined): string {
+  who(subject: LoggedRequest | RequestStep | undefined): string {
     const letter = this.letterOf(subject !== undefined && "type" in subject ? subject.request : subject);
     return letter === "" ? (subject?.node ?? "another request") : `{${letter}}`;
   }
 
-  at(subject: RequestStep | Note | FaultHit | undefined): string {
+  at(subject: RequestStep | CodeEvent | FaultHit | undefined): string {
     const { place, caller } = subject === undefined ? {} : this.placeOf(subject);
     return place === undefined
       ? ""
@@ -55,10 +55,10 @@ export class Narrator implements Voice {
     return quote(text);
   }
 
-  data({ name, where = {}, isLoose }: Touch): string {
+  data({ name, where = {}, isLoose }: DataAccess): string {
     if (this.#disclosure.isBare) return maskIds(name);
     const conditions = Object.entries(where).filter(
-      ([, values]) => isLoose !== true && values.length === 1 && isTelling(values[0] ?? null),
+      ([, values]) => isLoose !== true && values.length === 1 && isIdentifying(values[0] ?? null),
     );
     const row = conditions.slice(0, 2).map(([column, [value]]) => `${column} ${this.value(column, value) ?? ""}`);
     return `${truncate(maskSecrets(name), 48)}${row.length === 0 ? "" : ` (${row.join(", ")})`}`;
