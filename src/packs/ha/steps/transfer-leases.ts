@@ -8,7 +8,7 @@ import { LEASES, LOGS, WORLD } from "../views/views.ts";
 
 /**
  * The order to campaign overrides the voters' promises. So a leader gives its lease up before it sends one, and earns it again only by a
- * message that tells the voters of the end of the transfer.
+ * message that reports to the voters the end of the transfer.
  */
 export class TransferLeases implements TraceListener {
   readonly triggers = ["point:raft.transfer", "state:lease", "state:process"];

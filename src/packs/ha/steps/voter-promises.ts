@@ -9,7 +9,7 @@ import { LEADER_HEARD } from "../views/layouts.ts";
 import { CLAIMS, LEASES, WORLD } from "../views/views.ts";
 
 interface Voter {
-  /** The newest term whose leader it heard, when, and up to which number that leader has called transfers off. */
+  /** The newest term of a leader whose message it received, when, and up to which number that leader has called transfers off. */
   heardTerm: number;
   heardAt: Micros;
   revoked: number;
@@ -19,7 +19,7 @@ interface Voter {
 }
 
 /**
- * A lease rests on promises. A member that has heard its leader helps no other candidate for one election timeout, unless that leader hands
+ * A lease rests on promises. A member that has received a message of its leader helps no other candidate for one election timeout, unless that leader hands
  * over. A restarted member has forgotten whom it promised, and so waits for as long.
  */
 export class VoterPromises implements TraceListener {

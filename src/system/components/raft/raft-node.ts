@@ -289,7 +289,7 @@ export class RaftNode {
   }
 
   /**
-   * Does not campaign for the next `durationMs`; never shortens a longer hold-down. It lapses while the node has heard of no leader for
+   * Does not campaign for the next `durationMs`; never shortens a longer hold-down. It lapses while the node has known no leader for
    * four election timeouts, because no other member may be able to win.
    */
   holdDown(durationMs: number): void {
