@@ -62,7 +62,14 @@ export { OptionalTls, encodeHello, readHello } from "../system/ports/tls-hello.t
 export type { RowValues } from "../trace/calls/access.ts";
 export { EVERY_PLACE } from "../trace/calls/access.ts";
 export { RequestWithAccesses } from "../trace/calls/use.ts";
-export { type CallDetails, type CallSecret, type Fate, type Footprint, maskIds } from "../trace/calls/call.ts";
+export {
+  type CallDetails,
+  type CallSecret,
+  type ChangeResult,
+  type Fate,
+  type Footprint,
+  maskIds,
+} from "../trace/calls/call.ts";
 export { describeStatus } from "../trace/calls/http-status.ts";
 export { findIds, sharesSubject } from "../trace/calls/overlap.ts";
 export { groupByCluster } from "../trace/clusters.ts";
