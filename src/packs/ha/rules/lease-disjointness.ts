@@ -18,7 +18,7 @@ export const leaseDisjointness = defineClusterRule("lease-disjointness", {
   unexercised: "no lease was held",
   title: "Leases never overlap",
   headline: "Two nodes held a lease at once",
-  rule: "Two nodes never hold a valid lease at the same time, as long as their clocks run at nearly the same rate (within 1 % by default). A voter supports no rival for one election timeout after it heard its leader or restarted, and a leader has no lease while it hands over.",
+  rule: "Two nodes never hold a valid lease at the same time, as long as their clocks run at nearly the same rate (within 1 % by default). A voter supports no rival for one election timeout after a message of its leader or a restart, and a leader has no lease while it hands over.",
   needs: [...RAFT, ...DATABASE],
   triggers: ["state:lease", ...LEASE_EXEMPTION_TRIGGERS],
   premises: leasePrecondition,
