@@ -184,7 +184,7 @@ it.runIf(hasServer("mysql"))("copies MySQL", { timeout: 300_000 }, async () => {
   await startStore(findServer("mysql")!, [...common, ...own], port);
   const folder = createService("mysql", {
     open: `import mysql from "mysql2/promise";
-export const db = mysql.createPool({ host: "127.0.0.1", port: ${port}, user: "ann", password: "s3cret", database: "shop", multipleStatements: true });`,
+export const db = mysql.createPool({ host: "127.0.0.1", port: ${port}, user: "ann", password: "s3cret", database: "shop", multipleStatements: true, allowPublicKeyRetrieval: true });`,
     fixture: `await db.query("CREATE TABLE a (id serial, data blob, note text, n int); CREATE VIEW b AS SELECT * FROM a; " +
   "CREATE TRIGGER c BEFORE UPDATE ON a FOR EACH ROW BEGIN SET NEW.n = 7; END; INSERT INTO a (data, note) VALUES (X'00ff', ?)", ["it's é\\\\"]);`,
     take: `(await db.query("UPDATE a SET n = 1; SELECT * FROM b WHERE data = X'00ff' AND n = 7 AND note = ?", ["it's é\\\\"]))[0][1].length`,

@@ -111,9 +111,9 @@ it("ends commands that never exit, and records those that replace NODE_OPTIONS",
 it("names a request for which the simulator refuses something, and fails if too few routes are left", async () => {
   const server = `import { app } from "./app.js";
 import { getHeapSnapshot } from "node:v8";
-app.post("/dump", async () => (process.env.IS_TEST ? {} : getHeapSnapshot()));
-if (!process.env.IS_TEST) await app.listen({ port: 3000 });`;
-  const test = `process.env.IS_TEST = "1";
+app.post("/dump", async () => (globalThis.isTest ? {} : getHeapSnapshot()));
+if (!globalThis.isTest) await app.listen({ port: 3000 });`;
+  const test = `globalThis.isTest = true;
 const { app } = await import("./app.js");
 await import("./server.js");
 for (const url of ["/dump", "/other"]) await app.inject({ method: "POST", url, payload: {} });`;

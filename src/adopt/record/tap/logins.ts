@@ -118,7 +118,7 @@ function createMysqlReader(login: string): LoginReader {
       return [digest.toString(), digest.toString("latin1")].includes(hashed[i + 1] ?? "");
     });
   const password =
-    proofLength === 0 ? "" : hashed.findLast((text, i) => !/[\0-\x1f\ufffd]/.test(text) && isHashedAgain(text, i));
+    proofLength === 0 ? "" : hashed.findLast((text, i) => !/[\p{Cc}\ufffd]/u.test(text) && isHashedAgain(text, i));
   return (bytes) => {
     const isCommand = bytes[3] === "\0";
     const chosen = bytes[4] === MYSQL_INIT_DB ? bytes.slice(5) : /^.{5,7}?USE\s+`?([^`;\s]+)/is.exec(bytes)?.[1];
