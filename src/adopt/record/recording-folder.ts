@@ -37,7 +37,7 @@ const manifestSchema = z.object({
 
 export type Manifest = z.output<typeof manifestSchema>;
 
-/** @returns an empty folder, by its absolute path. It takes the place of an earlier attempt that nobody has edited. */
+/** @returns an empty folder, by its absolute path. It takes the place of an earlier attempt that is unedited. */
 export function createAttempt(): string {
   mkdirSync(HOME, { recursive: true, mode: 0o700 });
   chmodSync(HOME, 0o700);
@@ -61,7 +61,7 @@ export function reopenLatest(): { readonly folder: string; readonly isComplete: 
     throw new ScenarioError({
       code: "RECORD",
       file: HOME,
-      message: "There is no recording to replay.",
+      message: "No recording was found to replay.",
       expected: "faultline record -- npm test",
     });
   const isComplete = readManifest(latest)?.isComplete === true;

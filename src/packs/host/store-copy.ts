@@ -101,7 +101,7 @@ export class Wire {
   }
 }
 
-/** Deriving a key is slow on purpose, and each copy logs in anew. */
+/** Deriving a key is slow on purpose, and each copy logs in again. */
 const saltedPasswords = new Map<string, Buffer>();
 
 /** The client's side of SCRAM (RFC 5802), without channel binding. */

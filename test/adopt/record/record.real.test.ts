@@ -138,7 +138,7 @@ it.each([
   [["--har", "none.har"], /none\.har RECORD: File not found/],
   [["--har", "package.json"], /RECORD: Invalid "log"/],
   [["--har", "a.har", "--host", "other"], /one of shop\.example, metrics\.example/],
-  [["--replay"], /no recording to replay/],
+  [["--replay"], /No recording was found/],
   [["--entry", "none.js", "--", "true"], /none\.js RECORD: The file of the service does not exist/],
   [["--", "no-such-program"], /cannot be started/],
   [

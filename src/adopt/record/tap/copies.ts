@@ -1,4 +1,4 @@
-// Has the stores of this process copied. A worker thread copies while this thread stands still, which holds the request.
+// Has the stores of this process copied. A worker thread copies while this thread is paused, which holds the request.
 import type { Socket } from "node:net";
 import { extname } from "node:path";
 import { MessageChannel, receiveMessageOnPort, Worker, type MessagePort } from "node:worker_threads";
