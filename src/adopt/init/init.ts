@@ -49,7 +49,10 @@ export async function initProject(options: InitOptions, terminal: Terminal): Pro
     throw new ScenarioError({ code: "INIT", file: folder, message, expected: "an existing or new folder" });
   }
   const found = findStack(folder, composeFiles);
-  if (found.nodes === undefined && hasServerPackage(folder)) return terminal.print(describeMissingStart(found.gaps));
+  if (found.nodes === undefined && hasServerPackage(folder)) {
+    terminal.print(describeMissingStart(found.gaps));
+    return;
+  }
   const packageFile = packageStep(folder, found.nodes !== undefined);
   const booted = found.nodes !== undefined && boots && !isDryRun ? await bootStack(found, folder, terminal) : undefined;
   const stack = booted?.stack ?? (found.nodes === undefined ? undefined : found);
