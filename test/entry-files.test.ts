@@ -1,0 +1,47 @@
+// Each top folder and each pack has one file that opens with a worked example.
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import { parse } from "yaml";
+import { createCatalog } from "../src/lab/catalog/catalog.ts";
+import { checkScenario } from "../src/lab/scenario/validate.ts";
+import { runScenario } from "../src/search/run-scenario.ts";
+
+const listFolders = (path: string): string[] =>
+  readdirSync(path, { withFileTypes: true }).flatMap((entry) => (entry.isDirectory() ? `${path}/${entry.name}` : []));
+
+/** The map names the entry file of each top folder, and of each pack that has no `pack.ts`. */
+const named = [
+  ...readFileSync("docs/internals/architecture.md", "utf8").matchAll(/\]\(\.\.\/\.\.\/(src\/[^)]+)\) \|/g),
+];
+const folders = [...listFolders("src"), ...listFolders("src/packs")].filter((path) => !/^src\/packs?$/.test(path));
+const entries = folders.map((folder) => {
+  const pack = `${folder}/pack.ts`;
+  const file = existsSync(pack) ? pack : named.find(([, path]) => path!.startsWith(`${folder}/`))?.[1];
+  const text = file === undefined ? "" : readFileSync(file, "utf8").replace(/^#!.*\n/, "");
+  const opening = /^(?:(?:\/\/|\/\*\*| \*).*\n)*/.exec(text)![0].replace(/^(?:\/\/|\/\*\*| \*\/?) ?/gm, "");
+  return { folder, opening };
+});
+
+it.each(entries)("$folder has an entry file that opens with an example", ({ opening }) => {
+  expect(opening).toMatch(/\bexample\b|\bSuppose\b/i);
+});
+
+describe("a scenario in an entry file", () => {
+  const scenarios = entries.flatMap(({ folder, opening }) => {
+    const text = /^ {2,}nodes:.*\n(?: {2,}.*\n)*/m.exec(opening)?.[0];
+    return text === undefined ? [] : { folder, text, input: { name: "example", ...(parse(text) as object) } };
+  });
+  /** The others need files of the reader's, or a server that is installed. */
+  const isSelfContained = (text: string): boolean =>
+    !/\.\/|command:|program: (postgres|mysql|mariadb|mongodb|redis-se)/.test(text);
+
+  it.each(scenarios.filter(({ text }) => isSelfContained(text)))("of $folder holds", async ({ input }) => {
+    const { result } = await runScenario(input as never, { seed: "1" });
+    expect(result.outcome).toBe("holds");
+  });
+
+  it.each(scenarios.filter(({ text }) => !isSelfContained(text)))("of $folder is valid", ({ input }) => {
+    const { problems } = checkScenario(input, createCatalog(), "file");
+    expect(problems.filter(({ code }) => code !== "SCENARIO_RUN_FILE")).toEqual([]);
+  });
+});
