@@ -112,9 +112,13 @@ async function prepareSearches(
   const searches = [];
   const lists = [];
   for (const loaded of scenarios) {
-    const { survey } = await runExclusively(() => surveyScenario(loaded));
+    const { survey, unsited } = await runExclusively(() => surveyScenario(loaded));
     lists.push(await runExclusively(() => findListSurvey(loaded)));
-    searches.push(new ScenarioSearch(loaded, survey).space.describe());
+    const { space } = new ScenarioSearch(loaded, survey);
+    const targeted = new Set(space.targets.map(({ site }) => site));
+    const forbidden = survey.sites.filter((site) => !targeted.has(site) && site.from !== site.to);
+    const unreachable = [...forbidden.map(({ name }) => `${name} (no fault is permitted there)`), ...unsited];
+    searches.push({ ...space.describe(), ...(unreachable.length > 0 && { unreachable }) });
   }
   const shared = sharePairs(lists);
   return searches.map((search, i) => ({ ...search, ...(shared[i] && { list: shared[i] }) }));
