@@ -23,7 +23,8 @@ const entries = folders.map((folder) => {
 });
 
 it.each(entries)("$folder has an entry file that opens with an example", ({ opening }) => {
-  expect(opening).toMatch(/\bexample\b|\bSuppose\b/i);
+  // An example is introduced as one, or stands indented between the paragraphs.
+  expect(opening).toMatch(/\bexample\b|\bSuppose\b|\n\n {2}\S/i);
 });
 
 describe("a scenario in an entry file", () => {

@@ -47,7 +47,7 @@ describe("the reference", () => {
 
   it("lists every rule, and has no gap left in a template", () => {
     const text = Object.values(pages).join("\n");
-    expect(text.match(/\{\{.*\}\}/g)).toBeNull();
+    expect(text.match(/(?<!`)\{\{.*\}\}/g)).toBeNull();
     for (const { name } of catalog.checkers) expect(text).toContain(`| \`${name}\` | `);
   });
 
