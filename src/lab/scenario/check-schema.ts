@@ -24,7 +24,7 @@ const optionsSchema = z.strictObject({
 
 type Options = z.input<typeof optionsSchema>;
 
-interface LevelOptions {
+export interface LevelOptions {
   readonly level?: IsolationLevel | undefined;
 }
 
