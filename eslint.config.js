@@ -250,6 +250,8 @@ export default defineConfig(
         fetch: "readonly",
         FormData: "readonly",
         Blob: "readonly",
+        atob: "readonly",
+        btoa: "readonly",
         clearTimeout: "readonly",
         clearInterval: "readonly",
       },

@@ -139,7 +139,7 @@ describe("the verdict of a search", () => {
 describe("a rule that is listed beside all, and judges nothing", async () => {
   const program = defineProgram("leads", (env) => env.observer.state("role", "leader"));
   const checks = ["all", "requests-end", { "at-most-one": { role: "leader" } }];
-  const scenario = defineScenario({ name: "quiet", nodes: [{ program }], duration: "1s", checks } as never);
+  const scenario = defineScenario({ name: "quiet", nodes: [{ program }], duration: "1s", checks });
   const { result } = await runScenario(scenario, { seed: "1" });
 
   it("leaves a command of single runs undecided, unless another of them judged it", () => {

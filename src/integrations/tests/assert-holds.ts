@@ -19,7 +19,8 @@ export function assertHolds(run: JudgedRun, rules?: readonly string[]): void {
   let failure: ScenarioFailure | undefined;
   if (rules === undefined) {
     const ended = requireListedRules(result);
-    if (ended.exitCode !== 0) failure = new ScenarioFailure({ ...finished, result: ended });
+    if (ended.exitCode !== 0)
+      failure = new ScenarioFailure(ended === result ? finished : { ...finished, result: ended });
   } else {
     const broken = rules.map((rule) => verdictOf(result, rule)).find(({ verdict }) => verdict !== "holds");
     if (broken !== undefined)

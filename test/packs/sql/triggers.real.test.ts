@@ -22,7 +22,7 @@ it("finds a race over a table that only a trigger changes", async () => {
     checks: ["serializable"],
   };
 
-  const { headlines } = await tryPairs(toLoadedScenario(scenario as never));
+  const { headlines } = await tryPairs(toLoadedScenario(scenario));
 
   expect(headlines).toContainEqual(expect.stringMatching(/(?=.*POST \/deposit)(?=.*POST \/double)/));
 });

@@ -24,6 +24,7 @@ export function parseCookieDate(text: string): number | undefined {
   if (day < 1 || year < 1601 || hour > 23 || minute > 59 || second > 59) return undefined;
   // eslint-disable-next-line no-restricted-globals -- The calendar reads no clock.
   const ms = Date.UTC(year, month, day, hour, minute, second);
+  // eslint-disable-next-line no-restricted-globals -- The same.
   const nextMonthMs = Date.UTC(year, month + 1);
   return ms < nextMonthMs ? ms : undefined;
 }

@@ -59,13 +59,14 @@ function findOpening(parts: Parts, at: number): Opening | undefined {
  */
 export function splitClauses(parts: Parts, names: readonly ClauseName[]): Clauses | undefined {
   const clauses: Clauses = { head: [] };
-  let current = clauses.head;
+  let current: Part[] = clauses.head;
   for (let at = 0; at < parts.length;) {
     const opening = findOpening(parts, at);
     if (opening !== undefined && names.includes(opening.name)) {
       const { name, length } = opening;
       if (clauses[name] !== undefined && name !== "other" && name !== "lock") return undefined;
-      current = clauses[name] ??= [];
+      current = clauses[name] ?? [];
+      clauses[name] = current;
       if (name !== "other") at += length;
       else current.push(parts[at++] as Part);
     } else current.push(parts[at++] as Part);
