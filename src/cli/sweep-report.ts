@@ -118,14 +118,22 @@ function faults(tally: RunStatistics): string[] {
   });
 }
 
+/** The events under the scenario's `sometimes`, and then those that every sweep counts. */
 function probes(tally: RunStatistics): string[] {
-  // Requests of the scenario itself come first.
-  const rows = [tally.sometimes, tally.probes].flatMap(sortRows);
-  const lines = rows
-    .filter(([, runs]) => runs > 0)
-    .map(([name, runs]) => `  ${pc.green("✓")} sometimes ${name}  ${pc.dim(`in ${plural(runs, "run")}`)}`);
-  const never = rows.filter(([, runs]) => runs === 0).map(([name]) => name);
-  return [...lines, ...(never.length === 0 ? [] : [`  ${pc.yellow("!")} in no run: ${never.join("; ")}`])];
+  const format = (label: string, name: string, runs: number): string =>
+    runs === 0
+      ? `  ${pc.yellow("!")} ${describeAbsence(name)}`
+      : `  ${pc.green("✓")} ${label}${name}  ${pc.dim(`in ${plural(runs, "run")}`)}`;
+  return [
+    ...sortRows(tally.sometimes).map(([name, runs]) => format("sometimes ", name, runs)),
+    ...sortRows(tally.probes).map(([name, runs]) => format("", name, runs)),
+  ];
+}
+
+/** `No node went down in any run.` for "a node went down". A name of another form is quoted. */
+function describeAbsence(name: string): string {
+  const [, event] = /^an? (.+)$/s.exec(name) ?? [];
+  return event === undefined ? `No run had "${name}".` : `No ${event} in any run.`;
 }
 
 function failures(told: ReportedSweep): string[] {

@@ -92,7 +92,9 @@ function textOf(trace: Trace, index: number, decoders: readonly Decoder[]): stri
   const record = trace.record(index);
   if (record.kind === "fault") {
     const kind = record.fields["kind"];
-    return typeof kind === "string" ? `fault ${record.fault} (${kind})` : `fault ${record.fault} ${record.phase}`;
+    if (typeof kind !== "string") return `fault ${record.fault} ${record.phase}`;
+    // A fault without an id is named after its kind.
+    return record.fault.startsWith(kind) ? `fault ${record.fault}` : `fault ${record.fault} (${kind})`;
   }
   // The time stands before it already.
   return describeMessage(trace, record, decoders) ?? recordText(record).replace(/^\S+ /, "");

@@ -57,7 +57,7 @@ describe.skipIf(!hasChromium)("the timeline in a browser", () => {
       await page.keyboard.press("c");
       steps.push(await page.innerText("#says"));
     }
-    expect(steps[0]).toMatch(/^10\.\d{3} s {1,2}n\d never gets .*: .*did not arrive/);
+    expect(steps[0]).toMatch(/^10\.\d{3} s {1,2}n\d never gets .*: the fault "cut" dropped it/);
     expect(steps[steps.length - 1]).toMatch(/^10\.000 s {1,2}the world cut \(partition\) starts: /);
     await page.keyboard.press("l");
     const link = page.url();

@@ -61,7 +61,7 @@ describe("the written page", () => {
       /^\d+ rules? had nothing to check, and why$/,
     );
     expect(all(document, "details.idle li").map(({ textContent }) => textContent)).toEqual(
-      idle.map(({ title, reason }) => `${title}: ${reason ?? ""}`),
+      idle.map(({ checker, reason }) => `${checker}: ${reason ?? ""}`),
     );
     expect(document.querySelector("details.idle")?.getAttributeNames()).toEqual(["class"]);
   });

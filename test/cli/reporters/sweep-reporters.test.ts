@@ -165,7 +165,7 @@ describe("a sweep in other formats", () => {
     expect(annotations).toHaveLength(2);
     expect(annotations[0]).toContain("file=scenarios/alpha.yaml");
     expect(annotations[0]).toContain("title=alpha%3A no-lost-ack (seeds 1..10)::Violated in 1 run.%0A");
-    expect(out.stdout).toContain("in no run: two led");
+    expect(out.stdout).toContain('No run had "two led".');
   });
 
   it("is a page, whose cells lead to the timelines that were written", async () => {

@@ -130,7 +130,7 @@ describe("the story of a run", () => {
       "11 +1 n3 takes no writes before the old primary is cut off for certain, or 0.231 s have passed.",
       "11.1 +1.1 The isolation device has cut n1 off.",
       "11.2 +1.2 Nobody confirms that n2 is cut off.",
-      "40 The network heals. n1 follows n3 after 0.100 s and is on the primary's chain after 0.300 s.",
+      "40 The network heals. n1 follows n3 after 0.100 s and replicates again after 0.300 s.",
       "40.2 n1 has transactions 4-1203 that the primary has not: these 1,200 are lost to the cluster, and kept in lost+found/2.",
       "40.2 n2 has transaction 4 that the primary has not: it is lost to the cluster, and kept in lost+found/2.",
     ]);

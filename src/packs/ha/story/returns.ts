@@ -80,7 +80,7 @@ function sentence(reported: readonly (readonly [string, Return])[]): string {
   const leaders = [...new Set(reported.map(([, { leader }]) => leader).filter((leader) => leader !== ""))];
   const words: Readonly<Record<Step, string>> = {
     follows: `${isOne ? "follows" : "follow"} ${list(leaders)}`,
-    streams: `${isOne ? "is" : "are"} on the primary's chain`,
+    streams: `${isOne ? "replicates" : "replicate"} again`,
     healthy: `${isOne ? "is" : "are"} healthy`,
   };
   const parts = STEPS.flatMap((step) => {
