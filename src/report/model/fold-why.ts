@@ -72,7 +72,7 @@ function textOf(trace: Trace, record: TraceRecord, decoders: readonly Decoder[])
     case "delivered":
       return `gets ${messageText(record, decoders, formatSeconds(record.time - trace.time(record.sent)))}`;
     case "dropped":
-      return `${lostText(decodeRecord(decoders, trace, record), record)}: ${record.fault === "" ? record.reason : `${record.reason}, by ${record.fault}`}`;
+      return lostText(decodeRecord(decoders, trace, record), record);
     case "duplicated":
       return `is sent ${record.type} once more`;
     case "state":
