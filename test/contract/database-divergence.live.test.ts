@@ -57,10 +57,11 @@ describe.for(CASES)("$name, $mode", (kind) => {
   });
 
   it("repairs a replica on which a statement did something else", async (t) => {
-    const { cluster, primary, replica, expectRepair, makeLikeDiffer, writeLike } = await start(t, kind.config, kind);
+    const { cluster, replica, expectRepair, makeLikeDiffer, writeLike } = await start(t, kind.config, kind);
     makeLikeDiffer(replica);
     await writeLike("like");
-    await expectRepair([replica], new RegExp(`differs from the copy of ${primary}`), ["a", "like"]);
+    const majority = IDS.filter((id) => id !== replica).join(" and ");
+    await expectRepair([replica], new RegExp(`differs from the copy of ${majority}`), ["a", "like"]);
     t.expect(await itemsOfFile(cluster.kept(replica)[0]!)).toEqual(["a"]);
   });
 
