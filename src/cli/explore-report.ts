@@ -60,8 +60,10 @@ export function exploreReport(report: ReportedSweep): string {
 function formatHead({ name, survey }: SweptScenario, { runs, sites = {} }: RunStatistics): string {
   const faults = Object.values(sites).reduce((sum, row) => Object.values(row).reduce((a, b) => a + b, sum), 0);
   const [from = 0, to = 0] = survey?.window ?? [];
+  const head = `${pc.bold(name)}  ${plural(runs, "run")}`;
+  if (faults === 0) return head;
   const facts = `${plural(faults, "fault")} at ${plural(Object.keys(sites).length, "site")}, from ${formatSeconds(from)} to ${formatSeconds(to)}`;
-  return `${pc.bold(name)}  ${plural(runs, "run")}  ${pc.dim(facts)}`;
+  return `${head}  ${pc.dim(facts)}`;
 }
 
 function formatUndecided(report: ReportedSweep, scenario: number): string[] {
@@ -196,6 +198,6 @@ function formatShrunk({ input, run, files, faultsBefore, runs, isMinimal }: Writ
     ...formatProblems(run, { hasTitle: true }).map((line) => `  ${line}`.trimEnd()),
     "",
     ...(files === undefined ? [] : [`  scenario ${files.scenario}`, `  report   ${html ?? ""}`]),
-    ...(files?.proof === undefined ? [] : [`  for real node ${files.proof} URL`]),
+    ...(files?.proof === undefined ? [] : [`  to see it on the real service, run: node ${files.proof} URL`]),
   ];
 }
