@@ -18,6 +18,8 @@ const HANG_MS = 180_000;
 
 const shared: ProjectConfig = {
   setupFiles: ["test/setup.ts"],
+  // Tests read what is printed, and the variable CI would colour it.
+  env: { NO_COLOR: "1" },
   // Processes, not worker threads: the drain calls process._tickCallback and the escape traps patch the globals of the process.
   pool: "forks",
   // Bounds on hangs: a busy machine takes several times as long as a quiet one.
