@@ -90,3 +90,20 @@ it("lets a new leader lift its fence by a lease from the members that it has jus
   const more = { faults, workload, checks: ["no-premature-unfence"], duration: "11900ms" };
   expect(await complaints({ ...config, halt }, more, "7007")).toEqual([]);
 });
+
+it("lets an adapter campaign while its leader's messages wait behind a stamp and a stuck disk", async () => {
+  const config = { buffer: "replicated", lock: "raft", announce: true, maxOffset: "1s" };
+  const found = await complaints(
+    {},
+    {
+      nodes: [{ program: "pos-adapter", count: 3, prefix: "pos", config }],
+      workload: [
+        { kind: "receipts", clients: 3, prefix: "till", target: "all", rate: "2/s", from: "1s", until: "12s" },
+      ],
+      faults: [{ kind: "disk-stuck", node: "any-follower", at: "4s", for: "8s" }],
+      checks: ["lease-disjointness"],
+      duration: "13s",
+    },
+  );
+  expect(found).toEqual([]);
+});

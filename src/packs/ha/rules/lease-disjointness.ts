@@ -33,7 +33,8 @@ class LeaseDisjointness implements CheckerFold {
   constructor(context: ClusterContext) {
     this.#context = context;
     if (context.cluster.runsOwnRaft) {
-      context.views.addStep(new VoterPromises(context));
+      // An adapter's messages may wait for its hybrid clock's disk, so a delivery does not show that its Raft has received them.
+      if (context.cluster.runsHaNode) context.views.addStep(new VoterPromises(context));
       context.views.addStep(new TransferLeases(context));
     }
     this.#leases = context.views.of(LEASES);
