@@ -8,6 +8,20 @@ export function chargeCpu(ms: number): void {
   sandbox.childCpuMs += ms;
 }
 
+/**
+ * Runs the turns of a real process, whose driver ends them at `limits.cpuPerEvent`. The kernel's limit in real time races with that one,
+ * so here it gives no verdict: the run is repeated with more time.
+ */
+export function takeChildTurns<T>(work: () => T): T {
+  const before = sandbox.isInChildTurns;
+  sandbox.isInChildTurns = true;
+  try {
+    return work();
+  } finally {
+    sandbox.isInChildTurns = before;
+  }
+}
+
 /** Runs work on the real machine. Its errors, such as a full disk, are no errors of the node: they end the run without a verdict. */
 export function onRealMachine<T>(work: () => T): T {
   if (sandbox.node === undefined) return work();

@@ -1,7 +1,7 @@
 // One boot of a command in a run: it gives the guest its turns, on the clocks and the disk of its node.
 import { getSystemErrorName, stripVTControlCharacters } from "node:util";
 import type { LineListener } from "../../sim/node/loader/start-process.ts";
-import { abortRun, chargeCpu, onRealMachine } from "../../sim/real-processes.ts";
+import { abortRun, chargeCpu, onRealMachine, takeChildTurns } from "../../sim/real-processes.ts";
 import { FailStopError, ProcessExit } from "../../system/ports/errors.ts";
 import type { Machine } from "../../system/ports/machine.ts";
 import type { NodeEnv, RunningProgram } from "../../system/ports/node.ts";
@@ -71,12 +71,8 @@ export class Guest implements RunningProgram {
   settle(): void {
     if (this.#isSettling || this.#isOver()) return;
     this.#isSettling = true;
-    const cpuLimitMs = this.#cpuMs + this.#options.cpuLimitMs;
     try {
-      while (!this.#isOver() && (this.#orders.length > 0 || this.#deadlineUs <= this.#readClock())) {
-        if (this.#cpuMs > cpuLimitMs) return this.#abortEndless();
-        for (const report of this.#runTurn()) if (!this.#isAborted) this.#handle(report);
-      }
+      takeChildTurns(() => this.#runTurns());
     } finally {
       this.#isSettling = false;
     }
@@ -107,6 +103,14 @@ export class Guest implements RunningProgram {
   #readClock(): number {
     const { clock } = this.#env;
     return BOOT_US + Math.floor(clock.monotonicMicros?.() ?? clock.monotonic() * 1_000);
+  }
+
+  #runTurns(): void {
+    const cpuLimitMs = this.#cpuMs + this.#options.cpuLimitMs;
+    while (!this.#isOver() && (this.#orders.length > 0 || this.#deadlineUs <= this.#readClock())) {
+      if (this.#cpuMs > cpuLimitMs) return this.#abortEndless();
+      for (const report of this.#runTurn()) if (!this.#isAborted) this.#handle(report);
+    }
   }
 
   #runTurn(): Report[] {

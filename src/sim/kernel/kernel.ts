@@ -351,6 +351,11 @@ export class Kernel {
     if (!isTimedOut) return;
     const node = sandbox.node ?? (this.#isInside ? (this.#latest?.name ?? "") : "");
     const facts = { node, timeUs: this.now };
+    if (sandbox.isInChildTurns) {
+      sandbox.isInChildTurns = false;
+      const message = `The real process of node "${node}" was still running after ${this.#timeoutMs} ms of real time at ${this.now} µs. Repeat the run on a less busy machine, or raise limits.cpuPerEvent in the scenario.`;
+      throw new KernelError("STARVED", message, facts);
+    }
     const start = `Code of node "${node}" did not return within`;
     if (cpuMs >= this.#hangMs) {
       const message = `${start} ${this.#hangMs} ms of CPU time at ${this.now} µs. If it is no endless loop, raise limits.cpuPerEvent in the scenario.`;

@@ -3,6 +3,7 @@ import { cpuUsage } from "node:process";
 import { Worker } from "node:worker_threads";
 import { describe, expect, it } from "vitest";
 import { Kernel, KernelError, type ExecutionContext, type KernelOptions } from "../../../src/sim/kernel/kernel.ts";
+import { chargeCpu, takeChildTurns } from "../../../src/sim/real-processes.ts";
 import { TraceWriter } from "../../../src/trace/trace-writer.ts";
 
 function makeKernel(options: Partial<Omit<KernelOptions, "trace">> = {}): Kernel {
@@ -272,6 +273,18 @@ describe("Kernel", () => {
       code: "STARVED",
       message: expect.stringMatching(/The process had only \d+ ms of CPU time/) as string,
     });
+  });
+
+  it("leaves the verdict on a real process that is still running to its own limit", async () => {
+    const kernel = makeKernel({ hangMs: 50 });
+    const nobodyWakes = new Int32Array(new SharedArrayBuffer(4));
+    const compute = (): unknown => {
+      chargeCpu(50);
+      return Atomics.wait(nobodyWakes, 0, 0, 60_000);
+    };
+    const handler = kernel.register(() => takeChildTurns(compute));
+    kernel.schedule(0, handler, 0, 0);
+    await expect(kernel.run(10)).rejects.toMatchObject({ code: "STARVED" });
   });
 
   it("blames the machine when only another thread of the process worked", async () => {

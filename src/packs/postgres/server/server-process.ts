@@ -1,6 +1,6 @@
 // One life of the program `postgres`: it joins the scheduler to the node's clocks, disk and TCP.
 import { isFinalId } from "../../../lab/scenario/nodes.ts";
-import { abortRun } from "../../../sim/real-processes.ts";
+import { abortRun, takeChildTurns } from "../../../sim/real-processes.ts";
 import type { Connection } from "../../../sim/tcp/connection.ts";
 import { Hosts } from "../../../sim/tcp/hosts.ts";
 import { tcp } from "../../../sim/tcp/tcp-stack.ts";
@@ -185,7 +185,7 @@ export class ServerProcess implements RunningProgram {
 
   #runTurns(): number {
     try {
-      return this.#scheduler.settle();
+      return takeChildTurns(() => this.#scheduler.settle());
     } catch (error) {
       if (!(error instanceof EndlessTurn)) throw error;
       this.onProcessEnd();

@@ -47,6 +47,8 @@ class Sandbox implements Interceptor {
   failure: Error | undefined;
   /** CPU time of real processes for which this thread waited, ms. The time limits count it as the thread's own. */
   childCpuMs = 0;
+  /** True while a real process takes turns under its own limit on CPU time. A timeout leaves it set. */
+  isInChildTurns = false;
   /** Formatters of the full stacks of errors whose `stack` was shortened for a hosted program. */
   readonly fullStacks = new WeakMap<object, (shown: string) => string>();
   /** Present from the first start of a Node.js file until the last {@link dispose}. */
