@@ -1,0 +1,173 @@
+// Finds the leader of a cluster from its records, also if no node says that it leads.
+//
+// There are three kinds of *evidence*, from strong to weak:
+//
+//   role              a node has the state role=leader or role=primary
+//   acknowledgements  clients ask several nodes, and one at a time acknowledges their writes
+//   messages          one node takes part in clearly more messages between members than any other
+import type { TraceListener } from "./listeners.ts";
+import type { Plain } from "./plain.ts";
+import type { CompleteRecord, InvokeRecord, Micros, RecordId, SentRecord, StateRecord, TraceRecord } from "./record.ts";
+
+export type LeaderEvidence = "role" | "acknowledgements" | "messages";
+
+/** A time in which a node seems to lead. The spans of two nodes overlap while both acknowledge writes. */
+export interface LeaderSpan {
+  readonly node: string;
+  readonly from: Micros;
+  readonly to: Micros;
+}
+
+const LEADING_ROLES = ["leader", "primary", "master"];
+const READS = ["read", "get"];
+/** Messages count for so long. It spans the usual intervals of heartbeats. */
+const RECENT: Micros = 1_500_000;
+/** In a star of three nodes, the hub has twice the messages of the others. */
+const HUB_RATIO = 1.4;
+const MESSAGES_MIN = 4;
+const ACKNOWLEDGEMENTS_MIN = 8;
+/** Without a leader, most acknowledgements come from another node than the one before. */
+const CHANGES_PER_ACKNOWLEDGEMENT_MAX = 0.15;
+
+/** A write that a node acknowledged. */
+export interface Acknowledgement {
+  readonly node: string;
+  readonly beganAt: Micros;
+  readonly time: Micros;
+}
+
+export class LeaderWatch implements TraceListener {
+  readonly triggers: readonly string[];
+  readonly acknowledgements: Acknowledgement[] = [];
+  readonly #members: ReadonlySet<string>;
+  /** The nodes that claim to lead, with their terms, in the order of their claims. */
+  readonly #claims = new Map<string, number>();
+  readonly #writes = new Map<RecordId, InvokeRecord>();
+  /** The nodes to which clients sent writes. */
+  readonly #asked = new Set<string>();
+  readonly #messages: SentRecord[] = [];
+  #hasRoles = false;
+
+  /** @param options.readsMessages  False saves time where stronger evidence is certain. */
+  constructor(members: readonly string[], { readsMessages = true } = {}) {
+    this.#members = new Set(members);
+    this.triggers = ["state:role", "state:process", "invoke", "complete", ...(readsMessages ? ["sent"] : [])];
+  }
+
+  on(record: TraceRecord): void {
+    if (record.kind === "sent") this.#onSent(record);
+    else if (record.kind === "state") this.#onState(record);
+    else if (record.kind === "invoke" && isWrite(record)) this.#writes.set(record.id, record);
+    else if (record.kind === "complete") this.#onComplete(record);
+  }
+
+  /** The strongest evidence that the records so far have; `undefined` for a cluster without a leader. */
+  findEvidence(now: Micros): LeaderEvidence | undefined {
+    if (this.#hasRoles) return "role";
+    const all = this.acknowledgements;
+    const changes = all.filter(({ node }, i) => i > 0 && node !== all[i - 1]?.node).length;
+    const isExclusive = all.length >= ACKNOWLEDGEMENTS_MIN && changes <= CHANGES_PER_ACKNOWLEDGEMENT_MAX * all.length;
+    if (isExclusive && this.#asked.size > 1) return "acknowledgements";
+    return this.findLeader("messages", now) === undefined ? undefined : "messages";
+  }
+
+  /** The node that leads now by this evidence, if one does. */
+  findLeader(evidence: LeaderEvidence, now: Micros): string | undefined {
+    if (evidence === "acknowledgements") return this.acknowledgements.at(-1)?.node;
+    if (evidence === "role") return [...this.#claims].sort(([, a], [, b]) => a - b).at(-1)?.[0];
+    const [first, second] = this.#rankByMessages(now);
+    if (first === undefined || first.count < MESSAGES_MIN) return undefined;
+    return first.count >= HUB_RATIO * (second?.count ?? 0) ? first.node : undefined;
+  }
+
+  #rankByMessages(now: Micros): { readonly node: string; readonly count: number }[] {
+    this.#messages.splice(0, this.#messages.findLastIndex(({ time }) => time < now - RECENT) + 1);
+    const counts = new Map<string, number>();
+    for (const { node, to } of this.#messages)
+      for (const end of [node, to]) counts.set(end, (counts.get(end) ?? 0) + 1);
+    return [...counts].map(([node, count]) => ({ node, count })).sort((a, b) => b.count - a.count);
+  }
+
+  #onSent(record: SentRecord): void {
+    const { node, to, type } = record;
+    const isUpkeep = type.startsWith("tcp.") && type !== "tcp.data";
+    if (!isUpkeep && node !== to && this.#members.has(node) && this.#members.has(to)) this.#messages.push(record);
+  }
+
+  #onState({ node, key, value, fields }: StateRecord): void {
+    if (!this.#members.has(node) || (key !== "role" && (key !== "process" || value !== "down"))) return;
+    this.#claims.delete(node);
+    if (key !== "role" || !LEADING_ROLES.includes(value.toLowerCase())) return;
+    this.#hasRoles = true;
+    this.#claims.set(node, Number(fields["term"]) || 0);
+  }
+
+  #onComplete(record: CompleteRecord): void {
+    const invoke = this.#writes.get(record.invoke);
+    this.#writes.delete(record.invoke);
+    const node = invoke && (readServer(invoke.value) ?? readServer(record.value));
+    if (invoke === undefined || node === undefined) return;
+    this.#asked.add(node);
+    if (record.outcome === "ok") this.acknowledgements.push({ node, beganAt: invoke.time, time: record.time });
+  }
+}
+
+/** False for the operations that a history knows as reads. */
+export function isWrite({ name }: InvokeRecord): boolean {
+  return !READS.includes(name);
+}
+
+/** The server that the value of an `invoke` or a `complete` names. */
+export function readServer(value: Plain): string | undefined {
+  const node = typeof value === "object" && value !== null ? (value as Readonly<Record<string, Plain>>)["node"] : null;
+  return typeof node === "string" ? node : undefined;
+}
+
+/** Interval at which a whole run is searched for its hub. */
+const SAMPLE: Micros = 250_000;
+
+/**
+ * Infers who led when, for a run whose nodes have no roles. The time before the first fault decides the evidence, if it shows any.
+ *
+ * @returns `undefined` for a cluster without a leader, and for one with roles.
+ */
+export function inferLeaders(
+  records: Iterable<TraceRecord>,
+  members: readonly string[],
+): { readonly evidence: LeaderEvidence; readonly spans: readonly LeaderSpan[] } | undefined {
+  const watch = new LeaderWatch(members);
+  const hubs: { readonly node: string; readonly time: Micros }[] = [];
+  let beforeFaults: LeaderEvidence | "none" | undefined;
+  let sampledAt: Micros = 0;
+  for (const record of records) {
+    const { time } = record;
+    if (record.kind === "fault" && beforeFaults === undefined) beforeFaults = watch.findEvidence(time) ?? "none";
+    if (time >= sampledAt + SAMPLE) {
+      sampledAt = time;
+      const node = watch.findLeader("messages", time);
+      if (node !== undefined) hubs.push({ node, time });
+    }
+    watch.on(record);
+  }
+  const inAll = watch.findEvidence(sampledAt);
+  // A cut makes a hub of some node in any cluster, so only the time without faults can show that the hub leads.
+  const evidence = inAll === "role" || inAll === "acknowledgements" ? inAll : (beforeFaults ?? inAll);
+  if (evidence === undefined || evidence === "none" || evidence === "role") return undefined;
+  return { evidence, spans: joinMoments(evidence === "messages" ? hubs : watch.acknowledgements) };
+}
+
+/** Joins the moments of each node that lie close together. */
+function joinMoments(moments: readonly { readonly node: string; readonly time: Micros }[]): LeaderSpan[] {
+  const spans: { readonly node: string; readonly from: Micros; to: Micros }[] = [];
+  const latest = new Map<string, (typeof spans)[number]>();
+  for (const { node, time } of moments) {
+    const span = latest.get(node);
+    if (span !== undefined && time - span.to <= RECENT) span.to = time;
+    else {
+      const begun = { node, from: time, to: time };
+      latest.set(node, begun);
+      spans.push(begun);
+    }
+  }
+  return spans;
+}
