@@ -2,8 +2,9 @@
  * Sockets that keep the bounds of their messages: UDP, Unix datagrams and pairs of packets, and netlink. The name server is reached in
  * this way too.
  *
- * Models: connected sockets, which learn of a closed port, truncation, and the loss of datagrams for a full buffer.
- * Omits: multicast, broadcast, control messages of IP, and datagrams of more than 32 KB to another machine.
+ * Models: connected sockets, which learn of a closed port, truncation, and the loss of datagrams for a full buffer. A multicast or a
+ * broadcast reaches its port on every machine.
+ * Omits: the membership of groups, control messages of IP, and datagrams of more than 32 KB to another machine.
  */
 #include "command.h"
 
@@ -99,8 +100,12 @@ static long send_to_port(struct file *socket, const struct msghdr *message, cons
   if (message->msg_name && message->msg_namelen > 0) error = parse_endpoint(socket, message->msg_name, message->msg_namelen, &to);
   if (error) return error;
   if (length > PAYLOAD_MAX) return -EMSGSIZE;
-  if (IN_MULTICAST(to.address) || to.address == INADDR_BROADCAST) lack("for multicast or broadcast");
   choose_port(socket);
+  if (is_group_address(to.address)) {
+    struct endpoint from = {settings.address, socket->local.port};
+    if (read_option(socket, IPPROTO_IP, IP_MULTICAST_LOOP)) deliver(from, (struct endpoint){settings.address, to.port}, payload->bytes, length);
+    to.address = INADDR_BROADCAST;
+  }
   if (is_own_address(to.address)) {
     if (!deliver((struct endpoint){find_source(socket, to.address), socket->local.port}, to, payload->bytes, length)) refuse(socket);
     return 0;

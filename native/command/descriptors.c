@@ -12,9 +12,8 @@
 #undef SYS_close_range
 #define SYS_close_range 436
 #define ONLY_MARKS 4
-/* The flags that F_SETFL changes, and Linux's default capacity of a pipe. */
+/* The flags that F_SETFL changes. */
 #define CHANGEABLE_FLAGS (O_APPEND | O_NONBLOCK)
-#define PIPE_BYTES 65536
 /* A message with one part. */
 #define WHOLE(bytes, length) (&(struct msghdr){.msg_iov = &(struct iovec){(void *)(bytes), length}, .msg_iovlen = 1})
 
@@ -45,7 +44,10 @@ void release_file(struct file *file) {
   ASSERT(file->references > 0);
   if (--file->references > 0) return;
   if (is_socket(file)) close_socket(file);
+  if (file->kind == FIFO) close_fifo(file);
+  if (file->kind == NOTIFIER) close_notifier(file);
   if (file->kind == REAL) {
+    if (file->area == OWN && (file->flags & O_ACCMODE) != O_RDONLY) notify(file->path, IN_CLOSE_WRITE);
     release_locks(file, file);
     KERNEL(close, file->real_fd);
   }
@@ -151,7 +153,8 @@ static long read_file(struct file *file, struct msghdr *message) {
     case EVENT: case TIMER: return read_counter(file, message->msg_iov);
     case SIGNALS: return read_signal_file(file, message->msg_iov);
     case RANDOM: return fill_random(message->msg_iov->iov_base, message->msg_iov->iov_len);
-    case NOTIFIER: return await_events(file, POLLIN, true);
+    case NOTIFIER: return read_notifier(file, message->msg_iov);
+    case FIFO: return read_fifo(file, message);
     default: return -EINVAL;
   }
 }
@@ -166,6 +169,7 @@ long write_file(struct file *file, const struct msghdr *message) {
   switch (file->kind) {
     case REAL: return write_real(file, message, -1);
     case STREAM: case DATAGRAM: case LISTENER: return write_socket(file, message, 0);
+    case FIFO: return write_fifo(file, message);
     case OUTPUT: return write_output(file, message);
     case EVENT: return message->msg_iovlen > 0 ? write_event(file, message->msg_iov) : 0;
     case RANDOM: return measure_parts(message);
@@ -200,6 +204,7 @@ SYSTEM_CALL(sendfile, int to, int from, int64_t *offset, size_t length) {
 
 /* Linux answers so for files that cannot be spliced, and Go and Rust then read and write. */
 CONSTANT_CALL(splice, -EINVAL)
+CONSTANT_CALL(tee, -EINVAL)
 
 static long set_flags(struct file *file, int flags) {
   file->flags = (file->flags & ~CHANGEABLE_FLAGS) | (flags & CHANGEABLE_FLAGS);
@@ -220,7 +225,7 @@ SYSTEM_CALL(fcntl, int fd, int command, long argument) {
       return set_flags(file, argument);
     case F_GETLK: case F_SETLK: case F_SETLKW: case F_OFD_GETLK: case F_OFD_SETLK: case F_OFD_SETLKW:
       return control_lock(file, command, (struct flock *)argument);
-    case F_GETPIPE_SZ: case F_SETPIPE_SZ: return file->kind == STREAM && file->family == AF_UNSPEC ? PIPE_BYTES : -EBADF;
+    case F_GETPIPE_SZ: case F_SETPIPE_SZ: return file->kind == FIFO || (file->kind == STREAM && file->family == AF_UNSPEC) ? PIPE_BYTES : -EBADF;
     case F_ADD_SEALS: case F_GET_SEALS: return file->kind == REAL ? KERNEL(fcntl, file->real_fd, command, argument) : -EINVAL;
     /* nginx names the receiver of signals for input, and never waits for one. */
     case F_SETOWN: return 0;
@@ -230,7 +235,7 @@ SYSTEM_CALL(fcntl, int fd, int command, long argument) {
 
 static long count_unread(const struct file *file, int *into) {
   if (file->kind == REAL) return KERNEL(ioctl, file->real_fd, FIONREAD, into);
-  *into = file->kind == DATAGRAM ? measure_next_datagram(file) : count_bytes(&file->input);
+  *into = file->kind == DATAGRAM ? measure_next_datagram(file) : count_bytes(file->kind == FIFO ? &file->peer->input : &file->input);
   return 0;
 }
 

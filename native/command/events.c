@@ -1,7 +1,7 @@
 /*
- * Files that only report events: eventfd, timerfd and inotify.
+ * Files that only report events: eventfd and timerfd.
  *
- * Omits: the upper bound of an eventfd's counter, and events of inotify. Only a path that cannot change may be watched.
+ * Omits: the upper bound of an eventfd's counter.
  */
 #include "command.h"
 #include <sys/eventfd.h>
@@ -73,19 +73,3 @@ SYSTEM_CALL(timerfd_settime, int fd, int flags, const struct itimerspec *next, s
   announce_change(timer);
   return 0;
 }
-
-SYSTEM_CALL(inotify_init1, int flags) { return give_descriptor(create_file(NOTIFIER, flags), flags); }
-SYSTEM_CALL(inotify_init, void) { return sys_inotify_init1(0); }
-
-SYSTEM_CALL(inotify_add_watch, int fd, const char *path) {
-  struct file *notifier = find_file(fd);
-  if (!notifier || notifier->kind != NOTIFIER) return notifier ? -EINVAL : -EBADF;
-  struct place place;
-  long error = resolve_path(AT_FDCWD, path, true, &place);
-  if (!error) error = KERNEL(access, place.real, F_OK);
-  if (error) return error;
-  if (place.area == OWN) lack("for %s, which can change", place.path);
-  return ++notifier->count;
-}
-
-CONSTANT_CALL(inotify_rm_watch, 0)

@@ -2,11 +2,12 @@
  * The content of real files.
  *
  * Models: reads and writes that take no time, and syncs that wait for the simulated disk. A power loss undoes the writes that no sync
- * has covered (core/power.c), whichever process made them.
- * Omits: direct and asynchronous I/O, and holes that the guest can see. Writes through a shared mapping are durable at once.
+ * has covered (core/power.c), whichever process made them. pages.c does the same for mappings.
+ * Omits: direct and asynchronous I/O, and holes that the guest can see.
  */
 #include "command.h"
 #include <linux/falloc.h>
+#include <stdio.h>
 #include <sys/mman.h>
 
 /* The flags of open that reach the real kernel, and those that F_GETFL does not return. */
@@ -24,6 +25,52 @@ static struct file *adopt(long real_fd, int flags, enum area area) {
   return file;
 }
 
+/* Finds the guest's path of an own file, also after a rename. Returns NULL for a file that was removed. */
+static const char *find_own_path(int real_fd, char real[PATH_MAX]) {
+  char link[32];
+  struct stat status;
+  snprintf(link, sizeof link, "/proc/self/fd/%d", real_fd);
+  long length = KERNEL(readlink, link, real, PATH_MAX - 1);
+  if (length < 0 || KERNEL(fstat, real_fd, &status) < 0 || status.st_nlink == 0) return NULL;
+  real[length] = 0;
+  return find_rest(real, settings.root);
+}
+
+void report_loss(int real_fd, int64_t bytes) {
+  char real[PATH_MAX];
+  const char *path = bytes > 0 ? find_own_path(real_fd, real) : NULL;
+  if (path) report((struct message){.type = LOSES, .x = bytes, .length = strlen(path)}, path);
+}
+
+/* Makes the logged writes to an own file durable. */
+long sync_real(int real_fd) {
+  char real[PATH_MAX];
+  current->synced_path = find_own_path(real_fd, real);
+  return sync_file(real_fd);
+}
+
+/* Makes all writes to an own file durable, also those through a mapping. */
+static long sync_own(const struct file *file) {
+  current->synced_path = file->path;
+  long error = sync_file(file->real_fd);
+  if (!error) save_pages(file->real_fd);
+  return error;
+}
+
+static void note_shrinking(const struct file *file) {
+  note_truncation(file->real_fd);
+  save_pages(file->real_fd);
+}
+
+/* Such a file has new content at each open. */
+static long open_generated(const char *text, size_t length, int flags) {
+  long real_fd = KERNEL(memfd_create, "generated", 0);
+  struct file *file = adopt(real_fd, O_RDONLY, DEVICE);
+  if (!file) return real_fd;
+  KERNEL(pwrite64, real_fd, text, length, 0);
+  return give_descriptor(file, flags);
+}
+
 long open_path(int folder, const char *path, int flags, mode_t mode) {
   /* Only some file systems have it. */
   if ((flags & O_TMPFILE) == O_TMPFILE) return -EOPNOTSUPP;
@@ -33,17 +80,23 @@ long open_path(int folder, const char *path, int flags, mode_t mode) {
   if (error) return error;
   if (find_file_by_path(place.path)) return give_descriptor(find_file_by_path(place.path), flags);
   if (strcmp(place.path, "/dev/urandom") == 0 || strcmp(place.path, "/dev/random") == 0) return give_descriptor(create_file(RANDOM, flags), flags);
+  char text[GENERATED_BYTES];
+  size_t length = generate_file(place.path, text);
+  if (length > 0) return open_generated(text, length, flags);
   bool is_new = flags & O_CREAT && KERNEL(access, place.real, F_OK) < 0;
   bool writes = (flags & O_ACCMODE) != O_RDONLY || flags & O_TRUNC || is_new;
   if (writes && place.area != OWN && (place.area != DEVICE || is_new)) return -EROFS;
   int real_flags = (flags & REAL_FLAGS) | O_NOFOLLOW | (place.area == OWN ? O_NOATIME : 0);
   long real_fd = KERNEL(open, place.real, real_flags, mode & ACCESSPERMS & ~current->process->umask);
+  struct stat status;
+  if (real_fd == -ENXIO && KERNEL(lstat, place.real, &status) == 0 && is_fifo_mode(status.st_mode)) return open_fifo(status.st_ino, flags);
   struct file *file = adopt(real_fd, flags, place.area);
   if (!file) return real_fd;
   strcpy(file->path, place.path);
-  if (is_new) note_new_file(place.real);
-  if (flags & O_TRUNC) note_truncation(real_fd);
-  if (is_new || flags & O_TRUNC) note_change(file);
+  if (is_new) note_new_file(&place);
+  if (flags & O_TRUNC) note_shrinking(file);
+  if (is_new) note_time(file);
+  else if (flags & O_TRUNC) note_change(file);
   return give_descriptor(file, flags);
 }
 
@@ -72,7 +125,7 @@ long write_real(struct file *file, const struct msghdr *message, int64_t offset)
   if (written < 0) return written;
   note_change(file);
   /* O_SYNC includes this bit. */
-  long error = file->flags & O_DSYNC ? sync_file(file->real_fd) : 0;
+  long error = file->flags & O_DSYNC ? sync_own(file) : 0;
   return error ? error : written;
 }
 
@@ -121,7 +174,7 @@ SYSTEM_CALL(lseek, int fd, int64_t offset, int whence) {
 SYSTEM_CALL(fsync, int fd) {
   struct file *file;
   long error = use_real(fd, -EINVAL, &file);
-  return error ? error : file->area == OWN ? sync_file(file->real_fd) : 0;
+  return error ? error : file->area == OWN ? sync_own(file) : 0;
 }
 
 SYSTEM_CALL(fdatasync, int fd) { return sys_fsync(fd); }
@@ -129,8 +182,10 @@ SYSTEM_CALL(fdatasync, int fd) { return sys_fsync(fd); }
 /* Unlike with fsync, the writes of other threads during the wait are covered too. */
 SYSTEM_CALL(syncfs, void) {
   long error = await_disk();
-  if (!error) write_back();
-  return error;
+  if (error) return error;
+  write_back();
+  save_pages_older_than(0);
+  return 0;
 }
 
 SYSTEM_CALL(sync, void) {
@@ -145,7 +200,7 @@ static long resize(int fd, int64_t size, bool may_shrink) {
   if (!error) error = KERNEL(fstat, file->real_fd, &status);
   if (error || (size <= status.st_size && !may_shrink)) return error;
   if ((error = KERNEL(ftruncate, file->real_fd, size))) return error;
-  if (size < status.st_size) note_truncation(file->real_fd);
+  if (size < status.st_size) note_shrinking(file);
   note_change(file);
   return 0;
 }

@@ -4,7 +4,7 @@
  * The real order of a listing depends on the file system and on earlier runs, so names are sorted. /app lists only what the scenario
  * names: Python reads the folder of its script, and any new file there would change the run.
  *
- * Omits: named pipes and device files.
+ * Omits: device files.
  */
 #include "command.h"
 #include <dirent.h>
@@ -23,24 +23,39 @@ SYSTEM_CALL(mkdirat, int folder, const char *path, mode_t mode) {
   struct place place;
   long error = resolve_own(folder, path, -EEXIST, &place);
   if (!error) error = KERNEL(mkdir, place.real, (mode & ~current->process->umask) | S_IRWXU);
-  if (!error) note_new_file(place.real);
+  if (!error) note_new_file(&place);
   return error;
 }
 
 SYSTEM_CALL(unlinkat, int folder, const char *path, int flags) {
   struct place place;
   long error = resolve_own(folder, path, -EROFS, &place);
-  return error ? error : KERNEL(unlinkat, AT_FDCWD, place.real, flags);
+  if (!error) error = KERNEL(unlinkat, AT_FDCWD, place.real, flags);
+  if (!error) notify(place.path, IN_DELETE | (flags & AT_REMOVEDIR ? IN_ISDIR : 0));
+  return error;
+}
+
+/* fifos.c explains the real type of a named pipe. Any other type needs privileges, or has a call of its own. */
+SYSTEM_CALL(mknodat, int folder, const char *path, mode_t mode) {
+  struct place place;
+  long error = S_ISFIFO(mode) ? resolve_own(folder, path, -EEXIST, &place) : -EPERM;
+  if (!error) error = KERNEL(mknod, place.real, S_IFSOCK | S_ISVTX | (mode & ACCESSPERMS & ~current->process->umask), 0);
+  if (!error) note_new_file(&place);
+  return error;
 }
 
 SYSTEM_CALL(renameat2, int from_folder, const char *from_path, int to_folder, const char *to_path, int flags) {
-  if (flags & ~RENAME_NOREPLACE) lack("with the flags 0x%x", flags);
+  /* Only some file systems have the other flags. */
+  if (flags & ~RENAME_NOREPLACE) return -EINVAL;
   struct place from, to;
   long error = resolve_own(from_folder, from_path, -EROFS, &from);
   if (!error) error = resolve_own(to_folder, to_path, -EROFS, &to);
   if (!error) error = KERNEL(renameat2, AT_FDCWD, from.real, AT_FDCWD, to.real, flags);
-  if (!error) rename_open_paths(from.path, to.path);
-  return error;
+  if (error) return error;
+  forget_plain_paths();
+  rename_open_paths(from.path, to.path);
+  notify_rename(from.path, &to);
+  return 0;
 }
 
 /* A second name for a mounted file would allow writing to it. */
@@ -48,7 +63,11 @@ SYSTEM_CALL(linkat, int from_folder, const char *from_path, int to_folder, const
   struct place from, to;
   long error = resolve_path(from_folder, from_path, flags & AT_SYMLINK_FOLLOW, &from);
   if (!error) error = resolve_own(to_folder, to_path, -EEXIST, &to);
-  return error ? error : from.area == OWN ? KERNEL(link, from.real, to.real) : -EXDEV;
+  if (!error) error = from.area == OWN ? KERNEL(link, from.real, to.real) : -EXDEV;
+  if (error) return error;
+  forget_plain_paths();
+  notify(to.path, IN_CREATE);
+  return 0;
 }
 
 /* The target may be any text, since only paths.c follows it. */
@@ -56,11 +75,14 @@ SYSTEM_CALL(symlinkat, const char *target, int folder, const char *path) {
   struct place place;
   long error = strlen(target) < PATH_BYTES ? resolve_own(folder, path, -EEXIST, &place) : -ENAMETOOLONG;
   if (!error) error = KERNEL(symlink, target, place.real);
-  if (!error) note_new_file(place.real);
-  return error;
+  if (error) return error;
+  forget_plain_paths();
+  note_new_file(&place);
+  return 0;
 }
 
 SYSTEM_CALL(mkdir, const char *path, mode_t mode) { return sys_mkdirat(AT_FDCWD, path, mode); }
+SYSTEM_CALL(mknod, const char *path, mode_t mode) { return sys_mknodat(AT_FDCWD, path, mode); }
 SYSTEM_CALL(unlink, const char *path) { return sys_unlinkat(AT_FDCWD, path, 0); }
 SYSTEM_CALL(rmdir, const char *path) { return sys_unlinkat(AT_FDCWD, path, AT_REMOVEDIR); }
 SYSTEM_CALL(rename, const char *from, const char *to) { return sys_renameat2(AT_FDCWD, from, AT_FDCWD, to, 0); }
@@ -91,6 +113,16 @@ static void sort_entries(struct dirent64 **entries, size_t count) {
   }
 }
 
+/* The real folder /proc/self/fd is empty. Programs close what it lists before an exec. */
+static void list_descriptors(struct buffer *into) {
+  for (int fd = 0; fd < current->process->descriptor_count; fd++) {
+    /* Four digits and a zero fit into the padding after the head of an entry. */
+    struct dirent64 entry = {.d_reclen = 24, .d_type = DT_LNK};
+    snprintf(entry.d_name, sizeof entry.d_name, "%d", fd);
+    if (find_file(fd)) append_bytes(into, &entry, entry.d_reclen);
+  }
+}
+
 /* Puts the whole listing into the folder's input. */
 static long read_listing(struct file *folder) {
   static struct buffer real, pointers;
@@ -100,6 +132,7 @@ static long read_listing(struct file *folder) {
   long length;
   while ((length = KERNEL(getdents64, folder->real_fd, part, sizeof part)) > 0) append_bytes(&real, part, length);
   if (length < 0) return length;
+  if (strcmp(folder->path, OWN_PROCESS "/fd") == 0) list_descriptors(&real);
   for (size_t at = 0; at < real.end;) {
     struct dirent64 *entry = (struct dirent64 *)(real.bytes + at);
     if (is_shown(folder, entry->d_name)) append_bytes(&pointers, &entry, sizeof entry);
@@ -113,7 +146,8 @@ static long read_listing(struct file *folder) {
     memset(&copy, 0, sizeof copy);
     copy.d_ino = copy.d_off = i + 1;
     copy.d_reclen = entries[i]->d_reclen;
-    copy.d_type = entries[i]->d_type;
+    /* A real socket may stand for a named pipe. */
+    copy.d_type = entries[i]->d_type == DT_SOCK ? DT_UNKNOWN : entries[i]->d_type;
     strcpy(copy.d_name, entries[i]->d_name);
     append_bytes(&folder->input, &copy, copy.d_reclen);
   }

@@ -82,11 +82,32 @@ static void describe_route(struct answer *answer, const struct interface *interf
   add_attribute(answer, RTA_PREFSRC, &(uint32_t){htonl(find_address(interface))}, sizeof(uint32_t));
 }
 
+/* A request for one link names its index, or has its name as an attribute. */
+static bool is_asked_link(const struct nlmsghdr *asked, const struct interface *interface) {
+  const struct ifinfomsg *link = NLMSG_DATA(asked);
+  int rest = IFLA_PAYLOAD(asked);
+  for (const struct rtattr *attribute = IFLA_RTA(link); RTA_OK(attribute, rest); attribute = RTA_NEXT(attribute, rest))
+    if (attribute->rta_type == IFLA_IFNAME) return strcmp(RTA_DATA(attribute), interface->name) == 0;
+  return link->ifi_index == interface->index;
+}
+
+static void answer_for_one_link(struct file *socket, const struct nlmsghdr *asked) {
+  struct answer answer = {.head = {NLMSG_HDRLEN, NLMSG_ERROR, 0, asked->nlmsg_seq, socket->local.address}};
+  FOR_EACH_INTERFACE(interface)
+    if (is_asked_link(asked, interface)) describe_link(&answer, interface);
+  if (answer.head.nlmsg_type == NLMSG_ERROR) add_bytes(&answer, &(struct nlmsgerr){-ENODEV, *asked}, sizeof(struct nlmsgerr));
+  queue_datagram(socket, (struct endpoint){0}, &answer, answer.head.nlmsg_len);
+}
+
 long answer_netlink(struct file *socket, const void *request, size_t length) {
   const struct nlmsghdr *asked = request;
   if (length < sizeof *asked) return -EINVAL;
   int type = asked->nlmsg_type;
   if (type != RTM_GETLINK && type != RTM_GETADDR && type != RTM_GETROUTE) lack("for the netlink request %d", type);
+  if (type == RTM_GETLINK && !(asked->nlmsg_flags & NLM_F_DUMP)) {
+    answer_for_one_link(socket, asked);
+    return 0;
+  }
   const struct answer empty = {.head = {NLMSG_HDRLEN, NLMSG_DONE, NLM_F_MULTI, asked->nlmsg_seq, socket->local.address}};
   const struct endpoint kernel = {0};
   FOR_EACH_INTERFACE(interface) {
@@ -125,6 +146,8 @@ static long describe_interface(const struct interface *interface, unsigned comma
     case SIOCGIFNAME: strcpy(request->ifr_name, interface->name); return 0;
     case SIOCGIFINDEX: request->ifr_ifindex = interface->index; return 0;
     case SIOCGIFFLAGS: request->ifr_flags = interface->flags; return 0;
+    /* Linux's default length of the queue, which `ip` prints. */
+    case SIOCGIFTXQLEN: request->ifr_qlen = 1000; return 0;
     case SIOCGIFMTU: request->ifr_mtu = interface->mtu; return 0;
     case SIOCGIFADDR: return write_ipv4(request, find_address(interface));
     case SIOCGIFNETMASK: return write_ipv4(request, NETWORK_MASK);

@@ -23,6 +23,8 @@
 #define LOW_BASE (1ul << 30)
 #define LOW_BYTES (1ul << 30)
 #define SEGMENTS_MAX 64
+/* The simulator empties it at each boot. */
+#define MEMORY_FOLDER "/shm"
 #define READ_WRITE (PROT_READ | PROT_WRITE)
 #define ANONYMOUS (MAP_PRIVATE | MAP_ANONYMOUS)
 
@@ -122,6 +124,8 @@ SYSTEM_CALL(mmap, long address, size_t length, int access, int flags, int fd, lo
   int real_fd = flags & MAP_ANONYMOUS ? -1 : file->real_fd;
   /* Only some file systems have it. */
   if (flags & MAP_SYNC) return -EOPNOTSUPP;
+  bool writes_file = real_fd >= 0 && flags & MAP_SHARED && access & PROT_WRITE && (file->flags & O_ACCMODE) == O_RDWR;
+  if (writes_file && file->area == OWN && !find_rest(file->path, MEMORY_FOLDER)) note_mapping(real_fd);
   if (flags & (MAP_FIXED | MAP_FIXED_NOREPLACE)) return KERNEL(mmap, address, length, access, flags, real_fd, offset);
   long at = flags & MAP_32BIT ? reserve_low(length) : reserve(address, length);
   if (at < 0) return at;
@@ -141,10 +145,9 @@ SYSTEM_CALL(madvise, long address, size_t length, int advice) {
   }
 }
 
-/* Writes through a mapping are durable at once, so only the time of the sync is left. */
 SYSTEM_CALL(msync, long address, size_t length, int flags) {
   long error = KERNEL(msync, address, length, MS_ASYNC);
-  return error || !(flags & MS_SYNC) ? error : await_disk();
+  return error || !(flags & MS_SYNC) ? error : sync_pages(address, length);
 }
 
 /* Reports every mapped page as resident, since the real answer depends on the load. */

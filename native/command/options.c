@@ -17,15 +17,31 @@ static const struct option {
     {IPPROTO_TCP, TCP_DEFER_ACCEPT, 0}, {IPPROTO_TCP, TCP_FASTOPEN, 0}, {IPPROTO_TCP, TCP_MAXSEG, 1448}, {IPPROTO_TCP, TCP_NOTSENT_LOWAT, 0},
     {IPPROTO_IP, IP_TOS, 0}, {IPPROTO_IP, IP_TTL, 64}, {IPPROTO_IP, IP_MTU_DISCOVER, IP_PMTUDISC_WANT}, {IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, 0},
     {IPPROTO_IPV6, IPV6_TCLASS, 0}, {IPPROTO_IPV6, IPV6_UNICAST_HOPS, 64},
-    /* Runtimes set these on every socket. They matter only with broadcast, multicast and urgent data, whose use ends the run. */
+    /* Runtimes set these on every socket. Urgent data ends the run, and datagrams.c explains broadcast and multicast. */
     {SOL_SOCKET, SO_BROADCAST, 0}, {SOL_SOCKET, SO_OOBINLINE, 0}, {IPPROTO_IP, IP_MULTICAST_ALL, 1}, {IPPROTO_IP, IP_MULTICAST_TTL, 1},
     {IPPROTO_IP, IP_MULTICAST_LOOP, 1}, {IPPROTO_IPV6, IPV6_MULTICAST_HOPS, 1}, {IPPROTO_IPV6, 29 /* IPV6_MULTICAST_ALL */, 1},
     /* glibc's resolver asks for more errors of ICMP than that of a closed port, and the network has no others. */
     {IPPROTO_IP, IP_RECVERR, 0}, {IPPROTO_IPV6, IPV6_RECVERR, 0},
     /* DNS servers ask for the address that a datagram was sent to. They go without it, and the machine has only one. */
     {IPPROTO_IP, IP_PKTINFO, 0}, {IPPROTO_IPV6, IPV6_RECVPKTINFO, 0},
+    /* Erlang and QUIC ask for these fields of a packet's header, and go without them too. */
+    {IPPROTO_IP, IP_RECVTOS, 0}, {IPPROTO_IP, IP_RECVTTL, 0}, {IPPROTO_IPV6, IPV6_RECVTCLASS, 0}, {IPPROTO_IPV6, IPV6_MTU_DISCOVER, IP_PMTUDISC_WANT},
+    /* The machine has one interface to the others, and every socket is a member of every group. */
+    {IPPROTO_IP, IP_MULTICAST_IF, 0}, {IPPROTO_IP, IP_ADD_MEMBERSHIP, 0}, {IPPROTO_IP, IP_DROP_MEMBERSHIP, 0}, {IPPROTO_IP, MCAST_JOIN_GROUP, 0},
+    {IPPROTO_IP, MCAST_LEAVE_GROUP, 0}, {IPPROTO_IPV6, IPV6_MULTICAST_IF, 0}, {IPPROTO_IPV6, IPV6_MULTICAST_LOOP, 1},
 };
 _Static_assert(COUNT(OPTIONS) <= OPTIONS_MAX, "each socket has room for all options");
+
+/* Programs use these for speed and statistics, and go on where a kernel lacks them. */
+static bool is_optional(int level, int name) {
+  switch (level) {
+    case SOL_SOCKET:
+      return name == SO_INCOMING_NAPI_ID || name == SO_INCOMING_CPU || name == SO_BUSY_POLL || name == SO_ZEROCOPY || name == SO_RCVBUFFORCE ||
+             name == SO_SNDBUFFORCE || name == SO_MARK || name == SO_COOKIE;
+    case IPPROTO_TCP: return name == TCP_INFO || name == TCP_CONGESTION || name == TCP_INQ || name == TCP_FASTOPEN_CONNECT || name == TCP_ULP;
+    default: return level == IPPROTO_UDP || level == SOL_NETLINK;
+  }
+}
 
 static size_t find_option(int level, int name) {
   for (size_t i = 0; i < COUNT(OPTIONS); i++)
@@ -60,6 +76,7 @@ SYSTEM_CALL(setsockopt, int fd, int level, int name, const void *value, socklen_
   struct file *socket = find_file(fd);
   long error = check_socket(socket, level);
   if (error) return error;
+  if (is_optional(level, name)) return -ENOPROTOOPT;
   if (level == SOL_SOCKET && (name == SO_RCVTIMEO || name == SO_SNDTIMEO)) {
     if (length < sizeof(struct timeval)) return -EINVAL;
     *(name == SO_RCVTIMEO ? &socket->read_timeout : &socket->write_timeout) = timeval_to_ns(*(const struct timeval *)value);
@@ -111,9 +128,7 @@ SYSTEM_CALL(getsockopt, int fd, int level, int name, void *into, socklen_t *leng
   if (level == SOL_SOCKET && name == SO_LINGER) return copy_value(&(struct linger){socket->resets_on_close, 0}, sizeof(struct linger), into, length);
   if (level == SOL_SOCKET && name == SO_PEERCRED)
     return copy_value(&(struct ucred){socket->peer ? socket->peer->owner : 0, GUEST_UID, GUEST_UID}, sizeof(struct ucred), into, length);
-  /* Programs use these for statistics and as probes, and go on without them. */
-  bool is_probe = (level == IPPROTO_TCP && (name == TCP_INFO || name == TCP_CONGESTION)) || (level == SOL_SOCKET && name == SO_INCOMING_NAPI_ID);
-  if (is_probe) return -ENOPROTOOPT;
+  if (is_optional(level, name)) return -ENOPROTOOPT;
   /* No packet has options of IP. */
   if (level == IPPROTO_IP && name == IP_OPTIONS) return *length = 0;
   return copy_value(&(int){read_number(socket, level, name)}, sizeof(int), into, length);

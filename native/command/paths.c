@@ -13,7 +13,13 @@
 
 /* Linux's MAXSYMLINKS. */
 #define LINKS_MAX 40
-#define OWN_PROCESS "/proc/self"
+#define PLAIN_PATHS_MAX 4096
+
+/* Hashes of paths that are known to be no link, each at the place of its low bits. They save a real call for each name of a path. */
+static uint64_t plain_paths[PLAIN_PATHS_MAX];
+
+/* Runs after each call that can put a link at a path. */
+void forget_plain_paths(void) { memset(plain_paths, 0, sizeof plain_paths); }
 
 /* Returns the part of a path after a folder, which is empty or begins with a slash, or NULL for a path elsewhere. */
 const char *find_rest(const char *path, const char *folder) {
@@ -50,6 +56,17 @@ static long read_link(struct place *place, char target[PATH_BYTES]) {
   locate(place);
   long length = KERNEL(readlink, place->real, target, PATH_BYTES - 1);
   if (length >= 0) target[length] = 0;
+  return length;
+}
+
+/* As read_link, with any negative result for a place that is no link. The links in /proc come and go without a call. */
+static long read_link_quickly(struct place *place, char target[PATH_BYTES]) {
+  uint64_t hash = 1;
+  for (const char *at = place->path; *at; at++) hash = mix_hash(hash, *at);
+  uint64_t *known = &plain_paths[hash % PLAIN_PATHS_MAX];
+  if (*known == hash) return -EINVAL;
+  long length = read_link(place, target);
+  if ((length == -EINVAL || length == -ENOENT) && !find_rest(place->path, "/proc")) *known = hash;
   return length;
 }
 
@@ -98,7 +115,7 @@ long resolve_path(int folder, const char *path, bool follows_last, struct place 
     if (is_dots) drop_last_name(into->path);
     else if (!is_dot && !append_name(into->path, name, length)) return -ENAMETOOLONG;
     name = rest;
-    long target_length = is_dot || is_dots || (!*rest && !follows_last) ? -EINVAL : read_link(into, target);
+    long target_length = is_dot || is_dots || (!*rest && !follows_last) ? -EINVAL : read_link_quickly(into, target);
     if (target_length < 0) continue;
     if (++links > LINKS_MAX) return -ELOOP;
     if (target_length + strlen(rest) >= sizeof pending) return -ENAMETOOLONG;
@@ -115,7 +132,7 @@ long resolve_path(int folder, const char *path, bool follows_last, struct place 
   return 0;
 }
 
-static void rename_path(char *path, const char *from, const char *to) {
+void rename_path(char *path, const char *from, const char *to) {
   char renamed[PATH_BYTES];
   const char *rest = find_rest(path, from);
   if (rest && snprintf(renamed, sizeof renamed, "%s%s", to, rest) < PATH_BYTES) strcpy(path, renamed);

@@ -44,6 +44,8 @@ static bool has_watched_events(const struct file *epoll) {
 static int list_basic_events(const struct file *file) {
   switch (file->kind) {
     case STREAM: case LISTENER: case DATAGRAM: return list_socket_events(file);
+    case FIFO: return list_fifo_events(file);
+    case NOTIFIER: return count_bytes(&file->input) > 0 ? POLLIN : 0;
     case EVENT: return POLLOUT | (file->count > 0 ? POLLIN : 0);
     case TIMER: return file->deadline <= now ? POLLIN : 0;
     case SIGNALS: return list_pending_signals() & file->count ? POLLIN : 0;

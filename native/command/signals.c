@@ -163,7 +163,7 @@ static bool is_restartable(const greg_t *registers) {
   switch (current->call) {
     case SYS_read: case SYS_readv: case SYS_write: case SYS_writev: case SYS_recvfrom: case SYS_recvmsg: case SYS_recvmmsg:
     case SYS_sendto: case SYS_sendmsg: case SYS_accept: case SYS_accept4: case SYS_connect: case SYS_wait4: case SYS_waitid:
-    case SYS_flock: case SYS_fcntl:
+    case SYS_flock: case SYS_fcntl: case SYS_open: case SYS_openat:
       return true;
     case SYS_futex: return registers[REG_R10] == 0;
     default: return false;

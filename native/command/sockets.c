@@ -18,6 +18,8 @@
 bool is_socket(const struct file *file) { return file->kind == STREAM || file->kind == LISTENER || file->kind == DATAGRAM; }
 bool is_loopback(uint32_t address) { return address >> IN_CLASSA_NSHIFT == IN_LOOPBACKNET; }
 bool is_own_address(uint32_t address) { return address == INADDR_ANY || address == settings.address || is_loopback(address); }
+/* Multicast, or broadcast, also that to the simulator's network 10.0.0.0/8. */
+bool is_group_address(uint32_t address) { return IN_MULTICAST(address) || address == INADDR_BROADCAST || address == (settings.address | IN_CLASSA_HOST); }
 static bool is_internet(const struct file *socket) { return socket->family == AF_INET || socket->family == AF_INET6; }
 /* Such a socket can have a port, and nothing can reach it. */
 static bool is_only_ipv6(const struct file *socket) { return socket->family == AF_INET6 && read_option(socket, IPPROTO_IPV6, IPV6_V6ONLY); }
@@ -109,7 +111,7 @@ static long bind_name(struct file *socket, const void *address, socklen_t length
   if (!place.real[0]) error = earlier ? -EEXIST : 0;
   else error = place.area == OWN ? KERNEL(mknod, place.real, S_IFSOCK | (ACCESSPERMS & ~current->process->umask), 0) : -EROFS;
   if (error) return error == -EEXIST ? -EADDRINUSE : error;
-  if (place.real[0]) note_new_file(place.real);
+  if (place.real[0]) note_new_file(&place);
   if (earlier) earlier->is_announced = false;
   strcpy(socket->path, place.path);
   socket->is_announced = true;
@@ -209,7 +211,7 @@ SYSTEM_CALL(bind, int fd, const void *address, socklen_t length) {
   if (socket->family == AF_UNIX) return bind_name(socket, address, length);
   if ((error = parse_endpoint(socket, address, length, &endpoint))) return error;
   if (socket->local.port != 0) return -EINVAL;
-  if (IN_MULTICAST(endpoint.address)) lack("for a multicast address");
+  if (socket->kind == DATAGRAM && is_group_address(endpoint.address)) endpoint.address = INADDR_ANY;
   if (!is_own_address(endpoint.address)) return -EADDRNOTAVAIL;
   if (endpoint.port != 0 && is_port_taken(socket, endpoint)) return -EADDRINUSE;
   socket->local = endpoint;

@@ -41,9 +41,11 @@ static struct inode *find_inode(const struct stat *status) {
 }
 
 /* The real file system may have given it the number of a removed file. */
-void note_new_file(const char *real) {
+void note_new_file(const struct place *place) {
   struct stat status;
-  if (KERNEL(lstat, real, &status) == 0) find_inode(&status)->number = 0;
+  if (KERNEL(lstat, place->real, &status) < 0) return;
+  find_inode(&status)->number = 0;
+  notify(place->path, IN_CREATE | (S_ISDIR(status.st_mode) ? IN_ISDIR : 0));
 }
 
 /* With a path, `fd` is AT_FDCWD. */
@@ -52,8 +54,12 @@ static long store_time(int fd, const char *real, struct timespec time) {
   return KERNEL(utimensat, fd, real, times, real ? AT_SYMLINK_NOFOLLOW : 0);
 }
 
+void note_time(const struct file *file) { store_time(file->real_fd, NULL, to_timespec(read_clock(CLOCK_REALTIME))); }
+
 void note_change(const struct file *file) {
-  if (file->area == OWN) store_time(file->real_fd, NULL, to_timespec(read_clock(CLOCK_REALTIME)));
+  if (file->area != OWN) return;
+  note_time(file);
+  notify(file->path, IN_MODIFY);
 }
 
 static struct timespec find_time(const struct stat *real, enum area area) {
@@ -64,6 +70,7 @@ static struct timespec find_time(const struct stat *real, enum area area) {
 /* The modes in /app depend on the mask with which it was checked out, and those of folders on the real parent. */
 static mode_t find_mode(mode_t real, enum area area) {
   if (area == APP) return (real & S_IFMT) | (real & S_IXUSR ? 0755 : 0644);
+  if (is_fifo_mode(real)) return S_IFIFO | (real & ACCESSPERMS);
   return S_ISDIR(real) ? real & ~S_ISGID : real;
 }
 
@@ -90,7 +97,7 @@ static long disguise(long result, struct stat *status, enum area area) {
 static long describe_file(const struct file *file, struct stat *into) {
   if (!file) return -EBADF;
   if (file->kind == REAL) return disguise(KERNEL(fstat, file->real_fd, into), into, file->area);
-  bool is_pipe = file->kind == OUTPUT || (file->kind == STREAM && file->family == AF_UNSPEC);
+  bool is_pipe = file->kind == OUTPUT || file->kind == FIFO || (file->kind == STREAM && file->family == AF_UNSPEC);
   memset(into, 0, sizeof *into);
   into->st_dev = 2;
   into->st_ino = 1 + (file - files);
@@ -150,7 +157,10 @@ SYSTEM_CALL(umask, mode_t mask) {
 }
 
 /* No program gains rights by its mode, and the owner keeps all rights to a folder (folders.c). */
-static mode_t limit_mode(mode_t mode, const struct stat *status) { return (mode & ~(S_ISUID | S_ISGID)) | (S_ISDIR(status->st_mode) ? S_IRWXU : 0); }
+static mode_t limit_mode(mode_t mode, const struct stat *status) {
+  if (S_ISSOCK(status->st_mode)) return (mode & ACCESSPERMS) | (status->st_mode & S_ISVTX);
+  return (mode & ~(S_ISUID | S_ISGID)) | (S_ISDIR(status->st_mode) ? S_IRWXU : 0);
+}
 
 SYSTEM_CALL(fchmodat, int folder, const char *path, mode_t mode) {
   struct place place;

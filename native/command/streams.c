@@ -7,8 +7,7 @@
  */
 #include "command.h"
 
-/* Linux's default capacity of a pipe, and its default for the buffer of a Unix socket (net.core.wmem_default). */
-#define PIPE_BYTES 65536
+/* Linux's default for the buffer of a Unix socket (net.core.wmem_default). */
 #define SOCKET_BYTES 212992
 
 /* The simulator numbers the connections that it accepts from 1, and the machine its own from here. */

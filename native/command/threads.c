@@ -167,7 +167,9 @@ void count_step(void) {
 }
 
 long await_disk(void) {
-  report((struct message){.type = SYNCS, .id = current->id}, NULL);
+  const char *path = current->synced_path ? current->synced_path : "";
+  report((struct message){.type = SYNCS, .id = current->id, .length = strlen(path)}, path);
+  current->synced_path = NULL;
   return block(&DISK_KEY, 1, NEVER);
 }
 
@@ -233,3 +235,10 @@ SYSTEM_CALL(sched_yield, void) {
 
 SYSTEM_CALL(gettid, void) { return current->id; }
 CONSTANT_CALL(set_robust_list, 0)
+
+/* musl asks this before it makes a robust mutex. The head of such a list has three words. */
+SYSTEM_CALL(get_robust_list, int id, void **head, size_t *size) {
+  *head = NULL;
+  *size = 3 * sizeof(long);
+  return 0;
+}

@@ -190,6 +190,8 @@ SYSTEM_CALL(timer_settime, int id, int flags, const struct itimerspec *next, str
   return 0;
 }
 
+CONSTANT_CALL(timer_getoverrun, 0)
+
 SYSTEM_CALL(timer_delete, int id) {
   struct timer *timer = find_timer(id);
   if (!timer) return -EINVAL;

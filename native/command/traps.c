@@ -101,15 +101,21 @@ static void trace_call(long number, const long *args, long result) {
               r[REG_RIP], r[REG_RBX], r[REG_RBP], r[REG_R12], r[REG_R13], r[REG_R14], r[REG_R15], call_hash);
 }
 
+/* The calls from process_madvise (Linux 5.10) on. Their callers have another way, since many kernels in use lack them. */
+#define OPTIONAL_CALLS_FROM 440
+
+static long refuse_optional_call(long a, long b, long c, long d, long e, long f) { return -ENOSYS; }
+
 static void on_system_call(int signal, siginfo_t *info, void *context) {
   greg_t *registers = enter(context);
   long number = current->call = info->si_syscall;
   const long args[] = {registers[REG_RDI], registers[REG_RSI], registers[REG_RDX], registers[REG_R10], registers[REG_R8], registers[REG_R9]};
   if (info->si_arch != AUDIT_ARCH_X86_64) lack("of another architecture");
-  if (number < 0 || number >= CALLS_MAX || !call_handlers[number]) lack("%s", "");
+  call_handler *handler = number >= OPTIONAL_CALLS_FROM ? refuse_optional_call : number >= 0 ? call_handlers[number] : NULL;
+  if (!handler) lack("%s", "");
   hash_call(number, registers);
   count_step();
-  long result = call_handlers[number](args[0], args[1], args[2], args[3], args[4], args[5]);
+  long result = handler(args[0], args[1], args[2], args[3], args[4], args[5]);
   end_use_of_file(current);
   registers[REG_RAX] = result;
   hash(result);

@@ -26,6 +26,7 @@ void take_orders(void) {
         turn_began_at = order.x;
         now = MAX(now, order.x);
         wall_offset = order.y;
+        save_pages_older_than(WRITE_BACK_AFTER);
         return;
       case ACCEPT: case CONNECTED: case RECEIVE: case HANG_UP: case BREAK: case THROTTLE: obey_stream_order(order, bytes); break;
       case DATAGRAM_IN: obey_datagram_order(order, bytes); break;
@@ -33,7 +34,10 @@ void take_orders(void) {
       case SIGNAL: signal_process(processes, order.a, (struct sender){.code = SI_USER}); break;
       case EXIT:
         now = MAX(now, order.x);
-        if (order.a) lose_power();
+        if (order.a) {
+          lose_power(report_loss);
+          lose_pages();
+        }
         end_process(0);
       default: ASSERT(!"a machine takes this order");
     }

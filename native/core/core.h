@@ -67,7 +67,7 @@ enum order {
 enum report {
   WAITS, LISTENS, SENDS, CLOSES, CONNECTS, SYNCS, LOGS, EXITED, BUSY, LACKS, CRASHED, ENDLESS, REFUSED,
   /* Only for native/command. */
-  UNLISTENS, SHUTS, KEEPS_ALIVE, BINDS, UNBINDS, DATAGRAM_OUT, ENDS,
+  UNLISTENS, SHUTS, KEEPS_ALIVE, BINDS, UNBINDS, DATAGRAM_OUT, ENDS, LOSES,
 };
 /* `length` bytes follow it, at most CHUNK. */
 struct message {
@@ -92,11 +92,15 @@ void remove_own_folder(const char *path);
 
 /* ---- power.c ---- */
 
+/* Linux's default for vm.dirty_expire_centisecs. */
+#define WRITE_BACK_AFTER (30 * SECOND)
+
 void note_write(int fd, int64_t offset, size_t length);
 void note_truncation(int fd);
 long sync_file(int fd);
 void write_back(void);
-void lose_power(void);
+/* `on_loss` may be NULL. It receives a descriptor of each written file, and the number of its bytes that were undone. */
+void lose_power(void (*on_loss)(int fd, int64_t bytes));
 
 /* ---- random.c ---- */
 

@@ -10,8 +10,6 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
-/* Linux's default for vm.dirty_expire_centisecs. */
-#define WRITE_BACK_AFTER (30 * SECOND)
 #define LOG_BYTES (32 << 20)
 #define DIRTY_FILES_MAX 1024
 
@@ -123,12 +121,16 @@ static void undo(const struct write *write, const char *saved) {
       KERNEL(pwrite64, fd, zeros, MIN((int64_t)sizeof zeros, end - at), at);
 }
 
-void lose_power(void) {
+void lose_power(void (*on_loss)(int fd, int64_t bytes)) {
+  int64_t lost[DIRTY_FILES_MAX] = {0};
   write_back_if_due();
   while (log_length > 0) {
     struct write write;
     memcpy(&write, undo_log + log_length - sizeof write, sizeof write);
     log_length -= sizeof write + write.saved;
-    if (write.number > dirty_files[write.file].synced) undo(&write, undo_log + log_length);
+    if (write.number <= dirty_files[write.file].synced) continue;
+    undo(&write, undo_log + log_length);
+    lost[write.file] += write.length;
   }
+  for (int i = 0; on_loss && i < dirty_file_count; i++) on_loss(dirty_files[i].fd, lost[i]);
 }

@@ -1,3 +1,4 @@
+import { findSoftware } from "../lab/catalog/lookups.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { pathsOf, settingsFor } from "./config/settings.ts";
@@ -13,8 +14,7 @@ export async function run(flags: FlagsOf<typeof VALIDATE>): Promise<number> {
   let scenarios: readonly LoadedScenario[];
   try {
     scenarios = await loadScenarios(paths, settings.checks);
-    // Errors in a plan may appear only when it is drawn.
-    for (const loaded of scenarios) await drawnWithPlace(loaded);
+    for (const loaded of scenarios) await checkWithPlace(loaded);
   } catch (error) {
     if (!json || !(error instanceof ScenarioError)) throw error;
     stderr.write(`${error.message}\n`);
@@ -28,8 +28,11 @@ export async function run(flags: FlagsOf<typeof VALIDATE>): Promise<number> {
   return 0;
 }
 
-async function drawnWithPlace(loaded: LoadedScenario): Promise<void> {
+/** Finds the errors that appear only when a plan is drawn, or when the program of a command is looked up. */
+async function checkWithPlace(loaded: LoadedScenario): Promise<void> {
   try {
+    for (const group of loaded.scenario.nodes)
+      if (group.command !== undefined) await findSoftware(loaded.scenario, group);
     if (loaded.scenario.plan !== undefined) (await import("../search/plan/random-plan.ts")).drawPlan(loaded, "1");
   } catch (error) {
     if (!(error instanceof ScenarioError) || loaded.source === undefined) throw error;

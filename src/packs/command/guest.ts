@@ -2,7 +2,7 @@
 import { getSystemErrorName, stripVTControlCharacters } from "node:util";
 import type { LineListener } from "../../sim/node/loader/start-process.ts";
 import { abortRun, chargeCpu, onRealMachine, takeChildTurns } from "../../sim/real-processes.ts";
-import { FailStopError, ProcessExit } from "../../system/ports/errors.ts";
+import { assert, FailStopError, ProcessExit } from "../../system/ports/errors.ts";
 import type { Machine } from "../../system/ports/machine.ts";
 import type { NodeEnv, RunningProgram } from "../../system/ports/node.ts";
 import type { Timer } from "../../system/ports/timers.ts";
@@ -14,6 +14,7 @@ import { DISK_MARK } from "../threaded/server-process.ts";
 import { decodeLog, SIGTERM, toMicros } from "../threaded/server.ts";
 import { nameSystemCall } from "../threaded/system-calls.ts";
 import type { Box } from "./host/box.ts";
+import { DATA_FOLDER } from "./host/root-files.ts";
 import { GuestNetwork } from "./network.ts";
 
 const EIO = 5;
@@ -48,7 +49,8 @@ export class Guest implements RunningProgram {
   /** `running` means that real processes exist. */
   #phase: "new" | "running" | "ended" = "new";
   #isSettling = false;
-  #isAborted = false;
+  /** True once a fault or a limit has ended it. The rest of its last turn then never happened. */
+  #isKilled = false;
   #deadlineUs = 0;
   #armedForUs = Infinity;
   #cpuMs = 0;
@@ -90,9 +92,14 @@ export class Guest implements RunningProgram {
     const { box } = this.#options;
     const wasRunning = this.#phase === "running";
     this.#phase = "ended";
+    this.#isKilled = true;
     if (!wasRunning || !box.isSound) return;
     const exit: Order = { type: "exit", a: Number(end?.losesUnsynced === true), x: BigInt(this.#readClock()) * 1_000n };
-    onRealMachine(() => box.exchange([exit], () => undefined));
+    onRealMachine(() =>
+      box.exchange([exit], ({ type, bytes, x }) => {
+        if (type === "loses") this.#env.disk.realFiles?.addLoss(nameOnDisk(bytes), Number(x));
+      }),
+    );
   }
 
   #isOver(): boolean {
@@ -109,7 +116,8 @@ export class Guest implements RunningProgram {
     const cpuLimitMs = this.#cpuMs + this.#options.cpuLimitMs;
     while (!this.#isOver() && (this.#orders.length > 0 || this.#deadlineUs <= this.#readClock())) {
       if (this.#cpuMs > cpuLimitMs) return this.#abortEndless();
-      for (const report of this.#runTurn()) if (!this.#isAborted) this.#handle(report);
+      for (const report of this.#runTurn()) if (!this.#isKilled) this.#handle(report);
+      this.#network.endTurn();
     }
   }
 
@@ -154,7 +162,7 @@ export class Guest implements RunningProgram {
       case "logs":
         return this.#print(STREAMS[id], bytes);
       case "syncs":
-        return this.#sync(id);
+        return this.#sync(id, bytes);
       case "lacks":
         return this.#abort(
           `needs the system call ${`${nameSystemCall(a)} ${bytes}`.trim()}, which the simulator lacks.`,
@@ -196,13 +204,15 @@ export class Guest implements RunningProgram {
     }
   }
 
-  #sync(thread: number): void {
+  #sync(thread: number, path: string): void {
     const end = (errno: number) => (): void => {
       this.#hasDiskFailed ||= errno !== 0;
       this.#orders.push({ type: "synced", id: thread, a: errno });
       this.settle();
     };
-    void this.#env.disk.sync(DISK_MARK).then(end(0), end(EIO));
+    const { realFiles } = this.#env.disk;
+    assert(realFiles !== undefined, "a command runs on a simulated disk");
+    void realFiles.sync({ mark: DISK_MARK, path: nameOnDisk(path) }).then(end(0), end(EIO));
   }
 
   #exit(code: number): never {
@@ -229,7 +239,6 @@ export class Guest implements RunningProgram {
     const text = `${this.#options.title} on "${node}" ${message}`;
     this.onProcessEnd();
     abortRun(text, { node }, code);
-    this.#isAborted = true;
   }
 
   #armTimer(): void {
@@ -239,4 +248,11 @@ export class Guest implements RunningProgram {
     if (atUs === Infinity) this.#timer.cancel();
     else this.#timer.arm(Math.min(TIMER_MS_MAX, Math.max(1, Math.ceil((atUs - this.#readClock()) / 1_000))));
   }
+}
+
+/** The name of a guest's file in steps and records, which starts at its data folder or else at its root. Those two have the name of the mark. */
+function nameOnDisk(bytes: string): string {
+  const path = decodeLog(bytes);
+  const name = path.startsWith(`${DATA_FOLDER}/`) ? path.slice(DATA_FOLDER.length + 1) : path.slice(1);
+  return name === "" || path === DATA_FOLDER ? DISK_MARK : name;
 }

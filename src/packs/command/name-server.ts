@@ -3,7 +3,7 @@
 // Models: the addresses of nodes, groups and aliases, and the names of addresses. No answer may be cached.
 // Omits: other kinds of records, and DNS over TCP.
 import { Hosts } from "../../sim/tcp/hosts.ts";
-import type { Machine } from "../../system/ports/machine.ts";
+import type { LookUp, Machine } from "../../system/ports/machine.ts";
 
 /** An address for documentation (RFC 5737), which no node has. */
 export const NAME_SERVER = "192.0.2.53";
@@ -28,12 +28,17 @@ export interface Answer {
   readonly unknownName: string | undefined;
 }
 
-/** @returns `undefined` for bytes that are no query. */
-export function answerQuery(query: string, machine: Machine): Answer | undefined {
+/**
+ * @param lookUps  Those of this turn, by name. A program asks for both kinds of address at once, and the two share one fate.
+ * @returns `undefined` for bytes that are no query.
+ */
+export function answerQuery(query: string, machine: Machine, lookUps: Map<string, LookUp>): Answer | undefined {
   const question = parseQuestion(query);
   if (question === undefined) return undefined;
   const { name, type, end } = question;
-  const { delayUs = 0, fails = false } = machine.beginLookUp?.(name) ?? {};
+  const lookUp = lookUps.get(name) ?? machine.beginLookUp?.(name) ?? { delayUs: 0, fails: false };
+  lookUps.set(name, lookUp);
+  const { delayUs, fails } = lookUp;
   const records = fails ? [] : findRecords(name, type, machine);
   const code = fails ? CODE.SERVER_FAILURE : records === undefined ? CODE.NO_SUCH_NAME : CODE.NO_ERROR;
   const answers = (records ?? []).map(

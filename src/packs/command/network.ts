@@ -3,7 +3,7 @@ import { udp, type UdpPort } from "../../sim/node/api/dgram/udp-stack.ts";
 import type { Connection } from "../../sim/tcp/connection.ts";
 import { Hosts } from "../../sim/tcp/hosts.ts";
 import { tcp } from "../../sim/tcp/tcp-stack.ts";
-import type { Machine } from "../../system/ports/machine.ts";
+import type { LookUp, Machine } from "../../system/ports/machine.ts";
 import type { NodeEnv, NodeId } from "../../system/ports/node.ts";
 import { SocketReader } from "../../system/ports/socket-reader.ts";
 import { ERRNO as CONNECT_ERRNO } from "../threaded/bench.ts";
@@ -12,6 +12,8 @@ import { answerQuery, DNS_PORT, NAME_SERVER } from "./name-server.ts";
 
 /** Linux's default for `somaxconn`. */
 const BACKLOG = 4_096;
+/** The guest gives every multicast and broadcast this address. */
+const EVERY_MACHINE = "255.255.255.255";
 const ERRNO: Readonly<Record<string, number>> = { ...CONNECT_ERRNO, EPIPE: 32, EADDRINUSE: 98, EADDRNOTAVAIL: 99 };
 
 export interface NetworkHost {
@@ -35,6 +37,9 @@ export class GuestNetwork {
   readonly #connections = new Map<number, { readonly socket: Connection; readonly reader: SocketReader }>();
   readonly #tcpPorts = new Map<number, OpenPort>();
   readonly #udpPorts = new Map<number, OpenPort>();
+  readonly #lookUps = new Map<string, LookUp>();
+  /** The orders that this turn has caused for later, by their delay in ms. Those of one delay share a turn. */
+  readonly #delayed = new Map<number, Order[]>();
   #lastAccepted = 0;
 
   constructor(host: NetworkHost) {
@@ -71,12 +76,21 @@ export class GuestNetwork {
     }
   }
 
+  /** Runs after the last report of a turn. */
+  endTurn(): void {
+    if (this.#lookUps.size > 0) this.#lookUps.clear();
+    if (this.#delayed.size === 0) return;
+    for (const [delayMs, orders] of this.#delayed)
+      this.#host.env.timers.create("network", () => this.#deliver(...orders)).arm(delayMs);
+    this.#delayed.clear();
+  }
+
   #findAddress(node: NodeId): bigint {
     return BigInt(parseAddress(this.#hosts.addressOf(node) as string));
   }
 
-  #deliver(order: Order): void {
-    this.#host.order(order);
+  #deliver(...orders: Order[]): void {
+    for (const order of orders) this.#host.order(order);
     this.#host.settle();
   }
 
@@ -101,7 +115,9 @@ export class GuestNetwork {
   }
 
   #deliverLater(order: Order, delayMs: number): void {
-    this.#host.env.timers.create("network", () => this.#deliver(order)).arm(delayMs);
+    const orders = this.#delayed.get(delayMs) ?? [];
+    orders.push(order);
+    this.#delayed.set(delayMs, orders);
   }
 
   #adopt(id: number, socket: Connection): void {
@@ -177,14 +193,19 @@ export class GuestNetwork {
   }
 
   #sendDatagram({ id, a, x, y, bytes }: Report): void {
-    const { machine } = this.#host;
+    const { machine, env } = this.#host;
     const address = formatAddress(x);
+    const datagram = { sport: id, dport: Number(y), data: bytes };
+    if (address === EVERY_MACHINE) {
+      for (const node of machine.names) if (node !== env.id) machine.service(udp).send(node, datagram);
+      return;
+    }
     const node = this.#hosts.machineAt(address);
-    if (node !== undefined)
-      return machine.service(udp).send(node, { sport: id, dport: Number(y), data: bytes, isConnected: a === 1 });
-    const answer = address === NAME_SERVER && Number(y) === DNS_PORT ? answerQuery(bytes, machine) : undefined;
+    if (node !== undefined) return machine.service(udp).send(node, { ...datagram, isConnected: a === 1 });
+    const isQuery = address === NAME_SERVER && datagram.dport === DNS_PORT;
+    const answer = isQuery ? answerQuery(bytes, machine, this.#lookUps) : undefined;
     if (answer === undefined) return;
-    if (answer.unknownName !== undefined) this.#host.env.observer.point("dns.unknown", { name: answer.unknownName });
+    if (answer.unknownName !== undefined) env.observer.point("dns.unknown", { name: answer.unknownName });
     const order: Order = { type: "datagram", id, x, y, bytes: answer.bytes };
     if (answer.delayMs === 0) this.#host.order(order);
     else this.#deliverLater(order, answer.delayMs);

@@ -1,4 +1,4 @@
-import type { Disk, DiskCall, DiskNow } from "../../system/ports/disk.ts";
+import type { Disk, DiskCall, DiskNow, RealFiles } from "../../system/ports/disk.ts";
 import { DiskError } from "../../system/ports/errors.ts";
 import type { RecordId } from "../../trace/record.ts";
 
@@ -20,7 +20,7 @@ export const WORLD: Caller = {
 /** A disk whose operations take their caller as the last argument. */
 export type SharedDisk = {
   [Name in DiskCall]: (...of: [...Parameters<Disk[Name]>, Caller]) => ReturnType<Disk[Name]>;
-} & Pick<DiskNow, "paths" | "size">;
+} & Pick<DiskNow, "paths" | "size"> & { viewRealFiles(caller: Caller): RealFiles };
 
 /** View of a machine's disk for one process. */
 export class ProcessDisk implements Disk {
@@ -35,6 +35,10 @@ export class ProcessDisk implements Disk {
 
   get now(): DiskNow {
     return (this.#now ??= diskNow(this.#disk, this.#caller));
+  }
+
+  get realFiles(): RealFiles {
+    return this.#disk.viewRealFiles(this.#caller);
   }
 
   read(path: string): Promise<Uint8Array | undefined> {

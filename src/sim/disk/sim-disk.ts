@@ -5,6 +5,7 @@
 // The port has only whole files and appends; `volume.ts` adds directories, links and offsets for Node.js programs.
 // Omits: throughput limits and timed write-back.
 
+import type { RealFiles } from "../../system/ports/disk.ts";
 import type { Disk } from "../../system/ports/disk.ts";
 import { DiskError } from "../../system/ports/errors.ts";
 import type { Scheduler } from "../../system/ports/scheduler.ts";
@@ -34,6 +35,7 @@ export class SimDisk implements Disk {
   readonly #capacityBytes: number;
   readonly #lossRandom: RngStream;
   readonly #effects = new ActiveEffects();
+  readonly #realLosses: { readonly path: string; readonly bytes: number }[] = [];
   readonly #operations: DiskOperations;
   #image: DiskImage;
 
@@ -88,6 +90,8 @@ export class SimDisk implements Disk {
   powerLoss(options: PowerLossRules): void {
     const losses = this.#image.powerLoss(this.#effects.powerLossRules(options), this.#lossRandom);
     this.#operations.forget();
+    for (const { path, bytes } of this.#realLosses.splice(0))
+      this.#operations.point("disk.lost", { path, bytes, torn: false, what: "bytes" });
     for (const loss of losses.files) {
       const { path, bytes, torn } = loss;
       this.#operations.point("disk.lost", { path, bytes, torn, what: "bytes" });
@@ -201,6 +205,16 @@ export class SimDisk implements Disk {
     return this.#operations.perform(caller, "sync", path, () =>
       this.#issueSync(this.#image.get("sync", path), path, caller),
     );
+  }
+
+  viewRealFiles(caller: Caller): RealFiles {
+    return {
+      sync: ({ mark, path }) =>
+        this.#operations.perform(caller, "sync", path, () =>
+          this.#issueSync(this.#image.get("sync", mark), path, caller),
+        ),
+      addLoss: (path, bytes) => void this.#realLosses.push({ path, bytes }),
+    };
   }
 
   #issueSync(file: SimFile, path: string, caller: Caller): Issued<undefined> {

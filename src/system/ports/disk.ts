@@ -27,6 +27,8 @@ export interface Disk {
   list(directory: string): Promise<string[]>;
   /** Makes the file's bytes durable (fsync). */
   sync(path: string): Promise<void>;
+  /** Only a simulated disk has it. */
+  readonly realFiles?: RealFiles;
   /** Makes the names in a directory durable (fsync of the directory). `""` is the root. */
   syncDirectory(directory: string): Promise<void>;
   /** Identity of a directory; `""` is the root. Only a disk that is part of a machine's file system supports it. */
@@ -42,7 +44,7 @@ export interface DiskDirectory {
 }
 
 /** An operation of a {@link Disk}. */
-export type DiskCall = Exclude<keyof Disk, "now" | "directory">;
+export type DiskCall = Exclude<keyof Disk, "now" | "directory" | "realFiles">;
 
 /**
  * The same files for synchronous calls, which throw {@link DiskError}. On a simulated disk they take no virtual time,
@@ -56,3 +58,11 @@ export type DiskNow = {
   /** Bytes of a file; `undefined` when it does not exist. */
   size(path: string): number | undefined;
 };
+
+/** Shows the files of a real process, which lie elsewhere, in the steps and records of a disk. */
+export interface RealFiles {
+  /** Syncs the file `mark`, which stands for them all, under the name `path`. */
+  sync(file: { readonly mark: string; readonly path: string }): Promise<void>;
+  /** Adds to the losses of the power loss that is ending the process. */
+  addLoss(path: string, bytes: number): void;
+}

@@ -9,7 +9,19 @@ import { IS_SUPPORTED } from "../threaded/installed.ts";
 import { buildGuest, runGuests } from "./guests.ts";
 
 const folder = testFolder();
-const FAMILIES = ["files", "pipes", "polling", "tcp", "udp", "unix", "signals", "processes", "threads"];
+const FAMILIES = [
+  "files",
+  "pipes",
+  "polling",
+  "tcp",
+  "udp",
+  "unix",
+  "signals",
+  "processes",
+  "threads",
+  "fifos",
+  "notices",
+];
 
 describe.runIf(IS_SUPPORTED)("the kernel of a command", () => {
   beforeAll(() => void buildGuest("families", folder.path, ["-static"]));

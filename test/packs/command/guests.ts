@@ -15,6 +15,8 @@ export interface GuestRun {
   readonly result: RunResult;
   /** The lines of both streams. */
   readonly lines: string[];
+  /** The files that lost bytes at a power loss, each with their number. */
+  readonly losses: string[];
 }
 
 /** Runs nodes whose /app is a folder, with every call in the digest. */
@@ -26,5 +28,10 @@ export async function runGuests(folder: string, nodes: readonly object[], more: 
   const lines = [...trace!].flatMap((record) =>
     record.kind === "point" && /^std(out|err)$/.test(record.name) ? String(record.fields["text"]) : [],
   );
-  return { result, lines };
+  const losses = [...trace!].flatMap((record) =>
+    record.kind === "point" && record.name === "disk.lost"
+      ? `${record.fields["path"] as string} ${record.fields["bytes"] as number}`
+      : [],
+  );
+  return { result, lines, losses };
 }

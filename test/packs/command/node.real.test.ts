@@ -3,6 +3,7 @@ import { spawn } from "node:child_process";
 import { chmodSync, existsSync, mkdtempSync, readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { beforeAll, describe, expect, it, vi } from "vitest";
+import { faultlineInProcess } from "../../e2e/in-process.ts";
 import { testFolder } from "../../e2e/run-cli.ts";
 import { IS_SUPPORTED } from "../threaded/installed.ts";
 import { buildGuest, runGuests, type GuestRun } from "./guests.ts";
@@ -86,6 +87,56 @@ describe.runIf(IS_SUPPORTED)("a command", () => {
   });
 
   it.each([
+    [{ kind: "crash", at: "1s" }, "pages fm--", ["pages 2"]],
+    [{ kind: "crash", at: "40s" }, "pages fmuc", []],
+    [{ kind: "kill", at: "1s" }, "pages fmuc", []],
+  ])("keeps what Linux keeps of its writes through a mapping at %j", async (fault, expected, lost) => {
+    const faults = [{ ...fault, node: "db", for: "1s" }];
+    const { lines, losses } = await run([guest("db", "pages")], { faults, duration: "45s" });
+    expect(lines).toEqual(["pages ----", expected]);
+    expect(losses).toEqual(lost);
+  });
+
+  it("loses power at the sync of a file that a fault names, and records the loss", async () => {
+    const faults = [{ kind: "crash", node: "db", at: { before: "db disk sync log" }, for: "1s" }];
+    const { lines, losses } = await run([guest("db", "files")], { faults });
+    expect(lines).toEqual(["found 0 ", "found 0 ", "sync 0 after 0 s"]);
+    expect(losses).toEqual(["log 1"]);
+  });
+
+  it("sleeps by its own clock while that drifts", async () => {
+    const faults = [{ kind: "drift", node: "db", ppm: 100_000, at: "0s" }];
+    expect((await run([guest("db", "tick")], { duration: "10500ms" })).lines).toHaveLength(10);
+    expect((await run([guest("db", "tick")], { duration: "10500ms", faults })).lines).toHaveLength(11);
+  });
+
+  it("reaches by multicast the nodes on its side of a partition", async () => {
+    const faults = [{ kind: "partition", shape: "isolate", node: "c", at: "0s" }];
+    const nodes = ["a", "b", "c"].map((name) => guest(name, "greet", name));
+    const { lines } = await run(nodes, { faults });
+    expect(lines.sort()).toEqual(["a hears a", "a hears b", "b hears a", "b hears b", "c hears c"]);
+  });
+
+  it("finds its descriptors and fresh ids in /proc", async () => {
+    const { lines } = await run([
+      shell("cd /proc; echo self/fd/*; cd sys/kernel/random; cat uuid uuid boot_id boot_id"),
+    ]);
+    expect(lines[0]).toBe("self/fd/0 self/fd/1 self/fd/2 self/fd/3");
+    expect(lines[1]).toMatch(/^[\da-f]{8}-[\da-f]{4}-4[\da-f]{3}-[89ab][\da-f]{3}-[\da-f]{12}$/);
+    expect(new Set(lines.slice(1)).size).toBe(3);
+  });
+
+  it.each([
+    ["redis", "redis-cli -h db SET k v", "SET k"],
+    ["postgres", "psql -h db -U postgres -c 'SELECT 1'", "SELECT 1"],
+  ])("calls a node of %s, and a fault starts at that call", async (program, line, call) => {
+    const nodes = [{ name: "db", program, config: {} }, shell(`${line} && sleep 1 && echo survived`, { after: "db" })];
+    const faults = [{ kind: "kill", node: "box", at: { answered: `box -> db ${call}*` } }];
+    expect((await run(nodes)).lines).toContain("survived");
+    expect((await run(nodes, { faults })).lines).not.toContain("survived");
+  });
+
+  it.each([
     [{ kind: "skew", offset: "+60s", at: "1500ms" }, "wall 61 steady 1"],
     [{ kind: "pause", at: "1500ms", for: "3s" }, "wall 3 steady 3"],
   ])("shows the fault %j in its clocks", async (fault, expected) => {
@@ -146,6 +197,13 @@ describe.runIf(IS_SUPPORTED)("a command", () => {
   ])("refuses %j before the run", async (keys, message) => {
     chmodSync(join(folder.path, folder.write("windows.sh", "#!/bin/sh\r\n")), 0o755);
     await expect(run([{ name: "box", ...keys }])).rejects.toThrow(message);
+  });
+
+  it("is looked up by validate", async () => {
+    folder.write("missing.yaml", "name: a\nnodes: [{ name: box, command: [no-such-program] }]\nduration: 1s\n");
+    const { code, stderr } = await faultlineInProcess(folder.path, ["validate", "missing.yaml"]);
+    expect(stderr).toContain("The program no-such-program was not found");
+    expect(code).toBe(2);
   });
 
   it("refuses a fault that cannot reach its files", async () => {

@@ -1,5 +1,6 @@
 // The root of a new machine. It has what runtimes read at their start, and agrees with native/command/system.c.
 import { statSync } from "node:fs";
+import { sha256 } from "../../host/cache.ts";
 import { NAME_SERVER } from "../name-server.ts";
 import { isBelow, type View } from "./view.ts";
 
@@ -12,10 +13,12 @@ export type RootEntry =
 export const DATA_FOLDER = "/simdata";
 /** Shared memory, which no boot finds again. */
 export const MEMORY_FOLDER = "/shm";
-const FOLDERS = [DATA_FOLDER, MEMORY_FOLDER, "/tmp", "/run", "/var/lib", "/var/log", "/var/tmp"];
+const FOLDERS = [DATA_FOLDER, MEMORY_FOLDER, "/tmp", "/run", "/var/lib", "/var/log", "/var/tmp", "/proc/self/fd"];
 const LINKS = {
   "/var/run": "/run",
   "/dev/shm": MEMORY_FOLDER,
+  "/proc/mounts": "/proc/self/mounts",
+  "/etc/mtab": "/proc/self/mounts",
   "/dev/fd": "/proc/self/fd",
   "/dev/stdin": "/proc/self/fd/0",
   "/dev/stdout": "/proc/self/fd/1",
@@ -61,6 +64,7 @@ function describeMachine({ name, address, cpus }: MachineFacts): Record<string, 
     "/etc/resolv.conf": `nameserver ${NAME_SERVER}\n`,
     "/etc/nsswitch.conf": "passwd: files\ngroup: files\nhosts: files dns\n",
     "/etc/hostname": `${name}\n`,
+    "/etc/machine-id": `${sha256(Buffer.from(name)).slice(0, 32)}\n`,
     "/etc/passwd": `sim:x:1000:1000::${DATA_FOLDER}:/bin/sh\n`,
     "/etc/group": "sim:x:1000:\n",
     "/sys/devices/system/cpu/possible": range,
@@ -72,6 +76,22 @@ function describeMachine({ name, address, cpus }: MachineFacts): Record<string, 
       .join(""),
     "/proc/stat": `${["", ...numbers].map((i) => `cpu${i}${noTicks}\n`).join("")}btime 0\n`,
     "/proc/meminfo": "MemTotal:        4194304 kB\nMemFree:         2097152 kB\nMemAvailable:    2097152 kB\n",
+    "/proc/loadavg": "0.00 0.00 0.00 1/1 100\n",
+    "/proc/version": "Linux version 6.1.0\n",
+    "/proc/sys/kernel/hostname": `${name}\n`,
+    "/proc/sys/kernel/osrelease": "6.1.0\n",
+    "/proc/sys/net/core/somaxconn": "4096\n",
+    // Redis and Elasticsearch ask for these values.
+    "/proc/sys/vm/overcommit_memory": "1\n",
+    "/proc/sys/vm/max_map_count": "262144\n",
+    // native/command/system.c writes their content at each open.
+    "/proc/uptime": "",
+    "/proc/sys/kernel/random/uuid": "",
+    "/proc/sys/kernel/random/boot_id": "",
+    "/proc/self/mounts": "/dev/sim / xfs rw 0 0\n",
+    // Each process claims 64 MB.
+    "/proc/self/statm": "16384 16384 0 0 0 0 0\n",
+    "/proc/self/status": "Name:\tguest\nState:\tR (running)\nVmSize:\t65536 kB\nVmRSS:\t65536 kB\nThreads:\t1\n",
     // glibc finds the bounds of the first stack here. They are those of native/command/command.h.
     "/proc/self/maps": "3fffff7fe000-3fffffffe000 rw-p 00000000 00:00 0 [stack]\n",
     // Linux has 52 fields.

@@ -10,7 +10,7 @@ const SYSTEM_PATH = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin
 const DEVICES = ["/dev/null", "/dev/zero", "/dev/random", "/dev/urandom"];
 /** The entries of /etc that belong to installed software, and not to the machine. */
 const SOFTWARE_IN_ETC =
-  /^(?:alternatives|ld\.so\.cache|ssl|pki|crypto-policies|java.*|python.*|perl|protocols|services|mime\.types)$/;
+  /^(?:alternatives|os-release|ld\.so\.cache|ssl|pki|crypto-policies|java.*|python.*|perl|protocols|services|mime\.types)$/;
 /** A larger file is no script, and is not searched for the names of others. */
 const SCRIPT_BYTES_MAX = 1_024 * 1_024;
 /** Faultline writes this folder after a first run, so no script can mean it. */

@@ -20,6 +20,7 @@ static void probe_files(void) {
   SHOW(status.st_mode);
   SHOW(open("link", O_RDONLY | O_NOFOLLOW));
   SHOW(symlink("loop", "loop") + open("loop", O_RDONLY));
+  SHOW(access("late/f", F_OK) + symlink("a", "late") + access("late/f", F_OK));
   int folder = open("a", O_DIRECTORY);
   SHOW(rename("a", "b"));
   SHOW(faccessat(folder, "f", W_OK, 0));
@@ -54,6 +55,55 @@ static void probe_pipes(void) {
   SHOW(read(ends[0], bytes, 1));
   SHOW(pipe(ends) + close(ends[0]) + events(ends[1]));
   SHOW(IN_CHILD(SHOW(write(ends[1], "x", 1))));
+}
+
+static void probe_fifos(void) {
+  struct stat status;
+  SHOW(mkfifo("f", 0600) + chmod("f", 0640) + stat("f", &status) + status.st_mode);
+  SHOW(open("f", O_WRONLY | O_NONBLOCK));
+  int reader = open("f", O_RDONLY | O_NONBLOCK);
+  SHOW(events(reader) + read(reader, bytes, 1));
+  int writer = open("f", O_WRONLY | O_NONBLOCK);
+  SHOW(read(reader, bytes, 1));
+  SHOW(write(writer, bytes, sizeof bytes));
+  SHOW(events(writer));
+  SHOW(IN_CHILD(SHOW(read(open("f", O_RDONLY), bytes, sizeof bytes))));
+  SHOW(close(writer) + events(reader));
+  SHOW(close(reader));
+  if (fork() == 0) _exit(write(open("f", O_WRONLY), "abc", 3) < 0);
+  reader = open("f", O_RDONLY);
+  SHOW(read(reader, bytes, 9));
+  SHOW(read(reader, bytes, 9));
+  int both = open("f", O_RDWR);
+  SHOW(write(both, "xy", 2) + read(both, bytes, 9));
+  writer = open("f", O_WRONLY);
+  SHOW(close(both) + close(reader) + IN_CHILD(SHOW(write(writer, "x", 1))));
+}
+
+static void show_notices(int fd) {
+  long length = read(fd, bytes, sizeof bytes);
+  SHOW(length);
+  for (char *at = bytes; at < bytes + length;) {
+    const struct inotify_event *event = (void *)at;
+    dprintf(1, "watch %d mask %x paired %d \"%s\"\n", event->wd, event->mask, event->cookie != 0, event->len ? event->name : "");
+    at += sizeof *event + event->len;
+  }
+}
+
+static void probe_notices(void) {
+  int fd = inotify_init1(IN_NONBLOCK);
+  int mask = IN_CREATE | IN_MODIFY | IN_CLOSE_WRITE | IN_MOVE | IN_DELETE | IN_MOVE_SELF | IN_DELETE_SELF;
+  SHOW(inotify_add_watch(fd, "none", mask));
+  SHOW(inotify_add_watch(fd, ".", mask));
+  show_notices(fd);
+  int file = open("a", O_CREAT | O_WRONLY, 0600);
+  SHOW(write(file, "x", 1) + write(file, "y", 1) + close(file) + mkdir("folder", 0700) + events(fd));
+  show_notices(fd);
+  SHOW(inotify_add_watch(fd, "a", mask));
+  SHOW(rename("a", "a name of more than 16 bytes") + rmdir("folder"));
+  show_notices(fd);
+  SHOW(unlink("a name of more than 16 bytes") + inotify_rm_watch(fd, 1));
+  show_notices(fd);
 }
 
 static void probe_polling(void) {
@@ -231,6 +281,7 @@ int main(int count, char **arguments) {
   static const struct { const char *name; void (*probe)(void); } families[] = {
       {"files", probe_files}, {"pipes", probe_pipes}, {"polling", probe_polling}, {"tcp", probe_tcp}, {"udp", probe_udp},
       {"unix", probe_unix}, {"signals", probe_signals}, {"processes", probe_processes}, {"threads", probe_threads},
+      {"fifos", probe_fifos}, {"notices", probe_notices},
   };
   umask(022);
   for (size_t i = 0; count > 1 && i < sizeof families / sizeof *families; i++)

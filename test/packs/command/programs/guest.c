@@ -22,6 +22,32 @@ static void keep_files(void) {
   pause();
 }
 
+/* Prints the first byte of four pages. It then changes them through a mapping: the first before an fsync, and the second before its msync. */
+static void keep_pages(void) {
+  int fd = open("pages", O_CREAT | O_RDWR, 0600);
+  for (int i = lseek(fd, 0, SEEK_END) / 4096; i < 4; i++) dprintf(fd, "%-4096c", '-');
+  char(*pages)[4096] = mmap(0, 4 * 4096, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+  dprintf(1, "pages %c%c%c%c\n", *pages[0], *pages[1], *pages[2], *pages[3]);
+  *pages[0] = 'f';
+  fsync(fd);
+  *pages[1] = 'm';
+  *pages[2] = 'u';
+  msync(pages[1], 1, MS_SYNC);
+  IN_CHILD(*pages[3] = 'c');
+  pause();
+}
+
+/* Sends one datagram to a group, and prints each that arrives. */
+static void greet_group(const char *name) {
+  char text[99] = {0};
+  struct sockaddr_in group = {.sin_family = AF_INET, .sin_port = htons(7000), .sin_addr = {inet_addr("239.1.1.1")}};
+  int fd = socket(AF_INET, SOCK_DGRAM, 0);
+  if (bind(fd, (void *)&group, sizeof group) || setsockopt(fd, IPPROTO_IP, IP_ADD_MEMBERSHIP, &(struct ip_mreq){group.sin_addr}, sizeof(struct ip_mreq))) abort();
+  sleep(1);
+  sendto(fd, name, strlen(name), 0, (void *)&group, sizeof group);
+  while (read(fd, text, sizeof text - 1) > 0) dprintf(1, "%s hears %s\n", name, text);
+}
+
 /* Prints each datagram, and the end of its first connection. */
 static void serve(void) {
   char text[99];
@@ -62,6 +88,8 @@ static void tick(void) {
 int main(int count, char **arguments) {
   const char *task = count > 1 ? arguments[1] : "";
   if (strcmp(task, "files") == 0) keep_files();
+  if (strcmp(task, "pages") == 0) keep_pages();
+  if (strcmp(task, "greet") == 0) greet_group(arguments[2]);
   if (strcmp(task, "serve") == 0) serve();
   if (strcmp(task, "call") == 0) call(arguments[2], arguments[3]);
   if (strcmp(task, "tick") == 0) tick();
