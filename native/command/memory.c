@@ -126,11 +126,12 @@ SYSTEM_CALL(mmap, long address, size_t length, int access, int flags, int fd, lo
   if (flags & MAP_SYNC) return -EOPNOTSUPP;
   bool writes_file = real_fd >= 0 && flags & MAP_SHARED && access & PROT_WRITE && (file->flags & O_ACCMODE) == O_RDWR;
   if (writes_file && file->area == OWN && !find_rest(file->path, MEMORY_FOLDER)) note_mapping(real_fd);
-  if (flags & (MAP_FIXED | MAP_FIXED_NOREPLACE)) return KERNEL(mmap, address, length, access, flags, real_fd, offset);
-  long at = flags & MAP_32BIT ? reserve_low(length) : reserve(address, length);
+  bool is_fixed = flags & (MAP_FIXED | MAP_FIXED_NOREPLACE);
+  long at = is_fixed ? address : flags & MAP_32BIT ? reserve_low(length) : reserve(address, length);
   if (at < 0) return at;
-  long mapped = KERNEL(mmap, at, length, access, flags | MAP_FIXED, real_fd, offset);
-  if (mapped < 0) KERNEL(munmap, at, length);
+  long mapped = KERNEL(mmap, at, length, access, is_fixed ? flags : flags | MAP_FIXED, real_fd, offset);
+  if (mapped < 0 && !is_fixed) KERNEL(munmap, at, length);
+  if (mapped >= 0 && real_fd >= 0 && !(flags & MAP_SHARED)) patch_code(real_fd, offset, (struct iovec){(void *)mapped, length}, access);
   return mapped;
 }
 

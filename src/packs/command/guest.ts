@@ -8,7 +8,7 @@ import type { NodeEnv, RunningProgram } from "../../system/ports/node.ts";
 import type { Timer } from "../../system/ports/timers.ts";
 import { truncate } from "../../trace/decoder.ts";
 import { BOOT_US } from "../threaded/bench.ts";
-import { decodeTurnFacts, type Order, type Report } from "../threaded/host/channel.ts";
+import { readCallHash, readTurnCpuMs, type Order, type Report } from "../threaded/host/channel.ts";
 import { LOG_LEVEL, printLog } from "../threaded/host/keeper.ts";
 import { DISK_MARK } from "../threaded/server-process.ts";
 import { decodeLog, SIGTERM, toMicros } from "../threaded/server.ts";
@@ -181,9 +181,10 @@ export class Guest implements RunningProgram {
   }
 
   #takeFacts(bytes: string): void {
-    const { cpuMs, callHash: hash } = decodeTurnFacts(bytes);
-    this.#charge(cpuMs);
-    if (this.#options.hashesCalls && hash !== this.#callHash) this.#env.observer.point("server.calls", { hash });
+    this.#charge(readTurnCpuMs(bytes));
+    if (!this.#options.hashesCalls) return;
+    const hash = readCallHash(bytes);
+    if (hash !== this.#callHash) this.#env.observer.point("server.calls", { hash });
     this.#callHash = hash;
   }
 

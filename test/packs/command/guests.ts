@@ -7,7 +7,7 @@ import type { RunResult } from "../../../src/trace/result.ts";
 /** Compiles a program of `programs` into a folder. */
 export function buildGuest(name: string, folder: string, flags: readonly string[] = []): string {
   const source = join(import.meta.dirname, "programs", `${name}.c`);
-  execFileSync("cc", ["-Wall", "-Werror", "-pthread", ...flags, "-o", join(folder, name), source]);
+  execFileSync("cc", ["-Wall", "-Werror", "-pthread", "-o", join(folder, name), source, ...flags]);
   return join(folder, name);
 }
 

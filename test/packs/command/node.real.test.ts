@@ -52,6 +52,18 @@ describe.runIf(IS_SUPPORTED)("a command", () => {
     expect(new Set(lines).size).toBe(8);
   });
 
+  it.each([[["-l:libstdc++.so.6"]], [["-static", "-lstdc++"]]])(
+    "draws std::random_device from the seed, if linked with %j",
+    async (flags) => {
+      buildGuest("device", folder.path, flags);
+      const draw = async (seed: string): Promise<string[]> =>
+        (await run([{ name: "box", command: ["./device"] }], { seed })).lines;
+      const first = await draw("1");
+      expect(await draw("1")).toEqual(first);
+      expect(await draw("2")).not.toEqual(first);
+    },
+  );
+
   it("sees only the files beside the scenario that it names", async () => {
     folder.write("main.sh", "# It imports helper.\nls /app\n");
     folder.write("helper.py", "");
