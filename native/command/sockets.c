@@ -231,6 +231,7 @@ SYSTEM_CALL(listen, int fd) {
   socket->kind = LISTENER;
   socket->owner = current->process->id;
   if (is_internet(socket)) announce_port(socket);
+  if (is_loopback(socket->local.address)) report((struct message){.type = LISTENS_LOCALLY, .a = socket->local.port}, NULL);
   return 0;
 }
 

@@ -44,7 +44,7 @@ export class Guest implements RunningProgram {
   readonly #env: NodeEnv;
   readonly #network: GuestNetwork;
   readonly #timer: Timer;
-  readonly #partialLines = { stdout: "", stderr: "" };
+  readonly #partialLines = { stdout: "", stderr: "", shown: "" };
   #orders: Order[];
   /** `running` means that real processes exist. */
   #phase: "new" | "running" | "ended" = "new";
@@ -136,7 +136,7 @@ export class Guest implements RunningProgram {
         // The kernel must see that time at once, or it takes a long turn for a hang.
         if (report.type === "busy") this.#charge(Number(report.x) / 1e6);
         else reports.push(report);
-        if (report.type === "logs" && LOG_LEVEL !== "") printLog(id, report.bytes);
+        if (report.type === "logs" && LOG_LEVEL !== "") this.#show(report.bytes);
       });
       const last = reports.at(-1);
       if (last?.type !== "waits") this.#phase = "ended";
@@ -146,6 +146,13 @@ export class Guest implements RunningProgram {
       );
     });
     return reports;
+  }
+
+  /** Prints whole lines on the real terminal, each with the node's name. */
+  #show(bytes: string): void {
+    const lines = (this.#partialLines.shown + bytes).split("\n");
+    this.#partialLines.shown = lines.pop() ?? "";
+    for (const line of lines) printLog(this.#env.id, `${line}\n`);
   }
 
   #handle(report: Report): void {

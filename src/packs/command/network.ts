@@ -12,6 +12,8 @@ import { answerQuery, DNS_PORT, NAME_SERVER } from "./name-server.ts";
 
 /** Linux's default for `somaxconn`. */
 const BACKLOG = 4_096;
+/** A program that has only a loopback port after this time is not about to open another. */
+const LOCAL_PORT_PATIENCE_MS = 2_000;
 /** The guest gives every multicast and broadcast this address. */
 const EVERY_MACHINE = "255.255.255.255";
 const ERRNO: Readonly<Record<string, number>> = { ...CONNECT_ERRNO, EPIPE: 32, EADDRINUSE: 98, EADDRNOTAVAIL: 99 };
@@ -40,6 +42,8 @@ export class GuestNetwork {
   readonly #lookUps = new Map<string, LookUp>();
   /** The orders that this turn has caused for later, by their delay in ms. Those of one delay share a turn. */
   readonly #delayed = new Map<number, Order[]>();
+  /** The ports that are open only on a loopback address, and have no note yet. */
+  readonly #localPorts = new Set<number>();
   #lastAccepted = 0;
 
   constructor(host: NetworkHost) {
@@ -63,6 +67,8 @@ export class GuestNetwork {
         return this.#keepAlive(id, bytes);
       case "listens":
         return usePort(this.#tcpPorts, a, () => this.#listen(a));
+      case "listens-locally":
+        return this.#watchLocalPort(a);
       case "unlistens":
         return releasePort(this.#tcpPorts, a);
       case "binds":
@@ -104,6 +110,23 @@ export class GuestNetwork {
     };
     const listener = this.#host.machine.service(tcp).listen({ port, backlog: BACKLOG, onReady });
     return () => typeof listener === "string" || listener.close();
+  }
+
+  /** Many servers listen on 127.0.0.1 by default. That gets a note if it refuses another node, or if the guest opens no other port. */
+  #watchLocalPort(port: number): void {
+    const { machine, env } = this.#host;
+    const note = (one: number): void => {
+      if (this.#localPorts.delete(one)) env.observer.point("listen.loopback", { port: one });
+    };
+    this.#localPorts.add(port);
+    const stack = machine.service(tcp);
+    stack.onRefusal = (refused) => {
+      if (this.#localPorts.has(refused)) stack.env.wake(() => note(refused));
+    };
+    const noteIfAlone = (): void => {
+      if (this.#tcpPorts.size === 0) note(port);
+    };
+    env.timers.create("loopback port", noteIfAlone).arm(LOCAL_PORT_PATIENCE_MS);
   }
 
   #connect({ id, a: port, x: address }: Report): void {

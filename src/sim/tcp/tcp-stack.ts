@@ -32,6 +32,8 @@ export class TcpStack implements MachineService, ConnectionHost {
   barrier: WriteBarrier | undefined;
   /** Ports of `localhost` that lead to another machine, as the published ports of containers do. */
   forwarded: Readonly<Record<number, { readonly host: string; readonly port: number }>> = {};
+  /** Learns of each connection that no listener takes, until the process ends. */
+  onRefusal: ((port: number) => void) | undefined;
   readonly #connections = new EndpointMap<Connection>();
   /** By endpoint, in order of expiry. */
   readonly #timeWait = new Map<string, TimeWait>();
@@ -96,6 +98,7 @@ export class TcpStack implements MachineService, ConnectionHost {
   /** {@link MachineService}: the machine closes what its process had open. */
   onProcessEnd(): void {
     this.barrier?.discard();
+    this.onRefusal = undefined;
     for (const listener of [...this.#listeners.values()].flat()) listener.close();
     for (const connection of this.#connections.values()) {
       connection.orphan();
@@ -131,8 +134,10 @@ export class TcpStack implements MachineService, ConnectionHost {
     // Segments carry no address, but a client on this machine is at hand.
     const address = peer === this.env.id ? this.find({ peer, port: peerPort, peerPort: port })?.address : undefined;
     const listener = this.#findListener(endpoint, address);
-    if (listener === undefined) this.#sendReset(endpoint);
-    else if (!listener.isFull) {
+    if (listener === undefined) {
+      this.#sendReset(endpoint);
+      this.onRefusal?.(port);
+    } else if (!listener.isFull) {
       const connection = new Connection(this, endpoint, "SYN_RECEIVED");
       connection.address = address;
       this.#connections.set(endpoint, connection);

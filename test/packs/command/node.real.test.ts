@@ -166,6 +166,17 @@ describe.runIf(IS_SUPPORTED)("a command", () => {
     expect(lines).toEqual(["datagram 5", expected]);
   });
 
+  it.each([
+    ["is its only one", "hide", "sleep 9", 1],
+    ["refuses another node", "hide-one", "sleep 1; echo > /dev/tcp/db/7000; true", 1],
+    ["nobody asks for", "hide-one", "sleep 9", 0],
+  ])("notes a port on 127.0.0.1 that %s as needed", async (_, task, line, count) => {
+    const { result } = await run([guest("db", task), { name: "app", command: ["bash", "-c", line] }]);
+    expect(
+      (result.notes ?? []).filter((note) => note.includes("db listens on port 7000 only at a loopback")),
+    ).toHaveLength(count);
+  });
+
   it("names a host that no node has", async () => {
     const { result } = await run([guest("db", "serve"), guest("app", "call", "bd", "close")]);
     expect(JSON.stringify(result.notes)).toContain("bd");

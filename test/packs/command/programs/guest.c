@@ -63,6 +63,11 @@ static void serve(void) {
   pause();
 }
 
+static void listen_at(const char *address, int port) {
+  int fd = socket(AF_INET, SOCK_STREAM, 0);
+  if (bind(fd, (void *)&(struct sockaddr_in){AF_INET, htons(port), {inet_addr(address)}}, sizeof(struct sockaddr_in)) || listen(fd, 1)) abort();
+}
+
 static void call(const char *host, const char *end) {
   struct sockaddr_in address = find(host);
   int fd = socket(AF_INET, SOCK_STREAM, 0);
@@ -91,6 +96,11 @@ int main(int count, char **arguments) {
   if (strcmp(task, "pages") == 0) keep_pages();
   if (strcmp(task, "greet") == 0) greet_group(arguments[2]);
   if (strcmp(task, "serve") == 0) serve();
+  if (strcmp(task, "hide-one") == 0) listen_at("0.0.0.0", 7001);
+  if (strncmp(task, "hide", 4) == 0) {
+    listen_at("127.0.0.1", 7000);
+    pause();
+  }
   if (strcmp(task, "call") == 0) call(arguments[2], arguments[3]);
   if (strcmp(task, "tick") == 0) tick();
   if (strcmp(task, "lack") == 0) syscall(SYS_msgget, 1, 0);
